@@ -6,7 +6,7 @@ use super::command::{Command, Invocation};
 use super::create::generator;
 use super::error::Error;
 use super::flags::Flag;
-use super::last_applied::record_change_cause;
+use super::last_applied::{annotated, record_change_cause};
 use super::options::{self, DryRun};
 use super::output::{self, Format};
 use super::resources::{self, FindOptions};
@@ -57,6 +57,7 @@ pub struct Autoscale {
     metrics: Vec<Value>,
     /// The change-cause annotation from `--record`.
     cause: Option<Str>,
+    save_config: bool,
     format: Format,
     dry_run: DryRun,
 }
@@ -93,6 +94,7 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
         bounds: (min, max),
         metrics,
         cause: invocation.change_cause(),
+        save_config: flags.is_on("save-config"),
         format: Format::of(flags, output::OPERATION_FORMATS)?,
         dry_run: DryRun::of(flags)?,
     }))
@@ -166,6 +168,9 @@ impl Autoscale {
         ]);
         record_change_cause(&mut value, self.cause.as_ref());
         if self.dry_run != DryRun::Client {
+            if self.save_config {
+                value = annotated(&value);
+            }
             let (namespace, body) = (key.namespace().into(), Payload::Text(value));
             let call = Call::Create { resource: hpa_resource, namespace, body };
             let response = ctx.request(call, self.dry_run.request_options())?;

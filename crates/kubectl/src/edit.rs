@@ -8,7 +8,7 @@
 use super::command::{Command, Invocation};
 use super::error::Error;
 use super::flags::Flag;
-use super::last_applied::LAST_APPLIED;
+use super::last_applied::{LAST_APPLIED, annotated, record_change_cause};
 use super::options;
 use super::output::{self, Format};
 use super::resources::{self, FindOptions, Keys};
@@ -72,6 +72,9 @@ pub struct EditTask {
     validation: FieldValidation,
     is_json: bool,
     output_patch: bool,
+    save_config: bool,
+    /// The change-cause annotation from `--record`.
+    cause: Option<Str>,
     /// The original objects; empty until they are fetched.
     objects: Vec<(Resource, Key, Value)>,
     /// The errors from the last failed save.
@@ -108,6 +111,8 @@ fn start(invocation: &Invocation, env: &CommandEnv, mode: EditMode) -> Result<Ta
         validation: options::validation(flags)?,
         is_json,
         output_patch: flags.is_on("output-patch"),
+        save_config: flags.is_on("save-config"),
+        cause: invocation.change_cause(),
         objects: Vec::new(),
         errors: Vec::new(),
         rejected_text: None,
@@ -236,10 +241,12 @@ impl EditTask {
             ctx.println(output::name_link(resource, key).with(" skipped"));
             return Ok(Ok(()));
         }
+        let mut after = if self.save_config { annotated(after) } else { after.clone() };
+        record_change_cause(&mut after, self.cause.as_ref());
         let change = match self.mode {
-            EditMode::Object => match patch::two_way(resource, before, after) {
+            EditMode::Object => match patch::two_way(resource, before, &after) {
                 Ok(change) => Patch::Strategic(change),
-                Err(_) => Patch::Merge(patch::create_merge(before, after)),
+                Err(_) => Patch::Merge(patch::create_merge(before, &after)),
             },
             EditMode::LastApplied => {
                 let text = Value::from(after.to_json() + "\n");

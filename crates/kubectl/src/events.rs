@@ -7,10 +7,10 @@ use super::flags::{Flag, FlagKind};
 use super::options;
 use super::output::{self, Format};
 use super::resources;
-use super::step::{CommandEnv, Ctx, Flow, Next};
+use super::step::{CommandEnv, Ctx, Flow, InboundEvent, Next, RequestOptions};
 use super::task::Task;
 use orrery_api::labels::FieldSelector;
-use orrery_api::rpc::Selection;
+use orrery_api::rpc::{Selection, WatchEvent};
 use orrery_api::{Object, Resource, Str, Value};
 use orrery_cli_runtime::printers::tabwriter::TabWriter;
 use orrery_cli_runtime::text::Text;
@@ -29,7 +29,7 @@ pub const COMMAND: Command = Command {
             Flag::text("for", "Only events about this object."),
             Flag::switch("no-headers", "Do not print headers."),
             Flag::text("types", "Only events of these types.").kind(FlagKind::List),
-            Flag::switch("watch", "Watch for new events; not part of the simulation.").short('w'),
+            Flag::switch("watch", "After listing the events, watch for more.").short('w'),
         ],
     ],
     required: &[],
@@ -44,6 +44,9 @@ pub struct Events {
     all_namespaces: bool,
     with_headers: bool,
     format: Format,
+    watches: bool,
+    /// True once the events are listed and the watch is open.
+    is_watching: bool,
 }
 
 fn start(invocation: &Invocation, _: &CommandEnv) -> Result<Task, Error> {
@@ -72,12 +75,17 @@ fn start(invocation: &Invocation, _: &CommandEnv) -> Result<Task, Error> {
         all_namespaces: flags.is_on("all-namespaces"),
         with_headers: !flags.is_on("no-headers"),
         format: Format::of(flags, output::OPERATION_FORMATS)?,
+        watches: flags.is_on("watch"),
+        is_watching: false,
     }))
 }
 
 impl Events {
     /// Lists and prints the events.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
+        if self.is_watching {
+            return self.print_changes(ctx);
+        }
         let namespace = ctx.env().globals.namespace.clone();
         let fields = match &self.for_object {
             Some((resource, name)) => {
@@ -92,15 +100,14 @@ impl Events {
             fields,
             ..Selection::all(Resource::EVENTS)
         };
-        let (events, _) = ctx.list(selection)??;
-        let matches_types = |event: &Value| {
-            let is_event_type =
-                |wanted: &String| wanted.eq_ignore_ascii_case(event.at("type").text());
-            self.types.is_empty() || self.types.iter().any(is_event_type)
-        };
-        let events: Vec<Value> =
-            events.iter().map(Object::to_value).filter(matches_types).collect();
-        let events = shown::sorted(events);
+        let (events, revision) = ctx.list(selection.clone())??;
+        let events = shown::sorted(self.of_wanted_types(events.iter().cloned().collect()));
+        if self.watches {
+            self.print_each(ctx, &events)?;
+            ctx.watch(selection, revision, RequestOptions::default())??;
+            self.is_watching = true;
+            return Ok(Next::Again);
+        }
         if events.is_empty() {
             ctx.eprintln(match self.all_namespaces {
                 true => "No events found.".to_owned(),
@@ -121,6 +128,38 @@ impl Events {
         let text = self.table(ctx, &events);
         ctx.print(text);
         Ok(Next::Exit(0))
+    }
+
+    fn of_wanted_types(&self, events: Vec<Object>) -> Vec<Value> {
+        let is_wanted = |event: &Value| {
+            let is_type = |wanted: &String| wanted.eq_ignore_ascii_case(event.at("type").text());
+            self.types.is_empty() || self.types.iter().any(is_type)
+        };
+        events.iter().map(Object::to_value).filter(is_wanted).collect()
+    }
+
+    /// Prints the next events of the watch, but not their deletions.
+    fn print_changes(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
+        let InboundEvent::Events(changes) = ctx.events(None)? else { return Ok(Next::Exit(0)) };
+        let changes = changes.iter().filter(|it| !matches!(it, WatchEvent::Deleted(_)));
+        self.print_each(
+            ctx,
+            &self.of_wanted_types(changes.filter_map(WatchEvent::object).collect()),
+        )?;
+        Ok(Next::Again)
+    }
+
+    /// Prints events as a watch does: without a surrounding list, and with the headers only once.
+    fn print_each(&mut self, ctx: &mut Ctx<'_>, events: &[Value]) -> Flow<()> {
+        if !self.format.is_human() {
+            for event in events {
+                ctx.print(self.format.print_typed(event)?);
+            }
+        } else if !events.is_empty() {
+            ctx.print(self.table(ctx, events));
+            self.with_headers = false;
+        }
+        Ok(())
     }
 
     fn table(&self, ctx: &Ctx<'_>, events: &[Value]) -> Text {

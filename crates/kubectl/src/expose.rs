@@ -5,7 +5,7 @@
 use super::command::{Command, Invocation};
 use super::error::Error;
 use super::flags::Flag;
-use super::last_applied::record_change_cause;
+use super::last_applied::{annotated, record_change_cause};
 use super::options::{self, DryRun};
 use super::output::{self, Format};
 use super::resources::{self, FindOptions};
@@ -135,7 +135,8 @@ impl Expose {
             ("status", Value::map([("loadBalancer", Fields::new().into())])),
         ]);
         record_change_cause(&mut service, self.invocation.change_cause().as_ref());
-        apply_overrides(flags, Resource::SERVICES, service)
+        let service = apply_overrides(flags, Resource::SERVICES, service)?;
+        Ok(if flags.is_on("save-config") { annotated(&service) } else { service })
     }
 
     /// Sets the Service's type, IP addresses and session affinity from the flags.

@@ -3,7 +3,7 @@
 //! Models cli-runtime/pkg/genericclioptions/config_flags.go: the user, the server and the
 //! namespace.
 
-use super::config::KubeConfig;
+use super::config::{KubeConfig, get_or_insert};
 use super::error::Error;
 use super::flags::{Flag, FlagKind, Flags};
 use super::process::ProcessSpec;
@@ -12,8 +12,7 @@ use orrery_api::rpc::{BEARER, Subject};
 use orrery_api::{Str, quote};
 use orrery_sim::{Address, Duration};
 
-/// The flags every command accepts. Those for certificate files, caching and logging have no
-/// effect; certificates are read only from the kubeconfig.
+/// The flags every command accepts.
 pub const FLAGS: &[Flag] = &[
     Flag::text("namespace", "The namespace to use.").short('n'),
     Flag::text("context", "The context of the kubeconfig to use."),
@@ -70,6 +69,10 @@ pub struct Globals {
     pub tls_error: Option<Str>,
     /// The timeout of a single request; `None` waits forever.
     pub request_timeout: Option<Duration>,
+    /// The value of `-v`.
+    pub verbosity: i64,
+    /// Whether a warning makes the command fail once it has run.
+    pub warnings_as_errors: bool,
 }
 
 /// The server URL used when none is configured.
@@ -141,6 +144,8 @@ impl Globals {
             namespace_given: flags.is_given("namespace"),
             address: servers.iter().find(|(url, _)| *url == server).map(|(_, at)| *at),
             request_timeout: request_timeout(flags.text("request-timeout"))?,
+            verbosity: flags.int("v"),
+            warnings_as_errors: flags.is_on("warnings-as-errors"),
             namespace,
             user,
             server,
@@ -160,17 +165,40 @@ impl Globals {
         start: &ProcessSpec,
     ) -> Result<(), Error> {
         let files = &start.files;
-        if flags.text("token").is_empty()
-            && let Some((user, groups)) = tls::identity(&self.user, config, files, files.now)
-        {
-            (self.user, self.groups) = (user, groups);
-        }
         let flag_value = |flag: &str| {
             Some(flags.text(flag)).filter(|it| !it.is_empty() && !flags.is_local(flag))
         };
         let context = flag_value("context").unwrap_or(&config.current_context);
         let named = config.context(context).map(|context| context.text("cluster"));
         let cluster = flag_value("cluster").or(named).unwrap_or_default();
+        let mut config = config.clone();
+        for (field, what) in [
+            ("certificate-authority", "certificate-authority"),
+            ("client-certificate", "client-cert"),
+            ("client-key", "client-key"),
+        ] {
+            let Some(path) = flag_value(field) else { continue };
+            let (all, name) = match field {
+                "certificate-authority" => (&mut config.clusters, cluster),
+                _ => (&mut config.users, self.user.as_str()),
+            };
+            if files.get(path).is_none() {
+                let path = files.path(path);
+                return Err(Error::plain(format!(
+                    "unable to read {what} {path} for {name} due to open {path}: no such file or \
+                     directory"
+                )));
+            }
+            let fields = &mut get_or_insert(all, name).0.fields;
+            fields.remove(&format!("{field}-data"));
+            fields.insert(field, path.into());
+        }
+        let config = &config;
+        if flags.text("token").is_empty()
+            && let Some((user, groups)) = tls::identity(&self.user, config, files, files.now)
+        {
+            (self.user, self.groups) = (user, groups);
+        }
         if !tls::is_ca_parsable(cluster, config, files) {
             let reason = "unable to load root certificates: unable to parse bytes as PEM block";
             return Err(Error::plain(reason));

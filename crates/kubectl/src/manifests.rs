@@ -4,6 +4,7 @@
 //! every object needs. Validation of field values is left to the server.
 
 use super::command::{self, ResolvedCommand};
+use super::create::unstored;
 use super::error::Error;
 use super::flags::Flags;
 use super::kustomize;
@@ -262,10 +263,13 @@ fn resource_of(api_version: &str, kind: &str, env: &CommandEnv) -> Option<Resour
     let is_match = |r: &Resource| r.info().kind == kind && r.api_version() == api_version;
     let exact =
         exact.or_else(|| env.custom_resources().map(|served| served.resource).find(is_match));
-    exact.or_else(|| {
-        let is_lowercase_match = |resource: &Resource| resource.info().kind.to_lowercase() == kind;
-        Resource::all().find(|r| is_lowercase_match(r) && r.api_version() == api_version)
-    })
+    exact
+        .or_else(|| {
+            let is_lowercase_match =
+                |resource: &Resource| resource.info().kind.to_lowercase() == kind;
+            Resource::all().find(|r| is_lowercase_match(r) && r.api_version() == api_version)
+        })
+        .or_else(|| unstored::resource_of(api_version, kind))
 }
 
 /// Checks that a value decodes as an object. Models ParamVerifyingSchema and the decoder that

@@ -18,6 +18,7 @@ use super::rediscover::Rediscover;
 use super::step::{CommandEnv, Ctx, InboundEvent, LocalListener, Next, Reply, Stop, WaitFor};
 use super::task::{Local, Task};
 use super::tty::TtySession;
+use super::{support, verbosity};
 use orrery_api::rpc::{Call, ToClient};
 use orrery_api::{Connect, List, Served, Str};
 use orrery_cli_runtime::files::Files;
@@ -312,7 +313,12 @@ impl Process {
                 Ok(Next::Exit(code)) => {
                     self.config = outcome.config;
                     step.exec = outcome.exec;
-                    step.exit = Some(code);
+                    let count = outcome.warned.len();
+                    let fails = code == 0 && count > 0 && self.env.globals.warnings_as_errors;
+                    let plural = if count == 1 { "" } else { "s" };
+                    let error = || format!("error: {count} warning{plural} received\n");
+                    step.printed.extend(fails.then(error).map(OutputChunk::err));
+                    step.exit = Some(if fails { 1 } else { code });
                     return;
                 }
                 Err(Stop::Failed(error)) => {
@@ -436,7 +442,9 @@ fn prepare_command(
         invocation.flags.deprecations().iter().map(|note| OutputChunk::err(format!("{note}\n")));
     let mut startup_warnings: Vec<OutputChunk> = startup_warnings.collect();
     let globals = config.and_then(|config| {
+        startup_warnings.extend(support::check(&invocation)?.into_iter().map(OutputChunk::err));
         let mut globals = Globals::of(&invocation.flags, &config, &spec.servers)?;
+        startup_warnings.extend(verbosity::preamble(&invocation.flags, &spec.files));
         globals.tls_handshake(&invocation.flags, &config, spec)?;
         Ok(globals)
     });

@@ -58,6 +58,7 @@ pub struct Replace {
     dry_run: DryRun,
     validation: FieldValidation,
     save_config: bool,
+    part: Part,
     /// The options for deleting each object first; `None` without `--force`.
     force_delete: Option<DeleteOptions>,
     timeout: Duration,
@@ -100,6 +101,10 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
         dry_run: DryRun::of(flags)?,
         validation,
         save_config: flags.is_on("save-config"),
+        part: options::subresource(flags).map_err(|other| {
+            let hint = "Must be one of [status scale resize]";
+            Error::plain(format!("invalid subresource value: \"{other}\". {hint}"))
+        })?,
         force_delete: force.then(|| DeleteOptions {
             propagation: Some(propagation),
             grace_period_seconds: (grace >= 0).then_some(grace),
@@ -145,7 +150,7 @@ impl Replace {
                 *version = current.revision.to_string().into();
             }
             let body = Payload::Text(value);
-            let call = Call::Update { resource, key: key.clone(), part: Part::Main, body };
+            let call = Call::Update { resource, key: key.clone(), part: self.part, body };
             let request_options =
                 RequestOptions { validation: self.validation, ..self.dry_run.request_options() };
             value = match ctx

@@ -10,11 +10,12 @@
 use std::sync::{Arc, OnceLock};
 
 use super::config::KubeConfig;
+use super::create::unstored;
 use super::error::{Error, Unreachable};
 use super::exec::Exec;
 use super::globals::Globals;
 use super::manifests::Download;
-use super::url;
+use super::{url, verbosity};
 use orrery_api::rpc::{
     Call, FieldValidation, Part, Request, Response, ResponseBody, Selection, Table, WatchEvent,
 };
@@ -321,6 +322,9 @@ impl<'a> Ctx<'a> {
         call: Call,
         options: RequestOptions,
     ) -> Flow<Result<ResponseBody, Error>> {
+        if let Some(post) = unstored::post(&call, options.dry_run) {
+            return Ok(self.request(post, options)?.and_then(unstored::decode));
+        }
         let globals = &self.env.globals;
         let unreachable = |timed_out| {
             let (verb, url) = (url::verb(&call), url::of(&globals.server, &call));
@@ -342,7 +346,14 @@ impl<'a> Ctx<'a> {
             field_validation: options.validation,
             as_table: options.as_table,
         };
-        match self.next_reply(WaitFor::ApiResponse(Arc::new(request)))? {
+        let (request, sent) = (Arc::new(request), self.now);
+        let reply = self.next_reply(WaitFor::ApiResponse(request.clone()))?;
+        if globals.verbosity >= verbosity::REQUESTS {
+            let response = if let Reply::ApiResponse(it) = &reply { Some(&**it) } else { None };
+            let received = (response, self.now);
+            self.eprint(verbosity::response_line(&globals.server, (&request, sent), received));
+        }
+        match reply {
             Reply::ApiResponse(response) => {
                 response.warnings.iter().for_each(|warning| self.warn(warning));
                 Ok(response.result.clone().map_err(Error::from))

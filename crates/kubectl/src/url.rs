@@ -3,7 +3,7 @@
 //! Models client-go/rest/request.go. Simulated requests are typed calls, so URLs are built only for
 //! display.
 
-use orrery_api::rpc::{Call, Part, Review};
+use orrery_api::rpc::{Call, Part, Review, Selection};
 
 /// Returns the HTTP method as Go's net/http spells it in errors.
 pub fn verb(call: &Call) -> &'static str {
@@ -59,17 +59,34 @@ pub fn of(server: &str, call: &Call) -> String {
             return format!("{server}{}", request.path);
         }
         Call::Http(request) => return format!("{server}{}?{}", request.path, request.query),
-        Call::List(_) => url.push_str("?limit=500"),
-        Call::Watch { .. } => url.push_str("?watch=true"),
+        Call::List(selection) => url += &format!("?{}limit=500", selectors(selection)),
+        Call::Watch { selection, .. } => url += &format!("?{}watch=true", selectors(selection)),
         _ => {}
     }
     url
 }
 
+/// Returns the query parameters of a selection's selectors, each followed by `&`.
+fn selectors(selection: &Selection) -> String {
+    let mut query = String::new();
+    for (name, text) in
+        [("field", selection.fields.to_string()), ("label", selection.labels.to_string())]
+    {
+        let escape = |byte: u8| match byte {
+            b' ' => "+".to_owned(),
+            _ if byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte) => char::from(byte).into(),
+            _ => format!("%{byte:02X}"),
+        };
+        if !text.is_empty() {
+            query += &format!("{name}Selector={}&", text.bytes().map(escape).collect::<String>());
+        }
+    }
+    query
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use orrery_api::rpc::Selection;
     use orrery_api::{Key, Resource};
 
     #[test]

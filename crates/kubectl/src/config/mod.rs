@@ -135,7 +135,10 @@ impl KubeConfig {
 }
 
 /// Finds or inserts the entry `name`. Also returns whether it already existed.
-fn get_or_insert<'a>(all: &'a mut Vec<NamedEntry>, name: &str) -> (&'a mut NamedEntry, bool) {
+pub(crate) fn get_or_insert<'a>(
+    all: &'a mut Vec<NamedEntry>,
+    name: &str,
+) -> (&'a mut NamedEntry, bool) {
     let (at, existed) = match all.binary_search_by(|entry| entry.name.as_str().cmp(name)) {
         Ok(at) => (at, true),
         Err(at) => {

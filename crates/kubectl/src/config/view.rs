@@ -1,11 +1,13 @@
 //! `kubectl config view`. Models kubectl/pkg/cmd/config/view.go.
 
 use crate::command::{Command, Invocation};
+use crate::create::data::read_file;
 use crate::error::Error;
 use crate::flags::Flag;
 use crate::output::{self, Format};
 use crate::step::{CommandEnv, Next};
 use crate::task::{Local, Task};
+use orrery_api::base64;
 
 pub const COMMAND: Command = Command {
     path: "config view",
@@ -33,7 +35,7 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     if !flags.is_on("merge") && flags.text("kubeconfig").is_empty() {
         return Err(Error::plain("if merge==false a precise file must be specified"));
     }
-    let config = if flags.is_on("minify") {
+    let mut config = if flags.is_on("minify") {
         let context_name = match flags.text("context") {
             "" => env.config.current_context.as_str(),
             name => name,
@@ -48,7 +50,17 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     } else {
         (*env.config).clone()
     };
+    if flags.is_on("flatten") {
+        for entry in config.clusters.iter_mut().chain(&mut config.users) {
+            for field in ["certificate-authority", "client-certificate", "client-key"] {
+                let Some(path) = entry.fields.remove(field) else { continue };
+                let data = base64::encode(read_file(env, path.text())?.as_bytes());
+                entry.fields.insert(format!("{field}-data"), data.into());
+            }
+        }
+    }
+    let is_raw = flags.is_on("raw") || flags.is_on("flatten");
     let format = Format::of(flags, output::OPERATION_FORMATS)?;
-    let text = format.print_typed(&config.to_value(flags.is_on("raw")))?;
+    let text = format.print_typed(&config.to_value(is_raw))?;
     Ok(Local::print(text, Next::Exit(0)))
 }

@@ -8,9 +8,8 @@ use crate::error::Error;
 use crate::flags::Flag;
 use crate::step::CommandEnv;
 use crate::task::Task;
-use crate::{options, output};
-use orrery_api::labels::Selector;
-use orrery_api::{Fields, Resource, Str, Value};
+use crate::{label_selector, options, output};
+use orrery_api::{Resource, Value};
 
 pub const COMMAND: Command = Command {
     path: "create poddisruptionbudget",
@@ -54,10 +53,7 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     if digits.is_empty() || !digits.bytes().all(|b| b.is_ascii_digit()) {
         return Err(Error::plain(format!("invalid format specified for {flag}")));
     }
-    Selector::parse(labels).map_err(|error| Error::plain(error.to_string()))?;
-    let pairs = labels.split(',').filter_map(|label| label.split_once('='));
-    let labels: Fields =
-        pairs.map(|(key, value)| (Str::from(key), value.trim_start_matches('=').into())).collect();
+    let selector = label_selector::parse(labels)?;
     let amount = match amount.parse() {
         Ok(number) => Value::Int(number),
         Err(_) => amount.into(),
@@ -65,13 +61,7 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let counts = ["currentHealthy", "desiredHealthy", "disruptionsAllowed", "expectedPods"];
     let value = Value::map([
         ("metadata", generator::metadata_with_name(name)),
-        (
-            "spec",
-            Value::map([
-                (field, amount),
-                ("selector", Value::map([("matchLabels", labels.into())])),
-            ]),
-        ),
+        ("spec", Value::map([(field, amount), ("selector", selector)])),
         ("status", Value::map(counts.map(|count| (count, Value::Int(0))))),
     ]);
     let error_prefix = Some("failed to create poddisruptionbudgets: ");

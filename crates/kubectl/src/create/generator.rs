@@ -115,6 +115,7 @@ pub fn build_task(
         dry_run,
         validation: FieldValidation::Strict,
         save_config: flags.is_on("save-config"),
+        cause: invocation.change_cause(),
         error_prefix,
         warnings: Vec::new(),
         printed: false,

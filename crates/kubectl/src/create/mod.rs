@@ -20,6 +20,7 @@ pub mod secret;
 pub mod service;
 pub mod service_account;
 pub mod token;
+pub(crate) mod unstored;
 
 use super::command::{Command, Invocation};
 use super::error::Error;
@@ -34,7 +35,7 @@ use super::resources::{self, FindOptions, Target};
 use super::step::{self, CommandEnv, Ctx, Flow, Next, RequestOptions};
 use super::task::Task;
 use orrery_api::rpc::{Call, FieldValidation};
-use orrery_api::{List, Value};
+use orrery_api::{List, Str, Value};
 
 pub const COMMAND: Command = Command {
     path: "create",
@@ -70,6 +71,8 @@ pub struct Create {
     dry_run: DryRun,
     validation: FieldValidation,
     save_config: bool,
+    /// The change-cause annotation from `--record`.
+    cause: Option<Str>,
     /// The error prefix for generated objects, which have no source file to name.
     error_prefix: Option<&'static str>,
     /// Warnings to print before the first object.
@@ -107,6 +110,7 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
         dry_run: DryRun::of(flags)?,
         validation,
         save_config: flags.is_on("save-config"),
+        cause: invocation.change_cause(),
         error_prefix: None,
         warnings: Vec::new(),
         printed: false,
@@ -161,11 +165,12 @@ impl Create {
         // has one.
         const LAST_APPLIED_PATH: [&str; 3] =
             ["metadata", "annotations", last_applied::LAST_APPLIED];
-        let value = match self.save_config || !manifest.value.at_path(&LAST_APPLIED_PATH).is_null()
-        {
-            true => last_applied::annotated(&manifest.value),
-            false => manifest.value.clone(),
-        };
+        let mut value =
+            match self.save_config || !manifest.value.at_path(&LAST_APPLIED_PATH).is_null() {
+                true => last_applied::annotated(&manifest.value),
+                false => manifest.value.clone(),
+            };
+        last_applied::record_change_cause(&mut value, self.cause.as_ref());
         if self.dry_run == DryRun::Client {
             return self.report(ctx, manifest, value).map(Ok);
         }
@@ -195,7 +200,11 @@ impl Create {
         }
         if self.format.is_human() {
             let key = manifest.key_of(&object);
-            let named = output::name_link(manifest.resource, &key);
+            let named = match object.at("kind").text() {
+                // The response to a Binding.
+                "Status" => "status/<unknown>".into(),
+                _ => output::name_link(manifest.resource, &key),
+            };
             ctx.println(named.with(format!(" created{}", self.dry_run.suffix())));
             return Ok(());
         }

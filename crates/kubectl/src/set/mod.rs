@@ -17,7 +17,6 @@ use super::pairs;
 use super::resources::{self, FindOptions};
 use super::step::{CommandEnv, Ctx, Flow};
 use super::task::Task;
-use orrery_api::labels::{Operator, Requirement, Selector};
 use orrery_api::rpc::Patch;
 use orrery_api::{Fields, Quantity, Resource, Str, Value, patch, quote};
 use orrery_programs::glob;
@@ -211,36 +210,15 @@ fn selector(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let Some((text, args)) = invocation.args.split_last() else {
         return Err(Error::plain("one selector is required"));
     };
-    let selector = Selector::parse(text).map_err(|error| {
-        let text = quote(text);
-        Error::plain(format!("couldn't parse the selector string {text}: {error}"))
-    })?;
-    let (mut map, mut expressions) = (Fields::new(), Vec::new());
-    for Requirement { key, operator, values } in selector.requirements() {
-        let kind = match operator {
-            Operator::Equals | Operator::DoubleEquals => {
-                map.insert(key.clone(), values.first().cloned().unwrap_or_default().into());
-                continue;
-            }
-            Operator::In => "In",
-            Operator::NotIn => "NotIn",
-            Operator::Exists => "Exists",
-            Operator::DoesNotExist => "DoesNotExist",
-            Operator::NotEquals | Operator::GreaterThan | Operator::LessThan => {
-                let symbol = match operator {
-                    Operator::NotEquals => "!=",
-                    Operator::GreaterThan => "gt",
-                    _ => "lt",
-                };
-                let text = format!("{} is not a valid label selector operator", quote(symbol));
-                return Err(Error::plain(text));
-            }
-        };
-        let values: Vec<&str> = values.iter().map(Str::as_str).collect();
-        expressions.push(format!("{{{key} {kind} [{}]}}", values.join(" ")));
-    }
-    let expressions = expressions.join(" ").into();
-    start_edit(invocation, env, args.to_vec(), SetEdit::Selector(map.into(), expressions))
+    let selector = crate::label_selector::parse(text)?;
+    let format = |it: &Value| {
+        let values: Vec<&str> = it.at("values").items().iter().map(Value::text).collect();
+        format!("{{{} {} [{}]}}", it.at("key").text(), it.at("operator").text(), values.join(" "))
+    };
+    let expressions: Vec<_> = selector.at("matchExpressions").items().iter().map(format).collect();
+    let labels = selector.at("matchLabels").as_map().cloned().unwrap_or_default();
+    let edit = SetEdit::Selector(labels.into(), expressions.join(" ").into());
+    start_edit(invocation, env, args.to_vec(), edit)
 }
 
 impl SetEdit {

@@ -1,0 +1,55 @@
+//! The flags that kubectl accepts and Orrery does not simulate.
+//!
+//! `kubectl.support` lists them. A flag on a table's `continues` line only prints a note; any other
+//! fails the command, which could otherwise do what its user meant to prevent.
+
+use super::command::Invocation;
+use super::error::Error;
+use super::flags;
+use orrery_sim::support::{Support, Table};
+
+const TABLES: &str = include_str!("kubectl.support");
+
+/// Returns the notes about an invocation's flags, or the error for one that fails the command.
+pub fn check(invocation: &Invocation) -> Result<Vec<String>, Error> {
+    let (path, given) = (invocation.path(), &invocation.flags);
+    let mut notes = Vec::new();
+    for flag in flags::all(invocation.command.flags) {
+        // `config set-credentials --username` is not the global flag of that name.
+        let is_shadowed = given.is_local(flag.name) && flags::find(&[], flag.name).is_some();
+        if !given.is_given(flag.name) || given.text(flag.name) == flag.default || is_shadowed {
+            continue;
+        }
+        for table in [Table::of(TABLES, &path), Table::of(TABLES, "kubectl")] {
+            if table.support(flag.name) != Some(Support::NotSimulated) {
+                continue;
+            }
+            let note = format!("{path}: --{} is not simulated", flag.name);
+            if !table.line("continues").is_some_and(|it| it.split(' ').any(|it| it == flag.name)) {
+                return Err(Error::plain(note));
+            }
+            notes.push(note + "\n");
+        }
+    }
+    Ok(notes)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::task::COMMANDS;
+
+    #[test]
+    fn every_listed_flag_exists() {
+        for table in Table::all(TABLES) {
+            let is_listed = |path: &str| {
+                table.name.split('|').any(|it| it == "kubectl" || it == format!("kubectl {path}"))
+            };
+            for entry in table.entries() {
+                let mut commands = COMMANDS.iter().filter(|command| is_listed(command.path));
+                let exists = commands.any(|it| flags::find(it.flags, entry.name()).is_some());
+                assert!(exists, "{} --{}", table.name, entry.name());
+            }
+        }
+    }
+}

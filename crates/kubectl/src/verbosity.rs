@@ -1,0 +1,64 @@
+//! The request log of `kubectl -v=6`.
+//!
+//! Models the debugging round tripper of client-go/transport/round_trippers.go.
+
+use super::config::DEFAULT_PATH;
+use super::flags::Flags;
+use super::url;
+use orrery_api::rpc::{Call, FieldValidation, Request, Response, ResponseBody};
+use orrery_api::{klog, quote};
+use orrery_cli_runtime::files::Files;
+use orrery_cli_runtime::screen::OutputChunk;
+use orrery_programs::net::reason_phrase;
+use orrery_sim::Time;
+
+/// The lowest verbosity at which requests are logged.
+pub const REQUESTS: i64 = 6;
+/// The process ID in log lines.
+const PID: u32 = 4242;
+
+/// Returns the lines that precede the first request.
+pub fn preamble(flags: &Flags, files: &Files) -> Option<OutputChunk> {
+    let verbosity = Some(flags.int("v")).filter(|level| *level >= REQUESTS)?;
+    let path = Some(flags.text("kubeconfig")).filter(|path| !path.is_empty());
+    let text = format!("Config loaded from file:  {}", path.unwrap_or(DEFAULT_PATH));
+    let mut lines = klog::line('I', files.now, PID, "loader.go:407", &text);
+    if verbosity > REQUESTS {
+        lines += "kubectl: the headers and bodies that -v=7 and above add are not simulated\n";
+    }
+    Some(OutputChunk::err(lines))
+}
+
+/// Returns the line for a request to `server`, sent and answered at these times.
+pub fn response_line(
+    server: &str,
+    (request, sent): (&Request, Time),
+    (response, now): (Option<&Response>, Time),
+) -> String {
+    let (call, mut url) = (&request.call, url::of(server, &request.call));
+    if matches!(call, Call::Create { .. } | Call::Update { .. } | Call::Patch { .. }) {
+        let dry_run = if request.dry_run { "dryRun=All&" } else { "" };
+        url += &format!("?{dry_run}fieldManager={}", request.manager);
+        if request.field_validation == FieldValidation::Strict {
+            url += "&fieldValidation=Strict";
+        }
+    }
+    let verb = match call {
+        Call::Http(http) => http.method.to_string(),
+        _ => url::verb(call).to_uppercase(),
+    };
+    let status = response.map_or(String::new(), |response| {
+        let code = match &response.result {
+            Err(status) => status.code,
+            Ok(ResponseBody::Http(http)) => http.code,
+            Ok(_) if verb == "POST" => 201,
+            Ok(_) => 200,
+        };
+        format!("{code} {}", reason_phrase(code))
+    });
+    let (url, milliseconds) = (quote(&url), now.since(sent).as_millis());
+    let text = format!(
+        "\"Response\" verb=\"{verb}\" url={url} status=\"{status}\" milliseconds={milliseconds}"
+    );
+    klog::line('I', now, PID, "round_trippers.go:632", &text)
+}
