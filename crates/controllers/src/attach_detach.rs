@@ -138,8 +138,11 @@ impl Controller for AttachDetach {
             };
         }
         let all = ctx.caches.of(ATTACHMENTS).objects().iter();
+        // Upstream knows only the attachments that it has named itself.
+        let is_own =
+            |it: &&Object| it.name().strip_prefix("csi-").is_some_and(|hash| hash.len() == 64);
         let attachments: Vec<Attachment> =
-            all.filter(|it| volume_of(it) == *key).map(Attachment::of).collect();
+            all.filter(is_own).filter(|it| volume_of(it) == *key).map(Attachment::of).collect();
         let volume = ctx.caches.of(VOLUMES).get(key).cloned();
         let value = volume.as_ref().map(Object::to_value).unwrap_or_default();
         let csi = value.at_path(&["spec", "csi"]).clone();

@@ -8,6 +8,7 @@
 //! Models pkg/controller/volume/persistentvolume/pv_controller.go.
 
 mod claim;
+mod recycler;
 #[cfg(test)]
 mod tests;
 mod volume;
@@ -76,6 +77,9 @@ impl Controller for VolumeBinder {
                 if let Some(claim) = claimed_by(&object.to_value()) {
                     queue.add(Work::Claim(claim));
                 }
+            }
+            Resource::PODS => {
+                recycler::volume_of(object).into_iter().for_each(|it| queue.add(Work::Volume(it)));
             }
             _ => {}
         }

@@ -1,8 +1,11 @@
 //! PersistentVolume sync: updates a volume's phase, and unbinds or reclaims it. Models syncVolume
 //! and reclaimVolume.
 
-use super::{CLAIMS, Ctx, Next, PendingBinderWrite, VOLUMES, Work, claimed_by, write, write_phase};
+use super::{
+    CLAIMS, Ctx, Next, PendingBinderWrite, VOLUMES, Work, claimed_by, recycler, write, write_phase,
+};
 use orrery_api::rpc::{Call, DeleteOptions, Part};
+use orrery_api::types::Pod;
 use orrery_api::volumes::{self, BOUND_BY_CONTROLLER};
 use orrery_api::{Key, Object, Value};
 
@@ -14,6 +17,13 @@ pub fn sync(ctx: &mut Ctx<'_, Work>, key: &Key) -> Next<PendingBinderWrite> {
     let Some(volume) = ctx.caches.of(VOLUMES).get(key).cloned() else { return Next::Done };
     let value = volume.to_value();
     let uid = value.at_path(&["spec", "claimRef", "uid"]).text();
+    if (uid.is_empty() || value.at_path(&["status", "phase"]).text() != "Released")
+        && policy(&value) == "Recycle"
+        && let Some(pod) = ctx.caches.get::<Pod>(&recycler::pod_of(key.name()))
+        && !pod.meta().is_deleting()
+    {
+        return recycler::delete(pod.object());
+    }
     let claim = match claimed_by(&value) {
         Some(claim) if !uid.is_empty() => ctx.caches.of(CLAIMS).get(&claim),
         _ => return write_phase(&volume, "Available", "").unwrap_or(Next::Done),
@@ -75,10 +85,10 @@ fn reclaim(ctx: &mut Ctx<'_, Work>, volume: &Object, value: &Value) -> Next<Pend
         return Next::Done;
     }
     let (reason, error) = match policy(value) {
-        // Upstream scrubs hostPath and NFS volumes with a recycler pod; here they stay Released.
-        "Recycle" if ["hostPath", "nfs"].iter().all(|kind| value.at("spec").at(kind).is_null()) => {
-            ("VolumeFailedRecycle", "No recycler plugin found for the volume!".to_owned())
-        }
+        "Recycle" => match recycle(ctx, volume, value) {
+            Ok(next) => return next,
+            Err(error) => ("VolumeFailedRecycle", error),
+        },
         "Delete" if !is_external => match deletion_error(volume, value) {
             Some(error) => ("VolumeFailedDelete", error),
             None => {
@@ -94,6 +104,37 @@ fn reclaim(ctx: &mut Ctx<'_, Work>, volume: &Object, value: &Value) -> Next<Pend
     };
     ctx.warning(volume, reason, error.clone());
     write_phase(volume, "Failed", &error).unwrap_or(Next::Done)
+}
+
+/// Runs the recycler pod, and unbinds the volume once that has succeeded. Models
+/// recycleVolumeOperation.
+fn recycle(
+    ctx: &mut Ctx<'_, Work>,
+    volume: &Object,
+    value: &Value,
+) -> Result<Next<PendingBinderWrite>, String> {
+    let spec = value.at("spec");
+    let source = ["hostPath", "nfs"].into_iter().find(|kind| !spec.at(kind).is_null());
+    let source = source.ok_or("No recycler plugin found for the volume!")?;
+    let Some(pod) = ctx.caches.get::<Pod>(&recycler::pod_of(volume.name())) else {
+        return Ok(recycler::create(volume.name(), spec, source));
+    };
+    match (pod.status.phase.as_str(), pod.status.message.as_str()) {
+        _ if pod.meta().is_deleting() => Ok(Next::Done),
+        ("Succeeded", _) => {
+            ctx.normal(volume, "VolumeRecycled", "Volume recycled");
+            Ok(unbind(volume, value.clone()))
+        }
+        ("Failed", message) => {
+            let message = if message.is_empty() {
+                "pod failed, pod.Status.Message unknown."
+            } else {
+                message
+            };
+            Err(format!("Recycle failed: failed to recycle volume: {message}"))
+        }
+        _ => Ok(Next::Done),
+    }
 }
 
 /// Returns the error message if no deleter plugin can delete the volume.
