@@ -57,6 +57,7 @@ installed! {
     Snapshotter(csi::Snapshotter) "sig-storage/csi-snapshotter",
     LocalPath(local_path::LocalPathProvisioner) "local-path-provisioner",
     Autoscaler(cloud::Autoscaler) "cluster-autoscaler",
+    Scheduler(crate::scheduler::SecondScheduler) "kube-scheduler",
     Collector(fluent_bit::FluentBit) "fluent/fluent-bit",
     CloudNodes(cloud::CloudNodeController) "cloud-controller-manager",
     CloudLifecycle(cloud::CloudNodeLifecycleController) "cloud-controller-manager",
@@ -64,13 +65,14 @@ installed! {
     CloudBalancers(cloud::ServiceController) "cloud-controller-manager",
 }
 
-/// Returns whether an image runs a simulated add-on.
+/// Returns whether an image runs a simulated add-on. kube-scheduler is one only where
+/// [`crate::second_scheduler`] says so.
 pub fn is_known(image: &str) -> bool {
-    known(image).is_some()
+    known(image).is_some_and(|repository| repository != crate::scheduler::REPOSITORY)
 }
 
 /// Returns the entry of `REPOSITORIES` that matches an image, ignoring registry, tag and digest.
-fn known(image: &str) -> Option<&'static str> {
+pub fn known(image: &str) -> Option<&'static str> {
     let image = image.split('@').next().unwrap_or_default();
     let tag = image.rfind(':').filter(|at| !image[*at..].contains('/'));
     let repository = &image[..tag.unwrap_or(image.len())];

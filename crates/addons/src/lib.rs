@@ -33,6 +33,7 @@ mod nginx;
 mod program;
 mod record;
 mod runner;
+mod scheduler;
 mod verdict;
 
 pub use caches::Caches;
@@ -41,4 +42,5 @@ pub use installed::{REPOSITORIES, is_known};
 pub use machine::{AddonEffect, Addons, FIRST_PROXY_REQUEST, Input, Out, Timer, Wake};
 pub use program::{Enqueuer, HttpReply, Program, ProgramContext, ReconcileContext, WorkItem};
 pub use record::{Record, RecordKind};
+pub use scheduler::second_scheduler;
 pub use verdict::RoutingVerdict;

@@ -8,7 +8,7 @@ use super::super::{Cluster, Sink};
 use super::proxies::is_proxy;
 use orrery_addons::{self as addons, AddonEffect, Input, ProgramContext};
 use orrery_api::rpc::ToNode;
-use orrery_api::{Connect, Key};
+use orrery_api::{Connect, Key, Resource};
 use orrery_kubelet::{self as kubelet, ContainerEvent};
 use orrery_sim::{HostId, RecordId};
 
@@ -24,7 +24,7 @@ impl Cluster {
                     let Some(image) = ctx.manifest().map(|it| it.image.clone()) else { continue };
                     if is_proxy(&image) {
                         self.on_proxy_started(host, ctx.pod.uid(), record, sink);
-                    } else if addons::is_known(&image) {
+                    } else if let Some(ctx) = self.addon_context(ctx, &image) {
                         self.start(Component::Addons(host), record, sink);
                         self.run_addons(host, Input::ContainerStarted(ctx), record, sink);
                     }
@@ -41,6 +41,15 @@ impl Cluster {
                     }
                 }
             }
+        }
+    }
+
+    /// Returns the context for a container's add-on programs, if it has any.
+    fn addon_context(&self, ctx: ProgramContext, image: &str) -> Option<ProgramContext> {
+        match addons::is_known(image) {
+            true => Some(ctx),
+            false if !image.contains("kube-scheduler") => None,
+            false => addons::second_scheduler(&ctx, self.collection(Resource::CONFIGMAPS)),
         }
     }
 

@@ -1,8 +1,7 @@
 //! The default plugins, in execution order.
 //!
 //! Models pkg/scheduler/apis/config/v1/default_plugins.go. Each plugin's module declares its
-//! extension points. VolumeZone and NodeDeclaredFeatures are omitted, because simulated volumes
-//! have zones only through node affinity and simulated nodes declare no features.
+//! extension points. NodeDeclaredFeatures is omitted, because simulated nodes declare no features.
 
 mod balanced_allocation;
 mod default_binder;
@@ -25,13 +24,14 @@ mod taint_toleration;
 pub(super) mod testing;
 mod volume_binding;
 mod volume_restrictions;
+mod volume_zone;
 
 use super::framework::{Framework, Plugin};
 
 /// The default profile: every plugin with its score weight.
 pub const DEFAULT: Framework = Framework::new(&PLUGINS);
 
-static PLUGINS: [(&dyn Plugin, i64); 18] = [
+static PLUGINS: [(&dyn Plugin, i64); 19] = [
     (&scheduling_gates::SchedulingGates, 0),
     (&priority_sort::PrioritySort, 0),
     (&node_unschedulable::NodeUnschedulable, 0),
@@ -43,6 +43,7 @@ static PLUGINS: [(&dyn Plugin, i64); 18] = [
     (&volume_restrictions::VolumeRestrictions, 0),
     (&node_volume_limits::NodeVolumeLimits, 0),
     (&volume_binding::VolumeBinding, 0),
+    (&volume_zone::VolumeZone, 0),
     (&pod_topology_spread::PodTopologySpread, 2),
     (&inter_pod_affinity::InterPodAffinity, 2),
     (&dynamic_resources::DynamicResources, 2),
