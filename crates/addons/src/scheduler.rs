@@ -1,7 +1,7 @@
 //! A second kube-scheduler in a pod, which places the pods that name one of its profiles.
 //!
-//! Models cmd/kube-scheduler with the default plugins. Departure: it holds no Lease, so each replica
-//! schedules; one that would wait for the Lease of the cluster's own scheduler does nothing.
+//! Models cmd/kube-scheduler with the default plugins. Departure: it holds no Lease, so each
+//! replica schedules; one that would wait for the Lease of the first scheduler does nothing.
 
 use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Patch, Selection};

@@ -1,7 +1,6 @@
 //! The flags that kubectl accepts and Orrery does not simulate.
 //!
-//! `kubectl.support` lists them. A flag on a table's `continues` line only prints a note; any other
-//! fails the command, which could otherwise do what its user meant to prevent.
+//! `kubectl.support` lists them. Most only print a note.
 
 use super::command::Invocation;
 use super::error::Error;
@@ -9,6 +8,9 @@ use super::flags;
 use orrery_sim::support::{Support, Table};
 
 const TABLES: &str = include_str!("kubectl.support");
+/// The flags that fail the command, because without them it would do something else altogether.
+const REFUSED: &str = "accept-paths api-prefix edit interactive password prune prune-allowlist \
+    reject-methods reject-paths resource-version username www";
 
 /// Returns the notes about an invocation's flags, or the error for one that fails the command.
 pub fn check(invocation: &Invocation) -> Result<Vec<String>, Error> {
@@ -25,7 +27,7 @@ pub fn check(invocation: &Invocation) -> Result<Vec<String>, Error> {
                 continue;
             }
             let note = format!("{path}: --{} is not simulated", flag.name);
-            if !table.line("continues").is_some_and(|it| it.split(' ').any(|it| it == flag.name)) {
+            if REFUSED.split(' ').any(|name| name == flag.name) {
                 return Err(Error::plain(note));
             }
             notes.push(note + "\n");
