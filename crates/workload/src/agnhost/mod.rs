@@ -5,6 +5,7 @@
 mod guestbook;
 mod netexec;
 mod relay;
+mod webhook;
 
 pub use relay::Relay;
 
@@ -24,8 +25,8 @@ const SUPPORT: &str = include_str!("servers.support");
 /// The time after which the `liveness` server reports that it is unhealthy.
 const HEALTHY_FOR: Duration = Duration::from_secs(10);
 /// The subcommands that exist and are not simulated.
-const OTHER_COMMANDS: &str = "audit-proxy connect crd-conversion-webhook fake-gitserver net \
-    port-forward-tester stress webhook";
+const OTHER_COMMANDS: &str = "audit-proxy connect fake-gitserver net \
+    port-forward-tester stress";
 /// The subcommands that listen, each with the flag of its port and the default.
 const SERVERS: [(&str, &str, &str); 8] = [
     ("grpc-health-checking", "port", "5000"),
@@ -51,6 +52,8 @@ pub fn start(view: &mut View<'_>, args: &[Str]) -> ProgramState {
     let Some(server) = SERVERS.iter().find(|(command, ..)| *command == name) else {
         return match name {
             "" => done(0, "Usage:\n  app [command]\n"),
+            "webhook" => webhook::start(view, "webhook", args),
+            "crd-conversion-webhook" => webhook::start(view, "crd-conversion-webhook", args),
             "pause" => {
                 view.print(Stream::Out, "Paused\n");
                 runs(2)
@@ -163,6 +166,9 @@ pub fn respond(
     Reply::Ready(match (command, request.path.as_str()) {
         ("netexec", _) => return netexec::respond(view, listener.port, request, client),
         ("guestbook", _) => return guestbook::respond(view, request),
+        ("webhook" | "crd-conversion-webhook", _) => {
+            return webhook::respond(view, command, request);
+        }
         ("porter", _) => porter(view, listener, request),
         ("serve-hostname", _) => {
             let kind = [STREAM, DATAGRAM].into_iter().find(|kind| request.method == *kind);

@@ -14,7 +14,7 @@ use crate::http::{Reply, log_access, plain};
 use crate::view::View;
 use orrery_api::{HttpRequest, HttpResponse, Str};
 use orrery_programs::net::{Fetch, NetRequest, NetResult};
-use orrery_sim::{Duration, VecMap};
+use orrery_sim::{Duration, Time, VecMap};
 
 /// The process ID of a call that a server makes while no process waits for it.
 pub const NO_PROCESS: u32 = 0;
@@ -31,8 +31,9 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 pub struct ServerCalls {
     /// The calls in flight by number, each with the attempt of the container that made it.
     calls: VecMap<u64, (u32, ServerCall)>,
-    /// The responses that their clients have not taken yet, by reply ID.
-    replies: VecMap<u32, HttpResponse>,
+    /// The responses that their clients have not taken yet, by reply ID, each with the time
+    /// from which it can be taken.
+    replies: VecMap<u32, (Time, HttpResponse)>,
     /// The processes of this pod that wait for a reply, by reply ID.
     waiting: VecMap<u32, Call>,
     last_reply: u32,
@@ -63,16 +64,22 @@ impl ServerCalls {
             let ip = call.ip.unwrap_or(Ipv4Addr::LOCALHOST);
             return Some((call, NetResult::Response(ip, response.into())));
         }
-        self.replies.insert(reply, response);
-        if self.replies.len() > PENDING_MAX {
-            self.replies.pop_first();
-        }
+        self.keep(reply, Time::default(), response);
         None
     }
 
+    /// Keeps a response for its client to take, from `due` on.
+    pub fn keep(&mut self, reply: u32, due: Time, response: HttpResponse) {
+        self.replies.insert(reply, (due, response));
+        if self.replies.len() > PENDING_MAX {
+            self.replies.pop_first();
+        }
+    }
+
     /// Takes a response that has arrived.
-    pub fn take_reply(&mut self, id: u32) -> Option<HttpResponse> {
-        self.replies.remove(&id)
+    pub fn take_reply(&mut self, id: u32, now: Time) -> Option<HttpResponse> {
+        self.replies.get(&id).filter(|(due, _)| *due <= now)?;
+        self.replies.remove(&id).map(|(_, response)| response)
     }
 
     /// Records that a process of this pod waits for a reply.

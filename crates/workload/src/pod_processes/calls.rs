@@ -32,7 +32,7 @@ impl PodProcesses {
 
     /// Takes the response to a request for which [`crate::serve`] returned a pending reply.
     pub fn take_reply(&mut self, id: u32) -> Option<HttpResponse> {
-        self.calls.servers.take_reply(id)
+        self.calls.servers.take_reply(id, self.now)
     }
 
     /// Delivers the result of a call, if its process is still waiting for it.
