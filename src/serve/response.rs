@@ -5,12 +5,13 @@ use std::pin::Pin;
 use std::task::{Context, Poll};
 
 use hyper::body::{Body, Bytes, Frame, SizeHint};
-use hyper::header::{CONTENT_TYPE, HeaderValue, LOCATION, RETRY_AFTER, WARNING};
+use hyper::header::{CONTENT_TYPE, HeaderName, HeaderValue, LOCATION, RETRY_AFTER, WARNING};
 use hyper::{Response, StatusCode};
 use tokio::sync::mpsc::Receiver;
 
 use super::bridge::ResponseChunk;
 use orrery_api::HttpResponse;
+use orrery_api::bytes::from_text;
 
 pub enum ResponseBody {
     /// A complete body; `None` once it has been sent.
@@ -31,7 +32,7 @@ impl Body for ResponseBody {
             Self::Full(bytes) => Poll::Ready(bytes.take().map(|bytes| Ok(Frame::data(bytes)))),
             Self::Streamed(chunks) => chunks.poll_recv(cx).map(|chunk| match chunk {
                 Some(ResponseChunk::Frames(text)) => {
-                    Some(Ok(Frame::data(text.as_bytes().to_vec().into())))
+                    Some(Ok(Frame::data(from_text(&text).into_owned().into())))
                 }
                 Some(ResponseChunk::End | ResponseChunk::Response(_)) => None,
                 // The simulated connection was cut, so the real one is reset.
@@ -68,7 +69,7 @@ pub fn from_simulated(
 ) -> Response<ResponseBody> {
     let body = match simulated.streams {
         true => ResponseBody::Streamed(chunks),
-        false => ResponseBody::Full(Some(Bytes::copy_from_slice(simulated.body.as_bytes()))),
+        false => ResponseBody::Full(Some(Bytes::copy_from_slice(&from_text(&simulated.body)))),
     };
     let mut response = Response::new(body);
     *response.status_mut() =
@@ -81,6 +82,16 @@ pub fn from_simulated(
     }
     let location = HeaderValue::from_str(&simulated.location).ok().filter(|it| !it.is_empty());
     headers.extend(location.map(|location| (LOCATION, location)));
+    for (name, value) in &simulated.headers {
+        // hyper frames the body itself.
+        let is_framing = ["content-length", "transfer-encoding", "connection"]
+            .contains(&name.to_lowercase().as_str());
+        if let (Ok(name), Ok(value), false) =
+            (name.parse::<HeaderName>(), value.parse(), is_framing)
+        {
+            headers.append(name, value);
+        }
+    }
     for warning in simulated.warnings.iter() {
         // Warnings are quoted strings, and a header cannot hold control characters.
         let quoted = warning.replace('\\', "\\\\").replace('"', "\\\"");

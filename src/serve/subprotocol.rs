@@ -4,13 +4,14 @@
 //! Models k8s.io/streaming/pkg/httpstream/wsstream, cri-streaming's websocket.go of remotecommand
 //! and portforward, and apiserver/pkg/util/proxy/streamtranslator.go. In the simulation a message
 //! is a string that starts with its channel number. Port-forward bytes are stored as the characters
-//! with the same code points.
+//! with the same code points, and all others as [`orrery_api::bytes`] stores them.
 
 use hyper::StatusCode;
 use tokio_tungstenite::tungstenite::Message;
 
 use super::spdy;
 use orrery_api::base64;
+use orrery_api::bytes::{from_text, to_text};
 use orrery_api::channel::{ERROR, STDERR, STDOUT};
 use orrery_manifest as manifest;
 
@@ -115,7 +116,7 @@ impl Subprotocol {
     pub fn encode(&self, text: &str) -> Vec<Message> {
         match self.kind {
             StreamKind::Watch => text.split_inclusive('\n').map(Message::text).collect(),
-            StreamKind::Log => vec![self.frame(text.as_bytes().to_vec())],
+            StreamKind::Log => vec![self.frame(from_text(text).into())],
             StreamKind::Exec(_) if text.starts_with(ERROR) && !self.protocol.starts_with('v') => {
                 // Before v4 the error channel carries no `Status`, only the message of a failure.
                 let status = manifest::parse_json(&text[1..]).unwrap_or_default();
@@ -123,7 +124,7 @@ impl Subprotocol {
                 let failed = status.at("status").text() != "Success";
                 failed.then(|| self.frame([&[3], reason.as_bytes()].concat())).into_iter().collect()
             }
-            StreamKind::Exec(_) => vec![self.frame(text.as_bytes().to_vec())],
+            StreamKind::Exec(_) => vec![self.frame(from_text(text).into())],
             StreamKind::PortForward => {
                 let bytes = text.chars().map(|c| u8::try_from(c).unwrap_or(b'?'));
                 vec![self.frame(bytes.collect())]
@@ -151,7 +152,7 @@ impl Subprotocol {
         let mut text = String::from(char::from(channel));
         match self.kind {
             StreamKind::PortForward => text.extend(rest.iter().copied().map(char::from)),
-            _ => text.push_str(&String::from_utf8_lossy(rest)),
+            _ => text.push_str(&to_text(rest)),
         }
         Some(text)
     }
@@ -230,6 +231,8 @@ mod tests {
         assert_eq!(decode(EXEC_STDOUT, V5_PROTOCOL, b"\xff\0").as_deref(), Some("\u{ff}\u{0}"));
         assert_eq!(decode(StreamKind::PortForward, "", b"\0\x80").as_deref(), Some("\u{0}\u{80}"));
         assert_eq!(decode(StreamKind::Watch, "", b"x"), None);
+        let binary = decode(EXEC_STDOUT, "", b"\x01\xde\xca\xff").expect("a message");
+        check("", &binary, &[Message::binary(&b"\x01\xde\xca\xff"[..])]);
         let lines = subprotocol(StreamKind::Watch, "").encode("a\nb\n");
         assert_eq!(lines, [Message::text("a\n"), Message::text("b\n")]);
         let kind = StreamKind::from_request("/a/exec", "command=ls&stdout=0&stderr=true");

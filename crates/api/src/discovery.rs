@@ -56,6 +56,18 @@ pub fn all() -> Vec<Entry> {
     objects.chain(virtual_resources).collect()
 }
 
+/// Returns a version's sort key: GA above beta above alpha, then by number. Models
+/// apimachinery/pkg/version CompareKubeAwareVersionStrings.
+pub fn rank(version: &str) -> (u8, u32, u32) {
+    let number = |text: &str| text.parse().unwrap_or(0);
+    let rest = version.trim_start_matches('v');
+    match (rest.split_once("beta"), rest.split_once("alpha")) {
+        (Some((major, minor)), _) => (1, number(major), number(minor)),
+        (None, Some((major, minor))) => (0, number(major), number(minor)),
+        (None, None) => (2, number(rest), 0),
+    }
+}
+
 impl Entry {
     /// Returns the entry for `resource`. For a custom resource it has no subresources or aliases.
     pub fn of(resource: Resource) -> Self {

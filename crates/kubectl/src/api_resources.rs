@@ -158,7 +158,7 @@ fn served_resources(env: &CommandEnv) -> Vec<ApiResource> {
     let mut resources: Vec<ApiResource> = builtin
         .iter()
         .map(ApiResource::from)
-        .chain(env.custom_resources().map(ApiResource::from))
+        .chain(env.preferred_resources().map(ApiResource::from))
         .collect();
     let mut seen: Vec<String> = Vec::new();
     resources.retain(|resource| {

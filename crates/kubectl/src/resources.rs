@@ -273,7 +273,7 @@ fn expand_category(env: &CommandEnv, name: &str) -> Result<Vec<String>, Error> {
         return Err(env.needs_discovery(Error::no_resource(name)));
     }
     let custom =
-        env.custom_resources().filter(|s| s.categories.iter().any(|category| category == name));
+        env.preferred_resources().filter(|s| s.categories.iter().any(|category| category == name));
     for served in custom.map(|served| served.resource.qualified()) {
         if !members.contains(&served) {
             members.push(served);

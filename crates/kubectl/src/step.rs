@@ -16,6 +16,7 @@ use super::exec::Exec;
 use super::globals::Globals;
 use super::manifests::Download;
 use super::{url, verbosity};
+use orrery_api::discovery::rank;
 use orrery_api::rpc::{
     Call, FieldValidation, Part, Request, Response, ResponseBody, Selection, Table, WatchEvent,
 };
@@ -97,7 +98,10 @@ impl CommandEnv {
                 )
             });
         }
-        let find_custom = || self.custom_resources().find(|served| served.is_called(name));
+        let find_custom = || {
+            let mut all = self.preferred_resources().chain(self.custom_resources());
+            all.find(|served| served.is_called(name))
+        };
         built_in
             .or_else(|| find_custom().map(|served| served.resource))
             .ok_or_else(|| self.needs_discovery(Error::no_resource(name)))
@@ -106,6 +110,15 @@ impl CommandEnv {
     /// Returns the custom resources found by discovery.
     pub fn custom_resources(&self) -> impl Iterator<Item = &Served> {
         self.discovered.iter().flat_map(|served| served.iter())
+    }
+
+    /// Returns each custom resource in its highest version only.
+    pub fn preferred_resources(&self) -> impl Iterator<Item = &Served> {
+        self.custom_resources().filter(|served| {
+            let info = served.resource.info();
+            let mut others = self.custom_resources().map(|other| other.resource.info());
+            !others.any(|it| it.storage == info.storage && rank(it.version) > rank(info.version))
+        })
     }
 
     /// Wraps an unknown-resource error so that it triggers discovery, unless discovery has already

@@ -111,20 +111,8 @@ fn versions<'a>(apis: &[GroupVersion<'a>], name: &str) -> Vec<&'a str> {
             versions.push(version);
         }
     }
-    versions.shared_sort_by_key(|version| std::cmp::Reverse(rank(version)));
+    versions.shared_sort_by_key(|version| std::cmp::Reverse(orrery_api::discovery::rank(version)));
     versions
-}
-
-/// Returns a version's sort key: GA above beta above alpha, then by number. Models
-/// apimachinery/pkg/version CompareKubeAwareVersionStrings.
-fn rank(version: &str) -> (u8, u32, u32) {
-    let number = |text: &str| text.parse().unwrap_or(0);
-    let rest = version.trim_start_matches('v');
-    match (rest.split_once("beta"), rest.split_once("alpha")) {
-        (Some((major, minor)), _) => (1, number(major), number(minor)),
-        (None, Some((major, minor))) => (0, number(major), number(minor)),
-        (None, None) => (2, number(rest), 0),
-    }
 }
 
 fn group(apis: &[GroupVersion<'_>], name: &str, head: &str) -> String {

@@ -8,7 +8,8 @@ use crate::error::Error;
 use crate::step::CommandEnv;
 use crate::task::Task;
 use crate::{options, output};
-use orrery_api::{Resource, Value};
+use orrery_api::bytes::from_text;
+use orrery_api::{Resource, Value, base64};
 
 pub const COMMAND: Command = Command {
     path: "create configmap",
@@ -31,8 +32,12 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let name = generator::name(invocation)?;
     let data = data::read(flags, env, data::DataKind::ConfigMap(name))?;
     let mut value = Value::map([("metadata", Value::map([("name", name.into())]))]);
-    if !data.is_empty() {
-        *value.entry("data") = data.into();
+    for (key, text) in data.iter() {
+        let bytes = from_text(text.text());
+        match std::str::from_utf8(&bytes) {
+            Ok(text) => *value.entry_path(&["data", key]) = text.into(),
+            Err(_) => *value.entry_path(&["binaryData", key]) = base64::encode(&bytes).into(),
+        }
     }
     let value = hash::append_if_requested(flags, Resource::CONFIGMAPS, value);
     let error_prefix = Some("failed to create configmap: ");

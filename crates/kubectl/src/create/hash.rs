@@ -33,6 +33,9 @@ fn hash(resource: Resource, value: &Value) -> String {
     if resource == Resource::SECRETS {
         *content.entry("type") = value.at("type").text().into();
     }
+    if !value.at("binaryData").is_null() {
+        *content.entry("binaryData") = value.at("binaryData").clone();
+    }
     digest(&content)
 }
 

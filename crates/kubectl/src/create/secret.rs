@@ -11,6 +11,7 @@ use crate::options;
 use crate::output;
 use crate::step::CommandEnv;
 use crate::task::Task;
+use orrery_api::bytes::from_text;
 use orrery_api::{Fields, Resource, Value, base64};
 
 pub const GENERIC: Command = Command {
@@ -150,7 +151,7 @@ fn create(
     let mut value = Value::map([("metadata", Value::map([("name", name.into())]))]);
     let encoded = data
         .iter()
-        .map(|(key, value)| (key.clone(), Value::from(base64::encode(value.text().as_bytes()))));
+        .map(|(key, value)| (key.clone(), Value::from(base64::encode(&from_text(value.text())))));
     let encoded: Fields = encoded.collect();
     if !encoded.is_empty() {
         *value.entry("data") = encoded.into();

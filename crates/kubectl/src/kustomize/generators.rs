@@ -70,7 +70,7 @@ fn generate(
 
 /// Encodes `text` as base64, splitting long output into lines.
 fn encode_base64(text: &str) -> String {
-    let text = base64::encode(text.as_bytes());
+    let text = base64::encode(&orrery_api::bytes::from_text(text));
     if text.len() < BASE64_LINE_LEN {
         return text;
     }
