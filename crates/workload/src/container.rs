@@ -8,6 +8,7 @@ use super::assumed;
 use super::container_config::ContainerConfig;
 use super::listeners::Listener;
 use super::overrides::Overrides;
+use super::probe_log::HttpProbe;
 use super::usage::{Meter, memory_of};
 use orrery_api::Str;
 use orrery_programs::files::Entry;
@@ -64,6 +65,8 @@ pub struct ContainerInstance {
     pub(super) changes_at: Option<Time>,
     /// The arguments its server was started with.
     pub(super) server_args: Vec<Str>,
+    /// The probes whose requests are still to be logged.
+    pub(super) probes: Vec<HttpProbe>,
     pub meter: Meter,
     /// The channels that have a TTY.
     pub tty_channels: Vec<u32>,
@@ -95,6 +98,7 @@ impl ContainerInstance {
             exit: None,
             changes_at: None,
             server_args: Vec::new(),
+            probes: config.probes.clone(),
             meter: Meter::default(),
             tty_channels: if config.place.has_terminal { vec![0] } else { Vec::new() },
             server_state: Map::new(),
@@ -160,6 +164,7 @@ impl ContainerInstance {
     /// Closes its sockets and cancels its timers, because its processes have ended.
     pub(super) fn shut_down(&mut self) {
         self.listeners.clear();
+        self.probes.clear();
         (self.overridden_listeners, self.exit, self.changes_at) = (None, None, None);
         (self.assumed_ready_at, self.follows_services) = (None, false);
     }

@@ -5,6 +5,7 @@
 use super::assumed::Expectations;
 use super::images::ResolvedImage;
 use super::overrides::Overrides;
+use super::probe_log::HttpProbe;
 use orrery_api::Str;
 use orrery_programs::ProcessEnv;
 use orrery_sim::Time;
@@ -46,6 +47,8 @@ pub struct ContainerConfig {
     pub dropped_capabilities: u64,
     /// On the host's network, the ports on which other pods listened when it started.
     pub host_ports: Option<Vec<u16>>,
+    /// Its HTTP probes, whose requests a web server logs.
+    pub probes: Vec<HttpProbe>,
 }
 
 impl ContainerConfig {

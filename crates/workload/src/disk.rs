@@ -6,6 +6,7 @@
 use std::fmt;
 use std::sync::Arc;
 
+use super::images::ResolvedImage;
 use orrery_api::Str;
 use orrery_programs::files::{Entry, FileKind, FsError, check_limits, resolve_symlinks};
 use orrery_sim::{Map, Time};
@@ -135,6 +136,12 @@ impl Disks {
             let disk = Disk::of_files(files, now);
             self.all.insert(Str::new_static(MACHINE), disk);
         }
+    }
+
+    /// Returns the content of one of the node's files.
+    pub fn machine_file(&mut self, path: &str, now: Time) -> Option<Str> {
+        self.open_machine(now);
+        self.get(MACHINE)?.entry(path.trim_start_matches('/'))?.kind.text().cloned()
     }
 
     /// Replaces the node's file system, as its pods see it.
@@ -339,6 +346,35 @@ impl Disk {
         self.version += 1;
         self.entries.remove(path.as_str());
         Ok(())
+    }
+
+    /// Sets an entry's owner, if it exists.
+    pub fn set_owner(&mut self, path: &str, owner: u32) {
+        if let Some(entry) = self.entries.get_mut(self.resolve(path).as_str()) {
+            entry.owner = owner;
+        }
+    }
+
+    /// Gives a pod's `fsGroup` read access to everything. Models pkg/volume/volume_linux.go.
+    pub fn share_with_group(&mut self, group: u32) {
+        let shared = self.entries.iter().map(|(path, entry)| {
+            let mask = if entry.is_dir() { 0o2550 } else { 0o440 };
+            (path.clone(), Entry { group, mode: entry.mode | mask, ..entry.clone() })
+        });
+        self.entries = shared.collect();
+    }
+
+    /// Creates a read-only disk with the known files of an image, for an image volume.
+    pub fn of_image(image: &ResolvedImage, now: Time) -> Self {
+        let os_release = image.os_release().filter(|_| image.base().is_some());
+        let files =
+            image.files().iter().copied().chain(os_release.map(|it| ("/etc/os-release", it)));
+        let mut all = Vec::new();
+        for (path, text) in files {
+            all.extend(path.match_indices('/').map(|(at, _)| (path[..at].into(), Entry::dir())));
+            all.push((path.into(), Entry::text(text)));
+        }
+        Self { is_fixed: true, ..Self::of_files(all.into_iter(), now) }
     }
 
     /// Sets an entry's permission bits.

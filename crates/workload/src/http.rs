@@ -3,6 +3,7 @@
 use std::fmt::Write;
 
 use super::listeners::{Handler, Listener, Protocol};
+use super::nginx::AccessLog;
 use super::servers::option;
 use super::view::View;
 use super::{agnhost, databases, nginx};
@@ -13,6 +14,9 @@ use orrery_programs::net::{DATAGRAM, STREAM, reason_phrase};
 
 /// The response body of a server whose responses are not known.
 const DEFAULT_BODY: &str = "Simulated response from {host} to {method} {path}\\n";
+
+/// The ID of a reply that never arrives.
+const NO_REPLY: u32 = 0;
 
 /// A server's reply to a request.
 #[derive(Clone, PartialEq, Debug)]
@@ -54,18 +58,15 @@ pub fn serve(view: &mut View<'_>, port: u16, request: &HttpRequest, client: &str
     let own = container.listeners.first().filter(|_| container.overrides.0.ports.is_some());
     let listener = own.cloned().unwrap_or(listener);
     let mut reply = respond(view, &listener, request, client);
-    if let Reply::Ready(response) = &mut reply {
+    // nginx names itself and logs as it is configured to.
+    if let Reply::Ready(response) = &mut reply
+        && response.server.is_empty()
+    {
         response.server = server_header(view, &listener.handler);
-    }
-    let is_logged =
-        matches!(listener.handler, Handler::Nginx(_) | Handler::StaticFiles(_, "httpd"));
-    if is_logged && let Reply::Ready(response) = &reply {
-        log_access(
-            view,
-            request,
-            response,
-            (client, matches!(listener.handler, Handler::Nginx(_))),
-        );
+        let is_nginx = matches!(listener.handler, Handler::Nginx(_));
+        if is_nginx || matches!(listener.handler, Handler::StaticFiles(_, "httpd")) {
+            log_access(view, request, response, (client, is_nginx), &AccessLog::Stdout);
+        }
     }
     let cpu_time = view.container().config.image.request;
     view.container_mut().meter.serve(cpu_time);
@@ -109,6 +110,8 @@ fn respond(view: &mut View<'_>, listener: &Listener, request: &HttpRequest, clie
             return nginx::respond(view, (site, listener.port), request, client);
         }
         Handler::Text(text) => plain(200, text),
+        Handler::Netcat(Some(answer)) => answer.response(),
+        Handler::Netcat(None) => return Reply::Pending(NO_REPLY),
         Handler::Agnhost(command) => {
             return agnhost::respond(view, (command, listener), request, client);
         }
@@ -233,8 +236,9 @@ pub fn log_access(
     request: &HttpRequest,
     response: &HttpResponse,
     (client, has_agent): (&str, bool),
+    log: &AccessLog,
 ) {
-    if client.is_empty() {
+    if client.is_empty() || *log == AccessLog::Off {
         return;
     }
     let now = view.now;
@@ -247,5 +251,10 @@ pub fn log_access(
     if has_agent {
         line.extend([" \"-\" \"", agent, "\" \"-\""]);
     }
-    view.container_mut().log(now, Stream::Out, &(line + "\n"));
+    line.push('\n');
+    match log {
+        // A server keeps running when its log cannot be written.
+        AccessLog::File(path) => _ = view.append(path, &line),
+        _ => view.container_mut().log(now, Stream::Out, &line),
+    }
 }

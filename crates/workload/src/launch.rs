@@ -127,7 +127,7 @@ pub fn start(
         return failed(1, "ping: permission denied (are you root?)\n");
     }
     if name == "nc" && args.iter().any(is_listen_flag) {
-        return input.map_or(ProgramState::NeedsStdin, |input| servers::netcat(view, &args, input));
+        return super::netcat::listen(view, &args, input);
     }
     if let Some(request) = NetRequest::of_command(argv, ClientEnv::of(view, shell, input)) {
         return request.map_or_else(|start| start, |request| view.call(id, request));
@@ -170,7 +170,7 @@ pub fn start(
         "netstat" => interfaces::netstat(view, &args),
         "ss" => interfaces::ss(view, &args),
         "sysctl" => super::sysctl::sysctl(view, &args),
-        "mount" => processes::mount(view, &args),
+        "mount" => super::mounts::list(view, &args),
         "top" => processes::top(view, &args),
         "pidof" | "pgrep" => processes::find(view, name, &args),
         "killall" => failed(1, format!("{}: no process found\n", args.last().unwrap_or(&""))),
@@ -179,7 +179,10 @@ pub fn start(
             let text = option(rest, "-text").unwrap_or("hello-world").to_owned() + "\n";
             serve(view, option(rest, "-listen").unwrap_or("5678"), Handler::Text(text.into()))
         }
-        "agnhost" => agnhost::start(view, rest),
+        "agnhost" | "agnhost-2" => {
+            agnhost::local::start(view, argv).unwrap_or_else(|| agnhost::start(view, rest))
+        }
+        "nnp" if like == "nonewprivs" => agnhost::local::effective_uid(view, true),
         "server" if like == "liveness" => agnhost::start(view, &[Str::new_static("liveness")]),
         "python" | "python3" | "perl" | "ruby" | "node" | "php" => {
             interpreters::start(view, name, argv)

@@ -46,6 +46,8 @@ pub enum Handler {
     StaticFiles(Str, &'static str),
     /// A fixed response body.
     Text(Str),
+    /// `nc -l`, which answers nobody until it has its input.
+    Netcat(Option<super::netcat::Answer>),
     /// DNS, served by CoreDNS.
     Dns(CoreDns),
     /// agnhost, with its subcommand.
@@ -106,6 +108,20 @@ impl View<'_> {
     pub fn listener_for(&self, port: u16, client: &str) -> Option<(usize, &Listener)> {
         let accepts = |it: &Listener| it.port == port && (!it.is_loopback || client == LOOPBACK);
         self.listeners().find(|(_, it)| accepts(it) && it.protocol != Protocol::Udp)
+    }
+
+    /// Returns whether the listener on `port` takes longer than `limit` to answer.
+    pub fn is_slower_than(&self, port: u16, limit: Duration) -> bool {
+        self.listener(port).is_some_and(|(_, listener)| match &listener.handler {
+            Handler::Netcat(answer) => answer.as_ref().is_none_or(|it| it.delay >= limit),
+            _ => false,
+        })
+    }
+
+    /// Returns whether the listener on `port` answers with text that is not HTTP.
+    pub fn answers_without_http(&self, port: u16) -> bool {
+        let handler = self.listener(port).map(|(_, listener)| &listener.handler);
+        matches!(handler, Some(Handler::Netcat(Some(answer))) if !answer.is_http())
     }
 
     /// Returns whether the listener on `port` is known to speak HTTP without TLS.

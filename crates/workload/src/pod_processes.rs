@@ -301,8 +301,10 @@ impl PodProcesses {
                 self.machine.fast_forward(next, until, version);
                 next = self.next().unwrap_or(next).min(until);
             }
+            self.log_probes(next, disks);
             self.step(next, disks);
         }
+        self.log_probes(until, disks);
         self.now = self.now.max(until);
     }
 
@@ -405,7 +407,8 @@ impl PodProcesses {
 
     /// Returns the time of the next event, externally visible or not.
     pub fn next_event(&self) -> Option<Time> {
-        self.next()
+        let probes = self.containers.iter().flatten().flat_map(|container| &container.probes);
+        probes.map(|probe| probe.next).chain(self.next()).min()
     }
 
     /// Returns the log of the current or previous attempt of a container.

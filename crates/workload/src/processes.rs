@@ -40,31 +40,3 @@ pub fn find(view: &View<'_>, program: &str, args: &[&str]) -> ProgramState {
         false => done(0, found.join(if program == "pidof" { " " } else { "\n" }) + "\n"),
     }
 }
-
-/// Runs `mount` without operands, which lists the container's mounts.
-pub fn mount(view: &View<'_>, args: &[&str]) -> ProgramState {
-    if !args.is_empty() {
-        return super::launch::not_simulated("mount with arguments");
-    }
-    let config = &view.container().config;
-    let access = |is_read_only| if is_read_only { "ro" } else { "rw" };
-    let mut out = format!(
-        "overlay on / type overlay ({},relatime)\n\
-         proc on /proc type proc (rw,nosuid,nodev,noexec,relatime)\n\
-         tmpfs on /dev type tmpfs (rw,nosuid,size=65536k,mode=755)\n\
-         sysfs on /sys type sysfs (ro,nosuid,nodev,noexec,relatime)\n",
-        access(config.is_read_only)
-    );
-    let files = ["/etc/hosts", "/dev/termination-log", "/etc/hostname", "/etc/resolv.conf"];
-    let volumes = config.mounts.iter().map(|mount| {
-        let disk = view.disks.get(&mount.disk);
-        (mount.at.as_str(), disk.is_some_and(|disk| disk.is_memory), mount.is_read_only)
-    });
-    for (path, is_memory, is_read_only) in
-        files.map(|it| (it, false, false)).into_iter().chain(volumes)
-    {
-        let (device, kind) = if is_memory { ("tmpfs", "tmpfs") } else { ("/dev/sda1", "ext4") };
-        out += &format!("{device} on {path} type {kind} ({},relatime)\n", access(is_read_only));
-    }
-    done(0, out)
-}

@@ -7,8 +7,8 @@ use super::launch::{failed, runs};
 use super::listeners::{Handler, Listener, is_loopback};
 use super::view::View;
 use orrery_api::Str;
+use orrery_programs::ProgramState;
 use orrery_programs::files::{FileKind, Files, absolute_path};
-use orrery_programs::{ProgramState, Stream, World};
 
 /// httpd's document root.
 const HTTPD_ROOT: &str = "/usr/local/apache2/htdocs";
@@ -31,6 +31,13 @@ pub fn flag_of<'a>(image: Image, field: &str, args: &'a [Str]) -> Option<&'a str
     image.list(field).iter().find_map(|flag| option(args, flag))
 }
 
+/// Returns the memory in bytes below which a server is killed while it starts.
+fn memory_needed(image: Image, tag: &str, args: &[Str]) -> u64 {
+    // About half of MySQL's memory is the performance schema of version 8.
+    let is_lean = tag.starts_with('5') || args.iter().any(|arg| arg.contains("performance"));
+    (u64::from(image.number("memory-min").unwrap_or(0)) << 10) >> u8::from(is_lean)
+}
+
 /// Starts an image's own server.
 pub fn start(
     view: &mut View<'_>,
@@ -47,6 +54,9 @@ pub fn start(
             1,
             format!("error: failed switching to \"{user}\": operation not permitted\n"),
         );
+    }
+    if config.memory.is_some_and(|limit| limit < memory_needed(image, &config.image.tag, args)) {
+        return ProgramState::OutOfMemory;
     }
     view.log_startup(name);
     if name == "httpd" && view.write(HTTPD_PID, FileKind::Text("1\n".into())).is_err() {
@@ -99,15 +109,4 @@ pub fn serve(view: &mut View<'_>, address: &str, handler: Handler) -> ProgramSta
     let listener = Listener { is_loopback: is_loopback(address), ..listener };
     view.container_mut().listeners.push(listener);
     runs(143)
-}
-
-/// Runs `nc -l [-p] PORT`, which users put in a loop as a tiny web server.
-pub fn netcat(view: &mut View<'_>, args: &[&str], input: &str) -> ProgramState {
-    let port = args.iter().rfind(|arg| arg.parse::<u16>().is_ok()).unwrap_or(&"");
-    let text = input.replace("\r\n", "\n");
-    let body = text.split_once("\n\n").filter(|_| text.starts_with("HTTP/"));
-    let state = serve(view, port, Handler::Text(body.map_or(&*text, |(_, body)| body).into()));
-    let note = "nc: exiting after one connection is not simulated; every client gets this input\n";
-    view.print(Stream::Err, note);
-    state
 }

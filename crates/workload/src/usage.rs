@@ -22,9 +22,14 @@ impl Meter {
     /// Sets the number of busy processes from `now` on. `limit` is the CPU limit in millicores.
     pub fn note(&mut self, busy: u32, limit: Option<u64>, now: Time) {
         if busy != self.busy {
-            self.spent = self.spent(limit, now);
-            (self.busy, self.since) = (busy, now);
+            self.settle(limit, now);
+            self.busy = busy;
         }
+    }
+
+    /// Adds up the CPU time until `now`, because the load or the limit changes.
+    pub(super) fn settle(&mut self, limit: Option<u64>, now: Time) {
+        (self.spent, self.since) = (self.spent(limit, now), now);
     }
 
     /// Adds the CPU time of one request.

@@ -8,7 +8,7 @@ use super::container::{ContainerInstance, ExecOutput};
 use super::container_config::Mount;
 use super::disk::{Disks, check_capacity};
 use super::images;
-use super::launch;
+use super::{launch, mounts};
 use orrery_api::Str;
 use orrery_programs::files::{
     Entry, FileKind, Files, FsError, absolute_path, parent_dir, resolve_symlinks,
@@ -126,6 +126,11 @@ impl View<'_> {
         found.max_by_key(|(mount, _)| mount.at.len())
     }
 
+    /// Returns whether `path` is on a volume.
+    pub(super) fn is_mounted(&self, path: &str) -> bool {
+        self.mount_at(path).is_some()
+    }
+
     fn backing(&self, path: &str) -> Backing<'_> {
         match self.mount_at(path) {
             Some((mount, path)) => Backing::Disk(&mount.disk, path, mount.is_read_only),
@@ -145,6 +150,9 @@ impl View<'_> {
         let os_release = config.image.os_release().filter(|_| path == OS_RELEASE);
         if let Some(found) = known.or(find(&users)).or(find(config.image.files())).or(os_release) {
             return Some(text(found));
+        }
+        if mounts::TABLES.contains(&path) {
+            return Some(text(&mounts::table(self)).with_mode(0o444));
         }
         if DEVICES.contains(&path) {
             return Some(text("").with_mode(0o666));
@@ -178,7 +186,7 @@ impl View<'_> {
     }
 
     /// Returns whether the container's user has this permission bit on the entry.
-    fn is_permitted(&self, entry: &Entry, bit: u16) -> bool {
+    pub(super) fn is_permitted(&self, entry: &Entry, bit: u16) -> bool {
         let config = &self.container().config;
         let ProcessEnv { uid: user, gid: group, groups, .. } = &config.place;
         if *user == 0 && !config.is_capable(DAC_OVERRIDE) {
@@ -312,6 +320,7 @@ impl Files for View<'_> {
                 .iter()
                 .chain(&DEVICES)
                 .chain(&[OS_RELEASE])
+                .chain(&mounts::TABLES)
                 .filter_map(|inner| first(inner)),
         );
         names.extend(config.image.dirs().iter().filter_map(|inner| first(inner)));

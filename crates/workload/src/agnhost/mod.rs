@@ -3,6 +3,8 @@
 //! Models the subcommands of test/images/agnhost. This file starts those that serve requests.
 
 mod guestbook;
+pub mod local;
+mod mounttest;
 mod netexec;
 mod relay;
 mod webhook;

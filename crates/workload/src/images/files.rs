@@ -12,7 +12,8 @@ const NGINX: &[(&str, &str)] = &[
     (
         "/etc/nginx/nginx.conf",
         "user  nginx;\nworker_processes  auto;\n\nevents {\n    worker_connections  1024;\n}\n\n\
-         http {\n    include  mime.types;\n    include  conf.d/*.conf;\n}\n",
+         http {\n    include  mime.types;\n    default_type  application/octet-stream;\n    \
+         include  conf.d/*.conf;\n}\n",
     ),
     ("/etc/nginx/mime.types", "types {\n    text/html  html;\n    text/css   css;\n}\n"),
     (
@@ -47,7 +48,7 @@ const UNPRIVILEGED_NGINX: &[(&str, &str)] = &[
         "/etc/nginx/nginx.conf",
         "worker_processes  auto;\npid  /tmp/nginx.pid;\n\nevents {\n    worker_connections  1024;\n}\n\n\
          http {\n    client_body_temp_path  /tmp/client_temp;\n    include  mime.types;\n    \
-         include  conf.d/*.conf;\n}\n",
+         default_type  application/octet-stream;\n    include  conf.d/*.conf;\n}\n",
     ),
     (
         "/etc/nginx/conf.d/default.conf",
@@ -65,6 +66,9 @@ pub fn files(image: Image) -> &'static [(&'static str, &'static str)] {
         "nginx" => NGINX,
         "nginxinc/nginx-unprivileged" => UNPRIVILEGED_NGINX,
         "httpd" => HTTPD,
+        "registry.k8s.io/e2e-test-images/kitten" => {
+            &[("/data.json", "{\n  \"image\": \"kitten.jpg\"\n}\n"), ("/kitten.jpg", "JFIF")]
+        }
         "flannel-io/flannel-cni-plugin" => &[("/flannel", BINARY)],
         "registry.k8s.io/e2e-test-images/agnhost" => &[
             ("/localhost.crt", "This certificate is not simulated.\n"),
@@ -80,7 +84,7 @@ pub fn files(image: Image) -> &'static [(&'static str, &'static str)] {
 /// Returns an image's directories other than the parents of its files.
 pub fn dirs(image: Image) -> &'static [&'static str] {
     match image.like() {
-        "nginx" => &["/var/cache/nginx"],
+        "nginx" => &["/var/cache/nginx", "/var/log/nginx"],
         "httpd" => &["/usr/local/apache2/logs"],
         _ => &[],
     }

@@ -4,12 +4,15 @@
 
 mod proxy;
 mod request;
+mod settings;
 mod syntax;
 
 use std::net::Ipv4Addr;
 
 pub use self::proxy::{NO_PROCESS, ServerCalls, complete_call, send_relayed};
 pub use self::request::respond;
+use self::settings::ACCESS_LOG;
+pub use self::settings::AccessLog;
 use self::syntax::Directive;
 use super::capabilities::SETGID_SETUID;
 use super::images::{ResolvedImage, base_name};
@@ -24,6 +27,7 @@ use orrery_programs::{BYTES_MAX, ExitStatus, ProgramState, Stream, variable_refe
 use orrery_sim::Duration;
 
 const CONFIG: &str = "/etc/nginx/nginx.conf";
+const ERROR_LOG: &str = "/var/log/nginx/error.log";
 /// The latest releases of the minor versions that still get patches.
 const CURRENT_RELEASES: [&str; 2] = ["1.28.0", "1.29.3"];
 /// The UID and GID of the user `nginx`.
@@ -174,7 +178,7 @@ fn check_certificates(view: &View<'_>, main: Directive) -> Result<Directive, Str
     }
 }
 
-/// Creates the temporary directory and the PID file, which fails without the permissions.
+/// Creates the temporary directory, the logs and the PID file, which fails without the permissions.
 fn create_files(view: &mut View<'_>, main: Directive) -> Result<Directive, String> {
     let setting = |name: &str| main.descendants().into_iter().find(|it| it.name() == name);
     let temp =
@@ -196,6 +200,14 @@ fn create_files(view: &mut View<'_>, main: Directive) -> Result<Directive, Strin
     if view.container().config.place.uid == 0 {
         let chown = view.set_owner(temp, WORKER_USER, 0);
         chown.map_err(|it| error(format!("chown(\"{temp}\", {WORKER_USER})"), it))?;
+    }
+    let logs = main.descendants().into_iter().filter(|it| it.name() == "access_log");
+    let logs =
+        logs.map(|it| it.arg(1)).filter(|it| it.starts_with('/') && !it.starts_with("/dev/"));
+    for path in logs.chain([ACCESS_LOG, ERROR_LOG]) {
+        if view.is_mounted(path) || ![ACCESS_LOG, ERROR_LOG].contains(&path) {
+            view.append(path, "").map_err(|it| error(format!("open() \"{path}\""), it))?;
+        }
     }
     // `/var/run` is a symlink to `/run`, so a volume on either makes the file writable.
     let text = || FileKind::Text(Str::new_static("1\n"));

@@ -5,12 +5,13 @@
 
 use std::net::Ipv4Addr;
 
-use super::request::{Context, page};
+use super::request::{Context, finish, page};
+use super::settings::AccessLog;
 use super::syntax::Directive;
 use super::{Site, exit, is_serving, listen, log};
 use crate::agnhost::Relay;
 use crate::call::Call;
-use crate::http::{Reply, log_access, plain};
+use crate::http::{Reply, plain};
 use crate::view::View;
 use orrery_api::{HttpRequest, HttpResponse, Str};
 use orrery_programs::net::{Fetch, NetRequest, NetResult};
@@ -46,8 +47,8 @@ enum ServerCall {
     Relay(u32, Relay),
     /// The lookup of the first unresolved host of a configuration.
     Lookup(Site),
-    /// A forwarded request, with its client's address.
-    Forward { reply: u32, request: HttpRequest, client: String },
+    /// A forwarded request, with its client's address, and the server's name and log for it.
+    Forward { reply: u32, request: HttpRequest, client: String, server: (String, AccessLog) },
 }
 
 impl ServerCalls {
@@ -210,7 +211,8 @@ pub fn forward(view: &mut View<'_>, ctx: &Context<'_>, proxy_pass: &Directive) -
             .map_or_else(Reply::Pending, |result| Reply::Ready(response_to(view, &result)));
     }
     let (request, client) = (ctx.request.clone(), ctx.client.to_owned());
-    send(view, fetch, Some(ip), ServerCall::Forward { reply, request, client });
+    let server = (ctx.server_name(view), ctx.access_log(view));
+    send(view, fetch, Some(ip), ServerCall::Forward { reply, request, client, server });
     Reply::Pending(reply)
 }
 
@@ -242,10 +244,9 @@ pub fn complete_call(
             }
             None
         }
-        ServerCall::Forward { reply, request, client } => {
-            let server = super::server_name(view).into();
-            let response = HttpResponse { server, ..response_to(view, result) };
-            log_access(view, &request, &response, (&client, true));
+        ServerCall::Forward { reply, request, client, server: (name, log) } => {
+            let mut response = response_to(view, result);
+            finish(view, (&request, &client), &mut response, (&name, &log));
             view.calls.servers.deliver(reply, response)
         }
         ServerCall::Relay(reply, relay) => {

@@ -2,14 +2,16 @@
 //!
 //! Models ngx_http_core_module, with `return`, `try_files`, `index` and `autoindex`.
 
+use super::settings::{AccessLog, known_type};
 use super::syntax::{self, Directive};
 use super::{Site, listen_port, proxy};
-use crate::http::{Reply, error_page, file_path, listing, plain};
+use crate::http::{Reply, error_page, file_path, listing, log_access, plain};
 use crate::view::View;
 use orrery_api::{HttpRequest, HttpResponse};
 use orrery_programs::files::{FileKind, Files, absolute_path};
 use orrery_programs::glob;
 use orrery_programs::regex::Regex;
+use orrery_sim::support::Support;
 
 /// The maximum number of internal redirects of one request.
 const REDIRECTS_MAX: u32 = 10;
@@ -28,31 +30,48 @@ pub struct Context<'a> {
     blocks: Vec<&'a Directive>,
 }
 
-/// Responds to a request on a port.
+/// Returns a request in the blocks that its path selects.
+pub fn matched<'a>(
+    (site, port): (&'a Site, u16),
+    request: &'a HttpRequest,
+    client: &'a str,
+) -> Context<'a> {
+    let blocks = site.http().take(1).chain(select_server(site, port, request)).collect();
+    let mut ctx = Context { site, request, client, port, uri: String::new(), blocks };
+    ctx.enter(&request.path);
+    ctx
+}
+
+/// Responds to a request on a port, and logs the response unless it is pending.
 pub fn respond(
     view: &mut View<'_>,
     (site, port): (&Site, u16),
     request: &HttpRequest,
     client: &str,
 ) -> Reply {
-    let blocks: Vec<_> = site.http().take(1).chain(select_server(site, port, request)).collect();
-    let depth = blocks.len();
-    let mut ctx = Context { site, request, client, port, uri: request.path.to_string(), blocks };
-    let mut target = ctx.uri.clone();
-    for _ in 0..REDIRECTS_MAX {
-        ctx.blocks.truncate(depth);
-        if !target.starts_with('@') {
-            ctx.uri.clone_from(&target);
-        }
-        while let Some(location) = ctx.blocks.last().and_then(|it| select_location(it, &target)) {
-            ctx.blocks.push(location);
-        }
-        match ctx.handle(view) {
-            Ok(reply) => return reply,
-            Err(redirect) => target = redirect,
-        }
+    let mut ctx = matched((site, port), request, client);
+    let reply = (0..REDIRECTS_MAX).find_map(|_| ctx.handle(view).map_err(|it| ctx.enter(&it)).ok());
+    let mut reply = reply.unwrap_or_else(|| Reply::Ready(page(view, 500)));
+    if let Reply::Ready(response) = &mut reply {
+        finish(view, (request, client), response, (&ctx.server_name(view), &ctx.access_log(view)));
     }
-    Reply::Ready(page(view, 500))
+    reply
+}
+
+/// Puts the server's name on a response, and logs it.
+pub fn finish(
+    view: &mut View<'_>,
+    (request, client): (&HttpRequest, &str),
+    response: &mut HttpResponse,
+    (name, log): (&str, &AccessLog),
+) {
+    if response.code >= 300 && response.server.is_empty() {
+        let footer = |name: &str| format!("<center>{name}</center>");
+        response.body =
+            response.body.replace(&footer(&super::server_name(view)), &footer(name)).into();
+    }
+    response.server = name.into();
+    log_access(view, request, response, (client, true), log);
 }
 
 /// Returns nginx's page for a status code.
@@ -105,8 +124,12 @@ pub fn is_simulated(directive: &Directive) -> bool {
         "location" if directive.arg(1).starts_with('~') => {
             regex(directive.arg(1), directive.arg(2)).is_some()
         }
+        "default_type" => known_type(directive.arg(1)).is_some(),
+        // The image's format, `main`, is the only one.
+        "access_log" => matches!(directive.arg(2), "" | "main" | "combined"),
         name => {
-            !syntax::lists(syntax::NOT_SIMULATED, name) && !directive.args.iter().any(has_capture)
+            syntax::support(name) != Some(Support::NotSimulated)
+                && !directive.args.iter().any(has_capture)
         }
     }
 }
@@ -133,6 +156,17 @@ fn select_location<'a>(parent: &'a Directive, uri: &str) -> Option<&'a Directive
 }
 
 impl<'a> Context<'a> {
+    /// Selects the locations of a path, or a named location.
+    fn enter(&mut self, target: &str) {
+        self.blocks.retain(|block| block.name() != "location");
+        if !target.starts_with('@') {
+            target.clone_into(&mut self.uri);
+        }
+        while let Some(location) = self.blocks.last().and_then(|it| select_location(it, target)) {
+            self.blocks.push(location);
+        }
+    }
+
     /// Returns the directives of this name in the innermost block that has any.
     pub fn inherited(&self, name: &'a str) -> Vec<&'a Directive> {
         let mut levels = self.blocks.iter().rev().map(|block| block.all(name).collect::<Vec<_>>());
@@ -140,7 +174,7 @@ impl<'a> Context<'a> {
     }
 
     /// Returns a directive of the innermost block.
-    fn own(&self, name: &'a str) -> Option<&'a Directive> {
+    pub fn own(&self, name: &'a str) -> Option<&'a Directive> {
         self.blocks.last()?.all(name).next()
     }
 
@@ -192,7 +226,7 @@ impl<'a> Context<'a> {
         match code {
             301..=303 | 307 | 308 => HttpResponse { location: text.into(), ..page(view, code) },
             300.. if text.is_empty() => page(view, code),
-            _ => plain(code, &text),
+            _ => HttpResponse::new(code, self.media_type(&self.uri), text),
         }
     }
 
@@ -210,7 +244,10 @@ impl<'a> Context<'a> {
 
     fn serve_file(&self, view: &View<'_>, uri: &str) -> HttpResponse {
         let path = self.file(uri);
-        let read = |path: &str| view.entry(path).ok().filter(|it| !it.is_dir())?.kind.read().ok();
+        let read = |path: &str| {
+            let body = view.entry(path).ok().filter(|it| !it.is_dir())?.kind.read().ok()?;
+            Some(HttpResponse::new(200, self.media_type(path), body))
+        };
         let index = self.inherited("index");
         let mut names = index
             .iter()
@@ -222,14 +259,14 @@ impl<'a> Context<'a> {
             let location = format!("http://{}{uri}/", self.request.header("host")).into();
             return HttpResponse { location, ..page(view, 301) };
         }
-        let body = if is_dir {
+        let found = if is_dir {
             names.find_map(|name| read(&absolute_path(&path, name)))
         } else {
             read(&path)
         };
-        match body {
+        match found {
             Some(_) if !matches!(self.request.method.as_str(), "GET" | "HEAD") => page(view, 405),
-            Some(body) => HttpResponse::new(200, "text/html", body),
+            Some(response) => response,
             None if !is_dir => page(view, 404),
             None if self.inherited("autoindex").iter().any(|it| it.arg(1) == "on") => {
                 listing(view, &path, "Index of", uri)

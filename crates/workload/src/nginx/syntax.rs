@@ -3,6 +3,7 @@
 
 use orrery_programs::files::{FileKind, Files};
 use orrery_programs::glob;
+use orrery_sim::support::{Support, Table};
 
 /// A directive: its name and arguments, and its block.
 #[derive(Clone, PartialEq, Debug)]
@@ -13,35 +14,15 @@ pub struct Directive {
     pub inner: Option<Vec<Directive>>,
 }
 
-/// The directives that decide a response in ways that are not simulated.
-pub const NOT_SIMULATED: &str = "\
-    add_header allow auth_basic auth_request deny error_page fastcgi_pass grpc_pass if internal \
-    limit_conn limit_except limit_req load_module map rewrite scgi_pass set split_clients stream \
-    sub_filter uwsgi_pass valid_referers";
-/// The other directives. Those that `super::request` does not read are harmless here.
-const KNOWN: &str = "\
-    absolute_redirect accept_mutex access_log add_trailer aio alias auth_basic_user_file \
-    autoindex break charset chunked_transfer_encoding daemon default_type env error_log etag \
-    events expires geo gunzip gzip hash http http2 if_modified_since ignore_invalid_headers \
-    include index ip_hash keepalive least_conn listen location log_format log_not_found \
-    merge_slashes mirror msie_padding multi_accept output_buffers pcre_jit pid port_in_redirect \
-    proxy_pass random real_ip_header real_ip_recursive reset_timedout_connection resolver \
-    resolver_timeout return root satisfy send_timeout sendfile server server_name server_tokens \
-    set_real_ip_from stub_status tcp_nodelay tcp_nopush try_files types underscores_in_headers \
-    upstream use user zone";
-/// The prefixes of the families of tuning directives.
-const FAMILIES: &str = "\
-    auth_ autoindex_ charset_ client_ fastcgi_ grpc_ gzip_ http2_ keepalive_ large_client_ \
-    limit_ map_hash_ open_file_cache proxy_buffer proxy_busy_ proxy_cache proxy_connect_timeout \
-    proxy_cookie_ proxy_headers_ proxy_hide_header proxy_http_version proxy_ignore_ \
-    proxy_intercept_errors proxy_max_ proxy_next_upstream proxy_no_cache proxy_pass_header \
-    proxy_pass_request_ proxy_read_timeout proxy_redirect proxy_request_buffering \
-    proxy_send_timeout proxy_set_ proxy_ssl_ proxy_temp_ scgi_ sendfile_ server_name_ \
-    server_names_ ssl_ sub_filter_ types_hash_ uwsgi_ variables_hash_ worker_";
 /// The maximum nesting of blocks and includes.
 const DEPTH_MAX: u32 = 20;
 /// The maximum number of directives, counting each inclusion of a file.
 const DIRECTIVES_MAX: u32 = 20_000;
+
+/// Returns what the simulation does with a directive; `None` if nginx does not know it.
+pub fn support(name: &str) -> Option<Support> {
+    Table::of(include_str!("nginx.support"), "nginx").support(name)
+}
 
 /// Returns whether a list of names contains `name`.
 pub fn lists(names: &str, name: &str) -> bool {
@@ -96,10 +77,7 @@ fn expand(
             return Err(format!("simulation limit exceeded: too many directives {position}"));
         };
         *left = fewer;
-        let is_known = lists(KNOWN, &name)
-            || lists(NOT_SIMULATED, &name)
-            || FAMILIES.split(' ').any(|prefix| name.starts_with(prefix));
-        if !is_known {
+        if support(&name).is_none() {
             return Err(format!("unknown directive \"{name}\" {position}"));
         }
         let parents: &[&str] = match name.as_str() {
@@ -133,6 +111,8 @@ fn expand(
                 *left = left.saturating_sub(u32::try_from(size).unwrap_or(u32::MAX));
                 expanded.extend(expand(read(files, path)?, parent, files, (depth + 1, left))?);
             }
+            // The shipped media types apply where they are included.
+            expanded.extend(directive.arg(1).ends_with("mime.types").then_some(directive));
             continue;
         }
         // The other blocks hold data, or are not simulated.

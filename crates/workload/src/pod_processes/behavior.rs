@@ -1,7 +1,13 @@
 //! The assumed and overridden behavior of a pod's running containers.
 
 use super::PodProcesses;
+use crate::disk::Disks;
 use crate::overrides::Overrides;
+use crate::probe_log;
+use orrery_api::Str;
+use orrery_programs::Attachment;
+use orrery_sim::Time;
+use std::sync::Arc;
 
 impl PodProcesses {
     /// Changes the overrides of a running container.
@@ -9,6 +15,29 @@ impl PodProcesses {
         let at = self.at(name).filter(|_| self.is_running(name));
         if let Some(container) = at.and_then(|at| self.containers[at].as_mut()) {
             container.set_overrides(overrides, self.now);
+        }
+    }
+
+    /// Applies new CPU and memory limits to a running container, with the files that show them.
+    pub fn resize(&mut self, name: &str, limits: [Option<u64>; 2], files: Vec<(Str, Str)>) {
+        let Some(container) = self.at(name).and_then(|at| self.containers[at].as_mut()) else {
+            return;
+        };
+        let config = Arc::make_mut(&mut container.config);
+        container.meter.settle(config.cpu, self.now);
+        [config.cpu, config.memory] = limits;
+        config.files.retain(|(path, _)| files.iter().all(|(new, _)| new != path));
+        config.files.extend(files);
+        self.version += 1;
+    }
+
+    /// Writes the access log lines of the probes that are due by `until`.
+    pub(super) fn log_probes(&mut self, until: Time, disks: &mut Disks) {
+        for at in 0..self.containers.len() {
+            if self.containers[at].iter().flat_map(|it| &it.probes).any(|it| it.next <= until) {
+                let attachment = Attachment { env_id: at as u16, channel: 0 };
+                probe_log::catch_up(&mut self.view(attachment, disks).0, until);
+            }
         }
     }
 
