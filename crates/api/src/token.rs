@@ -27,7 +27,18 @@ pub fn read(token: &str) -> Option<String> {
 }
 
 /// Returns the service account token for a pod that starts at `now`.
-pub fn of_pod((namespace, account): (&str, &str), (pod, uid): (&str, Uid), now: Time) -> String {
+pub fn of_pod(account: (&str, &str), pod: (&str, Uid), now: Time) -> String {
+    for_audience(account, pod, None, now)
+}
+
+/// Returns a pod's token for an audience and a lifetime in seconds, or else for the apiserver.
+pub fn for_audience(
+    (namespace, account): (&str, &str),
+    (pod, uid): (&str, Uid),
+    request: Option<(&str, i64)>,
+    now: Time,
+) -> String {
+    let (audience, seconds) = request.unwrap_or((ISSUER, POD_TOKEN_SECS));
     let issued_at = Timestamp::at(now).0;
     let mut rng = Rng::new(now.as_micros()).split(&uid.to_string());
     let pod = Value::map([("name", Value::from(pod)), ("uid", uid.to_string().into())]);
@@ -37,8 +48,8 @@ pub fn of_pod((namespace, account): (&str, &str), (pod, uid): (&str, Uid), now: 
         ("serviceaccount", Value::map([("name", account.into())])),
     ]);
     signed(&Value::map([
-        ("aud", vec![Value::from(ISSUER)].into()),
-        ("exp", (issued_at + POD_TOKEN_SECS).into()),
+        ("aud", vec![Value::from(audience)].into()),
+        ("exp", issued_at.saturating_add(seconds).into()),
         ("iat", issued_at.into()),
         ("iss", ISSUER.into()),
         ("jti", Uid::random(rng.next_u64(), rng.next_u64()).to_string().into()),

@@ -6,8 +6,7 @@
 //! Invariant: pure.
 
 use super::container::{all_containers, is_sidecar};
-use orrery_api::Str;
-use orrery_api::types::{Container, Node, ObjectMeta, PodSpec, ResourceList, Taint};
+use orrery_api::types::{Container, ContainerPort, Node, ObjectMeta, PodSpec, ResourceList, Taint};
 
 /// A pod's total resource requests.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -26,6 +25,9 @@ pub fn check(
     node: (&ObjectMeta, &Node),
     others: &[&PodSpec],
 ) -> Result<(), Rejection> {
+    if let Some(name) = unsafe_sysctl(pod) {
+        return Err(("SysctlForbidden", format!("forbidden sysctl: \"{name}\" not allowlisted")));
+    }
     fits(pod, &node.1.status.allocatable, others)?;
     let predicate = |holds: bool, name: &'static str, message: &str| match holds {
         true => Ok(()),
@@ -130,16 +132,32 @@ fn fits(pod: &PodSpec, allocatable: &ResourceList, others: &[&PodSpec]) -> Resul
     Ok(())
 }
 
-/// Returns whether the pod's host ports are free, ignoring `hostIP`. Models nodeports Fits.
+/// Returns whether the pod's host ports are free. Models nodeports Fits.
 fn ports_free(pod: &PodSpec, others: &[&PodSpec]) -> bool {
-    let wanted = host_ports(pod);
-    let mut taken = others.iter().flat_map(|other| host_ports(other));
-    wanted.is_empty() || !taken.any(|taken| wanted.contains(&taken))
+    let is_wildcard = |port: &ContainerPort| matches!(port.host_ip.as_str(), "" | "0.0.0.0");
+    host_ports(pod).all(|wanted| {
+        !others.iter().flat_map(|other| host_ports(other)).any(|taken| {
+            (taken.host_port, &taken.protocol) == (wanted.host_port, &wanted.protocol)
+                && (taken.host_ip == wanted.host_ip || is_wildcard(taken) || is_wildcard(wanted))
+        })
+    })
 }
 
-fn host_ports(spec: &PodSpec) -> Vec<(i32, Str)> {
+fn host_ports(spec: &PodSpec) -> impl Iterator<Item = &ContainerPort> {
     let ports = all_containers(spec).flat_map(|container| container.ports.iter());
-    ports.filter(|port| port.host_port > 0).map(|p| (p.host_port, p.protocol.clone())).collect()
+    ports.filter(|port| port.host_port > 0)
+}
+
+/// Returns the first of a pod's sysctls that is not safe. Models pkg/kubelet/sysctl.
+fn unsafe_sysctl(pod: &PodSpec) -> Option<String> {
+    const SAFE_IPV4: &str = "ip_local_port_range ip_local_reserved_ports \
+        ip_unprivileged_port_start ping_group_range tcp_fin_timeout tcp_keepalive_intvl \
+        tcp_keepalive_probes tcp_keepalive_time tcp_rmem tcp_syncookies tcp_wmem";
+    let sysctls = pod.other("securityContext")?.at("sysctls").items().iter();
+    sysctls.map(|sysctl| sysctl.at("name").text().replace('/', ".")).find(|name| {
+        let ipv4 = name.strip_prefix("net.ipv4.");
+        name != "kernel.shm_rmid_forced" && !SAFE_IPV4.split(' ').any(|safe| ipv4 == Some(safe))
+    })
 }
 
 #[cfg(test)]
@@ -148,7 +166,7 @@ mod tests {
     use orrery_api::types::{
         ContainerSettings, NodeSpec, NodeStatus, ResourceRequirements, Toleration,
     };
-    use orrery_api::{Codec, Quantity, StrMap, Value};
+    use orrery_api::{Codec, Quantity, Str, StrMap, Value};
 
     fn amounts(entries: &[(&str, &str)]) -> ResourceList {
         entries.iter().map(|(name, q)| (Str::from(*name), Quantity::parse(q).unwrap())).collect()

@@ -61,17 +61,22 @@ impl ContainerInputs {
         if resource == Resource::CONFIGMAPS && key.name() == ROOT_CA {
             return Some(vec![("ca.crt".to_owned(), self.root_ca.clone())]);
         }
+        self.field(resource, key, "data")
+    }
+
+    /// Returns the keys and decoded values of an object's `data` or `binaryData`.
+    pub fn field(&self, resource: Resource, key: &Key, field: &str) -> Option<Vec<(String, Str)>> {
         let mut all = self.objects.iter();
         let found = all.find(|object| object.resource() == resource && object.key() == *key)?;
         let value = found.to_value();
-        let decode = |text: &str| match resource {
-            Resource::SECRETS => {
+        let decode = |text: &str| match (resource, field) {
+            (Resource::CONFIGMAPS, "data") => Str::from(text),
+            _ => {
                 let bytes = orrery_api::base64::decode(text).unwrap_or_default();
-                String::from_utf8_lossy(&bytes).as_ref().into()
+                orrery_api::bytes::to_text(&bytes).into()
             }
-            _ => Str::from(text),
         };
-        let data = value.at("data").as_map().into_iter().flat_map(|data| data.iter());
+        let data = value.at(field).as_map().into_iter().flat_map(|data| data.iter());
         Some(data.map(|(name, text)| (name.to_string(), decode(text.text()))).collect())
     }
 }

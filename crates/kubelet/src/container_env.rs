@@ -4,9 +4,11 @@
 //! pkg/kubelet/network/dns and pkg/volume (configmap, secret, downwardapi, projected, emptydir).
 
 mod capabilities;
+mod hosts;
 mod volumes;
 
 pub use self::volumes::refresh;
+use super::cgroups;
 use super::config::Config;
 use super::configmap_secret::{ContainerInputs, items};
 use super::container::all_containers;
@@ -68,8 +70,9 @@ pub fn build_process_env(
     let mounts = ContainerEnvBuilder { inputs: &mounted, ..builder }.mounts(&env, disks);
     let fqdn = fqdn(pod, &hostname);
     let identity = builder.identity(hostname, fqdn);
-    let generated = builder.generated_files(&identity);
+    let generated = builder.generated_files(&identity, disks);
     let mut files = generated.map(|(path, text)| (path.into(), text.into())).to_vec();
+    files.extend(cgroups::files(&pod.spec, container));
     for sysctl in pod.spec.other("securityContext").map_or(&[][..], |it| it.at("sysctls").items()) {
         let path = workload::sysctl_path(sysctl.at("name").text());
         files.push((path.into(), format!("{}\n", sysctl.at("value").text()).into()));
@@ -80,7 +83,7 @@ pub fn build_process_env(
         "" => "/dev/termination-log",
         path => path,
     };
-    let limit = container.resources.limits.get("memory").map(|limit| limit.value());
+    let [cpu, memory] = cgroups::limits(&pod.spec, container);
     ContainerConfig {
         name: container.name.clone(),
         started,
@@ -95,8 +98,9 @@ pub fn build_process_env(
         is_read_only: builder.security_setting("readOnlyRootFilesystem").as_bool() == Some(true),
         pods: host.runtime.prefix(),
         ports: Expectations::ports(container, &pod.spec),
-        cpu: container.resources.limits.get("cpu").and_then(|it| it.milli_value().try_into().ok()),
-        memory: limit.and_then(|limit| u64::try_from(limit).ok()).filter(|limit| *limit > 0),
+        cpu,
+        memory,
+        probes: super::probe::logged_probes(container, started),
         message: (message.into(), policy == "FallbackToLogsOnError"),
         place: identity,
         expected: Expectations::of(container, &pod.spec, pod.meta()),
@@ -115,7 +119,8 @@ fn pod_address(worker: &PodWorker, host: &Host) -> Str {
     }
 }
 
-/// Returns an error message if the `$(VAR)` references of container `at` exceed [`ARG_MAX`].
+/// Returns an error message if the `$(VAR)` references of container `at` exceed [`ARG_MAX`] or
+/// make a `subPathExpr` invalid.
 pub fn verify_references(worker: &PodWorker, at: usize, host: &Host, now: Time) -> Option<String> {
     let (pod, config) = (&worker.pod, &host.config);
     let container = container_at(&pod.spec, at);
@@ -131,9 +136,12 @@ pub fn verify_references(worker: &PodWorker, at: usize, host: &Host, now: Time) 
         locations: &worker.locations,
         started: now,
     };
-    builder.env_vars(&hostname(pod, config)).is_none().then(|| {
-        format!("argument list too long: $(VAR) references expand to more than {ARG_MAX} bytes")
-    })
+    let Some(env) = builder.env_vars(&hostname(pod, config)) else {
+        return Some(format!(
+            "argument list too long: $(VAR) references expand to more than {ARG_MAX} bytes"
+        ));
+    };
+    container.volume_mounts.iter().find_map(|mount| volumes::verify_sub_path(mount, &env))
 }
 
 /// Returns the fields besides `env` in which `$(VAR)` references are expanded.
@@ -161,7 +169,11 @@ fn hostname(pod: &Typed<Pod>, config: &Config) -> Str {
 }
 
 /// Returns a field of the container's `securityContext`, falling back to the pod's.
-fn security_setting<'a>(pod: &'a Typed<Pod>, container: &'a Container, field: &str) -> &'a Value {
+pub fn security_setting<'a>(
+    pod: &'a Typed<Pod>,
+    container: &'a Container,
+    field: &str,
+) -> &'a Value {
     let container_level =
         container.other("securityContext").map(|container_level| container_level.at(field));
     let pod = pod.spec.other("securityContext").map(|pod| pod.at(field));
@@ -262,25 +274,39 @@ impl ContainerEnvBuilder<'_> {
         }
     }
 
-    /// Returns the paths and contents of the container's generated files.
-    fn generated_files(&self, identity: &ProcessEnv) -> [(&'static str, String); 8] {
-        let status = capabilities::proc_status(self.capabilities(), identity);
-        let limit = |name: &str, amount: fn(Quantity) -> i64| {
-            let limit = self.container.resources.limits.get(name);
-            limit.map_or("max".to_owned(), |limit| amount(limit).to_string())
+    /// Returns the contents of `/proc/1/status`.
+    fn proc_status(&self, identity: &ProcessEnv) -> String {
+        let no_new_privs =
+            self.security_setting("allowPrivilegeEscalation").as_bool() == Some(false);
+        let is_filtered = self.security_setting("privileged").as_bool() != Some(true)
+            && !matches!(
+                self.security_setting("seccompProfile").at("type").text(),
+                "" | "Unconfined"
+            );
+        let cpus = match self.config.capacity.get("cpu").map_or(1, Quantity::value) {
+            ..2 => "0".to_owned(),
+            count => format!("0-{}", count - 1),
         };
-        let quota = limit("cpu", |cpu| cpu.milli_value().saturating_mul(100));
+        format!(
+            "{}NoNewPrivs:\t{}\nSeccomp:\t{}\nCpus_allowed_list:\t{cpus}\n",
+            capabilities::proc_status(self.capabilities(), identity),
+            u8::from(no_new_privs),
+            2 * u8::from(is_filtered)
+        )
+    }
+
+    /// Returns the paths and contents of the container's generated files.
+    fn generated_files(&self, identity: &ProcessEnv, disks: &mut Disks) -> [(&str, String); 6] {
+        let status = self.proc_status(identity);
         [
-            ("/sys/fs/cgroup/cpu.max", quota + " 100000\n"),
-            ("/sys/fs/cgroup/memory.max", limit("memory", Quantity::value) + "\n"),
-            ("/proc/1/status", status.to_string()),
-            ("/proc/self/status", status.to_string()),
+            ("/proc/1/status", status.clone()),
+            ("/proc/self/status", status),
             (
                 "/proc/1/oom_score_adj",
                 format!("{}\n", super::oom::oom_score_adj(self.pod, self.container, self.config)),
             ),
             ("/etc/hostname", format!("{}\n", identity.hostname)),
-            ("/etc/hosts", self.hosts_file(identity)),
+            ("/etc/hosts", hosts::hosts_file(&self.pod.spec, identity, disks, self.started)),
             ("/etc/resolv.conf", resolv_conf(self.pod)),
         ]
     }
@@ -438,27 +464,5 @@ impl ContainerEnvBuilder<'_> {
         let Some(amount) = amount.map(Quantity::milli_value) else { return "0".to_owned() };
         // The result is rounded up, for example to whole CPUs.
         amount.saturating_add(divisor - 1).div_euclid(divisor).to_string()
-    }
-
-    fn hosts_file(&self, identity: &ProcessEnv) -> String {
-        let ProcessEnv { hostname, fqdn, address, .. } = identity;
-        let names = match fqdn == hostname {
-            true => hostname.to_string(),
-            false => format!("{fqdn}\t{hostname}"),
-        };
-        let mut text = format!(
-            "# Kubernetes-managed hosts file.\n127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost \
-             ip6-loopback\nfe00::0\tip6-localnet\nfe00::0\tip6-mcastprefix\nfe00::1\tip6-allnodes\n\
-             fe00::2\tip6-allrouters\n{address}\t{names}\n"
-        );
-        let aliases = self.pod.spec.other("hostAliases").map_or(&[][..], Value::items);
-        if !aliases.is_empty() {
-            text += "\n# Entries added by HostAliases.\n";
-        }
-        for alias in aliases {
-            let names: Vec<&str> = alias.at("hostnames").items().iter().map(Value::text).collect();
-            text += &format!("{}\t{}\n", alias.at("ip").text(), names.join("\t"));
-        }
-        text
     }
 }

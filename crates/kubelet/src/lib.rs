@@ -21,6 +21,7 @@
 
 mod admission;
 mod backoff;
+mod cgroups;
 mod config;
 mod configmap_secret;
 mod container;
@@ -32,6 +33,7 @@ mod eviction;
 mod go_format;
 mod hooks;
 mod host;
+mod image_volumes;
 mod input;
 mod inventory;
 mod lazy_execution;
@@ -52,6 +54,7 @@ mod reset;
 mod resize;
 mod resolv_conf;
 mod resync;
+mod security_profiles;
 mod server;
 pub mod standin;
 mod start;

@@ -79,8 +79,11 @@ pub fn status(
         true if status.addresses.is_empty() => status.addresses = [address(addresses[1])].into(),
         true => {}
     }
-    status.capacity = config.capacity.clone();
-    status.allocatable = allocatable(&config.capacity);
+    // Extended resources are advertised by whoever patches the status.
+    let extended = old.capacity.iter().filter(|(name, _)| config.capacity.get(name).is_none());
+    let capacity = extended.chain(config.capacity.iter());
+    status.capacity = capacity.map(|(name, amount)| (name.clone(), amount)).collect();
+    status.allocatable = allocatable(&status.capacity);
     status.images = runtime.images.list().into();
     status.node_info = Some(system_info(config, runtime).into());
     let endpoint = Value::map([("Port", Value::Int(PORT))]);

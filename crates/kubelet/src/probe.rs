@@ -13,6 +13,27 @@ use super::cri::ContainerId;
 use super::go_format::seconds;
 use orrery_api::types::Container;
 use orrery_sim::{Duration, Time};
+use orrery_workload::{HttpProbe, Image};
+
+/// Returns the HTTP probes of a web server that started at `started`, which it logs.
+pub fn logged_probes(container: &Container, started: Time) -> Vec<HttpProbe> {
+    let is_web_server = |image: Image| matches!(image.like(), "nginx" | "httpd");
+    let logged = |kind| {
+        let probe = Probe::load(kind, container, false)?;
+        let Handler::Http { endpoint, is_tls: false, request } = probe.handler else { return None };
+        let is_logged =
+            endpoint.host.is_empty() && Image::find(&container.image).is_some_and(is_web_server);
+        let first = if kind == ProbeKind::Readiness { seconds(1) } else { probe.period };
+        is_logged.then_some(HttpProbe {
+            port: endpoint.port,
+            request,
+            next: started + probe.initial_delay.max(first),
+            period: probe.period,
+            is_startup: kind == ProbeKind::Startup,
+        })
+    };
+    ProbeKind::ALL.into_iter().filter_map(logged).collect()
+}
 
 /// The type of a probe.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

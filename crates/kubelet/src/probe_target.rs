@@ -64,7 +64,12 @@ impl ProbedContainer<'_> {
         }
     }
 
-    fn connect(&mut self, handler: &Handler, endpoint: &Endpoint) -> ProbeResponse {
+    fn connect(
+        &mut self,
+        handler: &Handler,
+        endpoint: &Endpoint,
+        timeout: Duration,
+    ) -> ProbeResponse {
         let (client, port) = match self.client(&endpoint.host) {
             Ok(client) => (client, endpoint.port),
             Err(response) => return response,
@@ -88,6 +93,11 @@ impl ProbedContainer<'_> {
         let response = self.interpret(|inside, disks| {
             let mut view = inside.any_view(disks)?;
             let protocol = view.listener_for(port, client)?.1.protocol;
+            // A server that has accepted the connection passes a TCP probe, however slow it is.
+            if request.is_some() && view.is_slower_than(port, timeout) {
+                return Some(ProbeResponse::TimedOut);
+            }
+            let protocol = if view.answers_without_http(port) { Protocol::Tcp } else { protocol };
             handler.handshake(protocol).or_else(|| {
                 Some(match workload::serve(&mut view, port, request?, client)? {
                     Reply::Ready(response) => ProbeResponse::Status(response.code),
@@ -133,7 +143,7 @@ impl ProbeTarget for ProbedContainer<'_> {
     fn respond(&mut self, handler: &Handler, timeout: Duration) -> ProbeResponse {
         match handler {
             Handler::Http { endpoint, .. } | Handler::Tcp(endpoint) | Handler::Grpc(endpoint) => {
-                self.connect(handler, endpoint)
+                self.connect(handler, endpoint, timeout)
             }
             Handler::Exec(args) => self.exec(args, timeout),
             Handler::UnknownPort(name) => ProbeResponse::Error(format!(

@@ -8,6 +8,7 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use super::admission::{self, Rejection, Requests};
+use super::cgroups;
 use super::container::{all_containers, pod_resource_status, status_fields};
 use super::host::{Host, Out};
 use super::status;
@@ -127,21 +128,27 @@ impl PodWorker {
 
     /// Applies the allocated resources, and returns the indices of the containers that must
     /// restart.
-    pub(super) fn resize_containers(&mut self, host: &Host) -> Vec<usize> {
+    pub(super) fn resize_containers(&mut self, host: &mut Host, now: Time) -> Vec<usize> {
         let Some(actual) = self.resizing.actual.take() else { return Vec::new() };
         // Another sync must report the completion.
         self.sync_state.is_requested = true;
         let spec = self.pod.spec.clone();
-        let runtime = host.runtime.pod(self.uid());
         self.resource_status = pod_resource_status(&spec);
         let mut outdated = Vec::new();
         for (at, container) in all_containers(&spec).enumerate() {
+            host.runtime.with_interpreter(self.uid(), now, |inside, _| {
+                let files = cgroups::files(&spec, container);
+                inside.resize(&container.name, cgroups::limits(&spec, container), files);
+            });
             let before = all_containers(&actual).find(|before| before.name == container.name);
             let Some(before) = before.filter(|b| b.resources != container.resources) else {
                 continue;
             };
             self.caches[at].status_fields = status_fields(container);
-            let runs = runtime.is_some_and(|runtime| runtime.is_running(&container.name));
+            let runs = host
+                .runtime
+                .pod(self.uid())
+                .is_some_and(|runtime| runtime.is_running(&container.name));
             if runs && needs_restart(container, &before.resources) {
                 outdated.push(at);
             }

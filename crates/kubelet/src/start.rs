@@ -308,12 +308,18 @@ impl PodWorker {
             self.object_refs.extend(new);
             return self.begin_step(WorkerStep::AwaitObjects(at, image), CACHE_POLL_INTERVAL, out);
         };
+        if let Err((reason, message)) = self.pull_volumes(at, host, out) {
+            return self.fail_image(at, reason, message, host, out);
+        }
         let error = missing.or_else(|| container_env::verify_run_as_non_root(&self.pod, container));
-        match error.or_else(|| container_env::verify_references(self, at, host, out.now())) {
-            Some(error) => {
+        let error = error.or_else(|| container_env::verify_references(self, at, host, out.now()));
+        let error = error.map(|error| ("CreateContainerConfigError", error));
+        match error
+            .or_else(|| Some(("CreateContainerError", self.load_profiles(at, host, out).err()?)))
+        {
+            Some((reason, error)) => {
                 let text = format!("Error: {error}");
                 host.warning(out, &self.container_reference(at), "Failed", text);
-                let reason = "CreateContainerConfigError";
                 self.set_waiting(at, reason, error.into(), Retry::Later, out);
             }
             None => self.begin_step(WorkerStep::Create(at, image), host.config.costs.create, out),

@@ -187,7 +187,7 @@ impl PodWorker {
         if host.runtime.pod(self.uid()).is_some_and(|pod| pod_actions::restarts_all(&spec, pod)) {
             return self.restart_all_containers(host, out);
         }
-        let resized = self.resize_containers(host);
+        let resized = self.resize_containers(host, out.now());
         let runtime = host.runtime.pod(self.uid());
         let mut actions = pod_actions::compute_pod_actions(&spec, runtime, &self.caches);
         actions.restart(&resized, KillReason::Resized);

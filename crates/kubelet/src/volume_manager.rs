@@ -3,6 +3,8 @@
 //!
 //! Models pkg/kubelet/volumemanager and the SetUp of pkg/volume's csi, hostpath and local.
 
+mod nfs;
+
 use super::configmap_secret::ObjectRef;
 use super::host::{Host, Out};
 use super::start::CACHE_POLL_INTERVAL;
@@ -114,9 +116,12 @@ impl VolumeResolver<'_> {
         self.host.lookup(object_ref, at, self.out).ok_or(MountError::Pending(CACHE_POLL_INTERVAL))
     }
 
-    /// Validates an inline `hostPath` or `csi` volume.
+    /// Validates an inline `hostPath`, `nfs` or `csi` volume.
     fn check_inline_volume(&mut self, volume: &Value) -> Result<Option<(Str, Str)>, MountError> {
         let name = volume.at("name").text();
+        if !volume.at("nfs").is_null() {
+            return Ok(Some((self.mount_nfs(name, volume.at("nfs"))?, Str::default())));
+        }
         let path = volume.at_path(&["hostPath", "path"]).text();
         if !path.is_empty() {
             let kind = volume.at_path(&["hostPath", "type"]).text();
@@ -238,10 +243,10 @@ impl VolumeResolver<'_> {
             self.check_csi_volume((name, spec.at("csi")), disks)?;
         }
         let disk = match spec.at("nfs") {
-            Value::Null => orrery_workload::disk_of_volume(name).into(),
-            nfs => format!("pv:{}:{}", nfs.at("server").text(), nfs.at("path").text()),
+            Value::Null => orrery_workload::disk_of_volume(name),
+            nfs => self.mount_nfs(name, nfs)?,
         };
-        Ok(Some((disk.into(), Str::default())))
+        Ok(Some((disk, Str::default())))
     }
 
     /// Checks that a CSI volume can be mounted: it must be attached and listed in the node's

@@ -253,7 +253,11 @@ impl PodWorker {
             self.update_overrides(before.meta(), host, out);
         }
         self.reconcile_status(host);
-        self.on_wake(host, out);
+        // The status must not show the new generation before it shows the state of the resize.
+        match self.has_pending_resize() {
+            true => self.arm_timer(host, out),
+            false => self.on_wake(host, out),
+        }
     }
 
     /// Handles the removal of the pod, graceful or not.

@@ -3,14 +3,15 @@
 //!
 //! Models pkg/volume (configmap, secret, downwardapi, projected, emptydir).
 
-use super::ContainerEnvBuilder;
+use super::{ContainerEnvBuilder, security_setting};
 use crate::configmap_secret::ContainerInputs;
+use crate::container::all_containers;
 use crate::host::Host;
 use crate::worker::{PodWorker, container_at};
-use orrery_api::{Quantity, Resource, Str, Value, token};
+use orrery_api::{Key, Quantity, Resource, Str, Value, token};
 use orrery_programs::files::Entry;
-use orrery_sim::Time;
-use orrery_workload::{Disk, Disks, MACHINE, Mount, expanded};
+use orrery_sim::{SharedSort, Time};
+use orrery_workload::{Disk, Disks, MACHINE, Mount, ResolvedImage, expanded};
 
 /// Rewrites the pod's volumes whose sources have changed, skipping those not created yet. Returns
 /// whether any changed.
@@ -38,13 +39,34 @@ pub fn refresh(worker: &PodWorker, host: &mut Host, now: Time) -> bool {
     for volume in pod.spec.volumes.iter() {
         let (id, _) = builder.disk(volume);
         let Some(disk) = host.runtime.disks.get(&id) else { continue };
-        let Some((files, mode)) = builder.files(volume) else { continue };
+        let Some(files) = builder.files(volume) else { continue };
         if !disk.has_texts(&files) {
             has_changed = true;
-            host.runtime.disks.put(id, written_disk(volume, &files, mode, now));
+            host.runtime.disks.put(id, builder.written_disk(volume, &files));
         }
     }
     has_changed
+}
+
+/// Returns an error message if a mount's `subPathExpr` does not expand to a path inside its volume.
+/// Models makeMounts.
+pub fn verify_sub_path(mount: &Value, env: &[(Str, Str)]) -> Option<String> {
+    let expression = mount.at("subPathExpr").text();
+    let names = expression.split("$(").skip(1).filter_map(|rest| Some(rest.split_once(')')?.0));
+    let is_set = |name: &str| env.iter().any(|(known, value)| known == name && !value.is_empty());
+    let mut missing: Vec<&str> = names.filter(|name| !is_set(name)).collect();
+    missing.shared_sort();
+    missing.dedup();
+    let path = expanded(expression, env);
+    if !missing.is_empty() {
+        Some(format!("missing value for {}", missing.join(", ")))
+    } else if path.starts_with('/') {
+        Some(format!("error SubPath `{path}` must not be an absolute path"))
+    } else {
+        let leaves_volume = path.split('/').any(|part| part == "..");
+        leaves_volume
+            .then(|| format!("unable to provision SubPath `{path}`: must not contain '..'"))
+    }
 }
 
 impl ContainerEnvBuilder<'_> {
@@ -75,7 +97,8 @@ impl ContainerEnvBuilder<'_> {
             };
             let ((mut id, dir), files) = (self.disk(volume), self.files(volume));
             let part = format!("{dir}/{}", part.trim_matches('/')).trim_matches('/').to_owned();
-            let is_written = files.is_some();
+            let (is_written, image) =
+                (files.is_some(), volume.at_path(&["image", "reference"]).text());
             // A `subPath` mount of a kubelet-written volume is not updated while the container
             // runs.
             let is_copy = is_written && !part.is_empty();
@@ -87,7 +110,10 @@ impl ContainerEnvBuilder<'_> {
             }
             if is_copy || disks.get(&id).is_none() {
                 let disk = match files {
-                    Some((files, mode)) => written_disk(volume, &files, mode, self.started),
+                    Some(files) => self.written_disk(volume, &files),
+                    None if !image.is_empty() => {
+                        Disk::of_image(&ResolvedImage::new(image), self.started)
+                    }
                     None => self.empty_disk(volume),
                 };
                 disks.put(id.clone(), disk);
@@ -95,19 +121,22 @@ impl ContainerEnvBuilder<'_> {
             let exists = disks.get(&id).is_some_and(|disk| disk.entry(&part).is_some());
             if let Some(disk) = disks.get_mut(&id).filter(|_| !exists) {
                 let is_file = volume.at_path(&["hostPath", "type"]).text() == "FileOrCreate";
-                let ends = part.match_indices('/').map(|(at, _)| at).chain([part.len()]);
-                for end in ends.filter(|end| *end > 0) {
-                    if disk.entry(&part[..end]).is_none() {
-                        let is_file = is_file && end == part.len();
-                        let created = if is_file { Entry::text("") } else { Entry::dir() };
+                // A directory on the node is root's; any other is like the volume's root.
+                let dir =
+                    disk.entry("").filter(|_| id != MACHINE).map_or_else(Entry::dir, Entry::clone);
+                let last = if is_file { Entry::text("") } else { dir.clone() };
+                let parents = part.match_indices('/').map(|(at, _)| (&part[..at], &dir));
+                for (path, entry) in parents.chain([(part.as_str(), &last)]) {
+                    if disk.entry(path).is_none() {
                         // This fails only on a full disk, which leaves the path missing.
-                        _ = disk.put(&part[..end], Entry { modified: self.started, ..created });
+                        _ = disk.put(path, Entry { modified: self.started, ..entry.clone() });
                     }
                 }
             }
             let at = Str::from(mount.at("mountPath").text().trim_end_matches('/'));
             let sources = ["persistentVolumeClaim", "csi", "nfs"];
             let is_read_only = is_written
+                || !image.is_empty()
                 || mount.at("readOnly").as_bool() == Some(true)
                 || sources
                     .iter()
@@ -117,45 +146,77 @@ impl ContainerEnvBuilder<'_> {
         all
     }
 
+    fn fs_group(&self) -> Option<u32> {
+        self.security_setting("fsGroup").as_int()?.try_into().ok()
+    }
+
+    /// Returns the UID that all containers run as, if there is one. Models FsUserFrom.
+    fn fs_user(&self) -> Option<u32> {
+        let user = |container| security_setting(self.pod, container, "runAsUser").as_int();
+        let own = user(self.container)?;
+        all_containers(&self.pod.spec).all(|it| user(it) == Some(own)).then_some(own as u32)
+    }
+
     /// Creates an empty, writable disk for a volume.
     fn empty_disk(&self, volume: &Value) -> Disk {
-        let group = self.pod.spec.other("securityContext").and_then(|it| it.at("fsGroup").as_int());
-        let group = group.and_then(|group| u32::try_from(group).ok());
-        let mode = if group.is_some() { 0o2777 } else { 0o777 };
-        let empty_dir = volume.at("emptyDir");
+        let (group, empty_dir) = (self.fs_group(), volume.at("emptyDir"));
+        let is_memory = empty_dir.at("medium").text() == "Memory";
+        let mode = 0o777 | u16::from(group.is_some()) << 10 | u16::from(is_memory) << 9;
         let limit = Quantity::parse(empty_dir.at("sizeLimit").text()).map(Quantity::value);
         let mut disk = Disk::new(mode, group.unwrap_or(0), self.started);
         disk.limit = limit.and_then(|limit| u64::try_from(limit).ok()).filter(|limit| *limit > 0);
-        disk.is_memory = empty_dir.at("medium").text() == "Memory";
+        disk.is_memory = is_memory;
         disk
     }
 
-    /// Returns the files that the kubelet writes into a volume and their mode, or `None` for other
-    /// volume types.
-    fn files(&self, volume: &Value) -> Option<(Vec<(String, Str)>, u16)> {
-        let mut all = Vec::new();
-        for kind in ["configMap", "secret", "downwardAPI", "projected"] {
-            let source = volume.at(kind);
-            if !source.is_null() {
-                all.extend(self.source_files(kind, source));
-                for part in source.at("sources").items() {
-                    for kind in ["configMap", "secret", "downwardAPI", "serviceAccountToken"] {
-                        if !part.at(kind).is_null() {
-                            all.extend(self.source_files(kind, part.at(kind)));
-                        }
-                    }
-                }
-                let mode =
-                    source.at("defaultMode").as_int().and_then(|mode| u16::try_from(mode).ok());
-                return Some((all, mode.unwrap_or(0o644)));
+    /// Returns the files that the kubelet writes into a volume, or `None` for other volume types.
+    fn files(&self, volume: &Value) -> Option<Vec<(String, Str)>> {
+        let (_, sources) = sources(volume)?;
+        let mut all: Vec<(String, Str)> = Vec::new();
+        for file in sources.into_iter().flat_map(|(kind, source)| self.source_files(kind, source)) {
+            // A later source replaces an earlier one's file.
+            all.retain(|(path, _)| *path != file.0);
+            all.push(file);
+        }
+        Some(all)
+    }
+
+    /// Creates the disk of a volume that the kubelet writes. All but a ConfigMap's are a tmpfs.
+    fn written_disk(&self, volume: &Value, files: &[(String, Str)]) -> Disk {
+        let mode = |value: &Value| value.as_int().and_then(|mode| u16::try_from(mode).ok());
+        let (default_mode, sources) = sources(volume).unwrap_or((Value::null(), Vec::new()));
+        let mut disk = Disk::of_texts(files, mode(default_mode).unwrap_or(0o644), self.started);
+        disk.is_memory = volume.at("configMap").is_null();
+        let (user, group) = (self.fs_user(), self.fs_group());
+        let mut modes = vec![("", Some(0o777).filter(|_| !disk.is_memory))];
+        for (kind, source) in sources {
+            let items = source.at("items").items().iter();
+            modes.extend(items.map(|item| (item.at("path").text(), mode(item.at("mode")))));
+            if kind == "serviceAccountToken" {
+                disk.set_owner(source.at("path").text(), user.unwrap_or(0));
+                modes.push((source.at("path").text(), user.or(group).map(|_| 0o600)));
             }
         }
-        None
+        for (path, mode) in modes {
+            // The file of an optional key may be missing.
+            _ = mode.map(|mode| disk.set_mode(path, mode));
+        }
+        if let Some(group) = group {
+            disk.share_with_group(group);
+        }
+        disk
     }
 
     fn source_files(&self, kind: &str, source: &Value) -> Vec<(String, Str)> {
         match kind {
-            "configMap" => select_items(self.data(Resource::CONFIGMAPS, source.at("name")), source),
+            "configMap" => {
+                let key = Key::new(self.pod.namespace(), source.at("name").text());
+                let mut data = self.data(Resource::CONFIGMAPS, source.at("name"));
+                data.extend(
+                    self.inputs.field(Resource::CONFIGMAPS, &key, "binaryData").unwrap_or_default(),
+                );
+                select_items(data, source)
+            }
             "secret" => {
                 let name = source.at("secretName");
                 let name = if name.is_null() { source.at("name") } else { name };
@@ -168,9 +229,11 @@ impl ContainerEnvBuilder<'_> {
             }
             "serviceAccountToken" => {
                 let (pod, account) = (self.pod, self.pod.spec.service_account_name.as_str());
-                let token = token::of_pod(
+                let audience = Some(source.at("audience").text()).filter(|it| !it.is_empty());
+                let token = token::for_audience(
                     (pod.namespace(), account),
                     (pod.name(), pod.uid()),
+                    audience.zip(source.at("expirationSeconds").as_int()),
                     self.started,
                 );
                 vec![(source.at("path").text().to_owned(), token.into())]
@@ -180,11 +243,14 @@ impl ContainerEnvBuilder<'_> {
     }
 }
 
-/// Creates the disk of a volume that the kubelet writes. All but a ConfigMap's are a tmpfs.
-fn written_disk(volume: &Value, files: &[(String, Str)], mode: u16, now: Time) -> Disk {
-    let mut disk = Disk::of_texts(files, mode, now);
-    disk.is_memory = volume.at("configMap").is_null();
-    disk
+/// Returns the `defaultMode` of a volume that the kubelet writes, and its sources with their kinds.
+fn sources(volume: &Value) -> Option<(&Value, Vec<(&'static str, &Value)>)> {
+    const KINDS: [&str; 5] =
+        ["configMap", "secret", "downwardAPI", "serviceAccountToken", "projected"];
+    let own = KINDS.iter().map(|kind| volume.at(kind)).find(|source| !source.is_null())?;
+    let parts = std::iter::once(volume).chain(own.at("sources").items());
+    let all = parts.flat_map(|part| KINDS.map(|kind| (kind, part.at(kind))));
+    Some((own.at("defaultMode"), all.filter(|(_, source)| !source.is_null()).collect()))
 }
 
 /// Selects a volume's files from an object's data: those in `items`, or all.

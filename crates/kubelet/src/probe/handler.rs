@@ -88,6 +88,9 @@ impl Handler {
                         header.at("value").text().into(),
                     )
                 }));
+                if request.header("user-agent").is_empty() {
+                    request.headers.push(("user-agent".into(), "kube-probe/1.36".into()));
+                }
                 Self::Http {
                     endpoint,
                     is_tls: action.at("scheme").text() == "HTTPS",
