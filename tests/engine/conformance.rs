@@ -76,10 +76,11 @@ fn kubeadm_output_and_files_match_the_recordings() {
         run_script("cluster empty cni=yes\nmasters 3"),
     );
     assert_eq!(
-        normalize(&run(&mut one, "ssh master-1 kubeadm init")),
+        normalize(&run(&mut one, "ssh master-1 kubeadm init --pod-network-cidr 10.244.0.0/16")),
         normalize(&recorded("one/kubeadm-init.txt"))
     );
-    let output = run(&mut three, "ssh master-1 kubeadm init --upload-certs");
+    let flags = "--pod-network-cidr 10.244.0.0/16 --control-plane-endpoint 192.168.1.10:6443";
+    let output = run(&mut three, &format!("ssh master-1 kubeadm init --upload-certs {flags}"));
     assert_eq!(normalize(&output), normalize(&recorded("kubeadm-init-upload-certs.txt")));
     let join = output
         .split("\n\n")

@@ -43,6 +43,19 @@ pub fn signature(signed: &[u8], key: &[u8]) -> Vec<u8> {
     rounds.collect()
 }
 
+/// Returns whether a PEM certificate names another signing key than that of the PEM `authority`.
+pub fn names_other_key(certificate: &str, authority: &str) -> bool {
+    // The DER of the authority and subject key identifier extensions, up to the 20 bytes of the ID.
+    const AUTHORITY_ID: &[u8] = &[0x55, 0x1d, 35, 4, 24, 0x30, 22, 0x80, 20];
+    const SUBJECT_ID: &[u8] = &[0x55, 0x1d, 14, 4, 22, 4, 20];
+    let id = |text: &str, start: &[u8]| {
+        let bytes = der::from_pem("CERTIFICATE", text)?;
+        let found = bytes.windows(start.len() + 20).find_map(|it| it.strip_prefix(start));
+        found.map(<[u8]>::to_vec)
+    };
+    id(certificate, AUTHORITY_ID).zip(id(authority, SUBJECT_ID)).is_some_and(|(a, b)| a != b)
+}
+
 /// Parses an ASN.1 time: `YYMMDDhhmmssZ`, or the same with a four-digit year.
 pub fn instant(text: &[u8]) -> Option<Time> {
     let text = std::str::from_utf8(text).ok().filter(|text| text.is_ascii())?;

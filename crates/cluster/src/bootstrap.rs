@@ -17,7 +17,7 @@ use super::throttled::Throttled;
 use super::topology::{Component, Topology, port};
 use super::{Cluster, Engine, Installer, Sink, addons, static_pods};
 use orrery_api::types::{HostIp, ResourceList, Taint};
-use orrery_api::{Format, List, Quantity, Str, StrMap};
+use orrery_api::{Format, List, Quantity, Str, StrMap, Value};
 use orrery_apiserver as apiserver;
 use orrery_controllers as controllers;
 use orrery_etcd as etcd;
@@ -216,7 +216,7 @@ fn control_plane_endpoint(topology: &Topology) -> String {
 /// Returns the description from which a machine's files are generated.
 pub fn machine_info(config: &Config, topology: &Topology, host: HostId) -> MachineInfo {
     let masters: Vec<HostId> = (0..topology.masters()).map(|at| topology.master(at)).collect();
-    MachineInfo {
+    let info = MachineInfo {
         name: topology.name(host).clone(),
         ip: topology.ip(host).clone(),
         master_index: masters.iter().position(|master| *master == host),
@@ -225,16 +225,24 @@ pub fn machine_info(config: &Config, topology: &Topology, host: HostId) -> Machi
             .map(|it| (topology.name(*it).clone(), topology.ip(*it).clone()))
             .collect(),
         server_url: control_plane_endpoint(topology).into(),
+        balancer_ip: topology.ip(topology.balancer()).clone(),
         pod_prefix: [10, 244, host.0 as u8],
         installed_at: config.start,
         version: config.version.clone(),
+        package_version: match config.installer {
+            Installer::NotInstalled => config.version.clone(),
+            _ => Str::new_static(machines::VERSION),
+        },
         has_joined: has_joined(config, topology, host),
+        is_prepared: config.is_prepared,
+        installation: None,
         has_network: config.has_network,
         is_cloud_instance: config.ground != Ground::Own,
         installer: config.installer,
         runtime: engine(config, topology, host),
         rng: Rng::new(config.seed).split("keys"),
-    }
+    };
+    topology.installation.clone().map(|it| info.with_installation(it)).unwrap_or(info)
 }
 
 /// Returns the cluster CA's certificate as PEM.
@@ -288,7 +296,9 @@ pub fn scheduler(config: &Config, topology: &Topology, at: u8) -> scheduler::Con
 pub fn controllers(config: &Config) -> controllers::Config {
     controllers::Config {
         // The stand-in kubelets of a bare cluster pick their own pod CIDRs.
-        node_cidrs: (config.style == Style::Kubeadm || config.ground != Ground::Own)
+        node_cidrs: (config.style == Style::Kubeadm
+            || config.ground != Ground::Own
+            || !config.has_network)
             .then(|| Str::new_static("10.244")),
         costs: config.costs.controllers.clone(),
         ..controllers::Config::default()
@@ -308,11 +318,7 @@ pub fn kubelet(config: &Config, topology: &Topology, host: HostId) -> kubelet::C
         labels = labels
             .with(CONTROL_PLANE, "")
             .with("node.kubernetes.io/exclude-from-external-load-balancers", "");
-        taints.push(Taint {
-            key: CONTROL_PLANE.into(),
-            effect: Str::new_static("NoSchedule"),
-            ..Taint::default()
-        });
+        taints = master_taints(topology, host);
     }
     kubelet::Config {
         name: topology.name(host).clone(),
@@ -336,14 +342,34 @@ pub fn kubelet(config: &Config, topology: &Topology, host: HostId) -> kubelet::C
     }
 }
 
+/// Returns the taints that a master registers with. The first one's may be configured.
+fn master_taints(topology: &Topology, host: HostId) -> Vec<Taint> {
+    let taint = |[key, value, effect]: [&str; 3]| Taint {
+        key: key.into(),
+        value: value.into(),
+        effect: effect.into(),
+        ..Taint::default()
+    };
+    let installation = topology.installation.as_ref().filter(|_| host == topology.master(0));
+    match installation.map(|it| it.init.at("nodeRegistration").at("taints")) {
+        Some(Value::List(all)) => all
+            .iter()
+            .map(|it| taint(["key", "value", "effect"].map(|key| it.at(key).text())))
+            .collect(),
+        _ => vec![taint([CONTROL_PLANE, "", "NoSchedule"])],
+    }
+}
+
 /// Returns the node information for a host's kube-proxy.
 pub fn proxy_node(topology: &Topology, host: HostId) -> proxy::Node {
+    let subnets = topology.installation.as_ref().map(|it| (it.pod_subnet(), it.service_subnet()));
+    let (pods, services) = subnets.unwrap_or(("10.244.0.0/16", "10.96.0.0/12"));
     proxy::Node {
         name: topology.name(host).clone(),
         ip: topology.ip(host).parse().unwrap_or(Ipv4Addr::UNSPECIFIED),
         zone: Str::default(),
-        pods: Some(Cidr::new([10, 244, 0, 0].into(), 16)),
-        services: Cidr::new([10, 96, 0, 0].into(), 12),
+        pods: Cidr::parse(pods),
+        services: Cidr::parse(services).unwrap_or(Cidr::ALL),
     }
 }
 

@@ -35,6 +35,8 @@ pub struct Config {
     pub has_dns: bool,
     /// Whether a CNI plugin is installed. Without one, nodes stay NotReady.
     pub has_network: bool,
+    /// Whether the machines have their kernel settings and packages from the start.
+    pub is_prepared: bool,
     /// The Kubernetes version that kubeadm installed, such as `1.36.2`.
     pub version: Str,
     /// The infrastructure: on premises or in a cloud.
@@ -211,6 +213,7 @@ impl Config {
             images: Vec::new(),
             has_dns: style == Style::Kubeadm,
             has_network: true,
+            is_prepared: true,
             version: Str::new_static(machines::VERSION),
             ground: Ground::Own,
             installer: Installer::Kubeadm,

@@ -81,6 +81,7 @@ impl Cluster {
     /// Applies the flags of a master's controller manager to `config`.
     pub(super) fn configure_controllers(&self, at: u8, config: &mut controllers::Config) {
         config.root_ca = super::bootstrap::root_ca(&self.config, &self.topology);
+        self.configure_node_cidrs(at, config);
         let launch = self.launch(self.topology.master(at), "kube-controller-manager");
         for Flag { name, value } in launch.iter().flat_map(|(launch, _)| launch.flags()) {
             let duration = parse_duration(&value).ok();

@@ -223,6 +223,8 @@ impl Cluster {
         let tuning_error =
             || self.tuning_from_flags(host).filter(|_| name == "etcd")?.check().err();
         let failure = components::start(name, &launch.pod, files, self.now).err();
+        let failure = failure
+            .or_else(|| components::etcd_bind_failure(&launch.flags(), self.topology.ip(host)));
         let no_space = || components::etcd_disk_full(&launch.flags());
         let failure = failure.or_else(|| (name == "etcd" && files.is_full()).then(no_space));
         failure.or_else(|| {
@@ -239,6 +241,9 @@ impl Cluster {
     ) -> Result<Option<KubeletSettings>, ()> {
         if !bootstrap::has_joined(&self.config, &self.topology, host) {
             self.init_host_files(host);
+        }
+        if !self.has_package(host, Unit::Kubelet) {
+            return Err(());
         }
         let Some(machine) = self.terminal.host(host) else { return Ok(None) };
         let runtime = bootstrap::engine(&self.config, &self.topology, host);

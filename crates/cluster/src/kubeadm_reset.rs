@@ -26,6 +26,7 @@ impl Cluster {
             self.stop(component, record, sink);
         }
         self.proxy_pods.remove(&host);
+        Arc::make_mut(&mut self.topology).former_members.retain(|it| *it != host);
         let is_master = self.topology.is_master(host);
         if let Some((kubelet, _)) = &mut self.stopped_kubelets[at] {
             let kubelet = Arc::make_mut(kubelet);

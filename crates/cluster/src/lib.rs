@@ -27,6 +27,7 @@ mod faults;
 mod flags;
 mod host_config;
 mod host_path;
+mod installation;
 mod kubeadm_reset;
 mod lifecycle;
 mod logins;

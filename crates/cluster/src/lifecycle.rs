@@ -200,7 +200,7 @@ impl Cluster {
             self.configure_kubelet(host, settings, &mut config);
         }
         let at = usize::from(host.0);
-        if self.incarnation(Component::Kubelet(host)) > 0 {
+        if self.incarnation(Component::Kubelet(host)) > 0 || !self.config.is_prepared {
             config.version = self.installed_kubelet_version(host);
         }
         let mut runtime = match self.stopped_kubelets[at].take() {
@@ -329,6 +329,7 @@ impl Cluster {
         }
         self.network.set_up(host, true);
         self.set_instance_power(host, true);
+        self.boot_kernel(host, record, sink);
         self.reload_units(host);
         self.set_runtime_running(host, true, record, sink);
         let mut components = self.processes_on(host);

@@ -142,7 +142,7 @@ impl Cluster {
     }
 
     /// Maps the server URLs that a machine's kubeconfigs may contain to addresses.
-    fn server_urls(&self, host: HostId) -> Arc<[(Str, Address)]> {
+    pub(super) fn server_urls(&self, host: HostId) -> Arc<[(Str, Address)]> {
         let url = |ip: &str| Str::from(format!("https://{ip}:{}", port::APISERVER));
         let masters = (0..self.topology.masters()).map(|at| {
             let own = self.topology.master(at);
@@ -153,6 +153,7 @@ impl Cluster {
             own.flat_map(|(_, server)| [(url("127.0.0.1"), server), (url("localhost"), server)]);
         let all = masters.clone().map(|(own, server)| (url(self.topology.ip(own)), server));
         let balancer = self.topology.balancer();
+        let all = all.chain(self.chosen_endpoint());
         all.chain(own).chain([(url(self.topology.ip(balancer)), self.balancer_address)]).collect()
     }
 
@@ -309,6 +310,7 @@ impl Cluster {
                 Effect::RemoveContainer(namespace, id) => {
                     self.remove_foreign_container(host, &namespace, &id)
                 }
+                Effect::Install(installation) => self.install(installation),
                 Effect::ResetNode => self.reset_host(host, record, sink),
                 Effect::StopContainer(pod, container) => {
                     let input = kubelet::Input::Killed { pod, container };

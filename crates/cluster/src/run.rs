@@ -420,7 +420,8 @@ impl Cluster {
     fn fails_handshake(&self, packet: &Packet<Payload>) -> bool {
         let is_user_client = |it| matches!(it, Component::Terminal | Component::Outside);
         matches!(packet.payload, Payload::ToServer(_))
-            && self.has_invalid_certificate(packet.to.host)
+            && (self.has_invalid_certificate(packet.to.host)
+                || self.topology.former_members.contains(&packet.from.host))
             && !self.topology.component(packet.from).is_some_and(is_user_client)
             && !self.network.is_connected(packet.from, packet.to)
     }

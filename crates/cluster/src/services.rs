@@ -99,7 +99,7 @@ impl Cluster {
             stopped: self.kubelet(host).is_none().then_some(stopped_at),
             failure: failure(Unit::Kubelet),
         };
-        runtime.chain([kubelet_service]).collect()
+        runtime.chain([kubelet_service]).filter(|it| self.has_package(host, it.unit)).collect()
     }
 
     /// Starts or stops a service on a machine.
@@ -136,6 +136,7 @@ impl Cluster {
         record: RecordId,
         sink: &mut impl Sink,
     ) {
+        let on = on && self.has_package(host, self.runtime_unit(host));
         let engine = super::bootstrap::engine(&self.config, &self.topology, host);
         let Some((machine, state)) = self.terminal.host(host).zip(self.host_states.get_mut(&host))
         else {

@@ -89,6 +89,10 @@ pub struct Topology {
     masters: u8,
     names: Vec<Str>,
     addresses: Vec<Str>,
+    /// The configuration that the user gave `kubeadm init`; `None` for the standard one.
+    pub(super) installation: Option<std::sync::Arc<orrery_machines::Installation>>,
+    /// The nodes of an earlier cluster that were not reset, and so reject the current CA.
+    pub(super) former_members: Vec<HostId>,
 }
 
 impl Topology {
@@ -108,7 +112,8 @@ impl Topology {
             names.push(Str::new_static(name));
             addresses.push(Str::new_static(address));
         }
-        Self { masters: config.masters, names, addresses }
+        let (installation, former_members) = (None, Vec::new());
+        Self { masters: config.masters, names, addresses, installation, former_members }
     }
 
     /// Returns the number of masters.

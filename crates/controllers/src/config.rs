@@ -9,7 +9,7 @@ use orrery_sim::Duration;
 pub struct Config {
     /// The CA certificate published to namespaces for verifying the apiserver (`--root-ca-file`).
     pub root_ca: Str,
-    /// The first two octets of the cluster's `/16`, such as `10.244` (`--cluster-cidr`). `None`
+    /// The pod network (`--cluster-cidr`): a CIDR, or the first two octets of a `/16`. `None`
     /// disables pod CIDR allocation (`--allocate-node-cidrs`).
     pub node_cidrs: Option<Str>,
     /// Interval between node health checks (`--node-monitor-period`).

@@ -11,21 +11,37 @@ use orrery_api::{Key, Object, Resource, Str, Value};
 use orrery_client::Delta;
 use orrery_sim::{Map, Rng};
 
-/// Number of `/24` ranges in a `/16`.
-const RANGES: u16 = 256;
-
 const NO_CIDRS_REMAINING: &str = "CIDR allocation failed; there are no remaining CIDRs left to allocate in \
                          the accepted range";
 
 /// The range allocator.
 #[derive(Clone, Debug)]
 pub struct NodeIpam {
-    /// The first two octets of the cluster CIDR; `None` if allocation is disabled.
-    prefix: Option<Str>,
+    /// The cluster CIDR; `None` if allocation is disabled.
+    cluster: Option<Blocks>,
     /// The node that holds each allocated range.
     allocated: Map<u16, Str>,
     /// The next range to try. Allocation is round-robin, so released ranges are not reused first.
     next: u16,
+}
+
+/// A run of consecutive `/24` blocks, each numbered by its first three octets.
+#[derive(Clone, Copy, Debug)]
+struct Blocks {
+    first: u32,
+    count: u16,
+}
+
+impl Blocks {
+    /// Parses a CIDR, or the first two octets of a `/16`. A node's range must fit into it.
+    fn parse(text: &str) -> Option<Self> {
+        let (address, length) = text.split_once('/').unwrap_or((text, "16"));
+        let mut octets = address.split('.').chain(["0"]).take(3);
+        let first =
+            octets.try_fold(0, |sum, it| Some(sum << 8 | u32::from(it.parse::<u8>().ok()?)))?;
+        let bits = 24_u32.checked_sub(length.parse().ok()?)?;
+        Some(Self { first: first >> bits << bits, count: 1 << bits.min(15) })
+    }
 }
 
 /// The patch that assigns `range` to a node is in flight.
@@ -42,7 +58,8 @@ impl Controller for NodeIpam {
         Profile { source: "cidrAllocator", workers: 30, ..Profile::named("node-ipam-controller") };
 
     fn new(config: &Config, _rng: Rng) -> Self {
-        Self { prefix: config.node_cidrs.clone(), allocated: Map::new(), next: 0 }
+        let cluster = config.node_cidrs.as_deref().and_then(Blocks::parse);
+        Self { cluster, allocated: Map::new(), next: 0 }
     }
 
     fn watches() -> Vec<Resource> {
@@ -50,7 +67,7 @@ impl Controller for NodeIpam {
     }
 
     fn on_change(&mut self, delta: &Delta, _caches: &Caches, queue: &mut Keys<'_, Key>) {
-        if self.prefix.is_none() {
+        if self.cluster.is_none() {
             return;
         }
         let range = |node: &Object| self.range_of(node);
@@ -83,13 +100,13 @@ impl Controller for NodeIpam {
         let Some(node) = node.filter(|node| self.range_of(node).is_none()) else {
             return Next::Done;
         };
-        let Some((prefix, range)) = self.prefix.clone().zip(self.allocate(&node.meta().name))
-        else {
+        let Some((cluster, range)) = self.cluster.zip(self.allocate(&node.meta().name)) else {
             let message = format!("Node {} status is now: CIDRNotAvailable", node.name());
             ctx.normal(node, "CIDRNotAvailable", message);
             return Next::Failed(Str::new_static(NO_CIDRS_REMAINING));
         };
-        let cidr: Value = format!("{prefix}.{range}.0/24").into();
+        let [_, a, b, c] = (cluster.first + u32::from(range)).to_be_bytes();
+        let cidr: Value = format!("{a}.{b}.{c}.0/24").into();
         let spec = [("podCIDR", cidr.clone()), ("podCIDRs", Value::from(vec![cidr]))];
         let call = Call::Patch {
             resource: Resource::NODES,
@@ -106,11 +123,11 @@ impl Controller for NodeIpam {
 }
 
 impl NodeIpam {
-    /// Returns the third octet of a node's pod CIDR, if that is a `/24` in the cluster CIDR.
+    /// Returns the index of a node's pod CIDR among the `/24` blocks of the cluster CIDR.
     fn range_of(&self, node: &Object) -> Option<u16> {
         let cidr = &node.get::<Node>()?.spec.pod_cidr;
-        let rest = cidr.strip_prefix(self.prefix.as_deref()?)?.strip_prefix('.')?;
-        rest.strip_suffix(".0/24")?.parse().ok()
+        let (cluster, own) = self.cluster.zip(Blocks::parse(cidr).filter(|it| it.count == 1))?;
+        u16::try_from(own.first.checked_sub(cluster.first)?).ok().filter(|it| *it < cluster.count)
     }
 
     /// Allocates the next free range to `node`, or returns the one it already holds.
@@ -118,10 +135,11 @@ impl NodeIpam {
         if let Some((range, _)) = self.allocated.iter().find(|(_, holder)| *holder == node) {
             return Some(*range);
         }
-        let mut ranges = (self.next..RANGES).chain(0..self.next);
+        let count = self.cluster?.count;
+        let mut ranges = (self.next..count).chain(0..self.next);
         let range = ranges.find(|range| !self.allocated.contains_key(range))?;
         self.allocated.insert(range, node.clone());
-        self.next = (range + 1) % RANGES;
+        self.next = (range + 1) % count;
         Some(range)
     }
 }

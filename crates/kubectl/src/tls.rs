@@ -5,7 +5,7 @@
 //! machine's files. If no user has logged in to that machine, the certificate is assumed valid.
 
 use crate::config::KubeConfig;
-use orrery_api::certificate::Certificate;
+use orrery_api::certificate::{Certificate, names_other_key};
 use orrery_api::rpc::BEARER;
 use orrery_api::{Str, base64};
 use orrery_cli_runtime::files::Files;
@@ -75,12 +75,16 @@ pub fn verification_error(
         return None;
     }
     let name = url.strip_prefix("https://")?.split([':', '/']).next()?;
-    let server_entry = certificates.iter().find(|(of, _)| *of == host);
-    let server_cert = server_entry.and_then(|(_, text)| Certificate::read(text))?;
+    let (_, served) = certificates.iter().find(|(of, _)| *of == host)?;
+    let server_cert = Certificate::read(served)?;
     let unknown = "certificate signed by unknown authority";
     let reason = match load_data_or_file(entry, "certificate-authority", files) {
         Some(text) => match Certificate::read(&text) {
-            Some(ca) if ca.is_sound && ca.name == server_cert.issuer => {
+            Some(ca)
+                if ca.is_sound
+                    && ca.name == server_cert.issuer
+                    && !names_other_key(served, &text) =>
+            {
                 server_cert.distrust(name, files.now)
             }
             Some(ca) if ca.name == server_cert.issuer => Some(format!(

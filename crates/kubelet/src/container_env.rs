@@ -97,6 +97,7 @@ pub fn build_process_env(
         mounts,
         is_read_only: builder.security_setting("readOnlyRootFilesystem").as_bool() == Some(true),
         pods: host.runtime.prefix(),
+        lacks_pod_cidr: host.runtime.lacks_pod_cidr,
         ports: Expectations::ports(container, &pod.spec),
         cpu,
         memory,

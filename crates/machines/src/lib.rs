@@ -11,6 +11,7 @@ pub mod containers;
 pub mod diagnosis;
 pub mod drills;
 pub mod etcd;
+pub mod kernel;
 mod kubeadm;
 pub mod kubelet;
 pub mod launch;
@@ -25,7 +26,7 @@ pub mod systemd;
 pub mod tools;
 
 pub use self::certificate::{CertUsage, Certificate, DistinguishedName};
-pub use self::kubeadm::{Authority, MANIFESTS, images, manifests, objects};
+pub use self::kubeadm::{Authority, Installation, MANIFESTS, images, manifests, objects};
 pub use self::logs::LogFiles;
 pub use self::packages::is_release;
 use orrery_api::Str;
@@ -59,14 +60,22 @@ pub struct MachineInfo {
     pub masters: Vec<(Str, Str)>,
     /// The API server URL that every machine uses.
     pub server_url: Str,
+    /// The address of the load balancer in front of the API servers.
+    pub balancer_ip: Str,
     /// The first three octets of the node's pod CIDR.
     pub pod_prefix: [u8; 3],
     /// The time at which kubeadm ran.
     pub installed_at: Time,
     /// The Kubernetes version that kubeadm installed, such as `1.36.2`.
     pub version: Str,
+    /// The version of the preinstalled Kubernetes packages.
+    pub package_version: Str,
     /// True if `kubeadm init` or `kubeadm join` has run on this machine.
     pub has_joined: bool,
+    /// True if the kernel is set up for Kubernetes, and the packages are installed.
+    pub is_prepared: bool,
+    /// The configuration that the user gave `kubeadm init`; `None` for the standard one.
+    pub installation: Option<std::sync::Arc<Installation>>,
     /// True if a CNI plugin is configured.
     pub has_network: bool,
     /// True for a cloud instance, whose kubelet runs with `--cloud-provider=external`.
@@ -152,7 +161,11 @@ pub fn sample_master() -> MachineInfo {
         pod_prefix: [10, 244, 0],
         installed_at: Time::from_secs(1_767_603_600),
         version: VERSION.into(),
+        package_version: VERSION.into(),
+        balancer_ip: "192.168.1.10".into(),
         has_joined: true,
+        is_prepared: true,
+        installation: None,
         has_network: true,
         is_cloud_instance: false,
         installer: Installer::Kubeadm,

@@ -7,7 +7,7 @@ use super::{Engine, read_text};
 use orrery_manifest as manifest;
 use orrery_programs::files::Files;
 
-/// The relevant part of the output of `containerd config default`.
+/// The configuration of containerd on a prepared machine.
 pub const CONTAINERD: &str = "version = 3\n\n\
     [plugins.'io.containerd.cri.v1.images'.pinned_images]\n  \
     sandbox = 'registry.k8s.io/pause:3.10.2'\n\n\

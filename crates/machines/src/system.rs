@@ -3,18 +3,18 @@
 //! Models Debian 12 with containerd, and the packages `kubelet` and `kubernetes-cni` of
 //! pkgs.k8s.io.
 
-use super::{DiskBuilder, Engine, MachineInfo, etcd, packages};
+use super::{DiskBuilder, Engine, MachineInfo, etcd, kernel, packages};
 use orrery_programs::files::{Entry, FileKind};
 
 const OS_RELEASE: &str = "PRETTY_NAME=\"Debian GNU/Linux 12 (bookworm)\"\nNAME=\"Debian GNU/Linux\"\n\
     VERSION_ID=\"12\"\nVERSION=\"12 (bookworm)\"\nVERSION_CODENAME=bookworm\nID=debian\n\
     HOME_URL=\"https://www.debian.org/\"\nSUPPORT_URL=\"https://www.debian.org/support\"\n\
     BUG_REPORT_URL=\"https://bugs.debian.org/\"\n";
-const UNIT: &str = "[Unit]\nDescription=kubelet: The Kubernetes Node Agent\n\
+pub const UNIT: &str = "[Unit]\nDescription=kubelet: The Kubernetes Node Agent\n\
     Documentation=https://kubernetes.io/docs/\nWants=network-online.target\n\
     After=network-online.target\n\n[Service]\nExecStart=/usr/bin/kubelet\nRestart=always\n\
     StartLimitInterval=0\nRestartSec=10\n\n[Install]\nWantedBy=multi-user.target\n";
-const DROP_IN: &str = "# Note: This dropin only works with kubeadm and kubelet v1.11+\n[Service]\n\
+pub const DROP_IN: &str = "# Note: This dropin only works with kubeadm and kubelet v1.11+\n[Service]\n\
     Environment=\"KUBELET_KUBECONFIG_ARGS=--bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \
     --kubeconfig=/etc/kubernetes/kubelet.conf\"\n\
     Environment=\"KUBELET_CONFIG_ARGS=--config=/var/lib/kubelet/config.yaml\"\n\
@@ -24,10 +24,9 @@ const DROP_IN: &str = "# Note: This dropin only works with kubeadm and kubelet v
     $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS\n";
 const CRICTL: &str = "runtime-endpoint: unix:///run/containerd/containerd.sock\n\
     image-endpoint: unix:///run/containerd/containerd.sock\n";
-/// The CNI plugin binaries.
-const PLUGINS: [&str; 6] = ["bridge", "host-local", "loopback", "portmap", "ptp", "tuning"];
 /// The directories of every machine, besides the parents of its files.
-const DIRS: &str = "/bin /boot /dev/shm /etc/cni/net.d /etc/default /etc/ssl/certs \
+const DIRS: &str = "/bin /boot /dev/shm /etc/apt/keyrings /etc/apt/sources.list.d \
+    /etc/apt/trusted.gpg.d /etc/cni/net.d /etc/default /etc/ssl/certs /usr/share/keyrings \
     /etc/systemd/system /home /lib/modules /media /mnt /opt /proc/sys/kernel /proc/sys/net /root \
     /run/udev /sbin /srv /sys/class /sys/devices /sys/fs/bpf /sys/fs/cgroup /sys/kernel/debug \
     /sys/kernel/security /sys/kernel/tracing /tmp /usr/bin /usr/lib/modules /usr/local/bin \
@@ -39,9 +38,7 @@ const SPECIAL_FILES: &str = "/dev/kmsg /dev/net/tun /etc/localtime /etc/machine-
 /// Writes the files of a freshly installed machine.
 pub fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
     DIRS.split(' ').for_each(|path| disk.dir(path, 0o755));
-    let special =
-        SPECIAL_FILES.split(' ').chain([info.runtime.socket().trim_start_matches("unix://")]);
-    special.for_each(|path| disk.text(&path.replace("/var/run/", "/run/"), 0o660, ""));
+    SPECIAL_FILES.split(' ').for_each(|path| disk.text(path, 0o660, ""));
     disk.put(
         "/var/run",
         Entry { kind: FileKind::Link("../run".into()), ..Entry::text("") }.with_mode(0o777),
@@ -61,11 +58,9 @@ pub fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
     if info.has_network {
         disk.text("/etc/cni/net.d/10-bridge.conflist", 0o644, network);
     }
-    let (runtime_file, runtime_text) = super::runtime::configuration(info.runtime);
+    kernel::install(info, disk);
+    packages::install(info, disk);
     let texts = [
-        (packages::SOURCES, packages::initial_sources()),
-        (packages::STATUS, packages::initial_status()),
-        (runtime_file, runtime_text.to_owned()),
         ("/etc/crictl.yaml", CRICTL.replace(Engine::Containerd.socket(), info.runtime.socket())),
         ("/etc/group", "root:x:0:\n".to_owned()),
         ("/etc/hostname", format!("{name}\n")),
@@ -73,14 +68,8 @@ pub fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
         ("/etc/os-release", OS_RELEASE.to_owned()),
         ("/etc/passwd", "root:x:0:0:root:/root:/bin/bash\n".to_owned()),
         ("/etc/resolv.conf", "nameserver 192.168.1.1\n".to_owned()),
-        ("/usr/lib/systemd/system/kubelet.service", UNIT.to_owned()),
-        ("/usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf", DROP_IN.to_owned()),
     ];
     texts.into_iter().for_each(|(path, text)| disk.text(path, 0o644, text));
-    for name in PLUGINS {
-        let program = Entry { kind: FileKind::Bytes(4_500_000), ..Entry::text("") };
-        disk.put(&format!("/opt/cni/bin/{name}"), program.with_mode(0o755));
-    }
     if info.master_index.is_some() && info.has_joined {
         // The cache exists because root has already run kubectl on this master.
         disk.dir("/root/.kube/cache", 0o750);

@@ -194,7 +194,7 @@ impl Setup {
         Ok(())
     }
 
-    /// Parses an option of `cluster`: `version=`, `cni=`, `joined=` or `cloud=`.
+    /// Parses an option of `cluster`: `version=`, `cni=`, `joined=`, `prepared=` or `cloud=`.
     fn cluster_option(&mut self, token: Token<'_>) -> Result<(), ScriptError> {
         if let Some(token) = token.strip_prefix("version=") {
             self.config.version = version(token)?;
@@ -203,12 +203,17 @@ impl Setup {
         } else if let Some(token) = token.strip_prefix("joined=") {
             let has_joined = is_yes(token)?;
             self.config.workers.iter_mut().for_each(|worker| worker.has_joined = has_joined);
+        } else if let Some(value) = token.strip_prefix("prepared=") {
+            self.config.is_prepared = is_yes(value)?;
+            if !self.config.is_prepared && self.config.installer != Installer::NotInstalled {
+                return Err(token.error("only `cluster empty` can be unprepared"));
+            }
         } else if let Some(token) = token.strip_prefix("cloud=") {
             let found = CLOUD_MODES.into_iter().find(|(name, _)| *name == token.text);
             self.config.ground =
                 found.ok_or_else(|| token.error("expected yes, no or unmanaged"))?.1;
         } else {
-            return Err(token.error("expected version=, cni=, joined= or cloud="));
+            return Err(token.error("expected version=, cni=, joined=, prepared= or cloud="));
         }
         Ok(())
     }

@@ -17,6 +17,7 @@ mod downloads;
 mod etcdctl_tests;
 mod hints;
 mod host;
+mod packages;
 mod program;
 mod sessions;
 #[cfg(test)]

@@ -293,6 +293,9 @@ impl programs::World for Workstation {
     }
 
     fn has_program(&self, program: &str) -> bool {
+        if self.hosts.get(&self.current_env_id).is_some_and(|it| it.lacks_package(program)) {
+            return false;
+        }
         names().any(|name| name == program) || self.current_env_id > 0 && host::has_program(program)
     }
 
@@ -317,6 +320,9 @@ impl programs::World for Workstation {
         let (args, env) = (&argv[1..], ClientEnv::of(self, shell, input));
         match name {
             _ if name != argv[0] && !argv[0].starts_with("/usr/") => return ProgramState::NotFound,
+            _ if self.hosts.get(&self.current_env_id).is_some_and(|it| it.lacks_package(name)) => {
+                return ProgramState::NotFound;
+            }
             "kubectl" | "etcdctl" | "etcdutl" if input.is_none() && reads_stdin(name, args) => {
                 return ProgramState::NeedsStdin;
             }

@@ -33,6 +33,8 @@ pub struct ContainerConfig {
     pub ports: Vec<u16>,
     /// The first three octets of the node's pod CIDR.
     pub pods: [u8; 3],
+    /// True if the Node has no `spec.podCIDR`.
+    pub lacks_pod_cidr: bool,
     /// The CPU limit in millicores.
     pub cpu: Option<u64>,
     /// The memory limit in bytes.

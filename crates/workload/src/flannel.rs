@@ -3,6 +3,9 @@
 //! Based on flannel 0.28. The node itself checks that the CNI plugin is configured and that the
 //! agent has written the plugin's subnet file.
 
+use std::net::Ipv4Addr;
+
+use super::disk::MACHINE;
 use super::launch::{failed, flag_value};
 use super::listeners::Handler;
 use super::view::View;
@@ -16,6 +19,8 @@ use orrery_sim::Duration;
 const SUBNET_FILE: &str = "/run/flannel/subnet.env";
 /// The network configuration from flannel's manifest.
 const NET_CONF_FILE: &str = "/etc/kube-flannel/net-conf.json";
+/// The kernel parameter that exists only while the module `br_netfilter` is loaded.
+const BRIDGE_PARAMETER: &str = "/proc/sys/net/bridge/bridge-nf-call-iptables";
 
 /// Runs `install-conf FROM TO`, which copies a file.
 pub fn install_conf(view: &mut View<'_>, args: &[&str]) -> ProgramState {
@@ -43,6 +48,18 @@ pub fn start_flanneld(view: &mut View<'_>, args: &[&str]) -> ProgramState {
         Ok(value) if !value.at("Network").text().is_empty() => value,
         _ => return failed(1, log(view, 'E', "main.go:265", "error parsing subnet config")),
     };
+    let lacks_module =
+        view.disks.get(MACHINE).is_some_and(|it| it.entry(&BRIDGE_PARAMETER[1..]).is_none());
+    if lacks_module && network.at("EnableNFTables").as_bool() != Some(true) {
+        let reason = format!(
+            "Failed to check br_netfilter: stat {BRIDGE_PARAMETER}: no such file or directory"
+        );
+        return failed(1, log(view, 'E', "main.go:292", &reason));
+    }
+    if let Some(reason) = lease_error(view, network.at("Network").text()) {
+        let reason = format!("Error registering network: failed to acquire lease: {reason}");
+        return failed(1, log(view, 'E', "main.go:384", &reason));
+    }
     let [a, b, c] = view.container().config.pods;
     let env = format!(
         "FLANNEL_NETWORK={}\nFLANNEL_SUBNET={a}.{b}.{c}.1/24\nFLANNEL_MTU=1450\n\
@@ -74,6 +91,23 @@ pub fn start_flanneld(view: &mut View<'_>, args: &[&str]) -> ProgramState {
         );
     }
     ProgramState::Running { end: None, on_term: Some((Duration::from_millis(100), 0)) }
+}
+
+/// Returns the error if the node has no pod CIDR, or one outside flannel's `network`.
+fn lease_error(view: &View<'_>, network: &str) -> Option<String> {
+    let config = &view.container().config;
+    let (node, [a, b, c]) = (&config.place.hostname, config.pods);
+    if config.lacks_pod_cidr {
+        return Some(format!("node \"{node}\" pod cidr not assigned"));
+    }
+    let (first, length) = network.split_once('/')?;
+    let difference = first.parse::<Ipv4Addr>().ok()?.to_bits() ^ u32::from_be_bytes([a, b, c, 0]);
+    (difference.leading_zeros().min(24) < length.parse().ok()?).then(|| {
+        format!(
+            "subnet \"{network}\" specified in the flannel net config doesn't contain \
+             \"{a}.{b}.{c}.0/24\" PodCIDR of the \"{node}\" node"
+        )
+    })
 }
 
 /// Formats a klog line.

@@ -40,6 +40,8 @@ pub struct Runtime {
     pods: Map<Uid, Arc<PodRuntime>>,
     network: PodIpAllocator,
     network_ready_at: Option<Time>,
+    /// True if the Node has no `spec.podCIDR`.
+    pub lacks_pod_cidr: bool,
     /// The CNI configuration.
     pub plugins: Plugins,
     /// The time at which containerd stopped; `None` while it runs. Containers keep running without
@@ -167,6 +169,7 @@ impl Runtime {
             pods: Map::new(),
             network: PodIpAllocator::new(prefix),
             network_ready_at: None,
+            lacks_pod_cidr: false,
             plugins: Plugins::Work,
             stopped_at: None,
             boots: 1,

@@ -191,6 +191,16 @@ pub fn etcd_disk_full(flags: &[Flag]) -> Failure {
     etcd_failure("fatal", DISCOVERY_FAILED, &reason, FILES_OPENED)
 }
 
+/// Returns the failure of an etcd that is told to listen on an address other than `own_ip`.
+pub fn etcd_bind_failure(flags: &[Flag], own_ip: &str) -> Option<Failure> {
+    let url = &flags.iter().rfind(|flag| flag.name == "listen-peer-urls")?.value;
+    let address = url.split(',').next()?.rsplit('/').next()?;
+    let ip: std::net::Ipv4Addr = address.split(':').next()?.parse().ok()?;
+    let reason = format!("listen tcp {address}: bind: cannot assign requested address");
+    (!ip.is_loopback() && !ip.is_unspecified() && ip.to_string() != own_ip)
+        .then(|| etcd_failure("fatal", DISCOVERY_FAILED, &reason, FILES_OPENED))
+}
+
 /// Returns whether `text` is a CIDR, such as `10.96.0.0/12`.
 fn is_cidr(text: &str) -> bool {
     let Some((ip, length)) = text.split_once('/') else { return false };

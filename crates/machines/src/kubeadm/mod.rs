@@ -3,6 +3,7 @@
 //! Models cmd/kubeadm/app/phases (certs, kubeconfig, controlplane, etcd, kubelet): the templates in
 //! this directory, rendered with a machine's names and addresses, and the cluster's certificates.
 
+mod installation;
 mod objects;
 
 use std::net::Ipv4Addr;
@@ -11,10 +12,11 @@ use super::certificate::{
     CertUsage, Certificate, DistinguishedName, private_key_pem, public_key_pem,
 };
 use super::{DiskBuilder, MachineInfo, VERSION};
-use orrery_api::{Str, base64};
+use orrery_api::{Str, Value, base64};
 use orrery_programs::files::{Entry, FileKind};
-use orrery_sim::{Duration, Time};
+use orrery_sim::{Duration, SharedSort, Time};
 
+pub use installation::{Installation, REPOSITORY, document, merged, parse_cidr};
 pub use objects::{
     PhaseObjects, config_map, configuration, default_token_options, initial_token, objects,
 };
@@ -52,7 +54,7 @@ pub fn images(version: &str, repository: &str) -> Vec<String> {
     let core = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"];
     let core = core.map(|name| format!("{repository}/{name}:v{version}"));
     let dns = match repository {
-        "registry.k8s.io" => format!("{repository}/coredns/coredns:{dns}"),
+        REPOSITORY => format!("{repository}/coredns/coredns:{dns}"),
         _ => format!("{repository}/coredns:{dns}"),
     };
     let others = [dns, format!("{repository}/pause:{pause}"), format!("{repository}/etcd:{etcd}")];
@@ -61,7 +63,11 @@ pub fn images(version: &str, repository: &str) -> Vec<String> {
 
 /// Renders a manifest template with the cluster's API server URL and versions.
 pub fn render_template(template: &str, info: &MachineInfo) -> String {
-    let text = template.replace("$SERVER", &info.server_url);
+    let mut text = template.replace("$SERVER", &info.server_url);
+    let repository = info.setting("imageRepository", REPOSITORY);
+    if repository != REPOSITORY {
+        text = text.replace("/coredns/coredns:", "/coredns:").replace(REPOSITORY, repository);
+    }
     retag_images(&text, VERSION, &info.version)
 }
 
@@ -88,15 +94,17 @@ pub fn manifests(info: &MachineInfo) -> Vec<(&'static str, String)> {
         ("$MEMBERS", members.join(",") + joins),
     ];
     let fill = |text: String, (name, value): &(&str, String)| text.replace(name, value);
-    let render = |template: &str| values.iter().fold(render_template(template, info), fill);
-    TEMPLATES.iter().map(|(name, template)| (*name, render(template))).collect()
+    let render = |name: &str, template: &str| {
+        let text = values.iter().fold(render_template(template, info), fill);
+        info.installation.as_ref().map(|it| it.customize_pod(name, &text)).unwrap_or(text)
+    };
+    TEMPLATES.iter().map(|(name, template)| (*name, render(name, template))).collect()
 }
 
 /// Writes the files of `kubeadm init` or `kubeadm join`.
 pub fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
     if !info.has_joined {
-        // The kubelet package creates this directory.
-        return disk.dir(MANIFESTS, 0o755);
+        return;
     }
     if !info.is_manual_master() {
         install_kubelet(info, disk);
@@ -183,14 +191,17 @@ pub fn worker_files(info: &MachineInfo, now: Time) -> Vec<(Str, Entry)> {
     disk.into_entries()
 }
 
-/// Returns the KubeletConfiguration that kubeadm writes.
-pub fn kubelet_config() -> &'static str {
-    KUBELET_CONFIG
+/// Returns the KubeletConfiguration that all nodes share.
+fn kubelet_config(info: &MachineInfo) -> String {
+    match &info.installation {
+        Some(installation) => installation.customize_kubelet(KUBELET_CONFIG, info.service_ip(10)),
+        None => KUBELET_CONFIG.to_owned(),
+    }
 }
 
 /// Returns the KubeletConfiguration with the machine's CRI socket.
 pub fn kubelet_config_of(info: &MachineInfo) -> String {
-    KUBELET_CONFIG.replace(super::Engine::Containerd.socket(), info.runtime.socket())
+    kubelet_config(info).replace(super::Engine::Containerd.socket(), info.runtime.socket())
 }
 
 fn kubeconfig(
@@ -200,13 +211,32 @@ fn kubeconfig(
     credentials: &str,
 ) -> String {
     let data = base64::encode(authority.own().as_bytes());
-    let server = &info.server_url;
+    let (server, cluster) = (&info.server_url, info.setting("clusterName", "kubernetes"));
     format!(
         "apiVersion: v1\nclusters:\n- cluster:\n    certificate-authority-data: {data}\n    server: \
-         {server}\n  name: kubernetes\ncontexts:\n- context:\n    cluster: kubernetes\n    user: \
-         {user}\n  name: {user}@kubernetes\ncurrent-context: {user}@kubernetes\nkind: Config\n\
+         {server}\n  name: {cluster}\ncontexts:\n- context:\n    cluster: {cluster}\n    user: \
+         {user}\n  name: {user}@{cluster}\ncurrent-context: {user}@{cluster}\nkind: Config\n\
          users:\n- name: {user}\n  user:\n{credentials}"
     )
+}
+
+/// Returns the environment file with the kubelet's flags.
+fn kubelet_flags(info: &MachineInfo) -> String {
+    let flags = if info.is_cloud_instance { "--cloud-provider=external" } else { "" };
+    let init = info.installation.as_ref().map_or(Value::null(), |it| &it.init);
+    let extra = init.at("nodeRegistration").at("kubeletExtraArgs").items().iter();
+    let extra = extra.map(|it| format!(" --{}={}", it.at("name").text(), it.at("value").text()));
+    let mut flags = flags.to_owned() + &extra.collect::<String>();
+    let taints = init.at("nodeRegistration").at("taints").items();
+    if info.master_index.is_none() && !taints.is_empty() {
+        let taint = |it: &Value| {
+            let [key, value, effect] = ["key", "value", "effect"].map(|key| it.at(key).text());
+            format!("{key}={value}:{effect}")
+        };
+        flags += " --register-with-taints=";
+        flags += &taints.iter().map(taint).collect::<Vec<_>>().join(",");
+    }
+    format!("KUBELET_KUBEADM_ARGS=\"{}\"\n", flags.trim_start())
 }
 
 /// Writes the kubelet's configuration, certificates and state files.
@@ -214,9 +244,7 @@ fn install_kubelet(info: &MachineInfo, disk: &mut DiskBuilder) {
     const HOME: &str = "/var/lib/kubelet";
     const CURRENT: &str = "/var/lib/kubelet/pki/kubelet-client-current.pem";
     disk.text(&format!("{HOME}/config.yaml"), 0o644, kubelet_config_of(info));
-    let flags = if info.is_cloud_instance { "--cloud-provider=external" } else { "" };
-    let flags = format!("KUBELET_KUBEADM_ARGS=\"{flags}\"\n");
-    disk.text(&format!("{HOME}/kubeadm-flags.env"), 0o644, flags);
+    disk.text(&format!("{HOME}/kubeadm-flags.env"), 0o644, kubelet_flags(info));
     let socket = format!("containerRuntimeEndpoint: \"unix:///var{}\"\n", info.runtime.socket());
     disk.text(&format!("{HOME}/instance-config.yaml"), 0o644, socket);
     let authority = Authority::of_cluster(info);
@@ -343,6 +371,7 @@ impl<'a> Authority<'a> {
         let now = self.info.installed_at;
         let certificate = Certificate {
             names: vec![self.name.to_owned()],
+            not_after: now + self.info.validity("caCertificateValidityPeriod", 3650),
             ..Certificate::new(name.clone(), name, CertUsage::Authority, now)
         };
         certificate.to_pem(&self.info.rng, self.file)
@@ -350,25 +379,33 @@ impl<'a> Authority<'a> {
 
     /// Returns the API server's serving certificate as issued at `now`, with an empty subject.
     pub fn for_apiserver(&self, now: Time) -> Certificate {
-        let MachineInfo { name, ip, server_url, .. } = self.info;
+        let MachineInfo { name, ip, server_url, installation, .. } = self.info;
         let (short, fqdn) = ("kubernetes.default.svc", "kubernetes.default.svc.cluster.local");
-        let names = ["kubernetes", "kubernetes.default", short, fqdn, name].map(str::to_owned);
         let endpoint = server_url.trim_start_matches("https://").trim_end_matches(":6443");
-        let octets =
-            |text: &str| text.parse::<Ipv4Addr>().map(|ip| ip.octets()).unwrap_or_default();
-        let mut addresses = ["10.96.0.1", ip, endpoint].map(octets).to_vec();
-        addresses.dedup();
-        Certificate { usage: CertUsage::Server, names: names.into(), addresses, ..self.client(now) }
+        let service = self.info.service_ip(1);
+        let all = ["kubernetes", "kubernetes.default", short, fqdn, name, &service, ip, endpoint];
+        let extra =
+            installation.iter().flat_map(|it| it.cluster.at("apiServer").at("certSANs").items());
+        let mut server = Certificate { usage: CertUsage::Server, ..self.client(now) };
+        for name in all.into_iter().chain(extra.map(Value::text)) {
+            match name.parse::<Ipv4Addr>().map(|it| it.octets()) {
+                Ok(address) if server.addresses.contains(&address) => {}
+                Ok(address) => server.addresses.push(address),
+                Err(_) => server.names.push(name.to_owned()),
+            }
+        }
+        server.names.shared_sort();
+        server.names.dedup();
+        server
     }
 
     /// Returns a client certificate issued at `now`, with an empty subject.
     fn client(&self, now: Time) -> Certificate {
-        Certificate::new(
-            DistinguishedName::default(),
-            DistinguishedName::new(self.name),
-            CertUsage::Client,
-            now,
-        )
+        let (subject, issuer) = (DistinguishedName::default(), DistinguishedName::new(self.name));
+        Certificate {
+            not_after: now + self.info.validity("certificateValidityPeriod", 365),
+            ..Certificate::new(subject, issuer, CertUsage::Client, now)
+        }
     }
 
     /// Signs a certificate for the key seeded by `label`, and returns it as PEM.

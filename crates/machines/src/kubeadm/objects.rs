@@ -4,7 +4,7 @@
 //! Models cmd/kubeadm/app/phases/{uploadconfig,kubelet,bootstraptoken}. As upstream, a bootstrap
 //! token is a Secret.
 
-use super::{Authority, KUBELET_CONFIG, render_template};
+use super::{Authority, kubelet_config, render_template};
 use crate::MachineInfo;
 use orrery_api::base64;
 use orrery_api::bootstrap::{Terms, Token};
@@ -79,6 +79,9 @@ pub fn default_token_options(now: Time) -> Terms {
 
 /// Returns the ClusterConfiguration as kubeadm stores it.
 pub fn configuration(info: &MachineInfo) -> String {
+    if let Some(installation) = &info.installation {
+        return orrery_manifest::to_yaml(&installation.cluster);
+    }
     let endpoint = match info.masters.len() {
         0 | 1 => String::new(),
         _ => format!("controlPlaneEndpoint: {}\n", info.server_url.trim_start_matches("https://")),
@@ -137,13 +140,16 @@ impl PhaseObjects {
     /// Returns the objects as YAML.
     pub fn manifests(self, master: &MachineInfo) -> String {
         match self {
-            Self::Dns => render_template(DNS, master),
-            Self::Proxy => render_template(PROXY, master),
+            Self::Dns => render_template(DNS, master).replace("10.96.0.10", &master.service_ip(10)),
+            Self::Proxy => {
+                let text = render_template(PROXY, master);
+                master.installation.as_ref().map(|it| it.customize_proxy(&text)).unwrap_or(text)
+            }
             Self::Discovery => discovery(master),
             Self::KubeletConfig => {
                 // Each kubelet gets its CRI socket from a per-node file instead.
                 let socket = "unix:///var/run/containerd/containerd.sock";
-                let text = KUBELET_CONFIG.replace(socket, "\"\"");
+                let text = kubelet_config(master).replace(socket, "\"\"");
                 config_map("kube-system", "kubelet-config", "kubelet", &text)
             }
             Self::ClusterConfig => {
@@ -193,12 +199,19 @@ fn discovery(master: &MachineInfo) -> String {
     all.join("---\n")
 }
 
-/// Returns the manifests of all objects that kubeadm creates, including the initial bootstrap
-/// token.
+/// Returns the manifests of all objects that kubeadm creates, including the bootstrap tokens.
 pub fn objects(master: &MachineInfo) -> String {
-    let token = initial_token(master).manifest(&default_token_options(master.installed_at));
-    let all = PhaseObjects::ALL.iter().map(|phase| phase.manifests(master));
-    [token].into_iter().chain(all).collect::<Vec<_>>().join("\n---\n")
+    let standard = [(initial_token(master), default_token_options(master.installed_at))];
+    let installation = master.installation.as_deref();
+    let tokens = installation.map_or(&standard[..], |it| &it.tokens);
+    let tokens = tokens.iter().map(|(token, terms)| token.manifest(terms));
+    let is_wanted = |objects: &&PhaseObjects| match objects {
+        PhaseObjects::Dns => installation.is_none_or(|it| !it.skips("addon/coredns")),
+        PhaseObjects::Proxy => installation.is_none_or(|it| !it.skips("addon/kube-proxy")),
+        _ => true,
+    };
+    let all = PhaseObjects::ALL.iter().filter(is_wanted).map(|phase| phase.manifests(master));
+    tokens.chain(all).collect::<Vec<_>>().join("\n---\n")
 }
 
 #[cfg(test)]

@@ -14,6 +14,7 @@ mod ctr;
 mod docker;
 mod iptables;
 pub mod journal;
+mod kernel;
 mod kubeadm;
 mod network;
 mod openssl;
@@ -25,6 +26,7 @@ pub mod text;
 mod users;
 
 use crate::containers::UnmanagedContainer;
+use crate::packages::has_service;
 use crate::{MachineInfo, runtime};
 use orrery_api::types::Uid;
 use orrery_api::{Collection, Resource, Str};
@@ -97,6 +99,8 @@ pub enum Effect {
     Remove(String),
     /// The removal of all pods that the kubelet has run, and of the etcd member's state.
     ResetNode,
+    /// The start of a cluster with the configuration that the user gave `kubeadm init`.
+    Install(std::sync::Arc<crate::Installation>),
     /// A stop of a pod's container: pod UID and container name.
     StopContainer(Uid, Str),
     /// An insert or update of an unmanaged container.
@@ -145,6 +149,7 @@ impl MachineContext<'_> {
     /// Returns whether the container runtime is stopped.
     pub fn is_runtime_down(&self) -> bool {
         self.services.iter().any(|it| matches!(it.unit, Unit::Runtime(_)) && it.stopped.is_some())
+            || !Unit::for_runtime(self.info.runtime).all(|it| has_service(it, self.files))
     }
 
     /// Returns the error that a CRI client gets at `socket`, if the runtime is unavailable.
@@ -166,8 +171,8 @@ pub fn run(argv: &[Str], ctx: &MachineContext<'_>) -> ToolResult {
     let Some((name, args)) = argv.split_first() else { return ToolResult::default() };
     let args: Vec<&str> = args.iter().map(Str::as_str).collect();
     match name.rsplit('/').next().unwrap_or_default() {
-        name @ ("apt" | "apt-cache" | "apt-get" | "apt-mark") => packages::run(name, &args, ctx),
-        "containerd" if args == ["config", "default"] => ToolResult::stdout(runtime::CONTAINERD),
+        name if packages::NAMES.contains(&name) => packages::run(name, &args, ctx),
+        name if kernel::NAMES.contains(&name) => kernel::run(name, &args, ctx),
         "crictl" => crictl::crictl(&args, ctx),
         name @ ("ctr" | "nerdctl" | "docker") if !docker::is_installed(name, ctx) => {
             ToolResult::failed(127, format!("bash: {name}: command not found\n"))

@@ -23,6 +23,9 @@ pub fn written(config: &Config) -> String {
     } else if config.installer == Installer::NotInstalled {
         options += " cni=yes";
     }
+    if !config.is_prepared {
+        options += " prepared=no";
+    }
     if let Some((value, _)) = CLOUD_MODES[1..].iter().find(|(_, ground)| *ground == config.ground) {
         options += &format!(" cloud={value}");
     }

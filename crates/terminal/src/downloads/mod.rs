@@ -201,6 +201,8 @@ impl Terminal {
         } else if let Some(manifest) = LibraryManifest::at(&url) {
             self.world.hints.add(Hint::LibraryCopy(manifest.file));
             Ok(manifest.text())
+        } else if let Some(key) = super::packages::signing_key(&url) {
+            Ok(key)
         } else if Source::of(&url).is_none() {
             Err(DownloadError::Unsupported)
         } else {

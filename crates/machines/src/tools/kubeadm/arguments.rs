@@ -1,105 +1,181 @@
 //! Argument parsing for kubeadm commands.
 //!
-//! Models spf13/pflag: flags may appear anywhere, and unknown flags are rejected.
+//! Models spf13/cobra: flags may appear anywhere, and a command inherits those of its parents. The
+//! keys of a `--config` file that have an equivalent flag count as that flag.
 
-use orrery_programs::getopt::{Arg, Parser, Style};
+use super::{MachineContext, configuration};
+use orrery_api::{Str, Value};
+use orrery_programs::getopt::{Flags, Style};
+use orrery_sim::SharedSort;
+use orrery_sim::support::{Support, Table};
 
-/// Flags that every command accepts; those that take a value end in `=`.
-const COMMON: [&str; 6] = ["help|h", "kubeconfig=", "rootfs=", "v=", "vmodule=", "dry-run"];
+const SUPPORT: &str = include_str!("flags.support");
+/// The defaults of the flags and keys whose other values are not simulated.
+const DEFAULTS: &str = "apiserver-bind-port=6443 bindPort=6443 cert-dir=/etc/kubernetes/pki \
+    certificatesDir=/etc/kubernetes/pki service-dns-domain=cluster.local dnsDomain=cluster.local \
+    kubeconfig=/etc/kubernetes/admin.conf kubeconfig-dir=/etc/kubernetes output=text \
+    caCertPath=/etc/kubernetes/pki/ca.crt dataDir=/var/lib/etcd encryptionAlgorithm=RSA-2048 \
+    controlPlaneComponentHealthCheck=4m0s kubeletHealthCheck=4m0s timeoutForControlPlane=4m0s \
+    discovery=5m0s timeout=5m0s tlsBootstrap=5m0s upgradeManifests=5m0s masqueradeBit=14";
+/// The flags that may accompany `--config`, besides those that begin with `skip-`.
+const MIXABLE: &str = "config ignore-preflight-errors dry-run upload-certs print-manifest v yes";
 
 /// Parsed arguments.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct KubeadmArgs<'a> {
-    pub positional: Vec<&'a str>,
-    /// Long flag names with their values, in command-line order.
-    flags: Vec<(&'a str, &'a str)>,
+    /// The subcommands and their operands.
+    pub words: Vec<&'a str>,
+    /// The long names and values of the flags on the command line.
+    typed: Vec<(&'a str, &'a str)>,
+    /// The flags that the configuration file implies.
+    pub implied: Vec<(&'static str, Str)>,
+    /// The documents of the configuration file that the command uses.
+    pub documents: Vec<Value>,
+    /// The text for stderr about the arguments.
+    pub warnings: String,
+    /// The command's support tables, most specific first.
+    tables: Vec<Table>,
+}
+
+/// Returns whether `value` is the default of the flag or key `name`.
+pub fn is_default(name: &str, value: &str) -> bool {
+    DEFAULTS.split(' ').any(|it| it.split_once('=') == Some((name, value)))
+}
+
+/// Returns the tables of the command that `args` name and of its parents.
+fn tables_of(args: &[&str]) -> Vec<Table> {
+    let (mut command, mut tables) = ("kubeadm".to_owned(), vec![Table::of(SUPPORT, "kubeadm")]);
+    for (at, arg) in args.iter().enumerate() {
+        let follows_flag = at > 0 && ["-v", "--v", "--config"].contains(&args[at - 1]);
+        if !arg.starts_with('-') && !follows_flag && command.len() < 50 {
+            command = format!("{command} {arg}");
+            tables.splice(..0, Table::find(SUPPORT, &command));
+        }
+    }
+    tables
 }
 
 impl<'a> KubeadmArgs<'a> {
-    /// Parses `args` against flag specs such as `token=` (takes a value) or `force|f` (boolean,
-    /// with a shorthand).
+    /// Parses the arguments after `kubeadm`, and reads the `--config` file.
     ///
     /// # Errors
     ///
-    /// Returns pflag's message for an unknown flag or a missing value.
-    pub fn read(args: &[&'a str], specs: &[&'static str]) -> Result<Self, String> {
-        let find = |name: &str, is_short: bool| {
-            COMMON.iter().chain(specs).copied().find(|flag| {
-                let (long, short) =
-                    flag.trim_end_matches('=').split_once('|').unwrap_or((flag, ""));
-                if is_short {
-                    short == name || long.trim_end_matches('=') == name
-                } else {
-                    long.trim_end_matches('=') == name
-                }
-            })
-        };
-        let (mut read, mut parser) =
-            (Self::default(), Parser::from_vec(args.to_vec(), Style::Pflag));
-        while let Some(next) = parser.next() {
-            let arg = args[args.len() - parser.remaining().len() - 1];
-            let (name, is_short) = match next {
-                Arg::Short(name) => (name, true),
-                Arg::Long(name) => (name, false),
-                Arg::Operand(operand) => {
-                    read.positional.push(operand);
-                    continue;
-                }
-            };
-            let Some(flag) = find(name, is_short) else {
-                return Err(match is_short {
-                    true => format!("unknown shorthand flag: '{name}' in {arg}"),
-                    false => format!("unknown flag: --{name}"),
-                });
-            };
-            let long = flag.trim_end_matches('=').split('|').next().unwrap_or_default();
-            let value = match flag.ends_with('=') {
-                true => parser.value().ok_or_else(|| format!("flag needs an argument: {arg}"))?,
-                false if is_short && !arg.contains(&format!("{name}=")) => "true",
-                false => parser.attached_value().unwrap_or("true"),
-            };
-            read.flags.push((long, value));
+    /// Fails if a flag or key is unknown, invalid or not simulated.
+    pub fn read(args: &[&'a str], ctx: &MachineContext<'_>) -> Result<Self, String> {
+        let mut read = Self::default();
+        let args = read.without_defaults(args, ctx);
+        read.tables = tables_of(&args);
+        let flags = Flags::new(read.tables[0].name, &read.tables, Style::Pflag);
+        let parsed = flags.parse(&args).map_err(|error| error.message)?;
+        (read.words, read.typed) = (parsed.operands, parsed.flags);
+        let Some(path) = read.value("config").map(Str::from) else { return Ok(read) };
+        let is_mixed =
+            |name: &&str| !name.starts_with("skip-") && !MIXABLE.split(' ').any(|it| it == *name);
+        let mut mixed: Vec<&str> = read.typed.iter().map(|it| it.0).filter(is_mixed).collect();
+        if !mixed.is_empty() && !matches!(read.words[..], ["config" | "kubeconfig", ..]) {
+            mixed.shared_sort();
+            return Err(format!("can not mix '--config' with arguments [{}]", mixed.join(" ")));
         }
+        configuration::load(&path, &mut read, ctx)?;
         Ok(read)
     }
 
+    /// Removes the flags that restate a default, and the node name.
+    fn without_defaults(&mut self, args: &[&'a str], ctx: &MachineContext<'_>) -> Vec<&'a str> {
+        let (mut kept, mut rest) = (Vec::new(), args);
+        while let [arg, tail @ ..] = rest {
+            let flag = arg.strip_prefix("--").unwrap_or_default();
+            let ((name, value), after) = match (flag.split_once('='), tail) {
+                (Some(pair), _) => (pair, tail),
+                (None, [value, after @ ..]) => ((flag, *value), after),
+                (None, []) => (("", ""), tail),
+            };
+            if name == "node-name" {
+                self.check_node_name(value, ctx);
+            } else if !is_default(name, value) {
+                kept.push(*arg);
+                rest = tail;
+                continue;
+            }
+            rest = after;
+        }
+        kept
+    }
+
+    /// Warns about a node name other than the hostname. The rest of a guide works without it.
+    pub fn check_node_name(&mut self, name: &str, ctx: &MachineContext<'_>) {
+        if !name.eq_ignore_ascii_case(ctx.hostname) {
+            self.warnings += &format!(
+                "kubeadm: the node name \"{name}\" is not simulated; the node is named after its \
+                 host, \"{}\"\n",
+                ctx.hostname
+            );
+        }
+    }
+
+    fn all(&self, name: &str) -> Vec<&str> {
+        let implied = self.implied.iter().map(|(flag, value)| (*flag, value.as_str()));
+        let all = implied.chain(self.typed.iter().copied());
+        all.filter(|(flag, _)| *flag == name).map(|(_, value)| value).collect()
+    }
+
     /// Returns the last value of a flag.
-    pub fn value(&self, name: &str) -> Option<&'a str> {
-        self.flags.iter().rev().find(|(flag, _)| *flag == name).map(|(_, value)| *value)
+    pub fn value(&self, name: &str) -> Option<&str> {
+        self.all(name).pop()
     }
 
     /// Returns all values of a repeatable, comma-separated flag.
-    pub fn values(&self, name: &str) -> Vec<&'a str> {
-        let values = self.flags.iter().filter(|(flag, _)| *flag == name);
-        values.flat_map(|(_, value)| value.split(',')).filter(|value| !value.is_empty()).collect()
+    pub fn values(&self, name: &str) -> Vec<&str> {
+        let all = self.all(name).into_iter().flat_map(|value| value.split(','));
+        all.filter(|value| !value.is_empty()).collect()
     }
 
     /// Returns whether a boolean flag is set.
     pub fn has(&self, name: &str) -> bool {
-        self.value(name).is_some_and(|value| value != "false")
+        self.value(name).is_some() && !self.is_off(name)
     }
-}
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+    /// Returns whether a boolean flag is set to false.
+    pub fn is_off(&self, name: &str) -> bool {
+        matches!(self.value(name), Some("false" | "False" | "FALSE" | "f" | "F" | "0"))
+    }
 
-    #[test]
-    fn flags_are_parsed_in_any_position() {
-        let specs = ["token=", "hash=", "force|f"];
-        let args = ["a:1", "--token", "t", "-f", "--hash=x,y", "--hash", "z", "b"];
-        let parsed = KubeadmArgs::read(&args, &specs).unwrap();
-        assert_eq!(parsed.positional, ["a:1", "b"]);
-        assert_eq!(
-            (parsed.value("token"), parsed.has("force"), parsed.has("token2")),
-            (Some("t"), true, false)
-        );
-        assert_eq!(parsed.values("hash"), ["x", "y", "z"]);
-        let check = |args: &[&str], error: &str| {
-            assert_eq!(KubeadmArgs::read(args, &specs), Err(error.to_owned()));
-        };
-        check(&["--nope=1"], "unknown flag: --nope");
-        check(&["-x"], "unknown shorthand flag: 'x' in -x");
-        check(&["--token"], "flag needs an argument: --token");
+    /// Returns the configuration document of a kind, or null.
+    pub fn document(&self, kind: &str) -> &Value {
+        self.documents.iter().find(|it| it.at("kind").text() == kind).unwrap_or(Value::null())
+    }
+
+    /// Returns whether a phase such as `addon/coredns` is skipped, itself or with its parent.
+    pub fn skips(&self, phase: &str) -> bool {
+        let parent = phase.split('/').next().unwrap_or_default();
+        self.values("skip-phases").iter().any(|it| [phase, parent].contains(it))
+    }
+
+    /// Checks `--skip-phases` against the phases that can be skipped and the other top-level ones.
+    pub fn check_skipped(&self, skippable: &str, others: &str) -> Result<(), String> {
+        let lists = |all: &str, name: &str| all.split(' ').any(|it| it == name);
+        match self.values("skip-phases").into_iter().find(|name| !lists(skippable, name)) {
+            None => Ok(()),
+            Some(name) if lists(others, name.split('/').next().unwrap_or_default()) => {
+                Err(format!("skipping the phase {name} is not simulated"))
+            }
+            Some(name) => Err(format!("invalid phase name: {name}")),
+        }
+    }
+
+    /// Returns the flags of the command line, for passing them on to a phase.
+    pub fn typed_flags(&self) -> impl Iterator<Item = String> {
+        self.typed.iter().map(|(name, value)| format!("--{name}={value}"))
+    }
+
+    /// Returns the usage text, with the flags that can be used.
+    pub fn usage(&self) -> String {
+        let mut out = format!("Usage:\n  kubeadm {} [flags]\n\nFlags:\n", self.words.join(" "));
+        for entry in self.tables.iter().flat_map(|table| table.entries()) {
+            let short = entry.names.split_once('|').map(|(_, short)| format!("-{short},"));
+            let note = if entry.support == Support::NotSimulated { " (not simulated)" } else { "" };
+            out += &format!("  {:3} --{}{note}\n", short.unwrap_or_default(), entry.name());
+        }
+        out
     }
 }

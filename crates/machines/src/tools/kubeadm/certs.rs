@@ -4,10 +4,10 @@
 //! one with new dates and a new signature.
 
 use super::{
-    Effect, MachineContext, ToolResult, is_apiserver_reachable, reading_config_notice,
-    unknown_command,
+    Effect, KubeadmArgs, MachineContext, ToolResult, is_apiserver_reachable, not_simulated,
+    reading_config_notice, settings, unknown_command,
 };
-use crate::{Certificate, certificate};
+use crate::{Certificate, MachineInfo, certificate};
 use orrery_api::{Timestamp, base64};
 use orrery_sim::{Duration, Rng, Time};
 
@@ -76,20 +76,26 @@ const AUTHORITIES: [(&str, &str); 3] = [
 const EMBEDDED: &str = "client-certificate-data: ";
 
 /// Runs `kubeadm certs COMMAND`.
-pub fn run(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
-    match args {
+pub fn run(
+    words: &[&str],
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, String> {
+    let info = &settings::of_file_or_cluster(parsed, ctx)?;
+    match words {
         ["check-expiration", ..] => Ok(check_expiration(ctx)),
-        ["renew", "all", ..] => Ok(renew(None, ctx)),
+        ["renew", "all", ..] => Ok(renew(None, info, ctx)),
         ["renew", rest @ ..] => {
-            let Some(name) = rest.iter().find(|arg| !arg.starts_with('-')) else {
+            let Some(name) = rest.first() else {
                 return Err(unknown_command(None, "kubeadm certs renew"));
             };
             let found = CERTIFICATES.iter().find(|(cert_name, ..)| cert_name == name);
             found
-                .map(|spec| renew(Some(spec), ctx))
+                .map(|spec| renew(Some(spec), info, ctx))
                 .ok_or_else(|| unknown_command(Some(name), "kubeadm certs renew"))
         }
         ["certificate-key", ..] => Ok(ToolResult::stdout(random_key(ctx).0 + "\n")),
+        ["generate-csr", ..] => Err(not_simulated(parsed)),
         other => Err(unknown_command(other.first(), "kubeadm certs")),
     }
 }
@@ -171,12 +177,12 @@ fn check_expiration(ctx: &MachineContext<'_>) -> ToolResult {
 }
 
 /// Renews one certificate, or all if `wanted` is `None`.
-fn renew(wanted: Option<&CertSpec>, ctx: &MachineContext<'_>) -> ToolResult {
+fn renew(wanted: Option<&CertSpec>, info: &MachineInfo, ctx: &MachineContext<'_>) -> ToolResult {
     let mut result = ToolResult::stdout(preamble("renew", ctx));
     let mut print = |text: String| result.output.push((orrery_programs::Stream::Out, text));
     let all = CERTIFICATES.iter().filter(|spec| wanted.is_none_or(|wanted| wanted.0 == spec.0));
     for (name, _, _, description) in all {
-        match renewal_effect(name, ctx) {
+        match renewal_effect(name, info, ctx) {
             Some(effect) => {
                 result.effects.push(effect);
                 print(format!("certificate {description} renewed\n"));
@@ -196,12 +202,12 @@ fn renew(wanted: Option<&CertSpec>, ctx: &MachineContext<'_>) -> ToolResult {
 }
 
 /// Returns the write that renews the named certificate, or `None` if it is missing.
-pub fn renewal_effect(name: &str, ctx: &MachineContext<'_>) -> Option<Effect> {
+pub fn renewal_effect(name: &str, info: &MachineInfo, ctx: &MachineContext<'_>) -> Option<Effect> {
     let (_, file, ..) = CERTIFICATES.iter().find(|(cert_name, ..)| *cert_name == name)?;
     let (text, old) = read_cert(file, ctx)?;
     let new = Certificate {
         not_before: ctx.now - Duration::from_secs(300),
-        not_after: ctx.now + Duration::from_secs(365 * 86_400),
+        not_after: ctx.now + info.validity("certificateValidityPeriod", 365),
         ..old
     };
     let pem = new.to_pem(ctx.rng, &certificate::key_label(name, ctx.hostname));

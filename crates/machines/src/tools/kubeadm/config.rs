@@ -1,26 +1,87 @@
-//! `kubeadm config`: lists and pulls images, and prints default configurations.
+//! `kubeadm config`: lists and pulls images, and prints, validates and migrates configurations.
 //!
 //! Models cmd/kubeadm/app/cmd/config.go and app/images.
 
-use super::{KubeadmArgs, MachineContext, ToolResult, kubeadm_version, unknown_command, warning};
-
+use super::settings::{self, INIT_DEFAULTS};
+use super::{
+    Effect, KubeadmArgs, MachineContext, ToolResult, configuration, kubeadm_version, preflight,
+    unknown_command, warning,
+};
+use crate::kubeadm::{PhaseObjects, REPOSITORY, document, kubelet_config_of};
+use orrery_manifest::{self as manifest, to_yaml};
 use orrery_sim::Duration;
 
-const INIT: &str = include_str!("init-defaults.yaml");
 const JOIN: &str = include_str!("join-defaults.yaml");
+const RESET: &str = "apiVersion: kubeadm.k8s.io/v1beta4\ncertificatesDir: /etc/kubernetes/pki\n\
+    criSocket: unix:///var/run/containerd/containerd.sock\nkind: ResetConfiguration\n";
+const UPGRADE: &str = "apiVersion: kubeadm.k8s.io/v1beta4\napply:\n$STEPdiff: {}\nkind: \
+    UpgradeConfiguration\nnode:\n$STEPplan:\n  etcdUpgrade: true\n";
+const UPGRADE_STEP: &str = "  certificateRenewal: true\n  etcdUpgrade: true\n  imagePullPolicy: \
+    IfNotPresent\n  imagePullSerial: true\n";
 
 /// Runs `kubeadm config COMMAND`.
-pub fn run(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
-    match args {
-        ["images", verb @ ("list" | "pull"), rest @ ..] => images(verb, rest, ctx),
-        ["images", other @ ..] => Err(unknown_command(other.first(), "kubeadm config images")),
-        ["print", "init-defaults", ..] => Ok(ToolResult::stdout(INIT)),
-        ["print", "join-defaults", ..] => {
-            Ok(ToolResult::stdout(JOIN.replace("$NAME", ctx.hostname)))
+pub fn run(
+    words: &[&str],
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, String> {
+    let timeouts = JOIN.find("timeouts:").map_or("", |at| &JOIN[at..]);
+    Ok(ToolResult::stdout(match words {
+        ["images", verb @ ("list" | "pull")] => return images(verb, parsed, ctx),
+        ["print", "init-defaults"] => init_defaults(parsed, ctx)?,
+        ["print", "join-defaults"] => JOIN.replace("$NAME", ctx.hostname),
+        ["print", "reset-defaults"] => [RESET, timeouts].concat(),
+        ["print", "upgrade-defaults"] => UPGRADE.replace("$STEP", UPGRADE_STEP) + timeouts,
+        ["validate"] if parsed.value("config").is_none() => {
+            return Err("the --config flag is mandatory".to_owned());
         }
-        ["print", other @ ..] => Err(unknown_command(other.first(), "kubeadm config print")),
-        other => Err(unknown_command(other.first(), "kubeadm config")),
+        ["validate"] => settings::of_file_or_cluster(parsed, ctx).map(|_| "ok\n".to_owned())?,
+        ["migrate"] => return migrate(parsed, ctx),
+        [parent @ ("images" | "print"), rest @ ..] => {
+            return Err(unknown_command(rest.last(), &format!("kubeadm config {parent}")));
+        }
+        other => return Err(unknown_command(other.first(), "kubeadm config")),
+    }))
+}
+
+fn init_defaults(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<String, String> {
+    let (major, minor, _) = crate::packages::parse_version(&kubeadm_version(ctx));
+    let mut out = INIT_DEFAULTS.replace("1.36.0", &format!("{major}.{minor}.0"));
+    for kind in parsed.values("component-configs") {
+        let info = settings::of_arguments(parsed, ctx.rng.clone(), ctx)?;
+        out += "---\n";
+        match kind {
+            "KubeletConfiguration" => out += &kubelet_config_of(&info),
+            "KubeProxyConfiguration" => {
+                let objects = manifest::read(&PhaseObjects::Proxy.manifests(&info)).0;
+                let text =
+                    objects.iter().find_map(|it| it.value.at("data").at("config.conf").as_str());
+                out += &to_yaml(&document(text.unwrap_or_default()));
+            }
+            _ => {
+                return Err(format!(
+                    "--component-configs needs to contain some of [KubeProxyConfiguration KubeletConfiguration], not {kind}"
+                ));
+            }
+        }
     }
+    Ok(out)
+}
+
+fn migrate(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+    let old = parsed.value("old-config").ok_or("the --old-config flag is mandatory")?;
+    let mut documents = configuration::read(old, &mut String::new(), ctx)?;
+    for document in documents.iter_mut().filter(|it| it.at("apiServer").as_map().is_some()) {
+        document.entry("apiServer").make_map().remove("timeoutForControlPlane");
+    }
+    let text = documents.iter().map(to_yaml).collect::<Vec<_>>().join("---\n");
+    Ok(match parsed.value("new-config") {
+        Some(name) => {
+            let path = orrery_programs::files::absolute_path(ctx.cwd, name);
+            ToolResult::with_effect(Effect::Write(path.to_string(), text.into()))
+        }
+        None => ToolResult::stdout(text),
+    })
 }
 
 /// Returns the warnings printed when a version label cannot be resolved without internet access.
@@ -36,10 +97,15 @@ pub fn offline_warnings(label: &str, ctx: &MachineContext<'_>) -> String {
     warning("version.go:108", &text, ctx) + &warning("version.go:109", &fallback, ctx)
 }
 
-fn images(verb: &str, args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
-    let flag_specs = ["config=", "cri-socket=", "image-repository=", "kubernetes-version="];
-    let parsed = KubeadmArgs::read(args, &flag_specs)?;
-    let repository = parsed.value("image-repository").unwrap_or("registry.k8s.io");
+fn images(
+    verb: &str,
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, String> {
+    if let Some(reason) = preflight::runtime_error(parsed, ctx).filter(|_| verb == "pull") {
+        return Err(reason);
+    }
+    let repository = parsed.value("image-repository").unwrap_or(REPOSITORY);
     let local_version = kubeadm_version(ctx);
     let version = parsed.value("kubernetes-version");
     let mut result = ToolResult::default();

@@ -3,11 +3,12 @@
 //! Models cmd/kubeadm/app/cmd/join.go, its phases and discovery/token. The started kubelet then
 //! registers the Node itself.
 
-use super::script::{Script, shell_quote};
+use super::script::{Script, phase_command};
 use super::token::ca_cert_hash;
 use super::{
     Effect, KubeadmArgs, MachineContext, ToolResult, connection_refused, get_object,
-    is_apiserver_reachable, master, preflight, reading_config_notice, unknown_command, warning,
+    is_apiserver_reachable, master, not_simulated, preflight, reading_config_notice, settings,
+    unknown_command, warning,
 };
 use crate::certificate;
 use crate::kubeadm::{Authority, worker_files};
@@ -19,23 +20,11 @@ use orrery_api::{Key, Object, Resource, base64, quote};
 use orrery_programs::files::Entry;
 use orrery_sim::Duration;
 
-const FLAGS: [&str; 15] = [
-    "apiserver-advertise-address=",
-    "apiserver-bind-port=",
-    "certificate-key=",
-    "config=",
-    "control-plane",
-    "cri-socket=",
-    "discovery-file=",
-    "discovery-token=",
-    "discovery-token-ca-cert-hash=",
-    "discovery-token-unsafe-skip-ca-verification",
-    "ignore-preflight-errors=",
-    "node-name=",
-    "skip-phases=",
-    "tls-bootstrap-token=",
-    "token=",
-];
+/// The phases that cannot be skipped.
+const PHASES: &str = "control-plane-prepare kubelet-start etcd-join kubelet-wait-bootstrap \
+    control-plane-join wait-control-plane";
+/// The parts of the control plane phases, which cannot run on their own.
+const PARTS: &str = "all certs control-plane download-certs etcd kubeconfig mark-control-plane";
 /// The kubeconfig that the kubelet uses for TLS bootstrap.
 const BOOTSTRAP: &str = "/etc/kubernetes/bootstrap-kubelet.conf";
 /// Maximum number of discovery retries, five seconds apart.
@@ -61,43 +50,91 @@ struct Discovery<'a> {
 }
 
 /// Runs `kubeadm join ENDPOINT --token TOKEN --discovery-token-ca-cert-hash HASH`.
-pub fn run(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
-    let (phase, args) = match args {
-        ["phase", name, rest @ ..] => (Some(name), rest),
+pub fn run(
+    words: &[&str],
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, String> {
+    let (phase, operands) = match words {
+        ["phase", name, rest @ ..] => (Some(*name), rest),
         ["phase"] => return Err(unknown_command(None, "kubeadm join phase")),
-        _ => (None, args),
+        _ => (None, words),
     };
-    let parsed = KubeadmArgs::read(args, &FLAGS)?;
-    if phase == Some(&"kubelet-wait-bootstrap") {
+    if phase == Some("kubelet-wait-bootstrap") {
         return Ok(wait_for_kubelet(ctx));
     }
-    let discovery = discovery(&parsed)?;
-    match phase.copied() {
+    if phase.is_some() && operands.iter().any(|it| PARTS.split(' ').any(|part| part == *it)) {
+        return Err(not_simulated(parsed));
+    }
+    parsed.check_skipped("preflight", PHASES)?;
+    let discovery = discovery(operands, parsed)?;
+    check_simulated(&discovery, parsed, ctx)?;
+    match phase {
         None => {
-            let phase = |name| [&["join", "phase", name][..], args].concat();
-            let script = Script::default().kubeadm(&phase("preflight"));
-            if parsed.has("control-plane") {
-                let script = script.kubeadm(&phase("control-plane-check"));
-                let script = script.kubeadm(&phase("control-plane-prepare"));
-                return Ok(script.kubeadm(&phase("control-plane-join")).finish());
+            let phases: &[&str] = match (parsed.has("control-plane"), parsed.has("dry-run")) {
+                (true, true) => &["preflight", "control-plane-check"],
+                (true, false) => &[
+                    "preflight",
+                    "control-plane-check",
+                    "control-plane-prepare",
+                    "control-plane-join",
+                ],
+                (false, true) => &["preflight"],
+                (false, false) => &["preflight", "kubelet-start", "kubelet-wait-bootstrap"],
+            };
+            let script = phases.iter().fold(Script::default(), |script, name| {
+                script.phase(&["join", "phase", name, discovery.endpoint], parsed)
+            });
+            Ok(match (parsed.has("control-plane"), parsed.has("dry-run")) {
+                (_, true) => script.print("[kubelet-start] Would start the kubelet\n"),
+                (true, _) => script,
+                _ => script.print(SUCCESS_OUTPUT),
             }
-            let script = script.kubeadm(&phase("kubelet-start"));
-            let script = script.kubeadm(&phase("kubelet-wait-bootstrap"));
-            Ok(script.print(SUCCESS_OUTPUT).finish())
+            .finish())
         }
-        Some("preflight") => Ok(run_preflight(&parsed, args, ctx)),
-        Some("control-plane-check") => master::check(&parsed, ctx),
-        Some("control-plane-prepare") => Ok(master::prepare(ctx)),
-        Some("control-plane-join") => Ok(master::start(ctx)),
+        Some("preflight") => Ok(run_preflight(&discovery, parsed, ctx)),
+        Some("control-plane-check") => master::check(parsed, ctx),
         Some("discovery") => Ok(discover(&discovery, ctx)),
-        Some("kubelet-start") => start_kubelet(&discovery, ctx),
+        Some(_) if parsed.has("dry-run") => Err(not_simulated(parsed) + " with --dry-run"),
+        Some("control-plane-prepare") => Ok(master::prepare(parsed, ctx)),
+        Some("control-plane-join") => Ok(master::start(parsed, ctx)),
+        Some("kubelet-start") => start_kubelet(&discovery, parsed, ctx),
+        Some("etcd-join" | "wait-control-plane") => Err(not_simulated(parsed)),
         Some(other) => Err(unknown_command(Some(&other), "kubeadm join phase")),
     }
 }
 
-fn discovery<'a>(parsed: &KubeadmArgs<'a>) -> Result<Discovery<'a>, String> {
+/// Refuses the values of flags and keys with which the simulation cannot join a node.
+fn check_simulated(
+    discovery: &Discovery<'_>,
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<(), String> {
+    let is_master = parsed.has("control-plane");
+    let address = parsed.value("apiserver-advertise-address").unwrap_or(ctx.ip);
+    let taints = parsed.document("JoinConfiguration").at("nodeRegistration").at("taints");
+    let subject = if is_master && address != ctx.ip && address != "0.0.0.0" {
+        "an advertise address other than the machine's"
+    } else if is_master && !taints.is_null() {
+        "nodeRegistration.taints for a control plane node"
+    } else if parsed
+        .value("tls-bootstrap-token")
+        .is_some_and(|it| it != discovery.token.to_string())
+    {
+        "a TLS bootstrap token other than the discovery token"
+    } else {
+        return Ok(());
+    };
+    Err(format!("{subject} is not simulated"))
+}
+
+fn discovery<'a>(
+    operands: &[&'a str],
+    parsed: &'a KubeadmArgs<'_>,
+) -> Result<Discovery<'a>, String> {
     let token = parsed.value("discovery-token").or(parsed.value("token"));
-    let (Some(endpoint), Some(token)) = (parsed.positional.first(), token) else {
+    let endpoint = parsed.value("endpoint").or(operands.first().copied());
+    let (Some(endpoint), Some(token)) = (endpoint, token) else {
         return Err("discovery: Invalid value: \"\": bootstrapToken or file must be set".to_owned());
     };
     let hashes = parsed.values("discovery-token-ca-cert-hash");
@@ -119,16 +156,22 @@ fn discovery<'a>(parsed: &KubeadmArgs<'a>) -> Result<Discovery<'a>, String> {
 }
 
 /// Runs the preflight checks, then retries discovery until it succeeds or gives up.
-fn run_preflight(parsed: &KubeadmArgs<'_>, args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
-    let script = Script::default().print("[preflight] Running pre-flight checks\n");
-    let ignored = parsed.values("ignore-preflight-errors");
-    let found = preflight::run(&preflight::JOIN, &ignored, ctx);
-    let script = match script.after_checks(found, preflight::FAILED) {
-        Ok(script) => script,
-        Err(result) => return result,
-    };
-    let quoted_args: Vec<String> = args.iter().map(|arg| shell_quote(arg)).collect();
-    let discover_command = format!("kubeadm join phase discovery {}", quoted_args.join(" "));
+fn run_preflight(
+    discovery: &Discovery<'_>,
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> ToolResult {
+    let mut script = Script::default();
+    if !parsed.skips("preflight") {
+        let found = preflight::run(&preflight::JOIN, parsed, ctx);
+        script = script.print("[preflight] Running pre-flight checks\n");
+        script = match script.after_checks(found, preflight::FAILED) {
+            Ok(script) => script,
+            Err(result) => return result,
+        };
+    }
+    let discover_command =
+        phase_command(&["join", "phase", "discovery", discovery.endpoint], parsed);
     let script = script.run(&format!(
         "n=0\nwhile why=$({discover_command}); code=$?; [ $code = 1 ] && [ $n -lt {DISCOVERY_RETRIES} ]; do n=$((n+1)); sleep \
          5; done\nif [ $code != 0 ]; then printf '%s\\n' \"$why\" >&2; exit 1; fi"
@@ -150,13 +193,18 @@ fn discover(discovery: &Discovery<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     };
     let path = "/api/v1/namespaces/kube-public/configmaps/cluster-info?timeout=10s";
     let (host, port) = endpoint.rsplit_once(':').unwrap_or((endpoint, ""));
-    let server = ctx.info.server_url.trim_start_matches("https://");
-    let is_master = |(name, ip): &(orrery_api::Str, orrery_api::Str)| name == host || ip == host;
-    let is_known = *endpoint == server || port == "6443" && ctx.info.masters.iter().any(is_master);
-    if !is_known || !is_apiserver_reachable(ctx) {
+    let address = settings::resolve(host, ctx);
+    let is_server = |ip: &orrery_api::Str| {
+        *ip == ctx.info.balancer_ip || ctx.info.masters.iter().any(|it| it.1 == *ip)
+    };
+    if port != "6443" || !address.as_ref().is_some_and(is_server) || !is_apiserver_reachable(ctx) {
+        let cause = match address {
+            Some(ip) => format!(" {ip}:{port}: connect: connection refused"),
+            None => format!(": lookup {host} on 192.168.1.1:53: no such host"),
+        };
         let reason = format!(
-            "failed to request the cluster-info ConfigMap: Get \"https://{endpoint}{path}\": dial tcp \
-             {endpoint}: connect: connection refused"
+            "failed to request the cluster-info ConfigMap: Get \"https://{endpoint}{path}\": dial \
+             tcp{cause}"
         );
         return failed(1, &reason);
     }
@@ -176,7 +224,7 @@ fn discover(discovery: &Discovery<'_>, ctx: &MachineContext<'_>) -> ToolResult {
                    Server";
         return failed(2, reason);
     }
-    let ca_hash = ca_cert_hash(ctx);
+    let ca_hash = ca_cert_hash(ctx.info);
     if !hashes.is_empty() && !hashes.contains(&ca_hash.as_str()) {
         let reason = format!(
             "cluster CA found in cluster-info ConfigMap is invalid: none of the public keys {} are \
@@ -191,6 +239,7 @@ fn discover(discovery: &Discovery<'_>, ctx: &MachineContext<'_>) -> ToolResult {
 /// Writes the kubelet's files and restarts it.
 fn start_kubelet(
     discovery: &Discovery<'_>,
+    parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
 ) -> Result<ToolResult, String> {
     if !is_apiserver_reachable(ctx) {
@@ -213,7 +262,9 @@ fn start_kubelet(
     let config = bootstrap_kubeconfig(&discovery.token, ctx);
     let mut effects = vec![Effect::Put(BOOTSTRAP.into(), Entry::text(config).with_mode(0o600))];
     effects.extend(
-        worker_files(ctx.info, ctx.now).into_iter().map(|(path, it)| Effect::Put(path, it)),
+        worker_files(&settings::of_cluster(parsed, ctx), ctx.now)
+            .into_iter()
+            .map(|(path, it)| Effect::Put(path, it)),
     );
     effects.extend([Effect::Stop(Unit::Kubelet), Effect::Start(Unit::Kubelet)]);
     let request = signing_request(ctx);
@@ -267,22 +318,30 @@ fn signing_request(ctx: &MachineContext<'_>) -> String {
     )
 }
 
+/// Appends a wait for the kubelet if it is not running, which fails `phase` after four minutes.
+pub fn wait_until_healthy(script: Script, phase: &str, ctx: &MachineContext<'_>) -> Script {
+    if ctx.service(Unit::Kubelet).is_some_and(|service| service.stopped.is_none()) {
+        return script;
+    }
+    let failure = Script::default()
+        .print("[kubelet-check] The kubelet is not healthy after 4m0.000s\n")
+        .print(UNHEALTHY)
+        .fail(&format!(
+            "error execution phase {phase}: failed while waiting for the kubelet to start: The HTTP \
+             call equal to 'curl -sSL http://127.0.0.1:10248/healthz' returned error: Get \
+             \"http://127.0.0.1:10248/healthz\": dial tcp 127.0.0.1:10248: connect: connection refused"
+        ));
+    // The user may fix the kubelet from another terminal in the meantime.
+    script.wait_for("systemctl is-active kubelet >/dev/null", ("5", 49), failure)
+}
+
 /// Waits until the kubelet is healthy and has completed TLS bootstrap.
 fn wait_for_kubelet(ctx: &MachineContext<'_>) -> ToolResult {
-    let is_running = ctx.service(Unit::Kubelet).is_some_and(|service| service.stopped.is_none());
-    let script = Script::default().print(WAITING_FOR_KUBELET);
-    if !is_running {
-        let reason = "error execution phase kubelet-wait-bootstrap: failed while waiting for the kubelet to \
-                   start: The HTTP call equal to 'curl -sSL http://127.0.0.1:10248/healthz' returned \
-                   error: Get \"http://127.0.0.1:10248/healthz\": dial tcp 127.0.0.1:10248: connect: \
-                   connection refused";
-        let script = script.sleep(Duration::from_secs(240));
-        return script
-            .print("[kubelet-check] The kubelet is not healthy after 4m0.000s\n")
-            .print(UNHEALTHY)
-            .fail(reason)
-            .finish();
-    }
+    let script = wait_until_healthy(
+        Script::default().print(WAITING_FOR_KUBELET),
+        "kubelet-wait-bootstrap",
+        ctx,
+    );
     let jitter = Duration::from_micros(ctx.now.as_micros() % 2_000);
     let text = format!(
         "[kubelet-check] The kubelet is healthy after 1.00{:07}s\n",

@@ -6,12 +6,12 @@
 
 use super::certs;
 use super::join::WAITING_FOR_KUBELET;
+use super::phase::server_names;
 use super::preflight::{self, Check};
 use super::script::{ADMIN_CONF, Script};
-use super::upgrade::wait_command;
+use super::upgrade::wait_for_component;
 use super::{
-    Effect, KubeadmArgs, MachineContext, ToolResult, cluster_configuration, configured_version,
-    get_object,
+    Effect, KubeadmArgs, MachineContext, ToolResult, cluster_configuration, get_object, settings,
 };
 use crate::kubeadm::master_files;
 use crate::tools::Unit;
@@ -83,15 +83,19 @@ pub fn upload(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> ToolResult 
         data.concat()
     );
     let exists = get_object(Resource::SECRETS, "kube-system", SECRET, ctx).is_some();
-    script
-        .print(&format!(
-            "[upload-certs] Storing the certificates in Secret \"{SECRET}\" in the \"kube-system\" \
+    let mut script = script.print(&format!(
+        "[upload-certs] Storing the certificates in Secret \"{SECRET}\" in the \"kube-system\" \
          Namespace\n"
-        ))
-        .manifest(ADMIN_CONF, "create", &Token::random(&mut rng).manifest(&options))
-        .manifest(ADMIN_CONF, if exists { "replace" } else { "create" }, &secret)
-        .print(&format!("[upload-certs] Using certificate key:\n{key}\n"))
-        .finish()
+    ));
+    if !parsed.has("dry-run") {
+        script = script
+            .manifest(ADMIN_CONF, "create", &Token::random(&mut rng).manifest(&options))
+            .manifest(ADMIN_CONF, if exists { "replace" } else { "create" }, &secret);
+    }
+    if !parsed.has("skip-certificate-key-print") {
+        script = script.print(&format!("[upload-certs] Using certificate key:\n{key}\n"));
+    }
+    script.finish()
 }
 
 /// Runs the control plane preflight checks, after discovery has succeeded.
@@ -125,7 +129,7 @@ pub fn check(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolR
     let script = Script::default().print(
         "[preflight] Running pre-flight checks before initializing the new control plane instance\n",
     );
-    let found = preflight::run(&CHECKS, &parsed.values("ignore-preflight-errors"), ctx);
+    let found = preflight::run(&CHECKS, parsed, ctx);
     let script = match script.after_checks(found, preflight::FAILED) {
         Ok(script) => script
             .print(&preflight::pulling_images_notice("preflight"))
@@ -163,22 +167,21 @@ pub fn check(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolR
 
 /// Returns the writes for either the static pod manifests or all other master files. The manifests
 /// are written only after the etcd member has been added.
-fn files(ctx: &MachineContext<'_>, are_manifests: bool) -> Vec<Effect> {
-    let version = configured_version(&cluster_configuration(ctx)).into();
-    let info = MachineInfo { version, has_joined: true, ..ctx.info.clone() };
-    let all = master_files(&info, ctx.now).into_iter();
+fn files(info: &MachineInfo, are_manifests: bool, ctx: &MachineContext<'_>) -> Vec<Effect> {
+    let all = master_files(info, ctx.now).into_iter();
     let chosen = all.filter(|(path, _)| path.starts_with(MANIFESTS) == are_manifests);
     chosen.map(|(path, entry)| Effect::Put(path, entry)).collect()
 }
 
-fn render_output(text: &str, ctx: &MachineContext<'_>) -> String {
-    let server = ctx.info.server_url.trim_start_matches("https://");
-    let endpoint = server.rsplit_once(':').map_or(server, |(host, _)| host);
-    text.replace("$NAME", ctx.hostname).replace("$IP", ctx.ip).replace("$ENDPOINT", endpoint)
+fn render_output(text: &str, info: &MachineInfo) -> String {
+    text.replace("$NAME", &info.name)
+        .replace("$IP", &info.ip)
+        .replace("$SANS\n", &server_names(info))
 }
 
 /// Writes the certificates and other files, and adds the etcd member.
-pub fn prepare(ctx: &MachineContext<'_>) -> ToolResult {
+pub fn prepare(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+    let info = &settings::of_cluster(parsed, ctx);
     let others = ctx.info.masters.iter().filter(|(_, ip)| ip != ctx.ip);
     let others: Vec<String> = others.map(|(_, ip)| format!("https://{ip}:2379")).collect();
     let dir = format!("{PKI}/etcd");
@@ -189,25 +192,26 @@ pub fn prepare(ctx: &MachineContext<'_>) -> ToolResult {
         ctx.hostname,
         ctx.ip
     );
-    let script = Script::default().print(&render_output(OPENING_OUTPUT, ctx)).run(&add).print(
+    let script = Script::default().print(&render_output(OPENING_OUTPUT, info)).run(&add).print(
         "[etcd] Announced new etcd member joining to the existing etcd cluster\n[etcd] Creating static \
          Pod manifest for \"etcd\"\n[etcd] Waiting for the new etcd member to join the cluster. This \
          can take up to 40s\n",
     );
-    ToolResult { effects: files(ctx, false), ..script.finish() }
+    ToolResult { effects: files(info, false, ctx), ..script.finish() }
 }
 
 /// Writes the manifests and restarts the kubelet, which starts the control plane.
-pub fn start(ctx: &MachineContext<'_>) -> ToolResult {
-    let mut effects = files(ctx, true);
+pub fn start(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+    let info = &settings::of_cluster(parsed, ctx);
+    let mut effects = files(info, true, ctx);
     effects.extend([Effect::Stop(Unit::Kubelet), Effect::Start(Unit::Kubelet)]);
-    let version = configured_version(&cluster_configuration(ctx));
     let script = Script::default()
         .print(WAITING_FOR_KUBELET)
-        .sleep(Duration::from_secs(1))
+        .sleep(Duration::from_millis(995))
+        .kubeadm(&["init", "phase", "is-kubelet-healthy"])
         .print("[kubelet-check] The kubelet is healthy after 1.005040974s\n")
-        .print("[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap\n")
-        .run(&wait_command("kube-apiserver", &version))
-        .print(&render_output(CLOSING_OUTPUT, ctx));
+        .print("[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap\n");
+    let script = wait_for_component(script, "kube-apiserver", &info.version)
+        .print(&render_output(CLOSING_OUTPUT, info));
     ToolResult { effects, ..script.finish() }
 }

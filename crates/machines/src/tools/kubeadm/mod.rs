@@ -9,6 +9,7 @@
 mod arguments;
 mod certs;
 mod config;
+mod configuration;
 mod init;
 mod join;
 mod master;
@@ -16,6 +17,7 @@ mod phase;
 mod preflight;
 mod reset;
 mod script;
+mod settings;
 mod token;
 mod upgrade;
 
@@ -25,8 +27,10 @@ use crate::{Certificate, VERSION, kubeadm as files};
 use arguments::KubeadmArgs;
 use orrery_api::{Key, Resource, Value, klog, quote};
 use orrery_kubelet::cri;
+use orrery_programs::Stream;
 use orrery_sim::Duration;
 use script::Script;
+pub use script::shell_quote;
 
 /// The usage text.
 const HELP: &str = include_str!("help.txt");
@@ -46,24 +50,49 @@ const PORTS: [(&str, &str); 6] = [
 
 /// Runs `kubeadm COMMAND`.
 pub fn kubeadm(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
-    let result = match args {
-        [] | ["help" | "--help" | "-h", ..] => Ok(ToolResult::stdout(HELP)),
-        ["version", rest @ ..] => version(rest, ctx),
-        ["certs", rest @ ..] => certs::run(rest, ctx),
-        ["config", rest @ ..] => config::run(rest, ctx),
-        ["token", rest @ ..] => token::run(rest, ctx),
-        ["init", rest @ ..] => init::run(rest, ctx),
-        ["join", rest @ ..] => join::run(rest, ctx),
-        ["reset", rest @ ..] => reset::run(rest, ctx),
-        ["upgrade", rest @ ..] => upgrade::run(rest, ctx),
-        ["kubeconfig", rest @ ..] => kubeconfig_user(rest, ctx),
-        ["completion" | "alpha", ..] => {
-            let command = args.iter().take(2).copied().collect::<Vec<_>>().join(" ");
-            return ToolResult::failed(1, format!("kubeadm {command}: this is not simulated\n"));
-        }
-        [other, ..] => Err(format!("unknown command {} for \"kubeadm\"", quote(other))),
+    let failed = |reason: String| ToolResult::failed(1, format_error(&reason));
+    let parsed = match KubeadmArgs::read(args, ctx) {
+        Ok(parsed) => parsed,
+        Err(reason) => return failed(reason),
     };
-    result.unwrap_or_else(|reason| ToolResult::failed(1, format_error(&reason)))
+    let mut result = run(&parsed, ctx).unwrap_or_else(failed);
+    // A phase does not repeat the warnings of the command that runs it.
+    let is_step = match parsed.words[..] {
+        ["init", "phase", name, ..] => name == "start",
+        _ => parsed.words.contains(&"phase"),
+    };
+    let warnings = if is_step { "" } else { &parsed.warnings };
+    if let Some(script) = &result.script {
+        let start = Script::default().run(&format!("cd {} 2>/dev/null", shell_quote(ctx.cwd)));
+        result.script = start.eprint(warnings).run(script).finish().script;
+    } else if !warnings.is_empty() {
+        result.output.insert(0, (Stream::Err, warnings.to_owned()));
+    }
+    result
+}
+
+fn run(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+    match &parsed.words[..] {
+        [] | ["help", ..] => Ok(ToolResult::stdout(HELP)),
+        _ if parsed.has("help") => Ok(ToolResult::stdout(parsed.usage())),
+        ["version", ..] => version(parsed, ctx),
+        ["certs", words @ ..] => certs::run(words, parsed, ctx),
+        ["config", words @ ..] => config::run(words, parsed, ctx),
+        ["token", words @ ..] => token::run(words, parsed, ctx),
+        ["init", words @ ..] => init::run(words, parsed, ctx),
+        ["join", words @ ..] => join::run(words, parsed, ctx),
+        ["reset", words @ ..] => reset::run(words, parsed, ctx),
+        ["upgrade", words @ ..] => upgrade::run(words, parsed, ctx),
+        ["kubeconfig", "user"] => kubeconfig_user(parsed, ctx),
+        ["kubeconfig", words @ ..] => Err(unknown_command(words.first(), "kubeadm kubeconfig")),
+        ["completion" | "alpha", ..] => Err(not_simulated(parsed)),
+        [other, ..] => Err(unknown_command(Some(other), "kubeadm")),
+    }
+}
+
+/// Returns the error for a command that exists but is not simulated.
+fn not_simulated(parsed: &KubeadmArgs<'_>) -> String {
+    format!("kubeadm {} is not simulated", parsed.words.join(" "))
 }
 
 /// Formats a fatal error as kubeadm prints it.
@@ -80,17 +109,18 @@ fn unknown_command(name: Option<&&str>, parent: &str) -> String {
 }
 
 /// Runs `kubeadm version [-o short]`.
-fn version(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+fn version(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
     let version = kubeadm_version(ctx);
     let minor = version.split('.').nth(1).unwrap_or_default().to_owned();
-    let args = KubeadmArgs::read(args, &["output|o="])?;
-    let text = match args.value("output") {
+    let yaml = format!(
+        "clientVersion:\n  buildDate: \"2026-06-01T00:00:00Z\"\n  compiler: gc\n  gitTreeState: \
+         clean\n  gitVersion: v{version}\n  goVersion: go1.26.3\n  major: \"1\"\n  minor: \
+         \"{minor}\"\n  platform: linux/amd64\n"
+    );
+    let text = match parsed.value("output") {
         Some("short") => format!("v{version}\n"),
-        Some("yaml") => format!(
-            "clientVersion:\n  buildDate: \"2026-06-01T00:00:00Z\"\n  compiler: gc\n  gitTreeState: \
-             clean\n  gitVersion: v{version}\n  goVersion: go1.26.3\n  major: \"1\"\n  minor: \
-             \"{minor}\"\n  platform: linux/amd64\n"
-        ),
+        Some("json") => files::document(&yaml).to_json_pretty().replace("    ", "  ") + "\n",
+        Some("yaml") => yaml,
         None => format!(
             "kubeadm version: &version.Info{{Major:\"1\", Minor:\"{minor}\", EmulationMajor:\"\", \
              EmulationMinor:\"\", MinCompatibilityMajor:\"\", MinCompatibilityMinor:\"\", \
@@ -104,17 +134,16 @@ fn version(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String
 }
 
 /// Runs `kubeadm kubeconfig user --client-name NAME [--org GROUP]`.
-fn kubeconfig_user(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
-    let ["user", args @ ..] = args else {
-        return Err(unknown_command(args.first(), "kubeadm kubeconfig"));
-    };
-    let flag_specs = ["client-name=", "config=", "org=", "token=", "validity-period="];
-    let parsed = KubeadmArgs::read(args, &flag_specs)?;
+fn kubeconfig_user(
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, String> {
+    let info = &settings::of_file_or_cluster(parsed, ctx)?;
     let Some(name) = parsed.value("client-name") else {
         return Err("required flag(s) \"client-name\" not set".to_owned());
     };
     if let Some(token) = parsed.value("token") {
-        return Ok(ToolResult::stdout(files::kubeconfig_with_token(ctx.info, name, token)));
+        return Ok(ToolResult::stdout(files::kubeconfig_with_token(info, name, token)));
     }
     if ctx.files.entry("/etc/kubernetes/pki/ca.key").is_err() {
         return Err("couldn't load CA certificate ca: couldn't load the private key file \
@@ -126,8 +155,12 @@ fn kubeconfig_user(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult
         parsed.value("validity-period").map_or(Ok(Duration::from_secs(365 * 86_400)), |text| {
             token::parse_duration_flag(text, "validity-period")
         })?;
-    let group = parsed.values("org").first().copied().unwrap_or_default();
-    Ok(ToolResult::stdout(files::kubeconfig_for_user(ctx.info, (name, group), ctx.now, validity)))
+    let group = match parsed.values("org")[..] {
+        [] => "",
+        [group] => group,
+        _ => return Err("more than one --org is not simulated".to_owned()),
+    };
+    Ok(ToolResult::stdout(files::kubeconfig_for_user(info, (name, group), ctx.now, validity)))
 }
 
 /// Returns the installed kubeadm version, such as `1.36.2`.

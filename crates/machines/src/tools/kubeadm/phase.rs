@@ -6,14 +6,14 @@
 use super::config::offline_warnings;
 use super::script::{ADMIN_CONF, Script, shell_quote};
 use super::{
-    Effect, KubeadmArgs, MachineContext, ToolResult, kubeadm_version, master, unknown_command,
+    Effect, KubeadmArgs, MachineContext, ToolResult, master, not_simulated, settings,
+    unknown_command,
 };
-use crate::MANIFESTS;
-use crate::MachineInfo;
 use crate::kubeadm::{PhaseObjects, master_files};
 use crate::tools::Unit;
+use crate::{Authority, MANIFESTS, MachineInfo};
 use orrery_api::{Str, quote};
-use orrery_programs::files::Entry;
+use orrery_programs::files::{Entry, FileKind};
 use orrery_sim::Duration;
 
 const PKI: &str = "/etc/kubernetes/pki";
@@ -33,19 +33,6 @@ const CERTIFICATES: [(&str, &str, bool); 10] = [
 const KUBECONFIGS: [&str; 5] =
     ["admin", "super-admin", "kubelet", "controller-manager", "scheduler"];
 const COMPONENTS: [&str; 3] = ["apiserver", "controller-manager", "scheduler"];
-const FLAGS: [&str; 11] = [
-    "apiserver-advertise-address=",
-    "cert-dir=",
-    "certificate-key=",
-    "config=",
-    "control-plane-endpoint=",
-    "kubeconfig-dir=",
-    "kubernetes-version=",
-    "node-name=",
-    "pod-network-cidr=",
-    "service-cidr=",
-    "upload-certs",
-];
 
 const BOOTSTRAP_TOKEN_OUTPUT: &str = "[bootstrap-token] Configuring bootstrap tokens, cluster-info ConfigMap, RBAC \
     Roles\n[bootstrap-token] Configured RBAC rules to allow Node Bootstrap tokens to get \
@@ -59,88 +46,149 @@ const CLUSTER_INFO_OUTPUT: &str = "[bootstrap-token] Creating the \"cluster-info
 
 /// The state of a phase that writes files: freshly generated master files, and the effects and
 /// output so far.
-struct PhaseRunner<'a, 'b> {
+pub struct PhaseRunner<'a, 'b> {
     ctx: &'a MachineContext<'b>,
+    info: &'a MachineInfo,
+    /// The directory that a dry run writes to instead.
+    dry_run_dir: Option<String>,
+    /// Whether existing certificates and kubeconfigs are kept.
+    pub keeps_existing: bool,
     files: Vec<(Str, Entry)>,
     effects: Vec<Effect>,
     output: String,
 }
 
 /// Runs `kubeadm init phase PHASE [PART]`.
-pub fn run(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
-    let parsed = KubeadmArgs::read(args, &FLAGS)?;
+pub fn run(
+    words: &[&str],
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, String> {
     if ctx.info.master_index.is_none() {
-        return Err("init phases run only on a master; this machine is a worker".to_owned());
+        return Err("init phases are simulated only on a master".to_owned());
     }
-    let local_version = kubeadm_version(ctx);
-    let version =
-        parsed.value("kubernetes-version").map_or(&*local_version, |it| it.trim_start_matches('v'));
-    let info = MachineInfo { version: version.into(), has_joined: true, ..ctx.info.clone() };
-    let mut runner = PhaseRunner {
-        ctx,
-        files: master_files(&info, ctx.now),
-        effects: Vec::new(),
-        output: String::new(),
-    };
-    match parsed.positional[..] {
+    let info = &settings::of_arguments(parsed, ctx.rng.clone(), ctx)?;
+    let mut runner = PhaseRunner::new(info, parsed, ctx);
+    match *words {
         ["certs", part] => runner.certificates(part)?,
         ["kubeconfig", part] => runner.kubeconfigs(part)?,
         ["control-plane", part] => runner.manifests(part)?,
-        ["etcd", "local"] => {
-            runner.print(&format!(
-                "[etcd] Creating static Pod manifest for local etcd in \"{MANIFESTS}\"\n"
-            ));
-            runner.put(&format!("{MANIFESTS}/etcd.yaml"));
-        }
+        ["etcd", "local"] => runner.etcd(),
         ["kubelet-start"] => runner.kubelet(),
-        ["upload-certs"] => return Ok(master::upload(&parsed, ctx)),
-        ["mark-control-plane"] => return Ok(mark_control_plane(ctx)),
+        ["upload-certs"] => return Ok(master::upload(parsed, ctx)),
+        ["mark-control-plane"] if !parsed.has("dry-run") => return Ok(mark_control_plane(ctx)),
         ["upload-config", part @ ("all" | "kubeadm" | "kubelet")] => {
-            return Ok(upload(part, &info));
+            return Ok(upload(part, parsed, info));
         }
-        ["bootstrap-token"] => {
-            let script = Script::default().print(BOOTSTRAP_TOKEN_OUTPUT);
-            return Ok(apply(script, PhaseObjects::Discovery, &info)
-                .print(CLUSTER_INFO_OUTPUT)
-                .finish());
+        ["bootstrap-token"] => return Ok(bootstrap_token(parsed, info)),
+        ["addon", part @ ("all" | "coredns" | "kube-proxy")] => {
+            return Ok(addons(part, parsed, info));
         }
-        ["addon", part @ ("all" | "coredns" | "kube-proxy")] => return Ok(addons(part, &info)),
-        ["certs" | "kubeconfig" | "control-plane" | "etcd" | "upload-config" | "addon"] => {
-            return Err(unknown_command(
-                None,
-                &format!("kubeadm init phase {}", parsed.positional[0]),
-            ));
+        [
+            name @ ("certs" | "kubeconfig" | "control-plane" | "etcd" | "upload-config" | "addon"),
+        ] => {
+            return Err(unknown_command(None, &format!("kubeadm init phase {name}")));
         }
-        ["kubelet-finalize", ..] => {
-            return Err("kubeadm init phase kubelet-finalize: this is not simulated".to_owned());
+        [
+            "kubelet-finalize" | "mark-control-plane" | "show-join-command" | "wait-control-plane",
+            ..,
+        ] => {
+            return Err(not_simulated(parsed));
         }
         ref other => return Err(unknown_command(other.first(), "kubeadm init phase")),
     }
-    let PhaseRunner { effects, output, .. } = runner;
-    let script = match parsed.value("kubernetes-version") {
+    Ok(runner.finish(match parsed.value("kubernetes-version") {
         Some(_) => Script::default(),
         // Without `--kubernetes-version`, kubeadm first tries to look up the latest version online.
         None => Script::default()
             .sleep(Duration::from_secs(5))
             .eprint(&offline_warnings("stable-1", ctx)),
-    };
-    Ok(ToolResult { effects, ..script.print(&output).finish() })
+    }))
 }
 
-impl PhaseRunner<'_, '_> {
+/// Returns the line that lists the names in the API server's certificate.
+pub fn server_names(info: &MachineInfo) -> String {
+    let server = Authority::of_cluster(info).for_apiserver(info.installed_at);
+    let addresses = server.addresses.iter().map(|it| std::net::Ipv4Addr::from(*it).to_string());
+    format!(
+        "[certs] apiserver serving cert is signed for DNS names [{}] and IPs [{}]\n",
+        server.names.join(" "),
+        addresses.collect::<Vec<_>>().join(" ")
+    )
+}
+
+impl<'a, 'b> PhaseRunner<'a, 'b> {
+    pub fn new(
+        info: &'a MachineInfo,
+        parsed: &KubeadmArgs<'_>,
+        ctx: &'a MachineContext<'b>,
+    ) -> Self {
+        let number = ctx.now.as_micros() % 1_000_000_000;
+        let dir = format!("/etc/kubernetes/tmp/kubeadm-init-dryrun{number}");
+        Self {
+            ctx,
+            info,
+            dry_run_dir: parsed.has("dry-run").then_some(dir),
+            keeps_existing: !parsed.has("dry-run"),
+            files: master_files(info, ctx.now),
+            effects: Vec::new(),
+            output: String::new(),
+        }
+    }
+
+    /// Runs all phases that write files.
+    pub fn write_all(mut self) -> Result<Self, String> {
+        // The kubelet and etcd would write these themselves.
+        let state = self.files.iter().filter(|(path, _)| path.starts_with("/var/"));
+        let state = state.filter(|_| self.dry_run_dir.is_none());
+        self.effects.extend(state.map(|(path, entry)| Effect::Put(path.clone(), entry.clone())));
+        self.certificates("all")?;
+        self.kubeconfigs("all")?;
+        self.etcd();
+        self.manifests("all")?;
+        self.kubelet();
+        Ok(self)
+    }
+
+    /// Returns the effects, and `script` with the output appended.
+    pub fn finish(mut self, script: Script) -> ToolResult {
+        if let Some(dir) = &self.dry_run_dir {
+            self.output += &format!(
+                "[dryrun] Please examine the \"{dir}\" directory for details about what would be \
+                 written\n"
+            );
+        }
+        ToolResult { effects: self.effects, ..script.print(&self.output).finish() }
+    }
+
     fn print(&mut self, text: &str) {
         self.output += text;
     }
 
     fn has(&self, path: &str) -> bool {
-        self.ctx.files.entry(path).is_ok()
+        self.keeps_existing && self.ctx.files.entry(path).is_ok()
     }
 
     /// Writes the freshly generated file at `path`.
     fn put(&mut self, path: &str) {
-        let generated = self.files.iter().find(|(file_path, _)| *file_path == path);
-        self.effects
-            .extend(generated.map(|(path, entry)| Effect::Put(path.clone(), entry.clone())));
+        let Some((_, entry)) = self.files.iter().find(|(it, _)| *it == path) else { return };
+        let mut target = path.to_owned();
+        if let Some(dir) = &self.dry_run_dir {
+            let name = path.strip_prefix(PKI).or_else(|| path.rfind('/').map(|at| &path[at..]));
+            target = format!("{dir}{}", name.unwrap_or_default());
+            if let (FileKind::Text(text), true) = (&entry.kind, path.ends_with(".yaml")) {
+                self.output +=
+                    &format!("[dryrun] Would write file \"{path}\" with content:\n{text}");
+            }
+        }
+        self.effects.push(Effect::Put(target.into(), entry.clone()));
+    }
+
+    fn etcd(&mut self) {
+        self.print(&format!(
+            "[etcd] Creating static Pod manifest for local etcd in \"{MANIFESTS}\"\n"
+        ));
+        self.put(&format!("{MANIFESTS}/etcd.yaml"));
     }
 
     fn certificates(&mut self, part: &str) -> Result<(), String> {
@@ -178,23 +226,15 @@ impl PhaseRunner<'_, '_> {
 
     /// Returns the line that lists a serving certificate's SANs; empty for other certificates.
     fn names(&self, name: &str, file: &str) -> String {
-        let (host, ip) = (self.ctx.hostname, self.ctx.ip);
-        let (alt_names, addresses) = match name {
-            "apiserver" => (
-                format!(
-                    "kubernetes kubernetes.default kubernetes.default.svc \
-                     kubernetes.default.svc.cluster.local {host}"
-                ),
-                format!("10.96.0.1 {ip}"),
+        let (host, ip) = (self.ctx.hostname, &self.info.ip);
+        match name {
+            "apiserver" => server_names(self.info),
+            "etcd-server" | "etcd-peer" => format!(
+                "[certs] {file} serving cert is signed for DNS names [localhost {host}] and IPs \
+                 [{ip} 127.0.0.1 ::1]\n"
             ),
-            "etcd-server" | "etcd-peer" => {
-                (format!("localhost {host}"), format!("{ip} 127.0.0.1 ::1"))
-            }
-            _ => return String::new(),
-        };
-        format!(
-            "[certs] {file} serving cert is signed for DNS names [{alt_names}] and IPs [{addresses}]\n"
-        )
+            _ => String::new(),
+        }
     }
 
     fn kubeconfigs(&mut self, part: &str) -> Result<(), String> {
@@ -246,43 +286,63 @@ impl PhaseRunner<'_, '_> {
              \"kubeletconfiguration\"\n[kubelet-start] Writing kubelet configuration to file \
              \"{HOME}/config.yaml\"\n[kubelet-start] Starting the kubelet\n"
         ));
-        self.effects.extend([Effect::Stop(Unit::Kubelet), Effect::Start(Unit::Kubelet)]);
+        if self.dry_run_dir.is_none() {
+            self.effects.extend([Effect::Stop(Unit::Kubelet), Effect::Start(Unit::Kubelet)]);
+        }
     }
 }
 
-/// Appends a server-side apply of a phase's API objects.
-fn apply(script: Script, objects: PhaseObjects, info: &MachineInfo) -> Script {
-    script.manifest(ADMIN_CONF, "apply --server-side --force-conflicts", &objects.manifests(info))
+/// Appends a server-side apply of API objects, or only prints them.
+fn apply(script: Script, manifests: &str, parsed: &KubeadmArgs<'_>) -> Script {
+    match (parsed.has("print-manifest"), parsed.has("dry-run")) {
+        (true, _) => script.print(&format!("---\n{manifests}")),
+        (_, true) => script.print(&format!("[dryrun] Attached object:\n{manifests}")),
+        _ => script.manifest(ADMIN_CONF, "apply --server-side --force-conflicts", manifests),
+    }
 }
 
-fn upload(part: &str, info: &MachineInfo) -> ToolResult {
+fn bootstrap_token(parsed: &KubeadmArgs<'_>, info: &MachineInfo) -> ToolResult {
+    let mut script = Script::default();
+    for (token, terms) in info.installation.iter().flat_map(|it| &it.tokens) {
+        if !parsed.has("skip-token-print") {
+            script = script.print(&format!("[bootstrap-token] Using token: {token}\n"));
+        }
+        script = apply(script, &token.manifest(terms), parsed);
+    }
+    let script = script.print(BOOTSTRAP_TOKEN_OUTPUT);
+    apply(script, &PhaseObjects::Discovery.manifests(info), parsed)
+        .print(CLUSTER_INFO_OUTPUT)
+        .finish()
+}
+
+fn upload(part: &str, parsed: &KubeadmArgs<'_>, info: &MachineInfo) -> ToolResult {
     let mut script = Script::default();
     if part != "kubelet" {
         let announced = script.print(
             "[upload-config] Storing the configuration used in ConfigMap \"kubeadm-config\" in the \
              \"kube-system\" Namespace\n",
         );
-        script = apply(announced, PhaseObjects::ClusterConfig, info);
+        script = apply(announced, &PhaseObjects::ClusterConfig.manifests(info), parsed);
     }
     if part != "kubeadm" {
         let announced = script.print(
             "[kubelet] Creating a ConfigMap \"kubelet-config\" in namespace kube-system with the \
              configuration for the kubelets in the cluster\n",
         );
-        script = apply(announced, PhaseObjects::KubeletConfig, info);
+        script = apply(announced, &PhaseObjects::KubeletConfig.manifests(info), parsed);
     }
     script.finish()
 }
 
-fn addons(part: &str, info: &MachineInfo) -> ToolResult {
+fn addons(part: &str, parsed: &KubeadmArgs<'_>, info: &MachineInfo) -> ToolResult {
     let mut script = Script::default();
-    if part != "kube-proxy" {
-        script = apply(script, PhaseObjects::Dns, info)
-            .print("[addons] Applied essential addon: CoreDNS\n");
-    }
-    if part != "coredns" {
-        script = apply(script, PhaseObjects::Proxy, info)
-            .print("[addons] Applied essential addon: kube-proxy\n");
+    for (name, objects) in [("CoreDNS", PhaseObjects::Dns), ("kube-proxy", PhaseObjects::Proxy)] {
+        if part == "all" || part.eq_ignore_ascii_case(name) {
+            script = apply(script, &objects.manifests(info), parsed);
+            if !parsed.has("print-manifest") {
+                script = script.print(&format!("[addons] Applied essential addon: {name}\n"));
+            }
+        }
     }
     script.finish()
 }

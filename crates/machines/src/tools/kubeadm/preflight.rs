@@ -3,13 +3,25 @@
 //! Models cmd/kubeadm/app/preflight/checks.go: the checks that can fail in the simulation, in
 //! upstream's order.
 
-use super::{MachineContext, used_ports};
+use super::{KubeadmArgs, MachineContext, kubeadm_version, used_ports};
+use crate::packages::{self, parse_version};
+use crate::tools::Unit;
+use crate::{kernel, runtime};
 
-/// Returns kubeadm's error if the container runtime is unavailable.
-pub fn runtime_error(ctx: &MachineContext<'_>) -> Option<String> {
-    let reason = ctx.cri_error(&format!("/var{}", ctx.info.runtime.socket()))?;
+/// Returns kubeadm's error if the container runtime is unavailable at `--cri-socket`.
+pub fn runtime_error(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Option<String> {
+    let own = format!("/var{}", ctx.info.runtime.socket());
+    let socket = parsed.value("cri-socket").map_or(&*own, |it| it.trim_start_matches("unix://"));
+    let is_own = socket.trim_start_matches("/var") == ctx.info.runtime.socket();
+    let reason = if is_own { ctx.cri_error(socket)? } else { runtime::dial_error(socket) };
     Some(format!("failed to create new CRI runtime service: {reason}"))
 }
+
+/// The name of the check whose failure is never fatal.
+const SWAP: &str = "Swap";
+const SWAP_WARNING: &str = "swap is supported for cgroup v2 only. The kubelet must be properly \
+    configured to use swap. Please refer to \
+    https://kubernetes.io/docs/concepts/architecture/nodes/#swap-memory, or disable swap on the node";
 const ADVICE: &str = "[preflight] If you know what you are doing, you can make a check non-fatal with \
                       `--ignore-preflight-errors=...`\n";
 
@@ -30,15 +42,24 @@ pub enum Check {
     PortOpen(&'static str),
     /// The container runtime must serve the CRI.
     Runtime,
+    /// Swap should be off.
+    Swap,
+    /// The kubelet must be installed, and not of a newer minor version than the control plane.
+    KubeletVersion,
+    /// The kernel must forward IPv4 packets.
+    Forwarding,
 }
 
 /// The checks of `kubeadm join`.
-pub const JOIN: [Check; 5] = [
+pub const JOIN: [Check; 8] = [
     Check::FileAvailable("/etc/kubernetes/kubelet.conf"),
     Check::FileAvailable("/etc/kubernetes/bootstrap-kubelet.conf"),
     Check::Runtime,
+    Check::Swap,
+    Check::KubeletVersion,
     Check::PortOpen("10250"),
     Check::FileAvailable("/etc/kubernetes/pki/ca.crt"),
+    Check::Forwarding,
 ];
 
 /// Returns the lines that a phase prints before it pulls images.
@@ -55,7 +76,7 @@ fn check_name(kind: &str, path: &str) -> String {
 }
 
 impl Check {
-    fn failure(self, ctx: &MachineContext<'_>) -> Option<CheckFailure> {
+    fn failure(self, parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Option<CheckFailure> {
         match self {
             Self::FileAvailable(path) => ctx
                 .files
@@ -71,12 +92,45 @@ impl Check {
                 .contains(&port)
                 .then(|| (format!("Port-{port}"), format!("Port {port} is in use"))),
             Self::Runtime => {
-                let reason =
-                    format!("could not connect to the container runtime: {}", runtime_error(ctx)?);
+                let reason = format!(
+                    "could not connect to the container runtime: {}",
+                    runtime_error(parsed, ctx)?
+                );
                 Some(("CRI".to_owned(), reason))
+            }
+            Self::Swap => {
+                kernel::has_swap(ctx.files).then(|| (SWAP.to_owned(), SWAP_WARNING.to_owned()))
+            }
+            Self::KubeletVersion => {
+                Some(("KubeletVersion".to_owned(), kubelet_error(parsed, ctx)?))
+            }
+            Self::Forwarding => {
+                const KEY: &str = "net.ipv4.ip_forward";
+                let path = kernel::parameter_path(KEY);
+                (kernel::parameter(KEY, ctx.files).as_deref() != Some("1")).then(|| {
+                    (check_name("FileContent", &path), format!("{path} contents are not set to 1"))
+                })
             }
         }
     }
+}
+
+fn kubelet_error(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Option<String> {
+    if !packages::has_service(Unit::Kubelet, ctx.files) {
+        let reason = "couldn't get kubelet version: cannot execute 'kubelet --version': executable \
+                      file not found in $PATH";
+        return Some(reason.to_owned());
+    }
+    let (kubelet, local) = (packages::version("kubelet", ctx.files), kubeadm_version(ctx));
+    let wanted = parsed.value("kubernetes-version").map(|it| it.trim_start_matches('v'));
+    let cluster = wanted.filter(|it| it.starts_with("1.")).unwrap_or(&local);
+    (parsed.words.first() == Some(&"init") && parse_version(&kubelet).1 > parse_version(cluster).1).then(|| {
+        format!(
+            "the kubelet version is higher than the control plane version. This is not a supported \
+             version skew and may lead to a malfunctional cluster. Kubelet version: \"{kubelet}\" \
+             Control plane version: \"{cluster}\""
+        )
+    })
 }
 
 /// Runs the checks and returns the warnings for ignored failures.
@@ -84,8 +138,13 @@ impl Check {
 /// # Errors
 ///
 /// Returns the full report if a check that is not ignored fails.
-pub fn run(checks: &[Check], ignored: &[&str], ctx: &MachineContext<'_>) -> Result<String, String> {
-    report(checks.iter().filter_map(|check| check.failure(ctx)), ignored)
+pub fn run(
+    checks: &[Check],
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<String, String> {
+    let ignored = [parsed.values("ignore-preflight-errors"), vec![SWAP]].concat();
+    report(checks.iter().filter_map(|check| check.failure(parsed, ctx)), &ignored)
 }
 
 /// Formats failures, and returns the warnings for those that are ignored.
@@ -97,8 +156,9 @@ pub fn report(
     failures: impl Iterator<Item = CheckFailure>,
     ignored: &[&str],
 ) -> Result<String, String> {
-    let is_ignored =
-        |name: &str| ignored.iter().any(|it| *it == "all" || it.eq_ignore_ascii_case(name));
+    let is_ignored = |name: &str| {
+        ignored.iter().any(|it| it.eq_ignore_ascii_case("all") || it.eq_ignore_ascii_case(name))
+    };
     let (tolerated, fatal): (Vec<CheckFailure>, Vec<CheckFailure>) =
         failures.partition(|it| is_ignored(&it.0));
     let lines = |kind: &str, all: &[CheckFailure]| {

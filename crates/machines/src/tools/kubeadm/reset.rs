@@ -13,15 +13,7 @@ use crate::MANIFESTS;
 use crate::tools::Unit;
 use orrery_sim::Duration;
 
-const FLAGS: [&str; 7] = [
-    "cert-dir=",
-    "cleanup-tmp-dir",
-    "config=",
-    "cri-socket=",
-    "force|f",
-    "ignore-preflight-errors=",
-    "skip-phases=",
-];
+const PHASES: &str = "preflight remove-etcd-member cleanup-node";
 const ETCD_DATA_DIR: &str = "/var/lib/etcd";
 const KUBELET_DIR: &str = "/var/lib/kubelet";
 const PKI: &str = "/etc/kubernetes/pki";
@@ -40,28 +32,34 @@ const CLOSING_OUTPUT: &str = "\nThe reset process does not perform cleanup of CN
     https://k8s.io/docs/reference/setup-tools/kubeadm/kubeadm-reset/\n\n";
 
 /// Runs `kubeadm reset [-f]`.
-pub fn run(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
-    let (phase, args) = match args {
-        ["phase", name, rest @ ..] => (Some(name), rest),
-        ["phase"] => return Err(unknown_command(None, "kubeadm reset phase")),
-        _ => (None, args),
-    };
-    let parsed = KubeadmArgs::read(args, &FLAGS)?;
-    if parsed.has("dry-run") {
-        return Err("--dry-run is not simulated".to_owned());
-    }
-    match phase.copied() {
-        None => {
-            let phase = |name| [&["reset", "phase", name][..], args].concat();
-            let script = confirm(Script::default().print(&config_notice(ctx)), &parsed, ctx);
-            let script =
-                script.kubeadm(&phase("remove-etcd-member")).kubeadm(&phase("cleanup-node"));
+pub fn run(
+    words: &[&str],
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, String> {
+    parsed.check_skipped(PHASES, "")?;
+    let is_dry = parsed.has("dry-run");
+    match words {
+        [] => {
+            let mut script = Script::default().print(&config_notice(ctx));
+            if !parsed.skips("preflight") {
+                script = confirm(script, parsed, ctx);
+            }
+            for name in PHASES.split(' ').skip(1).filter(|name| !parsed.skips(name)) {
+                script = script.phase(&["reset", "phase", name], parsed);
+            }
             Ok(script.print(CLOSING_OUTPUT).finish())
         }
-        Some("preflight") => Ok(confirm(Script::default(), &parsed, ctx).finish()),
-        Some("remove-etcd-member") => Ok(remove_etcd_member(ctx)),
-        Some("cleanup-node") => Ok(cleanup_node(&parsed, ctx)),
-        Some(other) => Err(unknown_command(Some(&other), "kubeadm reset phase")),
+        ["phase"] => Err(unknown_command(None, "kubeadm reset phase")),
+        ["phase", "preflight"] => Ok(confirm(Script::default(), parsed, ctx).finish()),
+        ["phase", "remove-etcd-member"] if is_dry => Ok(ToolResult::stdout(format!(
+            "[dryrun] Would remove the etcd member on this node from the etcd cluster\n[dryrun] Would \
+             delete contents of the etcd data directory: {ETCD_DATA_DIR}\n"
+        ))),
+        ["phase", "remove-etcd-member"] => Ok(remove_etcd_member(ctx)),
+        ["phase", "cleanup-node"] => Ok(cleanup_node(parsed, ctx)),
+        ["phase", other, ..] => Err(unknown_command(Some(other), "kubeadm reset phase")),
+        [other, ..] => Err(unknown_command(Some(other), "kubeadm reset")),
     }
 }
 
@@ -95,7 +93,7 @@ fn confirm(script: Script, parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -
         );
         script = script.eprint(&warning("reset.go:141", &reason, ctx));
     }
-    if !parsed.has("force") {
+    if !parsed.has("force") && !parsed.has("dry-run") {
         let text = "[reset] WARNING: Changes made to this host by 'kubeadm init' or 'kubeadm join' will \
                     be reverted.";
         script = prompt(script.eprint(&warning("preflight.go:55", text, ctx)), "reset");
@@ -132,13 +130,22 @@ fn remove_etcd_member(ctx: &MachineContext<'_>) -> ToolResult {
 
 /// Stops the kubelet, removes its containers and deletes the node's Kubernetes files.
 fn cleanup_node(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> ToolResult {
-    let mut dirs = vec![MANIFESTS, KUBELET_DIR, parsed.value("cert-dir").unwrap_or(PKI)];
+    let mut dirs = vec![MANIFESTS, KUBELET_DIR, PKI];
     dirs.extend(parsed.has("cleanup-tmp-dir").then_some(TMP_DIR));
+    if parsed.has("dry-run") {
+        return ToolResult::stdout(format!(
+            "[dryrun] Would stop the kubelet service\n[dryrun] Would unmount mounted directories in \
+             \"{KUBELET_DIR}\"\n[dryrun] Would remove Kubernetes-managed containers\n[dryrun] Would \
+             delete contents of directories: [{}]\n[dryrun] Would delete files: [{}]\n",
+            dirs.join(" "),
+            FILES.join(" ")
+        ));
+    }
     let mut script = Script::default()
         .print("[reset] Stopping the kubelet service\n")
         .print(&format!("[reset] Unmounting mounted directories in \"{KUBELET_DIR}\"\n"));
     let mut effects = vec![Effect::Stop(Unit::Kubelet)];
-    match preflight::runtime_error(ctx) {
+    match preflight::runtime_error(parsed, ctx) {
         None => effects.push(Effect::ResetNode),
         Some(reason) => {
             let text = format!("[reset] Failed to remove containers: {reason}");

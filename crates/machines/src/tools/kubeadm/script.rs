@@ -4,7 +4,7 @@
 //! time, need RBAC permissions and can fail. The rest of the simulation runs while the script
 //! waits.
 
-use super::ToolResult;
+use super::{KubeadmArgs, ToolResult};
 use orrery_sim::Duration;
 
 /// The kubeconfig that kubeadm uses on a master.
@@ -17,6 +17,12 @@ pub struct Script(String);
 /// Quotes `text` as a single shell word.
 pub fn shell_quote(text: &str) -> String {
     format!("'{}'", text.replace('\'', "'\\''"))
+}
+
+/// Returns the command line of a phase with the flags of the current command.
+pub fn phase_command(words: &[&str], parsed: &KubeadmArgs<'_>) -> String {
+    let args = words.iter().map(|it| (*it).to_owned()).chain(parsed.typed_flags());
+    args.fold("kubeadm".to_owned(), |line, arg| format!("{line} {}", shell_quote(&arg)))
 }
 
 impl Script {
@@ -69,6 +75,19 @@ impl Script {
     pub fn kubeadm(self, args: &[&str]) -> Self {
         let args: Vec<String> = args.iter().map(|arg| shell_quote(arg)).collect();
         self.run(&format!("kubeadm {} || exit $?", args.join(" ")))
+    }
+
+    /// Runs a phase with the flags of the current command, and exits if it fails.
+    pub fn phase(self, words: &[&str], parsed: &KubeadmArgs<'_>) -> Self {
+        self.run(&format!("{} || exit $?", phase_command(words, parsed)))
+    }
+
+    /// Runs `command` every `pause` seconds until it succeeds, or `failure` after `count` runs.
+    pub fn wait_for(self, command: &str, (pause, count): (&str, u32), failure: Self) -> Self {
+        self.run(&format!(
+            "n=0\nuntil {command}; do\nn=$((n+1))\nif [ $n -ge {count} ]; then\n{}fi\nsleep {pause}\ndone",
+            failure.0
+        ))
     }
 
     /// Pipes a manifest to `kubectl VERB -f -`, discarding stdout, and exits if it fails.

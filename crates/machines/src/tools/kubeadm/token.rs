@@ -20,14 +20,25 @@ const PATTERN: &str = "\\\\A([a-z0-9]{6})\\\\.([a-z0-9]{16})\\\\z";
 const ID_PATTERN: &str = "\\\\A([a-z0-9]{6})\\\\z";
 
 /// Runs `kubeadm token COMMAND`.
-pub fn run(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
-    match args {
+pub fn run(
+    words: &[&str],
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, String> {
+    match words {
         ["generate", ..] => Ok(ToolResult::stdout(format!("{}\n", random(ctx)))),
-        ["create", rest @ ..] => create(rest, ctx),
+        ["create", rest @ ..] => create(rest, parsed, ctx),
         ["list", ..] => list(ctx),
-        ["delete", rest @ ..] => delete(rest, ctx),
+        ["delete", rest @ ..] => delete(rest, parsed, ctx),
         other => Err(unknown_command(other.first(), "kubeadm token")),
     }
+}
+
+/// Parses a token that the user chose.
+pub fn parse_token(text: &str) -> Result<Token, String> {
+    Token::parse(text).ok_or_else(|| {
+        format!("the bootstrap token {} was not of the form \"{PATTERN}\"", quote(text))
+    })
 }
 
 fn random(ctx: &MachineContext<'_>) -> Token {
@@ -74,24 +85,13 @@ pub fn parse_duration_flag(text: &str, flag: &str) -> Result<Duration, String> {
     Ok(Duration::from_secs(seconds.min(100 * 365 * 86_400)))
 }
 
-fn create(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
-    let flag_specs = [
-        "certificate-key=",
-        "config=",
-        "description=",
-        "groups=",
-        "print-join-command",
-        "ttl=",
-        "usages=",
-    ];
-    let parsed = KubeadmArgs::read(args, &flag_specs)?;
-    let token = match parsed.positional.first() {
-        Some(text) => Token::parse(text).ok_or_else(|| {
-            format!("the bootstrap token {} was not of the form \"{PATTERN}\"", quote(text))
-        })?,
-        None => random(ctx),
-    };
-    let options = token_options(&parsed, ctx)?;
+fn create(
+    words: &[&str],
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, String> {
+    let token = words.first().map_or_else(|| Ok(random(ctx)), |text| parse_token(text))?;
+    let options = token_options(parsed, ctx)?;
     if parsed.has("dry-run") {
         return Ok(ToolResult::stdout(format!("{token}\n")));
     }
@@ -157,13 +157,13 @@ fn join_command(token: &Token, ctx: &MachineContext<'_>) -> String {
     let server = ctx.info.server_url.trim_start_matches("https://");
     format!(
         "kubeadm join {server} --token {token} --discovery-token-ca-cert-hash {} ",
-        ca_cert_hash(ctx)
+        ca_cert_hash(ctx.info)
     )
 }
 
 /// Returns the `--discovery-token-ca-cert-hash`: the SHA-256 of the cluster CA's public key.
-pub fn ca_cert_hash(ctx: &MachineContext<'_>) -> String {
-    let ca_pem = Authority::of_cluster(ctx.info).own();
+pub fn ca_cert_hash(info: &crate::MachineInfo) -> String {
+    let ca_pem = Authority::of_cluster(info).own();
     let key = || {
         let bytes = der::from_pem("CERTIFICATE", &ca_pem)?;
         let (_, outer, _) = der::split(&bytes)?;
@@ -212,9 +212,12 @@ fn list(ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
     Ok(ToolResult::stdout(columns(&rows, WIDTH_MIN)))
 }
 
-fn delete(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
-    let parsed = KubeadmArgs::read(args, &[])?;
-    if parsed.positional.is_empty() {
+fn delete(
+    words: &[&str],
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, String> {
+    if words.is_empty() {
         return Err(format!(
             "missing argument; 'token delete' is missing token of form \"{PATTERN}\" or \
              \"{ID_PATTERN}\""
@@ -224,7 +227,7 @@ fn delete(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String>
         return Err(reason);
     }
     let mut script = Script::default();
-    for arg in parsed.positional {
+    for &arg in words {
         let is_id =
             arg.len() == 6 && arg.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit());
         let id = match Token::parse(arg) {
@@ -249,7 +252,10 @@ fn delete(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String>
             "kubectl --kubeconfig={ADMIN_CONF} -n kube-system delete secret {} >/dev/null || exit 1",
             shell_quote(&name)
         );
-        script = script.run(&line).print(&format!("bootstrap token {} deleted\n", quote(&id)));
+        if !parsed.has("dry-run") {
+            script = script.run(&line);
+        }
+        script = script.print(&format!("bootstrap token {} deleted\n", quote(&id)));
     }
     Ok(script.finish())
 }

@@ -3,16 +3,16 @@
 //! Models cmd/kubeadm/app/cmd/phases/upgrade/apply.
 
 use super::{component, config_fetch_error, dir_timestamp, state, upgrade_kubelet_config};
-use crate::kubeadm::{config_map, dependency_tags};
+use crate::kubeadm::{REPOSITORY, config_map, images};
 use crate::tools::kubeadm::certs::renewal_effect;
 use crate::tools::kubeadm::preflight::{FAILED, pulling_images_notice};
 use crate::tools::kubeadm::reset::prompt;
 use crate::tools::kubeadm::script::{ADMIN_CONF, shell_quote};
 use crate::tools::kubeadm::{
-    KubeadmArgs, MachineContext, Script, ToolResult, cluster_configuration, kubeadm_version,
-    reading_config_notice, unknown_command,
+    KubeadmArgs, MachineContext, Script, ToolResult, cluster_configuration, get_object,
+    kubeadm_version, not_simulated, reading_config_notice, settings, unknown_command,
 };
-use orrery_api::quote;
+use orrery_api::{Resource, quote};
 use orrery_sim::Duration;
 
 const RBAC_OUTPUT: &str = "[upgrade/bootstrap-token] Configuring bootstrap token and cluster-info RBAC rules\n\
@@ -26,59 +26,94 @@ const RBAC_OUTPUT: &str = "[upgrade/bootstrap-token] Configuring bootstrap token
     [bootstrap-token] Configured RBAC rules to allow the API server kubelet client certificate to access \
     the kubelet API\n";
 
-/// Runs `kubeadm upgrade apply VERSION`, or one of its phases.
-pub fn run(
-    phase: Option<&str>,
-    args: &[&str],
+const DRY_RUN_END: &str = "[upgrade/successful] Finished dryrunning successfully!\n";
+
+/// Runs a phase of `kubeadm upgrade apply` or `kubeadm upgrade node`.
+pub fn run_phase(
+    words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
 ) -> Result<ToolResult, String> {
-    let positional: Vec<&str> = parsed.positional.clone();
-    match (phase, &positional[..]) {
-        (None, [version]) => run_all_phases(version, args, parsed, ctx),
-        (None, []) => {
-            Err("missing one or more required arguments. Required arguments: [version]".to_owned())
-        }
-        (None, _) => Err("too many arguments. Required arguments: [version]".to_owned()),
-        (Some("preflight"), [version]) => preflight(version, parsed, ctx),
-        (Some("is-ready"), [name, version]) => {
+    match *words {
+        ["preflight", version] => preflight(version, parsed, ctx),
+        _ if parsed.has("dry-run") => Err(not_simulated(parsed) + " with --dry-run"),
+        ["is-ready", name, version] => {
             let is_ready = component::is_ready(name, version.trim_start_matches('v'), ctx);
             Ok(ToolResult { code: i32::from(!is_ready), ..ToolResult::default() })
         }
-        (Some("component"), [name, version]) => {
-            let since = parsed.value("since").map_or_else(|| dir_timestamp(ctx), str::to_owned);
-            component::upgrade(name, version.trim_start_matches('v'), &since, ctx)
+        ["component", name, version, stamp] => {
+            component::upgrade(name, (version.trim_start_matches('v'), stamp), parsed, ctx)
         }
-        (Some("upload-config"), [version]) => Ok(upload(version.trim_start_matches('v'), ctx)),
-        (Some("kubelet-config"), _) => {
+        ["upload-config", version] if version.starts_with('v') => Ok(upload(&version[1..], ctx)),
+        ["kubelet-config"] if parsed.words[1] == "node" => {
+            Ok(upgrade_kubelet_config(Script::default(), parsed, ctx))
+        }
+        ["kubelet-config"] => {
             let message = "[upgrade/kubeconfig] The kubeconfig files for this node were successfully \
                         upgraded!\n";
-            let mut result = upgrade_kubelet_config(Script::default().print(message), ctx);
-            let kubeconfigs = ["admin.conf", "super-admin.conf"];
-            result.effects.extend(kubeconfigs.iter().filter_map(|name| renewal_effect(name, ctx)));
+            let mut result = upgrade_kubelet_config(Script::default().print(message), parsed, ctx);
+            let info = settings::of_cluster(parsed, ctx);
+            let names = ["admin.conf", "super-admin.conf"].into_iter();
+            let names = names.filter(|_| !parsed.is_off("certificate-renewal"));
+            result.effects.extend(names.filter_map(|name| renewal_effect(name, &info, ctx)));
             Ok(result)
         }
-        (Some(other), _) => Err(unknown_command(Some(&other), "kubeadm upgrade apply phase")),
+        ["addon", part] => Ok(addons(part, parsed, ctx)),
+        [name, ..] if name == "preflight" || super::SKIPPABLE.split(' ').any(|it| it == name) => {
+            Err(not_simulated(parsed))
+        }
+        _ => Err(unknown_command(
+            words.first(),
+            &format!("kubeadm upgrade {} phase", parsed.words[1]),
+        )),
     }
 }
 
-/// Appends the phases that upgrade each control plane component.
-pub fn control_plane(script: Script, version: &str, ctx: &MachineContext<'_>) -> Script {
-    let (since, version) = (dir_timestamp(ctx), format!("v{version}"));
-    let dir = format!(
-        "/etc/kubernetes/tmp/kubeadm-upgraded-manifests{}",
-        ctx.now.as_micros() % 1_000_000_000
-    );
-    let notice = format!("[upgrade/staticpods] Writing new Static Pod manifests to \"{dir}\"\n");
-    let since = format!("--since={since}");
-    component::ALL.iter().fold(script.print(&notice), |script, (name, _)| {
-        script.kubeadm(&["upgrade", "apply", "phase", "component", name, &version, &since])
-    })
+/// Appends a phase of the current command, unless it is skipped.
+pub fn step(script: Script, words: &[&str], parsed: &KubeadmArgs<'_>) -> Script {
+    match words {
+        [name, ..] if parsed.skips(name) => script,
+        _ => script.phase(&[&["upgrade", parsed.words[1], "phase"], words].concat(), parsed),
+    }
 }
 
-fn run_all_phases(
+/// Appends the upgrade of each control plane component, under a heading.
+pub fn control_plane(
+    mut script: Script,
+    (heading, version): (&str, &str),
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Script {
+    if parsed.skips("control-plane") {
+        return script;
+    }
+    let (stamp, version) = (dir_timestamp(ctx), format!("v{version}"));
+    script = script.print(&format!(
+        "[upgrade/control-plane] {heading}...\n[upgrade/staticpods] Writing new Static Pod manifests \
+         to \"/etc/kubernetes/tmp/kubeadm-upgraded-manifests{}\"\n",
+        ctx.now.as_micros() % 1_000_000_000
+    ));
+    for (name, _) in
+        component::ALL.iter().filter(|it| it.0 != "etcd" || !parsed.is_off("etcd-upgrade"))
+    {
+        script = step(script, &["component", name, &version, &stamp], parsed);
+    }
+    script.print("[upgrade/control-plane] The control plane instance for this node was successfully upgraded!\n")
+}
+
+/// Ends a dry run, which would upgrade the control plane to `version` if there is one.
+pub fn finish_dry_run(script: Script, version: Option<&str>) -> ToolResult {
+    let line = version.map(|it| {
+        format!(
+            "[dryrun] Would upgrade your static Pod-hosted control plane to version \"v{it}\"\n"
+        )
+    });
+    script.print(&line.unwrap_or_default()).print(DRY_RUN_END).finish()
+}
+
+/// Runs `kubeadm upgrade apply VERSION`.
+pub fn run(
     version: &str,
-    args: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
 ) -> Result<ToolResult, String> {
@@ -87,7 +122,7 @@ fn run_all_phases(
         return Err(reason);
     }
     let script = script.print(&reading_config_notice("upgrade"));
-    let script = script.kubeadm(&[&["upgrade", "apply", "phase", "preflight"][..], args].concat());
+    let script = step(script, &["preflight", version], parsed);
     let Ok(target) = state::resolve_version(version, ctx) else { return Ok(script.finish()) };
     if state::enforce_version_policies(
         &target,
@@ -99,21 +134,19 @@ fn run_all_phases(
     {
         return Ok(script.finish());
     }
+    if parsed.has("dry-run") {
+        return Ok(finish_dry_run(script, Some(&target)));
+    }
     let tag = format!("v{target}");
-    let script = script.print(&format!(
-        "[upgrade/control-plane] Upgrading your static Pod-hosted control plane to version {} (timeout: \
-         5m0s)...\n",
+    let heading = format!(
+        "Upgrading your static Pod-hosted control plane to version {} (timeout: 5m0s)",
         quote(&tag)
-    ));
-    let script = control_plane(script, &target, ctx)
-        .print(
-            "[upgrade/control-plane] The control plane instance for this node was successfully \
-             upgraded!\n",
-        )
-        .kubeadm(&["upgrade", "apply", "phase", "upload-config", &tag])
-        .kubeadm(&["upgrade", "apply", "phase", "kubelet-config"])
-        .print(RBAC_OUTPUT);
-    Ok(addons(script, &target)
+    );
+    let script = control_plane(script, (&heading, &target), parsed, ctx);
+    let script = step(script, &["upload-config", &tag], parsed);
+    let script = step(script, &["kubelet-config"], parsed);
+    let script = script.print(if parsed.skips("bootstrap-token") { "" } else { RBAC_OUTPUT });
+    Ok(step(script, &["addon", "all"], parsed)
         .print(&format!(
             "\n[upgrade] SUCCESS! A control plane node of your cluster was upgraded to \
              {}.\n\n[upgrade] Now please proceed with upgrading the rest of the nodes by following the \
@@ -155,7 +188,11 @@ fn preflight(
     {
         return Ok(script.fail(&failed(&reason)).finish());
     }
-    let script = if parsed.has("yes") || is_forced { script } else { prompt(script, "upgrade") };
+    let script = if parsed.has("yes") || is_forced || parsed.has("dry-run") {
+        script
+    } else {
+        prompt(script, "upgrade")
+    };
     Ok(script
         .print(&pulling_images_notice("upgrade/preflight"))
         .sleep(Duration::from_secs(2))
@@ -184,19 +221,38 @@ fn upload(version: &str, ctx: &MachineContext<'_>) -> ToolResult {
         .finish()
 }
 
-/// Appends the commands that set the CoreDNS and kube-proxy images for `version`.
-pub fn addons(script: Script, version: &str) -> Script {
-    let dns = format!("coredns=registry.k8s.io/coredns/coredns:{}", dependency_tags(version)[1]);
-    let proxy = format!("kube-proxy=registry.k8s.io/kube-proxy:v{version}");
-    let set = |workload: &str, image: &str| {
-        format!(
-            "kubectl --kubeconfig={ADMIN_CONF} -n kube-system set image {workload} {} >/dev/null || exit 1",
-            shell_quote(image)
-        )
-    };
-    script
-        .run(&set("deployment/coredns", &dns))
-        .print("[addons] Applied essential addon: CoreDNS\n")
-        .run(&set("daemonset/kube-proxy", &proxy))
-        .print("[addons] Applied essential addon: kube-proxy\n")
+/// Sets the images of CoreDNS and kube-proxy, once all masters run the same API server version.
+fn addons(part: &str, parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+    let servers = state::components("kube-apiserver", ctx);
+    let own = servers.iter().find(|(node, _)| node == ctx.hostname).map(|(_, tag)| tag);
+    let others = servers.iter().filter(|(_, tag)| Some(tag) != own).map(|(node, _)| node.as_str());
+    let others = others.collect::<Vec<_>>().join(" ");
+    let info = settings::of_cluster(parsed, ctx);
+    let images = images(&info.version, info.setting("imageRepository", REPOSITORY));
+    let mut script = Script::default();
+    for (title, resource, image) in [
+        ("CoreDNS", Resource::DEPLOYMENTS, &images[4]),
+        ("kube-proxy", Resource::DAEMONSETS, &images[3]),
+    ] {
+        let name = title.to_lowercase();
+        if part != "all" && part != name || parsed.skips(&format!("addon/{name}")) {
+            continue;
+        }
+        if !others.is_empty() {
+            script = script.print(&format!(
+                "[upgrade/addon] Skipping upgrade of addons because control plane instances \
+                 [{others}] have not been upgraded\n"
+            ));
+        } else if get_object(resource, "kube-system", &name, ctx).is_some() {
+            let kind = if resource == Resource::DEPLOYMENTS { "deployment" } else { "daemonset" };
+            let line = format!(
+                "kubectl --kubeconfig={ADMIN_CONF} -n kube-system set image {kind}/{name} {name}={} \
+                 >/dev/null || exit 1",
+                shell_quote(image)
+            );
+            script =
+                script.run(&line).print(&format!("[addons] Applied essential addon: {title}\n"));
+        }
+    }
+    script.finish()
 }

@@ -1,13 +1,15 @@
 //! Static pod upgrade of one control plane component.
 //!
 //! Models cmd/kubeadm/app/phases/upgrade/staticpods.go: certificates are renewed, the manifest is
-//! replaced, and the kubelet restarts the pod.
+//! generated from the ClusterConfiguration, and the kubelet restarts the pod.
 
 use super::{TMP_DIR, state};
 use crate::kubeadm::dependency_tags;
 use crate::tools::kubeadm::certs::renewal_effect;
-use crate::tools::kubeadm::{Effect, MachineContext, Script, ToolResult, get_object};
-use crate::{MANIFESTS, etcd};
+use crate::tools::kubeadm::{
+    Effect, KubeadmArgs, MachineContext, Script, ToolResult, get_object, settings,
+};
+use crate::{MANIFESTS, MachineInfo, etcd};
 use orrery_api::{Resource, quote};
 use orrery_programs::files::Entry;
 
@@ -28,29 +30,27 @@ fn image_tag(name: &str, version: &str) -> String {
 }
 
 /// Returns a component's current manifest and its manifest for `version`.
-pub fn manifests(name: &str, version: &str, ctx: &MachineContext<'_>) -> Option<(String, String)> {
+pub fn manifests(
+    name: &str,
+    version: &str,
+    info: &MachineInfo,
+    ctx: &MachineContext<'_>,
+) -> Option<(String, String)> {
     let old = ctx.read(&format!("{MANIFESTS}/{name}.yaml"))?.to_string();
-    let tag = image_tag(name, version);
-    let line = |line: &str| match line.trim_start().starts_with("image: ") {
-        true => match line.rsplit_once(':') {
-            Some((image, _)) if image.contains('/') => format!("{image}:{tag}\n"),
-            _ => format!("{line}\n"),
-        },
-        false => format!("{line}\n"),
-    };
-    let new = old.lines().map(line).collect();
-    Some((old, new))
+    let all = crate::manifests(&MachineInfo { version: version.into(), ..info.clone() });
+    all.into_iter().find(|it| it.0 == name).map(|(_, new)| (old, new))
 }
 
 /// Replaces a component's manifest, and waits until its pod runs the new image.
 pub fn upgrade(
     name: &str,
-    version: &str,
-    stamp: &str,
+    (version, stamp): (&str, &str),
+    parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
 ) -> Result<ToolResult, String> {
     let path = format!("{MANIFESTS}/{name}.yaml");
-    let Some((old, new)) = manifests(name, version, ctx) else {
+    let info = settings::of_cluster(parsed, ctx);
+    let Some((old, new)) = manifests(name, version, &info, ctx) else {
         return Err(format!(
             "error execution phase control-plane: couldn't complete the static pod upgrade: open {path}: \
              no such file or directory"
@@ -66,8 +66,9 @@ pub fn upgrade(
     }
     let names =
         ALL.iter().find(|(component, _)| *component == name).map_or(&[][..], |(_, names)| names);
+    let names = if parsed.is_off("certificate-renewal") { &[] } else { names };
     let mut effects: Vec<Effect> =
-        names.iter().filter_map(|name| renewal_effect(name, ctx)).collect();
+        names.iter().filter_map(|name| renewal_effect(name, &info, ctx)).collect();
     let backup = format!("{TMP_DIR}/kubeadm-backup-manifests-{stamp}/{name}.yaml");
     effects.push(Effect::Put(backup.as_str().into(), Entry::text(old).with_mode(0o600)));
     if name == "etcd" {
@@ -76,23 +77,19 @@ pub fn upgrade(
     effects.push(Effect::Write(path.clone(), new.into()));
     let renewing =
         names.iter().map(|it| format!("[upgrade/staticpods] Renewing {it} certificate\n"));
-    let wait = wait_command(name, version);
-    let script = script
-        .print(&renewing.collect::<String>())
-        .print(&format!(
-            "[upgrade/staticpods] Moving new manifest to {} and backing up old manifest to \
+    let script = script.print(&renewing.collect::<String>()).print(&format!(
+        "[upgrade/staticpods] Moving new manifest to {} and backing up old manifest to \
              {}\n[upgrade/staticpods] Waiting for the kubelet to restart the \
              component\n[upgrade/staticpods] This can take up to 5m0s\n",
-            quote(&path),
-            quote(&backup)
-        ))
-        .run(&wait)
-        .print(&format!(
-            "[apiclient] Found {} Pods for label selector component={name}\n[upgrade/staticpods] \
+        quote(&path),
+        quote(&backup)
+    ));
+    let script = wait_for_component(script, name, version).print(&format!(
+        "[apiclient] Found {} Pods for label selector component={name}\n[upgrade/staticpods] \
              Component {} upgraded successfully!\n",
-            state::components(name, ctx).len().max(1),
-            quote(name)
-        ));
+        state::components(name, ctx).len().max(1),
+        quote(name)
+    ));
     let script = match name {
         "etcd" => script.print("[upgrade/etcd] Waiting for etcd to become available\n"),
         _ => script,
@@ -100,9 +97,18 @@ pub fn upgrade(
     Ok(ToolResult { effects, ..script.finish() })
 }
 
-/// Returns a shell loop that waits until a component runs the image for `version`.
-pub fn wait_command(name: &str, version: &str) -> String {
-    format!("until kubeadm upgrade apply phase is-ready {name} v{version}; do sleep 1; done")
+/// Appends a wait of up to five minutes until a component runs the image for `version`.
+pub fn wait_for_component(script: Script, name: &str, version: &str) -> Script {
+    let failure = Script::default().fail(&format!(
+        "error execution phase control-plane: {name} did not start within 5m0s; the rollback to the \
+         old manifest is not simulated"
+    ));
+    let tag = crate::tools::kubeadm::shell_quote(version);
+    script.wait_for(
+        &format!("kubeadm upgrade apply phase is-ready {name} {tag}"),
+        ("1", 300),
+        failure,
+    )
 }
 
 /// Returns the effects that write kubeadm's backup of the etcd data directory.

@@ -10,61 +10,44 @@ mod node;
 mod plan;
 mod state;
 
-pub use component::wait_command;
+pub use component::wait_for_component;
+pub use state::resolve_version;
 
 use super::{
     Effect, KubeadmArgs, MachineContext, Script, ToolResult, connection_refused,
-    is_apiserver_reachable, unknown_command, warning,
+    is_apiserver_reachable, settings, unknown_command, warning,
 };
-use crate::kubeadm::kubelet_config;
+use crate::kubeadm::kubelet_config_of;
 use orrery_api::Timestamp;
 use orrery_programs::files::Entry;
 
-const FLAGS: [&str; 15] = [
-    "allow-experimental-upgrades",
-    "allow-release-candidate-upgrades",
-    "certificate-renewal",
-    "config=",
-    "cri-socket=",
-    "etcd-upgrade",
-    "feature-gates=",
-    "force|f",
-    "ignore-preflight-errors=",
-    "output|o=",
-    "patches=",
-    "print-config",
-    "since=",
-    "skip-phases=",
-    "yes|y",
-];
+const SKIPPABLE: &str = "control-plane upload-config kubelet-config bootstrap-token addon \
+    addon/coredns addon/kube-proxy post-upgrade";
 /// The directory for backups of replaced files.
 const TMP_DIR: &str = "/etc/kubernetes/tmp";
 const KUBELET_CONFIG: &str = "/var/lib/kubelet/config.yaml";
 
 /// Runs `kubeadm upgrade COMMAND`.
-pub fn run(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
-    let Some((command, args)) = args.split_first() else {
-        return Err(unknown_command(None, "kubeadm upgrade"));
+pub fn run(
+    words: &[&str],
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, String> {
+    parsed.check_skipped(SKIPPABLE, "preflight upload-config kubeconfig")?;
+    let version = |operands: &[&str]| match (operands, parsed.value("kubernetes-version")) {
+        ([version], _) => Ok((*version).to_owned()),
+        ([], Some(version)) => Ok(version.to_owned()),
+        ([], None) => Err("missing one or more required arguments. Required arguments: [version]"),
+        _ => Err("too many arguments. Required arguments: [version]"),
     };
-    let (phase, args) = match args {
-        ["phase", name, rest @ ..] => (Some(*name), rest),
-        _ => (None, args),
-    };
-    let parsed = KubeadmArgs::read(args, &FLAGS)?;
-    if parsed.has("dry-run") {
-        return Err(
-            "--dry-run is not simulated; kubeadm upgrade diff shows what would change".to_owned()
-        );
-    }
-    match (*command, phase) {
-        ("plan", None) => plan::run(&parsed, ctx),
-        ("diff", None) => diff::run(&parsed, ctx),
-        ("apply", phase) => apply::run(phase, args, &parsed, ctx),
-        ("node", phase) => node::run(phase, args, &parsed, ctx),
-        (_, Some(phase)) => {
-            Err(unknown_command(Some(&phase), &format!("kubeadm upgrade {command} phase")))
-        }
-        (other, None) => Err(unknown_command(Some(&other), "kubeadm upgrade")),
+    match words {
+        ["plan", rest @ ..] => plan::run(version(rest).ok().as_deref(), parsed, ctx),
+        ["diff", rest @ ..] => diff::run(&version(rest)?, parsed, ctx),
+        ["apply" | "node", "phase", rest @ ..] => apply::run_phase(rest, parsed, ctx),
+        ["apply", rest @ ..] => apply::run(&version(rest)?, parsed, ctx),
+        ["node"] => node::run(parsed, ctx),
+        ["node", other, ..] => Err(unknown_command(Some(other), "kubeadm upgrade node")),
+        other => Err(unknown_command(other.first(), "kubeadm upgrade")),
     }
 }
 
@@ -84,7 +67,11 @@ fn dir_timestamp(ctx: &MachineContext<'_>) -> String {
 }
 
 /// Backs up and rewrites the kubelet's configuration.
-fn upgrade_kubelet_config(script: Script, ctx: &MachineContext<'_>) -> ToolResult {
+fn upgrade_kubelet_config(
+    script: Script,
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> ToolResult {
     let dir = format!("{TMP_DIR}/kubeadm-kubelet-config-{}", dir_timestamp(ctx));
     let text = format!(
         "Using temporary directory {dir} for kubelet config. To override it set the environment \
@@ -94,7 +81,8 @@ fn upgrade_kubelet_config(script: Script, ctx: &MachineContext<'_>) -> ToolResul
     if let Ok(old) = ctx.files.entry(KUBELET_CONFIG) {
         effects.push(Effect::Put(format!("{dir}/config.yaml").into(), old));
     }
-    effects.push(Effect::Put(KUBELET_CONFIG.into(), Entry::text(kubelet_config())));
+    let config = kubelet_config_of(&settings::of_cluster(parsed, ctx));
+    effects.push(Effect::Put(KUBELET_CONFIG.into(), Entry::text(config)));
     let script = script
         .eprint(&warning("postupgrade.go:105", &text, ctx))
         .print(&format!("[upgrade] Backing up kubelet config file to {dir}/config.yaml\n"))

@@ -23,17 +23,20 @@ const STATES: &str = "\nThe table below shows the current state of component con
     kubelet.config.k8s.io     v1beta1           v1beta1             no\n";
 
 /// Runs `kubeadm upgrade plan [VERSION]`.
-pub fn run(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+pub fn run(
+    wanted: Option<&str>,
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, String> {
     let preamble = Script::default().print("[preflight] Running pre-flight checks.\n");
     let preamble = preamble.print(&reading_config_notice("upgrade/config"));
     if let Some(reason) = config_fetch_error("upgrade/init config", ctx) {
         return Ok(preamble.fail(&reason).finish());
     }
-    let preamble =
-        match parsed.positional.first().map(|version| state::resolve_version(version, ctx)) {
-            Some(Err(reason)) => return Ok(preamble.fail(&reason).finish()),
-            _ => preamble.print("[upgrade] Running cluster health checks\n"),
-        };
+    let preamble = match wanted.map(|version| state::resolve_version(version, ctx)) {
+        Some(Err(reason)) => return Ok(preamble.fail(&reason).finish()),
+        _ => preamble.print("[upgrade] Running cluster health checks\n"),
+    };
     let ignored = parsed.values("ignore-preflight-errors");
     let (seconds, health) = state::check_health(&ignored, ctx);
     let preamble = preamble.sleep(Duration::from_secs(seconds));
@@ -43,8 +46,7 @@ pub fn run(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolRes
             Err(result) => return Ok(result),
         };
     let local_version = kubeadm_version(ctx);
-    let requested =
-        parsed.positional.first().and_then(|version| state::resolve_version(version, ctx).ok());
+    let requested = wanted.and_then(|version| state::resolve_version(version, ctx).ok());
     let target = requested.clone().unwrap_or_else(|| local_version.clone());
     // Without a version argument, kubeadm tries to look one up online and times out.
     let lookup = |script: Script, label: &str| match &requested {
@@ -72,10 +74,16 @@ pub fn run(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolRes
     if parse_version(&target) == parse_version(&current) {
         return Ok(script.finish());
     }
-    Ok(script.print(&tables(&target, &current, &series, ctx)).finish())
+    Ok(script.print(&tables(&target, &current, &series, parsed, ctx)).finish())
 }
 
-fn tables(target: &str, current: &str, series: &str, ctx: &MachineContext<'_>) -> String {
+fn tables(
+    target: &str,
+    current: &str,
+    series: &str,
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> String {
     let row = |cells: [&str; 4]| cells.map(str::to_owned).to_vec();
     let header = row(["COMPONENT", "NODE", "CURRENT", "TARGET"]);
     let target_tag = format!("v{target}");
@@ -92,12 +100,20 @@ fn tables(target: &str, current: &str, series: &str, ctx: &MachineContext<'_>) -
     }
     all.push(row(["kube-proxy", "", current, &target_tag]));
     all.push(row(["CoreDNS", "", &state::dns_version(ctx), dns]));
-    all.extend(rows("etcd", &state::components("etcd", ctx), etcd));
+    if !parsed.is_off("etcd-upgrade") {
+        all.extend(rows("etcd", &state::components("etcd", ctx), etcd));
+    }
+    let note = match parse_version(target) > parse_version(&kubeadm_version(ctx)) {
+        true => format!(
+            "Note: Before you can perform this upgrade, you have to update kubeadm to {target_tag}.\n\n"
+        ),
+        false => String::new(),
+    };
     format!(
         "Components that must be upgraded manually after you have upgraded the control plane with \
          'kubeadm upgrade apply':\n{}\nUpgrade to the latest version in the {series}:\n\n{}\nYou can now \
          apply the upgrade by executing the following command:\n\n\tkubeadm upgrade apply \
-         {target_tag}\n\n{RULE}\n\n{STATES}{RULE}\n\n",
+         {target_tag}\n\n{note}{RULE}\n\n{STATES}{RULE}\n\n",
         columns(&kubelets, WIDTH_MIN),
         columns(&all, WIDTH_MIN)
     )
