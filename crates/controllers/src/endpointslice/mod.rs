@@ -217,9 +217,24 @@ pub(super) fn on_pod(delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Key>) 
         let matches = |pod: &Object| selector.matches(&pod.meta().labels);
         let either = before.is_some_and(matches) || after.is_some_and(matches);
         if !selector.is_everything() && either {
-            queue.add(object.key());
+            match sync_duration(caches, object) {
+                Some(duration) => queue.add_after(object.key(), duration),
+                None => queue.add(object.key()),
+            }
         }
     }
+}
+
+/// Returns how long a Service with a full slice waits for its next sync.
+///
+/// Departure: a sync takes no simulated time, whereas upstream's takes longer the more endpoints it
+/// lists, and so covers several changes. Without this delay the work would grow quadratically.
+fn sync_duration(caches: &Caches, service: &Object) -> Option<Duration> {
+    const PER_SLICE: Duration = Duration::from_millis(200);
+    let slices = caches.of(Resource::ENDPOINTSLICES).owned_by(service.uid());
+    let full = slices.filter_map(Object::get::<EndpointSlice>);
+    let full = full.filter(|slice| slice.body.endpoints.len() >= 100).count() as u32;
+    (full > 0).then(|| PER_SLICE * full)
 }
 
 /// Returns whether a pod update affects its endpoint. Models podEndpointsChanged.
