@@ -54,19 +54,11 @@ pub(super) fn entry(reference: &Reference) -> Option<Image> {
     Image::of(reference).filter(|image| image.name == name)
 }
 
-/// Returns whether a repository is a misspelling of a control plane image: it differs from one in
-/// at most two adjacent characters.
+/// Returns whether a repository is a misspelling of a control plane image.
 pub(super) fn is_misspelled_component(reference: &Reference) -> bool {
     let repository = reference.repository();
-    let (name, components) = (repository.as_bytes(), Image::all().map(|image| image.name));
-    components.filter(|it| it.starts_with("registry.k8s.io/kube-")).map(str::as_bytes).any(
-        |known| {
-            let prefix = known.iter().zip(name).take_while(|(a, b)| a == b).count();
-            let suffix =
-                known.iter().rev().zip(name.iter().rev()).take_while(|(a, b)| a == b).count();
-            known != name && prefix + suffix + 2 >= known.len().max(name.len())
-        },
-    )
+    let mut components = Image::all().filter(|it| it.name.starts_with("registry.k8s.io/kube-"));
+    components.any(|known| differs_slightly(known.name, &repository))
 }
 
 /// Returns whether Docker Hub has an official image of this name.
@@ -81,6 +73,9 @@ pub(super) fn has_tag(entry: Option<Image>, tag: &str) -> bool {
         let prefix = tag.split(['-', '.']).next().unwrap_or_default();
         return TAG_PREFIXES.contains(&prefix.trim_end_matches(|c: char| c.is_ascii_digit()));
     };
+    if tag.split('-').skip(1).any(is_misspelled_variant) {
+        return false;
+    }
     let versions = |field| {
         entry.into_iter().flat_map(move |it| it.list(field)).filter_map(|it| TagVersion::parse(it))
     };
@@ -92,6 +87,22 @@ pub(super) fn has_tag(entry: Option<Image>, tag: &str) -> bool {
     let highest = entry.and_then(|entry| entry.number("number-max"));
     let is_too_high = highest.is_some() && version.minor.max(version.patch) > highest;
     !is_too_high && !versions("newest").any(is_too_new) && !versions("last-patches").any(is_after)
+}
+
+/// Returns whether part of a tag is a near miss of a well-known variant, such as `alpne`.
+fn is_misspelled_variant(part: &str) -> bool {
+    let name = part.trim_end_matches(|c: char| !c.is_ascii_alphabetic());
+    let is_near = |known: &&str| {
+        known.len() > 5 && name.get(..1) == known.get(..1) && differs_slightly(known, name)
+    };
+    !TAG_PREFIXES.contains(&name) && TAG_PREFIXES.iter().any(is_near)
+}
+
+/// Returns whether two names differ, and only in at most two adjacent characters.
+fn differs_slightly(known: &str, name: &str) -> bool {
+    let prefix = known.bytes().zip(name.bytes()).take_while(|(a, b)| a == b).count();
+    let suffix = known.bytes().rev().zip(name.bytes().rev()).take_while(|(a, b)| a == b).count();
+    known != name && prefix + suffix + 2 >= known.len().max(name.len())
 }
 
 /// Returns whether a non-official repository is known not to have this version.
@@ -166,7 +177,7 @@ mod tests {
             ["latest", "1", "1.14.2", "1.25-alpine", "stable-perl", "alpine3.20", "v1.2"];
         assert!(existing.iter().all(|tag| exists(tag)));
         assert!(
-            !["1.161", "2", "latestt", "nope", "99.1", "1.17.23", "1.29.77"]
+            !["1.161", "2", "latestt", "nope", "99.1", "1.17.23", "1.29.77", "1.27-alpne"]
                 .iter()
                 .any(|tag| exists(tag))
         );
