@@ -105,6 +105,8 @@ pub struct Machine {
     last_pid: u32,
     /// The end and length of the current backoff, if throttled.
     backoff: Option<(Time, Duration)>,
+    /// The number of consecutive rounds that were throttled.
+    busy_rounds: u32,
 }
 
 /// The stdin of a new process.

@@ -67,6 +67,8 @@ pub struct Process {
     /// The loop period and file system version, if all iterations of the current loop are
     /// identical.
     pub steady_loop: Option<(Duration, u64)>,
+    /// Whether an iteration of a loop has just ended that took no time and changed nothing.
+    pub is_spinning: bool,
     /// A hash of the command substitution output in the current loop iteration.
     pub substitution_hash: u64,
     /// The stack height of each enclosing command, and the bytes that it and those below it have
@@ -146,6 +148,7 @@ impl Process {
             io,
             background_jobs: Vec::new(),
             steady_loop: None,
+            is_spinning: false,
             has_write_error: false,
             substitution_hash: 0,
             expanded_bytes: Vec::new(),

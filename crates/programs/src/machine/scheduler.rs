@@ -7,6 +7,7 @@
 use super::Machine;
 use crate::World;
 use crate::process::{Flow, Kernel, Process};
+use crate::shell::Dialect;
 use orrery_sim::{Duration, Time};
 
 /// Steps a process runs before the next one is scheduled.
@@ -17,6 +18,8 @@ const STEPS_MAX: u32 = 20_000;
 const STEP_BYTES: usize = 4 << 10;
 /// Initial and maximum delay for throttling busy processes.
 const BACKOFF: (Duration, Duration) = (Duration::from_millis(10), Duration::from_secs(3600));
+/// Number of rounds after which the delay of a command that the user waits for starts to grow.
+const FULL_SPEED_ROUNDS: u32 = 100;
 /// Maximum number of unreaped exit statuses kept.
 const EXITED_MAX: usize = 1000;
 /// Number of iterations of a steady loop that still run when fast-forwarding.
@@ -36,6 +39,7 @@ impl Machine {
             let mut kernel = self.kernel(world);
             let mut flow = Flow::Continue;
             let mut steps = 0;
+            process.is_spinning = false;
             while matches!(flow, Flow::Continue) && steps < TIME_SLICE {
                 flow = process.step(&mut kernel);
                 steps += 1 + (std::mem::take(&mut kernel.bytes) / STEP_BYTES) as u32;
@@ -55,14 +59,33 @@ impl Machine {
                 self.signal(id, &name, false);
             }
             left = left.saturating_sub(steps);
-            if left == 0 {
-                let (first, max) = BACKOFF;
-                let backoff = self.backoff.map_or(first, |(_, before)| (before * 2).min(max));
-                self.backoff = Some((now + backoff, backoff));
-                return;
+            let is_spinning = steps >= TIME_SLICE && self.is_only_spinning(now, world.version());
+            if left == 0 || is_spinning {
+                return self.throttle(now, is_spinning);
             }
         }
-        self.backoff = None;
+        (self.backoff, self.busy_rounds) = (None, 0);
+    }
+
+    /// Returns whether a process is ready, and all ready ones repeat a loop without any effect.
+    fn is_only_spinning(&self, now: Time, version: u64) -> bool {
+        let is_ready = |it: &&Process| it.is_ready(now, &self.pipes, &self.exited, version);
+        let mut ready = self.processes.iter().filter(is_ready).peekable();
+        ready.peek().is_some() && ready.all(|process| process.is_spinning)
+    }
+
+    /// Delays the next round. A command that the user waits for gets a second of full speed first.
+    fn throttle(&mut self, now: Time, is_spinning: bool) {
+        let (first, max) = BACKOFF;
+        let is_awaited =
+            |it: &Process| it.attachment.channel > 0 || it.shell.dialect == Dialect::Interactive;
+        self.busy_rounds = self.busy_rounds.saturating_add(1);
+        let is_patient = !is_spinning
+            && self.busy_rounds <= FULL_SPEED_ROUNDS
+            && self.processes.last().is_some_and(is_awaited);
+        let doubled = self.backoff.filter(|_| !is_patient).map(|(_, before)| (before * 2).min(max));
+        let backoff = doubled.unwrap_or(first);
+        self.backoff = Some((now + backoff, backoff));
     }
 
     fn next_ready(&self, now: Time, version: u64) -> Option<usize> {

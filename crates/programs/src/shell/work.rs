@@ -389,6 +389,8 @@ impl Process {
                 && before.substitution_hash == self.substitution_hash
                 && before.shell == self.shell;
             let period = now.since(before.at);
+            // A loop that consumes input makes progress although its state repeats.
+            self.is_spinning = is_same && period.is_zero() && self.io.input.is_none();
             self.steady_loop = (is_same && !period.is_zero()).then_some((period, version));
         }
         let substitution_hash = std::mem::take(&mut self.substitution_hash);
