@@ -1,10 +1,17 @@
 //! The Corefile parser: CoreDNS server blocks and their plugins.
 //!
-//! Models coredns/caddy caddyfile (lexer and parser) and each plugin's argument parsing.
+//! Models coredns/caddy caddyfile (lexer, parser, `import` and snippets). `setup` checks each plugin.
 
 use orrery_api::Str;
 
-use super::message::fqdn;
+use super::message::{fqdn, is_within};
+use super::setup;
+
+/// Returns the path and the text of each file that a path or glob names.
+pub type ReadFn<'a> = &'a dyn Fn(&str) -> Vec<(Str, Str)>;
+
+/// Maximum number of tokens in a Corefile with its imports.
+const TOKENS_MAX: usize = 100_000;
 
 /// The Corefile that kubeadm installs.
 pub const KUBEADM: &str = "\
@@ -33,78 +40,20 @@ pub const KUBEADM: &str = "\
 }
 ";
 
-/// The plugins compiled into CoreDNS, in chain order.
-const PLUGINS: [&str; 55] = [
-    "root",
-    "metadata",
-    "geoip",
-    "cancel",
-    "tls",
-    "proxyproto",
-    "quic",
-    "grpc_server",
-    "https",
-    "https3",
-    "timeouts",
-    "multisocket",
-    "reload",
-    "nsid",
-    "bufsize",
-    "bind",
-    "debug",
-    "trace",
-    "ready",
-    "health",
-    "pprof",
-    "prometheus",
-    "errors",
-    "log",
-    "dnstap",
-    "local",
-    "dns64",
-    "acl",
-    "any",
-    "chaos",
-    "loadbalance",
-    "tsig",
-    "cache",
-    "rewrite",
-    "header",
-    "dnssec",
-    "autopath",
-    "minimal",
-    "template",
-    "transfer",
-    "hosts",
-    "route53",
-    "azure",
-    "clouddns",
-    "k8s_external",
-    "kubernetes",
-    "file",
-    "auto",
-    "secondary",
-    "etcd",
-    "loop",
-    "forward",
-    "grpc",
-    "erratic",
-    "whoami",
-];
-
 /// A parsed and validated Corefile.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub struct Corefile {
     pub(super) servers: Vec<Block>,
+    /// The lines that CoreDNS logs when it loads the file.
+    pub(super) warnings: String,
 }
 
 /// A server block.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(super) struct Block {
-    /// The zones that the block serves.
-    pub zones: Vec<Str>,
-    pub port: u16,
-    plugins: Vec<Plugin>,
+    /// The zones that the block serves, each with its port.
+    pub keys: Vec<(Str, u16)>,
+    pub plugins: Vec<Plugin>,
 }
 
 /// A plugin directive: its arguments and the lines of its option block.
@@ -113,6 +62,10 @@ pub(super) struct Plugin {
     pub name: Str,
     pub args: Vec<Str>,
     pub options: Vec<Vec<Str>>,
+    /// The zones that the plugin serves.
+    pub zones: Vec<Str>,
+    /// The `FILE:LINE` of the directive, then of each option.
+    pub positions: Vec<Str>,
 }
 
 impl Block {
@@ -120,144 +73,242 @@ impl Block {
     pub fn plugins(&self, name: &'static str) -> impl Iterator<Item = &Plugin> {
         self.plugins.iter().filter(move |plugin| plugin.name == name)
     }
+
+    pub fn plugin(&self, name: &'static str) -> Option<&Plugin> {
+        self.plugins(name).next()
+    }
 }
 
 impl Plugin {
     /// Returns the arguments of an option, if it is set.
     pub fn option(&self, name: &str) -> Option<&[Str]> {
-        let option = self.options.iter().find(|option| option[0] == name);
+        let option = self.options.iter().rfind(|option| option[0] == name);
         option.map(|option| &option[1..])
     }
+
+    /// Returns the argument at `index` of an option, as a number.
+    pub fn number(&self, name: &str, index: usize) -> Option<u32> {
+        self.option(name)?.get(index)?.parse().ok()
+    }
+
+    /// Returns the longest of the plugin's zones that contains `name`.
+    pub fn zone(&self, name: &str) -> Option<&Str> {
+        self.zones.iter().filter(|zone| is_within(name, zone)).max_by_key(|zone| zone.len())
+    }
+
+    /// Returns whether a nonexistent `name` falls through to the next plugin.
+    pub fn falls_through(&self, name: &str) -> bool {
+        self.option("fallthrough").is_some_and(|zones| {
+            zones.is_empty() || zones.iter().any(|zone| is_within(name, &zone_name(zone)))
+        })
+    }
 }
 
-/// A token with its line number.
-type Token = (usize, Str);
+#[derive(Clone)]
+struct Token {
+    text: Str,
+    /// Its `FILE:LINE`.
+    position: Str,
+    starts_line: bool,
+}
+
+struct Parser<'a> {
+    /// The unread tokens, the next one last.
+    tokens: Vec<Token>,
+    token_count: usize,
+    /// The position of the last token that was read.
+    position: Str,
+    snippets: Vec<(Str, Vec<Token>)>,
+    read: ReadFn<'a>,
+    corefile: Corefile,
+}
 
 impl Corefile {
-    /// Parses a Corefile. The error is the message that CoreDNS prints before it exits.
+    /// Parses a Corefile in a pod that has the nodes' `/etc/resolv.conf` and no other files. The
+    /// error is the message that CoreDNS prints before it exits.
     pub fn parse(text: &str) -> Result<Self, String> {
-        let mut tokens = tokens(text).into_iter().peekable();
-        let mut servers = Vec::new();
-        while let Some((line, first)) = tokens.next() {
-            let mut names = vec![first];
-            loop {
-                match tokens.next() {
-                    Some((_, token)) if token == "{" => break,
-                    Some((_, token)) => names.push(token),
-                    None => return Err(parse_error(line, "Unexpected EOF")),
-                }
-            }
-            let mut block = block(&names);
-            loop {
-                let Some((line, name)) = tokens.next() else {
-                    return Err(parse_error(text.lines().count(), "Unexpected EOF"));
-                };
-                if name == "}" {
-                    break;
-                }
-                if !PLUGINS.contains(&name.as_str()) {
-                    return Err(parse_error(line, &format!("Unknown directive '{name}'")));
-                }
-                block.plugins.push(plugin(name, line, &mut tokens)?);
-            }
-            validate(&block)?;
-            servers.push(block);
+        let read = |path: &str| match path {
+            "/etc/resolv.conf" => vec![(path.into(), "nameserver 192.168.1.1".into())],
+            _ => Vec::new(),
+        };
+        Self::load("/etc/coredns/Corefile", text, 53, &read)
+    }
+
+    /// Parses the Corefile at `path`. `port` is that of the blocks that name none.
+    pub fn load(path: &str, text: &str, port: u16, read: ReadFn) -> Result<Self, String> {
+        let (tokens, snippets, corefile) = Default::default();
+        let mut parser =
+            Parser { tokens, token_count: 0, position: path.into(), snippets, read, corefile };
+        parser.insert(tokenize(path, text))?;
+        while let Some(first) = parser.next_line()? {
+            parser.block(first, port)?;
         }
-        Ok(Self { servers })
+        Ok(parser.corefile)
     }
 }
 
-fn parse_error(line: usize, message: &str) -> String {
-    format!("/etc/coredns/Corefile:{line} - Error during parsing: {message}")
+pub(super) fn parse_error(position: &str, message: &str) -> String {
+    format!("{position} - Error during parsing: {message}")
 }
 
-/// Creates an empty server block from its keys, such as `.:53` or `example.org`.
-fn block(names: &[Str]) -> Block {
-    let mut block = Block { port: 53, ..Block::default() };
-    for name in names.iter().flat_map(|names| names.split(',')).filter(|name| !name.is_empty()) {
-        let name = name.strip_prefix("dns://").unwrap_or(name);
-        let (zone, port) = name.rsplit_once(':').unwrap_or((name, "53"));
-        block.zones.push(fqdn(if zone == "." { "" } else { zone }));
-        block.port = port.parse().unwrap_or(53);
+/// Returns the name of a zone, which may be written as a CIDR for reverse lookups.
+pub(super) fn zone_name(text: &str) -> Str {
+    let cidr = text.split_once('/').and_then(|(ip, bits)| Some((ip, bits.parse::<usize>().ok()?)));
+    let Some((ip, bits)) = cidr else { return fqdn(text) };
+    let octets = ip.split('.').take(bits / 8);
+    octets.fold("in-addr.arpa.".into(), |zone, octet| format!("{octet}.{zone}").into())
+}
+
+impl Parser<'_> {
+    fn error(&self, message: &str) -> String {
+        parse_error(&self.position, message)
     }
-    block
-}
 
-/// Parses a plugin directive up to the end of its line or of its option block.
-fn plugin(
-    name: Str,
-    line: usize,
-    tokens: &mut std::iter::Peekable<std::vec::IntoIter<Token>>,
-) -> Result<Plugin, String> {
-    let mut plugin = Plugin { name, ..Plugin::default() };
-    while let Some((_, token)) = tokens.next_if(|(at, token)| *at == line && token != "}") {
-        if token != "{" {
-            plugin.args.push(token);
-            continue;
+    /// Inserts tokens before the unread ones.
+    fn insert(&mut self, tokens: Vec<Token>) -> Result<(), String> {
+        self.token_count += tokens.len();
+        if self.token_count > TOKENS_MAX {
+            let limit = format!("simulation limit exceeded: more than {TOKENS_MAX} tokens");
+            return Err(self.error(&limit));
         }
-        let mut last = 0;
+        self.tokens.extend(tokens.into_iter().rev());
+        Ok(())
+    }
+
+    fn next(&mut self) -> Option<Str> {
+        let token = self.tokens.pop()?;
+        self.position = token.position;
+        Some(token.text)
+    }
+
+    /// Reads the next token if it is an argument on the current line.
+    fn next_arg(&mut self) -> Option<Str> {
+        self.tokens.last().filter(|it| !it.starts_line && it.text != "}" && it.text != "{")?;
+        self.next()
+    }
+
+    /// Reads the first token of a line, after replacing any `import` with what it names.
+    fn next_line(&mut self) -> Result<Option<Str>, String> {
         loop {
-            match tokens.next() {
-                None => return Err(parse_error(line, "Unexpected EOF")),
-                Some((_, token)) if token == "}" => return Ok(plugin),
-                Some((at, token)) if at == last => {
-                    plugin.options.last_mut().expect("a line has begun").push(token);
-                }
-                Some((at, token)) => {
-                    last = at;
-                    plugin.options.push(vec![token]);
-                }
+            match self.next() {
+                Some(first) if first == "import" => self.import()?,
+                other => return Ok(other),
             }
         }
     }
-    Ok(plugin)
-}
 
-/// Validates the options of the `kubernetes` plugin, as its setup does at startup.
-fn validate(block: &Block) -> Result<(), String> {
-    const KUBERNETES_OPTIONS: [&str; 17] = [
-        "endpoint_pod_names",
-        "pods",
-        "namespaces",
-        "endpoint",
-        "tls",
-        "labels",
-        "namespace_labels",
-        "fallthrough",
-        "ttl",
-        "noendpoints",
-        "zonal",
-        "ignore",
-        "kubeconfig",
-        "multicluster",
-        "startup_timeout",
-        "apiserver_qps",
-        "apiserver_burst",
-    ];
-    for plugin in block.plugins("kubernetes") {
-        let fail = |message: String| Err(format!("plugin/kubernetes: {message}"));
-        let unknown =
-            plugin.options.iter().find(|option| !KUBERNETES_OPTIONS.contains(&option[0].as_str()));
-        if let Some(option) = unknown {
-            return fail(format!("unknown property '{}'", option[0]));
+    /// Reads the first token of a line in a block; `None` at the closing brace.
+    fn next_in_block(&mut self) -> Result<Option<Str>, String> {
+        let first = self.next_line()?.ok_or_else(|| self.error("Unexpected EOF"))?;
+        Ok(Some(first).filter(|first| first != "}"))
+    }
+
+    fn import(&mut self) -> Result<(), String> {
+        let missing = "Wrong argument count or unexpected line ending after 'import'";
+        let name = self.next_arg().ok_or_else(|| self.error(missing))?;
+        if let Some((_, tokens)) = self.snippets.iter().find(|(known, _)| *known == name) {
+            return self.insert(tokens.clone());
         }
-        if let Some([mode]) = plugin.option("pods")
-            && !["disabled", "insecure", "verified"].contains(&mode.as_str())
-        {
-            return fail(format!(
-                "wrong value for pods: {mode},  must be one of: disabled, verified, insecure"
-            ));
+        let dir = self.position.rfind('/').filter(|_| !name.starts_with('/'));
+        let pattern = format!("{}{name}", dir.map_or("", |at| &self.position[..=at]));
+        let files = (self.read)(&pattern);
+        match (files.is_empty(), name.contains(['*', '?', '['])) {
+            (true, false) => return Err(self.error(&format!("File to import not found: {name}"))),
+            (true, true) => {
+                self.corefile.warnings +=
+                    &format!("[WARNING] No files matching import glob pattern: {name}\n");
+            }
+            (false, _) => {}
+        }
+        files.iter().rev().try_for_each(|(path, text)| self.insert(tokenize(path, text)))
+    }
+
+    /// Reads the tokens of a snippet up to its closing brace.
+    fn snippet(&mut self, name: &str) -> Result<(), String> {
+        let (mut tokens, mut depth) = (Vec::new(), 1);
+        loop {
+            let token = self.tokens.pop().ok_or_else(|| self.error("Unexpected EOF"))?;
+            depth += i32::from(token.text == "{") - i32::from(token.text == "}");
+            if depth == 0 {
+                self.snippets.push((name.into(), tokens));
+                return Ok(());
+            }
+            tokens.push(token);
         }
     }
-    Ok(())
+
+    /// Parses a server block, whose keys are such as `.:53` or `example.org`.
+    fn block(&mut self, mut token: Str, default_port: u16) -> Result<(), String> {
+        let (first, mut block) = (token.clone(), Block::default());
+        while token != "{" {
+            for key in token.split(',').filter(|key| !key.is_empty()) {
+                let (scheme, key) = key.split_once("://").unwrap_or(("dns", key));
+                let (zone, port) = match key.rsplit_once(':') {
+                    Some((zone, port)) => (zone, port.parse().ok()),
+                    None => (key, Some(default_port)),
+                };
+                let port = port.ok_or_else(|| format!("expecting a port in \"{key}\""))?;
+                let key = (zone_name(zone), port);
+                if scheme != "dns" {
+                    self.corefile.warnings += &setup::not_simulated(&format!("{scheme}://"));
+                } else if self.corefile.servers.iter().any(|other| other.keys.contains(&key)) {
+                    let zone = key.0;
+                    return Err(format!(
+                        "cannot serve dns://{zone}:{port} - it is already defined"
+                    ));
+                } else {
+                    block.keys.push(key);
+                }
+            }
+            token = self.next().ok_or_else(|| self.error("Unexpected EOF"))?;
+        }
+        if let Some(name) = first.strip_prefix('(').and_then(|name| name.strip_suffix(')')) {
+            return self.snippet(name);
+        }
+        while let Some(name) = self.next_in_block()? {
+            let mut plugin = self.plugin(name)?;
+            setup::set_up(&mut plugin, &block, self.read, &mut self.corefile.warnings)?;
+            block.plugins.push(plugin);
+        }
+        self.corefile.servers.push(block);
+        Ok(())
+    }
+
+    /// Parses a plugin directive up to the end of its line or of its option block.
+    fn plugin(&mut self, name: Str) -> Result<Plugin, String> {
+        let positions = vec![self.position.clone()];
+        let mut plugin = Plugin { name, positions, ..Plugin::default() };
+        plugin.args.extend(std::iter::from_fn(|| self.next_arg()));
+        if self.tokens.pop_if(|token| token.text == "{").is_some() {
+            while let Some(first) = self.next_in_block()? {
+                plugin.positions.push(self.position.clone());
+                let mut option = vec![first];
+                option.extend(std::iter::from_fn(|| self.next_arg()));
+                plugin.options.push(option);
+            }
+        }
+        Ok(plugin)
+    }
 }
 
-/// Splits text into tokens with 1-based line numbers, skipping `#` comments.
-fn tokens(text: &str) -> Vec<Token> {
+/// Splits text into words and quoted strings, skipping `#` comments.
+fn tokenize(path: &str, text: &str) -> Vec<Token> {
     let mut tokens = Vec::new();
-    for (at, line) in text.lines().enumerate() {
-        for token in line.split_whitespace().take_while(|token| !token.starts_with('#')) {
-            tokens.push((at + 1, token.trim_matches('"').into()));
+    for (index, line) in text.lines().enumerate() {
+        let position = Str::from(format!("{path}:{}", index + 1));
+        let (mut rest, mut starts_line) = (line.trim_start(), true);
+        while !rest.is_empty() && !rest.starts_with('#') && tokens.len() <= TOKENS_MAX {
+            let (text, after) = match rest.strip_prefix('"') {
+                Some(quoted) => {
+                    let mut quotes = quoted.match_indices('"').map(|(at, _)| at);
+                    let end = quotes.find(|at| !quoted[..*at].ends_with('\\'));
+                    end.map_or((quoted, ""), |at| (&quoted[..at], &quoted[at + 1..]))
+                }
+                None => rest.split_once(char::is_whitespace).unwrap_or((rest, "")),
+            };
+            let text = text.replace("\\\"", "\"").into();
+            tokens.push(Token { text, position: position.clone(), starts_line });
+            (rest, starts_line) = (after.trim_start(), false);
         }
     }
     tokens
@@ -271,7 +322,7 @@ mod tests {
     fn parses_the_kubeadm_corefile() {
         let corefile = Corefile::parse(KUBEADM).expect("a valid Corefile");
         let [server] = &corefile.servers[..] else { panic!("one server") };
-        assert_eq!((server.zones.as_slice(), server.port), (&[".".into()][..], 53));
+        assert_eq!((&server.keys[..], &*corefile.warnings), (&[(".".into(), 53)][..], ""));
         let kubernetes = server.plugins("kubernetes").next().expect("the plugin");
         assert_eq!(kubernetes.args, ["cluster.local", "in-addr.arpa", "ip6.arpa"]);
         assert_eq!(kubernetes.option("ttl"), Some(&["30".into()][..]));
@@ -290,5 +341,10 @@ mod tests {
         check(".:53 {\n  errors\n", "Unexpected EOF");
         check(".:53", "Unexpected EOF");
         check(".:53 {\n kubernetes cluster.local {\n pod x\n }\n}", "unknown property 'pod'");
+        check(". {\n loop\n loop\n}", "this plugin can only be used once per Server Block");
+        check(". {\n}\n.:53 {\n}", "cannot serve dns://.:53 - it is already defined");
+        check(". {\n import more\n}", ":2 - Error during parsing: File to import not found: more");
+        check("(a) {\n import a\n}\n. {\n import a\n}", "more than 100000 tokens");
+        check(". {\n forward . /etc/resolve.conf\n}", "or file: \"/etc/resolve.conf\"");
     }
 }

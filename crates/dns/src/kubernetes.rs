@@ -7,7 +7,7 @@ use std::net::Ipv4Addr;
 
 use super::corefile::Plugin;
 use super::message::{Code, Data, Kind, Question, Record, fqdn, is_within, parse_reverse_name};
-use orrery_api::types::{Endpoint, EndpointSlice, Service};
+use orrery_api::types::{Endpoint, EndpointSlice, Pod, Service};
 use orrery_api::{Collection, Key, Object, Str};
 use orrery_sim::{SharedSort, VecSet};
 
@@ -31,6 +31,7 @@ pub struct View<'a> {
 /// The plugin, configured from a Corefile.
 pub(super) struct Kubernetes<'a> {
     view: View<'a>,
+    pods: &'a Collection,
     plugin: &'a Plugin,
     ttl: u32,
 }
@@ -64,22 +65,8 @@ struct RecordRequest<'a> {
 }
 
 impl<'a> Kubernetes<'a> {
-    pub fn new(view: View<'a>, plugin: &'a Plugin) -> Self {
-        let ttl = plugin.option("ttl").and_then(|args| args.first()?.parse().ok());
-        Self { view, plugin, ttl: ttl.unwrap_or(5) }
-    }
-
-    /// Returns the longest of the plugin's zones that contains `name`.
-    pub fn zone(&self, name: &str) -> Option<Str> {
-        let zones = self.plugin.args.iter().map(|zone| fqdn(zone));
-        zones.filter(|zone| is_within(name, zone)).max_by_key(|zone| zone.len())
-    }
-
-    /// Returns whether a nonexistent `name` falls through to the next plugin.
-    pub fn falls_through(&self, name: &str) -> bool {
-        self.plugin.option("fallthrough").is_some_and(|zones| {
-            zones.is_empty() || zones.iter().any(|zone| is_within(name, &fqdn(zone)))
-        })
+    pub fn new(view: View<'a>, pods: &'a Collection, plugin: &'a Plugin) -> Self {
+        Self { view, pods, plugin, ttl: plugin.number("ttl", 0).unwrap_or(5) }
     }
 
     /// Resolves a query for a name in `zone` to its answer and additional sections, or to an error
@@ -88,7 +75,7 @@ impl<'a> Kubernetes<'a> {
         &self,
         question: &Question,
         zone: &str,
-        upstream: &dyn Fn(&Question) -> Vec<Record>,
+        upstream: &mut dyn FnMut(&Question) -> Vec<Record>,
     ) -> Result<[Vec<Record>; 2], Code> {
         let name = question.name.as_str();
         let found = match question.kind {
@@ -135,7 +122,7 @@ impl<'a> Kubernetes<'a> {
         &self,
         question: &Question,
         zone: &str,
-        upstream: &dyn Fn(&Question) -> Vec<Record>,
+        upstream: &mut dyn FnMut(&Question) -> Vec<Record>,
         depth: usize,
     ) -> Result<Vec<Record>, NameError> {
         let (name, mut seen, mut records) = (&question.name, VecSet::new(), Vec::new());
@@ -209,19 +196,20 @@ impl<'a> Kubernetes<'a> {
         let Some(ip) = parse_reverse_name(name) else {
             return self.targets(name, zone).map(|_| Vec::new());
         };
-        let primary = self.plugin.args.iter().find(|zone| !zone.ends_with(".arpa"));
+        let primary = self.plugin.zones.iter().find(|zone| !zone.ends_with(".arpa."));
         let primary = fqdn(primary.map_or("cluster.local", |zone| zone));
         let of =
             |host: String| self.record(name, Data::Ptr(format!("{host}.svc.{primary}").into()));
-        let has_ip = |service: &&Object| cluster_ips(service).contains(&ip);
+        let has_ip =
+            |it: &&Object| cluster_ips(it).contains(&ip) && self.is_exposed(it.namespace());
         if let Some(service) = self.view.services.iter().find(has_ip) {
             return Ok(vec![of(format!("{}.{}", service.name(), service.namespace()))]);
         }
         let mut records = Vec::new();
-        for slice in self.view.slices.iter() {
+        for slice in self.view.slices.iter().filter(|it| self.is_exposed(it.namespace())) {
             for (endpoint, _) in ready(slice).filter(|(_, address)| *address == ip) {
                 let service = slice.meta().labels.get(SERVICE_NAME).map_or("", |name| name);
-                let host = host_name(endpoint, ip);
+                let host = self.host_name(endpoint, ip);
                 records.push(of(format!("{host}.{service}.{}", slice.namespace())));
             }
         }
@@ -255,7 +243,8 @@ impl<'a> Kubernetes<'a> {
             let Some(service) = self.view.services.get(&key) else { continue };
             let domain = format!("{name}.{}.svc.{zone}", slice.namespace());
             if is_headless(service) {
-                let each = |(endpoint, ip)| (format!("{}.{domain}", host_name(endpoint, ip)), ip);
+                let each =
+                    |(endpoint, ip)| (format!("{}.{domain}", self.host_name(endpoint, ip)), ip);
                 names.extend(ready(slice).map(each));
             } else {
                 names.extend(cluster_ips(service).into_iter().map(|ip| (domain.clone(), ip)));
@@ -284,6 +273,14 @@ impl<'a> Kubernetes<'a> {
         }
     }
 
+    /// Returns the first label of an endpoint's name.
+    fn host_name(&self, endpoint: &Endpoint, ip: Ipv4Addr) -> String {
+        let pod = endpoint.target_ref.as_ref().map(|pod| &pod.name);
+        let pod = pod.filter(|_| self.plugin.option("endpoint_pod_names").is_some());
+        let named = endpoint.hostname.as_ref().filter(|name| !name.is_empty()).or(pod);
+        named.map_or_else(|| ip.to_string().replace('.', "-"), ToString::to_string)
+    }
+
     fn is_exposed(&self, namespace: &str) -> bool {
         let only = self.plugin.option("namespaces");
         only.is_none_or(|only| only.iter().any(|allowed| allowed == namespace))
@@ -296,10 +293,10 @@ impl<'a> Kubernetes<'a> {
         let ip: Ipv4Addr = request.service.replace('-', ".").parse().map_err(|_| NameError)?;
         let is_allowed = match mode.map_or("disabled", |mode| mode) {
             "insecure" => true,
-            "verified" => {
-                let mut slices = self.view.slices.in_namespace(request.namespace);
-                slices.any(|slice| ready(slice).any(|(_, address)| address == ip))
-            }
+            "verified" => self.pods.in_namespace(request.namespace).any(|object| {
+                let pod = object.get::<Pod>().filter(|pod| !pod.is_terminal());
+                pod.is_some_and(|pod| pod.status.pod_ip.parse() == Ok(ip))
+            }),
             _ => false,
         };
         let target = Target { host: Host::Ip(ip), port: None, name: name.to_owned() };
@@ -321,6 +318,10 @@ impl<'a> Kubernetes<'a> {
             };
         }
         let mut targets = Vec::new();
+        let is_empty = || slices_of(self.view.slices, &key).all(|it| ready(it).next().is_none());
+        if self.plugin.option("ignore").is_some() && is_empty() {
+            return Err(NameError);
+        }
         if is_headless(object) || !request.endpoint.is_empty() {
             for slice in slices_of(self.view.slices, &key) {
                 let body = slice.get::<EndpointSlice>().map(|slice| &slice.body);
@@ -329,7 +330,7 @@ impl<'a> Kubernetes<'a> {
                 let ports = ports.map(|p| (text(&p.name), text(&p.protocol), p.port));
                 let ports = request.ports(ports.collect());
                 for (endpoint, ip) in ready(slice) {
-                    let host = host_name(endpoint, ip);
+                    let host = self.host_name(endpoint, ip);
                     if !request.endpoint.is_empty() && !host.eq_ignore_ascii_case(request.endpoint)
                     {
                         continue;
@@ -410,11 +411,6 @@ fn ready(slice: &Object) -> impl Iterator<Item = (&Endpoint, Ipv4Addr)> {
     ready.flat_map(|endpoint| {
         endpoint.addresses.iter().filter_map(move |ip| Some((endpoint, ip.parse().ok()?)))
     })
-}
-
-fn host_name(endpoint: &Endpoint, ip: Ipv4Addr) -> String {
-    let named = endpoint.hostname.as_ref().filter(|name| !name.is_empty());
-    named.map_or_else(|| ip.to_string().replace('.', "-"), ToString::to_string)
 }
 
 fn is_headless(service: &Object) -> bool {

@@ -164,6 +164,22 @@ pub struct Record {
     pub data: Data,
 }
 
+impl Record {
+    /// Returns its size in a message without name compression.
+    pub(super) fn wire_size(&self) -> usize {
+        let data = match &self.data {
+            Data::A(_) => 4,
+            Data::Aaaa(_) => 16,
+            Data::Cname(text) | Data::Ptr(text) | Data::Txt(text) | Data::Ns(text) => {
+                text.len() + 1
+            }
+            Data::Srv { target, .. } => target.len() + 7,
+            Data::Soa { server, mail, .. } => server.len() + mail.len() + 22,
+        };
+        self.name.len() + 11 + data
+    }
+}
+
 /// The data of a record (RDATA). `least` is the MINIMUM field of an SOA record.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Data {

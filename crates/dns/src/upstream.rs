@@ -51,6 +51,16 @@ const PUBLIC_DOMAINS: &str = "ch cn com de edu eu fr gov io jp kr me net org sh 
 /// The address of the placeholder site, from a range for documentation.
 const PLACEHOLDER: Ipv4Addr = Ipv4Addr::new(203, 0, 113, 80);
 
+/// The nodes' resolver, and those of Google, Cloudflare, Quad9, OpenDNS, KT, SK and LG.
+const RESOLVERS: &str = "192.168.1.1 8.8.8.8 8.8.4.4 1.1.1.1 1.0.0.1 9.9.9.9 149.112.112.112 \
+    208.67.222.222 208.67.220.220 168.126.63.1 168.126.63.2 210.220.163.82 219.250.36.130 \
+    164.124.101.2 203.248.252.2";
+
+/// Returns whether a resolver outside the cluster responds at this address.
+pub fn is_outside_resolver(ip: Ipv4Addr) -> bool {
+    RESOLVERS.split(' ').any(|known| known.parse() == Ok(ip))
+}
+
 /// Returns whether a fully qualified name stands for a site on the internet.
 fn is_public(name: &str) -> bool {
     let mut labels = name.rsplit('.').skip(1);

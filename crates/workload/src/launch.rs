@@ -157,7 +157,7 @@ pub fn start(
         "flanneld" => flannel::start_flanneld(view, &args),
         "install-conf" => flannel::install_conf(view, &args),
         "nginx" | "nginx-debug" if like == "nginx" => nginx::start(view, rest),
-        "coredns" if like == "coredns" => coredns::start(view, &args),
+        "coredns" if known.is_some() => coredns::start(view, &args),
         "kube-proxy" => proxies::start(view, &args),
         "httpd" if like == "httpd" && args.contains(&"-DFOREGROUND") => {
             start(view, id, &[Str::new_static("httpd-foreground")], input, shell)

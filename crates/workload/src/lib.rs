@@ -42,7 +42,7 @@ mod view;
 pub use call::Call;
 pub use container::LogEntry;
 pub use container_config::{ContainerConfig, Mount};
-pub use coredns::server as name_server;
+pub use coredns::{log as log_in_name_server, server as name_server};
 pub use disk::{Disk, Disks, MACHINE, Untouched, disk_of_volume};
 pub use http::{Reply, serve, visit};
 pub use images::{Image, ResolvedImage, directory, flavour, server_images, user};

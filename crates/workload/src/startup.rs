@@ -30,12 +30,6 @@ pub fn lines(name: &str, version: &str, (started, address): (Time, &str)) -> Vec
             }),
         ),
         "registry" => lines_at(Stream::Err, 150, "level=info msg=\"listening on [::]:5000\"\n"),
-        "coredns" => lines_at(
-            Stream::Out,
-            600,
-            ".:53\n[INFO] plugin/reload: Running configuration\n\
-                                             CoreDNS-1.13.1\nlinux/amd64, go1.25.2\n",
-        ),
         _ => Vec::new(),
     }
 }

@@ -8,6 +8,7 @@
 //! the policies give verdicts. A pod that makes no calls costs nothing.
 
 mod diagnosis;
+mod dns;
 mod error;
 mod hop;
 mod kubectl;
@@ -362,7 +363,8 @@ impl Cluster {
         let Some((program, args)) = argv.split_first() else { return NetResult::UnknownHost };
         let program = program.rsplit('/').next().unwrap_or_default();
         let mut resolver = Resolver::clone(&source.resolver);
-        if let Some(name) = tools::named_server(program, args) {
+        let options = tools::Options::parse(program, args).unwrap_or_default();
+        if let Some(name) = options.server {
             let Some(ip) = self.resolve_name(source, name, trace, sink) else {
                 let text = format!("{program}: couldn't get address for '{name}': not found\n");
                 return NetResult::Text(text, 1);
@@ -372,7 +374,8 @@ impl Cluster {
         let source =
             &PacketSource { resolver: resolver.into(), pod: source.pod.clone(), ..*source };
         let call = tools::Call { args, resolver: &source.resolver };
-        let query = &mut |question: &_| self.query_dns(source, question, trace, sink);
+        let via = (options.port, options.is_tcp);
+        let query = &mut |question: &_| self.query_dns(source, via, question, trace, sink);
         let (text, code) = match program {
             "nslookup" if image.contains("busybox:1.28") => {
                 tools::nslookup_of_old_busybox(call, query)

@@ -9,7 +9,7 @@ use super::hop::Hop;
 use super::{CallError, CallTrace, LOOKUP_DURATION, is_cluster_internal};
 use orrery_api::{Collection, HttpResponse, Key, Object, Resource, Str};
 use orrery_cni::{End, View};
-use orrery_dns::{self as dns, DnsResponse, LookupResult, Question, Resolver};
+use orrery_dns::{LookupResult, Question, Resolver};
 use orrery_network::{Flow, Protocol};
 use orrery_programs::net::NetResult;
 use orrery_proxy::{Agent, Fate};
@@ -70,7 +70,7 @@ impl PacketSource {
         self.pod.as_ref().map_or("default", Object::namespace)
     }
 
-    fn flow(&self, to: Ipv4Addr, protocol: Protocol, port: u16) -> Flow {
+    pub(super) fn flow(&self, to: Ipv4Addr, protocol: Protocol, port: u16) -> Flow {
         Flow { from: self.ip, to, protocol, port }
     }
 }
@@ -93,7 +93,8 @@ impl Cluster {
         trace: &mut CallTrace,
         sink: &mut impl Sink,
     ) -> Option<Ipv4Addr> {
-        let query = &mut |question: &Question| self.query_dns(source, question, trace, sink);
+        let query =
+            &mut |question: &Question| self.query_dns(source, (53, false), question, trace, sink);
         match source.resolver.find(name, query) {
             LookupResult::Addresses(full, ips) => {
                 let ip = *ips.first()?;
@@ -110,63 +111,6 @@ impl Cluster {
             // The query's failure is already recorded.
             LookupResult::NoAnswer => None,
         }
-    }
-
-    /// Sends a DNS query to CoreDNS, routed as it would be from the pod.
-    pub(super) fn query_dns(
-        &mut self,
-        source: &PacketSource,
-        question: &Question,
-        trace: &mut CallTrace,
-        sink: &mut impl Sink,
-    ) -> Option<DnsResponse> {
-        trace.elapsed += LOOKUP_DURATION;
-        let server = *source.resolver.servers.first()?;
-        let flow = source.flow(server, Protocol::Udp, 53);
-        let Some((verdict, _)) = self.apply_rules(source.host, flow) else {
-            let node = self.topology.name(source.host).clone();
-            trace.record_hop(Hop::Failed(CallError::Lagging(node, "kube-dns".into())), self, sink);
-            return None;
-        };
-        let Fate::Passed(ip, 53) = verdict else {
-            trace.record_hop(Hop::Failed(CallError::NoDns), self, sink);
-            return None;
-        };
-        let found = self.pod_at(ip);
-        self.has_route(source, found.as_ref(), trace, sink).then_some(())?;
-        let pod = found.as_ref().map(|(_, pod)| pod);
-        if let Err(refusal) = self.check_network_policies(source, Flow { to: ip, ..flow }, pod) {
-            trace.record_hop(Hop::Failed(CallError::NoDnsFor(refusal.into())), self, sink);
-            return None;
-        }
-        let Some((host, pod)) = found else {
-            return (!is_cluster_internal(ip)).then(|| dns::outside(question));
-        };
-        let now = self.now;
-        let kubelet = self.kubelets[usize::from(host.0)].get_mut();
-        let Some(server) = kubelet.and_then(|kubelet| kubelet.name_server(pod.uid(), now)) else {
-            let error = CallError::Closed(53, pod.name().into());
-            trace.record_hop(Hop::Failed(error), self, sink);
-            return None;
-        };
-        let none = Collection::default();
-        let all = |resource| self.collection(resource).unwrap_or(&none);
-        let view = dns::View {
-            services: all(Resource::SERVICES),
-            slices: all(Resource::ENDPOINTSLICES),
-            namespaces: all(Resource::NAMESPACES),
-            own: ip,
-            serial: (now.as_micros() / 1_000_000) as u32,
-        };
-        Some(server.resolve(question, view))
-    }
-
-    /// Returns busybox's error message if its DNS packets are rejected.
-    pub(super) fn dns_refused_message(&mut self, source: &PacketSource) -> Option<String> {
-        let server = *source.resolver.servers.first()?;
-        let (verdict, _) = self.apply_rules(source.host, source.flow(server, Protocol::Udp, 53))?;
-        let text = || format!("nslookup: write to '{server}': Connection refused\n");
-        (verdict == Fate::Refused).then(text)
     }
 
     /// Routes a packet to an address and port through the node's rules.
@@ -308,7 +252,7 @@ impl Cluster {
 
     /// Returns whether the cloud has routes to and from a pod on another machine. Records the
     /// failure if not.
-    fn has_route(
+    pub(super) fn has_route(
         &mut self,
         source: &PacketSource,
         to: Option<&(HostId, Object)>,
@@ -328,7 +272,7 @@ impl Cluster {
 
     /// Returns the verdict of a node's rules for a packet, and the rules that matched; `None` if
     /// the node has no rules.
-    fn apply_rules(&mut self, host: HostId, flow: Flow) -> Option<(Fate, Vec<Str>)> {
+    pub(super) fn apply_rules(&mut self, host: HostId, flow: Flow) -> Option<(Fate, Vec<Str>)> {
         let now: Time = self.now;
         let passage = self.rules_on(host)?.pass(now, flow);
         let rules = passage.hits.into_iter().filter(|hit| hit.table != "filter");
@@ -345,7 +289,7 @@ impl Cluster {
     }
 
     /// Returns the pod with an address, found through each node's pod CIDR.
-    fn pod_at(&self, ip: Ipv4Addr) -> Option<(HostId, Object)> {
+    pub(super) fn pod_at(&self, ip: Ipv4Addr) -> Option<(HostId, Object)> {
         let [a, b, c, _] = ip.octets();
         let mut running =
             self.topology.hosts().filter_map(|host| Some((host, self.kubelet(host)?)));
@@ -360,7 +304,7 @@ impl Cluster {
     }
 
     /// Returns the pod that serves a port of a machine, and its container port.
-    fn pod_on_machine(&self, ip: Ipv4Addr, port: u16) -> Option<(HostId, Key, u16)> {
+    pub(super) fn pod_on_machine(&self, ip: Ipv4Addr, port: u16) -> Option<(HostId, Key, u16)> {
         let host = self.machine_at(ip)?;
         let (pod, port) = self.kubelet(host)?.pod_at_port(port)?;
         Some((host, pod, port))
@@ -392,7 +336,7 @@ impl Cluster {
         self.rules_on(host)?.health(port)
     }
 
-    fn check_network_policies(
+    pub(super) fn check_network_policies(
         &self,
         source: &PacketSource,
         flow: Flow,

@@ -1,18 +1,20 @@
 //! BIND's `nslookup` and `host`, as shipped in network debugging images.
 
-use super::{Call, Printed, QueryFn, strip_dot, timeout_message};
-use crate::message::{Code, Data, DnsResponse, Kind, Question, reverse_name};
+use super::options::{Options, not_simulated};
+use super::{Call, Printed, QueryFn, TIMED_OUT, strip_dot};
+use crate::Resolver;
+use crate::message::{Code, Data, DnsResponse, Kind, Question, Record, reverse_name};
 
 /// Queries the search list candidates until one returns NOERROR. Returns the last name and response
 /// (`None` on timeout), and the number of responses.
 pub(super) fn search(
-    call: Call,
+    resolver: &Resolver,
     name: &str,
     kind: Kind,
     query: QueryFn,
 ) -> (Option<(String, DnsResponse)>, usize) {
     let (mut last, mut response_count) = (None, 0);
-    for candidate in call.resolver.candidates(name) {
+    for candidate in resolver.candidates(name) {
         let Some(response) = query(&Question::new(&candidate, kind)) else {
             return (None, response_count);
         };
@@ -26,74 +28,106 @@ pub(super) fn search(
     (last, response_count)
 }
 
+/// Returns the name and type to query; an address stands for its reverse name.
+fn subject(options: &Options) -> Option<(String, Kind)> {
+    let (name, kind) = options.first()?;
+    Some(match name.parse() {
+        Ok(ip) => (reverse_name(ip) + ".", Kind::Ptr),
+        Err(_) => (name.to_owned(), kind.unwrap_or(Kind::A)),
+    })
+}
+
 /// Runs `nslookup`.
 pub fn nslookup(call: Call, query: QueryFn) -> Printed {
-    let mut names = call.positional();
-    let Some(name) = names.next() else { return (String::new(), 0) };
-    let server = call.server(names.next());
+    let options = match Options::parse("nslookup", call.args) {
+        Ok(options) => options,
+        Err(printed) => return printed,
+    };
+    let Some((name, kind)) = subject(&options) else {
+        return not_simulated("nslookup", "the interactive mode");
+    };
+    let (found, response_count) = search(&options.resolver(call.resolver), &name, kind, query);
+    let Some((found, response)) = found else { return (format!("{TIMED_OUT}\n"), 1) };
+    let (address, port) = (call.server(None), options.port);
     // BIND prints this warning because CoreDNS does not set the recursion-available flag.
-    let warning = format!(";; Got recursion not available from {server}\n");
-    if let Ok(ip) = name.parse() {
-        let reversed = reverse_name(ip);
-        let Some(response) = query(&Question::new(&reversed, Kind::Ptr)) else {
-            return (timeout_message(&server), 1);
-        };
-        if response.code != Code::NoError {
-            let text = format!("{warning}** server can't find {reversed}: {}\n\n", response.code);
-            return (text, 1);
-        }
-        let names =
-            response.answer.iter().map(|record| format!("{reversed}\tname = {}\n", record.data));
-        return (format!("{warning}{}\n", names.collect::<String>()), 0);
+    let warning = match address.parse().is_ok_and(crate::is_outside_resolver) {
+        true => String::new(),
+        false => format!(";; Got recursion not available from {address}\n"),
+    };
+    let (mut text, has_kind) =
+        (warning.repeat(response_count), options.first().and_then(|it| it.1));
+    if kind != Kind::Ptr || has_kind.is_some() {
+        let server = call.server(options.server);
+        text += &format!("Server:\t\t{server}\nAddress:\t{address}#{port}\n\n");
     }
-    let (found, response_count) = search(call, name, Kind::A, query);
-    let Some((found, response)) = found else { return (timeout_message(&server), 1) };
-    let head = format!("Server:\t\t{server}\nAddress:\t{server}#53\n\n");
-    let mut text = format!("{}{head}", warning.repeat(response_count));
+    let name = strip_dot(&name);
     if response.code != Code::NoError {
-        text.push_str(&format!("** server can't find {name}: {}\n\n", response.code));
-        return (text, 1);
+        return (format!("{text}** server can't find {name}: {}\n\n", response.code), 1);
     }
-    for record in &response.answer {
-        let name = strip_dot(&record.name);
-        text.push_str(&match &record.data {
-            Data::Cname(to) => format!("{name}\tcanonical name = {to}\n"),
-            data => format!("Name:\t{name}\nAddress: {data}\n"),
-        });
+    text.extend(response.answer.iter().map(nslookup_line));
+    if kind == Kind::A && has_kind.is_none() && query(&Question::new(&found, Kind::Aaaa)).is_some()
+    {
+        text += &warning;
     }
-    let aaaa_warning = query(&Question::new(&found, Kind::Aaaa)).map_or("", |_| warning.as_str());
-    (format!("{text}{aaaa_warning}\n"), 0)
+    if response.answer.is_empty() {
+        text += &format!("*** Can't find {name}: No answer\n");
+    }
+    (text + "\n", 0)
+}
+
+fn nslookup_line(Record { name, data, .. }: &Record) -> String {
+    let (name, label) = match data {
+        Data::Cname(_) => (strip_dot(name), "canonical name"),
+        Data::Ptr(_) => (strip_dot(name), "name"),
+        Data::Srv { .. } => (strip_dot(name), "service"),
+        Data::Txt(_) => (strip_dot(name), "text"),
+        Data::Ns(_) => (strip_dot(name), "nameserver"),
+        _ => return super::busybox::format_record(name, data),
+    };
+    format!("{name}\t{label} = {data}\n")
 }
 
 /// Runs `host`.
 pub fn host(call: Call, query: QueryFn) -> Printed {
-    let Some(name) = call.positional().next() else { return (String::new(), 1) };
-    if let Ok(ip) = name.parse() {
-        let reversed = reverse_name(ip);
-        let response = query(&Question::new(&reversed, Kind::Ptr)).unwrap_or_default();
-        let names = response.answer.iter();
-        let text = names.map(|record| format!("{reversed} domain name pointer {}\n", record.data));
-        let text: String = text.collect();
-        return match text.is_empty() {
-            true => (format!("Host {reversed}. not found: 3(NXDOMAIN)\n"), 1),
-            false => (text, 0),
+    let options = match Options::parse("host", call.args) {
+        Ok(options) => options,
+        Err(printed) => return printed,
+    };
+    let Some((name, kind)) = subject(&options) else {
+        return ("Usage: host [-T] [-N ndots] [-t type] [-p port] hostname [server]\n".into(), 1);
+    };
+    let Some((found, response)) = search(&options.resolver(call.resolver), &name, kind, query).0
+    else {
+        return (TIMED_OUT.to_owned(), 1);
+    };
+    let (address, port) = (call.server(None), options.port);
+    let mut text = options.server.map_or(String::new(), |server| {
+        format!("Using domain server:\nName: {server}\nAddress: {address}#{port}\nAliases: \n\n")
+    });
+    let number = match response.code {
+        Code::NoError => 0,
+        Code::ServFail => 2,
+        Code::NxDomain => 3,
+        Code::Refused => 5,
+    };
+    if number != 0 {
+        return (format!("{text}Host {name} not found: {number}({})\n", response.code), 1);
+    }
+    for Record { name, data, .. } in &response.answer {
+        let label = match data {
+            Data::A(_) => "has address",
+            Data::Aaaa(_) => "has IPv6 address",
+            Data::Cname(_) => "is an alias for",
+            Data::Ptr(_) => "domain name pointer",
+            Data::Srv { .. } => "has SRV record",
+            Data::Txt(_) => "descriptive text",
+            Data::Ns(_) => "name server",
+            Data::Soa { .. } => "has SOA record",
         };
+        text += &format!("{} {label} {data}\n", strip_dot(name));
     }
-    match search(call, name, Kind::A, query).0 {
-        None => (timeout_message(&call.server(None)), 1),
-        Some((_, response)) if response.code == Code::NoError => {
-            let line = |record: &crate::Record| {
-                let name = strip_dot(&record.name);
-                match &record.data {
-                    Data::Cname(to) => format!("{name} is an alias for {to}\n"),
-                    data => format!("{name} has address {data}\n"),
-                }
-            };
-            (response.answer.iter().map(line).collect(), 0)
-        }
-        Some((_, response)) => {
-            let code = if response.code == Code::NxDomain { 3 } else { 2 };
-            (format!("Host {name} not found: {code}({})\n", response.code), 1)
-        }
+    if response.answer.is_empty() && options.first().is_some_and(|(_, kind)| kind.is_some()) {
+        text += &format!("{found} has no {kind} record\n");
     }
+    (text, 0)
 }

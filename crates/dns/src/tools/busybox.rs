@@ -3,23 +3,20 @@
 //!
 //! Models networking/nslookup.c, with and without FEATURE_NSLOOKUP_BIG.
 
-use super::{Call, Printed, QueryFn, strip_dot};
+use super::{Call, Options, Printed, QueryFn, TIMED_OUT, strip_dot};
 use crate::message::{Code, Data, DnsResponse, Kind, Question, reverse_name};
 use crate::{LookupResult, Resolver};
 
 /// Runs `nslookup` of BusyBox 1.29 and later. Unless the name has a dot, it queries all search
 /// domains at once and prints every response.
 pub fn nslookup(call: Call, query: QueryFn) -> Printed {
-    let kinds = call.args.iter().filter_map(|arg| {
-        let arg = arg.trim_start_matches('-');
-        let kind = arg.strip_prefix("type=").or_else(|| arg.strip_prefix("querytype="))?;
-        Kind::parse(kind)
-    });
-    let kinds: Vec<Kind> = kinds.collect();
-    let mut names = call.positional();
-    let Some(name) = names.next() else { return (usage(), 1) };
-    let explicit = names.next();
-    let server = call.server(explicit);
+    let options = match Options::parse("nslookup", call.args) {
+        Ok(options) => options,
+        Err(printed) => return printed,
+    };
+    let Some((name, kind)) = options.first() else { return (usage(), 1) };
+    let (kinds, explicit) = (kind.as_slice(), options.server);
+    let (server, address, port) = (call.server(explicit), call.server(None), options.port);
     // An explicit server disables the search list.
     let search = if explicit.is_some() { &[][..] } else { &call.resolver.search[..] };
     let mut questions = Vec::new();
@@ -27,7 +24,7 @@ pub fn nslookup(call: Call, query: QueryFn) -> Printed {
         Ok(ip) if kinds.is_empty() => questions.push(Question::new(&reverse_name(ip), Kind::Ptr)),
         _ => {
             let default_kinds = [Kind::A, Kind::Aaaa];
-            for kind in if kinds.is_empty() { &default_kinds[..] } else { &kinds[..] } {
+            for kind in if kinds.is_empty() { &default_kinds[..] } else { kinds } {
                 if name.contains('.') || search.is_empty() || *kind == Kind::Ptr {
                     questions.push(Question::new(name, *kind));
                 } else {
@@ -39,9 +36,9 @@ pub fn nslookup(call: Call, query: QueryFn) -> Printed {
     }
     let responses: Vec<_> = questions.iter().map(|question| (question, query(question))).collect();
     if responses.iter().all(|(_, response)| response.is_none()) {
-        return (";; connection timed out; no servers could be reached\n\n".to_owned(), 1);
+        return (format!("{TIMED_OUT}\n"), 1);
     }
-    let mut text = format!("Server:\t\t{server}\nAddress:\t{server}:53\n\n");
+    let mut text = format!("Server:\t\t{server}\nAddress:\t{address}:{port}\n\n");
     let mut exit_code = 0;
     for (question, response) in responses {
         let response = response.unwrap_or(DnsResponse::empty(Code::ServFail));
@@ -65,7 +62,7 @@ fn usage() -> String {
         .to_owned()
 }
 
-fn format_record(name: &str, data: &Data) -> String {
+pub(super) fn format_record(name: &str, data: &Data) -> String {
     let name = strip_dot(name);
     match data {
         Data::A(ip) => format!("Name:\t{name}\nAddress: {ip}\n"),

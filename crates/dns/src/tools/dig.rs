@@ -3,109 +3,49 @@
 //! Models dig 9.18. Departure: its statistics omit the time of day and the size of the message.
 
 use super::bind::search;
+use super::options::Options;
 use super::{Call, Printed, QueryFn};
-use crate::message::{DnsResponse, Kind, Question, Record, reverse_name};
+use crate::message::{DnsResponse, Kind, Question, Record};
 
-/// The options that `+all` and `+noall` set, which select the parts of the output.
-const PARTS: [&str; 7] =
-    ["cmd", "comments", "question", "answer", "authority", "additional", "stats"];
-/// The options that have no effect here.
-const IGNORED: [&str; 13] = [
-    "bufsize",
-    "cookie",
-    "dnssec",
-    "edns",
-    "multiline",
-    "ndots",
-    "recurse",
-    "retry",
-    "tcp",
-    "time",
-    "timeout",
-    "tries",
-    "vc",
-];
+pub const VERSION: &str = "9.18.25";
 
-/// A parsed command line.
-#[derive(Default)]
-struct Options<'a> {
-    /// Each name, with the type that follows it.
-    queries: Vec<(String, Option<Kind>)>,
-    /// The type that precedes the first name.
-    kind: Option<Kind>,
-    /// The parts of the output that are turned off.
-    hidden: Vec<&'a str>,
-    is_short: bool,
-    searches: bool,
+/// Appends a field at a column, which it reaches by tabs, or else after one space.
+fn push_field(line: &mut String, used: &mut usize, column: usize, text: &str) {
+    let column = column.max(*used + 1);
+    let tabs = column / 8 - *used / 8;
+    let spaces = if tabs > 0 { column % 8 } else { column - *used };
+    *line += &format!("{}{}{text}", "\t".repeat(tabs), " ".repeat(spaces));
+    *used = column + text.len();
 }
 
-impl<'a> Options<'a> {
-    fn parse(args: &[&'a str]) -> Result<Self, String> {
-        let (mut options, mut args) = (Self::default(), args.iter().copied());
-        while let Some(arg) = args.next() {
-            let (flag, attached) = arg.split_at_checked(2).unwrap_or((arg, ""));
-            let mut value =
-                || if attached.is_empty() { args.next().unwrap_or("") } else { attached };
-            match flag {
-                "-t" => {
-                    let name = value();
-                    options.set_kind(Kind::parse(name).ok_or(format!("type {name}"))?);
+impl Options<'_> {
+    /// Formats a line of a section. A question has no TTL and no data.
+    fn line(&self, name: &str, kind: Kind, record: Option<&Record>) -> String {
+        let (mut line, mut used, mut column) = (name.to_owned(), name.len(), 24);
+        for (option, text) in [
+            ("ttlid", record.map(|it| it.ttl.to_string())),
+            ("class", Some("IN".to_owned())),
+            ("type", Some(kind.to_string())),
+            ("data", record.map(|it| it.data.to_string())),
+        ] {
+            if self.is_on(option) {
+                if let Some(text) = text {
+                    push_field(&mut line, &mut used, column, &text);
                 }
-                "-x" => {
-                    let address = value();
-                    let name =
-                        address.parse().map_or(format!("{address}.in-addr.arpa"), reverse_name);
-                    options.queries.push((name + ".", Some(Kind::Ptr)));
-                }
-                "-q" => options.queries.push((value().to_owned(), None)),
-                "-p" if value() == "53" => {}
-                "-4" | "-r" => {}
-                _ if arg.starts_with('-') => return Err(format!("option {arg}")),
-                _ if arg.starts_with('+') => options.set(&arg[1..])?,
-                _ if arg.starts_with('@') || arg.eq_ignore_ascii_case("IN") => {}
-                _ => match Kind::parse(arg) {
-                    Some(kind) => options.set_kind(kind),
-                    None => options.queries.push((arg.to_owned(), None)),
-                },
+                column += 8;
             }
         }
-        if options.queries.is_empty() {
-            options.queries.push((".".to_owned(), options.kind.or(Some(Kind::Ns))));
-        }
-        Ok(options)
-    }
-
-    fn set_kind(&mut self, kind: Kind) {
-        *self.queries.last_mut().map_or(&mut self.kind, |(_, own)| own) = Some(kind);
-    }
-
-    /// Applies an option such as `short` or `noall`, which may be abbreviated.
-    fn set(&mut self, option: &str) -> Result<(), String> {
-        let name = option.split('=').next().unwrap_or_default();
-        let (name, is_on) = name.strip_prefix("no").map_or((name, true), |name| (name, false));
-        let mut known =
-            PARTS.iter().chain(&["all", "search", "short", "showsearch"]).chain(&IGNORED);
-        match known.find(|known| name.len() > 1 && known.starts_with(name)).copied() {
-            Some("all") => self.hidden = if is_on { Vec::new() } else { PARTS.into() },
-            Some("search" | "showsearch") => self.searches = is_on,
-            Some("short") => self.is_short = is_on,
-            Some(part) => {
-                self.hidden.retain(|hidden| *hidden != part);
-                self.hidden.extend((!is_on).then_some(part));
-            }
-            None => return Err(format!("option +{option}")),
-        }
-        Ok(())
+        line + "\n"
     }
 
     fn shows(&self, part: &str) -> bool {
-        !self.is_short && !self.hidden.contains(&part)
+        !self.is_on("short") && self.is_on(part)
     }
 
     /// Formats the parts of a response that are turned on.
     fn format(&self, question: &Question, response: &DnsResponse, server: &str) -> String {
         let DnsResponse { code, answer, authority, additional } = response;
-        if self.is_short {
+        if self.is_on("short") {
             return answer.iter().map(|record| format!("{}\n", record.data)).collect();
         }
         let mut text = String::new();
@@ -124,10 +64,10 @@ impl<'a> Options<'a> {
                 additional.len() + 1
             );
         }
-        let lines =
-            |records: &[Record]| records.iter().map(|it| format!("{it}\n")).collect::<String>();
+        let line = |it: &Record| self.line(&it.name, it.data.kind(), Some(it));
+        let lines = |records: &[Record]| records.iter().map(line).collect::<String>();
         for (part, lines) in [
-            ("question", format!(";{}\tIN\t{}\n", question.name, question.kind)),
+            ("question", format!(";{}", self.line(&question.name, question.kind, None))),
             ("answer", lines(answer)),
             ("authority", lines(authority)),
             ("additional", lines(additional)),
@@ -139,7 +79,11 @@ impl<'a> Options<'a> {
             }
         }
         if self.shows("stats") {
-            text += &format!(";; Query time: 0 msec\n;; SERVER: {server}#53({server}) (UDP)\n\n");
+            let (port, name) = (self.port, self.server.unwrap_or(server));
+            let protocol = if self.is_tcp { "TCP" } else { "UDP" };
+            text += &format!(
+                ";; Query time: 0 msec\n;; SERVER: {server}#{port}({name}) ({protocol})\n\n"
+            );
         }
         text
     }
@@ -147,23 +91,27 @@ impl<'a> Options<'a> {
 
 /// Runs `dig`.
 pub fn dig(call: Call, query: QueryFn) -> Printed {
-    let options = match Options::parse(call.args) {
+    let mut options = match Options::parse("dig", call.args) {
         Ok(options) => options,
-        Err(what) => return (format!("dig: {what} is not simulated\n"), 1),
+        Err(printed) => return printed,
     };
+    if options.queries.is_empty() {
+        options.queries.push((".".to_owned(), options.kind.or(Some(Kind::Ns))));
+    }
     let (server, mut text) = (call.server(None), String::new());
     if options.shows("cmd") {
-        text =
-            format!("\n; <<>> DiG 9.18.25 <<>> {}\n;; global options: +cmd\n", call.args.join(" "));
+        text = format!(
+            "\n; <<>> DiG {VERSION} <<>> {}\n;; global options: +cmd\n",
+            call.args.join(" ")
+        );
     }
     for (name, kind) in &options.queries {
         let kind = kind.or(options.kind).unwrap_or(Kind::A);
-        let found = match options.searches {
-            true => search(call, name, kind, query).0,
-            false => query(&Question::new(name, kind)).map(|response| (name.clone(), response)),
-        };
-        let Some((name, response)) = found else {
-            text += &format!(";; communications error to {server}#53: timed out\n").repeat(3);
+        let Some((name, response)) = search(&options.resolver(call.resolver), name, kind, query).0
+        else {
+            let error =
+                format!(";; communications error to {server}#{}: timed out\n", options.port);
+            text += &error.repeat(options.tries.max(1));
             return (text + ";; no servers could be reached\n", 9);
         };
         text += &options.format(&Question::new(&name, kind), &response, &server);

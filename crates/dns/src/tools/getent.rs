@@ -1,7 +1,8 @@
 //! `getent hosts` and `getent ahosts`, which use the glibc resolver.
 
-use super::{Call, Printed, QueryFn};
+use super::{Call, Printed, QueryFn, strip_dot};
 use crate::LookupResult;
+use crate::message::{Kind, Question, reverse_name};
 use orrery_sim::SharedSort;
 
 /// Runs `getent`.
@@ -10,6 +11,11 @@ pub fn getent(call: Call, query: QueryFn) -> Printed {
     let (Some(database), Some(name)) = (args.next(), args.next()) else {
         return ("getent: wrong number of arguments\n".to_owned(), 1);
     };
+    if let ("hosts", Ok(ip)) = (database, name.parse()) {
+        let response = query(&Question::new(&reverse_name(ip), Kind::Ptr)).unwrap_or_default();
+        let Some(record) = response.answer.first() else { return (String::new(), 2) };
+        return (format!("{name:<15} {}\n", strip_dot(&record.data.to_string())), 0);
+    }
     let LookupResult::Addresses(canonical, mut addresses) = call.resolver.find(name, query) else {
         return (String::new(), 2);
     };

@@ -7,6 +7,7 @@ mod bind;
 mod busybox;
 mod dig;
 mod getent;
+mod options;
 
 use super::resolver::{QueryFn, Resolver};
 
@@ -14,6 +15,9 @@ pub use bind::{host, nslookup as nslookup_of_bind};
 pub use busybox::{nslookup as nslookup_of_busybox, old_nslookup as nslookup_of_old_busybox};
 pub use dig::{dig, format_dig_response};
 pub use getent::getent;
+pub use options::Options;
+
+const TIMED_OUT: &str = ";; connection timed out; no servers could be reached\n";
 
 /// The output and exit code of a tool.
 pub type Printed = (String, i32);
@@ -43,17 +47,7 @@ impl Call<'_> {
 
 /// Returns the server that a tool's arguments name in place of the resolver's, if any.
 pub fn named_server<'a>(program: &str, args: &[&'a str]) -> Option<&'a str> {
-    match (program, args) {
-        ("dig", _) => args.iter().find_map(|arg| arg.strip_prefix('@')),
-        ("host", ["-t", _, rest @ ..]) => rest.get(1).copied(),
-        ("host" | "nslookup", _) => args.iter().filter(|arg| !arg.starts_with('-')).nth(1).copied(),
-        _ => None,
-    }
-}
-
-/// Returns the error message for a timeout.
-fn timeout_message(server: &str) -> String {
-    format!(";; connection timed out; no servers could be reached at {server}\n")
+    Options::parse(program, args).ok()?.server
 }
 
 /// Strips the trailing dot from a name.

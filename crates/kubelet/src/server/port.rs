@@ -81,6 +81,14 @@ impl Kubelet {
         self.host.runtime.with_interpreter(pod, now, find_server)?
     }
 
+    /// Writes to the log of the CoreDNS server running in a pod.
+    pub fn log_in_name_server(&mut self, pod: Uid, now: Time, text: &str) {
+        let log = |inside: &mut workload::PodProcesses, disks: &mut workload::Disks| {
+            workload::log_in_name_server(&mut inside.any_view(disks)?, text)
+        };
+        self.host.runtime.with_interpreter(pod, now, log);
+    }
+
     /// Returns whether the named pod's listener on `port` speaks HTTP without TLS.
     pub fn speaks_plain_http(&mut self, key: &Key, port: u16, now: Time) -> bool {
         let pod = self.pods.get(key).map(Object::uid);
