@@ -12,6 +12,7 @@ mod kubectl;
 mod reach;
 #[cfg(test)]
 mod tests;
+mod url;
 mod wget;
 
 use std::net::Ipv4Addr;
@@ -22,6 +23,7 @@ pub use fetch::{Fetch, TlsFiles};
 pub use headers::reason_phrase;
 pub use kubectl::{KubectlCommand, KubectlOutput, LocalPort};
 pub use reach::Reach;
+pub use url::percent_encoded;
 
 use super::files::{FileKind, Files, absolute_path};
 use super::shell::Shell;

@@ -135,6 +135,7 @@ const TOOLS: &[(&str, Tool)] = &[
     ("wc", filter::wc),
     ("which", system::which),
     ("whoami", system::whoami),
+    ("yq", jq::yq),
 ];
 
 pub fn find_tool(name: &str) -> Option<Tool> {

@@ -1,146 +1,276 @@
-//! `jq`: the JSON processor.
+//! `jq`, the JSON processor, and `yq`, which shares its evaluator.
 //!
-//! Models jq 1.7 as commonly used on `kubectl -o json` output. Departure: object keys are always
-//! sorted.
+//! Models jq 1.7. Departure: every number is a double, as in jq 1.6.
+//!
+//! The crate jaq is not used because its work cannot be bounded. Its README says that it takes no
+//! measures against exhausting time, memory or the stack, and jaq-core 3.1 has no hook for a budget:
+//! its parser and its filters recurse on the native stack, and `def f: f; f` never returns control.
+//! jaq-json and jaq-std would also add big integers, hash maps and a second regex engine.
 
+mod filter;
+mod json;
 mod parse;
 mod run;
+mod value;
+mod yaml;
+mod yq;
 
-use super::{Args, Call, ToolResult};
-use orrery_api::{Str, Value};
-use orrery_manifest as manifest;
+pub use yq::yq;
 
-/// Implements `jq [-r] [-c] [-n] [-s] [-e] [--arg NAME VALUE] FILTER [FILE]...`.
+use self::filter::Dialect;
+use self::json::{Layout, Reader};
+use self::run::{Evaluator, Stop};
+use self::value::Json;
+use super::{Call, ToolResult};
+use crate::Stream;
+use crate::getopt::{Args, Flags, Style};
+use orrery_api::Str;
+use orrery_sim::support::Table;
+
+const SUPPORT: &str = include_str!("jq.support");
+
+/// Returns the variable `$ENV`.
+fn environment(call: &Call<'_>) -> (Str, Json) {
+    let all = call.shell.exported().map(|(name, value)| (name.clone(), Json::Text(value.clone())));
+    ("$ENV".into(), Json::object(all.collect()))
+}
+
+fn message(stop: &Stop) -> String {
+    match stop {
+        Stop::Error(error) => error.to_text(),
+        Stop::Break(label) => format!("label {label} is not defined"),
+        Stop::Halt(_) => String::new(),
+        Stop::Limit(limit) => limit.to_string(),
+    }
+}
+
+/// Removes the flags that define a variable from `args`, and returns the names and values.
+fn named_arguments(call: &Call<'_>, args: &mut Vec<&str>) -> Result<Vec<(Str, Json)>, String> {
+    const FLAGS: [&str; 4] = ["--arg", "--argjson", "--rawfile", "--slurpfile"];
+    let mut named = Vec::new();
+    while let Some(at) = args.iter().position(|arg| FLAGS.contains(arg)) {
+        let [flag, name, text, ..] = args[at..] else {
+            return Err(format!("{0} takes two parameters (e.g. {0} varname value)", args[at]));
+        };
+        let bad = |error: &str| format!("Bad JSON in {flag} {name} {text}: {error}");
+        let file = || call.read(text).map_err(|error| bad(error.message()));
+        let value = match flag {
+            "--arg" => text.into(),
+            "--argjson" => {
+                json::parse(text).map_err(|_| "invalid JSON text passed to --argjson")?
+            }
+            "--rawfile" => Json::Text(file()?),
+            _ => {
+                let text = file()?;
+                let mut reader = Reader::new(&text);
+                let values: Result<_, _> = std::iter::from_fn(|| reader.read()).collect();
+                Json::array(values.map_err(|error| bad(&error))?)
+            }
+        };
+        named.push((name.into(), value));
+        args.drain(at..at + 3);
+    }
+    Ok(named)
+}
+
+/// Returns all variables of the command line. With `--args`, takes the operands as `$ARGS`.
+fn variables(
+    call: &Call<'_>,
+    named: Vec<(Str, Json)>,
+    args: &mut Args<'_>,
+) -> Result<Vec<(Str, Json)>, String> {
+    let mut positional = Vec::new();
+    if args.has("args|jsonargs") {
+        for text in std::mem::take(&mut args.operands) {
+            positional.push(if args.has("args") { text.into() } else { json::parse(text)? });
+        }
+    }
+    let mut all: Vec<_> =
+        named.iter().map(|(name, it)| (format!("${name}").into(), it.clone())).collect();
+    let arguments =
+        Json::record("positional named", vec![Json::array(positional), Json::object(named)]);
+    all.extend([("$ARGS".into(), arguments), environment(call)]);
+    Ok(all)
+}
+
+/// Queues the inputs in the files' texts, up to a syntax error, which it returns.
+fn read_inputs(
+    evaluator: &mut Evaluator,
+    args: &Args,
+    texts: &[(String, Str)],
+) -> Result<(), String> {
+    for (name, text) in texts {
+        let name = Str::from(if name.is_empty() { "<stdin>" } else { name });
+        if args.has('R') && args.has('s') {
+            evaluator.inputs.push_back((Json::Text(text.clone()), name, 0));
+        } else if args.has('R') {
+            let lines = text.split_terminator('\n').zip(1..);
+            evaluator
+                .inputs
+                .extend(lines.map(|(line, number)| (line.into(), name.clone(), number)));
+        } else {
+            let (mut reader, mut before, mut lines) = (Reader::new(text), text.as_str(), 0);
+            while let Some(value) = reader.read() {
+                lines += before[..before.len() - reader.rest.len()].matches('\n').count();
+                before = reader.rest;
+                let line = lines + usize::from(before.ends_with('\n'));
+                evaluator.budget.step(2).map_err(|limit| limit.to_string())?;
+                evaluator.inputs.push_back((value?, name.clone(), line));
+            }
+        }
+    }
+    if args.has('s') {
+        let all: Vec<Json> = std::iter::from_fn(|| evaluator.next_input()).collect();
+        let all = match args.has('R') {
+            true => all.iter().map(Json::to_text).collect::<String>().into(),
+            false => Json::array(all),
+        };
+        let (name, line) = evaluator.position.take().unwrap_or_default();
+        evaluator.inputs.push_back((all, name, line));
+    }
+    Ok(())
+}
+
+/// Implements `jq [FLAG]... FILTER [FILE]...`.
 pub fn jq(call: &mut Call<'_>) -> ToolResult {
-    let (mut given, mut vars, mut rest) = (Vec::new(), Vec::new(), call.args.iter());
-    while let Some(arg) = rest.next() {
-        match (arg.as_str(), rest.len()) {
-            ("--arg" | "--argjson", 2..) => {
-                let (name, value) = (rest.next().cloned(), rest.next().cloned());
-                let value = value.unwrap_or_default();
-                let value = match arg.as_str() {
-                    "--arg" => Value::Str(value),
-                    _ => manifest::parse_json(&value).unwrap_or_default(),
-                };
-                vars.push((name.unwrap_or_default(), value));
-            }
-            ("--raw-output", _) => given.push(Str::new_static("-r")),
-            ("--compact-output", _) => given.push(Str::new_static("-c")),
-            ("--null-input", _) => given.push(Str::new_static("-n")),
-            ("--slurp", _) => given.push(Str::new_static("-s")),
-            _ => given.push(arg.clone()),
-        }
-    }
-    let args = Args::coreutils(&given, "");
-    let mut operands = args.operands.clone();
-    let source = if operands.is_empty() { "." } else { operands.remove(0) };
-    let filter = match parse::parse(source) {
-        Ok(filter) => filter,
-        Err(error) => return call.fail(3, &format!("error: {error}\njq: 1 compile error")),
+    let mut given: Vec<&str> = call.args.iter().map(Str::as_str).collect();
+    let named = match named_arguments(call, &mut given) {
+        Ok(named) => named,
+        Err(error) => return call.fail(2, &error),
     };
-    let mut inputs = Vec::new();
-    if args.has('n') {
-        inputs.push(Value::Null);
-    } else {
-        let (texts, all_read) = call.file_contents(&operands, false)?;
-        if !all_read {
-            return Ok(2);
+    let mut args = match Flags::new("jq", &[Table::of(SUPPORT, "jq")], Style::Gnu).parse(&given) {
+        Ok(args) => args,
+        Err(error) => {
+            call.output.push((Stream::Err, error.message + "\n"));
+            return Ok(error.code);
         }
-        for (_, text) in texts.iter().filter(|(_, text)| !text.trim().is_empty()) {
-            match parse_inputs(text) {
-                Ok(values) => inputs.extend(values),
-                Err(error) => return call.fail(2, &format!("parse error: {error}")),
+    };
+    if args.has('V') {
+        call.print("jq-1.7.1\n");
+        return Ok(0);
+    }
+    let first = if args.operands.is_empty() { "." } else { args.operands.remove(0) };
+    let source = match if args.has('f') { call.read(first) } else { Ok(first.into()) } {
+        Ok(source) => source,
+        Err(error) => return call.fail(2, &format!("Could not open {first}: {}", error.message())),
+    };
+    let globals = match variables(call, named, &mut args) {
+        Ok(globals) => globals,
+        Err(error) => return call.fail(2, &error),
+    };
+    let program = match parse::parse(&source, Dialect::Jq, &globals) {
+        Ok(program) => program,
+        Err(error) => {
+            let place = format!("at <top-level>, line 1:\n{source}");
+            return call.fail(3, &format!("error: {error} {place}\njq: 1 compile error"));
+        }
+    };
+    let mut evaluator = Evaluator::new(&program, &globals);
+    evaluator.now = call.world.now().as_micros() as f64 / 1e6;
+    let (mut read, mut all_read) = (Ok(()), true);
+    if !args.has('n') || program.reads_inputs {
+        let streams = !args.has('s') && !program.reads_inputs && args.operands.is_empty();
+        let mut texts;
+        (texts, all_read) = call.file_contents(&args.operands, streams)?;
+        // Until the end of a stream, its last line and its last value may be incomplete.
+        let is_open = streams && call.stdin_to_eof().is_err();
+        if let ([(_, text)], true) = (&mut texts[..], is_open) {
+            *text = text[..text.rfind('\n').map_or(0, |at| at + 1)].into();
+        }
+        read = read_inputs(&mut evaluator, &args, &texts);
+        read =
+            read.or_else(
+                |error| if is_open && error.contains(" at EOF ") { Ok(()) } else { Err(error) },
+            );
+    }
+    let code = process(call, &mut evaluator, &args);
+    match read {
+        Err(error) => call.fail(5, &format!("parse error: {error}")),
+        Ok(()) => Ok(if all_read { code } else { 2 }),
+    }
+}
+
+/// Runs the filter on each input and prints its outputs. Returns the exit code.
+fn process(call: &mut Call<'_>, evaluator: &mut Evaluator, args: &Args) -> i32 {
+    let width = args.value("indent").and_then(|width| width.parse().ok()).unwrap_or(2).min(7);
+    let indent = if args.has("tab") { "\t".to_owned() } else { " ".repeat(width) };
+    let indent = if args.has('c') { String::new() } else { indent };
+    let layout = Layout { indent, sorts_keys: args.has('S'), is_ascii: args.has('a') };
+    let is_raw = args.has("r|j|raw-output0") && !layout.is_ascii;
+    let end = if args.has("raw-output0") { "\0" } else { &"\n"[usize::from(args.has('j'))..] };
+    let (mut code, has_null_input) = (if args.has('e') { 4 } else { 0 }, args.has('n'));
+    let (mut out, mut errors) = (String::new(), String::new());
+    let mut next = if has_null_input { Some(Json::Null) } else { evaluator.next_input() };
+    while let Some(input) = next {
+        let (items, mut outcome) = evaluator.run(&input.into());
+        code = if code == 5 { 0 } else { code };
+        for value in items.iter().map(|item| &item.value) {
+            let text = value
+                .as_str()
+                .filter(|_| is_raw)
+                .map_or_else(|| layout.format(value), str::to_owned);
+            if let Err(limit) = evaluator.budget.allocate(text.len() + 1) {
+                outcome = Err(limit.into());
+                break;
+            }
+            out.extend([&text, end]);
+            code = i32::from(args.has('e') && !value.is_true());
+        }
+        errors += &std::mem::take(&mut evaluator.stderr);
+        match &outcome {
+            Ok(()) => {}
+            Err(Stop::Halt(status)) => code = *status,
+            Err(stop) => {
+                let place =
+                    evaluator.position.as_ref().map(|(file, line)| format!("{file}:{line}"));
+                let is_other = matches!(stop, Stop::Error(error) if error.as_str().is_none());
+                let note = if is_other { " (not a string)" } else { "" };
+                let place = place.as_deref().unwrap_or("<unknown>");
+                errors += &format!("jq: error (at {place}){note}: {}\n", message(stop));
+                code = 5;
             }
         }
-        if args.has('s') {
-            inputs = vec![inputs.into()];
-        }
+        let goes_on =
+            matches!(outcome, Ok(()) | Err(Stop::Error(_))) && errors.len() < crate::BYTES_MAX;
+        next = if goes_on && !has_null_input { evaluator.next_input() } else { None };
     }
-    let mut last = Value::Null;
-    let mut evaluator = run::JqEvaluator::new(&vars);
-    let mut out = String::new();
-    let result = inputs.iter().try_for_each(|input| {
-        for value in evaluator.eval(&filter, input)? {
-            evaluator.meter.read(&value)?;
-            let text = format_value(&value, args.has('r'), args.has('c'));
-            evaluator.meter.print(text.len() + 1)?;
-            out.extend([&text, "\n"]);
-            last = value;
-        }
-        Ok::<(), String>(())
-    });
     call.print(out);
-    if let Err(error) = result {
-        return call.fail(5, &format!("error (at <stdin>:0): {error}"));
-    }
-    let is_falsy = matches!(last, Value::Null | Value::Bool(false));
-    Ok(i32::from(args.has('e') && is_falsy))
-}
-
-/// Parses the input as one JSON value, or else as one value per line.
-fn parse_inputs(text: &str) -> Result<Vec<Value>, String> {
-    if let Ok(value) = manifest::parse_json(text) {
-        return Ok(vec![value]);
-    }
-    let lines = text.lines().filter(|line| !line.trim().is_empty());
-    lines.map(|line| manifest::parse_json(line).map_err(|error| format!("{error:?}"))).collect()
-}
-
-fn format_value(value: &Value, is_raw: bool, is_compact: bool) -> String {
-    match value {
-        Value::Str(text) if is_raw => text.to_string(),
-        value if is_compact => value.to_json(),
-        value => {
-            let text = value.to_json_pretty();
-            let lines = text.lines().map(|line| {
-                let inner = line.trim_start_matches(' ');
-                format!("{}{inner}", " ".repeat((line.len() - inner.len()) / 2))
-            });
-            lines.collect::<Vec<_>>().join("\n")
-        }
-    }
+    call.output.extend((!errors.is_empty()).then_some((Stream::Err, errors)));
+    code
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    #[test]
-    fn filters_are_applied() {
-        let pods = r#"{"items": [{"metadata": {"name": "web", "labels": {"app": "a"}}, "n": 1},
-            {"metadata": {"name": "db"}, "n": 3}]}"#;
-        let input = manifest::parse_json(pods).expect("valid JSON");
-        let check = |source: &str, expected: &str| {
-            let filter = parse::parse(source).unwrap_or_else(|near| panic!("{source}: {near}"));
-            let found = run::JqEvaluator::new(&[]).eval(&filter, &input);
-            let found = found.unwrap_or_else(|error| panic!("{source}: {error}"));
-            let text: Vec<String> =
-                found.iter().map(|value| format_value(value, true, true)).collect();
-            assert_eq!(text.join(" "), expected, "{source}");
-        };
-        check(".items[].metadata.name", "web db");
-        check(".items | length", "2");
-        check(".items[0].metadata.labels.app", "a");
-        check(".items[] | select(.n > 1) | .metadata.name", "db");
-        check("[.items[].n] | add", "4");
-        check(".items | map({name: .metadata.name, n}) | .[1]", r#"{"n":3,"name":"db"}"#);
-        check(".items[] | \"\\(.metadata.name): \\(.n + 1)\"", "web: 2 db: 4");
-        check(".items[1].metadata.labels.app // \"none\"", "none");
-        check(".items | sort_by(-.n) | .[0].n", "3");
-        check(".items[0] | keys | join(\",\")", "metadata,n");
-        check("if .items[0].n == 1 then \"one\" else \"more\" end", "one");
-        check(".items[] | .metadata.labels? | select(. != null) | to_entries[] | .key", "app");
-        check("[.items[].n] == [1, 3] and (.x | not)", "true");
-        assert!(parse::parse(&"[".repeat(10_000)).is_err() && parse::parse(".a |").is_err());
-    }
-
     /// Runs a filter on `null`, with the stack of WebAssembly.
     fn run(source: String) -> Result<String, String> {
         let run = move || {
-            let found = run::JqEvaluator::new(&[]).eval(&parse::parse(&source)?, &Value::Null)?;
-            Ok(found.iter().map(Value::to_json).collect::<Vec<_>>().join(" "))
+            let program = parse::parse(&source, Dialect::Jq, &[])?;
+            match Evaluator::new(&program, &[]).run(&Json::Null.into()) {
+                (_, Err(stop)) => Err(message(&stop)),
+                (found, _) => {
+                    Ok(found.iter().map(|it| it.value.to_json()).collect::<Vec<_>>().join(" "))
+                }
+            }
         };
         std::thread::Builder::new().stack_size(1 << 20).spawn(run).unwrap().join().unwrap()
+    }
+
+    #[test]
+    fn every_function_of_the_libraries_parses() {
+        for (dialect, library) in
+            [(Dialect::Jq, include_str!("library.jq")), (Dialect::Yq, include_str!("yq.jq"))]
+        {
+            for source in library.split("\ndef ").skip(1).filter(|it| !it.contains("env(")) {
+                let head = source.split(':').next().unwrap();
+                let (name, parameters) = head.split_once('(').unwrap_or((head, ""));
+                let args = vec!["."; parameters.split(';').count()].join(";");
+                let call =
+                    if parameters.is_empty() { name.into() } else { format!("{name}({args})") };
+                assert_eq!(parse::parse(&call, dialect, &[]).err(), None, "{call}");
+            }
+        }
     }
 
     #[test]
@@ -156,7 +286,7 @@ mod tests {
             ("[range(200000)|\"ab\"]|add|length", "", "", "400000"),
             ("range(2;4), range(4;0;-2)", "", "", "2 3 4 2"),
             ("(1,2)+(10,20)", "", "", "11 12 21 22"),
-            ("[{b:1},{a:2},{b:3}]|add", "", "", r#"{"a":2,"b":3}"#),
+            ("[{b:1},{a:2},{b:3}]|add", "", "", r#"{"b":3,"a":2}"#),
         ] {
             let found = run(format!("{first}{}{last}", link.repeat(30_000)));
             assert_eq!(found.as_deref(), Ok(expected), "{first}{link}{last}");
@@ -169,9 +299,17 @@ mod tests {
             ("{a:range(1000),b:range(1000),c:range(1000)}".to_owned(), "MiB"),
             ("range(10000000000)? // 1".to_owned(), "MiB"),
             ("[range(100000)] | map([range(100000)])?".to_owned(), "steps"),
-            (format!("\"abcd\" {}", "| . + .".repeat(60)), "steps"),
+            (format!("\"abcd\" {}", "| . + .".repeat(60)), "MiB"),
             (format!("1 {}", "| [., .]".repeat(60)), "MiB"),
             (format!("1 {}", "| [.]".repeat(30_000)), "nesting"),
+            ("def f: 1 + f; try f".to_owned(), "nesting"),
+            ("def f: [[1] | walk(f)]; f".to_owned(), "nesting"),
+            ("reduce range(200) as $i (1; {a: .})".to_owned(), "nesting"),
+            ("setpath([range(1000)]; 1)".to_owned(), "nesting"),
+            (".[1e12] = 1".to_owned(), "MiB"),
+            ("\"x\" * 1e12".to_owned(), "MiB"),
+            ("try ".repeat(30_000), "nesting"),
+            (". as $x | ".repeat(30_000), "nesting"),
             ("{a:".repeat(30_000), "nesting"),
             ("(".repeat(30_000), "nesting"),
             (format!("{}1{}", "1|1,null//1<1+1*(".repeat(99), ")".repeat(99)), "nesting"),

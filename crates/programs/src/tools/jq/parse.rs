@@ -1,355 +1,271 @@
-//! The jq parser.
+//! The parser of jq's filters and yq's expressions.
 //!
 //! Invariant: nesting depth is bounded and chains are flat, so that no filter can overflow the
-//! stack.
+//! stack. Every name in a parsed filter is defined.
 
-use orrery_api::{Str, Value};
+mod names;
+mod terms;
+
+use super::filter::{Dialect, Filter, Function, Link, Pattern, Program};
+use super::value::Json;
+use orrery_api::Str;
 use orrery_sim::budget::Budget;
 
-/// A filter, which maps one input to zero or more outputs.
-pub enum Filter {
-    Identity,
-    Recurse,
-    Literal(Value),
-    Variable(Str),
-    /// An interpolated string: the concatenated outputs of these filters.
-    Interpolation(Vec<Filter>),
-    /// A filter and the operations that are applied to its outputs, from left to right.
-    Chain(Box<Filter>, Vec<Link>),
-    Negate(Box<Filter>),
-    Array(Option<Box<Filter>>),
-    /// Keys and values. A missing value is the input's field of that name.
-    Object(Vec<(Filter, Option<Filter>)>),
-    If(Box<Filter>, Box<Filter>, Box<Filter>),
-    Call(Str, Vec<Filter>),
-}
-
-/// An operation on the outputs of the filter to its left.
-pub enum Link {
-    Field(Filter),
-    Iterate,
-    Slice(Option<Box<Filter>>, Option<Box<Filter>>),
-    Try,
-    Pipe(Filter),
-    Comma(Filter),
-    Binary(&'static str, Filter),
-}
-
-impl Filter {
-    fn then(self, link: Link) -> Self {
-        let (first, mut links) = match self {
-            Self::Chain(first, links) => (first, links),
-            first => (first.into(), Vec::new()),
-        };
-        links.push(link);
-        Self::Chain(first, links)
-    }
-}
-
 /// Binary operators by precedence, lowest first.
-const PRECEDENCE: [&[&str]; 6] = [
-    &["//"],
-    &["or"],
-    &["and"],
-    &["==", "!=", "<=", ">=", "<", ">"],
-    &["+", "-"],
-    &["*", "/", "%"],
-];
+const PRECEDENCE: [&str; 9] =
+    ["|", ",", "//", "= |= += -= *= /= %= //=", "or", "and", "== != <= >= < >", "+ -", "* / %"];
+const YQ_PRECEDENCE: [&str; 9] =
+    [",", "or", "and", "|", "= |= += -= *=", "== != <= >= < >", "//", "+ -", "* / %"];
 
-type ParseResult<T> = Result<T, String>;
+type ParseResult<T = Filter> = Result<T, String>;
 
-/// Parses a filter.
-pub fn parse(text: &str) -> ParseResult<Filter> {
-    let mut parser = Parser { rest: text, budget: Budget::default() };
-    let filter = parser.pipe()?;
-    parser.rest = parser.rest.trim_start();
-    if parser.rest.is_empty() { Ok(filter) } else { parser.syntax_error() }
+/// Parses a filter that may use the given variables.
+pub fn parse(text: &str, dialect: Dialect, variables: &[(Str, Json)]) -> ParseResult<Program> {
+    let mut parser = Parser {
+        rest: text,
+        dialect,
+        budget: Budget::default(),
+        scope: variables.iter().map(|(name, _)| (name.clone(), 0)).collect(),
+        library: Vec::new(),
+        reads_inputs: false,
+    };
+    let main = if parser.peek().is_empty() { Filter::Identity } else { parser.pipe()? };
+    if !parser.peek().is_empty() {
+        return parser.syntax_error();
+    }
+    let library = parser.library.into_iter().map(|(_, function)| function).collect();
+    Ok(Program { main, library, dialect, reads_inputs: parser.reads_inputs })
 }
 
 struct Parser<'a> {
     rest: &'a str,
+    dialect: Dialect,
     budget: Budget,
+    /// The names that are defined here, with their numbers of arguments.
+    scope: Vec<(Str, usize)>,
+    /// The library's functions that are used, with their source.
+    library: Vec<(&'static str, Function)>,
+    reads_inputs: bool,
+}
+
+fn is_word(c: char) -> bool {
+    c.is_ascii_alphanumeric() || c == '_'
 }
 
 impl<'a> Parser<'a> {
-    fn syntax_error<T>(&self) -> ParseResult<T> {
-        let near: String = self.rest.trim_start().chars().take(10).collect();
+    /// Skips spaces and comments, and returns the rest.
+    fn peek(&mut self) -> &'a str {
+        self.rest = self.rest.trim_start();
+        while self.rest.starts_with('#') {
+            self.rest = self.rest.split_once('\n').unwrap_or_default().1.trim_start();
+        }
+        self.rest
+    }
+
+    fn syntax_error<T>(&mut self) -> ParseResult<T> {
+        let near: String = self.peek().chars().take(10).collect();
         let near = if near.is_empty() { "end of file".to_owned() } else { format!("'{near}'") };
         Err(format!("syntax error, unexpected {near}"))
     }
 
-    fn nested(&mut self, parse: fn(&mut Self) -> ParseResult<Filter>) -> ParseResult<Filter> {
+    fn nested<T>(&mut self, parse: &dyn Fn(&mut Self) -> ParseResult<T>) -> ParseResult<T> {
         self.budget.enter().map_err(|limit| limit.to_string())?;
-        let filter = parse(self);
+        let (names, parsed) = (self.scope.len(), parse(self));
+        self.scope.truncate(names);
         self.budget.leave();
-        filter
+        parsed
     }
 
+    /// Consumes a token, unless it is the start of a longer word or operator.
     fn eat(&mut self, token: &str) -> bool {
-        let rest = self.rest.trim_start();
-        let Some(after) = rest.strip_prefix(token) else { return false };
-        let is_keyword = token.starts_with(|c: char| c.is_ascii_alphabetic());
-        if is_keyword && after.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '_') {
-            return false;
+        let Some(after) = self.peek().strip_prefix(token) else { return false };
+        let is_longer = token.starts_with(is_word) && after.starts_with(is_word)
+            || token.ends_with(['|', '=', '+', '-', '*', '/', '%']) && after.starts_with('=')
+            || token == "/" && after.starts_with('/');
+        if !is_longer {
+            self.rest = after;
         }
-        self.rest = after;
-        true
+        !is_longer
     }
 
     fn expect(&mut self, token: &str) -> ParseResult<()> {
         if self.eat(token) { Ok(()) } else { self.syntax_error() }
     }
 
-    fn name(&mut self) -> Option<Str> {
-        let end = self.rest.find(|c: char| !c.is_ascii_alphanumeric() && c != '_');
-        let (name, rest) = self.rest.split_at(end.unwrap_or(self.rest.len()));
-        let is_identifier = name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');
-        is_identifier.then(|| {
-            self.rest = rest;
-            name.into()
-        })
+    fn take_while(&mut self, is_part: &dyn Fn(char) -> bool) -> &'a str {
+        let (taken, rest) =
+            self.rest.split_at(self.rest.find(|c| !is_part(c)).unwrap_or(self.rest.len()));
+        self.rest = rest;
+        taken
     }
 
-    fn pipe(&mut self) -> ParseResult<Filter> {
-        self.nested(|parser| {
-            let mut left = parser.comma()?;
-            while !parser.rest.trim_start().starts_with("|=") && parser.eat("|") {
-                left = left.then(Link::Pipe(parser.comma()?));
-            }
-            Ok(left)
-        })
-    }
-
-    fn comma(&mut self) -> ParseResult<Filter> {
-        let mut left = self.level(0)?;
-        while self.eat(",") {
-            left = left.then(Link::Comma(self.level(0)?));
+    /// Parses a name, with its `$` or `@` if it has one.
+    fn name(&mut self) -> ParseResult<Str> {
+        let start = self.peek();
+        self.rest = start.strip_prefix(['$', '@']).unwrap_or(start);
+        if self.take_while(&is_word).starts_with(|c: char| !c.is_ascii_digit()) {
+            return Ok(start[..start.len() - self.rest.len()].into());
         }
-        Ok(left)
+        self.rest = start;
+        self.syntax_error()
     }
 
-    fn level(&mut self, level: usize) -> ParseResult<Filter> {
-        let Some(operators) = PRECEDENCE.get(level) else { return self.postfix() };
-        let mut left = self.level(level + 1)?;
+    fn pipe(&mut self) -> ParseResult {
+        self.nested(&|parser| parser.operators(0, true))
+    }
+
+    /// Parses a filter and the token that ends it.
+    fn pipe_until(&mut self, end: &str) -> ParseResult {
+        let filter = self.pipe()?;
+        self.expect(end).map(|()| filter)
+    }
+
+    /// Parses operands with the operators of precedence `lowest` and above.
+    fn operators(&mut self, lowest: usize, allows_comma: bool) -> ParseResult {
+        let levels = if self.dialect == Dialect::Yq { &YQ_PRECEDENCE } else { &PRECEDENCE };
+        let mut left = self.operand()?;
         loop {
-            let is_other = level == 5 && self.rest.trim_start().starts_with("//");
-            let found = operators.iter().find(|it| !is_other && self.eat(it));
-            let Some(operator) = found else { return Ok(left) };
-            left = left.then(Link::Binary(operator, self.level(level + 1)?));
+            let found = (lowest..levels.len()).find_map(|level| {
+                let mut all = levels[level].split(' ').filter(|it| allows_comma || *it != ",");
+                Some((level, all.find(|operator| self.eat(operator))?))
+            });
+            let Some((level, operator)) = found else { return Ok(left) };
+            let right = self.nested(&|parser| parser.operators(level + 1, allows_comma))?;
+            left = left.binary(operator, right);
         }
     }
 
-    fn postfix(&mut self) -> ParseResult<Filter> {
+    /// Parses a term, or a definition or binding with the rest of the pipe as its scope.
+    fn operand(&mut self) -> ParseResult {
+        if self.eat("def") {
+            let function = self.function()?;
+            self.scope.push((function.name.clone(), function.parameters.len()));
+            return Ok(Filter::Define(function.into(), self.pipe()?.into()));
+        }
+        let term = self.postfix()?;
+        if !self.eat("as") {
+            return Ok(term);
+        }
+        let pattern = self.pattern()?;
+        if self.eat("ireduce") || self.eat("?//") {
+            return Err("ireduce and ?// are not simulated".to_owned());
+        }
+        self.expect("|")?;
+        self.declare(&pattern);
+        Ok(Filter::Bind(pattern, [term, self.pipe()?].into()))
+    }
+
+    fn declare(&mut self, pattern: &Pattern) {
+        self.scope.extend(pattern.iter().map(|(name, _)| (name.clone(), 0)));
+    }
+
+    /// Parses a definition, after `def`. A parameter `$x` is short for `x as $x`.
+    fn function(&mut self) -> ParseResult<Function> {
+        let (name, mut given) = (self.name()?, Vec::new());
+        if self.eat("(") {
+            while given.is_empty() || self.eat(";") {
+                given.push(self.name()?);
+            }
+            self.expect(")")?;
+        }
+        self.expect(":")?;
+        orrery_sim::budget::check_depth(given.len()).map_err(|limit| limit.to_string())?;
+        let parameters: Vec<Str> =
+            given.iter().map(|it| it.trim_start_matches('$').into()).collect();
+        let names = self.scope.len();
+        self.scope.push((name.clone(), given.len()));
+        self.scope.extend(given.iter().chain(&parameters).map(|name| (name.clone(), 0)));
+        let mut body = self.pipe_until(";")?;
+        self.scope.truncate(names);
+        for (variable, parameter) in given.iter().zip(&parameters).rev().filter(|(a, b)| a != b) {
+            let pattern = vec![(variable.clone(), Filter::Identity)];
+            body = Filter::Bind(pattern, [Filter::named(parameter.clone()), body].into());
+        }
+        Ok(Function { name, parameters, body })
+    }
+
+    /// Parses `$x`, `[$a, $b]` or `{key: $a, $b}`.
+    fn pattern(&mut self) -> ParseResult<Pattern> {
+        let close = match () {
+            () if self.eat("[") => "]",
+            () if self.eat("{") => "}",
+            () if self.peek().starts_with('$') => {
+                return Ok(vec![(self.name()?, Filter::Identity)]);
+            }
+            () => return self.syntax_error(),
+        };
+        let (mut pattern, mut count) = (Vec::new(), 0);
+        while count == 0 || self.eat(",") {
+            let key: Json = match self.peek().chars().next() {
+                _ if close == "]" => count.into(),
+                Some('$') => self.take_while(&|c| c == '$' || is_word(c)).into(),
+                Some('"') => match self.string("@text")? {
+                    Filter::Literal(key) => key,
+                    _ => return self.syntax_error(),
+                },
+                _ => Json::Text(self.name()?),
+            };
+            let select = |key: &Json| Filter::Identity.index(Filter::Literal(key.clone()));
+            match key.as_str().and_then(|key| Some((key, key.strip_prefix('$')?))) {
+                Some((variable, key)) => pattern.push((variable.into(), select(&key.into()))),
+                None => {
+                    if close == "}" {
+                        self.expect(":")?;
+                    }
+                    let inner = self.nested(&Self::pattern)?.into_iter();
+                    pattern.extend(inner.map(|(name, it)| (name, select(&key).binary("|", it))));
+                }
+            }
+            count += 1;
+        }
+        self.expect(close).map(|()| pattern)
+    }
+
+    fn postfix(&mut self) -> ParseResult {
         let mut filter = self.term()?;
         loop {
-            if self.rest.starts_with('.') && !self.rest.starts_with("..") {
-                self.rest = &self.rest[1..];
-                if !self.rest.starts_with('[') {
-                    filter = filter.then(Link::Field(self.key()?));
-                }
-            } else if self.rest.starts_with('[') {
-                self.rest = &self.rest[1..];
-                filter = filter.then(self.index()?);
-            } else if self.rest.starts_with('?') {
-                self.rest = &self.rest[1..];
-                filter = filter.then(Link::Try);
+            let rest = self.peek();
+            let key = if rest.starts_with(".[") || rest.starts_with('[') {
+                self.rest = &rest.trim_start_matches('.')[1..];
+                self.index()?
+            } else if rest.strip_prefix('.').is_some_and(starts_key) {
+                self.rest = &rest[1..];
+                Some(self.key()?)
+            } else if !rest.starts_with("?//") && self.eat("?") {
+                filter = filter.binary("?", Filter::Identity);
+                continue;
             } else {
                 return Ok(filter);
-            }
+            };
+            filter = filter.then(Link::Index(key, self.eat("?")));
         }
     }
 
-    fn key(&mut self) -> ParseResult<Filter> {
-        match self.name() {
-            Some(name) => Ok(Filter::Literal(Value::Str(name))),
-            None if self.rest.starts_with('"') => self.text(),
-            None => self.syntax_error(),
+    /// Parses the key after a dot. In yq it may contain hyphens.
+    fn key(&mut self) -> ParseResult {
+        if self.rest.starts_with('"') {
+            return self.string("@text");
         }
+        let is_yq = self.dialect == Dialect::Yq;
+        Ok(Filter::text(self.take_while(&|c| is_word(c) || is_yq && "-/".contains(c))))
     }
 
-    /// Parses an index, slice or iterator `[…]`, after the opening bracket.
-    fn index(&mut self) -> ParseResult<Link> {
+    /// Parses an index, slice or iterator, after the opening bracket.
+    fn index(&mut self) -> ParseResult<Option<Filter>> {
         if self.eat("]") {
-            return Ok(Link::Iterate);
+            return Ok(None);
         }
-        let mut from = None;
-        if !self.eat(":") {
-            let first = self.pipe()?;
-            if self.eat("]") {
-                return Ok(Link::Field(first));
-            }
-            self.expect(":")?;
-            from = Some(first);
+        let open = || Filter::Literal(Json::Null);
+        let start = if self.peek().starts_with(':') { open() } else { self.pipe()? };
+        if self.eat("]") {
+            return Ok(Some(start));
         }
-        let to = if self.eat("]") { None } else { Some(self.pipe()?) };
-        if to.is_some() {
-            self.expect("]")?;
-        }
-        Ok(Link::Slice(from.map(Box::new), to.map(Box::new)))
+        self.expect(":")?;
+        let end = if self.eat("]") { open() } else { self.pipe_until("]")? };
+        Ok(Some(Filter::Object(vec![(Filter::text("start"), start), (Filter::text("end"), end)])))
     }
+}
 
-    fn term(&mut self) -> ParseResult<Filter> {
-        self.rest = self.rest.trim_start();
-        let Some(c) = self.rest.chars().next() else { return self.syntax_error() };
-        if self.eat("..") {
-            return Ok(Filter::Recurse);
-        }
-        match c {
-            '.' => {
-                self.rest = &self.rest[1..];
-                let is_key =
-                    self.rest.starts_with(|c: char| c.is_ascii_alphabetic() || "_\"".contains(c));
-                match is_key {
-                    true => Ok(Filter::Identity.then(Link::Field(self.key()?))),
-                    false => Ok(Filter::Identity),
-                }
-            }
-            '"' => self.text(),
-            '(' => {
-                self.rest = &self.rest[1..];
-                let inner = self.pipe()?;
-                self.expect(")")?;
-                Ok(inner)
-            }
-            '[' => {
-                self.rest = &self.rest[1..];
-                if self.eat("]") {
-                    return Ok(Filter::Array(None));
-                }
-                let inner = self.pipe()?;
-                self.expect("]")?;
-                Ok(Filter::Array(Some(inner.into())))
-            }
-            '{' => self.object(),
-            '$' => {
-                self.rest = &self.rest[1..];
-                self.name().map(Filter::Variable).map_or_else(|| self.syntax_error(), Ok)
-            }
-            '@' => {
-                self.rest = &self.rest[1..];
-                let name = self.name().map_or_else(|| self.syntax_error(), Ok)?;
-                Ok(Filter::Call(format!("@{name}").into(), Vec::new()))
-            }
-            '-' => {
-                self.rest = &self.rest[1..];
-                Ok(Filter::Negate(self.nested(Self::postfix)?.into()))
-            }
-            '0'..='9' => {
-                let end = self.rest.find(|c: char| !c.is_ascii_digit() && c != '.');
-                let (digits, rest) = self.rest.split_at(end.unwrap_or(self.rest.len()));
-                let number = match digits.parse::<i64>() {
-                    Ok(number) => Value::Int(number),
-                    Err(_) => digits.parse().map(Value::Float).or_else(|_| self.syntax_error())?,
-                };
-                self.rest = rest;
-                Ok(Filter::Literal(number))
-            }
-            _ => self.keyword_or_call(),
-        }
-    }
-
-    fn keyword_or_call(&mut self) -> ParseResult<Filter> {
-        if self.eat("if") {
-            return self.condition();
-        }
-        let Some(name) = self.name() else { return self.syntax_error() };
-        Ok(match name.as_str() {
-            "true" => Filter::Literal(true.into()),
-            "false" => Filter::Literal(false.into()),
-            "null" => Filter::Literal(Value::Null),
-            _ => {
-                let mut args = Vec::new();
-                if self.rest.starts_with('(') {
-                    self.rest = &self.rest[1..];
-                    args.push(self.pipe()?);
-                    while self.eat(";") {
-                        args.push(self.pipe()?);
-                    }
-                    self.expect(")")?;
-                }
-                Filter::Call(name, args)
-            }
-        })
-    }
-
-    fn condition(&mut self) -> ParseResult<Filter> {
-        let condition = self.pipe()?;
-        self.expect("then")?;
-        let then = self.pipe()?;
-        let otherwise = match () {
-            () if self.eat("elif") => {
-                let otherwise = self.nested(Self::condition)?;
-                return Ok(Filter::If(condition.into(), then.into(), otherwise.into()));
-            }
-            () if self.eat("else") => self.pipe()?,
-            () => Filter::Identity,
-        };
-        self.expect("end")?;
-        Ok(Filter::If(condition.into(), then.into(), otherwise.into()))
-    }
-
-    fn object(&mut self) -> ParseResult<Filter> {
-        self.rest = &self.rest[1..];
-        let mut entries = Vec::new();
-        while !self.eat("}") {
-            self.rest = self.rest.trim_start();
-            let is_variable = self.rest.starts_with('$');
-            self.rest = self.rest.strip_prefix('$').unwrap_or(self.rest);
-            let key = match self.rest.starts_with('(') {
-                true => {
-                    self.rest = &self.rest[1..];
-                    let key = self.pipe()?;
-                    self.expect(")")?;
-                    key
-                }
-                false => self.key()?,
-            };
-            let value = match (&key, self.eat(":")) {
-                (_, true) => Some(self.nested(|parser| parser.level(0))?),
-                (Filter::Literal(Value::Str(name)), false) if is_variable => {
-                    Some(Filter::Variable(name.clone()))
-                }
-                (_, false) => None,
-            };
-            entries.push((key, value));
-            if !self.eat(",") && !self.rest.trim_start().starts_with('}') {
-                return self.syntax_error();
-            }
-        }
-        Ok(Filter::Object(entries))
-    }
-
-    fn text(&mut self) -> ParseResult<Filter> {
-        let (mut parts, mut text) = (Vec::new(), String::new());
-        self.rest = &self.rest[1..];
-        loop {
-            let mut chars = self.rest.chars();
-            let Some(c) = chars.next() else { return self.syntax_error() };
-            self.rest = chars.as_str();
-            match c {
-                '"' => break,
-                '\\' => {
-                    let Some(c) = chars.next() else { return self.syntax_error() };
-                    self.rest = chars.as_str();
-                    match c {
-                        '(' => {
-                            parts.push(Filter::Literal(std::mem::take(&mut text).as_str().into()));
-                            parts.push(self.pipe()?);
-                            self.expect(")")?;
-                        }
-                        'n' => text.push('\n'),
-                        't' => text.push('\t'),
-                        c => text.push(c),
-                    }
-                }
-                c => text.push(c),
-            }
-        }
-        let last = Filter::Literal(text.as_str().into());
-        if parts.is_empty() {
-            return Ok(last);
-        }
-        parts.push(last);
-        Ok(Filter::Interpolation(parts))
-    }
+fn starts_key(text: &str) -> bool {
+    text.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_' || c == '"')
 }

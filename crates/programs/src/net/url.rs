@@ -1,0 +1,63 @@
+//! URLs: percent-encoding, and the ranges and sets that curl expands.
+
+use std::fmt::Write;
+
+use orrery_api::Str;
+
+/// Maximum number of URLs that one pattern expands to.
+const URLS_MAX: usize = 10_000;
+
+/// Escapes every byte that is not unreserved in a URL.
+pub fn percent_encoded(text: &str) -> String {
+    let mut out = String::new();
+    for byte in text.bytes() {
+        match byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte) {
+            true => out.push(byte.into()),
+            false => _ = write!(out, "%{byte:02X}"),
+        }
+    }
+    out
+}
+
+/// Returns the choices of a range such as `01-20`, without its brackets.
+fn range(text: &str) -> Option<Vec<String>> {
+    let (first, last) = text.split_once('-')?;
+    let (width, numbers) = (first.len(), first.parse::<u32>().ok()?..=last.parse().ok()?);
+    let all = numbers.take(URLS_MAX + 1).map(|number| format!("{number:00$}", width.min(10)));
+    Some(all.collect()).filter(|all: &Vec<_>| !all.is_empty())
+}
+
+/// Expands each `{a,b}` and `[1-3]` of a URL. An error is curl's message.
+pub fn expand(url: &str) -> Result<Vec<Str>, String> {
+    let (mut all, mut rest) = (vec![String::new()], url);
+    while !rest.is_empty() {
+        let (choices, after) = match rest.find(['[', '{']).unwrap_or(rest.len()) {
+            0 if rest.starts_with('{') => {
+                let (set, after) = rest[1..].split_once('}').ok_or("unmatched brace in URL")?;
+                (set.split(',').map(str::to_owned).collect(), after)
+            }
+            0 => match rest[1..].split_once(']').ok_or("bad range in URL")? {
+                (text, after) if text.is_empty() || text.contains("::") => {
+                    (vec![format!("[{text}]")], after)
+                }
+                (text, after) => (range(text).ok_or("bad range in URL")?, after),
+            },
+            at => (vec![rest[..at].to_owned()], &rest[at..]),
+        };
+        let count = all.len() * choices.len();
+        if count > URLS_MAX || count.saturating_mul(url.len()) > crate::BYTES_MAX {
+            return Err(format!("simulation limit exceeded: more than {URLS_MAX} URLs"));
+        }
+        match &choices[..] {
+            [only] => all.iter_mut().for_each(|start| *start += only),
+            _ => {
+                all = all
+                    .iter()
+                    .flat_map(|it| choices.iter().map(move |end| it.clone() + end))
+                    .collect()
+            }
+        }
+        rest = after;
+    }
+    Ok(all.into_iter().map(Str::from).collect())
+}
