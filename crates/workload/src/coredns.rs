@@ -145,18 +145,21 @@ fn attach<'v>(view: &'v mut View<'_>) -> Option<&'v CoreDns> {
 
 /// Returns the pod's CoreDNS server, if any, after applying a Corefile reload that is due.
 pub fn server(view: &mut View<'_>) -> Option<Arc<Server>> {
+    reload(view);
+    attach(view).map(|state| state.server.clone())
+}
+
+/// Applies a change of the Corefile, or sets a timer if the `reload` plugin has yet to notice it.
+pub fn reload(view: &mut View<'_>) -> Option<()> {
+    let seen_version = attach(view)?.seen_version;
     let (version, now) = (view.version(), view.now);
-    let state = attach(view)?;
-    let Some(interval) = state.server.reload_interval().filter(|_| state.seen_version != version)
-    else {
-        return Some(state.server.clone());
-    };
-    let mut state = state.clone();
+    let mut state = attach(view).filter(|_| seen_version != version)?.clone();
+    let interval = state.server.reload_interval()?;
     let (loaded, text, changed) = load(view, &state.path, state.default_port);
     let due = changed + interval;
     if text != state.text && due > now {
         view.container_mut().changes_at = Some(due);
-        return Some(state.server);
+        return None;
     }
     if text != state.text {
         let outcome = match loaded {
@@ -179,7 +182,7 @@ pub fn server(view: &mut View<'_>) -> Option<Arc<Server>> {
     }
     (state.text, state.seen_version) = (text, version);
     listen(view, &state, now);
-    Some(state.server)
+    Some(())
 }
 
 /// Writes to the log of the pod's CoreDNS, if it has one.
@@ -190,10 +193,8 @@ pub fn log(view: &mut View<'_>, text: &str) -> Option<()> {
     Some(())
 }
 
-/// Responds on the port of `health`, `ready` or `prometheus`. Probes thus apply a reload that is
-/// due even if no query arrives.
-pub fn respond(view: &mut View<'_>, request: &HttpRequest) -> HttpResponse {
-    server(view);
+/// Responds on the port of `health`, `ready` or `prometheus`.
+pub fn respond(request: &HttpRequest) -> HttpResponse {
     match request.path.as_str() {
         "/health" | "/ready" => plain(200, "OK"),
         "/metrics" => plain(200, "# The metrics of CoreDNS are not simulated.\n"),

@@ -118,7 +118,7 @@ fn respond(view: &mut View<'_>, listener: &Listener, request: &HttpRequest, clie
         // CoreDNS serves only DNS on this port.
         Handler::Dns(_) => plain(400, ""),
         Handler::StaticFiles(dir, server) => serve_file(view, dir, &request.path, server),
-        Handler::Other("coredns") => super::coredns::respond(view, request),
+        Handler::Other("coredns") => super::coredns::respond(request),
         Handler::Other(name) => {
             databases::serve(view, request, Some(client)).unwrap_or_else(|| {
                 let image = view.container().config.image.known().filter(|it| it.like() == *name);

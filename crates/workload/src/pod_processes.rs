@@ -210,6 +210,7 @@ impl PodProcesses {
     fn run(&mut self, disks: &mut Disks) {
         let (mut view, machine) = self.view(Attachment::default(), disks);
         machine.run(&mut view);
+        super::coredns::reload(&mut view);
         self.seen_version = self.files_version(disks);
         for (at, container) in self.containers.iter_mut().enumerate() {
             if let Some(container) = container {

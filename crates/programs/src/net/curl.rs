@@ -4,8 +4,11 @@
 
 use std::net::Ipv4Addr;
 
+use super::cookies::Jar;
 use super::fetch::{Command, Fetch, REDIRECTS_MAX, basic_authorization};
 use super::headers::{joined, request_lines, response_lines};
+use super::url::{self, percent_encoded};
+use super::write_out::write_out;
 use super::{CertificateError, ClientEnv, NetRequest, NetResult, Next, ProgramOutput, failed};
 use crate::files::Files;
 use crate::{BYTES_MAX, ProgramState, Stream};
@@ -14,18 +17,7 @@ use orrery_api::{HttpResponse, Str};
 use orrery_sim::budget::Exceeded;
 use orrery_sim::{Duration, Time};
 
-/// The flags with a value and those without. The last line of each has no effect here.
-pub const FLAGS: [&str; 2] = [
-    "A|user-agent|b|cookie|d|data|data-ascii|data-binary|data-raw|json|D|dump-header|e|referer|E|\
-     cert|key|cacert|H|header|m|max-time|connect-timeout|o|output|u|user|w|write-out|X|request|\
-     resolve|retry|retry-delay|max-redirs|url|oauth2-bearer|\
-     noproxy|limit-rate|retry-max-time|keepalive-time|proto",
-    "f|fail|fail-with-body|G|get|i|include|I|head|k|insecure|L|location|O|remote-name|s|silent|S|\
-     show-error|v|verbose|V|version|retry-connrefused|retry-all-errors|\
-     4|ipv4|#|progress-bar|no-progress-meter|N|no-buffer|g|globoff|q|compressed|tlsv1.2|tlsv1.3|\
-     no-keepalive|http1.1|http2",
-];
-const DATA_FLAGS: &str = "d|data|data-ascii|data-binary|data-raw|json";
+const DATA_FLAGS: &str = "d|data|data-ascii|data-binary|data-raw|data-urlencode|json";
 const TRY_HELP: &str = "curl: try 'curl --help' or 'curl --manual' for more information\n";
 /// The text that follows every certificate error.
 const CERTIFICATE_HELP: &str = "More details here: https://curl.se/docs/sslcerts.html\n\ncurl \
@@ -42,6 +34,10 @@ pub fn configure(command: &mut Command, env: Option<ClientEnv<'_>>) -> Result<()
         let text = "curl 7.88.1 (x86_64-pc-linux-gnu) libcurl/7.88.1\nProtocols: http https\n";
         return Err(ProgramState::Exited { output: vec![(Stream::Out, text.into())], code: 0 });
     }
+    check_values(command)?;
+    if let Some(env) = env {
+        read_files(command, env)?;
+    }
     let data = Str::from(read_data(command, env)?);
     let has_body = command.has(DATA_FLAGS) && !command.has("G|get");
     let method = match () {
@@ -55,7 +51,9 @@ pub fn configure(command: &mut Command, env: Option<ClientEnv<'_>>) -> Result<()
     let bearer = value("oauth2-bearer").map(|token| format!("Bearer {token}"));
     let login = bearer.or(command.value("u|user").map(basic_authorization)).unwrap_or_default();
     let agent = value("A|user-agent").unwrap_or("curl/7.88.1".to_owned());
-    let [referer, cookie] = ["e|referer", "b|cookie"].map(|names| value(names).unwrap_or_default());
+    let referer = value("e|referer").unwrap_or_default();
+    let cookies = command.flags("b").into_iter().map(|(_, it)| it).filter(|it| it.contains('='));
+    let cookie = cookies.collect::<Vec<_>>().join("; ");
     let (accept, media_type) = match command.has("json") {
         true => ("application/json", "application/json"),
         false => ("*/*", if has_body { "application/x-www-form-urlencoded" } else { "" }),
@@ -65,6 +63,7 @@ pub fn configure(command: &mut Command, env: Option<ClientEnv<'_>>) -> Result<()
         ("authorization", login.as_str()),
         ("user-agent", &agent),
         ("accept", accept),
+        ("accept-encoding", if command.has("compressed") { "deflate, gzip, br, zstd" } else { "" }),
         ("referer", &referer),
         ("cookie", &cookie),
         ("content-length", &length),
@@ -84,25 +83,102 @@ pub fn configure(command: &mut Command, env: Option<ClientEnv<'_>>) -> Result<()
     Ok(())
 }
 
+/// Checks the values of the flags, and expands the patterns in the URLs.
+fn check_values(command: &mut Command) -> Result<(), ProgramState> {
+    const NUMBERS: &str = "m|connect-timeout|max-redirs|retry|retry-delay|retry-max-time";
+    let fail = |code, text: &str| failed(error_text(command, &(code, text.to_owned())), code);
+    if let Some((name, _)) = command.flags(NUMBERS).iter().find(|it| it.1.parse::<f64>().is_err()) {
+        let (dashes, problem) =
+            (&"--"[..name.len().min(2)], "expected a proper numerical parameter");
+        return Err(failed(format!("curl: option {dashes}{name}: {problem}\n{TRY_HELP}"), 2));
+    }
+    if command.value("u").is_some_and(|login| !login.contains(':')) {
+        let text = "curl: the password prompt is not simulated; use -u USER:PASSWORD\n";
+        return Err(failed(text.to_owned(), 2));
+    }
+    for (_, rule) in command.flags("resolve") {
+        let address = rule.splitn(3, ':').nth(2).and_then(|ips| ips.split(',').next());
+        if !address.is_some_and(|ip| ip.parse::<Ipv4Addr>().is_ok() || ip.contains(':')) {
+            return Err(fail(49, &format!("Couldn't parse CURLOPT_RESOLVE entry '{rule}'")));
+        }
+    }
+    let is_https_only =
+        command.value("proto").is_some_and(|it| matches!(it, "=https" | "-all,https"));
+    if is_https_only && command.urls.iter().any(|url| !url.starts_with("https://")) {
+        return Err(fail(1, "Protocol \"http\" not supported or disabled in libcurl"));
+    }
+    if !command.has("g") {
+        let urls = url::expand(&command.urls).map_err(|problem| fail(3, &problem))?;
+        (command.is_one_pattern, command.urls) = (command.urls.len() == 1, urls);
+    }
+    Ok(())
+}
+
+/// Reads the cookie files, and replaces `-H @FILE` and `-w @FILE` with the files' contents.
+fn read_files(command: &mut Command, env: ClientEnv<'_>) -> Result<(), ProgramState> {
+    let host =
+        command.urls.first().and_then(|url| url.rsplit("://").next()?.split([':', '/']).next());
+    let mut bytes = 0;
+    for (flag, value) in std::mem::take(&mut command.flags) {
+        match (flag.as_str(), value.strip_prefix('@')) {
+            ("H" | "w", Some(name)) => {
+                let text = read_file(name, env, &mut bytes)?;
+                let values = if flag == "H" {
+                    text.lines().collect()
+                } else {
+                    vec![text.trim_end_matches('\n')]
+                };
+                command.flags.extend(values.into_iter().map(|it| (flag.clone(), it.into())));
+                continue;
+            }
+            ("b", _) if !value.contains('=') => {
+                let text = env.read(&value).unwrap_or_default();
+                let jar = command.jar.get_or_insert_with(Jar::default);
+                jar.load(&text, host.unwrap_or_default(), env.now.as_secs());
+            }
+            ("c", _) => _ = command.jar.get_or_insert_with(Jar::default),
+            _ => {}
+        }
+        command.flags.push((flag, value));
+    }
+    Ok(())
+}
+
+/// Reads a file, or stdin for `-`. `bytes` counts all that have been read.
+fn read_file(name: &str, env: ClientEnv<'_>, bytes: &mut usize) -> Result<Str, ProgramState> {
+    let text = match name {
+        "-" => env.stdin.ok_or(ProgramState::NeedsStdin)?.into(),
+        _ => env.read(name).ok_or_else(|| failed(format!("curl: Failed to open {name}\n"), 26))?,
+    };
+    *bytes += text.len();
+    if *bytes > BYTES_MAX {
+        Err(failed(format!("curl: {}\n", Exceeded::Bytes), 2))
+    } else {
+        Ok(text)
+    }
+}
+
 /// Joins the values of `--data` and its variants, reading those that name a file.
 fn read_data(command: &Command, env: Option<ClientEnv<'_>>) -> Result<String, ProgramState> {
     let (mut parts, mut len) = (Vec::new(), 0);
     for (flag, value) in command.flags(DATA_FLAGS) {
+        if flag == "data-urlencode" {
+            let at = value.find('=').or_else(|| value.find('@'));
+            let (name, content) = at.map_or(("", value), |at| (&value[..at], &value[at + 1..]));
+            let content = match env.filter(|_| at.is_some() && !value.contains('=')) {
+                Some(env) => read_file(content, env, &mut len)?,
+                None => content.into(),
+            };
+            let content = percent_encoded(&content).replace("%20", "+");
+            parts.push(if name.is_empty() { content } else { format!("{name}={content}") });
+            continue;
+        }
         let (Some(name), Some(env)) = (value.strip_prefix('@').filter(|_| flag != "data-raw"), env)
         else {
             parts.push(value.to_owned());
             continue;
         };
-        let text = match name {
-            "-" => env.stdin.ok_or(ProgramState::NeedsStdin)?.into(),
-            _ => env
-                .read(name)
-                .ok_or_else(|| failed(format!("curl: Failed to open {name}\n"), 26))?,
-        };
-        len += text.len();
-        if len > BYTES_MAX {
-            return Err(failed(format!("curl: {}\n", Exceeded::Bytes), 2));
-        }
+        let text = read_file(name, env, &mut len)?;
         let keeps_newlines = matches!(flag, "data-binary" | "json");
         parts.push(if keeps_newlines { text.to_string() } else { text.replace(['\r', '\n'], "") });
     }
@@ -176,19 +252,24 @@ pub fn report(
         Err(failure) => Err(failure.clone()),
     };
     let response = received.ok();
-    let code = match outcome {
+    let (code, message) = match outcome {
         Ok(Some(next)) => return Next::Request(NetRequest::Http(next.into())),
-        Ok(None) => 0,
+        Ok(None) => (0, String::new()),
         Err((code, message)) => {
             report.trace(&format!("* {message}\n* Closing connection 0\n"));
-            report.error(error_text(command, &(code, message)));
-            code
+            report.error(error_text(command, &(code, message.clone())));
+            (code, message)
         }
     };
     if let Some(delay) = report.retry_delay(code, response.map_or(0, |(_, it)| it.code)) {
         return fetch.retry(now, delay);
     }
-    report.write_out(response, code);
+    write_out(fetch, (response, code, &message), now, report.output);
+    if let Some((name, jar)) = command.value("c").zip(fetch.jar.as_ref())
+        && report.write(name, &jar.to_file(), files).is_err()
+    {
+        report.trace(&format!("* WARNING: failed to save cookies in {name}\n"));
+    }
     Next::Exit(code)
 }
 
@@ -283,15 +364,18 @@ impl Report<'_> {
         if has_body {
             text += &response.body;
         }
-        let name = match command.flags("o|output|O|remote-name").get(fetch.url_index) {
+        // Every URL of a single pattern has the same output flag.
+        let index = if command.is_one_pattern { 0 } else { fetch.url_index };
+        let name = match command.flags("o|output|O|remote-name").get(index) {
             Some(("o" | "output", name)) => name,
             Some(_) => {
                 fetch.remote_name().ok_or((23, "Remote file name has no length".to_owned()))?
             }
             None => "-",
         };
+        let dir = command.value("output-dir").filter(|_| name != "-");
         if has_body || !text.is_empty() {
-            self.write(name, &text, files)?;
+            self.write(&dir.map_or(name.to_owned(), |dir| format!("{dir}/{name}")), &text, files)?;
         }
         let limit = command.number("max-redirs").unwrap_or(REDIRECTS_MAX).min(REDIRECTS_MAX);
         match redirect {
@@ -332,7 +416,11 @@ impl Report<'_> {
     fn retry_delay(&mut self, code: i32, status: u16) -> Option<Duration> {
         let (command, retries) = (self.command, self.fetch.retries);
         let left = command.number("retry")?.checked_sub(retries).filter(|left| *left > 0)?;
+        let limit = command.number("retry-max-time").filter(|seconds| *seconds > 0);
+        let is_late =
+            |seconds: u32| self.now >= self.fetch.first_tried + Duration::from_secs(seconds.into());
         let problem = match code {
+            _ if limit.is_some_and(is_late) => return None,
             6 | 28 => ": timeout",
             7 if command.has("retry-connrefused") => ": connection refused",
             0 | 22 if matches!(status, 408 | 429 | 500 | 502..=504) => ": HTTP error",
@@ -347,60 +435,5 @@ impl Report<'_> {
             ));
         }
         Some(Duration::from_secs(seconds.into()))
-    }
-
-    /// Prints the `--write-out` format.
-    fn write_out(&mut self, received: Option<(Ipv4Addr, &HttpResponse)>, code: i32) {
-        let Some(format) = self.command.value("w|write-out") else { return };
-        let format = format.replace("\\n", "\n").replace("\\t", "\t").replace("\\r", "\r");
-        let mut parts = format.split("%{");
-        let mut text = parts.next().unwrap_or_default().to_owned();
-        for part in parts {
-            let (name, rest) = part.split_once('}').unwrap_or((part, ""));
-            match self.variable(name, received, code) {
-                _ if text.len() > BYTES_MAX => {
-                    return self.error(format!("curl: {}\n", Exceeded::Bytes));
-                }
-                Some(value) => text += &value,
-                None => {
-                    self.error(format!("curl: --write-out variable '{name}' is not simulated\n"))
-                }
-            }
-            text += rest;
-        }
-        self.output.push((Stream::Out, text));
-    }
-
-    /// Returns the value of a `--write-out` variable.
-    fn variable(
-        &self,
-        name: &str,
-        received: Option<(Ipv4Addr, &HttpResponse)>,
-        code: i32,
-    ) -> Option<String> {
-        let (fetch, response) = (self.fetch, received.map(|(_, response)| response));
-        let micros = self.now.since(fetch.started).as_micros();
-        Some(match name {
-            "http_code" | "response_code" => format!("{:03}", response.map_or(0, |it| it.code)),
-            "content_type" => response.map_or("", |it| it.media_type).to_owned(),
-            "exitcode" => code.to_string(),
-            "method" => fetch.request.method.to_string(),
-            "num_redirects" => fetch.redirects.to_string(),
-            "redirect_url" => {
-                let next = response.and_then(|it| fetch.redirected(it));
-                next.map(|next| next.url()).unwrap_or_default()
-            }
-            "remote_ip" => received.map(|(ip, _)| ip.to_string()).unwrap_or_default(),
-            "remote_port" => fetch.port.to_string(),
-            "size_download" => {
-                let response = response.filter(|_| fetch.request.method != "HEAD");
-                response.map_or(0, |it| it.body.len()).to_string()
-            }
-            "time_total" | "time_starttransfer" => {
-                format!("{}.{:06}", micros / 1_000_000, micros % 1_000_000)
-            }
-            "url" | "url_effective" => fetch.url(),
-            _ => return None,
-        })
     }
 }

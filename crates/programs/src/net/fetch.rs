@@ -4,9 +4,13 @@
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-use super::{ClientEnv, LocalPort, NetRequest, NetResult, Next, ProgramOutput, curl, failed, wget};
+use super::cookies::Jar;
+use super::{
+    ClientEnv, LocalPort, NetRequest, NetResult, Next, ProgramOutput, curl, failed, parse_flags,
+    wget,
+};
 use crate::files::{FileKind, Files, FsError, absolute_path};
-use crate::getopt::{Args, Names, Style, Syntax};
+use crate::getopt::Names;
 use crate::{Flavour, ProgramState, Stream};
 use orrery_api::{HttpRequest, HttpResponse, Str, base64};
 use orrery_sim::{Duration, Time};
@@ -36,9 +40,11 @@ pub struct TlsFiles {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(super) struct Command {
     pub client: Client,
-    flags: Vec<(Str, Str)>,
+    pub flags: Vec<(Str, Str)>,
     pub urls: Vec<Str>,
-    cwd: Str,
+    /// Whether all URLs come from one pattern, such as `web/[1-3]`.
+    pub is_one_pattern: bool,
+    pub cwd: Str,
     pub method: Str,
     /// The query that `curl -G` appends to each URL.
     pub query: Str,
@@ -48,6 +54,8 @@ pub(super) struct Command {
     pub timeout: Option<Duration>,
     pub is_insecure: bool,
     pub tls_files: TlsFiles,
+    /// The cookies at the start; `None` if curl's cookie engine is off.
+    pub jar: Option<Jar>,
 }
 
 /// An HTTP request, with the state of the program that makes it.
@@ -68,6 +76,9 @@ pub struct Fetch {
     pub(super) url_index: usize,
     pub(super) redirects: u32,
     pub(super) retries: u32,
+    /// The start of the first try.
+    pub(super) first_tried: Time,
+    pub(super) jar: Option<Jar>,
     /// The start of the transfer, which includes its redirects.
     pub(super) started: Time,
     /// The request that this one relays, whose program receives the result.
@@ -145,19 +156,12 @@ impl Fetch {
         args: &[&str],
         env: Option<ClientEnv<'_>>,
     ) -> Result<Self, ProgramState> {
-        let (client, [valued, switches]) = match env.map(|env| env.flavour) {
-            _ if program == "curl" => (Client::Curl, curl::FLAGS),
-            Some(Flavour::Gnu) => (Client::GnuWget, wget::FLAGS),
-            _ => (Client::BusyboxWget, wget::FLAGS),
+        let (client, table) = match env.map(|env| env.flavour) {
+            _ if program == "curl" => (Client::Curl, "curl"),
+            Some(Flavour::Gnu) => (Client::GnuWget, "wget"),
+            _ => (Client::BusyboxWget, "busybox wget"),
         };
-        let syntax = Syntax::new(Style::Gnu, valued);
-        let attached = if client == Client::Curl { "" } else { "n" };
-        let args = Args::parse(args, Syntax { attached, ..syntax });
-        let is_known = |name| Names::matches(valued, name) || Names::matches(switches, name);
-        if let Some((name, _)) = args.flags.iter().find(|(name, _)| !is_known(name)) {
-            let dashes = if name.chars().count() == 1 { "-" } else { "--" };
-            return Err(failed(format!("{program}: option {dashes}{name} is not simulated\n"), 2));
-        }
+        let args = parse_flags(program, table, args)?;
         let mut command = Command {
             client,
             flags: args.flags.iter().map(|(name, it)| ((*name).into(), (*it).into())).collect(),
@@ -170,7 +174,8 @@ impl Fetch {
             _ => wget::configure(&mut command, env)?,
         }
         let now = env.map_or(Time::default(), |env| env.now);
-        Self::of_url(&command.into(), 0, now).map_err(|(text, code)| failed(text, code))
+        let jar = command.jar.take();
+        Self::of_url(&command.into(), 0, jar, now).map_err(|(text, code)| failed(text, code))
     }
 
     /// Builds the request that a proxy forwards to a backend.
@@ -180,7 +185,12 @@ impl Fetch {
 
     /// Builds the request for one of the command's URLs. An error holds the program's message and
     /// exit code.
-    fn of_url(command: &Arc<Command>, url_index: usize, now: Time) -> Result<Self, (String, i32)> {
+    fn of_url(
+        command: &Arc<Command>,
+        url_index: usize,
+        jar: Option<Jar>,
+        now: Time,
+    ) -> Result<Self, (String, i32)> {
         let Command { method, body, query, timeout, is_insecure, .. } = &**command;
         let mut fetch = Self {
             timeout: *timeout,
@@ -193,6 +203,8 @@ impl Fetch {
             command: command.clone(),
             url_index,
             started: now,
+            first_tried: now,
+            jar,
             ..Self::default()
         };
         let url = command.urls.get(url_index);
@@ -239,7 +251,24 @@ impl Fetch {
             headers.retain(|(name, _)| !name.starts_with("content-"));
         }
         self.request.headers = headers;
+        self.add_cookies();
         (!host.is_empty()).then_some(())
+    }
+
+    /// Returns the host and the path that cookies belong to. curl takes the host from its header.
+    fn cookie_origin(&self) -> (&str, &str) {
+        (self.request.header("host").split(':').next().unwrap_or_default(), &self.target)
+    }
+
+    /// Adds the jar's cookies to the request, before those of the command line.
+    fn add_cookies(&mut self) {
+        let Some(jar) = &self.jar else { return };
+        let mut pairs = jar.pairs(self.cookie_origin(), self.tls.0);
+        let headers = &mut self.request.headers;
+        pairs.extend(headers.extract_if(.., |(name, _)| name == "cookie").map(|(_, value)| value));
+        if !pairs.is_empty() {
+            headers.push((Str::new_static("cookie"), pairs.join("; ").into()));
+        }
     }
 
     fn default_port(&self) -> u16 {
@@ -285,7 +314,7 @@ impl Fetch {
             let is_match = host == "*" || host.eq_ignore_ascii_case(&self.host);
             (is_match && port.parse() == Ok(self.port)).then_some(ip)
         });
-        found.unwrap_or(&self.host)
+        found.and_then(|ips| ips.split(',').next()).unwrap_or(&self.host)
     }
 
     /// Returns the request that kubectl makes of the apiserver when it receives this one.
@@ -318,6 +347,20 @@ impl Fetch {
             };
             return original.advance(&result, now, files);
         }
+        let mut jar = self.jar.clone();
+        if let (Some(jar), NetResult::Response(_, response)) = (&mut jar, result) {
+            jar.receive(response, self.cookie_origin(), now.as_secs());
+            return Self { jar: Some(jar.clone()), ..self.clone() }.report(result, now, files);
+        }
+        self.report(result, now, files)
+    }
+
+    fn report(
+        &self,
+        result: &NetResult,
+        now: Time,
+        files: &mut dyn Files,
+    ) -> (ProgramOutput, Next) {
         let mut output = Vec::new();
         let mut next = match self.command.client {
             Client::Curl => curl::report(self, result, now, files, &mut output),
@@ -325,8 +368,9 @@ impl Fetch {
         };
         if matches!(next, Next::Exit(_)) && self.url_index + 1 < self.command.urls.len() {
             // curl's exit code is that of its last transfer, and wget's that of a failed one.
-            let goes_on = self.command.client == Client::Curl || next == Next::Exit(0);
-            match Self::of_url(&self.command, self.url_index + 1, now) {
+            let goes_on = self.command.client == Client::Curl && !self.command.has("fail-early")
+                || next == Next::Exit(0);
+            match Self::of_url(&self.command, self.url_index + 1, self.jar.clone(), now) {
                 _ if !goes_on => {}
                 Ok(fetch) => next = Next::Request(NetRequest::Http(fetch.into())),
                 Err((text, code)) => {
@@ -353,8 +397,12 @@ impl Fetch {
 
     /// Starts the transfer again, `delay` after `now`.
     pub(super) fn retry(&self, now: Time, delay: Duration) -> Next {
-        let first = Self::of_url(&self.command, self.url_index, now + delay);
-        let fetch = Self { retries: self.retries + 1, ..first.unwrap_or_else(|_| self.clone()) };
+        let first = Self::of_url(&self.command, self.url_index, self.jar.clone(), now + delay);
+        let fetch = Self {
+            retries: self.retries + 1,
+            first_tried: self.first_tried,
+            ..first.unwrap_or_else(|_| self.clone())
+        };
         let request = NetRequest::Http(fetch.into());
         Next::Request(NetRequest::Pause(delay, Arc::new((Vec::new(), request))))
     }

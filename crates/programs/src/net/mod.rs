@@ -4,6 +4,7 @@
 //! The world resolves names and routes connections; a program only waits for each result, and then
 //! exits or makes its next request.
 
+mod cookies;
 mod curl;
 mod exchange;
 mod fetch;
@@ -14,6 +15,7 @@ mod reach;
 mod tests;
 mod url;
 mod wget;
+mod write_out;
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -26,9 +28,11 @@ pub use reach::Reach;
 pub use url::percent_encoded;
 
 use super::files::{FileKind, Files, absolute_path};
+use super::getopt::{Args, Flags, Style};
 use super::shell::Shell;
 use super::{Flavour, ProgramState, Stream, World};
 use orrery_api::{HttpResponse, Str};
+use orrery_sim::support::Table;
 use orrery_sim::{Duration, Time};
 
 /// The network operation that a program requests.
@@ -134,6 +138,13 @@ fn failed(text: String, code: i32) -> ProgramState {
     ProgramState::Exited { output: vec![(Stream::Err, text)], code }
 }
 
+/// Parses the arguments of `program` against the support table `table`.
+fn parse_flags<'a>(program: &str, table: &str, args: &[&'a str]) -> Result<Args<'a>, ProgramState> {
+    let tables = [Table::of(include_str!("net.support"), table)];
+    let parsed = Flags::new(program, &tables, Style::Gnu).parse(args);
+    parsed.map_err(|error| failed(error.message + "\n", error.code))
+}
+
 impl NetRequest {
     /// Returns the first request of a command, or `None` if it is not a network client. `Err` holds
     /// the state of a program that exits at once or needs its stdin.
@@ -150,7 +161,8 @@ impl NetRequest {
                     reach.data = env.stdin.unwrap_or_default().into();
                     Ok(Self::Reach(reach.into()))
                 }
-                Err(reason) => Err(failed(format!("{name}: {reason}\n"), 1)),
+                Err(reason) => parse_flags(name, name, &args)
+                    .and(Err(failed(format!("{name}: {reason}\n"), 1))),
             },
             "nslookup" | "dig" | "host" | "getent" => Ok(Self::Dns(argv.into())),
             "kubectl" => KubectlCommand::new(&args, env).map(|it| Self::Kubectl(Some(it.into()))),

@@ -4,9 +4,8 @@
 
 use std::net::Ipv4Addr;
 
-use super::{NetResult, ProgramOutput};
+use super::{NetResult, ProgramOutput, parse_flags};
 use crate::Stream;
-use crate::getopt::{Args, Style, Syntax};
 use orrery_api::Str;
 use orrery_sim::Duration;
 
@@ -35,7 +34,7 @@ const PINGS_MAX: u32 = 100_000;
 impl Reach {
     /// Parses the arguments, or returns an error message.
     pub fn parse(program: &str, args: &[&str]) -> Result<Self, &'static str> {
-        let args = Args::parse(args, Syntax::new(Style::Gnu, "c|w|W|i|s|p"));
+        let args = parse_flags(program, program, args).map_err(|_| "invalid option")?;
         let number = |names: &str| args.value(names).map(|text| text.parse::<u32>().unwrap_or(0));
         let mut reach = Self {
             program: program.into(),
@@ -58,6 +57,9 @@ impl Reach {
         }
         let port =
             args.operands.get(1).copied().unwrap_or(if program == "telnet" { "23" } else { "" });
+        if args.operands.len() > 2 || port.contains('-') {
+            return Err("more than one port is not simulated");
+        }
         reach.port = Some(port.parse().map_err(|_| "bad port")?);
         Ok(reach)
     }

@@ -28,7 +28,7 @@ fn urls_are_parsed() {
     check("curl -H Host:shop.org 192.168.1.240", "192.168.1.240", "shop.org");
     check("curl --resolve shop.org:80:1.2.3.4 http://shop.org/a", "1.2.3.4", "shop.org");
     check("curl --resolve shop.org:443:1.2.3.4 http://shop.org", "shop.org", "shop.org");
-    check("curl --resolve nonsense http://shop.org", "shop.org", "shop.org");
+    assert!(Fetch::parse("curl", &["--resolve", "nonsense", "shop.org"]).is_err());
 }
 
 #[test]

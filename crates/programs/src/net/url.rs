@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use orrery_api::Str;
 
-/// Maximum number of URLs that one pattern expands to.
+/// Maximum number of URLs of one command.
 const URLS_MAX: usize = 10_000;
 
 /// Escapes every byte that is not unreserved in a URL.
@@ -27,8 +27,16 @@ fn range(text: &str) -> Option<Vec<String>> {
     Some(all.collect()).filter(|all: &Vec<_>| !all.is_empty())
 }
 
-/// Expands each `{a,b}` and `[1-3]` of a URL. An error is curl's message.
-pub fn expand(url: &str) -> Result<Vec<Str>, String> {
+/// Expands each `{a,b}` and `[1-3]` of the URLs. An error is curl's message.
+pub fn expand(urls: &[Str]) -> Result<Vec<Str>, String> {
+    let mut all = Vec::new();
+    for url in urls {
+        all.extend(expand_one(url, URLS_MAX - all.len())?);
+    }
+    Ok(all)
+}
+
+fn expand_one(url: &str, limit: usize) -> Result<Vec<Str>, String> {
     let (mut all, mut rest) = (vec![String::new()], url);
     while !rest.is_empty() {
         let (choices, after) = match rest.find(['[', '{']).unwrap_or(rest.len()) {
@@ -45,7 +53,7 @@ pub fn expand(url: &str) -> Result<Vec<Str>, String> {
             at => (vec![rest[..at].to_owned()], &rest[at..]),
         };
         let count = all.len() * choices.len();
-        if count > URLS_MAX || count.saturating_mul(url.len()) > crate::BYTES_MAX {
+        if count > limit || count.saturating_mul(url.len()) > crate::BYTES_MAX {
             return Err(format!("simulation limit exceeded: more than {URLS_MAX} URLs"));
         }
         match &choices[..] {

@@ -1,39 +1,34 @@
 //! `wget`: its flags and its output.
 //!
-//! Models BusyBox 1.37 and GNU Wget 1.21, without their progress bars. Departure: GNU Wget does not
-//! retry after a timeout.
+//! Models BusyBox 1.37 and GNU Wget 1.21. Departure: GNU Wget does not retry after a timeout.
 
 use std::net::Ipv4Addr;
 
-use super::fetch::{Client, Command, Fetch, basic_authorization};
+use super::fetch::{Client, Command, Fetch, REDIRECTS_MAX, basic_authorization};
 use super::headers::{joined, reason_phrase, response_lines};
 use super::{CertificateError, ClientEnv, NetRequest, NetResult, Next, ProgramOutput, failed};
-use crate::files::Files;
+use crate::files::{Files, absolute_path};
 use crate::{ProgramState, Stream};
 use orrery_api::{HttpResponse, Str, Timestamp};
 use orrery_sim::{Duration, Time};
 
-/// The flags with a value and those without. The last line of each has no effect here.
-pub const FLAGS: [&str; 2] = [
-    "O|output-document|P|directory-prefix|T|timeout|connect-timeout|U|user-agent|header|post-data|\
-     post-file|method|body-data|user|password|ca-certificate|certificate|t|tries|waitretry|\
-     Y|proxy|private-key|read-timeout|dns-timeout|progress",
-    "q|quiet|S|server-response|spider|n|no-verbose|no-check-certificate|retry-connrefused|\
-     c|continue|4|inet4-only|v|verbose|no-cache|no-proxy|show-progress",
-];
 /// The number of redirects that BusyBox and GNU Wget follow.
 const REDIRECTS: (u32, u32) = (16, 20);
 
 /// Derives the request from the flags, and reads the files that they name.
 pub fn configure(command: &mut Command, env: Option<ClientEnv<'_>>) -> Result<(), ProgramState> {
     let is_gnu = command.client == Client::GnuWget;
+    if let Some((_, rest)) = command.flags("n").iter().find(|it| is_gnu && !"vcdHp".contains(it.1))
+    {
+        return Err(failed(format!("wget: illegal option -- `-n{rest}'\n"), 2));
+    }
     let read = |flag| {
         let Some((name, env)) = command.value(flag).zip(env) else { return Ok(None) };
         let missing =
             || failed(format!("wget: can't open '{name}': No such file or directory\n"), 1);
         env.read(name).map(Some).ok_or_else(missing)
     };
-    let data = read("post-file")?.or(command.value("post-data|body-data").map(Str::from));
+    let data = read("post-file|body-file")?.or(command.value("post-data|body-data").map(Str::from));
     let (authorities, certificate) = (read("ca-certificate")?, read("certificate")?);
     (command.tls_files.authorities, command.tls_files.certificate) = (authorities, certificate);
     let method = match () {
@@ -44,9 +39,10 @@ pub fn configure(command: &mut Command, env: Option<ClientEnv<'_>>) -> Result<()
     command.method = command.value("method").unwrap_or(method).into();
     let agent = if is_gnu { "Wget/1.21.3" } else { "Wget" };
     let agent = command.value("U|user-agent").unwrap_or(agent).to_owned();
-    let password = command.value("password").unwrap_or_default();
-    let login =
-        command.value("user").map(|user| basic_authorization(&format!("{user}:{password}")));
+    let password = command.value("password|http-password").unwrap_or_default();
+    let login = command
+        .value("user|http-user")
+        .map(|user| basic_authorization(&format!("{user}:{password}")));
     let defaults = [
         ("authorization", login.as_deref().unwrap_or_default()),
         ("user-agent", &agent),
@@ -101,7 +97,7 @@ impl Report<'_> {
 
     /// Returns whether GNU Wget was given `-nv`.
     fn is_brief(&self) -> bool {
-        self.command.value("n") == Some("v") || self.command.has("no-verbose")
+        self.command.flags("n").contains(&("n", "v")) || self.command.has("no-verbose")
     }
 
     /// Prints `text` unless `--quiet` or `-nv` is given.
@@ -127,6 +123,11 @@ impl Report<'_> {
             (None, Some(dir)) => Some(format!("{}/{name}", dir.trim_end_matches('/'))),
             (None, None) => Some(name.to_owned()),
         }
+    }
+
+    /// Returns whether a download would replace a file, although neither `-O` nor `-c` allows it.
+    fn would_clobber(&self, name: &str, files: &dyn Files) -> bool {
+        !self.command.has("O|c") && files.stat(&absolute_path(&self.command.cwd, name)).is_ok()
     }
 
     /// Prints a result as BusyBox does. `Err` holds its error message.
@@ -159,15 +160,19 @@ impl Report<'_> {
         }
         match self.file_name() {
             _ if self.command.has("spider") => self.log("remote file exists\n".to_owned()),
+            Some(name) if self.would_clobber(&name, files) => {
+                return Err(format!("can't open '{name}': File exists"));
+            }
             Some(name) => {
                 let saved = self.command.save(&name, &response.body, files);
                 saved.map_err(|error| format!("can't open '{name}': {}", error.message()))?;
-                self.log(format!("saving to '{name}'\n'{name}' saved\n"));
+                let bar = busybox_progress(&name, response.body.len());
+                self.log(format!("saving to '{name}'\n{bar}'{name}' saved\n"));
             }
             None => {
                 self.log("writing to stdout\n".to_owned());
                 self.output.push((Stream::Out, response.body.to_string()));
-                self.log("written to stdout\n".to_owned());
+                self.log(busybox_progress("-", response.body.len()) + "written to stdout\n");
             }
         }
         Ok(Next::Exit(0))
@@ -176,6 +181,11 @@ impl Report<'_> {
     /// Prints a result as GNU Wget does.
     fn gnu(&mut self, result: &NetResult, files: &mut dyn Files) -> Next {
         let (fetch, host) = (self.fetch, &self.fetch.host);
+        let keeps = self.command.flags("n").contains(&("n", "c")) || self.command.has("no-clobber");
+        if let Some(name) = self.file_name().filter(|it| keeps && self.would_clobber(it, files)) {
+            self.detail(format!("File '{name}' already there; not retrieving.\n\n"));
+            return Next::Exit(0);
+        }
         if self.command.has("spider") {
             self.detail("Spider mode enabled. Check if remote file exists.\n".to_owned());
         }
@@ -246,10 +256,12 @@ impl Report<'_> {
         self.print_headers(&response_lines(response, self.now, (false, true)));
         if let Some(next) = self.fetch.redirected(response) {
             self.detail(format!("Location: {location} [following]\n"));
-            if self.fetch.redirects < REDIRECTS.1 {
+            let limit =
+                self.command.number("max-redirect").unwrap_or(REDIRECTS.1).min(REDIRECTS_MAX);
+            if self.fetch.redirects < limit {
                 return Next::Request(NetRequest::Http(next.into()));
             }
-            self.log(format!("{} redirections exceeded.\n", REDIRECTS.1));
+            self.log(format!("{limit} redirections exceeded.\n"));
             return Next::Exit(8);
         }
         let (is_spider, len) = (self.command.has("spider"), body.len());
@@ -261,8 +273,14 @@ impl Report<'_> {
             self.detail("\n".to_owned());
             return Next::Exit(if *code == 401 { 6 } else { 8 });
         }
-        self.detail(format!("Length: {len} [{}]\n", media_type.split(';').next().unwrap_or("")));
-        let name = self.file_name();
+        let media_type = media_type.split(';').next().unwrap_or("");
+        self.detail(format!("Length: {len}{} [{media_type}]\n", gnu_size(len)));
+        let name = self.file_name().and_then(|name| {
+            let mut names =
+                std::iter::once(name.clone()).chain((1..).map(|it: u32| format!("{name}.{it}")));
+            names.find(|name| !self.would_clobber(name, files))
+        });
+        let done = format!("\n{}\n{time} (100 MB/s)", gnu_progress(len));
         let brief = format!(
             "{time} URL:{url} [{len}/{len}] -> \"{}\" [1]\n",
             name.as_deref().unwrap_or("-")
@@ -276,17 +294,47 @@ impl Report<'_> {
                     self.log(format!("{name}: {}\n", error.message()));
                     return Next::Exit(3);
                 }
-                (brief, format!("Saving to: '{name}'\n\n{time} - '{name}' saved [{len}/{len}]\n\n"))
+                (brief, format!("Saving to: '{name}'\n{done} - '{name}' saved [{len}/{len}]\n\n"))
             }
             None => {
                 self.detail("Saving to: 'STDOUT'\n".to_owned());
                 self.output.push((Stream::Out, body.to_string()));
-                (brief, format!("\n{time} - written to stdout [{len}/{len}]\n\n"))
+                (brief, format!("{done} - written to stdout [{len}/{len}]\n\n"))
             }
         };
         self.log(if self.is_brief() { brief } else { detailed });
         Next::Exit(0)
     }
+}
+
+/// Returns BusyBox's progress bar at the end of a download.
+fn busybox_progress(name: &str, len: usize) -> String {
+    let name = name.rsplit('/').next().unwrap_or_default();
+    let size = if len < 100_000 { len.to_string() } else { format!("{}k", len / 1024) };
+    format!("{name:<20.20} 100% |{}| {size:>5}  0:00:00 ETA\n", "*".repeat(32))
+}
+
+/// Returns GNU Wget's progress lines, which have a dot for each KiB.
+fn gnu_progress(len: usize) -> String {
+    let line = |start: usize| {
+        let dot = |at| if (start + at + 1) * 1024 <= len { '.' } else { ' ' };
+        let groups = (0..5).map(|group| (0..10).map(|at| dot(group * 10 + at)).collect::<String>());
+        let (dots, end) = (groups.collect::<Vec<_>>().join(" "), (start + 50) * 1024);
+        let (percent, rest) =
+            if end > len { (100, '=') } else { (end / 1024 * 100 / (len / 1024), ' ') };
+        format!("{start:>6}K {dots}{percent:>3}%  100M{rest}0s\n")
+    };
+    (0..=len / 1024).step_by(50).map(line).collect()
+}
+
+/// Returns the rounded size that GNU Wget prints after a length of at least 1 KiB.
+fn gnu_size(len: usize) -> String {
+    let (size, unit) = match len {
+        ..1024 => return String::new(),
+        1024..0x10_0000 => (len as f64 / 1024.0, 'K'),
+        _ => (len as f64 / 1_048_576.0, 'M'),
+    };
+    format!(" ({size:.0$}{unit})", usize::from(size < 10.0))
 }
 
 /// Formats a time as `2026-11-21 23:48:43`.

@@ -62,7 +62,7 @@ def max: sort[-1];
 def reverse: if type == "string" then explode | [.[length - 1 - range(length)]] | implode
   else [.[length - 1 - range(length)]] end;
 def flatten($depth): if $depth < 0 then error("flatten depth must not be negative") else . end
-  | [[.[]] | [., -1] | recurse(select(.[1] < $depth) | [(.[0] | arrays[]), .[1] + 1])
+  | [[.[]] | [., -1] | recurse(select(.[1] < $depth) | (.[0] | arrays[]) as $item | [$item, .[1] + 1])
     | select(.[1] == $depth or (.[0] | type != "array"))[0]];
 def flatten: flatten(infinite);
 def transpose: [range(map(length) | max // 0) as $at | map(.[$at])];

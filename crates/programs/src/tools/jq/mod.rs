@@ -172,6 +172,9 @@ pub fn jq(call: &mut Call<'_>) -> ToolResult {
         let streams = !args.has('s') && !program.reads_inputs && args.operands.is_empty();
         let mut texts;
         (texts, all_read) = call.file_contents(&args.operands, streams)?;
+        for (_, error) in &mut call.output {
+            *error = error.replacen("jq: ", "jq: error: Could not open file ", 1);
+        }
         // Until the end of a stream, its last line and its last value may be incomplete.
         let is_open = streams && call.stdin_to_eof().is_err();
         if let ([(_, text)], true) = (&mut texts[..], is_open) {

@@ -138,7 +138,7 @@ impl<'a> Parser<'a> {
     /// Parses a term, or a definition or binding with the rest of the pipe as its scope.
     fn operand(&mut self) -> ParseResult {
         if self.eat("def") {
-            let function = self.function()?;
+            let function = self.function(true)?;
             self.scope.push((function.name.clone(), function.parameters.len()));
             return Ok(Filter::Define(function.into(), self.pipe()?.into()));
         }
@@ -160,7 +160,7 @@ impl<'a> Parser<'a> {
     }
 
     /// Parses a definition, after `def`. A parameter `$x` is short for `x as $x`.
-    fn function(&mut self) -> ParseResult<Function> {
+    fn function(&mut self, is_recursive: bool) -> ParseResult<Function> {
         let (name, mut given) = (self.name()?, Vec::new());
         if self.eat("(") {
             while given.is_empty() || self.eat(";") {
@@ -173,7 +173,7 @@ impl<'a> Parser<'a> {
         let parameters: Vec<Str> =
             given.iter().map(|it| it.trim_start_matches('$').into()).collect();
         let names = self.scope.len();
-        self.scope.push((name.clone(), given.len()));
+        self.scope.extend(is_recursive.then(|| (name.clone(), given.len())));
         self.scope.extend(given.iter().chain(&parameters).map(|name| (name.clone(), 0)));
         let mut body = self.pipe_until(";")?;
         self.scope.truncate(names);

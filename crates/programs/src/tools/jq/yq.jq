@@ -1,4 +1,4 @@
-# The operators of yq that jq lacks or defines differently, written in jq.
+# The operators of yq that jq lacks or defines differently, written in jq with jq's functions.
 def tag: {string: "!!str", boolean: "!!bool", null: "!!null", array: "!!seq", object: "!!map"}[type]
   // if . == floor then "!!int" else "!!float" end;
 def type: {string: "!!str", boolean: "!!bool", null: "!!null", array: "!!seq", object: "!!map"}[type]

@@ -57,7 +57,7 @@ impl Parser<'_> {
         }
         let outer = (self.rest, self.dialect, std::mem::take(&mut self.scope));
         (self.rest, self.dialect) = (source, Dialect::Jq);
-        let function = self.function();
+        let function = self.function(false);
         (self.rest, self.dialect, self.scope) = outer;
         self.library.push((source, function?));
         Ok(self.library.len() - 1)
