@@ -1,6 +1,6 @@
 //! The Corefile parser: CoreDNS server blocks and their plugins.
 //!
-//! Models coredns/caddy caddyfile (lexer, parser, `import` and snippets). `setup` checks each plugin.
+//! Models coredns/caddy caddyfile (lexer, parser, `import` and snippets).
 
 use orrery_api::Str;
 
@@ -8,7 +8,7 @@ use super::message::{fqdn, is_within};
 use super::setup;
 
 /// Returns the path and the text of each file that a path or glob names.
-pub type ReadFn<'a> = &'a dyn Fn(&str) -> Vec<(Str, Str)>;
+pub type ReadFn<'a> = &'a mut dyn FnMut(&str) -> Vec<(Str, Str)>;
 
 /// Maximum number of tokens in a Corefile with its imports.
 const TOKENS_MAX: usize = 100_000;
@@ -127,11 +127,11 @@ impl Corefile {
     /// Parses a Corefile in a pod that has the nodes' `/etc/resolv.conf` and no other files. The
     /// error is the message that CoreDNS prints before it exits.
     pub fn parse(text: &str) -> Result<Self, String> {
-        let read = |path: &str| match path {
+        let mut read = |path: &str| match path {
             "/etc/resolv.conf" => vec![(path.into(), "nameserver 192.168.1.1".into())],
             _ => Vec::new(),
         };
-        Self::load("/etc/coredns/Corefile", text, 53, &read)
+        Self::load("/etc/coredns/Corefile", text, 53, &mut read)
     }
 
     /// Parses the Corefile at `path`. `port` is that of the blocks that name none.

@@ -14,6 +14,7 @@ use orrery_dns::{Corefile, SUPPORT, Server};
 use orrery_programs::files::{FileKind, Files, absolute_path};
 use orrery_programs::getopt::{Flags, Style};
 use orrery_programs::{ExitStatus, ProgramState, Stream, glob};
+use orrery_sim::budget::BYTES_MAX;
 use orrery_sim::support::Table;
 use orrery_sim::{Duration, Time};
 
@@ -29,7 +30,7 @@ pub struct CoreDns {
     path: Str,
     /// The port of the server blocks that name none.
     default_port: u16,
-    /// The Corefile and the other files of its directories, as last read.
+    /// The Corefile and the files that it names, as last read.
     text: String,
     /// The pod's files version at which the files still matched `text`.
     seen_version: u64,
@@ -55,22 +56,20 @@ fn read_files(view: &View<'_>, pattern: &str) -> Vec<(Str, Str, Time)> {
 
 /// Loads a Corefile. Returns the result, the text of all files read, and their last change.
 fn load(view: &View<'_>, path: &str, port: u16) -> (Result<Server, String>, String, Time) {
-    let seen = std::cell::RefCell::new((String::new(), Time::default()));
-    let read = |pattern: &str| {
-        let (all, changed) = &mut *seen.borrow_mut();
+    let (mut all, mut changed) = (String::new(), Time::default());
+    let mut read = |pattern: &str| {
         let files = read_files(view, pattern).into_iter().map(|(path, text, modified)| {
-            all.push_str(&text);
-            *changed = modified.max(*changed);
+            all.push_str(if all.len() < BYTES_MAX { &text } else { "" });
+            changed = modified.max(changed);
             (path, with_variables(view, &text))
         });
         files.collect::<Vec<_>>()
     };
     let corefile = match read(path).pop() {
-        Some((_, text)) => Corefile::load(path, &text, port, &read),
+        Some((_, text)) => Corefile::load(path, &text, port, &mut read),
         None => Err(format!("loading Caddyfile via flag: open {path}: no such file or directory")),
     };
-    let (text, changed) = seen.take();
-    (corefile.map(Server::new), text, changed)
+    (corefile.map(Server::new), all, changed)
 }
 
 /// Replaces each `{$NAME}` with the value of that environment variable.
@@ -78,7 +77,7 @@ fn with_variables(view: &View<'_>, text: &str) -> Str {
     let (env, mut parts) = (&view.container().config.env, text.split("{$"));
     let mut out = parts.next().unwrap_or_default().to_owned();
     for (name, rest) in parts.map(|part| part.split_once('}').unwrap_or((part, ""))) {
-        let value = env.iter().find(|(known, _)| known == name && out.len() < 1 << 20);
+        let value = env.iter().find(|(known, _)| known == name && out.len() < BYTES_MAX);
         out.extend([value.map_or("", |(_, value)| value), rest]);
     }
     out.into()

@@ -65,7 +65,7 @@ fn variable(
     let (received, code, message) = outcome;
     let response = received.map(|(_, response)| response);
     let body = response.filter(|_| fetch.request.method != "HEAD").map_or(0, |it| it.body.len());
-    let total = now.since(fetch.started).as_micros();
+    let total = now.since(fetch.started).as_micros() as u64;
     // The phases before the request is sent take parts of the first millisecond.
     let phase = |quarters: u64| if response.is_some() { total.min(1000) * quarters / 4 } else { 0 };
     let seconds = |micros: u64| format!("{}.{:06}", micros / 1_000_000, micros % 1_000_000);

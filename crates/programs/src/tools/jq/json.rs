@@ -2,9 +2,9 @@
 
 use std::fmt::Write;
 
-use super::value::Json;
+use super::value::{ITEM_BYTES, Json};
 use orrery_api::Str;
-use orrery_sim::budget::check_depth;
+use orrery_sim::budget::{BYTES_MAX, check_depth, check_size};
 
 const UNFINISHED: &str = "Unfinished JSON term";
 
@@ -37,6 +37,8 @@ impl Layout {
 
     fn write(&self, value: &Json, depth: usize, out: &mut String) {
         let (brackets, entries) = match value {
+            // The caller reports the exceeded limit.
+            _ if out.len() > BYTES_MAX => return,
             Json::Bool(value) => return *out += if *value { "true" } else { "false" },
             Json::Number(number) if !number.is_nan() => return *out += &format_number(*number),
             Json::Null | Json::Number(_) => return *out += "null",
@@ -47,7 +49,7 @@ impl Layout {
         };
         let is_pretty = !self.indent.is_empty() && !value.items().is_empty();
         let new_line = |depth, out: &mut String| {
-            if is_pretty {
+            if is_pretty && out.len() <= BYTES_MAX {
                 out.push('\n');
                 *out += &self.indent.repeat(depth);
             }
@@ -121,6 +123,8 @@ pub fn unescape(text: &str) -> Option<(char, &str)> {
 pub struct Reader<'a> {
     text: &'a str,
     pub rest: &'a str,
+    /// The number of values read, at any depth.
+    count: usize,
 }
 
 /// Parses a text that holds exactly one value.
@@ -132,7 +136,7 @@ pub fn parse(text: &str) -> Result<Json, String> {
 
 impl<'a> Reader<'a> {
     pub fn new(text: &'a str) -> Self {
-        Self { text, rest: text.trim_start_matches('\u{feff}') }
+        Self { text, rest: text.trim_start_matches('\u{feff}'), count: 0 }
     }
 
     /// Reads the next value; `None` at the end.
@@ -167,7 +171,10 @@ impl<'a> Reader<'a> {
     }
 
     fn value(&mut self, depth: usize) -> Result<Json, String> {
-        check_depth(depth).map_err(|limit| limit.to_string())?;
+        self.count += 1;
+        check_depth(depth)
+            .and(check_size(self.count * ITEM_BYTES))
+            .map_err(|limit| limit.to_string())?;
         if self.eat('"') {
             return self.string().map(Json::Text);
         }

@@ -3,8 +3,8 @@
 //! Models jq 1.7. Departure: every number is a double, as in jq 1.6.
 //!
 //! The crate jaq is not used because its work cannot be bounded. Its README says that it takes no
-//! measures against exhausting time, memory or the stack, and jaq-core 3.1 has no hook for a budget:
-//! its parser and its filters recurse on the native stack, and `def f: f; f` never returns control.
+//! measures against exhausting time, memory or the stack, and jaq-core 3.1 has no hook for a
+//! budget: its filters recurse on the native stack, and `def f: f; f` never returns control.
 //! jaq-json and jaq-std would also add big integers, hash maps and a second regex engine.
 
 mod filter;

@@ -169,7 +169,8 @@ impl<'a> Parser<'a> {
             self.expect(")")?;
         }
         self.expect(":")?;
-        orrery_sim::budget::check_depth(given.len()).map_err(|limit| limit.to_string())?;
+        // Each parameter may nest the body in a binding.
+        given.iter().try_for_each(|_| self.budget.enter()).map_err(|limit| limit.to_string())?;
         let parameters: Vec<Str> =
             given.iter().map(|it| it.trim_start_matches('$').into()).collect();
         let names = self.scope.len();
@@ -177,6 +178,7 @@ impl<'a> Parser<'a> {
         self.scope.extend(given.iter().chain(&parameters).map(|name| (name.clone(), 0)));
         let mut body = self.pipe_until(";")?;
         self.scope.truncate(names);
+        given.iter().for_each(|_| self.budget.leave());
         for (variable, parameter) in given.iter().zip(&parameters).rev().filter(|(a, b)| a != b) {
             let pattern = vec![(variable.clone(), Filter::Identity)];
             body = Filter::Bind(pattern, [Filter::named(parameter.clone()), body].into());

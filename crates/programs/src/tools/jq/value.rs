@@ -178,9 +178,29 @@ impl Json {
         ["null", "boolean", "number", "string", "array", "object"][self.rank()]
     }
 
+    /// Returns the value or, if it is large, only its start.
+    pub fn abbreviated(&self) -> Self {
+        let start = |text: &str| Str::from(&text[..text.floor_char_boundary(32)]);
+        match self {
+            Self::Text(text) => Self::Text(start(text)),
+            Self::Array(node) | Self::Object(node)
+                if self.size() > 256 && !node.items.is_empty() =>
+            {
+                let mut first = Node::default();
+                first.push(node.keys.first().map(|key| start(key)), node.items[0].abbreviated());
+                if node.keys.is_empty() {
+                    Self::Array(first.into())
+                } else {
+                    Self::Object(first.into())
+                }
+            }
+            _ => self.clone(),
+        }
+    }
+
     /// Returns the type and the start of the value, as error messages show them.
     pub fn describe(&self) -> String {
-        let text = self.to_json();
+        let text = self.abbreviated().to_json();
         match text.len() {
             ..15 => format!("{} ({text})", self.type_name()),
             _ => format!("{} ({}...)", self.type_name(), &text[..text.floor_char_boundary(11)]),

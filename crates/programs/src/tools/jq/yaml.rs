@@ -6,13 +6,14 @@ use super::value::Json;
 use orrery_api::{Step, Value};
 use orrery_manifest::{self as manifest, Span, SpanTree};
 use orrery_sim::SharedSort;
+use orrery_sim::budget::BYTES_MAX;
 
 /// The documents that have been read, as far as they affect the output.
 #[derive(Default)]
 pub struct Yaml {
     /// The source text of each value that fits on one line, by its key and its JSON.
     spellings: BTreeMap<String, String>,
-    /// The number of `#` in the sources that are not part of a key or a string.
+    /// The number of `#` in the sources that are not part of a string.
     comment_marks: isize,
     has_anchors: bool,
     /// Whether quotes and flow style are dropped, as with `-P`.
@@ -144,11 +145,15 @@ impl Yaml {
         if let Json::Text(text) = value {
             let breaks = text.len() - text.trim_end_matches('\n').len();
             *out += ["|-\n", "|\n", "|+\n"][breaks.min(2)];
-            for line in text.split_terminator('\n') {
+            for line in text.split_terminator('\n').take(1 + BYTES_MAX / column.max(1)) {
                 out.extend([if line.is_empty() { "" } else { &margin }, line, "\n"]);
             }
         }
         for (at, item) in value.items().iter().enumerate() {
+            if out.len() > BYTES_MAX {
+                // The caller reports the exceeded limit.
+                return;
+            }
             *out += if at > 0 { &margin } else { "" };
             let name = value.key(at);
             let Some(key) = name.as_str() else {

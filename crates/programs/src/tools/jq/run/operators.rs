@@ -11,8 +11,9 @@ impl Evaluator<'_> {
             let value = self.arithmetic(operator, left, right)?;
             return self.built(value);
         }
-        self.read(if left.size() < right.size() { left } else { right })?;
-        self.step(left.items().len().max(right.items().len()))?;
+        if left.type_name() == right.type_name() {
+            self.read(if left.size() > right.size() { left } else { right })?;
+        }
         let order = left.compare(right);
         let is_equal = match (left, right) {
             (Json::Text(text), Json::Text(pattern)) if self.is_yq() && pattern.contains('*') => {
@@ -35,6 +36,7 @@ impl Evaluator<'_> {
         }))
     }
 
+    // long: one arm for each operator and pair of types.
     fn arithmetic(&mut self, operator: &str, left: &Json, right: &Json) -> Outcome<Json> {
         Ok(match (operator, left, right) {
             ("+", Json::Null, other) | ("+", other, Json::Null) => other.clone(),
@@ -59,6 +61,9 @@ impl Evaluator<'_> {
             ("-", Json::Array(a), Json::Array(b)) => {
                 let steps = self.read(left)?.saturating_mul(b.items.len());
                 self.step(steps)?;
+                if right.depth() > 1 {
+                    self.step(a.items.len().saturating_mul(right.size() / ITEM_BYTES))?;
+                }
                 let is_kept = |item: &&Json| b.items.iter().all(|it| it.compare(item).is_ne());
                 Json::array(a.items.iter().filter(is_kept).cloned().collect())
             }
@@ -90,7 +95,6 @@ impl Evaluator<'_> {
                 Json::array(parts.filter(is_kept).map(Json::from).collect())
             }
             _ => {
-                self.read(left).and(self.read(right))?;
                 let is_zero = left.as_number().and(right.as_number()).is_some();
                 let verb = match operator {
                     "+" => "added",

@@ -24,7 +24,7 @@ fn slice_range(slice: &Json, len: usize) -> Outcome<Range<usize>> {
     Ok(start..bound("end", len)?.clamp(start, len))
 }
 
-/// Returns the position of an index, which may count from the end; `None` if it is before the start.
+/// Returns the position of an index, which may count from the end; `None` before the start.
 fn position(index: f64, len: usize) -> Option<usize> {
     let at = if index < 0.0 { index + len as f64 } else { index };
     (at >= 0.0).then_some(at as usize)
@@ -42,7 +42,8 @@ pub fn items_of(value: &Json) -> Outcome<&[Json]> {
 
 /// Returns the path of an item, which fails for a computed value.
 pub fn path_of(item: &Item) -> Outcome<&[Json]> {
-    let invalid = || format!("Invalid path expression with result {}", item.value.to_json());
+    let invalid =
+        || format!("Invalid path expression with result {}", item.value.abbreviated().to_json());
     Ok(item.path.as_ref().ok_or_else(invalid)?)
 }
 
@@ -90,7 +91,6 @@ impl<'p> Evaluator<'p> {
             check_size((out.len() + count) * ITEM_BYTES)?;
             let Some(keys) = &keys else {
                 if !is_optional && target.value.node().is_none() {
-                    self.read(&target.value)?;
                     items_of(&target.value)?;
                 }
                 let items = target.value.items().iter().enumerate();
