@@ -112,6 +112,7 @@ pub fn start(
     let config = view.container().config.clone();
     let is_main = view.attachment.channel == 0;
     if argv[0] == DEV_TCP {
+        let args = [&["-vz"], &args[..]].concat();
         let reach = Reach::parse("nc", &args).map(|reach| NetRequest::Reach(reach.into()));
         return reach.map_or(ProgramState::NotFound, |request| view.call(id, request));
     }
