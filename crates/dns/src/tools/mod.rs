@@ -45,11 +45,6 @@ impl Call<'_> {
     }
 }
 
-/// Returns the server that a tool's arguments name in place of the resolver's, if any.
-pub fn named_server<'a>(program: &str, args: &[&'a str]) -> Option<&'a str> {
-    Options::parse(program, args).ok()?.server
-}
-
 /// Strips the trailing dot from a name.
 fn strip_dot(name: &str) -> &str {
     name.strip_suffix('.').unwrap_or(name)
