@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use orrery_sim::{Fingerprint, StoredValue};
+use orrery_sim::{Fingerprint, Rng, StoredValue};
 
 use super::{Change, Object, Str};
 
@@ -16,6 +16,19 @@ pub enum Stored {
     Object(Object),
     /// Any other value: apiserver bookkeeping, or data that users write directly.
     Text(Str),
+    /// An object that is encrypted at rest, with the prefix that names the provider and the key.
+    Encrypted(Arc<(Object, Str)>),
+}
+
+impl Stored {
+    /// Returns the object as an apiserver reads it.
+    pub fn object(&self) -> Option<&Object> {
+        match self {
+            Self::Object(object) => Some(object),
+            Self::Encrypted(encrypted) => Some(&encrypted.0),
+            Self::Text(_) => None,
+        }
+    }
 }
 
 impl StoredValue for Stored {
@@ -26,6 +39,7 @@ impl StoredValue for Stored {
         match self {
             Self::Object(object) => object.encoded_len(),
             Self::Text(text) => text.len(),
+            Self::Encrypted(encrypted) => encrypted.0.encoded_len() + encrypted.1.len(),
         }
     }
 
@@ -33,6 +47,7 @@ impl StoredValue for Stored {
         match self {
             Self::Object(object) => object.hash(),
             Self::Text(text) => Fingerprint::of_str(text),
+            Self::Encrypted(encrypted) => encrypted.0.hash() ^ Fingerprint::of_str(&encrypted.1),
         }
     }
 
@@ -40,6 +55,13 @@ impl StoredValue for Stored {
         match self {
             Self::Object(object) => object.to_value().to_json(),
             Self::Text(text) => text.to_string(),
+            // Printable noise stands in for the ciphertext.
+            Self::Encrypted(encrypted) => {
+                let mut rng = Rng::new(self.hash());
+                let noise =
+                    (0..encrypted.0.encoded_len()).map(|_| char::from(b'!' + rng.below(94) as u8));
+                encrypted.1.chars().chain(noise).collect()
+            }
         }
     }
 

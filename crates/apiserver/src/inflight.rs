@@ -43,6 +43,9 @@ pub struct RequestJob {
     attempts: u32,
     /// Whether an earlier write attempt failed on a conflict.
     conflicted: bool,
+    /// Whether the stored value is encrypted differently from a new one, so that even an update
+    /// without changes is written.
+    is_stale: bool,
     pub(super) received_at: Time,
     /// When the last etcd request was sent.
     sent_at: Time,
@@ -110,6 +113,7 @@ impl RequestJob {
             stages: Stages::default(),
             attempts: 0,
             conflicted: false,
+            is_stale: false,
             received_at: now,
             sent_at: now,
             remaining: Vec::new(),
@@ -251,7 +255,12 @@ impl Apiserver {
                 job.lookups.push(LookupResult { resource, key, object });
                 self.write(job, current, false, out);
             }
-            JobState::Reread => self.write(job, single_object(&reply), true, out),
+            JobState::Reread => {
+                let wanted = self.settings.options.encryption_of(job.call.resource());
+                job.is_stale = matches!(&reply, etcd::Reply::Ranged(found)
+                    if found.kvs.iter().any(|kv| storage::encryption_of(kv) != wanted));
+                self.write(job, single_object(&reply), true, out)
+            }
             JobState::Write(object, removed) => {
                 self.on_write_result(job, object, removed, response.revision, &reply, out);
             }

@@ -51,6 +51,9 @@ pub struct Options {
     pub audit: Value,
     /// `--feature-gates`.
     pub gates: Gates,
+    /// `--encryption-provider-config`: patterns of resources, each with the prefix of the values
+    /// written, which is empty for no encryption.
+    pub encryption: Vec<(Str, Str)>,
 }
 
 /// An IPv4 CIDR range for Service IPs.
@@ -71,11 +74,23 @@ impl Default for Options {
             tolerations: [300; 2],
             audit: Value::Null,
             gates: Gates::default(),
+            encryption: Vec::new(),
         }
     }
 }
 
 impl Options {
+    /// Returns the prefix with which a resource is encrypted at rest, if it is.
+    pub(crate) fn encryption_of(&self, resource: orrery_api::Resource) -> Option<&Str> {
+        let is_match = |pattern: &str| {
+            let (name, group) = pattern.split_once('.').unwrap_or((pattern, ""));
+            let info = resource.info();
+            [info.plural, "*"].contains(&name) && [info.group, "*"].contains(&group)
+        };
+        let (_, prefix) = self.encryption.iter().find(|(pattern, _)| is_match(pattern))?;
+        Some(prefix).filter(|prefix| !prefix.is_empty())
+    }
+
     /// Returns whether an admission plugin is enabled.
     pub fn admits_by(&self, plugin: &str) -> bool {
         debug_assert!(ADMISSION_PLUGINS.contains(&plugin), "{plugin} is not listed");

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 pub use orrery_api::Stored;
-use orrery_api::{Change, Key, Object, Resource};
+use orrery_api::{Change, Key, Object, Resource, Str};
 use orrery_etcd::mvcc::Event;
 use orrery_etcd::mvcc::{self, Compare, CompareOp, CompareTarget, KeyRange, KeyValue, Op, Txn};
 
@@ -30,10 +30,7 @@ pub fn range_of(resource: Resource, namespace: &str) -> KeyRange {
 
 /// Returns the object in a key-value pair, or `None` if the value is not an object.
 pub fn object_at(kv: &KeyValue<Stored>) -> Option<Object> {
-    match &kv.value {
-        Stored::Object(object) => Some(object.at_revision(kv.mod_revision)),
-        Stored::Text(_) => None,
-    }
+    Some(kv.value.object()?.at_revision(kv.mod_revision))
 }
 
 /// Converts an etcd event to an object change, or returns `None` if it is not about an object.
@@ -70,6 +67,23 @@ pub fn guarded_txn(
 /// Builds a put of `object` at `key`, attached to `lease` (0 for none).
 pub fn put(key: mvcc::Key, object: &Object, lease: i64) -> Op<Stored> {
     Op::Put { key, value: Stored::Object(object.at_revision(0)), lease }
+}
+
+/// Builds a put that encrypts `object` with the provider and key that `prefix` names, if any.
+pub fn put_encrypted(
+    key: mvcc::Key,
+    object: &Object,
+    lease: i64,
+    prefix: Option<&Str>,
+) -> Op<Stored> {
+    let Some(prefix) = prefix else { return put(key, object, lease) };
+    let value = Stored::Encrypted(Arc::new((object.at_revision(0), prefix.clone())));
+    Op::Put { key, value, lease }
+}
+
+/// Returns the prefix of the value in a key-value pair, if it is encrypted.
+pub fn encryption_of(kv: &KeyValue<Stored>) -> Option<&Str> {
+    if let Stored::Encrypted(encrypted) = &kv.value { Some(&encrypted.1) } else { None }
 }
 
 #[cfg(test)]

@@ -336,6 +336,7 @@ pub fn kubelet(config: &Config, topology: &Topology, host: HostId) -> kubelet::C
         processes: if master { &static_pods::PROCESSES } else { &[] },
         is_external: config.ground != Ground::Own,
         restarts: kubelet::Waits::USUAL,
+        options: kubelet::Options::default(),
         version: config.version.clone(),
         root_ca: root_ca(config, topology),
         costs: config.costs.kubelet.clone(),

@@ -20,6 +20,9 @@ use orrery_sim::{RecordId, VecMap};
 /// number.
 pub type InactiveDatabases = VecMap<(u8, u16), Arc<Disk<Stored>>>;
 
+/// The number of a database inside a container, which no later container sees.
+const UNMOUNTED: u16 = u16::MAX;
+
 impl Cluster {
     /// Switches a master's etcd member, before it starts, to the data directory in its manifest.
     /// Returns whether the data changed.
@@ -30,8 +33,8 @@ impl Cluster {
     pub(super) fn switch_data_dir(&mut self, at: u8) -> Result<bool, Failure> {
         let host = self.topology.master(at);
         let Some((launch, files)) = self.launch(host, "etcd") else { return Ok(false) };
-        let Some(dir) = data_dir(&launch.pod, files) else { return Ok(false) };
-        let (n, found) = (usize::from(at), data_dir_state(&dir, files));
+        let (n, dir) = (usize::from(at), data_dir(&launch.pod, files));
+        let found = dir.as_ref().map_or(DataDirState::Empty, |dir| data_dir_state(dir, files));
         let before = self.etcd_hosts[n].database;
         if found == DataDirState::Database(before) {
             return Ok(false);
@@ -48,17 +51,18 @@ impl Cluster {
                 self.inactive_databases.remove(&(at, number)).map(Arc::unwrap_or_clone)
             }
             DataDirState::RestoredSnapshot => {
-                let path = format!("{}:{dir}", self.topology.name(host));
+                let path = format!("{}:{}", self.topology.name(host), dir.as_deref().unwrap_or(""));
                 let backup = self.terminal.backup(&path);
                 backup.and_then(|backup| Disk::restored(id, &initial_members, &backup).ok())
             }
             DataDirState::Empty => None,
         };
-        let next =
-            1 + self.inactive_databases.keys().map(|(_, number)| *number).max().unwrap_or(before);
+        let known = self.inactive_databases.keys().map(|(_, number)| *number).chain([before]);
+        let newest = known.filter(|number| *number != UNMOUNTED).max().unwrap_or_default();
         let number = match found {
             DataDirState::Database(number) => number,
-            _ => next.max(before + 1),
+            _ if dir.is_none() => UNMOUNTED,
+            _ => newest + 1,
         };
         if let Some(old) = self.disks[n].take() {
             self.inactive_databases.insert((at, before), Arc::from(old));
@@ -67,7 +71,7 @@ impl Cluster {
         self.last_recorded = etcd::RecordWatermark { revision, index: 0 };
         self.disks[n] = disk.map(Box::new);
         (self.etcd_hosts[n].database, self.etcd_hosts[n].joins_existing) = (number, false);
-        if let Some(files) = Arc::make_mut(&mut self.terminal).host_files_mut(host) {
+        if let Some((dir, files)) = dir.zip(self.files_of_mut(host)) {
             write(&dir, number, files);
         }
         Ok(true)

@@ -28,7 +28,29 @@ impl Cluster {
         }
     }
 
-    /// Fails a process's container if its exit count differs from `before`.
+    /// Writes into the log of a scheduler or controller manager that it has become the leader.
+    fn log_leadership(&mut self, component: Component) {
+        let is_leading = match component {
+            Component::Scheduler(at) => {
+                self.schedulers[usize::from(at)].get().is_some_and(|it| it.is_leading())
+            }
+            Component::ControllerManager(at) => {
+                self.managers[usize::from(at)].get().is_some_and(|it| it.is_leading())
+            }
+            _ => false,
+        };
+        let Some(name) = component.static_pod().filter(|_| is_leading) else { return };
+        let at = usize::from(self.topology.address(component).host.0);
+        let is_new = |it: &kubelet::Kubelet| !it.runtime().processes.leaders.contains(&name);
+        if self.kubelets[at].get().is_some_and(is_new)
+            && self.container_start_time(component, name).is_some()
+        {
+            let now = self.now;
+            self.kubelets[at].get_mut().into_iter().for_each(|it| it.log_leadership(name, now));
+        }
+    }
+
+    /// Fails a process's container if its exit count differs from `before`, and logs a new leader.
     pub(super) fn handle_self_exit(
         &mut self,
         component: Component,
@@ -36,6 +58,7 @@ impl Cluster {
         record: RecordId,
         sink: &mut impl Sink,
     ) {
+        self.log_leadership(component);
         let Some(name) = component.static_pod().filter(|_| self.exit_count(component) != before)
         else {
             return;

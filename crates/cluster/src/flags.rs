@@ -7,12 +7,12 @@ use std::sync::Arc;
 
 use super::{Cluster, Sink};
 use orrery_api::gates::Gates;
-use orrery_api::{Format, Quantity, Str, parse_duration};
+use orrery_api::{Format, Key, Quantity, Resource, Str, parse_duration};
 use orrery_apiserver::{self as apiserver, Options, Range};
 use orrery_controllers as controllers;
 use orrery_etcd::Tuning;
 use orrery_kubelet as kubelet;
-use orrery_machines::components::{Flag, values};
+use orrery_machines::components::{Flag, encryption, values};
 use orrery_machines::kubelet::KubeletSettings;
 use orrery_machines::launch::LaunchConfig;
 use orrery_machines::manifest::ContainerFs;
@@ -69,6 +69,9 @@ impl Cluster {
                 "audit-policy-file" => {
                     set(&mut options.audit, values::audit_policy(&value, &visible).ok())
                 }
+                "encryption-provider-config" => {
+                    set(&mut options.encryption, encryption::write_prefixes(&value, &visible).ok())
+                }
                 "feature-gates" => set(&mut options.gates, Gates::read(&value).ok()),
                 "audit-log-path" => log = visible.path(&value),
                 _ => {}
@@ -116,13 +119,24 @@ impl Cluster {
     ) {
         (config.static_pods, config.is_external) =
             (self.manifests(host), settings.has_external_cloud_provider);
-        config.restarts = settings.backoff;
-        for (key, value) in settings.labels {
-            config.labels = config.labels.clone().with(key, value);
+        (config.restarts, config.options) = (settings.backoff, settings.options);
+        // Labels and taints apply only when the kubelet registers a new Node.
+        let nodes = self.collection(Resource::NODES);
+        if nodes.is_none_or(|all| all.get(&Key::new("", &config.name)).is_none()) {
+            for (key, value) in settings.labels {
+                config.labels = config.labels.clone().with(key, value);
+            }
+            config.taints = config.taints.iter().cloned().chain(settings.taints).collect();
         }
-        let max_pods = settings.pods_max.map(|max_pods| Quantity::new(max_pods, Format::DecimalSi));
+        let cores = config.capacity.get("cpu").map_or(1, Quantity::value);
+        let per_core = settings.pods_per_core.map(|pods| pods.saturating_mul(cores));
         let amount = |(name, default): (&Str, Quantity)| {
-            (name.clone(), max_pods.filter(|_| name == "pods").unwrap_or(default))
+            let pods =
+                settings.pods_max.unwrap_or(default.value()).min(per_core.unwrap_or(i64::MAX));
+            (
+                name.clone(),
+                if name == "pods" { Quantity::new(pods, Format::DecimalSi) } else { default },
+            )
         };
         config.capacity = config.capacity.iter().map(amount).collect();
     }

@@ -9,12 +9,13 @@ use super::topology::Component;
 use super::{Cluster, Sink, bootstrap};
 use orrery_api::certificate::Certificate;
 use orrery_api::types::Pod;
-use orrery_api::{List, Str, Typed};
+use orrery_api::{List, Str, Typed, klog};
 use orrery_kubelet::cri::{Failure, Plugins};
 use orrery_kubelet::{self as kubelet, Kubelet};
 use orrery_machines::containers::UnmanagedContainer;
 use orrery_machines::kubelet::KubeletSettings;
 use orrery_machines::systemd::UnitFiles;
+use orrery_machines::tools::journal::Journal;
 use orrery_machines::tools::{ServiceFailure, Unit};
 use orrery_machines::{self as machines, components, manifest};
 use orrery_programs::Files as _;
@@ -31,19 +32,30 @@ pub struct HostState {
     /// The static pod directory that the kubelet watches.
     manifest_dir: Str,
     /// The manifests last read from that directory.
-    manifests: Vec<(Str, Str, Time)>,
+    pub manifests: Vec<(Str, Str, Time)>,
     /// The CNI configuration.
     plugins: Plugins,
+    /// The time at which `plugins` last changed.
+    pub network_changed: Time,
+    /// The settings with which the kubelet last started; `None` if they are kubeadm's.
+    pub kubelet: Option<Arc<KubeletSettings>>,
+    pub journal: Journal,
+    /// The IDs of the exited containers that `crictl rm` has removed.
+    pub removed_containers: Vec<String>,
     /// The unit files as last loaded by systemd.
     pub units: UnitFiles,
     /// The services that failed to start, and why.
     pub failures: VecMap<Unit, ServiceFailure>,
     /// The time each service was last started or stopped.
     pub last_transition: VecMap<Unit, Time>,
+    /// The time each service last started successfully.
+    pub last_start: VecMap<Unit, Time>,
     /// The path of the apiserver's audit log.
     pub audit_log: Option<Str>,
     /// The time the container runtime stopped; `None` while it is running.
     pub runtime_stopped: Option<Time>,
+    /// The stop times of the runtime's stopped services, other than its main one.
+    pub helpers_stopped: VecMap<Unit, Time>,
     /// Whether the container runtime runs without serving the CRI.
     pub lacks_cri: bool,
     /// Containers that the user created outside Kubernetes.
@@ -104,12 +116,19 @@ impl Cluster {
         state.certificate = certificate.and_then(|text| Certificate::read(text)).map(Arc::new);
         let is_full = files.is_full();
         let plugins = machines::network::cni_status(files);
-        let plugins_changed = std::mem::replace(&mut state.plugins, plugins.clone()) != plugins;
+        let plugins_changed = state.plugins != plugins;
         let texts = manifest::read_text_files(&state.manifest_dir, files);
         let is_same = |(a, b): (&(Str, Str, Time), &(Str, Str, Time))| (&a.0, &a.1) == (&b.0, &b.1);
-        let before = std::mem::replace(&mut state.manifests, texts);
-        let manifests_changed = before.len() != state.manifests.len()
-            || !before.iter().zip(&state.manifests).all(is_same);
+        let manifests_changed = texts.len() != state.manifests.len()
+            || !texts.iter().zip(&state.manifests).all(is_same);
+        if plugins_changed || manifests_changed {
+            self.record_journal(host);
+        }
+        let state = self.host_states.entry(host).or_default();
+        (state.manifests, state.plugins) = (texts, plugins.clone());
+        if plugins_changed {
+            state.network_changed = self.now;
+        }
         if is_full {
             self.fail_etcd_on_full_disk(host, record, sink);
         }
@@ -196,11 +215,29 @@ impl Cluster {
                 self.tune(tuning, record, sink);
             }
         }
+        if let Component::Apiserver(_) = component {
+            // The kubelets stop logging that they cannot reach it.
+            let hosts: Vec<HostId> = self.host_states.keys().copied().collect();
+            hosts.into_iter().for_each(|host| self.record_journal(host));
+        }
         self.start(component, record, sink);
+        self.log_unsimulated_flags(host, name);
         if data_changed {
             self.restart_apiservers(record, sink);
         }
         Ok(())
+    }
+
+    /// Writes a warning into a component's log for each of its flags that has no effect.
+    fn log_unsimulated_flags(&mut self, host: HostId, name: &'static str) {
+        let Some((launch, _)) = self.launch(host, name) else { return };
+        let now = self.now;
+        for flag in launch.unsimulated_flags(name, &self.machine_info(host)) {
+            let line = klog::line('W', now, 1, "orrery", &format!("{flag} is not simulated"));
+            self.last_kubelet_mut(host)
+                .into_iter()
+                .for_each(|it| it.log_for(name, now, line.clone()));
+        }
     }
 
     /// Creates a manifest's missing hostPath mounts. The runtime always creates directories, even
@@ -245,12 +282,15 @@ impl Cluster {
         if !self.has_package(host, Unit::Kubelet) {
             return Err(());
         }
+        self.record_journal(host);
         let Some(machine) = self.terminal.host(host) else { return Ok(None) };
-        let runtime = bootstrap::engine(&self.config, &self.topology, host);
-        let outage = self.inspect_machine(host, |ctx| ctx.cri_error(runtime.socket())).flatten();
+        let info = self.machine_info(host);
+        let outage =
+            self.inspect_machine(host, |ctx| ctx.cri_error(info.runtime.socket())).flatten();
         let state = self.host_states.entry(host).or_default();
-        let started = machines::kubelet::start(&state.units, (runtime, outage), &machine.files);
+        let started = machines::kubelet::start(&state.units, (&info, outage), &machine.files);
         if let Ok(settings) = &started {
+            state.kubelet = Some(settings.clone().into());
             state.manifests = manifest::read_text_files(&settings.static_pod_dir, &machine.files);
             state.manifest_dir = settings.static_pod_dir.clone();
         }
@@ -282,6 +322,9 @@ impl Cluster {
     /// Returns whether a component starts by itself at boot. Otherwise it waits for the kubelet to
     /// start its container.
     pub(super) fn starts_at_boot(&mut self, host: HostId, component: Component) -> bool {
+        if self.unit_of(component).is_some_and(|unit| !self.is_enabled(host, unit)) {
+            return false;
+        }
         let is_untouched = self.terminal.host(host).is_none()
             && bootstrap::has_joined(&self.config, &self.topology, host);
         if component.static_pod().is_none() || self.unit_of(component).is_some() || is_untouched {

@@ -196,7 +196,9 @@ impl Cluster {
         sink: &mut impl Sink,
     ) {
         let mut config = bootstrap::kubelet(&self.config, &self.topology, host);
+        let mut kubeconfig = Str::new_static(machines::kubelet::KUBECONFIG);
         if let Some(settings) = kubelet_settings {
+            kubeconfig = settings.kubeconfig.clone();
             self.configure_kubelet(host, settings, &mut config);
         }
         let at = usize::from(host.0);
@@ -230,9 +232,7 @@ impl Cluster {
         }
         // Every kubelet, even on a master, uses the load balancer unless its kubeconfig overrides
         // it.
-        let server = self
-            .kubeconfig_server(host, machines::kubelet::KUBECONFIG)
-            .unwrap_or(self.balancer_address);
+        let server = self.kubeconfig_server(host, &kubeconfig).unwrap_or(self.balancer_address);
         let kubelet = kubelet::Kubelet::new(config, server, rng, runtime);
         self.kubelets[at].start(kubelet);
         self.run_kubelet(host, kubelet::Input::Start, record, sink);
@@ -331,7 +331,7 @@ impl Cluster {
         self.set_instance_power(host, true);
         self.boot_kernel(host, record, sink);
         self.reload_units(host);
-        self.set_runtime_running(host, true, record, sink);
+        self.boot_runtime(host, record, sink);
         let mut components = self.processes_on(host);
         components.retain(|component| self.starts_at_boot(host, *component));
         for (n, component) in components.into_iter().enumerate() {

@@ -5,9 +5,10 @@
 //! machine that no user has logged in to costs nothing, and one that is not inspected costs almost
 //! nothing.
 
+mod ssh;
+
 use std::sync::Arc;
 
-use super::config::Style;
 use super::event::{Event, Process};
 use super::host_config::HostState;
 use super::topology::{Component, port};
@@ -15,18 +16,13 @@ use super::{Cluster, Sink, Timer, bootstrap};
 use orrery_api::{Collection, Quantity, Resource, Str};
 use orrery_kubelet as kubelet;
 use orrery_machines::tools::{self, Effect, MachineContext, ToolResult, Unit};
-use orrery_machines::{self as machines, LogFiles, MachineInfo, ssh};
+use orrery_machines::{self as machines, LogFiles, MachineInfo};
 use orrery_programs::{Flavour, ProcessEnv, Stream};
 use orrery_sim::{Address, Duration, HostId, RecordId, Time};
 use orrery_terminal::{self as terminal, Files, Host, HostRequest, HostResult};
 
-const LOGIN_DURATION: Duration = Duration::from_millis(120);
 /// The minimum run time of a tool.
 const TOOL_DURATION_MIN: Duration = Duration::from_millis(5);
-/// The time until ssh fails for a powered-off machine; `CONNECT_TIMEOUT` applies if the link is
-/// cut.
-const NO_ROUTE_DELAY: Duration = Duration::from_secs(3);
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(130);
 
 impl Cluster {
     /// Attaches or detaches the logs of the machines that a user is logged in to.
@@ -53,9 +49,14 @@ impl Cluster {
             for request in Arc::make_mut(&mut self.terminal).take_host_requests() {
                 let HostRequest { id, env_id: machine_id, argv: args, cwd, stdin: input } = request;
                 let from = terminal::host_at(machine_id).unwrap_or(self.topology.user_host());
-                let (result, duration) = match args.first().map_or("", |name| name.as_str()) {
+                let name = args.first().and_then(|path| path.rsplit('/').next());
+                let (result, duration) = match name.unwrap_or_default() {
                     "cloud" => self.run_cloud_command(&args[1..], record, sink),
-                    name if name.ends_with("ssh") => self.log_in(&args[1..], from),
+                    name @ ("scp" | "ssh" | "ssh-copy-id") => {
+                        let args: Vec<&str> = args[1..].iter().map(Str::as_str).collect();
+                        let result = self.run_ssh_program((name, &args), &cwd, from);
+                        result.unwrap_or_else(|it| self.apply_tool_effects(it, from, record, sink))
+                    }
                     _ => self.run_tool((&args, &cwd, input), from, record, sink),
                 };
                 let at = self.now + duration;
@@ -73,35 +74,28 @@ impl Cluster {
         self.queue.push(at, Event::Timer(process, timer, record));
     }
 
-    /// Runs `ssh [USER@]HOST [COMMAND]`.
-    fn log_in(&mut self, args: &[Str], from: HostId) -> (HostResult, Duration) {
-        let failed =
-            |text: String, duration| (HostResult::Done(vec![(Stream::Err, text)], 255), duration);
-        let (name, text) = match ssh::parse_args(args) {
-            Ok(parsed) => parsed,
-            Err(reason) => return failed(reason, TOOL_DURATION_MIN),
-        };
-        let is_address = |host: &HostId| *self.topology.ip(*host) == *name;
-        let host = self.topology.host(&name).or_else(|| self.topology.hosts().find(is_address));
-        let Some(host) = host.filter(|host| *host != self.topology.user_host()) else {
-            let text =
-                format!("ssh: Could not resolve hostname {name}: Name or service not known\n");
-            return failed(text, TOOL_DURATION_MIN);
-        };
-        let refused = |reason: &str, duration| {
-            failed(format!("ssh: connect to host {name} port 22: {reason}\n"), duration)
-        };
-        if !self.network.is_up(host) {
-            return refused("No route to host", NO_ROUTE_DELAY);
+    /// Returns the files of the workstation, or of a machine whose files have been created.
+    pub(super) fn files_of(&self, host: HostId) -> Option<&Files> {
+        match host == self.topology.user_host() {
+            true => Some(self.terminal.own_files()),
+            false => self.terminal.host(host).map(|machine| &machine.files),
         }
-        if host != from && !self.network.is_reachable(from, None, host) {
-            return refused("Connection timed out", CONNECT_TIMEOUT);
+    }
+
+    pub(super) fn files_of_mut(&mut self, host: HostId) -> Option<&mut Files> {
+        let terminal = Arc::make_mut(&mut self.terminal);
+        match host == self.topology.user_host() {
+            true => Some(terminal.own_files_mut()),
+            false => terminal.host_files_mut(host),
         }
-        if host == self.topology.balancer() || self.config.style == Style::Etcd {
-            return refused("Connection refused", TOOL_DURATION_MIN);
+    }
+
+    /// Returns the name and home directory of the user on a machine.
+    pub(super) fn user_on(&self, host: HostId) -> (&'static str, &'static str) {
+        match host == self.topology.user_host() {
+            true => ("user", orrery_cli_runtime::files::HOME),
+            false => ("root", terminal::ROOT_HOME),
         }
-        self.init_host_files(host);
-        (HostResult::Login(terminal::env_id_of(host), text), LOGIN_DURATION)
     }
 
     /// Creates a machine's files and registers it with the terminal, unless that is already done.
@@ -172,6 +166,10 @@ impl Cluster {
         let containers =
             self.host_states.get_mut(&host).into_iter().flat_map(|it| &mut it.containers);
         containers.for_each(|container| container.advance(self.now));
+        if args[0].ends_with("journalctl") {
+            // A line that the user has seen stays in the journal.
+            self.record_journal(host);
+        }
         let outcome =
             self.with_machine_context((cwd, input.as_deref()), host, |ctx| tools::run(args, ctx));
         self.apply_tool_effects(
@@ -188,6 +186,7 @@ impl Cluster {
         host: HostId,
         inspect: impl FnOnce(&MachineContext<'_>) -> T,
     ) -> Option<T> {
+        self.terminal.host(host)?;
         self.with_machine_context(("/", None), host, inspect)
     }
 
@@ -201,26 +200,42 @@ impl Cluster {
         self.inspect_machine(host, inspect)
     }
 
-    /// Does the same as `inspect_machine`, for a tool with a working directory and stdin.
+    /// Does the same as `inspect_machine`, for a tool with a working directory and stdin. The
+    /// workstation is a machine without services.
     fn with_machine_context<T>(
         &self,
         (cwd, input): (&str, Option<&str>),
         host: HostId,
         inspect: impl FnOnce(&MachineContext<'_>) -> T,
     ) -> Option<T> {
-        let (machine, state) = (self.terminal.host(host)?, self.host_states.get(&host)?);
-        let machine_info = self.machine_info(host);
-        let (kubelet, services, installed) = (
-            self.last_kubelet(host),
-            self.services(host, &machine_info),
-            machine_info.installed_at,
-        );
+        let (files, unused) = (self.files_of(host)?, HostState::default());
+        let (state, machine_info, kubelet, services) = if host == self.topology.user_host() {
+            let (name, ip) = (Str::new_static("workstation"), self.topology.ip(host).clone());
+            let info = MachineInfo { name, ip, ..self.machine_info(self.topology.master(0)) };
+            (&unused, info, None, Vec::new())
+        } else {
+            let info = self.machine_info(host);
+            let services = self.services(host, &info);
+            (self.host_states.get(&host)?, info, self.last_kubelet(host), services)
+        };
+        let peer = |other| {
+            let prefix = self.last_kubelet(other).filter(|_| other != host)?.runtime().prefix();
+            Some((self.topology.ip(other).parse().ok()?, prefix))
+        };
+        let peers = || {
+            self.topology
+                .hosts()
+                .filter(|it| self.has_kubelet(*it))
+                .filter_map(peer)
+                .collect::<Vec<_>>()
+        };
         let memory =
             kubelet.and_then(|it| it.settings().capacity.get("memory").map(Quantity::value));
         let objects = |resource| self.list_from_host(host, resource);
         let ctx = MachineContext {
             now: self.now,
-            installed_at: installed,
+            installed_at: machine_info.installed_at,
+            user: self.user_on(host),
             hostname: &machine_info.name,
             ip: &machine_info.ip,
             rng: &machine_info.rng,
@@ -231,7 +246,13 @@ impl Cluster {
             containers: &state.containers,
             kubelet,
             proxy: self.rules_in_force(host),
-            files: &machine.files,
+            files,
+            manifests: &state.manifests,
+            kubelet_settings: state.kubelet.as_deref(),
+            network_changed: state.network_changed,
+            journal: &state.journal,
+            removed_containers: &state.removed_containers,
+            peers: &peers,
             static_pod_dir: state.manifest_dir(),
             units: &state.units,
             cwd,
@@ -259,6 +280,15 @@ impl Cluster {
         all.retain(|it| it.namespace != namespace || it.id != id);
     }
 
+    /// Hides a pod's exited container from `crictl`, until the kubelet removes it too.
+    fn remove_pod_container(&mut self, host: HostId, id: String) {
+        let mut all = self.host_states.entry(host).or_default().removed_containers.clone();
+        let kubelet = self.last_kubelet(host);
+        all.retain(|id| kubelet.is_some_and(|it| it.containers_called(id).next().is_some()));
+        all.push(id);
+        self.host_states.entry(host).or_default().removed_containers = all;
+    }
+
     /// Applies a tool's effects to its machine.
     pub(super) fn apply_tool_effects(
         &mut self,
@@ -275,10 +305,13 @@ impl Cluster {
                     self.power_on(host, record, sink);
                 }
                 Effect::DaemonReload => self.reload_units(host),
-                Effect::PullImage(image) => {
-                    let kubelet = self.kubelets[usize::from(host.0)].get_mut();
-                    kubelet.into_iter().for_each(|kubelet| kubelet.add_image(&image));
+                Effect::PullImage(name) => {
+                    self.last_kubelet_mut(host).into_iter().for_each(|it| it.add_image(&name))
                 }
+                Effect::RemoveImage(name) => {
+                    self.last_kubelet_mut(host).into_iter().for_each(|it| it.remove_image(&name));
+                }
+                Effect::RemovePodContainer(id) => self.remove_pod_container(host, id),
                 Effect::Start(unit) => self.set_service_running(host, unit, true, record, sink),
                 Effect::Stop(unit) => self.set_service_running(host, unit, false, record, sink),
                 Effect::Exec(pod, container, args) => {
@@ -292,16 +325,13 @@ impl Cluster {
                     self.run_kubelet(host, timer, record, sink);
                 }
                 Effect::Write(path, text) => {
-                    let files = Arc::make_mut(&mut self.terminal).host_files_mut(host);
-                    _ = files.map(|files| files.put(&path, text));
+                    _ = self.files_of_mut(host).map(|it| it.put(&path, text))
                 }
                 Effect::Put(path, entry) => {
-                    let files = Arc::make_mut(&mut self.terminal).host_files_mut(host);
-                    _ = files.map(|files| files.insert_with_parents(&path, entry));
+                    _ = self.files_of_mut(host).map(|it| it.insert_with_parents(&path, entry));
                 }
                 Effect::Remove(path) => {
-                    let files = Arc::make_mut(&mut self.terminal).host_files_mut(host);
-                    files.into_iter().for_each(|files| files.remove_all(&path));
+                    self.files_of_mut(host).into_iter().for_each(|it| it.remove_all(&path))
                 }
                 Effect::SaveContainer(container) => {
                     self.remove_foreign_container(host, &container.namespace, &container.id);

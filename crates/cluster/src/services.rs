@@ -8,8 +8,8 @@ use super::event::Event;
 use super::topology::Component;
 use super::{Cluster, Sink};
 use orrery_kubelet::{self as kubelet, Kubelet};
-use orrery_machines::systemd::UnitFiles;
-use orrery_machines::tools::{Service, ServiceFailure, Unit};
+use orrery_machines::systemd::{UnitFiles, unit_file_state};
+use orrery_machines::tools::{Service, ServiceFailure, Unit, journal};
 use orrery_machines::{self as machines, Installer, MachineInfo};
 use orrery_sim::{Duration, HostId, RecordId};
 
@@ -21,6 +21,27 @@ impl Cluster {
     pub fn last_kubelet(&self, host: HostId) -> Option<&Kubelet> {
         self.kubelet(host)
             .or_else(|| Some(&*self.stopped_kubelets[usize::from(host.0)].as_ref()?.0))
+    }
+
+    pub(super) fn last_kubelet_mut(&mut self, host: HostId) -> Option<&mut Kubelet> {
+        let at = usize::from(host.0);
+        let stopped = self.stopped_kubelets[at].as_mut();
+        self.kubelets[at].get_mut().or_else(|| Some(Arc::make_mut(&mut stopped?.0)))
+    }
+
+    /// Copies the log lines of the services' current state into a machine's journal.
+    pub(super) fn record_journal(&mut self, host: HostId) {
+        let entries = self.inspect_machine(host, journal::current);
+        if let Some((entries, state)) = entries.zip(self.host_states.get_mut(&host)) {
+            state.journal.record(entries);
+        }
+    }
+
+    /// Returns whether a service starts at boot.
+    pub(super) fn is_enabled(&self, host: HostId, unit: Unit) -> bool {
+        self.terminal
+            .host(host)
+            .is_none_or(|machine| unit_file_state(unit.name(), &machine.files) == "enabled")
     }
 
     /// Returns whether a host is up and has yet to start its kubelet.
@@ -49,7 +70,8 @@ impl Cluster {
     /// Returns whether a host's container runtime serves the CRI; `None` if it is not running.
     pub fn serves_cri(&self, host: HostId) -> Option<bool> {
         let state = self.host_states.get(&host);
-        let runs = self.network.is_up(host) && state.is_none_or(|it| it.runtime_stopped.is_none());
+        let runs = self.network.is_up(host)
+            && state.is_none_or(|it| it.runtime_stopped.is_none() && it.helpers_stopped.is_empty());
         runs.then(|| state.is_none_or(|it| !it.lacks_cri))
     }
 
@@ -73,22 +95,25 @@ impl Cluster {
                 let unit = self.unit_of(component)?;
                 let since =
                     state.and_then(|it| it.last_transition.get(&unit)).map_or(installed, |at| *at);
-                let (started, stopped) = if self.is_running(component) {
-                    (since, None)
-                } else {
-                    (installed, Some(since))
-                };
+                let started = *state.and_then(|it| it.last_start.get(&unit)).unwrap_or(&installed);
+                let stopped = (!self.is_running(component)).then_some(since);
                 Some(Service { unit, started, stopped, failure: failure(unit) })
             };
             return self.processes_on(host).into_iter().filter_map(service).collect();
         }
         let kubelet = self.last_kubelet(host);
-        let stopped = state.and_then(|state| state.runtime_stopped);
-        let runtime = Unit::for_runtime(info.runtime).map(|unit| Service {
-            unit,
-            started: installed,
-            stopped,
-            failure: failure(unit),
+        let runtime = Unit::for_runtime(info.runtime).map(|unit| {
+            let stopped = state.and_then(|state| match unit == self.runtime_unit(host) {
+                true => state.runtime_stopped,
+                false => state.helpers_stopped.get(&unit).copied(),
+            });
+            let started = state.and_then(|state| state.last_start.get(&unit));
+            Service {
+                unit,
+                started: *started.unwrap_or(&installed),
+                stopped,
+                failure: failure(unit),
+            }
         });
         let stopped_at = self.stopped_kubelets[usize::from(host.0)]
             .as_ref()
@@ -113,12 +138,13 @@ impl Cluster {
     ) {
         let component =
             self.processes_on(host).into_iter().find(|it| self.unit_of(*it) == Some(unit));
+        self.record_journal(host);
         if let Some(state) = self.host_states.get_mut(&host) {
             state.last_transition.insert(unit, self.now);
             state.failures.retain(|other, _| on || *other != unit);
         }
         match (unit, component) {
-            (Unit::Runtime(_), _) => self.set_runtime_running(host, on, record, sink),
+            (Unit::Runtime(_), _) => self.set_daemon_running((host, unit), on, record, sink),
             (Unit::Kubelet, _) if self.has_stand_in(host) => {
                 self.set_stand_in_running(host, on, record, sink)
             }
@@ -128,10 +154,26 @@ impl Cluster {
         }
     }
 
-    /// Starts a machine's container runtime from its configuration files, or stops it.
-    pub(super) fn set_runtime_running(
+    /// Starts the enabled services of the container runtime on a machine that boots.
+    pub(super) fn boot_runtime(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
+        self.record_journal(host);
+        let Some(state) = self.host_states.get_mut(&host) else { return };
+        // After `reboot`, the entries of the shutdown have the present time.
+        let booted = self.now + Duration::from_micros(1);
+        state.journal.boots.push(booted);
+        state.failures.clear();
+        for unit in Unit::for_runtime(super::bootstrap::engine(&self.config, &self.topology, host))
+        {
+            self.set_daemon_running((host, unit), self.is_enabled(host, unit), record, sink);
+            let started = self.host_states.entry(host).or_default().last_start.get_mut(&unit);
+            started.into_iter().filter(|at| **at == self.now).for_each(|at| *at = booted);
+        }
+    }
+
+    /// Starts a service of the container runtime from its configuration files, or stops it.
+    fn set_daemon_running(
         &mut self,
-        host: HostId,
+        (host, unit): (HostId, Unit),
         on: bool,
         record: RecordId,
         sink: &mut impl Sink,
@@ -142,14 +184,21 @@ impl Cluster {
         else {
             return;
         };
-        let started = on.then(|| machines::runtime::start(engine, &machine.files));
-        let runs = matches!(started, Some(Ok(_)));
-        state.runtime_stopped = (!runs).then(|| state.runtime_stopped.unwrap_or(self.now));
-        state.lacks_cri = started == Some(Ok(false));
-        let serves_cri = started == Some(Ok(true));
-        if let Some(unit) = Unit::for_runtime(engine).next() {
-            self.record_start_result(host, unit, started.and_then(Result::err), record);
+        let mut started = on.then_some(Ok(true));
+        if Unit::for_runtime(engine).next() == Some(unit) {
+            started = on.then(|| machines::runtime::start(engine, &machine.files));
+            let runs = matches!(started, Some(Ok(_)));
+            state.runtime_stopped = (!runs).then(|| state.runtime_stopped.unwrap_or(self.now));
+            state.lacks_cri = started == Some(Ok(false));
+        } else if on {
+            state.helpers_stopped.remove(&unit);
+        } else {
+            state.helpers_stopped.insert(unit, self.now);
         }
+        if let Some(started) = started {
+            self.record_start_result(host, unit, started.err(), record);
+        }
+        let serves_cri = self.serves_cri(host) == Some(true);
         if self.kubelet(host).is_some() {
             self.run_kubelet(host, kubelet::Input::Containerd(serves_cri), record, sink);
         } else if let Some((kubelet, _)) = &mut self.stopped_kubelets[usize::from(host.0)] {
@@ -193,6 +242,8 @@ impl Cluster {
                 .failures
                 .insert(unit, ServiceFailure { reason, at: self.now, restart_count: count });
             self.queue.push(self.now + RESTART_DELAY, Event::RestartService(host, unit, cause));
+        } else {
+            state.last_start.insert(unit, self.now);
         }
     }
 

@@ -4,7 +4,7 @@ use smol_str::{SmolStr, format_smolstr};
 
 use orrery_api::types::{Node, Taint};
 use orrery_api::{Key, Resource};
-use orrery_apiserver::{Stored, key_of};
+use orrery_apiserver::key_of;
 use orrery_cluster::Cluster;
 use orrery_etcd::raft::Role;
 use orrery_machines::tools::Unit;
@@ -123,10 +123,7 @@ pub const fn display_state(state: ComponentState) -> PodDisplayState {
 
 /// Returns the stored Node called `name`.
 pub fn node_at<'a>(keys: &'a Keys, name: &str) -> Option<&'a Node> {
-    match &keys.get(&key_of(Resource::NODES, &Key::new("", name)))?.value {
-        Stored::Object(object) => object.get(),
-        Stored::Text(_) => None,
-    }
+    keys.get(&key_of(Resource::NODES, &Key::new("", name)))?.value.object()?.get()
 }
 
 /// Returns the state of a node's `Ready` condition.

@@ -59,10 +59,7 @@ impl PictureTracker {
     /// Returns the stored object `id` and its etcd entry, which has its revisions.
     pub fn stored(&self, id: &ObjectId) -> Option<(&Arc<KeyValue<Stored>>, Object)> {
         let kv = self.keys.get(&super::names::store_key(id)?)?;
-        match &kv.value {
-            Stored::Object(object) => Some((kv, object.at_revision(kv.mod_revision))),
-            Stored::Text(_) => None,
-        }
+        Some((kv, kv.value.object()?.at_revision(kv.mod_revision)))
     }
 
     /// Returns the Events that involve an object.
@@ -271,8 +268,5 @@ impl PictureTracker {
 
 fn object_of(kv: Option<&Arc<KeyValue<Stored>>>) -> Option<Object> {
     let kv = kv?;
-    match &kv.value {
-        Stored::Object(object) => Some(object.at_revision(kv.mod_revision)),
-        Stored::Text(_) => None,
-    }
+    Some(kv.value.object()?.at_revision(kv.mod_revision))
 }

@@ -4,7 +4,7 @@ use smol_str::SmolStr;
 
 use orrery_api::types::{OwnerReference, Pod};
 use orrery_api::{Key, Object, Resource};
-use orrery_apiserver::{Stored, key_of, printers};
+use orrery_apiserver::{key_of, printers};
 use orrery_sim::Time;
 use orrery_view::owners::{Owners, SYSTEM_COLOUR};
 use orrery_view::pod::{Owner, PodDisplayState, PodId, PodView};
@@ -82,10 +82,8 @@ fn top_level_owner(object: &Object, owner: &OwnerReference, keys: &Keys) -> Obje
         return direct;
     }
     let key = key_of(Resource::REPLICASETS, &Key::new(&direct.namespace, &direct.name));
-    match keys.get(&key).map(|kv| &kv.value) {
-        Some(Stored::Object(set)) => {
-            set.meta().controller().map_or(direct, |parent| owner_id(set, parent))
-        }
+    match keys.get(&key).and_then(|kv| kv.value.object()) {
+        Some(set) => set.meta().controller().map_or(direct, |parent| owner_id(set, parent)),
         _ => direct,
     }
 }

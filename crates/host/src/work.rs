@@ -251,8 +251,5 @@ fn all(keys: &Keys, resource: Resource, predicate: impl Fn(&Object) -> bool) -> 
     let from = [PREFIX, resource.info().storage, "/"].concat();
     let kvs = keys.range::<_, str>((Bound::Included(from.as_str()), Bound::Unbounded));
     let mut kvs = kvs.take_while(|(key, _)| key.starts_with(&from));
-    kvs.all(|(_, kv)| match &kv.value {
-        Stored::Object(object) => predicate(object),
-        Stored::Text(_) => true,
-    })
+    kvs.all(|(_, kv)| kv.value.object().is_none_or(&predicate))
 }

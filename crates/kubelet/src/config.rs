@@ -36,6 +36,8 @@ pub struct Config {
     pub root_ca: Str,
     /// The container restart back-off.
     pub restarts: super::Waits,
+    /// The eviction thresholds, reservations and DNS settings.
+    pub options: super::Options,
     /// The durations of node operations.
     pub costs: Costs,
 }

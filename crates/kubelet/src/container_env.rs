@@ -308,7 +308,7 @@ impl ContainerEnvBuilder<'_> {
             ),
             ("/etc/hostname", format!("{}\n", identity.hostname)),
             ("/etc/hosts", hosts::hosts_file(&self.pod.spec, identity, disks, self.started)),
-            ("/etc/resolv.conf", resolv_conf(self.pod)),
+            ("/etc/resolv.conf", resolv_conf(self.pod, &self.config.options)),
         ]
     }
 

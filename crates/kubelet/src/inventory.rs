@@ -165,6 +165,11 @@ impl Kubelet {
         self.host.runtime.images.preload(name);
     }
 
+    /// Removes an image that a user deleted on the machine.
+    pub fn remove_image(&mut self, name: &str) {
+        self.host.runtime.images.remove(name);
+    }
+
     /// Returns the disks that back the pods' volumes.
     pub fn disks(&mut self) -> &mut Disks {
         &mut self.host.runtime.disks

@@ -6,6 +6,7 @@
 
 use super::config::Config;
 use super::cri::Runtime;
+use super::options::{Options, Threshold};
 use orrery_api::types::{
     Node, NodeAddress, NodeCondition, NodeSpec, NodeStatus, NodeSystemInfo, ObjectMeta,
     ResourceList, Taint,
@@ -13,10 +14,6 @@ use orrery_api::types::{
 use orrery_api::{Format, Object, Quantity, Str, StrMap, Timestamp, Value};
 use orrery_sim::{Fingerprint, Time};
 
-/// The hard eviction threshold for memory in bytes, excluded from allocatable.
-const MEMORY_RESERVED: i64 = 100 << 20;
-/// The hard eviction threshold for disk in percent, excluded from allocatable.
-const STORAGE_RESERVED_PERCENT: i64 = 10;
 /// The kubelet's listening port.
 const PORT: i64 = 10_250;
 
@@ -83,7 +80,7 @@ pub fn status(
     let extended = old.capacity.iter().filter(|(name, _)| config.capacity.get(name).is_none());
     let capacity = extended.chain(config.capacity.iter());
     status.capacity = capacity.map(|(name, amount)| (name.clone(), amount)).collect();
-    status.allocatable = allocatable(&status.capacity);
+    status.allocatable = allocatable(&status.capacity, &config.options);
     status.images = runtime.images.list().into();
     status.node_info = Some(system_info(config, runtime).into());
     let endpoint = Value::map([("Port", Value::Int(PORT))]);
@@ -117,21 +114,23 @@ pub fn is_same(a: &NodeStatus, b: &NodeStatus) -> bool {
     without_heartbeats(a) == without_heartbeats(b)
 }
 
-/// Returns capacity minus the eviction thresholds. Models cm/node_container_manager_linux.go
-/// GetNodeAllocatableAbsolute with default thresholds.
-fn allocatable(capacity: &ResourceList) -> ResourceList {
+/// Returns capacity minus the reservations and eviction thresholds. Models
+/// cm/node_container_manager_linux.go GetNodeAllocatableAbsolute.
+fn allocatable(capacity: &ResourceList, options: &Options) -> ResourceList {
     let subtract_reserved = |(name, quantity): (&Str, Quantity)| {
-        let reserved = match name.as_str() {
-            "memory" => MEMORY_RESERVED,
-            "ephemeral-storage" => quantity.value() / 100 * STORAGE_RESERVED_PERCENT,
-            _ => 0,
+        let (threshold, format) = match name.as_str() {
+            "memory" => (options.memory_available, Format::BinarySi),
+            "ephemeral-storage" => (options.nodefs_available, Format::DecimalSi),
+            _ => (Threshold::OFF, Format::DecimalSi),
         };
-        let format = if name == "memory" { Format::BinarySi } else { Format::DecimalSi };
-        let left = match reserved {
+        let mut left = match threshold.of(quantity.value()).value() {
             0 => quantity,
-            _ => Quantity::new((quantity.value() - reserved).max(0), format),
+            threshold => Quantity::new(quantity.value().saturating_sub(threshold), format),
         };
-        (name.clone(), left)
+        if let Some(reserved) = options.reserved.get(name) {
+            left = left.minus(reserved);
+        }
+        (name.clone(), if left.is_negative() { Quantity::new(0, format) } else { left })
     };
     capacity.iter().map(subtract_reserved).collect()
 }
@@ -302,7 +301,7 @@ mod tests {
     fn allocatable_excludes_eviction_thresholds() {
         let amounts = [("cpu", "4"), ("memory", "8Gi"), ("ephemeral-storage", "100Gi")];
         let capacity = amounts.map(|(name, q)| (name.into(), Quantity::parse(q).unwrap()));
-        let allocatable = allocatable(&capacity.into_iter().collect());
+        let allocatable = allocatable(&capacity.into_iter().collect(), &Options::default());
         let text = |name| allocatable.get(name).unwrap().to_string();
         assert_eq!(text("cpu"), "4");
         assert_eq!(text("memory"), "8092Mi");

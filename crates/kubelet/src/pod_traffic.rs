@@ -111,7 +111,7 @@ impl Kubelet {
     /// Returns a pod's DNS resolver configuration.
     pub fn resolver(&self, pod: Uid) -> Option<Arc<Resolver>> {
         let worker = self.workers.get(&pod)?;
-        let read = || Resolver::parse(&resolv_conf(&worker.pod)).into();
+        let read = || Resolver::parse(&resolv_conf(&worker.pod, &self.host.config.options)).into();
         Some(worker.resolver.get_or_init(read).clone())
     }
 

@@ -1,25 +1,27 @@
 //! Pod DNS configuration: generates a pod's `/etc/resolv.conf`.
 //!
-//! Models pkg/kubelet/network/dns/dns.go GetPodDNS. Invariant: the result depends only on the pod,
-//! since all nodes have the same resolv.conf.
+//! Models pkg/kubelet/network/dns/dns.go GetPodDNS. Invariant: the result depends only on the pod
+//! and the kubelet's options, since all nodes have the same resolv.conf.
 
+use crate::Options;
 use orrery_api::types::Pod;
 use orrery_api::{Typed, Value};
 
 /// The node's search list, nameserver and options.
 const NODE: [&str; 3] = ["lan", "192.168.1.1", "edns0 trust-ad"];
-/// The ClusterIP of CoreDNS.
-const CLUSTER_DNS: &str = "10.96.0.10";
 /// Kubernetes' limits on nameservers and search domains.
 const SERVERS_MAX: usize = 3;
 const DOMAINS_MAX: usize = 32;
 
 /// Returns the contents of a pod's resolv.conf.
-pub fn resolv_conf(pod: &Typed<Pod>) -> String {
+pub fn resolv_conf(pod: &Typed<Pod>, kubelet: &Options) -> String {
     let namespace = pod.meta().namespace.as_str();
     let other = |name| pod.spec.other(name).unwrap_or(Value::null());
     let policy = match other("dnsPolicy").text() {
         "" | "ClusterFirst" if pod.spec.host_network => "Default",
+        "" | "ClusterFirst" | "ClusterFirstWithHostNet" if kubelet.cluster_dns.is_empty() => {
+            "Default"
+        }
         policy => policy,
     };
     let [search, server, options] = NODE.map(|items| items.split(' ').map(str::to_owned));
@@ -30,8 +32,12 @@ pub fn resolv_conf(pod: &Typed<Pod>) -> String {
         "None" => [&mut search, &mut servers, &mut options].into_iter().for_each(Vec::clear),
         _ => {
             let prefixes = [&format!("{namespace}.svc."), "svc.", ""];
-            search.splice(0..0, prefixes.map(|zone| format!("{zone}cluster.local")));
-            (servers, options) = (vec![CLUSTER_DNS.to_owned()], vec!["ndots:5".to_owned()]);
+            let domain = &kubelet.cluster_domain;
+            if !domain.is_empty() {
+                search.splice(0..0, prefixes.map(|zone| format!("{zone}{domain}")));
+            }
+            servers = kubelet.cluster_dns.split(',').map(str::to_owned).collect();
+            options = vec!["ndots:5".to_owned()];
         }
     }
     let config = other("dnsConfig");
@@ -72,7 +78,8 @@ mod tests {
         let check = |spec: &str, expected: &str| {
             let text = format!("metadata: {{name: a, namespace: default}}\nspec: {{{spec}}}\n");
             let pod = Object::load(Resource::PODS, &document(&text));
-            assert_eq!(resolv_conf(&pod.typed().expect("a pod")), expected, "{spec}");
+            let pod = pod.typed().expect("a pod");
+            assert_eq!(resolv_conf(&pod, &Options::default()), expected, "{spec}");
         };
         let cluster = "search default.svc.cluster.local svc.cluster.local cluster.local lan";
         let node = "search lan\nnameserver 192.168.1.1\noptions edns0 trust-ad\n";

@@ -3,7 +3,7 @@
 //! Invariant: it does not know which fault was injected. It dry-runs each component with the code
 //! that really starts it, and searches for the line that the error refers to.
 
-use super::components::{self, values};
+use super::components;
 use super::launch::{COMPONENTS, LaunchConfig};
 use super::tools::{MachineContext, Service, Unit};
 use super::{Certificate, kubelet, manifest, network, read_text};
@@ -210,22 +210,8 @@ impl Diagnoser<'_, '_> {
         {
             return self.report(ProblemKind::StartupFailure, name, error, &[&launch.file]);
         }
-        let Some(FileKind::Text(before)) =
-            self.installed.get(launch.file.as_str()).map(|it| it.kind.clone())
-        else {
-            return;
-        };
-        for flag in launch.flags().iter().filter(|flag| !values::has_effect(flag)) {
-            let [joined, separate] =
-                ["=", " "].map(|sign| format!("--{}{sign}{}", flag.name, flag.value));
-            if !before.contains(&joined) && !before.contains(&separate) {
-                self.report(
-                    ProblemKind::IgnoredFlag,
-                    name,
-                    joined.trim_end_matches('='),
-                    &[&launch.file],
-                );
-            }
+        for flag in launch.unsimulated_flags(name, ctx.info) {
+            self.report(ProblemKind::IgnoredFlag, name, &flag, &[&launch.file]);
         }
     }
 
@@ -251,6 +237,18 @@ impl Diagnoser<'_, '_> {
                 self.report(ProblemKind::NoNetwork, "kubelet", "/etc/cni/net.d", &[])
             }
             Plugins::Fail(error) => self.report(ProblemKind::NoNetwork, "kubelet", &error, &[]),
+        }
+        // Pods get their addresses from the Node's `podCIDR`.
+        let cidr = |[a, b, c]: [u8; 3]| format!("{a}.{b}.{c}.0/24");
+        let usual = [kubelet.runtime().prefix(), ctx.pod_prefix].map(cidr);
+        if let Some((subnet, path)) = network::subnet(ctx.files)
+            && usual.iter().all(|it| *it != *subnet)
+        {
+            self.report(ProblemKind::IgnoredFlag, "CNI", &format!("subnet {subnet}"), &[&path]);
+        }
+        for setting in ctx.kubelet_settings.iter().flat_map(|it| &it.ignored.unsimulated) {
+            let files = [kubelet::CONFIG, kubelet::FLAG_FILES[0], kubelet::FLAG_FILES[1]];
+            self.report(ProblemKind::IgnoredFlag, "kubelet", setting, &files);
         }
         if kubelet.runtime().short_until[1].is_some() {
             self.report(ProblemKind::DiskPressure, "kubelet", "DiskPressure", &[]);

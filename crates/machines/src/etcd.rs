@@ -8,6 +8,7 @@ use super::components;
 use super::manifest::ContainerFs;
 use orrery_api::Typed;
 use orrery_api::types::Pod;
+use orrery_kubelet::workload::argv;
 use orrery_programs::files::{Entry, FileKind, Files};
 
 /// The database path within a data directory.
@@ -29,11 +30,20 @@ pub enum DataDirState {
     Empty,
 }
 
-/// Returns the host path of an etcd pod's `--data-dir`.
+/// Returns the scheme, host and port of each URL in a flag's value.
+pub fn endpoints(urls: &str) -> impl Iterator<Item = (&str, &str, u16)> {
+    urls.split(',').filter_map(|url| {
+        let (scheme, address) = url.split_once("://").unwrap_or(("https", url));
+        let (host, port) = address.trim_end_matches('/').rsplit_once(':')?;
+        Some((scheme, if host == "localhost" { "127.0.0.1" } else { host }, port.parse().ok()?))
+    })
+}
+
+/// Returns the host path of an etcd pod's `--data-dir`; `None` if the pod does not mount it, so
+/// that the data lasts only as long as the container.
 pub fn data_dir(pod: &Typed<Pod>, files: &dyn Files) -> Option<String> {
-    let command = &pod.spec.containers.first()?.command;
-    let flags = components::parse_flags(command);
-    let data_dir_flag = flags.iter().find(|flag| flag.name == "data-dir")?;
+    let flags = components::parse_flags(&argv(pod.spec.containers.first()?, &[]));
+    let data_dir_flag = flags.iter().rfind(|flag| flag.name == "data-dir")?;
     ContainerFs { pod, files }.path(&data_dir_flag.value)
 }
 

@@ -1,9 +1,9 @@
 //! Launch configuration of control plane components: a static pod manifest or a systemd unit.
 
-use super::components::{self, Flag};
+use super::components::{self, Flag, values};
 use super::manifest;
-use super::read_text;
 use super::systemd::UnitFiles;
+use super::{MachineInfo, read_text};
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Str, Typed, Value};
 use orrery_kubelet::workload::argv;
@@ -45,6 +45,19 @@ impl LaunchConfig {
     pub fn flags(&self) -> Vec<Flag> {
         let container = self.pod.spec.containers.first();
         container.map(|it| components::parse_flags(&argv(it, &[]))).unwrap_or_default()
+    }
+
+    /// Returns the flags of component `name` that differ from kubeadm's and have no effect.
+    pub fn unsimulated_flags(&self, name: &str, info: &MachineInfo) -> Vec<String> {
+        let usual = super::manifests(info).into_iter().find(|(it, _)| *it == name);
+        let usual = usual.map(|(_, text)| text.to_string()).unwrap_or_default();
+        let flags = self.flags().into_iter();
+        // The members of a new etcd cluster depend on the order of installation.
+        let flags =
+            flags.filter(|it| !values::has_effect(it) && !it.name.starts_with("initial-cluster"));
+        let texts =
+            flags.map(|it| format!("--{}={}", it.name, it.value).trim_end_matches('=').to_owned());
+        texts.filter(|text| !usual.contains(text)).collect()
     }
 
     /// Returns the file's text with a flag set. A new flag's line is formatted like the first

@@ -146,6 +146,7 @@ pub fn files(info: &MachineInfo) -> impl Iterator<Item = (Str, Entry)> {
     let mut disk = DiskBuilder::new(info.installed_at);
     system::install(info, &mut disk);
     kubeadm::install(info, &mut disk);
+    systemd::enable_services(info, &mut disk);
     disk.into_entries().into_iter()
 }
 

@@ -18,23 +18,36 @@ const FLANNEL_SUBNET_FILE: &str = "/run/flannel/subnet.env";
 /// The file that calico-node writes and the calico plugin reads.
 const CALICO_NODENAME_FILE: &str = "/var/lib/calico/nodename";
 
+/// Returns the plugins of the first parsable configuration, and its path.
+fn plugins(files: &dyn Files) -> Option<(Vec<Value>, String)> {
+    files.list(CONF_DIR).unwrap_or_default().into_iter().find_map(|(name, entry)| {
+        let FileKind::Text(text) = entry.kind else { return None };
+        EXTENSIONS.iter().find(|extension| name.ends_with(*extension))?;
+        let value = manifest::parse_json(&text).ok()?;
+        let listed = value.at("plugins").items().iter().chain([&value]);
+        let plugins: Vec<Value> = listed.filter(|it| kind(it).is_some()).cloned().collect();
+        (!plugins.is_empty()).then(|| (plugins, format!("{CONF_DIR}/{name}")))
+    })
+}
+
+/// Returns the type of the main plugin, such as `bridge`.
+pub fn plugin(files: &dyn Files) -> Option<Str> {
+    kind(plugins(files)?.0.first()?)
+}
+
+/// Returns the subnet from which the main plugin assigns addresses, and the file that names it.
+pub fn subnet(files: &dyn Files) -> Option<(Str, String)> {
+    let (plugins, path) = plugins(files)?;
+    let ipam = plugins.first()?.at("ipam");
+    let range = ipam.at("ranges").items().first().and_then(|set| set.items().first());
+    let subnet = range.unwrap_or(ipam).at("subnet").text();
+    subnet.contains('/').then(|| (subnet.into(), path))
+}
+
 /// Returns whether CNI is unconfigured, broken or working.
 pub fn cni_status(files: &dyn Files) -> Plugins {
-    let all = files.list(CONF_DIR).unwrap_or_default().into_iter();
-    let mut texts = all.filter_map(|(name, entry)| match entry.kind {
-        FileKind::Text(text) if EXTENSIONS.iter().any(|extension| name.ends_with(extension)) => {
-            Some(text)
-        }
-        _ => None,
-    });
-    let first = texts.find_map(|text| {
-        let value = manifest::parse_json(&text).ok()?;
-        let listed = value.at("plugins").items().iter();
-        let types: Vec<Str> = listed.chain([&value]).filter_map(kind).collect();
-        (!types.is_empty()).then_some(types)
-    });
-    let Some(types) = first else { return Plugins::Missing };
-    for kind in types {
+    let Some((plugins, _)) = plugins(files) else { return Plugins::Missing };
+    for kind in plugins.iter().filter_map(kind) {
         let reason = if files.entry(&format!("{BIN_DIR}/{kind}")).is_err() {
             format!("failed to find plugin \"{kind}\" in path [{BIN_DIR}]")
         } else if kind == "flannel" && files.entry(FLANNEL_SUBNET_FILE).is_err() {

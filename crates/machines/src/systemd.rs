@@ -6,9 +6,10 @@
 
 use std::sync::Arc;
 
+use super::tools::Unit;
 use super::{DiskBuilder, MachineInfo, manifest, read_text};
 use orrery_api::Str;
-use orrery_programs::files::{Files, lookup_id};
+use orrery_programs::files::{Entry, FileKind, Files, lookup_id, read_link};
 use orrery_programs::split_args;
 use orrery_sim::VecMap;
 
@@ -87,6 +88,46 @@ impl UnitFiles {
             None => vec![arg],
         };
         start.map(|(path, args)| (path, args.into_iter().flat_map(expand).take(ARGS_MAX).collect()))
+    }
+}
+
+/// Returns the path of the symlink that makes a service start at boot.
+pub fn enabling_link(name: &str) -> String {
+    format!("{}/multi-user.target.wants/{name}.service", UNIT_DIRS[0])
+}
+
+/// Returns the path at which a symlink to `/dev/null` masks a service.
+pub fn masking_link(name: &str) -> String {
+    format!("{}/{name}.service", UNIT_DIRS[0])
+}
+
+/// Returns the path of a service's unit file.
+pub fn unit_path(unit: Unit) -> String {
+    let dir = UNIT_DIRS[usize::from(!matches!(unit, Unit::ControlPlane(_)))];
+    format!("{dir}/{}.service", unit.name())
+}
+
+pub fn symlink(target: &str) -> Entry {
+    Entry { kind: FileKind::Link(target.into()), ..Entry::text("") }.with_mode(0o777)
+}
+
+/// Returns `enabled`, `disabled` or `masked`.
+pub fn unit_file_state(name: &str, files: &dyn Files) -> &'static str {
+    match read_link(files, &masking_link(name)) {
+        Some(target) if target == "/dev/null" => "masked",
+        _ if read_link(files, &enabling_link(name)).is_some() => "enabled",
+        _ => "disabled",
+    }
+}
+
+/// Enables the services of a new machine.
+pub(super) fn enable_services(info: &MachineInfo, disk: &mut DiskBuilder) {
+    let units: Vec<Unit> = match info.is_manual_master() {
+        true => super::launch::COMPONENTS.map(Unit::ControlPlane).to_vec(),
+        false => Unit::for_runtime(info.runtime).chain([Unit::Kubelet]).collect(),
+    };
+    for unit in units {
+        disk.put(&enabling_link(unit.name()), symlink(&unit_path(unit)));
     }
 }
 

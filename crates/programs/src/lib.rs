@@ -22,7 +22,7 @@ mod tests;
 mod tools;
 
 pub use self::files::Files;
-pub use self::machine::{Attachment, ExitStatus, Input, Machine};
+pub use self::machine::{Attachment, ExitStatus, Input, Machine, split_pinned_path};
 use self::shell::Shell;
 pub use self::tools::envsubst::variable_reference;
 pub use self::tools::file::parse_size;

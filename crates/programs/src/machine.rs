@@ -37,8 +37,15 @@ pub enum Sink {
     /// `/dev/null`.
     Null,
     Pipe(u32),
-    /// A file, which is appended to.
+    /// A file, which is appended to. In a remote session, the path may be
+    /// [pinned](split_pinned_path).
     File(Str),
+}
+
+/// Splits a path such as `0:/tmp/out` into the ID of the environment that has it, and the path.
+pub fn split_pinned_path(path: &str) -> Option<(u16, &str)> {
+    let (env_id, path) = path.split_once(':')?;
+    Some((env_id.parse().ok()?, path))
 }
 
 /// The standard streams of a process.
@@ -355,6 +362,16 @@ impl Machine {
     pub fn enter_remote(&mut self, id: u32, env_id: u16, shell: Shell, remote: (Option<Str>, Str)) {
         self.backoff = None;
         if let Some(process) = self.get_mut(id) {
+            // The files that the process has open stay on the host that it leaves.
+            let (origin, io) = (process.attachment.env_id, &mut process.io);
+            let others = io.others.iter_mut().map(|(_, sink)| sink);
+            for sink in [&mut io.out, &mut io.err].into_iter().chain(others) {
+                if let Sink::File(path) = sink
+                    && path.starts_with('/')
+                {
+                    *path = format!("{origin}:{path}").into();
+                }
+            }
             process.enter_remote(env_id, shell, remote);
         }
     }

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use super::curl;
+use super::etcd_container;
 use super::program::ClientProgram;
 use super::world::{ClientLaunch, Workstation};
 use super::{Out, Record};
@@ -149,11 +150,15 @@ impl Clients {
         let Some(exec) = exec else { return machine.finish(id, code) };
         let Some(host) = &exec.host else { return machine.exec(id, &exec.args) };
         self.started += 1;
+        let mut files = self.container_files.get(host).cloned().unwrap_or_default();
+        if let Some(machine) = world.hosts.values().find(|it| it.env.hostname == *host) {
+            files = etcd_container::view(&files, &machine.files);
+        }
         let start = etcdctl::ProcessSpec {
             args: exec.args.clone(),
             host: self.hosts.find(host),
             variables: Map::new(),
-            files: self.container_files.get(host).cloned().unwrap_or_default(),
+            files,
             snapshots: self.snapshots.clone(),
             hosts: self.hosts.clone(),
             stdin: ended.stdin().filter(|_| exec.stdin),
@@ -163,6 +168,15 @@ impl Clients {
         };
         let program = ClientProgram::Etcdctl(etcdctl::Process::start(start, now, out));
         self.all.push(Client { id, env_id, program, editor: None });
+    }
+
+    /// Moves the files that etcd containers have written into their mounts to their machines.
+    pub fn move_mounted_files(&mut self, world: &mut Workstation) {
+        for host in world.hosts.values_mut() {
+            if let Some(own) = self.container_files.get_mut(&host.env.hostname) {
+                etcd_container::move_mounted(own, &mut host.files);
+            }
+        }
     }
 
     /// Stores an etcd snapshot and writes the file that refers to it, on a machine or in a host's
@@ -187,6 +201,7 @@ impl Clients {
             }
         }
         self.snapshots.insert(snapshot);
+        self.move_mounted_files(world);
         let hosts = world.hosts.values().map(|host| &host.files);
         let all = self.container_files.values().chain([&world.files]).chain(hosts);
         self.snapshots.prune(all.flat_map(Files::texts));

@@ -11,8 +11,10 @@ use orrery_api::Str;
 use orrery_cli_runtime::files::Files;
 use orrery_kubectl::config::KubeConfig;
 use orrery_manifest as manifest;
+use orrery_programs::getopt::{FlagError, Flags, Style};
 use orrery_programs::shell::{Dialect, Shell};
 use orrery_programs::{ProcessEnv, Stream};
+use orrery_sim::support::Table;
 use orrery_sim::{Address, HostId, Time};
 
 /// Root's home directory.
@@ -20,7 +22,7 @@ pub const HOME: &str = "/root";
 /// Root's kubeconfig.
 const KUBECONFIG: &str = "/root/.kube/config";
 /// The programs that run as a [`HostRequest`].
-pub const HOST_TOOLS: [&str; 36] = [
+pub const HOST_TOOLS: [&str; 35] = [
     "add-apt-repository",
     "apt",
     "apt-cache",
@@ -45,7 +47,6 @@ pub const HOST_TOOLS: [&str; 36] = [
     "modprobe",
     "nerdctl",
     "nft",
-    "openssl",
     "poweroff",
     "ps",
     "reboot",
@@ -113,9 +114,20 @@ pub fn host_at(env_id: u16) -> Option<HostId> {
     env_id.checked_sub(1).map(HostId)
 }
 
-/// Returns whether a program exists on cluster machines but not on the workstation.
-pub fn has_program(program: &str) -> bool {
-    is_tool(program) || program == "sudo"
+/// Returns the command that `sshpass` runs, or its error and exit code.
+pub fn sshpass_command(args: &[Str]) -> Result<&[Str], FlagError> {
+    let tables = [Table::of(include_str!("sshpass.support"), "sshpass")];
+    let flags = Flags { stops_at_operand: true, ..Flags::new("sshpass", &tables, Style::Gnu) };
+    let count = flags.parse(&args.iter().map(Str::as_str).collect::<Vec<_>>())?.operands.len();
+    match &args[args.len() - count..] {
+        command @ [name, ..] if ["scp", "ssh", "ssh-copy-id"].contains(&name.as_str()) => {
+            Ok(command)
+        }
+        _ => Err(FlagError {
+            message: "Usage: sshpass [-p password] ssh|scp|ssh-copy-id ...".into(),
+            code: 1,
+        }),
+    }
 }
 
 /// Returns whether a program runs as a [`HostRequest`].

@@ -13,6 +13,7 @@ mod clients;
 mod completion;
 mod curl;
 mod downloads;
+mod etcd_container;
 #[cfg(test)]
 mod etcdctl_tests;
 mod hints;

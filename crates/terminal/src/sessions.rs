@@ -72,9 +72,19 @@ impl Terminal {
         self.world.hosts.get_mut(&host::env_id_of(host)).map(|host| &mut host.files)
     }
 
+    /// Returns the workstation's files.
+    pub fn own_files(&self) -> &Files {
+        &self.world.files
+    }
+
+    pub fn own_files_mut(&mut self) -> &mut Files {
+        &mut self.world.files
+    }
+
     /// Adds a machine at the user's first login.
     pub fn add_host(&mut self, host: Host) {
         self.world.hosts.insert(host::env_id_of(host.id), host);
+        self.clients.move_mounted_files(&mut self.world);
     }
 
     /// Drops the state of a deleted machine.

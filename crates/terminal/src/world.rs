@@ -22,13 +22,31 @@ use orrery_programs::{self as programs, Attachment, Flavour, ProcessEnv, Program
 use orrery_sim::{HostId, Time, VecMap};
 
 /// The programs that the terminal implements itself.
-const TERMINAL_PROGRAMS: [&str; 15] = [
-    "cloud", "curl", "etcdctl", "etcdutl", "help", "history", "kubectl", "nano", "nc", "ping",
-    "ssh", "telnet", "vi", "vim", "wget",
+const TERMINAL_PROGRAMS: [&str; 20] = [
+    "cloud",
+    "curl",
+    "etcdctl",
+    "etcdutl",
+    "help",
+    "history",
+    "kubectl",
+    "nano",
+    "nc",
+    "openssl",
+    "ping",
+    "scp",
+    "ssh",
+    "ssh-copy-id",
+    "ssh-keygen",
+    "sshpass",
+    "telnet",
+    "vi",
+    "vim",
+    "wget",
 ];
 /// Shells and process utilities, in addition to the common programs.
-const PROCESS_UTILS: [&str; 10] =
-    ["bash", "dash", "nice", "nohup", "sh", "sleep", "timeout", "watch", "xargs", "yes"];
+const PROCESS_UTILS: [&str; 11] =
+    ["bash", "dash", "nice", "nohup", "sh", "sleep", "sudo", "timeout", "watch", "xargs", "yes"];
 /// The local port that leads to the API server.
 const SERVER_PORT: u16 = 6443;
 /// The escape sequences that clear the screen and then the scrollback.
@@ -243,6 +261,12 @@ impl programs::Files for Workstation {
         self.files_at_mut(self.current_env_id).write(path, kind)
     }
 
+    fn append(&mut self, path: &str, text: &str) -> Result<(), FsError> {
+        let (env_id, path) =
+            programs::split_pinned_path(path).unwrap_or((self.current_env_id, path));
+        self.files_at_mut(env_id).append(path, text)
+    }
+
     fn create_dir(&mut self, path: &str) -> Result<(), FsError> {
         self.files_at_mut(self.current_env_id).create_dir(path)
     }
@@ -296,7 +320,7 @@ impl programs::World for Workstation {
         if self.hosts.get(&self.current_env_id).is_some_and(|it| it.lacks_package(program)) {
             return false;
         }
-        names().any(|name| name == program) || self.current_env_id > 0 && host::has_program(program)
+        names().any(|name| name == program) || self.current_env_id > 0 && host::is_tool(program)
     }
 
     fn overrides_program(&self, program: &str) -> bool {
@@ -340,14 +364,17 @@ impl programs::World for Workstation {
                     return done((programs::Stream::Err, format!("{name}: {reason}\n")), 1);
                 }
             }
-            "ssh" => return self.request_from_host(id, argv, None),
-            "cloud" => return self.request_from_host(id, argv, None),
-            "openssl"
-                if self.current_env_id > 0
-                    && input.is_none()
-                    && host::openssl_reads_stdin(args) =>
-            {
+            "sshpass" => {
+                return match host::sshpass_command(args) {
+                    Ok(command) => self.request_from_host(id, command, None),
+                    Err(error) => done((programs::Stream::Err, error.message + "\n"), error.code),
+                };
+            }
+            "openssl" if input.is_none() && host::openssl_reads_stdin(args) => {
                 return ProgramState::NeedsStdin;
+            }
+            "cloud" | "openssl" | "scp" | "ssh" | "ssh-copy-id" | "ssh-keygen" => {
+                return self.request_from_host(id, argv, input);
             }
             _ if self.current_env_id > 0 && host::is_tool(name) => {
                 return self.request_from_host(id, argv, input);

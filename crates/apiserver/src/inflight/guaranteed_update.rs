@@ -8,7 +8,7 @@ use crate::custom::Converter;
 use crate::plan::{PlanError, TxnExtras, WriteContext, WritePlan};
 use crate::responses::{already_exists, write_result};
 use crate::stages::{Stage as Reached, Stages};
-use crate::storage::{Stored, guarded_txn, key_of, object_at, put};
+use crate::storage::{Stored, guarded_txn, key_of, object_at, put_encrypted};
 use crate::webhooks::Resume;
 use crate::write::plan;
 use crate::{Apiserver, Out};
@@ -76,6 +76,14 @@ impl Apiserver {
         };
         (job.warnings, job.stages) = (ctx.warnings, ctx.stages);
         job.creates = current.is_none();
+        let is_rewritten =
+            job.is_stale && matches!(job.call, Call::Update { .. } | Call::Patch { .. });
+        let planned = planned.map(|plan| match plan {
+            WritePlan::Unchanged(object) if is_rewritten => {
+                WritePlan::Store(object, TxnExtras::default())
+            }
+            plan => plan,
+        });
         match planned {
             Err(PlanError::NeedsLookup(resource, key)) => {
                 let range = KeyRange::one(key_of(resource, &key));
@@ -118,7 +126,8 @@ impl Apiserver {
                     .for_each(|last| object.share_with(last));
                 self.last_written.insert(share_key, object.clone());
                 let stored = converted.as_ref().unwrap_or(&object);
-                let put = put(key_of(resource, &object.key()), stored, lease);
+                let prefix = self.settings.options.encryption_of(resource);
+                let put = put_encrypted(key_of(resource, &object.key()), stored, lease, prefix);
                 self.send_write(job, current.as_ref(), (object, false), extra, put, out);
             }
             Ok(WritePlan::Remove(object, extra)) => {

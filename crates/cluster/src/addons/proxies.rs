@@ -32,6 +32,8 @@ impl Cluster {
     ) {
         self.proxy_pods.insert(host, pod);
         self.start(Component::Proxy(host), record, sink);
+        let mode = if self.proxy_mode() == Mode::Nftables { "nftables" } else { "iptables" };
+        self.last_kubelet_mut(host).into_iter().for_each(|kubelet| kubelet.set_proxy_mode(mode));
     }
 
     /// Stops kube-proxy if the container that exited belongs to its pod.

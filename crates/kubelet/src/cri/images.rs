@@ -91,6 +91,11 @@ impl ImageStore {
         }
     }
 
+    /// Removes an image by its full name. Its layers stay, as if other images shared them.
+    pub fn remove(&mut self, name: &str) {
+        self.version += u32::from(self.images.remove(name).is_some());
+    }
+
     /// Returns a number that changes whenever the contents do.
     pub fn version(&self) -> u32 {
         self.version

@@ -11,6 +11,8 @@ use orrery_sim::{Duration, Fingerprint, Time, VecMap};
 
 /// The maximum number of logs kept for failed processes.
 const LOGS_MAX: usize = 16;
+/// The maximum number of notes kept.
+const NOTES_MAX: usize = 64;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum ProcessState {
@@ -39,13 +41,31 @@ pub struct Processes {
     requests: Vec<(Str, bool)>,
     /// The logs of failed processes, by name and container attempt.
     logs: VecMap<(Str, u32), Arc<Failure>>,
+    /// The log lines that the processes have printed since their startup, with name and time.
+    notes: Vec<(&'static str, Time, Str)>,
+    /// The running processes that have logged that they hold their lease.
+    pub leaders: Vec<&'static str>,
+    /// The mode of the kube-proxy that started last.
+    pub proxy_mode: Option<&'static str>,
 }
 
 impl Processes {
+    /// Appends a line to the log of a process.
+    pub fn note(&mut self, name: &'static str, at: Time, line: String) {
+        self.notes.drain(..self.notes.len().saturating_sub(NOTES_MAX - 1));
+        self.notes.push((name, at, line.into()));
+    }
+
+    /// Returns the lines appended to the log of a process, with their times.
+    pub fn notes(&self, name: &str) -> impl Iterator<Item = (Time, &str)> {
+        self.notes.iter().filter(move |it| it.0 == name).map(|(_, at, line)| (*at, line.as_str()))
+    }
+
     /// Records that a process started or stopped, and returns whether that was expected. After an
     /// unexpected stop, the kubelet cannot restart the process; only the user who stopped it can.
     pub fn set(&mut self, name: &Str, runs: bool) -> bool {
         let before = self.all.get(name).copied();
+        self.leaders.retain(|leader| runs || *leader != name.as_str());
         match (runs, before) {
             (true, _) => _ = self.all.insert(name.clone(), ProcessState::Running),
             (false, Some(ProcessState::Stopping | ProcessState::AwaitingStart)) => {

@@ -3,7 +3,7 @@
 //!
 //! Models pkg/kubelet/eviction/eviction_manager.go synchronize and helpers.go rankMemoryPressure.
 //! Departure: the check runs with each heartbeat, and measures memory only if a program could fill
-//! it.
+//! it or the threshold was changed.
 
 use std::cmp::Reverse;
 
@@ -11,6 +11,7 @@ use crate::admission::Rejection;
 use crate::container::all_containers;
 use crate::host::Out;
 use crate::node::node_reference;
+use crate::options::Options;
 use crate::sync_loop::Kubelet;
 use crate::worker::{PodWorker, WorkerStage};
 use orrery_api::types::{Pod, PodCondition, Uid};
@@ -18,10 +19,6 @@ use orrery_api::{Format, Key, Quantity, Str, Timestamp};
 use orrery_sim::Duration;
 use orrery_workload::{MACHINE, overrides, usage};
 
-/// The free memory below which pods are evicted. Models memory.available of evictionHard.
-const MEMORY_THRESHOLD: Quantity = Quantity::new(100 << 20, Format::BinarySi);
-/// The time for which a pressure condition persists. Models evictionPressureTransitionPeriod.
-const TRANSITION_PERIOD: Duration = Duration::from_secs(300);
 /// The grace period of an evicted pod. Models immediateEvictionGracePeriodSeconds.
 const GRACE: Duration = Duration::from_secs(1);
 /// The priority from which pods are exempt from eviction. Models SystemCriticalPriority.
@@ -41,7 +38,10 @@ impl Kubelet {
         runtime.short_until = runtime.short_until.map(|until| until.filter(|until| *until > now));
         let host_usage = runtime.disks.get(MACHINE).map(|disk| cap_bytes(disk.bytes()));
         let running: Vec<Uid> = runtime.entered().collect();
-        if running.is_empty() && host_usage.is_none() {
+        let config = self.host.config.clone();
+        let options = &config.options;
+        let has_own_threshold = options.memory_available != Options::MEMORY_AVAILABLE;
+        if running.is_empty() && host_usage.is_none() && !has_own_threshold {
             return;
         }
         let [memory, disk] =
@@ -57,10 +57,11 @@ impl Kubelet {
             all.map(|(name, bytes)| (worker.about.pod.clone(), name, cap_bytes(bytes)))
         });
         let written: Vec<ContainerUsage> = written.collect();
-        let is_stressed = workers().any(|worker| {
-            overrides::has_any(worker.pod.meta())
-                || all_containers(&worker.pod.spec).any(|it| usage::Stress::of(it).is_some())
-        });
+        let is_stressed = has_own_threshold
+            || workers().any(|worker| {
+                overrides::has_any(worker.pod.meta())
+                    || all_containers(&worker.pod.spec).any(|it| usage::Stress::of(it).is_some())
+            });
         if memory > 0 && (is_stressed || self.host.runtime.disks.can_fill_memory()) {
             let used = self.used(now);
             let used: Vec<ContainerUsage> = self
@@ -68,12 +69,14 @@ impl Kubelet {
                 .into_iter()
                 .map(|it| (it.pod, it.container.into(), cap_bytes(it.memory)))
                 .collect();
-            self.reclaim(0, (memory, MEMORY_THRESHOLD), &used, out);
+            self.reclaim(0, (memory, options.memory_available.of(memory)), &used, out);
         }
         if disk > 0 {
-            // Models nodefs.available of evictionHard.
-            let threshold = Quantity::new(disk / 10, Format::DecimalSi);
-            self.reclaim(1, (disk - host_usage.unwrap_or(0), threshold), &written, out);
+            let left = disk - host_usage.unwrap_or(0);
+            let nodefs = options.nodefs_available.of(disk);
+            let is_met = left - written.iter().map(|it| it.2).sum::<i64>() < nodefs.value();
+            let threshold = if is_met { nodefs } else { options.imagefs_available.of(disk) };
+            self.reclaim(1, (left, threshold), &written, out);
         }
     }
 
@@ -87,10 +90,11 @@ impl Kubelet {
         out: &mut Out,
     ) {
         let available = capacity - used.iter().map(|it| it.2).sum::<i64>();
-        if available >= threshold.value() {
+        if available.max(0) >= threshold.value() {
             return;
         }
-        self.host.runtime.short_until[resource_index] = Some(out.now() + TRANSITION_PERIOD);
+        let until = out.now() + self.host.config.options.pressure_transition;
+        self.host.runtime.short_until[resource_index] = Some(until);
         let (node, resource) = (node_reference(&self.host), RESOURCES[resource_index]);
         self.host.warning(
             out,

@@ -217,16 +217,8 @@ impl Kubelet {
         now: Time,
     ) -> (Vec<LogLine>, Option<Time>) {
         let until = found.ended.unwrap_or(now).min(now);
-        if found.worker.is_process {
-            // An external process has a log only if it failed.
-            let (name, attempt) = (found.worker.process_name(), stream.attempt);
-            let failure = self.host.runtime.processes.failure(&name, attempt);
-            let log_lines = failure.into_iter().flat_map(|failure| &failure.lines);
-            let line = |(after, text): &(Duration, String)| {
-                let time = found.started + *after;
-                LogLine { time, is_error: true, text: text.clone() }
-            };
-            return (log_lines.map(line).filter(|line| line.time <= until).collect(), None);
+        if let Some(lines) = self.component_log(found, until) {
+            return (lines, None);
         }
         let inside = self.interpreter_snapshot(found, stream, until);
         let log = inside.log(&found.run.name, stream.attempt);

@@ -7,6 +7,7 @@
 //! into a pod starts interpreting its programs. Invariant: without a request this module uses no
 //! time or memory, and at most [`STREAMS_MAX`] requests are open at once.
 
+mod component_log;
 mod exec;
 mod forward;
 mod log;

@@ -24,6 +24,7 @@ pub fn config(name: &str) -> Config {
     Config {
         is_external: false,
         restarts: crate::Waits::USUAL,
+        options: crate::Options::default(),
         name: name.into(),
         address: "192.168.1.101".into(),
         pod_network: [10, 244, 1],

@@ -4,12 +4,17 @@
 //! or when either side does not trust the other's certificate.
 
 use super::{ETCD_DIAL_TIMEOUT, FILES_OPENED, Flag, command_failed, log};
-use crate::Certificate;
+use crate::etcd::endpoints;
+use crate::launch::LaunchConfig;
 use crate::manifest::ContainerFs;
+use crate::systemd::UnitFiles;
+use crate::{Certificate, MANIFESTS};
 use orrery_kubelet::cri::Failure;
 use orrery_programs::files::{Entry, FileKind, FsError};
 use orrery_sim::Time;
 
+/// The port on which the members on other machines serve clients.
+const CLIENT_PORT: u16 = 2379;
 /// The serving certificate of the local etcd member; `ETCD_CA` is the CA that it trusts.
 const ETCD_SERVER_CERT: &str = "/etc/kubernetes/pki/etcd/server.crt";
 const ETCD_CA: &str = "/etc/kubernetes/pki/etcd/ca.crt";
@@ -23,7 +28,18 @@ pub fn connection_failure(
 ) -> Option<Failure> {
     let servers = flags.iter().find(|flag| flag.name == "etcd-servers")?;
     let address = servers.value.trim_start_matches("https://");
-    let reason = match servers.value.split(',').any(|url| url.ends_with(":2379")) {
+    let etcd = LaunchConfig::find("etcd", MANIFESTS, &UnitFiles::read(fs.files), fs.files);
+    let listen =
+        etcd.and_then(|it| it.flags().into_iter().rfind(|it| it.name == "listen-client-urls"));
+    let is_served = |(scheme, host, port): (&str, &str, u16)| {
+        let Some(listen) = &listen else { return port == CLIENT_PORT };
+        let is_remote = host != "127.0.0.1" && !listen.value.contains(&format!("/{host}:"));
+        let is_match = |it: (&str, &str, u16)| {
+            (it.0, it.2) == (scheme, port) && [host, "0.0.0.0"].contains(&it.1)
+        };
+        is_remote && port == CLIENT_PORT || endpoints(&listen.value).any(is_match)
+    };
+    let reason = match endpoints(&servers.value).any(is_served) {
         true => tls_error(flags, fs)?.to_owned(),
         false => format!(
             "transport: Error while dialing: dial tcp {address}: connect: connection refused"

@@ -3,6 +3,7 @@
 //! Models how the Kubernetes components and etcd parse flags and open files. On an error they log a
 //! line and exit. Components that start successfully are simulated elsewhere.
 
+pub mod encryption;
 mod etcd_client;
 pub mod values;
 
@@ -239,8 +240,10 @@ fn file_flags<'a>(name: &str, flags: &'a [Flag]) -> impl Iterator<Item = &'a Fla
     };
     let names_file = |flag: &&Flag| {
         let name = flag.name.as_str();
-        let suffixes = ["-file", "file", "kubeconfig", "-certificate", "-client-key", "-config"];
-        flag.value.starts_with('/') && suffixes.iter().any(|suffix| name.ends_with(suffix))
+        let suffixes = ["-file", "file", "kubeconfig", "-certificate", "-client-key", "config"];
+        !flag.value.is_empty()
+            && !name.ends_with("profile")
+            && suffixes.iter().any(|suffix| name.ends_with(suffix))
     };
     let (early, late): (Vec<&Flag>, Vec<&Flag>) =
         flags.iter().filter(names_file).partition(|flag| flag.name.starts_with(first));

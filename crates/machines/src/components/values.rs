@@ -60,6 +60,7 @@ pub fn validation_error(
         // etcd has its own set of feature gates.
         "feature-gates" if program != "etcd" => Gates::read(value).err()?,
         "cloud-provider" => cloud_provider_error(value)?,
+        "encryption-provider-config" => super::encryption::write_prefixes(value, fs).err()?,
         "audit-policy-file" => {
             format!(
                 "loading audit policy file: {}: from file {value}",

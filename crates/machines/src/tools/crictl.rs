@@ -5,48 +5,67 @@
 
 use super::text::{ago, size, table};
 use super::{Effect, MachineContext, ToolResult, crictl_extra};
-use orrery_api::{Timestamp, Value, quote};
-use orrery_kubelet::cri::Container;
+use crate::runtime;
+use orrery_api::{MicroTime, Timestamp, Value, parse_duration, parse_rfc3339, quote};
+use orrery_kubelet::cri::{self, Container};
 use orrery_kubelet::{Kubelet, Seen};
-use orrery_programs::getopt::{Args, Style, Syntax};
+use orrery_manifest as manifest;
+use orrery_programs::Stream;
+use orrery_programs::getopt::{Args, FlagError, Flags, Style};
 use orrery_programs::regex::Regex;
+use orrery_sim::support::{Support, Table};
 use orrery_sim::{SharedSort, Time};
 
 /// The length of truncated IDs in tables.
 const SHORT_ID_LEN: usize = 13;
 
-const SYNTAX: Syntax<'static> = Syntax::new(
-    Style::Pflag,
-    "image|label|last|n|name|namespace|output|o|pod|p|since|state|s|tail|timeout",
-);
-/// In `crictl exec`, the arguments after the container belong to the command.
-const EXEC_SYNTAX: Syntax<'static> =
-    Syntax { stops_at_operand: true, ..Syntax::new(Style::Pflag, "timeout") };
+const SUPPORT: &str = include_str!("crictl.support");
+
+/// Parses the flags of `program`, which is `crictl` or one of its commands.
+fn parse<'a>(program: &str, args: &[&'a str]) -> Result<Args<'a>, FlagError> {
+    let tables = [Table::of(SUPPORT, program)];
+    let flags = Flags::new(program, &tables, Style::Pflag);
+    Flags { stops_at_operand: matches!(program, "crictl" | "crictl exec"), ..flags }.parse(args)
+}
 
 /// Runs `crictl COMMAND`.
-pub fn crictl(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
-    let at = args.iter().position(|arg| !arg.starts_with('-'));
-    let Some((command, rest)) = at.and_then(|at| args[at..].split_first()) else {
-        return match args.contains(&"--version") {
-            true => ToolResult::stdout("crictl version v1.36.0\n"),
-            false => ToolResult::stdout(HELP),
-        };
+pub fn crictl(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, ToolResult> {
+    let global = parse("crictl", args)?;
+    let (typed, rest) = match global.operands.split_first() {
+        _ if global.has("v") => return Ok(ToolResult::stdout("crictl version v1.36.0\n")),
+        Some(split) if !global.has("h") && *split.0 != "help" => split,
+        _ => return Ok(ToolResult::stdout(HELP)),
     };
-    let args = Args::parse(rest, if *command == "exec" { EXEC_SYNTAX } else { SYNTAX });
-    let Some(kubelet) = ctx.kubelet else { return ToolResult::stdout("") };
-    let engine = ctx.info.runtime;
-    if let Some(error) = ctx.cri_error(engine.socket()) {
-        return error_result(&error, ctx.now);
+    let command = match Table::of(SUPPORT, "crictl commands").get(typed) {
+        None => return Err(ToolResult::failed(3, format!("No help topic for '{typed}'\n"))),
+        Some(entry) if entry.support == Support::Honored => entry.name(),
+        Some(_) => return Err(ToolResult::not_simulated(&format!("crictl {typed}"))),
+    };
+    let args = parse(&format!("crictl {command}"), rest)?;
+    if let Some(format) = args.value("o").filter(|it| !matches!(*it, "json" | "yaml")) {
+        return Err(ToolResult::not_simulated(&format!("crictl {command}: -o {format}")));
     }
-    match *command {
-        "ps" => ps(&args, kubelet, ctx.now),
-        "info" => info(ctx),
+    let engine = ctx.info.runtime;
+    let config = manifest::read(&ctx.read("/etc/crictl.yaml").unwrap_or_default()).0;
+    let configured = config.first().map_or("", |it| it.value.at("runtime-endpoint").text());
+    let mut endpoints =
+        [global.value("r").unwrap_or(configured)].into_iter().chain(global.value("i"));
+    let is_wrong =
+        |socket: &&str| !socket.is_empty() && socket.trim_start_matches("/var") != engine.socket();
+    let wrong = endpoints.find_map(|it| Some(it.trim_start_matches("unix://")).filter(is_wrong));
+    if let Some(error) = wrong.map(runtime::dial_error).or_else(|| ctx.cri_error(engine.socket())) {
+        return Err(error_result(&error, ctx.now));
+    }
+    let Some(kubelet) = ctx.kubelet else { return Ok(ToolResult::default()) };
+    Ok(match command {
+        "ps" => ps(&args, kubelet, ctx),
+        "info" => print(&args, &[info(ctx)]),
         "pods" => pods(&args, kubelet, ctx.now),
-        "images" | "image" | "img" => images(&args, kubelet),
-        "logs" => logs(&args, kubelet, ctx.now),
-        "inspect" => inspect(&args, kubelet, ctx.now),
+        "images" => images(&args, kubelet),
+        "logs" => logs(&args, kubelet, ctx)?,
+        "inspect" => inspect(&args, kubelet, ctx)?,
         "exec" => exec(&args, kubelet, ctx.now),
-        "stop" => stop(&args, kubelet, ctx.now),
+        "stop" => stop(&args, kubelet, ctx)?,
         "version" => ToolResult::stdout(format!(
             "Version:  0.1.0\nRuntimeName:  {}\nRuntimeVersion:  {}\nRuntimeApiVersion:  v1\n",
             engine.name(),
@@ -61,15 +80,56 @@ pub fn crictl(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
         },
         "inspecti" => crictl_extra::inspect_image(&args, kubelet, ctx.now),
         "inspectp" => crictl_extra::sandbox(&args, kubelet, ctx),
-        "stats" => crictl_extra::stats(&args, kubelet, ctx.now),
-        "attach" | "create" | "port-forward" | "rm" | "rmi" | "rmp" | "run" | "runp" | "start"
-        | "statsp" | "stopp" | "update" => {
-            let text = format!("crictl {command}: this command is not simulated\n");
-            crictl_extra::removal_error(command, &args, kubelet, ctx.now)
-                .unwrap_or_else(|| ToolResult::failed(1, text))
-        }
-        other => ToolResult::failed(3, format!("No help topic for '{other}'\n")),
-    }
+        "rm" => crictl_extra::remove(&args, kubelet, ctx)?,
+        "rmi" => crictl_extra::remove_images(&args, kubelet, ctx.now)?,
+        _ => crictl_extra::stats(&args, kubelet, ctx.now),
+    })
+}
+
+/// Prints objects in the format of `--output`.
+pub fn print(args: &Args<'_>, objects: &[Value]) -> ToolResult {
+    let text = |it: &Value| match args.value("o") {
+        Some("yaml") => manifest::to_yaml(it),
+        _ => it.to_json_pretty_from(&[]) + "\n",
+    };
+    ToolResult::stdout(objects.iter().map(text).collect::<String>())
+}
+
+/// Returns the containers whose ID starts with `id`, except the removed ones.
+pub fn containers<'a>(
+    id: &'a str,
+    kubelet: &'a Kubelet,
+    ctx: &MachineContext<'_>,
+) -> Vec<(Seen<'a>, &'a Container)> {
+    let exists =
+        |run: &Container| run.is_running() || !ctx.removed_containers.contains(&run.id.to_string());
+    kubelet.containers_called(id).filter(|(_, run)| exists(run)).collect()
+}
+
+/// Returns whether `labels` has every `--label`.
+fn has_labels(args: &Args<'_>, labels: &Value) -> bool {
+    let mut wanted = args.values("label").into_iter().filter_map(|it| it.split_once('='));
+    wanted.all(|(key, value)| labels.at(key).as_str().is_some_and(|it| it == value))
+}
+
+/// Returns the labels that the kubelet puts on a pod's sandbox and containers.
+pub fn pod_labels(record: &Seen<'_>) -> Value {
+    Value::map([
+        ("io.kubernetes.pod.name", record.key().name().into()),
+        ("io.kubernetes.pod.namespace", record.key().namespace().into()),
+        ("io.kubernetes.pod.uid", record.uid_text().into()),
+    ])
+}
+
+fn container_labels(record: &Seen<'_>, run: &Container) -> Value {
+    let mut labels = pod_labels(record);
+    *labels.entry("io.kubernetes.container.name") = run.name.clone().into();
+    labels
+}
+
+/// Returns the number of rows that `--latest` and `--last` leave, if either is given.
+fn row_limit(args: &Args<'_>) -> Option<usize> {
+    if args.has("l") { Some(1) } else { args.value("n")?.parse().ok() }
 }
 
 const HELP: &str = "NAME:\n   crictl - client for CRI\n\nUSAGE:\n   crictl [global options] command \
@@ -125,31 +185,26 @@ pub fn digest(image: &str) -> &str {
     image.rsplit_once("sha256:").map_or(image, |(_, digest)| digest)
 }
 
-fn ps(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResult {
-    let is_all = args.has("a|all");
-    let wanted = args.value("state|s").map(str::to_ascii_lowercase);
-    let id = args.operands.first().copied().unwrap_or_default();
-    let name = args.value("name").unwrap_or_default();
-    let pod = args.value("pod|p").unwrap_or_default();
-    let mut found: Vec<(Seen<'_>, &Container)> = kubelet
-        .containers_called(id)
-        .filter(|(record, run)| {
-            let is_state = match &wanted {
-                Some(wanted) => state(run).eq_ignore_ascii_case(wanted),
-                None => is_all || run.is_running(),
-            };
-            let of_pod =
-                record.sandbox().is_some_and(|sandbox| sandbox.id.to_string().starts_with(pod));
-            is_state && matches_pattern(&run.name, name) && (pod.is_empty() || of_pod)
-        })
-        .collect();
+fn ps(args: &Args<'_>, kubelet: &Kubelet, ctx: &MachineContext<'_>) -> ToolResult {
+    let (now, flag) = (ctx.now, |name| args.value(name).unwrap_or_default());
+    let is_all = args.has("a") || row_limit(args).is_some();
+    let image = super::containers::resolve_image(flag("image")).map(|(name, _)| name);
+    let mut found = containers(flag("id"), kubelet, ctx);
+    found.retain(|(record, run)| {
+        let pod = record.sandbox().map(|sandbox| sandbox.id.to_string()).unwrap_or_default();
+        args.value("s").map_or(is_all || run.is_running(), |it| state(run).eq_ignore_ascii_case(it))
+            && matches_pattern(&run.name, flag("name"))
+            && matches_pattern(record.key().namespace(), flag("namespace"))
+            && pod.starts_with(flag("p"))
+            && (digest(&run.image.id).starts_with(digest(flag("image")))
+                || image.as_ref() == Ok(&run.image.name))
+            && has_labels(args, &container_labels(record, run))
+    });
     found.shared_sort_by_key(|(record, run)| {
         std::cmp::Reverse((created_at(record, run), run.attempt))
     });
-    let last = args.value("last|n").and_then(|count| count.parse().ok());
-    let last = if args.has("l|latest") { Some(1) } else { last };
-    found.truncate(last.unwrap_or(usize::MAX));
-    if args.has("q|quiet") {
+    found.truncate(row_limit(args).unwrap_or(usize::MAX));
+    if args.has("q") {
         return ToolResult::stdout(
             found.iter().map(|(_, run)| format!("{}\n", run.id)).collect::<String>(),
         );
@@ -175,22 +230,24 @@ fn ps(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResult {
 }
 
 fn pods(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResult {
-    let name = args.value("name").unwrap_or_default();
-    let namespace = args.value("namespace");
-    let label = args.value("label").and_then(|label| label.split_once('='));
-    let mut found: Vec<Seen<'_>> = kubelet
-        .seen()
-        .filter(|record| {
-            let labels = &record.pod().meta().labels;
-            record.sandbox().is_some()
-                && matches_pattern(record.key().name(), name)
-                && namespace.is_none_or(|wanted| record.key().namespace() == wanted)
-                && label.is_none_or(|(key, value)| labels.get(key).is_some_and(|it| it == value))
-        })
-        .collect();
+    let flag = |name| args.value(name).unwrap_or_default();
+    let mut found: Vec<Seen<'_>> = kubelet.seen().collect();
+    found.retain(|record| {
+        let Some(sandbox) = record.sandbox() else { return false };
+        let mut labels = pod_labels(record);
+        for (key, value) in record.pod().meta().labels.iter() {
+            *labels.entry(key) = value.clone().into();
+        }
+        args.value("s").is_none_or(|state| state.eq_ignore_ascii_case("ready") == sandbox.ready)
+            && sandbox.id.to_string().starts_with(flag("id"))
+            && matches_pattern(record.key().name(), flag("name"))
+            && matches_pattern(record.key().namespace(), flag("namespace"))
+            && has_labels(args, &labels)
+    });
     found.shared_sort_by_key(|record| std::cmp::Reverse(record.since()));
+    found.truncate(row_limit(args).unwrap_or(usize::MAX));
     let id = |record: &Seen<'_>| record.sandbox().map(|it| it.id.to_string()).unwrap_or_default();
-    if args.has("q|quiet") {
+    if args.has("q") {
         return ToolResult::stdout(
             found.iter().map(|record| id(record) + "\n").collect::<String>(),
         );
@@ -200,7 +257,7 @@ fn pods(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResult {
         let sandbox = record.sandbox();
         let state = if sandbox.is_some_and(|it| it.ready) { "Ready" } else { "NotReady" };
         vec![
-            short_id(id(record)),
+            if args.has("no-trunc") { id(record) } else { short_id(id(record)) },
             ago(now.since(record.since())),
             state.to_owned(),
             record.key().name().to_owned(),
@@ -222,7 +279,7 @@ fn images(args: &Args<'_>, kubelet: &Kubelet) -> ToolResult {
     let id = |names: &[orrery_api::Str]| {
         names.first().map(|it| digest(it).to_owned()).unwrap_or_default()
     };
-    if args.has("q|quiet") {
+    if args.has("q") {
         let ids = found.iter().map(|image| format!("sha256:{}\n", id(&image.names)));
         return ToolResult::stdout(ids.collect::<String>());
     }
@@ -233,7 +290,9 @@ fn images(args: &Args<'_>, kubelet: &Kubelet) -> ToolResult {
             let name = image.names.last().map_or("", |name| name.as_str());
             let (name, tag) = name.rsplit_once(':').unwrap_or((name, "latest"));
             let bytes = u64::try_from(image.size_bytes).unwrap_or_default();
-            vec![name.to_owned(), tag.to_owned(), short_id(id(&image.names)), size(bytes)]
+            let id = id(&image.names);
+            let id = if args.has("no-trunc") { format!("sha256:{id}") } else { short_id(id) };
+            vec![name.to_owned(), tag.to_owned(), id, size(bytes)]
         })
         .collect();
     rows.shared_sort();
@@ -242,7 +301,7 @@ fn images(args: &Args<'_>, kubelet: &Kubelet) -> ToolResult {
 }
 
 /// Runs `crictl info`, which reports the RuntimeReady and NetworkReady conditions.
-fn info(ctx: &MachineContext<'_>) -> ToolResult {
+fn info(ctx: &MachineContext<'_>) -> Value {
     let problem = ctx.kubelet.and_then(|kubelet| kubelet.runtime().not_ready_reason(ctx.now));
     let condition = |kind: &str, problem: Option<(&str, &str)>| {
         let (reason, message) = problem.unwrap_or_default();
@@ -257,43 +316,72 @@ fn info(ctx: &MachineContext<'_>) -> ToolResult {
     let network = problem.map(|_| ("NetworkPluginNotReady", error));
     let conditions = vec![condition("RuntimeReady", None), condition("NetworkReady", network)];
     let status = Value::map([("conditions", conditions.into())]);
-    ToolResult::stdout(Value::map([("status", status)]).to_json_pretty_from(&[]) + "\n")
+    Value::map([("status", status)])
 }
 
-fn logs(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResult {
-    let positional = &args.operands;
-    let Some(id) = positional.first() else {
-        return error_result("ID cannot be empty", now);
-    };
-    let Some((record, run)) = kubelet.containers_called(id).next() else {
-        let error = format!(
+fn logs(
+    args: &Args<'_>,
+    kubelet: &Kubelet,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, ToolResult> {
+    let failed = |text: &str| error_result(text, ctx.now);
+    let id = args.operands.first().ok_or_else(|| failed("ID cannot be empty"))?;
+    let &(record, mut run) = containers(id, kubelet, ctx).first().ok_or_else(|| {
+        failed(&format!(
             "rpc error: code = NotFound desc = an error occurred when try to find container {}: not \
              found",
             quote(id)
-        );
-        return error_result(&error, now);
-    };
-    let lines = kubelet.lines_of(record.uid(), run, now);
+        ))
+    })?;
+    if args.has("p") {
+        let (name, attempt) = (&run.name, run.attempt);
+        let previous = record.containers().find(|it| it.name == *name && it.attempt + 1 == attempt);
+        run = previous
+            .ok_or_else(|| failed(&format!("previous terminated container {name} not found")))?;
+    }
+    let mut lines = kubelet.lines_of(record.uid(), run, ctx.now);
     let tail = args.value("tail").and_then(|count| count.parse::<usize>().ok());
-    let from = lines.len().saturating_sub(tail.unwrap_or(lines.len()));
-    let stream = |is_error| {
-        if is_error { orrery_programs::Stream::Err } else { orrery_programs::Stream::Out }
-    };
-    let output = lines[from..].iter().map(|line| (stream(line.is_error), line.text.clone()));
-    ToolResult { output: output.collect(), ..ToolResult::default() }
+    lines.drain(..lines.len().saturating_sub(tail.unwrap_or(usize::MAX)));
+    if let Some(since) = args.value("since") {
+        match (parse_duration(since), parse_rfc3339(since)) {
+            (Ok(age), _) => lines.retain(|line| ctx.now.since(line.time) <= age),
+            (_, Some(micros)) => lines.retain(|line| line.time.as_micros() as i64 >= micros),
+            (Err(error), None) => return Err(failed(&error)),
+        }
+    }
+    let output = lines.into_iter().map(|line| {
+        let time =
+            if args.has("t") { format!("{} ", MicroTime::at(line.time)) } else { String::new() };
+        (if line.is_error { Stream::Err } else { Stream::Out }, time + &line.text)
+    });
+    Ok(ToolResult { output: output.collect(), ..ToolResult::default() })
 }
 
-fn inspect(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResult {
-    let positional = &args.operands;
-    let mut text = String::new();
-    for id in positional {
-        let Some((record, run)) = kubelet.containers_called(id).next() else {
-            return container_not_found(id, now);
-        };
-        text += &status(&record, run).to_json_pretty();
-        text += "\n";
+/// Returns the containers that the operands name.
+pub fn named<'a>(
+    args: &Args<'a>,
+    kubelet: &'a Kubelet,
+    ctx: &MachineContext<'_>,
+) -> Result<Vec<(Seen<'a>, &'a Container)>, ToolResult> {
+    if args.operands.is_empty() {
+        return Err(error_result("ID cannot be empty", ctx.now));
     }
-    ToolResult::stdout(text)
+    let find = |id: &&'a str| {
+        containers(id, kubelet, ctx)
+            .first()
+            .copied()
+            .ok_or_else(|| container_not_found(id, ctx.now))
+    };
+    args.operands.iter().map(find).collect()
+}
+
+fn inspect(
+    args: &Args<'_>,
+    kubelet: &Kubelet,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, ToolResult> {
+    let found = named(args, kubelet, ctx)?;
+    Ok(print(args, &found.iter().map(|(record, run)| status(record, run)).collect::<Vec<_>>()))
 }
 
 /// Returns the simulated subset of the `crictl inspect` output for a container.
@@ -304,12 +392,6 @@ fn status(record: &Seen<'_>, run: &Container) -> Value {
             at.map_or("0001-01-01T00:00:00Z".to_owned(), |at| Timestamp::at(at).to_string()),
         )
     };
-    let labels = Value::map([
-        ("io.kubernetes.container.name", run.name.clone().into()),
-        ("io.kubernetes.pod.name", key.name().into()),
-        ("io.kubernetes.pod.namespace", key.namespace().into()),
-        ("io.kubernetes.pod.uid", record.uid_text().into()),
-    ]);
     let dir = format!("{}_{}_{}", key.namespace(), key.name(), record.uid_text());
     let exited = run.exited();
     let status = Value::map([
@@ -319,7 +401,7 @@ fn status(record: &Seen<'_>, run: &Container) -> Value {
         ("id", run.id.to_string().into()),
         ("image", Value::map([("image", run.image.name.clone().into())])),
         ("imageRef", format!("sha256:{}", digest(&run.image.id)).into()),
-        ("labels", labels),
+        ("labels", container_labels(record, run)),
         ("logPath", format!("/var/log/pods/{dir}/{}/{}.log", run.name, run.attempt).into()),
         ("message", run.note.message.clone().into()),
         (
@@ -333,7 +415,16 @@ fn status(record: &Seen<'_>, run: &Container) -> Value {
         ("startedAt", time(times.map(|(started, _)| started))),
         ("state", format!("CONTAINER_{}", state(run).to_ascii_uppercase()).into()),
     ]);
-    Value::map([("status", status)])
+    let started = times.filter(|_| run.is_running()).map(|(started, _)| started);
+    let pid = started.map_or(0, |at| cri::pid(&run.id.to_string(), at));
+    let command = super::processes::argv(record, run).into_iter().map(Value::Str).collect();
+    let info = Value::map([
+        ("pid", i64::from(pid).into()),
+        ("runtimeSpec", Value::map([("process", Value::map([("args", command)]))])),
+        ("runtimeType", "io.containerd.runc.v2".into()),
+        ("sandboxID", record.sandbox().map(|it| it.id.to_string()).unwrap_or_default().into()),
+    ]);
+    Value::map([("info", info), ("status", status)])
 }
 
 fn exec(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResult {
@@ -355,16 +446,17 @@ fn exec(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResult {
     ToolResult::with_effect(Effect::Exec(record.uid(), run.name.clone(), command))
 }
 
-fn stop(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResult {
+fn stop(
+    args: &Args<'_>,
+    kubelet: &Kubelet,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, ToolResult> {
     let mut result = ToolResult::default();
-    for id in &args.operands {
-        let Some((record, run)) = kubelet.containers_called(id).next() else {
-            return container_not_found(id, now);
-        };
-        result.output.push((orrery_programs::Stream::Out, format!("{}\n", run.id)));
+    for (record, run) in named(args, kubelet, ctx)? {
+        result.output.push((Stream::Out, format!("{}\n", run.id)));
         if run.is_running() {
             result.effects.push(Effect::StopContainer(record.uid(), run.name.clone()));
         }
     }
-    result
+    Ok(result)
 }

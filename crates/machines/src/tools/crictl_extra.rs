@@ -1,16 +1,19 @@
-//! `crictl inspectp`, `inspecti` and `stats`, and the errors of `crictl rm` and `rmi`.
+//! `crictl inspectp`, `inspecti`, `stats`, `rm` and `rmi`.
 
-use super::crictl::{digest, error_result, short_id, state};
+use super::crictl::{containers, digest, error_result, named, pod_labels, print, short_id};
 use super::text::{size, table};
-use super::{MachineContext, ToolResult};
+use super::{Effect, MachineContext, ToolResult};
+use orrery_api::types::ContainerImage;
 use orrery_api::{Timestamp, Value, quote};
 use orrery_kubelet::Kubelet;
+use orrery_kubelet::cri::Reference;
+use orrery_programs::Stream;
 use orrery_programs::getopt::Args;
 use orrery_sim::{Fingerprint, SharedSort, Time};
 
 /// Runs `crictl inspectp ID...`, which prints the simulated subset of a sandbox's status.
 pub fn sandbox(args: &Args<'_>, kubelet: &Kubelet, ctx: &MachineContext<'_>) -> ToolResult {
-    let mut text = String::new();
+    let mut objects = Vec::new();
     for id in &args.operands {
         let has_id = |it: &orrery_kubelet::Seen<'_>| {
             it.sandbox().is_some_and(|sandbox| sandbox.id.to_string().starts_with(id))
@@ -26,13 +29,8 @@ pub fn sandbox(args: &Args<'_>, kubelet: &Kubelet, ctx: &MachineContext<'_>) -> 
         let Some(sandbox) = record.sandbox() else { continue };
         let (key, uid) = (record.key(), record.uid_text());
         let ready = if sandbox.ready { "SANDBOX_READY" } else { "SANDBOX_NOTREADY" };
-        let [a, b, c] = ctx.pod_prefix;
+        let [a, b, c] = kubelet.runtime().prefix();
         let ip = sandbox.octet.map(|octet| format!("{a}.{b}.{c}.{octet}")).unwrap_or_default();
-        let labels = Value::map([
-            ("io.kubernetes.pod.name", key.name().into()),
-            ("io.kubernetes.pod.namespace", key.namespace().into()),
-            ("io.kubernetes.pod.uid", uid.clone().into()),
-        ]);
         let metadata = Value::map([
             ("attempt", i64::from(sandbox.attempt).into()),
             ("name", key.name().into()),
@@ -42,26 +40,23 @@ pub fn sandbox(args: &Args<'_>, kubelet: &Kubelet, ctx: &MachineContext<'_>) -> 
         let status = Value::map([
             ("createdAt", Timestamp::at(record.since()).to_string().into()),
             ("id", sandbox.id.to_string().into()),
-            ("labels", labels),
+            ("labels", pod_labels(&record)),
             ("metadata", metadata),
             ("network", Value::map([("additionalIps", Value::Null), ("ip", ip.into())])),
             ("runtimeHandler", "".into()),
             ("state", ready.into()),
         ]);
-        text += &Value::map([("status", status)]).to_json_pretty();
-        text += "\n";
+        objects.push(Value::map([("status", status)]));
     }
-    ToolResult::stdout(text)
+    print(args, &objects)
 }
 
 /// Runs `crictl inspecti IMAGE...`.
 pub fn inspect_image(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResult {
     let all = kubelet.runtime().images.list();
-    let mut text = String::new();
+    let mut objects = Vec::new();
     for &wanted in &args.operands {
-        let matches_name = |name: &str| name == wanted || name.ends_with(&format!("/{wanted}"));
-        let Some(found) = all.iter().find(|it| it.names.iter().any(|name| matches_name(name)))
-        else {
+        let Some(found) = all.iter().find(|it| is_called(it, wanted)) else {
             return error_result(&format!("no such image {} present", quote(wanted)), now);
         };
         let id = found.names.first().map(|id| digest(id)).unwrap_or_default();
@@ -74,10 +69,9 @@ pub fn inspect_image(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResul
             ("size", found.size_bytes.to_string().into()),
             ("username", "".into()),
         ]);
-        text += &Value::map([("status", status)]).to_json_pretty();
-        text += "\n";
+        objects.push(Value::map([("status", status)]));
     }
-    ToolResult::stdout(text)
+    print(args, &objects)
 }
 
 /// Runs `crictl stats [ID]`. Departure: CPU usage is the mean since the container started, and the
@@ -109,37 +103,60 @@ pub fn stats(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResult {
     ToolResult::stdout(table(&rows))
 }
 
-/// Returns the error of `crictl rm` or `rmi` for a missing target or a running container.
-pub fn removal_error(
-    command: &str,
+/// Runs `crictl rm`.
+pub fn remove(
+    args: &Args<'_>,
+    kubelet: &Kubelet,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, ToolResult> {
+    let found =
+        if args.has("a") { containers("", kubelet, ctx) } else { named(args, kubelet, ctx)? };
+    let mut result = ToolResult::default();
+    for (index, (record, run)) in found.into_iter().enumerate() {
+        let id = run.id.to_string();
+        let typed = args.operands.get(index).copied().unwrap_or(&id);
+        if run.is_running() && !args.has("f") {
+            let reason = format!("container {} is running, please stop it first", quote(typed));
+            result.output.extend(error_result(&reason, ctx.now).output);
+            result.code = 1;
+            continue;
+        }
+        result.output.push((Stream::Out, format!("{typed}\n")));
+        let stop = run.is_running().then(|| Effect::StopContainer(record.uid(), run.name.clone()));
+        result.effects.extend(stop.into_iter().chain([Effect::RemovePodContainer(id)]));
+    }
+    Ok(result)
+}
+
+/// Returns whether an image has this reference, or an ID with this prefix.
+fn is_called(image: &ContainerImage, wanted: &str) -> bool {
+    let full = Reference::parse(wanted).map(|it| it.full()).unwrap_or_default();
+    let id = image.names.first().map(|id| digest(id)).unwrap_or_default();
+    image.names.iter().any(|name| *name == *full)
+        || wanted.len() > 2 && id.starts_with(digest(wanted))
+}
+
+/// Runs `crictl rmi`. `--prune` spares the images of containers, and the pinned sandbox image.
+pub fn remove_images(
     args: &Args<'_>,
     kubelet: &Kubelet,
     now: Time,
-) -> Option<ToolResult> {
-    let positional = &args.operands;
-    let wanted = *positional.first()?;
-    let images = kubelet.runtime().images.list();
-    let matches_name = |name: &str| name == wanted || name.ends_with(&format!("/{wanted}"));
-    let known = images.iter().find(|it| it.names.iter().any(|name| matches_name(name)));
-    match command {
-        "rm" => {
-            let run = kubelet.containers_called(wanted).map(|(_, run)| run).next();
-            let reason = match run {
-                Some(run) if state(run) == "Running" => {
-                    format!("container {} is running, please stop it first", quote(wanted))
-                }
-                Some(_) => return None,
-                None => format!(
-                    "container status for {}: rpc error: code = NotFound desc = an error occurred when \
-                     try to find container {}: not found",
-                    quote(wanted),
-                    quote(wanted)
-                ),
-            };
-            Some(error_result(&reason, now))
-        }
-        "rmi" if known.is_none() => Some(error_result(&format!("no such image {wanted}"), now)),
-
-        _ => None,
+) -> Result<ToolResult, ToolResult> {
+    let (all, mut result) = (kubelet.runtime().images.list(), ToolResult::default());
+    if let Some(wanted) =
+        args.operands.iter().find(|it| !all.iter().any(|image| is_called(image, it)))
+    {
+        return Err(error_result(&format!("no such image {wanted}"), now));
     }
+    for image in &all {
+        let Some(name) = image.names.last() else { continue };
+        let is_used = name.contains("/pause:")
+            || kubelet.containers_called("").any(|(_, run)| run.image.name == *name);
+        let is_named = args.operands.iter().any(|wanted| is_called(image, wanted));
+        if is_named || args.has("a") || args.has("q") && !is_used {
+            result.output.push((Stream::Out, format!("Deleted: {name}\n")));
+            result.effects.push(Effect::RemoveImage(name.clone()));
+        }
+    }
+    Ok(result)
 }

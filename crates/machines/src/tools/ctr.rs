@@ -56,7 +56,7 @@ pub fn argv<'a>(args: &[&'a str], default: &'a str) -> (&'a str, Vec<&'a str>) {
 pub fn ctr(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let (namespace, argv) = argv(args, "default");
     let socket = "/run/containerd/containerd.sock";
-    if ctx.is_runtime_down() {
+    if ctx.is_stopped(super::Unit::CONTAINERD) {
         return ToolResult::failed(
             1,
             format!(

@@ -5,7 +5,7 @@
 use super::containers::{self, ContainerSummary};
 use super::ctr::{self, table_row};
 use super::text::{ago, columns, size};
-use super::{Effect, MachineContext, ToolResult, crictl};
+use super::{Effect, MachineContext, ToolResult, Unit, crictl};
 use orrery_api::{Str, Timestamp, Value};
 use orrery_kubelet::cri::Engine;
 use orrery_programs::getopt::{Args, Style, Syntax};
@@ -32,7 +32,7 @@ pub fn docker(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
         ["--version" | "version"] => {
             ToolResult::stdout(format!("Docker version {}\n", Engine::Docker.version()))
         }
-        _ if ctx.is_runtime_down() => ToolResult::failed(1, DAEMON_DOWN),
+        _ if ctx.is_stopped(Unit::DOCKER) => ToolResult::failed(1, DAEMON_DOWN),
         _ => run("moby", args, ctx).unwrap_or_else(|reason| {
             ToolResult::failed(1, format!("Error response from daemon: {reason}\n"))
         }),
@@ -42,7 +42,7 @@ pub fn docker(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
 /// Runs `nerdctl [-n NAMESPACE] COMMAND`.
 pub fn nerdctl(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let ((namespace, argv), socket) = (ctr::argv(args, "default"), Engine::Containerd.socket());
-    let result = match ctx.is_runtime_down() {
+    let result = match ctx.is_stopped(Unit::CONTAINERD) {
         true => {
             Err(format!("cannot access containerd socket \"{socket}\": no such file or directory"))
         }
@@ -127,6 +127,7 @@ fn run(namespace: &str, argv: &[&str], ctx: &MachineContext<'_>) -> Result<ToolR
                 }
                 ContainerSummary { id, .. } => {
                     crictl::crictl(&[&[command], flags, &[&id], more].concat(), ctx)
+                        .unwrap_or_else(std::convert::identity)
                 }
             }
         }

@@ -1,18 +1,25 @@
-//! `journalctl`: the logs of a machine's systemd services.
+//! The journal of a machine's systemd services.
 //!
-//! Models systemd-journald with klog lines. No lines are stored: pod-related lines are derived from
-//! current pod state, so deleted pods leave none.
+//! Models systemd-journald with klog lines. The entries of the current state are derived from it
+//! on demand. The cluster copies them into a [`Journal`] before that state changes, so that a
+//! failure outlasts its cause.
+
+use std::fmt;
+use std::sync::Arc;
 
 use super::text::journal_date;
-use super::{MachineContext, Service, ServiceFailure, ToolResult, Unit};
+use super::{MachineContext, Service, ServiceFailure, Unit};
 use crate::kubelet::{KUBECONFIG, server_address};
-use crate::manifest::{self, BadManifest};
+use crate::manifest;
 use orrery_api::{Str, klog, quote};
 use orrery_kubelet::Seen;
-use orrery_kubelet::cri;
-use orrery_programs::getopt::{Args, Style, Syntax};
-use orrery_sim::{Duration, SharedSort, Time};
+use orrery_kubelet::cri::{self, Plugins};
+use orrery_sim::{Duration, Time};
 
+/// Maximum number of entries that a journal keeps.
+pub const ENTRIES_MAX: usize = 2000;
+/// The syslog priority of a service's output, whatever its klog level.
+const INFO: u8 = 6;
 /// The delay from kubelet start until it begins syncing pods.
 const POD_SYNC_DELAY: Duration = Duration::from_millis(900);
 
@@ -24,83 +31,127 @@ struct KlogEntry {
     text: String,
 }
 
-/// Runs `journalctl [-u UNIT] [-n COUNT]`.
-pub fn journalctl(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
-    let args = Args::parse(args, Syntax::new(Style::Gnu, "u|unit|n|lines"));
-    let wanted = args.value("u|unit").map(|name| name.trim_end_matches(".service"));
-    let units = ctx.services.iter().map(|service| service.unit);
-    let units = units.filter(|unit| wanted.is_none_or(|name| unit.name() == name));
-    let lines: Vec<Str> = units.flat_map(|unit| lines(unit, ctx)).collect();
-    let count = args.value("n|lines").and_then(|count| count.parse().ok()).unwrap_or(usize::MAX);
-    let mut selected = lines[lines.len().saturating_sub(count)..].to_vec();
-    if args.has("r|reverse") {
-        selected.reverse();
-    }
-    if selected.is_empty() {
-        return ToolResult::stdout("-- No entries --\n");
-    }
-    ToolResult::stdout(selected.iter().map(|line| format!("{line}\n")).collect::<String>())
+/// A line of the journal.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Entry {
+    pub at: Time,
+    pub unit: Unit,
+    /// The process that wrote it; 1 is systemd.
+    pid: u32,
+    pub priority: u8,
+    pub text: Str,
 }
 
-/// Returns a unit's journal: its own output and systemd's messages about it.
+impl Entry {
+    /// Returns the name of the program that wrote it.
+    pub fn identifier(&self) -> &'static str {
+        if self.pid == 1 { "systemd" } else { self.unit.name() }
+    }
+}
+
+impl fmt::Display for Entry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}[{}]: {}", self.identifier(), self.pid, self.text)
+    }
+}
+
+/// The recorded entries of a machine.
+#[derive(Clone, Debug, Default)]
+pub struct Journal {
+    /// The entries, oldest first.
+    entries: Arc<Vec<Entry>>,
+    /// The time of each boot but the first.
+    pub boots: Vec<Time>,
+}
+
+impl Journal {
+    /// Adds the entries that it lacks, and drops the oldest beyond [`ENTRIES_MAX`].
+    pub fn record(&mut self, entries: Vec<Entry>) {
+        for entry in entries {
+            let end = self.entries.partition_point(|it| it.at <= entry.at);
+            let mut same_time = self.entries[..end].iter().rev().take_while(|it| it.at == entry.at);
+            if !same_time.any(|it| *it == entry) {
+                Arc::make_mut(&mut self.entries).insert(end, entry);
+            }
+        }
+        if let Some(excess @ 1..) = self.entries.len().checked_sub(ENTRIES_MAX) {
+            Arc::make_mut(&mut self.entries).drain(..excess);
+        }
+    }
+}
+
+/// Returns the recorded entries with those of the current state, oldest first.
+pub fn entries(ctx: &MachineContext<'_>) -> Vec<Entry> {
+    let mut journal = ctx.journal.clone();
+    journal.record(current(ctx));
+    Arc::unwrap_or_clone(journal.entries)
+}
+
+/// Returns a unit's journal as `journalctl` prints it.
 pub fn lines(unit: Unit, ctx: &MachineContext<'_>) -> Vec<Str> {
-    let Some(&Service { started, stopped, ref failure, .. }) = ctx.service(unit) else {
-        return Vec::new();
-    };
-    let (name, host) = (unit.name(), ctx.hostname);
-    let title = format!("{name}.service - {}", unit.description_and_docs().0);
-    let systemd = |at: Time, text: String| {
-        Str::from(format!("{} {host} systemd[1]: {text}", journal_date(at)))
-    };
-    let mut lines = vec![systemd(started, format!("Started {title}."))];
-    if unit == Unit::Kubelet {
-        let pid = cri::pid(name, started);
-        let mut entry = kubelet(ctx, started);
-        let end = stopped.unwrap_or(ctx.now);
-        entry.retain(|entry| (started..=end).contains(&entry.at));
-        entry.shared_sort_by_key(|entry| entry.at);
-        lines.extend(entry.iter().map(|entry| line(entry, (host, name, pid))));
-    }
-    if let Some(failure @ ServiceFailure { reason: error, at, restart_count: count }) = failure {
-        let text = format!("\"command failed\" err={}", quote(error));
-        let pid = cri::pid(name, *at);
-        if *count > 0 {
-            let text = format!("Scheduled restart job, restart counter is at {count}.");
-            lines.push(systemd(*at, format!("{name}.service: {text}")));
-        }
-        lines.push(systemd(*at, format!("Started {title}.")));
-        let entry = KlogEntry { at: *at, level: 'E', source: "run.go:72", text };
-        match unit {
-            _ if failure.is_spawn_failure() => {
-                lines.push(systemd(*at, format!("{name}.service: {error}")))
-            }
-            Unit::Kubelet => lines.push(line(&entry, (host, name, pid))),
-            _ => {
-                lines.extend(error.lines().map(|text| {
-                    format!("{} {host} {name}[{pid}]: {text}", journal_date(*at)).into()
-                }))
-            }
-        }
-        let exit_messages = [
-            &format!("Main process exited, code=exited, status={}", failure.status()),
-            "Failed with result 'exit-code'.",
-        ];
-        lines.extend(exit_messages.map(|text| systemd(*at, format!("{name}.service: {text}"))));
-    } else if let Some(at) = stopped {
-        lines.push(systemd(at, format!("Stopping {title}...")));
-        lines.push(systemd(at, format!("{name}.service: Deactivated successfully.")));
-        lines.push(systemd(at, format!("Stopped {title}.")));
-    }
-    lines
+    let line = |it: &Entry| format!("{} {} {it}", journal_date(it.at), ctx.hostname).into();
+    entries(ctx).iter().filter(|it| it.unit == unit).map(line).collect()
 }
 
-/// Formats a klog entry as a journal line with this host, service name and PID.
-fn line(
-    KlogEntry { at, level, source, text }: &KlogEntry,
-    (host, name, pid): (&str, &str, u32),
-) -> Str {
-    let line = klog::line(*level, *at, pid, source, text);
-    format!("{} {host} {name}[{pid}]: {}", journal_date(*at), line.trim_end()).into()
+/// Returns the entries that follow from the current state of the services.
+pub fn current(ctx: &MachineContext<'_>) -> Vec<Entry> {
+    let has_run = |it: &&Service| it.failure.is_some() || it.stopped != Some(it.started);
+    ctx.services.iter().filter(has_run).flat_map(|service| service_entries(service, ctx)).collect()
+}
+
+/// Returns a service's own output and systemd's messages about it.
+fn service_entries(service: &Service, ctx: &MachineContext<'_>) -> Vec<Entry> {
+    let Service { unit, started, stopped, ref failure } = *service;
+    let name = unit.name();
+    let title = format!("{name}.service - {}", unit.description_and_docs().0);
+    let systemd =
+        |at, priority, text: String| Entry { at, unit, pid: 1, priority, text: text.into() };
+    let output = |at, pid, text: &str| Entry { at, unit, pid, priority: INFO, text: text.into() };
+    let klog = |pid, KlogEntry { at, level, source, text }: &KlogEntry| {
+        output(*at, pid, klog::line(*level, *at, pid, source, text).trim_end())
+    };
+    let mut all = Vec::new();
+    let Some(failure @ ServiceFailure { reason, at, restart_count: count }) = failure else {
+        all.push(systemd(started, INFO, format!("Started {title}.")));
+        let run = started..=stopped.unwrap_or(ctx.now);
+        if unit == Unit::Kubelet {
+            let entries = kubelet(&MachineContext { now: *run.end(), ..*ctx }, started);
+            let entries = entries.iter().filter(|entry| run.contains(&entry.at));
+            all.extend(entries.map(|entry| klog(cri::pid(name, started), entry)));
+        }
+        if let Some(at) = stopped {
+            all.push(systemd(at, INFO, format!("Stopping {title}...")));
+            all.push(systemd(at, INFO, format!("{name}.service: Deactivated successfully.")));
+            all.push(systemd(at, INFO, format!("Stopped {title}.")));
+        }
+        return all;
+    };
+    let (at, pid) = (*at, cri::pid(name, *at));
+    let about = |priority, text: &str| systemd(at, priority, format!("{name}.service: {text}"));
+    if *count > 0 {
+        all.push(about(INFO, &format!("Scheduled restart job, restart counter is at {count}.")));
+    }
+    all.push(systemd(at, INFO, format!("Started {title}.")));
+    let text = format!("\"command failed\" err={}", quote(reason));
+    match unit {
+        _ if failure.is_spawn_failure() => all.push(about(3, reason)),
+        Unit::Kubelet => {
+            all.push(klog(pid, &KlogEntry { at, level: 'E', source: "run.go:72", text }))
+        }
+        _ => all.extend(reason.lines().map(|text| output(at, pid, text))),
+    }
+    all.push(about(5, &format!("Main process exited, code=exited, status={}", failure.status())));
+    all.push(about(4, "Failed with result 'exit-code'."));
+    all
+}
+
+/// Returns the latest times up to `now` of a line that repeats from `first` on.
+fn repetitions(first: Time, interval: Duration, now: Time) -> impl Iterator<Item = Time> {
+    /// Maximum number of repetitions; older ones are omitted.
+    const REPETITIONS_MAX: u64 = 20;
+    let last = now.since(first).as_secs() / interval.as_secs();
+    let numbers = last.saturating_sub(REPETITIONS_MAX - 1)..=last;
+    numbers.map(move |number| first + Duration::from_secs(number * interval.as_secs()))
 }
 
 /// Appends the kubelet's recurring errors about a missing static pod directory or invalid
@@ -108,21 +159,18 @@ fn line(
 fn manifest_errors(ctx: &MachineContext<'_>, started: Time, entries: &mut Vec<KlogEntry>) {
     /// The interval at which the kubelet rescans the directory.
     const SCAN_INTERVAL: Duration = Duration::from_secs(20);
-    /// Maximum number of repetitions; older ones are omitted.
-    const LINES_MAX: usize = 50;
     if ctx.files.entry(ctx.static_pod_dir).is_err() && !ctx.static_pod_dir.is_empty() {
         let text = format!(
             "\"Unable to read config path\" err=\"path does not exist, ignoring\" path=\"{}\"",
             ctx.static_pod_dir
         );
-        let before =
-            |at: &Time| (*at > started + POD_SYNC_DELAY).then(|| *at - Duration::from_secs(1));
         let entry = |at| KlogEntry { at, level: 'E', source: "file.go:98", text: text.clone() };
-        entries.extend(std::iter::successors(Some(ctx.now), before).take(LINES_MAX).map(entry));
+        let times = repetitions(started + POD_SYNC_DELAY, Duration::from_secs(1), ctx.now);
+        entries.extend(times.map(entry));
     }
-    for BadManifest { path, reason: error, since } in
-        manifest::load_dir(ctx.static_pod_dir, ctx.files).1
-    {
+    for &(ref name, ref text, since) in ctx.manifests {
+        let Err(error) = manifest::parse(text) else { continue };
+        let path = format!("{}/{name}", ctx.static_pod_dir);
         let error = if error.starts_with("invalid") { error } else { format!("{path}: {error}") };
         let text = format!("can't process config file {}: {error}", quote(&path));
         let text = format!("\"Unable to process watch event\" err={}", quote(&text));
@@ -134,10 +182,8 @@ fn manifest_errors(ctx: &MachineContext<'_>, started: Time, entries: &mut Vec<Kl
             quote(&error),
             quote(&path)
         );
-        let first = since.max(started);
-        let before = |at: &Time| (*at > first + SCAN_INTERVAL).then(|| *at - SCAN_INTERVAL);
         let entry = |at| KlogEntry { at, level: 'E', source: "file.go:187", text: text.clone() };
-        entries.extend(std::iter::successors(Some(ctx.now), before).take(LINES_MAX).map(entry));
+        entries.extend(repetitions(since.max(started), SCAN_INTERVAL, ctx.now).map(entry));
     }
 }
 
@@ -147,14 +193,39 @@ fn kubelet(ctx: &MachineContext<'_>, started: Time) -> Vec<KlogEntry> {
         let at = started + Duration::from_millis(after);
         KlogEntry { at, level: 'I', source, text: text.to_owned() }
     };
+    let version = ctx.kubelet.map_or(crate::VERSION, |kubelet| &kubelet.settings().version);
     let mut entries = vec![
-        info(1, "server.go:545", "\"Kubelet version\" kubeletVersion=\"v1.36.2\""),
+        info(1, "server.go:545", &format!("\"Kubelet version\" kubeletVersion=\"v{version}\"")),
         info(40, "kubelet.go:496", "\"Attempting to sync node with API server\""),
-        info(40, "kubelet.go:397", "\"Adding static pod path\" path=\"/etc/kubernetes/manifests\""),
+        info(
+            40,
+            "kubelet.go:397",
+            &format!("\"Adding static pod path\" path=\"{}\"", ctx.static_pod_dir),
+        ),
         info(41, "kubelet.go:408", "\"Adding apiserver pod source\""),
         info(60, "server.go:1291", "\"Started kubelet\""),
         info(70, "server.go:193", "\"Starting to listen\" address=\"0.0.0.0\" port=10250"),
     ];
+    let ignored = ctx.kubelet_settings.map(|it| it.ignored.clone()).unwrap_or_default();
+    if !ignored.unknown.is_empty() {
+        let fields: Vec<_> =
+            ignored.unknown.iter().map(|it| format!("unknown field \"{it}\"")).collect();
+        let error = quote(&format!("strict decoding error: {}", fields.join(", ")));
+        let text = format!("\"Using lenient decoding as strict decoding failed\" err={error}");
+        entries.push(info(0, "codec.go:102", &text));
+    }
+    for setting in ignored.unsimulated {
+        let text = format!("{setting} is not simulated");
+        entries.push(KlogEntry { level: 'W', ..info(0, "orrery", &text) });
+    }
+    if ctx.kubelet.is_some_and(|kubelet| kubelet.runtime().plugins == Plugins::Missing) {
+        let text = "\"Container runtime network not ready\" networkReady=\"NetworkReady=false \
+            reason:NetworkPluginNotReady message:Network plugin returns error: cni plugin not \
+            initialized\"";
+        let since = ctx.network_changed.max(started + POD_SYNC_DELAY);
+        let entry = |at| KlogEntry { at, level: 'E', source: "kubelet.go:3130", text: text.into() };
+        entries.extend(repetitions(since, Duration::from_secs(5), ctx.now).map(entry));
+    }
     let pods = ctx.kubelet.into_iter().flat_map(|kubelet| kubelet.seen());
     pods.for_each(|record| pod_entries(&record, started + POD_SYNC_DELAY, &mut entries));
     manifest_errors(ctx, started, &mut entries);
@@ -166,13 +237,13 @@ fn kubelet(ctx: &MachineContext<'_>, started: Time) -> Vec<KlogEntry> {
 fn connection_errors(ctx: &MachineContext<'_>, started: Time, entries: &mut Vec<KlogEntry>) {
     /// The retry interval.
     const RETRY_INTERVAL: Duration = Duration::from_secs(7);
-    /// Maximum number of repetitions; older ones are omitted.
-    const TIMES_MAX: usize = 20;
     let Some((kubelet, since)) = ctx.kubelet.and_then(|it| Some((it, it.cut_off()?))) else {
         return;
     };
-    let (host, port) =
-        server_address(KUBECONFIG, ctx.files).unwrap_or_else(|| (ctx.ip.to_string(), 6443));
+    let server = ctx.kubelet_settings.and_then(|it| it.server.clone());
+    let (host, port) = server
+        .or_else(|| server_address(KUBECONFIG, ctx.files))
+        .unwrap_or_else(|| (ctx.ip.to_string(), 6443));
     let name = ctx.hostname;
     let request_error = |verb: &str, path: &str| {
         let url = format!("https://{host}:{port}{path}");
@@ -213,8 +284,7 @@ fn connection_errors(ctx: &MachineContext<'_>, started: Time, entries: &mut Vec<
             format!("\"Failed to get status for pod\" err={error} podUID=\"{uid}\" pod=\"{key}\"");
         texts.push(("status_manager.go:1164", text));
     }
-    let before = |at: &Time| (*at > since + RETRY_INTERVAL).then(|| *at - RETRY_INTERVAL);
-    for at in std::iter::successors(Some(ctx.now), before).take(TIMES_MAX) {
+    for at in repetitions(since, RETRY_INTERVAL, ctx.now) {
         let entry = |(source, text): &(&'static str, String)| KlogEntry {
             at,
             level: 'E',

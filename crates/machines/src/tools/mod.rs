@@ -12,18 +12,25 @@ mod crictl;
 mod crictl_extra;
 mod ctr;
 mod docker;
+mod ip;
 mod iptables;
 pub mod journal;
+mod journalctl;
 mod kernel;
 mod kubeadm;
+mod links;
 mod network;
 mod openssl;
 mod packages;
 mod processes;
 mod service;
+mod ssh_keygen;
 mod systemctl;
+mod systemctl_status;
 pub mod text;
 mod users;
+
+use std::convert::identity;
 
 use crate::containers::UnmanagedContainer;
 use crate::packages::has_service;
@@ -33,7 +40,9 @@ use orrery_api::{Collection, Resource, Str};
 use orrery_kubelet::Kubelet;
 use orrery_programs::Stream;
 use orrery_programs::files::{Entry, Files, absolute_path};
+use orrery_programs::getopt::{Args, FlagError, Flags, Style};
 use orrery_proxy as proxy;
+use orrery_sim::support::Table;
 use orrery_sim::{Duration, Rng, Time};
 
 pub use service::{Service, ServiceFailure, Unit};
@@ -45,6 +54,8 @@ pub struct MachineContext<'a> {
     pub installed_at: Time,
     pub hostname: &'a Str,
     pub ip: &'a Str,
+    /// The name and home directory of the user.
+    pub user: (&'a str, &'a str),
     /// The source of key material.
     pub rng: &'a Rng,
     /// The first three octets of the node's pod CIDR.
@@ -64,6 +75,17 @@ pub struct MachineContext<'a> {
     pub files: &'a dyn Files,
     /// The kubelet's static pod directory.
     pub static_pod_dir: &'a str,
+    /// The name, text and modification time of each file that the kubelet last read there.
+    pub manifests: &'a [(Str, Str, Time)],
+    /// The settings with which the kubelet last started; `None` if they are kubeadm's.
+    pub kubelet_settings: Option<&'a crate::kubelet::KubeletSettings>,
+    /// The time at which the CNI configuration last began or ceased to work.
+    pub network_changed: Time,
+    pub journal: &'a journal::Journal,
+    /// The IDs of the exited containers that `crictl rm` has removed.
+    pub removed_containers: &'a [String],
+    /// A lookup of the address and the pod prefix of every other node.
+    pub peers: &'a dyn Fn() -> Vec<(std::net::Ipv4Addr, [u8; 3])>,
     /// The unit files as systemd last loaded them.
     pub units: &'a super::systemd::UnitFiles,
     /// The tool's working directory.
@@ -85,6 +107,10 @@ pub enum Effect {
     DaemonReload,
     /// An image pull into the container runtime.
     PullImage(Str),
+    /// The removal of an image, by its full name.
+    RemoveImage(Str),
+    /// The removal of a pod's exited container, by ID.
+    RemovePodContainer(String),
     /// A service start.
     Start(Unit),
     /// A service stop.
@@ -134,13 +160,39 @@ impl ToolResult {
         Self { output: vec![(Stream::Err, text.into())], code, ..Self::default() }
     }
 
+    /// Returns the refusal of a feature that the real program has.
+    pub fn not_simulated(feature: &str) -> Self {
+        Self::failed(2, format!("{feature} is not simulated\n"))
+    }
+
     /// Returns a successful result with one effect and no output.
     pub fn with_effect(effect: Effect) -> Self {
         Self { effects: vec![effect], ..Self::default() }
     }
 }
 
+impl From<FlagError> for ToolResult {
+    fn from(error: FlagError) -> Self {
+        Self::failed(error.code, error.message + "\n")
+    }
+}
+
+/// Parses the arguments of `program` against its table in the support file `support`.
+fn parse_flags<'a>(
+    support: &'static str,
+    program: &str,
+    style: Style,
+    args: &[&'a str],
+) -> Result<Args<'a>, FlagError> {
+    Flags::new(program, &[Table::of(support, program)], style).parse(args)
+}
+
 impl MachineContext<'_> {
+    /// Returns whether the machine has this service and it is stopped.
+    fn is_stopped(&self, unit: Unit) -> bool {
+        self.service(unit).is_some_and(|service| service.stopped.is_some())
+    }
+
     /// Returns the state of a service, if the machine has it.
     fn service(&self, unit: Unit) -> Option<&Service> {
         self.services.iter().find(|service| service.unit == unit)
@@ -173,7 +225,7 @@ pub fn run(argv: &[Str], ctx: &MachineContext<'_>) -> ToolResult {
     match name.rsplit('/').next().unwrap_or_default() {
         name if packages::NAMES.contains(&name) => packages::run(name, &args, ctx),
         name if kernel::NAMES.contains(&name) => kernel::run(name, &args, ctx),
-        "crictl" => crictl::crictl(&args, ctx),
+        "crictl" => crictl::crictl(&args, ctx).unwrap_or_else(identity),
         name @ ("ctr" | "nerdctl" | "docker") if !docker::is_installed(name, ctx) => {
             ToolResult::failed(127, format!("bash: {name}: command not found\n"))
         }
@@ -181,10 +233,10 @@ pub fn run(argv: &[Str], ctx: &MachineContext<'_>) -> ToolResult {
         "docker" => docker::docker(&args, ctx),
         "reboot" => ToolResult::with_effect(Effect::Reboot),
         "free" => processes::free(&args, ctx),
-        "ip" => network::ip(&args, ctx),
+        "ip" => ip::ip(&args, ctx).unwrap_or_else(identity),
         "iptables" => iptables::iptables(&args, ctx),
         "iptables-save" => iptables::save(&args, ctx),
-        "journalctl" => journal::journalctl(&args, ctx),
+        "journalctl" => journalctl::journalctl(&args, ctx).unwrap_or_else(identity),
         "kubelet" if args.contains(&"--version") => {
             let version = crate::packages::version("kubelet", ctx.files);
             ToolResult::stdout(format!("Kubernetes v{version}\n"))
@@ -195,9 +247,12 @@ pub fn run(argv: &[Str], ctx: &MachineContext<'_>) -> ToolResult {
         "openssl" => openssl::openssl(&args, ctx),
         "poweroff" => ToolResult::with_effect(Effect::PowerOff),
         "ps" => processes::ps(&args, ctx),
-        "service" if args.len() == 2 => systemctl::systemctl(&[args[1], args[0]], ctx),
-        "ss" => network::ss(&args, ctx),
-        "systemctl" => systemctl::systemctl(&args, ctx),
+        "service" if args.len() == 2 => {
+            systemctl::systemctl(&[args[1], args[0]], ctx).unwrap_or_else(identity)
+        }
+        "ss" => network::ss(&args, ctx).unwrap_or_else(identity),
+        "ssh-keygen" => ssh_keygen::ssh_keygen(&args, ctx).unwrap_or_else(identity),
+        "systemctl" => systemctl::systemctl(&args, ctx).unwrap_or_else(identity),
         "useradd" => users::useradd(&args, ctx),
         "uptime" => processes::uptime(ctx),
         name => {

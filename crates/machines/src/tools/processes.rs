@@ -22,10 +22,15 @@ pub struct Process {
 
 /// Returns a container's command line.
 pub fn command(record: &Seen<'_>, run: &Container) -> String {
+    argv(record, run).join(" ")
+}
+
+/// Returns a container's program and arguments.
+pub fn argv(record: &Seen<'_>, run: &Container) -> Vec<orrery_api::Str> {
     let spec = &record.pod().spec;
     let all = spec.init_containers.iter().chain(spec.containers.iter());
     let args = all.filter(|container| container.name == run.name).map(|it| workload::argv(it, &[]));
-    args.flatten().map(|arg| arg.to_string()).collect::<Vec<_>>().join(" ")
+    args.flatten().collect()
 }
 
 /// Returns all processes of a machine, sorted by PID.

@@ -31,8 +31,7 @@ const DAEMONS: [[&str; 4]; 4] = [
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Unit {
     Kubelet,
-    /// A container runtime service, by index into `DAEMONS`. Departure: Docker's three services
-    /// stop and start together.
+    /// A container runtime service, by index into `DAEMONS`.
     Runtime(usize),
     /// A control plane component.
     ControlPlane(&'static str),
@@ -63,8 +62,9 @@ pub struct ServiceFailure {
 
 impl Unit {
     pub const CONTAINERD: Self = Self::Runtime(0);
+    pub const DOCKER: Self = Self::Runtime(2);
 
-    /// Returns the units of a container runtime.
+    /// Returns the units of a container runtime, the main one first.
     pub fn for_runtime(engine: Engine) -> impl Iterator<Item = Self> {
         let all: &[usize] = match engine {
             Engine::Containerd => &[0],

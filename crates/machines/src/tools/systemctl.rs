@@ -1,222 +1,273 @@
-//! `systemctl`: inspects, starts and stops a machine's services.
+//! `systemctl`: inspects, starts, stops and enables a machine's services.
 //!
-//! Models systemd 252 for the services that Kubernetes needs. Other units are not simulated and are
-//! reported as not found.
+//! Models systemd 252 for the services that Kubernetes needs.
 
-use super::journal;
-use super::processes::{self, Process};
-use super::text::{date, timespan};
+use super::systemctl_status::{property, status};
 use super::{Effect, MachineContext, Service, ToolResult, Unit};
-use crate::systemd::UnitFiles;
-use orrery_api::Str;
-use orrery_kubelet::cri;
+use crate::systemd::{self, UnitFiles, unit_file_state};
 use orrery_programs::Stream;
-use orrery_sim::SharedSort;
+use orrery_programs::files::read_link;
+use orrery_programs::getopt::{Args, Style};
+use orrery_sim::support::{Support, Table};
 
-/// Runs `systemctl COMMAND [UNIT]...`.
-pub fn systemctl(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
-    let positional: Vec<&str> = args.iter().copied().filter(|arg| !arg.starts_with('-')).collect();
-    let Some((command, names)) = positional.split_first() else {
-        return ToolResult::failed(1, "systemctl: name a command, such as status kubelet\n");
+pub const SUPPORT: &str = include_str!("systemd.support");
+/// The services of Debian that a real machine has besides the simulated ones.
+const SYSTEM_UNITS: [&str; 6] = ["cron", "dbus", "networking", "ssh", "sshd", "systemd-"];
+
+/// Returns whether a unit has this name, which may end in `*`.
+pub fn matches_unit(name: &str, unit: Unit) -> bool {
+    let name = name.trim_end_matches(".service");
+    name.strip_suffix('*').map_or(unit.name() == name, |start| unit.name().starts_with(start))
+}
+
+/// Runs `systemctl [COMMAND] [UNIT]...`.
+pub fn systemctl(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, ToolResult> {
+    let args = super::parse_flags(SUPPORT, "systemctl", Style::Gnu, args)?;
+    if args.has("version") {
+        return Ok(ToolResult::stdout("systemd 252 (252.38-1~deb12u1)\n"));
+    }
+    let (typed, names) = args.operands.split_first().unwrap_or((&"list-units", &[]));
+    let command = match Table::of(SUPPORT, "systemctl commands").get(typed) {
+        None => return Err(ToolResult::failed(1, format!("Unknown command verb {typed}.\n"))),
+        Some(entry) if entry.support != Support::NotSimulated => entry.name(),
+        Some(_) => return Err(ToolResult::not_simulated(&format!("systemctl {typed}"))),
     };
-    match *command {
-        "daemon-reload" => return ToolResult::with_effect(Effect::DaemonReload),
-        "reboot" => return ToolResult::with_effect(Effect::Reboot),
-        "reset-failed" => return ToolResult::default(),
-        "list-units" => return list(ctx),
+    match command {
+        "daemon-reload" => return Ok(ToolResult::with_effect(Effect::DaemonReload)),
+        "reboot" => return Ok(ToolResult::with_effect(Effect::Reboot)),
+        "poweroff" => return Ok(ToolResult::with_effect(Effect::PowerOff)),
+        "reset-failed" => return Ok(ToolResult::default()),
+        "list-units" | "list-unit-files" => return list(command, names, &args, ctx),
+        "status" | "show" if names.is_empty() => {
+            return Err(ToolResult::not_simulated(&format!("systemctl {command} without a unit")));
+        }
+        _ if names.is_empty() => return Err(ToolResult::failed(1, "Too few arguments.\n")),
         _ => {}
     }
-    if ![
-        "start",
-        "stop",
-        "restart",
-        "status",
-        "is-active",
-        "is-enabled",
-        "enable",
-        "disable",
-        "cat",
-    ]
-    .contains(command)
-    {
-        return ToolResult::failed(1, format!("systemctl {command}: this is not simulated\n"));
-    }
-    if names.is_empty() {
-        return ToolResult::failed(1, "Too few arguments.\n");
-    }
-    let mut result = ToolResult::default();
+    let (mut result, mut codes) = (ToolResult::default(), Vec::new());
     for name in names {
-        let short = name.trim_end_matches(".service");
-        let Some(service) = ctx.services.iter().find(|it| it.unit.name() == short) else {
-            return unit_not_found(command, name);
-        };
-        if !command.starts_with("is-")
-            && UnitFiles::read(ctx.files).files(short) != ctx.units.files(short)
-        {
-            let warning = format!(
-                "Warning: The unit file, source configuration file or drop-ins of {short}.service \
-                 changed on disk. Run 'systemctl daemon-reload' to reload units.\n"
-            );
-            result.output.push((Stream::Err, warning));
+        let found = ctx.services.iter().filter(|it| matches_unit(name, it.unit));
+        let mut parts: Vec<_> = found.map(|it| run_on_unit(command, it, &args, ctx)).collect();
+        if parts.is_empty() {
+            parts.push(unit_not_found(command, name)?);
         }
-        run_on_unit(command, service, args, ctx, &mut result);
+        for part in parts {
+            if matches!(command, "status" | "cat" | "show") && !codes.is_empty() {
+                result.output.push((Stream::Out, "\n".to_owned()));
+            }
+            result.output.extend(part.output);
+            result.effects.extend(part.effects);
+            codes.push(part.code);
+        }
     }
-    result
+    // A query succeeds if it holds for any unit, and anything else fails with its first failure.
+    let is_query = command.starts_with("is-");
+    if !(is_query && codes.contains(&0)) {
+        result.code = codes.into_iter().find(|code| *code != 0).unwrap_or(0);
+    }
+    let is_quiet = args.has("q") && (is_query || result.code == 0 && command.ends_with("able"));
+    result.output.retain(|_| !is_quiet);
+    Ok(result)
 }
 
-fn list(ctx: &MachineContext<'_>) -> ToolResult {
-    let row = |it: &Service| {
-        let ((active, sub), name) = (it.state(), format!("{}.service", it.unit.name()));
-        [&name, "loaded", active, sub, it.unit.description_and_docs().0].map(str::to_owned).to_vec()
+/// Runs `list-units` or `list-unit-files`.
+fn list(
+    command: &str,
+    patterns: &[&str],
+    args: &Args<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, ToolResult> {
+    if let Some(kind) = args.value("t").filter(|kind| *kind != "service") {
+        return Err(ToolResult::not_simulated(&format!("systemctl: --type={kind}")));
+    }
+    let states = if args.has("failed") { Some("failed") } else { args.value("state") };
+    let lists_units = command == "list-units";
+    let header: &[&str] = match lists_units {
+        true => &["UNIT", "LOAD", "ACTIVE", "SUB", "DESCRIPTION"],
+        false => &["UNIT FILE", "STATE", "PRESET"],
     };
-    let header = ["UNIT", "LOAD", "ACTIVE", "SUB", "DESCRIPTION"].map(str::to_owned).to_vec();
-    let rows: Vec<_> = std::iter::once(header).chain(ctx.services.iter().map(row)).collect();
-    ToolResult::stdout(super::text::columns(&rows, 0))
+    let owned = |cells: &[&str]| cells.iter().map(|it| (*it).to_owned()).collect::<Vec<_>>();
+    let mut rows = if args.has("no-legend|q") { Vec::new() } else { vec![owned(header)] };
+    for it in ctx.services {
+        let ((active, sub), name) = (it.state(), format!("{}.service", it.unit.name()));
+        let row = match lists_units {
+            true => vec![name.as_str(), "loaded", active, sub, it.unit.description_and_docs().0],
+            false => vec![name.as_str(), unit_file_state(it.unit.name(), ctx.files), "enabled"],
+        };
+        let is_listed = match states {
+            Some(states) => states.split(',').any(|state| row[1..row.len() - 1].contains(&state)),
+            None => !lists_units || active != "inactive" || args.has("a"),
+        };
+        let is_named =
+            patterns.is_empty() || patterns.iter().any(|name| matches_unit(name, it.unit));
+        if is_listed && is_named {
+            rows.push(owned(&row));
+        }
+    }
+    Ok(ToolResult::stdout(super::text::columns(&rows, 0)))
 }
 
-fn unit_not_found(command: &str, name: &str) -> ToolResult {
-    let full_name = if name.contains('.') { name.to_owned() } else { format!("{name}.service") };
-    match command {
-        "status" => ToolResult::failed(4, format!("Unit {full_name} could not be found.\n")),
-        "is-active" => ToolResult { code: 3, ..ToolResult::stdout("inactive\n") },
-        "start" | "stop" | "restart" => ToolResult::failed(
-            5,
-            format!("Failed to {command} {full_name}: Unit {full_name} not found.\n"),
-        ),
-        _ => ToolResult::failed(
-            1,
-            format!("Failed to get unit file state for {full_name}: No such file or directory\n"),
-        ),
+/// Returns systemd's answer about a unit that does not exist, or refuses one that would.
+fn unit_not_found(command: &str, name: &str) -> Result<ToolResult, ToolResult> {
+    let unit = if name.contains('.') { name.to_owned() } else { format!("{name}.service") };
+    if !unit.ends_with(".service") || SYSTEM_UNITS.iter().any(|it| name.starts_with(it)) {
+        return Err(ToolResult::not_simulated(&format!("systemctl: the unit {unit}")));
     }
+    let (code, text) = match command {
+        "is-active" | "is-failed" => {
+            let code = if command == "is-active" { 3 } else { 1 };
+            return Ok(ToolResult { code, ..ToolResult::stdout("inactive\n") });
+        }
+        "status" | "show" => (4, format!("Unit {unit} could not be found.")),
+        "cat" => (1, format!("No files found for {unit}.")),
+        "stop" => (5, format!("Failed to stop {unit}: Unit {unit} not loaded.")),
+        "is-enabled" => {
+            (1, format!("Failed to get unit file state for {unit}: No such file or directory"))
+        }
+        "enable" | "disable" | "reenable" | "mask" | "unmask" => {
+            (1, format!("Failed to {command} unit: Unit file {unit} does not exist."))
+        }
+        _ => (5, format!("Failed to {command} {unit}: Unit {unit} not found.")),
+    };
+    Ok(ToolResult::failed(code, text + "\n"))
 }
 
 fn run_on_unit(
     command: &str,
     service: &Service,
-    args: &[&str],
+    args: &Args<'_>,
     ctx: &MachineContext<'_>,
-    result: &mut ToolResult,
-) {
-    let Service { unit, stopped, .. } = *service;
-    let mut print = |text: String| result.output.push((Stream::Out, text));
-    match command {
+) -> ToolResult {
+    let (name, is_running) = (service.unit.name(), service.stopped.is_none());
+    let answer = |text: &str, code| ToolResult { code, ..ToolResult::stdout(format!("{text}\n")) };
+    let active_code = if is_running { 0 } else { 3 };
+    let mut result = match command {
+        "is-active" => return answer(service.state().0, active_code),
+        // systemd restarts these services without limit, so none ever counts as failed.
+        "is-failed" => return answer(service.state().0, 1),
+        "is-enabled" => {
+            let state = unit_file_state(name, ctx.files);
+            return answer(state, i32::from(state != "enabled"));
+        }
+        "show" => return show(service, args, ctx),
+        "enable" | "reenable" | "disable" | "mask" | "unmask" => {
+            return change_links(command, service, args.has("now"), ctx);
+        }
         "status" => {
-            print(status(service, args, ctx));
-            result.code = if stopped.is_some() { 3 } else { 0 };
+            let count = args.value("n").and_then(|count| count.parse().ok()).unwrap_or(10);
+            ToolResult { code: active_code, ..ToolResult::stdout(status(service, count, ctx)) }
         }
-        "is-active" => {
-            print(format!("{}\n", service.state().0));
-            result.code = if stopped.is_some() { 3 } else { 0 };
-        }
-        "is-enabled" => print("enabled\n".to_owned()),
-        "cat" => {
-            let units = UnitFiles::read(ctx.files);
-            let files =
-                units.files(unit.name()).iter().map(|(path, text)| format!("# {path}\n{text}"));
-            print(files.collect::<Vec<_>>().join("\n"));
-        }
-        "enable" if args.contains(&"--now") => run_on_unit("start", service, args, ctx, result),
-        "disable" if args.contains(&"--now") => run_on_unit("stop", service, args, ctx, result),
-        "start" if stopped.is_some() => result.effects.push(Effect::Start(unit)),
-        "stop" if stopped.is_none() || service.failure.is_some() => {
-            result.effects.push(Effect::Stop(unit));
-        }
-        "restart" => {
-            if stopped.is_none() {
-                result.effects.push(Effect::Stop(unit));
+        "cat" => match UnitFiles::read(ctx.files).files(name) {
+            [] => ToolResult::not_simulated(&format!("systemctl: the unit file of {name}")),
+            files => {
+                let texts = files.iter().map(|(path, text)| format!("# {path}\n{text}"));
+                ToolResult::stdout(texts.collect::<Vec<_>>().join("\n"))
             }
-            result.effects.push(Effect::Start(unit));
-        }
-        _ => {}
+        },
+        _ => change_state(command, service, ctx),
+    };
+    if UnitFiles::read(ctx.files).files(name) != ctx.units.files(name) {
+        let warning = format!(
+            "Warning: The unit file, source configuration file or drop-ins of {name}.service \
+             changed on disk. Run 'systemctl daemon-reload' to reload units.\n"
+        );
+        result.output.insert(0, (Stream::Err, warning));
     }
+    result
 }
 
-/// Formats containerd's cgroup: its main process, if running, and all shims.
-fn containerd_cgroup(main_pid: Option<u32>, ctx: &MachineContext<'_>) -> String {
-    let is_shim = |process: &Process| process.command.contains("containerd-shim");
-    let mut all: Vec<(u32, String)> = processes::all(ctx)
-        .into_iter()
-        .filter(is_shim)
-        .map(|process| (process.pid, process.command))
-        .collect();
-    all.extend(main_pid.map(|pid| (pid, Unit::CONTAINERD.command(ctx))));
-    all.shared_sort();
-    let tasks = 11 * all.len();
-    let limit = if main_pid.is_some() { " (limit: 28907)" } else { "" };
-    let mut out = format!(
-        "      Tasks: {tasks}{limit}\n     Memory: 118.4M\n     CGroup: \
-         /system.slice/containerd.service\n"
-    );
-    for (at, (pid, command)) in all.iter().enumerate() {
-        let branch = if at + 1 == all.len() { "└─" } else { "├─" };
-        out += &format!("             {branch}{pid} {command}\n");
+/// Runs `show -p PROPERTY,...`.
+fn show(service: &Service, args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+    if !args.has("p|P") {
+        return ToolResult::not_simulated("systemctl show without --property");
     }
-    out
+    let mut text = String::new();
+    for name in args.values("p|P").into_iter().flat_map(|names| names.split(',')) {
+        let Some(value) = property(name, service, ctx) else {
+            return ToolResult::not_simulated(&format!("systemctl: the property {name}"));
+        };
+        text += &if args.has("value|P") { value + "\n" } else { format!("{name}={value}\n") };
+    }
+    ToolResult::stdout(text)
 }
 
-fn status(service: &Service, args: &[&str], ctx: &MachineContext<'_>) -> String {
-    let Service { unit, started, stopped, ref failure } = *service;
-    let ((description, docs), name, command) =
-        (unit.description_and_docs(), unit.name(), unit.exec_start(ctx));
-    let dir = if matches!(unit, Unit::ControlPlane(_)) { "etc" } else { "lib" };
-    let sign = if stopped.is_some() && failure.is_none() { '○' } else { '●' };
-    let mut out = format!(
-        "{sign} {name}.service - {description}\n     Loaded: loaded \
-         (/{dir}/systemd/system/{name}.service; enabled; preset: enabled)\n"
-    );
-    if unit == Unit::Kubelet {
-        out += "    Drop-In: /usr/lib/systemd/system/kubelet.service.d\n             └─10-kubeadm.conf\n";
-    }
-    let pid = cri::pid(name, started);
-    match (failure, stopped) {
-        (Some(failure), _) => {
-            let code = failure.status();
-            out += &format!(
-                "     Active: activating (auto-restart) (Result: exit-code) since {}; {} ago\n       \
-                 Docs: {docs}\n    Process: {pid} ExecStart={command} (code=exited, \
-                 status={code})\n   Main PID: {pid} (code=exited, status={code})\n",
-                date(failure.at),
-                timespan(ctx.now.since(failure.at)),
+/// Starts, stops or restarts a service.
+fn change_state(command: &str, service: &Service, ctx: &MachineContext<'_>) -> ToolResult {
+    let (unit, name, is_running) = (service.unit, service.unit.name(), service.stopped.is_none());
+    let refuse = |code, reason: &str| {
+        ToolResult::failed(code, format!("Failed to {command} {name}.service: {reason}.\n"))
+    };
+    let (stops, starts) = match command {
+        "reload" if matches!(name, "docker" | "crio") => {
+            return ToolResult::not_simulated(&format!("systemctl reload {name}"));
+        }
+        "reload" => {
+            return refuse(
+                3,
+                &format!("Job type reload is not applicable for unit {name}.service"),
             );
         }
-        (None, Some(at)) => {
-            out += &format!(
-                "     Active: inactive (dead) since {}; {} ago\n   Duration: {}\n       Docs: \
-                 {docs}\n    Process: {pid} ExecStart={command} (code=exited, status=0/SUCCESS)\n   \
-                 Main PID: {pid} (code=exited, status=0/SUCCESS)\n",
-                date(at),
-                timespan(ctx.now.since(at)),
-                timespan(at.since(started)),
-            );
-            // The shims keep running after containerd stops.
-            if unit == Unit::CONTAINERD {
-                out += &containerd_cgroup(None, ctx);
-            }
+        "stop" => (is_running || service.failure.is_some(), false),
+        _ if unit_file_state(name, ctx.files) == "masked" => {
+            return refuse(1, &format!("Unit {name}.service is masked"));
         }
-        (None, None) => {
-            out += &format!(
-                "     Active: active (running) since {}; {} ago\n       Docs: {docs}\n   Main PID: \
-                 {pid} ({name})\n",
-                date(started),
-                timespan(ctx.now.since(started)),
-            );
-            out += &match unit {
-                Unit::CONTAINERD => containerd_cgroup(Some(pid), ctx),
-                _ => format!(
-                    "      Tasks: 12 (limit: 28907)\n     Memory: 41.3M\n     CGroup: \
-                     /system.slice/{name}.service\n             └─{pid} {}\n",
-                    unit.command(ctx),
-                ),
-            };
+        "start" => (false, !is_running),
+        "try-restart" => (is_running, is_running),
+        _ => (is_running, true),
+    };
+    let effects = [stops.then_some(Effect::Stop(unit)), starts.then_some(Effect::Start(unit))];
+    let mut result =
+        ToolResult { effects: effects.into_iter().flatten().collect(), ..ToolResult::default() };
+    if starts && unit == Unit::Kubelet {
+        let settings = crate::kubelet::start(ctx.units, (ctx.info, None), ctx.files);
+        for setting in settings.into_iter().flat_map(|it| it.ignored.unsimulated) {
+            result.output.push((Stream::Err, format!("kubelet: {setting} is not simulated\n")));
         }
     }
-    let count = args.iter().position(|arg| *arg == "-n").and_then(|at| args.get(at + 1));
-    let count = count.and_then(|count| count.parse().ok()).unwrap_or(10);
-    let lines = journal::lines(unit, ctx);
-    let last: Vec<&Str> = lines[lines.len().saturating_sub(count)..].iter().collect();
-    if !last.is_empty() {
-        out.push('\n');
-        last.iter().for_each(|line| out += &format!("{line}\n"));
+    result
+}
+
+/// Enables, disables, masks or unmasks a service. `is_now` also starts or stops it.
+fn change_links(
+    command: &str,
+    service: &Service,
+    is_now: bool,
+    ctx: &MachineContext<'_>,
+) -> ToolResult {
+    let name = service.unit.name();
+    let (path, target) = match command.ends_with("mask") {
+        true => (systemd::masking_link(name), "/dev/null".to_owned()),
+        false => (systemd::enabling_link(name), systemd::unit_path(service.unit)),
+    };
+    let state = unit_file_state(name, ctx.files);
+    let exists = read_link(ctx.files, &path).is_some() || ctx.files.stat(&path).is_ok();
+    let refuse =
+        |reason: String| ToolResult::failed(1, format!("Failed to {command} unit: {reason}.\n"));
+    let change = match command {
+        "enable" | "reenable" if state == "masked" => {
+            return refuse(format!("Unit file {} is masked", systemd::masking_link(name)));
+        }
+        "mask" if exists && state != "masked" => {
+            return refuse(format!("File {path} already exists"));
+        }
+        "enable" | "reenable" | "mask" if !exists => Some((
+            format!("Created symlink {path} → {target}.\n"),
+            Effect::Put(path.as_str().into(), systemd::symlink(&target)),
+        )),
+        "disable" | "unmask" if exists && (command == "disable" || state == "masked") => {
+            Some((format!("Removed \"{path}\".\n"), Effect::Remove(path)))
+        }
+        _ => None,
+    };
+    let mut result = match command {
+        "enable" | "reenable" if is_now => change_state("start", service, ctx),
+        "disable" | "mask" if is_now => change_state("stop", service, ctx),
+        _ => ToolResult::default(),
+    };
+    if let Some((text, effect)) = change {
+        result.output.insert(0, (Stream::Err, text));
+        result.effects.insert(0, effect);
     }
-    out
+    result.effects.insert(0, Effect::DaemonReload);
+    result
 }

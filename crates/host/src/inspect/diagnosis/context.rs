@@ -4,7 +4,7 @@
 
 use orrery_api::types::{Event, EventBody};
 use orrery_api::{Key, Object, Resource, Timestamp};
-use orrery_apiserver::{Stored, key_of};
+use orrery_apiserver::key_of;
 use orrery_cluster::{Cluster, Record, Session};
 use orrery_scheduler::{self as scheduler, explain::Decision};
 use orrery_sim::SharedSort;
@@ -36,10 +36,7 @@ impl<'a> Context<'a> {
     pub(super) fn get(self, resource: Resource, namespace: &str, name: &str) -> Option<&'a Object> {
         let namespace = if resource.info().namespaced { namespace } else { "" };
         let key = key_of(resource, &Key::new(namespace, name));
-        match &self.cluster.store()?.keys().get(&key)?.value {
-            Stored::Object(object) => Some(object),
-            Stored::Text(_) => None,
-        }
+        self.cluster.store()?.keys().get(&key)?.value.object()
     }
 
     /// Returns the objects in a namespace whose names start with `prefix`, with their revisions.
@@ -56,12 +53,9 @@ impl<'a> Context<'a> {
         let range =
             |keys: &'a crate::picture::Keys| keys.range(orrery_etcd::mvcc::Key::from(&start)..);
         let from_start = keys.map(range).into_iter().flatten();
-        from_start.take_while(move |(key, _)| key.starts_with(&start)).filter_map(|(_, kv)| {
-            match &kv.value {
-                Stored::Object(object) => Some((kv.mod_revision, object)),
-                Stored::Text(_) => None,
-            }
-        })
+        from_start
+            .take_while(move |(key, _)| key.starts_with(&start))
+            .filter_map(|(_, kv)| Some((kv.mod_revision, kv.value.object()?)))
     }
 
     /// Returns the objects in a namespace, or in all of them if it is empty.

@@ -52,6 +52,20 @@ pub fn genrsa(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     }
 }
 
+/// Runs `openssl rand -hex|-base64 COUNT`.
+pub fn rand(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+    let Some(count) = args.value("hex|base64").and_then(|count| count.parse::<u16>().ok()) else {
+        return ToolResult::not_simulated("openssl rand without -hex COUNT or -base64 COUNT");
+    };
+    let mut rng = ctx.rng.nth("openssl rand", ctx.now.as_micros());
+    let bytes: Vec<u8> = (0..count).map(|_| rng.next_u64() as u8).collect();
+    let text = match args.has("hex") {
+        true => super::hex(&bytes) + "\n",
+        false => bytes.chunks(48).map(|line| orrery_api::base64::encode(line) + "\n").collect(),
+    };
+    super::write_output(args, ctx, text)
+}
+
 /// Runs `openssl rsa` or `openssl pkey`, which print a key.
 pub fn show(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let (file, text) = super::read_input(args, ctx);

@@ -76,6 +76,7 @@ pub fn openssl(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
         "ca" | "x509" if args.has("req") || *command == "ca" => issue::sign(&args, ctx),
         "genpkey" | "genrsa" => keys::genrsa(&args, ctx),
         "pkey" | "rsa" => keys::show(&args, ctx),
+        "rand" => keys::rand(&args, ctx),
         "req" => issue::req(&args, ctx),
         "s_client" => s_client(&args, ctx),
         "verify" => issue::verify(&args, ctx),
@@ -99,10 +100,10 @@ fn s_client(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let (host, port) = args.value("connect").and_then(|to| to.rsplit_once(':')).unwrap_or_default();
     let is_local =
         [ctx.ip.as_str(), ctx.hostname.as_str(), "localhost", "127.0.0.1"].contains(&host);
-    let file = SERVERS
-        .iter()
-        .find(|(server_port, _)| is_local && *server_port == port)
-        .map(|(_, file)| *file);
+    if !is_local || ctx.services.is_empty() {
+        return ToolResult::not_simulated("openssl s_client: a server on another machine");
+    }
+    let file = SERVERS.iter().find(|(server_port, _)| *server_port == port).map(|(_, file)| *file);
     let Some(text) = file.and_then(|file| ctx.read(file)) else {
         return ToolResult::failed(1, "connect:errno=111\n");
     };

@@ -3,32 +3,26 @@
 //!
 //! Models cmd/kubelet/app/server.go, with the flags from the systemd unit and the `--config` file.
 
-use super::components::{self, values};
+mod options;
+
+pub use options::Ignored;
+
+use super::components::{self, Flag, values};
 use super::systemd::{self, UnitFiles};
-use super::{Engine, read_text};
+use super::{MachineInfo, read_text};
 
 use orrery_api::gates::Gates;
+use orrery_api::types::Taint;
 use orrery_api::{Str, Value, parse_duration, quote};
-use orrery_kubelet::Waits;
+use orrery_kubelet::{Options, Waits};
 use orrery_manifest as manifest;
 use orrery_programs::files::Files;
+use orrery_sim::support::Support;
 
 /// The path at which kubeadm writes the KubeletConfiguration.
 pub const CONFIG: &str = "/var/lib/kubelet/config.yaml";
 /// The environment files that supply extra flags.
 pub const FLAG_FILES: [&str; 2] = ["/var/lib/kubelet/kubeadm-flags.env", "/etc/default/kubelet"];
-/// Removed flags that still appear in old guides.
-const REMOVED_FLAGS: [&str; 9] = [
-    "allow-privileged",
-    "cni-bin-dir",
-    "cni-conf-dir",
-    "container-runtime",
-    "docker-endpoint",
-    "experimental-bootstrap-kubeconfig",
-    "network-plugin",
-    "network-plugin-mtu",
-    "non-masquerade-cidr",
-];
 /// Integer fields of KubeletConfiguration.
 const INTEGER_FIELDS: [&str; 9] = [
     "healthzPort",
@@ -41,6 +35,11 @@ const INTEGER_FIELDS: [&str; 9] = [
     "port",
     "readOnlyPort",
 ];
+/// Boolean fields of KubeletConfiguration that guides edit.
+const BOOLEAN_FIELDS: [&str; 4] =
+    ["failSwapOn", "mergeDefaultEvictionSettings", "rotateCertificates", "serverTLSBootstrap"];
+/// The fields that map names to strings.
+const STRING_MAP_FIELDS: [&str; 3] = ["evictionHard", "kubeReserved", "systemReserved"];
 /// Duration fields, each prefixed with the name of the Go type that declares it.
 const DURATION_FIELDS: [&str; 20] = [
     "CrashLoopBackOffConfig.crashLoopBackOff.maxContainerRestartPeriod",
@@ -65,6 +64,8 @@ const DURATION_FIELDS: [&str; 20] = [
     "KubeletWebhookAuthorization.authorization.webhook.cacheUnauthorizedTTL",
 ];
 
+/// The default port of the health endpoint.
+pub const HEALTHZ_PORT: u16 = 10_248;
 /// The kubelet's kubeconfig.
 pub const KUBECONFIG: &str = "/etc/kubernetes/kubelet.conf";
 
@@ -79,8 +80,12 @@ pub fn server_address(kubeconfig: &str, files: &dyn Files) -> Option<(String, u1
 }
 
 /// The effective kubelet settings from flags and configuration.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub struct KubeletSettings {
+    /// The kubeconfig's path.
+    pub kubeconfig: Str,
+    /// The host and port of the API server in it.
+    pub server: Option<(String, u16)>,
     /// The static pod directory.
     pub static_pod_dir: Str,
     /// `maxPods`, if set.
@@ -91,9 +96,17 @@ pub struct KubeletSettings {
     pub labels: Vec<(Str, Str)>,
     /// The restart backoff, derived from feature gates and `crashLoopBackOff`.
     pub backoff: Waits,
+    /// `podsPerCore`, if set.
+    pub pods_per_core: Option<i64>,
+    /// `registerWithTaints`.
+    pub taints: Vec<Taint>,
+    /// The port of the health endpoint on localhost; 0 for none.
+    pub healthz_port: u16,
+    pub options: Options,
+    pub ignored: Ignored,
 }
 
-/// Returns the settings of a kubelet that starts now with this runtime. `outage` is the CRI
+/// Returns the settings of a kubelet that starts now on this machine. `outage` is the CRI
 /// connection error, if any.
 ///
 /// # Errors
@@ -101,53 +114,112 @@ pub struct KubeletSettings {
 /// Returns the message that the kubelet logs after `"command failed" err=` before exiting.
 pub fn start(
     units: &UnitFiles,
-    (runtime, outage): (Engine, Option<String>),
+    (info, outage): (&MachineInfo, Option<String>),
     files: &dyn Files,
 ) -> Result<KubeletSettings, String> {
     let (_, command) = units.command("kubelet", files).unwrap_or_default();
     systemd::exec_error(&command, "/usr/bin/kubelet").map_or(Ok(()), Err)?;
-    let flags = components::parse_flags(&command);
-    if let Some(flag) = flags.iter().find(|flag| REMOVED_FLAGS.contains(&flag.name.as_str())) {
-        return Err(format!("failed to parse kubelet flag: unknown flag: --{}", flag.name));
-    }
+    let (flags, mut ignored) = checked_flags(&command, info, files)?;
     let flag = |name: &str| {
         flags.iter().rev().find(|flag| flag.name == name).map(|flag| flag.value.as_str())
     };
-    let value =
+    let labels = options::labels(flag("node-labels").unwrap_or_default())?;
+    let mut value =
         flag("config").map(|path| load_config(path, files)).transpose()?.unwrap_or_default();
+    if let Some(dir) = flag("config-dir") {
+        merge_drop_ins(&mut value, dir, files)?;
+    }
+    ignored.add_config(&value);
+    options::apply_flags(&flags, &mut value)
+        .map_err(|reason| format!("failed to parse kubelet flag: {reason}"))?;
     let gates = gates(&value, flag("feature-gates").unwrap_or_default())?;
-    let backoff = crash_loop_backoff(&value, &gates).map_err(|reason| {
+    let invalid = |reason| {
         format!("failed to validate kubelet configuration, error: invalid configuration: {reason}")
-    })?;
+    };
+    let backoff = crash_loop_backoff(&value, &gates).map_err(invalid)?;
+    let taints = options::taints(&value).map_err(invalid)?;
     let client_ca = value.at_path(&["authentication", "x509", "clientCAFile"]).text();
-    let endpoint =
-        flag("container-runtime-endpoint").unwrap_or(value.at("containerRuntimeEndpoint").text());
-    let socket = endpoint.trim_start_matches("unix://");
+    let socket = value.at("containerRuntimeEndpoint").text().trim_start_matches("unix://");
+    let kubeconfig = flag("kubeconfig").unwrap_or(KUBECONFIG);
     let run_error = if !client_ca.is_empty() && files.entry(client_ca).is_err() {
         Some(format!("open {client_ca}: no such file or directory"))
-    } else if files.entry(flag("kubeconfig").unwrap_or(KUBECONFIG)).is_err() {
+    } else if files.entry(kubeconfig).is_err() {
         let path = "/etc/kubernetes/bootstrap-kubelet.conf";
         Some(format!("unable to load bootstrap kubeconfig: stat {path}: no such file or directory"))
-    } else if !socket.is_empty() && socket.trim_start_matches("/var") != runtime.socket() {
+    } else if !socket.is_empty() && socket.trim_start_matches("/var") != info.runtime.socket() {
         Some(super::runtime::dial_error(socket))
     } else {
         flag("cloud-provider").and_then(values::cloud_provider_error).or(outage)
     };
-    if let Some(reason) = run_error {
-        return Err(format!("failed to run Kubelet: {reason}"));
-    }
-    let labels =
-        flag("node-labels").unwrap_or_default().split(',').filter_map(|it| it.split_once('='));
-    let pods_max = flag("max-pods").and_then(|it| it.parse().ok()).or(value.at("maxPods").as_int());
+    let options = run_error.map_or_else(|| options::read(&value, &mut ignored), Err);
+    let options = options.map_err(|reason| format!("failed to run Kubelet: {reason}"))?;
+    let positive = |key| value.at(key).as_int().filter(|limit| *limit > 0);
+    let healthz_port = value.at("healthzPort").as_int().unwrap_or(HEALTHZ_PORT.into());
     Ok(KubeletSettings {
-        static_pod_dir: flag("pod-manifest-path")
-            .unwrap_or(value.at("staticPodPath").text())
-            .into(),
-        pods_max: pods_max.filter(|limit| *limit > 0),
+        kubeconfig: kubeconfig.into(),
+        server: server_address(kubeconfig, files),
+        static_pod_dir: value.at("staticPodPath").text().into(),
+        pods_max: positive("maxPods"),
         has_external_cloud_provider: flag("cloud-provider") == Some("external"),
-        labels: labels.map(|(key, value)| (key.into(), value.into())).collect(),
+        labels,
         backoff,
+        pods_per_core: positive("podsPerCore"),
+        taints,
+        healthz_port: healthz_port.try_into().unwrap_or_default(),
+        options,
+        ignored,
     })
+}
+
+/// Parses the kubelet's flags, and returns them with those that are not simulated.
+fn checked_flags(
+    command: &[Str],
+    info: &MachineInfo,
+    files: &dyn Files,
+) -> Result<(Vec<Flag>, Ignored), String> {
+    let (mut flags, mut ignored) = (components::parse_flags(command), Ignored::default());
+    for Flag { name, value } in &mut flags {
+        *name = name.replace('_', "-");
+        let is_simulated = match (name.as_str(), options::flag_support(name)) {
+            ("hostname-override", _) => *value == *info.name,
+            ("node-ip", _) => *value == *info.ip,
+            (_, Some(support)) => support != Support::NotSimulated,
+            // v1.35 removed this flag.
+            ("pod-infra-container-image", _)
+                if super::packages::version("kubelet", files).starts_with("1.34.") =>
+            {
+                true
+            }
+            (_, None) => {
+                return Err(format!("failed to parse kubelet flag: unknown flag: --{name}"));
+            }
+        };
+        if !is_simulated {
+            ignored.unsimulated.push(format!("--{name}={value}").trim_end_matches('=').to_owned());
+        }
+    }
+    Ok((flags, ignored))
+}
+
+/// Merges the `.conf` files of `--config-dir` into `config`, in the order of their names.
+fn merge_drop_ins(config: &mut Value, dir: &str, files: &dyn Files) -> Result<(), String> {
+    fn merge(config: &mut Value, patch: &Value) {
+        match patch.as_map() {
+            Some(all) => all.iter().for_each(|(key, value)| merge(config.entry(key), value)),
+            None => *config = patch.clone(),
+        }
+    }
+    let entries = files.list(dir).map_err(|_| {
+        format!(
+            "failed to merge kubelet configs: failed to walk through kubelet dropin directory {}: \
+             lstat {dir}: no such file or directory",
+            quote(dir)
+        )
+    })?;
+    for (name, _) in entries.iter().filter(|(name, _)| name.ends_with(".conf")) {
+        merge(config, &load_config(&format!("{dir}/{name}"), files)?);
+    }
+    Ok(())
 }
 
 /// Merges the feature gates of the configuration and the flag; the flag wins.
@@ -199,11 +271,22 @@ fn load_config(path: &str, files: &dyn Files) -> Result<Value, String> {
         return Err(decode_error(&error.message));
     }
     let value = documents.into_iter().next().map(|document| document.value).unwrap_or_default();
-    check_types(&value).map_err(|reason| decode_error(&reason))?;
+    check_kind(&value).and(check_types(&value)).map_err(|reason| decode_error(&reason))?;
     Ok(value)
 }
 
-/// Checks integer and duration fields, returning the Go decoder's error for an invalid one.
+fn check_kind(config: &Value) -> Result<(), String> {
+    match (config.at("apiVersion").text(), config.at("kind").text()) {
+        ("kubelet.config.k8s.io/v1beta1", "KubeletConfiguration") => Ok(()),
+        (_, "") => Err("Object 'Kind' is missing".to_owned()),
+        ("", _) => Err("Object 'apiVersion' is missing".to_owned()),
+        (version, kind) => {
+            Err(format!("no kind {} is registered for version {}", quote(kind), quote(version)))
+        }
+    }
+}
+
+/// Checks the types of fields, returning the Go decoder's error for an invalid one.
 fn check_types(config: &Value) -> Result<(), String> {
     let type_error = |found: &str, field: &str, wanted: &str| {
         Err(format!("json: cannot unmarshal {found} into Go struct field {field} of type {wanted}"))
@@ -211,6 +294,25 @@ fn check_types(config: &Value) -> Result<(), String> {
     for field in INTEGER_FIELDS {
         if let Value::Str(_) = config.at(field) {
             return type_error("string", &format!("KubeletConfiguration.{field}"), "int32");
+        }
+    }
+    let mismatch = |value: &Value, field: &str, wanted: &str| {
+        type_error(value.go_kind(), &format!("KubeletConfiguration.{field}"), wanted)
+    };
+    for field in BOOLEAN_FIELDS {
+        if !matches!(config.at(field), Value::Null | Value::Bool(_)) {
+            return mismatch(config.at(field), field, "bool");
+        }
+    }
+    if !matches!(config.at("clusterDNS"), Value::Null | Value::List(_)) {
+        return mismatch(config.at("clusterDNS"), "clusterDNS", "[]string");
+    }
+    for field in STRING_MAP_FIELDS.into_iter().filter(|field| !config.at(field).is_null()) {
+        let Some(all) = config.at(field).as_map() else {
+            return mismatch(config.at(field), field, "map[string]string");
+        };
+        if let Some((_, value)) = all.iter().find(|(_, value)| value.as_str().is_none()) {
+            return mismatch(value, field, "string");
         }
     }
     for field in DURATION_FIELDS {
