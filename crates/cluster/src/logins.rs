@@ -5,6 +5,7 @@
 //! machine that no user has logged in to costs nothing, and one that is not inspected costs almost
 //! nothing.
 
+mod local_endpoints;
 mod ssh;
 
 use std::sync::Arc;

@@ -333,6 +333,7 @@ impl Cluster {
             let address = self.topology.address(Component::Terminal);
             self.balancer_mut().disconnected(address);
         }
+        self.answer_local_calls(record);
         self.route_terminal_calls(record, sink);
         self.run_host_requests(record, sink);
         self.sync_host_files(record, sink);

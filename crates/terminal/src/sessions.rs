@@ -10,6 +10,7 @@ use super::Terminal;
 use super::host::{self, Host, HostRequest, HostResult};
 use orrery_cli_runtime::files::Files;
 use orrery_programs::files::VirtualFiles;
+use orrery_programs::net::{NetRequest, NetResult};
 use orrery_sim::{HostId, Time};
 
 impl Terminal {
@@ -60,6 +61,18 @@ impl Terminal {
                 }
             }
         }
+    }
+
+    /// Returns the new network calls from cluster machines: number, machine and request.
+    pub fn machine_calls(&self) -> impl Iterator<Item = (u32, HostId, &NetRequest)> {
+        self.world.calls.iter().filter_map(|call| Some((call.number, call.from?, &call.request)))
+    }
+
+    /// Takes one new call and records its result.
+    pub fn answer_machine_call(&mut self, number: u32, at: Time, result: NetResult) {
+        let world = &mut self.world;
+        world.inflight.extend(world.calls.extract_if(.., |call| call.number == number));
+        self.complete_call(number, at, result);
     }
 
     /// Returns a machine, if the user has ever logged in to it.
