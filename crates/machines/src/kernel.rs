@@ -5,7 +5,7 @@
 
 use super::tools::Effect;
 use super::{DiskBuilder, MachineInfo, manifest, read_text};
-use orrery_api::Str;
+use orrery_api::{Str, Value};
 use orrery_programs::files::{Entry, Files};
 use orrery_sim::VecMap;
 
@@ -123,6 +123,14 @@ pub fn load(name: &str, loaded: &mut Vec<Str>) {
 /// Returns whether swap is in use.
 pub fn has_swap(files: &dyn Files) -> bool {
     read_text(SWAPS, files).is_some_and(|text| text.lines().count() > 1)
+}
+
+/// Returns the kubelet's error if swap is in use and its configuration does not allow that.
+pub fn swap_error(kubelet_config: &Value, files: &dyn Files) -> Option<String> {
+    let text = "running with swap on is not supported, please disable swap or set --fail-swap-on \
+                flag to false";
+    (has_swap(files) && kubelet_config.at("failSwapOn").as_bool() != Some(false))
+        .then(|| text.to_owned())
 }
 
 /// Returns whether /etc/fstab has a swap entry that is mounted at boot.

@@ -49,7 +49,8 @@ impl LaunchConfig {
 
     /// Returns the flags of component `name` that differ from kubeadm's and have no effect.
     pub fn unsimulated_flags(&self, name: &str, info: &MachineInfo) -> Vec<String> {
-        let usual = super::manifests(info).into_iter().find(|(it, _)| *it == name);
+        let usual =
+            super::manifests(&info.without_extra_args()).into_iter().find(|(it, _)| *it == name);
         let usual = usual.map(|(_, text)| text.to_string()).unwrap_or_default();
         let flags = self.flags().into_iter();
         // The members of a new etcd cluster depend on the order of installation.

@@ -19,6 +19,8 @@ pub const REPOSITORY: &str = "registry.k8s.io";
 /// The controller manager's flags that kubeadm sets only if there is a pod subnet.
 const POD_SUBNET_FLAGS: [&str; 3] =
     ["allocate-node-cidrs", "cluster-cidr", "service-cluster-ip-range"];
+/// The keys of the ClusterConfiguration under which a component has `extraArgs`.
+const COMPONENT_KEYS: [&str; 4] = ["apiServer", "controllerManager", "etcd", "scheduler"];
 
 /// The configuration of a cluster that the user has initialized.
 #[derive(Clone, Debug)]
@@ -75,6 +77,16 @@ impl MachineInfo {
             installation: Some(installation),
             ..self.clone()
         }
+    }
+
+    /// Returns this machine with only the component flags that kubeadm itself sets.
+    pub(crate) fn without_extra_args(&self) -> Self {
+        let mut info = self.clone();
+        if let Some(installation) = &mut info.installation {
+            let cluster = Arc::make_mut(installation).cluster.make_map();
+            cluster.retain(|key, _| !COMPONENT_KEYS.contains(&key));
+        }
+        info
     }
 
     /// Returns a top-level string of the ClusterConfiguration.

@@ -149,7 +149,8 @@ pub fn start(
     } else if !socket.is_empty() && socket.trim_start_matches("/var") != info.runtime.socket() {
         Some(super::runtime::dial_error(socket))
     } else {
-        flag("cloud-provider").and_then(values::cloud_provider_error).or(outage)
+        let error = flag("cloud-provider").and_then(values::cloud_provider_error).or(outage);
+        error.or_else(|| super::kernel::swap_error(&value, files))
     };
     let options = run_error.map_or_else(|| options::read(&value, &mut ignored), Err);
     let options = options.map_err(|reason| format!("failed to run Kubelet: {reason}"))?;

@@ -3,6 +3,7 @@
 //! Models procps. The process list has systemd, the services, and every container with its shim.
 
 use super::{MachineContext, Service, ToolResult, containers, ctr};
+use crate::kernel;
 use orrery_kubelet::Seen;
 use orrery_kubelet::cri::Engine;
 use orrery_kubelet::cri::{self, Container};
@@ -148,12 +149,16 @@ pub fn free(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
         .map(|it| format!("{:>12}", size(it)));
     let header = ["total", "used", "free", "shared", "buff/cache", "available"];
     let header = header.map(|name| format!("{name:>12}"));
-    let none = ["0", "0", "0"].map(|zero| format!("{zero:>12}"));
+    let swap = match kernel::has_swap(ctx.files) {
+        true => size(kernel::SWAP_SIZE),
+        false => "0".to_owned(),
+    };
+    let swap = [&swap, "0", &swap].map(|it| format!("{it:>12}"));
     ToolResult::stdout(format!(
         "       {}\nMem:   {}\nSwap:  {}\n",
         header.concat(),
         row.concat(),
-        none.concat()
+        swap.concat()
     ))
 }
 

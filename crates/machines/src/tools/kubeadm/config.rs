@@ -70,10 +70,7 @@ fn init_defaults(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<S
 
 fn migrate(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
     let old = parsed.value("old-config").ok_or("the --old-config flag is mandatory")?;
-    let mut documents = configuration::read(old, &mut String::new(), ctx)?;
-    for document in documents.iter_mut().filter(|it| it.at("apiServer").as_map().is_some()) {
-        document.entry("apiServer").make_map().remove("timeoutForControlPlane");
-    }
+    let documents = configuration::read(old, &mut String::new(), ctx)?;
     let text = documents.iter().map(to_yaml).collect::<Vec<_>>().join("---\n");
     Ok(match parsed.value("new-config") {
         Some(name) => {

@@ -61,7 +61,7 @@ pub fn read(
         if version == DEPRECATED {
             let text = format!("your configuration file uses a deprecated {spec} {MIGRATE}");
             *warnings += &warning("common.go:100", &text, ctx);
-            convert_arguments(&mut value);
+            convert(&mut value);
             *value.entry("apiVersion") = CURRENT.into();
         } else if version.starts_with("kubeadm.k8s.io/") && version != CURRENT {
             return Err(format!(
@@ -73,18 +73,19 @@ pub fn read(
     Ok(all)
 }
 
-/// Turns v1beta3's maps of arguments into lists.
-fn convert_arguments(value: &mut Value) {
+/// Turns v1beta3's maps of arguments into lists, and drops its timeouts if they are the defaults.
+fn convert(value: &mut Value) {
     if value.as_map().is_none() {
         return;
     }
+    value.make_map().retain(|key, it| !(key.starts_with("timeout") && is_default(key, it.text())));
     for (key, inner) in value.make_map().iter_mut() {
         let item = |(name, value): (&orrery_api::Str, &Value)| {
             Value::map([("name", name.clone().into()), ("value", value.clone())])
         };
         match inner.as_map().filter(|_| key.ends_with("xtraArgs")) {
             Some(all) => *inner = all.iter().map(item).collect(),
-            None => convert_arguments(inner),
+            None => convert(inner),
         }
     }
 }

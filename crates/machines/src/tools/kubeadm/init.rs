@@ -18,7 +18,7 @@ use crate::{Installation, MANIFESTS, MachineInfo};
 use orrery_sim::Duration;
 
 /// The preflight checks.
-const CHECKS: [Check; 15] = [
+const CHECKS: [Check; 16] = [
     Check::PortOpen("6443"),
     Check::PortOpen("10259"),
     Check::PortOpen("10257"),
@@ -29,6 +29,7 @@ const CHECKS: [Check; 15] = [
     Check::Runtime,
     Check::Swap,
     Check::KubeletVersion,
+    Check::KubeletEnabled,
     Check::PortOpen("10250"),
     Check::Forwarding,
     Check::PortOpen("2379"),

@@ -6,7 +6,7 @@
 use super::{KubeadmArgs, MachineContext, kubeadm_version, used_ports};
 use crate::packages::{self, parse_version};
 use crate::tools::Unit;
-use crate::{kernel, runtime};
+use crate::{kernel, runtime, systemd};
 
 /// Returns kubeadm's error if the container runtime is unavailable at `--cri-socket`.
 pub fn runtime_error(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Option<String> {
@@ -17,7 +17,8 @@ pub fn runtime_error(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Opti
     Some(format!("failed to create new CRI runtime service: {reason}"))
 }
 
-/// The name of the check whose failure is never fatal.
+/// The names of the checks whose failure is never fatal.
+const SERVICE: &str = "Service-kubelet";
 const SWAP: &str = "Swap";
 const SWAP_WARNING: &str = "swap is supported for cgroup v2 only. The kubelet must be properly \
     configured to use swap. Please refer to \
@@ -46,17 +47,20 @@ pub enum Check {
     Swap,
     /// The kubelet must be installed, and not of a newer minor version than the control plane.
     KubeletVersion,
+    /// The kubelet should start at boot.
+    KubeletEnabled,
     /// The kernel must forward IPv4 packets.
     Forwarding,
 }
 
 /// The checks of `kubeadm join`.
-pub const JOIN: [Check; 8] = [
+pub const JOIN: [Check; 9] = [
     Check::FileAvailable("/etc/kubernetes/kubelet.conf"),
     Check::FileAvailable("/etc/kubernetes/bootstrap-kubelet.conf"),
     Check::Runtime,
     Check::Swap,
     Check::KubeletVersion,
+    Check::KubeletEnabled,
     Check::PortOpen("10250"),
     Check::FileAvailable("/etc/kubernetes/pki/ca.crt"),
     Check::Forwarding,
@@ -104,6 +108,12 @@ impl Check {
             Self::KubeletVersion => {
                 Some(("KubeletVersion".to_owned(), kubelet_error(parsed, ctx)?))
             }
+            Self::KubeletEnabled => {
+                let text =
+                    "kubelet service is not enabled, please run 'systemctl enable kubelet.service'";
+                (systemd::unit_file_state("kubelet", ctx.files) != "enabled")
+                    .then(|| (SERVICE.to_owned(), text.to_owned()))
+            }
             Self::Forwarding => {
                 const KEY: &str = "net.ipv4.ip_forward";
                 let path = kernel::parameter_path(KEY);
@@ -143,7 +153,7 @@ pub fn run(
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
 ) -> Result<String, String> {
-    let ignored = [parsed.values("ignore-preflight-errors"), vec![SWAP]].concat();
+    let ignored = [parsed.values("ignore-preflight-errors"), vec![SERVICE, SWAP]].concat();
     report(checks.iter().filter_map(|check| check.failure(parsed, ctx)), &ignored)
 }
 
