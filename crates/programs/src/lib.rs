@@ -7,6 +7,7 @@
 //! Invariant: work per simulated instant is bounded. Busy processes are throttled with exponential
 //! backoff, and a command that buffers more than [`BYTES_MAX`] fails.
 
+mod device;
 pub mod files;
 pub mod getopt;
 pub mod glob;

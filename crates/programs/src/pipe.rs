@@ -5,11 +5,16 @@
 //! Invariant: a pipe is dropped when no process holds it.
 
 use super::BYTES_MAX;
+use super::device::Device;
 use super::machine::Io;
 use orrery_sim::VecMap;
 
 /// Buffered bytes at which the writers of a bounded pipe block.
 const CAPACITY: usize = 1 << 16;
+/// The bytes that one read takes from a device.
+const DEVICE_BYTES: usize = 8 << 10;
+/// The end of a record that is a line.
+const LINE: (char, usize) = ('\n', usize::MAX);
 /// Pseudo-PID of a writer outside the machine.
 pub const EXTERNAL_WRITER: u32 = 0;
 
@@ -31,6 +36,8 @@ struct Pipe {
     is_bounded: bool,
     /// Whether the pipe reopens once a program has consumed the EOF.
     reopens: bool,
+    /// The device that refills the pipe.
+    device: Option<Device>,
 }
 
 impl Pipes {
@@ -46,6 +53,19 @@ impl Pipes {
         let id = self.open(false);
         self.all.insert(id, Pipe { text, readers: vec![reader], ..Pipe::default() });
         id
+    }
+
+    /// Creates a pipe that `device` keeps full, and that is read by `reader`.
+    pub fn open_device(&mut self, mut device: Device, reader: u32) -> u32 {
+        let (id, text) = (self.open(false), device.read(DEVICE_BYTES));
+        let pipe = Pipe { text, readers: vec![reader], device: Some(device), ..Pipe::default() };
+        self.all.insert(id, pipe);
+        id
+    }
+
+    /// Returns the ID of the newest pipe.
+    pub fn last_id(&self) -> u32 {
+        self.last_id
     }
 
     /// Registers a process as reader and writer of the pipes in `io`.
@@ -141,7 +161,7 @@ impl Pipes {
 
     /// Returns whether the pipe has no writers.
     pub fn is_closed(&self, id: u32) -> bool {
-        self.all.get(&id).is_none_or(|pipe| pipe.writers.is_empty())
+        self.all.get(&id).is_none_or(|pipe| pipe.writers.is_empty() && pipe.device.is_none())
     }
 
     /// Returns whether the pipe has unread data or is closed.
@@ -151,33 +171,51 @@ impl Pipes {
 
     /// Returns whether the pipe has a complete line or is closed.
     pub fn has_line(&self, id: u32) -> bool {
-        let has_line = |pipe: &Pipe| pipe.text[pipe.at..].contains('\n');
-        self.is_closed(id) || self.all.get(&id).is_some_and(has_line)
+        self.has_record(id, LINE)
+    }
+
+    /// Returns whether the pipe has a complete [record](Self::take_record) or is closed.
+    pub fn has_record(&self, id: u32, end: (char, usize)) -> bool {
+        self.is_closed(id) || self.all.get(&id).is_some_and(|pipe| pipe.record_len(end).is_some())
     }
 
     /// Takes all unread data.
     pub fn take(&mut self, id: u32) -> String {
         let Some(pipe) = self.all.get_mut(&id) else { return String::new() };
-        let text = std::mem::take(&mut pipe.text);
+        let next = pipe.device.as_mut().map(|device| device.read(DEVICE_BYTES));
+        let text = std::mem::replace(&mut pipe.text, next.unwrap_or_default());
         let at = std::mem::take(&mut pipe.at);
         if at == 0 { text } else { text[at..].to_owned() }
     }
 
     /// Takes the next line. An unterminated line is returned only if the pipe is closed.
     pub fn take_line(&mut self, id: u32) -> Option<String> {
+        self.take_record(id, LINE)
+    }
+
+    /// Takes the text up to a delimiter or a number of characters, or the rest of a closed pipe.
+    pub fn take_record(&mut self, id: u32, end: (char, usize)) -> Option<String> {
         let is_closed = self.is_closed(id);
         let pipe = self.all.get_mut(&id)?;
         let rest = &pipe.text[pipe.at..];
-        let len = match rest.find('\n') {
-            Some(at) => at + 1,
-            None if is_closed && !rest.is_empty() => rest.len(),
-            None => return None,
-        };
-        let line = rest[..len].to_owned();
+        let len = pipe.record_len(end).or((is_closed && !rest.is_empty()).then_some(rest.len()))?;
+        let record = rest[..len].to_owned();
         pipe.at += len;
         if 2 * pipe.at >= pipe.text.len() {
             (pipe.at, pipe.text) = (0, pipe.text[pipe.at..].to_owned());
+            pipe.text.extend(pipe.device.as_mut().map(|device| device.read(DEVICE_BYTES)));
         }
-        Some(line)
+        Some(record)
+    }
+}
+
+impl Pipe {
+    fn record_len(&self, (delimiter, count): (char, usize)) -> Option<usize> {
+        let rest = &self.text[self.at..];
+        if count == usize::MAX {
+            return rest.find(delimiter).map(|at| at + delimiter.len_utf8());
+        }
+        let last = rest.char_indices().zip(1..).find(|((_, c), n)| *c == delimiter || *n >= count);
+        last.map(|((at, c), _)| at + c.len_utf8())
     }
 }

@@ -3,16 +3,18 @@
 //! Models the standard streams, blocking and signals of a Linux process. A standalone program is
 //! the only command of a shell that exits with it.
 
+pub mod signal;
 mod stdin;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use self::signal::signal_number;
 use super::machine::{Attachment, ExitStatus, Io, Sink};
 use super::pipe::Pipes;
-use super::shell::BackgroundJob;
 use super::shell::state::Shell;
 use super::shell::work::Work;
+use super::shell::{BackgroundJob, Read};
 use super::{Stream, World};
 use crate::files::{FileKind, FsError};
 use orrery_api::Str;
@@ -76,6 +78,8 @@ pub struct Process {
     pub expanded_bytes: Vec<(usize, usize)>,
     /// Trapped signals whose handlers have not run yet.
     pending_signals: Vec<Str>,
+    /// Whether a signal has stopped the process.
+    is_stopped: bool,
     /// The exit status, once the process has been killed.
     pub exit_status: Option<ExitStatus>,
 }
@@ -104,28 +108,14 @@ pub enum Task {
     WaitChildren(Vec<u32>),
     /// `wait`: like `WaitChildren`, but a trapped signal interrupts it.
     WaitJobs(Vec<u32>),
-    /// `read_vars`: waits for a line to assign to these variables.
-    ReadVars(Arc<[Str]>),
+    /// `read` or `mapfile`.
+    Read(Box<Read>),
     /// The shell waits for input.
     ShellInput,
     /// A program that the world implements waits for a line.
     ProgramInput,
     /// Is OOM-killed at this time.
     OomKill(Time),
-}
-
-/// Returns the number of a signal name, defaulting to that of `TERM`.
-pub fn signal_number(signal: &str) -> i32 {
-    match signal {
-        "HUP" => 1,
-        "INT" => 2,
-        "QUIT" => 3,
-        "KILL" => 9,
-        "USR1" => 10,
-        "USR2" => 12,
-        "PIPE" => 13,
-        _ => 15,
-    }
 }
 
 impl Process {
@@ -153,6 +143,7 @@ impl Process {
             substitution_hash: 0,
             expanded_bytes: Vec::new(),
             pending_signals: Vec::new(),
+            is_stopped: false,
             exit_status: None,
         }
     }
@@ -175,6 +166,9 @@ impl Process {
         if self.exit_status.is_some() || self.deadline().is_some_and(|deadline| deadline <= now) {
             return true;
         }
+        if self.is_stopped {
+            return false;
+        }
         if !self.pending_signals.is_empty()
             && matches!(self.task, None | Some(Task::WaitJobs(_) | Task::ShellInput))
         {
@@ -195,7 +189,8 @@ impl Process {
             Some(Task::Tool(..) | Task::BufferStdin(..) | Task::Xargs(..)) => {
                 is_readable(self.io.input)
             }
-            Some(Task::ReadVars(_) | Task::ShellInput | Task::ProgramInput) => {
+            Some(Task::Read(read)) => self.io.input.is_none_or(|id| pipes.has_record(id, read.end)),
+            Some(Task::ShellInput | Task::ProgramInput) => {
                 self.io.input.is_none_or(|id| pipes.has_line(id))
             }
         }
@@ -207,7 +202,7 @@ impl Process {
             Some(Task::SleepUntil(time, _) | Task::OomKill(time)) => Some(*time),
             _ => None,
         };
-        timer.into_iter().chain(self.deadline()).min()
+        timer.filter(|_| !self.is_stopped).into_iter().chain(self.deadline()).min()
     }
 
     /// Extends the current sleep.
@@ -219,7 +214,7 @@ impl Process {
 
     fn deadline(&self) -> Option<Time> {
         let deadline = |work: &Work| match work {
-            Work::Deadline(time) => Some(*time),
+            Work::Deadline(time, _) => Some(*time),
             _ => None,
         };
         self.work.iter().filter_map(deadline).min()
@@ -231,45 +226,12 @@ impl Process {
         self.shell.code = code & 0xff;
     }
 
-    /// Delivers a signal such as `TERM`. PID 1 of a container ignores signals for which it has no
-    /// handler, except `KILL`.
-    pub fn handle_signal(&mut self, signal: &str, is_pid1: bool) {
-        let killed = ExitStatus { code: 128 + signal_number(signal), is_oom_killed: false };
-        if signal == "KILL" {
-            self.exit_status = Some(killed);
-            return;
-        }
-        if let Some(handler) = self.shell.traps.get(signal) {
-            if !handler.is_empty() {
-                self.pending_signals.push(signal.into());
-            }
-            return;
-        }
-        match &self.task {
-            Some(Task::Forever(Some((after, code)))) if self.is_last_command() => {
-                let (after, code) = (*after, *code);
-                self.work.push(Work::ExitAfter(after, code));
-                self.task = None;
-            }
-            _ if is_pid1 => {}
-            _ => self.exit_status = Some(killed),
-        }
-    }
-
-    /// Returns the foreground children if the process has been killed.
-    pub fn children_to_signal(&self) -> Vec<u32> {
-        match (&self.exit_status, &self.task) {
-            (Some(_), Some(Task::WaitChildren(ids))) => ids.clone(),
-            _ => Vec::new(),
-        }
-    }
-
     /// Returns `Some` if the process is waiting to read `pipe`, with `true` if it is a shell
     /// reading commands.
     pub fn blocked_on(&self, pipe: u32) -> Option<bool> {
         let waits = match &self.task {
             Some(Task::Tool(_, input, ..)) => input.is_some(),
-            Some(Task::ReadVars(_) | Task::ShellInput | Task::ProgramInput) => true,
+            Some(Task::Read(_) | Task::ShellInput | Task::ProgramInput) => true,
             Some(Task::BufferStdin(..) | Task::Xargs(..)) => true,
             _ => false,
         };
@@ -280,6 +242,7 @@ impl Process {
     /// Handles Ctrl+C. An interactive shell aborts its command and prompts again; any other process
     /// exits.
     pub fn interrupt(&mut self, kernel: &mut Kernel<'_>) {
+        self.is_stopped = false;
         if let Some(Task::WaitChildren(ids) | Task::WaitJobs(ids)) = self.task.take() {
             kernel.signals.extend(ids.into_iter().map(|id| (id, Str::new_static("INT"))));
         }
@@ -419,7 +382,7 @@ impl Process {
                 let failed = failed.filter(|_| self.shell.options.pipefail);
                 self.finish(failed.or(codes.last()).copied().unwrap_or(0));
             }
-            Task::ReadVars(names) => return self.read_vars(names, kernel),
+            Task::Read(read) => return self.resume_read(read, kernel),
             Task::BufferStdin(argv, text) => return self.buffer_stdin(argv, text, false, kernel),
             Task::Xargs(argv, text) => return self.buffer_stdin(argv, text, true, kernel),
             Task::ShellInput | Task::ProgramInput

@@ -4,12 +4,26 @@
 //! runs in time linear in the text for any pattern. Backreferences cannot be matched in linear time
 //! and are rejected.
 
+mod perl;
+
 use std::fmt::Write;
 use std::ops::Range;
 
 /// The number of groups that capture: `\1` to `\9`. A search takes memory for each of them in each
 /// state of the automaton.
 const CAPTURES_MAX: usize = 9;
+
+/// The kinds of regular expression that the Unix tools accept.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Syntax {
+    Basic,
+    Extended,
+    /// An ERE in which a backslash also escapes within brackets.
+    Awk,
+    /// An ERE with `\d` and lazy repetition.
+    Relaxed,
+    Perl,
+}
 
 /// A compiled regular expression.
 #[derive(Clone, Debug)]
@@ -22,12 +36,37 @@ impl Regex {
     /// Compiles an ERE, or a BRE (where `+`, `?`, `|`, parentheses and braces need a backslash).
     /// Returns `None` if it is invalid.
     pub fn new(text: &str, extended: bool, ignore_case: bool) -> Option<Self> {
-        let mut translator =
-            Translator { rest: text, extended, is_start: true, groups: 0, out: String::new() };
-        while translator.next()?.is_some() {}
+        Self::compile(text, if extended { Syntax::Relaxed } else { Syntax::Basic }, ignore_case)
+            .ok()
+    }
+
+    /// Compiles an expression, or returns why it is refused.
+    pub fn compile(text: &str, syntax: Syntax, ignore_case: bool) -> Result<Self, &'static str> {
+        const INVALID: &str = "Invalid regular expression";
+        let source = if syntax == Syntax::Perl {
+            perl::translate(text).ok_or("this lookaround or backreference is not simulated")?
+        } else {
+            let (extended, out) = (syntax != Syntax::Basic, String::new());
+            let mut translator =
+                Translator { rest: text, syntax, extended, is_start: true, groups: 0, out };
+            loop {
+                let after = translator.rest.strip_prefix('\\');
+                if after.is_some_and(|it| it.starts_with(|c| matches!(c, '1'..='9'))) {
+                    return Err("backreferences in a pattern are not simulated");
+                }
+                if translator.next().ok_or(INVALID)?.is_none() {
+                    break translator.out;
+                }
+            }
+        };
         let flags = if ignore_case { "(?si)" } else { "(?s)" };
-        let regex = regex_lite::Regex::new(&(flags.to_owned() + &translator.out)).ok()?;
-        (regex.captures_len() <= 1 + CAPTURES_MAX).then_some(Self(regex))
+        let regex = regex_lite::Regex::new(&(flags.to_owned() + &source)).map_err(|_| INVALID)?;
+        if regex.captures_len() <= 1 + CAPTURES_MAX { Ok(Self(regex)) } else { Err(INVALID) }
+    }
+
+    /// Returns the number of groups that capture.
+    pub fn groups(&self) -> usize {
+        self.0.captures_len() - 1
     }
 
     /// Returns the steps to charge for a search of `text`.
@@ -38,7 +77,25 @@ impl Regex {
     /// Returns the first match at or after byte offset `from`.
     pub fn find(&self, text: &str, from: usize) -> Option<Groups> {
         let found = self.0.captures_at(text, from)?;
-        Some(found.iter().map(|group| group.map(|group| group.range())).collect())
+        let mut groups: Groups = found.iter().map(|it| it.map(|group| group.range())).collect();
+        if let Some(reported) = found.name(perl::REPORTED) {
+            groups[0] = Some(reported.range());
+        }
+        Some(groups)
+    }
+
+    /// Returns the matches that do not overlap. An empty match does not touch the previous one.
+    pub fn find_all<'a>(&'a self, text: &'a str) -> impl Iterator<Item = Groups> + 'a {
+        let mut end = None;
+        std::iter::from_fn(move || {
+            let from = end.unwrap_or(0);
+            let mut groups = self.find(text, from)?;
+            if end.is_some() && groups[0].as_ref()?.end == from {
+                groups = self.find(text, from + text[from..].chars().next()?.len_utf8())?;
+            }
+            end = Some(groups[0].as_ref()?.end);
+            Some(groups)
+        })
     }
 
     pub fn is_match(&self, text: &str) -> bool {
@@ -49,6 +106,7 @@ impl Regex {
 /// Translator from POSIX syntax to `regex-lite` syntax.
 struct Translator<'a> {
     rest: &'a str,
+    syntax: Syntax,
     extended: bool,
     /// Whether the position is at the start of the expression, a group or an alternative.
     is_start: bool,
@@ -82,12 +140,13 @@ impl Translator<'_> {
                 let next = self.take()?;
                 match next {
                     '+' | '?' | '|' | '(' | ')' | '{' if !self.extended => self.operator(next)?,
-                    's' | 'S' | 'w' | 'W' | 'd' | 'b' | 'B' | 't' | 'n' => {
+                    's' | 'S' | 'w' | 'W' | 'b' | 'B' => self.out.extend(['\\', next]),
+                    'd' if self.syntax == Syntax::Relaxed => self.out.push_str(r"\d"),
+                    't' | 'n' | 'r' if matches!(self.syntax, Syntax::Relaxed | Syntax::Awk) => {
                         self.out.extend(['\\', next]);
                     }
                     '<' => self.out.push_str(r"\b{start}"),
                     '>' => self.out.push_str(r"\b{end}"),
-                    '1'..='9' => return None,
                     next => self.literal(next),
                 }
             }
@@ -108,6 +167,18 @@ impl Translator<'_> {
 
     fn operator(&mut self, c: char) -> Option<()> {
         self.is_start = matches!(c, '(' | '|');
+        // POSIX has no lazy repetition: `a*?` is an optional `a*`.
+        let is_repeated = self.out.ends_with(['*', '+']) && !self.out.ends_with(r"\*");
+        if c == '?' && self.syntax != Syntax::Relaxed && is_repeated && !self.out.ends_with(r"\+") {
+            self.out.pop();
+            self.out.push('*');
+            return Some(());
+        }
+        let is_count = self.rest.starts_with(|c: char| c.is_ascii_digit() || c == ',');
+        if c == '{' && self.extended && !is_count {
+            self.literal(c);
+            return Some(());
+        }
         if c != '{' {
             self.out.push(c);
             self.groups += usize::from(c == '(');
@@ -139,6 +210,10 @@ impl Translator<'_> {
             } else {
                 match self.take()? {
                     ']' if !is_first => break,
+                    '\\' if self.syntax == Syntax::Awk => match self.take()? {
+                        c @ ('t' | 'n' | 'r') => self.out.extend(['\\', c]),
+                        c => self.literal(c),
+                    },
                     // A hyphen between two characters denotes a range.
                     '-' if !is_first && !self.rest.starts_with(']') => self.out.push('-'),
                     c if c.is_ascii_punctuation() => self.out.extend(['\\', c]),
@@ -198,6 +273,17 @@ mod tests {
         check("[^]]", false, "]a", Some("a"));
         check("[a&&b~]+", true, "x&~b", Some("&~b"));
         check(r"\<we\>", false, "web we", Some("we"));
+    }
+
+    #[test]
+    fn lookaround_narrows_a_perl_match() {
+        let found = |pattern| {
+            let (regex, text) = (Regex::compile(pattern, Syntax::Perl, false)?, "a=1,b=22,");
+            Ok(regex.find_all(text).map(|it| &text[it[0].clone().unwrap()]).collect::<Vec<_>>())
+        };
+        assert_eq!(found(r"b=\K\d+"), Ok::<_, &str>(vec!["22"]));
+        assert_eq!(found(r"(?<==).*?(?=,)"), Ok(vec!["1", "22"]));
+        assert!(found("a(?!b)").is_err() && found(r"a\Kb|c").is_err());
     }
 
     #[test]

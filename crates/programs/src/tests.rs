@@ -244,6 +244,11 @@ fn bash_extensions_work() {
     check("for ((i = 0; i < 3; i++)); do [ $i = 1 ] && continue; echo $i; done", "0\n2\n");
     check("diff=$(cat <(echo a) <(echo b)); echo $diff", "a b\n");
     check("x=5; ((x++)); echo $x ${x/6/7} <<< y", "6 7\n");
+    check(
+        "bash -c 'readonly r=1; r=2; echo no'; echo $?",
+        "bash: line 1: r: readonly variable\n1\n",
+    );
+    check("sleep 1 & kill -STOP $!; sleep 2; kill -CONT $!; wait $!; echo $?", "0\n");
     check("nope", "bash: line 1: nope: command not found\n");
 }
 

@@ -5,16 +5,18 @@
 use std::sync::Arc;
 
 use super::{Flow, Kernel, Process, Task};
-use crate::tools::{Call, check_lines, find_tool};
+use crate::tools::{Call, check_lines, find_tool, options};
 use crate::{BYTES_MAX, Stream};
 use orrery_api::Str;
 use orrery_sim::budget::Exceeded;
 
 /// Size of stdin in bytes up to which a utility runs whenever more arrives.
 const EAGER_BYTES: usize = 64 << 10;
+/// The utilities that read a line before it is complete. The others wait for its end, or EOF.
+const BYTE_FILTERS: [&str; 7] = ["base64", "cat", "dd", "fold", "head", "od", "tr"];
 
 impl Process {
-    /// Runs a standard utility, which takes no simulated time, on the stdin available so far.
+    /// Runs a standard utility, whose flags have been checked, on the stdin available so far.
     pub(super) fn run_tool(
         &mut self,
         (argv, mut input, mut printed, mut unseen): (Arc<[Str]>, Option<String>, usize, usize),
@@ -25,6 +27,8 @@ impl Process {
             self.finish(127);
             return Flow::Continue;
         };
+        let arguments = argv.clone();
+        let options = options::parse(&name, &arguments[1..], false).unwrap_or_default();
         loop {
             let is_eof = self.io.input.is_none_or(|id| kernel.pipes.is_closed(id));
             if let Some(text) = &mut input {
@@ -41,23 +45,26 @@ impl Process {
                     return self.kill_at_limit(&name, limit.message(), kernel);
                 }
             }
-            // The utility sees only complete lines until EOF.
-            let available = input.as_deref().map(|text| match is_eof {
-                true => text,
-                false => &text[..text.rfind('\n').map_or(0, |at| at + 1)],
-            });
+            let available =
+                input.as_deref().map(|text| match is_eof || BYTE_FILTERS.contains(&&*name) {
+                    true => text,
+                    false => &text[..text.rfind('\n').map_or(0, |at| at + 1)],
+                });
             let mut call = Call {
                 name: &name,
                 args: &argv[1..],
+                options: &options,
+                pid: self.id,
                 world: &mut *kernel.world,
                 shell: &self.shell,
                 input: available.map(|text| (text, is_eof)),
                 output: Vec::new(),
                 is_done_reading: false,
+                commands: Vec::new(),
             };
             let outcome = tool(&mut call);
             let is_too_long = call.is_output_full();
-            let Call { output, is_done_reading, .. } = call;
+            let Call { output, is_done_reading, commands, .. } = call;
             if is_too_long || !is_done_reading && input.as_ref().map_or(0, String::len) > BYTES_MAX
             {
                 return self.kill_at_limit(&name, &Exceeded::Bytes.to_string(), kernel);
@@ -68,13 +75,7 @@ impl Process {
             }
             // Each run starts from the beginning, so only output beyond `printed` bytes is new.
             if outcome.is_ok() {
-                let mut offset = 0;
-                for (stream, text) in output {
-                    let from = printed.saturating_sub(offset).min(text.len());
-                    offset += text.len();
-                    self.print(kernel, stream, text.get(from..).unwrap_or_default());
-                }
-                printed = printed.max(offset);
+                printed = self.print_from(printed, output, kernel);
             }
             if input.is_some() && !is_eof && !is_done_reading {
                 self.task = Some(Task::Tool(argv, input, printed, 0));
@@ -82,8 +83,25 @@ impl Process {
             }
             kernel.pipes.consume_eof(self.io.input.filter(|_| input.is_some()));
             self.finish(outcome.unwrap_or(1));
+            self.start_batch(commands);
             return Flow::Continue;
         }
+    }
+
+    /// Prints the output beyond its first `printed` bytes. Returns the bytes printed in all.
+    fn print_from(
+        &mut self,
+        printed: usize,
+        output: Vec<(Stream, String)>,
+        kernel: &mut Kernel<'_>,
+    ) -> usize {
+        let mut offset = 0;
+        for (stream, text) in output {
+            let from = printed.saturating_sub(offset).min(text.len());
+            offset += text.len();
+            self.print(kernel, stream, text.get(from..).unwrap_or_default());
+        }
+        printed.max(offset)
     }
 
     /// Prints the limit that a program has exceeded, and kills it as if it were out of memory.

@@ -129,7 +129,11 @@ impl ArithmeticEvaluator<'_> {
 
     fn atom(&mut self) -> Result<i64, Str> {
         self.enter()?;
-        let value = self.unary()?;
+        let mut value = self.unary()?;
+        if self.eat("**") {
+            let exponent = u32::try_from(self.atom()?);
+            value = value.wrapping_pow(exponent.or(Err(Str::new_static("exponent less than 0")))?);
+        }
         self.budget.leave();
         Ok(value)
     }
@@ -148,7 +152,11 @@ impl ArithmeticEvaluator<'_> {
             }
         }
         if self.eat("-") {
-            return Ok(self.atom()?.wrapping_neg());
+            // A sign binds tighter than `**`.
+            self.enter()?;
+            let value = self.unary()?;
+            self.budget.leave();
+            return Ok(value.wrapping_neg());
         }
         if self.eat("+") {
             return self.atom();
@@ -258,6 +266,7 @@ mod tests {
         check("i % 3 == 1 && i < 5", Ok(1));
         check("i++ + i", Ok(9));
         check("i += 2, i * 2", Ok(14));
+        check("3 * -2 ** 2", Ok(12));
         check("nothing", Ok(0));
         check("i > 3 ? 10 : 20", Ok(10));
         check("1 << 4 | 1", Ok(17));

@@ -80,6 +80,8 @@ pub enum Value {
     Element(Str, Word, ParamOp),
     /// `${!NAME}`.
     Indirect(Str, ParamOp),
+    /// `${!NAME[@]}`: the keys of an array.
+    Keys(Str),
     /// Any other `${…}`, with its source text.
     Unknown(Str),
     /// `$(…)` or backquotes.

@@ -4,7 +4,7 @@
 
 use super::ast::{Part, Word};
 use crate::ITEM_BYTES;
-use crate::tools::echo::pad;
+use crate::tools::printf::pad;
 use orrery_sim::budget::{Budget, Exceeded};
 
 /// Expands the braces in the unquoted parts of a word.

@@ -2,38 +2,28 @@
 //!
 //! Models the special and regular builtins of POSIX sh, and commonly used bash builtins.
 
-use std::sync::Arc;
+mod directories;
+mod options;
+mod read;
+mod variables;
 
+pub use self::read::Read;
 use super::ast::Dialect;
-use super::command::split_assignment;
-use super::lex::is_name;
 use super::state::Var;
 use super::work::Work;
+use crate::Stream;
 use crate::files::{FileKind, absolute_path};
-use crate::process::{Flow, Kernel, Process, Task};
+use crate::getopt::Args;
+use crate::process::signal::signal_name;
+use crate::process::{Kernel, Process};
 use crate::tools::find_tool;
-use crate::{BYTES_MAX, ITEM_BYTES, Stream};
+use crate::tools::printf::sprintf;
 use orrery_api::Str;
 
-/// Precedes the name of an array among the variables of `read`.
-const AS_ARRAY: &str = "-a";
-
-/// bash builtins that are accepted and do nothing.
-const NO_OPS: [&str; 9] =
-    ["bg", "bind", "compgen", "complete", "compopt", "disown", "enable", "hash", "shopt"];
-
-/// Returns the name of the feature if a command uses one of bash's that is not simulated.
-fn missing_feature<'a>(name: &'a str, flag: &str) -> Option<&'a str> {
-    match (name, flag) {
-        ("getopts" | "mapfile" | "popd" | "pushd" | "readarray", _) => Some(name),
-        ("printf", "-v") => Some("printf -v"),
-        ("declare" | "local" | "typeset", "-A") => Some("an associative array"),
-        _ if name.contains("]=") && name.split_once('[').is_some_and(|it| is_name(it.0)) => {
-            Some("assignment to an array element")
-        }
-        _ => None,
-    }
-}
+/// bash builtins whose effect could not be observed, such as that of completion.
+const NO_OPS: [&str; 6] = ["bind", "complete", "compopt", "disown", "enable", "hash"];
+/// bash builtins and keywords that say so when they are used.
+const NOT_SIMULATED: [&str; 5] = ["compgen", "coproc", "dirs", "getopts", "time"];
 
 /// Returns whether `work` belongs to a running loop.
 fn is_loop(work: &Work) -> bool {
@@ -44,13 +34,16 @@ impl Process {
     /// Runs a builtin. Returns `false` if `name` is not one.
     // long: one arm for each builtin.
     pub fn run_builtin(&mut self, name: &str, args: &[Str], kernel: &mut Kernel<'_>) -> bool {
-        let first = args.first().map(Str::as_str);
-        let mut code = 0;
-        if let Some(feature) = missing_feature(name, first.unwrap_or_default()) {
-            self.print_error(kernel, &format!("{feature} is not simulated"));
-            self.shell.code = 2;
-            return true;
-        }
+        let options = match options::parse(name, args, self.shell.dialect) {
+            Ok(options) => options,
+            Err(message) => {
+                self.print_error(kernel, &message);
+                self.shell.code = 2;
+                return true;
+            }
+        };
+        let (first, is_bash) = (options.operands.first().copied(), self.shell.dialect.is_bash());
+        let (mut code, mut result) = (0, Ok(()));
         match name {
             ":" => {}
             "[[" if self.shell.dialect == Dialect::Dash && !kernel.world.has_program(name) => {
@@ -67,8 +60,9 @@ impl Process {
                     code = if self.shell.dialect == Dialect::Dash { 2 } else { 1 };
                 }
             }
-            "shopt" if self.shell.dialect.is_bash() && args.iter().any(|it| it == "nullglob") => {
-                self.shell.options.nullglob = first == Some("-s");
+            "shopt" if is_bash => result = self.shell.shopt(&options),
+            "printf" if is_bash && first == Some("-v") && args.len() > 2 => {
+                result = sprintf(&args[2], &args[3..]).map(|text| self.shell.set(&args[1], &text));
             }
             "exit" | "logout" => {
                 let code = first.map_or(self.shell.code, |code| code.parse().unwrap_or(2));
@@ -93,22 +87,17 @@ impl Process {
             "exec" => {
                 self.exit(0);
                 self.shell.traps = orrery_sim::Map::new();
-                self.run_program(args, kernel);
+                self.run_program(args.strip_prefix(&["--".into()]).unwrap_or(args), kernel);
                 return true;
             }
-            "command" | "builtin" => return self.command_builtin(args, kernel),
-            "type" => return self.command_builtin(&[&["-V".into()][..], args].concat(), kernel),
+            "command" | "builtin" | "type" => return self.command_builtin(name, &options, kernel),
             "cd" => code = self.change_dir(first, kernel),
+            "pushd" | "popd" if is_bash => code = self.push_or_pop_dir(name, first, kernel),
             "export" | "local" | "readonly" | "declare" | "typeset" => {
-                self.declare(name, args, kernel)
+                code = self.declare(name, &options, kernel)
             }
-            "unset" => {
-                for name in args.iter().filter(|arg| !arg.starts_with('-')) {
-                    self.shell.vars.remove(name.as_str());
-                    self.shell.functions.remove(name.as_str());
-                }
-            }
-            "set" => self.set_flags(args, kernel),
+            "unset" => self.unset(&options),
+            "set" => result = self.set_flags(args, kernel),
             "shift" => {
                 let count: usize = first.and_then(|count| count.parse().ok()).unwrap_or(1);
                 match self.shell.args.get(count..) {
@@ -116,7 +105,8 @@ impl Process {
                     None => code = 1,
                 }
             }
-            "read" => return self.start_read(args, kernel),
+            "read" => self.start_read(name, &options, kernel),
+            "mapfile" | "readarray" if is_bash => self.start_read(name, &options, kernel),
             "let" => {
                 let mut value = 0;
                 for expression in args {
@@ -128,21 +118,34 @@ impl Process {
                 }
                 code = i32::from(value == 0);
             }
-            "alias" => code = self.alias(args, kernel),
+            "alias" => code = self.alias(&options.operands, kernel),
+            "unalias" if options.has('a') => self.shell.aliases = orrery_sim::Map::new(),
             "unalias" => args.iter().for_each(|name| _ = self.shell.aliases.remove(name.as_str())),
-            "trap" => self.trap(args),
+            "trap" => {
+                code = self.trap(if options.has('p') { &[] } else { &options.operands }, kernel)
+            }
             "kill" => code = self.kill(args, kernel),
+            "jobs" if options.has('p') => self.print_job_pids(kernel),
             "jobs" => self.report_jobs(true, kernel),
+            "bg" => self.bg(first, kernel),
             "wait" => {
-                self.wait_for_jobs(args);
+                self.wait_for_jobs(&options.operands);
                 return true;
             }
             "fg" => {
                 self.fg(first, kernel);
                 return true;
             }
-            name if NO_OPS.contains(&name) && self.shell.dialect.is_bash() => {}
+            _ if is_bash && NO_OPS.contains(&name) => {}
+            _ if NOT_SIMULATED.contains(&name) => {
+                self.print_error(kernel, &format!("{name} is not simulated"));
+                code = 2;
+            }
             _ => return false,
+        }
+        if let Err(reason) = result {
+            self.print_error(kernel, &format!("{name}: {reason}"));
+            code = 2;
         }
         self.shell.code = code;
         true
@@ -199,10 +202,16 @@ impl Process {
     }
 
     /// Implements `command [-v] NAME`: runs a command, bypassing functions, or describes it.
-    fn command_builtin(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> bool {
-        let flag = args.first().map_or("", Str::as_str);
-        if !matches!(flag, "-v" | "-V") {
-            self.nested(args, kernel, |process, argv, kernel| {
+    fn command_builtin(
+        &mut self,
+        keyword: &str,
+        options: &Args<'_>,
+        kernel: &mut Kernel<'_>,
+    ) -> bool {
+        let args: Vec<Str> = options.operands.iter().map(|arg| Str::from(*arg)).collect();
+        let is_verbose = keyword == "type" || options.has('V');
+        if !is_verbose && !options.has('v') {
+            self.nested(&args, kernel, |process, argv, kernel| {
                 if !process.run_builtin(&argv[0], &argv[1..], kernel) {
                     process.run_program(argv, kernel);
                 }
@@ -210,7 +219,7 @@ impl Process {
             return true;
         }
         self.shell.code = 0;
-        for name in &args[1..] {
+        for name in &args {
             const BUILTINS: [&str; 7] = ["cd", "echo", "test", "[", "export", "read", "set"];
             // `command -v` prints `short`; `type` prints `long`.
             let (short, long) = match self.shell.aliases.get(name) {
@@ -226,151 +235,33 @@ impl Process {
                 }
                 None => {
                     self.shell.code = if self.shell.dialect.is_bash() { 1 } else { 127 };
-                    if flag == "-V" {
+                    if is_verbose {
                         self.print_error(kernel, &format!("type: {name}: not found"));
                     }
                     continue;
                 }
             };
-            let line = if flag == "-V" { format!("{name} {long}\n") } else { short + "\n" };
+            let line = if is_verbose { format!("{name} {long}\n") } else { short + "\n" };
             self.print(kernel, Stream::Out, &line);
         }
         true
     }
 
-    fn change_dir(&mut self, to: Option<&str>, kernel: &mut Kernel<'_>) -> i32 {
-        let previous = self.shell.get("OLDPWD");
-        let home = self.shell.get("HOME");
-        let name = match to {
-            None | Some("~") => home.as_str(),
-            Some("-") if previous.is_empty() => {
-                self.print_error(kernel, "cd: OLDPWD not set");
-                return 1;
-            }
-            Some("-") => previous.as_str(),
-            Some(name) => name,
-        };
-        let path = absolute_path(&self.shell.cwd, name);
-        let found = kernel.world.entry(&path);
-        if !found.as_ref().is_ok_and(|entry| entry.is_dir()) {
-            let reason = match found {
-                Ok(_) => "Not a directory",
-                Err(error) => error.message(),
-            };
-            let text = match self.shell.dialect {
-                Dialect::Ash => format!("cd: can't cd to {name}: {reason}"),
-                Dialect::Dash => format!("cd: can't cd to {name}"),
-                _ => format!("cd: {name}: {reason}"),
-            };
-            self.print_error(kernel, &text);
-            return if self.shell.dialect.is_bash() { 1 } else { 2 };
-        }
-        let before = std::mem::replace(&mut self.shell.cwd, path.as_str().into());
-        self.shell.set("OLDPWD", &before);
-        self.shell.set("PWD", &path);
-        if to == Some("-") {
-            self.print(kernel, Stream::Out, &format!("{path}\n"));
-        }
-        0
-    }
-
-    fn declare(&mut self, keyword: &str, args: &[Str], kernel: &mut Kernel<'_>) {
-        let names: Vec<&Str> = args.iter().filter(|arg| !arg.starts_with('-')).collect();
-        if names.is_empty() {
-            let line = |(name, value): (&Str, &Str)| format!("export {name}='{value}'\n");
-            let text: String = self.shell.exported().map(line).collect();
-            return self.print(kernel, Stream::Out, &text);
-        }
-        for operand in names {
-            let (name, value) = split_assignment(operand)
-                .map_or((operand.as_str(), None), |(name, it)| (name, Some(it)));
-            if !is_name(name) {
-                self.print_error(
-                    kernel,
-                    &format!("{keyword}: `{operand}': not a valid identifier"),
-                );
-                continue;
-            }
-            if keyword == "local" {
-                let before = self.shell.vars.get(name).cloned();
-                let saved = self.work.iter_mut().rev().find_map(|work| match work {
-                    Work::Return(_, vars) => Some(vars),
-                    _ => None,
-                });
-                if let Some(vars) = saved {
-                    vars.push((name.into(), before));
-                }
-            }
-            match value {
-                Some(value) => self.shell.set(name, value),
-                None if !self.shell.vars.contains_key(name) => {
-                    self.shell.put(name.into(), Var::default());
-                }
-                None => {}
-            }
-            if keyword == "export"
-                || args.iter().any(|arg| arg.starts_with('-') && arg.contains('x'))
-            {
-                self.shell.export(name);
-            }
-        }
-    }
-
-    fn set_flags(&mut self, args: &[Str], kernel: &mut Kernel<'_>) {
+    /// Implements `set [OPTION]... [--] [ARGUMENT]...`.
+    fn set_flags(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> Result<(), String> {
         if args.is_empty() {
             let line = |(name, var): (&Str, &Var)| format!("{name}='{}'\n", var.text);
             let text: String = self.shell.vars.iter().map(line).collect();
-            return self.print(kernel, Stream::Out, &text);
+            self.print(kernel, Stream::Out, &text);
         }
-        let mut rest = args.iter();
-        while let Some(arg) = rest.next() {
-            let is_on = arg.starts_with('-');
-            if arg == "--" || !is_on && !arg.starts_with('+') {
-                let first = (arg != "--").then(|| arg.clone());
-                self.shell.args = first.into_iter().chain(rest.cloned()).collect();
-                return;
-            }
-            for letter in arg[1..].chars() {
-                let flags = &mut self.shell.options;
-                match letter {
-                    'a' => flags.allexport = is_on,
-                    'e' => flags.errexit = is_on,
-                    'u' => flags.nounset = is_on,
-                    'x' => flags.xtrace = is_on,
-                    'o' => match rest.next().map_or("", Str::as_str) {
-                        "pipefail" => flags.pipefail = is_on,
-                        "allexport" => flags.allexport = is_on,
-                        "errexit" => flags.errexit = is_on,
-                        "nounset" => flags.nounset = is_on,
-                        "xtrace" => flags.xtrace = is_on,
-                        _ => {}
-                    },
-                    _ => {}
-                }
-            }
+        let (_, rest) = self.shell.set_options(args, "")?;
+        if !rest.is_empty() || args.last().is_some_and(|last| last == "--") {
+            self.shell.args = rest.into();
         }
+        Ok(())
     }
 
-    fn start_read(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> bool {
-        let mut names = Vec::new();
-        let mut rest = args.iter();
-        while let Some(arg) = rest.next() {
-            match arg.as_str() {
-                "-p" => {
-                    let prompt = rest.next().cloned().unwrap_or_default();
-                    self.print(kernel, Stream::Err, &prompt);
-                }
-                "-t" | "-n" | "-d" | "-u" => _ = rest.next(),
-                "-a" | "-ra" | "-ar" => names.push(Str::new_static(AS_ARRAY)),
-                flag if flag.starts_with('-') => {}
-                _ => names.push(arg.clone()),
-            }
-        }
-        self.task = Some(Task::ReadVars(names.into()));
-        true
-    }
-
-    fn alias(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> i32 {
+    fn alias(&mut self, args: &[&str], kernel: &mut Kernel<'_>) -> i32 {
         let mut code = 0;
         let mut text = String::new();
         if args.is_empty() {
@@ -383,7 +274,7 @@ impl Process {
                 Some((name, value)) => {
                     self.shell.aliases.insert(name.into(), value.into());
                 }
-                None => match self.shell.aliases.get(arg.as_str()) {
+                None => match self.shell.aliases.get(*arg) {
                     Some(value) => text += &format!("alias {arg}='{value}'\n"),
                     None => {
                         self.print_error(kernel, &format!("alias: {arg}: not found"));
@@ -396,77 +287,38 @@ impl Process {
         code
     }
 
-    fn trap(&mut self, args: &[Str]) {
-        let Some((handler, signals)) = args.split_first() else { return };
-        for signal in signals {
-            let name = match signal.trim_start_matches("SIG") {
-                "0" => "EXIT",
-                "1" => "HUP",
-                "2" => "INT",
-                "3" => "QUIT",
-                "15" => "TERM",
-                name => name,
-            };
-            match handler.as_str() {
-                "-" => _ = self.shell.traps.remove(name),
-                handler if !self.shell.has_room_for(name.len() + handler.len()) => return,
-                handler => _ = self.shell.traps.insert(name.into(), handler.into()),
+    fn trap(&mut self, args: &[&str], kernel: &mut Kernel<'_>) -> i32 {
+        let (handler, signals) = match args {
+            [] => {
+                let line = |(name, text): (&Str, &Str)| {
+                    format!("trap -- '{text}' {}{name}\n", if name == "EXIT" { "" } else { "SIG" })
+                };
+                let text: String = self.shell.traps.iter().map(line).collect();
+                self.print(kernel, Stream::Out, &text);
+                return 0;
             }
-        }
-    }
-
-    /// Implements `read_vars`: reads a line of stdin into variables.
-    pub fn read_vars(&mut self, names: Arc<[Str]>, kernel: &mut Kernel<'_>) -> Flow {
-        let Some(id) = self.io.input else {
-            self.finish(1);
-            return Flow::Continue;
+            [_] => ("-", args),
+            [handler, signals @ ..] => (*handler, signals),
         };
-        match kernel.pipes.take_line(id) {
-            Some(line) => {
-                let is_terminated = line.ends_with('\n');
-                self.assign_fields(line.trim_end_matches('\n'), &names);
-                self.finish(i32::from(!is_terminated));
-            }
-            None if kernel.pipes.is_closed(id) => {
-                kernel.pipes.consume_eof(Some(id));
-                self.assign_fields("", &names);
-                self.finish(1);
-            }
-            None => {
-                self.task = Some(Task::ReadVars(names));
-                return Flow::Blocked;
+        for signal in signals {
+            match signal_name(signal) {
+                Some(name) if handler == "-" => _ = self.shell.traps.remove(name),
+                Some(name) if !self.shell.has_room_for(name.len() + handler.len()) => break,
+                Some(name) => _ = self.shell.traps.insert(name.into(), handler.into()),
+                // The script goes on, even with `set -e`.
+                None if matches!(*signal, "ERR" | "DEBUG" | "RETURN") => {
+                    self.print_error(kernel, &format!("trap: {signal} is not simulated"))
+                }
+                None => {
+                    self.print_error(
+                        kernel,
+                        &format!("trap: {signal}: invalid signal specification"),
+                    );
+                    return 1;
+                }
             }
         }
-        Flow::Continue
-    }
-
-    /// Splits a line at `IFS` and assigns the fields; the last variable gets the remainder.
-    fn assign_fields(&mut self, line: &str, names: &[Str]) {
-        let ifs = self.shell.vars.get("IFS").map_or(" \t", |var| var.text.as_str()).to_owned();
-        let is_separator = |c: char| ifs.contains(c);
-        let mut rest = line.trim_matches(|c| is_separator(c) && c.is_whitespace());
-        if let [mark, name] = names
-            && mark == AS_ARRAY
-        {
-            let mut fields = Vec::new();
-            while !rest.is_empty() && fields.len() <= BYTES_MAX / ITEM_BYTES {
-                let (field, after) = rest.split_once(is_separator).unwrap_or((rest, ""));
-                fields.push(Str::from(field));
-                rest = after.trim_start_matches(|c| is_separator(c) && c.is_whitespace());
-            }
-            return self.shell.put(name.clone(), Var::list(fields.into()));
-        }
-        let reply = [Str::new_static("REPLY")];
-        let names = if names.is_empty() { &reply[..] } else { names };
-        for (at, name) in names.iter().enumerate() {
-            if at + 1 == names.len() {
-                self.shell.set(name, rest);
-                return;
-            }
-            let (field, after) = rest.split_once(is_separator).unwrap_or((rest, ""));
-            self.shell.set(name, field);
-            rest = after.trim_start_matches(|c| is_separator(c) && c.is_whitespace());
-        }
+        0
     }
 }
 

@@ -14,7 +14,7 @@ use super::work::Work;
 use crate::files::{FileKind, absolute_path};
 use crate::glob;
 use crate::process::{Kernel, Process, Task};
-use crate::tools::{find_tool, split_args};
+use crate::tools::{find_tool, options, split_args};
 use crate::{BYTES_MAX, Flavour, ProgramState, Stream};
 use orrery_api::Str;
 use orrery_sim::Duration;
@@ -25,6 +25,9 @@ const BUILTIN_TOOLS: [&str; 8] = ["[", "[[", "echo", "false", "printf", "pwd", "
 /// Directories that contain the installed programs.
 const BIN_DIRS: [&str; 6] =
     ["/bin", "/sbin", "/usr/bin", "/usr/local/bin", "/usr/local/sbin", "/usr/sbin"];
+
+/// The characters that a word must quote.
+const SPECIAL: &str = " \t\n!\"#$&'()*,;<>?[\\]^`{|}~";
 
 /// The result of expanding the words of a node.
 pub enum Expansion {
@@ -160,6 +163,13 @@ impl Process {
         let (mut argv, mut aliases) = (argv.to_vec(), self.shell.aliases.clone());
         // An alias is not expanded again within its own replacement.
         while let Some(replacement) = argv.first().and_then(|name| aliases.remove(name)) {
+            if replacement.contains(|c| SPECIAL.contains(c) && !" ,[]{}!^".contains(c)) {
+                let args: String = argv[1..].iter().map(|arg| format!(" {}", quote(arg))).collect();
+                let script = format!("{replacement}{args}");
+                self.shell.aliases.remove(&argv[0]);
+                self.work.push(Work::RestoreAlias(argv[0].clone(), replacement));
+                return self.work.push(Work::source(script.into()));
+            }
             argv.splice(..1, split_args(replacement));
         }
         let argv = &argv[..];
@@ -212,19 +222,36 @@ impl Process {
             if let Some(dialect) = Dialect::of(&basename, has_busybox) {
                 return self.run_nested_shell(dialect, argv, kernel);
             }
-            if self.run_blocking(&basename, &argv[1..], kernel) {
-                return;
-            }
             // `getent hosts` needs name resolution, which the world implements.
             let is_overridden = basename == "getent"
                 && argv.get(1).is_some_and(|it| it.contains("hosts"))
                 || kernel.world.overrides_program(&basename);
-            if find_tool(&basename).is_some() && !is_overridden || basename == "[[" {
-                self.task = Some(Task::Tool(argv.into(), None, 0, 0));
+            if !is_overridden && self.start_tool(&basename, argv, kernel) {
                 return;
             }
         }
         self.state(argv, None, kernel);
+    }
+
+    /// Checks the flags of a Unix tool and starts it. Returns `false` if `name` is not one.
+    fn start_tool(&mut self, name: &str, argv: &[Str], kernel: &mut Kernel<'_>) -> bool {
+        let normalized = options::normalize(name, &argv[1..]);
+        let args = normalized.as_deref().unwrap_or(&argv[1..]);
+        let is_busybox = kernel.world.process_env().flavour == Flavour::Busybox;
+        match options::parse(name, args, is_busybox) {
+            Err(error) => {
+                self.print(kernel, Stream::Err, &(error.message + "\n"));
+                self.shell.code = error.code;
+            }
+            Ok(options) if self.run_blocking(name, args, &options, kernel) => {}
+            Ok(_) if find_tool(name).is_none() && name != "[[" => return false,
+            Ok(_) => {
+                let mut argv = [&argv[..1], args].concat();
+                self.read_device_as_stdin(name, &mut argv, kernel);
+                self.task = Some(Task::Tool(argv.into(), None, 0, 0));
+            }
+        }
+        true
     }
 
     /// Starts a program that the world implements.
@@ -324,7 +351,7 @@ impl Process {
         let exported = self.shell.vars.iter().filter(|(_, var)| var.is_exported);
         let mut shell = Shell {
             dialect,
-            name: argv[0].rsplit('/').next().unwrap_or_default().into(),
+            name: argv[0].clone(),
             vars: exported.map(|(name, var)| (name.clone(), var.clone())).collect(),
             cwd: self.shell.cwd.clone(),
             limits: self.shell.limits.clone(),
@@ -332,26 +359,14 @@ impl Process {
             id: self.id,
             ..Shell::default()
         };
-        let mut args = argv[1..].iter();
-        let (mut has_c_flag, mut rest) = (false, Vec::new());
-        while let Some(arg) = args.next() {
-            let flags = arg.strip_prefix('-').filter(|flags| !flags.starts_with('-'));
-            let Some(flags) = flags.filter(|flags| !flags.is_empty()) else {
-                if !arg.starts_with("--") {
-                    rest.push(arg.clone());
-                    break;
-                }
-                continue;
-            };
-            has_c_flag |= flags.contains('c');
-            shell.options.errexit |= flags.contains('e');
-            shell.options.nounset |= flags.contains('u');
-            shell.options.xtrace |= flags.contains('x');
-            if flags.ends_with('o') {
-                shell.options.pipefail |= args.next().is_some_and(|name| name == "pipefail");
+        let (given, rest) = match shell.set_options(&argv[1..], "cils") {
+            Ok(parsed) => parsed,
+            Err(reason) => {
+                self.print(kernel, Stream::Err, &format!("{}: {reason}\n", shell.name));
+                return self.finish(2);
             }
-        }
-        rest.extend(args.cloned());
+        };
+        let has_c_flag = given.contains('c');
         let work = match rest.split_first() {
             Some((text, more)) if has_c_flag => {
                 if let Some((name, more)) = more.split_first() {
@@ -359,7 +374,7 @@ impl Process {
                 }
                 Work::source(text.clone())
             }
-            Some((name, more)) => {
+            Some((name, more)) if !given.contains('s') => {
                 let path = absolute_path(&shell.cwd, name);
                 let Ok(FileKind::Text(text)) = kernel.world.entry(&path).map(|entry| entry.kind)
                 else {
@@ -381,7 +396,10 @@ impl Process {
                 self.shell.code = 2;
                 return;
             }
-            None => Work::ReadLines { text: String::new(), has_prompted: false },
+            _ => {
+                shell.args = rest.into();
+                Work::ReadLines { text: String::new(), has_prompted: false }
+            }
         };
         let is_last_command = self.is_last_command();
         let before = std::mem::replace(&mut self.shell, shell);
@@ -395,4 +413,14 @@ impl Process {
 /// Splits `NAME=VALUE` if `word` is an assignment.
 pub fn split_assignment(word: &str) -> Option<(&str, &str)> {
     word.split_once('=').filter(|(name, _)| is_name(name))
+}
+
+/// Quotes text so that the shell reads it as one word.
+pub fn quote(text: &str) -> String {
+    let quoted = |c: char| match c {
+        '\n' => "'\n'".to_owned(),
+        c if SPECIAL.contains(c) => format!("\\{c}"),
+        c => c.to_string(),
+    };
+    if text.is_empty() { "''".to_owned() } else { text.chars().map(quoted).collect() }
 }

@@ -6,10 +6,10 @@
 //!
 //! Invariant: the total size of the expanded words is bounded by the shared budget.
 
+mod array;
 mod parameter;
 
-use std::sync::Arc;
-
+use self::array::ElementAssignment;
 use super::arithmetic;
 use super::ast::{Node, ParamOp, Part, Redirect, Script, Value, Word};
 use super::brace;
@@ -122,8 +122,10 @@ impl Expander<'_> {
     pub fn simple(&mut self, words: &[Word], redirects: &[Redirect]) -> Result<ExpandedCommand> {
         let mut command = ExpandedCommand::default();
         let mut at = 0;
-        while let Some((name, append, value)) = words.get(at).and_then(assignment) {
-            let value = self.assignment_value(&name, append, &value)?;
+        while let Some((name, value)) = self.assigned(words.get(at))? {
+            if self.shell.vars.get(&name).is_some_and(|var| var.is_readonly) {
+                return Err(ExpandError::Fail(format!("{name}: readonly variable")));
+            }
             // Each assignment is visible to the following ones.
             self.shell.put(name.clone(), value.clone());
             command.assignments.push((name, value));
@@ -159,15 +161,23 @@ impl Expander<'_> {
         Ok(targets)
     }
 
-    fn assignment_value(&mut self, name: &str, append: bool, value: &Word) -> Result<Var> {
-        let before = self.shell.vars.get(name).cloned().filter(|_| append);
-        if let [Part::Value(Value::Array(words), _)] = &value[..] {
-            let old = before.and_then(|var| var.list).unwrap_or_default();
-            let list = old.iter().cloned().chain(self.words(words)?).collect();
-            return Ok(Var::list(list));
-        }
-        let text = before.map(|var| var.text.to_string()).unwrap_or_default();
-        Ok(Var::from((text + &self.expand_single(value)?).as_str()))
+    /// Returns the variable and its new value, if `word` is an assignment.
+    fn assigned(&mut self, word: Option<&Word>) -> Result<Option<(Str, Var)>> {
+        let Some((name, appends, value)) = word.and_then(assignment) else {
+            let element = word.filter(|_| self.shell.dialect.is_bash());
+            let element = element.and_then(ElementAssignment::parse);
+            let Some(element) = element.filter(|it| !it.name.is_empty()) else { return Ok(None) };
+            let mut array = self.array(&element.name);
+            self.assign_element(&mut array, &element)?;
+            return Ok(Some((element.name, array)));
+        };
+        let var = if let [Part::Value(Value::Array(words), _)] = &value[..] {
+            self.array_literal(&name, appends, words)?
+        } else {
+            let before = if appends { self.shell.get(&name) } else { String::new() };
+            Var::from((before + &self.expand_single(&value)?).as_str())
+        };
+        Ok(Some((name, var)))
     }
 
     /// Expands words into program arguments.
@@ -184,12 +194,13 @@ impl Expander<'_> {
             };
             for word in &expanded {
                 for field in self.fields(word)? {
-                    let found = match field.is_pattern {
+                    let is_pattern = field.is_pattern && !self.shell.options.noglob;
+                    let found = match is_pattern {
                         true => expand_glob(self.files, &self.shell.cwd, &field.pattern)?,
                         false => Vec::new(),
                     };
                     self.allocate(found.iter().map(|path| ITEM_BYTES + path.len()).sum())?;
-                    match found.is_empty() && !(field.is_pattern && self.shell.options.nullglob) {
+                    match found.is_empty() && !(is_pattern && self.shell.options.nullglob) {
                         true => all.push(field.text.into()),
                         false => all.extend(found.into_iter().map(Str::from)),
                     }
@@ -317,8 +328,18 @@ impl Expander<'_> {
     /// Expands and evaluates an arithmetic expression.
     pub fn arithmetic(&mut self, word: &Word) -> Result<i64> {
         let text = self.expand_single(word)?;
+        let mut names = text.split(|c: char| !c.is_alphanumeric() && c != '_');
+        names.try_for_each(|name| self.check_variable(name))?;
         arithmetic::evaluate(&text, self.shell)
             .map_err(|reason| ExpandError::Fail(format!("{}: {reason}", text.trim())))
+    }
+
+    /// Fails for the variables that bash maintains and this shell does not.
+    fn check_variable(&self, name: &str) -> Result<()> {
+        match matches!(name, "SECONDS" | "PIPESTATUS") && self.shell.dialect.is_bash() {
+            true => Err(ExpandError::Fail(format!("{name} is not simulated"))),
+            false => Ok(()),
+        }
     }
 
     /// Expands a parameter or substitution, and charges its size.
@@ -344,6 +365,10 @@ impl Expander<'_> {
             Value::Arithmetic(arithmetic) => self.arithmetic(arithmetic)?.to_string(),
             Value::Array(words) => return Ok(Content::Many(self.words(words)?)),
             Value::Length(name, None) => self.shell.get(name).chars().count().to_string(),
+            Value::Keys(name) => return Ok(Content::Many(self.array(name).keys())),
+            Value::Length(name, Some(index)) if literal(index) == "*" => {
+                self.shell.list(name).len().to_string()
+            }
             Value::Length(name, Some(index)) => match self.element(name, index, &ParamOp::None)? {
                 Content::One(text) => text.chars().count().to_string(),
                 Content::Many(all) => all.len().to_string(),
@@ -405,16 +430,5 @@ impl arithmetic::Variables for Shell {
 
     fn put(&mut self, name: &str, value: i64) {
         self.set(name, &value.to_string());
-    }
-}
-
-impl Var {
-    /// Creates an array variable.
-    pub fn list(list: Arc<[Str]>) -> Self {
-        Self {
-            text: list.first().cloned().unwrap_or_default(),
-            list: Some(list),
-            is_exported: false,
-        }
     }
 }

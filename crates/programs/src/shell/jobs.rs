@@ -6,6 +6,7 @@
 
 use super::work::Work;
 use crate::Stream;
+use crate::process::signal::{SIGNALS, signal_name, stops};
 use crate::process::{Kernel, Process, Task};
 use orrery_api::Str;
 use orrery_sim::Map;
@@ -21,13 +22,14 @@ pub struct BackgroundJob {
     id: u32,
     /// The command line.
     text: Str,
+    is_stopped: bool,
 }
 
 impl Process {
     /// Adds a background job and returns its job number.
     pub fn add_job(&mut self, id: u32, text: Str, kernel: &Kernel<'_>) -> u32 {
         let number = self.background_jobs.last().map_or(1, |last| last.number + 1);
-        self.background_jobs.push(BackgroundJob { number, id, text });
+        self.background_jobs.push(BackgroundJob { number, id, text, is_stopped: false });
         if self.background_jobs.len() > JOBS_MAX {
             let has_ended = |job: &BackgroundJob| kernel.exited.contains_key(&job.id);
             let oldest = self.background_jobs.iter().position(has_ended);
@@ -47,6 +49,7 @@ impl Process {
             };
             let exit_code = kernel.exited.remove(&job.id).map(|exit_code| exit_code.code);
             let state = match exit_code {
+                None if job.is_stopped => "Stopped".to_owned(),
                 None => "Running".to_owned(),
                 Some(0) => "Done".to_owned(),
                 Some(130) => "Interrupt".to_owned(),
@@ -55,7 +58,7 @@ impl Process {
                 Some(code) => format!("Exit {code}"),
             };
             if all || exit_code.is_some() {
-                let sign = if exit_code.is_none() { " &" } else { "" };
+                let sign = if state == "Running" { " &" } else { "" };
                 output += &format!("[{}]{mark}  {state:<24}{}{sign}\n", job.number, job.text);
             }
             self.background_jobs.extend(exit_code.is_none().then_some(job));
@@ -108,7 +111,7 @@ impl Process {
     }
 
     /// Implements `wait [JOB]...`.
-    pub fn wait_for_jobs(&mut self, args: &[Str]) {
+    pub fn wait_for_jobs(&mut self, args: &[&str]) {
         let ids: Vec<u32> = match args.is_empty() {
             true => self.background_jobs.iter().map(|job| job.id).collect(),
             false => args.iter().filter_map(|arg| self.resolve_job_spec(arg)).collect(),
@@ -119,6 +122,7 @@ impl Process {
 
     /// Implements `fg [JOB]`.
     pub fn fg(&mut self, name: Option<&str>, kernel: &mut Kernel<'_>) {
+        self.bg(name, kernel);
         let name = name.unwrap_or("%+");
         match self.resolve_job_spec(name).and_then(|id| self.resume_job(id)) {
             Some(text) => self.print(kernel, Stream::Out, &format!("{text}\n")),
@@ -130,31 +134,46 @@ impl Process {
         }
     }
 
-    /// Implements `kill [-SIGNAL] JOB...`.
+    /// Implements `bg [JOB]`.
+    pub fn bg(&mut self, name: Option<&str>, kernel: &mut Kernel<'_>) {
+        if let Some(id) = self.resolve_job_spec(name.unwrap_or("%+")) {
+            self.send_signal(id, "CONT", kernel);
+        }
+    }
+
+    /// Implements `jobs -p`.
+    pub fn print_job_pids(&mut self, kernel: &mut Kernel<'_>) {
+        let text: String = self.background_jobs.iter().map(|job| format!("{}\n", job.id)).collect();
+        self.print(kernel, Stream::Out, &text);
+    }
+
+    fn send_signal(&mut self, id: u32, signal: &str, kernel: &mut Kernel<'_>) {
+        for job in self.background_jobs.iter_mut().filter(|job| job.id == id) {
+            job.is_stopped = stops(signal) || job.is_stopped && signal != "CONT";
+        }
+        kernel.signals.push((id, signal.into()));
+    }
+
+    /// Implements `kill [-SIGNAL] JOB...` and `kill -l`.
     pub fn kill(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> i32 {
-        let (mut signal, mut code) = (Str::new_static("TERM"), 0);
-        let mut rest = args.iter();
-        while let Some(arg) = rest.next() {
-            if let Some(name) = arg.strip_prefix('-') {
-                let name = if name == "s" { rest.next().map_or("", Str::as_str) } else { name };
-                signal = match name.trim_start_matches("SIG") {
-                    "0" => "0",
-                    "1" => "HUP",
-                    "2" => "INT",
-                    "3" => "QUIT",
-                    "9" => "KILL",
-                    "15" => "TERM",
-                    name => name,
-                }
-                .into();
-                continue;
-            }
+        let (given, targets) = match args {
+            [flag, rest @ ..] if flag == "-l" => return self.list_signals(rest.first(), kernel),
+            [flag, name, rest @ ..] if flag == "-s" || flag == "-n" => (name.as_str(), rest),
+            [flag, rest @ ..] if flag.starts_with('-') => (&flag[1..], rest),
+            _ => ("TERM", args),
+        };
+        let Some(signal) = signal_name(given) else {
+            self.print_error(kernel, &format!("kill: {given}: invalid signal specification"));
+            return 1;
+        };
+        let mut code = 0;
+        for arg in targets {
             let found = self
                 .resolve_job_spec(arg)
                 .filter(|id| *id <= *kernel.last_pid && !kernel.exited.contains_key(id));
             match found {
-                Some(_) if signal == "0" => {}
-                Some(id) => kernel.signals.push((id, signal.clone())),
+                Some(_) if signal == "EXIT" => {}
+                Some(id) => self.send_signal(id, signal, kernel),
                 None => {
                     let text = match arg.starts_with('%') {
                         true => format!("kill: {arg}: no such job"),
@@ -166,5 +185,18 @@ impl Process {
             }
         }
         code
+    }
+
+    /// Prints the signal that caused an exit code, or all signals.
+    fn list_signals(&mut self, code: Option<&Str>, kernel: &mut Kernel<'_>) -> i32 {
+        let number = code.and_then(|code| code.parse::<usize>().ok());
+        let text: String = match number.and_then(|number| SIGNALS.split(' ').nth(number % 128)) {
+            Some(name) => format!("{name}\n"),
+            None => (SIGNALS.split(' ').enumerate().skip(1))
+                .map(|(number, name)| format!("{number:>2}) SIG{name}\n"))
+                .collect(),
+        };
+        self.print(kernel, Stream::Out, &text);
+        0
     }
 }

@@ -6,6 +6,7 @@
 
 pub mod arithmetic;
 mod ast;
+mod batch;
 mod brace;
 mod builtins;
 mod command;
@@ -25,7 +26,8 @@ mod timed;
 pub mod work;
 
 pub use self::ast::{Dialect, Node, Script};
-pub use self::builtins::names;
+pub use self::builtins::{Read, names};
+pub use self::command::quote;
 pub use self::jobs::BackgroundJob;
 pub use self::parse::parse_interactive;
 pub use self::pathname::expand_glob;

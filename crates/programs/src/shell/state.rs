@@ -28,7 +28,11 @@ pub struct Var {
     pub text: Str,
     /// The elements, if the variable is an array.
     pub list: Option<Arc<[Str]>>,
+    /// The keys of the elements, once one has been assigned by its key.
+    pub keys: Option<Arc<[Str]>>,
+    pub is_associative: bool,
     pub is_exported: bool,
+    pub is_readonly: bool,
 }
 
 impl From<&str> for Var {
@@ -44,6 +48,8 @@ pub struct ShellOptions {
     pub errexit: bool,
     /// `-u`: expanding an unset variable is an error.
     pub nounset: bool,
+    /// `-f`: patterns are not expanded to paths.
+    pub noglob: bool,
     /// `-x`: print commands before running them.
     pub xtrace: bool,
     /// `-o pipefail`: a pipeline fails if any of its commands fails.
@@ -105,7 +111,8 @@ impl Shell {
             "?" => self.code.to_string(),
             "$" => self.id.to_string(),
             "#" => self.args.len().to_string(),
-            "@" | "*" => self.args.join(" "),
+            "@" => self.args.join(" "),
+            "*" => self.join(&self.args),
             "!" if self.last_background_pid == 0 => String::new(),
             "!" => self.last_background_pid.to_string(),
             "0" => self.name.to_string(),
@@ -131,11 +138,13 @@ impl Shell {
 
     /// Returns the elements of an array variable. A scalar counts as one element.
     pub fn list(&self, name: &str) -> Arc<[Str]> {
-        match self.vars.get(name) {
-            Some(Var { list: Some(list), .. }) => list.clone(),
-            Some(var) => [var.text.clone()].into(),
-            None => Arc::default(),
-        }
+        self.vars.get(name).map(Var::values).unwrap_or_default()
+    }
+
+    /// Joins texts with the first character of `IFS`, as `$*` does.
+    pub fn join(&self, texts: &[Str]) -> String {
+        let ifs = self.vars.get("IFS").map_or(" ", |var| var.text.as_str());
+        texts.join(&ifs[..ifs.ceil_char_boundary(1)])
     }
 
     /// Sets a variable to a string. An exported variable stays exported.
@@ -147,7 +156,8 @@ impl Shell {
     /// Stores a variable, or records the limit that it exceeds.
     pub fn put(&mut self, name: Str, var: Var) {
         let size = |name: &Str, var: &Var| {
-            name.len() + var.list.as_deref().map_or(var.text.len(), list_size)
+            let keys = var.keys.as_deref().map_or(0, list_size);
+            name.len() + keys + var.list.as_deref().map_or(var.text.len(), list_size)
         };
         let others = self.vars.iter().filter(|(other, _)| **other != name);
         let (before, bytes) = (self.vars.get(&name), size(&name, &var));

@@ -1,15 +1,18 @@
-//! Programs that block or run other programs: `sleep`, `tail -f`, `timeout`, `xargs`.
+//! Programs that block or run other programs: `sleep`, `tail -f`, `timeout`, `env`.
 //!
-//! Models coreutils and findutils.
+//! Models coreutils and procps.
 
+use super::command::quote;
 use super::work::Work;
 use crate::files::{FileKind, absolute_path};
+use crate::getopt::Args;
+use crate::machine::Sink;
+use crate::process::signal::signal_name;
 use crate::process::{Kernel, Process, Task};
-use crate::tools::split_args;
-use crate::{Flavour, ITEM_BYTES, Stream, list_size, replace_bounded};
+use crate::tools::filter::part;
+use crate::{Flavour, Stream};
 use orrery_api::Str;
 use orrery_sim::Duration;
-use orrery_sim::budget::{Budget, Exceeded, check_size};
 
 /// Programs that read to EOF before printing. They are OOM-killed on an endless file.
 const READ_TO_EOF: [&str; 5] = ["sort", "tac", "tail", "wc", "rev"];
@@ -22,7 +25,13 @@ fn is_endless_copy(args: &[Str]) -> bool {
 
 impl Process {
     /// Runs a blocking or wrapper program. Returns `false` if the command is neither.
-    pub fn run_blocking(&mut self, name: &str, args: &[Str], kernel: &mut Kernel<'_>) -> bool {
+    pub fn run_blocking(
+        &mut self,
+        name: &str,
+        args: &[Str],
+        options: &Args<'_>,
+        kernel: &mut Kernel<'_>,
+    ) -> bool {
         let now = kernel.world.now();
         let is_endless =
             args.iter().any(|arg| matches!(arg.as_str(), "/dev/zero" | "/dev/urandom"));
@@ -43,22 +52,15 @@ impl Process {
                     self.shell.code = 1;
                 }
             },
-            "timeout" => self.run_timeout(args, kernel),
-            "env" if args.iter().any(|arg| !arg.contains('=') && !arg.starts_with('-')) => {
-                let at = args.iter().position(|arg| !arg.contains('=') && !arg.starts_with('-'));
-                let (assignments, command) = args.split_at(at.unwrap_or(0));
-                let assignments: Vec<(&str, &str)> =
-                    assignments.iter().filter_map(|arg| arg.split_once('=')).collect();
-                let old = |name: &&str| (Str::from(*name), self.shell.vars.get(*name).cloned());
-                let before = assignments.iter().map(|(name, _)| old(name)).collect();
-                self.work.push(Work::RestoreVars(before));
-                for (name, value) in assignments {
-                    self.shell.set(name, value);
-                    self.shell.export(name);
-                }
-                self.run_program(command, kernel);
+            "timeout" => self.run_timeout(options, kernel),
+            "env" if !args.is_empty() => self.run_env(options, kernel),
+            "nohup" | "nice" | "setsid" | "stdbuf" if options.operands.is_empty() => self.finish(1),
+            "nohup" | "nice" | "setsid" | "stdbuf" => {
+                self.run_program(&owned(&options.operands), kernel)
             }
-            "nohup" | "nice" | "setsid" | "stdbuf" | "sudo" | "busybox" | "tini" | "dumb-init" => {
+            "kill" => self.shell.code = self.kill(args, kernel),
+            "sudo" => self.run_sudo(options, kernel),
+            "busybox" | "tini" | "dumb-init" => {
                 let rest = args.iter().position(|arg| !arg.starts_with('-')).unwrap_or(args.len());
                 match args[rest..].is_empty() {
                     true => self.shell.code = i32::from(name != "busybox"),
@@ -66,16 +68,19 @@ impl Process {
                 }
             }
             "xargs" => self.task = Some(Task::Xargs(args.into(), String::new())),
-            "watch" => self.watch(args, kernel),
+            "watch" => self.watch(options, kernel),
             "yes" => {
                 let line = if args.is_empty() { "y".to_owned() } else { args.join(" ") };
                 let count = if line.len() < 100 { 10 } else { 1 };
                 self.task = Some(Task::Flood((line + "\n").repeat(count).into()));
             }
-            "tail" if args.iter().any(|arg| arg.starts_with(['-']) && arg.contains(['f', 'F'])) => {
-                self.follow_file(args, kernel);
+            "tail" if options.has("f|F|follow") => self.follow_file(options, kernel),
+            "cat"
+                if is_endless
+                    && (self.io.out == Sink::Null || options.operands == ["/dev/zero"]) =>
+            {
+                self.task = Some(Task::Flood("\0".repeat(1000).into()))
             }
-            "cat" if is_endless => self.task = Some(Task::Flood("\0".repeat(1000).into())),
             // These read for ever and print nothing, which keeps one CPU busy.
             "md5sum" | "sha256sum" if is_endless => self.task = Some(Task::Flood(Str::default())),
             "dd" if is_endless_copy(args) => self.task = Some(Task::Flood(Str::default())),
@@ -87,13 +92,47 @@ impl Process {
         true
     }
 
-    fn follow_file(&mut self, args: &[Str], kernel: &mut Kernel<'_>) {
-        let is_number = |arg: &&Str| arg.bytes().all(|b| b.is_ascii_digit() || b == b'+');
-        let mut names = args.iter().filter(|arg| !arg.starts_with('-') && !is_number(arg));
-        let Some(name) = names.next_back().filter(|name| *name != "/dev/null") else {
+    /// Implements `env [-i] [-u NAME]... [NAME=VALUE]... [COMMAND]`.
+    fn run_env(&mut self, args: &Args<'_>, kernel: &mut Kernel<'_>) {
+        let count = args.operands.iter().take_while(|arg| arg.contains('=')).count();
+        let (assignments, command) = args.operands.split_at(count);
+        let assignments = assignments.iter().filter_map(|arg| arg.split_once('='));
+        let mut names = owned(&args.values('u'));
+        names.extend(self.shell.exported().filter(|_| args.has('i')).map(|(name, _)| name.clone()));
+        names.extend(assignments.clone().map(|(name, _)| name.into()));
+        let before = names.into_iter().map(|name| (name.clone(), self.shell.vars.remove(&name)));
+        let before: Vec<_> = before.collect();
+        self.work.push(Work::RestoreVars(before.into_iter().rev().collect()));
+        for (name, value) in assignments {
+            self.shell.set(name, value);
+            self.shell.export(name);
+        }
+        self.run_program(&owned(if command.is_empty() { &["env"] } else { command }), kernel);
+    }
+
+    /// Implements `sudo [NAME=VALUE]... [COMMAND]`, which leaves the user as it is.
+    fn run_sudo(&mut self, args: &Args<'_>, kernel: &mut Kernel<'_>) {
+        if args.value('u').is_some_and(|user| user != "root") {
+            self.print(kernel, Stream::Err, "sudo: a user other than root is not simulated\n");
+            return self.finish(2);
+        }
+        if args.operands.is_empty() {
+            return self.finish(i32::from(args.flags.is_empty()));
+        }
+        self.run_env(&Args { flags: Vec::new(), operands: args.operands.clone() }, kernel);
+    }
+
+    /// Implements `tail -f`.
+    fn follow_file(&mut self, args: &Args<'_>, kernel: &mut Kernel<'_>) {
+        let Some(name) = args.operands.last().filter(|name| **name != "/dev/null") else {
             self.task = Some(Task::Forever(None));
             return;
         };
+        if args.operands.len() > 1 {
+            let text =
+                format!("tail: following several files is not simulated; following '{name}'\n");
+            self.print(kernel, Stream::Err, &text);
+        }
         let path = absolute_path(&self.shell.cwd, name);
         let text = match kernel.world.entry(&path).map(|entry| entry.kind) {
             Ok(FileKind::Text(text)) => text,
@@ -106,7 +145,7 @@ impl Process {
                     }
                 };
                 self.print(kernel, Stream::Err, &line);
-                if !args.iter().any(|arg| arg.starts_with('-') && arg.contains('F')) {
+                if !args.has("F|retry") {
                     self.print(kernel, Stream::Err, "tail: no files remaining\n");
                     self.shell.code = 1;
                     return;
@@ -114,125 +153,46 @@ impl Process {
                 Str::default()
             }
         };
-        let from =
-            text.trim_end_matches('\n').rmatch_indices('\n').nth(9).map_or(0, |(at, _)| at + 1);
+        let shown = part(text.as_bytes(), false, args.value("n|c").unwrap_or("10"), args.has('c'));
+        let from = text.ceil_char_boundary(text.len() - shown.len());
         self.task = Some(Task::FollowFile(path.into(), from, u64::MAX));
     }
 
     /// Implements `timeout [-s SIGNAL] DURATION COMMAND`.
-    fn run_timeout(&mut self, args: &[Str], kernel: &mut Kernel<'_>) {
-        let mut rest = args;
-        while let [flag, tail @ ..] = rest
-            && flag.starts_with('-')
-        {
-            let takes_next = matches!(flag.as_str(), "-s" | "-k");
-            rest = if takes_next { tail.get(1..).unwrap_or_default() } else { tail };
-        }
-        match rest {
-            [length, command @ ..] if !command.is_empty() && parse_duration(length).is_some() => {
-                let length = parse_duration(length).unwrap_or_default();
-                self.work.push(Work::Deadline(kernel.world.now() + length));
-                self.run_program(command, kernel);
-            }
-            _ => {
-                self.print(kernel, Stream::Err, "timeout: missing operand\n");
-                self.shell.code = 125;
-            }
-        }
-    }
-
-    /// Implements `watch [-n SECONDS] COMMAND`: repeatedly clears the screen and runs the command.
-    fn watch(&mut self, args: &[Str], kernel: &mut Kernel<'_>) {
-        let (mut rest, mut seconds) = (args, "2");
-        while let [flag, tail @ ..] = rest
-            && let Some(option) = flag.strip_prefix('-')
-        {
-            rest = tail;
-            match (option.trim_start_matches("-interval=").strip_prefix('n'), tail) {
-                (Some(""), [value, tail @ ..]) => (seconds, rest) = (value, tail),
-                (Some(value), _) if !value.is_empty() => seconds = value,
-                _ => {}
-            }
-        }
-        let Some(length) = seconds.parse::<f64>().ok().filter(|_| !rest.is_empty()) else {
-            self.print(kernel, Stream::Err, "Usage:\n watch [options] command\n");
-            self.shell.code = 1;
-            return;
+    fn run_timeout(&mut self, args: &Args<'_>, kernel: &mut Kernel<'_>) {
+        let length = args.operands.first().and_then(|length| parse_duration(length));
+        let Some(length) = length.filter(|_| args.operands.len() > 1) else {
+            self.print(kernel, Stream::Err, "timeout: missing operand\n");
+            return self.finish(125);
         };
-        let (line, length) = (rest.join(" ").replace('\'', "'\\''"), length.clamp(0.1, 1e6));
-        let script = format!(
-            "while :; do printf '\\033[H\\033[2J%s\\n\\n' 'Every {length:.1}s: {line}'; eval '{line}'; \
-             sleep {length}; done"
-        );
-        self.run_program(&["sh".into(), "-c".into(), script.into()], kernel);
+        let code = if args.value('s').and_then(signal_name) == Some("KILL") { 137 } else { 124 };
+        if !length.is_zero() {
+            self.work.push(Work::Deadline(kernel.world.now() + length, code));
+        }
+        self.run_program(&owned(&args.operands[1..]), kernel);
     }
 
-    /// Implements `xargs [-r] [-n N] [-I REPLACE] COMMAND`, with `text` as its stdin.
-    pub fn run_xargs(&mut self, args: &[Str], text: &str, kernel: &mut Kernel<'_>) {
-        let (mut rest, mut max_args, mut placeholder, mut no_run_if_empty) =
-            (args.iter().peekable(), None, None, false);
-        while let Some(flag) = rest.next_if(|arg| arg.starts_with('-')) {
-            let (option, value) = flag.split_at(flag.ceil_char_boundary(2));
-            let mut value = || match value {
-                "" => rest.next().cloned().unwrap_or_default(),
-                value => Str::from(value),
-            };
-            match option {
-                "-n" => max_args = value().parse::<usize>().ok(),
-                "-I" => placeholder = Some(value()),
-                "-i" => placeholder = Some("{}".into()),
-                "-r" => no_run_if_empty = true,
-                "-L" => max_args = value().parse::<usize>().ok(),
-                "-d" | "-P" => _ = value(),
-                _ => {}
-            }
-        }
-        let command: Vec<Str> = rest.cloned().collect();
-        let command = if command.is_empty() { vec!["echo".into()] } else { command };
-        self.shell.code = 0;
-        if no_run_if_empty && text.trim().is_empty() {
-            return;
-        }
-        match xargs_commands(&command, text, placeholder.as_deref(), max_args) {
-            Ok(commands) => self.work.push(Work::Commands(commands.into())),
-            Err(limit) => {
-                self.print(kernel, Stream::Err, &format!("xargs: {limit}\n"));
-                self.shell.code = 1;
-            }
-        }
+    /// Implements `watch [-tx] [-n SECONDS] COMMAND`: repeatedly clears the screen and runs it.
+    fn watch(&mut self, args: &Args<'_>, kernel: &mut Kernel<'_>) {
+        let length = args.value('n').unwrap_or("2").parse::<f64>().ok();
+        let Some(length) = length.filter(|_| !args.operands.is_empty()) else {
+            self.print(kernel, Stream::Err, "Usage:\n watch [options] command\n");
+            return self.finish(1);
+        };
+        let word = |word: &&str| if args.has('x') { quote(word) } else { (*word).to_owned() };
+        let line = args.operands.iter().map(word).collect::<Vec<_>>().join(" ");
+        let length = length.clamp(0.1, 1e6);
+        let title =
+            if args.has('t') { String::new() } else { format!("Every {length:.1}s: {line}\n\n") };
+        let script = format!(
+            "while :; do printf '\\033[H\\033[2J%s' \"$1\"; eval \"$2\"; sleep {length}; done"
+        );
+        self.run_program(&owned(&["sh", "-c", &script, "sh", &title, &line]), kernel);
     }
 }
 
-/// Builds the commands that `xargs` runs for the input `text`.
-fn xargs_commands(
-    command: &[Str],
-    text: &str,
-    placeholder: Option<&str>,
-    max_args: Option<usize>,
-) -> Result<Vec<Vec<Str>>, Exceeded> {
-    let (mut commands, mut budget) = (Vec::new(), Budget::default());
-    if let Some(placeholder) = placeholder {
-        for line in text.lines().map(str::trim).filter(|line| !line.is_empty()) {
-            let mut argv = Vec::new();
-            for arg in command {
-                let arg = replace_bounded(arg, placeholder, line).ok_or(Exceeded::Bytes)?;
-                budget.allocate(ITEM_BYTES + arg.len())?;
-                argv.push(arg.into());
-            }
-            commands.push(argv);
-        }
-        return Ok(commands);
-    }
-    check_size(text.split_whitespace().count().saturating_mul(ITEM_BYTES))?;
-    let items = split_args(text.replace(['"', '\''], ""));
-    if items.is_empty() {
-        return Ok(vec![command.to_vec()]);
-    }
-    for items in items.chunks(max_args.unwrap_or(5000).max(1)) {
-        budget.allocate(list_size(command))?;
-        commands.push([command, items].concat());
-    }
-    Ok(commands)
+fn owned(args: &[&str]) -> Vec<Str> {
+    args.iter().map(|arg| Str::from(*arg)).collect()
 }
 
 /// Parses the arguments of `sleep`; `Ok(None)` is forever. An error holds the invalid argument, or

@@ -3,18 +3,20 @@
 //! Models the compound commands of POSIX sh. A construct pushes its continuation first and its next
 //! step on top, so that the shell can suspend and resume anywhere.
 
+mod prompt;
 mod subshell;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::ast::{Connector, Dialect, Node, Script};
-use super::parse::{SourcePos, next_line, parse, parse_interactive};
+use super::batch::Batch;
+use super::parse::{SourcePos, next_line};
 use super::state::{Shell, Var};
+use crate::Stream;
 use crate::machine::{Attachment, Io};
 use crate::process::{Kernel, Process, Task};
-use crate::{BYTES_MAX, Stream};
-use orrery_api::{Str, channel};
+use orrery_api::Str;
 use orrery_sim::budget::Exceeded;
 use orrery_sim::{Duration, Fingerprint, Time};
 
@@ -57,8 +59,12 @@ pub enum Work {
     RestoreShell(Box<Shell>),
     /// Returns from a remote session and prints this message.
     LeaveRemote(Attachment, Str),
-    /// The `timeout` deadline for the work above it on the stack.
-    Deadline(Time),
+    /// The deadline for the work above it on the stack, and the exit code when it expires.
+    Deadline(Time, i32),
+    /// Continues the programs that a tool has started.
+    Batch(Box<Batch>),
+    /// Defines an alias again when its replacement has run.
+    RestoreAlias(Str, Str),
     /// Runs already expanded commands in order.
     Commands(VecDeque<Vec<Str>>),
     /// Reads and runs commands from stdin. Holds the incomplete command and whether the prompt has
@@ -104,6 +110,7 @@ impl Work {
             Self::AndOr(script, at) => matches!(&**script, Node::AndOr(all) if all.len() <= *at),
             Self::RestoreIo(_)
             | Self::RestoreVars(_)
+            | Self::RestoreAlias(..)
             | Self::RestoreShell(_)
             | Self::LeaveRemote(..)
             | Self::Return(..)
@@ -157,7 +164,7 @@ impl Process {
                 let io = Io { input: None, ..self.io.clone() };
                 if let Some(id) = self.fork(inner, io, text, kernel) {
                     let number = self.add_job(id, text.clone(), kernel);
-                    if matches!(self.work.first(), Some(Work::AwaitScript)) {
+                    if matches!(self.own_work().first(), Some(Work::AwaitScript)) {
                         self.print(kernel, Stream::Out, &format!("[{number}] {id}\n"));
                     }
                     self.shell.last_background_pid = id;
@@ -248,6 +255,7 @@ impl Process {
                 }
                 self.run_argv(&next, kernel);
             }
+            Work::Batch(batch) => self.continue_batch(batch, kernel),
             Work::ReadLines { text, has_prompted } => self.read_lines(text, has_prompted, kernel),
             Work::AwaitScript => self.await_script(kernel),
             Work::CheckErrexit if self.shell.code != 0 => self.exit(self.shell.code),
@@ -310,6 +318,7 @@ impl Process {
                 }
             }
             Work::RestoreVars(vars) => self.restore_vars(vars),
+            Work::RestoreAlias(name, text) => _ = self.shell.aliases.insert(name, text),
             Work::Return(args, vars) => {
                 self.shell.args = args;
                 self.restore_vars(vars);
@@ -355,16 +364,23 @@ impl Process {
         false
     }
 
-    /// Unwinds past the outermost expired deadline and sets the exit code of `timeout` (124).
+    /// Unwinds past the outermost expired deadline and sets its exit code.
     pub fn expire_deadline(&mut self, kernel: &mut Kernel<'_>) {
         let now = kernel.world.now();
-        let is_expired = |work: &Work| matches!(work, Work::Deadline(time) if *time <= now);
+        let is_expired = |work: &Work| matches!(work, Work::Deadline(time, _) if *time <= now);
         if let Some(at) = self.work.iter().position(is_expired) {
             for work in self.work.split_off(at).into_iter().rev() {
+                if let Work::Deadline(_, code) = work {
+                    self.shell.code = code;
+                }
                 self.clean_up(work, kernel);
             }
-            self.shell.code = 124;
         }
+    }
+
+    /// Returns the pending work of the innermost shell.
+    fn own_work(&self) -> &[Work] {
+        self.work.rsplit(|work| matches!(work, Work::RestoreShell(_))).next().unwrap_or_default()
     }
 
     /// Exits the innermost shell.
@@ -412,47 +428,6 @@ impl Process {
         self.begin(body, kernel);
     }
 
-    /// Reads the next line from an interactive or piped stdin and runs it.
-    fn read_lines(&mut self, mut text: String, has_prompted: bool, kernel: &mut Kernel<'_>) {
-        let Some(id) = self.io.input else { return };
-        let has_terminal = kernel.world.process_env().has_terminal;
-        if has_terminal && !has_prompted {
-            let prompt = if text.is_empty() { channel::PROMPT } else { channel::PROMPT_FOR_MORE };
-            self.print(kernel, Stream::Out, prompt);
-        }
-        let Some(line) = kernel.pipes.take_line(id) else {
-            if kernel.pipes.is_closed(id) {
-                kernel.pipes.consume_eof(Some(id));
-            } else {
-                self.work.push(Work::ReadLines { text, has_prompted: true });
-                self.task = Some(Task::ShellInput);
-            }
-            return;
-        };
-        if has_terminal {
-            // The terminal echoes typed input.
-            self.print(kernel, Stream::Out, &format!("{}\n", line.trim_end_matches(['\n', '\r'])));
-        }
-        text.push_str(&line.replace('\r', "\n"));
-        let is_closed = kernel.pipes.is_closed(id);
-        let parser = if is_closed { parse } else { parse_interactive };
-        match parser(&text, self.shell.dialect) {
-            Ok(script) => {
-                self.work.push(Work::ReadLines { text: String::new(), has_prompted: false });
-                self.work.push(Work::Run(script));
-            }
-            Err(error) if error.is_incomplete() && !is_closed && text.len() < BYTES_MAX => {
-                self.work.push(Work::ReadLines { text, has_prompted: false });
-            }
-            Err(error) => {
-                let message = error.message(&self.shell.name, self.shell.dialect);
-                self.print(kernel, Stream::Err, &message);
-                self.shell.code = 2;
-                self.work.push(Work::ReadLines { text: String::new(), has_prompted: false });
-            }
-        }
-    }
-
     /// Expands the words of a node and starts executing it.
     fn expand(&mut self, script: &Script, results: Vec<Str>, kernel: &mut Kernel<'_>) {
         if let Node::Simple(.., line) = &**script {
@@ -477,7 +452,7 @@ impl Process {
                 self.print_error(kernel, &message);
                 self.shell.code = 1;
                 // Only an interactive shell survives an expansion error.
-                if !self.work.iter().any(Work::is_prompt) {
+                if !self.own_work().iter().any(Work::is_prompt) {
                     self.exit(if self.shell.dialect.is_bash() { 1 } else { 2 });
                 }
             }

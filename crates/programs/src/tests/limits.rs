@@ -115,7 +115,7 @@ fn deep_inputs_run_or_are_refused() {
 #[test]
 fn odd_arguments_are_handled() {
     assert_result("command exec; builtin exec; echo a", "a");
-    assert_result("echo a | xargs -é", "a");
+    assert_refused("echo a | xargs -é", "invalid option -- 'é'");
     assert_result("echo 'a test<1>.' | grep -F 'test<1>.'", "a test<1>.");
     assert_result("echo a | grep -C 18446744073709551615 a", "a");
     assert_result("alias echo='echo a'; echo b", "a b");

@@ -2,12 +2,12 @@
 //!
 //! Models coreutils and BusyBox.
 
-use super::{Args, Call, ToolResult};
-use crate::files::{lookup_id, walk};
+use super::{Call, ToolResult};
+use crate::files::lookup_id;
 
 /// Implements `chown [-R] [USER][:GROUP] FILE...`.
 pub fn chown(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "");
+    let args = call.options;
     let Some((spec, names)) = args.operands.split_first().filter(|(_, names)| !names.is_empty())
     else {
         return call.fail(1, "missing operand");
@@ -27,11 +27,7 @@ pub fn chown(call: &mut Call<'_>) -> ToolResult {
     }
     let mut code = 0;
     for name in names {
-        let path = call.path(name);
-        let descendants = if args.has('R') { walk(&*call.world, &path) } else { Vec::new() };
-        let mut paths =
-            descendants.iter().map(|(it, _)| format!("{path}/{it}")).chain([path.clone()]);
-        let changed = paths.try_for_each(|path| {
+        let changed = call.tree(name, args.has('R')).into_iter().try_for_each(|path| {
             let entry = call.world.entry(&path)?;
             let (owner, group) = (ids[0].unwrap_or(entry.owner), ids[1].unwrap_or(entry.group));
             call.world.set_owner(&path, owner, group)

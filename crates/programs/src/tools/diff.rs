@@ -1,45 +1,107 @@
 //! `diff`: compares two files line by line.
 //!
-//! Models the normal output format of diffutils. Where several diffs are possible, it may choose
-//! other matching lines than GNU diff does.
+//! Models the normal and unified formats of diffutils. Where several diffs are possible, it may
+//! choose other matching lines than GNU diff does.
 
-use super::{Args, Call, ToolResult};
+use super::time::long_time;
+use super::{Call, ToolResult, lines};
+use orrery_api::diff::{Block, blocks, unified_with_context};
 
-/// Implements `diff [-q] FILE FILE`. Exits with 1 if the files differ.
+/// Marks a last line without a newline, so that it differs from one that has it.
+const UNTERMINATED: char = '\u{ffff}';
+
+/// Implements `diff [-qsu] FILE FILE`. Exits with 1 if the files differ.
 pub fn diff(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "U");
+    let args = call.options;
     let [first, second] = args.operands[..] else {
         return call.fail(2, "missing operand");
     };
-    let mut texts = Vec::new();
-    for name in [first, second] {
-        match call.read(name) {
-            Ok(text) => texts.push(text),
-            Err(error) => {
-                call.print_fs_error(name, error);
-                return Ok(2);
-            }
+    let (files, _) = call.file_contents(&args.operands, false)?;
+    let [(_, old), (_, new)] = &files[..] else { return Ok(2) };
+    if old == new {
+        if args.has('s') {
+            call.print(format!("Files {first} and {second} are identical\n"));
         }
-    }
-    if texts[0] == texts[1] {
         return Ok(0);
     }
-    if args.has('q') {
-        call.print(format!("Files {first} and {second} differ\n"));
-        return Ok(1);
-    }
-    let [old, new] = [&texts[0], &texts[1]].map(|text| text.lines().collect::<Vec<&str>>());
-    let text = changes(&old, &new);
-    call.print(text);
+    let marked = |text: &str| match text.strip_suffix('\n') {
+        None if !text.is_empty() => format!("{text}{UNTERMINATED}"),
+        stripped => stripped.unwrap_or(text).to_owned(),
+    };
+    let (context, is_busybox) = (args.value("u|U|unified"), call.is_busybox());
+    let text = if args.has('q') {
+        format!("Files {first} and {second} differ\n")
+    } else if context.is_some() || is_busybox {
+        let label = |name: &str| {
+            let time = call.entry(name, true).map_or(call.world.now(), |entry| entry.modified);
+            if is_busybox { name.into() } else { format!("{name}\t{}", long_time(time)) }
+        };
+        let context = context.and_then(|count| count.parse().ok()).unwrap_or(3_u16).into();
+        let hunks = match (old.is_empty(), new.is_empty()) {
+            (false, false) => unified_with_context(&marked(old), &marked(new), context),
+            (is_added, _) => whole_file(&marked(if is_added { new } else { old }), is_added),
+        };
+        format!("--- {}\n+++ {}\n{hunks}", label(first), label(second))
+    } else {
+        let texts = [old, new]
+            .map(|text| if text.is_empty() { String::new() } else { marked(text) + "\n" });
+        let [old, new] = [&texts[0], &texts[1]].map(|text| lines(text).collect::<Vec<&str>>());
+        changes(&old, &new)
+    };
+    call.print(text.replace(UNTERMINATED, "\n\\ No newline at end of file"));
     Ok(1)
+}
+
+/// Formats the unified hunk that adds or removes all lines of a file.
+fn whole_file(text: &str, is_added: bool) -> String {
+    let count = text.split('\n').count();
+    let range = if count == 1 { "1".into() } else { format!("1,{count}") };
+    let (old, new, mark) = if is_added { ("0,0", &*range, '+') } else { (&*range, "0,0", '-') };
+    format!("@@ -{old} +{new} @@\n{mark}{}\n", text.replace('\n', &format!("\n{mark}")))
 }
 
 /// Formats the hunks that turn `old` into `new`.
 fn changes(old: &[&str], new: &[&str]) -> String {
-    let changed = orrery_api::diff::blocks(old, new).into_iter().filter(|block| !block.same);
+    let changed = shortest(old, new)
+        .unwrap_or_else(|| blocks(old, new))
+        .into_iter()
+        .filter(|block| !block.same);
     changed
         .map(|it| hunk((&old[it.old.clone()], it.old.start), (&new[it.new.clone()], it.new.start)))
         .collect()
+}
+
+/// Returns the changed blocks of a shortest edit that deletes before it inserts, or `None` if the
+/// texts are too long to compare every pair of lines.
+fn shortest(old: &[&str], new: &[&str]) -> Option<Vec<Block>> {
+    const PAIRS_MAX: usize = 1_000_000;
+    let width = new.len() + 1;
+    let pairs = width.checked_mul(old.len() + 1).filter(|pairs| *pairs <= PAIRS_MAX)?;
+    // The length of the longest common subsequence of the lines from each pair on.
+    let mut common = vec![0_u16; pairs];
+    for (i, j) in (0..old.len()).rev().flat_map(|i| (0..new.len()).rev().map(move |j| (i, j))) {
+        let at = i * width + j;
+        common[at] = match old[i] == new[j] {
+            true => common[at + width + 1] + 1,
+            false => common[at + width].max(common[at + 1]),
+        };
+    }
+    let (mut all, mut block) = (Vec::new(), Block { same: false, old: 0..0, new: 0..0 });
+    loop {
+        let (i, j) = (block.old.end, block.new.end);
+        if old.get(i) == new.get(j) {
+            let next = Block { same: false, old: i + 1..i + 1, new: j + 1..j + 1 };
+            let done = std::mem::replace(&mut block, next);
+            all.extend((done.old.len() + done.new.len() > 0).then_some(done));
+            if i == old.len() {
+                return Some(all);
+            }
+        } else if i < old.len() && common[(i + 1) * width + j] == common[i * width + j] {
+            block.old.end += 1;
+        } else {
+            block.new.end += 1;
+        }
+    }
 }
 
 /// Formats one hunk from the removed and added lines, each with the number of lines before them.
@@ -77,6 +139,7 @@ mod tests {
         check("a b c", "a c", "2d1\n< b\n");
         check("a c", "a b b c", "1a2,3\n> b\n> b\n");
         check("a b c d e", "x b c e f", "1c1\n< a\n---\n> x\n4d3\n< d\n5a5\n> f\n");
+        check("a b", "b a", "1d0\n< a\n2a2\n> a\n");
         check("", "a", "0a1\n> a\n");
     }
 }

@@ -13,15 +13,18 @@ pub fn variable_reference(text: &str) -> Option<(&str, &str)> {
     is_name(name).then_some((name, rest))
 }
 
-/// Implements `envsubst [FORMAT]`. With a format, it replaces only the variables named there.
+/// Implements `envsubst [-v] [FORMAT]`. With a format, it replaces only the variables named there.
 pub fn envsubst(call: &mut Call<'_>) -> ToolResult {
     let mut vars = call.shell.vars.clone();
-    let format = match call.args {
-        [] => None,
-        [format] if !format.starts_with('-') => Some(format),
-        [first, ..] if first.starts_with('-') => {
-            return call.fail(1, &format!("{first} is not simulated"));
+    let format = match call.options.operands[..] {
+        [format] if call.options.has('v') => {
+            let names = format.split('$').skip(1).filter_map(variable_reference);
+            names.for_each(|(name, _)| call.print(format!("{name}\n")));
+            return Ok(0);
         }
+        [] if call.options.has('v') => return call.fail(1, "missing arguments"),
+        [] => None,
+        [format] => Some(format),
         _ => return call.fail(1, "too many arguments"),
     };
     if let Some(format) = format {

@@ -1,140 +1,120 @@
-//! Text filters: `cat`, `head`, `cut`, `tr`, `wc` and others.
+//! Text filters: `cat`, `head`, `tr`, `wc` and others.
 //!
 //! Models coreutils and BusyBox.
 
-use super::{Args, Call, ToolResult, count_lines};
+use super::echo::unescape;
+use super::file::parse_size;
+use super::printf::pad;
+use super::{Call, ToolResult, count_lines, lines};
+use crate::Stream;
 use crate::files::FileKind;
-use orrery_api::{Str, base64 as coding};
+use orrery_api::bytes::{from_text, to_text};
 use orrery_sim::budget::{Budget, Exceeded, check_size};
 
-/// Implements `cat [-n] [FILE]...`.
+/// Implements `cat [-AbnsETv] [FILE]...`.
 pub fn cat(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "");
-    let mut code = 0;
-    let names = if args.operands.is_empty() { vec!["-"] } else { args.operands.clone() };
-    let mut number = 0;
-    for name in names {
+    let args = call.options;
+    let is_plain = call.name != "cat" || args.flags.is_empty();
+    let (mut code, mut number, mut was_blank) = (0, 0, false);
+    for name in if args.operands.is_empty() { &["-"] } else { &args.operands[..] } {
         if call.is_output_full() {
             break;
         }
-        let text = match name {
-            "-" => call.stdin_so_far()?.to_owned(),
-            name => match call.file_contents(&[name], true)? {
-                (texts, true) => texts.into_iter().map(|(_, text)| text.to_string()).collect(),
-                _ => {
-                    code = 1;
-                    continue;
-                }
-            },
-        };
-        let numbered = |line: &str| {
-            number += 1;
-            format!("{number:>6}\t{line}")
-        };
-        match args.has('n') {
-            true => call.print(text.split_inclusive('\n').map(numbered).collect::<String>()),
-            false => call.print(text),
+        let (texts, is_read) = call.file_contents(&[name], true)?;
+        code |= i32::from(!is_read);
+        let Some((_, text)) = texts.first() else { continue };
+        if is_plain {
+            call.print(text.as_str());
+            continue;
+        }
+        let text = if args.has("A|v|e|t") { visible(text) } else { text.to_string() };
+        let (shows_tabs, shows_ends) = (args.has("A|T|t"), args.has("A|E|e"));
+        for line in text.split_inclusive('\n') {
+            let is_blank = line == "\n";
+            if std::mem::replace(&mut was_blank, is_blank) && is_blank && args.has('s') {
+                continue;
+            }
+            if if args.has('b') { !is_blank } else { args.has('n') } {
+                number += 1;
+                call.print(format!("{number:>6}\t"));
+            }
+            let line = if shows_tabs { line.replace('\t', "^I") } else { line.to_owned() };
+            call.print(if shows_ends { line.replace('\n', "$\n") } else { line });
         }
     }
     Ok(code)
 }
 
-/// Implements `head [-n N] [-c N] [FILE]...`.
-pub fn head(call: &mut Call<'_>) -> ToolResult {
-    head_or_tail(call)
+/// Writes control characters as `^X`, and bytes beyond ASCII as `M-x`.
+fn visible(text: &str) -> String {
+    let mut out = String::new();
+    for byte in from_text(text).iter() {
+        let low = byte & 0x7f;
+        out += if byte.is_ascii() { "" } else { "M-" };
+        match low.is_ascii_control() && !matches!(byte, b'\n' | b'\t') {
+            true => out.extend(['^', char::from(low ^ 0x40)]),
+            false => out.push(low.into()),
+        }
+    }
+    out
 }
 
-/// Implements `tail [-n [+]N] [-c N] [FILE]...`.
-pub fn tail(call: &mut Call<'_>) -> ToolResult {
-    head_or_tail(call)
-}
-
-fn head_or_tail(call: &mut Call<'_>) -> ToolResult {
-    // `-5` is short for `-n 5`.
-    let is_count = |arg: &Str| {
-        let digits = arg.strip_prefix('-').unwrap_or_default();
-        !digits.is_empty() && digits.bytes().all(|b| b.is_ascii_digit())
-    };
-    let short =
-        |arg: &Str| if is_count(arg) { format!("-n{}", &arg[1..]).into() } else { arg.clone() };
-    let given: Vec<Str> = call.args.iter().map(short).collect();
-    let args = Args::coreutils(&given, "nc");
-    let by_bytes = args.has('c');
+/// Implements `head [-n [-]N] [-c [-]N] [FILE]...` and `tail [-n [+]N] [-c [+]N] [FILE]...`.
+pub fn head_or_tail(call: &mut Call<'_>) -> ToolResult {
+    let args = call.options;
+    let (by_bytes, is_head) = (args.has('c'), call.name == "head");
     let amount = args.value(if by_bytes { 'c' } else { 'n' }).unwrap_or("10");
-    let is_head = call.name == "head";
-    let Ok(count) = amount.trim_start_matches(['+', '-']).parse::<usize>() else {
+    let Some(count) = parse_count(amount) else {
         let unit = if by_bytes { "bytes" } else { "lines" };
         return call.fail(1, &format!("invalid number of {unit}: '{amount}'"));
     };
-    let streaming = is_head && !amount.starts_with('-');
+    let is_prefix = is_head && !amount.starts_with('-');
+    let streaming = is_prefix || !is_head && amount.starts_with('+');
     let (texts, all_read) = call.file_contents(&args.operands, streaming)?;
-    let has_names = args.operands.len() > 1 && !args.has('q');
+    let has_names = args.operands.len() > 1 && !args.has('q') || args.has('v');
     for (at, (name, text)) in texts.iter().enumerate() {
         if has_names {
-            let gap = if at > 0 { "\n" } else { "" };
-            call.print(format!("{gap}==> {name} <==\n"));
+            let name = if name.is_empty() { "standard input" } else { name };
+            call.print(format!("{}==> {name} <==\n", if at > 0 { "\n" } else { "" }));
         }
-        let is_end = |c: char| by_bytes || c == '\n';
-        let len = text.split_inclusive(is_end).count();
-        call.is_done_reading |= streaming && len >= count;
-        let range = match is_head {
-            true if amount.starts_with('-') => 0..len.saturating_sub(count),
-            true => 0..count.min(len),
-            false if amount.starts_with('+') => count.saturating_sub(1).min(len)..len,
-            false => len.saturating_sub(count)..len,
-        };
-        let offset = |count| text.split_inclusive(is_end).take(count).map(str::len).sum::<usize>();
-        call.print(&text[offset(range.start)..offset(range.end)]);
+        let bytes = from_text(text);
+        let len = if by_bytes { bytes.len() } else { count_lines(text) };
+        call.is_done_reading |= is_prefix && len >= count;
+        call.print(to_text(part(&bytes, is_head, amount, by_bytes)));
     }
     Ok(i32::from(!all_read))
 }
 
-/// Implements `cut -d C -f LIST` and `cut -c LIST`.
-pub fn cut(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "dfcb");
-    let char_list = args.value('c').or(args.value('b'));
-    let Some(list) = args.value('f').or(char_list) else {
-        let text = "you must specify a list of bytes, characters, or fields\nTry 'cut --help' for \
-                    more information.";
-        return call.fail(1, text);
+/// Parses the count of `head` or `tail`, without its sign.
+fn parse_count(amount: &str) -> Option<usize> {
+    parse_size(amount.trim_start_matches(['+', '-'])).map(|it| it.try_into().unwrap_or(usize::MAX))
+}
+
+/// Returns the bytes that `head` or `tail` prints.
+pub fn part<'a>(bytes: &'a [u8], is_head: bool, amount: &str, by_bytes: bool) -> &'a [u8] {
+    let count = parse_count(amount).unwrap_or(0);
+    let items = || bytes.split_inclusive(|byte| *byte == b'\n');
+    let len = if by_bytes { bytes.len() } else { items().count() };
+    let cut = match (is_head, amount.starts_with(if is_head { '-' } else { '+' })) {
+        (true, false) => count.min(len),
+        (false, true) => count.saturating_sub(1).min(len),
+        _ => len.saturating_sub(count),
     };
-    let ranges: Vec<(usize, usize)> = list
-        .split(',')
-        .map(|part| {
-            let (from, to) = part.split_once('-').unwrap_or((part, part));
-            (from.parse().unwrap_or(1), to.parse().unwrap_or(usize::MAX))
-        })
-        .collect();
-    let is_selected =
-        |at: &usize| ranges.iter().any(|(from, to)| (*from..=*to).contains(&(at + 1)));
-    let delimiter = args.value('d').unwrap_or("\t");
-    let (texts, all_read) = call.file_contents(&args.operands, true)?;
-    let mut out = String::new();
-    for line in texts.iter().flat_map(|(_, text)| text.lines()) {
-        if args.value('f').is_none() {
-            out.extend(line.chars().enumerate().filter(|(at, _)| is_selected(at)).map(|(_, c)| c));
-        } else if delimiter.is_empty() || !line.contains(delimiter) {
-            if args.has('s') {
-                continue;
-            }
-            out.push_str(line);
-        } else {
-            let parts = line.split(delimiter).enumerate().filter(|(at, _)| is_selected(at));
-            out.push_str(&parts.map(|(_, part)| part).collect::<Vec<_>>().join(delimiter));
-        }
-        out.push('\n');
-    }
-    call.print(out);
-    Ok(i32::from(!all_read))
+    let offset = if by_bytes { cut } else { items().take(cut).map(<[u8]>::len).sum() };
+    if is_head { &bytes[..offset] } else { &bytes[offset..] }
 }
 
 /// Implements `tr [-dsc] SET1 [SET2]`.
 pub fn tr(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "");
-    let Some(from) = args.operands.first() else {
-        return call.fail(1, "missing operand\nTry 'tr --help' for more information.");
+    let args = call.options;
+    let (complements, deletes, squeezes) = (args.has('c'), args.has('d'), args.has('s'));
+    let (from, to) = match args.operands[..] {
+        [] => return call.fail_missing("operand"),
+        [from] if deletes || squeezes => (from, ""),
+        [from] => return call.fail_missing(&format!("operand after '{from}'")),
+        [from, to] if squeezes || !deletes => (from, to),
+        [.., extra] => return call.fail_usage(&format!("extra operand '{extra}'")),
     };
-    let to = args.operands.get(1).copied().unwrap_or_default();
     let (Ok(from), Ok(to)) = (expand_set(from), expand_set(to)) else {
         return call.fail(1, &Exceeded::Bytes.to_string());
     };
@@ -144,31 +124,21 @@ pub fn tr(call: &mut Call<'_>) -> ToolResult {
     if let Err(limit) = Budget::default().step(steps) {
         return call.fail(1, &limit.to_string());
     }
-    let (complements, deletes, squeezes) =
-        (args.has('c') || args.has('C'), args.has('d'), args.has('s'));
     let position = |c: char| {
-        let found = from.iter().position(|known| *known == c);
-        match complements {
-            true => found.is_none().then_some(usize::MAX),
-            false => found,
-        }
+        let found = from.iter().rposition(|known| *known == c);
+        if complements { found.is_none().then_some(usize::MAX) } else { found }
     };
-    let squeezed = if to.is_empty() { &from } else { &to };
     let (mut out, mut last) = (String::new(), None);
     for c in text.chars() {
         let found = position(c);
         if deletes && found.is_some() {
             continue;
         }
-        let c = match found {
-            Some(at) if !to.is_empty() => to.get(at).or(to.last()).copied().unwrap_or(c),
-            _ => c,
-        };
-        if squeezes && last == Some(c) && squeezed.contains(&c) {
-            continue;
+        let c = found.and_then(|at| to.get(at).or(to.last())).copied().unwrap_or(c);
+        let is_squeezed = || if to.is_empty() { found.is_some() } else { to.contains(&c) };
+        if last.replace(c) != Some(c) || !squeezes || !is_squeezed() {
+            out.push(c);
         }
-        last = Some(c);
-        out.push(c);
     }
     call.print(out);
     Ok(0)
@@ -176,37 +146,44 @@ pub fn tr(call: &mut Call<'_>) -> ToolResult {
 
 /// Expands the classes, escapes and ranges of a `tr` set.
 fn expand_set(text: &str) -> Result<Vec<char>, Exceeded> {
-    const CLASSES: [(&str, &str); 6] = [
+    const CLASSES: [(&str, &str); 12] = [
         ("[:lower:]", "a-z"),
         ("[:upper:]", "A-Z"),
         ("[:digit:]", "0-9"),
+        ("[:xdigit:]", "0-9A-Fa-f"),
         ("[:alpha:]", "A-Za-z"),
         ("[:alnum:]", "0-9A-Za-z"),
-        ("[:space:]", " \\t\\n\\r"),
+        ("[:space:]", "\t-\r "),
+        ("[:blank:]", "\t "),
+        ("[:punct:]", "!-/:-@[-`{-~"),
+        ("[:graph:]", "!-~"),
+        ("[:print:]", " -~"),
+        ("[:cntrl:]", "\0-\x1f\x7f"),
     ];
+    /// Stands for an escaped hyphen, which does not make a range.
+    const HYPHEN: char = '\u{ffff}';
     let text = CLASSES.iter().fold(text.to_owned(), |text, (name, set)| text.replace(name, set));
-    let text = text.replace("\\n", "\n").replace("\\t", "\t").replace("\\r", "\r");
-    let chars: Vec<char> = text.replace("\\\\", "\\").chars().collect();
-    let (mut all, mut at) = (Vec::new(), 0);
-    while at < chars.len() {
+    let text = unescape(&text.replace(r"\-", "\u{ffff}"), true).0;
+    let (mut all, mut rest) = (Vec::new(), &text.chars().collect::<Vec<char>>()[..]);
+    loop {
         check_size(all.len() * size_of::<char>())?;
-        match (chars.get(at + 1), chars.get(at + 2)) {
-            (Some('-'), Some(end)) if chars[at] <= *end => {
-                all.extend(chars[at]..=*end);
-                at += 3;
+        rest = match rest {
+            [from, '-', to, rest @ ..] if from <= to => {
+                all.extend(*from..=*to);
+                rest
             }
-            _ => {
-                all.push(chars[at]);
-                at += 1;
+            [c, rest @ ..] => {
+                all.push(if *c == HYPHEN { '-' } else { *c });
+                rest
             }
-        }
+            [] => return Ok(all),
+        };
     }
-    Ok(all)
 }
 
 /// Implements `wc [-lwcm] [FILE]...`.
 pub fn wc(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "");
+    let args = call.options;
     let (texts, all_read) = call.file_contents(&args.operands, false)?;
     let wanted = |letter: char| match args.flags.is_empty() {
         true => letter != 'm',
@@ -230,8 +207,12 @@ pub fn wc(call: &mut Call<'_>) -> ToolResult {
         format!("{counts}{space}{name}\n")
     };
     for (name, text) in &texts {
-        let counts =
-            [count_lines(text), text.split_whitespace().count(), text.chars().count(), text.len()];
+        let counts = [
+            count_lines(text),
+            text.split_whitespace().count(),
+            text.chars().count(),
+            from_text(text).len(),
+        ];
         (0..4).for_each(|at| totals[at] += counts[at]);
         call.print(line(counts, name));
     }
@@ -243,14 +224,19 @@ pub fn wc(call: &mut Call<'_>) -> ToolResult {
 
 /// Implements `tee [-a] FILE...`.
 pub fn tee(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "");
+    let args = call.options;
     let text = call.stdin_so_far()?;
     let mut code = 0;
     for name in &args.operands {
         let path = call.path(name);
+        match *name {
+            "/dev/stdout" | "/dev/tty" => call.print(call.stdin_to_eof()?),
+            "/dev/stderr" => call.output.push((Stream::Err, call.stdin_to_eof()?.to_owned())),
+            _ => {}
+        }
         // `tee` is rerun as input arrives, so it appends only once, at EOF.
         let waits = args.has('a') && call.input.is_some_and(|(_, is_all)| !is_all);
-        if waits {
+        if waits || matches!(*name, "/dev/null" | "/dev/stdout" | "/dev/stderr" | "/dev/tty") {
             continue;
         }
         let written = match args.has('a') {
@@ -268,93 +254,41 @@ pub fn tee(call: &mut Call<'_>) -> ToolResult {
 
 /// Implements `rev [FILE]...`.
 pub fn rev(call: &mut Call<'_>) -> ToolResult {
-    each_line(call, |line, _| line.chars().rev().collect())
+    let (texts, all_read) = call.file_contents(&call.options.operands, true)?;
+    for line in texts.iter().flat_map(|(_, text)| text.split_inclusive('\n')) {
+        let text = line.trim_end_matches('\n');
+        call.print(text.chars().rev().collect::<String>() + &line[text.len()..]);
+    }
+    Ok(i32::from(!all_read))
 }
 
-/// Implements `nl [FILE]...`.
+/// Implements `nl [-b a|t] [-s SEPARATOR] [-v FIRST] [-w WIDTH] [FILE]...`.
 pub fn nl(call: &mut Call<'_>) -> ToolResult {
-    let mut number = 0;
-    each_line(call, |line, _| {
-        if line.is_empty() {
-            return String::new();
-        }
-        number += 1;
-        format!("{number:>6}\t{line}")
-    })
-}
-
-fn each_line(call: &mut Call<'_>, mut transform: impl FnMut(&str, usize) -> String) -> ToolResult {
-    let args = Args::coreutils(call.args, "b");
+    let args = call.options;
+    let number = |letter: char, default: &str| args.value(letter).unwrap_or(default).parse::<u16>();
+    let (Ok(first), Ok(width), style @ ("a" | "t")) =
+        (number('v', "1"), number('w', "6"), args.value('b').unwrap_or("t"))
+    else {
+        return call.fail(2, "this numbering is not simulated");
+    };
     let (texts, all_read) = call.file_contents(&args.operands, true)?;
-    let lines = texts.iter().flat_map(|(_, text)| text.lines()).enumerate();
-    let out: String = lines.map(|(at, line)| transform(line, at) + "\n").collect();
-    call.print(out);
+    let (mut next, separator) = (u64::from(first), args.value('s').unwrap_or("\t"));
+    for line in texts.iter().flat_map(|(_, text)| lines(text)) {
+        if line.is_empty() && style == "t" {
+            call.print(" ".repeat(usize::from(width) + separator.len()) + "\n");
+            continue;
+        }
+        call.print(format!("{}{separator}{line}\n", pad(&next.to_string(), width.into(), " ")));
+        next += 1;
+    }
     Ok(i32::from(!all_read))
 }
 
 /// Implements `tac [FILE]...`.
 pub fn tac(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "");
-    let (texts, all_read) = call.file_contents(&args.operands, false)?;
-    let lines = texts.iter().flat_map(|(_, text)| text.lines());
-    let mut lines: Vec<String> = lines.map(|line| format!("{line}\n")).collect();
-    lines.reverse();
-    call.print(lines.concat());
-    Ok(i32::from(!all_read))
-}
-
-/// Implements `sha256sum [FILE]...` and `md5sum`.
-pub fn checksum(call: &mut Call<'_>) -> ToolResult {
-    use md5::Md5;
-    use sha2::{Digest, Sha256};
-    let args = Args::coreutils(call.args, "");
-    let (texts, all_read) = call.file_contents(&args.operands, false)?;
-    for (name, text) in &texts {
-        let digest: Vec<u8> = match call.name {
-            "md5sum" => Md5::digest(text.as_bytes()).to_vec(),
-            _ => Sha256::digest(text.as_bytes()).to_vec(),
-        };
-        let digits: String = digest.iter().map(|byte| format!("{byte:02x}")).collect();
-        let name = if name.is_empty() { "-" } else { name };
-        call.print(format!("{digits}  {name}\n"));
+    let (texts, all_read) = call.file_contents(&call.options.operands, false)?;
+    for (_, text) in texts {
+        call.print(text.split_inclusive('\n').rev().collect::<String>());
     }
     Ok(i32::from(!all_read))
-}
-
-/// Implements `base64 [-d] [-w N] [FILE]`.
-pub fn base64(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "w");
-    let (texts, all_read) = call.file_contents(&args.operands, false)?;
-    let text: String = texts.iter().map(|(_, text)| text.as_str()).collect();
-    if !all_read {
-        return Ok(1);
-    }
-    if args.has('d') || args.has('D') {
-        let text: String = text.lines().collect();
-        let print = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
-        return match coding::decode(&text) {
-            Ok(bytes) => {
-                call.print(print(bytes));
-                Ok(0)
-            }
-            Err(coding::Base64Error(at)) => {
-                // Only the complete 4-character groups before the error are decoded.
-                let valid = text.get(..at.min(text.len()) / 4 * 4).unwrap_or_default();
-                call.print(print(coding::decode(valid).unwrap_or_default()));
-                call.fail(1, "invalid input")
-            }
-        };
-    }
-    let Ok(width) = args.value('w').unwrap_or("76").parse::<usize>() else {
-        let given = args.value('w').unwrap_or_default();
-        return call.fail(1, &format!("invalid wrap size: '{given}'"));
-    };
-    let encoded = coding::encode(text.as_bytes());
-    if width == 0 {
-        call.print(encoded);
-        return Ok(0);
-    }
-    let lines = encoded.as_bytes().chunks(width).map(|line| String::from_utf8_lossy(line) + "\n");
-    call.print(lines.collect::<String>());
-    Ok(0)
 }

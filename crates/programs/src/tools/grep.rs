@@ -1,61 +1,68 @@
 //! `grep`: prints matching lines.
 //!
-//! Models GNU grep and BusyBox, with the commonly used flags.
+//! Models GNU grep and BusyBox.
 
-use super::{Args, Call, ToolResult};
-use crate::files::walk;
-use crate::regex::Regex;
+use std::ops::Range;
 
-/// Implements `grep [-ivcnowxqlLrsE] [-e PATTERN] [-m N] [-A N] [-B N] PATTERN [FILE]...`.
+use super::{Args, Call, ToolResult, lines};
+use crate::files::{FileKind, walk};
+use crate::glob;
+use crate::regex::{Regex, Syntax};
+
+/// Implements `grep [OPTION]... PATTERNS [FILE]...`.
 pub fn grep(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "eABCmf");
+    let args = call.options;
     let mut operands = args.operands.clone();
-    let regex = match pattern(call.name, &args, &mut operands) {
-        Ok(regex) => regex,
-        Err(reason) => return call.fail(2, reason),
+    let matcher = match Matcher::new(call, &mut operands) {
+        Ok(matcher) => matcher,
+        Err(reason) => return call.fail(2, &reason),
     };
-    let found_files =
-        if args.has('r') || args.has('R') { expand_dirs(call, &operands) } else { Vec::new() };
-    let names: Vec<&str> = match found_files.is_empty() {
-        true => operands,
-        false => found_files.iter().map(String::as_str).collect(),
-    };
-    let needs_eof = args.has('c') || args.has('l') || args.has('L');
-    let (texts, all_read) = call.file_contents(&names, !needs_eof)?;
-    let number = |letter: char| args.value(letter).and_then(|n| n.parse::<usize>().ok());
-    let around = number('C').unwrap_or(0);
-    let context = (number('B').unwrap_or(around), number('A').unwrap_or(around));
-    let hits_max = number('m').unwrap_or(usize::MAX);
-    let has_names = (names.len() > 1 || args.has('H')) && !args.has('h');
-    let mut found_any = false;
+    let mut counts = [None; 4];
+    for (count, letter) in counts.iter_mut().zip(['C', 'B', 'A', 'm']) {
+        let Some(text) = args.value(letter) else { continue };
+        *count = text.parse::<usize>().ok();
+        if count.is_none() {
+            return call.fail(2, &format!("{text}: invalid context length argument"));
+        }
+    }
+    let context = [counts[1], counts[2]].map(|count| count.or(counts[0]).unwrap_or(0));
+    let hits_max = counts[3].unwrap_or(usize::MAX);
+    let found_files = files(call, &operands);
+    let names: Vec<&str> = found_files.iter().map(String::as_str).collect();
+    if names.is_empty() && (args.has("r|R") || !operands.is_empty()) {
+        return Ok(1);
+    }
+    let (texts, all_read) = call.file_contents(&names, !args.has("c|l|L"))?;
+    if args.has('s') {
+        call.output.clear();
+    }
+    let has_names = (names.len() > 1 || names != operands || args.has('H')) && !args.has('h');
+    let (mut found_any, is_inverted) = (false, args.has('v'));
     for (name, text) in &texts {
-        let label = if has_names { name.as_str() } else { "" };
-        let lines: Vec<&str> = text.lines().collect();
-        let is_selected = |line: &&str| {
-            let found = match args.has('w') {
-                true => matches_whole_word(&regex, line),
-                false => regex.is_match(line),
-            };
-            found != args.has('v')
-        };
-        let hits = (0..lines.len()).filter(|at| is_selected(&lines[*at]));
+        let name = if name.is_empty() { "(standard input)" } else { name };
+        let label = if has_names { name } else { "" };
+        let lines: Vec<&str> = lines(text).collect();
+        let hits = (0..lines.len()).filter(|at| matcher.is_match(lines[*at]) != is_inverted);
         let hits: Vec<usize> = hits.take(hits_max).collect();
-        found_any |= !hits.is_empty();
-        call.is_done_reading |= !hits.is_empty() && (args.has('q') || hits.len() >= hits_max);
+        let has_context = context != [0, 0];
         match () {
             () if args.has('q') => {}
-            () if args.has('l') || args.has('L') => {
-                if hits.is_empty() == args.has('L') {
-                    let name = if name.is_empty() { "(standard input)" } else { name };
-                    call.print(format!("{name}\n"));
-                }
+            () if args.has("l|L") && hits.is_empty() == args.has('L') => {
+                call.print(format!("{name}\n"))
             }
+            () if args.has("l|L") => {}
             () if args.has('c') => {
-                let separator = if label.is_empty() { "" } else { ":" };
-                call.print(format!("{label}{separator}{}\n", hits.len()));
+                call.print(format!("{label}{}{}\n", if has_names { ":" } else { "" }, hits.len()));
             }
-            () => call.print(format_matches(&args, &regex, label, &lines, &hits, context)),
+            () => {
+                call.print(if has_context && found_any && !hits.is_empty() { "--\n" } else { "" });
+                call.print(format_matches(args, &matcher, label, &lines, &hits, context));
+            }
         }
+        let has_enough = hits.len() >= hits_max
+            && hits.last().is_none_or(|last| last.saturating_add(context[1]) < lines.len());
+        found_any |= !hits.is_empty();
+        call.is_done_reading |= has_enough || found_any && args.has('q');
     }
     Ok(if all_read || args.has('q') && found_any { i32::from(!found_any) } else { 2 })
 }
@@ -63,11 +70,11 @@ pub fn grep(call: &mut Call<'_>) -> ToolResult {
 /// Formats the matching lines with their context.
 fn format_matches(
     args: &Args<'_>,
-    regex: &Regex,
+    matcher: &Matcher,
     label: &str,
     lines: &[&str],
     hits: &[usize],
-    (before, after): (usize, usize),
+    [before, after]: [usize; 2],
 ) -> String {
     let mut out = String::new();
     let (mut last, mut next) = (None, 0);
@@ -90,86 +97,99 @@ fn format_matches(
         if args.has('n') {
             start += &format!("{}{mark}", at + 1);
         }
-        match args.has('o') {
-            true => {
-                matches(regex, line).iter().for_each(|it| out.push_str(&format!("{start}{it}\n")))
-            }
-            false => out.push_str(&format!("{start}{line}\n")),
+        if !args.has('o') {
+            out.extend([&start, *line, "\n"]);
+            continue;
+        }
+        for range in matcher.matches(line).filter(|range| !range.is_empty()) {
+            out.extend([&start, &line[range], "\n"]);
         }
     }
     out
 }
 
-/// Replaces each directory in `names` with the files under it, recursively.
-fn expand_dirs(call: &Call<'_>, names: &[&str]) -> Vec<String> {
-    let names = if names.is_empty() { &["."][..] } else { names };
+/// Returns the files to search: with `-r`, each directory stands for the files below it.
+fn files(call: &Call<'_>, operands: &[&str]) -> Vec<String> {
+    let args = call.options;
+    let is_named = |flag: &str, name: &str| {
+        args.values(flag).iter().any(|pattern| glob::matches_text(pattern, name))
+    };
     let mut all = Vec::new();
-    for name in names {
+    for name in if operands.is_empty() && args.has("r|R") { &[""] } else { operands } {
         let path = call.path(name);
-        if call.world.entry(&path).is_ok_and(|entry| entry.is_dir()) {
-            let files = walk(&*call.world, &path).into_iter().filter(|(_, entry)| !entry.is_dir());
-            all.extend(files.map(|(path, _)| format!("{}/{path}", name.trim_end_matches('/'))));
-        } else {
+        if !args.has("r|R") || !call.world.entry(&path).is_ok_and(|entry| entry.is_dir()) {
             all.push((*name).to_owned());
+            continue;
+        }
+        let slash = if name.is_empty() || name.ends_with('/') { "" } else { "/" };
+        for (inner, entry) in walk(&*call.world, &path) {
+            let is_file = match entry.kind {
+                FileKind::Link(_) if args.has('R') => {
+                    call.world.entry(&format!("{path}/{inner}")).is_ok_and(|it| !it.is_dir())
+                }
+                FileKind::Link(_) | FileKind::Dir => false,
+                _ => true,
+            };
+            if is_file && !inner.rsplit('/').skip(1).any(|dir| is_named("exclude-dir", dir)) {
+                all.push(format!("{name}{slash}{inner}"));
+            }
         }
     }
+    all.retain(|path| {
+        let name = path.rsplit('/').next().unwrap_or_default();
+        (!args.has("include") || is_named("include", name)) && !is_named("exclude", name)
+    });
     all
 }
 
-/// Compiles the patterns given by `-e`, or else removes and compiles the first operand.
-fn pattern(
-    program: &str,
-    args: &Args<'_>,
-    operands: &mut Vec<&str>,
-) -> Result<Regex, &'static str> {
-    let given: Vec<&str> = args.values('e');
-    let patterns = match given.is_empty() {
-        false => given,
-        true if operands.is_empty() => {
-            return Err("usage: grep [OPTION]... PATTERNS [FILE]...\nTry 'grep --help' for more \
-                        information.");
-        }
-        true => operands.remove(0).split('\n').collect(),
-    };
-    let is_fixed = args.has('F') || program == "fgrep";
-    let extended = args.has('E') || args.has('P') || is_fixed || program == "egrep";
-    let one = |pattern: &&str| match is_fixed {
-        true => regex_lite::escape(pattern),
-        false => (*pattern).to_owned(),
-    };
-    let separator = if extended { "|" } else { "\\|" };
-    let source = patterns.iter().map(one).collect::<Vec<String>>().join(separator);
-    let source = match (args.has('x'), extended) {
-        (true, true) => format!("^({source})$"),
-        (true, false) => format!("^\\({source}\\)$"),
-        _ => source,
-    };
-    Regex::new(&source, extended, args.has('i')).ok_or("Invalid regular expression")
+struct Matcher {
+    /// `None` if there are no patterns, so that nothing matches.
+    regex: Option<Regex>,
+    matches_words: bool,
 }
 
-/// Returns all non-empty matches in a line.
-fn matches<'a>(regex: &Regex, line: &'a str) -> Vec<&'a str> {
-    let (mut parts, mut from) = (Vec::new(), 0);
-    while let Some(range) = regex.find(line, from).and_then(|groups| groups[0].clone()) {
-        from = range.end.max(from + 1);
-        if !range.is_empty() {
-            parts.push(&line[range]);
+impl Matcher {
+    /// Compiles the patterns of `-e` and `-f`, or else removes and compiles the first operand.
+    fn new(call: &Call<'_>, operands: &mut Vec<&str>) -> Result<Self, String> {
+        let args = call.options;
+        let mut text: String = args.values('e').iter().map(|it| format!("{it}\n")).collect();
+        for name in args.values('f') {
+            let file = call.read(name).map_err(|error| format!("{name}: {error}"))?;
+            text.extend(lines(&file).flat_map(|line| [line, "\n"]));
         }
-        while from < line.len() && !line.is_char_boundary(from) {
-            from += 1;
+        if !args.has("e|f") {
+            if operands.is_empty() {
+                return Err("usage: grep [OPTION]... PATTERNS [FILE]...\nTry 'grep --help' for \
+                            more information."
+                    .into());
+            }
+            text = format!("{}\n", operands.remove(0));
         }
-        if from > line.len() {
-            break;
-        }
+        let is_fixed = args.has('F') || call.name == "fgrep";
+        let (syntax, [open, or, close]) = match () {
+            () if args.has('P') || is_fixed => (Syntax::Perl, ["^(?:", "|", ")$"]),
+            () if args.has('E') || call.name == "egrep" => (Syntax::Extended, ["^(", "|", ")$"]),
+            () => (Syntax::Basic, [r"^\(", r"\|", r"\)$"]),
+        };
+        let one = |it: &str| if is_fixed { regex_lite::escape(it) } else { it.to_owned() };
+        let source = lines(&text).map(one).collect::<Vec<_>>().join(or);
+        let source = if args.has('x') { format!("{open}{source}{close}") } else { source };
+        let regex = Regex::compile(&source, syntax, args.has('i'))?;
+        Ok(Self { regex: (!text.is_empty()).then_some(regex), matches_words: args.has('w') })
     }
-    parts
-}
 
-fn matches_whole_word(regex: &Regex, line: &str) -> bool {
-    let is_word_char = |c: Option<char>| c.is_some_and(|c| c.is_alphanumeric() || c == '_');
-    let Some(range) = regex.find(line, 0).and_then(|groups| groups[0].clone()) else {
-        return false;
-    };
-    !is_word_char(line[..range.start].chars().next_back())
-        && !is_word_char(line[range.end..].chars().next())
+    fn matches<'a>(&'a self, line: &'a str) -> impl Iterator<Item = Range<usize>> {
+        let is_word = |c: char| c.is_alphanumeric() || c == '_';
+        let all = self.regex.iter().flat_map(|regex| regex.find_all(line));
+        all.filter_map(|groups| groups[0].clone()).filter(move |range| {
+            !self.matches_words
+                || !line[..range.start].ends_with(is_word)
+                    && !line[range.end..].starts_with(is_word)
+        })
+    }
+
+    fn is_match(&self, line: &str) -> bool {
+        self.regex.as_ref().is_some_and(|regex| regex.is_match(line))
+            && (!self.matches_words || self.matches(line).next().is_some())
+    }
 }

@@ -2,9 +2,11 @@
 //!
 //! Models coreutils and BusyBox.
 
+use super::file::print_cannot;
+use super::printf::pad;
 use super::system::lookup_name;
 use super::{Args, Call, ToolResult};
-use crate::files::{Entry, FileKind, FsError, parent_dir, read_link, walk};
+use crate::files::{Entry, FileKind, FsError, parent_dir, read_link, resolve_symlinks, walk};
 use orrery_api::{Str, Timestamp};
 use orrery_sim::SharedSort;
 
@@ -14,87 +16,111 @@ struct ListOptions {
     long: bool,
     numeric_ids: bool,
     classify: bool,
+    marks_dirs: bool,
     human_readable: bool,
     busybox: bool,
 }
 
-/// Implements `ls [-laRdnhF1] [FILE]...`.
+/// Implements `ls [OPTION]... [FILE]...`.
 pub fn ls(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "");
+    let args = call.options;
     let mut names = if args.operands.is_empty() { vec!["."] } else { args.operands.clone() };
     names.shared_sort();
     let options = ListOptions {
-        long: args.has('l') || args.has('n'),
+        long: args.has("l|n"),
         numeric_ids: args.has('n'),
-        classify: args.has('F') || args.has('p'),
+        classify: args.has('F'),
+        marks_dirs: args.has("F|p"),
         human_readable: args.has('h'),
         busybox: call.is_busybox(),
     };
-    let (mut code, mut files, mut dirs) = (0, Vec::new(), Vec::new());
+    let (mut code, mut operands, failure) = (0, Vec::new(), if options.busybox { 1 } else { 2 });
     for name in &names {
-        match call.world.entry(&call.path(name)) {
-            Ok(entry) if entry.is_dir() && !args.has('d') => dirs.push((*name).to_owned()),
-            Ok(entry) => files.push((Str::from(*name), entry)),
+        let follows = args.has('L') || !args.has("l|n|d|F") || name.ends_with('/');
+        match call.entry(name, follows).or_else(|_| call.entry(name, false)) {
+            Ok(entry) => operands.push((Str::from(*name), entry)),
             Err(error) => {
-                code = if options.busybox { 1 } else { 2 };
+                code = failure;
                 match options.busybox {
                     true => call.print_fs_error(name, error),
-                    false => {
-                        call.print_error(&format!("cannot access '{name}': {}", error.message()))
-                    }
+                    false => print_cannot(call, "access", name, error),
                 }
             }
         }
     }
+    sort(&mut operands, args);
+    let (mut dirs, files): (Vec<_>, Vec<_>) =
+        operands.into_iter().partition(|(_, entry)| entry.is_dir() && !args.has('d'));
     let id_files = ["/etc/passwd", "/etc/group"].map(|path| call.read(path).unwrap_or_default());
     let mut has_printed = !files.is_empty();
-    let links = links(call, "", &files, options);
-    call.print(lines(&files, options, &id_files, &links));
-    if args.has('R') {
-        dirs = dirs.iter().flat_map(|name| with_subdirs(call, name)).collect();
-    }
-    for name in &dirs {
-        let path = call.path(name);
-        let mut children = match call.world.list(&path) {
+    call.print(lines(&files, options, &id_files, &links(call, "", &files, options)));
+    dirs.reverse();
+    while let Some((name, _)) = dirs.pop().filter(|_| !call.is_output_full()) {
+        let children = match children(call, &name) {
             Ok(children) => children,
             Err(error) => {
-                call.print_error(&format!("can't open '{name}': {}", error.message()));
-                code = 1;
+                print_cannot(
+                    call,
+                    if options.busybox { "open" } else { "open directory" },
+                    &name,
+                    error,
+                );
+                code = failure;
                 continue;
             }
         };
-        children.retain(|(name, _)| !name.starts_with('.') || args.has('a') || args.has('A'));
-        if args.has('a') {
-            let entry = |path: &str| call.world.entry(path).unwrap_or_else(|_| Entry::dir());
-            let parent = entry(parent_dir(&path));
-            children.splice(0..0, [(".".into(), entry(&path)), ("..".into(), parent)]);
-        }
-        if args.has('t') {
-            children.shared_sort_by_key(|(_, entry)| std::cmp::Reverse(entry.modified));
-        }
-        if args.has('r') {
-            children.reverse();
-        }
-        if dirs.len() > 1 || names.len() > 1 || args.has('R') {
+        if names.len() > 1 || args.has('R') {
             call.print(format!("{}{name}:\n", if has_printed { "\n" } else { "" }));
         }
         has_printed = true;
         if options.long {
             let blocks: u64 = children.iter().map(|(_, entry)| blocks(entry)).sum();
-            call.print(format!("total {blocks}\n"));
+            let total = if options.human_readable {
+                human_size(blocks << 10, options.busybox)
+            } else {
+                blocks.to_string()
+            };
+            call.print(format!("total {total}\n"));
         }
-        let links = self::links(call, name, &children, options);
-        call.print(lines(&children, options, &id_files, &links));
+        call.print(lines(&children, options, &id_files, &links(call, &name, &children, options)));
+        for (child, entry) in children.into_iter().rev() {
+            if args.has('R') && entry.is_dir() && !matches!(child.as_str(), "." | "..") {
+                dirs.push((format!("{}/{child}", name.trim_end_matches('/')).into(), entry));
+            }
+        }
     }
     Ok(code)
 }
 
-/// Returns a directory and all its subdirectories.
-fn with_subdirs(call: &Call<'_>, name: &str) -> Vec<String> {
-    let all = walk(&*call.world, &call.path(name)).into_iter();
-    let subdirs = all.filter(|(_, entry)| entry.is_dir());
-    let subdirs = subdirs.map(|(path, _)| format!("{}/{path}", name.trim_end_matches('/')));
-    std::iter::once(name.to_owned()).chain(subdirs).collect()
+/// Returns the entries that `ls` shows of a directory, in order.
+fn children(call: &Call<'_>, name: &str) -> Result<Vec<(Str, Entry)>, FsError> {
+    let (args, path) = (call.options, call.path(name));
+    let mut children = call.world.list(&path)?;
+    children.retain(|(name, _)| !name.starts_with('.') || args.has("a|A"));
+    for (name, entry) in children.iter_mut().filter(|_| args.has('L')) {
+        if let Ok(target) = call.entry(&format!("{path}/{name}"), true) {
+            *entry = target;
+        }
+    }
+    if args.has('a') {
+        let entry = |path: &str| call.world.entry(path).unwrap_or_else(|_| Entry::dir());
+        children
+            .splice(0..0, [(".".into(), entry(&path)), ("..".into(), entry(parent_dir(&path)))]);
+    }
+    sort(&mut children, args);
+    Ok(children)
+}
+
+/// Orders entries that are sorted by name as `-t`, `-S` and `-r` ask.
+fn sort(entries: &mut [(Str, Entry)], args: &Args<'_>) {
+    let by_size = args.has('S');
+    if by_size || args.has('t') {
+        let key = |entry: &Entry| if by_size { entry.size() } else { entry.modified.as_micros() };
+        entries.shared_sort_by_key(|(_, entry)| std::cmp::Reverse(key(entry)));
+    }
+    if args.has('r') {
+        entries.reverse();
+    }
 }
 
 /// Returns the disk usage in KiB. Symlinks and sticky directories (assumed to be tmpfs) use none.
@@ -126,54 +152,50 @@ fn lines(
     id_files: &[Str; 2],
     links: &[usize],
 ) -> String {
+    let mark = |entry: &Entry| match &entry.kind {
+        FileKind::Link(target) if options.long => format!(" -> {target}"),
+        FileKind::Dir if options.marks_dirs => "/".into(),
+        FileKind::Link(_) if options.classify => "@".into(),
+        _ if options.classify && entry.mode & 0o111 != 0 => "*".into(),
+        _ => String::new(),
+    };
     if !options.long {
-        let mark = |entry: &Entry| match &entry.kind {
-            FileKind::Dir if options.classify => "/",
-            FileKind::Link(_) if options.classify => "@",
-            _ => "",
-        };
         return files.iter().map(|(name, entry)| format!("{name}{}\n", mark(entry))).collect();
     }
-    let size = |entry: &Entry| {
-        if options.human_readable { human_size(entry.size()) } else { entry.size().to_string() }
-    };
-    let width = files.iter().map(|(_, entry)| size(entry).len()).max().unwrap_or_default();
-    let links_width = links.iter().max().map_or(1, |links| links.to_string().len());
-    let line = |((name, entry), links): (&(Str, Entry), &usize)| {
-        let size = size(entry);
-        let id_name = |number: u32, id_files: &str| match lookup_name(id_files, number) {
-            _ if options.numeric_ids => number.to_string(),
-            Some(name) => name,
-            None if number == 0 => "root".to_owned(),
-            None => number.to_string(),
+    let cells = |((_, entry), links): (&(Str, Entry), &usize)| {
+        let name =
+            |id, file: &str| if options.numeric_ids { format!("{id}") } else { id_name(file, id) };
+        let size = match options.human_readable {
+            true => human_size(entry.size(), options.busybox),
+            false => entry.size().to_string(),
         };
-        let (owner, group) =
-            (id_name(entry.owner, &id_files[0]), id_name(entry.group, &id_files[1]));
-        let (time, mode) = (format_mtime(entry), format_mode(entry));
-        let end = match &entry.kind {
-            FileKind::Link(target) => format!(" -> {target}"),
-            FileKind::Dir if options.classify => "/".to_owned(),
-            _ => String::new(),
-        };
-        match options.busybox {
-            true => {
-                format!("{mode} {links:>4} {owner:<8} {group:<8} {size:>9} {time} {name}{end}\n")
-            }
-            false => {
-                format!(
-                    "{mode} {links:>links_width$} {owner} {group} {size:>width$} {time} {name}{end}\n"
-                )
-            }
-        }
+        [links.to_string(), name(entry.owner, &id_files[0]), name(entry.group, &id_files[1]), size]
     };
-    files.iter().zip(links).map(line).collect()
+    let rows: Vec<[String; 4]> = files.iter().zip(links).map(cells).collect();
+    let widest = |at: usize| rows.iter().map(|row| row[at].len()).max().unwrap_or(0).min(64);
+    let [a, b, c, d] = if options.busybox { [4, 8, 8, 9] } else { [0, 1, 2, 3].map(widest) };
+    let line = |((name, entry), [links, owner, group, size]): (&(Str, Entry), &[String; 4])| {
+        let (mode, time, mark) = (format_mode(entry), format_mtime(entry), mark(entry));
+        format!("{mode} {links:>a$} {owner:<b$} {group:<c$} {size:>d$} {time} {name}{mark}\n")
+    };
+    files.iter().zip(&rows).map(line).collect()
 }
 
-fn human_size(bytes: u64) -> String {
-    match bytes {
-        0..1024 => bytes.to_string(),
-        1024..1_048_576 => format!("{}.{}K", bytes >> 10, (bytes % 1024) * 10 / 1024),
-        _ => format!("{}.{}M", bytes >> 20, (bytes % 1_048_576) * 10 / 1_048_576),
+/// Returns the name of an ID in text formatted like `/etc/passwd`, or else its number.
+fn id_name(file: &str, id: u32) -> String {
+    lookup_name(file, id).unwrap_or_else(|| if id == 0 { "root".into() } else { id.to_string() })
+}
+
+/// Formats a size such as `4.0K`. GNU rounds up, and omits the decimal from 10.
+pub fn human_size(bytes: u64, is_busybox: bool) -> String {
+    let Some(power) = (1..5).rfind(|power| bytes >> (10 * power) > 0) else {
+        return bytes.to_string();
+    };
+    let (unit, letter) = (1_u64 << (10 * power), &"KMGT"[power - 1..power]);
+    let tenths = bytes.saturating_mul(10);
+    match if is_busybox { (tenths / (unit / 2)).div_ceil(2) } else { tenths.div_ceil(unit) } {
+        100.. if !is_busybox => format!("{}{letter}", bytes.div_ceil(unit)),
+        tenths => format!("{}.{}{letter}", tenths / 10, tenths % 10),
     }
 }
 
@@ -209,92 +231,133 @@ fn format_mtime(entry: &Entry) -> String {
 
 /// Implements `stat FILE...`.
 pub fn stat(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "c");
+    let args = call.options;
     let mut code = 0;
     for name in &args.operands {
-        let entry = match call.world.entry(&call.path(name)) {
+        let entry = match call.entry(name, args.has('L') || name.ends_with('/')) {
             Ok(entry) => entry,
             Err(error) => {
-                let cannot = if call.is_busybox() { "can't" } else { "cannot" };
-                call.print_error(&format!("{cannot} stat '{name}': {}", error.message()));
+                print_cannot(call, "stat", name, error);
                 code = 1;
                 continue;
             }
         };
-        let (mode, size) = (entry.mode & 0o7777, entry.size());
-        let text = match args.value('c') {
-            Some(format) => {
-                let text = format.replace("%a", &format!("{mode:o}")).replace("%n", name);
-                let text =
-                    text.replace("%s", &size.to_string()).replace("%A", &format_mode(&entry));
-                let text = text.replace("%u", &entry.owner.to_string());
-                text.replace("%g", &entry.group.to_string()) + "\n"
-            }
-            None => format!(
-                "  File: {name}\n  Size: {size}\nAccess: ({mode:04o}/{})  Uid: ({:>5})   Gid: ({:>5})\n",
-                format_mode(&entry),
-                entry.owner,
-                entry.group
-            ),
-        };
-        call.print(text);
+        let format = args.value('c').unwrap_or(
+            "  File: %n\n  Size: %s\t%F\nAccess: (%04a/%A)  Uid: (%5u/%8U)   Gid: (%5g/%8G)\n\
+             Modify: %y",
+        );
+        let mut pieces = format.split('%');
+        call.print(pieces.next().unwrap_or_default());
+        for piece in pieces {
+            let (width, rest) =
+                piece.split_at(piece.bytes().take_while(u8::is_ascii_digit).count());
+            let Some(text) = rest.chars().next().and_then(|it| stat_field(call, it, name, &entry))
+            else {
+                return call.fail(2, &format!("%{rest:.1} is not simulated"));
+            };
+            let fill = if width.starts_with('0') { "0" } else { " " };
+            call.print(pad(&text, width.parse::<u8>().unwrap_or(0).into(), fill) + &rest[1..]);
+        }
+        call.print("\n");
     }
     Ok(code)
 }
 
-/// Implements `du [-sh] [FILE]...`.
+fn stat_field(call: &Call<'_>, letter: char, name: &str, entry: &Entry) -> Option<String> {
+    Some(match letter {
+        'a' => format!("{:o}", entry.mode & 0o7777),
+        'A' => format_mode(entry),
+        'n' => name.into(),
+        's' => entry.size().to_string(),
+        'u' => entry.owner.to_string(),
+        'g' => entry.group.to_string(),
+        'U' => id_name(&call.read("/etc/passwd").unwrap_or_default(), entry.owner),
+        'G' => id_name(&call.read("/etc/group").unwrap_or_default(), entry.group),
+        'Y' => Timestamp::at(entry.modified).0.to_string(),
+        'y' => super::time::long_time(entry.modified),
+        'F' => match entry.kind {
+            FileKind::Dir => "directory",
+            FileKind::Link(_) => "symbolic link",
+            _ if entry.size() == 0 => "regular empty file",
+            _ => "regular file",
+        }
+        .into(),
+        _ => return None,
+    })
+}
+
+/// Implements `du [-achms] [-d DEPTH] [FILE]...`.
 pub fn du(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "d");
-    let names = if args.operands.is_empty() { vec!["."] } else { args.operands.clone() };
-    for name in names {
-        let path = call.path(name);
-        let own = call.world.entry(&path).map_or(0, |entry| blocks(&entry));
-        let contents: u64 = walk(&*call.world, &path).iter().map(|(_, entry)| blocks(entry)).sum();
-        let total = own + contents;
-        let size = if args.has('h') { human_size(total * 1024) } else { total.to_string() };
-        call.print(format!("{size}\t{name}\n"));
+    let (args, is_busybox) = (call.options, call.is_busybox());
+    let depth_max = args.value('d').and_then(|depth| depth.parse().ok()).unwrap_or(usize::MAX);
+    let depth_max = if args.has('s') { 0 } else { depth_max };
+    let line = |blocks: u64, name: &str| match () {
+        () if args.has('h') => format!("{}\t{name}\n", human_size(blocks << 10, is_busybox)),
+        () => format!("{}\t{name}\n", blocks.div_ceil(if args.has('m') { 1024 } else { 1 })),
+    };
+    let (mut total, mut code) = (0, 0);
+    for name in if args.operands.is_empty() { &["."] } else { &args.operands[..] } {
+        let entry = match call.entry(name, true) {
+            Ok(entry) => entry,
+            Err(error) => {
+                print_cannot(call, "access", name, error);
+                code = 1;
+                continue;
+            }
+        };
+        // The entries that enclose the current one, with their blocks so far and whether to print.
+        let mut open = vec![(name.to_string(), blocks(&entry), true)];
+        let entries = walk(&*call.world, &call.path(name));
+        for next in entries.iter().map(Some).chain([None]) {
+            let depth = next.map_or(0, |(path, _)| path.matches('/').count() + 1);
+            while open.len() > depth
+                && let Some((path, sum, is_shown)) = open.pop()
+            {
+                call.print(if is_shown { line(sum, &path) } else { String::new() });
+                *open.last_mut().map_or(&mut total, |(_, sum, _)| sum) += sum;
+            }
+            open.extend(next.map(|(path, entry)| {
+                let is_shown = depth <= depth_max && (entry.is_dir() || args.has('a'));
+                (format!("{}/{path}", name.trim_end_matches('/')), blocks(entry), is_shown)
+            }));
+        }
     }
-    Ok(0)
+    call.print(if args.has('c') { line(total, "total") } else { String::new() });
+    Ok(code)
 }
 
-/// Implements `readlink [-f] FILE`.
+/// Implements `readlink [-efm] FILE...` and `realpath`.
 pub fn readlink(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "");
-    let Some(name) = args.operands.first() else { return Ok(1) };
-    if args.has('f') {
-        return realpath(call);
-    }
-    match read_link(&*call.world, &call.path(name)) {
-        Some(target) => {
-            call.print(format!("{target}\n"));
-            Ok(0)
+    let (args, is_realpath) = (call.options, call.name == "realpath");
+    let mut code = i32::from(args.operands.is_empty());
+    for name in &args.operands {
+        let link = |path: &str| read_link(&*call.world, path);
+        let exists = |path: &String| {
+            args.has('m')
+                || call.world.entry(if args.has('e') { path } else { parent_dir(path) }).is_ok()
+        };
+        let found = match is_realpath || args.has("e|f|m") {
+            true => resolve_symlinks(&call.path(name), link).ok().filter(exists),
+            false => link(&call.path(name)).map(|target| target.to_string()),
+        };
+        code |= i32::from(found.is_none());
+        match found {
+            Some(path) => call.print(path + "\n"),
+            None if is_realpath => call.print_fs_error(name, FsError::NotFound),
+            None => {}
         }
-        None => Ok(1),
     }
-}
-
-/// Implements `realpath FILE`.
-pub fn realpath(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "");
-    for name in args.operands {
-        let path = call.path(name);
-        if call.world.entry(&path).is_err() {
-            call.print_fs_error(name, FsError::NotFound);
-            return Ok(1);
-        }
-        call.print(format!("{path}\n"));
-    }
-    Ok(0)
+    Ok(code)
 }
 
 /// Implements `fallocate -l SIZE FILE`: creates a file that has a size but no stored content.
 pub fn fallocate(call: &mut Call<'_>) -> ToolResult {
-    let (size, name) = match call.args {
-        [flag, size, name] if *flag == "-l" => (crate::parse_size(size), name.to_string()),
+    let (size, name) = match (call.options.value('l'), &call.options.operands[..]) {
+        (Some(size), [name]) => (crate::parse_size(size), name),
         _ => return call.fail(1, "no length argument specified"),
     };
     let Some(size) = size else { return call.fail(1, "invalid length value specified") };
-    let path = call.path(&name);
+    let path = call.path(name);
     match call.world.write(&path, crate::files::FileKind::Bytes(size)) {
         Ok(()) => Ok(0),
         Err(FsError::NoSpace) => call.fail(1, "fallocate failed: No space left on device"),

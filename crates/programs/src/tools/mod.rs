@@ -5,16 +5,22 @@
 //! all input so far, until EOF.
 
 mod awk;
+mod binary;
 mod chown;
+mod columns;
+mod copy;
 mod diff;
 pub mod echo;
 pub mod envsubst;
 pub mod file;
-mod filter;
+pub mod filter;
 mod find;
 mod grep;
 mod jq;
 mod metadata;
+pub mod options;
+pub mod printf;
+mod ps;
 mod sed;
 mod sort;
 mod system;
@@ -22,7 +28,7 @@ mod tar;
 mod test;
 mod time;
 
-use super::files::{FileKind, FsError, absolute_path};
+use super::files::{Entry, FileKind, FsError, absolute_path, read_link, walk};
 use super::getopt::Args;
 use super::shell::state::Shell;
 use super::{BYTES_MAX, Flavour, Stream, World};
@@ -49,6 +55,9 @@ pub struct Call<'a> {
     pub name: &'a str,
     /// The arguments, without the program name.
     pub args: &'a [Str],
+    /// The arguments, checked against the support table.
+    pub options: &'a Args<'a>,
+    pub pid: u32,
     pub world: &'a mut dyn World,
     /// The calling shell.
     pub shell: &'a Shell,
@@ -58,6 +67,8 @@ pub struct Call<'a> {
     pub output: Vec<(Stream, String)>,
     /// Whether the utility exits without reading the rest of stdin.
     pub is_done_reading: bool,
+    /// The commands that run when the utility has returned.
+    pub commands: Vec<Vec<Str>>,
 }
 
 /// All utilities, sorted by name for binary search.
@@ -65,16 +76,18 @@ const TOOLS: &[(&str, Tool)] = &[
     ("[", test::test),
     ("arch", system::arch),
     ("awk", awk::awk),
-    ("base64", filter::base64),
+    ("base64", binary::base64),
     ("basename", file::basename),
     ("cat", filter::cat),
     ("chmod", file::chmod),
     ("chown", chown::chown),
     ("clear", system::clear),
-    ("cp", file::cp),
-    ("cut", filter::cut),
+    ("column", columns::column),
+    ("comm", sort::comm),
+    ("cp", copy::copy),
+    ("cut", columns::cut),
     ("date", time::date),
-    ("dd", file::dd),
+    ("dd", binary::dd),
     ("df", system::df),
     ("diff", diff::diff),
     ("dirname", file::dirname),
@@ -88,40 +101,46 @@ const TOOLS: &[(&str, Tool)] = &[
     ("false", |_| Ok(1)),
     ("fgrep", grep::grep),
     ("find", find::find),
+    ("fold", columns::fold),
     ("free", system::free),
     ("getent", system::getent),
     ("grep", grep::grep),
-    ("head", filter::head),
+    ("gunzip", binary::gzip),
+    ("gzip", binary::gzip),
+    ("head", filter::head_or_tail),
     ("hostname", system::hostname),
     ("id", system::id),
+    ("install", copy::copy),
     ("jq", jq::jq),
     ("less", filter::cat),
     ("ln", file::ln),
     ("ls", metadata::ls),
-    ("md5sum", filter::checksum),
+    ("md5sum", binary::checksum),
     ("mkdir", file::mkdir),
     ("mktemp", file::mktemp),
     ("more", filter::cat),
-    ("mv", file::mv),
+    ("mv", copy::copy),
     ("nl", filter::nl),
     ("nproc", system::nproc),
+    ("od", binary::od),
+    ("paste", columns::paste),
     ("printenv", system::printenv),
-    ("printf", echo::printf),
-    ("ps", system::ps),
+    ("printf", printf::printf),
+    ("ps", ps::ps),
     ("pwd", system::pwd),
     ("readlink", metadata::readlink),
-    ("realpath", metadata::realpath),
+    ("realpath", metadata::readlink),
     ("rev", filter::rev),
     ("rm", file::rm),
     ("rmdir", file::rmdir),
     ("sed", sed::sed),
     ("seq", echo::seq),
-    ("sha256sum", filter::checksum),
+    ("sha256sum", binary::checksum),
     ("sort", sort::sort),
     ("stat", metadata::stat),
     ("sync", |_| Ok(0)),
     ("tac", filter::tac),
-    ("tail", filter::tail),
+    ("tail", filter::head_or_tail),
     ("tar", tar::tar),
     ("tee", filter::tee),
     ("test", test::test),
@@ -136,6 +155,7 @@ const TOOLS: &[(&str, Tool)] = &[
     ("which", system::which),
     ("whoami", system::whoami),
     ("yq", jq::yq),
+    ("zcat", binary::gzip),
 ];
 
 pub fn find_tool(name: &str) -> Option<Tool> {
@@ -160,6 +180,11 @@ fn count_lines(text: &str) -> usize {
     text.bytes().filter(|byte| *byte == b'\n').count()
 }
 
+/// Splits text into lines. Unlike `str::lines`, it keeps carriage returns, as the real tools do.
+fn lines(text: &str) -> impl Iterator<Item = &str> {
+    text.split_terminator('\n')
+}
+
 /// Splits text into arguments at whitespace, without quoting or expansion.
 pub fn split_args(text: impl AsRef<str>) -> Vec<Str> {
     text.as_ref().split_whitespace().map(Str::from).collect()
@@ -172,10 +197,18 @@ impl<'a> Call<'a> {
         if text.is_empty() || self.is_output_full() {
             return;
         }
+        if !self.commands.is_empty() {
+            return self.run_after(&["printf", "%s", &text]);
+        }
         match self.output.last_mut() {
             Some((Stream::Out, last)) => last.push_str(&text),
             _ => self.output.push((Stream::Out, text)),
         }
+    }
+
+    /// Runs a command after the utility. The utility's later output follows that of the command.
+    pub fn run_after(&mut self, argv: &[&str]) {
+        self.commands.push(argv.iter().map(|arg| Str::from(*arg)).collect());
     }
 
     /// Returns whether the output exceeds [`BYTES_MAX`], which makes the utility fail.
@@ -199,6 +232,15 @@ impl<'a> Call<'a> {
         Ok(code)
     }
 
+    /// Prints an error in the arguments, with a pointer to `--help`.
+    pub fn fail_usage(&mut self, text: &str) -> ToolResult {
+        self.fail(1, &format!("{text}\nTry '{} --help' for more information.", self.name))
+    }
+
+    pub fn fail_missing(&mut self, what: &str) -> ToolResult {
+        self.fail_usage(&format!("missing {what}"))
+    }
+
     pub fn is_busybox(&self) -> bool {
         self.world.process_env().flavour == Flavour::Busybox
     }
@@ -206,6 +248,24 @@ impl<'a> Call<'a> {
     /// Resolves `name` against the working directory.
     pub fn path(&self, name: &str) -> String {
         absolute_path(&self.shell.cwd, name)
+    }
+
+    /// Returns the entry of a file. Unless it `follows` symlinks, that may be a symlink.
+    pub fn entry(&self, name: &str, follows: bool) -> Result<Entry, FsError> {
+        let path = self.path(name);
+        let found = self.world.entry(&path);
+        let Some(target) = (!follows).then(|| read_link(self.world, &path)).flatten() else {
+            return found;
+        };
+        Ok(Entry { kind: FileKind::Link(target), mode: 0o777, ..found.unwrap_or(Entry::dir()) })
+    }
+
+    /// Returns the path of a file, after those below it if `recursive`. Symlinks are left out.
+    pub fn tree(&self, name: &str, recursive: bool) -> Vec<String> {
+        let path = self.path(name);
+        let mut below = if recursive { walk(self.world, &path) } else { Vec::new() };
+        below.retain(|(_, entry)| !matches!(entry.kind, FileKind::Link(_)));
+        below.iter().map(|(inner, _)| format!("{path}/{inner}")).chain([path.clone()]).collect()
     }
 
     /// Reads a file.
@@ -272,6 +332,7 @@ impl<'a> Call<'a> {
                         }
                         ("sort", false) => format!("cannot read: {name}: {reason}"),
                         ("sed", false) => format!("can't read {name}: {reason}"),
+                        ("awk", false) => format!("cannot open {name} ({reason})"),
                         _ => format!("{name}: {reason}"),
                     };
                     self.print_error(&text);

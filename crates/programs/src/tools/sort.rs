@@ -1,149 +1,215 @@
-//! `sort` and `uniq`.
+//! `sort`, `uniq` and `comm`.
 //!
-//! Models coreutils and BusyBox, with the commonly used flags.
+//! Models coreutils and BusyBox in the C locale.
 
 use std::cmp::Ordering;
 
-use super::{Args, Call, ToolResult};
+use super::{Call, ToolResult, lines};
+use crate::files::FileKind;
 use orrery_sim::SharedSort;
 
-/// Implements `sort [-rnuhVf] [-k N[,N][nr]] [-t C] [FILE]...`.
+/// The flags that a key can override.
+const ORDERINGS: &str = "bfghnrV";
+const BLANKS: [char; 2] = [' ', '\t'];
+
+/// Implements `sort [OPTION]... [FILE]...`.
 pub fn sort(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "kto");
-    let (texts, all_read) = call.file_contents(&args.operands, false)?;
-    let mut lines: Vec<&str> = texts.iter().flat_map(|(_, text)| text.lines()).collect();
-    let keys: Vec<SortKey> = args.values('k').into_iter().filter_map(SortKey::parse).collect();
-    let separator = args.value('t').filter(|separator| !separator.is_empty());
-    let whole_line = SortKey {
-        first: 0,
-        last: None,
-        is_number: args.has('n') || args.has('h') || args.has('g') || args.has('V'),
-        is_reversed: false,
-    };
-    let compare_lines = |a: &str, b: &str| {
-        let keys = if keys.is_empty() { std::slice::from_ref(&whole_line) } else { &keys[..] };
-        let orders = keys.iter().map(|key| {
-            let key = SortKey { is_number: key.is_number || whole_line.is_number, ..*key };
-            key.order(key.extract(a, separator), key.extract(b, separator), args.has('f'))
-        });
-        orders.fold(Ordering::Equal, Ordering::then)
-    };
-    lines.shared_sort_by(|a, b| {
-        let order = compare_lines(a, b);
-        let order = if args.has('r') { order.reverse() } else { order };
-        match args.has('u') || args.has('s') {
-            true => order,
-            false => order.then_with(|| if args.has('r') { b.cmp(a) } else { a.cmp(b) }),
+    let args = call.options;
+    let global: String = ORDERINGS.chars().filter(|letter| args.has(*letter)).collect();
+    let mut keys = Vec::new();
+    for text in if args.has('k') { args.values('k') } else { vec!["1"] } {
+        match Key::parse(text, &global) {
+            Some(key) => keys.push(key),
+            None => return call.fail(2, &format!("invalid field specification '{text}'")),
         }
+    }
+    let separator = args.value('t').filter(|separator| !separator.is_empty());
+    if let Some(text) = separator.filter(|it| it.chars().count() > 1) {
+        return call.fail(2, &format!("multi-character tab '{}'", text.replace('\\', r"\\")));
+    }
+    let (texts, all_read) = call.file_contents(&args.operands, false)?;
+    let mut lines: Vec<&str> = texts.iter().flat_map(|(_, text)| lines(text)).collect();
+    let compare = |a: &str, b: &str| {
+        let order = |key: &Key| key.order(key.extract(a, separator), key.extract(b, separator));
+        keys.iter().map(order).find(|order| order.is_ne()).unwrap_or(Ordering::Equal)
+    };
+    let (is_stable, is_reversed) = (args.has("u|s"), args.has('r'));
+    lines.shared_sort_by(|a, b| match compare(a, b) {
+        Ordering::Equal if !is_stable && is_reversed => b.cmp(a),
+        Ordering::Equal if !is_stable => a.cmp(b),
+        order => order,
     });
     if args.has('u') {
-        lines.dedup_by(|a, b| compare_lines(a, b) == Ordering::Equal);
+        lines.dedup_by(|a, b| compare(a, b).is_eq());
     }
-    let out: String = lines.iter().map(|line| format!("{line}\n")).collect();
-    call.print(out);
+    let out: String = lines.iter().flat_map(|line| [line, "\n"]).collect();
+    match args.value('o') {
+        None => call.print(out),
+        Some(name) => {
+            if let Err(error) = call.world.write(&call.path(name), FileKind::Text(out.into())) {
+                return call.fail(2, &format!("open failed: {name}: {error}"));
+            }
+        }
+    }
     Ok(if all_read { 0 } else { 2 })
 }
 
-/// A sort key (`-k`): a range of fields and its ordering options.
-#[derive(Clone, Copy)]
-struct SortKey {
-    first: usize,
-    last: Option<usize>,
-    is_number: bool,
-    is_reversed: bool,
+/// A sort key (`-k`).
+struct Key {
+    /// The field and character at which the key starts, from 1.
+    start: (usize, usize),
+    /// The field and character at which it ends; character 0 is the end of the field.
+    end: Option<(usize, usize)>,
+    /// The letters of its [`ORDERINGS`].
+    letters: String,
 }
 
-impl SortKey {
-    /// Reads `2`, `2,3` or `2nr`.
-    fn parse(text: &str) -> Option<Self> {
-        let (first, last) = text.split_once(',').map_or((text, None), |(a, b)| (a, Some(b)));
-        let number = |text: &str| {
-            let digits = text.bytes().take_while(u8::is_ascii_digit).count();
-            text[..digits].parse::<usize>().ok()
+impl Key {
+    /// Parses `2`, `2,3` or `2.1nr`.
+    fn parse(text: &str, global: &str) -> Option<Self> {
+        let letters: String = text.chars().filter(|c| ORDERINGS.contains(*c)).collect();
+        let position = |text: &str, default: &str| {
+            let text = text.trim_end_matches(|c| ORDERINGS.contains(c));
+            let (field, character) = text.split_once('.').unwrap_or((text, default));
+            Some((field.parse().ok().filter(|it| *it > 0)?, character.parse().ok()?))
         };
-        Some(Self {
-            first: number(first)?.saturating_sub(1),
-            last: last.and_then(number),
-            is_number: text.contains(['n', 'h', 'g', 'V']),
-            is_reversed: text.contains('r'),
-        })
+        let (start, end) = match text.split_once(',') {
+            Some((start, end)) => (start, Some(position(end, "0")?)),
+            None => (text, None),
+        };
+        let letters = if letters.is_empty() { global.to_owned() } else { letters };
+        Some(Self { start: position(start, "1")?, end, letters })
     }
 
     fn extract<'a>(&self, line: &'a str, separator: Option<&str>) -> &'a str {
-        if self.first == 0 && self.last.is_none() {
-            return line;
-        }
-        let mut starts = Vec::new();
-        match separator {
-            Some(separator) => {
-                starts.push(0);
-                starts.extend(line.match_indices(separator).map(|(at, _)| at + separator.len()));
-            }
+        // Without a separator, a field includes the blanks before it.
+        let field_len = |rest: &str| match separator {
+            Some(separator) => rest.find(separator).unwrap_or(rest.len()),
             None => {
-                let mut was_blank = true;
-                for (at, c) in line.char_indices() {
-                    if was_blank && !c.is_whitespace() {
-                        starts.push(at);
-                    }
-                    was_blank = c.is_whitespace();
-                }
+                rest.len()
+                    - rest
+                        .trim_start_matches(BLANKS)
+                        .trim_start_matches(|c| !BLANKS.contains(&c))
+                        .len()
             }
-        }
-        let Some(from) = starts.get(self.first) else { return "" };
-        let to = self.last.and_then(|last| starts.get(last)).copied().unwrap_or(line.len());
-        line.get(*from..to.max(*from)).unwrap_or_default()
+        };
+        let offset = |(field, characters): (usize, Option<usize>)| {
+            let mut rest = line;
+            for _ in 1..field.min(line.len() + 2) {
+                rest = rest.get(field_len(rest) + separator.map_or(0, str::len)..).unwrap_or("");
+            }
+            if self.letters.contains('b') && characters.is_some() {
+                rest = rest.trim_start_matches(BLANKS);
+            }
+            let len = characters.map_or_else(|| field_len(rest), |it| rest.floor_char_boundary(it));
+            line.len() - rest.len() + len
+        };
+        let from = offset((self.start.0, Some(self.start.1.saturating_sub(1))));
+        let to = self.end.map_or(line.len(), |(field, it)| offset((field, (it > 0).then_some(it))));
+        &line[from..to.max(from)]
     }
 
-    fn order(&self, a: &str, b: &str, ignore_case: bool) -> Ordering {
+    fn order(&self, a: &str, b: &str) -> Ordering {
+        let has = |letter: char| self.letters.contains(letter);
         let order = match () {
-            () if self.is_number => number(a).total_cmp(&number(b)),
-            () if ignore_case => a.to_lowercase().cmp(&b.to_lowercase()),
+            () if has('n') || has('g') || has('h') => {
+                let [a, b] = [a, b].map(|text| number(text, has('h'), has('g')));
+                a.0.cmp(&b.0).then(a.1.total_cmp(&b.1))
+            }
+            () if has('V') => version_parts(a).cmp(&version_parts(b)),
+            () if has('f') => a.to_uppercase().cmp(&b.to_uppercase()),
             () => a.cmp(b),
         };
-        if self.is_reversed { order.reverse() } else { order }
+        if has('r') { order.reverse() } else { order }
     }
 }
 
-/// Parses the leading number of `text`, scaled by a `K`, `M` or `G` suffix.
-fn number(text: &str) -> f64 {
+/// Parses the leading number of `text`, with the rank of its unit if `has_unit`.
+fn number(text: &str, has_unit: bool, has_exponent: bool) -> (usize, f64) {
     let text = text.trim_start();
-    let len = text.bytes().take_while(|b| b.is_ascii_digit() || matches!(b, b'-' | b'.')).count();
-    let unit = match text[len..].chars().next() {
-        Some('k' | 'K') => 1024.0,
-        Some('M') => 1_048_576.0,
-        Some('G') => 1_073_741_824.0,
-        _ => 1.0,
+    let is_part = |(at, c): &(usize, char)| match c {
+        '-' => *at == 0 || has_exponent,
+        '.' => !text[..*at].contains('.'),
+        'e' | '+' => has_exponent,
+        c => c.is_ascii_digit(),
     };
-    text[..len].parse::<f64>().unwrap_or(0.0) * unit
+    let (digits, rest) = text.split_at(text.char_indices().take_while(is_part).count());
+    let value = digits.parse().unwrap_or(0.0) + 0.0;
+    let unit = rest.chars().next().filter(|_| has_unit && value > 0.0);
+    let rank = unit.and_then(|unit| "KMGTPE".find(if unit == 'k' { 'K' } else { unit }));
+    (rank.map_or(0, |rank| rank + 1), value)
+}
+
+/// Returns a key for `-V`: numbers compare by value, and `~`, the end, letters and other characters
+/// in this order.
+fn version_parts(mut text: &str) -> Vec<u64> {
+    let mut parts = Vec::new();
+    while let Some(c) = text.chars().next() {
+        let len = text.bytes().take_while(u8::is_ascii_digit).count();
+        match c {
+            _ if len > 0 => parts.extend([1, text[..len].parse().unwrap_or(u64::MAX)]),
+            '~' => parts.push(0),
+            c => parts.push(c as u64 + if c.is_ascii_alphabetic() { 0 } else { 256 }),
+        }
+        text = &text[len.max(c.len_utf8())..];
+    }
+    parts.push(1);
+    parts
 }
 
 /// Implements `uniq [-cdui] [FILE]`.
 pub fn uniq(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "f");
-    let (texts, all_read) = call.file_contents(&args.operands, false)?;
-    let mut groups: Vec<(&str, usize)> = Vec::new();
-    for line in texts.iter().flat_map(|(_, text)| text.lines()) {
-        let is_same = |last: &str| match args.has('i') {
-            true => last.to_lowercase() == line.to_lowercase(),
-            false => last == line,
-        };
-        match groups.last_mut() {
-            Some((last, count)) if is_same(last) => *count += 1,
-            _ => groups.push((line, 1)),
-        }
+    let args = call.options;
+    if args.operands.len() > 1 {
+        return call.fail(2, "an output file is not simulated");
     }
-    let is_selected = |(_, count): &(&str, usize)| match (args.has('d'), args.has('u')) {
-        (true, _) => *count > 1,
-        (_, true) => *count == 1,
-        _ => true,
-    };
-    let mut out = String::new();
-    for (line, count) in groups.into_iter().filter(is_selected) {
-        if args.has('c') {
-            out += &format!("{count:>7} ");
+    let (texts, all_read) = call.file_contents(&args.operands, false)?;
+    let lines: Vec<&str> = texts.iter().flat_map(|(_, text)| lines(text)).collect();
+    let (ignores_case, mut out) = (args.has('i'), String::new());
+    for group in lines.chunk_by(|a, b| a == b || ignores_case && a.eq_ignore_ascii_case(b)) {
+        if args.has(if group.len() == 1 { 'd' } else { 'u' }) {
+            continue;
         }
-        out.extend([line, "\n"]);
+        if args.has('c') {
+            out += &format!("{:>7} ", group.len());
+        }
+        out.extend([group[0], "\n"]);
     }
     call.print(out);
     Ok(i32::from(!all_read))
+}
+
+/// Implements `comm [-123] FILE FILE`.
+pub fn comm(call: &mut Call<'_>) -> ToolResult {
+    let args = call.options;
+    if args.operands.len() != 2 {
+        return call.fail_missing("operand");
+    }
+    let (texts, _) = call.file_contents(&args.operands, false)?;
+    let [(_, first), (_, second)] = &texts[..] else { return Ok(1) };
+    let (mut left, mut right) = (lines(first).peekable(), lines(second).peekable());
+    let is_shown = ['1', '2', '3'].map(|column| !args.has(column));
+    let (mut out, mut is_paired) = (String::new(), true);
+    loop {
+        let (column, line) = match (left.peek(), right.peek()) {
+            (Some(a), Some(b)) if a == b => (2, left.next().and(right.next())),
+            (Some(a), b) if b.is_none_or(|b| a < b) => (0, left.next()),
+            _ => (1, right.next()),
+        };
+        let Some(line) = line else { break };
+        is_paired &= column == 2;
+        if is_shown[column] {
+            out.extend(
+                is_shown[..column].iter().filter(|it| **it).map(|_| "\t").chain([line, "\n"]),
+            );
+        }
+    }
+    call.print(out);
+    match is_paired
+        || args.has("nocheck-order")
+        || lines(first).is_sorted() && lines(second).is_sorted()
+    {
+        true => Ok(0),
+        false => call.fail(1, "input is not in sorted order"),
+    }
 }

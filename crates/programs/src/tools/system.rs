@@ -1,9 +1,11 @@
-//! System and user information utilities: `hostname`, `id`, `ps`, `df`, `uname`.
+//! System and user information utilities: `hostname`, `id`, `df`, `uname`.
 //!
 //! Models coreutils, procps and BusyBox.
 
-use super::{Args, Call, ToolResult};
+use super::metadata::human_size;
+use super::{Call, ToolResult};
 use crate::ProcessEnv;
+use crate::files::{read_link, resolve_symlinks};
 use orrery_api::Str;
 use orrery_sim::SharedSort;
 
@@ -12,11 +14,16 @@ const KERNEL: &str = "6.1.0";
 
 /// Implements `hostname [-f] [-i] [-s]`.
 pub fn hostname(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "");
+    let args = call.options;
+    if !args.operands.is_empty() {
+        return call.fail(2, "setting the hostname is not simulated");
+    }
     let process_env = call.world.process_env();
     let text = match () {
         () if args.has('i') || args.has('I') => process_env.address.clone(),
         () if args.has('f') => process_env.fqdn.clone(),
+        () if args.has('d') => process_env.fqdn.split_once('.').unwrap_or_default().1.into(),
+        () if args.has('s') => process_env.hostname.split('.').next().unwrap_or_default().into(),
         () => process_env.hostname.clone(),
     };
     call.print(format!("{text}\n"));
@@ -24,12 +31,12 @@ pub fn hostname(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Looks up the name of a UID in `/etc/passwd`.
-fn user_name(call: &Call<'_>, number: u32) -> Option<String> {
+pub fn user_name(call: &Call<'_>, number: u32) -> Option<String> {
     let text = call.read("/etc/passwd").unwrap_or_default();
     lookup_name(&text, number).or((number == 0).then(|| "root".to_owned()))
 }
 
-fn group_name(call: &Call<'_>, number: u32) -> Option<String> {
+pub fn group_name(call: &Call<'_>, number: u32) -> Option<String> {
     let text = call.read("/etc/group").unwrap_or_default();
     lookup_name(&text, number).or((number == 0).then(|| "root".to_owned()))
 }
@@ -57,8 +64,11 @@ pub fn whoami(call: &mut Call<'_>) -> ToolResult {
 
 /// Implements `id [-u] [-g] [-G] [-n]`.
 pub fn id(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "");
+    let args = call.options;
     let ProcessEnv { uid: user, gid: group, groups, .. } = call.world.process_env().clone();
+    if args.operands.iter().any(|name| user_name(call, user).as_deref() != Some(name)) {
+        return call.fail(2, "looking up another user is not simulated");
+    }
     let mut all = groups;
     if !all.contains(&group) {
         all.push(group);
@@ -93,26 +103,6 @@ pub fn id(call: &mut Call<'_>) -> ToolResult {
     Ok(0)
 }
 
-pub fn ps(call: &mut Call<'_>) -> ToolResult {
-    let is_busybox = call.is_busybox();
-    let user = call.world.process_env().uid;
-    let name = user_name(call, user).unwrap_or_else(|| user.to_string());
-    let mut out = String::from(match is_busybox {
-        true => "PID   USER     TIME  COMMAND\n",
-        false => "    PID TTY          TIME CMD\n",
-    });
-    for (number, command) in call.world.processes() {
-        let program = command.split(' ').next().unwrap_or_default();
-        let program = program.rsplit('/').next().unwrap_or_default();
-        out += &match is_busybox {
-            true => format!("{number:>5} {name:<8}  0:00 {command}\n"),
-            false => format!("{number:>7} ?        00:00:00 {program}\n"),
-        };
-    }
-    call.print(out);
-    Ok(0)
-}
-
 /// Implements `env` without a command.
 pub fn env(call: &mut Call<'_>) -> ToolResult {
     // The order is that of a container's environment: `PATH` first, `HOME` last.
@@ -131,12 +121,12 @@ pub fn env(call: &mut Call<'_>) -> ToolResult {
 
 /// Implements `printenv [NAME]...`.
 pub fn printenv(call: &mut Call<'_>) -> ToolResult {
-    if call.args.is_empty() {
+    if call.options.operands.is_empty() {
         return env(call);
     }
     let mut code = 0;
-    for name in call.args {
-        let found = call.shell.exported().find(|(known, _)| *known == name);
+    for name in &call.options.operands {
+        let found = call.shell.exported().find(|(known, _)| known.as_str() == *name);
         match found.map(|(_, value)| format!("{value}\n")) {
             Some(line) => call.print(line),
             None => code = 1,
@@ -146,7 +136,9 @@ pub fn printenv(call: &mut Call<'_>) -> ToolResult {
 }
 
 pub fn pwd(call: &mut Call<'_>) -> ToolResult {
-    call.print(format!("{}\n", call.shell.cwd));
+    let (cwd, link) = (&call.shell.cwd, |path: &str| read_link(&*call.world, path));
+    let resolved = call.options.has('P').then(|| resolve_symlinks(cwd, link).ok()).flatten();
+    call.print(format!("{}\n", resolved.as_deref().unwrap_or(cwd)));
     Ok(0)
 }
 
@@ -158,7 +150,9 @@ pub fn clear(call: &mut Call<'_>) -> ToolResult {
 
 pub fn tty(call: &mut Call<'_>) -> ToolResult {
     let has_terminal = call.world.process_env().has_terminal;
-    call.print(if has_terminal { "/dev/pts/0\n" } else { "not a tty\n" });
+    if !call.options.has('s') {
+        call.print(if has_terminal { "/dev/pts/0\n" } else { "not a tty\n" });
+    }
     Ok(i32::from(!has_terminal))
 }
 
@@ -174,7 +168,7 @@ pub fn arch(call: &mut Call<'_>) -> ToolResult {
 
 /// Implements `uname [-amnrs]`.
 pub fn uname(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "");
+    let args = call.options;
     let hostname = call.world.process_env().hostname.clone();
     let parts = [
         ('s', "Linux"),
@@ -197,7 +191,7 @@ pub fn uname(call: &mut Call<'_>) -> ToolResult {
 /// Implements `which PROGRAM...`.
 pub fn which(call: &mut Call<'_>) -> ToolResult {
     let mut code = 0;
-    for name in call.args.iter().filter(|name| !name.starts_with('-')) {
+    for name in &call.options.operands {
         match call.world.has_program(name) {
             true => call.print(format!("/usr/bin/{name}\n")),
             false => code = 1,
@@ -208,18 +202,15 @@ pub fn which(call: &mut Call<'_>) -> ToolResult {
 
 /// Implements `df [-h] [PATH]...`.
 pub fn df(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "");
+    let args = call.options;
     let names = if args.operands.is_empty() { vec!["/"] } else { args.operands.clone() };
+    let is_busybox = call.is_busybox();
+    let (unit, divisor) = if args.has('m') { ("1M-blocks", 1024) } else { ("1K-blocks", 1) };
     let size = |kilobytes: u64| match args.has('h') {
-        true if kilobytes >= 1 << 20 => {
-            format!("{}.{}G", kilobytes >> 20, (kilobytes >> 10) % 1024 / 103)
-        }
-        true if kilobytes >= 1 << 10 => format!("{}.0M", kilobytes >> 10),
-        true if kilobytes == 0 => "0".to_owned(),
-        true => format!("{kilobytes}.0K"),
-        false => kilobytes.to_string(),
+        true => human_size(kilobytes << 10, is_busybox),
+        false => kilobytes.div_ceil(divisor).to_string(),
     };
-    let unit = if args.has('h') { "Size" } else { "1K-blocks" };
+    let unit = if args.has('h') { "Size" } else { unit };
     let mut out = format!("{:<20} {unit:>9}      Used Available Use% Mounted on\n", "Filesystem");
     for name in names {
         let path = call.path(name);
@@ -239,22 +230,34 @@ pub fn df(call: &mut Call<'_>) -> ToolResult {
 
 /// Implements `free` with fixed figures.
 pub fn free(call: &mut Call<'_>) -> ToolResult {
-    call.print(
+    const MEMORY: [u64; 6] = [4_018_880, 912_344, 1_853_320, 1284, 1_253_216, 2_869_112];
+    let args = call.options;
+    let cell = |kibibytes: &u64| match () {
+        () if args.has('h') && *kibibytes == 0 => format!("{:>12}", "0B"),
+        () if args.has('h') => format!("{:>11}i", human_size(kibibytes << 10, false)),
+        () if args.has('g') => format!("{:>12}", kibibytes >> 20),
+        () => format!("{:>12}", kibibytes >> if args.has('m') { 10 } else { 0 }),
+    };
+    let [memory, swap] = [&MEMORY[..], &[0; 3]].map(|row| row.iter().map(cell).collect::<String>());
+    call.print(format!(
         "              total        used        free      shared  buff/cache   available\n\
-         Mem:        4018880      912344     1853320        1284     1253216     2869112\n\
-         Swap:             0           0           0\n",
-    );
+         Mem:   {memory}\nSwap:  {swap}\n"
+    ));
     Ok(0)
 }
 
 /// Implements `getent DATABASE NAME` from the files in `/etc` only.
 pub fn getent(call: &mut Call<'_>) -> ToolResult {
-    let [database, name] = call.args else { return Ok(1) };
+    let [database, names @ ..] = &call.options.operands[..] else { return Ok(1) };
     let file = format!("/etc/{database}");
     let text = call.read(&file).unwrap_or_default();
+    let Some(name) = names.first() else {
+        call.print(text.as_str());
+        return Ok(0);
+    };
     let found = text.lines().find(|line| {
         let mut fields = line.split([' ', '\t', ':']);
-        fields.any(|field| field == name.as_str())
+        fields.any(|field| field == *name)
     });
     match found {
         Some(line) => {

@@ -1,11 +1,13 @@
 //! `tar`: creates, lists and extracts archives.
 //!
 //! Models the parts of GNU and BusyBox tar that `kubectl cp` and typical commands use. Archives are
-//! POSIX ustar, so real clients can read them. Compression flags are ignored.
+//! POSIX ustar, so real clients can read them.
 
 use super::{Args, Call, ToolResult};
 use crate::files::{Entry, FileKind, FsError, walk};
+use crate::{Stream, glob, gzip};
 use orrery_api::Str;
+use orrery_api::bytes::{from_text, to_text};
 use orrery_sim::budget::check_size;
 
 /// The archive block size in bytes.
@@ -13,28 +15,30 @@ const BLOCK: usize = 512;
 
 /// Implements `tar c|x|t [-f ARCHIVE] [-C DIR] [NAME...]`.
 pub fn tar(call: &mut Call<'_>) -> ToolResult {
-    let mut given = call.args.to_vec();
-    // The first argument may omit its dash.
-    if let Some(first) = given.first_mut().filter(|first| !first.starts_with('-')) {
-        *first = format!("-{first}").into();
-    }
-    let args = Args::coreutils(&given, "fC");
+    let args = call.options;
     let cwd = call.path(args.value('C').unwrap_or("."));
     let archive = args.value('f').filter(|name| *name != "-").map(|name| call.path(name));
+    if args.has('t') && args.has('v') {
+        call.print_error("the long listing of -tv is not simulated");
+    }
     match () {
-        () if args.has('c') => pack(call, &args, &cwd, archive),
+        () if args.has('c') => pack(call, args, &cwd, archive),
         () if args.has('x') || args.has('t') => {
             let text = match archive {
-                Some(path) => match call.world.entry(&path).map(|entry| entry.kind) {
-                    Ok(FileKind::Text(text)) => text,
-                    _ => {
-                        let reason = FsError::NotFound.message();
-                        return call.fail(2, &format!("can't open '{path}': {reason}"));
-                    }
+                Some(path) => match call.read(&path) {
+                    Ok(text) => text,
+                    Err(error) => return call.fail(2, &format!("can't open '{path}': {error}")),
                 },
                 None => Str::from(call.stdin_to_eof()?),
             };
-            unpack(call, &args, &cwd, &text)
+            let bytes = from_text(&text);
+            if !args.has('z') && !bytes.starts_with(&gzip::MAGIC) {
+                return unpack(call, args, &cwd, &bytes);
+            }
+            match gzip::decompress(&bytes) {
+                Ok(bytes) => unpack(call, args, &cwd, &bytes),
+                Err(reason) => call.fail(2, &reason),
+            }
         }
         () => call.fail(2, "You must specify one of the '-ctx' options"),
     }
@@ -65,6 +69,9 @@ fn pack(call: &mut Call<'_>, args: &Args<'_>, cwd: &str, archive: Option<String>
         let descendants =
             descendants.into_iter().map(|(relative, entry)| (format!("{root}/{relative}"), entry));
         for (name, entry) in std::iter::once((root.to_owned(), entry)).chain(descendants) {
+            if is_excluded(args, &name) {
+                continue;
+            }
             // A symlink is archived as its target.
             let entry = match entry.kind {
                 FileKind::Link(_) => {
@@ -73,15 +80,18 @@ fn pack(call: &mut Call<'_>, args: &Args<'_>, cwd: &str, archive: Option<String>
                 }
                 _ => entry,
             };
-            listed += &format!("{name}\n");
+            listed += &format!("{name}{}\n", if entry.is_dir() { "/" } else { "" });
             if let Err(reason) = append_member(&mut text, &name, &entry) {
                 return call.fail(2, &format!("{name}: {reason}"));
             }
         }
     }
     text += &"\0".repeat(2 * BLOCK);
+    if args.has('z') {
+        text = to_text(&gzip::compress(&from_text(&text)));
+    }
     if args.has('v') {
-        call.output.push((crate::Stream::Err, listed));
+        call.output.push((if archive.is_some() { Stream::Out } else { Stream::Err }, listed));
     }
     match archive {
         None => call.print(text),
@@ -94,13 +104,20 @@ fn pack(call: &mut Call<'_>, args: &Args<'_>, cwd: &str, archive: Option<String>
     Ok(code)
 }
 
+/// Returns whether a pattern of `--exclude` matches a member or a directory that contains it.
+fn is_excluded(args: &Args<'_>, name: &str) -> bool {
+    let matches =
+        |pattern: &&str| glob::matches_text(&format!("*/{pattern}/*"), &format!("/{name}/"));
+    args.values("exclude").iter().any(matches)
+}
+
 /// Appends a file or directory to an archive.
 fn append_member(text: &mut String, name: &str, entry: &Entry) -> Result<(), String> {
     let body = match &entry.kind {
         FileKind::Dir | FileKind::Link(_) => Str::default(),
         kind => kind.read().map_err(FsError::message)?,
     };
-    let is_dir = entry.is_dir();
+    let (is_dir, len) = (entry.is_dir(), from_text(&body).len());
     let name = if is_dir { format!("{name}/") } else { name.to_owned() };
     // A name over 100 bytes is split across the prefix and name fields.
     let fits = |at: &usize| (1..=155).contains(at) && (1..=100).contains(&(name.len() - at - 1));
@@ -116,7 +133,7 @@ fn append_member(text: &mut String, name: &str, entry: &Entry) -> Result<(), Str
         + &octal((*mode).into(), 7)
         + &octal((*owner).into(), 7)
         + &octal((*group).into(), 7)
-        + &octal(body.len() as u64, 11)
+        + &octal(len as u64, 11)
         + &octal(modified.as_secs(), 11);
     let after = format!("{}{}ustar\x0000", if is_dir { '5' } else { '0' }, field("", 100))
         + &field("root", 32)
@@ -128,14 +145,14 @@ fn append_member(text: &mut String, name: &str, entry: &Entry) -> Result<(), Str
     // The checksum field itself counts as eight spaces.
     let checksum: u64 = before.bytes().chain(after.bytes()).map(u64::from).sum::<u64>() + 8 * 32;
     *text += &format!("{before}{checksum:06o}\0 {after}{body}");
-    *text += &"\0".repeat(body.len().next_multiple_of(BLOCK) - body.len());
+    *text += &"\0".repeat(len.next_multiple_of(BLOCK) - len);
     check_size(text.len()).map_err(|limit| limit.to_string())
 }
 
 /// Parses an archive into the name, mode and content of each file and directory. Returns `None` if
 /// it ends within a file.
-fn members(text: &str) -> Option<Vec<(String, u16, FileKind)>> {
-    let (mut rest, mut all) = (text.as_bytes(), Vec::new());
+fn members(bytes: &[u8]) -> Option<Vec<(String, u16, FileKind)>> {
+    let (mut rest, mut all) = (bytes, Vec::new());
     while let Some((header, data)) =
         rest.split_at_checked(BLOCK).filter(|(header, _)| header[0] != 0)
     {
@@ -148,12 +165,10 @@ fn members(text: &str) -> Option<Vec<(String, u16, FileKind)>> {
         let size = octal(124, 12);
         let (prefix, name) = (field(345, 155), field(0, 100));
         let name = if prefix.is_empty() { name } else { format!("{prefix}/{name}") };
-        let body = String::from_utf8_lossy(data.get(..size)?);
+        let body = to_text(data.get(..size)?);
         match header[156] {
             b'5' => all.push((name, octal(100, 8) as u16, FileKind::Dir)),
-            b'0' | 0 => {
-                all.push((name, octal(100, 8) as u16, FileKind::Text(body.as_ref().into())))
-            }
+            b'0' | 0 => all.push((name, octal(100, 8) as u16, FileKind::Text(body.into()))),
             // Other entry types carry metadata that is not simulated.
             _ => {}
         }
@@ -162,9 +177,9 @@ fn members(text: &str) -> Option<Vec<(String, u16, FileKind)>> {
     Some(all)
 }
 
-fn unpack(call: &mut Call<'_>, args: &Args<'_>, cwd: &str, text: &str) -> ToolResult {
+fn unpack(call: &mut Call<'_>, args: &Args<'_>, cwd: &str, bytes: &[u8]) -> ToolResult {
     let mut code = 0;
-    let Some(members) = members(text) else { return call.fail(2, "Unexpected EOF in archive") };
+    let Some(members) = members(bytes) else { return call.fail(2, "Unexpected EOF in archive") };
     for (name, mode, kind) in members {
         let short = name.trim_end_matches('/');
         let is_selected = |operand: &&str| {
@@ -172,7 +187,13 @@ fn unpack(call: &mut Call<'_>, args: &Args<'_>, cwd: &str, text: &str) -> ToolRe
                 .strip_prefix(operand.trim_end_matches('/'))
                 .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
         };
-        if !args.operands.is_empty() && !args.operands.iter().any(is_selected) {
+        if !args.operands.is_empty() && !args.operands.iter().any(is_selected)
+            || is_excluded(args, short)
+        {
+            continue;
+        }
+        if args.has('O') {
+            call.print(kind.text().map_or("", Str::as_str));
             continue;
         }
         if args.has('t') || args.has('v') {
@@ -181,6 +202,11 @@ fn unpack(call: &mut Call<'_>, args: &Args<'_>, cwd: &str, text: &str) -> ToolRe
         if args.has('t') {
             continue;
         }
+        let stripped =
+            args.value("strip-components").and_then(|it| it.parse::<u8>().ok()).unwrap_or(0);
+        let Some(short) = short.splitn(usize::from(stripped) + 1, '/').nth(stripped.into()) else {
+            continue;
+        };
         let path = crate::files::absolute_path(cwd, short.trim_start_matches('/'));
         for (end, _) in path.match_indices('/').skip(1) {
             _ = call.world.create_dir(&path[..end]);

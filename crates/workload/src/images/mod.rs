@@ -49,9 +49,10 @@ const DEBIAN: [&str; 16] = [
     "sleep", "tar", "timeout", "xargs", "yes",
 ];
 /// Common programs that Debian's minimal images lack.
-const NOT_IN_DEBIAN: [&str; 8] = ["envsubst", "free", "jq", "less", "more", "ps", "uptime", "yq"];
+const NOT_IN_DEBIAN: [&str; 9] =
+    ["column", "envsubst", "free", "jq", "less", "more", "ps", "uptime", "yq"];
 /// Common programs that BusyBox lacks.
-const NOT_IN_BUSYBOX: [&str; 4] = ["arch", "envsubst", "jq", "yq"];
+const NOT_IN_BUSYBOX: [&str; 5] = ["arch", "column", "envsubst", "jq", "yq"];
 
 /// The tools that `slim` and `alpine` tags lack, unless their base has them.
 const ONLY_IN_FULL_TAGS: [&str; 4] = ["curl", "git", "ps", "wget"];

@@ -2,11 +2,13 @@
 //!
 //! Models the redirections of POSIX sh (2.7).
 
+use crate::device::Device;
 use crate::files::{FileKind, FsError, absolute_path};
 use crate::machine::Sink;
 use crate::process::{Kernel, Process};
 use crate::shell::ast::Dialect;
 use crate::shell::expand::RedirectTarget;
+use crate::shell::work::Work;
 use orrery_api::Str;
 
 impl Process {
@@ -88,12 +90,38 @@ impl Process {
         Ok(Sink::File(path.into()))
     }
 
+    /// Opens an endless pipe, if `name` is a device.
+    fn open_device(&self, name: &str, kernel: &mut Kernel<'_>) -> Option<u32> {
+        let device = Device::open(name, kernel.world, kernel.pipes.last_id())?;
+        Some(kernel.pipes.open_device(device, self.id))
+    }
+
+    /// Connects a device among the operands of a filter to stdin, which it reads in parts.
+    pub(super) fn read_device_as_stdin(
+        &mut self,
+        name: &str,
+        argv: &mut [Str],
+        kernel: &mut Kernel<'_>,
+    ) {
+        if !matches!(name, "base64" | "cat" | "fold" | "head" | "od") {
+            return;
+        }
+        let opened = argv.iter_mut().find_map(|arg| Some((self.open_device(arg, kernel)?, arg)));
+        if let Some((id, arg)) = opened {
+            self.work.push(Work::RestoreIo(self.io.clone()));
+            (self.io.input, *arg) = (Some(id), "-".into());
+        }
+    }
+
     fn open_input(&self, name: &str, kernel: &mut Kernel<'_>) -> Result<Option<u32>, String> {
         if name == "/dev/null" {
             return Ok(None);
         }
         if matches!(name, "/dev/fd/0" | "/dev/stdin" | "/dev/tty") {
             return Ok(self.io.input);
+        }
+        if let Some(id) = self.open_device(name, kernel) {
+            return Ok(Some(id));
         }
         let path = absolute_path(&self.shell.cwd, name);
         let text = match self.shell.read_fd_file(name) {

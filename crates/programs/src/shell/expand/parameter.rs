@@ -17,6 +17,7 @@ const PATTERN_BYTES: usize = 4096;
 impl Expander<'_> {
     /// Expands a variable or special parameter.
     pub(super) fn parameter(&mut self, name: &str, op: &ParamOp) -> Result<Content> {
+        self.check_variable(name)?;
         let mut args = Vec::new();
         match (name, op) {
             ("@", ParamOp::Substring(..)) => args.push(self.shell.name.clone()),
@@ -33,16 +34,18 @@ impl Expander<'_> {
         self.elements(name, args, op)
     }
 
-    /// Expands `${NAME[INDEX]}`. A negative index counts from the end.
+    /// Expands `${NAME[INDEX]}`.
     pub(super) fn element(&mut self, name: &str, index: &Word, op: &ParamOp) -> Result<Content> {
-        let all = self.shell.list(name);
-        if matches!(literal(index), "@" | "*") {
-            return self.elements(name, all.to_vec(), op);
+        self.check_variable(name)?;
+        let array = self.array(name);
+        if !matches!(literal(index), "@" | "*") {
+            let value = array.element(&self.key(&array, index)?);
+            return self.apply(name, value.map(|it| it.to_string()), op).map(Content::One);
         }
-        let at = self.arithmetic(index)?;
-        let at = usize::try_from(if at < 0 { at + all.len() as i64 } else { at }).ok();
-        let value = at.and_then(|at| all.get(at)).map(Str::to_string);
-        self.apply(name, value, op).map(Content::One)
+        Ok(match self.elements(name, array.values().to_vec(), op)? {
+            Content::Many(all) if literal(index) == "*" => Content::One(self.shell.join(&all)),
+            content => content,
+        })
     }
 
     /// Applies an operator to all elements of an array.

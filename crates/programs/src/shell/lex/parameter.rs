@@ -4,6 +4,7 @@
 
 use super::{ShellParser, name_len};
 use crate::shell::ast::{ParamOp, Value, Word};
+use crate::shell::conditional::literal;
 use crate::shell::syntax_error::{SyntaxError, SyntaxErrorKind};
 use orrery_api::Str;
 
@@ -23,7 +24,9 @@ impl ShellParser<'_> {
             self.eat("]");
         }
         let value = match index {
-            Some(_) if is_indirect => None,
+            Some(index) if is_indirect => {
+                matches!(literal(&index), "@" | "*").then_some(Value::Keys(name))
+            }
             index if is_length => Some(Value::Length(name, index)),
             Some(index) => Some(Value::Element(name, index, self.param_op()?)),
             None if is_indirect => Some(Value::Indirect(name, self.param_op()?)),

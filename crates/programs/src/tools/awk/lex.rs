@@ -17,7 +17,16 @@ pub fn string_literal(text: &str, quote: char) -> Option<(String, usize)> {
             '\\' => match chars.next()?.1 {
                 'n' => out.push('\n'),
                 't' => out.push('\t'),
+                'r' => out.push('\r'),
                 '/' => out.push('/'),
+                digit @ '0'..='7' => {
+                    let mut code = digit.to_digit(8)?;
+                    for next in chars.clone().take(2).map_while(|(_, c)| c.to_digit(8)) {
+                        code = code * 8 + next;
+                        chars.next();
+                    }
+                    out.extend(char::from_u32(code));
+                }
                 '"' => out.push('"'),
                 '\\' => out.push('\\'),
                 other => out.extend(['\\', other]),
@@ -30,13 +39,36 @@ pub fn string_literal(text: &str, quote: char) -> Option<(String, usize)> {
 
 /// Returns the length of the regex literal at the start of `text`, with its slashes.
 pub fn regex_literal_len(text: &str) -> Option<usize> {
-    let mut chars = text.char_indices().skip(1);
+    let (mut chars, mut in_brackets) = (text.char_indices().skip(1), false);
     while let Some((at, c)) = chars.next() {
         match c {
-            '/' => return Some(at + 1),
+            '/' if !in_brackets => return Some(at + 1),
+            '[' | ']' => in_brackets = c == '[',
             '\\' => _ = chars.next(),
             _ => {}
         }
     }
     None
+}
+
+/// Interprets the escapes in a value from the command line.
+pub fn unescape(text: &str) -> String {
+    string_literal(&format!("\0{text}\0"), '\0').map_or_else(|| text.to_owned(), |(text, _)| text)
+}
+
+/// Returns the length of the number at the start of `text`, such as `-1.5e3`, or else 0.
+pub fn number_len(text: &str) -> usize {
+    let digits_from = |from: usize| {
+        let from = from + usize::from(text[from..].starts_with(['+', '-']));
+        (from, from + text[from..].bytes().take_while(u8::is_ascii_digit).count())
+    };
+    let (start, mut end) = digits_from(0);
+    if let Some(fraction) = text[end..].strip_prefix('.') {
+        end += 1 + fraction.bytes().take_while(u8::is_ascii_digit).count();
+    }
+    if matches!(&text[start..end], "" | ".") {
+        return 0;
+    }
+    let exponent = text[end..].starts_with(['e', 'E']).then(|| digits_from(end + 1));
+    exponent.filter(|(from, to)| from < to).map_or(end, |(_, to)| to)
 }

@@ -3,58 +3,87 @@
 //! Models POSIX awk as commonly used in pipelines: patterns, fields, variables, arrays, arithmetic,
 //! loops, `printf` and string functions.
 
+mod ast;
 mod lex;
 mod parse;
 mod run;
 mod value;
 
-use super::{Args, Call, ToolResult};
+use self::run::{AwkInterpreter, Input, Output};
+use super::{Call, ToolResult};
+use crate::Stream;
+use crate::files::FileKind;
+use crate::shell::lex::is_name;
 
-/// Implements `awk [-F SEPARATOR] [-v NAME=VALUE] PROGRAM [FILE]...`.
+/// Implements `awk [-F SEPARATOR] [-v NAME=VALUE] PROGRAM [FILE | NAME=VALUE]...`.
 pub fn awk(call: &mut Call<'_>) -> ToolResult {
-    let args = Args::coreutils(call.args, "Fvf");
-    let mut operands = args.operands.clone();
-    let file;
-    let source = match args.value('f') {
-        Some(name) => match call.read(name) {
-            Ok(text) => {
-                file = text;
-                file.as_str()
-            }
-            Err(error) => {
-                call.print_fs_error(name, error);
-                return Ok(2);
-            }
-        },
-        None if operands.is_empty() => {
-            return call.fail(2, "usage: awk [-F fs][-v var=value][prog | -f progfile][file ...]");
+    let args = call.options;
+    let (mut operands, mut source) = (args.operands.clone(), String::new());
+    for name in args.values('f') {
+        match call.read(name) {
+            Ok(text) => source.extend([&text, "\n"]),
+            Err(error) => return call.fail(2, &format!("cannot open {name} ({error})")),
         }
-        None => operands.remove(0),
-    };
+    }
+    if source.is_empty() && operands.is_empty() {
+        return call.fail(2, "usage: awk [-F fs][-v var=value][prog | -f progfile][file ...]");
+    }
+    let source = if source.is_empty() { operands.remove(0) } else { &source };
     let program = match parse::parse(source) {
         Ok(program) => program,
         Err(error) => return call.fail(2, &error),
     };
-    let mut interpreter = run::AwkInterpreter::new(&program);
+    let names: Vec<&str> = operands.iter().copied().filter(|it| assignment(it).is_none()).collect();
+    let (texts, all_read) = match program.reads_input {
+        true => call.file_contents(&names, !program.needs_eof && !source.contains("RS"))?,
+        false => (Vec::new(), true),
+    };
+    let mut files = texts.iter().map(|(name, text)| Input::File(name, text));
+    let input = |operand| match assignment(operand) {
+        Some((name, value)) => Some(Input::Assignment(name, value)),
+        None => files.next(),
+    };
+    let mut inputs: Vec<Input<'_>> = operands.iter().copied().filter_map(input).collect();
+    inputs.extend(files);
+    let mut interpreter = AwkInterpreter::new(&program);
     if let Some(separator) = args.value('F') {
-        interpreter.set("FS", &separator.replace("\\t", "\t"));
+        interpreter.set("FS", separator);
     }
-    for value in args.values('v') {
-        if let Some((name, value)) = value.split_once('=') {
-            interpreter.set(name, value);
-        }
+    for (name, value) in args.values('v').into_iter().filter_map(assignment) {
+        interpreter.set(name, value);
     }
-    if !program.reads_input {
-        let code = interpreter.run(&[]);
-        return finish(call, interpreter, code);
-    }
-    let (texts, all_read) = call.file_contents(&operands, program.end.is_empty())?;
-    let code = interpreter.run(&texts.iter().map(|(_, text)| text.as_str()).collect::<Vec<_>>());
+    call.shell.exported().for_each(|(name, value)| interpreter.set_environment(name, value));
+    let code = interpreter.run(inputs);
     call.is_done_reading |= interpreter.has_exited;
-    finish(call, interpreter, if all_read { code } else { 2 })
+    let written = interpreter.outputs.into_iter().try_for_each(|(to, text)| write(call, to, text));
+    match interpreter.error.or(written.err()) {
+        Some(error) => call.fail(2, &error),
+        None => Ok(if all_read { code } else { 2 }),
+    }
 }
 
-fn finish(call: &mut Call<'_>, interpreter: run::AwkInterpreter<'_>, code: i32) -> ToolResult {
-    call.print(interpreter.out);
-    interpreter.error.map_or(Ok(code), |error| call.fail(2, &error))
+fn assignment(operand: &str) -> Option<(&str, &str)> {
+    operand.split_once('=').filter(|(name, _)| is_name(name))
+}
+
+fn write(call: &mut Call<'_>, output: Output, text: String) -> Result<(), String> {
+    match output {
+        Output::Stdout if call.commands.is_empty() => call.output.push((Stream::Out, text)),
+        Output::Stdout => call.run_after(&["printf", "%s", &text]),
+        Output::Stderr => call.output.push((Stream::Err, text)),
+        Output::System => call.run_after(&["sh", "-c", &text]),
+        Output::Pipe(command) => {
+            call.run_after(&["sh", "-c", &format!("printf %s \"$1\" | ({command})"), "sh", &text])
+        }
+        Output::File(name, _) if name == "/dev/null" => {}
+        Output::File(name, appends) => {
+            let path = call.path(&name);
+            let written = match appends {
+                true => call.world.append(&path, &text),
+                false => call.world.write(&path, FileKind::Text(text.into())),
+            };
+            written.map_err(|error| format!("cannot open \"{name}\" for output ({error})"))?;
+        }
+    }
+    Ok(())
 }

@@ -3,73 +3,10 @@
 //! Invariant: nesting depth is bounded and chains are flat, so that no program can overflow the
 //! stack.
 
-use super::lex::{identifier, regex_literal_len, string_literal};
-use crate::regex::Regex;
+use super::ast::{Expr, Pattern, Program, Statement};
+use super::lex::{identifier, number_len, regex_literal_len, string_literal};
+use crate::regex::{Regex, Syntax};
 use orrery_sim::budget::Budget;
-
-/// A parsed awk program.
-#[derive(Default)]
-pub struct Program {
-    pub begin: Vec<Statement>,
-    /// The pattern-action rules applied to each line.
-    pub rules: Vec<(Pattern, Vec<Statement>)>,
-    pub end: Vec<Statement>,
-    pub reads_input: bool,
-}
-
-/// The pattern of a rule.
-pub enum Pattern {
-    Always,
-    If(Expr),
-    /// A range pattern.
-    Range(Expr, Expr),
-}
-
-pub enum Statement {
-    Print(Vec<Expr>),
-    Printf(Vec<Expr>),
-    Expression(Expr),
-    If(Expr, Vec<Statement>, Vec<Statement>),
-    While(Expr, Vec<Statement>),
-    /// `for (;;)`: initializer, condition, update and body.
-    For(Vec<Statement>, Option<Expr>, Vec<Statement>, Vec<Statement>),
-    ForIn(String, String, Vec<Statement>),
-    Delete(String, Option<Expr>),
-    Next,
-    Exit(Option<Expr>),
-    Break,
-    Continue,
-}
-
-pub enum Expr {
-    Number(f64),
-    Text(String),
-    Regex(Regex),
-    Variable(String),
-    Field(Box<Expr>),
-    Element(String, Box<Expr>),
-    Assign(Box<Expr>, &'static str, Box<Expr>),
-    /// `++` or `--`: the target, the delta and whether it is postfix.
-    Increment(Box<Expr>, f64, bool),
-    /// An operand and the binary operations that follow it, from left to right. The right operand
-    /// of `in` is the name of the array, as text.
-    Chain(Box<Expr>, Vec<(&'static str, Expr)>),
-    Not(Box<Expr>),
-    Negate(Box<Expr>),
-    Ternary(Box<Expr>, Box<Expr>, Box<Expr>),
-    Call(String, Vec<Expr>),
-}
-
-impl Expr {
-    fn then(self, operator: &'static str, right: Self) -> Self {
-        let (first, mut links) = match self {
-            Self::Chain(first, links) => (first, links),
-            first => (first.into(), Vec::new()),
-        };
-        links.push((operator, right));
-        Self::Chain(first, links)
-    }
-}
 
 /// Binary operators by precedence, lowest first. The empty one is concatenation.
 const PRECEDENCE: [&[&str]; 7] = [
@@ -82,18 +19,27 @@ const PRECEDENCE: [&[&str]; 7] = [
     &["*", "/", "%"],
 ];
 
+/// The built-in functions. `system` is simulated only as a statement.
+const FUNCTIONS: &str =
+    "close fflush gsub index int length match split sprintf sqrt sub substr tolower toupper";
+
+/// The index of concatenation in [`PRECEDENCE`].
+const CONCATENATION: usize = 4;
+
 type ParseResult<T> = Result<T, String>;
 
 /// Parses a program.
 pub fn parse(text: &str) -> ParseResult<Program> {
-    let mut parser = Parser { text, at: 0, budget: Budget::default() };
+    let mut parser = Parser { text, ..Parser::default() };
     let mut program = Program::default();
     loop {
         parser.skip_separators();
         if parser.rest().is_empty() {
             break;
         }
-        if parser.keyword("BEGIN") {
+        if parser.keyword("function") {
+            return Err("user-defined functions are not simulated".into());
+        } else if parser.keyword("BEGIN") {
             program.begin.extend(parser.block()?);
         } else if parser.keyword("END") {
             program.end.extend(parser.block()?);
@@ -112,19 +58,26 @@ pub fn parse(text: &str) -> ParseResult<Program> {
             parser.skip_blanks();
             let statements = match parser.rest().starts_with('{') {
                 true => parser.block()?,
-                false => vec![Statement::Print(Vec::new())],
+                false => vec![Statement::Print(false, Vec::new(), None)],
             };
             program.rules.push((pattern, statements));
         }
     }
-    program.reads_input = !program.rules.is_empty() || !program.end.is_empty();
+    program.reads_input =
+        !program.rules.is_empty() || !program.end.is_empty() || parser.has_getline;
+    program.needs_eof = !program.end.is_empty() || parser.has_getline || parser.has_effects;
     Ok(program)
 }
 
+#[derive(Default)]
 struct Parser<'a> {
     text: &'a str,
     at: usize,
     budget: Budget,
+    /// Whether `>` is a redirection here.
+    is_printing: bool,
+    has_getline: bool,
+    has_effects: bool,
 }
 
 impl<'a> Parser<'a> {
@@ -133,8 +86,20 @@ impl<'a> Parser<'a> {
     }
 
     fn skip_blanks(&mut self) {
-        let rest = self.rest().trim_start_matches([' ', '\t', '\r']);
-        self.at = self.text.len() - rest.len();
+        loop {
+            let rest = self.rest().trim_start_matches([' ', '\t', '\r']);
+            self.at = self.text.len() - rest.len();
+            // A line continues after a backslash, a comma or a logical operator.
+            let continues = || self.text[..self.at].trim_end().ends_with([',', '&', '|']);
+            match () {
+                () if rest.starts_with("\\\n") => self.at += 2,
+                () if rest.starts_with('\n') && continues() => {
+                    self.at = self.text.len() - rest.trim_start().len()
+                }
+                () if rest.starts_with('#') => self.at += rest.find('\n').unwrap_or(rest.len()),
+                () => return,
+            }
+        }
     }
 
     /// Skips whitespace, semicolons and comments between statements.
@@ -185,6 +150,9 @@ impl<'a> Parser<'a> {
                 return Ok(statements);
             }
             statements.push(self.statement()?);
+            if self.eat("|") {
+                return Err("`COMMAND | getline' is not simulated".into());
+            }
         }
     }
 
@@ -194,6 +162,7 @@ impl<'a> Parser<'a> {
         self.at = self.text.len() - rest.len();
         match rest.starts_with('{') {
             true => self.block(),
+            false if self.eat(";") => Ok(Vec::new()),
             false => Ok(vec![self.statement()?]),
         }
     }
@@ -208,24 +177,20 @@ impl<'a> Parser<'a> {
     fn statement_inner(&mut self) -> ParseResult<Statement> {
         self.skip_blanks();
         let name = identifier(self.rest());
-        let len = name.len();
-        let is_keyword = matches!(
-            name,
-            "print"
-                | "printf"
-                | "if"
-                | "while"
-                | "for"
-                | "delete"
-                | "next"
-                | "exit"
-                | "break"
-                | "continue"
-        );
-        self.at += if is_keyword { len } else { 0 };
+        let keywords = "print printf system if do while for delete next exit break continue";
+        self.at += if keywords.split(' ').any(|it| it == name) { name.len() } else { 0 };
         Ok(match name {
-            "print" => Statement::Print(self.print_args()?),
-            "printf" => Statement::Printf(self.print_args()?),
+            "print" | "printf" => self.print_statement(name == "printf")?,
+            "system" => {
+                self.has_effects = true;
+                Statement::Expression(Expr::Call(name.into(), vec![self.parenthesized()?]))
+            }
+            "do" => {
+                let body = self.body()?;
+                self.skip_separators();
+                self.expect("while")?;
+                Statement::While(self.parenthesized()?, body, true)
+            }
             "next" => Statement::Next,
             "break" => Statement::Break,
             "continue" => Statement::Continue,
@@ -236,16 +201,10 @@ impl<'a> Parser<'a> {
                 self.skip_blanks();
                 let array = identifier(self.rest()).to_owned();
                 self.at += array.len();
-                let item = if self.eat("[") { Some(self.expr()?) } else { None };
-                if item.is_some() {
-                    self.expect("]")?;
-                }
-                Statement::Delete(array, item)
+                Statement::Delete(array, self.eat("[").then(|| self.subscript("]")).transpose()?)
             }
             "if" => {
-                self.expect("(")?;
-                let condition = self.expr()?;
-                self.expect(")")?;
+                let condition = self.parenthesized()?;
                 let then = self.body()?;
                 let before = self.at;
                 self.skip_separators();
@@ -255,12 +214,7 @@ impl<'a> Parser<'a> {
                 }
                 Statement::If(condition, then, otherwise)
             }
-            "while" => {
-                self.expect("(")?;
-                let condition = self.expr()?;
-                self.expect(")")?;
-                Statement::While(condition, self.body()?)
-            }
+            "while" => Statement::While(self.parenthesized()?, self.body()?, false),
             "for" => self.for_statement()?,
             _ => Statement::Expression(self.expr()?),
         })
@@ -301,6 +255,41 @@ impl<'a> Parser<'a> {
         self.rest().is_empty() || self.rest().starts_with([';', '\n', '}', ')', '|', '>'])
     }
 
+    fn parenthesized(&mut self) -> ParseResult<Expr> {
+        self.expect("(")?;
+        self.subscript(")")
+    }
+
+    /// Parses expressions separated by commas, and the bracket that closes them.
+    fn list(&mut self, close: &str) -> ParseResult<Vec<Expr>> {
+        let was_printing = std::mem::take(&mut self.is_printing);
+        let mut all = vec![self.expr()?];
+        while self.eat(",") {
+            all.push(self.expr()?);
+        }
+        self.is_printing = was_printing;
+        if self.eat("|") {
+            return Err("`COMMAND | getline' is not simulated".into());
+        }
+        self.expect(close).map(|()| all)
+    }
+
+    /// Parses a list, and joins its values with `SUBSEP`.
+    fn subscript(&mut self, close: &str) -> ParseResult<Expr> {
+        let join = |all: Expr, next| all.then("", Expr::Variable("SUBSEP".into())).then("", next);
+        self.list(close)?.into_iter().reduce(join).map_or_else(|| self.syntax_error(), Ok)
+    }
+
+    fn print_statement(&mut self, is_formatted: bool) -> ParseResult<Statement> {
+        self.is_printing = true;
+        let values = self.print_args()?;
+        let operator = [">>", ">", "|"].into_iter().find(|operator| self.eat(operator));
+        let target = operator.map(|_| self.level(CONCATENATION)).transpose()?;
+        self.is_printing = false;
+        self.has_effects |= target.as_ref().is_some_and(|it| !is_standard_stream(it));
+        Ok(Statement::Print(is_formatted, values, operator.zip(target)))
+    }
+
     fn print_args(&mut self) -> ParseResult<Vec<Expr>> {
         let mut all = Vec::new();
         if self.at_statement_end() {
@@ -309,17 +298,11 @@ impl<'a> Parser<'a> {
         // `print (a, b)` is a parenthesized argument list.
         let before = self.at;
         if self.eat("(") {
-            loop {
-                all.push(self.expr()?);
-                if !self.eat(",") {
-                    break;
-                }
-            }
-            if all.len() > 1 && self.eat(")") && self.at_statement_end() {
-                return Ok(all);
+            let list = self.list(")")?;
+            if self.at_statement_end() {
+                return Ok(list);
             }
             self.at = before;
-            all.clear();
         }
         loop {
             all.push(self.expr()?);
@@ -334,7 +317,7 @@ impl<'a> Parser<'a> {
         let left = self.level(0)?;
         self.skip_blanks();
         let rest = self.rest();
-        let operators = ["+=", "-=", "*=", "/=", "%=", "="];
+        let operators = ["+=", "-=", "*=", "/=", "%=", "^=", "="];
         let operator =
             operators.into_iter().find(|it| rest.starts_with(it) && !rest.starts_with("=="));
         let parsed = if let Some(operator) = operator {
@@ -357,11 +340,14 @@ impl<'a> Parser<'a> {
         loop {
             self.skip_blanks();
             let rest = self.rest();
-            if operators[0].is_empty() {
+            if level == CONCATENATION {
                 // Adjacent expressions are concatenated.
                 let begins = |c: char| c.is_alphanumeric() || "_$\"(-!".contains(c);
                 let is_other = ["!=", "!~", "-="].iter().any(|it| rest.starts_with(it));
-                if !rest.starts_with(begins) || identifier(rest) == "in" || is_other {
+                if !rest.starts_with(begins)
+                    || matches!(identifier(rest), "in" | "else")
+                    || is_other
+                {
                     return Ok(left);
                 }
                 left = left.then("", self.level(level + 1)?);
@@ -376,8 +362,9 @@ impl<'a> Parser<'a> {
             }
             let found = operators.iter().find(|operator| {
                 let after = rest.strip_prefix(**operator);
-                let is_arithmetic = level > 4;
+                let is_arithmetic = level > CONCATENATION;
                 after.is_some_and(|after| !(is_arithmetic && after.starts_with('=')))
+                    && !(self.is_printing && **operator == ">")
             });
             let Some(operator) = found else { return Ok(left) };
             self.at += operator.len();
@@ -392,7 +379,7 @@ impl<'a> Parser<'a> {
             () if self.eat("--") => Expr::Increment(self.unary()?.into(), -1.0, false),
             () if self.eat("!") => Expr::Not(self.unary()?.into()),
             () if self.eat("-") => Expr::Negate(self.unary()?.into()),
-            () if self.eat("+") => self.unary()?,
+            () if self.eat("+") => Expr::Number(0.0).then("+", self.unary()?),
             () => {
                 let atom = self.atom()?;
                 match () {
@@ -403,6 +390,9 @@ impl<'a> Parser<'a> {
                     () if self.rest().starts_with("--") => {
                         self.at += 2;
                         Expr::Increment(atom.into(), -1.0, true)
+                    }
+                    () if !self.rest().trim_start().starts_with("^=") && self.eat("^") => {
+                        atom.then("^", self.unary()?)
                     }
                     () => atom,
                 }
@@ -417,16 +407,12 @@ impl<'a> Parser<'a> {
         let rest = self.rest();
         let Some(c) = rest.chars().next() else { return self.syntax_error() };
         match c {
-            '(' => {
-                self.at += 1;
-                let inner = self.expr()?;
-                self.expect(")")?;
-                Ok(inner)
-            }
+            '(' => self.parenthesized(),
             '$' => {
                 self.at += 1;
                 self.enter()?;
-                let index = self.atom()?;
+                let has_operator = self.rest().starts_with(['+', '-']);
+                let index = if has_operator { self.unary()? } else { self.atom()? };
                 self.budget.leave();
                 Ok(Expr::Field(index.into()))
             }
@@ -439,14 +425,12 @@ impl<'a> Parser<'a> {
             '/' => {
                 let len = regex_literal_len(rest).map_or_else(|| self.syntax_error(), Ok)?;
                 let source = rest[1..len - 1].replace("\\/", "/");
-                let regex =
-                    Regex::new(&source, true, false).map_or_else(|| self.syntax_error(), Ok)?;
+                let regex = Regex::compile(&source, Syntax::Awk, false)?;
                 self.at += len;
                 Ok(Expr::Regex(regex))
             }
             '0'..='9' | '.' => {
-                let end =
-                    rest.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(rest.len());
+                let end = number_len(rest);
                 let number = rest[..end].parse().ok().map_or_else(|| self.syntax_error(), Ok)?;
                 self.at += end;
                 Ok(Expr::Number(number))
@@ -461,28 +445,31 @@ impl<'a> Parser<'a> {
             return self.syntax_error();
         }
         self.at += name.len();
-        if self.rest().starts_with('[') {
-            self.at += 1;
-            let mut index = self.expr()?;
-            while self.eat(",") {
-                index = index.then("", self.expr()?);
-            }
-            self.expect("]")?;
-            return Ok(Expr::Element(name, index.into()));
+        if name == "getline" {
+            self.has_getline = true;
+            self.skip_blanks();
+            let has_target = self.rest().starts_with(|c: char| c.is_alphabetic() || c == '$');
+            let target = has_target.then(|| self.unary()).transpose()?;
+            return match self.eat("<") {
+                true => Err("`getline < FILE' is not simulated".into()),
+                false => Ok(Expr::Getline(target.map(Box::new))),
+            };
         }
-        if self.rest().starts_with('(') || name == "length" {
-            let mut args = Vec::new();
-            if self.eat("(") && !self.eat(")") {
-                loop {
-                    args.push(self.expr()?);
-                    if !self.eat(",") {
-                        break;
-                    }
-                }
-                self.expect(")")?;
-            }
-            return Ok(Expr::Call(name, args));
+        if self.eat("[") {
+            return Ok(Expr::Element(name, self.subscript("]")?.into()));
         }
-        Ok(Expr::Variable(name))
+        match FUNCTIONS.split(' ').any(|it| it == name) {
+            true if self.eat("(") && !self.eat(")") => Ok(Expr::Call(name, self.list(")")?)),
+            true => Ok(Expr::Call(name, Vec::new())),
+            false if self.rest().starts_with('(') => Err(format!("{name}() is not simulated")),
+            false if matches!(&*name, "nextfile" | "OFMT" | "CONVFMT" | "ARGV" | "ARGC") => {
+                Err(format!("{name} is not simulated"))
+            }
+            false => Ok(Expr::Variable(name)),
+        }
     }
+}
+
+fn is_standard_stream(target: &Expr) -> bool {
+    matches!(target, Expr::Text(name) if name == "/dev/stderr" || name == "/dev/stdout")
 }

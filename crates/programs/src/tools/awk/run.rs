@@ -3,14 +3,16 @@
 //! Invariant: after a fatal error, such as an exceeded limit, nothing more is run or printed.
 
 mod builtins;
+mod io;
 #[cfg(test)]
 mod tests;
 
 use std::borrow::Cow;
 
-use super::parse::{Expr, Pattern, Program, Statement};
+pub use self::io::{Input, Output};
+use super::ast::{Expr, Pattern, Program, Statement};
 use super::value::Val;
-use crate::regex::Regex;
+use crate::regex::{Regex, Syntax};
 use orrery_sim::VecMap;
 use orrery_sim::budget::{Budget, Exceeded, check_size};
 
@@ -25,8 +27,15 @@ pub struct AwkInterpreter<'a> {
     arrays: VecMap<String, VecMap<String, Val>>,
     fields: Vec<String>,
     line: String,
-    /// The output so far.
-    pub out: String,
+    /// The unread operands, last first.
+    inputs: Vec<Input<'a>>,
+    /// The unread text of the current file.
+    unread: &'a str,
+    /// The output so far, in order.
+    pub outputs: Vec<(Output, String)>,
+    /// The open files and commands, with the text printed to them.
+    streams: Vec<(Output, String)>,
+    output_bytes: usize,
     /// Whether a rule ran `exit` before the end of input.
     pub has_exited: bool,
     /// The fatal error that ended the program.
@@ -51,15 +60,20 @@ type Flow = Result<(), Stop>;
 impl<'a> AwkInterpreter<'a> {
     pub fn new(program: &'a Program) -> Self {
         let text = |text: &str| Val::Text(text.to_owned());
-        let vars =
-            [("FS", text(" ")), ("OFS", text(" ")), ("ORS", text("\n")), ("NR", Val::Num(0.0))];
+        let vars = [("FS", " "), ("OFS", " "), ("ORS", "\n"), ("RS", "\n"), ("SUBSEP", "\u{1c}")];
+        let vars = vars.map(|(name, value)| (name, text(value))).into_iter();
+        let vars = vars.chain([("NR", Val::Num(0.0))]);
         Self {
             program,
-            vars: vars.into_iter().map(|(name, value)| (name.to_owned(), value)).collect(),
+            vars: vars.map(|(name, value)| (name.to_owned(), value)).collect(),
             arrays: VecMap::new(),
             fields: Vec::new(),
             line: String::new(),
-            out: String::new(),
+            inputs: Vec::new(),
+            unread: "",
+            outputs: Vec::new(),
+            streams: Vec::new(),
+            output_bytes: 0,
             has_exited: false,
             error: None,
             budget: Budget::default(),
@@ -70,31 +84,39 @@ impl<'a> AwkInterpreter<'a> {
 
     /// Sets a variable from the command line.
     pub fn set(&mut self, name: &str, value: &str) {
-        self.vars.insert(name.to_owned(), Val::StrNum(value.to_owned()));
+        self.vars.insert(name.to_owned(), Val::StrNum(super::lex::unescape(value)));
+    }
+
+    /// Adds a variable to `ENVIRON`.
+    pub fn set_environment(&mut self, name: &str, value: &str) {
+        self.store(Some(&"ENVIRON".to_owned()), name.to_owned(), Val::StrNum(value.to_owned()));
+    }
+
+    fn variable(&self, name: &str) -> String {
+        self.vars.get(name).map(Val::text).unwrap_or_default()
     }
 
     /// Runs the program on the inputs and returns its exit code.
-    pub fn run(&mut self, texts: &[&str]) -> i32 {
-        let flow = self.run_rules(texts);
+    pub fn run(&mut self, mut inputs: Vec<Input<'a>>) -> i32 {
+        inputs.reverse();
+        self.inputs = inputs;
+        let flow = self.run_rules();
         let code = match flow {
             Err(Stop::Exit(code)) => code,
             _ => 0,
         };
         let program = self.program;
-        match self.steps(&program.end) {
-            Err(Stop::Exit(code)) => code,
-            _ => code,
-        }
+        let flow = self.steps(&program.end);
+        self.outputs.append(&mut self.streams);
+        if let Err(Stop::Exit(code)) = flow { code } else { code }
     }
 
-    fn run_rules(&mut self, texts: &[&str]) -> Flow {
+    fn run_rules(&mut self) -> Flow {
         let program = self.program;
         self.steps(&program.begin)?;
         let mut in_range = vec![false; program.rules.len()];
-        for (number, line) in texts.iter().flat_map(|text| text.lines()).enumerate() {
+        while let Some(line) = self.next_record() {
             self.proceed(1 + program.rules.len())?;
-            self.vars.insert("NR".to_owned(), Val::Num((number + 1) as f64));
-            self.vars.insert("FNR".to_owned(), Val::Num((number + 1) as f64));
             self.set_record(line);
             for ((pattern, statements), in_range) in program.rules.iter().zip(&mut in_range) {
                 let is_match = match pattern {
@@ -123,13 +145,13 @@ impl<'a> AwkInterpreter<'a> {
     }
 
     fn set_record(&mut self, line: &str) {
-        let separator = self.vars.get("FS").map(Val::text).unwrap_or_default();
+        let separator = self.variable("FS");
         self.fields = self.split_fields(line, &separator);
         self.line = line.to_owned();
     }
 
     fn rebuild_record(&mut self) {
-        let separator = self.vars.get("OFS").map(Val::text).unwrap_or_default();
+        let separator = self.variable("OFS");
         let fields = std::mem::take(&mut self.fields);
         self.line = self.join(&fields, &separator).unwrap_or_default();
         self.fields = fields;
@@ -165,12 +187,6 @@ impl<'a> AwkInterpreter<'a> {
         if self.step(steps as u64) { Ok(()) } else { Err(Stop::Exit(2)) }
     }
 
-    fn print(&mut self, text: &str) {
-        if self.fits(self.out.len() + text.len()) {
-            self.out += text;
-        }
-    }
-
     /// Sets an element of `array`, or else a variable.
     fn store(&mut self, array: Option<&String>, key: String, value: Val) {
         let key_bytes = ITEM_BYTES + key.len();
@@ -202,27 +218,18 @@ impl<'a> AwkInterpreter<'a> {
     fn statement(&mut self, statement: &'a Statement) -> Flow {
         self.proceed(1)?;
         match statement {
-            Statement::Print(values) => {
-                let texts: Vec<String> =
-                    values.iter().map(|value| self.value(value).text()).collect();
-                let separator = self.vars.get("OFS").map(Val::text).unwrap_or_default();
-                let text = match texts.is_empty() {
-                    true => self.line.clone(),
-                    false => self.join(&texts, &separator).unwrap_or_default(),
-                };
-                self.print(&(text + &self.vars.get("ORS").map(Val::text).unwrap_or_default()));
-            }
-            Statement::Printf(values) => {
-                let text = self.sprintf(values);
-                self.print(&text);
+            Statement::Print(is_formatted, values, target) => {
+                let text = if *is_formatted { self.sprintf(values) } else { self.record(values) };
+                self.print(&text, target.as_ref());
             }
             Statement::Expression(value) => _ = self.value(value),
             Statement::If(condition, then, otherwise) => {
                 let branch = if self.is_true(condition) { then } else { otherwise };
                 self.steps(branch)?;
             }
-            Statement::While(condition, body) => {
-                while self.is_true(condition) {
+            Statement::While(condition, body, runs_first) => {
+                let mut skips_test = *runs_first;
+                while std::mem::take(&mut skips_test) || self.is_true(condition) {
                     if !self.exec_iteration(body)? {
                         break;
                     }
@@ -312,9 +319,7 @@ impl<'a> AwkInterpreter<'a> {
                 truth(self.step(regex.steps(&self.line)) && regex.is_match(&self.line))
             }
             Expr::Variable(name) if name == "NF" => Val::Num(self.fields.len() as f64),
-            Expr::Variable(name) => {
-                self.vars.get(name).cloned().unwrap_or(Val::StrNum(String::new()))
-            }
+            Expr::Variable(name) => self.vars.get(name).cloned().unwrap_or(Val::Unset),
             Expr::Field(at) => {
                 let at = self.value(at).number().max(0.0) as usize;
                 self.field(at)
@@ -322,7 +327,11 @@ impl<'a> AwkInterpreter<'a> {
             Expr::Element(array, index) => {
                 let key = self.value(index).text();
                 let raw_value = self.arrays.get(array).and_then(|array| array.get(&key));
-                raw_value.cloned().unwrap_or(Val::StrNum(String::new()))
+                raw_value.cloned().unwrap_or_else(|| {
+                    // A reference creates the element.
+                    self.store(Some(array), key, Val::Unset);
+                    Val::Unset
+                })
             }
             Expr::Assign(target, operator, value) => {
                 let right = self.value(value);
@@ -330,7 +339,7 @@ impl<'a> AwkInterpreter<'a> {
                     "" => right,
                     operator => {
                         let left = self.value(target);
-                        Val::Num(arithmetic(operator, left.number(), right.number()))
+                        self.arithmetic(operator, left.number(), right.number())
                     }
                 };
                 self.assign(target, new.clone());
@@ -354,6 +363,14 @@ impl<'a> AwkInterpreter<'a> {
                     .fold(first, |left, (operator, right)| self.binary(operator, left, right))
             }
             Expr::Call(name, args) => self.call(name, args),
+            Expr::Getline(target) => {
+                let Some(line) = self.next_record() else { return Val::Num(0.0) };
+                match target {
+                    Some(target) => self.assign(target, Val::StrNum(line.to_owned())),
+                    None => self.set_record(line),
+                }
+                Val::Num(1.0)
+            }
         }
     }
 
@@ -382,7 +399,7 @@ impl<'a> AwkInterpreter<'a> {
             "<=" => truth(order().is_le()),
             ">" => truth(order().is_gt()),
             ">=" => truth(order().is_ge()),
-            operator => Val::Num(arithmetic(operator, left.number(), right.number())),
+            operator => self.arithmetic(operator, left.number(), right.number()),
         }
     }
 
@@ -400,7 +417,10 @@ impl<'a> AwkInterpreter<'a> {
     }
 
     fn compile(&mut self, source: &str) -> Option<Regex> {
-        let regex = self.step(8 + source.len() as u64).then(|| Regex::new(source, true, false))?;
+        let regex = self
+            .step(8 + source.len() as u64)
+            .then(|| Regex::compile(source, Syntax::Awk, false))?
+            .ok();
         if regex.is_none() {
             self.error = Some(format!("bad regex '{source}'"));
         }
@@ -409,6 +429,13 @@ impl<'a> AwkInterpreter<'a> {
 
     fn assign(&mut self, target: &Expr, value: Val) {
         match target {
+            Expr::Variable(name) if name == "NF" => {
+                let count = value.number() as usize;
+                if self.fits(count.saturating_mul(ITEM_BYTES)) {
+                    self.fields.resize(count, String::new());
+                    self.rebuild_record();
+                }
+            }
             Expr::Variable(name) => self.store(None, name.clone(), value),
             Expr::Element(array, index) => {
                 let key = self.value(index).text();
@@ -431,15 +458,4 @@ impl<'a> AwkInterpreter<'a> {
 
 fn truth(truth: bool) -> Val {
     Val::Num(f64::from(u8::from(truth)))
-}
-
-fn arithmetic(operator: &str, left: f64, right: f64) -> f64 {
-    match operator {
-        "+" => left + right,
-        "-" => left - right,
-        "*" => left * right,
-        "/" if right != 0.0 => left / right,
-        "%" if right != 0.0 => left % right,
-        _ => 0.0,
-    }
 }

@@ -1,10 +1,10 @@
 //! awk's built-in functions and field splitting.
 
-use super::{AwkInterpreter, BYTES_PER_STEP, Expr, ITEM_BYTES, Val};
-use crate::tools::echo;
-use orrery_api::Str;
+use super::{AwkInterpreter, BYTES_PER_STEP, Expr, ITEM_BYTES, Output, Regex, Val};
+use crate::tools::printf::{self, Argument};
 
 impl AwkInterpreter<'_> {
+    // long: one arm for each function.
     pub(super) fn call(&mut self, name: &str, args: &[Expr]) -> Val {
         let text = |interpreter: &mut Self, at: usize| {
             let text = interpreter.value(args.get(at)?).text();
@@ -43,11 +43,12 @@ impl AwkInterpreter<'_> {
             }
             "split" => {
                 let input = text(self, 0).unwrap_or_default();
-                let separator = match args.get(2) {
-                    None => self.vars.get("FS").map(Val::text).unwrap_or_default(),
-                    Some(_) => text(self, 2).unwrap_or_default(),
+                let parts = if let Some(Expr::Regex(regex)) = args.get(2) {
+                    self.split(&input, "", Some(regex))
+                } else {
+                    let separator = text(self, 2).unwrap_or_else(|| self.variable("FS"));
+                    self.split_fields(&input, &separator)
                 };
-                let parts = self.split_fields(&input, &separator);
                 let count = parts.len();
                 if let Some(Expr::Variable(array)) = args.get(1) {
                     self.delete_array(array);
@@ -60,30 +61,84 @@ impl AwkInterpreter<'_> {
             "sub" | "gsub" => self.substitute(name == "gsub", args),
             "match" => {
                 let text = text(self, 0).unwrap_or_default();
-                Val::Num(f64::from(u8::from(args.get(1).is_some_and(|it| self.matches(it, &text)))))
+                args.get(1).map_or(Val::Unset, |pattern| self.locate(pattern, &text))
             }
             "tolower" => Val::Text(text(self, 0).unwrap_or_default().to_lowercase()),
             "toupper" => Val::Text(text(self, 0).unwrap_or_default().to_uppercase()),
             "int" => Val::Num(number(self, 0).unwrap_or(0.0).trunc()),
             "sprintf" => Val::Text(self.sprintf(args)),
-            _ => Val::StrNum(String::new()),
+            "sqrt" => Val::Num(number(self, 0).unwrap_or(0.0).sqrt()),
+            "close" => {
+                let name = text(self, 0).unwrap_or_default();
+                self.close(&name)
+            }
+            "system" => {
+                let command = text(self, 0).unwrap_or_default();
+                self.emit(Output::System, &command);
+                Val::Unset
+            }
+            _ => Val::Num(0.0),
         }
     }
 
+    /// Implements `match`: sets `RSTART` and `RLENGTH`.
+    fn locate(&mut self, pattern: &Expr, text: &str) -> Val {
+        let regex = self.regex(pattern).filter(|regex| self.step(regex.steps(text)));
+        let range = regex.and_then(|regex| regex.find(text, 0)?.swap_remove(0));
+        let len = |text: &str| text.chars().count() as f64;
+        let (start, length) =
+            range.map_or((0.0, -1.0), |range| (len(&text[..range.start]) + 1.0, len(&text[range])));
+        self.store(None, "RSTART".into(), Val::Num(start));
+        self.store(None, "RLENGTH".into(), Val::Num(length));
+        Val::Num(start)
+    }
+
+    pub(super) fn arithmetic(&mut self, operator: &str, left: f64, right: f64) -> Val {
+        Val::Num(match operator {
+            "+" => left + right,
+            "-" => left - right,
+            "*" => left * right,
+            "/" => left / right,
+            "%" => left % right,
+            _ if right == 0.5 => left.sqrt(),
+            _ if right != right.trunc() => {
+                self.error.get_or_insert_with(|| "a fractional power is not simulated".into());
+                0.0
+            }
+            // Repeated multiplication gives the same digits on every platform.
+            _ => {
+                let count = right.abs() as u64;
+                let power =
+                    (0..if self.step(count) { count } else { 0 }).fold(1.0, |it, _| it * left);
+                if right < 0.0 { 1.0 / power } else { power }
+            }
+        })
+    }
+
     pub(super) fn sprintf(&mut self, args: &[Expr]) -> String {
-        let texts: Vec<Str> = args.iter().map(|arg| self.value(arg).text().into()).collect();
-        let Some((format, values)) = texts.split_first() else { return String::new() };
-        self.step((texts.len() + format.len() / 8) as u64);
-        echo::sprintf(format, values).unwrap_or_else(|error| {
+        let values: Vec<Val> = args.iter().map(|arg| self.value(arg)).collect();
+        let Some((format, values)) = values.split_first() else { return String::new() };
+        let format = format.text();
+        self.step((args.len() + format.len() / 8) as u64);
+        let argument = |value: &Val| Argument {
+            text: value.text(),
+            number: Some(value.number()),
+            is_numeric: value.is_number(),
+        };
+        printf::format_once(&format, &mut values.iter().map(argument)).unwrap_or_else(|error| {
             self.error.get_or_insert(error);
             String::new()
         })
     }
 
     pub(super) fn split_fields(&mut self, text: &str, separator: &str) -> Vec<String> {
-        let mut all = Vec::new();
         let regex = separator.chars().nth(1).and_then(|_| self.compile(separator));
-        self.step(regex.as_ref().map_or(0, |regex| regex.steps(text)));
+        self.split(text, separator, regex.as_ref())
+    }
+
+    fn split(&mut self, text: &str, separator: &str, regex: Option<&Regex>) -> Vec<String> {
+        let mut all = Vec::new();
+        self.step(regex.map_or(0, |regex| regex.steps(text)));
         let mut push = |field: &str| {
             all.push(field.to_owned());
             self.step(1) && self.fits(all.len() * ITEM_BYTES)
@@ -91,13 +146,13 @@ impl AwkInterpreter<'_> {
         match (separator, regex) {
             _ if text.is_empty() => {}
             (" ", _) => _ = text.split_whitespace().all(push),
-            ("", _) => _ = text.chars().all(|c| push(c.encode_utf8(&mut [0; 4]))),
+            ("", None) => _ = text.chars().all(|c| push(c.encode_utf8(&mut [0; 4]))),
             (_, None) => _ = text.split(separator).all(push),
             (_, Some(regex)) => {
                 let mut from = 0;
-                while let Some(range) = regex.find(text, from).and_then(|groups| groups[0].clone())
-                {
-                    if range.is_empty() || !push(&text[from..range.start]) {
+                let ranges = regex.find_all(text).filter_map(|groups| groups[0].clone());
+                for range in ranges.filter(|range| !range.is_empty()) {
+                    if !push(&text[from..range.start]) {
                         break;
                     }
                     from = range.end;
@@ -118,20 +173,16 @@ impl AwkInterpreter<'_> {
         };
         let references = with.matches('&').count();
         let (mut out, mut from, mut count) = (String::new(), 0, 0);
-        while let Some(range) = regex.find(&text, from).and_then(|groups| groups[0].clone()) {
+        for range in regex.find_all(&text).filter_map(|groups| groups[0].clone()) {
             out += &text[from..range.start];
             let bytes =
                 references.saturating_mul(range.len()).saturating_add(out.len() + with.len());
             if !self.fits(bytes) || !self.step(2 + with.len() as u64 / 8) {
                 return Val::Num(0.0);
             }
-            out += &with.replace('&', &text[range.clone()]);
+            let pieces = with.split(r"\&").map(|piece| piece.replace('&', &text[range.clone()]));
+            out += &pieces.collect::<Vec<_>>().join("&");
             (from, count) = (range.end, count + 1);
-            if range.is_empty() {
-                let Some(c) = text[from..].chars().next() else { break };
-                out.push(c);
-                from += c.len_utf8();
-            }
             if !global {
                 break;
             }

@@ -3,13 +3,17 @@
 use super::super::parse::parse;
 use super::*;
 
+fn printed(interpreter: &AwkInterpreter<'_>) -> String {
+    interpreter.outputs.iter().map(|(_, text)| text.as_str()).collect()
+}
+
 #[test]
 fn programs_run() {
     let check = |source: &str, text: &str, expected: &str| {
         let program = parse(source).unwrap_or_else(|near| panic!("{source}: near {near}"));
         let mut interpreter = AwkInterpreter::new(&program);
-        interpreter.run(&[text]);
-        assert_eq!(interpreter.out, expected, "{source}");
+        interpreter.run(vec![Input::File("", text)]);
+        assert_eq!(printed(&interpreter), expected, "{source}");
     };
     let table = "NAME READY STATUS\nweb 1/1 Running\ndb 0/1 Pending\n";
     check("{print $1}", table, "NAME\nweb\ndb\n");
@@ -33,8 +37,8 @@ fn run(source: String) -> Result<String, String> {
     let run = move || {
         let program = parse(&source)?;
         let mut interpreter = AwkInterpreter::new(&program);
-        interpreter.run(&["ab\n"]);
-        interpreter.error.map_or(Ok(interpreter.out), Err)
+        interpreter.run(vec![Input::File("", "ab\n")]);
+        interpreter.error.clone().map_or_else(|| Ok(printed(&interpreter)), Err)
     };
     std::thread::Builder::new().stack_size(1 << 20).spawn(run).unwrap().join().unwrap()
 }
