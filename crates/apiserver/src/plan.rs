@@ -113,6 +113,8 @@ pub struct WebhookCall {
     pub host: String,
     /// The URL path.
     pub path: String,
+    /// The `caBundle`, in base64.
+    pub ca_bundle: Str,
     /// The AdmissionReview or ConversionReview.
     pub body: String,
     pub timeout: Duration,

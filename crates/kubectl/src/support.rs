@@ -22,16 +22,15 @@ pub fn check(invocation: &Invocation) -> Result<Vec<String>, Error> {
         if !given.is_given(flag.name) || given.text(flag.name) == flag.default || is_shadowed {
             continue;
         }
-        for table in [Table::of(TABLES, &path), Table::of(TABLES, "kubectl")] {
-            if table.support(flag.name) != Some(Support::NotSimulated) {
-                continue;
-            }
-            let note = format!("{path}: --{} is not simulated", flag.name);
-            if REFUSED.split(' ').any(|name| name == flag.name) {
-                return Err(Error::plain(note));
-            }
-            notes.push(note + "\n");
+        let mut tables = [path.as_str(), "kubectl"].map(|it| Table::of(TABLES, it)).into_iter();
+        if tables.find_map(|table| table.support(flag.name)) != Some(Support::NotSimulated) {
+            continue;
         }
+        let note = format!("{path}: --{} is not simulated", flag.name);
+        if REFUSED.split(' ').any(|name| name == flag.name) {
+            return Err(Error::plain(note));
+        }
+        notes.push(note + "\n");
     }
     Ok(notes)
 }

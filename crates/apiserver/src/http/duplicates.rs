@@ -67,3 +67,23 @@ fn path_of(duplicate: &Duplicate, document: &Document) -> Path {
         value = child;
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn duplicates_are_named_by_path_or_line() {
+        let json =
+            HttpRequest::post("/", r#"{"x":1,"spec":{"containers":[{"name":"a","name":"b"}]}}"#);
+        let duplicate = r#"duplicate field "spec.containers[0].name""#;
+        assert_eq!(check(Resource::PODS, &json, FieldValidation::Warn).unwrap(), [duplicate]);
+        assert!(check(Resource::PODS, &json, FieldValidation::Ignore).unwrap().is_empty());
+        let error = check(Resource::PODS, &json, FieldValidation::Strict).unwrap_err();
+        assert!(error.message.ends_with(&format!(r#"error: unknown field "x", {duplicate}"#)));
+        let headers = vec![("content-type".into(), "application/yaml".into())];
+        let yaml = HttpRequest { headers, ..HttpRequest::post("/", "a: 1\na: 2\n") };
+        let warnings = check(Resource::PODS, &yaml, FieldValidation::Warn).unwrap();
+        assert_eq!(warnings, [r#"line 2: key "a" already set in map"#]);
+    }
+}

@@ -93,3 +93,14 @@ fn kind_and_group(text: &str) -> (&str, &str) {
     let found = Resource::served().find(|r| is_kind && r.info().kind == text);
     (text, found.map_or("", |resource| resource.info().group))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_expired_list_carries_the_token_to_continue_with() {
+        let status = Status { continuation: "next".into(), ..Status::expired("too old") };
+        assert!(failure(&status).contains(r#""metadata":{"continue":"next"}"#));
+    }
+}

@@ -46,7 +46,8 @@ impl Client<'_> {
                 let uid = Uid::random(rng.next_u64(), rng.next_u64());
                 *review.entry_path(&["request", "uid"]) = uid.to_string().into();
                 let (body, timeout) = (review.to_json(), Duration::from_secs(self.timeout_secs));
-                CallState::Needed(WebhookCall { id, backend, host, path, body, timeout })
+                let ca_bundle = self.config.at("caBundle").text().into();
+                CallState::Needed(WebhookCall { id, backend, host, path, ca_bundle, body, timeout })
             }
             Err(message) => CallState::Done(0, Err(failure(&message))),
         }

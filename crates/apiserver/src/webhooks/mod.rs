@@ -2,7 +2,7 @@
 //!
 //! Departure: an unknown program that listens on its declared port is treated as a webhook that
 //! allows everything and changes nothing; a known web server fails because it has no TLS.
-//! Certificates are not verified.
+//! Of a server's certificate only the issuer is verified, and only if the server presents it.
 
 mod client;
 
@@ -13,12 +13,17 @@ use crate::inflight::{JobState, RequestJob};
 use crate::plan::{PlanError, WebhookBackend, WebhookCall};
 use crate::watchers::WatchId;
 use crate::{Apiserver, Message, Out, Timer};
+use orrery_api::base64;
+use orrery_api::certificate::Certificate;
 use orrery_api::rpc::{FromNode, ToNode};
 use orrery_api::{
     Collection, HttpRequest, HttpResponse, ListMeta, Object, ProxyOptions, Status, Str, Value,
 };
 use orrery_manifest::parse_json;
 use orrery_sim::{Address, Time};
+
+const UNTRUSTED: &str =
+    "tls: failed to verify certificate: x509: certificate signed by unknown authority";
 
 /// The step that a request repeats once its webhooks have responded.
 #[derive(Clone, Debug)]
@@ -41,6 +46,7 @@ pub struct PendingWebhookCall {
     webhook: Str,
     node: Address,
     host: String,
+    ca_bundle: Str,
     since: Time,
 }
 
@@ -55,7 +61,7 @@ impl Apiserver {
     ) {
         job.state = JobState::Webhooks(resume);
         let job = self.park(job);
-        for WebhookCall { id: webhook, backend, host, path, body, timeout } in calls {
+        for WebhookCall { id: webhook, backend, host, path, ca_bundle, body, timeout } in calls {
             let (node, request) = match self.webhook_target(backend, &path, body) {
                 Some(ProxyTarget { node, request, .. }) => (self.kubelet_of(&node), request),
                 None => {
@@ -70,8 +76,10 @@ impl Apiserver {
                 continue;
             };
             let id = self.next_request_id();
-            self.webhook_calls
-                .insert(id, PendingWebhookCall { job, webhook, node, host, since: out.now() });
+            self.webhook_calls.insert(
+                id,
+                PendingWebhookCall { job, webhook, node, host, ca_bundle, since: out.now() },
+            );
             let message = Message::Node(ToNode::Ask(id, request.into()));
             out.send_after(self.settings.costs.read, node, message);
             out.timer(timeout, Timer::Webhook(id));
@@ -103,7 +111,9 @@ impl Apiserver {
         path: &str,
         body: String,
     ) -> Option<ProxyTarget> {
-        let headers = vec![("content-type".into(), "application/json".into())];
+        let headers =
+            [("content-type", "application/json"), ("user-agent", "kube-apiserver-admission")];
+        let headers = headers.map(|(name, value)| (name.into(), value.into())).into();
         let request = HttpRequest { headers, ..HttpRequest::post(path, body) };
         let options = ProxyOptions { request: request.into(), ..ProxyOptions::default() };
         match backend {
@@ -131,6 +141,9 @@ impl Apiserver {
         let result = match response {
             Some(response) if is_plain_http(response) => {
                 Err("http: server gave HTTP response to HTTPS client".to_owned())
+            }
+            Some(response) if !is_trusted(response, &pending.ca_bundle) => {
+                Err(UNTRUSTED.to_owned())
             }
             Some(response) if response.code < 400 => {
                 Ok(parse_json(&response.body).unwrap_or_default().at("response").clone())
@@ -189,6 +202,17 @@ impl Apiserver {
             Resume::Connect => self.connect(job, out),
         }
     }
+}
+
+/// Returns whether the bundle has the issuer of the server's certificate, if it presented one.
+fn is_trusted(response: &HttpResponse, ca_bundle: &str) -> bool {
+    let header = response.headers.iter().find(|(name, _)| name == "x-orrery-certificate");
+    let Some(certificate) = header.and_then(|(_, pem)| Certificate::read(pem)) else { return true };
+    let bundle =
+        String::from_utf8(base64::decode(ca_bundle).unwrap_or_default()).unwrap_or_default();
+    let mut authorities =
+        bundle.split_inclusive("-----END CERTIFICATE-----").filter_map(Certificate::read);
+    authorities.any(|authority| authority.name == certificate.issuer)
 }
 
 /// Returns whether a response comes from a plain HTTP server, which treats a TLS handshake as a bad

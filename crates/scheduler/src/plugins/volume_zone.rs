@@ -2,8 +2,11 @@
 //!
 //! Models pkg/scheduler/framework/plugins/volumezone.
 
-use crate::framework::{Ctx, EventKind, Filter, Plugin, PreFilter, PreFiltered, Status};
+use crate::framework::{
+    Ctx, Event, EventKind, Filter, Hint, Plugin, PreFilter, PreFiltered, Status,
+};
 use crate::node_info::NodeInfo;
+use crate::pod::PodInfo;
 use orrery_api::{Key, Str};
 
 /// The topology labels, each with the name that a node may use instead.
@@ -32,6 +35,13 @@ impl Plugin for VolumeZone {
 
     fn listens_to(&self) -> &'static [EventKind] {
         &[EventKind::StorageChanged, EventKind::NodeAdded, EventKind::NodeUpdated]
+    }
+
+    fn hint(&self, _: &PodInfo, event: &Event<'_>) -> Hint {
+        Hint::queue_if(match event {
+            Event::NodeUpdated { before, after } => before.meta().labels != after.meta().labels,
+            _ => true,
+        })
     }
 }
 

@@ -33,8 +33,7 @@ pub fn start(view: &mut View<'_>, command: &'static str, args: &[Str]) -> Progra
     };
     for flag in ["tls-cert-file", "tls-private-key-file"] {
         let path = flags.value(flag).unwrap_or_default();
-        let file = view.entry(&absolute_path(&view.container().config.directory, path));
-        if !file.is_ok_and(|file| !file.is_dir()) {
+        if read(view, path).is_none() {
             return failed(255, format!("open {path}: no such file or directory\n"));
         }
     }
@@ -43,6 +42,10 @@ pub fn start(view: &mut View<'_>, command: &'static str, args: &[Str]) -> Progra
     container.server_args = args.to_vec();
     container.listeners.iter_mut().for_each(|listener| listener.protocol = Protocol::Https);
     state
+}
+
+fn read(view: &View<'_>, path: &str) -> Option<Str> {
+    view.entry(&absolute_path(&view.container().config.directory, path)).ok()?.kind.read().ok()
 }
 
 /// Responds to a review, or to the readiness probe.
@@ -61,7 +64,11 @@ pub fn respond(view: &mut View<'_>, command: &str, http: &HttpRequest) -> Reply 
     }
     *review.entry("response") = response;
     *review.entry_path(&["response", "uid"]) = request.at("uid").clone();
-    let response = HttpResponse::new(200, "application/json", review.to_json());
+    let mut response = HttpResponse::new(200, "application/json", review.to_json());
+    // This header stands for the certificate in the TLS handshake with an apiserver.
+    let path = option(&view.container().server_args, "--tls-cert-file").unwrap_or_default();
+    let pem = read(view, path).filter(|_| http.header("user-agent").starts_with("kube-apiserver"));
+    response.headers.extend(pem.map(|pem| ("x-orrery-certificate".into(), pem)));
     let due = match (http.path.as_str(), marker_label(request.at("object"))) {
         ("/always-allow-delay-5s", _) => Some(view.now + Duration::from_secs(5)),
         ("/pods", "wait-forever") => None,
