@@ -176,9 +176,9 @@ mod tests {
     fn released_range_is_reused_after_exhaustion() {
         let config = Config { node_cidrs: Some("10.244".into()), ..Config::default() };
         let mut ipam = NodeIpam::new(&config, Rng::new(1));
-        let names: Vec<Str> = (0..RANGES).map(|n| n.to_string().into()).collect();
+        let names: Vec<Str> = (0..256).map(|n| n.to_string().into()).collect();
         let all = names.iter().map(|name| ipam.allocate(name).unwrap());
-        assert!(all.eq(0..RANGES));
+        assert!(all.eq(0..256));
         assert_eq!(ipam.allocate(&"late".into()), None);
         ipam.allocated.remove(&7);
         assert_eq!(ipam.allocate(&"late".into()), Some(7));
