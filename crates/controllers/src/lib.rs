@@ -59,6 +59,7 @@ mod testing;
 #[cfg(test)]
 mod tests;
 
+pub use autoscaler::unsimulated_hpa_options;
 pub use caches::Caches;
 pub use config::{Config, Costs};
 pub use controller::{Controller, Ctx, Keys, Next, Profile, Replies};

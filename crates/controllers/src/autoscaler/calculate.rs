@@ -61,14 +61,15 @@ pub fn parse_pod_metrics(list: &Value, metric: &ResourceMetric<'_>) -> VecMap<St
         let containers = item.at("containers").items().iter();
         let selected =
             containers.filter(|it| container.is_empty() || it.at("name").text() == container);
-        let amounts = selected.map(|it| {
-            let amount = Quantity::parse(it.at_path(&["usage", resource]).text());
-            amount.unwrap_or_default().milli_value()
-        });
+        let amount = |it: &Value| {
+            Some(Quantity::parse(it.at_path(&["usage", resource]).text())?.milli_value())
+        };
+        let amounts = selected.map(amount).collect::<Option<Vec<i64>>>();
+        let Some(amounts) = amounts.filter(|amounts| !amounts.is_empty()) else { continue };
         let window = item.at("window").text().trim_end_matches('s').parse::<f64>().unwrap_or(0.0);
         let at = Timestamp::load(item.at("timestamp")).time();
         let pod_usage = PodMetric {
-            value: amounts.sum(),
+            value: amounts.iter().sum(),
             at,
             window: Duration::from_secs_f64(window.max(0.0)),
         };
@@ -101,7 +102,7 @@ struct PodGroups {
     unready: Vec<Str>,
     /// Pods without metrics.
     missing: Vec<Str>,
-    /// Request of each pod, in milli-units.
+    /// Request of each pod, in milli-units; empty unless the target is a utilization.
     requests: VecMap<Str, i64>,
 }
 
@@ -112,7 +113,7 @@ impl PodGroups {
         metric: &ResourceMetric<'_>,
         usage: &VecMap<Str, PodMetric>,
         now: Time,
-    ) -> Result<Self, String> {
+    ) -> Self {
         let mut groups = Self::default();
         for object in pods {
             let Some(pod) = object.get::<Pod>() else { continue };
@@ -120,10 +121,6 @@ impl PodGroups {
                 continue;
             }
             let name = Str::from(object.name());
-            if let MetricTarget::Utilization(_) = metric.target {
-                let requested = request(pod, object.name(), (metric.resource, metric.container))?;
-                groups.requests.insert(name.clone(), requested);
-            }
             match usage.get(&name) {
                 _ if pod.status.phase == "Pending" => groups.unready.push(name),
                 None => groups.missing.push(name),
@@ -138,7 +135,7 @@ impl PodGroups {
                 }
             }
         }
-        Ok(groups)
+        groups
     }
 
     /// Returns the ratio of usage to target and, for a utilization target, usage as a percentage of
@@ -181,20 +178,23 @@ pub fn replicas(
     usage: &VecMap<Str, PodMetric>,
     (current, now): (i64, Time),
 ) -> Result<ReplicaCalculation, String> {
-    if usage.is_empty() {
-        let resource = metric.resource;
-        return Err(format!(
-            "unable to get metrics for resource {resource}: no metrics returned from resource \
-             metrics API"
-        ));
-    }
     if pods.is_empty() {
         return Err("no pods returned by selector while calculating replica count".to_owned());
     }
-    let groups = PodGroups::of(pods, metric, usage, now)?;
+    let mut groups = PodGroups::of(pods, metric, usage, now);
     if groups.usage.is_empty() {
         let error = "did not receive metrics for targeted pods (pods might be unready)";
         return Err(error.to_owned());
+    }
+    if let MetricTarget::Utilization(_) = metric.target {
+        for (name, pod) in pods.iter().filter_map(|it| Some((it.name(), it.get::<Pod>()?))) {
+            groups
+                .requests
+                .insert(name.into(), request(pod, name, (metric.resource, metric.container))?);
+        }
+        if groups.usage.keys().all(|name| groups.requests.get(name) == Some(&0)) {
+            return Err("no metrics returned matched known pods".to_owned());
+        }
     }
     let average = groups.usage.values().sum::<i64>() / groups.usage.len() as i64;
     let (usage_ratio, utilization) = groups.ratio(metric.target, &groups.usage);
@@ -214,10 +214,18 @@ pub fn replicas(
     result(if adjusted_ratio < 1.0 { replicas.min(current) } else { replicas.max(current) })
 }
 
-/// Returns a pod's request for a resource, in milli-units. Models calculatePodRequests.
+/// Returns a pod's request for a resource, in milli-units. Models calculateRequests.
 fn request(pod: &Pod, name: &str, (resource, container_name): (&str, &str)) -> Result<i64, String> {
-    let containers = pod.spec.containers.iter();
-    let mut sum = 0;
+    let has_pod_level = pod.spec.resources.as_ref().is_some_and(|it| !it.requests.is_empty());
+    if has_pod_level && container_name.is_empty() {
+        let amount = orrery_api::resources::pod_requests(&pod.spec).get(resource);
+        let missing = || format!("missing pod-level request for {resource} in Pod {name}");
+        return amount.map(Quantity::milli_value).ok_or_else(missing);
+    }
+    let sidecars =
+        pod.spec.init_containers.iter().filter(|it| it.restart_policy.as_deref() == Some("Always"));
+    let containers = pod.spec.containers.iter().chain(sidecars);
+    let mut sum = None;
     for container in containers.filter(|it| container_name.is_empty() || it.name == container_name)
     {
         let Some(amount) = container.resources.requests.get(resource) else {
@@ -226,9 +234,9 @@ fn request(pod: &Pod, name: &str, (resource, container_name): (&str, &str)) -> R
                 "missing request for {resource} in container {container} of Pod {name}"
             ));
         };
-        sum += amount.milli_value();
+        *sum.get_or_insert(0) += amount.milli_value();
     }
-    Ok(sum)
+    sum.ok_or_else(|| format!("container {container_name} not found in Pod {name}"))
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 
 use super::calculate::{self, MetricTarget, ResourceMetric, TOLERANCE, parse_pod_metrics};
 use crate::disruption::go_selector;
-use orrery_api::{Object, Quantity, Value};
+use orrery_api::{Format, Object, Quantity, Value};
 use orrery_sim::Time;
 
 /// A metric that could not be computed.
@@ -57,18 +57,14 @@ pub fn propose(
         target,
         tolerance: (tolerance("scaleDown"), tolerance("scaleUp")),
     };
-    let calculation = match pod_metrics {
-        Ok(pod_metrics) => calculate::replicas(
-            pods,
-            &resource_metric,
-            &parse_pod_metrics(pod_metrics, &resource_metric),
-            (current, now),
-        ),
-        Err(cause) => Err(format!(
-            "unable to get metrics for resource {resource}: unable to fetch metrics from resource \
-             metrics API: {cause}"
-        )),
+    let usage = match pod_metrics {
+        Ok(list) if !list.at("items").is_empty() => Ok(parse_pod_metrics(list, &resource_metric)),
+        Ok(_) => Err("no metrics returned from resource metrics API".to_owned()),
+        Err(cause) => Err(format!("unable to fetch metrics from resource metrics API: {cause}")),
     };
+    let calculation = usage
+        .map_err(|cause| format!("unable to get metrics for resource {resource}: {cause}"))
+        .and_then(|usage| calculate::replicas(pods, &resource_metric, &usage, (current, now)));
     let calculation = calculation.map_err(|cause| {
         let description = match container {
             "" => format!("{resource} resource"),
@@ -78,9 +74,10 @@ pub fn propose(
         let error = format!("failed to get {description} metric value: {cause}");
         MetricError { reason, cause, error }
     })?;
-    let of = if container.is_empty() { "resource" } else { "container resource" };
+    let is_plain = container.is_empty() || calculation.utilization.is_none();
+    let of = if is_plain { "resource" } else { "container resource" };
     let mut name = format!("{resource} {of}");
-    let average = Quantity::milli(calculation.average).to_string();
+    let average = average_quantity(resource, calculation.average).to_string();
     let mut current_value = Value::map([("averageValue", average.into())]);
     if let Some(percent) = calculation.utilization {
         name.push_str(" utilization (percentage of request)");
@@ -93,6 +90,14 @@ pub fn propose(
     let kind = Value::from(metric.at("type").text());
     let status = Value::map([(field, source_status), ("type", kind)]);
     Ok(Proposal { replicas: calculation.replicas, name, status })
+}
+
+/// Converts an average in milli-units, with binary suffixes for memory. Models buildQuantity.
+fn average_quantity(resource: &str, milli: i64) -> Quantity {
+    match resource == "memory" && milli % 1000 == 0 {
+        true => Quantity::new(milli / 1000, Format::BinarySi),
+        false => Quantity::milli(milli),
+    }
 }
 
 /// Returns the error for a custom or external metric, whose APIs are not served. Models

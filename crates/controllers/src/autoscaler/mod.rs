@@ -6,6 +6,9 @@
 mod behavior;
 mod calculate;
 mod metrics;
+mod target;
+
+pub use target::unsimulated_hpa_options;
 
 use std::sync::Arc;
 
@@ -136,26 +139,15 @@ impl Autoscalers {
         let Some(hpa) = ctx.caches.of(HPAS).get(key).cloned() else { return Next::Done };
         let value = hpa.to_value();
         let target = value.at_path(&["spec", "scaleTargetRef"]);
-        let (version, kind) = (target.at("apiVersion").text(), target.at("kind").text());
-        let resource = Resource::of_kind(version, kind);
-        let resource = resource.filter(|resource| WORKLOADS.contains(resource));
         let at = Key::new(hpa.namespace(), target.at("name").text());
-        let workload = resource.and_then(|resource| ctx.caches.of(resource).get(&at).cloned());
-        let Some(workload) = workload else {
-            let resource_name = resource.map_or_else(|| kind.to_lowercase(), Resource::qualified);
-            let name = orrery_api::quote(at.name());
-            let cause = format!(
-                "the HPA controller was unable to get the target's current scale: {resource_name} {name} not \
-                 found"
-            );
-            ctx.warning(&hpa, "FailedGetScale", format!("{resource_name} {name} not found"));
-            let status = with_condition(
-                value.at("status"),
-                "AbleToScale",
-                ("False", "FailedGetScale", &cause),
-                ctx,
-            );
-            return update_status(&hpa, status);
+        let workload = target::resource_of(target).and_then(|resource| {
+            let missing =
+                || format!("{} {} not found", resource.qualified(), orrery_api::quote(at.name()));
+            ctx.caches.of(resource).get(&at).cloned().ok_or_else(missing)
+        });
+        let workload = match workload {
+            Ok(workload) => workload,
+            Err(error) => return report_missing_target(ctx, &hpa, error),
         };
         let message = "the HPA controller was able to get the target's current scale";
         let able = ("True", "SucceededGetScale", message);
@@ -340,6 +332,13 @@ impl Autoscalers {
     }
 }
 
+fn report_missing_target(ctx: &mut Ctx<'_, Key>, hpa: &Object, error: String) -> Next<Progress> {
+    let cause = format!("the HPA controller was unable to get the target's current scale: {error}");
+    ctx.warning(hpa, "FailedGetScale", error);
+    let unable = ("False", "FailedGetScale", cause.as_str());
+    update_status(hpa, with_condition(hpa.to_value().at("status"), "AbleToScale", unable, ctx))
+}
+
 /// Returns the pod metrics list from a metrics.k8s.io response, or the error message.
 fn pod_metrics_of(replies: &Replies) -> Result<Value, String> {
     const REQUEST: &str = "(get pods.metrics.k8s.io)";
@@ -395,7 +394,12 @@ fn evaluate_metrics(
                     best = Some(proposal);
                 }
             }
-            Err(failure) => {
+            Err(mut failure) => {
+                if is_adapter_registered(ctx, metric) {
+                    failure.cause =
+                        "reading metrics from a metrics adapter is not simulated".into();
+                    failure.error.clone_from(&failure.cause);
+                }
                 // A failed metric keeps an empty entry in the status.
                 metric_statuses.push(Value::map([("type", "".into())]));
                 ctx.warning(hpa, failure.reason, failure.cause.clone());
@@ -404,6 +408,17 @@ fn evaluate_metrics(
         }
     }
     (best, failures, metric_statuses)
+}
+
+/// Returns whether a metric comes from a custom or external metrics API that has an APIService.
+fn is_adapter_registered(ctx: &Ctx<'_, Key>, metric: &Value) -> bool {
+    let group = match metric.at("type").text() {
+        "Pods" | "Object" => ".custom.metrics.k8s.io",
+        "External" => ".external.metrics.k8s.io",
+        _ => return false,
+    };
+    let apis = ctx.caches.find(Resource::APISERVICES);
+    apis.is_some_and(|apis| apis.objects().iter().any(|api| api.name().ends_with(group)))
 }
 
 /// Returns `status` with the condition of type `kind` set.
