@@ -80,7 +80,8 @@ fn reclaim(ctx: &mut Ctx<'_, Work>, volume: &Object, value: &Value) -> Next<Pend
         return write_phase(volume, "Released", "").unwrap_or(Next::Done);
     }
     // An external provisioner deletes its own volumes.
-    let is_external = volume.meta().annotation(PROVISIONED_BY).is_some();
+    let is_external =
+        volume.meta().annotation(PROVISIONED_BY).is_some() || !value.at("spec").at("csi").is_null();
     if phase == "Failed" || volume.meta().is_deleting() {
         return Next::Done;
     }
