@@ -32,6 +32,11 @@ metadata:
 spec:
   controller: k8s.io/ingress-nginx
 ---
+# Settings for all Ingresses.
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: ingress-nginx-controller, namespace: ingress-nginx}
+---
 # It gets an address where there is a balancer; without one it answers at the node ports.
 apiVersion: v1
 kind: Service
@@ -66,6 +71,7 @@ spec:
         - --publish-service=$(POD_NAMESPACE)/ingress-nginx-controller
         - --controller-class=k8s.io/ingress-nginx
         - --ingress-class=nginx
+        - --configmap=$(POD_NAMESPACE)/ingress-nginx-controller
         env:
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}

@@ -4,9 +4,10 @@ use std::net::Ipv4Addr;
 
 use super::machine::Out;
 use super::runner::Token;
+use orrery_api::labels::FieldSelector;
 use orrery_api::rpc::Selection;
 use orrery_api::types::{EndpointSlice, ServicePort};
-use orrery_api::{Collection, Key, Kind, Object, Reason, Resource, Status, Typed};
+use orrery_api::{Collection, Key, Kind, Object, Reason, Resource, Status, Typed, Value, base64};
 use orrery_client::{Client, Delta, Inbound, IndexBy, Informer, Progress};
 use orrery_sim::{Duration, Rng, SharedSort};
 
@@ -57,6 +58,11 @@ impl Caches {
     /// Returns the cached object of kind `K` at `key`.
     pub fn typed<K: Kind>(&self, key: &Key) -> Option<Typed<K>> {
         self.get(K::RESOURCE, key)?.typed()
+    }
+
+    /// Returns the decoded value of a key of a cached Secret.
+    pub fn secret_data(&self, secret: &Key, key: &str) -> Option<String> {
+        decoded(self.get(Resource::SECRETS, secret)?.to_value().at("data").at(key))
     }
 
     /// Returns the EndpointSlices of a Service.
@@ -136,6 +142,17 @@ impl Caches {
         let informer = self.informers.get_mut(at);
         informer.map_or(CacheUpdate::Nothing, |informer| informer.on_failure(None, rng).into())
     }
+}
+
+/// Decodes a value of a Secret.
+pub fn decoded(value: &Value) -> Option<String> {
+    String::from_utf8(base64::decode(value.as_str()?).ok()?).ok()
+}
+
+/// Selects the one object at `key`.
+pub fn single_object(resource: Resource, key: &Key) -> Selection {
+    let fields = FieldSelector::equal("metadata.name", key.name());
+    Selection { namespace: key.namespace().into(), fields, ..Selection::all(resource) }
 }
 
 impl From<Progress> for CacheUpdate {

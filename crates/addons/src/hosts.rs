@@ -1,8 +1,5 @@
-//! Virtual host matching: indexes objects by the hosts in their rules and picks the host for a
-//! request.
-//!
-//! Models nginx's server selection: the exact name, then the longest wildcard, then the default
-//! server, which is the empty name.
+//! Virtual host matching: indexes objects by the hosts in their rules, in which the empty name
+//! stands for any host.
 
 use orrery_api::{Key, Str};
 use orrery_sim::{Map, Set};
@@ -26,13 +23,15 @@ impl HostIndex {
         }
     }
 
-    /// Returns the host that best matches a name; empty for the default server.
-    pub fn find(&self, name: &str) -> Str {
-        if self.0.contains_key(name) {
-            return name.into();
-        }
-        let mut wildcards = name.match_indices('.').map(|(at, _)| format!("*{}", &name[at..]));
-        wildcards.find(|host| self.0.contains_key(host.as_str())).unwrap_or_default().into()
+    /// Returns the indexed hosts that match a name, most specific first: the name itself, wildcards
+    /// for at most `labels_max` labels, and the empty name.
+    pub fn matching(&self, name: &str, labels_max: usize) -> Vec<Str> {
+        let dots = name.match_indices('.').take(labels_max);
+        let wildcards = dots.map(|(at, _)| format!("*{}", &name[at..]).into());
+        let mut all: Vec<Str> = [name.into()].into_iter().chain(wildcards).collect();
+        all.extend((!name.is_empty()).then(Str::default));
+        all.retain(|host| self.0.contains_key(host));
+        all
     }
 
     /// Returns the objects that have rules for a host.
@@ -55,14 +54,11 @@ mod tests {
         let mut hosts = HostIndex::default();
         let key = Key::new("a", "b");
         hosts.update(&key, ["a.shop.org", "*.shop.org", "*.org", ""].map(Str::from).into(), true);
-        let check = |name: &str, expected: &str| assert_eq!(hosts.find(name), expected, "{name}");
-        check("a.shop.org", "a.shop.org");
-        check("b.shop.org", "*.shop.org");
-        check("b.c.shop.org", "*.shop.org");
-        check("shop.org", "*.org");
-        check("org", "");
-        check("", "");
+        assert_eq!(hosts.matching("a.shop.org", 9), ["a.shop.org", "*.shop.org", "*.org", ""]);
+        assert_eq!(hosts.matching("b.shop.org", 1), ["*.shop.org", ""]);
+        assert_eq!(hosts.matching("b.c.shop.org", 1), [""]);
+        assert_eq!(hosts.matching("", 1), [""]);
         hosts.update(&key, vec!["*.org".into()], false);
-        assert_eq!(hosts.find("shop.org"), "");
+        assert_eq!(hosts.matching("shop.org", 9), [""]);
     }
 }

@@ -1,6 +1,7 @@
-//! nginx's default error and redirect pages, and the limits that end a loop of proxies.
+//! What the nginx-based proxies share: default pages, request headers, and the limits that end a
+//! loop of proxies.
 
-use super::{HttpReply, RoutingVerdict};
+use super::{HttpReply, RoutingVerdict, unsimulated};
 use orrery_api::{HttpRequest, HttpResponse, Str};
 use orrery_programs::net::reason_phrase;
 
@@ -25,9 +26,55 @@ pub fn page(code: u16) -> HttpResponse {
     HttpResponse::new(code, "text/html", body)
 }
 
+/// Returns the response to a plain HTTP request on a TLS port.
+pub fn plain_http_error() -> HttpResponse {
+    let reason = "</h1></center>\r\n<center>The plain HTTP request was sent to HTTPS port</center>";
+    HttpResponse::new(400, "text/html", page(400).body.replace("</h1></center>", reason))
+}
+
 /// Returns a reply with the default page for `code` and the reason for it.
 pub fn error_page(code: u16, verdict: RoutingVerdict) -> HttpReply {
     HttpReply::Respond(page(code), verdict)
+}
+
+/// Returns the redirect that a rule makes.
+pub fn redirect(code: u16, rule: Str, to: String) -> HttpReply {
+    let location = Str::from(to);
+    let response = HttpResponse { location: location.clone(), ..page(code) };
+    HttpReply::Respond(response, RoutingVerdict::Redirected(rule, location))
+}
+
+/// Returns the 501 of a rule whose response depends on options that are not simulated.
+pub fn not_simulated(rule: Str, options: &[String]) -> HttpReply {
+    let body = format!("{rule}: {}\n", unsimulated::message(options));
+    let verdict = RoutingVerdict::NotSimulated(rule, options.join(", ").into());
+    HttpReply::Respond(HttpResponse::new(501, "text/plain", body), verdict)
+}
+
+/// Returns a request's path with its query.
+pub fn request_uri(request: &HttpRequest) -> String {
+    with_query(&request.path, request)
+}
+
+/// Appends a request's query to a path.
+pub fn with_query(path: &str, request: &HttpRequest) -> String {
+    let separator = if request.query.is_empty() { "" } else { "?" };
+    format!("{path}{separator}{}", request.query)
+}
+
+/// Replaces a request header; an empty value removes it.
+pub fn set_header(request: &mut HttpRequest, name: &str, value: &str) {
+    let name = Str::from(name.to_ascii_lowercase());
+    request.headers.retain(|(key, _)| *key != name);
+    request.headers.extend((!value.is_empty()).then(|| (name, value.into())));
+}
+
+/// Returns a request's `X-Forwarded-For` with the client appended.
+pub fn forwarded_for(request: &HttpRequest, client: &str) -> String {
+    match request.header("x-forwarded-for") {
+        "" => client.to_owned(),
+        proxies => format!("{proxies}, {client}"),
+    }
 }
 
 /// Counts a hop if `reply` proxies `received`, or returns a 502 that names the exceeded limit. The
@@ -39,11 +86,10 @@ pub fn limit_proxying(received: &HttpRequest, mut reply: HttpReply) -> HttpReply
     let hops: u8 = received.header(HOPS_HEADER).parse().unwrap_or(0);
     let (limit, unit) = if hops >= PROXY_HOPS_MAX {
         (PROXY_HOPS_MAX.into(), "proxy hops")
-    } else if request.path.len() > PROXY_PATH_BYTES_MAX {
+    } else if request.path.len() + request.query.len() > PROXY_PATH_BYTES_MAX {
         (PROXY_PATH_BYTES_MAX, "bytes in a proxied path")
     } else {
-        request.headers.retain(|(name, _)| name != HOPS_HEADER);
-        request.headers.push((Str::new_static(HOPS_HEADER), (hops + 1).to_string().into()));
+        set_header(request, HOPS_HEADER, &(hops + 1).to_string());
         return reply;
     };
     let reason = format!("simulation limit exceeded: more than {limit} {unit}");
@@ -54,15 +100,15 @@ pub fn limit_proxying(received: &HttpRequest, mut reply: HttpReply) -> HttpReply
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Upstream;
     use orrery_api::Key;
-    use std::net::Ipv4Addr;
 
     /// Proxies a request to the same proxy until it fails. Returns the hops and the response body.
     fn run_loop(filter: fn(&HttpRequest) -> HttpRequest) -> (u8, Str) {
         let mut request = HttpRequest::get("/a");
         for hops in 0..=PROXY_HOPS_MAX {
             let verdict = RoutingVerdict::Routed("rule".into(), Key::new("a", "b"), "to".into());
-            let reply = HttpReply::Proxy((Ipv4Addr::LOCALHOST, 80), filter(&request), verdict);
+            let reply = HttpReply::Proxy(Upstream::new("self", 80), filter(&request), verdict);
             match limit_proxying(&request, reply) {
                 HttpReply::Proxy(_, next, _) => request = next,
                 HttpReply::Respond(response, _) => return (hops, response.body),

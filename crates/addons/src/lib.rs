@@ -20,6 +20,7 @@ mod certgen;
 mod claims;
 mod cloud;
 mod csi;
+mod flags;
 mod fluent_bit;
 mod gateway;
 mod hosts;
@@ -32,15 +33,21 @@ mod metrics;
 mod nginx;
 mod program;
 mod record;
+mod response;
 mod runner;
 mod scheduler;
+mod unsimulated;
 mod verdict;
 
 pub use caches::Caches;
-pub use http::{PROXY_HOPS_MAX, PROXY_PATH_BYTES_MAX};
+pub use http::{PROXY_HOPS_MAX, PROXY_PATH_BYTES_MAX, plain_http_error};
 pub use installed::{REPOSITORIES, is_known};
 pub use machine::{AddonEffect, Addons, FIRST_PROXY_REQUEST, Input, Out, Timer, Wake};
-pub use program::{Enqueuer, HttpReply, Program, ProgramContext, ReconcileContext, WorkItem};
+pub use program::{
+    Enqueuer, Handshake, HttpReply, Program, ProgramContext, ReconcileContext, ServeContext,
+    Upstream, WorkItem,
+};
 pub use record::{Record, RecordKind};
 pub use scheduler::second_scheduler;
+pub use unsimulated::{Unsimulated, unsimulated, unsimulated_flags, unsimulated_keys};
 pub use verdict::RoutingVerdict;

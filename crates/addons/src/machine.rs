@@ -7,16 +7,17 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::installed::Installed;
-use super::program::{HttpReply, ProgramContext, WorkItem};
+use super::program::{Handshake, HttpReply, ProgramContext, Upstream, WorkItem};
 use super::record::Record;
+use super::response::ResponseFilter;
 use super::runner::ProgramRunner;
 use orrery_api::rpc::{FromNode, Message, ToClient, ToNode};
 use orrery_api::types::Uid;
-use orrery_api::{Connect, HttpRequest, HttpResponse, Key, Str, volumes};
+use orrery_api::{Connect, HttpRequest, HttpResponse, Key, ProxyOptions, Str, volumes};
 use orrery_client::Client;
 use orrery_cloud::{CloudReply, CloudRequest};
 use orrery_programs::net::NetResult;
-use orrery_sim::{Address, Outbox, RecordId, Rng, VecMap};
+use orrery_sim::{Address, Outbox, RecordId, Rng, Time, VecMap};
 
 /// The component's outbox.
 pub type Out = Outbox<Message, Timer, Record>;
@@ -45,6 +46,8 @@ pub enum Timer {
     Wake(u8, Wake),
     /// The proxied request with this number has completed.
     ProxyResponse(u32),
+    /// A timeout of the proxied request with this number has expired.
+    ProxyTimeout(u32),
     /// The cloud response with this number is due.
     CloudResponse(u32),
 }
@@ -65,6 +68,8 @@ pub enum AddonEffect {
     Claim(Ipv4Addr, bool),
     /// The containers of a pod exit with this code.
     Exit(Key, i32),
+    /// Requests to `/readyz` of this pod fail.
+    Unready(Uid),
     /// Registers (`true`) or deregisters a CSI driver on the node.
     Driver(volumes::Driver, bool),
     /// Ships the machine's container logs to the log store on this node.
@@ -76,7 +81,20 @@ pub enum AddonEffect {
     CloudRequest(u8, WorkItem, CloudRequest, RecordId),
     /// A proxied HTTP request: its number, the sending pod, the destination, the request, and the
     /// record that caused it.
-    Fetch(u32, Key, (Ipv4Addr, u16), HttpRequest, RecordId),
+    Fetch(u32, Key, Upstream, HttpRequest, RecordId),
+}
+
+/// A request that a program is serving.
+#[derive(Clone, Debug)]
+struct Exchange {
+    /// The client and its number for the request.
+    client: (Address, u32),
+    ctx: Arc<ProgramContext>,
+    filter: ResponseFilter,
+    /// The backend's address and the time at which its response is overdue, if it is proxied.
+    backend: Option<(String, Time)>,
+    /// The backend's result once known.
+    result: Option<NetResult>,
 }
 
 /// The first number used for proxied requests. Kubelets number theirs from 1.
@@ -90,9 +108,8 @@ pub struct Addons {
     /// Programs by ID, which also distinguishes their API requests.
     running: VecMap<u8, ProgramRunner>,
     next: u8,
-    /// Proxied requests in flight, by number: the client, the client's request number, and the
-    /// backend's result once known.
-    proxied: VecMap<u32, (Address, u32, Option<NetResult>)>,
+    /// Proxied requests in flight, by number.
+    proxied: VecMap<u32, Exchange>,
     next_fetch: u32,
     /// Pending cloud responses, by number: program ID, work item and result.
     cloud_results: VecMap<u32, (u8, WorkItem, Result<CloudReply, Str>)>,
@@ -122,6 +139,12 @@ impl Addons {
         self.program_at(pod, port).is_some()
     }
 
+    /// Returns what a pod's port does when a client asks for a host name; `None` if no program
+    /// serves it.
+    pub fn handshake(&self, pod: &Key, port: u16, host: &str) -> Option<Handshake> {
+        Some(self.running.get(&self.program_at(pod, port)?)?.handshake(host, port))
+    }
+
     /// Takes the effects accumulated since the last call.
     pub fn take_effects(&mut self) -> Vec<AddonEffect> {
         let mut effects = std::mem::take(&mut self.effects);
@@ -139,8 +162,8 @@ impl Addons {
     /// Stores the result of a proxied request. It is relayed when [`Timer::ProxyResponse`] fires
     /// with the same number.
     pub fn set_proxy_result(&mut self, number: u32, result: NetResult) {
-        if let Some((.., slot)) = self.proxied.get_mut(&number) {
-            *slot = Some(result);
+        if let Some(exchange) = self.proxied.get_mut(&number) {
+            exchange.result = Some(result);
         }
     }
 
@@ -172,8 +195,7 @@ impl Addons {
             }
             Input::Request(from, ToNode::Ask(number, request)) => {
                 if let Connect::Proxy(options) = &*request.how {
-                    let port = options.port.parse().unwrap_or_default();
-                    self.reply((from, number), &request.pod, (port, &options.request), out);
+                    self.reply((from, number), &request.pod, options, out);
                 }
             }
             Input::Request(..) => {}
@@ -181,6 +203,7 @@ impl Addons {
                 self.run(id, |runner| runner.wake(wake, out));
             }
             Input::Timer(Timer::ProxyResponse(number)) => self.on_proxy_response(number, out),
+            Input::Timer(Timer::ProxyTimeout(number)) => self.on_proxy_timeout(number, out),
             Input::Timer(Timer::CloudResponse(number)) => {
                 if let Some((program, item, result)) = self.cloud_results.remove(&number) {
                     self.run(program, |runner| runner.on_cloud_result(item, result, out));
@@ -231,49 +254,68 @@ impl Addons {
     }
 
     /// Responds to a request to a port of a pod, or proxies it.
-    fn reply(
-        &mut self,
-        (from, request_number): (Address, u32),
-        pod: &Key,
-        (port, request): (u16, &HttpRequest),
-        out: &mut Out,
-    ) {
+    fn reply(&mut self, client: (Address, u32), pod: &Key, options: &ProxyOptions, out: &mut Out) {
+        let port = options.port.parse().unwrap_or_default();
         let runner = self.program_at(pod, port).and_then(|id| self.running.get_mut(&id));
         let Some(runner) = runner else {
-            return out.send(from, Message::Answer(FromNode::Refused(request_number)));
+            return out.send(client.0, Message::Answer(FromNode::Refused(client.1)));
         };
         let before = out.current();
-        match runner.serve(port, request, out) {
-            HttpReply::Respond(reply, _) => respond((from, request_number), reply.into(), out),
+        // A forwarded port has no source address and arrives on the loopback interface.
+        let from = options.from.parse().unwrap_or(Ipv4Addr::LOCALHOST);
+        let (reply, filter) = runner.serve((from, port), &options.request, out);
+        let ctx = runner.ctx.clone();
+        let mut exchange = Exchange { client, ctx, filter, backend: None, result: None };
+        match reply {
+            HttpReply::Respond(response, _) => self.respond(exchange, response, out),
             HttpReply::Proxy(to, request, _) => {
                 let number = FIRST_PROXY_REQUEST | self.next_fetch;
                 self.next_fetch = (self.next_fetch + 1) % FIRST_PROXY_REQUEST;
-                self.proxied.insert(number, (from, request_number, None));
-                self.effects.push(AddonEffect::Fetch(
-                    number,
-                    pod.clone(),
-                    to,
-                    request,
-                    out.current(),
-                ));
+                let (connect, read) = to.timeouts;
+                exchange.backend = Some((to.address(), out.now() + read));
+                self.proxied.insert(number, exchange);
+                out.timer(connect.min(read), Timer::ProxyTimeout(number));
+                let fetch = AddonEffect::Fetch(number, pod.clone(), to, request, out.current());
+                self.effects.push(fetch);
             }
         }
         out.resume(before);
     }
 
+    /// Gives up on a backend that is unreachable or overdue, or else waits until it is overdue.
+    fn on_proxy_timeout(&mut self, number: u32, out: &mut Out) {
+        let Some(Exchange { backend: Some((_, due)), result, .. }) = self.proxied.get(&number)
+        else {
+            return;
+        };
+        match out.now() < *due && !matches!(result, Some(NetResult::TimedOut(..))) {
+            true => out.timer(due.since(out.now()), Timer::ProxyTimeout(number)),
+            false => self.on_proxy_response(number, out),
+        }
+    }
+
     /// Relays the backend's response to the client: 504 if the backend timed out, 502 on any other
     /// failure.
     fn on_proxy_response(&mut self, number: u32, out: &mut Out) {
-        let Some((from, request_number, result)) = self.proxied.remove(&number) else { return };
-        let response = match result {
-            Some(NetResult::Response(_, response)) => response,
-            Some(NetResult::TimedOut(..)) => super::http::page(504).into(),
-            _ => super::http::page(502).into(),
+        let Some(mut exchange) = self.proxied.remove(&number) else { return };
+        let response = match exchange.result.take() {
+            Some(NetResult::Response(_, response)) => Arc::unwrap_or_clone(response),
+            Some(NetResult::TimedOut(..)) | None => super::http::page(504),
+            Some(_) => super::http::page(502),
         };
-        respond((from, request_number), response, out);
+        self.respond(exchange, response, out);
     }
-}
 
-fn respond((to, number): (Address, u32), response: Arc<HttpResponse>, out: &mut Out) {
-    out.send(to, Message::Answer(FromNode::Answer(number, response)));
+    fn respond(&mut self, exchange: Exchange, mut response: HttpResponse, out: &mut Out) {
+        let Exchange { client: (to, number), mut ctx, filter, backend, .. } = exchange;
+        filter.apply(&mut response);
+        if let Some(log) = filter.log {
+            let line = log.line(&response, backend.as_ref().map(|it| it.0.as_str()), out.now());
+            if let Some(container) = log.container {
+                Arc::make_mut(&mut ctx).container = container;
+            }
+            self.effects.push(AddonEffect::Print(ctx, line));
+        }
+        out.send(to, Message::Answer(FromNode::Answer(number, response.into())));
+    }
 }

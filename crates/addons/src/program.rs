@@ -8,7 +8,10 @@
 use std::fmt::Debug;
 use std::net::Ipv4Addr;
 
+use super::flags::Flags;
 use super::http::error_page;
+use super::response::ResponseFilter;
+use super::unsimulated::{self, unsimulated};
 use super::{Caches, RoutingVerdict};
 use orrery_api::rpc::{Call, ResponseBody, Selection};
 use orrery_api::types::{Container, Pod, Uid};
@@ -52,17 +55,52 @@ pub trait Program: Debug {
         None
     }
 
-    /// Returns the ports that the program serves itself. On other ports the container responds as
+    /// Returns the message and exit code with which the program refuses the values of its flags.
+    fn startup_error(&self) -> Option<(String, i32)> {
+        None
+    }
+
+    /// Returns whether the program's `/readyz` fails for as long as it runs.
+    fn is_never_ready(&self) -> bool {
+        false
+    }
+
+    /// Returns whether the program serves a port itself. On other ports the container responds as
     /// its image does.
-    fn ports(&self) -> &'static [u16] {
-        &[]
+    fn serves_port(&self, _port: u16, _caches: &Caches) -> bool {
+        false
+    }
+
+    /// Returns what one of the program's ports does when a client asks for a host name.
+    fn handshake(&self, _host: &str, _port: u16, _caches: &Caches) -> Handshake {
+        Handshake::Tls(None)
     }
 
     /// Serves an HTTP request to one of the program's ports. Called only after the caches have
     /// synced.
-    fn serve(&mut self, _port: u16, _request: &HttpRequest, _caches: &Caches) -> HttpReply {
+    fn serve(&mut self, _request: &HttpRequest, _ctx: &mut ServeContext<'_>) -> HttpReply {
         error_page(404, RoutingVerdict::Starting)
     }
+}
+
+/// Whether a port speaks TLS.
+#[derive(Clone, Debug)]
+pub enum Handshake {
+    Plain,
+    /// The port presents this certificate, in PEM, or else one that its program generated.
+    Tls(Option<String>),
+}
+
+/// The circumstances of an HTTP request, and the changes to make to its response.
+pub struct ServeContext<'a> {
+    pub now: Time,
+    /// The source address of the connection.
+    pub peer: Ipv4Addr,
+    /// The client's address, which differs from `peer` if the program trusts an outer proxy.
+    pub client: Ipv4Addr,
+    pub port: u16,
+    pub caches: &'a Caches,
+    pub(super) filter: ResponseFilter,
 }
 
 /// The handling of an HTTP request, with the reason for it.
@@ -70,8 +108,33 @@ pub trait Program: Debug {
 pub enum HttpReply {
     /// Responds directly.
     Respond(HttpResponse, RoutingVerdict),
-    /// Proxies the request to an address and port and relays the response.
-    Proxy((Ipv4Addr, u16), HttpRequest, RoutingVerdict),
+    /// Proxies the request and relays the response.
+    Proxy(Upstream, HttpRequest, RoutingVerdict),
+}
+
+/// The backend of a proxied request.
+#[derive(Clone, Debug)]
+pub struct Upstream {
+    /// An address, or a name that the proxy's pod resolves.
+    pub host: Str,
+    pub port: u16,
+    pub is_tls: bool,
+    /// The times after which a backend that does not accept the connection, or does not respond,
+    /// causes a 504.
+    pub(super) timeouts: (Duration, Duration),
+}
+
+impl Upstream {
+    /// Creates a plain HTTP backend with nginx's default timeouts.
+    pub(super) fn new(host: impl Into<Str>, port: u16) -> Self {
+        let timeout = Duration::from_secs(60);
+        Self { host: host.into(), port, is_tls: false, timeouts: (timeout, timeout) }
+    }
+
+    /// Returns `host:port`.
+    pub(super) fn address(&self) -> String {
+        format!("{}:{}", self.host, self.port)
+    }
 }
 
 /// The container that a program runs in.
@@ -110,6 +173,8 @@ pub struct ReconcileContext<'a> {
     pub(super) cloud_request: Option<CloudRequest>,
     /// The node whose log store receives this node's logs.
     pub(super) logs_to: Option<Str>,
+    /// Lines for the container's log.
+    pub(super) log: Vec<String>,
     /// Other items to enqueue.
     pub(super) enqueued: Vec<WorkItem>,
     /// Delay after which to requeue this item.
@@ -130,6 +195,13 @@ impl ProgramContext {
         let args = container.args.iter().chain(container.command.iter());
         let value = args.into_iter().find_map(|arg| arg.strip_prefix(flag))?;
         Some(value.replace("$(POD_NAMESPACE)", self.pod.namespace()).into())
+    }
+
+    /// Parses the container's command line against its program's support table.
+    pub(super) fn flags(&self) -> Flags {
+        let Some(container) = self.manifest() else { return Flags::default() };
+        let args = container.command.iter().chain(container.args.iter()).map(Str::as_str);
+        Flags::parse(&container.image, args.collect(), self.pod.namespace())
     }
 
     /// Returns the name of the pod's node.
@@ -186,6 +258,7 @@ impl<'a> ReconcileContext<'a> {
             driver: None,
             cloud_request: None,
             logs_to: None,
+            log: Vec::new(),
             enqueued: Vec::new(),
             requeue: None,
         }
@@ -206,6 +279,19 @@ impl<'a> ReconcileContext<'a> {
     pub fn warning(&mut self, object: &Object, reason: &'static str, message: impl Into<Str>) {
         let (object, message) = (object.reference(), message.into());
         self.events.push(EventSpec { object, is_warning: true, reason, message });
+    }
+
+    /// Records a Warning event if an object uses options that are not simulated.
+    pub fn warn_of_unsimulated(&mut self, object: &Object) {
+        let options: Vec<String> = unsimulated(object).into_iter().map(|it| it.1).collect();
+        self.warn_of_options(object, &options);
+    }
+
+    /// Records a Warning event about options that are not simulated, if there are any.
+    pub fn warn_of_options(&mut self, object: &Object, options: &[String]) {
+        if !options.is_empty() {
+            self.warning(object, "NotSimulated", unsimulated::message(options));
+        }
     }
 
     /// Starts or stops announcing an address on the node network.

@@ -9,11 +9,16 @@ use super::caches::{CacheUpdate, Caches};
 use super::http::{error_page, limit_proxying};
 use super::installed::Installed;
 use super::machine::{AddonEffect, Out, Timer, Wake};
-use super::program::{Enqueuer, HttpReply, ProgramContext, ReconcileContext, WorkItem};
+use super::program::{
+    Enqueuer, Handshake, HttpReply, Program, ProgramContext, ReconcileContext, ServeContext,
+    WorkItem,
+};
 use super::record::{Record, RecordKind};
+use super::response::ResponseFilter;
 use super::verdict::RoutingVerdict;
+use super::{gateway, metallb, unsimulated};
 use orrery_api::rpc::{Response, ToClient};
-use orrery_api::{HttpRequest, Status, Str, volumes};
+use orrery_api::{HttpRequest, Status, Str, klog, volumes};
 use orrery_client::{
     Client, DELAYS, Delta, EventSpec, Identity, Inbound, Recorder, Source, WorkQueue,
 };
@@ -100,8 +105,25 @@ impl ProgramRunner {
         }
     }
 
-    /// Starts the informers. A program that has none starts reconciling at once.
+    /// Starts the informers, unless the program refuses its flags. A program that has none starts
+    /// reconciling at once.
     pub fn start(&mut self, out: &mut Out) {
+        let flags = self.ctx.flags();
+        if let Some((message, code)) = flags.error.or(self.program().startup_error()) {
+            self.print(format!("{message}\n"));
+            return self.effects.push(AddonEffect::Exit(self.ctx.pod.key(), code));
+        }
+        let kinds = match flags.program {
+            gateway::NAME => unsimulated::kinds(gateway::SUPPORT),
+            metallb::NAME => unsimulated::kinds(metallb::SUPPORT),
+            _ => Vec::new(),
+        };
+        for options in [flags.unsimulated, kinds].iter().filter(|it| !it.is_empty()) {
+            self.print(klog::line('W', out.now(), 1, "orrery", &unsimulated::message(options)));
+        }
+        if self.program().is_never_ready() {
+            self.effects.push(AddonEffect::Unready(self.ctx.pod.uid()));
+        }
         self.caches.start(&mut self.client, out);
         self.on_changes(&[], out);
         self.process_queue(out);
@@ -123,20 +145,31 @@ impl ProgramRunner {
 
     /// Returns whether the program serves a port itself.
     pub fn serves_port(&self, port: u16) -> bool {
-        self.program.program().ports().contains(&port)
+        self.program().serves_port(port, &self.caches)
     }
 
-    /// Serves an HTTP request. Responds with 404 until the caches have synced.
-    pub fn serve(&mut self, port: u16, request: &HttpRequest, out: &mut Out) -> HttpReply {
+    pub fn handshake(&self, host: &str, port: u16) -> Handshake {
+        self.program().handshake(host, port, &self.caches)
+    }
+
+    /// Serves an HTTP request from `client`. Responds with 404 until the caches have synced.
+    pub fn serve(
+        &mut self,
+        (client, port): (Ipv4Addr, u16),
+        request: &HttpRequest,
+        out: &mut Out,
+    ) -> (HttpReply, ResponseFilter) {
+        let (now, caches, filter) = (out.now(), &self.caches, ResponseFilter::default());
+        let mut ctx = ServeContext { now, peer: client, client, port, caches, filter };
         let reply = match self.has_synced {
-            true => self.program.program_mut().serve(port, request, &self.caches),
+            true => self.program.program_mut().serve(request, &mut ctx),
             false => error_page(404, RoutingVerdict::Starting),
         };
         let reply = limit_proxying(request, reply);
         let (HttpReply::Respond(_, verdict) | HttpReply::Proxy(_, _, verdict)) = &reply;
         let causes = Causes::one(out.current());
         out.record_now(causes, self.to_record(RecordKind::Served(verdict.clone())));
-        reply
+        (reply, ctx.filter)
     }
 
     /// Handles a message for the API client.
@@ -183,6 +216,14 @@ impl ProgramRunner {
             Wake::Tasks => self.tasks.wake(out.now()),
         }
         self.process_queue(out);
+    }
+
+    fn program(&self) -> &dyn Program {
+        self.program.program()
+    }
+
+    fn print(&mut self, line: String) {
+        self.effects.push(AddonEffect::Print(self.ctx.clone(), line.into()));
     }
 
     fn to_record(&self, kind: RecordKind) -> Record {
@@ -253,18 +294,10 @@ impl ProgramRunner {
         let mut work =
             ReconcileContext { cloud_result, ..ReconcileContext::new(out.now(), &self.caches) };
         self.program.program_mut().reconcile(&item, &mut work);
-        let ReconcileContext {
-            calls,
-            events,
-            claims,
-            driver,
-            cloud_request: order,
-            enqueued,
-            requeue,
-            logs_to,
-            ..
-        } = work;
-        self.effects.extend(logs_to.map(AddonEffect::ShipLogs));
+        let ReconcileContext { calls, events, claims, driver, enqueued, requeue, log, .. } = work;
+        let order = work.cloud_request;
+        self.effects.extend(work.logs_to.map(AddonEffect::ShipLogs));
+        log.into_iter().for_each(|line| self.print(line));
         let is_idle = calls.is_empty()
             && events.is_empty()
             && claims.is_empty()

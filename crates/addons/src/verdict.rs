@@ -22,6 +22,10 @@ pub enum RoutingVerdict {
     NoEndpoints(Str, Key),
     /// A rule is invalid for this reason.
     InvalidRule(Str, Str),
+    /// A rule's option with this name denies the request.
+    Denied(Str, &'static str),
+    /// A rule's response depends on these options, which are not simulated.
+    NotSimulated(Str, Str),
     /// The program responds from its own data.
     ServedLocally,
     /// The program's caches have not synced yet.
@@ -49,6 +53,12 @@ impl fmt::Display for RoutingVerdict {
                 write!(f, "{rule} routes to Service {service}, which has no ready endpoints")
             }
             Self::InvalidRule(rule, reason) => write!(f, "{rule} is invalid: {reason}"),
+            Self::Denied(rule, option) => {
+                write!(f, "{rule} denies the request because of {option}")
+            }
+            Self::NotSimulated(rule, options) => {
+                write!(f, "{rule} uses what is not simulated: {options}")
+            }
             Self::ServedLocally => f.write_str("it responds directly"),
             Self::Starting => f.write_str("it has just started and its cache has not synced yet"),
         }

@@ -40,6 +40,13 @@ impl Kubelet {
         });
     }
 
+    /// Makes the probes of a pod's `/readyz` fail from now on.
+    pub fn fail_readyz(&mut self, pod: Uid) {
+        if let Some(worker) = self.workers.get_mut(&pod) {
+            std::sync::Arc::make_mut(worker).fails_readyz = true;
+        }
+    }
+
     /// Takes the container events queued since the last call.
     pub fn take_container_events(&mut self) -> Vec<ContainerEvent<Object>> {
         let events = std::mem::take(&mut self.host.runtime.turns);

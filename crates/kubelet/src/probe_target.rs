@@ -76,6 +76,9 @@ impl ProbedContainer<'_> {
         };
         let request =
             if let Handler::Http { request, .. } = handler { Some(request) } else { None };
+        if self.worker.fails_readyz && request.is_some_and(|it| it.path == "/readyz") {
+            return ProbeResponse::Status(500);
+        }
         if let Some(program) = self.predicted() {
             let container = container_at(&self.worker.pod.spec, self.at);
             let expected = Expectations::ports(container, &self.worker.pod.spec);

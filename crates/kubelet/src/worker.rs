@@ -84,6 +84,8 @@ pub struct PodWorker {
     pub(super) resource_status: Rest,
     deadline: Option<Time>,
     pub(super) has_injected_failure: bool,
+    /// True if the pod's program, which is simulated elsewhere, responds to `/readyz` with 500.
+    pub(super) fails_readyz: bool,
     /// True until this kubelet's first sync of the pod.
     pub(super) is_new: bool,
     armed: Option<Time>,
@@ -183,6 +185,7 @@ impl PodWorker {
             resource_status: container::pod_resource_status(&spec),
             deadline: None,
             has_injected_failure: false,
+            fails_readyz: false,
             is_new: true,
             armed: None,
             resolver: OnceLock::new(),

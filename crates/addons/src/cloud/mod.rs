@@ -7,9 +7,11 @@
 mod autoscaler;
 mod lifecycle;
 mod nodes;
+mod options;
 mod routes;
 mod service;
 mod snapshot;
+mod status;
 
 pub use autoscaler::Autoscaler;
 pub use lifecycle::CloudNodeLifecycleController;
@@ -22,6 +24,10 @@ use orrery_api::types::{Node, Taint};
 use orrery_api::{Key, List, Resource, Typed};
 use orrery_cloud::CloudRequest;
 
+pub const AUTOSCALER: &str = orrery_cloud::tool::AUTOSCALER;
+pub const SUPPORT: &str = include_str!("autoscaler.support");
+/// The prefix of cluster-autoscaler's annotations.
+pub const ANNOTATION_PREFIX: &str = "cluster-autoscaler.kubernetes.io/";
 /// Taint that keeps pods off a node until the cloud node controller has initialized it.
 const UNINITIALIZED: &str = "node.cloudprovider.kubernetes.io/uninitialized";
 /// Taint that keeps pods off a node whose instance is shut down.

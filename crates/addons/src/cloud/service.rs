@@ -75,7 +75,9 @@ impl ServiceController {
         let nodes = nodes.filter(|node| {
             let meta = node.meta();
             !meta.is_deleting()
-                && !meta.labels.contains_key(EXCLUDED)
+                && meta
+                    .label(EXCLUDED)
+                    .is_none_or(|value| orrery_api::parse_bool(value) == Ok(false))
                 && !has_taint(node, TO_BE_DELETED)
         });
         let nodes: Vec<_> =

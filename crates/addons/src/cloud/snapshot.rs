@@ -100,13 +100,17 @@ impl<'a> ClusterSnapshot<'a> {
         Err(reason.unwrap_or("max node group size reached".into()))
     }
 
-    /// Removes a node whose pods request less than half of both its CPU and its memory, and returns
-    /// those pods.
-    pub fn remove_if_underutilized(&mut self, name: &str) -> Option<Vec<Typed<Pod>>> {
+    /// Removes a node whose pods request less than the share `threshold` of both its CPU and its
+    /// memory, and returns those pods.
+    pub fn remove_if_underutilized(
+        &mut self,
+        name: &str,
+        threshold: f64,
+    ) -> Option<Vec<Typed<Pod>>> {
         let node = self.nodes.node(name)?;
         let (requested, allocatable) = (&node.requested, &node.allocatable);
-        if requested.milli_cpu >= allocatable.milli_cpu / 2
-            || requested.memory >= allocatable.memory / 2
+        if requested.milli_cpu as f64 >= allocatable.milli_cpu as f64 * threshold
+            || requested.memory as f64 >= allocatable.memory as f64 * threshold
         {
             return None;
         }
@@ -160,19 +164,4 @@ impl<'a> ClusterSnapshot<'a> {
 /// Returns whether a pod is a DaemonSet pod or a mirror pod.
 pub fn is_daemon_or_mirror(pod: &Typed<Pod>) -> bool {
     pod.meta().controller().is_some_and(|owner| owner.kind == "DaemonSet" || owner.kind == "Node")
-}
-
-/// Returns whether a pod is safe to evict. Unless its annotation decides, it must have a
-/// controller, be outside `kube-system` and use no local storage.
-pub fn is_safe_to_evict(pod: &Typed<Pod>) -> bool {
-    let meta = pod.meta();
-    if let Some(value) = meta.annotation("cluster-autoscaler.kubernetes.io/safe-to-evict") {
-        return value == "true";
-    }
-    let has_local_storage = pod
-        .spec
-        .volumes
-        .iter()
-        .any(|it| !it.at("emptyDir").is_null() || !it.at("hostPath").is_null());
-    meta.controller().is_some() && pod.namespace() != "kube-system" && !has_local_storage
 }

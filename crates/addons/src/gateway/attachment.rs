@@ -1,69 +1,30 @@
-//! Route attachment: validates listeners and backend references, and finds the listeners that
-//! accept a route.
+//! Route attachment: finds the listeners that accept a route, and resolves backend references.
 //!
-//! Models internal/mode/static/state/graph (gateway_listener.go, route_common.go, backend_refs.go).
+//! Models internal/mode/static/state/graph (route_common.go, backend_refs.go).
 
 use super::conditions::{Condition, static_condition};
 use super::grants;
+use super::validation::validate_listener;
 use crate::Caches;
 use orrery_api::labels::Selector;
 use orrery_api::types::{LabelSelector, Service};
 use orrery_api::{Codec, Key, Object, Resource, Str, Value, quote};
 
-/// Returns the Gateway that a route's parentRef names; `None` for other kinds.
-pub fn parent(route: &Object, reference: &Value) -> Option<Key> {
-    let kind = reference.at("kind").text();
+/// Returns the key that a reference in `from` names.
+pub fn referenced(from: &Object, reference: &Value) -> Key {
     let namespace = reference.at("namespace").text();
-    let namespace = if namespace.is_empty() { route.namespace() } else { namespace };
-    matches!(kind, "" | "Gateway").then(|| Key::new(namespace, reference.at("name").text()))
+    let namespace = if namespace.is_empty() { from.namespace() } else { namespace };
+    Key::new(namespace, reference.at("name").text())
 }
 
-/// Returns the failure conditions of a listener; empty if it is valid.
-pub fn validate_listener(
-    gateway: &Object,
-    at: usize,
-    listener: &Value,
-    caches: &Caches,
-) -> Vec<Condition> {
-    let refused = |reason, message: String| {
-        let message = Str::from(message);
-        vec![
-            Condition("Accepted", false, reason, message.clone()),
-            Condition("Programmed", false, "Invalid", message),
-        ]
-    };
-    let path = format!("spec.listeners[{at}]");
-    match listener.at("protocol").text() {
-        "HTTP" => Vec::new(),
-        "HTTPS" => {
-            let reference = listener.at_path(&["tls", "certificateRefs"]).items().first();
-            let Some(reference) = reference else {
-                let message = format!(
-                    "{path}.tls.certificateRefs: Required value: certificateRefs must be defined for TLS mode terminate"
-                );
-                return refused("UnsupportedValue", message);
-            };
-            let namespace = reference.at("namespace").text();
-            let namespace = if namespace.is_empty() { gateway.namespace() } else { namespace };
-            let key = Key::new(namespace, reference.at("name").text());
-            if caches.get(Resource::SECRETS, &key).is_some() {
-                return Vec::new();
-            }
-            let message = format!(
-                "{path}.tls.certificateRefs[0]: Invalid value: \"{key}\": secret does not exist"
-            );
-            let mut all = refused("InvalidCertificateRef", message.clone());
-            all.push(Condition("ResolvedRefs", false, "InvalidCertificateRef", message.into()));
-            all
-        }
-        other => {
-            let other = quote(other);
-            let message = format!(
-                "{path}.protocol: Unsupported value: {other}: supported values: \"HTTP\", \"HTTPS\""
-            );
-            refused("UnsupportedProtocol", message)
-        }
-    }
+/// Returns the Gateway that a route's parentRef names; `None` for other kinds.
+pub fn parent(route: &Object, reference: &Value) -> Option<Key> {
+    matches!(reference.at("kind").text(), "" | "Gateway").then(|| referenced(route, reference))
+}
+
+/// Returns whether a Gateway asks for addresses, which makes it invalid.
+pub fn has_addresses(gateway: &Object) -> bool {
+    !gateway.part("spec").at("addresses").is_empty()
 }
 
 /// Returns the names of the listeners that a route attaches to through one parentRef, or the
@@ -81,6 +42,12 @@ pub fn listeners(
     let refused = |reason, message| Err(static_condition("Accepted", false, reason, message));
     if named.is_empty() {
         return refused("NoMatchingParent", "Listener is not found for this parent ref");
+    }
+    if !reference.at("port").is_null() {
+        return refused("UnsupportedValue", "spec.parentRefs.port: Forbidden: cannot be set");
+    }
+    if has_addresses(gateway) {
+        return refused("InvalidGateway", "Gateway is invalid");
     }
     let valid: Vec<&Value> = named
         .into_iter()
@@ -128,6 +95,10 @@ pub fn overlap(a: &str, b: &str) -> bool {
 }
 
 fn allows(listener: &Value, route: &Object, gateway: &Object, caches: &Caches) -> bool {
+    let kinds = listener.at_path(&["allowedRoutes", "kinds"]).items();
+    if !kinds.is_empty() && !kinds.iter().any(|it| it.at("kind").text() == "HTTPRoute") {
+        return false;
+    }
     let allowed = listener.at_path(&["allowedRoutes", "namespaces"]);
     match allowed.at("from").text() {
         "All" => true,
@@ -158,10 +129,12 @@ pub fn resolve_backend(
         );
         return refused("InvalidKind", message);
     }
-    let namespace = reference.at("namespace").text();
-    let namespace = if namespace.is_empty() { route.namespace() } else { namespace };
-    let key = Key::new(namespace, name);
-    if namespace != route.namespace() && !is_granted(route, &key, caches) {
+    if let count @ 1.. = reference.at("filters").items().len() {
+        let message = format!("{path}.filters: Too many: {count}: must have at most 0 items");
+        return refused("UnsupportedValue", message);
+    }
+    let key = referenced(route, reference);
+    if !is_granted(route, ("Service", &key), caches) {
         let message = format!("Backend ref to Service {key} not permitted by any ReferenceGrant");
         return refused("RefNotPermitted", message);
     }
@@ -181,17 +154,20 @@ pub fn resolve_backend(
     Ok(key)
 }
 
-/// Returns whether a ReferenceGrant in the Service's namespace permits the route to refer to it.
-fn is_granted(route: &Object, service: &Key, caches: &Caches) -> bool {
-    caches.all(grants()).in_namespace(service.namespace()).any(|grant| {
-        let spec = grant.part("spec");
-        let from = |it: &Value| {
-            it.at("kind").text() == "HTTPRoute" && it.at("namespace").text() == route.namespace()
-        };
-        let to = |it: &Value| {
-            let name = it.at("name").text();
-            it.at("kind").text() == "Service" && (name.is_empty() || name == service.name())
-        };
-        spec.at("from").items().iter().any(from) && spec.at("to").items().iter().any(to)
-    })
+/// Returns whether `source` may refer to an object of a kind: within its namespace, or by a
+/// ReferenceGrant in the object's.
+pub fn is_granted(source: &Object, (kind, key): (&str, &Key), caches: &Caches) -> bool {
+    let from = |it: &Value| {
+        it.at("kind").text() == source.resource().info().kind
+            && it.at("namespace").text() == source.namespace()
+    };
+    let to = |it: &Value| {
+        let name = it.at("name").text();
+        it.at("kind").text() == kind && (name.is_empty() || name == key.name())
+    };
+    let mut specs = caches.all(grants()).in_namespace(key.namespace()).map(|it| it.part("spec"));
+    key.namespace() == source.namespace()
+        || specs.any(|spec| {
+            spec.at("from").items().iter().any(from) && spec.at("to").items().iter().any(to)
+        })
 }

@@ -40,6 +40,12 @@ pub const CONFLICT: [Condition; 2] = [
     static_condition("Programmed", false, "GatewayConflict", IGNORED),
 ];
 const IGNORED: &str = "The resource is ignored due to a conflicting Gateway resource";
+/// Conditions of a Gateway that asks for addresses.
+pub const ADDRESSES: [Condition; 2] = [
+    static_condition("Accepted", false, "UnsupportedValue", NO_ADDRESSES),
+    static_condition("Programmed", false, "UnsupportedValue", NO_ADDRESSES),
+];
+const NO_ADDRESSES: &str = "spec.addresses: Forbidden: addresses are not supported";
 /// Conditions of a valid listener.
 pub const LISTENER: [Condition; 4] = [
     static_condition("Accepted", true, "Accepted", "Listener is accepted"),

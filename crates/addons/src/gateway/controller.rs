@@ -3,26 +3,28 @@
 //!
 //! Models nginx-gateway-fabric's internal/mode/static.
 
-use super::attachment::{hosts, listeners, overlap, parent, resolve_backend, validate_listener};
-use super::conditions::{
-    self, CLASS, CONFLICT, Condition, GATEWAY, LISTENER, ROUTE, merged, static_condition,
+use super::attachment::{
+    has_addresses, hosts, listeners, overlap, parent, referenced, resolve_backend,
 };
+use super::conditions::{
+    self, ADDRESSES, CLASS, CONFLICT, Condition, GATEWAY, LISTENER, ROUTE, merged, static_condition,
+};
+use super::proxy::Proxy;
 use super::route::MatchedRule;
+use super::validation::{certificate_secret, rules_condition, validate_listener};
 use super::{classes, gateways, grants, routes};
 use crate::hosts::{HostIndex, host_name};
 use crate::http::error_page;
+use crate::response::AccessLog;
 use crate::{
-    Caches, Enqueuer, HttpReply, Program, ProgramContext, ReconcileContext, RoutingVerdict,
-    WorkItem,
+    Caches, Enqueuer, Handshake, HttpReply, Program, ProgramContext, ReconcileContext,
+    RoutingVerdict, ServeContext, WorkItem,
 };
 use orrery_api::rpc::{Call, Part, Payload, Selection};
 use orrery_api::types::{Pod, Service};
 use orrery_api::{HttpRequest, Key, Object, Resource, Str, Value};
 use orrery_client::Delta;
 use orrery_sim::{Map, Rng, Set, SharedSort};
-
-/// nginx's HTTP and HTTPS ports.
-const PORTS: [u16; 2] = [80, 443];
 
 /// The controller together with the nginx in its pod.
 #[derive(Clone, Debug)]
@@ -38,25 +40,22 @@ pub struct GatewayController {
     hosts: HostIndex,
     /// The index of HTTPRoutes by backend Service.
     routes_by_service: Map<Key, Set<Key>>,
-    /// The round-robin counter of each Service.
-    round_robin: Map<Key, usize>,
-    rng: Rng,
+    proxy: Proxy,
 }
 
 impl GatewayController {
     /// Creates the controller for a newly started container.
     pub fn begin(ctx: &ProgramContext, rng: Rng) -> Self {
-        let flag = |name: &str| ctx.flag(name).filter(|value| !value.is_empty());
-        let default_name = "gateway.nginx.org/nginx-gateway-controller";
+        let flags = ctx.flags();
         Self {
-            controller: flag("--gateway-ctlr-name=").unwrap_or(Str::new_static(default_name)),
-            class: flag("--gatewayclass=").unwrap_or("nginx".into()),
-            service: flag("--service=").map(|name| Key::new(ctx.pod.namespace(), &name)),
+            controller: flags
+                .text("gateway-ctlr-name", "gateway.nginx.org/nginx-gateway-controller"),
+            class: flags.text("gatewayclass", "nginx"),
+            service: flags.get("service").map(|name| Key::new(ctx.pod.namespace(), &name)),
             pod: ctx.pod.clone(),
             hosts: HostIndex::default(),
             routes_by_service: Map::new(),
-            round_robin: Map::new(),
-            rng,
+            proxy: Proxy::new(rng),
         }
     }
 
@@ -112,11 +111,12 @@ impl GatewayController {
         ingress.map(|it| address(it.at("ip").text())).collect::<Vec<_>>().into()
     }
 
-    /// Updates an object's status if it differs.
+    /// Updates an object's status if it differs, and then reports what is not simulated.
     fn update_status(object: &Object, status: Value, work: &mut ReconcileContext<'_>) {
         if *object.part("status") == status {
             return;
         }
+        work.warn_of_unsimulated(object);
         let mut value = object.to_value();
         *value.entry("status") = status;
         let (resource, key) = (object.resource(), object.key());
@@ -142,8 +142,9 @@ impl GatewayController {
         let (status, now) = (gateway.part("status"), work.now);
         let to_status =
             |all: &[Condition], before: &Value| conditions::to_status(all, gateway, before, now);
-        if at > 0 {
-            let all = to_status(&CONFLICT, status.at("conditions"));
+        if at > 0 || has_addresses(gateway) {
+            let all =
+                to_status(&if at > 0 { CONFLICT } else { ADDRESSES }, status.at("conditions"));
             return Self::update_status(gateway, Value::map([("conditions", all)]), work);
         }
         let attached = self.attached(gateway, work.caches);
@@ -218,7 +219,7 @@ impl GatewayController {
             let all = it.at("backendRefs").items().iter().enumerate();
             all.filter_map(move |(at, one)| resolve_backend(route, (rule, at), one, caches).err())
         });
-        let fault = backends.into_iter().next();
+        let faults: Vec<_> = backends.take(1).chain(rules_condition(route)).collect();
         let mut all: Vec<Value> = before.iter().filter(is_others).cloned().collect();
         for (reference, attached) in &parents {
             let (name, section) = (reference.at("name"), reference.at("sectionName"));
@@ -234,7 +235,7 @@ impl GatewayController {
             }
             let previous = before.iter().find(|it| *it.at("parentRef") == parent_ref);
             let refused = attached.as_ref().err().cloned();
-            let conditions = merged(ROUTE.to_vec(), fault.clone().into_iter().chain(refused));
+            let conditions = merged(ROUTE.to_vec(), faults.iter().cloned().chain(refused));
             let previous = previous.unwrap_or(Value::null()).at("conditions");
             let conditions = conditions::to_status(&conditions, route, previous, work.now);
             all.push(Value::map([
@@ -254,9 +255,7 @@ impl GatewayController {
         self.hosts.update(&key, hosts(route), is_present);
         let rules = route.part("spec").at("rules").items().iter();
         for reference in rules.flat_map(|rule| rule.at("backendRefs").items()) {
-            let namespace = reference.at("namespace").text();
-            let namespace = if namespace.is_empty() { route.namespace() } else { namespace };
-            let service = Key::new(namespace, reference.at("name").text());
+            let service = referenced(route, reference);
             let keys = self.routes_by_service.entry_or(service.clone(), Set::new);
             match is_present {
                 true => _ = keys.add(key.clone()),
@@ -268,27 +267,55 @@ impl GatewayController {
         }
     }
 
-    /// Returns the routes for a host that are attached to a listener on `port`, oldest first.
-    fn routes_at<'a>(&self, host: &str, port: u16, caches: &'a Caches) -> Vec<&'a Object> {
+    /// Returns the served Gateway with each of its valid listeners on `port`.
+    fn listeners_at<'a>(&self, port: u16, caches: &'a Caches) -> Vec<(&'a Object, &'a Value)> {
         let Some(gateway) = self.gateways(caches).into_iter().next() else { return Vec::new() };
-        let all = gateway.part("spec").at("listeners").items().iter();
-        let on_port = all.filter(|it| {
-            let hostname = it.at("hostname").text();
+        let all = gateway.part("spec").at("listeners").items().iter().enumerate();
+        let on_port = all.filter(|(at, it)| {
             it.at("port").as_int() == Some(port.into())
-                && (hostname.is_empty() || overlap(hostname, host))
+                && validate_listener(gateway, *at, it, caches).is_empty()
         });
-        let on_port: Vec<&str> = on_port.map(|it| it.at("name").text()).collect();
-        let server = self.hosts.find(host);
-        let found = self.hosts.keys(&server).filter_map(|key| caches.get(routes(), key));
-        let is_attached = |route: &&Object| {
-            let parents = self.parents(route, caches);
-            let mut names = parents.into_iter().filter_map(|(_, found)| found.ok()).flatten();
-            names.any(|name| on_port.contains(&name.as_str()))
-        };
-        let mut found: Vec<&Object> = found.filter(is_attached).collect();
+        on_port.map(|(_, listener)| (gateway, listener)).collect()
+    }
+
+    /// Returns the routes of the server for a host, oldest first. A route serves the narrower of
+    /// its own and its listener's hostname, and the server is the narrowest that matches the host.
+    fn routes_at<'a>(
+        &self,
+        host: &str,
+        listeners: &[(&Object, &Value)],
+        caches: &'a Caches,
+    ) -> Vec<&'a Object> {
+        let narrowness = |name: &str| (name == host, name.len());
+        let mut found = Vec::new();
+        for name in self.hosts.matching(host, usize::MAX) {
+            for route in self.hosts.keys(&name).filter_map(|key| caches.get(routes(), key)) {
+                let parents = self.parents(route, caches).into_iter();
+                let attached: Vec<Str> = parents.filter_map(|(_, it)| it.ok()).flatten().collect();
+                let is_accepted = rules_condition(route).is_none_or(|condition| condition.1);
+                for (_, listener) in
+                    listeners.iter().filter(|it| is_accepted && accepts_host(it.1, host))
+                {
+                    if attached.iter().any(|it| it == listener.at("name").text()) {
+                        found.push((
+                            narrowness(&name).max(narrowness(listener.at("hostname").text())),
+                            route,
+                        ));
+                    }
+                }
+            }
+        }
+        let server = found.iter().map(|it| it.0).max();
+        let mut found: Vec<&Object> =
+            found.into_iter().filter(|it| Some(it.0) == server).map(|it| it.1).collect();
         found.shared_sort_by_key(|route| (route.meta().creation_timestamp, route.key()));
         found
     }
+}
+
+fn accepts_host(listener: &Value, host: &str) -> bool {
+    let hostname = listener.at("hostname").text();
+    hostname.is_empty() || overlap(hostname, host)
 }
 
 impl Program for GatewayController {
@@ -326,13 +353,12 @@ impl Program for GatewayController {
                 if self.service.as_ref() == Some(&key) {
                     tasks.add_all(gateways(), caches);
                 }
-                let routes_by_service = self.routes_by_service.get(&key).filter(|_| !is_same);
+                let routes_by_service = self.routes_by_service.get(&key);
                 let routes_by_service = routes_by_service.into_iter().flat_map(Set::keys);
                 routes_by_service.for_each(|route| tasks.add(routes(), route.clone()));
             }
             Resource::ENDPOINTSLICES => {}
             _ if is_same => tasks.add(object.resource(), key),
-            Resource::SECRETS => tasks.add_all(gateways(), caches),
             _ => {
                 for resource in [classes(), gateways(), routes()] {
                     tasks.add_all(resource, caches);
@@ -360,13 +386,28 @@ impl Program for GatewayController {
         }
     }
 
-    fn ports(&self) -> &'static [u16] {
-        &PORTS
+    fn serves_port(&self, port: u16, caches: &Caches) -> bool {
+        matches!(port, 80 | 443) || !self.listeners_at(port, caches).is_empty()
     }
 
-    fn serve(&mut self, port: u16, request: &HttpRequest, caches: &Caches) -> HttpReply {
-        let host = host_name(request.header("host"));
-        let routes = self.routes_at(&host, port, caches);
+    fn handshake(&self, host: &str, port: u16, caches: &Caches) -> Handshake {
+        let all = self.listeners_at(port, caches);
+        if !all.first().map_or(port == 443, |it| it.1.at("protocol").text() == "HTTPS") {
+            return Handshake::Plain;
+        }
+        let matching = all.into_iter().filter(|it| accepts_host(it.1, host));
+        let best = matching.max_by_key(|it| it.1.at("hostname").text().len());
+        let secret = best.and_then(|(gateway, listener)| certificate_secret(gateway, listener));
+        Handshake::Tls(secret.and_then(|secret| caches.secret_data(&secret, "tls.crt")))
+    }
+
+    fn serve(&mut self, request: &HttpRequest, ctx: &mut ServeContext<'_>) -> HttpReply {
+        let log = ctx.filter.log.insert(AccessLog::new(request, "", ctx.client, ctx.now));
+        log.container = Some(Str::new_static("nginx"));
+        ctx.filter.set("Server", "nginx");
+        let (host, listeners) =
+            (host_name(request.header("host")), self.listeners_at(ctx.port, ctx.caches));
+        let routes = self.routes_at(&host, &listeners, ctx.caches);
         let Some(found) = MatchedRule::find(&routes, request) else {
             let verdict = match routes.is_empty() {
                 true => RoutingVerdict::NoHost("HTTPRoute", host.into()),
@@ -374,33 +415,7 @@ impl Program for GatewayController {
             };
             return error_page(404, verdict);
         };
-        if let Some(redirect) = found.redirect(&host, port, request) {
-            return redirect;
-        }
-        let (at, reference) = match found.backend(|total| self.rng.below(total)) {
-            Ok(backend) => backend,
-            Err(verdict) => return error_page(500, verdict),
-        };
-        let service = match resolve_backend(found.route, (found.at, at), reference, caches) {
-            Ok(service) => service,
-            Err(Condition(.., message)) => {
-                return error_page(500, RoutingVerdict::InvalidRule(found.name(), message));
-            }
-        };
-        let service_object = caches.typed::<Service>(&service);
-        let port = service_object.as_ref().and_then(|service_object| {
-            let wanted = reference.at("port").as_int();
-            service_object.spec.ports.iter().find(|port| Some(i64::from(port.port)) == wanted)
-        });
-        let endpoints = port.map(|port| caches.endpoints(&service, port)).unwrap_or_default();
-        if endpoints.is_empty() {
-            return error_page(503, RoutingVerdict::NoEndpoints(found.name(), service));
-        }
-        let counter = self.round_robin.entry_or(service.clone(), || 0);
-        *counter = counter.wrapping_add(1);
-        let to = endpoints[*counter % endpoints.len()];
-        let request = found.apply_filters(request);
-        let target = format!("{}:{}{}", to.0, to.1, request.path).into();
-        HttpReply::Proxy(to, request, RoutingVerdict::Routed(found.name(), service, target))
+        let is_tls = listeners.iter().any(|it| it.1.at("protocol").text() == "HTTPS");
+        self.proxy.serve(found, if is_tls { "https" } else { "http" }, request, ctx)
     }
 }

@@ -3,9 +3,11 @@
 //! Models the precedence of HTTPRouteMatch in the Gateway API: exact path before prefix, longer
 //! path before shorter, then a method, more headers, more query parameters, the older route.
 
-use crate::http::page;
+use super::validation::match_errors;
+use crate::http::{redirect, set_header, with_query};
+use crate::response::ResponseFilter;
 use crate::{HttpReply, RoutingVerdict};
-use orrery_api::{HttpRequest, HttpResponse, Object, Str, Value};
+use orrery_api::{HttpRequest, Object, Str, Value};
 
 /// The precedence of a match; the greatest wins.
 type Rank = (bool, usize, bool, usize, usize);
@@ -31,7 +33,8 @@ impl<'a> MatchedRule<'a> {
                 let everything = std::slice::from_ref(Value::null());
                 for one in if matches.is_empty() { everything } else { matches } {
                     let Some((rank, prefix)) = rank(one, request) else { continue };
-                    if best.as_ref().is_none_or(|(best_rank, _)| rank > *best_rank) {
+                    let is_better = best.as_ref().is_none_or(|(best_rank, _)| rank > *best_rank);
+                    if is_better && match_errors(at, rule).is_empty() {
                         best = Some((rank, Self { route, at, rule, prefix }));
                     }
                 }
@@ -51,24 +54,39 @@ impl<'a> MatchedRule<'a> {
         all.filter(move |it| it.at("type").text() == kind).map(move |it| it.at(field))
     }
 
-    /// Returns the redirect response if the rule has a RequestRedirect filter.
-    pub fn redirect(self, host: &str, port: u16, request: &HttpRequest) -> Option<HttpReply> {
+    /// Returns the redirect response if the rule has a RequestRedirect filter. The scheme, host and
+    /// port are the request's.
+    pub fn redirect(
+        self,
+        (scheme, host, port): (&str, &str, u16),
+        request: &HttpRequest,
+    ) -> Option<HttpReply> {
         let filter = self.filters("RequestRedirect", "requestRedirect").next()?;
         let code = filter.at("statusCode").as_int().and_then(|code| u16::try_from(code).ok());
-        let default_scheme = if port == 443 { "https" } else { "http" };
-        let scheme =
-            Some(filter.at("scheme").text()).filter(|it| !it.is_empty()).unwrap_or(default_scheme);
-        let host = Some(filter.at("hostname").text()).filter(|it| !it.is_empty()).unwrap_or(host);
-        let port = match filter.at("port").as_int() {
-            Some(port) if (scheme, port) != ("http", 80) && (scheme, port) != ("https", 443) => {
-                format!(":{port}")
-            }
-            _ => String::new(),
+        let kept_port = filter.at("scheme").is_null().then_some(port.into());
+        let scheme = filter.at("scheme").as_str().unwrap_or(scheme);
+        let port = match (scheme, filter.at("port").as_int().or(kept_port)) {
+            (_, None) | ("http", Some(80)) | ("https", Some(443)) => String::new(),
+            (_, Some(port)) => format!(":{port}"),
         };
-        let path = self.path(filter.at("path"), &request.path);
-        let location = Str::from(format!("{scheme}://{host}{port}{path}"));
-        let response = HttpResponse { location: location.clone(), ..page(code.unwrap_or(302)) };
-        Some(HttpReply::Respond(response, RoutingVerdict::Redirected(self.name(), location)))
+        let host = filter.at("hostname").as_str().unwrap_or(host);
+        let target = with_query(&self.path(filter.at("path"), &request.path), request);
+        Some(redirect(code.unwrap_or(302), self.name(), format!("{scheme}://{host}{port}{target}")))
+    }
+
+    /// Adds the rule's ResponseHeaderModifier filters to `response`.
+    pub fn filter_response(self, response: &mut ResponseFilter) {
+        for filter in self.filters("ResponseHeaderModifier", "responseHeaderModifier") {
+            for header in filter.at("set").items() {
+                response.set(header.at("name").text(), header.at("value").text());
+            }
+            for header in filter.at("add").items() {
+                response
+                    .added
+                    .push((header.at("name").text().into(), header.at("value").text().into()));
+            }
+            response.removed.extend(filter.at("remove").items().iter().map(|it| it.text().into()));
+        }
     }
 
     /// Returns the request with URL rewrites and header modifiers applied.
@@ -136,12 +154,6 @@ impl<'a> MatchedRule<'a> {
     }
 }
 
-fn set_header(request: &mut HttpRequest, name: &str, value: &str) {
-    let name = Str::from(name.to_ascii_lowercase());
-    request.headers.retain(|(key, _)| *key != name);
-    request.headers.push((name, value.into()));
-}
-
 /// Returns the precedence and path value of a match; `None` if the request does not satisfy it.
 fn rank<'a>(one: &'a Value, request: &HttpRequest) -> Option<(Rank, &'a str)> {
     let path = one.at("path");
@@ -206,7 +218,7 @@ spec:
             let mut request = HttpRequest::get(target);
             request.headers.push(("x-env".into(), header.into()));
             let found = MatchedRule::find(&[&route], &request).expect(target);
-            let outcome = match found.redirect("a.b", 80, &request) {
+            let outcome = match found.redirect(("http", "a.b", 80), &request) {
                 Some(HttpReply::Respond(response, _)) => {
                     format!("{} {}", response.code, response.location)
                 }
@@ -231,6 +243,6 @@ spec:
         check("/apis", "", 0, "web/apis");
         check("/api", "test", 0, "test/t");
         check("/none", "", 0, "nobody");
-        check("/old/a", "", 0, "301 https://a.b/new/a");
+        check("/old/a?q=1", "", 0, "301 https://a.b/new/a?q=1");
     }
 }

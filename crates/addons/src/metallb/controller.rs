@@ -6,7 +6,7 @@
 use std::net::Ipv4Addr;
 
 use super::allocation::{Allocations, Requirements};
-use super::pools::Pool;
+use super::pools::{Pool, invalid_range};
 use super::{assigned_ip, in_pod_namespace, is_ours, pools};
 use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, Part, Payload, Selection};
@@ -19,10 +19,14 @@ use orrery_sim::{Rng, Set, SharedSort};
 const MEMBERLIST: &str = "memberlist";
 /// Annotation that names the pool of a Service's address.
 const FROM_POOL: &str = "metallb.io/ip-allocated-from-pool";
+/// The deprecated prefix of annotations.
+const OLD_PREFIX: &str = "metallb.universe.tf";
 
 #[derive(Clone, Debug)]
 pub struct MetalLbController {
     pod: Object,
+    /// The `loadBalancerClass` of the Services that it serves.
+    class: Str,
     pools: Vec<Pool>,
     allocations: Allocations,
     /// Services whose allocation failed.
@@ -32,10 +36,7 @@ pub struct MetalLbController {
 /// Returns a MetalLB annotation of a Service, under the current or the legacy prefix.
 pub fn annotation(service: &Typed<Service>, name: &str) -> Str {
     let with_prefix = |prefix: &str| service.meta().annotation(&format!("{prefix}/{name}"));
-    with_prefix("metallb.io")
-        .or_else(|| with_prefix("metallb.universe.tf"))
-        .unwrap_or_default()
-        .into()
+    with_prefix("metallb.io").or_else(|| with_prefix(OLD_PREFIX)).unwrap_or_default().into()
 }
 
 impl MetalLbController {
@@ -43,10 +44,24 @@ impl MetalLbController {
     pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
         Self {
             pod: ctx.pod.clone(),
+            class: ctx.flags().text("lb-class", ""),
             pools: Vec::new(),
             allocations: Allocations::default(),
             waiting: Set::new(),
         }
+    }
+
+    /// Assigns a specific address to a Service and returns its pool, or an error message.
+    fn assign(
+        &mut self,
+        service: &Typed<Service>,
+        ip: Ipv4Addr,
+        caches: &Caches,
+    ) -> Result<Str, String> {
+        if let Some(pool) = self.pools.iter().find(|pool| pool.contains(ip)) {
+            check_admission(pool, service, caches)?;
+        }
+        self.allocations.assign(&service.key(), ip, Requirements::of(service), &self.pools)
     }
 
     /// Allocates an address for a Service and returns it with its pool, or an error message.
@@ -58,7 +73,7 @@ impl MetalLbController {
         let (key, requirements) = (service.key(), Requirements::of(service));
         let pool = annotation(service, "address-pool");
         if let Some(ip) = requested_ip(service)? {
-            let found = self.allocations.assign(&key, ip, requirements, &self.pools)?;
+            let found = self.assign(service, ip, caches)?;
             if !pool.is_empty() && found != pool {
                 self.allocations.release(&key);
                 return Err(format!(
@@ -71,6 +86,7 @@ impl MetalLbController {
         if !pool.is_empty() {
             let named = self.pools.iter().find(|named| named.name == pool);
             let named = named.ok_or_else(|| format!("unknown pool \"{pool}\""))?;
+            check_admission(named, service, caches)?;
             let ip = self.allocations.assign_any(&key, &requirements, named);
             let ip = ip.ok_or_else(|| format!("no available IPs in pool \"{pool}\""))?;
             return Ok((ip, pool));
@@ -92,9 +108,9 @@ impl MetalLbController {
         &mut self,
         service: &Typed<Service>,
         ip: Ipv4Addr,
+        caches: &Caches,
     ) -> Result<Option<Str>, String> {
-        let requirements = Requirements::of(service);
-        let pool = self.allocations.assign(&service.key(), ip, requirements, &self.pools)?;
+        let pool = self.assign(service, ip, caches)?;
         let requested_pool = annotation(service, "address-pool");
         let has_other = !requested_pool.is_empty() && requested_pool != pool;
         let wants_other = requested_ip(service)?.is_some_and(|requested| requested != ip);
@@ -103,7 +119,8 @@ impl MetalLbController {
 
     fn on_service(&mut self, key: &Key, work: &mut ReconcileContext<'_>) {
         let service = work.caches.typed::<Service>(key);
-        let ours = service.filter(|service| is_ours(service) && !self.pools.is_empty());
+        let ours =
+            service.filter(|service| is_ours(service, &self.class) && !self.pools.is_empty());
         let Some(service) = ours else {
             self.release(key, work);
             if let Some(service) = work.caches.typed::<Service>(key)
@@ -120,7 +137,7 @@ impl MetalLbController {
                 let error = format!("invalid requested loadbalancer IPs: {error}");
                 return work.warning(service.object(), "LoadBalancerFailed", error);
             }
-            match self.revalidate(&service, ip) {
+            match self.revalidate(&service, ip, work.caches) {
                 Ok(Some(pool)) => {
                     if service.meta().annotation(FROM_POOL) != Some(&*pool) {
                         work.request(update(&service, Some((ip, pool))));
@@ -142,6 +159,12 @@ impl MetalLbController {
         match self.allocate(&service, work.caches) {
             Ok((ip, pool)) => {
                 work.normal(service.object(), "IPAllocated", format!("Assigned IP [\"{ip}\"]"));
+                for (key, _) in
+                    service.meta().annotations.iter().filter(|it| it.0.starts_with(OLD_PREFIX))
+                {
+                    let message = format!("Service uses deprecated annotation {key}");
+                    work.warning(service.object(), "deprecatedAnnotation", message);
+                }
                 work.request(update(&service, Some((ip, pool))));
             }
             Err(error) => {
@@ -185,6 +208,7 @@ impl Program for MetalLbController {
             Resource::SERVICES => tasks.add(Resource::SERVICES, object.key()),
             resource if resource == pools() => {
                 self.pools = Pool::all(caches);
+                tasks.add(resource, object.key());
                 tasks.add_all(Resource::SERVICES, caches);
             }
             _ => {}
@@ -193,6 +217,7 @@ impl Program for MetalLbController {
 
     fn on_synced(&mut self, caches: &Caches, tasks: &mut Enqueuer<'_>) {
         self.pools = Pool::all(caches);
+        tasks.add_all(pools(), caches);
         tasks.add(Resource::SECRETS, Key::new(self.pod.namespace(), MEMBERLIST));
         let services = caches.all(Resource::SERVICES);
         // Services that have an address are processed first, so that they keep it.
@@ -210,8 +235,22 @@ impl Program for MetalLbController {
                 work.request(secret(&self.pod));
             }
             Resource::SERVICES => self.on_service(key, work),
-            _ => {}
+            _ => {
+                let Some(pool) = work.caches.get(pools(), key) else { return };
+                work.warn_of_unsimulated(pool);
+                // Upstream's webhook refuses such a pool.
+                if let Some(error) = invalid_range(pool) {
+                    work.warning(pool, "InvalidConfiguration", error);
+                }
+            }
         }
+    }
+}
+
+fn check_admission(pool: &Pool, service: &Typed<Service>, caches: &Caches) -> Result<(), String> {
+    match pool.admits(service, caches) {
+        true => Ok(()),
+        false => Err(format!("pool {} not compatible for ip assignment", pool.name)),
     }
 }
 
@@ -221,7 +260,11 @@ fn requested_ip(service: &Typed<Service>) -> Result<Option<Ipv4Addr>, String> {
     let field = service.spec.other("loadBalancerIP").map(Value::text).unwrap_or_default();
     let (source, text) = match annotated.as_str() {
         "" => ("spec.loadBalancerIP", field),
-        annotated => ("metallb.io/loadBalancerIPs", annotated),
+        annotated if field.is_empty() => ("metallb.io/loadBalancerIPs", annotated.trim()),
+        _ => {
+            let both = "metallb.io/loadBalancerIPs and svc.Spec.LoadBalancerIP";
+            return Err(format!("service can not have both {both}"));
+        }
     };
     match text {
         "" => Ok(None),

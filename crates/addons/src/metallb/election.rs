@@ -70,12 +70,12 @@ fn speaker_nodes(caches: &Caches, speakers: Uid) -> VecSet<Str> {
 }
 
 /// Returns whether a node can receive external traffic.
-fn takes_traffic(node: &Object) -> bool {
+fn takes_traffic(node: &Object, ignores_exclusion: bool) -> bool {
     const EXCLUDED: &str = "node.kubernetes.io/exclude-from-external-load-balancers";
     let conditions = node.get::<Node>().map(|node| &node.status.conditions[..]).unwrap_or_default();
     let is_unavailable =
         conditions.iter().any(|it| it.kind == "NetworkUnavailable" && it.status == "True");
-    !is_unavailable && !node.meta().labels.contains_key(EXCLUDED)
+    !is_unavailable && (ignores_exclusion || !node.meta().labels.contains_key(EXCLUDED))
 }
 
 /// Returns the nodes that have a serving endpoint of a Service.
@@ -90,7 +90,7 @@ fn endpoint_nodes(caches: &Caches, service: &Key) -> Vec<Str> {
 pub fn elected(
     (service, ip): (&Typed<Service>, Ipv4Addr),
     (pools, advertisements): (&[Pool], &[Advertisement]),
-    speaker_owner: Uid,
+    (speaker_owner, ignores_exclusion): (Uid, bool),
     caches: &Caches,
 ) -> Option<Str> {
     let pool = pools.iter().find(|pool| pool.contains(ip))?;
@@ -103,8 +103,9 @@ pub fn elected(
         service.spec.other("externalTrafficPolicy").is_some_and(|it| it.text() == "Local");
     let candidates = speaker_nodes(caches, speaker_owner).into_iter().filter(|name| {
         let node = caches.get(Resource::NODES, &Key::new("", name));
-        node.is_some_and(|node| takes_traffic(node) && ours.iter().any(|it| it.matches_node(node)))
-            && (!is_local || with_endpoints.contains(name))
+        node.is_some_and(|node| {
+            takes_traffic(node, ignores_exclusion) && ours.iter().any(|it| it.matches_node(node))
+        }) && (!is_local || with_endpoints.contains(name))
     });
     candidates.min_by_key(|name| Sha256::digest(format!("{name}#{ip}")))
 }

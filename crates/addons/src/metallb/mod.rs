@@ -17,7 +17,10 @@ use std::net::Ipv4Addr;
 
 use orrery_api::rpc::Selection;
 use orrery_api::types::Service;
-use orrery_api::{Object, Resource};
+use orrery_api::{Object, Resource, Value};
+
+pub const NAME: &str = "MetalLB";
+pub const SUPPORT: &str = include_str!("metallb.support");
 
 /// Returns the IPAddressPool resource.
 fn pools() -> Resource {
@@ -40,8 +43,8 @@ fn assigned_ip(service: &Service) -> Option<Ipv4Addr> {
     all.find_map(|ingress| ingress.at("ip").text().parse().ok())
 }
 
-/// Returns whether a Service is of type LoadBalancer and has no `loadBalancerClass`.
-fn is_ours(service: &Service) -> bool {
-    let class = service.spec.other("loadBalancerClass");
-    service.spec.kind == "LoadBalancer" && class.is_none_or(|class| class.is_empty())
+/// Returns whether a Service is of type LoadBalancer and has this `loadBalancerClass`.
+fn is_ours(service: &Service, class: &str) -> bool {
+    service.spec.kind == "LoadBalancer"
+        && service.spec.other("loadBalancerClass").map_or("", Value::text) == class
 }

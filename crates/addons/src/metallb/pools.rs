@@ -85,10 +85,13 @@ impl Pool {
     /// Returns the pool's priority for a Service that names no pool, lowest first; `None` if the
     /// Service cannot use it. Reserved pools come before unrestricted ones.
     pub fn priority_for(&self, service: &Typed<Service>, caches: &Caches) -> Option<i64> {
-        if !self.auto_assign {
-            return None;
-        }
-        let Some(allocation) = &self.service_allocation else { return Some(i64::MAX) };
+        let priority = self.service_allocation.as_ref().map(|it| it.priority.min(i64::MAX - 1));
+        (self.auto_assign && self.admits(service, caches)).then_some(priority.unwrap_or(i64::MAX))
+    }
+
+    /// Returns whether `serviceAllocation` lets a Service use the pool.
+    pub fn admits(&self, service: &Typed<Service>, caches: &Caches) -> bool {
+        let Some(allocation) = &self.service_allocation else { return true };
         let namespace = caches.get(Resource::NAMESPACES, &Key::new("", service.namespace()));
         let is_named = allocation.namespaces.iter().any(|name| name == service.namespace());
         let is_selected = namespace.is_some_and(|namespace| {
@@ -99,9 +102,15 @@ impl Pool {
         let labels = &service.meta().labels;
         let matches_service = allocation.service_selectors.is_empty()
             || allocation.service_selectors.iter().any(|selector| selector.matches(labels));
-        ((any_namespace || is_named || is_selected) && matches_service)
-            .then_some(allocation.priority.min(i64::MAX - 1))
+        (any_namespace || is_named || is_selected) && matches_service
     }
+}
+
+/// Returns the error for the first invalid IPv4 range of an IPAddressPool.
+pub fn invalid_range(pool: &Object) -> Option<String> {
+    let mut all = pool.part("spec").at("addresses").items().iter().map(Value::text);
+    let text = all.find(|text| range(text).is_none() && !text.contains(':'))?;
+    Some(format!("invalid CIDR \"{text}\" in pool \"{}\"", pool.name()))
 }
 
 /// Parses `a-b` or `a/n` into its first and last address.

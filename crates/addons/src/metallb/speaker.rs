@@ -19,6 +19,10 @@ use orrery_sim::{Map, Rng};
 pub struct Speaker {
     pod: Object,
     node: Str,
+    /// The `loadBalancerClass` of the Services that it announces.
+    class: Str,
+    /// Whether nodes that are excluded from load balancers announce too.
+    ignores_exclusion: bool,
     /// UID of the controller that owns all speaker pods.
     owner: Uid,
     pools: Vec<Pool>,
@@ -30,7 +34,10 @@ pub struct Speaker {
 impl Speaker {
     /// Creates the speaker for a newly started container.
     pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+        let flags = ctx.flags();
         Self {
+            class: flags.text("lb-class", ""),
+            ignores_exclusion: flags.is_on("ignore-exclude-lb", false),
             pod: ctx.pod.clone(),
             node: ctx.node(),
             owner: ctx.pod.meta().controller().map(|owner| owner.uid).unwrap_or_default(),
@@ -88,6 +95,9 @@ impl Program for Speaker {
             _ => {
                 self.reload_config(caches);
                 self.enqueue_all(tasks);
+                if object.resource() == advertisements() {
+                    tasks.add(advertisements(), object.key());
+                }
             }
         }
     }
@@ -95,15 +105,25 @@ impl Program for Speaker {
     fn on_synced(&mut self, caches: &Caches, tasks: &mut Enqueuer<'_>) {
         self.reload_config(caches);
         tasks.add_all(Resource::SERVICES, caches);
+        tasks.add_all(advertisements(), caches);
     }
 
-    fn reconcile(&mut self, (_, key): &WorkItem, work: &mut ReconcileContext<'_>) {
-        let service = work.caches.typed::<Service>(key).filter(|service| is_ours(service));
+    fn reconcile(&mut self, (resource, key): &WorkItem, work: &mut ReconcileContext<'_>) {
+        if *resource != Resource::SERVICES {
+            return work
+                .caches
+                .get(*resource, key)
+                .into_iter()
+                .for_each(|it| work.warn_of_unsimulated(it));
+        }
+        let service =
+            work.caches.typed::<Service>(key).filter(|service| is_ours(service, &self.class));
         let found = service.and_then(|service| assigned_ip(&service).map(|ip| (service, ip)));
         let before = self.services.get(key).copied().flatten();
         let config = (&self.pools[..], &self.advertisements[..]);
         let ours = found.as_ref().filter(|(service, ip)| {
-            let elected = elected((service, *ip), config, self.owner, work.caches);
+            let elected =
+                elected((service, *ip), config, (self.owner, self.ignores_exclusion), work.caches);
             elected.as_ref() == Some(&self.node)
         });
         let now = ours.map(|(_, ip)| *ip);

@@ -1,124 +1,131 @@
-//! The ingress-nginx controller: selects Ingresses by class, updates their status and routes
-//! requests.
+//! The ingress-nginx controller: selects Ingresses by class, configures nginx and updates their
+//! status.
 //!
 //! Models internal/ingress/{controller,status} and controller/store.
 
 use std::net::Ipv4Addr;
 
-use super::locations::{Location, annotation, hosts};
-use crate::hosts::{HostIndex, host_name};
-use crate::http::{error_page, page};
+use super::admission;
+use super::headers::HTTPS_PORT;
+use super::server::{Nginx, server_names};
+use super::settings::{Config, list};
+use crate::caches::single_object;
+use crate::hosts::HostIndex;
 use crate::{
-    Caches, Enqueuer, HttpReply, Program, ProgramContext, ReconcileContext, RoutingVerdict,
-    WorkItem,
+    Caches, Enqueuer, Handshake, HttpReply, Program, ProgramContext, ReconcileContext,
+    ServeContext, WorkItem,
 };
-use orrery_api::labels::FieldSelector;
 use orrery_api::rpc::{Call, Part, Payload, Selection};
 use orrery_api::types::{Node, Service};
-use orrery_api::{HttpRequest, HttpResponse, Key, Object, Resource, Str, Typed, Value};
+use orrery_api::{HttpRequest, Key, Object, Resource, Str, Value};
 use orrery_client::Delta;
-use orrery_sim::{Duration, Map, Rng, SharedSort, Time};
-
-/// Interval between status updates. Models status.go UpdateInterval.
-const PERIOD: Duration = Duration::from_secs(60);
-/// nginx's HTTP and HTTPS ports.
-const PORTS: [u16; 2] = [80, 443];
+use orrery_sim::{Duration, Map, Rng, Time};
 
 /// The controller together with the nginx in its pod.
 #[derive(Clone, Debug)]
 pub struct IngressController {
-    node: Str,
-    /// The name by which IngressClasses refer to it; `class` is the one for the class annotation.
-    controller: Str,
-    class: Str,
-    watches_without_class: bool,
+    node: Key,
+    nginx: Nginx,
     /// The Service whose address is published in Ingresses; `None` publishes the node's address.
     publish: Option<Key>,
-    /// The controller's Ingresses by host.
-    hosts: HostIndex,
+    config_map: Option<Key>,
+    webhook_port: Option<u16>,
+    status_interval: Duration,
     /// The last synced revision of each Ingress.
     seen: Map<Key, u64>,
-    /// The round-robin counter of each Service.
-    round_robin: Map<Key, usize>,
+    /// The status update that each outdated Ingress waits for.
+    status_due: Map<Key, Time>,
     started_at: Option<Time>,
-    rng: Rng,
 }
 
 impl IngressController {
     /// Creates the controller for a newly started container.
     pub fn begin(ctx: &ProgramContext, rng: Rng) -> Self {
-        let flag = |name: &str| ctx.flag(name).filter(|value| !value.is_empty());
+        let mut flags = ctx.flags();
+        let webhook = flags.get("validating-webhook");
         Self {
-            node: ctx.node(),
-            controller: flag("--controller-class=").unwrap_or("k8s.io/ingress-nginx".into()),
-            class: flag("--ingress-class=").unwrap_or("nginx".into()),
-            watches_without_class: flag("--watch-ingress-without-class=")
-                .is_some_and(|it| it == "true"),
-            publish: flag("--publish-service=").map(|key| Key::parse(&key)),
-            hosts: HostIndex::default(),
+            node: Key::new("", &ctx.node()),
+            publish: flags.get("publish-service").map(|key| Key::parse(&key)),
+            config_map: flags.get("configmap").map(|key| Key::parse(&key)),
+            webhook_port: webhook.and_then(|address| address.rsplit(':').next()?.parse().ok()),
+            status_interval: Duration::from_secs(
+                flags.number("status-update-interval", 60u32).max(5).into(),
+            ),
+            nginx: Nginx::new(flags, rng),
             seen: Map::new(),
-            round_robin: Map::new(),
+            status_due: Map::new(),
             started_at: None,
-            rng,
         }
     }
 
     /// Returns whether an Ingress belongs to this controller. Models store GetIngressClass.
     fn is_ours(&self, ingress: &Object, caches: &Caches) -> bool {
+        let flags = &self.nginx.flags;
+        let class = flags.text("ingress-class", "nginx");
         let named = ingress.part("spec").at("ingressClassName").text();
-        let annotated =
-            ingress.meta().annotation("kubernetes.io/ingress.class").unwrap_or_default();
-        match (annotated, named) {
-            ("", "") => self.watches_without_class,
-            ("", named) => {
-                let class = caches.get(Resource::INGRESSCLASSES, &Key::new("", named));
-                class.is_some_and(|it| *it.part("spec").at("controller").text() == *self.controller)
+        let has_class = match ingress.meta().annotation("kubernetes.io/ingress.class") {
+            _ if !named.is_empty() => {
+                caches.get(Resource::INGRESSCLASSES, &Key::new("", named)).is_some_and(|it| {
+                    let controller = flags.text("controller-class", "k8s.io/ingress-nginx");
+                    it.part("spec").at("controller").text() == controller
+                        || named == class && flags.is_on("ingress-class-by-name", false)
+                })
             }
-            (annotated, _) => *annotated == *self.class,
-        }
+            Some(annotated) => annotated == class,
+            None => flags.is_on("watch-ingress-without-class", false),
+        };
+        has_class && flags.get("watch-namespace").is_none_or(|it| it == ingress.namespace())
     }
 
     /// Returns the addresses to publish in Ingress status. Models runningAddresses.
     fn addresses(&self, caches: &Caches) -> Vec<Value> {
-        let ip = |ip: &str| Value::map([("ip", Value::from(ip))]);
+        let entry = |address: &str| {
+            let field = if address.parse::<Ipv4Addr>().is_ok() { "ip" } else { "hostname" };
+            Value::map([(field, Value::from(address))])
+        };
+        if let Some(addresses) = self.nginx.flags.get("publish-status-address") {
+            return list(&addresses).map(entry).collect();
+        }
         let Some(key) = &self.publish else {
-            let node = caches.typed::<Node>(&Key::new("", &self.node));
+            let node = caches.typed::<Node>(&self.node);
             let node_address = |kind: &str| {
-                let node = node.as_ref()?;
-                let address = node.status.addresses.iter().find(|it| it.kind == kind)?;
-                Some(ip(&address.address))
+                let address = node.as_ref()?.status.addresses.iter().find(|it| it.kind == kind)?;
+                Some(entry(&address.address))
             };
-            return node_address("ExternalIP")
-                .or_else(|| node_address("InternalIP"))
-                .into_iter()
-                .collect();
+            let is_internal = self.nginx.flags.is_on("report-node-internal-ip-address", false);
+            let external = node_address("ExternalIP").filter(|_| !is_internal);
+            return external.or_else(|| node_address("InternalIP")).into_iter().collect();
         };
         let Some(service) = caches.typed::<Service>(key) else { return Vec::new() };
-        let balancer_ingress = service.status.load_balancer.ingress.iter();
+        let external = service.spec.external_ips.iter().map(|it| entry(it));
+        let balancers = service.status.load_balancer.ingress.iter();
         match service.spec.kind.as_str() {
-            "LoadBalancer" => balancer_ingress.map(|it| ip(it.at("ip").text())).collect(),
-            _ if !service.spec.external_ips.is_empty() => {
-                service.spec.external_ips.iter().map(|it| ip(it)).collect()
+            "LoadBalancer" => {
+                balancers.map(|it| entry(it.at("ip").text())).chain(external).collect()
             }
-            _ => vec![ip(&service.spec.cluster_ip)],
+            "NodePort" if !service.spec.external_ips.is_empty() => external.collect(),
+            _ => vec![entry(&service.spec.cluster_ip)],
         }
     }
 
-    /// Updates the addresses of an Ingress, or requeues it for the next update interval.
-    fn publish(&self, ingress: &Object, work: &mut ReconcileContext<'_>) {
-        let addresses = Value::List(self.addresses(work.caches).into());
+    /// Updates the addresses of an Ingress, or requeues it for the next round of status updates.
+    fn publish(&mut self, ingress: &Object, work: &mut ReconcileContext<'_>) {
+        let (resource, key) = (Resource::INGRESSES, ingress.key());
+        let (addresses, due) = (self.addresses(work.caches), self.status_due.remove(&key));
         let current = ingress.part("status").at_path(&["loadBalancer", "ingress"]);
-        if current.items() == addresses.items() {
+        if current.items() == addresses || !self.nginx.flags.is_on("update-status", true) {
             return;
         }
-        let passed = work.now.since(self.started_at.unwrap_or(work.now));
-        let since = Duration::from_micros((passed.as_micros() % PERIOD.as_micros()) as u64);
-        if !since.is_zero() {
-            return work.requeue_after(PERIOD - since);
+        let started_at = self.started_at.unwrap_or(work.now);
+        let rounds =
+            work.now.since(started_at).as_micros().div_ceil(self.status_interval.as_micros());
+        let due = due.unwrap_or(started_at + self.status_interval * rounds as u32);
+        if work.now < due {
+            self.status_due.insert(key, due);
+            return work.requeue_after(due.since(work.now));
         }
         let mut value = ingress.to_value();
-        *value.entry_path(&["status", "loadBalancer", "ingress"]) = addresses;
-        let (resource, key) = (Resource::INGRESSES, ingress.key());
+        *value.entry_path(&["status", "loadBalancer", "ingress"]) = addresses.into();
         work.request(Call::Update {
             resource,
             key,
@@ -127,79 +134,11 @@ impl IngressController {
         });
     }
 
-    /// Returns the controller's Ingresses that have rules for a host, oldest first.
-    fn ingresses_for_host<'a>(&self, host: &str, caches: &'a Caches) -> Vec<&'a Object> {
-        let keys = self.hosts.keys(host);
-        let mut all: Vec<_> = keys.filter_map(|key| caches.get(Resource::INGRESSES, key)).collect();
-        all.shared_sort_by_key(|ingress| (ingress.meta().creation_timestamp, ingress.key()));
-        all
+    fn load_config(&mut self, caches: &Caches, tasks: &mut Enqueuer<'_>) {
+        let object = caches.all(Resource::CONFIGMAPS).iter().next();
+        self.nginx.config = object.map(Config::read).unwrap_or_default();
+        tasks.add_all(Resource::CONFIGMAPS, caches);
     }
-
-    /// Returns whether a canary's annotations select a request.
-    fn selects_canary(&mut self, canary: &Object, request: &HttpRequest) -> bool {
-        let header = annotation(canary, "canary-by-header").to_ascii_lowercase();
-        if !header.is_empty() {
-            let (sent, value) =
-                (request.header(&header), annotation(canary, "canary-by-header-value"));
-            match (sent, value) {
-                ("always", "") => return true,
-                ("never", "") => return false,
-                (sent, value) if !value.is_empty() && sent == value => return true,
-                _ => {}
-            }
-        }
-        let number = |name| annotation(canary, name).parse::<u64>().ok();
-        let total = number("canary-weight-total").filter(|total| *total > 0).unwrap_or(100);
-        self.rng.below(total) < number("canary-weight").unwrap_or(0)
-    }
-
-    /// Proxies a request to an endpoint of a location's Service.
-    fn proxy_pass(
-        &mut self,
-        location: &Location,
-        request: &HttpRequest,
-        caches: &Caches,
-    ) -> HttpReply {
-        let service = &location.service;
-        let rule = Str::from(format!("Ingress {}", location.ingress));
-        let Some(found) = caches.typed::<Service>(service) else {
-            return error_page(503, RoutingVerdict::NoService(rule, service.clone()));
-        };
-        let endpoints = endpoints(&found, &location.port, caches);
-        if endpoints.is_empty() {
-            return error_page(503, RoutingVerdict::NoEndpoints(rule, service.clone()));
-        }
-        let counter = self.round_robin.entry_or(service.clone(), || 0);
-        *counter = counter.wrapping_add(1);
-        let to = endpoints[*counter % endpoints.len()];
-        let path = location.rewritten(&request.path);
-        let target = format!("{}:{}{path}", to.0, to.1).into();
-        let verdict = RoutingVerdict::Routed(rule, service.clone(), target);
-        HttpReply::Proxy(to, HttpRequest { path, ..request.clone() }, verdict)
-    }
-}
-
-/// Returns the ready endpoints of a Service port given by name or number.
-pub fn endpoints(service: &Typed<Service>, port: &Value, caches: &Caches) -> Vec<(Ipv4Addr, u16)> {
-    let (name, number) = (port.at("name").text(), port.at("number").as_int());
-    let is_match = |port: &&orrery_api::types::ServicePort| match name {
-        "" => Some(i64::from(port.port)) == number,
-        name => port.name == name,
-    };
-    let port = service.spec.ports.iter().find(is_match);
-    port.map(|port| caches.endpoints(&service.key(), port)).unwrap_or_default()
-}
-
-/// Returns whether an Ingress names an existing TLS Secret for a host.
-fn has_certificate(host: &str, ingresses: &[&Object], caches: &Caches) -> bool {
-    ingresses.iter().any(|ingress| {
-        let mut named = ingress.part("spec").at("tls").items().iter();
-        named.any(|tls| {
-            let key = Key::new(ingress.namespace(), tls.at("secretName").text());
-            let is_named = tls.at("hosts").items().iter().any(|it| it.text() == host);
-            is_named && caches.get(Resource::SECRETS, &key).is_some()
-        })
-    })
 }
 
 impl Program for IngressController {
@@ -208,7 +147,6 @@ impl Program for IngressController {
     }
 
     fn watches(&self) -> Vec<Selection> {
-        let this_node = FieldSelector::equal("metadata.name", self.node.clone());
         let resources = [
             Resource::INGRESSES,
             Resource::INGRESSCLASSES,
@@ -217,7 +155,8 @@ impl Program for IngressController {
             Resource::SECRETS,
         ];
         let mut all: Vec<Selection> = resources.into_iter().map(Selection::all).collect();
-        all.push(Selection { fields: this_node, ..Selection::all(Resource::NODES) });
+        all.push(single_object(Resource::NODES, &self.node));
+        all.extend(self.config_map.iter().map(|key| single_object(Resource::CONFIGMAPS, key)));
         all
     }
 
@@ -226,14 +165,15 @@ impl Program for IngressController {
         match object.resource() {
             Resource::INGRESSES => {
                 if let Some(before) = &delta.before {
-                    self.hosts.update(&before.key(), hosts(before), false);
+                    self.nginx.hosts.update(&before.key(), server_names(before), false);
                 }
                 if let Some(after) = delta.after.as_ref().filter(|it| self.is_ours(it, caches)) {
-                    self.hosts.update(&after.key(), hosts(after), true);
+                    self.nginx.hosts.update(&after.key(), server_names(after), true);
                 }
                 tasks.add(Resource::INGRESSES, object.key());
             }
             Resource::INGRESSCLASSES => self.on_synced(caches, tasks),
+            Resource::CONFIGMAPS => self.load_config(caches, tasks),
             Resource::SERVICES if self.publish.as_ref() == Some(&object.key()) => {
                 tasks.add_all(Resource::INGRESSES, caches);
             }
@@ -242,10 +182,11 @@ impl Program for IngressController {
     }
 
     fn on_synced(&mut self, caches: &Caches, tasks: &mut Enqueuer<'_>) {
-        self.hosts = HostIndex::default();
+        self.load_config(caches, tasks);
+        self.nginx.hosts = HostIndex::default();
         for ingress in caches.all(Resource::INGRESSES).iter() {
             if self.is_ours(ingress, caches) {
-                self.hosts.update(&ingress.key(), hosts(ingress), true);
+                self.nginx.hosts.update(&ingress.key(), server_names(ingress), true);
             }
         }
         tasks.add_all(Resource::INGRESSES, caches);
@@ -253,57 +194,55 @@ impl Program for IngressController {
 
     fn reconcile(&mut self, (resource, key): &WorkItem, work: &mut ReconcileContext<'_>) {
         self.started_at.get_or_insert(work.now);
-        let ingress = work.caches.get(*resource, key).filter(|it| self.is_ours(it, work.caches));
-        let Some(ingress) = ingress.cloned() else {
+        let object = work.caches.get(*resource, key);
+        if let Some(config) = object.filter(|_| *resource == Resource::CONFIGMAPS) {
+            return work.warn_of_options(config, &self.nginx.config.unsimulated);
+        }
+        let Some(ingress) = object.filter(|it| self.is_ours(it, work.caches)) else {
             self.seen.remove(key);
+            self.status_due.remove(key);
             return;
         };
         if self.seen.insert(key.clone(), ingress.revision) != Some(ingress.revision) {
-            work.normal(&ingress, "Sync", "Scheduled for sync");
-        }
-        self.publish(&ingress, work);
-    }
-
-    fn ports(&self) -> &'static [u16] {
-        &PORTS
-    }
-
-    fn serve(&mut self, port: u16, request: &HttpRequest, caches: &Caches) -> HttpReply {
-        let host = host_name(request.header("host"));
-        let server = self.hosts.find(&host);
-        let ingresses = self.ingresses_for_host(&server, caches);
-        let is_canary = |ingress: &&&Object| annotation(ingress, "canary") == "true";
-        let canaries: Vec<Object> =
-            ingresses.iter().filter(is_canary).map(|it| (*it).clone()).collect();
-        let primaries = ingresses.iter().filter(|it| !is_canary(it));
-        let all = primaries.flat_map(|ingress| Location::of(ingress, &server)).collect();
-        let Some(mut location) = Location::find(all, &request.path) else {
-            let verdict = match ingresses.is_empty() {
-                true => RoutingVerdict::NoHost("Ingress", host.into()),
-                false => RoutingVerdict::NoPath("Ingress", host.into(), request.path.clone()),
-            };
-            return error_page(404, verdict);
-        };
-        let ingress = caches.get(Resource::INGRESSES, &location.ingress);
-        let annotation_value =
-            |name: &str| ingress.map(|it| annotation(it, name)).unwrap_or_default();
-        let redirects = annotation_value("ssl-redirect") != "false"
-            && has_certificate(&server, &ingresses, caches);
-        if port == PORTS[0] && (redirects || annotation_value("force-ssl-redirect") == "true") {
-            let to = Str::from(format!("https://{host}{}", request.path));
-            let rule = format!("Ingress {}", location.ingress).into();
-            let response = HttpResponse { location: to.clone(), ..page(308) };
-            return HttpReply::Respond(response, RoutingVerdict::Redirected(rule, to));
-        }
-        for canary in canaries {
-            let mut canary_locations = Location::of(&canary, &server).into_iter();
-            if let Some(other) = canary_locations.find(|other| other.has_same_path(&location))
-                && self.selects_canary(&canary, request)
-            {
-                location = other;
-                break;
+            if !self.nginx.flags.is_on("disable-sync-events", false) {
+                work.normal(ingress, "Sync", "Scheduled for sync");
             }
+            work.warn_of_unsimulated(ingress);
         }
-        self.proxy_pass(&location, request, caches)
+        self.publish(ingress, work);
+    }
+
+    fn startup_error(&self) -> Option<(String, i32)> {
+        self.nginx.flags.error.clone()
+    }
+
+    fn serves_port(&self, port: u16, _: &Caches) -> bool {
+        matches!(port, 80 | HTTPS_PORT) || self.webhook_port == Some(port)
+    }
+
+    fn handshake(&self, host: &str, port: u16, caches: &Caches) -> Handshake {
+        if port == 80 {
+            return Handshake::Plain;
+        }
+        let (server, _) = self.nginx.server(host, caches);
+        Handshake::Tls(self.nginx.ingresses(&server, caches).into_iter().find_map(|ingress| {
+            let all = ingress.part("spec").at("tls").items();
+            let lists_host =
+                |tls: &&Value| tls.at("hosts").items().iter().any(|it| it.text() == server);
+            let name = all.iter().find(lists_host).or(all.first())?.at("secretName").text();
+            caches.secret_data(&Key::new(ingress.namespace(), name), "tls.crt")
+        }))
+    }
+
+    fn serve(&mut self, request: &HttpRequest, ctx: &mut ServeContext<'_>) -> HttpReply {
+        if self.webhook_port != Some(ctx.port) {
+            return self.nginx.serve(request, ctx);
+        }
+        admission::review(request, &|ingress| match self.is_ours(ingress, ctx.caches)
+            && !ingress.meta().is_deleting()
+        {
+            true => admission::check(ingress, &self.nginx, ctx.caches),
+            false => Ok(()),
+        })
     }
 }

@@ -6,6 +6,7 @@
 
 use regex_lite::Regex;
 
+use super::settings::annotation;
 use orrery_api::{Key, Object, Str, Value};
 
 /// A path of a host, with its backend.
@@ -13,7 +14,7 @@ use orrery_api::{Key, Object, Str, Value};
 pub struct Location {
     /// The Ingress that defines it.
     pub ingress: Key,
-    path: Str,
+    pub path: Str,
     kind: Str,
     target: Str,
     is_regex: bool,
@@ -21,12 +22,6 @@ pub struct Location {
     pub service: Key,
     /// The Service port, by name or number.
     pub port: Value,
-}
-
-/// Returns an ingress-nginx annotation; empty if absent.
-pub fn annotation<'a>(ingress: &'a Object, name: &str) -> &'a str {
-    let name = format!("nginx.ingress.kubernetes.io/{name}");
-    ingress.meta().annotation(&name).unwrap_or_default()
 }
 
 /// Returns the hosts in an Ingress's rules; the empty string is the default server.
@@ -43,7 +38,7 @@ impl Location {
     pub fn of(ingress: &Object, host: &str) -> Vec<Self> {
         let spec = ingress.part("spec");
         let target = Str::from(annotation(ingress, "rewrite-target"));
-        let is_regex = annotation(ingress, "use-regex") == "true";
+        let is_regex = super::settings::is_on(ingress, "use-regex");
         let location = |path: &str, kind: &str, backend: &Value| {
             let service = backend.at("service");
             let name = service.at("name").text();
@@ -96,8 +91,29 @@ impl Location {
         }
     }
 
-    pub fn has_same_path(&self, other: &Self) -> bool {
-        self.path == other.path
+    /// Creates the location of a default backend, which no Ingress defines.
+    pub fn default_backend(service: Key) -> Self {
+        let (ingress, kind, target) = Default::default();
+        Self {
+            ingress,
+            path: "/".into(),
+            kind,
+            target,
+            is_regex: false,
+            service,
+            port: Value::Null,
+        }
+    }
+
+    /// Returns whether a rule defines the location, rather than `spec.defaultBackend`.
+    pub fn is_rule(&self) -> bool {
+        self.kind != "Default"
+    }
+
+    /// Returns whether the path is a regular expression that cannot be compiled here, such as one
+    /// with a lookahead.
+    pub fn has_unsimulated_regex(&self) -> bool {
+        self.is_regex && regex(&self.path).is_none()
     }
 
     /// Returns the path to send to the backend, after `rewrite-target`.
@@ -109,13 +125,14 @@ impl Location {
         };
         let mut target = String::new();
         found.expand(&braced(&self.target), &mut target);
-        if target.starts_with('/') { target.into() } else { format!("/{target}").into() }
+        let is_complete = target.starts_with('/') || target.contains("://");
+        if is_complete { target.into() } else { format!("/{target}").into() }
     }
 }
 
 /// Compiles a case-insensitive regular expression. An invalid one yields `None` and matches
 /// nothing.
-fn regex(text: &str) -> Option<Regex> {
+pub fn regex(text: &str) -> Option<Regex> {
     Regex::new(&format!("(?i){text}")).ok()
 }
 

@@ -1,10 +1,20 @@
 //! ingress-nginx: serves the hosts and paths of Ingresses and publishes their addresses.
 //!
-//! Models kubernetes/ingress-nginx v1.14: ingress classes, nginx locations, and the annotations
-//! common in tutorials: `rewrite-target`, `use-regex`, `ssl-redirect` and canaries. Routing is
-//! computed from the caches on each request.
+//! Models kubernetes/ingress-nginx v1.14. `ingress-nginx.support` lists its annotations, ConfigMap
+//! keys and flags. Routing is computed from the caches on each request.
 
+mod access;
+mod admission;
+mod balancer;
 mod controller;
+mod headers;
 mod locations;
+mod password;
+mod server;
+mod settings;
 
 pub use controller::IngressController;
+pub use settings::{Config, unsimulated_annotations};
+
+pub const NAME: &str = "ingress-nginx";
+pub const SUPPORT: &str = include_str!("ingress-nginx.support");

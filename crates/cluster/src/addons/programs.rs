@@ -6,11 +6,13 @@ use std::net::Ipv4Addr;
 use super::super::topology::Component;
 use super::super::{Cluster, Sink};
 use super::proxies::is_proxy;
-use orrery_addons::{self as addons, AddonEffect, Input, ProgramContext};
+use orrery_addons::{self as addons, AddonEffect, Handshake, Input, ProgramContext};
+use orrery_api::certificate::Certificate;
 use orrery_api::rpc::ToNode;
 use orrery_api::{Connect, Key, Resource};
 use orrery_kubelet::{self as kubelet, ContainerEvent};
-use orrery_sim::{HostId, RecordId};
+use orrery_programs::net::{CertificateError, Fetch, NetResult};
+use orrery_sim::{HostId, RecordId, Time};
 
 impl Cluster {
     /// Starts and stops the programs of the containers that have started or exited on a host.
@@ -84,6 +86,11 @@ impl Cluster {
                         kubelet.print(ctx.pod.uid(), &ctx.container, &line, self.now);
                     }
                 }
+                AddonEffect::Unready(pod) => {
+                    if let Some(kubelet) = self.kubelets[usize::from(host.0)].get_mut() {
+                        kubelet.fail_readyz(pod);
+                    }
+                }
                 AddonEffect::ShipLogs(store) => self.collect_logs(host, &store),
                 AddonEffect::Exit(pod, code) => {
                     let input = kubelet::Input::Finish { prefix: pod.name().into(), code };
@@ -117,10 +124,50 @@ impl Cluster {
         addons.is_some_and(|addons| addons.serves_port(pod, port))
     }
 
+    /// Returns the result of a request to `ip` that fails in the handshake with an add-on.
+    pub(crate) fn addon_handshake_failure(
+        &self,
+        (host, pod, port): (HostId, &Key, u16),
+        fetch: &Fetch,
+        ip: Ipv4Addr,
+    ) -> Option<NetResult> {
+        let addons = self.addons[usize::from(host.0)].get()?;
+        let error = match (addons.handshake(pod, port, &fetch.host)?, fetch.tls) {
+            (Handshake::Plain, (true, _)) => CertificateError::NoTls,
+            (Handshake::Tls(_), (false, _)) => {
+                return Some(NetResult::Response(ip, addons::plain_http_error().into()));
+            }
+            (Handshake::Tls(pem), (true, false)) => {
+                verify(&pem.unwrap_or_default(), fetch, self.now).err()?
+            }
+            _ => return None,
+        };
+        Some(NetResult::BadCertificate(ip, error))
+    }
+
     /// Returns the host that serves a virtual IP, because an add-on announces it there or a cloud
     /// load balancer routes to it.
     pub(crate) fn host_for_virtual_ip(&self, ip: Ipv4Addr) -> Option<HostId> {
         let announcers = self.announced_ips.get(&ip);
         announcers.and_then(|all| all.last().copied()).or_else(|| self.pick_cloud_backend(ip))
+    }
+}
+
+/// Verifies an add-on's certificate as a client does. Departure: an authority is trusted by its
+/// name, without checking its signature.
+fn verify(pem: &str, fetch: &Fetch, now: Time) -> Result<(), CertificateError> {
+    let bundle = fetch.tls_files().authorities.as_deref().unwrap_or_default();
+    let mut authorities =
+        bundle.split_inclusive("-----END CERTIFICATE-----").filter_map(Certificate::read);
+    let server = Certificate::read(pem).filter(|it| authorities.any(|ca| ca.name == it.issuer));
+    let server = server.ok_or(CertificateError::UnknownIssuer)?;
+    let wildcard = fetch.host.find('.').map(|at| format!("*{}", &fetch.host[at..]));
+    let mut names = server.names.iter().chain(server.names.is_empty().then_some(&server.name));
+    match names
+        .any(|name| name.eq_ignore_ascii_case(&fetch.host) || Some(name) == wildcard.as_ref())
+    {
+        _ if now > server.not_after => Err(CertificateError::Expired),
+        true => Ok(()),
+        false => Err(CertificateError::WrongName),
     }
 }

@@ -147,7 +147,7 @@ impl Cluster {
         &mut self,
         host: HostId,
         (number, pod): (u32, &Key),
-        (ip, port): (Ipv4Addr, u16),
+        to: addons::Upstream,
         request: HttpRequest,
         record: RecordId,
         sink: &mut impl Sink,
@@ -158,9 +158,16 @@ impl Cluster {
         let Some(source) = pod_ip.and_then(|pod_ip| PacketSource::of(self, host, pod, pod_ip))
         else {
             // The pod was deleted in the meantime, along with its network.
-            return self.complete_call(host, number, NetResult::Refused(ip), &trace);
+            return self.complete_call(host, number, NetResult::UnknownHost, &trace);
         };
-        let intent = NetRequest::Http(Fetch::proxied(ip, port, request).into());
+        let ip =
+            to.host.parse().ok().or_else(|| self.resolve_name(&source, &to.host, &mut trace, sink));
+        let Some(ip) = ip else {
+            return self.complete_call(host, number, NetResult::UnknownHost, &trace);
+        };
+        let mut fetch = Fetch::proxied(ip, to.port, request);
+        fetch.tls.0 = to.is_tls;
+        let intent = NetRequest::Http(fetch.into());
         if let Some(result) = self.route_call((number, &intent), ip, &source, &mut trace, sink) {
             self.complete_call(host, number, result, &trace);
         }
@@ -223,13 +230,10 @@ impl Cluster {
                 None if intent.is_udp() => Some(NetResult::Reached(ip)),
                 None => Some(self.probe_port((to, &pod, port), ip, trace, sink)),
             },
-            // Add-ons serve self-signed certificates.
-            (Destination::Pod(to, pod, port), NetRequest::Http(fetch))
-                if fetch.tls == (true, false) && self.is_addon(to, &pod, port) =>
-            {
-                Some(NetResult::BadCertificate(ip, CertificateError::UnknownIssuer))
-            }
             (Destination::Pod(to, pod, port), NetRequest::Http(fetch)) => {
+                if let Some(result) = self.addon_handshake_failure((to, &pod, port), fetch, ip) {
+                    return Some(result);
+                }
                 if fetch.tls.0
                     && !self.is_addon(to, &pod, port)
                     && let Some(kubelet) = self.kubelets[usize::from(to.0)].get_mut()

@@ -242,7 +242,7 @@ impl Cluster {
         let is_open =
             port == 0 || kubelet.is_some_and(|kubelet| kubelet.is_open(key, port, self.now));
         trace.elapsed += LOOKUP_DURATION;
-        if is_open {
+        if is_open || self.is_addon(host, key, port) {
             return NetResult::Reached(ip);
         }
         let error = CallError::Closed(port, key.name().into());

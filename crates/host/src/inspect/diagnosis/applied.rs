@@ -5,7 +5,7 @@ use orrery_terminal::Screen;
 use orrery_view::panel::Block;
 
 use super::placeholders::Placeholders;
-use super::{Context, Diagnosis, blocks, creation, id_of, is_drill_unsolved, shell};
+use super::{Context, Diagnosis, blocks, creation, id_of, is_drill_unsolved, shell, unsimulated};
 
 /// Maximum number of a manifest's objects that are diagnosed.
 const OBJECTS_MAX: usize = 40;
@@ -48,7 +48,10 @@ impl Manifests {
             Some((Some(id_of(it)), super::diagnose(ctx, it).filter(Diagnosis::is_fault)?))
         });
         let warning = || Some((None, missing.warning().filter(|_| !live.is_empty())?));
-        let Some((subject, found)) = fault.or_else(warning) else { return Vec::new() };
+        let Some((subject, found)) = fault.or_else(warning) else {
+            let notes = live.iter().take(OBJECTS_MAX).flat_map(|it| unsimulated::notes(ctx, it));
+            return notes.take(1).collect();
+        };
         blocks::brief(ctx, subject, missing.offer(found, &then))
     }
 

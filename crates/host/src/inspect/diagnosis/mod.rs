@@ -22,6 +22,7 @@ pub mod shell;
 #[cfg(test)]
 mod tests;
 pub mod texts;
+mod unsimulated;
 mod workload;
 
 use orrery_api::{Object, Resource};
@@ -79,7 +80,8 @@ impl Diagnosis {
     }
 }
 
-/// Returns the blocks that lead the Why tab; none if the subject is healthy.
+/// Returns the blocks that lead the Why tab: the subject's fault, and notes on its options that are
+/// not simulated.
 pub fn blocks(ctx: Context<'_>, subject: &Subject) -> Vec<Block> {
     let object = match subject {
         Subject::Object(id) => {
@@ -92,8 +94,10 @@ pub fn blocks(ctx: Context<'_>, subject: &Subject) -> Vec<Block> {
         let headline = found.and_then(|(object, _)| symptom(ctx, object));
         return headline.into_iter().chain([Block::Note(ctx.format(texts::DRILL, &[]))]).collect();
     }
-    let Some((object, found)) = found else { return Vec::new() };
-    blocks::full(ctx, object, with_placeholders(ctx, object, found))
+    let fault = found
+        .map(|(object, found)| blocks::full(ctx, object, with_placeholders(ctx, object, found)));
+    let notes = object.map(|object| unsimulated::notes(ctx, object));
+    fault.into_iter().chain(notes).flatten().collect()
 }
 
 /// Returns whether a drill's fault is neither fixed nor revealed, so that causes must stay hidden.

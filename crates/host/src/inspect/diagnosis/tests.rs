@@ -179,3 +179,8 @@ fn drills_show_only_symptoms() {
 fn placeholders_bring_a_manifest_up() {
     check("placeholders");
 }
+
+#[test]
+fn options_that_are_not_simulated_get_notes() {
+    check("unsimulated");
+}

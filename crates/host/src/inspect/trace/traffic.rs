@@ -115,6 +115,12 @@ fn korean_verdict(verdict: &RoutingVerdict) -> SmolStr {
         RoutingVerdict::InvalidRule(rule, error) => {
             format_smolstr!("{rule} 규칙을 적용할 수 없습니다: {error}")
         }
+        RoutingVerdict::Denied(rule, option) => {
+            format_smolstr!("{rule}의 {option} 설정 때문에 요청을 거부했습니다")
+        }
+        RoutingVerdict::NotSimulated(rule, options) => {
+            format_smolstr!("{rule}에 시뮬레이션하지 않는 설정이 있습니다: {options}")
+        }
         RoutingVerdict::ServedLocally => "직접 응답했습니다".into(),
         RoutingVerdict::Starting => "방금 시작되어 캐시가 아직 동기화되지 않았습니다".into(),
     }

@@ -66,6 +66,8 @@ labels! {
         "터미널이 사용 중입니다. 버튼을 누르기 전에 터미널에서 Ctrl+C를 누르거나 `exit`를 입력하세요.";
     DRILL = "A drill is in progress. Causes are hidden until you fix the fault or show the answer.",
         "장애 대응 연습 중입니다. 장애를 해결하거나 정답을 볼 때까지 원인을 숨깁니다.";
+    NOT_SIMULATED = "Orrery does not simulate `{0}` of {1}. A real cluster may behave differently.",
+        "Orrery는 {1}의 `{0}`{을} 시뮬레이션하지 않습니다. 실제 클러스터에서는 다르게 동작할 수 있습니다.";
     SYMPTOM = "`{0}` is {1}", "`{0}`의 상태는 {1}입니다";
     SYMPTOM_NOT_READY = "`{0}` is not ready", "`{0}`{이} 준비되지 않았습니다";
 }

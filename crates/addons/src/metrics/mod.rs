@@ -3,24 +3,26 @@
 //! Models metrics-server 0.9: pkg/scraper, pkg/storage and pkg/api. Departure: scrapes reach the
 //! kubelets through the apiserver proxy.
 
+mod options;
+
 use std::sync::Arc;
 
+use self::options::Options;
 use super::http::error_page;
 use super::{
     Caches, Enqueuer, HttpReply, Program, ProgramContext, ReconcileContext, RoutingVerdict,
-    WorkItem,
+    ServeContext, WorkItem,
 };
 use orrery_api::labels::Selector;
 use orrery_api::rpc::{Call, ResponseBody, Selection};
 use orrery_api::{
     Connect, HttpRequest, HttpResponse, Key, Object, ProxyOptions, Quantity, Reason, Resource,
-    Status, Str, Timestamp, Value,
+    Status, Str, Timestamp, Value, klog,
 };
 use orrery_client::Delta;
-use orrery_sim::{Duration, Rng, Time, VecMap};
+use orrery_sim::{Rng, Time, VecMap};
 
-/// Default scrape interval (`--metric-resolution`).
-const DEFAULT_RESOLUTION: Duration = Duration::from_secs(60);
+pub const SUPPORT: &str = include_str!("metrics-server.support");
 /// Seconds that a container must have run before a single scrape yields a usable rate.
 const MIN_CONTAINER_AGE: f64 = 10.0;
 /// Group and version of the metrics API.
@@ -28,7 +30,7 @@ const GROUP_VERSION: &str = "metrics.k8s.io/v1beta1";
 
 #[derive(Clone, Debug)]
 pub struct MetricsServer {
-    resolution: Duration,
+    options: Options,
     /// The last two scrapes of each node, newest first.
     nodes: VecMap<Str, Vec<Arc<Scrape>>>,
 }
@@ -118,10 +120,7 @@ impl Usage {
 impl MetricsServer {
     /// Creates the program for a newly started container.
     pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
-        let seconds =
-            ctx.flag("--metric-resolution=").and_then(|it| it.strip_suffix('s')?.parse().ok());
-        let resolution = seconds.map_or(DEFAULT_RESOLUTION, Duration::from_secs);
-        Self { resolution, nodes: VecMap::new() }
+        Self { options: Options::read(ctx.flags()), nodes: VecMap::new() }
     }
 
     /// Returns the NodeMetrics of a node; `None` until it has been scraped twice.
@@ -308,15 +307,26 @@ impl Program for MetricsServer {
     }
 
     fn reconcile(&mut self, (resource, key): &WorkItem, work: &mut ReconcileContext<'_>) {
-        if work.caches.get(*resource, key).is_none() {
+        let Some(node) = work.caches.get(*resource, key) else {
             self.nodes.remove(key.name());
             return;
+        };
+        work.requeue_after(self.options.resolution);
+        if !self.options.nodes.matches(&node.meta().labels) {
+            self.nodes.remove(key.name());
+            return;
+        }
+        if let Some(error) = self.options.connection_error(node) {
+            let text = format!(
+                "\"Failed to scrape node\" err={} node=\"{key}\"",
+                orrery_api::quote(&error)
+            );
+            return work.log.push(klog::line('E', work.now, 1, "scraper.go:149", &text));
         }
         let request = Arc::new(HttpRequest::get("/metrics/resource"));
         let options = ProxyOptions { port: Str::default(), from: Str::default(), request };
         let how = Arc::new(Connect::Proxy(options));
         work.request(Call::Connect { resource: Resource::NODES, key: key.clone(), how });
-        work.requeue_after(self.resolution);
     }
 
     fn on_response(&mut self, (_, key): &WorkItem, response: &ResponseBody) {
@@ -326,15 +336,26 @@ impl Program for MetricsServer {
         scrapes.truncate(2);
     }
 
-    fn ports(&self) -> &'static [u16] {
-        &[10250]
+    fn startup_error(&self) -> Option<(String, i32)> {
+        self.options.error.clone()
     }
 
-    fn serve(&mut self, _: u16, request: &HttpRequest, caches: &Caches) -> HttpReply {
+    fn is_never_ready(&self) -> bool {
+        self.options.verifies_kubelets
+    }
+
+    fn serves_port(&self, port: u16, _: &Caches) -> bool {
+        port == self.options.port
+    }
+
+    fn serve(&mut self, request: &HttpRequest, ctx: &mut ServeContext<'_>) -> HttpReply {
         let segments = request.segments();
         let segments: Vec<&str> = segments.iter().map(String::as_str).collect();
         let ["apis", "metrics.k8s.io", "v1beta1", rest @ ..] = &segments[..] else {
             return match segments[..] {
+                ["readyz"] if self.is_never_ready() => {
+                    error_page(500, RoutingVerdict::ServedLocally)
+                }
                 ["livez" | "readyz" | "healthz"] => HttpReply::Respond(
                     HttpResponse::new(200, "text/plain", "ok"),
                     RoutingVerdict::ServedLocally,
@@ -347,7 +368,7 @@ impl Program for MetricsServer {
         let selector =
             selector.and_then(|(_, text)| Selector::parse(text).ok()).unwrap_or_default();
         let wants_table = !rest.is_empty() && request.header("accept").contains("as=Table");
-        let (code, body) = match self.find(rest, &selector, caches) {
+        let (code, body) = match self.find(rest, &selector, ctx.caches) {
             Ok(value) if wants_table => (200, table(&value).to_json()),
             Ok(value) => (200, value.to_json()),
             Err(status) => (status.code, status.to_value().to_json()),

@@ -1,0 +1,35 @@
+//! Notes on the options in an object that are not simulated.
+
+use orrery_addons as addons;
+use orrery_api::{Object, Resource};
+use orrery_view::panel::Block;
+
+use super::{Context, texts};
+
+/// Maximum number of notes on one object.
+const NOTES_MAX: usize = 10;
+/// The kinds that add-ons are installed with.
+const WORKLOADS: [Resource; 2] = [Resource::DEPLOYMENTS, Resource::DAEMONSETS];
+
+/// Returns one note for each option of an object that is not simulated.
+pub fn notes(ctx: Context<'_>, object: &Object) -> Vec<Block> {
+    let mut options = addons::unsimulated(object);
+    match object.resource() {
+        Resource::PODS | Resource::DEPLOYMENTS | Resource::DAEMONSETS => {
+            options.extend(addons::unsimulated_flags(object));
+        }
+        Resource::CONFIGMAPS => {
+            let workloads = WORKLOADS.into_iter().flat_map(|it| ctx.list(it, object.namespace()));
+            options.extend(workloads.flat_map(|it| addons::unsimulated_keys(object, it)));
+        }
+        Resource::HORIZONTALPODAUTOSCALERS => {
+            let found = orrery_controllers::unsimulated_hpa_options(object);
+            options.extend(found.into_iter().map(|option| ("HorizontalPodAutoscaler", option)));
+        }
+        _ => {}
+    }
+    let note = |(program, option): &addons::Unsimulated| {
+        Block::Note(ctx.format(texts::NOT_SIMULATED, &[option, program]))
+    };
+    options.iter().take(NOTES_MAX).map(note).collect()
+}
