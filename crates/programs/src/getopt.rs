@@ -152,22 +152,6 @@ pub struct Args<'a> {
     pub operands: Vec<&'a str>,
 }
 
-/// The long flags of the Unix tools, with their short forms.
-const COREUTILS_ALIASES: [(&str, &str); 12] = [
-    ("all", "a"),
-    ("count", "c"),
-    ("decode", "d"),
-    ("force", "f"),
-    ("ignore-case", "i"),
-    ("lines", "n"),
-    ("numeric-sort", "n"),
-    ("parents", "p"),
-    ("quiet", "q"),
-    ("recursive", "r"),
-    ("reverse", "r"),
-    ("unique", "u"),
-];
-
 impl<'a> Args<'a> {
     pub fn parse(args: &[&'a str], syntax: Syntax<'_>) -> Self {
         let (mut parser, mut parsed) =
@@ -194,20 +178,6 @@ impl<'a> Args<'a> {
                 false => None,
             };
             parsed.flags.push((name, value.unwrap_or_default()));
-        }
-        parsed
-    }
-
-    /// Parses the arguments of a Unix tool. The letters in `valued` take a value, and common long
-    /// flags become their short forms.
-    pub fn coreutils(args: &'a [orrery_api::Str], valued: &str) -> Self {
-        let valued: String = valued.chars().flat_map(|letter| [letter, '|']).collect();
-        let args: Vec<&str> = args.iter().map(|arg| arg.as_str()).collect();
-        let mut parsed = Self::parse(&args, Syntax::new(Style::Gnu, &valued));
-        for (name, _) in &mut parsed.flags {
-            if let Some((_, short)) = COREUTILS_ALIASES.iter().find(|(long, _)| long == name) {
-                *name = short;
-            }
         }
         parsed
     }
@@ -263,9 +233,8 @@ mod tests {
 
     #[test]
     fn the_last_occurrence_wins() {
-        let line = crate::split_args("-n1 --lines=2 --quiet");
-        let args = Args::coreutils(&line, "n");
-        assert_eq!((args.value('n'), args.values("n|lines")), (Some("2"), vec!["1", "2"]));
+        let args = Args::parse(&["-n1", "--lines=2", "-q"], Syntax::new(Style::Gnu, "n|lines"));
+        assert_eq!((args.value("n|lines"), args.values("n|lines")), (Some("2"), vec!["1", "2"]));
         assert!(args.has('q') && !args.has("quiet|v"));
     }
 }

@@ -6,7 +6,7 @@
 use super::ast::Dialect;
 use crate::Stream;
 use crate::files::FileKind;
-use crate::getopt::Args;
+use crate::getopt::{Args, Style, Syntax};
 use crate::process::{Kernel, Process};
 use orrery_api::Str;
 
@@ -43,7 +43,8 @@ fn may_raise(kernel: &Kernel<'_>) -> bool {
 impl Process {
     /// Implements `ulimit [-HS] [-cflnsuv] [LIMIT]`.
     pub(super) fn ulimit(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> Result<(), String> {
-        let args = Args::coreutils(args, "");
+        let args: Vec<&str> = args.iter().map(Str::as_str).collect();
+        let args = Args::parse(&args, Syntax::new(Style::Gnu, ""));
         let mut flags = args.flags.iter().map(|(flag, _)| *flag).filter(|it| !"HS".contains(it));
         let flag = flags.next().unwrap_or("f");
         let known = RESOURCES.iter().find(|(letter, ..)| flag.starts_with(*letter));
