@@ -360,6 +360,22 @@ test("files and directories can be dropped", () =>
     assert.equal(files.length, 4, "the three dropped files and the initial one");
   }));
 
+test("a dropped chart renders, and dropping it again replaces its files", () =>
+  visit({}, async (page) => {
+    for (const version of ["one", "two"]) {
+      await drop(page, {
+        "shop/Chart.yaml": "name: shop\nversion: 0.1.0\n",
+        "shop/.helmignore": "draft.yaml\n",
+        "shop/templates/draft.yaml": "{{ fail }}\n",
+        "shop/templates/page.yaml": `page: {{ .Release.Name }}-${version}\n`,
+      });
+      await eventually(async () => assert.match((await uiState(page)).text, new RegExp(version)));
+      await run(page, "helm template demo ./shop");
+      await page.locator(".terminal__line", { hasText: `page: demo-${version}` }).waitFor();
+    }
+    assert.equal(await page.locator(".terminal__line", { hasText: "page: demo-one" }).count(), 1);
+  }));
+
 test("a lesson loads its text from the Markdown files dropped with it", () =>
   visit({}, async (page) => {
     const script = "cluster etcd\nmasters 3\nbeat\nwait 1s\n";

@@ -15,7 +15,7 @@ fn lesson_check(paths: &[std::path::PathBuf]) -> (Option<i32>, String) {
 fn every_lesson_and_challenge_passes_its_check() {
     let paths = ["course", "challenges"].map(|name| checkout().join("examples/lessons").join(name));
     let (code, report) = lesson_check(&paths);
-    assert!(code == Some(0) && report.ends_with("66 of 66 lessons pass\n"), "{report}");
+    assert!(code == Some(0) && report.ends_with("68 of 68 lessons pass\n"), "{report}");
 }
 
 #[test]
@@ -25,7 +25,7 @@ fn lessons_are_questions_and_every_challenge_names_one() {
         let groups = library.groups.iter().filter(move |group| group.id.starts_with(prefix));
         groups.flat_map(|group| &group.examples)
     };
-    assert_eq!((of(COURSE).count(), of(CHALLENGES).count()), (36, 30));
+    assert_eq!((of(COURSE).count(), of(CHALLENGES).count()), (37, 31));
     for lesson in of(COURSE) {
         assert!(lesson.title.iter().all(|title| title.ends_with('?')), "{}", lesson.id);
     }

@@ -39,6 +39,7 @@ pub mod flags;
 pub mod get;
 pub mod global_options;
 pub mod globals;
+pub mod guest;
 pub mod help;
 pub mod kustomize;
 pub mod label;

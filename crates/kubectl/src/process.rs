@@ -12,6 +12,7 @@ use super::command::{self, ResolvedCommand};
 use super::config::{self, KubeConfig};
 use super::error::Error;
 use super::globals::Globals;
+use super::guest::Guest;
 use super::manifests::{self, Download};
 use super::output;
 use super::rediscover::Rediscover;
@@ -131,6 +132,27 @@ impl Process {
             stream_count: 0,
             tty: None,
         }
+    }
+
+    /// Starts another program. The arguments of `spec` are the global flags for its client.
+    pub fn start_guest(
+        mut spec: ProcessSpec,
+        guest: Box<dyn Guest>,
+        now: Time,
+        out: &mut Out,
+    ) -> Self {
+        // Any command without flags of its own resolves the client's configuration.
+        spec.args.insert(0, "api-versions".into());
+        let mut process = Self::start(spec, now, out);
+        // If the configuration is invalid, the task stays the one that says so.
+        if !process.env.globals.server.is_empty() {
+            *process.task = Task::Guest(guest);
+        }
+        process
+    }
+
+    pub fn guest(&mut self) -> Option<&mut dyn Guest> {
+        if let Task::Guest(guest) = &mut *self.task { Some(&mut **guest) } else { None }
     }
 
     /// Handles an event, and resumes the task if it was waiting for that event.

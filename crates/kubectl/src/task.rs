@@ -3,6 +3,7 @@
 use super::command::Command;
 use super::config::{self, KubeConfig};
 use super::error::Error;
+use super::guest::Guest;
 use super::step::{Ctx, Flow, Next, Stop};
 use super::{
     alpha, annotate, api_resources, api_versions, apply, attach, auth, autoscale, certificate,
@@ -127,6 +128,8 @@ macro_rules! tasks {
         pub enum Task {
             /// A command that does not contact the cluster.
             Local(Local),
+            /// Another program.
+            Guest(Box<dyn Guest>),
             $(
                 #[doc = concat!("`", stringify!($($file)::+), "`.")]
                 $name($($file)::+::$name),
@@ -138,6 +141,7 @@ macro_rules! tasks {
             pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
                 match self {
                     Self::Local(local) => local.step(ctx),
+                    Self::Guest(guest) => guest.step(ctx),
                     $(Self::$name(task) => task.step(ctx),)*
                 }
             }

@@ -1,4 +1,4 @@
-//! Client programs (kubectl, etcdctl, editors), each run on behalf of a blocked shell process.
+//! Client programs (kubectl, Helm, etcdctl, editors), each run for a blocked shell process.
 //!
 //! A client writes to its process's streams, and its exit code becomes the process's. Invariant: a
 //! client whose process has exited or moved on closes its connections.
@@ -138,7 +138,9 @@ impl Clients {
         }
         let Some(code) = exit else { return };
         let Some(at) = self.all.iter().position(|client| client.id == id) else { return };
-        let Client { program: ended, env_id, .. } = self.all.remove(at);
+        let Client { program: mut ended, env_id, .. } = self.all.remove(at);
+        let written = ended.guest().map(|guest| guest.written()).unwrap_or_default();
+        let code = if write_files(id, written, machine, world) { code } else { 1 };
         match ended.config() {
             Some(config) if env_id == 0 => self.config = config.clone(),
             Some(config) => world.write_kubeconfig(env_id, config),
@@ -330,12 +332,7 @@ impl Clients {
         out: &mut Out,
     ) -> ClientProgram {
         let now = world.now();
-        let mut files = world.files_at(env_id).clone();
-        files.cwd = shell.cwd.clone();
-        let piped = input.iter().map(|text| ("/dev/stdin".to_owned(), text));
-        for (path, text) in shell.all_fd_files().chain(piped) {
-            _ = files.put(&path, text.clone());
-        }
+        let files = process_files(world.files_at(env_id), shell, input.as_ref());
         let name = argv[0].rsplit('/').next().unwrap_or_default();
         if matches!(name, "nano" | "vi" | "vim") {
             return editor(&files.path(argv.last().map_or("", Str::as_str)), env_id, world);
@@ -387,10 +384,24 @@ impl Clients {
             curl_fetch: curls,
             ports_in_use: world.served.iter().map(|served| served.port()).collect(),
         };
+        if name == "helm" {
+            return ClientProgram::Kubectl(orrery_helm::start(start, shell, now, out));
+        }
         let process = kubectl::Process::start(start, now, out);
         process.manifests().iter().for_each(|(name, text)| world.hints.check_manifest(name, text));
         ClientProgram::Kubectl(process)
     }
+}
+
+/// Returns a machine's files as a process sees them: with its directory and its open streams.
+fn process_files(files: &Files, shell: &Shell, input: Option<&Str>) -> Files {
+    let mut files = files.clone();
+    files.cwd = shell.cwd.clone();
+    let piped = input.map(|text| ("/dev/stdin".to_owned(), text));
+    for (path, text) in shell.all_fd_files().chain(piped) {
+        _ = files.put(&path, text.clone());
+    }
+    files
 }
 
 /// Opens the page's editor on a file of the machine `env_id`.
@@ -400,6 +411,25 @@ fn editor(path: &str, env_id: u16, world: &Workstation) -> ClientProgram {
     }
     let below = path.strip_prefix(HOME).and_then(|path| path.strip_prefix('/'));
     ClientProgram::Editor(below.unwrap_or(path).into())
+}
+
+/// Writes the files that a client leaves behind. Returns whether it could.
+fn write_files(
+    id: u32,
+    written: &[(String, Str)],
+    machine: &mut Machine,
+    world: &mut Workstation,
+) -> bool {
+    let cwd = machine.shell(id).map(|shell| shell.cwd.clone()).unwrap_or_default();
+    written.iter().all(|(name, text)| {
+        let (files, path) = (world.files_at_mut(machine.env_id(id)), absolute_path(&cwd, name));
+        let result = match name.ends_with('/') {
+            true => files.insert_with_parents(&path, programs::files::Entry::dir()),
+            false => files.put(&path, text.clone()),
+        };
+        let report = |error| OutputChunk::err(format!("Error: open {path}: {error}\n"));
+        result.map_err(|error| print(id, &report(error), machine, world)).is_ok()
+    })
 }
 
 /// Writes a client's output to the streams of its process.

@@ -527,6 +527,10 @@ impl Terminal {
         let is_idle = self.machine.is_idle(self.shell);
         let front = self.machine.foreground_pids(self.shell);
         let prompt = self.container_prompt().cloned().unwrap_or_default();
+        let mut in_front = self.clients.all.iter_mut().filter(|it| front.contains(&it.id));
+        if !is_idle && in_front.any(|it| it.program.guest().is_some_and(|it| it.interrupt())) {
+            return self.world.screen.interrupted();
+        }
         let in_container = self.clients.all.iter_mut().find_map(|client| {
             let waits = client.program.awaits_input()?;
             let is_target = is_idle || front.contains(&client.id);
@@ -555,6 +559,6 @@ impl Terminal {
 /// workstation even while a container shell is open, as if typed in another terminal. The page
 /// types such lines too, including `clear`.
 fn is_workstation_command(line: &str) -> bool {
-    const PROGRAMS: [&str; 5] = ["kubectl", "k", "etcdctl", "etcdutl", "clear"];
+    const PROGRAMS: [&str; 6] = ["kubectl", "k", "helm", "etcdctl", "etcdutl", "clear"];
     line.split_whitespace().next().is_some_and(|program| PROGRAMS.contains(&program))
 }

@@ -10,12 +10,14 @@ use orrery_cli_runtime::{Out, ProcessEvent, ProcessStep};
 use orrery_etcdctl as etcdctl;
 use orrery_kubectl as kubectl;
 use orrery_kubectl::config::KubeConfig;
+use orrery_kubectl::guest::Guest;
 use orrery_kubectl::step::LocalListener;
 use orrery_sim::Time;
 
 /// A running client program.
 #[derive(Clone, Debug)]
 pub enum ClientProgram {
+    /// kubectl, or Helm on its client.
     Kubectl(kubectl::process::Process),
     /// etcdctl or etcdutl.
     Etcdctl(etcdctl::Process),
@@ -43,6 +45,11 @@ impl ClientProgram {
 
     fn kubectl(&self) -> Option<&kubectl::process::Process> {
         if let Self::Kubectl(process) = self { Some(process) } else { None }
+    }
+
+    /// Returns the program if it is one that runs on kubectl's client.
+    pub fn guest(&mut self) -> Option<&mut dyn Guest> {
+        if let Self::Kubectl(process) = self { process.guest() } else { None }
     }
 
     /// Returns the kubeconfig if the program changed it.

@@ -22,11 +22,12 @@ use orrery_programs::{self as programs, Attachment, Flavour, ProcessEnv, Program
 use orrery_sim::{HostId, Time, VecMap};
 
 /// The programs that the terminal implements itself.
-const TERMINAL_PROGRAMS: [&str; 20] = [
+const TERMINAL_PROGRAMS: [&str; 21] = [
     "cloud",
     "curl",
     "etcdctl",
     "etcdutl",
+    "helm",
     "help",
     "history",
     "kubectl",
@@ -350,7 +351,10 @@ impl programs::World for Workstation {
             "kubectl" | "etcdctl" | "etcdutl" if input.is_none() && reads_stdin(name, args) => {
                 return ProgramState::NeedsStdin;
             }
-            "kubectl" | "etcdctl" | "etcdutl" => {}
+            "helm" if input.is_none() && orrery_helm::reads_stdin(args) => {
+                return ProgramState::NeedsStdin;
+            }
+            "kubectl" | "helm" | "etcdctl" | "etcdutl" => {}
             "curl" if curl::local_target(args, &self.served, env).is_some() => {}
             "curl" | "nc" | "ping" | "telnet" | "wget" => {
                 return match NetRequest::of_command(argv, env) {

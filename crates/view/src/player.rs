@@ -133,8 +133,9 @@ pub enum Span<'a> {
 }
 
 /// The programs whose command lines can be run with a click.
-const PROGRAMS: [&str; 12] = [
+const PROGRAMS: [&str; 13] = [
     "kubectl",
+    "helm",
     "etcdctl",
     "etcdutl",
     "ssh",

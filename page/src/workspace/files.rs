@@ -27,7 +27,7 @@ const SCRIPT_HEADER: &str = "# Orrery ";
 /// Maximum size of a file to open.
 const BYTES_MAX: f64 = 5e6;
 /// Maximum number of files opened at once.
-const FILES_MAX: usize = 100;
+const FILES_MAX: usize = 300;
 
 /// A file's path within the dropped directory, and its `File` object.
 type NamedFile = (String, JsValue);
@@ -112,11 +112,13 @@ pub fn handle_drops(workspace: Workspace) {
     }
 }
 
-/// Collects the files in `entries` recursively, skipping hidden ones, sorted by path.
+/// Collects the files in `entries` recursively, sorted by path. Of the hidden ones, only a
+/// chart's `.helmignore` is kept.
 async fn collect_files(mut entries: Vec<JsValue>) -> Vec<NamedFile> {
     let mut found = Vec::new();
     while let Some(entry) = entries.pop().filter(|_| found.len() <= FILES_MAX) {
-        if text(&entry, "name").starts_with('.') {
+        let name = text(&entry, "name");
+        if name.starts_with('.') && name != ".helmignore" {
             continue;
         }
         if get(&entry, "isFile").is_truthy() {
@@ -163,10 +165,17 @@ async fn open(workspace: Workspace, files: Vec<NamedFile>) {
         );
     }
     let narration_files = narration_files.into_inner();
+    let charts = texts.keys().filter_map(|name| name.strip_suffix("/Chart.yaml"));
+    let charts: Vec<String> = charts.map(|dir| format!("{dir}/")).collect();
     for (name, text) in texts.into_iter().filter(|(name, text)| !is_script(name, text)) {
         if !narration_files.contains(&name) {
             // File names must be single tokens in scripts and in the terminal.
-            page.files.open(name.replace(char::is_whitespace, "-").into(), text);
+            let token = name.replace(char::is_whitespace, "-").into();
+            // Helm would also render a numbered copy, so a chart replaces its files.
+            match charts.iter().any(|dir| name.starts_with(dir)) {
+                true => page.files.put(token, text),
+                false => page.files.open(token, text),
+            }
             page.panel.set(LayoutPanel::Editor);
         }
     }

@@ -207,6 +207,7 @@ fn is_reading(issued: &IssuedCommand) -> bool {
         match words[..] {
             ["kubectl" | "k", "auth", "can-i" | "whoami", ..]
             | ["kubectl" | "k", "rollout", "status" | "history", ..]
+            | ["helm", "list" | "ls" | "history" | "status" | "get" | "show" | "search", ..]
             | ["etcdctl", "member" | "alarm", "list", ..] => true,
             ["kubectl" | "k", "-n", _, verb, ..] | ["kubectl" | "k", verb, ..] => {
                 has(KUBECTL, verb)

@@ -2,61 +2,11 @@
 
 use std::fmt::Display;
 
+use super::runtime::{Library, Named, Runtime};
 use super::tree::{Arg, Command, Node, Operand, Pipeline};
-use super::{GoTemplate, format, functions};
-use crate::printers::printed_size;
+use super::{NIL, TemplateValue, format};
 use orrery_api::{Value, quote};
-use orrery_sim::budget::{Budget, DEPTH_MAX};
-
-/// A runtime value, with the type distinctions Go makes.
-#[derive(Clone, PartialEq, Debug)]
-pub enum TemplateValue {
-    /// No value, as for a missing key.
-    Missing,
-    /// An `int` produced by the template itself; integers from the object are `int64`.
-    Int(i64),
-    /// A value from the object, or any other computed value.
-    Data(Value),
-}
-
-impl TemplateValue {
-    /// Returns the value, or null if it is missing.
-    pub fn value(&self) -> Value {
-        match self {
-            Self::Missing => Value::Null,
-            Self::Int(number) => Value::Int(*number),
-            Self::Data(value) => value.clone(),
-        }
-    }
-
-    /// Returns the Go type name.
-    pub fn go_type(&self) -> &'static str {
-        match self {
-            Self::Int(_) => "int",
-            Self::Missing | Self::Data(Value::Null) => "<nil>",
-            Self::Data(Value::Bool(_)) => "bool",
-            Self::Data(Value::Int(_)) => "int64",
-            Self::Data(Value::Float(_)) => "float64",
-            Self::Data(Value::Str(_)) => "string",
-            Self::Data(Value::List(_)) => "[]interface {}",
-            Self::Data(Value::Map(_)) => "map[string]interface {}",
-        }
-    }
-
-    /// Returns the cost in steps of reading or producing this value.
-    fn cost(&self) -> usize {
-        match self {
-            Self::Data(Value::Str(text)) => text.len() / 64,
-            Self::Data(Value::List(items)) => items.len() / 64,
-            _ => 0,
-        }
-    }
-
-    /// Returns whether the value is truthy. Models IsTrue.
-    pub fn is_true(&self) -> bool {
-        !self.value().is_empty()
-    }
-}
+use orrery_sim::budget::DEPTH_MAX;
 
 type Result<T> = std::result::Result<T, String>;
 
@@ -68,50 +18,47 @@ enum Flow {
     Continue,
 }
 
-/// Executes `template` against `value`. Returns the output even if execution fails partway.
-pub fn run(template: &GoTemplate, value: &Value) -> (String, Result<()>) {
-    let root = TemplateValue::Data(value.clone());
-    let mut run = ExecState {
-        template,
-        name: "output",
-        location: (0, &""),
-        variables: vec![("$", root.clone())],
-        depth: 0,
-        budget: Budget::default(),
-        out: String::new(),
-    };
-    let result = run.walk(&template.nodes, &root);
+/// Executes the template `name`. Returns the output even if execution fails partway.
+pub fn run(
+    (name, template): (&str, &Named),
+    runtime: &mut Runtime,
+    library: &mut dyn Library,
+    dot: &TemplateValue,
+) -> (String, Result<()>) {
+    let (location, variables) = ((0, &"" as &dyn Display), vec![("$", dot.clone())]);
+    let mut run =
+        ExecState { template, name, runtime, library, location, variables, out: String::new() };
+    let result = run.walk(&template.nodes, dot);
     (run.out, result.map(drop))
 }
 
-struct ExecState<'a> {
-    template: &'a GoTemplate,
-    /// The name of the template being executed: the root or a defined one.
+pub struct ExecState<'a> {
+    template: &'a Named,
     name: &'a str,
+    pub runtime: &'a mut Runtime,
+    pub library: &'a mut dyn Library,
     /// The byte offset and node being evaluated, for error messages.
-    location: (usize, &'a dyn Display),
+    pub location: (usize, &'a dyn Display),
     variables: Vec<(&'a str, TemplateValue)>,
-    depth: usize,
-    budget: Budget,
     out: String,
 }
 
 impl<'a> ExecState<'a> {
-    fn fail<T>(&self, reason: impl Display) -> Result<T> {
+    pub fn fail<T>(&self, reason: impl Display) -> Result<T> {
         let (at, context) = self.location;
         let before = &self.template.source[..at];
         let line = 1 + before.matches('\n').count();
         let byte = at - before.rfind('\n').map_or(0, |end| end + 1);
-        let name = quote(self.name);
-        Err(format!("template: output:{line}:{byte}: executing {name} at <{context}>: {reason}"))
+        let (file, name) = (&self.template.file, quote(self.name));
+        Err(format!("template: {file}:{line}:{byte}: executing {name} at <{context}>: {reason}"))
     }
 
-    fn spend_steps(&mut self, amount: usize) -> Result<()> {
-        self.budget.step(amount as u64).or_else(|limit| self.fail(limit))
+    pub fn spend_steps(&mut self, amount: usize) -> Result<()> {
+        self.runtime.budget.step(amount as u64).or_else(|limit| self.fail(limit))
     }
 
-    fn allocate(&mut self, bytes: usize) -> Result<()> {
-        self.budget.allocate(bytes).or_else(|limit| self.fail(limit))
+    pub fn allocate(&mut self, bytes: usize) -> Result<()> {
+        self.runtime.budget.allocate(bytes).or_else(|limit| self.fail(limit))
     }
 
     fn write(&mut self, text: &str) -> Result<()> {
@@ -120,13 +67,20 @@ impl<'a> ExecState<'a> {
         Ok(())
     }
 
+    /// Returns `value` with its maps and lists copied out of the runtime.
+    pub fn frozen(&mut self, value: &TemplateValue) -> Result<TemplateValue> {
+        self.runtime.frozen(value).or_else(|limit| self.fail(limit))
+    }
+
+    fn enter(&mut self) -> Result<()> {
+        let entered = self.runtime.budget.enter();
+        entered.or_else(|_| self.fail(format!("exceeded maximum template depth ({DEPTH_MAX})")))
+    }
+
     fn walk(&mut self, walk: &'a [Node], dot: &TemplateValue) -> Result<Flow> {
-        if self.depth == DEPTH_MAX {
-            return self.fail(format!("exceeded maximum template depth ({DEPTH_MAX})"));
-        }
-        self.depth += 1;
+        self.enter()?;
         let flow = self.walk_nodes(walk, dot)?;
-        self.depth -= 1;
+        self.runtime.budget.leave();
         Ok(flow)
     }
 
@@ -142,17 +96,19 @@ impl<'a> ExecState<'a> {
                 Node::Print(eval_pipeline) => {
                     let value = self.eval_pipeline(eval_pipeline, dot)?;
                     if eval_pipeline.variables.is_empty() {
+                        let value = self.frozen(&value)?;
                         self.write(&format::printable(&value))?;
                     }
                     continue;
                 }
                 Node::If(condition, body, otherwise) => {
-                    let chosen = self.eval_pipeline(condition, dot)?.is_true();
+                    let value = self.eval_pipeline(condition, dot)?;
+                    let chosen = self.runtime.is_true(&value);
                     self.walk(if chosen { body } else { otherwise }, dot)?
                 }
                 Node::With(condition, body, otherwise) => {
                     let value = self.eval_pipeline(condition, dot)?;
-                    match value.is_true() {
+                    match self.runtime.is_true(&value) {
                         true => self.walk(body, &value)?,
                         false => self.walk(otherwise, dot)?,
                     }
@@ -182,16 +138,17 @@ impl<'a> ExecState<'a> {
         argument: Option<&'a Pipeline>,
         dot: &TemplateValue,
     ) -> Result<()> {
-        let Some(walk) = self.template.defined.get(name) else {
+        let Some(template) = self.runtime.template(name) else {
             return self.fail(format!("template {} not defined", quote(name)));
         };
         let dot = argument
             .map_or(Ok(TemplateValue::Missing), |argument| self.eval_pipeline(argument, dot))?;
-        let variables = std::mem::replace(&mut self.variables, vec![("$", dot.clone())]);
-        let outer = std::mem::replace(&mut self.name, name);
-        self.walk(walk, &dot)?;
-        (self.variables, self.name) = (variables, outer);
-        Ok(())
+        // The depth is checked here too, so that the error names this invocation.
+        self.enter()?;
+        self.runtime.budget.leave();
+        let (out, result) = run((name, &template), self.runtime, self.library, &dot);
+        self.out.push_str(&out);
+        result
     }
 
     fn walk_range(
@@ -201,12 +158,20 @@ impl<'a> ExecState<'a> {
         otherwise: &'a [Node],
         dot: &TemplateValue,
     ) -> Result<Flow> {
-        let found = self.eval_pipeline(over, dot)?;
+        let found = match self.eval_pipeline(over, dot)? {
+            TemplateValue::Object(_, value) => TemplateValue::Data(value),
+            found => found,
+        };
         let has_key_variable = over.variables.len() > 1;
         let counts =
             |length: i64| (0..length).map(|at| (TemplateValue::Int(at), TemplateValue::Int(at)));
         let mut items: Box<dyn Iterator<Item = (TemplateValue, TemplateValue)>> = match &found {
             TemplateValue::Missing => Box::new(std::iter::empty()),
+            TemplateValue::List(_) | TemplateValue::Dict(_) => {
+                let members = self.runtime.members(&found);
+                self.spend_steps(members.len())?;
+                Box::new(members.into_iter())
+            }
             TemplateValue::Data(Value::List(items)) => {
                 let items = items.iter().map(|item| TemplateValue::Data(item.clone()));
                 Box::new(counts(i64::MAX).map(|(at, _)| at).zip(items))
@@ -296,9 +261,10 @@ impl<'a> ExecState<'a> {
         };
         self.location = (first.at, first);
         let has_arguments = !rest.is_empty() || piped.is_some();
+        let call_site = (eval_command.at, eval_command as &dyn Display);
         let path = match &first.operand {
             Operand::Function(name) => {
-                return self.eval_call(name, rest, piped, dot, (eval_command.at, eval_command));
+                return self.eval_call((name, None), rest, piped, dot, call_site);
             }
             Operand::Nil => return self.fail("nil is not a command"),
             Operand::Fields(path) | Operand::Variable(_, path) | Operand::Chain(_, path) => path,
@@ -308,35 +274,61 @@ impl<'a> ExecState<'a> {
             None if has_arguments => {
                 self.fail(format!("can't give argument to non-function {first}"))
             }
-            Some(last) if has_arguments => {
-                self.fail(format!("{last} is not a method but has arguments"))
-            }
-            _ => self.eval_arg(first, dot),
+            Some(last) if has_arguments => match self.eval_operand(first, dot, 1)? {
+                receiver @ TemplateValue::Object(..) => {
+                    let method = self.method(&receiver, last)?;
+                    self.eval_call((&method, Some(receiver)), rest, piped, dot, call_site)
+                }
+                TemplateValue::Data(Value::Null) => self.fail(nil_pointer(last)),
+                _ => self.fail(format!("{last} is not a method but has arguments")),
+            },
+            _ => self.eval_operand(first, dot, 0),
         }
     }
 
-    fn eval_arg(&mut self, arg: &'a Arg, dot: &TemplateValue) -> Result<TemplateValue> {
+    /// Evaluates an operand, without the last `skipped` fields of its chain.
+    pub fn eval_operand(
+        &mut self,
+        arg: &'a Arg,
+        dot: &TemplateValue,
+        skipped: usize,
+    ) -> Result<TemplateValue> {
         self.location = (arg.at, arg);
         self.spend_steps(1)?;
-        match &arg.operand {
-            Operand::Dot => Ok(dot.clone()),
-            Operand::Nil => Ok(TemplateValue::Missing),
-            Operand::Fields(path) => self.eval_field_chain(dot.clone(), path, false),
+        let (receiver, path) = match &arg.operand {
+            Operand::Dot => return Ok(dot.clone()),
+            Operand::Nil => return Ok(TemplateValue::Missing),
+            Operand::Function(name) => {
+                return self.eval_call((name, None), &[], None, dot, (arg.at, arg));
+            }
+            Operand::Literal(Value::Int(number), _) => return Ok(TemplateValue::Int(*number)),
+            Operand::Literal(value, _) => return Ok(TemplateValue::Data(value.clone())),
+            Operand::Parenthesized(pipeline) => {
+                self.enter()?;
+                let value = self.eval_pipeline(pipeline, dot)?;
+                self.runtime.budget.leave();
+                return Ok(value);
+            }
+            Operand::Fields(path) => (dot.clone(), path),
             Operand::Variable(name, path) => {
-                let found = self.variables.iter().rev().find(|(declared, _)| declared == name);
-                let Some((_, value)) = found else {
-                    return self.fail(format!("undefined variable: {name}"));
-                };
-                self.eval_field_chain(value.clone(), path, false)
+                match self.variables.iter().rev().find(|(declared, _)| declared == name) {
+                    Some((_, value)) => (value.clone(), path),
+                    None => return self.fail(format!("undefined variable: {name}")),
+                }
             }
-            Operand::Function(name) => self.eval_call(name, &[], None, dot, (arg.at, arg)),
-            Operand::Literal(Value::Int(number), _) => Ok(TemplateValue::Int(*number)),
-            Operand::Literal(value, _) => Ok(TemplateValue::Data(value.clone())),
-            Operand::Parenthesized(eval_pipeline) => self.eval_pipeline(eval_pipeline, dot),
-            Operand::Chain(inner, path) => {
-                let value = self.eval_arg(inner, dot)?;
-                self.eval_field_chain(value, path, true)
-            }
+            Operand::Chain(inner, path) => (self.eval_operand(inner, dot, 0)?, path),
+        };
+        let is_from_pipeline = matches!(arg.operand, Operand::Chain(..));
+        self.eval_field_chain(receiver, &path[..path.len() - skipped], is_from_pipeline)
+    }
+
+    /// Returns the name that the library gives to a method of `receiver`.
+    fn method(&self, receiver: &TemplateValue, name: &str) -> Result<String> {
+        let kind = receiver.go_type();
+        let method = format!("{kind}.{name}");
+        match self.runtime.function(&method) {
+            Some(_) => Ok(method),
+            None => self.fail(format!("can't evaluate field {name} in type {kind}")),
         }
     }
 
@@ -350,7 +342,7 @@ impl<'a> ExecState<'a> {
     ) -> Result<TemplateValue> {
         let mut found = value;
         for (at, name) in path.iter().enumerate() {
-            let is_strict = self.template.is_strict;
+            let is_strict = self.runtime.is_strict;
             found = match found {
                 TemplateValue::Missing if is_strict => {
                     return self.fail(format!("nil data; no entry for key {}", quote(name)));
@@ -365,9 +357,12 @@ impl<'a> ExecState<'a> {
                         None => TemplateValue::Missing,
                     }
                 }
-                TemplateValue::Data(Value::Null) => {
-                    return self.fail(format!("nil pointer evaluating interface {{}}.{name}"));
+                TemplateValue::Dict(_) => self.runtime.get(&found, name).unwrap_or(NIL),
+                TemplateValue::Object(..) => {
+                    let (method, at) = (self.method(&found, name)?, self.location);
+                    self.eval_call((&method, Some(found)), &[], None, &NIL, at)?
                 }
+                TemplateValue::Data(Value::Null) => return self.fail(nil_pointer(name)),
                 other => {
                     let kind =
                         if is_from_pipeline && at == 0 { other.go_type() } else { "interface {}" };
@@ -377,86 +372,8 @@ impl<'a> ExecState<'a> {
         }
         Ok(found)
     }
+}
 
-    /// Calls a function. Models evalCall.
-    fn eval_call(
-        &mut self,
-        name: &'a str,
-        arg_nodes: &'a [Arg],
-        piped: Option<TemplateValue>,
-        dot: &TemplateValue,
-        call_site: (usize, &'a dyn Display),
-    ) -> Result<TemplateValue> {
-        let (min_args, is_variadic) = functions::arity(name);
-        let count = arg_nodes.len() + usize::from(piped.is_some());
-        if is_variadic && count < min_args {
-            let got = arg_nodes.len();
-            let text =
-                format!("wrong number of args for {name}: want at least {min_args} got {got}");
-            return self.fail(text);
-        }
-        if !is_variadic && count != min_args {
-            let text = format!("wrong number of args for {name}: want {min_args} got {count}");
-            return self.fail(text);
-        }
-        let mut args = Vec::with_capacity(count);
-        for arg in arg_nodes {
-            let value = self.eval_arg(arg, dot)?;
-            if matches!(name, "and" | "or") && value.is_true() == (name == "or") {
-                return Ok(value);
-            }
-            if args.is_empty() && functions::takes_string(name) {
-                match &arg.operand {
-                    Operand::Literal(Value::Str(_), _) => {}
-                    Operand::Literal(..) => {
-                        return self.fail(format!("expected string; found {arg}"));
-                    }
-                    _ => self.check_string(&value)?,
-                }
-            }
-            args.push(value);
-        }
-        if let Some(value) = piped {
-            if args.is_empty() && functions::takes_string(name) {
-                self.check_string(&value)?;
-            }
-            args.push(value);
-        }
-        self.spend_steps(1)?;
-        let mut charged = 0;
-        for arg in &args {
-            self.spend_steps(arg.cost())?;
-            if functions::builds_string(name) {
-                let bytes = printed_size(&arg.value());
-                self.allocate(bytes)?;
-                charged += bytes;
-            }
-        }
-        match functions::call(name, &args) {
-            Ok(value) => {
-                self.spend_steps(value.cost())?;
-                if charged > 0 || name == "slice" {
-                    self.allocate(value.value().text().len().saturating_sub(charged))?;
-                }
-                Ok(value)
-            }
-            Err(reason) => {
-                self.location = call_site;
-                self.fail(format!("error calling {name}: {reason}"))
-            }
-        }
-    }
-
-    fn check_string(&self, value: &TemplateValue) -> Result<()> {
-        match value {
-            TemplateValue::Data(Value::Str(_)) => Ok(()),
-            TemplateValue::Missing | TemplateValue::Data(Value::Null) => {
-                self.fail("invalid value; expected string")
-            }
-            other => {
-                let kind = other.go_type();
-                self.fail(format!("wrong type for value; expected string; got {kind}"))
-            }
-        }
-    }
+fn nil_pointer(field: &str) -> String {
+    format!("nil pointer evaluating interface {{}}.{field}")
 }

@@ -1,9 +1,8 @@
 //! Go's `fmt` formatting. Models fmt.Sprint, Sprintln and Sprintf for the values a template can
 //! pass.
 
-use super::eval::TemplateValue;
+use super::TemplateValue;
 use crate::printers::printed_size;
-use orrery_api::patch::printed;
 use orrery_api::{Value, quote};
 use orrery_sim::budget::check_size;
 
@@ -16,6 +15,11 @@ pub fn printable(item: &TemplateValue) -> String {
         TemplateValue::Missing => "<no value>".to_owned(),
         other => printed(&other.value()),
     }
+}
+
+/// Formats a value as `%v` does.
+pub fn printed(value: &Value) -> String {
+    format_value(value, "", Verb { letter: 'v', ..Verb::default() })
 }
 
 /// Concatenates the values, with a space between two that are both non-strings.
@@ -204,7 +208,11 @@ fn format_float(number: f64, verb: Verb) -> String {
             let letter = verb.letter;
             format!("{mantissa}{letter}{sign}{:02}", exponent.abs())
         }
-        _ => printed(&Value::Float(number)),
+        _ if number == 0.0 || (1e-4..1e6).contains(&number) => number.to_string(),
+        _ => {
+            let shortest = format!("{number:e}").find('e').unwrap_or(0).saturating_sub(2);
+            format_float(number, Verb { letter: 'e', precision: Some(shortest), ..verb })
+        }
     }
 }
 

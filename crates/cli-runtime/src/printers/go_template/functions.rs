@@ -1,54 +1,17 @@
 //! Built-in template functions. Models text/template/funcs.go and kubectl's additions.
 
-use super::eval::TemplateValue;
-use super::format;
+use super::{TemplateValue, format};
 use orrery_api::{Value, base64};
 
-/// Each function's name, minimum argument count, and whether it is variadic.
-const FUNCTIONS: [(&str, usize, bool); 20] = [
-    ("and", 1, true),
-    ("base64decode", 1, false),
-    ("eq", 1, true),
-    ("exists", 1, true),
-    ("ge", 2, false),
-    ("gt", 2, false),
-    ("html", 0, true),
-    ("index", 1, true),
-    ("js", 0, true),
-    ("le", 2, false),
-    ("len", 1, false),
-    ("lt", 2, false),
-    ("ne", 2, false),
-    ("not", 1, false),
-    ("or", 1, true),
-    ("print", 0, true),
-    ("printf", 1, true),
-    ("println", 0, true),
-    ("slice", 1, true),
-    ("urlquery", 0, true),
-];
+/// The functions of text/template, in the format of [`Library::functions`](super::Library).
+pub const BUILTINS: &str = "and:aa* eq:aa* ge:aa gt:aa html:a* index:aa* js:a* le:aa len:a lt:aa \
+    ne:aa not:a or:aa* print:a* printf:sa* println:a* slice:aa* urlquery:a*";
 
 type Result<T> = std::result::Result<T, String>;
 
-/// Returns whether a function with this name exists.
-pub fn exists(name: &str) -> bool {
-    FUNCTIONS.iter().any(|(candidate, ..)| *candidate == name)
-}
-
-/// Returns a function's minimum argument count and whether it is variadic.
-pub fn arity(name: &str) -> (usize, bool) {
-    let found = FUNCTIONS.iter().find(|(candidate, ..)| *candidate == name);
-    found.map_or((0, true), |&(_, min_args, is_variadic)| (min_args, is_variadic))
-}
-
-/// Returns whether the function's first argument must be a string.
-pub fn takes_string(name: &str) -> bool {
-    matches!(name, "printf" | "base64decode")
-}
-
 /// Returns whether the function builds a string from its arguments.
 pub fn builds_string(name: &str) -> bool {
-    takes_string(name) || matches!(name, "print" | "println" | "html" | "js" | "urlquery")
+    matches!(name, "printf" | "print" | "println" | "html" | "js" | "urlquery")
 }
 
 /// Calls a function. The caller has checked the argument count.
@@ -59,9 +22,6 @@ pub fn call(name: &str, args: &[TemplateValue]) -> Result<TemplateValue> {
         return text(if name == "println" { "\n".into() } else { String::new() });
     };
     match name {
-        // The evaluator short-circuits on earlier arguments, so the last one is the result.
-        "and" | "or" => Ok(args[args.len() - 1].clone()),
-        "not" => boolean(!first.is_true()),
         "eq" => boolean(equal(first, rest)?),
         "ne" => boolean(!equal(first, rest)?),
         "lt" => boolean(less(first, &rest[0])?),
@@ -149,6 +109,7 @@ fn length(item: &TemplateValue) -> Result<TemplateValue> {
         Value::Str(text) => text.len(),
         Value::List(items) => items.len(),
         Value::Map(fields) => fields.len(),
+        Value::Null if *item != TemplateValue::Missing => return Err("len of nil pointer".into()),
         Value::Null => return Err("reflect: call of reflect.Value.Type on zero Value".into()),
         _ => return Err(format!("len of type {}", item.go_type())),
     };
@@ -156,7 +117,7 @@ fn length(item: &TemplateValue) -> Result<TemplateValue> {
 }
 
 /// Validates an index against `length`. Models indexArg.
-fn index_arg(index: &TemplateValue, length: usize) -> Result<usize> {
+pub fn index_arg(index: &TemplateValue, length: usize) -> Result<usize> {
     match index.value() {
         Value::Int(at) => usize::try_from(at)
             .ok()

@@ -1,31 +1,55 @@
-//! `-o go-template`: Go text templates.
+//! Go text templates, for `-o go-template` and for Helm's charts.
 //!
 //! Models text/template and cli-runtime/pkg/printers/template.go. Invariant: nesting depth,
 //! execution steps and output size are bounded.
 
+mod call;
 mod eval;
 mod format;
 mod functions;
 mod lex;
 mod parse;
+mod runtime;
 #[cfg(test)]
 mod tests;
 mod tree;
+mod value;
 
 use orrery_api::patch::printed;
 use orrery_api::{Value, quote};
-use orrery_sim::VecMap;
-use tree::Node;
 
-/// A parsed template.
+pub use format::printed as go_printed;
+pub use runtime::{Library, Runtime};
+pub use value::TemplateValue;
+
+/// A nil interface, such as the value of a key that a [`TemplateValue::Dict`] lacks.
+pub const NIL: TemplateValue = TemplateValue::Data(Value::Null);
+/// The name of kubectl's template.
+const ROOT: &str = "output";
+
+/// A parsed template of kubectl.
 #[derive(Clone, PartialEq, Debug)]
 pub struct GoTemplate {
     source: String,
-    nodes: Vec<Node>,
-    /// Named templates from `define` and `block` actions.
-    defined: VecMap<String, Vec<Node>>,
-    /// Whether a missing key is an error.
-    is_strict: bool,
+    runtime: Runtime,
+}
+
+/// The functions that kubectl adds.
+struct Kubectl;
+
+impl Library for Kubectl {
+    fn functions(&self) -> &'static str {
+        "base64decode:s exists:aa*"
+    }
+
+    fn call(
+        &mut self,
+        _: &mut Runtime,
+        name: &str,
+        args: &[TemplateValue],
+    ) -> Result<TemplateValue, String> {
+        functions::call(name, args)
+    }
 }
 
 /// A template execution error.
@@ -43,15 +67,18 @@ impl GoTemplate {
     ///
     /// Returns kubectl's message for a syntax error.
     pub fn parse(source: &str) -> Result<Self, String> {
-        let (nodes, defined) = parse::template(source)
+        let mut runtime = Runtime::new(&Kubectl);
+        runtime
+            .parse(ROOT, source)
             .map_err(|reason| format!("error parsing template {source}, template: {reason}"))?;
-        Ok(Self { source: source.to_owned(), nodes, defined, is_strict: false })
+        Ok(Self { source: source.to_owned(), runtime })
     }
 
     /// Sets whether a missing key is an error. Models AllowMissingKeys, inverted.
     #[must_use]
-    pub fn strict(self, is_strict: bool) -> Self {
-        Self { is_strict, ..self }
+    pub fn strict(mut self, is_strict: bool) -> Self {
+        self.runtime.is_strict = is_strict;
+        self
     }
 
     /// Executes the template against `value` and returns the output.
@@ -60,7 +87,8 @@ impl GoTemplate {
     ///
     /// Returns kubectl's output and message if execution fails.
     pub fn print(&self, value: &Value) -> Result<String, ExecError> {
-        let (mut out, result) = eval::run(self, value);
+        let dot = TemplateValue::Data(value.clone());
+        let (mut out, result) = self.runtime.clone().execute(&mut Kubectl, ROOT, &dot);
         let Err(reason) = result else { return Ok(out) };
         let (source, raw, object) = (&self.source, value.to_json(), printed(value));
         out += &format!(

@@ -1,7 +1,7 @@
 //! The Go template parser. Models text/template/parse/parse.go.
 
-use super::functions;
 use super::lex::{self, Token, TokenKind};
+use super::runtime::Runtime;
 use super::tree::{Arg, Command, Node, Operand, Pipeline, TemplateCall};
 use orrery_api::{Value, quote};
 use orrery_sim::VecMap;
@@ -11,9 +11,10 @@ type Result<T> = std::result::Result<T, String>;
 type Defined = VecMap<String, Vec<Node>>;
 
 /// Parses a template and the templates it defines. Errors include the line number.
-pub fn template(source: &str) -> Result<(Vec<Node>, Defined)> {
+pub fn template(source: &str, runtime: &Runtime) -> Result<(Vec<Node>, Defined)> {
     let (tokens, lex_error) = lex::tokens(source);
     let mut parser = Parser {
+        runtime,
         tokens,
         next: 0,
         variables: vec!["$".to_owned()],
@@ -25,7 +26,7 @@ pub fn template(source: &str) -> Result<(Vec<Node>, Defined)> {
         let last = parser.tokens[parser.next.saturating_sub(1)];
         let reason = if last.kind == TokenKind::Error { &lex_error } else { &reason };
         let line = 1 + source[..last.at].matches('\n').count();
-        format!("output:{line}: {reason}")
+        format!("{line}: {reason}")
     })?;
     Ok((nodes, parser.defined))
 }
@@ -38,6 +39,7 @@ enum Terminator {
 }
 
 struct Parser<'a> {
+    runtime: &'a Runtime,
     tokens: Vec<Token<'a>>,
     next: usize,
     /// The variables in scope.
@@ -117,9 +119,6 @@ impl<'a> Parser<'a> {
             return Err(format!("unexpected {{{{else}}}} in {context}"));
         }
         (self.variables, self.range_depth) = (outer, range_depth);
-        let is_blank = |nodes: &[Node]| {
-            nodes.iter().all(|node| matches!(node, Node::Text(text) if text.trim().is_empty()))
-        };
         match self.defined.get(&name) {
             Some(existing) if !is_blank(existing) => {
                 if !is_blank(&nodes) {
@@ -345,7 +344,9 @@ impl<'a> Parser<'a> {
         let text = token.text;
         let literal = |value: Value| Operand::Literal(value, text.to_owned());
         let operand = match token.kind {
-            TokenKind::Identifier if functions::exists(text) => Operand::Function(text.to_owned()),
+            TokenKind::Identifier if self.runtime.function(text).is_some() => {
+                Operand::Function(text.to_owned())
+            }
             TokenKind::Identifier => {
                 self.take();
                 return Err(format!("function {} not defined", quote(text)));
@@ -376,6 +377,11 @@ impl<'a> Parser<'a> {
         self.take();
         Ok(Some(Arg { at: token.at, operand }))
     }
+}
+
+/// Returns whether a template holds only whitespace. Such a one replaces no other definition.
+pub fn is_blank(nodes: &[Node]) -> bool {
+    nodes.iter().all(|node| matches!(node, Node::Text(text) if text.trim().is_empty()))
 }
 
 fn unexpected(token: Token<'_>, context: &str) -> String {

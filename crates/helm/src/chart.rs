@@ -1,0 +1,329 @@
+//! Charts: loading one from its files, and choosing its subcharts.
+//!
+//! Models helm/pkg/chart/v2/{loader,util/dependencies.go} and pkg/ignore.
+
+use crate::command::Invocation;
+use crate::{repo, semver, values};
+use orrery_api::{Fields, Str, Value, base64, quote};
+use orrery_cli_runtime::files::Files;
+use orrery_programs::glob;
+use orrery_sim::budget::Budget;
+
+/// A chart's files, by their path in its directory.
+pub type ChartFiles = Vec<(String, Str)>;
+
+/// The fields of `Chart.yaml`, as templates name them.
+const FIELDS: &str = "Name Home Sources Version Description Keywords Maintainers Icon APIVersion \
+    Condition Tags AppVersion Deprecated Annotations KubeVersion Dependencies Type";
+/// The steps charged for each subchart, which allow 100 of them.
+const SUBCHART_STEPS: u64 = orrery_sim::budget::STEPS_MAX / 100;
+
+#[derive(Clone, Debug, Default)]
+pub struct Chart {
+    /// The known fields of `Chart.yaml` that are not empty.
+    pub metadata: Value,
+    pub values: Value,
+    pub files: ChartFiles,
+    pub subcharts: Vec<Chart>,
+}
+
+/// Reads the chart at a local path, or from the repository.
+pub fn locate(name: &str, invocation: &Invocation, files: &Files) -> Result<Chart, String> {
+    if name.ends_with(".tgz") {
+        return Err("chart archives are not simulated; use the chart's directory".into());
+    }
+    let is_local = invocation.text("repo").is_empty();
+    let found = match () {
+        () if is_local && files.is_dir(name) => read_dir(files, name),
+        () if is_local && files.has(name) => {
+            return Err(format!(
+                "file '{}' does not appear to be a gzipped archive",
+                files.path(name)
+            ));
+        }
+        () if is_local && name.starts_with(['.', '/']) => {
+            return Err(format!("path {} not found", quote(name)));
+        }
+        () => repo::fetch(name, invocation, files)?,
+    };
+    Chart::load(found, &mut Budget::default())
+}
+
+/// Reads a directory, without the files that its `.helmignore` names.
+pub fn read_dir(files: &Files, dir: &str) -> ChartFiles {
+    let rules = files.get(&format!("{dir}/.helmignore")).map_or("", Str::as_str);
+    let rules = rules.lines().map(str::trim).filter(|it| !it.is_empty() && !it.starts_with('#'));
+    let rules: Vec<&str> = rules.chain(["templates/.?*"]).collect();
+    let is_ignored = |path: &str, is_dir: bool| {
+        rules.iter().any(|rule| {
+            let (is_negated, rule) = (rule.starts_with('!'), rule.trim_start_matches('!'));
+            let pattern = rule.trim_end_matches('/');
+            let name =
+                if pattern.contains('/') { path } else { path.rsplit('/').next().unwrap_or(path) };
+            let applies = is_dir || !rule.ends_with('/');
+            is_negated != (applies && glob::matches(pattern.trim_start_matches('/'), name))
+        })
+    };
+    let mut all = files.read_recursive(dir);
+    all.retain(|(path, _)| {
+        !is_ignored(path, false)
+            && !path.match_indices('/').any(|(at, _)| is_ignored(&path[..at], true))
+    });
+    all
+}
+
+/// Returns the JSON name of a field of `Chart.yaml`.
+fn json_name(field: &str) -> String {
+    let capitals = if field == "APIVersion" { 3 } else { 1 };
+    field[..capitals].to_lowercase() + &field[capitals..]
+}
+
+/// Parses `Chart.yaml`.
+fn metadata(text: &str) -> Result<Value, String> {
+    let parsed = values::parse_yaml(text).and_then(values::table);
+    let parsed = parsed.map_err(|error| format!("cannot load Chart.yaml: {error}"))?;
+    let mut known = Value::map([("apiVersion", "v1".into())]);
+    for name in FIELDS.split_whitespace().map(json_name) {
+        match parsed.at(&name) {
+            number @ (Value::Int(_) | Value::Float(_)) => {
+                *known.entry(&name) = number.to_json().into()
+            }
+            value if value.is_empty() => {}
+            Value::Str(text) => *known.entry(&name) = text.replace(char::is_whitespace, " ").into(),
+            value => *known.entry(&name) = value.clone(),
+        }
+    }
+    let [name, version, kind] = ["name", "version", "type"].map(|key| known.at(key).text());
+    let problem = match () {
+        () if name.is_empty() => "name is required".into(),
+        () if name.contains('/') || name.trim_matches('.').is_empty() => {
+            format!("name {} is invalid", quote(name))
+        }
+        () if version.is_empty() => "version is required".into(),
+        () if semver::Version::parse(version).is_none() => {
+            format!("version {} is invalid", quote(version))
+        }
+        () if !matches!(kind, "" | "application" | "library") => {
+            "type must be application or library".into()
+        }
+        () => return Ok(known),
+    };
+    Err(format!("validation: chart.metadata.{problem}"))
+}
+
+impl Chart {
+    pub fn load(all: ChartFiles, budget: &mut Budget) -> Result<Self, String> {
+        budget.step(SUBCHART_STEPS).map_err(|limit| limit.to_string())?;
+        let (mut chart, mut inner) = (Self::default(), Vec::<(String, ChartFiles)>::new());
+        for (path, text) in all {
+            match path.strip_prefix("charts/").map(|rest| rest.split_once('/')) {
+                None => chart.files.push((path, text)),
+                Some(Some((dir, rest))) if !dir.starts_with(['_', '.']) => {
+                    if inner.last().is_none_or(|(last, _)| last != dir) {
+                        inner.push((dir.into(), Vec::new()));
+                    }
+                    inner
+                        .last_mut()
+                        .into_iter()
+                        .for_each(|it| it.1.push((rest.into(), text.clone())));
+                }
+                Some(_) if path.ends_with(".tgz") => {
+                    return Err(format!("{path}: chart archives are not simulated; unpack it"));
+                }
+                Some(_) => {}
+            }
+        }
+        chart.metadata = metadata(chart.file("Chart.yaml").ok_or("Chart.yaml file is missing")?)?;
+        if let Some(text) = chart.file("requirements.yaml") {
+            *chart.metadata.entry("dependencies") =
+                values::parse_yaml(text)?.at("dependencies").clone();
+        }
+        let defaults = values::parse(chart.file("values.yaml").unwrap_or_default());
+        chart.values = defaults.map_err(|error| format!("cannot load values.yaml: {error}"))?;
+        for (dir, files) in inner {
+            let name = chart.name();
+            let loaded = Self::load(files, budget);
+            let loaded =
+                loaded.map_err(|it| format!("error unpacking subchart {dir} in {name}: {it}"))?;
+            chart.subcharts.push(loaded);
+        }
+        Ok(chart)
+    }
+
+    pub fn name(&self) -> &str {
+        self.metadata.at("name").text()
+    }
+
+    pub fn is_library(&self) -> bool {
+        self.metadata.at("type").text() == "library"
+    }
+
+    pub fn file(&self, name: &str) -> Option<&str> {
+        self.files.iter().find(|(path, _)| path == name).map(|(_, text)| text.as_str())
+    }
+
+    pub fn templates(&self) -> impl Iterator<Item = (&str, &Str)> {
+        self.files
+            .iter()
+            .map(|(path, text)| (path.as_str(), text))
+            .filter(|it| it.0.starts_with("templates/"))
+    }
+
+    /// Returns the files that templates see as `.Files`.
+    pub fn other_files(&self) -> impl Iterator<Item = (&str, &Str)> {
+        const OWN: [&str; 4] = ["Chart.yaml", "Chart.lock", "values.yaml", "values.schema.json"];
+        let all = self.files.iter().map(|(path, text)| (path.as_str(), text));
+        all.filter(|(path, _)| !path.starts_with("templates/") && !OWN.contains(path))
+    }
+
+    /// Returns the manifests in `crds/` of the chart at `path` and its subcharts.
+    pub fn crds(&self, path: &str) -> ChartFiles {
+        let is_manifest =
+            |name: &str| [".yaml", ".yml", ".json"].iter().any(|it| name.ends_with(it));
+        let own =
+            self.files.iter().filter(|(name, _)| name.starts_with("crds/") && is_manifest(name));
+        let mut all: ChartFiles =
+            own.map(|(name, text)| (format!("{path}/{name}"), text.clone())).collect();
+        for subchart in &self.subcharts {
+            all.extend(subchart.crds(&format!("{path}/charts/{}", subchart.name())));
+        }
+        all
+    }
+
+    pub fn dependencies(&self) -> &[Value] {
+        self.metadata.at("dependencies").items()
+    }
+
+    /// Returns the names of the dependencies that `charts/` lacks.
+    pub fn missing_dependencies(&self) -> Vec<&str> {
+        let names = self.dependencies().iter().map(|it| it.at("name").text());
+        names.filter(|name| self.subcharts.iter().all(|it| it.name() != *name)).collect()
+    }
+
+    /// Returns `.Chart`, whose fields have Go's names and zero values.
+    pub fn template_metadata(&self) -> Value {
+        let capitalized = |item: &Value| match item {
+            Value::Map(fields) => {
+                let name = |key: &str| match key {
+                    "url" => "URL".into(),
+                    _ => key
+                        .chars()
+                        .take(1)
+                        .flat_map(char::to_uppercase)
+                        .chain(key.chars().skip(1))
+                        .collect::<String>()
+                        .into(),
+                };
+                fields.iter().map(|(key, it)| (name(key), it.clone())).collect::<Fields>().into()
+            }
+            other => other.clone(),
+        };
+        let mut all = values::empty();
+        for field in FIELDS.split_whitespace() {
+            let value = self.metadata.at(&json_name(field));
+            *all.entry(field) = match field {
+                "Sources" | "Keywords" | "Maintainers" | "Dependencies" => {
+                    value.items().iter().map(capitalized).collect()
+                }
+                "Annotations" => values::table(value.clone()).unwrap_or_default(),
+                "Deprecated" => (!value.is_empty()).into(),
+                _ => value.text().into(),
+            };
+        }
+        all
+    }
+
+    /// Returns the chart as a release stores it.
+    pub fn to_value(&self) -> Value {
+        let encoded = |text: &str| Value::from(base64::encode(text.as_bytes()));
+        let file = |(name, text): (&str, &Str)| {
+            Value::map([("name", name.into()), ("data", encoded(text))])
+        };
+        Value::map([
+            ("metadata", self.metadata.clone()),
+            ("lock", Value::Null),
+            ("templates", self.templates().map(file).collect()),
+            ("values", self.values.clone()),
+            ("schema", self.file("values.schema.json").map(encoded).unwrap_or_default()),
+            ("files", self.other_files().map(file).collect()),
+        ])
+    }
+
+    /// Gives subcharts their aliases, drops the disabled ones and imports values from the rest.
+    pub fn process_dependencies(&mut self, given: &Value) -> Result<(), String> {
+        let tags = values::coalesce(self, given, false)?.at("tags").clone();
+        self.choose_subcharts(given, &tags, &mut Budget::default())?;
+        self.import_values()
+    }
+
+    fn choose_subcharts(
+        &mut self,
+        given: &Value,
+        tags: &Value,
+        budget: &mut Budget,
+    ) -> Result<(), String> {
+        let (declared, present) =
+            (self.dependencies().to_vec(), std::mem::take(&mut self.subcharts));
+        let is_for = |dependency: &Value, chart: &Self| {
+            dependency.at("name").text() == chart.name()
+                && semver::is_compatible(
+                    chart.metadata.at("version").text(),
+                    dependency.at("version").text(),
+                )
+        };
+        let undeclared =
+            present.iter().filter(|chart| !declared.iter().any(|it| is_for(it, chart)));
+        self.subcharts.extend(undeclared.cloned());
+        for dependency in &declared {
+            budget.step(SUBCHART_STEPS).map_err(|limit| limit.to_string())?;
+            if let Some(mut chart) = present.iter().find(|it| is_for(dependency, it)).cloned() {
+                *chart.metadata.entry("name") = alias(dependency).into();
+                self.subcharts.push(chart);
+            }
+        }
+        let all = values::coalesce(self, given, false)?;
+        for dependency in &declared {
+            let mut paths = dependency.at("condition").text().trim().split(',');
+            let condition = paths.find_map(|path| values::at_dotted(&all, path).as_bool());
+            let tagged =
+                dependency.at("tags").items().iter().filter_map(|it| tags.at(it.text()).as_bool());
+            if condition.or(tagged.max()) == Some(false) {
+                self.subcharts.retain(|chart| chart.name() != alias(dependency));
+                self.metadata.entry("dependencies").make_list().retain(|it| it != dependency);
+            }
+        }
+        for subchart in &mut self.subcharts {
+            subchart.choose_subcharts(all.at(subchart.name()), tags, budget)?;
+        }
+        Ok(())
+    }
+
+    fn import_values(&mut self) -> Result<(), String> {
+        self.subcharts.iter_mut().try_for_each(Self::import_values)?;
+        if self.dependencies().is_empty() {
+            return Ok(());
+        }
+        let mut all = values::coalesce(self, &Value::Null, true)?;
+        for dependency in self.dependencies() {
+            for import in dependency.at("import-values").items() {
+                let (child, parent) = match import {
+                    Value::Str(name) => (format!("exports.{name}"), "."),
+                    _ => (import.at("child").text().into(), import.at("parent").text()),
+                };
+                let mut imported = values::at_dotted(all.at(alias(dependency)), &child).clone();
+                for (depth, key) in parent.rsplit('.').filter(|key| !key.is_empty()).enumerate() {
+                    orrery_sim::budget::check_depth(depth).map_err(|limit| limit.to_string())?;
+                    imported = Value::map([(key, imported)]);
+                }
+                values::fill(&mut all, &imported, true);
+            }
+        }
+        self.values = all;
+        Ok(())
+    }
+}
+
+/// Returns the name under which a dependency is rendered.
+fn alias(dependency: &Value) -> &str {
+    dependency.at("alias").as_str().unwrap_or(dependency.at("name").text())
+}
