@@ -16,9 +16,9 @@
 //! `|` separates the names of one option, and code uses the first. A final `=` marks a flag with a
 //! value, `?` one whose value can only be attached, and `*` a prefix. `unknown` gives the exit code
 //! and the message of the real program, in which `%s` is the option as typed, `%n` its name and
-//! `%p` the program; without a message, getopt's or pflag's is used. `unknown-short` replaces it for
-//! one-letter flags. Lines of one kind may repeat, and the first match wins. A file starts with its
-//! first section.
+//! `%p` the program; without a message, getopt's or pflag's is used. `unknown-short` replaces it
+//! for one-letter flags. Lines of one kind may repeat, and the first match wins. A file starts with
+//! its first section.
 //!
 //! Invariant: a parser that checks its input against its table cannot accept an option and drop it.
 
@@ -69,7 +69,7 @@ impl Entry {
 /// The options of one program, subcommand or kind of configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Table {
-    /// The section's name, such as `kubeadm init`. Programs that share a table are separated by `|`.
+    /// The section's name, such as `kubeadm init`. `|` separates programs that share a table.
     pub name: &'static str,
     body: &'static str,
 }
