@@ -39,6 +39,23 @@ fn containers_behave_as_their_images_do() {
     compare("found/images");
 }
 
+/// The expectations are model-labelled, from upstream's source and documentation.
+#[test]
+fn machines_follow_installation_guides() {
+    compare("found/machines");
+}
+
+/// The expectations are model-labelled, from upstream's source and documentation.
+#[test]
+fn add_ons_honor_or_report_their_options() {
+    compare("found/cluster");
+}
+
+#[test]
+fn text_tools_match_the_recordings() {
+    compare("found/shell");
+}
+
 /// Also sets a floor on matching lines: a known failure would otherwise hide regressions in the
 /// rest of that command's output.
 #[test]

@@ -101,7 +101,8 @@ fn simulated() -> String {
     ];
     let mut page = "# What is simulated\n\n\
         <!-- Generated from the code: ORRERY_REWRITE=1 cargo test --test engine manual:: -->\n\n\
-        Orrery follows Kubernetes v1.36. [Limits](limits.md) lists what it leaves out.\n"
+        Orrery follows Kubernetes v1.36. [Limits](limits.md) lists what it leaves out, and \
+        [Flags, keys and annotations](options.md) the options of each program.\n"
         .to_owned();
     for (title, introduction, body) in sections {
         write!(page, "\n## {title}\n\n{introduction}\n\n{body}\n").unwrap();
