@@ -76,9 +76,14 @@ impl Kubelet {
         })
     }
 
-    /// Returns the pod and container port behind a host port, through `hostNetwork` or `hostPort`.
-    /// Models the portmap plugin.
+    /// Returns the pod and container port behind a TCP port of the node's address.
     pub fn pod_at_port(&self, port: u16) -> Option<(Key, u16)> {
+        self.pod_at_socket(&self.host.config.address, "TCP", port)
+    }
+
+    /// Returns the pod and container port behind a port of one of the node's addresses, through
+    /// `hostNetwork` or `hostPort`. Models the portmap plugin.
+    pub fn pod_at_socket(&self, ip: &str, protocol: &str, port: u16) -> Option<(Key, u16)> {
         let pods = || {
             let all = self.pods.objects().iter();
             all.filter_map(|object| {
@@ -99,7 +104,12 @@ impl Kubelet {
                         .then_some(port)?,
                     false => {
                         let mut ports = containers.flat_map(|it| it.ports.iter());
-                        let found = ports.find(|declared| declared.host_port == i32::from(port))?;
+                        let found = ports.find(|declared| {
+                            let is_bound = ["", "0.0.0.0", ip].contains(&declared.host_ip.as_str());
+                            is_bound
+                                && declared.host_port == i32::from(port)
+                                && declared.protocol == protocol
+                        })?;
                         u16::try_from(found.container_port).ok()?
                     }
                 };

@@ -172,6 +172,7 @@ pub fn start(
         "ss" => interfaces::ss(view, &args),
         "sysctl" => super::sysctl::sysctl(view, &args),
         "mount" => super::mounts::list(view, &args),
+        "hexdump" => super::hexdump::run(view, &args, input, &shell.cwd),
         "top" => processes::top(view, &args),
         "pidof" | "pgrep" => processes::find(view, name, &args),
         "killall" => failed(1, format!("{}: no process found\n", args.last().unwrap_or(&""))),

@@ -16,6 +16,7 @@ mod coredns;
 mod databases;
 mod disk;
 mod flannel;
+mod hexdump;
 mod http;
 mod images;
 mod interfaces;

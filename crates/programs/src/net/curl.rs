@@ -35,6 +35,10 @@ pub fn configure(command: &mut Command, env: Option<ClientEnv<'_>>) -> Result<()
         return Err(ProgramState::Exited { output: vec![(Stream::Out, text.into())], code: 0 });
     }
     check_values(command)?;
+    let is_default = |name: &str| name == "eth0" || env.is_none_or(|env| env.address == name);
+    if !command.value("interface").is_none_or(is_default) {
+        return Err(failed("curl: a source other than eth0 is not simulated\n".to_owned(), 2));
+    }
     if let Some(env) = env {
         read_files(command, env)?;
     }

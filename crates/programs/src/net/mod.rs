@@ -104,12 +104,15 @@ pub struct ClientEnv<'a> {
     pub stdin: Option<&'a str>,
     pub flavour: Flavour,
     pub now: Time,
+    /// The IP address of the host.
+    pub address: &'a str,
 }
 
 impl<'a> ClientEnv<'a> {
     /// Returns the environment of the process that is running in `world`.
     pub fn of(world: &'a dyn World, shell: &'a Shell, stdin: Option<&'a str>) -> Self {
-        Self { files: world, shell, stdin, flavour: world.process_env().flavour, now: world.now() }
+        let (env, now) = (world.process_env(), world.now());
+        Self { files: world, shell, stdin, flavour: env.flavour, now, address: &env.address }
     }
 
     /// Reads a text file, by a path relative to the working directory.

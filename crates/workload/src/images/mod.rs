@@ -13,9 +13,10 @@ use orrery_programs::{self as programs, Flavour};
 use orrery_sim::Duration;
 
 /// BusyBox programs in addition to the common ones.
-const BUSYBOX: [&str; 28] = [
+const BUSYBOX: [&str; 29] = [
     "ash",
     "busybox",
+    "hexdump",
     "httpd",
     "ifconfig",
     "ip",
