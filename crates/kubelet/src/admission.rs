@@ -6,7 +6,9 @@
 //! Invariant: pure.
 
 use super::container::{all_containers, is_sidecar};
+use orrery_api::Str;
 use orrery_api::types::{Container, ContainerPort, Node, ObjectMeta, PodSpec, ResourceList, Taint};
+use orrery_programs::glob;
 
 /// A pod's total resource requests.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -25,9 +27,6 @@ pub fn check(
     node: (&ObjectMeta, &Node),
     others: &[&PodSpec],
 ) -> Result<(), Rejection> {
-    if let Some(name) = unsafe_sysctl(pod) {
-        return Err(("SysctlForbidden", format!("forbidden sysctl: \"{name}\" not allowlisted")));
-    }
     fits(pod, &node.1.status.allocatable, others)?;
     let predicate = |holds: bool, name: &'static str, message: &str| match holds {
         true => Ok(()),
@@ -148,16 +147,19 @@ fn host_ports(spec: &PodSpec) -> impl Iterator<Item = &ContainerPort> {
     ports.filter(|port| port.host_port > 0)
 }
 
-/// Returns the first of a pod's sysctls that is not safe. Models pkg/kubelet/sysctl.
-fn unsafe_sysctl(pod: &PodSpec) -> Option<String> {
+/// Rejects a pod with a sysctl that is neither safe nor `allowed`. Models pkg/kubelet/sysctl.
+pub fn sysctl_rejection(pod: &PodSpec, allowed: &[Str]) -> Option<Rejection> {
     const SAFE_IPV4: &str = "ip_local_port_range ip_local_reserved_ports \
         ip_unprivileged_port_start ping_group_range tcp_fin_timeout tcp_keepalive_intvl \
         tcp_keepalive_probes tcp_keepalive_time tcp_rmem tcp_syncookies tcp_wmem";
     let sysctls = pod.other("securityContext")?.at("sysctls").items().iter();
-    sysctls.map(|sysctl| sysctl.at("name").text().replace('/', ".")).find(|name| {
+    let name = sysctls.map(|sysctl| sysctl.at("name").text().replace('/', ".")).find(|name| {
         let ipv4 = name.strip_prefix("net.ipv4.");
-        name != "kernel.shm_rmid_forced" && !SAFE_IPV4.split(' ').any(|safe| ipv4 == Some(safe))
-    })
+        name != "kernel.shm_rmid_forced"
+            && !SAFE_IPV4.split(' ').any(|safe| ipv4 == Some(safe))
+            && !allowed.iter().any(|pattern| glob::matches(pattern, name))
+    })?;
+    Some(("SysctlForbidden", format!("forbidden sysctl: \"{name}\" not allowlisted")))
 }
 
 #[cfg(test)]
@@ -166,7 +168,7 @@ mod tests {
     use orrery_api::types::{
         ContainerSettings, NodeSpec, NodeStatus, ResourceRequirements, Toleration,
     };
-    use orrery_api::{Codec, Quantity, Str, StrMap, Value};
+    use orrery_api::{Codec, Quantity, StrMap, Value};
 
     fn amounts(entries: &[(&str, &str)]) -> ResourceList {
         entries.iter().map(|(name, q)| (Str::from(*name), Quantity::parse(q).unwrap())).collect()

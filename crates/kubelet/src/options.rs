@@ -46,6 +46,8 @@ pub struct Options {
     pub cluster_dns: Str,
     /// `clusterDomain`.
     pub cluster_domain: Str,
+    /// `allowedUnsafeSysctls`: names, and prefixes that end in `*`.
+    pub unsafe_sysctls: Vec<Str>,
 }
 
 impl Options {
@@ -63,6 +65,7 @@ impl Default for Options {
             reserved: ResourceList::default(),
             cluster_dns: Str::new_static("10.96.0.10"),
             cluster_domain: Str::new_static("cluster.local"),
+            unsafe_sysctls: Vec::new(),
         }
     }
 }

@@ -369,6 +369,9 @@ impl Kubelet {
         let active = self.workers.values().filter(|worker| worker.is_active());
         let others: Vec<&PodSpec> = active.map(|worker| &*worker.pod.spec).collect();
         self.pressure_rejection(pod)
+            .or_else(|| {
+                admission::sysctl_rejection(&pod.spec, &self.host.config.options.unsafe_sysctls)
+            })
             .or_else(|| admission::check(&pod.spec, (node.meta(), node), &others).err())
     }
 

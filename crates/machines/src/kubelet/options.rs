@@ -86,6 +86,9 @@ pub fn apply_flags(flags: &[Flag], config: &mut Value) -> Result<(), String> {
             "client-ca-file" => ("authentication.x509.clientCAFile", text),
             "cluster-domain" => ("clusterDomain", text),
             "cluster-dns" => ("clusterDNS", items().map(Value::from).collect()),
+            "allowed-unsafe-sysctls" => {
+                ("allowedUnsafeSysctls", items().map(Value::from).collect())
+            }
             "max-pods" => ("maxPods", number()?),
             "pods-per-core" => ("podsPerCore", number()?),
             "healthz-port" => ("healthzPort", number()?),
@@ -154,6 +157,7 @@ pub fn read(config: &Value, ignored: &mut Ignored) -> Result<Options, String> {
         cluster_dns: servers.join(",").into(),
         cluster_domain: config.at("clusterDomain").text().into(),
         reserved: reserved(config)?,
+        unsafe_sysctls: orrery_kubelet::workload::listed(config.at("allowedUnsafeSysctls")),
         ..Options::default()
     };
     let period = parse_duration(config.at("evictionPressureTransitionPeriod").text());

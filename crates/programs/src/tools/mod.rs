@@ -273,13 +273,20 @@ impl<'a> Call<'a> {
         let text = match self.shell.read_fd_file(name) {
             Some(text) => text.clone(),
             None if name == "/dev/null" => Str::default(),
-            None => match self.world.entry(&self.path(name))?.kind {
+            None => match self.readable(name)?.kind {
                 // Zeros hold no text to find, and a recursive search meets many large binaries.
                 FileKind::Bytes(_) if self.name.ends_with("grep") => Str::default(),
                 kind => kind.read()?,
             },
         };
         check_lines(self.name, &text).map(|()| text)
+    }
+
+    /// Returns the entry of a file that the user may read.
+    fn readable(&self, name: &str) -> Result<crate::files::Entry, FsError> {
+        let (entry, env) = (self.world.entry(&self.path(name))?, self.world.process_env());
+        let is_allowed = entry.allows((env.uid, env.gid), &env.groups, 4);
+        is_allowed.then_some(entry).ok_or(FsError::PermissionDenied)
     }
 
     /// Returns the stdin read so far.
