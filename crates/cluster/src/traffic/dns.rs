@@ -81,7 +81,7 @@ impl Cluster {
         self.check_network_policies(source, flow, pod)
             .map_err(|refusal| dropped(CallError::NoDnsFor(refusal.into())))?;
         let on_machine = || {
-            let (host, key, _) = self.pod_on_machine(ip, port)?;
+            let (host, key, _) = self.pod_on_machine(flow, false)?;
             Some((host, self.kubelet(host)?.pod(&key)?.clone()))
         };
         match found.or_else(on_machine) {

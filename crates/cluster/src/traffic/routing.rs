@@ -166,7 +166,7 @@ impl Cluster {
             if let Some(response) = self.node_health_response(ip, port) {
                 return Destination::Immediate(response);
             }
-            if let Some((host, pod, port)) = self.pod_on_machine(ip, port) {
+            if let Some((host, pod, port)) = self.pod_on_machine(flow, to.is_loopback()) {
                 trace.record_hop(Hop::Reached(pod.name().into(), port), self, sink);
                 return Destination::Pod(host, pod, port);
             }
@@ -304,9 +304,15 @@ impl Cluster {
     }
 
     /// Returns the pod that serves a port of a machine, and its container port.
-    pub(super) fn pod_on_machine(&self, ip: Ipv4Addr, port: u16) -> Option<(HostId, Key, u16)> {
-        let host = self.machine_at(ip)?;
-        let (pod, port) = self.kubelet(host)?.pod_at_port(port)?;
+    pub(super) fn pod_on_machine(
+        &self,
+        flow: Flow,
+        is_loopback: bool,
+    ) -> Option<(HostId, Key, u16)> {
+        let host = self.machine_at(flow.to)?;
+        let ip = if is_loopback { Ipv4Addr::LOCALHOST } else { flow.to }.to_string();
+        let protocol = flow.protocol.to_string().to_uppercase();
+        let (pod, port) = self.kubelet(host)?.pod_at_socket(&ip, &protocol, flow.port)?;
         Some((host, pod, port))
     }
 
