@@ -1,4 +1,4 @@
-//! `agnhost webhook` and `agnhost crd-conversion-webhook`: sample admission and conversion webhooks.
+//! `agnhost webhook` and `agnhost crd-conversion-webhook`: the sample webhooks.
 //!
 //! Models test/images/agnhost/{webhook,crd-conversion-webhook}.
 
