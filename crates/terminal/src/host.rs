@@ -140,7 +140,9 @@ pub fn openssl_reads_stdin(args: &[Str]) -> bool {
     const READERS: [&str; 4] = ["pkey", "req", "rsa", "x509"];
     let has_flag = |flag: &str| args.iter().any(|arg| arg == flag);
     let is_reader = args.first().is_some_and(|name| READERS.contains(&name.as_str()));
-    is_reader && !has_flag("-in") && !has_flag("-new") && !has_flag("-newkey")
+    let is_digest = args.first().is_some_and(|name| name == "dgst" || name == "sha256");
+    is_digest && args[1..].iter().all(|arg| arg.starts_with('-'))
+        || is_reader && !has_flag("-in") && !has_flag("-new") && !has_flag("-newkey")
 }
 
 /// Returns a root shell, interactive or for one script.

@@ -72,7 +72,8 @@ pub fn show(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let Some(text) = text else {
         return ToolResult::failed(1, format!("Could not read private key from {file}\n"));
     };
-    let Some(number) = modulus(&text) else {
+    let public = || super::issue::modulus_of(&der::from_pem("PUBLIC KEY", &text)?);
+    let Some(number) = (if args.has("pubin") { public() } else { modulus(&text) }) else {
         return ToolResult::failed(1, format!("Could not find private key from {file}\n"));
     };
     let mut out = String::new();
@@ -83,9 +84,14 @@ pub fn show(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
         out += "RSA key ok\n";
     }
     if !args.has("noout") {
-        out += &match args.has("pubout") {
-            true => der::to_pem("PUBLIC KEY", &certificate::public_key_der(&number)),
-            false => text.to_string(),
+        let is_der = args.value("outform").is_some_and(|form| form.eq_ignore_ascii_case("der"));
+        let key = der::from_pem("PUBLIC KEY", &text);
+        let key = key.unwrap_or_else(|| certificate::public_key_der(&number));
+        out += &match (args.has("pubout|pubin"), is_der) {
+            (true, true) => orrery_api::bytes::to_text(&key),
+            (true, false) => der::to_pem("PUBLIC KEY", &key),
+            (false, true) => return ToolResult::not_simulated("openssl: a private key as DER"),
+            (false, false) => text.to_string(),
         };
     }
     match args.value("out") {

@@ -10,6 +10,8 @@ mod text;
 
 use std::fmt::Write as _;
 
+use sha2::{Digest, Sha256};
+
 use super::{MachineContext, ToolResult};
 use crate::Certificate;
 use orrery_api::der;
@@ -20,7 +22,7 @@ use orrery_sim::Time;
 
 const SYNTAX: Syntax<'static> = Syntax {
     switches: "CAcreateserial|batch|check|dates|fingerprint|hash|issuer|modulus|new|\
-        nodes|noenc|noout|notext|pubkey|pubout|purpose|req|serial|sha1|sha256|sha384|\
+        nodes|noenc|noout|notext|pubin|pubkey|pubout|purpose|req|serial|sha1|sha256|sha384|\
         sha512|showcerts|subject|subject_hash|text|traditional|utf8|verbose|\
         verify|x509|x509toreq",
     ..Syntax::new(Style::LongOnly, "*")
@@ -74,6 +76,7 @@ pub fn openssl(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let args = Args::parse(args, SYNTAX);
     match *command {
         "ca" | "x509" if args.has("req") || *command == "ca" => issue::sign(&args, ctx),
+        "dgst" | "sha256" => digest(&args, ctx),
         "genpkey" | "genrsa" => keys::genrsa(&args, ctx),
         "pkey" | "rsa" => keys::show(&args, ctx),
         "rand" => keys::rand(&args, ctx),
@@ -86,6 +89,21 @@ pub fn openssl(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
         "x509" => x509(&args, ctx),
         other => ToolResult::failed(1, format!("openssl {other}: this is not simulated\n")),
     }
+}
+
+/// Runs `openssl dgst [-sha256] [-hex] [FILE]`.
+fn digest(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+    if let Some((flag, _)) = args.flags.iter().find(|(flag, _)| !["sha256", "hex"].contains(flag)) {
+        return ToolResult::not_simulated(&format!("openssl dgst -{flag}"));
+    }
+    // `-hex` has a value in `openssl rand`, so the file may have been read as one.
+    let file = args.operands.first().copied().or(args.value("hex").filter(|it| !it.is_empty()));
+    let name = file.unwrap_or("stdin");
+    let Some(text) = file.map_or(ctx.stdin.map(Str::from), |file| ctx.read(file)) else {
+        return ToolResult::failed(1, format!("{name}: No such file or directory\n"));
+    };
+    let hash = Sha256::digest(orrery_api::bytes::from_text(&text));
+    ToolResult::stdout(format!("SHA2-256({name})= {}\n", hex(&hash)))
 }
 
 /// Runs `openssl s_client -connect HOST:PORT`, which prints the certificate of a server on this
