@@ -166,9 +166,8 @@ fn typed<K: Kind>(store: &Store<Stored>, resource: Resource) -> Vec<Typed<K>> {
 pub fn objects(store: &Store<Stored>, resource: Resource) -> Vec<Object> {
     let prefix = format!("{PREFIX}{}/", resource.info().storage);
     let found = store.range(&KeyRange::prefix(&prefix), 0, 0).expect("a readable revision");
-    let object = |kv: &std::sync::Arc<orrery::etcd::mvcc::KeyValue<Stored>>| match &kv.value {
-        Stored::Object(object) => Some(object.at_revision(kv.mod_revision)),
-        Stored::Text(_) => None,
+    let object = |kv: &std::sync::Arc<orrery::etcd::mvcc::KeyValue<Stored>>| {
+        Some(kv.value.object()?.at_revision(kv.mod_revision))
     };
     found.kvs.iter().filter_map(object).filter(|object| object.resource() == resource).collect()
 }
