@@ -125,6 +125,12 @@ page/src/embed/api.rs STEPS_MAX count
     Steps in one call to an embedded cluster | Error";
 
 const TOOLS: &str = "\
+crates/programs/src/net/url.rs URLS_MAX count
+    URLs of one `curl` | Error
+crates/programs/src/net/cookies.rs COOKIES_MAX count
+    Cookies of one `curl` | The oldest are dropped
+crates/programs/src/tools/jq/run/strings.rs GROUPS_MAX count
+    Groups in a regular expression of `jq` | Error
 crates/sim/src/budget.rs DEPTH_MAX levels
     Nesting in the shell, `jq`, `awk`, `test`, JSONPath and Go templates | The command fails
 crates/sim/src/budget.rs STEPS_MAX steps
@@ -155,6 +161,8 @@ crates/workload/src/startup.rs PI_DIGITS_MAX count
     Digits of pi from Perl's `bpi` | The container fails";
 
 const FILES: &str = "\
+crates/machines/src/tools/journal.rs ENTRIES_MAX count
+    Entries in a machine's journal | The oldest are dropped
 crates/view/src/console.rs LINES_MAX lines
     Terminal scrollback in the page | The oldest are dropped
 crates/cli-runtime/src/screen.rs LINES_MAX lines
@@ -189,6 +197,12 @@ crates/apiserver/src/audit.rs LINES_MAX requests
     Audit log of the running API server | The oldest are dropped";
 
 const PODS: &str = "\
+crates/dns/src/corefile.rs TOKENS_MAX count
+    Tokens in a Corefile, with its imports | Error
+crates/cluster/src/traffic/dns.rs SERVERS_MAX count
+    DNS servers that one query reaches | The query fails
+crates/addons/src/nginx/access.rs BUCKETS_MAX count
+    Rate limit counters of ingress-nginx | All are reset
 crates/workload/src/assumed.rs ITEMS_MAX count
     Assumed ports or files of a container | The rest are not assumed
 crates/workload/src/nginx/syntax.rs DIRECTIVES_MAX count
