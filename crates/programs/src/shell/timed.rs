@@ -116,6 +116,10 @@ impl Process {
             self.print(kernel, Stream::Err, "sudo: a user other than root is not simulated\n");
             return self.finish(2);
         }
+        // Like `sudo -i`, `sudo su` starts no shell, since every command may already act as root.
+        if matches!(args.operands[..], ["su"] | ["su", "-" | "root"] | ["su", "-", "root"]) {
+            return self.finish(0);
+        }
         if args.operands.is_empty() {
             return self.finish(i32::from(args.flags.is_empty()));
         }
