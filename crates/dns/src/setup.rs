@@ -63,11 +63,12 @@ fn check_options(plugin: &Plugin, warn: &mut dyn FnMut(&str)) -> Result<(), Stri
                 ));
             }
             _ if name == "lameduck" => _ = parse_duration(value)?,
-            _ if name == "ttl" && plugin.name == "kubernetes" => {
-                if !value.parse().is_ok_and(|ttl: u32| ttl <= 3600) {
-                    let message = format!("ttl must be in range [0, 3600]: {value}");
-                    return Err(parse_error(position, &message));
-                }
+            _ if name == "ttl"
+                && plugin.name == "kubernetes"
+                && !value.parse().is_ok_and(|ttl: u32| ttl <= 3600) =>
+            {
+                let message = format!("ttl must be in range [0, 3600]: {value}");
+                return Err(parse_error(position, &message));
             }
             _ => {}
         }
