@@ -366,6 +366,19 @@ Object.assign(globalThis, {
       view: "objects",
       map: "1.1.0.1.2",
     },
+    "helm": {
+      title: [
+        "What does Helm remember about a release?",
+        "Helm은 릴리스에 대해 무엇을 기억할까요?",
+      ],
+      about: [
+        "Install a chart, upgrade it, roll it back, and see where Helm keeps the history.",
+        "차트를 설치하고 업그레이드한 뒤 롤백해 보면서 Helm이 이력을 어디에 보관하는지 확인합니다.",
+      ],
+      steps: 4,
+      view: "objects",
+      map: "1.1.0.1.2",
+    },
     "cluster-ip": {
       title: [
         "Which pod answers when you call a Service?",
@@ -677,6 +690,19 @@ Object.assign(globalThis, {
       steps: 2,
       view: "placement",
       map: "1.1.0.1",
+    },
+    "wrong-page": {
+      title: [
+        "The shop shows the wrong page",
+        "엉뚱한 페이지를 보여 주는 쇼핑몰",
+      ],
+      about: [
+        "A small update succeeded, and the shop has not been the same since.",
+        "작은 업데이트가 성공한 뒤로 쇼핑몰이 달라졌습니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.0.1",
     },
     "still-pending": {
       title: [
