@@ -172,6 +172,7 @@ mod tests {
         let expected = r#"{"type":"object","required":["b"],
             "properties":{"a":{},"b":{"x-kubernetes-preserve-unknown-fields":true}}}"#;
         assert_eq!(*spec, parse_json(expected).unwrap());
-        assert!(!document.at_path(&["paths", "/apis/example.com/v1/tabs"]).is_null());
+        let path = "/apis/example.com/v1/namespaces/{namespace}/tabs";
+        assert!(!document.at_path(&["paths", path]).is_null());
     }
 }
