@@ -27,8 +27,10 @@ const SUPPORT: &str = include_str!("servers.support");
 /// The time after which the `liveness` server reports that it is unhealthy.
 const HEALTHY_FOR: Duration = Duration::from_secs(10);
 /// The subcommands that exist and are not simulated.
-const OTHER_COMMANDS: &str = "audit-proxy connect fake-gitserver net \
-    port-forward-tester stress";
+const OTHER_COMMANDS: &str = "audit-proxy connect external-metrics fake-gitserver \
+    fake-registry-server mtlsclient mtlsserver net no-snat-test no-snat-test-proxy \
+    podcertificatesigner port-forward-tester resource-consumer-controller stress tcp-reset \
+    test-service-account-issuer-discovery";
 /// The subcommands that listen, each with the flag of its port and the default.
 const SERVERS: [(&str, &str, &str); 8] = [
     ("grpc-health-checking", "port", "5000"),
