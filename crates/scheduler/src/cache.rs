@@ -12,10 +12,11 @@ use std::sync::Arc;
 use orrery_api::codec::StrMap;
 use orrery_api::types::{Node, Pod};
 use orrery_api::{Str, Typed, Uid};
-use orrery_sim::{Log, Map};
+use orrery_sim::{Log, Map, VecMap};
 
 use super::node_info::NodeInfo;
 use super::pod::{LabelSetId, Needs, Placed, PodInfo, has_same_needs};
+use super::zones::Zones;
 
 /// Nodes and the pods on them.
 #[derive(Clone, Debug, Default)]
@@ -32,8 +33,9 @@ pub struct Cache {
     images: Map<Str, ImageState>,
     /// The number of pods with inter-pod affinity terms, and of those with required anti-affinity.
     affinity: (u32, u32),
-    /// The needs of the last pod added, shared with the next pod if it has the same template.
-    last_needs: Option<Arc<Needs>>,
+    zones: Zones,
+    /// The number of pods per priority.
+    priorities: VecMap<i32, u32>,
 }
 
 /// A set of pod labels, with the number of assigned pods that have it.
@@ -41,6 +43,8 @@ pub struct Cache {
 pub struct LabelSet {
     pub labels: StrMap,
     pods: u32,
+    /// The needs of the last pod added, shared with the next pod if it has the same template.
+    last_needs: Arc<Needs>,
 }
 
 /// The size and spread of an image. Models staging/src/k8s.io/kube-scheduler/framework/types.go
@@ -107,6 +111,16 @@ impl Cache {
         self.label_sets.iter().map(|((namespace, id), set)| (namespace, *id, &set.labels))
     }
 
+    /// Returns the pod counts per zone.
+    pub(crate) fn zones(&self) -> &Zones {
+        &self.zones
+    }
+
+    /// Returns whether any pod has a lower priority than `priority`.
+    pub(crate) fn has_pod_below(&self, priority: i32) -> bool {
+        self.priorities.keys().next().is_some_and(|lowest| *lowest < priority)
+    }
+
     /// Looks up an image by a name in `node.status.images`.
     pub fn image(&self, name: &str) -> Option<ImageState> {
         self.images.get(name).copied()
@@ -153,9 +167,15 @@ impl Cache {
                 self.images.entry_or(name.clone(), new).nodes += 1;
             }
         }
-        let info = self.get_or_insert(node.meta().name.clone());
+        let slot = self.slot_or_insert(node.meta().name.clone());
+        let info = info_mut(&mut self.nodes, slot);
         let before = info.node().is_some().then(|| owned_zone_key(info.zone_key()));
+        if info.labels() == Some(&node.meta().labels) {
+            return info.set_node(Some(node));
+        }
+        self.zones.count_node(info, -1);
         info.set_node(Some(node));
+        self.zones.count_node(info, 1);
         let same_zone = before.is_some_and(|zone| zone == owned_zone_key(info.zone_key()));
         self.is_arranged &= same_zone;
     }
@@ -164,7 +184,8 @@ impl Cache {
     pub fn remove_node(&mut self, name: &str) {
         self.drop_images(name);
         let Some(&slot) = self.slots.get(name) else { return };
-        let info = self.info_mut(slot);
+        let info = info_mut(&mut self.nodes, slot);
+        self.zones.count_node(info, -1);
         info.set_node(None);
         self.is_arranged = false;
         self.free_slot_if_unused(slot);
@@ -214,29 +235,39 @@ impl Cache {
 
     /// Adds a pod to a node, which need not exist, without marking the pod as assumed.
     pub fn put(&mut self, mut pod: Placed, node: Str) {
-        pod.needs = self.intern(pod.needs);
-        let info = self.get_or_insert(node);
-        let before = info.put(pod.clone());
-        if let Some(before) = before {
+        self.count(&mut pod);
+        let slot = self.slot_or_insert(node);
+        let info = info_mut(&mut self.nodes, slot);
+        self.zones.count_pod(info, &pod, 1);
+        if let Some(before) = info.put(pod) {
+            self.zones.count_pod(info, &before, -1);
             self.uncount(&before);
         }
-        self.count(&pod);
     }
 
     /// Removes a pod from a node.
     pub fn take(&mut self, uid: Uid, node: &str) {
         let Some(&slot) = self.slots.get(node) else { return };
-        if let Some(pod) = self.info_mut(slot).take(uid) {
+        let info = info_mut(&mut self.nodes, slot);
+        if let Some(pod) = info.take(uid) {
+            self.zones.count_pod(info, &pod, -1);
             self.uncount(&pod);
             self.free_slot_if_unused(slot);
         }
     }
 
-    fn count(&mut self, pod: &Placed) {
+    /// Counts a pod, and shares its needs with the last pod that has the same labels.
+    fn count(&mut self, pod: &mut Placed) {
         let (namespace, id) = (Str::from(pod.key.namespace()), pod.needs.labels);
         let labels = &pod.needs.label_values;
-        let new = || LabelSet { labels: labels.clone(), pods: 0 };
-        self.label_sets.entry_or((namespace, id), new).pods += 1;
+        let new = || LabelSet { labels: labels.clone(), pods: 0, last_needs: pod.needs.clone() };
+        let set = self.label_sets.entry_or((namespace, id), new);
+        set.pods += 1;
+        *self.priorities.entry(pod.priority).or_default() += 1;
+        match set.last_needs == pod.needs {
+            true => pod.needs = set.last_needs.clone(),
+            false => set.last_needs = pod.needs.clone(),
+        }
         if let Some(affinity) = &pod.needs.affinity {
             self.affinity.0 += 1;
             self.affinity.1 += u32::from(!affinity.required_anti.is_empty());
@@ -250,34 +281,24 @@ impl Cache {
         if set.pods == 0 {
             self.label_sets.remove(&key);
         }
+        let pods = self.priorities.get_mut(&pod.priority).expect("the pod was counted");
+        *pods -= 1;
+        if *pods == 0 {
+            self.priorities.remove(&pod.priority);
+        }
         if let Some(affinity) = &pod.needs.affinity {
             self.affinity.0 -= 1;
             self.affinity.1 -= u32::from(!affinity.required_anti.is_empty());
         }
     }
 
-    fn intern(&mut self, needs: Arc<Needs>) -> Arc<Needs> {
-        match &self.last_needs {
-            Some(last) if Arc::ptr_eq(last, &needs) || **last == *needs => last.clone(),
-            _ => self.last_needs.insert(needs).clone(),
-        }
-    }
-
-    /// Returns the entry of the node `name`, creating it if needed.
-    fn get_or_insert(&mut self, name: Str) -> &mut NodeInfo {
-        let slot = match self.slots.get(&name) {
-            Some(&slot) => slot,
-            None => {
-                let slot = self.nodes.push(Arc::new(NodeInfo::new(name.clone())));
-                self.slots.insert(name, slot);
-                slot
-            }
-        };
-        self.info_mut(slot)
-    }
-
-    fn info_mut(&mut self, slot: u64) -> &mut NodeInfo {
-        Arc::make_mut(self.nodes.get_mut(slot).expect("slots come from the cache"))
+    /// Returns the slot of the node `name`, creating its entry if needed.
+    fn slot_or_insert(&mut self, name: Str) -> u64 {
+        self.slots.get(&name).copied().unwrap_or_else(|| {
+            let slot = self.nodes.push(Arc::new(NodeInfo::new(name.clone())));
+            self.slots.insert(name, slot);
+            slot
+        })
     }
 
     /// Frees the slot of a deleted node that has no pods, by moving the last node into it.
@@ -309,6 +330,10 @@ impl Cache {
             }
         }
     }
+}
+
+fn info_mut(nodes: &mut Log<Arc<NodeInfo>>, slot: u64) -> &mut NodeInfo {
+    Arc::make_mut(nodes.get_mut(slot).expect("slots come from the cache"))
 }
 
 fn owned_zone_key((region, zone): (&str, &str)) -> (Str, Str) {
@@ -404,7 +429,12 @@ mod tests {
             let pod = format!("p{}", rng.below(30));
             match rng.below(6) {
                 0 => {
-                    let node = plain_node(&name, "");
+                    let zone =
+                        ["", "topology.kubernetes.io/zone: x", "topology.kubernetes.io/zone: y"];
+                    let node = testing::node(&format!(
+                        "{{metadata: {{name: {name}, labels: {{{}}}}}}}",
+                        zone[rng.below(3) as usize]
+                    ));
                     nodes.insert(name.clone(), node.clone());
                     built.set_node(node);
                 }
@@ -436,7 +466,11 @@ mod tests {
         let rebuilt = cache(&nodes, &pods);
         let show = |cache: &Cache| {
             let nodes: Vec<_> = cache.iter().map(|node| format!("{node:?}")).collect();
-            (nodes, format!("{:?}", cache.label_sets), cache.nodes.len())
+            (
+                nodes,
+                format!("{:?}", (&cache.label_sets, &cache.zones, &cache.priorities)),
+                cache.nodes.len(),
+            )
         };
         assert_eq!(show(&built), show(&rebuilt));
     }

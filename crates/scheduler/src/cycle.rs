@@ -20,6 +20,9 @@ const MIN_FEASIBLE_NODES_TO_FIND: usize = 100;
 /// The lower bound of the adaptive percentage of nodes to find.
 const MIN_FEASIBLE_PERCENTAGE: usize = 5;
 
+/// The number of nodes that are prefetched together, before they are filtered.
+const WARMED_NODES: usize = 64;
+
 /// The scheduling algorithm: its settings and the start index of the next search.
 #[derive(Clone, Debug)]
 pub struct Algorithm {
@@ -116,16 +119,17 @@ impl Algorithm {
         let limit = self.num_nodes_to_find(slots.len());
         let mut feasible = Vec::with_capacity(limit);
         let (before, from) = slots.split_at(self.next_start.checked_rem(slots.len()).unwrap_or(0));
-        let mut nodes = from.iter().chain(before).map(|slot| (*slot, ctx.cache.at(*slot)));
-        let first: Vec<_> = nodes.by_ref().take(limit).collect();
-        first.iter().for_each(|(_, node)| node.warm());
-        for (slot, node) in first.into_iter().chain(nodes) {
-            match search.passes(ctx, filters, node) {
-                Ok(()) => feasible.push(node),
-                Err(status) => diagnosis.refuse(slot, status),
-            }
-            if feasible.len() == limit {
-                break;
+        'search: for batch in from.chunks(WARMED_NODES).chain(before.chunks(WARMED_NODES)) {
+            batch.iter().for_each(|slot| ctx.cache.at(*slot).warm());
+            for &slot in batch {
+                let node = ctx.cache.at(slot);
+                match search.passes(ctx, filters, node) {
+                    Ok(()) => feasible.push(node),
+                    Err(status) => diagnosis.refuse(slot, status),
+                }
+                if feasible.len() == limit {
+                    break 'search;
+                }
             }
         }
         let processed = feasible.len() + diagnosis.refused.len();

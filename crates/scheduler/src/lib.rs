@@ -43,6 +43,7 @@ mod testing;
 #[cfg(test)]
 mod tests;
 mod work;
+mod zones;
 
 pub use informers::Watched;
 pub use record::{Binding, Move, Record};

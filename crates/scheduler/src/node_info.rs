@@ -11,7 +11,7 @@ use orrery_api::{Str, Typed, Uid};
 
 use super::pod::{HostPort, LabelSetId, Placed};
 use super::resources::{CpuMemory, Resources};
-use orrery_sim::SharedSort;
+use orrery_sim::{Fingerprint, SharedSort};
 
 /// The well-known host name label.
 pub const HOSTNAME: &str = "kubernetes.io/hostname";
@@ -38,6 +38,10 @@ pub struct NodeInfo {
     pods: Vec<Placed>,
     /// The number of pods per label set.
     by_labels: Vec<LabelCount>,
+    /// The domains of `hostname` and `zone`.
+    domains: [Option<DomainId>; 2],
+    /// The names of the node's images, sorted.
+    images: Vec<Str>,
     /// The host ports in use, one entry per use.
     host_ports: Vec<HostPort>,
     /// The number of pods with inter-pod affinity or anti-affinity terms.
@@ -47,8 +51,6 @@ pub struct NodeInfo {
     /// The two common topology labels, cached to avoid map lookups.
     hostname: Option<Str>,
     zone: Option<Str>,
-    /// The names of the node's images, sorted.
-    images: Vec<Str>,
     pub name: Str,
     /// The Node; `None` while pods are assigned to a node that is not in the cache.
     node: Option<Typed<Node>>,
@@ -76,6 +78,19 @@ pub enum TopologyKey {
     Other(Str),
 }
 
+/// A hash of a topology label's value. Each cycle compares the domains of hundreds of nodes.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) struct DomainId(u64);
+
+impl DomainId {
+    /// The domain of the empty value.
+    pub const EMPTY: Self = Self(0);
+
+    fn of(value: &str) -> Self {
+        if value.is_empty() { Self::EMPTY } else { Self(Fingerprint::of_str(value)) }
+    }
+}
+
 impl NodeInfo {
     /// Creates an empty entry without a Node.
     pub fn new(name: Str) -> Self {
@@ -88,6 +103,7 @@ impl NodeInfo {
             used: CpuMemory::default(),
             pods: Vec::new(),
             by_labels: Vec::new(),
+            domains: [None; 2],
             host_ports: Vec::new(),
             with_affinity: 0,
             with_anti_affinity: 0,
@@ -124,16 +140,20 @@ impl NodeInfo {
         (self.taints, self.is_unschedulable) = (node.spec.taints.clone(), node.spec.unschedulable);
         let label = |key| self.labels().and_then(|labels| labels.get(key)).cloned();
         (self.hostname, self.zone) = (label(HOSTNAME), label(ZONE));
+        self.domains = [&self.hostname, &self.zone].map(|it| it.as_deref().map(DomainId::of));
     }
 
     /// Prefetches the fields that filters and scores read. In a tight loop, the CPU overlaps the
     /// cache misses of many nodes.
+    #[inline]
     pub fn warm(&self) {
         std::hint::black_box((
+            self.is_unschedulable,
             self.pods_max,
             self.allocatable.memory,
             self.requested.memory,
-            self.pods.len(),
+            self.by_labels.get(self.by_labels.len() / 2).map(|count| count.pods),
+            self.images.len(),
         ));
     }
 
@@ -181,9 +201,19 @@ impl NodeInfo {
 
     /// Counts the non-terminating pods that have one of the sorted label sets `labels`.
     pub fn count_staying(&self, labels: &[LabelSetId]) -> i64 {
-        let matching =
-            self.by_labels.iter().filter(|count| labels.binary_search(&count.labels).is_ok());
-        matching.map(|count| i64::from(count.staying)).sum()
+        let mut staying = 0;
+        let mut wanted = labels;
+        for count in &self.by_labels {
+            if wanted.first().is_some_and(|first| *first < count.labels) {
+                wanted = &wanted[wanted.partition_point(|labels| *labels < count.labels)..];
+            }
+            match wanted.first() {
+                Some(first) if *first == count.labels => staying += i64::from(count.staying),
+                Some(_) => {}
+                None => break,
+            }
+        }
+        staying
     }
 
     /// Returns the pods with inter-pod affinity or anti-affinity terms.
@@ -299,6 +329,16 @@ impl TopologyKey {
             Self::Hostname => node.hostname.as_deref(),
             Self::Zone => node.zone.as_deref(),
             Self::Other(key) => node.label(key),
+        }
+    }
+
+    /// Returns the domain of `node`; `None` if it lacks this label.
+    #[inline]
+    pub(crate) fn domain(&self, node: &NodeInfo) -> Option<DomainId> {
+        match self {
+            Self::Hostname => node.domains[0],
+            Self::Zone => node.domains[1],
+            Self::Other(key) => node.label(key).map(DomainId::of),
         }
     }
 }

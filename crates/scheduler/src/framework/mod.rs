@@ -250,6 +250,11 @@ pub trait Score {
     /// Returns the raw score of `node`.
     fn score(&self, node: &NodeInfo) -> i64;
 
+    /// Appends the raw score of each of `nodes` to `scores`, without a dynamic call for each.
+    fn score_all(&self, nodes: &[&NodeInfo], scores: &mut Vec<i64>) {
+        scores.extend(nodes.iter().map(|node| self.score(node)));
+    }
+
     /// Maps raw scores to 0..=[`SCORE_MAX`], where higher is better. `scores` is parallel to
     /// `nodes`.
     fn normalize(&self, _nodes: &[&NodeInfo], _scores: &mut [i64]) {}

@@ -133,12 +133,15 @@ impl Framework {
     /// Runs PreScore, Score and normalization on `nodes`.
     pub fn score<'a>(&self, ctx: &Ctx<'a>, nodes: &[&'a NodeInfo]) -> Scores {
         let mut scores = Scores { totals: vec![0; nodes.len()], ..Scores::default() };
+        let scorers = self.plugins.iter().filter(|(_, weight)| *weight > 0).count();
+        scores.raw.reserve(scorers * nodes.len());
+        scores.normalized.reserve(scorers * nodes.len());
         for (plugin, weight) in self.plugins {
             let Some(point) = plugin.as_pre_score() else { continue };
             let Some(score) = point.pre_score(ctx, nodes) else { continue };
             let start = scores.raw.len();
             scores.plugins.push((plugin.name(), *weight));
-            scores.raw.extend(nodes.iter().map(|node| score.score(node)));
+            score.score_all(nodes, &mut scores.raw);
             scores.normalized.extend_from_slice(&scores.raw[start..]);
             score.normalize(nodes, &mut scores.normalized[start..]);
             for (total, score) in scores.totals.iter_mut().zip(&scores.normalized[start..]) {

@@ -118,7 +118,9 @@ impl Diagnosis {
 
     /// Records the rejection of the node at `slot`.
     pub fn refuse(&mut self, slot: u32, status: Status) {
-        self.plugins.insert(status.plugin);
+        if self.refused.last().is_none_or(|(_, last)| !std::ptr::eq(last.plugin, status.plugin)) {
+            self.plugins.insert(status.plugin);
+        }
         self.refused.push((slot, status));
     }
 
@@ -128,12 +130,29 @@ impl Diagnosis {
         found.map(|(_, status)| status).or(self.absent.as_ref())
     }
 
+    /// Returns those of `slots` whose rejection preemption might resolve.
+    pub(crate) fn resolvable(&self, slots: &[u32]) -> Vec<u32> {
+        let may_help = |status: &Status| status.code == Code::Unschedulable;
+        let len = slots.iter().max().map_or(0, |last| *last as usize + 1);
+        let mut by_slot = vec![self.absent.as_ref().is_some_and(may_help); len];
+        for (slot, status) in &self.refused {
+            by_slot.get_mut(*slot as usize).into_iter().for_each(|it| *it = may_help(status));
+        }
+        slots.iter().copied().filter(|slot| by_slot[*slot as usize]).collect()
+    }
+
     /// Counts the rejected nodes by reason.
     pub fn histogram(&self) -> BTreeMap<&str, usize> {
-        let mut counts = BTreeMap::new();
+        // Thousands of nodes have a handful of reasons, and equal ones are usually one constant.
+        let mut found: Vec<(&Str, usize)> = Vec::new();
         for reason in self.refused.iter().flat_map(|(_, status)| status.reasons()) {
-            *counts.entry(reason.as_str()).or_default() += 1;
+            match found.iter_mut().find(|(other, _)| *other == reason) {
+                Some((_, count)) => *count += 1,
+                None => found.push((reason, 1)),
+            }
         }
+        let mut counts = BTreeMap::new();
+        counts.extend(found.into_iter().map(|(reason, count)| (reason.as_str(), count)));
         let absent_count = self.nodes - self.refused.len();
         for reason in self.absent.iter().flat_map(Status::reasons).filter(|_| absent_count > 0) {
             *counts.entry(reason.as_str()).or_default() += absent_count;

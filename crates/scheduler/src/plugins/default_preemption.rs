@@ -12,6 +12,7 @@ use crate::framework::{
     Budget, Code, Ctx, Diagnosis, Plugin, PostFilter, PostFilterContext, PostFiltered, Preemption,
     Status,
 };
+use crate::node_info::NodeInfo;
 use crate::pod::Placed;
 use orrery_api::labels::Selector;
 use orrery_api::types::{LabelSelector, Pod};
@@ -22,6 +23,8 @@ use orrery_sim::SharedSort;
 /// apis/config/v1/defaults.go DefaultPreemptionArgs.
 const CANDIDATES_MIN: usize = 100;
 const CANDIDATES_PERCENTAGE: usize = 10;
+
+const NO_VICTIMS: Str = Str::new_static("No preemption victims found for incoming pod");
 
 pub struct DefaultPreemption;
 
@@ -97,17 +100,19 @@ fn find_candidates(input: &mut PostFilterContext<'_>) -> (Vec<Candidate>, Diagno
     let ctx = input.ctx;
     let mut diagnosis = Diagnosis::of(ctx.cache.len());
     diagnosis.absent = Some(Status::unresolvable("Preemption is not helpful for scheduling"));
-    let may_help = |slot: &u32| {
-        input.diagnosis.status(*slot).is_some_and(|status| status.code == Code::Unschedulable)
-    };
-    let slots: Vec<u32> = ctx.cache.order().iter().copied().filter(may_help).collect();
+    let slots = input.diagnosis.resolvable(ctx.cache.order());
     let offset = input.rng.below(slots.len() as u64) as usize;
     let by_percentage = slots.len() * CANDIDATES_PERCENTAGE / 100;
     let limit = by_percentage.max(CANDIDATES_MIN).min(slots.len());
     let (mut non_violating, mut violating) = (Vec::new(), Vec::new());
-    for at in 0..slots.len() {
-        let slot = slots[(offset + at) % slots.len()];
-        match select_victims(input.search, &ctx, &ctx.cache.at(slot).name) {
+    let (before, from) = slots.split_at(offset);
+    if !ctx.cache.has_pod_below(ctx.pod.priority()) {
+        let no_victims = |slot: &u32| diagnosis.refuse(*slot, Status::unresolvable(NO_VICTIMS));
+        from.iter().chain(before).for_each(no_victims);
+        return (Vec::new(), diagnosis);
+    }
+    for &slot in from.iter().chain(before) {
+        match select_victims(input.search, &ctx, ctx.cache.at(slot)) {
             Ok(candidate) if candidate.violations == 0 => non_violating.push(candidate),
             Ok(candidate) => violating.push(candidate),
             Err(status) => diagnosis.refuse(slot, status),
@@ -122,12 +127,16 @@ fn find_candidates(input: &mut PostFilterContext<'_>) -> (Vec<Candidate>, Diagno
 
 /// Removes all lower-priority pods from `node`, then reprieves as many as possible, highest
 /// priority first. Models SelectVictimsOnNode.
-fn select_victims(search: &Search<'_>, ctx: &Ctx<'_>, node: &Str) -> Result<Candidate, Status> {
-    let info = ctx.cache.node(node).expect("the node comes from the cache");
-    let lower_priority = info.pods().iter().filter(|pod| pod.priority < ctx.pod.priority());
+fn select_victims(
+    search: &Search<'_>,
+    ctx: &Ctx<'_>,
+    info: &NodeInfo,
+) -> Result<Candidate, Status> {
+    let (node, priority) = (&info.name, ctx.pod.priority());
+    let lower_priority = info.pods().iter().filter(|pod| pod.priority < priority);
     let mut lower_priority: Vec<Victim> = lower_priority.map(|pod| Victim::of(ctx, pod)).collect();
     if lower_priority.is_empty() {
-        return Err(Status::unresolvable("No preemption victims found for incoming pod"));
+        return Err(Status::unresolvable(NO_VICTIMS));
     }
     let mut cache = ctx.cache.clone();
     lower_priority.iter().for_each(|victim| cache.take(victim.pod.uid, node));

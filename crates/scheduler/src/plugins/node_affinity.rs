@@ -118,7 +118,8 @@ impl<'a> RequiredNodeAffinity<'a> {
         self.spec.selects_node(name, labels)
     }
 
-    fn is_empty(&self) -> bool {
+    /// Returns whether the pod may run on every node.
+    pub fn is_empty(&self) -> bool {
         self.spec.node_selector.is_empty() && self.affinity.is_none()
     }
 

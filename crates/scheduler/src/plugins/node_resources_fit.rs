@@ -87,8 +87,19 @@ impl PreFilter for NodeResourcesFit {
 impl Filter for Fit<'_> {
     /// Models fit.go fitsRequest. Reports every insufficient resource, not only the first.
     fn filter(&self, node: &NodeInfo) -> Result<(), Status> {
+        let is_full = node.pods().len() as i64 + 1 > node.pods_max;
+        // Most nodes have room, and need no search for what they lack.
+        let (wanted, has, taken) = (self.0, &node.allocatable, &node.requested);
+        if !is_full
+            && wanted.milli_cpu <= has.milli_cpu - taken.milli_cpu
+            && wanted.memory <= has.memory - taken.memory
+            && wanted.ephemeral_storage <= 0
+            && wanted.scalars().is_empty()
+        {
+            return Ok(());
+        }
         let mut rejection = None;
-        if node.pods().len() as i64 + 1 > node.pods_max {
+        if is_full {
             add_reason(&mut rejection, Str::new_static("Too many pods"), false);
         }
         for Shortage { resource, wanted, has, .. } in shortages(self.0, node) {

@@ -3,8 +3,9 @@
 //! Models pkg/scheduler/framework/plugins/podtopologyspread/common.go and plugin.go.
 
 use super::default_selector;
+use crate::cache::Cache;
 use crate::framework::Ctx;
-use crate::node_info::{HOSTNAME, NodeInfo, TopologyKey, ZONE};
+use crate::node_info::{DomainId, HOSTNAME, NodeInfo, TopologyKey, ZONE};
 use crate::plugins::helper::has_untolerated_taint;
 use crate::plugins::node_affinity::RequiredNodeAffinity;
 use crate::pod::{LabelSetId, PodInfo};
@@ -27,7 +28,7 @@ pub struct Constraints<'a> {
     pub list: Vec<Constraint>,
     /// Whether only nodes with all topology keys count. False for the system defaults, so that pods
     /// still spread over nodes without zones.
-    pub require_all_topologies: bool,
+    require_all_topologies: bool,
     required: RequiredNodeAffinity<'a>,
     pod: &'a PodInfo,
 }
@@ -69,14 +70,46 @@ impl<'a> Constraints<'a> {
         self.list.is_empty()
     }
 
-    /// Returns whether `node` has the topology key of every constraint.
-    pub fn has_all_keys(&self, node: &NodeInfo) -> bool {
-        self.list.iter().all(|constraint| constraint.key.value(node).is_some())
+    /// Returns whether `node` takes no part, because it lacks a required topology key.
+    #[inline]
+    pub fn ignores(&self, node: &NodeInfo) -> bool {
+        self.require_all_topologies && self.list.iter().any(|it| it.key.domain(node).is_none())
+    }
+
+    /// Calls `add` with numbers of pods that count for `constraint`, at least once for each domain
+    /// that has an included node. The domain is `None` for nodes without the label.
+    pub fn count(
+        &self,
+        cache: &Cache,
+        constraint: &Constraint,
+        add: &mut dyn FnMut(Option<DomainId>, i64),
+    ) {
+        if self.includes_whole_zones(cache, constraint) {
+            let zones = cache.zones().staying(&constraint.counted);
+            let zones = zones.filter(|(zone, _)| zone.is_some() || !self.require_all_topologies);
+            return zones.for_each(|(zone, pods)| add(zone, pods));
+        }
+        for node in cache.iter().filter(|it| !self.ignores(it) && self.includes(constraint, it)) {
+            add(constraint.key.domain(node), node.count_staying(&constraint.counted));
+        }
+    }
+
+    /// Returns whether `constraint` spreads over zones and counts every node of each.
+    fn includes_whole_zones(&self, cache: &Cache, constraint: &Constraint) -> bool {
+        let is_on_all_zoned_nodes = |other: &Constraint| match other.key {
+            TopologyKey::Zone => true,
+            TopologyKey::Hostname => cache.zones().all_have_hostname(),
+            TopologyKey::Other(_) => false,
+        };
+        constraint.key == TopologyKey::Zone
+            && (!constraint.honors_affinity || self.required.is_empty())
+            && !constraint.honors_taints
+            && (!self.require_all_topologies || self.list.iter().all(is_on_all_zoned_nodes))
     }
 
     /// Returns whether the pods on `node` count for `constraint`. Models common.go
     /// matchNodeInclusionPolicies.
-    pub fn includes(&self, constraint: &Constraint, node: &NodeInfo) -> bool {
+    fn includes(&self, constraint: &Constraint, node: &NodeInfo) -> bool {
         (!constraint.honors_affinity || self.required.matches_node(node))
             && (!constraint.honors_taints
                 || !has_untolerated_taint(node.taints(), &self.pod.spec().tolerations))
@@ -166,4 +199,59 @@ fn system_defaults(ctx: &Ctx<'_>, when: WhenUnsatisfiable) -> Vec<Constraint> {
         honors_taints: false,
     };
     vec![constraint(HOSTNAME, 3), constraint(ZONE, 5)]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{cache, node, pod, with_ctx};
+    use orrery_sim::VecMap;
+
+    /// Builds 30 nodes with a pod each. Every fifth pod is terminating. `rack` repeats the zone,
+    /// which a quarter of the nodes lack, and the first `unnamed` nodes lack a host name.
+    fn cluster(unnamed: usize) -> Cache {
+        let node = |n: usize| {
+            let zone = ["x", "y", "''"].get(n % 4).map(|it| format!("{ZONE}: {it}, rack: {it},"));
+            let host = if n < unnamed { String::new() } else { format!("{HOSTNAME}: n{n}") };
+            let zone = zone.unwrap_or_default();
+            node(&format!("{{metadata: {{name: n{n}, labels: {{{zone} {host}}}}}}}"))
+        };
+        let pod = |n: usize| {
+            let deleted = if n.is_multiple_of(5) { "deletionTimestamp: x" } else { "" };
+            let meta = format!("name: p{n}, labels: {{app: web}}, {deleted}");
+            pod(&format!("{{metadata: {{{meta}}}, spec: {{nodeName: n{n}}}}}"))
+        };
+        cache(&(0..30).map(node).collect::<Vec<_>>(), &(0..30).map(pod).collect::<Vec<_>>())
+    }
+
+    /// Counts pods by `key` for a pod that also spreads over hosts. Returns the counts and the
+    /// number of additions.
+    fn count(cache: &Cache, key: &str) -> (VecMap<Option<DomainId>, i64>, usize) {
+        let rest = "whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: web}}";
+        let both = format!("{{topologyKey: {key}, {rest}}}, {{topologyKey: {HOSTNAME}, {rest}}}");
+        let pod = pod(&format!("{{spec: {{topologySpreadConstraints: [{both}]}}}}"));
+        let (mut counts, mut additions) = (VecMap::new(), 0);
+        with_ctx(&pod, cache, |ctx| {
+            let constraints = Constraints::of(ctx, WhenUnsatisfiable::DoNotSchedule);
+            constraints.count(cache, &constraints.list[0], &mut |domain, pods| {
+                *counts.entry(domain).or_default() += pods;
+                additions += 1;
+            });
+        });
+        (counts, additions)
+    }
+
+    #[test]
+    fn zones_are_counted_without_visiting_nodes() {
+        let cache = cluster(0);
+        let (by_zone, by_node) = (count(&cache, ZONE), count(&cache, "rack"));
+        assert_eq!(by_zone.0, by_node.0);
+        assert_eq!((by_zone.1, by_node.1), (6, 23));
+    }
+
+    #[test]
+    fn nodes_without_another_key_are_left_out_of_their_zone() {
+        let cache = cluster(3);
+        assert_eq!(count(&cache, ZONE), count(&cache, "rack"));
+    }
 }

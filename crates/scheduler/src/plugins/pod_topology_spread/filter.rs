@@ -4,50 +4,48 @@
 
 use super::{Constraint, Constraints};
 use crate::framework::{Ctx, Filter, Status};
-use crate::node_info::NodeInfo;
+use crate::node_info::{DomainId, NodeInfo};
 use orrery_api::Str;
 use orrery_sim::VecMap;
 
 /// The hard constraints, each with its per-domain counts.
-pub struct SpreadFilter<'a>(Vec<(Constraint, DomainCounts<'a>)>);
+pub struct SpreadFilter(Vec<(Constraint, DomainCounts)>);
 
 /// The number of matching pods in each domain.
-struct DomainCounts<'a> {
-    pods: VecMap<&'a str, i64>,
+struct DomainCounts {
+    pods: VecMap<Option<DomainId>, i64>,
     /// The global minimum; 0 if there are fewer than `minDomains` domains.
     min: i64,
 }
 
-impl<'a> SpreadFilter<'a> {
+impl SpreadFilter {
     /// Counts matching pods by domain.
-    pub fn new(ctx: &Ctx<'a>, constraints: Constraints<'a>) -> Self {
-        let mut pods: Vec<_> = constraints.list.iter().map(|_| VecMap::new()).collect();
-        for node in ctx.cache.iter().filter(|node| constraints.has_all_keys(node)) {
-            for (constraint, pods) in constraints.list.iter().zip(&mut pods) {
-                let value = constraint.key.value(node).expect("the node has all keys");
-                if constraints.includes(constraint, node) {
-                    *pods.entry(value).or_insert(0) += node.count_staying(&constraint.counted);
-                }
-            }
-        }
-        let counted = constraints.list.into_iter().zip(pods).map(|(constraint, pods)| {
+    pub fn new(ctx: &Ctx<'_>, constraints: Constraints<'_>) -> Self {
+        let count = |constraint: &Constraint| {
+            let mut pods = VecMap::new();
+            let mut add = |domain, more| *pods.entry(domain).or_insert(0) += more;
+            constraints.count(ctx.cache, constraint, &mut add);
             let has_min_domains = pods.len() >= constraint.min_domains;
             let min = pods.values().copied().min().filter(|_| has_min_domains).unwrap_or(0);
-            (constraint, DomainCounts { pods, min })
-        });
-        Self(counted.collect())
+            DomainCounts { pods, min }
+        };
+        let counts: Vec<_> = constraints.list.iter().map(count).collect();
+        Self(constraints.list.into_iter().zip(counts).collect())
     }
 }
 
-impl Filter for SpreadFilter<'_> {
+impl Filter for SpreadFilter {
     fn filter(&self, node: &NodeInfo) -> Result<(), Status> {
         const SKEWED: Str = Str::new_static("node(s) didn't match pod topology spread constraints");
         const NO_LABEL: Str = Str::new_static(
             "node(s) didn't match pod topology spread constraints (missing required label)",
         );
         for (constraint, domains) in &self.0 {
-            let value = constraint.key.value(node).ok_or(Status::unresolvable(NO_LABEL))?;
-            let matching = domains.pods.get(value).copied().unwrap_or(0);
+            let domain = constraint.key.domain(node);
+            if domain.is_none() {
+                return Err(Status::unresolvable(NO_LABEL));
+            }
+            let matching = domains.pods.get(&domain).copied().unwrap_or(0);
             let skew = matching + i64::from(constraint.self_match) - domains.min;
             if skew > constraint.max_skew {
                 return Err(Status::unschedulable(SKEWED));

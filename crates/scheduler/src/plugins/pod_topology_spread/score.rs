@@ -5,72 +5,52 @@
 use super::weight::topology_weight;
 use super::{Constraint, Constraints};
 use crate::framework::{Ctx, SCORE_MAX, Score};
-use crate::node_info::{NodeInfo, TopologyKey};
+use crate::node_info::{DomainId, NodeInfo, TopologyKey};
 use orrery_sim::VecMap;
 
 /// The soft constraints, each with the domains of the feasible nodes.
 pub struct SpreadScorer<'a> {
     constraints: Constraints<'a>,
-    domains: Vec<DomainScores<'a>>,
+    domains: Vec<DomainScores>,
 }
 
 /// The per-domain counts of one constraint.
-struct DomainScores<'a> {
+struct DomainScores {
     /// The number of matching pods in each domain; empty for the hostname key, which is counted per
     /// node. Nodes with a missing or empty label form one domain.
-    pods: VecMap<Option<&'a str>, i64>,
-    /// Whether any feasible node has the label; if not, counting is skipped.
-    needs_counting: bool,
+    pods: VecMap<DomainId, i64>,
     /// The weight of one pod. It grows with the number of domains, to normalize between a few zones
     /// and many nodes.
     weight: f64,
 }
 
 impl<'a> SpreadScorer<'a> {
-    /// Counts the matching pods in the domains of the feasible `nodes`.
+    /// Counts the matching pods in the domains of the feasible `nodes`. The pods on the other nodes
+    /// of those domains count too.
     pub fn new(ctx: &Ctx<'a>, constraints: Constraints<'a>, nodes: &[&'a NodeInfo]) -> Self {
-        let mut spread = Self { domains: Vec::new(), constraints };
-        let scored = || nodes.iter().filter(|node| !spread.is_ignored(node));
-        let domains: Vec<_> = (spread.constraints.list.iter())
-            .map(|constraint| {
-                let mut pods = VecMap::new();
-                if constraint.key == TopologyKey::Hostname {
-                    let weight = topology_weight(scored().count());
-                    return DomainScores { pods, needs_counting: false, weight };
-                }
-                let mut needs_counting = false;
-                for value in scored().map(|node| constraint.key.value(node)) {
-                    needs_counting |= value.is_some();
-                    pods.entry(domain(value)).or_insert(0);
-                }
-                DomainScores { weight: topology_weight(pods.len()), needs_counting, pods }
-            })
-            .collect();
-        spread.domains = domains;
-        spread.count(ctx);
-        spread
-    }
-
-    /// Counts the pods on all nodes, not only the feasible ones.
-    fn count(&mut self, ctx: &Ctx<'a>) {
-        let constraints = &self.constraints;
-        let all = constraints.list.iter().zip(&mut self.domains);
-        for (constraint, domains) in all.filter(|(_, domains)| domains.needs_counting) {
-            for node in ctx.cache.iter() {
-                let ignored = constraints.require_all_topologies && !constraints.has_all_keys(node);
-                let value = domain(constraint.key.value(node));
-                if let Some(pods) = domains.pods.get_mut(&value)
-                    && !ignored
-                    && constraints.includes(constraint, node)
-                {
-                    *pods += node.count_staying(&constraint.counted);
-                }
+        let scored = || nodes.iter().filter(|node| !constraints.ignores(node));
+        let count = |constraint: &Constraint| {
+            let mut pods = VecMap::new();
+            if constraint.key == TopologyKey::Hostname {
+                return DomainScores { pods, weight: topology_weight(scored().count()) };
             }
-        }
+            let mut has_label = false;
+            for domain in scored().map(|node| constraint.key.domain(node)) {
+                has_label |= domain.is_some();
+                pods.entry(or_empty(domain)).or_insert(0);
+            }
+            if has_label {
+                constraints.count(ctx.cache, constraint, &mut |domain, more| {
+                    pods.get_mut(&or_empty(domain)).into_iter().for_each(|pods| *pods += more);
+                });
+            }
+            DomainScores { weight: topology_weight(pods.len()), pods }
+        };
+        Self { domains: constraints.list.iter().map(count).collect(), constraints }
     }
 
     fn is_ignored(&self, node: &NodeInfo) -> bool {
-        self.constraints.require_all_topologies && !self.constraints.has_all_keys(node)
+        self.constraints.ignores(node)
     }
 }
 
@@ -82,10 +62,10 @@ impl Score for SpreadScorer<'_> {
         }
         let mut total = 0.0;
         for (constraint, domains) in self.constraints.list.iter().zip(&self.domains) {
-            let Some(value) = constraint.key.value(node) else { continue };
+            let Some(domain) = constraint.key.domain(node) else { continue };
             let pods = match constraint.key {
                 TopologyKey::Hostname => node.count_staying(&constraint.counted),
-                _ => domains.pods.get(&domain(Some(value))).copied().unwrap_or(0),
+                _ => domains.pods.get(&domain).copied().unwrap_or(0),
             };
             total += score_for_count(pods, constraint, domains.weight);
         }
@@ -106,9 +86,9 @@ impl Score for SpreadScorer<'_> {
     }
 }
 
-/// Returns the domain for a label value, treating an empty value as missing.
-fn domain(value: Option<&str>) -> Option<&str> {
-    value.filter(|value| !value.is_empty())
+/// Treats a missing label like an empty one.
+fn or_empty(domain: Option<DomainId>) -> DomainId {
+    domain.unwrap_or(DomainId::EMPTY)
 }
 
 /// Models scoring.go scoreForCount: a larger `maxSkew` dampens the differences.
