@@ -24,6 +24,7 @@ impl<A: Replicated> Replicas<A> {
     }
 
     pub(super) fn on_pod(&mut self, delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Key>) {
+        self.counts.observe(A::RESOURCE, delta);
         match (&delta.before, &delta.after) {
             (None, Some(pod)) => self.on_pod_added(pod, caches, queue),
             (Some(old), None) => self.on_pod_deleted(old, caches, queue),

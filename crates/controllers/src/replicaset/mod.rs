@@ -9,6 +9,7 @@
 
 mod adapter;
 mod changes;
+mod counts;
 mod ranking;
 mod status;
 #[cfg(test)]
@@ -18,8 +19,9 @@ use std::marker::PhantomData;
 use std::sync::Arc;
 
 use self::adapter::{ReplicaSetKind, Replicated, ReplicationControllerKind};
-use self::ranking::is_active;
+use self::counts::{Counts, PodCounts};
 pub(super) use self::ranking::pods_to_delete;
+use self::ranking::{is_active, is_terminating};
 pub(super) use self::status::next_availability_check;
 use self::status::{StatusInput, calculate, with_failure};
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
@@ -45,6 +47,7 @@ const BURST_REPLICAS: usize = 500;
 #[derive(Clone, Debug)]
 pub struct Replicas<A> {
     expectations: Expectations,
+    counts: PodCounts,
     kind: PhantomData<A>,
 }
 
@@ -69,9 +72,9 @@ pub enum Progress {
 #[derive(Clone, Debug)]
 pub struct Attempt {
     set: Object,
+    counts: Counts,
+    /// The active pods; may be empty unless the set has `minReadySeconds` or pods to delete.
     active: Vec<Object>,
-    /// The number of terminating pods.
-    terminating: usize,
     error: Option<Str>,
 }
 
@@ -109,7 +112,11 @@ impl<A: Replicated> Controller for Replicas<A> {
     const PROFILE: Profile = A::PROFILE;
 
     fn new(_config: &Config, _rng: Rng) -> Self {
-        Self { expectations: Expectations::default(), kind: PhantomData }
+        Self {
+            expectations: Expectations::default(),
+            counts: PodCounts::default(),
+            kind: PhantomData,
+        }
     }
 
     fn watches() -> Vec<Resource> {
@@ -169,6 +176,10 @@ impl<A: Replicated> Replicas<A> {
             self.expectations.forget(key);
             return Next::Done;
         };
+        if let Some(counts) = self.sufficient_counts(ctx, &set) {
+            debug_assert_eq!(Some(counts), recount::<A>(ctx, &set));
+            return self.manage(ctx, Attempt { set, counts, active: Vec::new(), error: None });
+        }
         let Some(pods) = cached_pods::<A>(ctx, &set) else { return Next::Done };
         if !pods.claims.adoptable.is_empty() {
             return Next::Call(vec![ownership::recheck(&set)], Progress::Rechecking(set));
@@ -176,12 +187,24 @@ impl<A: Replicated> Replicas<A> {
         self.claim(ctx, set, pods)
     }
 
+    /// Returns the set's counts if the sync needs no pod itself: there is none to adopt, release or
+    /// delete, and every ready pod is available.
+    fn sufficient_counts(&self, ctx: &Ctx<'_, Key>, set: &Object) -> Option<Counts> {
+        let view = A::view(set).filter(|view| view.min_ready_seconds == 0)?;
+        let counts = self.counts.of(&view)?;
+        let deletes =
+            counts.active > view.replicas && self.expectations.satisfied(&set.key(), ctx.now);
+        let mut orphans = ctx.caches.of(Resource::PODS).orphans_in(set.namespace());
+        let is_adoptable = |it: &Object| is_active(it) && view.selector.matches(&it.meta().labels);
+        (!deletes && !orphans.any(is_adoptable)).then_some(counts)
+    }
+
     /// Adopts and releases pods. Models claimPods.
     fn claim(&mut self, ctx: &mut Ctx<'_, Key>, set: Object, pods: CachedPods) -> Next<Progress> {
         match pods.claims.calls(&set) {
             calls if calls.is_empty() => {
                 let CachedPods { claims, terminating } = pods;
-                self.manage(ctx, set, (claims.owned, terminating))
+                self.manage_pods(ctx, set, (claims.owned, terminating))
             }
             calls => Next::Call(calls, Progress::Claiming(set)),
         }
@@ -196,20 +219,26 @@ impl<A: Replicated> Replicas<A> {
     ) -> Next<Progress> {
         let Some(pods) = cached_pods::<A>(ctx, &set) else { return Next::Done };
         let active = ownership::with_adopted(pods.claims.owned, adopted);
-        self.manage(ctx, set, (active, pods.terminating))
+        self.manage_pods(ctx, set, (active, pods.terminating))
     }
 
-    /// Creates or deletes pods, then writes the status. Models manageReplicas.
-    fn manage(
+    /// Counts the set's active pods and continues with [`Replicas::manage`].
+    fn manage_pods(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         set: Object,
         (active, terminating): (Vec<Object>, usize),
     ) -> Next<Progress> {
-        let key = set.key();
         let Some(view) = A::view(&set) else { return Next::Done };
-        let (current, desired) = (active.len(), view.replicas.max(0) as usize);
-        let attempt = Attempt { set: set.clone(), active, terminating, error: None };
+        let counts = Counts::of(&view, &active, terminating);
+        self.manage(ctx, Attempt { set, counts, active, error: None })
+    }
+
+    /// Creates or deletes pods, then writes the status. Models manageReplicas.
+    fn manage(&mut self, ctx: &mut Ctx<'_, Key>, attempt: Attempt) -> Next<Progress> {
+        let (set, key) = (attempt.set.clone(), attempt.set.key());
+        let Some(view) = A::view(&set) else { return Next::Done };
+        let (current, desired) = (attempt.counts.active as usize, view.replicas.max(0) as usize);
         let needs_sync = self.expectations.satisfied(&key, ctx.now) && !set.meta().is_deleting();
         if !needs_sync || current == desired {
             return finish::<A>(ctx, attempt);
@@ -315,18 +344,20 @@ fn cached_pods<A: Replicated>(ctx: &Ctx<'_, Key>, set: &Object) -> Option<Cached
     let view = A::view(set)?;
     let mut terminating = 0;
     let managed = ctx.caches.controlled_by(Resource::PODS, set.uid()).filter(|pod| {
-        let is_active = is_active(pod);
-        let is_terminating = !is_active
-            && pod.meta().is_deleting()
-            && view.selector.matches(&pod.meta().labels)
-            && pod.get::<Pod>().is_some_and(|pod| !pod.is_terminal());
-        terminating += usize::from(is_terminating);
-        is_active
+        terminating +=
+            usize::from(is_terminating(pod) && view.selector.matches(&pod.meta().labels));
+        is_active(pod)
     });
     let orphans = ctx.caches.of(Resource::PODS).orphans_in(set.namespace());
     let orphans = orphans.filter(|pod| is_active(pod));
     let claims = Claims::of(set, &view.selector, managed, orphans);
     Some(CachedPods { claims, terminating })
+}
+
+/// Counts a set's pods from the cache.
+fn recount<A: Replicated>(ctx: &Ctx<'_, Key>, set: &Object) -> Option<Counts> {
+    let pods = cached_pods::<A>(ctx, set)?;
+    Some(Counts::of(&A::view(set)?, &pods.claims.owned, pods.terminating))
 }
 
 /// Creates the next batch of pods. Models slowStartBatch.
@@ -345,10 +376,10 @@ fn create(attempt: Attempt, batch: Batch) -> Next<Progress> {
 /// Writes the status if it changed. The status counts the pods from before this sync's creations
 /// and deletions, with availability evaluated now. Models updateReplicaSetStatus.
 fn finish<A: Replicated>(ctx: &Ctx<'_, Key>, attempt: Attempt) -> Next<Progress> {
-    let Attempt { set, active, terminating, error } = attempt;
+    let Attempt { set, counts, active, error } = attempt;
     let Some(view) = A::view(&set) else { return Next::Done };
-    let count = StatusInput { active: &active, terminating, now: ctx.now };
-    let missing = (active.len() as i32) < view.replicas;
+    let count = StatusInput { counts, active: &active, now: ctx.now };
+    let missing = counts.active < view.replicas;
     let status = with_failure(calculate::<A>(&view, &count), error.as_ref(), missing, ctx.now);
     let awaits_availability =
         view.min_ready_seconds > 0 && status.ready_replicas != status.available_replicas;

@@ -60,6 +60,11 @@ pub(super) fn is_active(object: &Object) -> bool {
     !object.meta().is_deleting() && object.get::<Pod>().is_some_and(|pod| !pod.is_terminal())
 }
 
+/// Returns whether a pod is being deleted and not terminal yet. Models IsPodTerminating.
+pub(super) fn is_terminating(object: &Object) -> bool {
+    object.meta().is_deleting() && object.get::<Pod>().is_some_and(|pod| !pod.is_terminal())
+}
+
 fn rank(object: &Object, on_node: &VecMap<&str, usize>, now: Time) -> Option<Rank> {
     let pod = object.get::<Pod>()?;
     let is_ready = pod.is_ready();

@@ -3,8 +3,8 @@
 //! Models pkg/controller/replicaset/replica_set_utils.go.
 
 use super::adapter::{ReplicaSetView, Replicated};
+use super::counts::Counts;
 use crate::condition;
-use orrery_api::labels::{Matcher, Selector};
 use orrery_api::types::{Condition, Pod, ReplicaSetStatus};
 use orrery_api::{Object, Str, Timestamp};
 use orrery_sim::{Duration, Time};
@@ -14,10 +14,9 @@ const REPLICA_FAILURE: &str = "ReplicaFailure";
 
 /// The input of a status: the pods from before this sync's creations and deletions.
 pub(super) struct StatusInput<'a> {
-    /// The pods that are neither terminal nor terminating.
+    pub(super) counts: Counts,
+    /// The active pods, which are read only for a set with `minReadySeconds`.
     pub(super) active: &'a [Object],
-    /// The number of terminating pods.
-    pub(super) terminating: usize,
     pub(super) now: Time,
 }
 
@@ -27,26 +26,21 @@ pub(super) fn calculate<A: Replicated>(
     set: &ReplicaSetView<'_>,
     count: &StatusInput<'_>,
 ) -> ReplicaSetStatus {
-    let now = Timestamp::at(count.now);
-    let template_labels =
-        set.template.map(|template| Selector::from_map(&template.metadata.labels));
-    let template_labels = template_labels.unwrap_or_default();
-    let mut status = ReplicaSetStatus {
+    let (counts, now) = (count.counts, Timestamp::at(count.now));
+    let pods = count.active.iter().filter_map(|object| object.get::<Pod>());
+    ReplicaSetStatus {
         conditions: set.status.conditions.clone(),
         observed_generation: set.object.meta().generation,
-        replicas: count.active.len() as i32,
-        terminating_replicas: A::REPORTS_TERMINATING.then_some(count.terminating as i32),
+        replicas: counts.active,
+        fully_labeled_replicas: counts.fully_labeled,
+        ready_replicas: counts.ready,
+        available_replicas: match set.min_ready_seconds {
+            0 => counts.ready,
+            seconds => pods.filter(|pod| pod.is_available(seconds, now)).count() as i32,
+        },
+        terminating_replicas: A::REPORTS_TERMINATING.then_some(counts.terminating),
         rest: set.status.rest.clone(),
-        ..ReplicaSetStatus::default()
-    };
-    let mut labeled = Matcher::new(&template_labels);
-    for object in count.active {
-        let Some(pod) = object.get::<Pod>() else { continue };
-        status.fully_labeled_replicas += i32::from(labeled.matches(&object.meta().labels));
-        status.ready_replicas += i32::from(pod.is_ready());
-        status.available_replicas += i32::from(pod.is_available(set.min_ready_seconds, now));
     }
-    status
 }
 
 /// Adds or removes the `ReplicaFailure` condition according to `error`. `missing` means that the

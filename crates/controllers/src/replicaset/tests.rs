@@ -13,7 +13,7 @@ fn template() -> PodTemplateSpec {
     PodTemplateSpec { metadata, ..PodTemplateSpec::default() }
 }
 
-fn set(name: &str, replicas: i32, min_ready_seconds: i32) -> Object {
+pub(super) fn set(name: &str, replicas: i32, min_ready_seconds: i32) -> Object {
     let match_labels = StrMap::from([("app", "web")]);
     let spec = ReplicaSetSpec {
         replicas: Some(replicas),
