@@ -51,6 +51,8 @@ struct Inner<V: StoredValue> {
     member: u64,
     number: u64,
     command: Command<V>,
+    /// The encoded size, which Raft asks for about a dozen times.
+    encoded_len: u64,
     memo: Memo<Arc<Applied<V>>>,
 }
 
@@ -82,7 +84,14 @@ pub struct Applied<V: StoredValue> {
 impl<V: StoredValue> Proposal<V> {
     /// Creates `member`'s proposal of `command`, with sequence number `number`.
     pub fn new(member: u64, number: u64, command: Command<V>) -> Self {
-        Self(Arc::new(Inner { member, number, command, memo: Memo::new() }))
+        // The request header takes about this many bytes.
+        const HEADER: usize = 16;
+        let body = match &command {
+            Command::Txn(txn) => txn.encoded_len(),
+            _ => 16,
+        };
+        let encoded_len = (HEADER + body) as u64;
+        Self(Arc::new(Inner { member, number, command, encoded_len, memo: Memo::new() }))
     }
 
     /// Returns the ID of the proposing member.
@@ -103,10 +112,14 @@ impl<V: StoredValue> Proposal<V> {
     /// apply the same entry to the same state.
     pub fn apply(&self, state: &State<V>, index: u64, members: u32) -> Arc<Applied<V>> {
         self.0.memo.follow(state.applied ^ state.corruption_nonce, members, || {
-            let mut state = state.clone();
-            state.applied = index;
-            Arc::new(state.run(&self.0.command))
+            Arc::new(self.apply_alone(state.clone(), index))
         })
+    }
+
+    /// Applies the command without memoizing the outcome. An unshared `state` is updated in place.
+    pub(crate) fn apply_alone(&self, mut state: State<V>, index: u64) -> Applied<V> {
+        state.applied = index;
+        state.run(&self.0.command)
     }
 
     /// Drops the memoized outcome; a member that applies the entry later recomputes it.
@@ -242,13 +255,7 @@ impl<V: StoredValue> EntryData for Proposal<V> {
     type Snapshot = State<V>;
 
     fn encoded_len(&self) -> u64 {
-        // The request header takes about this many bytes.
-        const HEADER: usize = 16;
-        let body = match &self.0.command {
-            Command::Txn(txn) => txn.encoded_len(),
-            _ => 16,
-        };
-        (HEADER + body) as u64
+        self.0.encoded_len
     }
 
     fn quote(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

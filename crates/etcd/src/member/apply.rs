@@ -25,7 +25,7 @@ impl<V: StoredValue> Member<V> {
 
     pub(super) fn on_applied(&mut self, watermark: &mut RecordWatermark, out: &mut Out<V>) {
         self.applying = false;
-        for entry in std::mem::take(&mut self.committed) {
+        while let Some(entry) = self.committed.pop_front() {
             // A snapshot may have superseded entries that were waiting to be applied.
             if entry.index > self.state.applied {
                 self.apply(&entry, watermark, out);
@@ -45,8 +45,10 @@ impl<V: StoredValue> Member<V> {
     ) {
         match &entry.payload {
             Payload::Data(proposal) => {
-                let members = self.state.membership.len() as u32;
-                let applied = proposal.apply(&self.state, entry.index, members);
+                let applied = match self.state.membership.len() as u32 {
+                    1 => proposal.apply_alone(std::mem::take(&mut self.state), entry.index).into(),
+                    members => proposal.apply(&self.state, entry.index, members),
+                };
                 self.state = applied.state.clone();
                 self.update_lease_expiry(proposal.command(), &applied, out.now());
                 let before = self.record(entry, &applied.events, watermark, out);

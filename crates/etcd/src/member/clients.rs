@@ -40,7 +40,10 @@ impl<V: StoredValue> Member<V> {
                 return self.queue_linearizable_read(client, request, out);
             }
             Request::Range { .. } => return self.serve_read(client, &request, out),
-            Request::Txn(txn) => Command::Txn(txn.clone()),
+            Request::Txn(_) => match Arc::unwrap_or_clone(request) {
+                Request::Txn(txn) => Command::Txn(txn),
+                _ => return,
+            },
             Request::Compact { revision } => Command::Compact(*revision),
             Request::LeaseGrant { ttl_secs } => {
                 let id = (self.rng.next_u64() >> 1) as i64;

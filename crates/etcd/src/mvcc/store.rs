@@ -181,7 +181,8 @@ impl<V: StoredValue> Store<V> {
 
     /// Writes one key as part of the open revision `revision`.
     pub(super) fn put(&mut self, revision: u64, key: &Key, value: V, lease: i64) -> Event<V> {
-        let before = self.keys.get(key.as_str()).cloned();
+        let slot = self.keys.get_mut(key.as_str());
+        let before = slot.as_deref().cloned();
         let kv = Arc::new(KeyValue {
             // Frequently written keys are long, so all revisions share one string.
             key: before.as_ref().map_or(key, |kv| &kv.key).clone(),
@@ -191,8 +192,11 @@ impl<V: StoredValue> Store<V> {
             version: before.as_ref().map_or(1, |kv| kv.version + 1),
             lease,
         });
+        match slot {
+            Some(slot) => *slot = kv.clone(),
+            None => _ = self.keys.insert(kv.key.clone(), kv.clone()),
+        }
         self.account(before.as_ref(), Some(&kv));
-        self.keys.insert(kv.key.clone(), kv.clone());
         Event { revision, now: Some(kv), before, derived: Memo::new() }
     }
 
