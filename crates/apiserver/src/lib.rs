@@ -26,6 +26,7 @@ mod event_lease;
 mod fairness;
 mod http;
 mod inflight;
+mod last_written;
 mod lists;
 mod node_authorizer;
 mod options;
@@ -58,10 +59,11 @@ use connect::ProxiedRequest;
 use fairness::Fairness;
 use http::{RequestMetrics, ResponseFormat, Route};
 use inflight::RequestJob;
+use last_written::LastWritten;
 use orrery_api::rpc::{
     BEARER, Call, FromNode, Request, Response, Subject, ToClient, ToNode, ToServer,
 };
-use orrery_api::{Collection, List, Object, Reason, Resource, Status, Str, Value};
+use orrery_api::{Collection, List, Reason, Resource, Status, Str, Value};
 use orrery_etcd::rpc as etcd;
 use orrery_sim::{Address, Duration, Outbox, Rng, Time, VecMap};
 use watchers::{WatchId, Watchers};
@@ -243,9 +245,7 @@ pub struct Apiserver {
     /// The etcd lease for new Events, and the time until which it is reused.
     event_lease: Option<(i64, Time)>,
     compactor: Compactor,
-    /// The last object written per (resource, verb, is a create). The next one is often similar and
-    /// shares the equal parts to save memory.
-    last_written: VecMap<(Resource, &'static str, bool), Object>,
+    last_written: LastWritten,
     /// Request metrics.
     request_counts: RequestMetrics,
     /// The most recent audit log lines.
@@ -301,7 +301,7 @@ impl Apiserver {
             revision_waiters: Vec::new(),
             event_lease: None,
             compactor: Compactor::default(),
-            last_written: VecMap::new(),
+            last_written: LastWritten::default(),
             request_counts: RequestMetrics::default(),
             is_bootstrapped: false,
             authz_cache: AuthzCache::default(),

@@ -4,7 +4,7 @@
 use std::sync::LazyLock;
 
 use crate::plan::{PlanError, WriteContext};
-use orrery_api::{Key, Resource, Status, Str, Value, names, quote};
+use orrery_api::{Key, Object, Resource, Status, Str, Value, names, quote};
 
 /// The mount path of the token volume.
 const MOUNT_PATH: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -36,20 +36,19 @@ pub fn admit(pod: &mut Value, ctx: &mut WriteContext<'_>) -> Result<(), PlanErro
         );
         return Err(Status::forbidden(Resource::PODS, &name, &reason).into());
     };
-    let found = found.to_value();
     if should_automount(spec, &found) {
         mount_token(spec, ctx);
     }
-    let secrets = found.at("imagePullSecrets");
+    let secrets = found.part("imagePullSecrets");
     if spec.at("imagePullSecrets").items().is_empty() && !secrets.items().is_empty() {
         *spec.entry("imagePullSecrets") = secrets.clone();
     }
     Ok(())
 }
 
-fn should_automount(spec: &Value, account: &Value) -> bool {
+fn should_automount(spec: &Value, account: &Object) -> bool {
     const KEY: &str = "automountServiceAccountToken";
-    spec.at(KEY).as_bool().or(account.at(KEY).as_bool()).unwrap_or(true)
+    spec.at(KEY).as_bool().or(account.part(KEY).as_bool()).unwrap_or(true)
 }
 
 fn mount_token(spec: &mut Value, ctx: &mut WriteContext<'_>) {

@@ -14,7 +14,7 @@ use crate::write::plan;
 use crate::{Apiserver, Out};
 use orrery_api::rpc::Call;
 use orrery_api::{Key, Object, Resource};
-use orrery_etcd::mvcc::{KeyRange, Op, OpResult};
+use orrery_etcd::mvcc::{self, KeyRange, Op, OpResult};
 use orrery_etcd::rpc as etcd;
 use orrery_sim::Duration;
 
@@ -119,39 +119,36 @@ impl Apiserver {
                 self.finish(job, Ok(body), out);
             }
             Ok(WritePlan::Store(mut object, extra)) => {
-                let share_key = (resource, job.call.verb(), job.creates);
-                self.last_written
-                    .get(&share_key)
-                    .into_iter()
-                    .for_each(|last| object.share_with(last));
-                self.last_written.insert(share_key, object.clone());
+                self.last_written.share(&job.call, job.creates, &mut object);
                 let stored = converted.as_ref().unwrap_or(&object);
                 let prefix = self.settings.options.encryption_of(resource);
-                let put = put_encrypted(key_of(resource, &object.key()), stored, lease, prefix);
-                self.send_write(job, current.as_ref(), (object, false), extra, put, out);
+                let key = key_of(resource, &object.key());
+                let put = put_encrypted(key.clone(), stored, lease, prefix);
+                self.send_write(job, current.as_ref(), (object, false), extra, (key, put), out);
             }
             Ok(WritePlan::Remove(object, extra)) => {
-                let range = KeyRange::one(key_of(resource, &object.key()));
-                let delete = Op::Delete { range };
-                self.send_write(job, current.as_ref(), (object, true), extra, delete, out);
+                let key = key_of(resource, &object.key());
+                let delete = Op::Delete { range: KeyRange::one(key.clone()) };
+                self.send_write(job, current.as_ref(), (object, true), extra, (key, delete), out);
             }
         }
     }
 
-    /// Sends `op` and the plan's extra operations in a transaction guarded by the revision of
-    /// `current`.
+    /// Sends `op` on `key` and the plan's extra operations in a transaction guarded by the revision
+    /// of `current`.
     fn send_write(
         &mut self,
         mut job: RequestJob,
         current: Option<&Object>,
         (object, removed): (Object, bool),
         extra: TxnExtras,
-        op: Op<Stored>,
+        (key, op): (mvcc::Key, Op<Stored>),
         out: &mut Out,
     ) {
-        let key = key_of(object.resource(), &object.key());
         let revision = current.map_or(0, |current| current.revision);
         let mut ops = extra.ops;
+        // The Raft log keeps this vector.
+        ops.reserve_exact(1);
         ops.push(op);
         job.state = JobState::Write(object, removed);
         job.stages.reached = Reached::Storage;
