@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{Key, Object};
+use super::{Key, Object, Resource};
 use orrery_sim::{Fingerprint, Map, Memo};
 
 /// Objects by key. Clones share memory, and caches with equal contents keep sharing it across
@@ -27,9 +27,16 @@ pub struct Change {
     memo: Memo<Collection>,
 }
 
-/// The expected number of caches that apply each change: a cache and a standby on each of 3
-/// masters. A wrong guess costs memory or time, never correctness.
-const FOLLOWERS: u32 = 6;
+/// Returns the expected number of caches that apply each change of `resource`: those of 3
+/// apiservers, then of the controller manager, 3 schedulers and the stand-in kubelets. A wrong
+/// guess costs memory or time, never correctness.
+fn followers(resource: Resource) -> u32 {
+    match resource {
+        Resource::EVENTS => 3,
+        Resource::LEASES => 4,
+        _ => 8,
+    }
+}
 
 impl Change {
     pub fn new(revision: u64, before: Option<Object>, after: Option<Object>) -> Arc<Self> {
@@ -122,7 +129,7 @@ impl Collection {
     pub fn follow(&mut self, change: &Change) {
         let from = self.version;
         let mut before = std::mem::take(self);
-        *self = change.memo.follow(from, FOLLOWERS, || {
+        *self = change.memo.follow(from, followers(change.object().resource()), || {
             match &change.after {
                 Some(object) => _ = before.insert(object.clone()),
                 None => _ = before.remove(&change.key()),

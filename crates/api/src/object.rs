@@ -326,8 +326,13 @@ impl Object {
     pub fn with_meta(&self, change: impl FnOnce(&mut ObjectMeta)) -> Self {
         let mut meta = self.meta().clone();
         change(&mut meta);
-        let is_same = meta == *self.meta();
-        let head = if is_same { self.data.head.clone() } else { Head::new(meta) };
+        let head = if meta == *self.meta() {
+            self.data.head.clone()
+        } else if meta.name == self.name() && meta.namespace == self.namespace() {
+            Arc::new(Head { meta, key: self.key() })
+        } else {
+            Head::new(meta)
+        };
         Self::from_parts(self.revision, head, self.data.body.clone())
     }
 
