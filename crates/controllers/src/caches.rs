@@ -2,9 +2,11 @@
 //! Models client-go/informers SharedInformerFactory.
 
 mod custom;
+mod selectors;
 
 use std::sync::Arc;
 
+use self::selectors::SelectorIndex;
 use super::Name;
 use super::manager::{Out, Timer, Wake};
 use orrery_api::rpc::{Selection, ToClient};
@@ -19,6 +21,7 @@ pub struct Caches {
     client: Client<Resource>,
     /// The informers, sorted by resource.
     shared: Vec<SharedInformer>,
+    selectors: SelectorIndex,
     rng: Rng,
 }
 
@@ -54,7 +57,8 @@ impl Caches {
             watchers: watchers.as_slice().into(),
         };
         let client = Client::new(server, identity, (20, 30), space);
-        Self { client, shared: watches.iter().map(new_informer).collect(), rng }
+        let shared = watches.iter().map(new_informer).collect();
+        Self { client, shared, selectors: SelectorIndex::default(), rng }
     }
 
     /// Returns the informer for `resource`. Panics if no controller watches it.
@@ -145,7 +149,7 @@ impl Caches {
         | Inbound::WatchClosed(resource, _)) = &inbound;
         let resource = *resource;
         let at = self.shared.binary_search_by_key(&resource, |shared| shared.resource).ok()?;
-        let Self { client, shared, rng } = self;
+        let Self { client, shared, rng, .. } = self;
         let SharedInformer { informer, watchers, .. } = &mut shared[at];
         let was_synced = informer.is_synced();
         let progress = match inbound {
@@ -166,6 +170,7 @@ impl Caches {
         };
         let synced = !was_synced && informer.is_synced();
         let watchers = watchers.clone();
+        self.index_selectors(resource, &deltas);
         let removed_any = resource == custom::CRDS && self.sync_custom_informers(&deltas, out);
         Some(CacheUpdate { deltas, watchers, synced: synced || removed_any })
     }

@@ -10,7 +10,6 @@ use super::endpointslice::{is_headless, on_pod, ports, sort_by_hash};
 use super::record::Subject;
 use super::trigger_time::{TRIGGER_TIME, TriggerTimes};
 use super::{Caches, Config};
-use orrery_api::labels::Selector;
 use orrery_api::rpc::{Call, DeleteOptions, Part, Payload};
 use orrery_api::types::{EndpointPort, ObjectMeta, ObjectReference, Pod, Service};
 use orrery_api::{Body, Fields, Key, Object, Resource, Status, Str, StrMap, Typed, Value};
@@ -91,9 +90,7 @@ impl Controller for EndpointsController {
         if service.spec.kind == "ExternalName" || service.spec.selector.is_empty() {
             return Next::Done;
         }
-        let selector = Selector::from_map(&service.spec.selector);
-        let pods = ctx.caches.objects::<Pod>().in_namespace(service.namespace());
-        let pods: Vec<&Object> = pods.filter(|pod| selector.matches(&pod.meta().labels)).collect();
+        let pods = ctx.caches.pods_of(service.object());
         let trigger_time = self.trigger_times.compute(&service, &pods);
         let (subsets, is_over_capacity) = subsets(&service, &pods);
         let labels = labels(&service);

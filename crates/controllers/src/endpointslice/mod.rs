@@ -22,7 +22,6 @@ use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::trigger_time::{TRIGGER_TIME, TriggerTimes};
 use super::{Caches, Config};
-use orrery_api::labels::Selector;
 use orrery_api::rpc::{Call, DeleteOptions, Part, Payload, ResponseBody};
 use orrery_api::types::{Endpoint, EndpointPort, EndpointSlice, Node, Pod, Service};
 use orrery_api::{Key, Object, Resource, Status, Str, Timestamp, Typed};
@@ -112,9 +111,7 @@ impl Controller for EndpointSlices {
         if self.tracker.is_cache_stale(key, &slices) {
             return Next::Failed(Str::new_static("EndpointSlice informer cache is out of date"));
         }
-        let selector = Selector::from_map(&service.spec.selector);
-        let pods = ctx.caches.objects::<Pod>().in_namespace(service.namespace());
-        let pods: Vec<&Object> = pods.filter(|pod| selector.matches(&pod.meta().labels)).collect();
+        let pods = ctx.caches.pods_of(service.object());
         let trigger_time = self.trigger_times.compute(&service, &pods);
         let (plan, error, trigger_times) = self.plan_all(ctx.caches, &service, &slices, &pods);
         for (is_warning, text) in trigger_times {
@@ -204,23 +201,15 @@ impl EndpointSlices {
 /// Enqueues the Services that select the pod before or after the change. Models
 /// endpointslice/util/controller_utils.go GetServicesToUpdateOnPodChange.
 pub(super) fn on_pod(delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Key>) {
-    let (before, after) = (delta.before.as_ref(), delta.after.as_ref());
-    if let (Some(before), Some(after)) = (before, after)
+    if let (Some(before), Some(after)) = (&delta.before, &delta.after)
         && !endpoint_changed(before, after)
     {
         return;
     }
-    let services = caches.objects::<Service>().in_namespace(delta.object().namespace());
-    for object in services {
-        let Some(service) = object.get::<Service>() else { continue };
-        let selector = Selector::from_map(&service.spec.selector);
-        let matches = |pod: &Object| selector.matches(&pod.meta().labels);
-        let either = before.is_some_and(matches) || after.is_some_and(matches);
-        if !selector.is_everything() && either {
-            match sync_duration(caches, object) {
-                Some(duration) => queue.add_after(object.key(), duration),
-                None => queue.add(object.key()),
-            }
+    for service in caches.services_of(delta) {
+        match sync_duration(caches, service) {
+            Some(duration) => queue.add_after(service.key(), duration),
+            None => queue.add(service.key()),
         }
     }
 }
