@@ -18,7 +18,7 @@ mod wget;
 mod write_out;
 
 use std::net::Ipv4Addr;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 pub use exchange::{DATAGRAM, STREAM};
 pub use fetch::{Fetch, TlsFiles};
@@ -143,7 +143,10 @@ fn failed(text: String, code: i32) -> ProgramState {
 
 /// Parses the arguments of `program` against the support table `table`.
 fn parse_flags<'a>(program: &str, table: &str, args: &[&'a str]) -> Result<Args<'a>, ProgramState> {
-    let tables = [Table::of(include_str!("net.support"), table)];
+    static TABLES: LazyLock<Vec<Table>> =
+        LazyLock::new(|| Table::all(include_str!("net.support")).collect());
+    let found = TABLES.iter().find(|it| it.name.split('|').any(|name| name == table));
+    let tables = [found.copied().unwrap_or_default()];
     let parsed = Flags::new(program, &tables, Style::Gnu).parse(args);
     parsed.map_err(|error| failed(error.message + "\n", error.code))
 }

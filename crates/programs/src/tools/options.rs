@@ -2,6 +2,8 @@
 //!
 //! Invariant: a tool starts only if each of its flags is honored or harmless.
 
+use std::sync::LazyLock;
+
 use crate::getopt::{Args, FlagError, Flags, Style};
 use orrery_api::Str;
 use orrery_sim::support::Table;
@@ -31,7 +33,15 @@ const NOT_IN_BUSYBOX: [(&str, &str); 8] = [
 
 /// Returns the table of a tool.
 pub fn table(name: &str) -> Table {
-    Table::of(SUPPORT, name)
+    find_table(name).unwrap_or_default()
+}
+
+fn find_table(name: &str) -> Option<Table> {
+    static TABLES: LazyLock<Vec<(&str, Table)>> = LazyLock::new(|| {
+        let by_name = |table: Table| table.name.split('|').map(move |name| (name, table));
+        Table::all(SUPPORT).flat_map(by_name).collect()
+    });
+    TABLES.iter().find(|(known, _)| *known == name).map(|(_, table)| *table)
 }
 
 /// Rewrites the traditional forms of flags, such as `head -5` and `tar xf`, in getopt's syntax.
@@ -90,7 +100,7 @@ pub fn parse<'a>(name: &str, args: &'a [Str], is_busybox: bool) -> Result<Args<'
     }
     let args: Vec<&str> = args.iter().map(Str::as_str).collect();
     let has_flags = args.iter().any(|arg| arg.starts_with('-'));
-    let Some(own) = has_flags.then(|| Table::find(SUPPORT, name)).flatten() else {
+    let Some(own) = has_flags.then(|| find_table(name)).flatten() else {
         return Ok(Args { flags: Vec::new(), operands: args });
     };
     let tables = [own, table("all tools")];
