@@ -102,3 +102,32 @@ fn a_proxy_that_routes_to_itself_fails_after_a_bounded_number_of_hops() {
         assert_eq!(answers.count(), 21);
     }
 }
+
+/// Runs `load` in three pods for five seconds. Returns the number of requests that were routed,
+/// that the server logged, and whose response was printed.
+fn count_requests(load: &str) -> [usize; 3] {
+    let mut session = run_script(&format!(
+        "cluster kubelets\nnodes 1\n$ kubectl run web --image=httpd:2.4\nwait 20s\n\
+         $ ip=$(kubectl get pod web -o jsonpath={{.status.podIP}})\n\
+         $ for n in 1 2 3; do kubectl run load-$n --image=busybox:1.37 --env=ip=$ip \
+         --restart=Never -- timeout 5 sh -c '{load}'; done\nwait 20s"
+    ));
+    let routed = session.timeline().from(RecordId::NONE).filter(|(_, record)| {
+        matches!(&record.payload, Record::Hop(_, hop) if matches!(**hop, Hop::Answered(_, 200)))
+    });
+    let routed = routed.count();
+    let mut count = |line| run(&mut session, line).trim().parse().unwrap();
+    let logged = count("kubectl logs web | grep -c 'GET /'");
+    [routed, logged, count("for n in 1 2 3; do kubectl logs load-$n; done | grep -c works")]
+}
+
+#[test]
+fn a_request_of_a_repeating_loop_stands_for_several() {
+    let [routed, logged, printed] = count_requests("while sleep 0.01; do wget -qO- $ip; done");
+    // A loop that changes a variable runs every iteration.
+    let all = count_requests("while sleep 0.01; do wget -qO- $ip; n=$((n+1)); done");
+    assert!(all.iter().all(|count| count.abs_diff(all[0]) <= 3), "{all:?}");
+    assert!(routed < all[0] * 2 / 3, "{routed} of {all:?}");
+    assert!(logged.abs_diff(printed) <= 3, "{logged} logged, {printed} printed");
+    assert!(printed.abs_diff(all[2]) < all[2] / 30, "{printed} of {all:?}");
+}

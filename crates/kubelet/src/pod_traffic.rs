@@ -13,7 +13,7 @@ use orrery_api::types::{Pod, Uid};
 use orrery_api::{Key, Object, Str};
 use orrery_dns::Resolver;
 use orrery_programs::net::NetResult;
-use orrery_sim::VecMap;
+use orrery_sim::{Duration, VecMap};
 use orrery_workload as workload;
 use orrery_workload::assumed::Expectations;
 
@@ -142,6 +142,18 @@ impl Kubelet {
             taken.push(Call { number, pod, image: image.unwrap_or_default(), call });
         }
         taken
+    }
+
+    /// Returns the duration of an iteration, if a repeating loop has made the call.
+    pub fn loop_period(&self, number: u32) -> Option<Duration> {
+        self.host.runtime.calls.pending.get(&number)?.call.period
+    }
+
+    /// Lets a call stand for `repeats` further iterations of its loop.
+    pub fn set_call_repeats(&mut self, number: u32, repeats: u32) {
+        if let Some(pending) = self.host.runtime.calls.pending.get_mut(&number) {
+            pending.call.repeats = repeats;
+        }
     }
 
     /// Stores the result of a call. The program receives it when [`crate::Timer::NetResult`] fires

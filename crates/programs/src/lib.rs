@@ -148,6 +148,11 @@ pub trait World: Files {
         ProgramState::NotFound
     }
 
+    /// Returns how much of [`Files::version`] is due to network calls instead of changed files.
+    fn call_count(&self) -> u64 {
+        0
+    }
+
     /// Returns the PID and command of each visible process.
     fn processes(&self) -> Vec<(u32, Str)>;
 

@@ -165,15 +165,6 @@ impl Machine {
         self.spawn(attachment, shell, Work::AwaitScript, &Input::Open, command)
     }
 
-    /// Returns the number of busy-looping processes in an environment.
-    pub fn busy_count(&self, env_id: u16) -> u32 {
-        if self.backoff.is_none() {
-            return 0;
-        }
-        let in_env = self.processes.iter().filter(|process| process.attachment.env_id == env_id);
-        in_env.filter(|process| matches!(process.task, None | Some(Task::Flood(_)))).count() as u32
-    }
-
     /// Returns whether a shell is waiting for [`Self::submit`].
     pub fn is_idle(&self, id: u32) -> bool {
         self.get(id).is_some_and(|process| {
@@ -243,6 +234,7 @@ impl Machine {
         input: &Input,
         command: Str,
     ) -> u32 {
+        self.backoff = None;
         self.last_pid += 1;
         let id = self.last_pid;
         let input = match input {
@@ -282,6 +274,7 @@ impl Machine {
 
     /// Writes to the stdin of a process.
     pub fn write(&mut self, id: u32, text: &str) {
+        self.backoff = None;
         if let Some(pipe) = self.get_mut(id).and_then(|process| process.original_stdin) {
             self.pipes.write(pipe, text);
         }
@@ -416,6 +409,8 @@ impl Machine {
 
     /// Sends a signal such as `TERM` to a process, and to its foreground children if it dies.
     pub fn signal(&mut self, id: u32, name: &str, is_pid1: bool) {
+        // PID 1 is signaled from outside, which must not wait for the end of a backoff.
+        self.backoff.take_if(|_| is_pid1);
         let Some(process) = self.get_mut(id) else { return };
         process.handle_signal(name, is_pid1);
         for child in process.children_to_signal() {

@@ -23,6 +23,7 @@ pub const EXTERNAL_WRITER: u32 = 0;
 pub struct Pipes {
     all: VecMap<u32, Pipe>,
     last_id: u32,
+    reads: u32,
 }
 
 #[derive(Clone, Default, Debug)]
@@ -66,6 +67,11 @@ impl Pipes {
     /// Returns the ID of the newest pipe.
     pub fn last_id(&self) -> u32 {
         self.last_id
+    }
+
+    /// Returns a number that changes whenever a pipe is opened or read.
+    pub fn activity(&self) -> u32 {
+        self.last_id.wrapping_add(self.reads)
     }
 
     /// Registers a process as reader and writer of the pipes in `io`.
@@ -181,6 +187,7 @@ impl Pipes {
 
     /// Takes all unread data.
     pub fn take(&mut self, id: u32) -> String {
+        self.reads = self.reads.wrapping_add(1);
         let Some(pipe) = self.all.get_mut(&id) else { return String::new() };
         let next = pipe.device.as_mut().map(|device| device.read(DEVICE_BYTES));
         let text = std::mem::replace(&mut pipe.text, next.unwrap_or_default());
@@ -195,6 +202,7 @@ impl Pipes {
 
     /// Takes the text up to a delimiter or a number of characters, or the rest of a closed pipe.
     pub fn take_record(&mut self, id: u32, end: (char, usize)) -> Option<String> {
+        self.reads = self.reads.wrapping_add(1);
         let is_closed = self.is_closed(id);
         let pipe = self.all.get_mut(&id)?;
         let rest = &pipe.text[pipe.at..];

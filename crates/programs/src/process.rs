@@ -14,7 +14,7 @@ use super::machine::{Attachment, ExitStatus, Io, Sink};
 use super::pipe::Pipes;
 use super::shell::state::Shell;
 use super::shell::work::Work;
-use super::shell::{BackgroundJob, Read};
+use super::shell::{BackgroundJob, Read, Repetition};
 use super::{Stream, World};
 use crate::files::{FileKind, FsError};
 use orrery_api::Str;
@@ -71,6 +71,8 @@ pub struct Process {
     pub steady_loop: Option<(Duration, u64)>,
     /// Whether an iteration of a loop has just ended that took no time and changed nothing.
     pub is_spinning: bool,
+    /// The iterations of the current loop, once it has made a network call.
+    pub repetition: Option<Box<Repetition>>,
     /// A hash of the command substitution output in the current loop iteration.
     pub substitution_hash: u64,
     /// The stack height of each enclosing command, and the bytes that it and those below it have
@@ -139,6 +141,7 @@ impl Process {
             background_jobs: Vec::new(),
             steady_loop: None,
             is_spinning: false,
+            repetition: None,
             has_write_error: false,
             substitution_hash: 0,
             expanded_bytes: Vec::new(),
@@ -194,6 +197,15 @@ impl Process {
                 self.io.input.is_none_or(|id| pipes.has_line(id))
             }
         }
+    }
+
+    /// Returns whether the process computes, as opposed to waiting.
+    pub fn is_computing(&self) -> bool {
+        // A utility that has not requested stdin does not block on it.
+        matches!(
+            self.task,
+            None | Some(Task::Flood(_) | Task::Tool(_, None, ..) | Task::Tool(.., 1..))
+        )
     }
 
     /// Returns the time of the next timer of the process.
@@ -267,9 +279,10 @@ impl Process {
         let sink = if stream == Stream::Out { &self.io.out } else { &self.io.err };
         match sink {
             Sink::Null => {}
-            Sink::Out => kernel.world.print(Stream::Out, text),
-            Sink::Err => kernel.world.print(Stream::Err, text),
+            Sink::Out => self.print_to_channel(Stream::Out, text, kernel),
+            Sink::Err => self.print_to_channel(Stream::Err, text, kernel),
             Sink::Pipe(id) => {
+                self.repetition = None;
                 if !kernel.pipes.write(*id, text) && self.exit_status.is_none() {
                     self.exit_status = Some(ExitStatus { code: 141, is_oom_killed: false });
                     if kernel.pipes.has_overflowed(*id) {

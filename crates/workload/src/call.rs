@@ -15,6 +15,7 @@ use super::view::View;
 use orrery_programs::files::{FileKind, Files};
 use orrery_programs::net::{CertificateError, LocalPort, NetRequest, NetResult, lookup_hosts_file};
 use orrery_programs::{Attachment, ProgramState};
+use orrery_sim::Duration;
 
 /// A network request that a process is blocked on.
 #[derive(Clone, PartialEq, Debug)]
@@ -31,6 +32,23 @@ pub struct Call {
     pub ip: Option<Ipv4Addr>,
     /// The source address.
     pub from: Ipv4Addr,
+    /// The duration of an iteration, if a loop makes the call that repeats without any change.
+    pub period: Option<Duration>,
+    /// The number of further iterations of that loop that the server has accounted for.
+    pub repeats: u32,
+}
+
+impl Call {
+    fn new(
+        view: &View<'_>,
+        process: u32,
+        want: NetRequest,
+        ip: Option<Ipv4Addr>,
+        from: Ipv4Addr,
+    ) -> Self {
+        let (seat, number) = (view.attachment, *view.version);
+        Self { process, seat, number, want, ip, from, period: None, repeats: 0 }
+    }
 }
 
 /// The outbound calls of a pod's processes.
@@ -38,6 +56,8 @@ pub struct Call {
 pub struct OutboundCalls {
     /// Calls made since they were last taken.
     pub pending: Vec<Call>,
+    /// The number of calls ever queued.
+    pub count: u64,
     /// Running load generators, by process ID.
     pub loads: BTreeMap<u32, ApacheBench>,
     /// Database clients waiting for a response or an input line, by process ID.
@@ -89,8 +109,7 @@ impl View<'_> {
             let result = match self.serve_locally(&request, here) {
                 Ok(result) => result,
                 Err(reply) => {
-                    let (seat, number) = (self.attachment, *self.version);
-                    let call = Call { process, seat, number, want: request, ip, from };
+                    let call = Call::new(self, process, request, ip, from);
                     self.calls.servers.wait_for(reply, call);
                     return ProgramState::External;
                 }
@@ -130,16 +149,10 @@ impl View<'_> {
     ) -> u64 {
         // A process that waits for the network is no longer in a steady loop.
         *self.version += 1;
-        let (attachment, number) = (self.attachment, *self.version);
-        self.calls.pending.push(Call {
-            process,
-            seat: attachment,
-            number,
-            want: request,
-            ip,
-            from,
-        });
-        number
+        self.calls.count += 1;
+        let call = Call::new(self, process, request, ip, from);
+        self.calls.pending.push(call);
+        *self.version
     }
 
     /// Starts a load generator and sends its first request.

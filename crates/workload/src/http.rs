@@ -74,6 +74,38 @@ pub fn serve(view: &mut View<'_>, port: u16, request: &HttpRequest, client: &str
     Some(reply)
 }
 
+/// Accounts for `count` identical requests, in the server's CPU time and log. Returns `false` and
+/// does nothing if they could have any other effect.
+pub fn serve_repeats(
+    view: &mut View<'_>,
+    port: u16,
+    (request, client): (&HttpRequest, &str),
+    count: u32,
+) -> bool {
+    let Some((at, listener)) = view.listener_for(port, client) else { return false };
+    let handler = listener.handler.clone();
+    view.attachment.env_id = at as u16;
+    let is_stateless = match handler {
+        Handler::Nginx(site) => site.logs_probe(view, port, request),
+        Handler::Text(_) | Handler::StaticFiles(..) | Handler::Other(_) => true,
+        Handler::Netcat(_) | Handler::Agnhost(_) | Handler::Dns(_) => false,
+    };
+    // An overridden port may lead to another handler.
+    if !is_stateless || request.method != "GET" || view.container().overrides.0.ports.is_some() {
+        return false;
+    }
+    let (now, log_end) = (view.now, view.container().log.end());
+    serve(view, port, request, client);
+    let others = count.saturating_sub(1);
+    let container = view.container_mut();
+    container.meter.serve(container.config.image.request * others);
+    let line = container.log.get(log_end).map(|entry| (entry.stream, entry.text.clone()));
+    for (stream, text) in (0..others).filter_map(|_| line.as_ref()) {
+        container.log(now, *stream, text);
+    }
+    true
+}
+
 /// Returns a listener's response to data that is not HTTP, unless its handler takes such data.
 fn refuse_stream(listener: &Listener) -> Option<HttpResponse> {
     match (listener.protocol, &listener.handler) {

@@ -45,7 +45,7 @@ pub use container::LogEntry;
 pub use container_config::{ContainerConfig, Mount};
 pub use coredns::{log as log_in_name_server, server as name_server};
 pub use disk::{Disk, Disks, MACHINE, Untouched, disk_of_volume};
-pub use http::{Reply, serve, visit};
+pub use http::{Reply, serve, serve_repeats, visit};
 pub use images::{Image, ResolvedImage, directory, flavour, server_images, user};
 pub use listeners::{LOOPBACK, Protocol};
 pub use orrery_programs::net::DATAGRAM;

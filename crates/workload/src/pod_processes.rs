@@ -324,6 +324,10 @@ impl PodProcesses {
         if !self.inflight.is_empty() && next.since(self.now) > LOOKAHEAD_WHILE_WAITING {
             return Some(next);
         }
+        // Predicting would do a busy process's work twice, or only find a loop's next call.
+        if self.machine.is_throttled() || self.machine.repeats_at(next) {
+            return Some(next);
+        }
         let (mut ahead, mut disks) = (self.clone(), disks.clone());
         ahead.calls.pending.clear();
         for _ in 0..LOOKAHEAD_STEPS_MAX {
@@ -331,7 +335,8 @@ impl PodProcesses {
             ahead.step(next, &mut disks);
             let version = ahead.files_version(&disks);
             let has_changed = watch_files && version != before;
-            if !ahead.ended.is_empty() || !ahead.calls.pending.is_empty() || has_changed {
+            let is_busy = ahead.machine.is_throttled();
+            if !ahead.ended.is_empty() || ahead.has_calls() || has_changed || is_busy {
                 return Some(ahead.now);
             }
             if ahead.is_steady(version) {

@@ -451,6 +451,10 @@ impl World for View<'_> {
         client.map_or(ProgramState::NotFound, |client| client.read_line(self, id, line))
     }
 
+    fn call_count(&self) -> u64 {
+        self.calls.count
+    }
+
     fn processes(&self) -> Vec<(u32, Str)> {
         let main_pid = self.container().main_pid;
         let here = self.processes.iter().filter(|(index, ..)| *index == self.attachment.env_id);

@@ -12,6 +12,7 @@ mod dns;
 mod error;
 mod hop;
 mod kubectl;
+mod repeats;
 mod routing;
 mod tls;
 
@@ -49,8 +50,13 @@ fn is_cluster_internal(ip: Ipv4Addr) -> bool {
     ip.octets()[0] == 10
 }
 
-/// Requests that await a response, keyed by the caller's host and request ID.
-pub type PendingRequests = BTreeMap<(HostId, u32), PendingRequest>;
+/// Requests that await a response.
+#[derive(Clone, Default, Debug)]
+pub struct PendingRequests {
+    /// The requests by the caller's host and request ID.
+    all: BTreeMap<(HostId, u32), PendingRequest>,
+    load: repeats::LoopLoad,
+}
 
 /// A request that was sent and awaits a response.
 #[derive(Clone, Debug)]
@@ -61,6 +67,8 @@ pub struct PendingRequest {
     to: HostId,
     pod: Str,
     port: u16,
+    /// The request, if it went to a pod.
+    request: Option<Arc<NodeRequest>>,
 }
 
 /// The hops of a call in progress; each is caused by the previous one.
@@ -280,10 +288,10 @@ impl Cluster {
         };
         let name = Str::from(pod.name());
         let how = Arc::new(Connect::Proxy(options));
-        let request = NodeRequest { pod, container: Str::default(), how };
-        let payload = Payload::ToNode(ToNode::Ask(number, Arc::new(request)));
-        self.pending_requests
-            .insert((trace.host, number), PendingRequest { ip, to, pod: name, port });
+        let request = Arc::new(NodeRequest { pod, container: Str::default(), how });
+        let payload = Payload::ToNode(ToNode::Ask(number, request.clone()));
+        let pending = PendingRequest { ip, to, pod: name, port, request: Some(request) };
+        self.pending_requests.all.insert((trace.host, number), pending);
         let from = self.response_address(trace.host);
         let to = Address::new(to, port::KUBELET_API);
         let (via, sent, cause) = (Transport::Stream, self.now + trace.elapsed, trace.last);
@@ -311,9 +319,9 @@ impl Cluster {
     ) {
         let request = self.authenticated_request(fetch);
         let to = self.topology.address(Component::Apiserver(at));
-        let pending =
-            PendingRequest { ip, to: to.host, pod: "kube-apiserver".into(), port: fetch.port };
-        self.pending_requests.insert((trace.host, number), pending);
+        let pod = "kube-apiserver".into();
+        let pending = PendingRequest { ip, to: to.host, pod, port: fetch.port, request: None };
+        self.pending_requests.all.insert((trace.host, number), pending);
         let payload = Payload::ToServer(ToServer::Request(number, Arc::new(request)));
         let from = self.response_address(trace.host);
         let (via, sent, cause) = (Transport::Stream, self.now + trace.elapsed, trace.last);
@@ -330,7 +338,7 @@ impl Cluster {
         sink: &mut impl Sink,
     ) {
         let ToClient::Response(number, response) = message else { return };
-        let Some(pending) = self.pending_requests.remove(&(host, *number)) else { return };
+        let Some(pending) = self.pending_requests.all.remove(&(host, *number)) else { return };
         let mut trace = CallTrace { host, last: record, elapsed: Duration::ZERO };
         let result = match &response.result {
             Ok(ResponseBody::Http(http)) => {
@@ -410,11 +418,12 @@ impl Cluster {
     ) {
         let (FromNode::Answer(number, _) | FromNode::Refused(number)) = &message else { return };
         let number = *number;
-        let Some(pending) = self.pending_requests.remove(&(host, number)) else { return };
+        let Some(pending) = self.pending_requests.all.remove(&(host, number)) else { return };
         let mut trace = CallTrace { host, last: record, elapsed: Duration::ZERO };
         let result = match message {
             FromNode::Answer(_, http) if http.code != 404 || http.body != NO_POD => {
                 trace.record_hop(Hop::Answered(pending.pod.clone(), http.code), self, sink);
+                self.repeat_call(host, number, &pending);
                 NetResult::Response(pending.ip, http)
             }
             _ => {
@@ -434,8 +443,10 @@ impl Cluster {
         record: RecordId,
         sink: &mut impl Sink,
     ) {
-        let broken =
-            self.pending_requests.extract_if(.., |(from, _), it| *from == host && it.to == peer);
+        let broken = self
+            .pending_requests
+            .all
+            .extract_if(.., |(from, _), it| *from == host && it.to == peer);
         for ((_, number), pending) in broken.collect::<Vec<_>>() {
             let mut trace = CallTrace { host, last: record, elapsed: Duration::ZERO };
             let node = self.topology.name(peer).clone();

@@ -9,7 +9,7 @@ use super::{Stream, StreamKind, StreamPoll, respond};
 use crate::Kubelet;
 use crate::host::Out;
 use orrery_api::labels::Selector;
-use orrery_api::rpc::FromNode;
+use orrery_api::rpc::{FromNode, NodeRequest};
 use orrery_api::types::{ObjectMeta, Service, Uid};
 use orrery_api::{Codec, Connect, HttpRequest, Key, Object};
 use orrery_dns as dns;
@@ -64,6 +64,18 @@ impl Kubelet {
             workload::serve(&mut inside.any_view(disks)?, port, request, from)
         });
         reply.flatten()
+    }
+
+    /// Accounts for `count` repeats of a request to a pod's port. Returns whether its server can.
+    pub fn repeat_request(&mut self, request: &NodeRequest, count: u32, now: Time) -> bool {
+        let Connect::Proxy(options) = &*request.how else { return false };
+        let pod = self.pods.get(&request.pod).map(Object::uid);
+        let Some((pod, port)) = pod.zip(options.port.parse().ok()) else { return false };
+        let served = self.host.runtime.with_interpreter(pod, now, |inside, disks| {
+            let request = (&*options.request, options.from.as_str());
+            Some(workload::serve_repeats(&mut inside.any_view(disks)?, port, request, count))
+        });
+        served.flatten() == Some(true)
     }
 
     /// Checks on a request that a pod's server has forwarded. Returns `None` if the pod is gone.

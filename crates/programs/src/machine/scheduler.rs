@@ -20,6 +20,8 @@ const STEP_BYTES: usize = 4 << 10;
 const BACKOFF: (Duration, Duration) = (Duration::from_millis(10), Duration::from_secs(3600));
 /// Number of rounds after which the delay of a command that the user waits for starts to grow.
 const FULL_SPEED_ROUNDS: u32 = 100;
+/// The same for loops that have a way to end: enough for 100,000 iterations of several commands.
+const FINITE_LOOP_ROUNDS: u32 = 400;
 /// Maximum number of unreaped exit statuses kept.
 const EXITED_MAX: usize = 1000;
 /// Number of iterations of a steady loop that still run when fast-forwarding.
@@ -74,18 +76,53 @@ impl Machine {
         ready.peek().is_some() && ready.all(|process| process.is_spinning)
     }
 
-    /// Delays the next round. A command that the user waits for gets a second of full speed first.
+    /// Delays the next round. A loop that can end and a command that the user waits for first run
+    /// at full speed for a while.
     fn throttle(&mut self, now: Time, is_spinning: bool) {
         let (first, max) = BACKOFF;
         let is_awaited =
             |it: &Process| it.attachment.channel > 0 || it.shell.dialect == Dialect::Interactive;
         self.busy_rounds = self.busy_rounds.saturating_add(1);
-        let is_patient = !is_spinning
-            && self.busy_rounds <= FULL_SPEED_ROUNDS
-            && self.processes.last().is_some_and(is_awaited);
+        let full_speed_rounds = match () {
+            () if is_spinning => 0,
+            () if self.processes.iter().any(Process::is_in_finite_loop) => FINITE_LOOP_ROUNDS,
+            () if self.processes.last().is_some_and(is_awaited) => FULL_SPEED_ROUNDS,
+            () => 0,
+        };
+        let is_patient = self.busy_rounds <= full_speed_rounds;
         let doubled = self.backoff.filter(|_| !is_patient).map(|(_, before)| (before * 2).min(max));
         let backoff = doubled.unwrap_or(first);
         self.backoff = Some((now + backoff, backoff));
+    }
+
+    /// Returns whether busy processes wait for their next round.
+    pub fn is_throttled(&self) -> bool {
+        self.backoff.is_some()
+    }
+
+    /// Returns the number of busy-looping processes in an environment.
+    pub fn busy_count(&self, env_id: u16) -> u32 {
+        let in_env = self.processes.iter().filter(|process| process.attachment.env_id == env_id);
+        in_env.filter(|process| self.is_throttled() && process.is_computing()).count() as u32
+    }
+
+    /// Counts a network call of a process. Returns the duration of an iteration if the call is part
+    /// of a loop that repeats without changing anything.
+    pub fn count_call(&mut self, id: u32) -> Option<Duration> {
+        self.get_mut(id)?.count_call()
+    }
+
+    /// Lets the current iteration of a repeating loop stand for `repeats` further ones.
+    pub fn set_repeats(&mut self, id: u32, repeats: u32) {
+        if let Some(process) = self.get_mut(id) {
+            process.set_repeats(repeats);
+        }
+    }
+
+    /// Returns whether the timer at `time` belongs to a loop that calls the network in every
+    /// iteration.
+    pub fn repeats_at(&self, time: Time) -> bool {
+        self.processes.iter().any(|it| it.is_repeating() && it.next_wakeup() == Some(time))
     }
 
     fn next_ready(&self, now: Time, version: u64) -> Option<usize> {

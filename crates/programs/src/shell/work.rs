@@ -88,6 +88,8 @@ pub struct Iteration {
     version: u64,
     /// A hash of the command substitution output in the previous iteration.
     substitution_hash: u64,
+    /// The version without network calls, the last PID and the activity of the pipes.
+    effects: (u64, u32, u32),
 }
 
 impl Work {
@@ -400,6 +402,9 @@ impl Process {
     ) {
         let Node::While(_, condition, _) = &**script else { return };
         let (now, version) = (kernel.world.now(), kernel.world.version());
+        let files = version.wrapping_sub(kernel.world.call_count());
+        let effects = (files, *kernel.last_pid, kernel.pipes.activity());
+        let mut idle_period = None;
         if let Some(before) = &before {
             let is_same = before.version == version
                 && before.substitution_hash == self.substitution_hash
@@ -408,10 +413,18 @@ impl Process {
             // A loop that consumes input makes progress although its state repeats.
             self.is_spinning = is_same && period.is_zero() && self.io.input.is_none();
             self.steady_loop = (is_same && !period.is_zero()).then_some((period, version));
+            let has_calls = self.repetition.is_some();
+            if has_calls && before.effects == effects && before.shell == self.shell {
+                idle_period = Some(period);
+            }
+        }
+        let at = now + self.repeat_iteration(idle_period, kernel);
+        if at > now {
+            self.task = Some(Task::SleepUntil(at, self.shell.code));
         }
         let substitution_hash = std::mem::take(&mut self.substitution_hash);
         let iteration =
-            Iteration { at: now, shell: self.shell.clone(), version, substitution_hash };
+            Iteration { at, shell: self.shell.clone(), version, substitution_hash, effects };
         self.work.push(Work::LoopTest(script.clone(), iteration.into()));
         self.work.push(Work::Run(condition.clone()));
     }
@@ -421,7 +434,7 @@ impl Process {
         let holds = (self.shell.code == 0) != *until;
         self.shell.code = 0;
         if !holds {
-            self.steady_loop = None;
+            (self.steady_loop, self.repetition) = (None, None);
             return;
         }
         self.work.push(Work::NextIteration(script.clone(), iteration));

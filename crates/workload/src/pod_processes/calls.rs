@@ -21,7 +21,8 @@ impl PodProcesses {
 
     /// Takes the new calls and marks them as in flight.
     pub fn take_calls(&mut self) -> Vec<Call> {
-        for call in self.calls.pending.iter().filter(|call| call.process != nginx::NO_PROCESS) {
+        for call in self.calls.pending.iter_mut().filter(|call| call.process != nginx::NO_PROCESS) {
+            call.period = self.machine.count_call(call.process);
             if !self.calls.loads.contains_key(&call.process) {
                 self.inflight.retain(|(process, _)| *process != call.process);
             }
@@ -49,6 +50,7 @@ impl PodProcesses {
         if matching.count() == 0 || !self.machine.is_external(call.process) {
             return;
         }
+        self.machine.set_repeats(call.process, call.repeats);
         let now = self.now;
         let load = self.calls.loads.get_mut(&call.process);
         let next = load.map(|load| load.handle_result(call.number, result, now));

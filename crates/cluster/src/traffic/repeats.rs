@@ -1,0 +1,72 @@
+//! Repeated requests: under load, one request of a repeating shell loop stands for several.
+//!
+//! Departure: the requests that one stands for reach the same pod at the same time. They leave no
+//! records and make no DNS queries.
+//!
+//! Invariant: the server counts and logs every request whose response the loop prints.
+
+use super::super::Cluster;
+use super::PendingRequest;
+use orrery_sim::{Duration, HostId, Time};
+
+/// The requests per second of all repeating loops up to which each is routed.
+const LIGHT_LOAD: u32 = 100;
+/// The requests per second that are routed at a higher load.
+const ROUTED_PER_SECOND: u32 = 40;
+/// The longest time that the repeats of one request cover.
+const REPEATS_SPAN: Duration = Duration::from_secs(1);
+/// The most repeats of one request.
+const REPEATS: u32 = 1000;
+
+/// The number of requests that the cluster's repeating loops make per second.
+#[derive(Clone, Default, Debug)]
+pub struct LoopLoad {
+    second: u64,
+    /// The requests so far in `second`.
+    current: u32,
+    /// The requests in the second before it.
+    previous: u32,
+}
+
+impl LoopLoad {
+    fn advance(&mut self, now: Time) {
+        let second = now.as_micros() / 1_000_000;
+        if second != self.second {
+            let previous = if second == self.second + 1 { self.current } else { 0 };
+            *self = Self { second, current: 0, previous };
+        }
+    }
+
+    /// Returns for how many further requests one stands, in a loop with this period.
+    fn repeats(&self, period: Duration) -> u32 {
+        let load = self.previous.max(self.current);
+        if load <= LIGHT_LOAD {
+            return 0;
+        }
+        let fitting = (REPEATS_SPAN.as_micros() / period.as_micros().max(1)) as u32;
+        load.div_ceil(ROUTED_PER_SECOND).min(fitting).saturating_sub(1).min(REPEATS)
+    }
+}
+
+impl Cluster {
+    /// Repeats an answered request at its server, if a repeating loop on `host` has made it.
+    pub(super) fn repeat_call(&mut self, host: HostId, number: u32, pending: &PendingRequest) {
+        let period = self.kubelet(host).and_then(|kubelet| kubelet.loop_period(number));
+        let Some((period, request)) = period.zip(pending.request.as_ref()) else { return };
+        if self.is_addon(pending.to, &request.pod, pending.port) {
+            return;
+        }
+        let load = &mut self.pending_requests.load;
+        load.advance(self.now);
+        let repeats = load.repeats(period);
+        let is_repeated = repeats > 0
+            && self.kubelets[usize::from(pending.to.0)]
+                .get_mut()
+                .is_some_and(|server| server.repeat_request(request, repeats, self.now));
+        let repeats = if is_repeated { repeats } else { 0 };
+        load.current = load.current.saturating_add(1 + repeats);
+        if let Some(client) = self.kubelets[usize::from(host.0)].get_mut() {
+            client.set_call_repeats(number, repeats);
+        }
+    }
+}
