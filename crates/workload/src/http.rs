@@ -68,8 +68,7 @@ pub fn serve(view: &mut View<'_>, port: u16, request: &HttpRequest, client: &str
             log_access(view, request, response, (client, is_nginx), &AccessLog::Stdout);
         }
     }
-    let cpu_time = view.container().config.image.request;
-    view.container_mut().meter.serve(cpu_time);
+    charge_requests(view, 1);
     view.attachment = attachment;
     Some(reply)
 }
@@ -97,13 +96,20 @@ pub fn serve_repeats(
     let (now, log_end) = (view.now, view.container().log.end());
     serve(view, port, request, client);
     let others = count.saturating_sub(1);
+    charge_requests(view, others);
     let container = view.container_mut();
-    container.meter.serve(container.config.image.request * others);
     let line = container.log.get(log_end).map(|entry| (entry.stream, entry.text.clone()));
     for (stream, text) in (0..others).filter_map(|_| line.as_ref()) {
         container.log(now, *stream, text);
     }
     true
+}
+
+/// Charges the current container the CPU time of `count` requests.
+fn charge_requests(view: &mut View<'_>, count: u32) {
+    let (now, container) = (view.now, view.container_mut());
+    let config = &container.config;
+    container.meter.serve_within(config.image.request * count, config.cpu, now);
 }
 
 /// Returns a listener's response to data that is not HTTP, unless its handler takes such data.

@@ -9,6 +9,9 @@ use super::container::ContainerInstance;
 use super::images::{ResolvedImage, base_name};
 use orrery_sim::{Duration, Time};
 
+/// The longest that requests can keep a throttled server busy in advance.
+const BACKLOG: Duration = Duration::from_secs(1);
+
 /// A container's cumulative CPU time.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Meter {
@@ -16,6 +19,8 @@ pub struct Meter {
     /// The number of busy processes, unchanged since `since`.
     busy: u32,
     since: Time,
+    /// The time until which the requests so far use up the CPU limit.
+    throttled_until: Time,
 }
 
 impl Meter {
@@ -35,6 +40,16 @@ impl Meter {
     /// Adds the CPU time of one request.
     pub fn serve(&mut self, cpu_time: Duration) {
         self.spent += cpu_time;
+    }
+
+    /// Adds the CPU time of requests at `now`, as far as a limit in millicores allows.
+    pub(super) fn serve_within(&mut self, cpu_time: Duration, limit: Option<u64>, now: Time) {
+        let Some(limit) = limit.filter(|limit| *limit > 0) else { return self.serve(cpu_time) };
+        let start = self.throttled_until.max(now);
+        let free = (now + BACKLOG).since(start).as_micros() as u64;
+        let micros = (cpu_time.as_micros() as u64).min(free.saturating_mul(limit) / 1000);
+        self.throttled_until = start + Duration::from_micros(micros.saturating_mul(1000) / limit);
+        self.serve(Duration::from_micros(micros));
     }
 
     /// Returns the CPU time used up to `now`.
@@ -115,5 +130,18 @@ mod tests {
         meter.serve(Duration::from_secs(3));
         assert_eq!(meter.spent(Some(100), at(90)), Duration::from_secs(5));
         assert!(memory_of("docker.io/library/mysql:8") > memory_of("busybox:1.37"));
+    }
+
+    #[test]
+    fn requests_use_cpu_up_to_the_limit() {
+        let spent = |millis| {
+            let mut meter = Meter::default();
+            for n in 0..1000 {
+                let now = Time::default() + Duration::from_millis(10) * n;
+                meter.serve_within(Duration::from_millis(millis), Some(500), now);
+            }
+            meter.spent.as_millis()
+        };
+        assert_eq!((spent(4), spent(60)), (4000, 5495));
     }
 }
