@@ -4,8 +4,10 @@
 //! benchmarks take no shortcuts. Tracing stays on, costs are the defaults, and time and memory are
 //! read through the caller's [`Meter`].
 
+mod autoscaling;
 mod deploy;
 mod editor;
+mod growth;
 mod history;
 mod http;
 mod large;
@@ -24,7 +26,7 @@ use orrery_sim::SharedSort;
 pub use editor::{TYPED, keystrokes};
 
 /// The names of all benchmarks, in the best order to run them.
-pub const NAMES: [&str; 21] = [
+pub const NAMES: [&str; 23] = [
     "deploy-1000",
     "idle-100-nodes",
     "events-per-second",
@@ -46,7 +48,12 @@ pub const NAMES: [&str; 21] = [
     "endpoint-change-5000",
     "install-3-machines",
     "search-1000000-lines",
+    "autoscaling-lab",
+    GROWTH,
 ];
+
+/// The benchmark with several figures.
+const GROWTH: &str = "growth";
 
 /// The platform's clock and memory probes.
 #[derive(Clone, Copy, Debug)]
@@ -100,6 +107,18 @@ impl Suite {
         }
     }
 
+    /// Runs the benchmark `name` and returns all its figures, none if there is no such benchmark.
+    /// The last is the one that [`Self::measure`] returns: for `growth`, the largest ratio.
+    pub fn measure_all(&mut self, name: &str) -> Vec<Figure> {
+        if name != GROWTH {
+            return self.measure(name).into_iter().collect();
+        }
+        let mut figures = growth::ratios(self.meter);
+        let value = figures.iter().fold(0.0, |largest, figure| figure.value.max(largest));
+        figures.push(Figure { name: GROWTH, value, unit: "x" });
+        figures
+    }
+
     /// Runs the benchmark `name`, or returns `None` if there is none.
     pub fn measure(&mut self, name: &str) -> Option<Figure> {
         let name = *NAMES.iter().find(|known| **known == name)?;
@@ -126,6 +145,8 @@ impl Suite {
             "endpoint-change-5000" => (services::change_ms(meter), "ms"),
             "install-3-machines" => (machines::install_seconds(meter), "s"),
             "search-1000000-lines" => (machines::search_ms(meter), "ms"),
+            "autoscaling-lab" => (autoscaling::speed(meter), "x"),
+            GROWTH => return self.measure_all(name).pop(),
             _ => unreachable!("every name has a benchmark"),
         };
         Some(Figure { name, value, unit })

@@ -253,12 +253,14 @@ fn run_benchmarks(names: &[String]) -> CommandResult {
     }
     let mut figures = Figures::new(Meter { clock, memory });
     for name in all().filter(|name| names.is_empty() || names.iter().any(|wanted| wanted == name)) {
-        match figures.measure(name) {
-            Some(figure) => println!("{figure}"),
-            None => match page_bytes(Path::new("dist")) {
+        for figure in figures.measure_all(name) {
+            println!("{figure}");
+        }
+        if name == PAGE_BROTLI {
+            match page_bytes(Path::new("dist")) {
                 Some(bytes) => println!("{PAGE_BROTLI} {bytes} B"),
                 None => eprintln!("{PAGE_BROTLI}: not built; run `cargo xtask build --release`"),
-            },
+            }
         }
     }
     Ok(true)

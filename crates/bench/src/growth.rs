@@ -1,0 +1,138 @@
+//! Growth benchmarks: what each kind of load costs at ten times a usual size, relative to that
+//! size. Linear growth gives 10.
+
+use std::time::Duration;
+
+use super::deploy::{all_pods_running, apply, deployment, play, play_until};
+use super::{Figure, Meter};
+use orrery_cluster::{Command, Config, Machine, Resource, Session, Style};
+
+/// A load: it takes a session with a running cluster, and its size.
+type Load = fn(&mut Session, usize);
+
+/// The name, usual size and function of each load.
+const LOADS: [(&str, usize, Load); 8] = [
+    ("growth-pods", 100, pods),
+    ("growth-nodes", 50, nodes),
+    ("growth-services", 50, services),
+    ("growth-endpoints", 100, endpoints),
+    ("growth-policies", 200, policies),
+    ("growth-busy-pods", 30, busy_pods),
+    ("growth-time", 10, minutes),
+    ("growth-commands", 300, commands),
+];
+const WORKERS: usize = 30;
+const TIMEOUT: Duration = Duration::from_secs(3600);
+
+/// Returns the ratio of each load.
+pub fn ratios(meter: Meter) -> Vec<Figure> {
+    let start = boot(WORKERS);
+    let ratio = |(name, size, load): (_, usize, Load)| {
+        let seconds = |size| {
+            let mut session = start.clone();
+            meter.time(|| load(&mut session, size)).1
+        };
+        // Ten usual runs around the large one take as long as it does, and so meet similar noise.
+        let five_runs = || [size; 5].map(seconds).iter().sum::<f64>();
+        let (before, large, after) = (five_runs(), seconds(10 * size), five_runs());
+        Figure { name, value: 10.0 * large / (before + after), unit: "x" }
+    };
+    LOADS.into_iter().map(ratio).collect()
+}
+
+/// Returns a cluster that has run for a minute.
+fn boot(workers: usize) -> Session {
+    let workers = (1..=workers).map(|n| Machine::new(format!("node-{n}"))).collect();
+    let mut session = Session::new(Config { workers, ..Config::new(1, 1, Style::Kubeadm) });
+    play(&mut session, Duration::from_secs(60));
+    session
+}
+
+/// Runs a command line to its end.
+fn run(session: &mut Session, line: String) {
+    session.execute(Command::Type { line });
+    finish_command(session);
+}
+
+fn finish_command(session: &mut Session) {
+    play_until(session, TIMEOUT, |cluster| !cluster.terminal().busy());
+    let screen = session.cluster().terminal().screen();
+    let command = screen.command(screen.commands_end() - 1).expect("a line was run");
+    assert_eq!(command.ended.map(|(_, exit)| exit), Some(0), "a command failed");
+}
+
+/// Applies a manifest and waits until `count` pods run.
+fn deploy(session: &mut Session, manifest: &str, count: usize) {
+    apply(session, "load", manifest);
+    finish_command(session);
+    play_until(session, TIMEOUT, |cluster| all_pods_running(cluster, count));
+    // The last endpoints reach every node.
+    play(session, Duration::from_secs(5));
+}
+
+/// Returns the manifest of a Deployment and a Service over its pods.
+fn exposed(name: &str, replicas: usize) -> String {
+    let deployment = deployment(name, replicas, "nginx:1.28");
+    format!(
+        "{deployment}---\napiVersion: v1\nkind: Service\nmetadata: {{name: {name}}}\n\
+         spec: {{selector: {{app: {name}}}, ports: [{{port: 80}}]}}\n---\n"
+    )
+}
+
+fn pods(session: &mut Session, count: usize) {
+    deploy(session, &deployment("web", count, "nginx:1.28"), count);
+}
+
+/// Boots a cluster of its own.
+fn nodes(session: &mut Session, count: usize) {
+    *session = boot(count);
+    let nodes = session.cluster().collection(Resource::NODES);
+    assert_eq!(nodes.map(|nodes| nodes.len()), Some(1 + count), "a node did not register");
+}
+
+/// Creates Services with a Deployment each.
+fn services(session: &mut Session, count: usize) {
+    let manifest: String = (0..count).map(|n| exposed(&format!("web-{n}"), 1)).collect();
+    deploy(session, &manifest, count);
+}
+
+/// Creates one Service over all pods.
+fn endpoints(session: &mut Session, count: usize) {
+    deploy(session, &exposed("web", count), count);
+}
+
+/// Creates NetworkPolicies, and sends requests that only the last of them allows.
+fn policies(session: &mut Session, count: usize) {
+    let policy = |n| {
+        format!(
+            "apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {{name: p-{n:04}}}\n\
+             spec: {{podSelector: {{matchLabels: {{app: web}}}}, \
+             ingress: [{{from: [{{podSelector: {{matchLabels: {{run: client-{n}}}}}}}]}}]}}\n---\n"
+        )
+    };
+    run(session, format!("kubectl run client-{count} --image=httpd:2.4"));
+    deploy(session, &(exposed("web", 1) + &(1..=count).map(policy).collect::<String>()), 2);
+    run(session, format!("kubectl exec client-{count} -- ab -q -n 200 http://web/"));
+}
+
+/// Runs pods that print without a pause for five minutes.
+fn busy_pods(session: &mut Session, count: usize) {
+    let command = "        command: [sh, -c, 'while true; do echo a; done']\n";
+    deploy(session, &(deployment("busy", count, "busybox:1.37") + command), count);
+    play(session, Duration::from_secs(300));
+}
+
+/// Lets a cluster run a CronJob every minute.
+fn minutes(session: &mut Session, count: usize) {
+    let line = "kubectl create cronjob tick --image=busybox:1.37 --schedule='* * * * *' -- date";
+    run(session, line.to_owned());
+    play(session, Duration::from_secs(60 * count as u64));
+}
+
+/// Types commands that create, change and read objects.
+fn commands(session: &mut Session, count: usize) {
+    for n in 0..count {
+        let (verb, rest) = [("create", ""), ("label", "tier=web"), ("get", "-o yaml")][n % 3];
+        run(session, format!("kubectl {verb} configmap settings-{} {rest}", n / 3));
+    }
+}
