@@ -40,8 +40,8 @@ impl Controller for ApiServices {
             return queue.add(object.key());
         }
         for service in caches.of(API_SERVICES).objects().iter() {
-            let value = service.to_value();
-            if value.at_path(&["spec", "service", "namespace"]).text() == object.namespace() {
+            let target = service.part("spec").at("service");
+            if target.at("namespace").text() == object.namespace() {
                 queue.add(service.key());
             }
         }

@@ -201,11 +201,13 @@ impl Caches {
 }
 
 /// Returns the indexes for `resource`. Every resource is indexed by owner for the garbage
-/// collector, orphaned pods and ReplicaSets for adoption, and pods by node.
+/// collector, orphaned pods and ReplicaSets for adoption, pods by node, and EndpointSlices by
+/// Service.
 fn indexes(resource: Resource) -> &'static [IndexBy] {
     match resource {
         Resource::PODS => &[IndexBy::Owner, IndexBy::Orphan, IndexBy::Node],
         Resource::REPLICASETS => &[IndexBy::Owner, IndexBy::Orphan],
+        Resource::ENDPOINTSLICES => &[IndexBy::Owner, IndexBy::Service],
         _ => &[IndexBy::Owner],
     }
 }

@@ -88,11 +88,8 @@ impl Controller for EndpointSliceMirroring {
         if self.written.get(key).is_some_and(|written| slices.revision() < *written) {
             return Next::Failed(Str::new_static("EndpointSlice informer cache is out of date"));
         }
-        let in_namespace = slices.objects().in_namespace(key.namespace());
-        let ours = in_namespace.filter(|slice| {
-            slice.meta().label(MANAGED_BY) == Some(CONTROLLER_NAME)
-                && slice.meta().label(SERVICE_NAME) == Some(key.name())
-                && !slice.meta().is_deleting()
+        let ours = slices.of_service(key).filter(|slice| {
+            slice.meta().label(MANAGED_BY) == Some(CONTROLLER_NAME) && !slice.meta().is_deleting()
         });
         let existing: Vec<Typed<EndpointSlice>> = ours.filter_map(Object::typed).collect();
         let endpoints = ctx.caches.of(Resource::ENDPOINTS).get(key);
