@@ -12,7 +12,6 @@ const uiText = {
   en: {
     inject: "Inject a hidden machine fault",
     broken: "One machine is broken",
-    reveal: "Show the answer",
     hint: "Hint",
     solution: "Show me",
     leave: "Keep playing",
@@ -24,7 +23,6 @@ const uiText = {
   ko: {
     inject: "원인을 숨긴 채",
     broken: "머신 한 대가 고장 났습니다",
-    reveal: "정답 보기",
     hint: "힌트",
     solution: "풀이 보기",
     leave: "계속 실험",
@@ -86,11 +84,10 @@ const fixes = {
     await run(page, "ssh master-1 ls", "kube-scheduler.yaml");
     await run(page, "ssh master-1 mv kube-scheduler.yaml /etc/kubernetes/manifests/");
   },
-  async "apiserver-flag"(page, ui) {
+  async "apiserver-flag"(page) {
+    await drill(page).getByText("unknown flag: --etcd-server").waitFor();
     await run(page, "ssh master-1");
     await page.locator(".machine__details").getByText("Exited").first().waitFor();
-    await press(drill(page), ui.reveal);
-    await drill(page).getByText("unknown flag: --etcd-server").waitFor();
     await assertAccessible(page);
     await press(drill(page), "kube-apiserver.yaml");
     await page.locator(".cm-focused .cm-activeLine", { hasText: "--etcd-server=" }).waitFor();
@@ -113,10 +110,13 @@ for (const [lang, theme] of [["en", "light"], ["ko", "dark"]]) {
       await press(player, ui.leave);
       await player.waitFor({ state: "detached" });
       for (const [name, fix] of Object.entries(fixes)) {
-        await open(page, `cluster drill\ndrill ${name}\nwait 80s\n`);
-        await drill(page).getByText(ui.broken).waitFor();
-        await fix(page, ui);
-        await playUntil(page, drill(page).getByText(ui.fixed));
+        // A drill is a task in the player, and a panel once its answer is revealed.
+        const isRevealed = name === "apiserver-flag";
+        await open(page, `cluster drill\ndrill ${name}\nwait 80s\n${isRevealed ? "drill reveal\n" : ""}`);
+        await player.locator(".player__result").waitFor({ state: "detached" });
+        if (!isRevealed) await player.getByText(ui.broken).waitFor();
+        await fix(page);
+        await playUntil(page, isRevealed ? drill(page).getByText(ui.fixed) : player.locator(".player__result"));
       }
     }));
 
