@@ -174,6 +174,7 @@ impl fmt::Display for Command {
                 write!(f, "download {url} failed={error}")
             }
             Self::Interrupt => f.write_str("^C"),
+            Self::PowerOff { host } if host.contains('/') => write!(f, "power off {host}"),
             Self::PowerOff { host } => write!(f, "ssh {host} poweroff"),
             Self::PowerOn { host } => write!(f, "wake {host}"),
             Self::Stop { component } => write!(f, "stop {component:?}"),

@@ -46,6 +46,7 @@ mod summary;
 mod throttled;
 mod topology;
 mod traffic;
+mod zones;
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -88,6 +89,7 @@ pub use session::{
 pub use summary::{PayloadSummary, StoreVerb, Summary};
 pub use topology::{Component, Topology, port};
 pub use traffic::{CallError, Hop};
+pub use zones::ZONE_LABEL;
 
 pub use orrery_api::{HttpRequest, Resource};
 pub use orrery_etcd::Tuning;

@@ -50,10 +50,10 @@ impl Cluster {
             }
             Command::Interrupt => self.run_terminal(terminal::Input::Interrupt, record, sink),
             Command::PowerOff { host } => {
-                self.on_host(host, |c, host| c.power_off(host, record, sink))
+                self.hosts_named(host).into_iter().for_each(|it| self.power_off(it, record, sink))
             }
             Command::PowerOn { host } => {
-                self.on_host(host, |c, host| c.power_on(host, record, sink))
+                self.hosts_named(host).into_iter().for_each(|it| self.power_on(it, record, sink))
             }
             Command::Stop { component } => self.stop(*component, record, sink),
             Command::Start { component } => {

@@ -107,7 +107,7 @@ impl CommandParser<'_> {
             },
             "power" => {
                 let state = tokens.require("on or off")?;
-                let host = self.host(tokens)?;
+                let host = self.host_or_zone(tokens)?;
                 match state.text {
                     "off" => Command::PowerOff { host },
                     "on" => Command::PowerOn { host },
@@ -188,6 +188,17 @@ impl CommandParser<'_> {
 
     fn host(&self, tokens: &mut Tokens<'_>) -> Result<String, ScriptError> {
         self.resolve_host(tokens.require("the name of a host")?)
+    }
+
+    /// Parses the name of a host, or `zone/NAME`.
+    fn host_or_zone(&self, tokens: &mut Tokens<'_>) -> Result<String, ScriptError> {
+        let token = tokens.require("the name of a host")?;
+        let name = escape::unescape(token.text);
+        match name.starts_with("zone/") {
+            true if self.config.has_zone(&name) || self.anyway => Ok(name),
+            true => Err(token.error("no worker is in this zone")),
+            false => self.resolve_host(token),
+        }
     }
 
     fn resolve_host(&self, token: Token<'_>) -> Result<String, ScriptError> {

@@ -12,7 +12,9 @@ use super::tokens::{Token, Tokens};
 use super::{Action, ScriptError, Step};
 use orrery_api::{Quantity, Str};
 use orrery_bundle::escape;
-use orrery_cluster::{Config, Engine, Ground, Installer, Machine, Style, Time, is_release};
+use orrery_cluster::{
+    Config, Engine, Ground, Installer, Machine, Style, Time, ZONE_LABEL, is_release,
+};
 
 /// The cluster configuration parsed so far.
 #[derive(Clone, Debug)]
@@ -194,7 +196,8 @@ impl Setup {
         Ok(())
     }
 
-    /// Parses an option of `cluster`: `version=`, `cni=`, `joined=`, `prepared=` or `cloud=`.
+    /// Parses an option of `cluster`: `version=`, `cni=`, `joined=`, `prepared=`, `cloud=` or
+    /// `qps=`.
     fn cluster_option(&mut self, token: Token<'_>) -> Result<(), ScriptError> {
         if let Some(token) = token.strip_prefix("version=") {
             self.config.version = version(token)?;
@@ -212,8 +215,17 @@ impl Setup {
             let found = CLOUD_MODES.into_iter().find(|(name, _)| *name == token.text);
             self.config.ground =
                 found.ok_or_else(|| token.error("expected yes, no or unmanaged"))?.1;
+        } else if let Some(value) = token.strip_prefix("qps=") {
+            let qps: u32 = value.number()?;
+            if self.config.style != Style::Bare {
+                return Err(token.error("only `cluster bare` has this option"));
+            } else if !(100..=QPS_MAX).contains(&qps) || !qps.is_multiple_of(100) {
+                return Err(value.error(format!("expected a multiple of 100, up to {QPS_MAX}")));
+            }
+            self.config.costs.controllers.rate_factor = qps / CONTROLLER_QPS;
+            self.config.costs.scheduler.rate = (qps, qps * 2);
         } else {
-            return Err(token.error("expected version=, cni=, joined=, prepared= or cloud="));
+            return Err(token.error("expected version=, cni=, joined=, prepared=, cloud= or qps="));
         }
         Ok(())
     }
@@ -312,7 +324,7 @@ fn group(count: usize, machine: &Machine, zones: u8) -> Vec<Machine> {
     let one = |n: usize| {
         let mut machine = Machine { name: format!("node-{}", n + 1).into(), ..machine.clone() };
         if zones > 0 {
-            machine.labels.push((ZONE.into(), format!("zone-{}", letter(n)).into()));
+            machine.labels.push((ZONE_LABEL.into(), format!("zone-{}", letter(n)).into()));
         }
         machine
     };
@@ -326,8 +338,10 @@ const CLOUD_MODES: [(&str, Ground); 3] =
 const IMAGES_MAX: usize = 100;
 /// Maximum number of named masters.
 const NAMED_MAX: usize = 5;
-/// The zone label of a node.
-const ZONE: &str = "topology.kubernetes.io/zone";
+/// kube-controller-manager's default `--kube-api-qps`.
+const CONTROLLER_QPS: u32 = 20;
+/// Maximum value of `qps=`.
+const QPS_MAX: u32 = 5000;
 /// Maximum number of zones, which are named by letter.
 const ZONES_MAX: u8 = 26;
 /// The latest start time, in Unix seconds: the year 2100.

@@ -1,6 +1,6 @@
 //! Cluster setup serialization: writes a configuration as the directives that parse back to it.
 
-use super::{CLOUD_MODES, ZONE, ZONES_MAX, group};
+use super::{CLOUD_MODES, CONTROLLER_QPS, ZONES_MAX, group};
 use orrery_api::Str;
 use orrery_bundle::escape;
 use orrery_cluster::{Config, Installer, Machine, Style};
@@ -28,6 +28,9 @@ pub fn written(config: &Config) -> String {
     }
     if let Some((value, _)) = CLOUD_MODES[1..].iter().find(|(_, ground)| *ground == config.ground) {
         options += &format!(" cloud={value}");
+    }
+    if config.costs.controllers.rate_factor > 1 {
+        options += &format!(" qps={}", config.costs.controllers.rate_factor * CONTROLLER_QPS);
     }
     let kind = match style {
         _ if is_default => "teaching",
@@ -64,8 +67,7 @@ pub fn written(config: &Config) -> String {
 
 fn serialize_workers(workers: &[Machine]) -> String {
     let Some(first) = workers.first() else { return String::new() };
-    let zones = workers.iter().flat_map(|worker| &worker.labels).filter(|(key, _)| *key == ZONE);
-    let zones = zones.map(|(_, zone)| zone).collect::<VecSet<_>>().len();
+    let zones = workers.iter().filter_map(Machine::zone).collect::<VecSet<_>>().len();
     let template = Machine { labels: Vec::new(), ..first.clone() };
     let zones = u8::try_from(zones).unwrap_or(u8::MAX);
     if zones <= ZONES_MAX && group(workers.len(), &template, zones) == workers {
