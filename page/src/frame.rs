@@ -39,6 +39,9 @@ fn tick(page: Page, frame: StoredValue<Frame, LocalStorage>) {
     let elapsed = Duration::from_micros((elapsed_ms * 1000.0) as u64);
     let speed = page.with_host(|host| host.speed());
     state.pace.begin(elapsed, speed);
+    if page.store.is_large.get_untracked() {
+        state.pace.hurry();
+    }
     let busy = run_slices(page, &mut state.pace, start);
     let keep_running = busy || page.with_host(|host| host.speed()).is_some();
     state.last_ms = keep_running.then_some(start);

@@ -35,6 +35,7 @@ mod keystrokes;
 mod layout;
 mod learn;
 mod live;
+mod loading;
 mod network;
 mod objects;
 mod page;

@@ -18,7 +18,10 @@ pub fn LiveRegion() -> impl IntoView {
         waiting.set_value(false);
         let lang = page.lang.get_untracked();
         let pods = page.store.picture;
-        let sentence = pods.with_value(|picture| pods_sentence(picture.pods.values(), lang));
+        let sentence = match page.store.overview.get_untracked() {
+            Some(overview) => lang.overview_sentence(&overview),
+            None => pods.with_value(|picture| pods_sentence(picture.pods.values(), lang)),
+        };
         let scrubbing = page.scrubbing.get_untracked();
         let offered =
             announcer.try_update_value(|announcer| announcer.offer(PAUSE, scrubbing, &sentence));

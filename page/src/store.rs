@@ -24,6 +24,7 @@ use orrery_view::network::NetworkView;
 use orrery_view::node::{BalancerView, MasterView, WorkerView};
 use orrery_view::object::ObjectView;
 use orrery_view::order::natural;
+use orrery_view::overview::Overview;
 use orrery_view::picture::{Cut, Picture, PictureChange};
 use orrery_view::player::PlayerView;
 use orrery_view::pod::{PodId, PodView};
@@ -211,6 +212,12 @@ pub struct ViewStore {
     pub wants_system_pods: RwSignal<bool>,
     /// The lesson in the player.
     pub player: RwSignal<Option<Arc<PlayerView>>>,
+    /// The large map, if the cluster is large.
+    pub overview: RwSignal<Option<Arc<Overview>>>,
+    /// Whether there is an overview. Split out, since that changes several times a second.
+    pub is_large: RwSignal<bool>,
+    /// The progress of opening a document, in percent.
+    pub loading: RwSignal<Option<u8>>,
     /// The cluster's random seed.
     pub seed: RwSignal<u64>,
     /// Incremented on every change to `picture`, for readers that depend on all of it.
@@ -225,6 +232,12 @@ impl ViewStore {
     /// Returns whether the cluster is a standalone etcd, as the Raft view last reported.
     pub fn has_only_etcd(&self) -> bool {
         self.workers.len() == 0 && self.raft.with(|raft| raft.troupe != SandboxMembers::Cluster)
+    }
+
+    /// Returns the number of workers, of which `workers` may hold only a sample.
+    pub fn workers_count(&self) -> usize {
+        let cells = |it: &Overview| it.zones.iter().map(|zone| zone.cells.len()).sum();
+        self.overview.with(|it| it.as_deref().map_or_else(|| self.workers.len(), cells))
     }
 
     /// Returns whether a walkthrough (a command trace or a lesson) is open.
@@ -273,6 +286,9 @@ impl ViewStore {
             examples: RwSignal::new(Vec::new()),
             wants_system_pods: RwSignal::new(false),
             player: RwSignal::new(None),
+            overview: RwSignal::new(None),
+            is_large: RwSignal::new(false),
+            loading: RwSignal::new(None),
             seed: RwSignal::new(0),
             revision: RwSignal::new(0),
             picture: StoredValue::new(Picture::default()),
@@ -336,6 +352,12 @@ impl ViewStore {
             Change::Download(request) => self.download.set(request),
             Change::Examples(examples) => self.examples.set(examples),
             Change::Player(player) => self.player.set(player),
+            Change::Overview(overview) => {
+                set_if_changed(self.is_large, overview.is_some());
+                self.overview.set(overview);
+                self.revision.update(|revision| *revision += 1);
+            }
+            Change::Loading(percent) => self.loading.set(percent),
             Change::Seed(seed) => self.seed.set(seed),
             other @ (Change::Open(_) | Change::Opened(_) | Change::Notice(_)) => {
                 return Some(other);

@@ -24,6 +24,9 @@ const SLICE: usize = 2000;
 /// Maximum number of records read per slice when the filter renders each one.
 const SLICE_RENDERED: usize = 200;
 
+/// Maximum number of hosts to choose from. The text filter finds the others.
+const HOSTS_MAX: usize = 105;
+
 /// The filtered list of records.
 #[derive(Default)]
 pub struct ActivityLog {
@@ -120,7 +123,7 @@ impl ActivityLog {
             total,
             first,
             rows: rows.skip(first).take(last - first).filter_map(row).collect(),
-            hosts: hosts.map(|host| topology.name(host).clone()).collect(),
+            hosts: hosts.take(HOSTS_MAX).map(|host| topology.name(host).clone()).collect(),
             current: passed.checked_sub(1),
         }
     }

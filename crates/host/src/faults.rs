@@ -2,7 +2,8 @@
 
 use smol_str::SmolStr;
 
-use orrery_cluster::{self as cluster, Command, DrillAction};
+use orrery_cluster::{self as cluster, Command, DrillAction, Machine};
+use orrery_sim::{HostId, VecSet};
 use orrery_view::node::ComponentState;
 use orrery_view::story::Fault;
 use orrery_view::subject::{Location, Part};
@@ -88,9 +89,21 @@ impl EngineHost {
         let cluster = self.session.cluster();
         let topology = cluster.topology();
         let machines = topology.hosts().take_while(|host| *host < topology.balancer());
-        let off =
-            machines.filter(|host| !cluster.network().is_up(*host) && cluster.is_there(*host));
-        let on = off.map(|host| Command::PowerOn { host: topology.name(host).to_string() });
+        let off = machines.filter(|host| !cluster.is_powered(*host) && cluster.is_there(*host));
+        let mut off: VecSet<HostId> = off.collect();
+        // A lost zone returns with one command.
+        let mut targets = Vec::new();
+        let zones: VecSet<&str> =
+            cluster.config().workers.iter().filter_map(Machine::zone).collect();
+        for target in zones.iter().map(|zone| format!("zone/{zone}")) {
+            let hosts = cluster.hosts_named(&target);
+            if hosts.len() > 1 && hosts.iter().all(|host| off.contains(host)) {
+                hosts.iter().for_each(|host| _ = off.remove(host));
+                targets.push(target);
+            }
+        }
+        targets.extend(off.iter().map(|host| topology.name(*host).to_string()));
+        let on = targets.into_iter().map(|host| Command::PowerOn { host });
         let stopped = cluster.stopped().map(|component| Command::Start { component });
         let held = cluster
             .held()

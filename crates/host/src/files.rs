@@ -68,7 +68,8 @@ impl EngineHost {
         let is_on_worker = |node: &SmolStr| picture.workers.contains_key(node);
         let shown = picture.pods.values().filter(|pod| !pod.is_system());
         let mut nodes = shown.map(|pod| pod.node.as_ref());
-        if self.work != Work::Play && nodes.any(|node| node.is_none_or(is_on_worker)) {
+        let is_large = self.pictures.loads().is_some();
+        if self.work != Work::Play && (is_large || nodes.any(|it| it.is_none_or(is_on_worker))) {
             self.out.push(Change::Notice(Notice::AppliedWhilePaused));
         }
     }

@@ -19,12 +19,11 @@ use orrery_sim::{Duration, RecordId, VecMap};
 use orrery_timeline as timeline;
 use orrery_view::clock::{self, BranchView};
 use orrery_view::lanes::{LanesView, Marker, MarkerKind, ReadyPoint, TermBand};
-use orrery_view::picture::Picture;
-use orrery_view::pod::PodDisplayState;
 use orrery_view::story::ActivityEvent;
 
 use super::events;
 use super::names::instant;
+use super::picture::{PictureTracker, is_large};
 
 /// The summaries of all branches displayed so far.
 #[derive(Default)]
@@ -47,6 +46,8 @@ struct BranchSummary {
     transitions: VecMap<Component, Vec<RecordId>>,
 }
 
+/// Minimum time between two entries in the lane of a large cluster.
+const LANE_GAP_MIN: Duration = Duration::from_millis(20);
 /// Maximum number of recent records returned for a component.
 const RECENT_MAX: usize = 8;
 
@@ -76,13 +77,14 @@ impl History {
 
     /// Samples the number of ready pods at the head of the active branch. Pods in `kube-system` are
     /// excluded: the lane shows user workloads.
-    pub fn sample_ready_pods(&mut self, session: &Session, picture: &Picture) {
+    pub fn sample_ready_pods(&mut self, session: &Session, pictures: &PictureTracker) {
         let at = instant(session.cluster(), session.cluster().now());
-        let user_pods = || picture.pods.values().filter(|pod| pod.namespace != "kube-system");
-        let ready = user_pods().filter(|pod| pod.look == PodDisplayState::Ready).count() as u32;
-        let wanted = user_pods().filter(|pod| pod.look != PodDisplayState::Succeeded).count();
-        let point = ReadyPoint { at, ready, wanted: wanted as u32 };
+        let (ready, wanted) = pictures.ready_and_wanted();
+        let point = ReadyPoint { at, ready, wanted };
         let points = &mut self.lanes(session).view.ready;
+        if points.iter().nth_back(1).is_some_and(|it| is_crowded(session, it.at, at)) {
+            points.pop();
+        }
         let same = |last: &ReadyPoint| (last.ready, last.wanted) == (point.ready, point.wanted);
         if !points.last().is_some_and(same) {
             points.push(point);
@@ -144,6 +146,12 @@ impl History {
     }
 }
 
+/// Returns whether an entry at `at` is too close to the `last` one to get a place in a lane. A
+/// large cluster has thousands of entries for each pixel, so its lanes keep only some.
+fn is_crowded(session: &Session, last: Duration, at: Duration) -> bool {
+    is_large(session.cluster()) && at.saturating_sub(last) < (at / 1500).max(LANE_GAP_MIN)
+}
+
 /// Adds one record to the lanes.
 fn add_record(
     lanes: &mut LanesView,
@@ -152,6 +160,8 @@ fn add_record(
     session: &Session,
 ) {
     let topology = session.cluster().topology();
+    let is_apart = |last: Option<Duration>| last.is_none_or(|it| !is_crowded(session, it, at));
+    let is_new_marker = is_apart(lanes.markers.last().map(|marker| marker.at));
     let mut mark = |kind, event| {
         lanes.markers.push(Marker { at, position: record.position, kind, deed: event });
     };
@@ -182,16 +192,21 @@ fn add_record(
             }
             lanes.terms.push(TermBand { from: at, term: *term, leader: None });
         }
-        Record::Etcd(_, etcd::Record::Written { .. }) if lanes.writes.last() != Some(&at) => {
+        Record::Etcd(_, etcd::Record::Written { .. })
+            if lanes.writes.last() != Some(&at) && is_apart(lanes.writes.last().copied()) =>
+        {
             lanes.writes.push(at);
         }
         Record::Scheduler(_, scheduler::Record::Decided(decision)) => {
             if let Decided::Unschedulable(..) = &decision.result
                 && decision.attempt == 1
+                && is_new_marker
             {
                 mark(MarkerKind::Trouble, events::decision_event(decision));
             }
-            lanes.decisions.push(at);
+            if is_apart(lanes.decisions.last().copied()) {
+                lanes.decisions.push(at);
+            }
         }
         _ => {}
     }

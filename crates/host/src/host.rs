@@ -8,7 +8,6 @@ use orrery_view::clock::{self, ClockView, Speed, StepSize};
 use orrery_view::document::{NewCluster, OpenAt, SavedSession, Workspace};
 use orrery_view::download::DownloadRequest;
 use orrery_view::editor::{Caret, FileView, Suggestions};
-use orrery_view::flight::StepView;
 use orrery_view::host::{Change, Host, Notice, Slice};
 use orrery_view::i18n::Lang;
 use orrery_view::intent::{Intent, SeekTo};
@@ -20,11 +19,13 @@ use super::activity::ActivityLog;
 use super::compare::BranchComparison;
 use super::console::{self, Console};
 use super::downloads::Consent;
-use super::history::{self, History};
+use super::history::History;
 use super::inspect::Inspector;
+use super::memory::MemoryGuard;
 use super::names::instant;
 use super::network::NetworkState;
 use super::open::{DocumentLoader, StashedCluster};
+use super::overview::LargeMap;
 use super::panels::Panels;
 use super::picture::PictureTracker;
 use super::player::Player;
@@ -32,7 +33,7 @@ use super::raft::RaftSandbox;
 use super::throttle::ChangeThrottle;
 use super::walkthrough::WalkthroughState;
 use super::work::Work;
-use super::{document, editor, flights, inspect, raft_actions, steps};
+use super::{document, editor, inspect, raft_actions};
 use orrery_manifest::Diagnoser;
 
 /// Number of frames between updates of the text-heavy views while playing.
@@ -49,10 +50,6 @@ pub(super) enum UpdateSlot {
     Network = 11,
 }
 
-/// Number of frames between updates of message positions, on frames that no `UpdateSlot` uses. The
-/// page animates messages in between.
-const FLIGHT_UPDATE_FRAMES: u64 = 3;
-
 /// The `Host` implementation that runs the simulation.
 pub struct EngineHost {
     pub(super) library: Library,
@@ -61,7 +58,7 @@ pub struct EngineHost {
     pub(super) speed: Speed,
     pub(super) step_size: StepSize,
     pub(super) pictures: PictureTracker,
-    throttle: ChangeThrottle,
+    pub(super) throttle: ChangeThrottle,
     pub(super) history: History,
     pub(super) activity: ActivityLog,
     pub(super) console: Console,
@@ -91,6 +88,12 @@ pub struct EngineHost {
     /// The lesson with predictions or tasks that is being taken.
     pub(super) player: Option<Box<Player>>,
     pub(super) comparison: Option<Box<BranchComparison>>,
+    pub(super) large_map: LargeMap,
+    pub(super) memory: MemoryGuard,
+    /// The progress of loading that the page has.
+    pub(super) loading: Option<u8>,
+    /// The intents that wait for the end of the lesson's step.
+    pub(super) deferred: Vec<Intent>,
     pub(super) out: Vec<Change>,
 }
 
@@ -132,6 +135,10 @@ impl EngineHost {
             walkthrough: WalkthroughState::default(),
             player: None,
             comparison: None,
+            large_map: LargeMap::default(),
+            memory: MemoryGuard::default(),
+            loading: None,
+            deferred: Vec::new(),
             out,
         }
     }
@@ -179,7 +186,7 @@ impl EngineHost {
         self.work.run_slice(&mut self.session, Duration::ZERO);
     }
 
-    fn clock(&self) -> ClockView {
+    pub(super) fn clock(&self) -> ClockView {
         let cluster = self.session.cluster();
         let (here, head) = (cluster.moment(), self.session.head());
         ClockView {
@@ -215,88 +222,12 @@ impl EngineHost {
         self.is_full_update() || self.frame % UPDATE_CYCLE == slot as u64
     }
 
-    /// Emits the view changes since the last frame.
-    fn emit_changes(&mut self) {
-        let step = self.current_step();
-        let playing = self.work == Work::Play;
-        self.throttle.add(self.pictures.update(self.session.cluster()));
-        let update = if self.is_full_update() {
-            self.throttle.take_all()
-        } else {
-            self.throttle.take_batch()
-        };
-        self.out.extend(update.into_iter().map(Change::Picture));
-        let cluster = self.session.cluster();
-        if self.is_full_update() || self.frame % FLIGHT_UPDATE_FRAMES == 1 {
-            let flights = if playing {
-                flights::while_playing(cluster, self.session.timeline(), self.speed)
-            } else {
-                flights::while_paused(cluster)
-            };
-            let flights = match &step {
-                Some(step) => self.step_flights(step, flights),
-                None => flights,
-            };
-            self.out.push(Change::Flights(flights));
-        }
-        if self.is_due(UpdateSlot::Step) {
-            // The Raft view describes single events even between the steps of a lesson.
-            let by_events = self.sandbox.open && self.step_size != StepSize::Walkthrough;
-            let update = step.as_ref().filter(|_| !by_events).map(Self::step_highlights);
-            self.out.push(Change::Step(update.unwrap_or_else(|| self.step_view())));
-        }
-        if self.is_due(UpdateSlot::Clock) {
-            self.out.push(Change::Clock(self.clock()));
-        }
-        self.out.extend(self.console.update_editing(&self.session));
-        self.history.update(&self.session);
-        if self.session.is_at_head() {
-            self.history.sample_ready_pods(&self.session, self.pictures.current());
-        }
-        if self.is_due(UpdateSlot::Lanes) {
-            self.out.push(Change::Lanes(self.history.view(&self.session)));
-        }
-        if self.branches != self.session.branches().len() {
-            self.branches = self.session.branches().len();
-            self.out.push(Change::Branches(history::branches(&self.session)));
-        }
-        self.emit_sandbox();
-        self.emit_network();
-        self.inspect();
-    }
-
-    fn emit_sandbox(&mut self) {
-        if self.sandbox.open {
-            let running = (self.work == Work::Play).then_some(self.speed);
-            self.out.push(Change::Raft(self.sandbox.update(&self.session, running).into()));
-        }
-    }
-
-    fn step_view(&self) -> StepView {
-        let (session, records) = (&self.session, self.session.timeline());
-        match (self.step_from, self.work) {
-            (None, Work::Idle) if self.player.is_some() && !self.sandbox.open => {
-                self.player.as_ref().map(|player| player.highlights()).unwrap_or_default()
-            }
-            (Some(from), _) => steps::step(from, self.step_size, records, session.cluster()),
-            (None, Work::Play) if self.speed <= Speed::REAL => {
-                steps::latest(records, session.cluster())
-            }
-            (None, Work::Play | Work::Boot) => StepView::default(),
-            // The last boot event is not a step that the user took.
-            (None, Work::Idle) if session.is_at_head() && session.commands().is_empty() => {
-                StepView::default()
-            }
-            (None, _) => steps::last(records, session.cluster()),
-        }
-    }
-
     /// Returns whether a challenge is open, whose cause the page must not name.
     pub(super) fn hides_causes(&self) -> bool {
         self.player.as_ref().is_some_and(|player| player.hides_causes())
     }
 
-    fn inspect(&mut self) {
+    pub(super) fn inspect(&mut self) {
         self.inspector.is_in_challenge = self.hides_causes();
         let view = self.inspector.update(&self.session, &self.pictures, &self.history);
         self.out.extend(view.map(Change::Inspector));
@@ -320,7 +251,10 @@ impl EngineHost {
             (false, _) => {}
         }
         self.inspector.select(subject);
-        self.inspect();
+        // A sampled picture lacks the subject until its next update.
+        if !self.pictures.is_sampled() {
+            self.inspect();
+        }
     }
 }
 
@@ -329,7 +263,7 @@ impl Host for EngineHost {
         self.dirty |= intent.concerns_cluster();
         self.needs_full_update |= intent.concerns_cluster();
         self.interrupt_autoplay(&intent);
-        self.interrupt_playback(&intent);
+        let Some(intent) = self.interrupt_playback(intent) else { return };
         match intent {
             Intent::Play if self.start_autoplay() => {}
             Intent::Play => {
@@ -378,6 +312,7 @@ impl Host for EngineHost {
                 let text = scenario::task_draft(&self.session, lang == Lang::Ko);
                 self.out.push(Change::Open(FileView { name: "lesson.md".into(), text }));
             }
+            Intent::Overview(query) => self.set_overview_query(query),
             Intent::Player(action) => self.act_in_player(action),
             Intent::Raft(action) => {
                 let commands = raft_actions::commands(&action, self.session.cluster());
@@ -392,6 +327,7 @@ impl Host for EngineHost {
     }
 
     fn run(&mut self, budget: Duration) -> Slice {
+        self.guard_memory();
         if let Some(loader) = self.loader.take() {
             return self.run_load_slice(loader);
         }
@@ -401,7 +337,10 @@ impl Host for EngineHost {
         let before = (self.work, self.session.cluster().moment());
         let slice = self.run_playback(budget).or_else(|| self.advance_autoplay(budget));
         let slice = slice.unwrap_or_else(|| self.run_slice(budget));
-        let seeks = self.stop_at_awaited_step() | self.catch_up() | self.evaluate_task();
+        let seeks = self.send_deferred()
+            | self.stop_at_awaited_step()
+            | self.catch_up()
+            | self.evaluate_task();
         let worked = before != (self.work, self.session.cluster().moment());
         self.dirty |= worked;
         self.needs_full_update |= before.0 != self.work;
@@ -433,6 +372,7 @@ impl Host for EngineHost {
         self.out.extend(player.map(|view| Change::Player(Some(view.into()))));
         self.emit_comparison();
         self.emit_download();
+        self.emit_loading();
         self.needs_full_update = false;
         std::mem::take(&mut self.out)
     }

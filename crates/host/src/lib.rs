@@ -4,6 +4,8 @@
 //!
 //! - Input: intents become commands (`faults`) and seeks (`work`).
 //! - Cluster state: `picture` builds it from `pods`, `nodes` and `objects`; `throttle` paces it.
+//! - Large clusters: `node_loads` counts their pods, `overview` builds their map, and `memory`
+//!   pauses before they outgrow the tab.
 //! - History: page events (`events`, `wake_reasons`), timeline lanes (`history`), rows
 //!   (`activity`).
 //! - Views: `inspect` (details of the selection), `network` (requests between pods), `console`
@@ -24,6 +26,7 @@ mod console;
 mod document;
 mod downloads;
 mod editor;
+mod emit;
 mod etcd_log;
 mod events;
 mod faults;
@@ -34,11 +37,14 @@ mod history;
 mod host;
 mod inspect;
 mod lesson;
+mod memory;
 mod names;
 mod network;
+mod node_loads;
 mod nodes;
 mod objects;
 mod open;
+mod overview;
 mod panels;
 mod picture;
 mod player;

@@ -55,10 +55,7 @@ pub fn worker_view(cluster: &Cluster, keys: &Keys, host: HostId) -> WorkerView {
     let empty = Node::default();
     let stored = node_at(keys, &name);
     let node = stored.unwrap_or(&empty);
-    let allocatable = |resource: &str| {
-        let amount = node.status.allocatable.get(resource);
-        amount.map_or(0, |amount| amount.milli_value().max(0).cast_unsigned())
-    };
+    let allocatable = |resource: &str| allocatable_milli(node, resource);
     let bar = |capacity| Bar { capacity, shares: Vec::new() };
     WorkerView {
         power: power(cluster, host),
@@ -71,6 +68,12 @@ pub fn worker_view(cluster: &Cluster, keys: &Keys, host: HostId) -> WorkerView {
         components: components(cluster, host),
         name,
     }
+}
+
+/// Returns a node's allocatable amount of a resource, in thousandths.
+pub fn allocatable_milli(node: &Node, resource: &str) -> u64 {
+    let amount = node.status.allocatable.get(resource);
+    amount.map_or(0, |amount| amount.milli_value().max(0).cast_unsigned())
 }
 
 /// Returns the states of a host's kubelet, container runtime and kube-proxy; `None` if it has none.
@@ -172,7 +175,7 @@ pub fn cuts(cluster: &Cluster) -> Vec<Cut> {
 }
 
 fn power(cluster: &Cluster, host: HostId) -> Power {
-    if !cluster.network().is_up(host) {
+    if !cluster.is_powered(host) {
         return Power::Off;
     }
     if cluster.is_booting(host) { Power::Starting } else { Power::On }

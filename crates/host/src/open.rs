@@ -281,6 +281,14 @@ impl EngineHost {
         was_loading
     }
 
+    /// Emits the progress of loading if it has changed.
+    pub(super) fn emit_loading(&mut self) {
+        let percent = self.loader.as_ref().map(|loader| loader.percent());
+        if std::mem::replace(&mut self.loading, percent) != percent {
+            self.out.push(Change::Loading(percent));
+        }
+    }
+
     /// Runs one slice of loading.
     pub(super) fn run_load_slice(&mut self, mut loader: Box<DocumentLoader>) -> Slice {
         let status = loader.run_slice();

@@ -4,6 +4,10 @@
 //! frame's cost is proportional to what changed, whether by playing, stepping or seeking. Hosts are
 //! few and are rechecked on every update.
 //!
+//! A large cluster is also counted by node (`node_loads`). If it has too many workers or pods for
+//! the page, the picture holds only a sample: the first workers and the one in focus, their pods,
+//! and the selected pod.
+//!
 //! Invariant: the picture depends only on the cluster state, not on how it was reached (except for
 //! workload colors, which keep their first assignment).
 
@@ -11,24 +15,65 @@ use std::sync::Arc;
 
 use smol_str::SmolStr;
 
+use orrery_api::types::Pod;
 use orrery_api::{Body, Object, Resource};
-use orrery_apiserver::Stored;
+use orrery_apiserver::{PREFIX, Stored};
 use orrery_cluster::Cluster;
 use orrery_etcd::mvcc::{self, KeyValue};
-use orrery_sim::{Map, VecMap, VecSet};
+use orrery_sim::{HostId, Map, VecMap, VecSet};
 use orrery_view::node::{Bar, Share, WorkerView};
 use orrery_view::object::ObjectView;
+use orrery_view::overview::CARDS_MAX;
 use orrery_view::owners::Owners;
-use orrery_view::picture::{Picture, PictureChange};
+use orrery_view::picture::{self, Picture, PictureChange};
 use orrery_view::pod::{OwnerSlot, PodDisplayState, PodId};
 use orrery_view::subject::ObjectId;
 
 use super::inspect::diagnosis::creation;
 use super::names::{object_id, referenced_id};
+use super::node_loads::NodeLoads;
 use super::{nodes, objects, pods};
 
 /// The key space of the etcd store.
 pub type Keys = Map<mvcc::Key, Arc<KeyValue<Stored>>>;
+
+/// Maximum numbers of workers and of pods in the picture of a large cluster.
+const COMPLETE_MAX: (usize, u32) = (100, 2000);
+/// The number of workers that every sample includes.
+const SAMPLED_WORKERS: usize = 3;
+
+/// The part of a cluster that the picture holds.
+#[derive(Clone, PartialEq)]
+struct Sample {
+    nodes: Vec<SmolStr>,
+    selected: Option<ObjectId>,
+}
+
+impl Sample {
+    fn has_pod(&self, object: &Object) -> bool {
+        let is_selected = |id: &ObjectId| {
+            id.name == object.name() && id.namespace == object.namespace() && id.kind == "Pod"
+        };
+        object.get::<Pod>().is_some_and(|pod| self.nodes.contains(&pod.spec.node_name))
+            || self.selected.as_ref().is_some_and(is_selected)
+    }
+}
+
+/// Returns whether a cluster is shown on the large map.
+pub fn is_large(cluster: &Cluster) -> bool {
+    cluster.topology().workers().filter(|host| cluster.is_shown(*host)).nth(CARDS_MAX).is_some()
+}
+
+/// Returns the objects of `resource` whose keys, `NAMESPACE/NAME`, start with `prefix`.
+pub fn objects_with_prefix<'a>(
+    keys: &'a Keys,
+    resource: Resource,
+    prefix: &str,
+) -> impl Iterator<Item = Object> + use<'a> {
+    let from = [PREFIX, resource.info().storage, "/", prefix].concat();
+    let kvs = keys.range::<_, mvcc::Key>(mvcc::Key::from(from.as_str())..);
+    kvs.take_while(move |(key, _)| key.starts_with(&from)).filter_map(|(_, kv)| object_of(Some(kv)))
+}
 
 /// The current picture and the store version that it was built from.
 #[derive(Default)]
@@ -43,6 +88,14 @@ pub struct PictureTracker {
     refused: VecSet<ObjectId>,
     /// The workloads whose views have uncreated pods.
     uncreated: Vec<ObjectId>,
+    /// The counts of a large cluster.
+    loads: Option<NodeLoads>,
+    /// Whether the session was replaced since the last update.
+    is_stale: bool,
+    /// The node and the object that a sample must include.
+    focus: (Option<SmolStr>, Option<ObjectId>),
+    /// `None` if the picture is complete.
+    sample: Option<Sample>,
 }
 
 impl PictureTracker {
@@ -62,9 +115,53 @@ impl PictureTracker {
         Some((kv, kv.value.object()?.at_revision(kv.mod_revision)))
     }
 
-    /// Returns the Events that involve an object.
-    pub fn events_of(&self, id: &ObjectId) -> impl Iterator<Item = &Object> {
-        self.events.get(id).into_iter().flat_map(VecMap::values)
+    pub fn keys(&self) -> &Keys {
+        &self.keys
+    }
+
+    /// Returns the counts of the cluster, if it is large.
+    pub fn loads(&self) -> Option<&NodeLoads> {
+        self.loads.as_ref()
+    }
+
+    pub fn is_sampled(&self) -> bool {
+        self.sample.is_some()
+    }
+
+    /// Returns the color of a workload; the first color if it has none yet.
+    pub fn color_of(&self, workload: &ObjectId) -> OwnerSlot {
+        self.owners.get(workload).unwrap_or(0)
+    }
+
+    /// Sets the node and the object that the next update must include.
+    pub fn focus(&mut self, node: Option<SmolStr>, selected: Option<ObjectId>) {
+        self.focus = (node, selected);
+    }
+
+    /// Notes that the next update is of another session.
+    pub fn switch_session(&mut self) {
+        self.is_stale = true;
+    }
+
+    /// Returns the numbers of ready and of unfinished pods outside `kube-system`.
+    pub fn ready_and_wanted(&self) -> (u32, u32) {
+        if let Some(loads) = &self.loads {
+            return loads.ready_and_wanted();
+        }
+        let pods = || self.current.pods.values().filter(|pod| pod.namespace != "kube-system");
+        let ready = pods().filter(|pod| pod.look == PodDisplayState::Ready).count();
+        (ready as u32, pods().filter(|pod| pod.look != PodDisplayState::Succeeded).count() as u32)
+    }
+
+    /// Returns the Events that involve an object. In a large cluster, those of pods are found by
+    /// their names instead of in the index.
+    pub fn events_of(&self, id: &ObjectId) -> Vec<Object> {
+        if self.loads.is_none() || id.kind != "Pod" {
+            return self.events.get(id).into_iter().flat_map(VecMap::values).cloned().collect();
+        }
+        let prefix = format!("{}/{}.", id.namespace, id.name);
+        let events = objects_with_prefix(&self.keys, Resource::EVENTS, &prefix);
+        events.filter(|event| involved_object(event).as_ref() == Some(id)).collect()
     }
 
     /// Returns the number of pods on a node.
@@ -74,15 +171,46 @@ impl PictureTracker {
 
     /// Updates the picture from `cluster` and returns the changes.
     pub fn update(&mut self, cluster: &Cluster) -> Vec<PictureChange> {
+        let mut out = self.restart(cluster);
         let keys = cluster.store().map(|store| store.keys().clone()).unwrap_or_default();
         let before = std::mem::replace(&mut self.keys, keys.clone());
-        let mut out = Vec::new();
-        let mut touched = VecSet::new();
+        let (mut touched, mut pods, first) = (VecSet::new(), Vec::new(), out.len());
         for (_, old_object, new_object) in keys.changes_since(&before) {
             let (old_object, new_object) = (object_of(old_object), object_of(new_object));
-            self.on_object_change(old_object.as_ref(), new_object.as_ref(), &mut touched, &mut out);
+            self.count(old_object.as_ref(), new_object.as_ref(), cluster);
+            let Some(object) = new_object.as_ref().or(old_object.as_ref()) else { continue };
+            match object.resource() {
+                Resource::PODS if self.loads.is_some() => {
+                    let is_shown =
+                        |pod: &Object| self.sample.as_ref().is_none_or(|it| it.has_pod(pod));
+                    let change = (old_object.filter(is_shown), new_object.filter(is_shown));
+                    pods.extend(Some(change).filter(|(old, new)| old.is_some() || new.is_some()));
+                }
+                Resource::PODS => self.on_pod_change(
+                    old_object.as_ref(),
+                    new_object.as_ref(),
+                    &mut touched,
+                    &mut out,
+                ),
+                Resource::EVENTS => self.on_event_change(old_object.as_ref(), new_object.as_ref()),
+                Resource::NODES => _ = touched.insert(SmolStr::from(object.name())),
+                other if objects::is_shown(other) => {
+                    self.on_other_change(old_object.as_ref(), new_object.as_ref(), &mut out)
+                }
+                _ => {}
+            }
         }
-        self.apply_changes(&out);
+        // The sample depends on the number of pods, which is known only now.
+        let sample = self.wanted_sample(cluster);
+        if sample != self.sample {
+            self.sample = sample;
+            self.resample(&mut touched, &mut out);
+        } else {
+            for (old, new) in pods {
+                self.on_pod_change(old.as_ref(), new.as_ref(), &mut touched, &mut out);
+            }
+        }
+        self.apply_changes(&out[first..]);
         if !keys.same(&before) {
             let workloads = self.diff_uncreated(cluster);
             self.apply_changes(&workloads);
@@ -98,27 +226,66 @@ impl PictureTracker {
         changes.iter().for_each(|change| self.current.apply(change.clone()));
     }
 
-    /// Handles a change to one object. `touched` collects the nodes whose load changed.
-    fn on_object_change(
+    /// Empties the picture if counts begin, end or belong to another session. Returns the changes.
+    fn restart(&mut self, cluster: &Cluster) -> Vec<PictureChange> {
+        let is_other = std::mem::take(&mut self.is_stale) && self.loads.is_some();
+        if !is_other && is_large(cluster) == self.loads.is_some() {
+            return Vec::new();
+        }
+        let removals = picture::diff(&self.current, &Picture::default());
+        let loads = is_large(cluster).then(|| NodeLoads::new(cluster.topology()));
+        let owners = if removals.is_empty() { self.owners.clone() } else { Owners::default() };
+        *self = Self { loads, owners, focus: self.focus.clone(), ..Self::default() };
+        removals
+    }
+
+    /// Updates the counts of a large cluster with a change to one object.
+    fn count(
         &mut self,
         old_object: Option<&Object>,
         new_object: Option<&Object>,
-        touched: &mut VecSet<SmolStr>,
-        out: &mut Vec<PictureChange>,
+        cluster: &Cluster,
     ) {
-        let Some(resource) = new_object.or(old_object).map(Object::resource) else { return };
-        match resource {
-            Resource::PODS => self.on_pod_change(old_object, new_object, touched, out),
-            Resource::EVENTS => self.on_event_change(old_object, new_object),
-            Resource::NODES => {
-                touched
-                    .extend(new_object.or(old_object).map(|object| SmolStr::from(object.name())));
-            }
-            other if objects::is_shown(other) => self.on_other_change(old_object, new_object, out),
-            _ => {}
+        let (Some(loads), Some(object)) = (&mut self.loads, new_object.or(old_object)) else {
+            return;
+        };
+        let topology = cluster.topology();
+        if object.resource() == Resource::NODES {
+            loads.set_node(object.name(), new_object, topology);
         }
+        old_object.into_iter().for_each(|pod| loads.count_pod(pod, -1, topology));
+        new_object.into_iter().for_each(|pod| loads.count_pod(pod, 1, topology));
     }
 
+    fn wanted_sample(&self, cluster: &Cluster) -> Option<Sample> {
+        let workers = &cluster.config().workers;
+        let (node, selected) = self.focus.clone();
+        self.loads
+            .as_ref()
+            .filter(|it| workers.len() > COMPLETE_MAX.0 || it.pods > COMPLETE_MAX.1)?;
+        let first = workers.iter().take(SAMPLED_WORKERS).map(|worker| worker.name.clone());
+        let selected_node =
+            selected.as_ref().filter(|id| id.kind == "Node").map(|id| id.name.clone());
+        let selected = selected.filter(|id| id.kind == "Pod");
+        Some(Sample { nodes: first.chain(node).chain(selected_node).collect(), selected })
+    }
+
+    /// Replaces the pods of the picture with those of the sample.
+    fn resample(&mut self, touched: &mut VecSet<SmolStr>, out: &mut Vec<PictureChange>) {
+        let (keys, mut kept) = (self.keys.clone(), VecSet::new());
+        self.pods_by_node = VecMap::new();
+        touched.extend(self.current.workers.keys().cloned());
+        for pod in objects_with_prefix(&keys, Resource::PODS, "") {
+            if self.sample.as_ref().is_none_or(|sample| sample.has_pod(&pod)) {
+                kept.insert(pods::pod_id(&pod));
+                self.on_pod_change(None, Some(&pod), touched, out);
+            }
+        }
+        let gone = self.current.pods.keys().filter(|id| !kept.contains(*id));
+        out.extend(gone.cloned().map(PictureChange::PodGone));
+    }
+
+    /// Handles a change to one pod. `touched` collects the nodes whose load changed.
     fn on_pod_change(
         &mut self,
         old_object: Option<&Object>,
@@ -156,6 +323,9 @@ impl PictureTracker {
             let Some((object, Body::Event(event))) = object.map(|it| (it, it.body())) else {
                 continue;
             };
+            if self.loads.is_some() && event.body.involved_object.kind == "Pod" {
+                continue;
+            }
             let involved = referenced_id(&event.body.involved_object);
             let key: mvcc::Key = object.key().as_str().into();
             if exists {
@@ -210,12 +380,17 @@ impl PictureTracker {
     /// Returns the changes to hosts, the load balancer and links.
     fn diff_hosts(&self, cluster: &Cluster, touched: &VecSet<SmolStr>) -> Vec<PictureChange> {
         let mut out = Vec::new();
-        let gone = |name: &&SmolStr| {
-            cluster.topology().host(name).is_none_or(|host| !cluster.is_shown(host))
+        let topology = cluster.topology();
+        let hosts: Vec<HostId> = match &self.sample {
+            Some(sample) => sample.nodes.iter().filter_map(|name| topology.host(name)).collect(),
+            None => topology.workers().collect(),
         };
+        let gone = |name: &&SmolStr| topology.host(name).is_none_or(|host| !cluster.is_shown(host));
+        let is_outside =
+            |name: &&SmolStr| self.sample.as_ref().is_some_and(|it| !it.nodes.contains(name));
         let masters = self.current.masters.keys().filter(gone).cloned();
         out.extend(masters.map(PictureChange::MasterGone));
-        let workers = self.current.workers.keys().filter(gone).cloned();
+        let workers = self.current.workers.keys().filter(|it| gone(it) || is_outside(it)).cloned();
         out.extend(workers.map(PictureChange::WorkerGone));
         for at in 0..cluster.topology().masters() {
             let view = nodes::master_view(cluster, &self.keys, at);
@@ -223,7 +398,8 @@ impl PictureTracker {
                 out.push(PictureChange::Master(view));
             }
         }
-        for host in cluster.topology().workers().filter(|host| cluster.is_shown(*host)) {
+        for host in hosts.into_iter().filter(|it| cluster.is_shown(*it) && !topology.is_master(*it))
+        {
             let mut view = nodes::worker_view(cluster, &self.keys, host);
             match self.current.workers.get(&view.name) {
                 Some(current) if !touched.contains(&view.name) => {
@@ -264,6 +440,11 @@ impl PictureTracker {
         bar(&mut view.cpu, |share| share.0);
         bar(&mut view.memory, |share| share.1);
     }
+}
+
+fn involved_object(event: &Object) -> Option<ObjectId> {
+    let Body::Event(event) = event.body() else { return None };
+    Some(referenced_id(&event.body.involved_object))
 }
 
 fn object_of(kv: Option<&Arc<KeyValue<Stored>>>) -> Option<Object> {

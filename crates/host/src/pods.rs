@@ -46,6 +46,12 @@ pub fn pod_view(object: &Object, pod: &Pod, keys: &Keys, owners: &mut Owners) ->
     }
 }
 
+/// Returns the display state and the STATUS column of a pod.
+pub fn status(object: &Object, pod: &Pod) -> (PodDisplayState, SmolStr) {
+    let status = PodRow::of(object).status;
+    (PodDisplayState::from_status(&status, pod.is_ready()), status)
+}
+
 /// The fields of a `kubectl get pods` row.
 struct PodRow {
     status: SmolStr,
@@ -89,7 +95,7 @@ fn top_level_owner(object: &Object, owner: &OwnerReference, keys: &Keys) -> Obje
 }
 
 /// Returns the summed requests of a pod's containers, in millicores and bytes.
-fn requests(pod: &Pod) -> (u64, u64) {
+pub fn requests(pod: &Pod) -> (u64, u64) {
     let of = |name: &str| {
         let amounts = pod.spec.containers.iter().filter_map(|c| c.resources.requests.get(name));
         let milli: i64 = amounts.map(|amount| amount.milli_value()).sum();

@@ -12,6 +12,7 @@ use orrery_cluster::{Config, Session, Style};
 use orrery_scenario::{Script, escape_token};
 use orrery_view::document::{NewCluster, OpenError, OpenResult, Provisioning};
 use orrery_view::host::Change;
+use orrery_view::overview::CARDS_MAX;
 use orrery_view::raft::SandboxMembers;
 
 use super::history::History;
@@ -65,6 +66,10 @@ impl EngineHost {
                 });
                 self.open(&(orrery_scenario::cluster(&config) + CLOUD_ADDONS));
             }
+            // Loading shows its progress, and keeps the old cluster if it is canceled.
+            Ok(config) if config.workers.len() > CARDS_MAX => {
+                self.open(&(orrery_scenario::cluster(&config) + "wait 1s\n"));
+            }
             Ok(config) => {
                 self.out.push(Change::Seed(seed));
                 self.session = Session::new(config);
@@ -97,6 +102,8 @@ impl EngineHost {
     /// Resets all state derived from the previous session.
     pub(super) fn reset_views(&mut self) {
         self.history = History::default();
+        self.pictures.switch_session();
+        self.deferred.clear();
         self.activity.reset();
         self.console.reset();
         self.consent = Default::default();
@@ -120,7 +127,13 @@ const CLOUD_ADDONS: &str = "wait 1s\naddon metrics-server\naddon csi-disk\nwait 
 fn config(options: &NewCluster, seed: u64) -> Result<Config, SmolStr> {
     let NewCluster { masters, workers, cpu, memory, zones, has_network, machines, runtime, .. } =
         options;
+    let has_stand_ins = *workers > NewCluster::KUBELETS_MAX;
+    if has_stand_ins && (*machines != Provisioning::Kubeadm || !has_network) {
+        let most = NewCluster::KUBELETS_MAX;
+        return Err(format_smolstr!("above {most} workers, the machines must be ready to use"));
+    }
     let kind = match machines {
+        Provisioning::Kubeadm if has_stand_ins => "bare qps=1000",
         Provisioning::Kubeadm => "kubeadm",
         Provisioning::Cloud => "kubeadm cloud=yes",
         Provisioning::Empty if *has_network => "empty cni=yes",

@@ -2,6 +2,7 @@
 
 mod diagnosis;
 mod editing;
+mod large;
 mod network;
 mod player;
 mod posters;
@@ -40,6 +41,7 @@ struct Page {
     flights: Vec<Flight>,
     step: StepView,
     player: Option<std::sync::Arc<orrery_view::player::PlayerView>>,
+    overview: Option<std::sync::Arc<orrery_view::overview::Overview>>,
     /// Number of "simulation is paused" notices received.
     paused_notices: usize,
 }
@@ -59,6 +61,7 @@ impl Page {
             flights: Vec::new(),
             step: StepView::default(),
             player: None,
+            overview: None,
             paused_notices: 0,
         };
         page.work();
@@ -101,6 +104,7 @@ impl Page {
                 Change::Stream(window) => self.stream = window,
                 Change::Flights(flights) => self.flights = flights,
                 Change::Player(player) => self.player = player,
+                Change::Overview(overview) => self.overview = overview,
                 Change::Step(step) => self.step = step,
                 Change::Notice(Notice::AppliedWhilePaused) => self.paused_notices += 1,
                 Change::Console(ConsoleChange::Lines(lines)) => {

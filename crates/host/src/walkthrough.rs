@@ -172,6 +172,7 @@ impl EngineHost {
                 | Intent::Complete(_)
                 | Intent::Save { .. }
                 | Intent::Stream(_)
+                | Intent::Overview(_)
                 | Intent::Bench(_)
                 | Intent::Network(_)
                 | Intent::Rules(_)

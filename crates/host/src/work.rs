@@ -2,11 +2,9 @@
 //!
 //! All work runs in slices of about a millisecond, so the page never blocks.
 
-use std::ops::Bound;
-
 use orrery_api::types::{Deployment, Pod, Taint};
 use orrery_api::{Object, Resource};
-use orrery_apiserver::{PREFIX, Stored};
+use orrery_apiserver::Stored;
 use orrery_cluster::{Cluster, Limit, Session, Stepped, Style};
 use orrery_etcd::Member;
 use orrery_sim::{Duration, Time};
@@ -14,7 +12,7 @@ use orrery_timeline as timeline;
 use orrery_view::clock::StepSize;
 use orrery_view::host::Slice;
 
-use super::picture::Keys;
+use super::picture::{Keys, objects_with_prefix};
 use super::stepping::Skip;
 use super::{console, nodes};
 
@@ -248,8 +246,5 @@ fn pods_are_ready(keys: &Keys, has_network: bool) -> bool {
 
 /// Returns whether all objects of `resource` satisfy `predicate`.
 fn all(keys: &Keys, resource: Resource, predicate: impl Fn(&Object) -> bool) -> bool {
-    let from = [PREFIX, resource.info().storage, "/"].concat();
-    let kvs = keys.range::<_, str>((Bound::Included(from.as_str()), Bound::Unbounded));
-    let mut kvs = kvs.take_while(|(key, _)| key.starts_with(&from));
-    kvs.all(|(_, kv)| kv.value.object().is_none_or(&predicate))
+    objects_with_prefix(keys, resource, "").all(|object| predicate(&object))
 }

@@ -3,12 +3,13 @@
 //! Every item shows the equivalent command on a real cluster. An item that `kubectl` can perform
 //! runs exactly that command in the terminal.
 
-use smol_str::SmolStr;
+use smol_str::{SmolStr, format_smolstr};
 
 use super::i18n::Lang;
 use super::intent::Intent;
 use super::node::{ComponentState, NodeComponents, Power, WorkerView};
 use super::object::ObjectView;
+use super::overview::{Overview, Zone};
 use super::picture::{Cut, Picture};
 use super::pod::PodView;
 use super::story::Fault;
@@ -120,9 +121,48 @@ pub fn break_menu(picture: &Picture, lang: Lang) -> Vec<MenuGroup> {
         },
         MenuGroup { title: lang.menu_links().to_string(), hands: master_links(picture, lang) },
         MenuGroup { title: lang.drill_menu().to_string(), hands: drill.into_iter().collect() },
-        MenuGroup { title: String::new(), hands: heal_all(picture, lang).into_iter().collect() },
+        MenuGroup {
+            title: String::new(),
+            hands: is_broken(picture).then(|| heal_all(lang)).into_iter().collect(),
+        },
     ];
     groups.into_iter().filter(|group| !group.hands.is_empty()).collect()
+}
+
+/// Returns the "Break something" menu of a large cluster, which can also lose a zone.
+pub fn large_break_menu(picture: &Picture, overview: &Overview, lang: Lang) -> Vec<MenuGroup> {
+    let power = |zone: &Zone| {
+        let target = format_smolstr!("zone/{}", zone.name);
+        match zone.cells.iter().all(|cell| cell.is_off) {
+            true => MenuItem::fault(
+                lang.action_start(&zone.name),
+                String::new(),
+                Fault::StartHost(target),
+            ),
+            false => MenuItem::fault(
+                lang.action_stop(&zone.name),
+                String::new(),
+                Fault::StopHost(target),
+            )
+            .harmful(),
+        }
+    };
+    let zones = overview.zones.iter().filter(|zone| !zone.name.is_empty());
+    let hands = zones.take(6).map(power).collect();
+    let mut groups = break_menu(picture, lang);
+    // A node is stopped from its card, and a drill needs a full kubelet.
+    let is_dropped = |title: &str| {
+        title == lang.menu_nodes()
+            || title.is_empty()
+            || overview.has_stand_ins && title == lang.drill_menu()
+    };
+    groups.retain(|group| !is_dropped(&group.title));
+    groups.insert(0, MenuGroup { title: lang.menu_zones().into(), hands });
+    if is_broken(picture) || overview.zones.iter().flat_map(|it| &it.cells).any(|it| it.is_off) {
+        groups.push(MenuGroup { title: String::new(), hands: vec![heal_all(lang)] });
+    }
+    groups.retain(|group| !group.hands.is_empty());
+    groups
 }
 
 /// Returns whether a link is cut, a host is powered off or a worker's component is stopped.
@@ -136,10 +176,9 @@ pub fn is_broken(picture: &Picture) -> bool {
         || picture.workers.values().any(|worker| off(worker.power) || has_stopped(worker))
 }
 
-fn heal_all(picture: &Picture, lang: Lang) -> Option<MenuItem> {
+fn heal_all(lang: Lang) -> MenuItem {
     let hint = lang.action_heal_all_hint().to_string();
-    is_broken(picture)
-        .then(|| MenuItem::fault(lang.action_heal_all().to_string(), hint, Fault::HealAll))
+    MenuItem::fault(lang.action_heal_all().to_string(), hint, Fault::HealAll)
 }
 
 fn pod_actions(pod: &PodView, lang: Lang) -> MenuGroup {
@@ -225,6 +264,10 @@ fn host_actions(picture: &Picture, name: &SmolStr, lang: Lang) -> Vec<MenuGroup>
             ]
         }
     };
+    // Stand-in kubelets share one connection, so a single node's links cannot fail.
+    if picture.workers.get(name).is_some_and(|worker| worker.components.is_none()) {
+        return vec![MenuGroup { title: String::new(), hands: items }];
+    }
     let links = picture.masters.keys().filter(|other| *other != name);
     let links = links.map(|other| link(picture, name, other, lang));
     let isolate = MenuItem::fault(

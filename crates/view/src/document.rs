@@ -88,8 +88,12 @@ pub enum Provisioning {
 
 impl NewCluster {
     pub const RUNTIMES: [&str; 3] = ["containerd", "cri-o", "docker"];
-    /// Maximum number of workers that the page can show.
-    pub const WORKERS_MAX: u16 = 500;
+    /// Maximum number of workers: the documented limit of Kubernetes.
+    pub const WORKERS_MAX: u16 = 5000;
+    /// Maximum number of workers with full kubelets. More get stand-ins.
+    pub const KUBELETS_MAX: u16 = 500;
+    /// The engine's memory for a worker and 30 pods, in kB.
+    pub const WORKER_KILOBYTES: u32 = 250;
     /// Maximum number of zones: one per letter.
     pub const ZONES_MAX: u8 = 26;
 }

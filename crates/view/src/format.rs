@@ -49,6 +49,14 @@ pub fn count(amount: u64) -> String {
     }
 }
 
+/// Formats a count with thousands separators: `150,000`.
+pub fn grouped(amount: u32) -> String {
+    match amount {
+        0..1_000 => amount.to_string(),
+        _ => format!("{},{:03}", grouped(amount / 1_000), amount % 1_000),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -74,5 +82,6 @@ mod tests {
         assert_eq!(count(999), "999");
         assert_eq!(count(3456), "3.4k");
         assert_eq!(count(120_400), "120k");
+        assert_eq!([grouped(999), grouped(1_020_003)], ["999", "1,020,003"]);
     }
 }

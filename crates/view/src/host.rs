@@ -21,6 +21,7 @@ use super::inspector::{InspectorView, Section};
 use super::intent::Intent;
 use super::lanes::LanesView;
 use super::network::NetworkView;
+use super::overview::Overview;
 use super::panel::{Panel, Topic};
 use super::picture::PictureChange;
 use super::player::PlayerView;
@@ -134,6 +135,10 @@ pub enum Change {
     Notice(Notice),
     /// The lesson in the player, or `None` when it closes.
     Player(Option<Arc<PlayerView>>),
+    /// The large map, or `None` for a cluster whose workers are drawn as cards.
+    Overview(Option<Arc<Overview>>),
+    /// The progress of opening a document, in percent, or `None` when that ends.
+    Loading(Option<u8>),
 }
 
 /// A summary of an import from a real cluster.
@@ -164,4 +169,6 @@ pub enum Notice {
     Imported(Imported),
     /// An untranslated message from Kubernetes or the engine.
     Text(SmolStr),
+    /// The engine has paused, because its memory is nearly used up.
+    MemoryIsLow,
 }

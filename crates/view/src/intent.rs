@@ -12,6 +12,7 @@ use super::clock::{BranchId, Speed, StepSize};
 use super::document::NewCluster;
 use super::download::DownloadFailure;
 use super::i18n::Lang;
+use super::overview::OverviewQuery;
 use super::player::PlayerAction;
 use super::raft::{RaftAction, SandboxMembers};
 use super::story::Fault;
@@ -125,6 +126,8 @@ pub enum Intent {
     Player(PlayerAction),
     /// Opens a lesson in the editor that is drafted from the session, in this language.
     MakeLesson(Lang),
+    /// Changes the settings of the large map.
+    Overview(OverviewQuery),
 }
 
 impl Intent {
@@ -156,6 +159,7 @@ impl Intent {
             Self::Check { .. }
                 | Self::Complete(_)
                 | Self::Stream(_)
+                | Self::Overview(_)
                 | Self::Compare(_)
                 | Self::Bench(_)
                 | Self::Network(_)

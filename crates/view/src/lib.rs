@@ -7,6 +7,7 @@
 //! - `subject`, `story`: selectable things and events, as language-neutral data; `i18n` renders
 //!   them in Korean and English; `walkthrough`: lessons and command traces.
 //! - `pod`, `node`, `object`, `owners`, `picture`: the cluster; `flight`: messages in flight.
+//! - `overview`: a large cluster, counted by node.
 //! - `network`: Service traffic. `raft`: etcd members. `panel`: machines, logs, usage, the cloud.
 //! - `clock`, `lanes`, `pace`: time; `stream`: the Activity log; `inspector`: the Details panel.
 //! - `compare`: branch comparison.
@@ -47,6 +48,7 @@ pub mod network;
 pub mod node;
 pub mod object;
 pub mod order;
+pub mod overview;
 pub mod owners;
 pub mod pace;
 pub mod panel;

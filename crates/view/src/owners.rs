@@ -32,6 +32,11 @@ impl Owners {
         slot
     }
 
+    /// Returns the color of `owner`, if it has one.
+    pub fn get(&self, owner: &ObjectId) -> Option<OwnerSlot> {
+        self.slots.get(owner).copied()
+    }
+
     /// Frees the color of a deleted workload.
     pub fn release(&mut self, owner: &ObjectId) {
         self.slots.remove(owner);

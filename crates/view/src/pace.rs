@@ -48,6 +48,11 @@ impl Pace {
         self.is_urgent = speed.is_none_or(|speed| speed > Speed::REAL);
     }
 
+    /// Gives this frame the largest budget, which a large cluster needs even at real speed.
+    pub const fn hurry(&mut self) {
+        self.is_urgent = true;
+    }
+
     /// Returns this frame's main-thread budget. `is_loading` means that there is no cluster to show
     /// yet.
     pub const fn share(&self, is_loading: bool) -> Duration {

@@ -35,6 +35,8 @@ pub struct Relay {
     has_booted: bool,
     /// Whether a document is being opened.
     is_opening: bool,
+    /// Whether the engine last reported that it is loading, which a new cluster can also need.
+    is_loading: bool,
     queue: Vec<Intent>,
     /// The clock as the engine last reported it.
     clock: ClockView,
@@ -65,6 +67,7 @@ impl Relay {
             is_up: false,
             has_booted: false,
             is_opening: false,
+            is_loading: false,
             queue: Vec::new(),
             clock,
             missed: Duration::ZERO,
@@ -146,7 +149,11 @@ fn removal(change: &PictureChange) -> Option<PictureChange> {
 const fn is_read_only(intent: &Intent) -> bool {
     matches!(
         intent,
-        Intent::Check { .. } | Intent::Complete(_) | Intent::Select(_) | Intent::Stream(_)
+        Intent::Check { .. }
+            | Intent::Complete(_)
+            | Intent::Select(_)
+            | Intent::Stream(_)
+            | Intent::Overview(_)
     )
 }
 
@@ -182,7 +189,9 @@ impl Host for Relay {
                 engine.send(intent);
             }
             // Opening can be slow, so the user can interrupt it.
-            Some(engine) if self.is_opening && intent == Intent::Interrupt => engine.send(intent),
+            Some(engine) if (self.is_opening || self.is_loading) && intent == Intent::Interrupt => {
+                engine.send(intent)
+            }
             _ => self.enqueue(intent),
         }
     }
@@ -246,6 +255,9 @@ impl Host for Relay {
             }
         }
         for change in engine_changes {
+            if let Change::Loading(percent) = change {
+                self.is_loading = percent.is_some();
+            }
             changes.push(match change {
                 Change::Clock(clock) => {
                     self.clock = clock;

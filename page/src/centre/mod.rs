@@ -10,6 +10,7 @@ pub use branches::name_of as branch_name;
 
 use super::compare::Compare;
 use super::derived::distinct;
+use super::loading::LoadingProgress;
 use super::network::Network;
 use super::page::{Centre, page};
 use super::panel::Dashboard;
@@ -27,15 +28,24 @@ pub fn CentrePanel() -> impl IntoView {
     let has_engine = move || page.workspace.with(Option::is_some);
     let is_comparing = distinct(move || page.store.comparison.with(Option::is_some));
     let placement = move || page.centre.get() == Centre::Placement && !is_comparing.get();
+    let is_sampled = distinct(move || page.store.overview.get().is_some_and(|it| it.is_sampled));
+    let is_incomplete =
+        move || is_sampled.get() && !placement() && page.centre.get() != Centre::Raft;
     view! {
         <div class="centre">
-            <div class="centre__bar">
-                <caption::Caption/>
-                <branches::Branches/>
-                <caption::Rewound/>
-                <Show when=placement>
-                    <MapTableToggle/>
+            <div>
+                <div class="centre__bar">
+                    <caption::Caption/>
+                    <branches::Branches/>
+                    <caption::Rewound/>
+                    <Show when=placement>
+                        <MapTableToggle/>
+                    </Show>
+                </div>
+                <Show when=is_incomplete>
+                    <p class="centre__note">{t(Lang::picture_is_sampled)}</p>
                 </Show>
+                <LoadingProgress/>
             </div>
             {move || match page.centre.get() {
                 Centre::Raft => view! { <RaftSandbox/> }.into_any(),

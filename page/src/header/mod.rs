@@ -7,7 +7,7 @@ use super::icons::Icon;
 use super::page::{Centre, Dialog, LayoutPanel, page};
 use super::text::t;
 use super::widgets::IconButton;
-use orrery_view::actions::break_menu;
+use orrery_view::actions::{break_menu, large_break_menu};
 use orrery_view::i18n::Lang;
 use orrery_view::raft::{RaftView, SandboxMembers};
 
@@ -51,7 +51,7 @@ fn ClusterSummary() -> impl IntoView {
         if let Some((members, quorum)) = store.raft.with(|raft| standalone(raft)) {
             return page.lang.get().raft_summary(members, quorum);
         }
-        let (masters, workers) = (store.masters.len(), store.workers.len());
+        let (masters, workers) = (store.masters.len(), store.workers_count());
         if masters == 0 {
             // The cluster has not loaded yet.
             return String::new();
@@ -131,7 +131,11 @@ fn BreakButton() -> impl IntoView {
     let page = page();
     let open = move |event: MouseEvent| {
         let lang = page.lang.get_untracked();
-        let actions = page.store.picture.with_value(|picture| break_menu(picture, lang));
+        let actions =
+            page.store.picture.with_value(|picture| match page.store.overview.get_untracked() {
+                Some(overview) => large_break_menu(picture, &overview, lang),
+                None => break_menu(picture, lang),
+            });
         let label = lang.break_something().to_string();
         page.open_menu_below(&event, label, page.menu_groups(actions));
     };

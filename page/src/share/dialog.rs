@@ -21,6 +21,7 @@ use orrery_view::document::{OpenAt, SavedSession};
 use orrery_view::embed::Pane;
 use orrery_view::format::instant;
 use orrery_view::i18n::Lang;
+use orrery_view::picture::Picture;
 use orrery_view::share::{DisplayOptions, EmbedTarget, SAFE_LINK_CHARS, placeholder};
 
 use super::base_url;
@@ -62,7 +63,10 @@ impl ShareOptions {
             saved: StoredValue::new(
                 [OpenAt::Current, OpenAt::Start].map(|start_at| workspace.document_at(start_at)),
             ),
-            sketch: StoredValue::new(page.store.picture.with_value(placeholder)),
+            sketch: StoredValue::new(match page.store.is_large.get_untracked() {
+                true => placeholder(&Picture::default()),
+                false => page.store.picture.with_value(placeholder),
+            }),
         }
     }
 

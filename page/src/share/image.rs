@@ -9,7 +9,7 @@ use wasm_bindgen::{JsCast, JsValue};
 
 use crate::dom;
 use crate::page::Page;
-use orrery_view::drawing::{DrawStyle, Frame, animate, still};
+use orrery_view::drawing::{DrawStyle, Frame, animate, large_map, still};
 use orrery_view::intent::{Intent, SeekTo};
 
 /// PNG pixels per SVG pixel, for high-density screens.
@@ -34,7 +34,10 @@ fn with_ink<T>(page: Page, draw: impl FnOnce(&DrawStyle<'_>) -> T) -> T {
 
 /// Renders the current map as SVG.
 pub fn svg(page: Page) -> String {
-    with_ink(page, |ink| page.store.picture.with_value(|picture| still(picture, ink)))
+    with_ink(page, |ink| match page.store.overview.get_untracked() {
+        Some(overview) => large_map(&overview, ink),
+        None => page.store.picture.with_value(|picture| still(picture, ink)),
+    })
 }
 
 /// Encodes an SVG as a `data_url:` URL.

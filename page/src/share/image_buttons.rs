@@ -64,7 +64,10 @@ pub fn ImageButtons() -> impl IntoView {
                 "SVG"
             </Button>
             <Button on_click=on_png>"PNG"</Button>
-            <span class="share__film">
+            <span
+                class="share__film"
+                style:display=move || page.store.is_large.get().then_some("none")
+            >
                 <Button disabled=busy on_click=on_animation>
                     {move || {
                         let lang = page.lang.get();

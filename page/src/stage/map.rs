@@ -17,11 +17,9 @@ use orrery_view::intent::Intent;
 use orrery_view::keys::Area;
 use orrery_view::object::ObjectView;
 use orrery_view::pod::{PodId, PodView};
-use orrery_view::stage::layout::WorkerForm;
 use orrery_view::subject::ObjectId;
 
 use super::balancer::{Balancer, TerminalMark};
-use super::dense::DenseWorker;
 use super::lane::UnscheduledLane;
 use super::legend::WorkersTitle;
 use super::master::Master;
@@ -77,7 +75,6 @@ fn Canvas(scene: Scene) -> impl IntoView {
         scene.layout.with(|layout| format!("width:{}px;height:{}px", layout.width, layout.height))
     };
     let title = move || scene.layout.with(|layout| layout.masters_title.style());
-    let form = memo(move || scene.layout.with(|layout| layout.worker_form));
     view! {
         <div class=class style=style>
             <Wires/>
@@ -93,16 +90,9 @@ fn Canvas(scene: Scene) -> impl IntoView {
             <UnscheduledLane/>
             <WorkersTitle/>
             <For
-                each=move || {
-                    let form = form.get();
-                    let names = page.store.workers.keys().into_iter();
-                    names.map(|name| (name, form)).collect::<Vec<_>>()
-                }
-                key=|(name, form)| (name.clone(), *form as u8)
-                children=|(name, form)| match form {
-                    WorkerForm::Card => view! { <Worker name=name/> }.into_any(),
-                    form => view! { <DenseWorker name=name form=form/> }.into_any(),
-                }
+                each=move || page.store.workers.keys()
+                key=|name| name.clone()
+                children=|name| view! { <Worker name=name/> }
             />
             <Pills/>
         </div>

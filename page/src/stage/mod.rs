@@ -1,9 +1,9 @@
 //! The stage (the Placement view): the cluster as a map or as an equivalent table.
 
 mod balancer;
-mod dense;
 mod header;
 mod lane;
+mod large;
 mod legend;
 mod map;
 mod master;
@@ -32,7 +32,9 @@ pub fn Stage() -> impl IntoView {
     system_pods::provide(page);
     view! {
         <section class="stage" aria-label=t(Lang::panel_stage)>
-            {move || if page.as_table.get() {
+            {move || if page.store.is_large.get() {
+                view! { <large::LargeMap/> }.into_any()
+            } else if page.as_table.get() {
                 view! { <table::PlacementTable/> }.into_any()
             } else {
                 view! { <map::Map/> }.into_any()

@@ -10,7 +10,7 @@ use crate::page::Page;
 use orrery_view::object::ObjectView;
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::stage::Rect;
-use orrery_view::stage::layout::{MasterForm, StageInput, StageLayout, WorkerForm};
+use orrery_view::stage::layout::{MasterForm, StageInput, StageLayout};
 use orrery_view::stage::path::Path;
 use orrery_view::stage::route::{self, RouteEnd};
 use orrery_view::stage::roving::{MapKey, Roving};
@@ -196,7 +196,7 @@ impl Scene {
     pub fn roving(self, page: Page) -> Roving {
         let store = page.store;
         let mut rows = Vec::new();
-        let (columns, form) = self.layout.with(|it| (it.tile_columns(), it.worker_form));
+        let columns = self.layout.with(StageLayout::tile_columns);
         let card = |name: SmolStr| {
             let mut row = vec![MapKey::Host(name.clone())];
             row.extend(
@@ -221,11 +221,7 @@ impl Scene {
         if !lane.is_empty() {
             rows.push(lane);
         }
-        // A cell or a square is a single focusable item.
-        rows.extend(store.workers.keys().into_iter().map(|name| match form {
-            WorkerForm::Card => card(name),
-            WorkerForm::Cell | WorkerForm::Square => vec![MapKey::Host(name)],
-        }));
+        rows.extend(store.workers.keys().into_iter().map(card));
         Roving { rows, columns }
     }
 

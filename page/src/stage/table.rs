@@ -217,7 +217,7 @@ fn worker_cells(page: Page, name: &SmolStr) -> Cells {
 }
 
 /// Returns a worker's status, followed by whatever is not running on it.
-fn worker_status(view: &WorkerView, lang: Lang) -> String {
+pub fn worker_status(view: &WorkerView, lang: Lang) -> String {
     let mut status = view.status().to_string();
     match &view.components {
         _ if view.power != Power::On => status += &format!(", {}", lang.power(view.power)),

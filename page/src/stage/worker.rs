@@ -102,7 +102,7 @@ fn Bars(cell: ArcRwSignal<WorkerView>) -> impl IntoView {
 }
 
 #[component]
-fn BarLine(
+pub fn BarLine(
     /// The resource's label.
     name: &'static str,
     /// The requests and the capacity.

@@ -26,6 +26,7 @@ pub fn Toasts() -> impl IntoView {
             format!("{}. {}", lang.applied_paused(), lang.applied_paused_hint())
         }
         Notice::Imported(imported) => page.lang.get().imported(*imported),
+        Notice::MemoryIsLow => page.lang.get().memory_is_low().to_string(),
         Notice::Text(text) => text.to_string(),
     };
     view! {

@@ -1,8 +1,12 @@
 //! The New cluster dialog.
 
+use js_sys::{Array, Function, Reflect};
 use leptos::prelude::*;
+use wasm_bindgen::{JsCast, JsValue};
 
 use super::Workspace;
+use crate::derived::memo;
+use crate::dom;
 use crate::text::t;
 use crate::widgets::segmented::Choice;
 use crate::widgets::{Button, ButtonKind, Modal, Number, Segmented};
@@ -14,7 +18,7 @@ const MASTERS: [u8; 3] = [1, 3, 5];
 /// The worker sizes on offer, as CPUs and GiB of memory.
 const SIZES: [(u32, u32); 3] = [(2, 4), (4, 8), (16, 64)];
 /// The zone counts on offer.
-const ZONES: [u8; 3] = [1, 2, 3];
+const ZONES: [u8; 4] = [1, 2, 3, 5];
 
 /// A kind of machines, with its label and its help text.
 type MachineKind = (Provisioning, fn(Lang) -> &'static str, fn(Lang) -> &'static str);
@@ -30,10 +34,21 @@ const KINDS: [MachineKind; 4] = [
 pub fn NewClusterDialog(workspace: Workspace) -> impl IntoView {
     let page = workspace.page;
     let masters = RwSignal::new(untrack(|| page.store.masters.len()));
-    let workers = RwSignal::new(untrack(|| page.store.workers.len()) as u32);
+    let workers = RwSignal::new(untrack(|| page.store.workers_count()) as u32);
     let [size, zones, network, kind, runtime] = [0, 1, 1, 0, 0].map(RwSignal::new);
     let close = move || page.dialog.set(None);
+    let has_stand_ins = memo(move || workers.get() > NewCluster::KUBELETS_MAX.into());
+    let workers_max = workers_that_fit();
+    let refusal = move || {
+        let megabytes = workers.get() * NewCluster::WORKER_KILOBYTES / 1000;
+        (workers.get() > workers_max)
+            .then(|| page.lang.get().too_many_workers(megabytes, workers_max))
+    };
+    let is_refused = Signal::derive(move || refusal().is_some());
     let create = move || {
+        if is_refused.get_untracked() {
+            return;
+        }
         let (cpu, memory) = SIZES[size.get_untracked()];
         let spec = NewCluster {
             masters: masters.get_untracked() as u8,
@@ -52,14 +67,6 @@ pub fn NewClusterDialog(workspace: Workspace) -> impl IntoView {
     };
     let (title, workers_label) = (t(Lang::new_cluster_title), t(Lang::workers));
     let count = |number: u8| (usize::from(number), Signal::stored(number.to_string()));
-    let text = |text: fn(Lang) -> &'static str| {
-        let text = t(text);
-        Signal::derive(move || text().to_string())
-    };
-    let runtimes =
-        (0..).zip(NewCluster::RUNTIMES.map(|it| Signal::stored(it.to_owned()))).collect();
-    let networks =
-        vec![(1, text(Lang::pod_network_installed)), (0, text(Lang::pod_network_missing))];
     let sizes = (0..)
         .zip(SIZES)
         .map(|(at, (cpu, memory))| (at, Signal::stored(format!("{cpu} CPU, {memory} GiB"))));
@@ -81,17 +88,64 @@ pub fn NewClusterDialog(workspace: Workspace) -> impl IntoView {
             />
             <Row name="size" title=Lang::worker_size options=sizes.collect() chosen=size/>
             <Row name="zones" title=Lang::zones options=ZONES.map(count).into() chosen=zones/>
-            <Row name="network" title=Lang::pod_network options=networks chosen=network/>
-            <MachineKinds chosen=kind/>
-            <Row name="runtime" title=Lang::container_runtime options=runtimes chosen=runtime/>
+            <KubeletRows rows=[network, kind, runtime] has_stand_ins=has_stand_ins/>
+            <p class="dialog__error" role="alert">{refusal}</p>
             <p class="keys__note">{t(Lang::new_cluster_note)}</p>
             <div class="dialog__foot">
                 <Button on_click=move |_| close()>{t(Lang::cancel)}</Button>
-                <Button kind=ButtonKind::Primary on_click=move |_| create()>
+                <Button kind=ButtonKind::Primary disabled=is_refused on_click=move |_| create()>
                     {t(Lang::new_cluster_create)}
                 </Button>
             </div>
         </Modal>
+    }
+}
+
+/// Returns the number of workers whose cluster fits the memory that this tab can get: at most half
+/// of the device's, and what the browser is willing to reserve.
+fn workers_that_fit() -> u32 {
+    let device_gigabytes = dom::get(&window().navigator(), "deviceMemory").as_f64().unwrap_or(8.0);
+    let most = (device_gigabytes * 500_000.0) as u32 / NewCluster::WORKER_KILOBYTES;
+    let memory: Function = dom::get(&dom::get(&window(), "WebAssembly"), "Memory").unchecked_into();
+    let can_reserve = |workers: &u32| {
+        // The pages are never touched, so the probe uses no physical memory.
+        let pages = JsValue::from(workers * NewCluster::WORKER_KILOBYTES / 64);
+        Reflect::construct(&memory, &Array::of1(&dom::object(&[("initial", &pages)]))).is_ok()
+    };
+    let sizes = [5000, 2500, 1000].map(|workers| most.min(workers));
+    sizes.into_iter().find(can_reserve).unwrap_or(100)
+}
+
+/// The settings that only full kubelets have, or a note on the stand-ins that replace them.
+#[component]
+fn KubeletRows(
+    /// The chosen pod network, kind of machines and runtime.
+    rows: [RwSignal<usize>; 3],
+    has_stand_ins: Memo<bool>,
+) -> impl IntoView {
+    let [network, kind, runtime] = rows;
+    Effect::new(move || {
+        if has_stand_ins.get() {
+            rows.into_iter().zip([1, 0, 0]).for_each(|(row, default)| row.set(default));
+        }
+    });
+    let text = |text: fn(Lang) -> &'static str| {
+        let text = t(text);
+        Signal::derive(move || text().to_string())
+    };
+    let runtimes =
+        (0..).zip(NewCluster::RUNTIMES.map(|it| Signal::stored(it.to_owned()))).collect();
+    let networks =
+        vec![(1, text(Lang::pod_network_installed)), (0, text(Lang::pod_network_missing))];
+    view! {
+        <div style=move || if has_stand_ins.get() { "display:none" } else { "display:contents" }>
+            <Row name="network" title=Lang::pod_network options=networks chosen=network/>
+            <MachineKinds chosen=kind/>
+            <Row name="runtime" title=Lang::container_runtime options=runtimes chosen=runtime/>
+        </div>
+        <p class="keys__note" hidden=move || !has_stand_ins.get()>
+            {t(Lang::stand_ins_hint)}" "{t(Lang::new_cluster_stand_ins)}
+        </p>
     }
 }
 

@@ -14,6 +14,7 @@ use orrery_view::editor::FileView;
 use orrery_view::host::Notice;
 use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
+use orrery_view::overview::CARDS_MAX;
 
 /// A callback to run once a document has opened.
 pub type OnOpened = Box<dyn FnOnce() + Send + Sync>;
@@ -199,6 +200,15 @@ impl Workspace {
     /// Replaces the cluster with a new one.
     pub fn new_cluster(self, spec: NewCluster) {
         let previous = self.leave();
+        if usize::from(spec.workers) > CARDS_MAX {
+            // A large cluster replaces the present one only when it is up.
+            let on_opened: OnOpened = Box::new(move || {
+                self.push_history_entry();
+                self.offer_undo(Lang::new_cluster_created, Lang::undo, previous);
+            });
+            self.on_opened.set_value(Some(on_opened));
+            return self.page.send(Intent::CreateCluster(spec));
+        }
         self.push_history_entry();
         // Starting a new cluster also cancels an open in progress.
         self.opening.set_value(false);

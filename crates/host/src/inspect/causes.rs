@@ -9,7 +9,7 @@ use crate::events::{self, describe};
 use crate::names::{id_from_store_key, instant, object_id, store_key};
 use orrery_api::{Key, Resource};
 use orrery_apiserver as apiserver;
-use orrery_cluster::{Command, Component, Record, Topology, led_to};
+use orrery_cluster::{Cluster, Command, Component, Record, led_to};
 use orrery_etcd as etcd;
 use orrery_kubelet::{self as kubelet, PodRecord};
 use orrery_scheduler as scheduler;
@@ -171,9 +171,12 @@ fn status_write_cause(
 }
 
 /// Returns whether `command` can stop the heartbeats of `node`.
-pub fn disconnects_node(command: &Command, node: &str, topology: &Topology) -> bool {
+pub fn disconnects_node(command: &Command, node: &str, cluster: &Cluster) -> bool {
+    let topology = cluster.topology();
     match command {
-        Command::PowerOff { host } | Command::Isolate { host } => host == node,
+        Command::PowerOff { host } | Command::Isolate { host } => {
+            cluster.hosts_named(host).into_iter().any(|host| topology.name(host) == node)
+        }
         Command::Stop { component: Component::Kubelet(host) } => topology.name(*host) == node,
         Command::Cut { a, b } | Command::CutOneWay { from: a, to: b } => a == node || b == node,
         Command::Partition { groups } => groups.iter().flatten().any(|host| host == node),

@@ -98,6 +98,10 @@ impl Inspector {
         self.walkthrough = None;
     }
 
+    pub fn selected(&self) -> Option<&Subject> {
+        self.subject.as_ref()
+    }
+
     /// Returns whether a lesson is open.
     pub fn is_in_lesson(&self) -> bool {
         self.lesson.is_some() && self.subject.is_some()
@@ -285,7 +289,7 @@ impl Inspector {
             None => ViewKey::Nothing,
             Some(Subject::Object(id)) => {
                 let revision = ctx.pictures.stored(id).map_or(0, |(kv, _)| kv.mod_revision);
-                ViewKey::Object(id.clone(), revision, ctx.pictures.events_of(id).count())
+                ViewKey::Object(id.clone(), revision, ctx.pictures.events_of(id).len())
             }
             Some(Subject::Place(location)) => {
                 let Location::Part(host, part) = location else {
@@ -295,7 +299,7 @@ impl Inspector {
                     (ctx.pictures, component::object_of(ctx.pictures, host, *part));
                 let state = component::host_key(ctx, host);
                 let revision = pictures.stored(&pod).map_or(0, |(kv, _)| kv.mod_revision);
-                let events = pictures.events_of(&pod).count();
+                let events = pictures.events_of(&pod).len();
                 let activity = queues::of(ctx, host, *part);
                 ViewKey::Component(location.clone(), state, revision, events, activity)
             }

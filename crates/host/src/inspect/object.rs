@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::names::resource_of;
 use crate::nodes;
-use crate::pods::pod_id;
+use crate::pods;
 use orrery_api::{Body, Key, Object};
 use orrery_apiserver::Stored;
 use orrery_cluster::Record;
@@ -93,10 +93,7 @@ fn state(
 ) -> Option<(orrery_view::pod::PodDisplayState, smol_str::SmolStr)> {
     let picture = ctx.pictures.current();
     match object.body() {
-        Body::Pod(_) => {
-            let pod = picture.pods.get(&pod_id(object))?;
-            Some((pod.look, pod.status.clone()))
-        }
+        Body::Pod(pod) => Some(pods::status(object, pod)),
         Body::Node(node) => {
             let condition = nodes::condition(node);
             let status = picture.workers.get(&id.name).map_or(condition.label(), |it| it.status());
@@ -151,6 +148,7 @@ pub fn events(ctx: InspectContext<'_>, id: &ObjectId) -> Vec<EventView> {
     let mut events: Vec<(u64, EventView)> = ctx
         .pictures
         .events_of(id)
+        .into_iter()
         .filter_map(|object| {
             let Body::Event(event) = object.body() else { return None };
             let event = &event.body;

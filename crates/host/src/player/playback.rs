@@ -10,7 +10,7 @@ use orrery_scenario::{Evaluation, ScriptRunner, step_failure};
 use orrery_sim::Duration;
 use orrery_view::clock::Speed;
 use orrery_view::editor::FileView;
-use orrery_view::host::{Change, Slice};
+use orrery_view::host::{Change, Host, Slice};
 use orrery_view::intent::Intent;
 use orrery_view::panel::is_on_machine;
 use orrery_view::player::{Outcome, Phase};
@@ -162,13 +162,30 @@ impl EngineHost {
         Some(Slice { simulated, busy: !is_paced || simulated.is_zero(), ..Slice::default() })
     }
 
-    /// Finishes the step that is playing before an intent that would mix with its actions.
-    pub(crate) fn interrupt_playback(&mut self, intent: &Intent) {
+    /// Finishes the step that is playing before an intent that would mix with its actions. In a
+    /// large cluster that takes seconds, so the intent is deferred instead of returned.
+    pub(crate) fn interrupt_playback(&mut self, intent: Intent) -> Option<Intent> {
         let moves = matches!(intent, Intent::Seek(_) | Intent::Step { .. } | Intent::Branch(_));
         let writes = matches!(intent, Intent::Interrupt | Intent::Save { .. });
         if moves || writes || intent.is_command() {
+            if self.pictures.loads().is_some() && self.skip_playback() {
+                // Dragging the timeline sends many seeks, of which only the last matters.
+                self.deferred.pop_if(|last| moves && matches!(last, Intent::Seek(_)));
+                self.deferred.push(intent);
+                return None;
+            }
             self.finish_playback();
         }
+        Some(intent)
+    }
+
+    /// Sends the deferred intents once the step has ended. Returns whether there were any.
+    pub(crate) fn send_deferred(&mut self) -> bool {
+        let is_playing = self.player.as_ref().is_some_and(|player| player.playback.is_some());
+        let intents = if is_playing { Vec::new() } else { std::mem::take(&mut self.deferred) };
+        let has_intents = !intents.is_empty();
+        intents.into_iter().for_each(|intent| self.send(intent));
+        has_intents
     }
 
     /// Plays the rest of the step that is playing at once. A step of hours would freeze the page,

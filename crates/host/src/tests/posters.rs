@@ -23,9 +23,14 @@ fn texts(name: &str, texts: &[smol_str::SmolStr; 2]) -> String {
 /// Returns the properties that describe a lesson: its length, its view, and the cluster of its
 /// first step that has pods or, in the Raft view, a leader.
 fn lesson(page: &mut Page, entry: &ExampleView) -> String {
+    let about = texts("about", &entry.about);
+    let (script, _) = orrery_scenario::Script::parse(&entry.text);
+    if script.config.workers.len() > orrery_view::overview::CARDS_MAX {
+        // A poster can draw only cards, so it shows its generic picture.
+        return format!("{about}      steps: {},\n", script.beats.len());
+    }
     page.send(Intent::Open(entry.text.clone()));
     page.work();
-    let about = texts("about", &entry.about);
     if page.player.is_some() {
         // A later step of the course would give a prediction away.
         page.send(Intent::Player(PlayerAction::Next));

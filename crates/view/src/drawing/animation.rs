@@ -74,7 +74,7 @@ pub fn animate(frames: &[Frame], style: &DrawStyle<'_>) -> String {
     );
     let ends = [frames.first(), frames.last()].map(|end| end.map(|frame| instant(frame.at)));
     let title = ends.into_iter().flatten().collect::<Vec<_>>().join(" – ");
-    finish(&canvas.layout, &title, &(rule + &body), style)
+    finish((canvas.layout.width, canvas.layout.height), &title, &(rule + &body), style)
 }
 
 /// Returns each frame's start in seconds, sped up if needed to fit [`DURATION_MAX_S`].

@@ -54,7 +54,12 @@ pub fn pair(compared: &Comparison, size: (f64, f64), style: &DrawStyle<'_>) -> O
 fn draw(picture: &Picture, canvas: &Canvas<'_>) -> String {
     let (masters, workers) = (picture.masters.len(), picture.workers.len());
     let title = canvas.style.lang.map_title(masters, workers, picture.pods.len());
-    finish(&canvas.layout, &title, &shapes(picture, canvas).concat(), canvas.style)
+    finish(
+        (canvas.layout.width, canvas.layout.height),
+        &title,
+        &shapes(picture, canvas).concat(),
+        canvas.style,
+    )
 }
 
 /// Computes a layout of this size that fits each of `pictures`.

@@ -6,12 +6,13 @@
 
 mod animation;
 mod map;
+mod overview;
 
 use crate::i18n::Lang;
-use crate::stage::layout::StageLayout;
 
 pub use animation::{Frame, animate};
 pub use map::{badge, pair, still};
+pub use overview::large_map;
 
 /// The colors, icons and language that a drawing takes from the page.
 pub struct DrawStyle<'a> {
@@ -26,8 +27,7 @@ pub struct DrawStyle<'a> {
 const SIZE: (f64, f64) = (760.0, 390.0);
 
 /// Wraps `shapes` in an SVG document and resolves its color variables.
-fn finish(layout: &StageLayout, title: &str, shapes: &str, style: &DrawStyle<'_>) -> String {
-    let (width, height) = (layout.width, layout.height);
+fn finish((width, height): (f64, f64), title: &str, shapes: &str, style: &DrawStyle<'_>) -> String {
     let svg = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" \
          width=\"{width}\" height=\"{height}\" role=\"img\" \

@@ -17,6 +17,7 @@ mod document;
 pub mod josa;
 mod manifests;
 mod network;
+mod overview;
 mod panels;
 mod raft;
 pub mod raft_terms;

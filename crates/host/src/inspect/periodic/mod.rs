@@ -198,7 +198,8 @@ impl Earlier<'_> {
             Record::Stopped(Component::LoadBalancer) => true,
             Record::Command(command) => match &**command {
                 Command::PowerOff { host: name } | Command::Isolate { host: name } => {
-                    name == node || *name == *topology.name(balancer)
+                    let hosts = self.ctx.session.cluster().hosts_named(name);
+                    hosts.into_iter().any(|it| Some(it) == host || it == balancer)
                 }
                 Command::Cut { a, b }
                 | Command::CutOneWay { from: a, to: b }

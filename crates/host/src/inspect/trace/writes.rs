@@ -37,8 +37,8 @@ impl CommandTrace {
         let is_direct = is_client && self.line == LineState::Running;
         let is_tracked_pod = !is_client && pod.as_ref().is_some_and(|pod| self.pods.contains(pod));
         // An unreachable node sends nothing that could link this write to the command.
-        let is_disconnected_node =
-            object.kind == "Node" && disconnects_node(&self.command, &object.name, topology);
+        let is_disconnected_node = object.kind == "Node"
+            && disconnects_node(&self.command, &object.name, session.cluster());
         if !(is_direct
             || is_tracked_pod
             || is_disconnected_node

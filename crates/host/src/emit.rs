@@ -1,0 +1,101 @@
+//! The view changes of one frame: which views are updated, and in which order.
+
+use orrery_view::clock::{Speed, StepSize};
+use orrery_view::flight::StepView;
+use orrery_view::host::Change;
+
+use super::host::{EngineHost, UpdateSlot};
+use super::work::Work;
+use super::{flights, history, steps};
+
+/// Number of frames between updates of message positions, on frames that no `UpdateSlot` uses. The
+/// page animates messages in between.
+const FLIGHT_UPDATE_FRAMES: u64 = 3;
+
+impl EngineHost {
+    /// Emits the view changes since the last frame.
+    pub(super) fn emit_changes(&mut self) {
+        let step = self.current_step();
+        let playing = self.work == Work::Play;
+        self.emit_picture();
+        let cluster = self.session.cluster();
+        if self.is_full_update() || self.frame % FLIGHT_UPDATE_FRAMES == 1 {
+            let flights = if self.pictures.loads().is_some() {
+                // The large map draws no messages.
+                Vec::new()
+            } else if playing {
+                flights::while_playing(cluster, self.session.timeline(), self.speed)
+            } else {
+                flights::while_paused(cluster)
+            };
+            let flights = match &step {
+                Some(step) => self.step_flights(step, flights),
+                None => flights,
+            };
+            self.out.push(Change::Flights(flights));
+        }
+        if self.is_due(UpdateSlot::Step) {
+            // The Raft view describes single events even between the steps of a lesson.
+            let by_events = self.sandbox.open && self.step_size != StepSize::Walkthrough;
+            let update = step.as_ref().filter(|_| !by_events).map(Self::step_highlights);
+            self.out.push(Change::Step(update.unwrap_or_else(|| self.step_view())));
+        }
+        if self.is_due(UpdateSlot::Clock) {
+            self.out.push(Change::Clock(self.clock()));
+        }
+        self.out.extend(self.console.update_editing(&self.session));
+        self.history.update(&self.session);
+        if self.is_due(UpdateSlot::Lanes) {
+            self.out.push(Change::Lanes(self.history.view(&self.session)));
+        }
+        if self.branches != self.session.branches().len() {
+            self.branches = self.session.branches().len();
+            self.out.push(Change::Branches(history::branches(&self.session)));
+        }
+        self.emit_sandbox();
+        self.emit_network();
+        self.inspect();
+    }
+
+    fn emit_picture(&mut self) {
+        if self.is_picture_due() {
+            self.focus_picture();
+            self.throttle.add(self.pictures.update(self.session.cluster()));
+            self.emit_overview();
+            if self.session.is_at_head() {
+                self.history.sample_ready_pods(&self.session, &self.pictures);
+            }
+        }
+        let update = match self.is_full_update() {
+            true => self.throttle.take_all(),
+            false => self.throttle.take_batch(),
+        };
+        self.out.extend(update.into_iter().map(Change::Picture));
+    }
+
+    fn emit_sandbox(&mut self) {
+        if self.sandbox.open {
+            let running = (self.work == Work::Play).then_some(self.speed);
+            self.out.push(Change::Raft(self.sandbox.update(&self.session, running).into()));
+        }
+    }
+
+    fn step_view(&self) -> StepView {
+        let (session, records) = (&self.session, self.session.timeline());
+        match (self.step_from, self.work) {
+            (None, Work::Idle) if self.player.is_some() && !self.sandbox.open => {
+                self.player.as_ref().map(|player| player.highlights()).unwrap_or_default()
+            }
+            (Some(from), _) => steps::step(from, self.step_size, records, session.cluster()),
+            (None, Work::Play) if self.speed <= Speed::REAL => {
+                steps::latest(records, session.cluster())
+            }
+            (None, Work::Play | Work::Boot) => StepView::default(),
+            // The last boot event is not a step that the user took.
+            (None, Work::Idle) if session.is_at_head() && session.commands().is_empty() => {
+                StepView::default()
+            }
+            (None, _) => steps::last(records, session.cluster()),
+        }
+    }
+}

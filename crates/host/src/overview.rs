@@ -1,0 +1,197 @@
+//! The large map: builds its view from the counts of `node_loads`, and searches nodes and pods.
+
+use std::sync::Arc;
+
+use smol_str::SmolStr;
+
+use orrery_api::Resource;
+use orrery_api::types::Pod;
+use orrery_cluster::{Cluster, Style};
+use orrery_sim::{SharedSort, VecMap};
+use orrery_view::host::Change;
+use orrery_view::node::NodeCondition;
+use orrery_view::overview::{
+    Cell, Coloring, Match, Overview, OverviewQuery, PendingPods, PodCounts, PodState, Workload,
+    Zone,
+};
+use orrery_view::owners::SYSTEM_COLOUR;
+use orrery_view::subject::ObjectId;
+
+use super::host::EngineHost;
+use super::node_loads::NodeLoads;
+use super::picture::{PictureTracker, objects_with_prefix};
+use super::work::Work;
+
+/// Maximum number of workloads to choose a color from.
+const WORKLOADS_MAX: usize = 200;
+/// Maximum number of reasons for Pending pods. The last one also counts the pods of all others.
+const REASONS_MAX: usize = 4;
+/// Maximum number of search results.
+const MATCHES_MAX: usize = 8;
+/// Number of frames between updates of a large cluster's picture while the engine works.
+const UPDATE_FRAMES: u64 = 6;
+
+/// The state of the large map.
+#[derive(Default)]
+pub struct LargeMap {
+    query: OverviewQuery,
+    matches: Vec<Match>,
+    /// The view that the page has.
+    sent: Option<Arc<Overview>>,
+}
+
+impl EngineHost {
+    pub(super) fn set_overview_query(&mut self, query: OverviewQuery) {
+        if query.search != self.large_map.query.search {
+            self.large_map.matches = search(&self.pictures, self.session.cluster(), &query.search);
+        }
+        self.large_map.query = query;
+    }
+
+    /// Returns whether this frame updates the picture. A large one is updated less often.
+    pub(super) fn is_picture_due(&self) -> bool {
+        self.pictures.loads().is_none()
+            || self.needs_full_update
+            || self.work == Work::Idle
+            || self.frame % UPDATE_FRAMES == 2
+    }
+
+    /// Tells the picture which node and object it must include even if it is a sample.
+    pub(super) fn focus_picture(&mut self) {
+        let selected = self.inspector.selected().and_then(|subject| subject.object().cloned());
+        self.pictures.focus(self.large_map.query.node.clone(), selected);
+    }
+
+    /// Emits the large map if it has changed.
+    pub(super) fn emit_overview(&mut self) {
+        let view = self.overview();
+        if view.as_ref() != self.large_map.sent.as_deref() {
+            self.large_map.sent = view.map(Arc::new);
+            self.out.push(Change::Overview(self.large_map.sent.clone()));
+        }
+    }
+
+    fn overview(&self) -> Option<Overview> {
+        let (loads, cluster) = (self.pictures.loads()?, self.session.cluster());
+        let workloads = workloads(loads, &self.pictures);
+        let own: Vec<&ObjectId> = workloads.keys().filter(|id| !id.is_system()).collect();
+        let selected = self.inspector.selected().and_then(|subject| subject.object());
+        let colored = match (&self.large_map.query.coloring, &own[..]) {
+            (Coloring::Fullness, _) => None,
+            (Coloring::Workload(id), _) | (Coloring::Automatic, &[id]) => Some(id),
+            (Coloring::Automatic, _) => selected,
+        };
+        let colored = colored.and_then(|id| Some((id, workloads.get(id)?)));
+        let counts = colored.map(|(id, controllers)| self.counts_by_host(loads, id, controllers));
+        let workload = |id: &ObjectId| {
+            let slot = if id.is_system() { SYSTEM_COLOUR } else { self.pictures.color_of(id) };
+            Workload { id: id.clone(), slot }
+        };
+        let system = workloads.keys().filter(|id| id.is_system());
+        let listed = own.iter().copied().chain(system).take(WORKLOADS_MAX);
+        Some(Overview {
+            zones: zones(loads, cluster, counts.as_deref()),
+            pending: pending(loads, self.hides_causes()),
+            workloads: listed.map(workload).collect(),
+            colored: colored.map(|(id, _)| workload(id)),
+            matches: self.large_map.matches.clone(),
+            has_stand_ins: cluster.config().style == Style::Bare,
+            is_sampled: self.pictures.is_sampled(),
+        })
+    }
+
+    /// Returns the pods of a workload on each host. A ReplicaSet whose revision is not its
+    /// Deployment's has old pods.
+    fn counts_by_host(
+        &self,
+        loads: &NodeLoads,
+        workload: &ObjectId,
+        controllers: &[&ObjectId],
+    ) -> Vec<PodCounts> {
+        let revision = |id: &ObjectId| {
+            let (_, object) = self.pictures.stored(id)?;
+            object.meta().annotations.get("deployment.kubernetes.io/revision").cloned()
+        };
+        let mut all = vec![PodCounts::default(); loads.nodes.len()];
+        for controller in controllers {
+            let is_old = revision(controller) != revision(workload);
+            for (host, counts) in loads.controllers.get(*controller).into_iter().flatten() {
+                let mut counts = *counts;
+                if is_old {
+                    counts.swap(PodState::Ready as usize, PodState::Old as usize);
+                }
+                let sums = all[usize::from(host.0)].iter_mut();
+                sums.zip(counts).for_each(|(sum, count)| *sum += count);
+            }
+        }
+        all
+    }
+}
+
+/// Returns the controllers of each workload that has pods on nodes.
+fn workloads<'a>(
+    loads: &'a NodeLoads,
+    pictures: &PictureTracker,
+) -> VecMap<ObjectId, Vec<&'a ObjectId>> {
+    let mut workloads: VecMap<ObjectId, Vec<&ObjectId>> = VecMap::new();
+    for id in loads.controllers.keys() {
+        let set = pictures.current().objects.get(id).filter(|_| id.kind == "ReplicaSet");
+        let top = set.and_then(|set| set.owner.as_ref()).unwrap_or(id);
+        workloads.entry(top.clone()).or_default().push(id);
+    }
+    workloads
+}
+
+/// Returns the workers by zone, with the pods in `counts` or else all but system pods.
+fn zones(loads: &NodeLoads, cluster: &Cluster, counts: Option<&[PodCounts]>) -> Vec<Zone> {
+    let mut zones: VecMap<&str, Vec<Cell>> = VecMap::new();
+    let workers = cluster.topology().workers().zip(&cluster.config().workers);
+    for (host, machine) in workers.filter(|(host, _)| cluster.is_shown(*host)) {
+        let at = usize::from(host.0);
+        let (load, node) = (&loads.nodes[at], loads.nodes[at].node.as_ref());
+        let zone = node.map_or_else(|| machine.zone().unwrap_or_default(), |node| &node.zone);
+        zones.entry(zone).or_default().push(Cell {
+            name: machine.name.clone(),
+            condition: node.map_or(NodeCondition::NotReady, |node| node.condition),
+            is_off: !cluster.is_powered(host),
+            is_cordoned: node.is_some_and(|node| node.is_cordoned),
+            fullness: load.fullness(),
+            pods: counts.map_or(load.pods, |counts| counts[at]),
+        });
+    }
+    zones.into_iter().map(|(name, cells)| Zone { name: name.into(), cells }).collect()
+}
+
+/// Returns the pods without a node by reason, which a challenge hides.
+fn pending(loads: &NodeLoads, hides_reasons: bool) -> Vec<PendingPods> {
+    let group = |(reason, pods): (&SmolStr, &orrery_sim::VecSet<ObjectId>)| {
+        let (count, example) = (pods.len() as u32, pods.iter().next()?.clone());
+        Some(PendingPods { reason: reason.clone(), count, example })
+    };
+    let mut groups: Vec<PendingPods> = loads.pending.iter().filter_map(group).collect();
+    groups.shared_sort_by_key(|group| std::cmp::Reverse(group.count));
+    let shown = if hides_reasons { 0 } else { REASONS_MAX - 1 };
+    if groups.len() > shown + usize::from(!hides_reasons) {
+        let count = groups[shown..].iter().map(|group| group.count).sum();
+        groups.truncate(shown + 1);
+        (groups[shown].reason, groups[shown].count) = ("…".into(), count);
+    }
+    groups
+}
+
+/// Returns the first workers, then pods, whose names contain `text`.
+fn search(pictures: &PictureTracker, cluster: &Cluster, text: &str) -> Vec<Match> {
+    let text = text.trim().to_lowercase();
+    if text.is_empty() {
+        return Vec::new();
+    }
+    let names = cluster.config().workers.iter().map(|worker| &worker.name);
+    let nodes = names.filter(|name| name.contains(&text));
+    let nodes = nodes.map(|name| Match { id: ObjectId::new("Node", "", name), node: name.clone() });
+    let pods = objects_with_prefix(pictures.keys(), Resource::PODS, "");
+    let pods = pods.filter(|pod| pod.name().contains(&text)).filter_map(|pod| {
+        let node = pod.get::<Pod>()?.spec.node_name.clone();
+        Some(Match { id: ObjectId::pod(pod.namespace(), pod.name()), node })
+    });
+    nodes.chain(pods).take(MATCHES_MAX).collect()
+}

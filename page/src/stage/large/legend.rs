@@ -1,0 +1,30 @@
+//! The large map's legend: what each color and shape means, and how many there are.
+
+use leptos::prelude::*;
+
+use super::MapState;
+use crate::derived::memo;
+use crate::text::t;
+use orrery_view::i18n::Lang;
+use orrery_view::overview::paint::{LegendEntry, legend};
+
+#[component]
+pub(super) fn Legend(map: MapState) -> impl IntoView {
+    let entries = memo(move || legend(&map.overview(), map.page.lang.get()));
+    let entry = |LegendEntry { shape, color, opacity, text }: LegendEntry| {
+        let style = format!("color:var({color});opacity:{opacity}");
+        view! { <li><span class="swatch" data-shape=shape style=style></span>{text}</li> }
+    };
+    view! {
+        <div class="large__legend">
+            <ul>{move || entries.get().into_iter().map(entry).collect_view()}</ul>
+            <span class="large__hint" hidden=move || map.overview().colored.is_some()>
+                {t(Lang::fullness_hint)}
+            </span>
+            <details class="large__stand-ins" hidden=move || !map.overview().has_stand_ins>
+                <summary>{t(Lang::stand_ins)}</summary>
+                {t(Lang::stand_ins_hint)}
+            </details>
+        </div>
+    }
+}

@@ -1,0 +1,116 @@
+//! The card of the node that the large map has zoomed in on.
+
+use leptos::prelude::*;
+use smol_str::SmolStr;
+use web_sys::{KeyboardEvent, MouseEvent};
+
+use super::MapState;
+use crate::derived::memo;
+use crate::dom;
+use crate::icons::Icon;
+use crate::page::Page;
+use crate::stage::table::worker_status;
+use crate::stage::worker::BarLine;
+use crate::text::{StateIcon, t};
+use orrery_view::i18n::Lang;
+use orrery_view::node::{WorkerView, bytes_of, cores_of};
+use orrery_view::pod::{PodId, PodView};
+use orrery_view::stage::label::pod_name;
+use orrery_view::subject::Subject;
+
+#[component]
+pub(super) fn NodeCard(map: MapState, name: SmolStr) -> impl IntoView {
+    let page = map.page;
+    let (workers, pods) = (page.store.workers, page.store.pods_of(Some(name.clone())));
+    let name = StoredValue::new(name);
+    // The worker arrives in the picture after the card has opened.
+    let worker = memo(move || {
+        workers.with_keys(|_| ());
+        workers.cell(&name.get_value()).map(|cell| cell.get())
+    });
+    let status = move || worker.with(|it| it.as_ref().map(|it| worker_status(it, page.lang.get())));
+    let bars = |worker: &WorkerView| [worker.cpu.clone(), worker.memory.clone()];
+    let bar = |at: usize| {
+        memo(move || {
+            worker.with(|it| it.as_ref().map(|it| bars(it)[at].clone()).unwrap_or_default())
+        })
+    };
+    let subject = move || Subject::node(&name.get_value());
+    let open_menu = move |event| page.open_context_menu(&event, &subject(), &name.get_value());
+    let close = move || {
+        let zone = map.zone.get_untracked().unwrap_or_default();
+        map.node.set(None);
+        dom::focus(&format!("cells-{zone}"));
+    };
+    view! {
+        <section
+            class="node-card"
+            aria-label=name.get_value().to_string()
+            on:keydown=move |event: KeyboardEvent| if event.key() == "Escape" { close() }
+        >
+            <div class="node-card__head">
+                <button
+                    type="button"
+                    class="node-card__name"
+                    on:click=move |_| page.select(subject())
+                >
+                    {name.get_value().to_string()}
+                </button>
+                <button
+                    type="button"
+                    id="node-actions"
+                    class="icon-button"
+                    aria-haspopup="menu"
+                    aria-label=move || page.lang.get().actions_of(&name.get_value())
+                    on:click=open_menu
+                >
+                    <Icon name="more"/>
+                </button>
+                <button
+                    type="button"
+                    class="icon-button"
+                    aria-label=t(Lang::close)
+                    on:click=move |_| close()
+                >
+                    <Icon name="close"/>
+                </button>
+            </div>
+            <p class="node-card__status">{status}</p>
+            <div class="bars">
+                <BarLine name="cpu" bar=bar(0) format_usage=cores_of/>
+                <BarLine name="mem" bar=bar(1) format_usage=bytes_of/>
+            </div>
+            <div class="node-card__pods">
+                <For each=move || pods.get() key=|id| id.clone() children=move |id| pod(page, &id)/>
+            </div>
+        </section>
+    }
+}
+
+/// Renders a pod as a button with its state.
+fn pod(page: Page, id: &PodId) -> AnyView {
+    let Some(cell) = page.store.pods.cell(id) else { return ().into_any() };
+    let pod: Memo<PodView> = memo(move || cell.get());
+    let first = pod.get_untracked();
+    let label =
+        move || pod.with(|it| page.lang.get().pod_name(&it.name, &it.status, &it.owner.id.slash()));
+    let menu = move |event: MouseEvent| {
+        let pod = pod.get_untracked();
+        page.open_context_menu(&event, &pod.subject(), &pod.name);
+    };
+    view! {
+        <button
+            type="button"
+            id=format!("card-pod-{}", id.0)
+            style=format!("--owner:var(--owner-{})", first.owner.slot)
+            data-tip=label
+            on:click=move |_| page.select(pod.with_untracked(PodView::subject))
+            on:contextmenu=menu
+        >
+            {pod_name(&first, 10)}
+            <StateIcon state=Signal::derive(move || pod.with(|pod| pod.look))/>
+            <span class="unseen">", "{label}</span>
+        </button>
+    }
+    .into_any()
+}

@@ -1,0 +1,107 @@
+//! The row above the zones: the control plane, and the pods that have no node, by reason.
+
+use leptos::prelude::*;
+
+use super::MapState;
+use crate::derived::memo;
+use crate::icons::Icon;
+use crate::text::{StateIcon, t};
+use orrery_view::format::grouped;
+use orrery_view::i18n::Lang;
+use orrery_view::overview::PendingPods;
+use orrery_view::pod::PodDisplayState;
+use orrery_view::stage::status::{PartStatus, Tone};
+use orrery_view::subject::{Location, Part};
+
+#[component]
+pub(super) fn Tray(map: MapState) -> impl IntoView {
+    let page = map.page;
+    let pending = memo(move || map.overview().pending.clone());
+    let total = move || map.overview().pending_total();
+    let reason = move |pods: PendingPods| {
+        let text = match pods.reason.as_str() {
+            "" => page.lang.get().in_scheduling_queue().to_owned(),
+            reason => reason.to_owned(),
+        };
+        view! {
+            <button
+                type="button"
+                class="tray__reason"
+                data-tip=text.clone()
+                on:click=move |_| page.select(pods.example.clone().into())
+            >
+                <strong>{page.lang.get().pods_grouped(pods.count)}</strong>
+                ": "
+                {text.clone()}
+            </button>
+        }
+    };
+    let summary = move || match total() {
+        0 => view! { <Icon name="check"/>{t(Lang::unscheduled_none)} }.into_any(),
+        total => view! {
+            <StateIcon state=PodDisplayState::Waiting/>
+            <strong class="tray__count">{grouped(total)}</strong>
+            {t(Lang::pods_pending)}
+        }
+        .into_any(),
+    };
+    view! {
+        <div class="large__top">
+            <ControlPlane map=map/>
+            <section
+                class="tray"
+                class:tray--stuck=move || map.overview().has_unschedulable()
+                aria-label=t(Lang::unscheduled)
+            >
+                <span class="tray__summary">{summary}</span>
+                {move || pending.get().into_iter().map(reason).collect_view()}
+                <crate::stage::uncreated::UncreatedList/>
+            </section>
+        </div>
+    }
+}
+
+/// A mark for each component of each master.
+#[component]
+fn ControlPlane(map: MapState) -> impl IntoView {
+    let page = map.page;
+    let masters = page.store.masters;
+    let parts = memo(move || {
+        let mut parts = Vec::new();
+        for master in masters.keys().iter().filter_map(|name| masters.cell(name)) {
+            let master = master.read();
+            parts.extend(Part::MASTER.map(|part| {
+                (
+                    Location::part(&master.name, part),
+                    PartStatus::of_master(&master, part, page.lang.get()),
+                )
+            }));
+        }
+        parts
+    });
+    let mark = move |(location, status): (Location, PartStatus)| {
+        let label = format!("{} {}", location.label(), status.state);
+        let state = if status.tone == Tone::Down {
+            PodDisplayState::Failed
+        } else {
+            PodDisplayState::Ready
+        };
+        view! {
+            <button
+                type="button"
+                tabindex="-1"
+                data-tip=label.clone()
+                aria-label=label
+                on:click=move |_| page.select(location.clone().into())
+            >
+                <StateIcon state=state/>
+            </button>
+        }
+    };
+    view! {
+        <section class="large__masters" aria-label=t(Lang::control_plane)>
+            <strong>{t(Lang::control_plane)}</strong>
+            <div>{move || parts.get().into_iter().map(mark).collect_view()}</div>
+        </section>
+    }
+}
