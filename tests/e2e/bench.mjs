@@ -7,8 +7,9 @@
 // Three startup times are measured from outside the page, on a first visit at 10 Mbit/s from a host
 // that sends no cache headers: `first-cluster`, until the live cluster is up; `first-pod`, until a
 // pod runs after immediately pressing Apply and Play; `first-pod-example`, the same with Run an
-// example.
+// example. `large-10000` and `large-150000` run only when they are named.
 
+import { largeBenchmarks, measureLarge } from "./lib/large-benchmarks.mjs";
 import { Playground } from "./lib/playground.mjs";
 
 const timeoutMinutes = 20;
@@ -24,9 +25,12 @@ const connection = {
 };
 
 const requested = process.argv.slice(2);
-const inPage = requested.filter((name) => !startupBenchmarks.includes(name));
+const inPage = requested.filter((name) => !startupBenchmarks.includes(name) && !(name in largeBenchmarks));
 
-if (!requested.length || inPage.length < requested.length) {
+for (const name of requested.filter((name) => name in largeBenchmarks)) {
+  await open(new Playground(), (playground) => measureLarge(playground, name));
+}
+if (!requested.length || requested.some((name) => startupBenchmarks.includes(name))) {
   await open(new Playground({ compressed: true }), measureStartup);
 }
 if (!requested.length || inPage.length) {

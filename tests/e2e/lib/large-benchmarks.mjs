@@ -1,0 +1,72 @@
+// Benchmarks of large clusters in the page, driven as a user would: New cluster, then the terminal.
+
+import { ready } from "./wait.mjs";
+
+/** The workers, and the Deployments with their replicas, of each benchmark. */
+export const largeBenchmarks = {
+  "large-10000": { workers: 1000, deployments: 1, replicas: 10_000 },
+  "large-150000": { workers: 5000, deployments: 50, replicas: 3000 },
+};
+
+const timeout = 20 * 60_000;
+
+/** Prints the seconds until the cluster is up and all pods are ready, the memory and the frame time. */
+export function measureLarge(playground, name) {
+  const { workers, deployments, replicas } = largeBenchmarks[name];
+  const prepare = (page) => page.addInitScript(trackMemories);
+  return playground.visit({ prepare, motion: "no-preference" }, async (page) => {
+    await ready(page);
+    await page.locator("#file-menu").click();
+    await page.getByRole("menuitem", { name: /^New cluster/ }).click();
+    await page.locator("#zones-5").click();
+    await page.locator("#workers").fill(String(workers));
+    let start = Date.now();
+    const print = (figure, value, unit) => console.log(`${name}-${figure}-browser ${value.toFixed(1)} ${unit}`);
+    await page.locator("#workers").press("Enter");
+    await page.locator(".zone").first().waitFor({ timeout });
+    print("start", (Date.now() - start) / 1000, "s");
+
+    const create = `kubectl create deployment web-$n --image=nginx --replicas=${replicas}`;
+    await page.locator("#terminal-input").fill(`for n in $(seq ${deployments}); do ${create}; done`);
+    await page.locator("#terminal-input").press("Enter");
+    start = Date.now();
+    for (const key of "llllllk") await page.locator(".scrubber").press(key);
+    const sampled = page.evaluate(frameP95);
+    await page.waitForFunction(hasReadyPods, deployments * replicas, { polling: 200, timeout });
+    print("pods", (Date.now() - start) / 1000, "s");
+    print("frame-p95", await sampled, "ms");
+    print("memory", await page.evaluate(() => memories.reduce((sum, it) => sum + it.buffer.byteLength, 0) / 1e6), "MB");
+  });
+}
+
+// Runs in the page: collects the memories of its WebAssembly modules.
+function trackMemories() {
+  globalThis.memories = [];
+  for (const name of ["instantiate", "instantiateStreaming"]) {
+    const original = WebAssembly[name];
+    WebAssembly[name] = async (...args) => {
+      const result = await original(...args);
+      memories.push((result.instance ?? result).exports.memory);
+      return result;
+    };
+  }
+}
+
+// Runs in the page: returns whether the map shows this many pods, and none that waits.
+function hasReadyPods(pods) {
+  const count = pods.toLocaleString("en");
+  const legend = document.querySelector(".large__legend").textContent;
+  const isWaiting = document.querySelector(".tray__count") || legend.includes("not ready");
+  return document.querySelector(".large__size").textContent.includes(`${count} pods`) && !isWaiting;
+}
+
+// Runs in the page: returns the 95th percentile of the main thread's time in 600 frames, with paint.
+async function frameP95() {
+  const spent = [];
+  while (spent.length < 600) {
+    const start = await new Promise(requestAnimationFrame);
+    await new Promise((resolve) => setTimeout(resolve));
+    spent.push(performance.now() - start);
+  }
+  return spent.sort((a, b) => a - b)[570];
+}
