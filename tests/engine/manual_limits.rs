@@ -28,7 +28,7 @@ const CLUSTERS: &str = "\
 crates/cluster/src/portable/import.rs MASTERS_MAX count
     Masters in an import | The others become workers
 crates/view/src/document.rs WORKERS_MAX count
-    Workers in **New cluster…** and `orrery serve` | Not accepted
+    Workers in **New cluster…** | Not accepted
 crates/scenario/src/setup.rs WORKERS_MAX count
     Workers in a script | Parse error
 crates/scenario/src/setup.rs ZONES_MAX count
