@@ -1003,6 +1003,39 @@ Object.assign(globalThis, {
       view: "placement",
       map: "1.1.1.0",
     },
+    "large-spread": {
+      title: [
+        "10,000 replicas in five zones",
+        "다섯 영역에 퍼지는 레플리카 10,000개",
+      ],
+      about: [
+        "Watch the scheduler spread one Deployment over 1,000 nodes.",
+        "스케줄러가 디플로이먼트 하나를 노드 1,000대에 분산하는 과정을 봅니다.",
+      ],
+      steps: 2,
+    },
+    "large-update": {
+      title: [
+        "A rolling update of 10,000 replicas",
+        "레플리카 10,000개의 롤링 업데이트",
+      ],
+      about: [
+        "Watch a new image replace the old one on 1,000 nodes.",
+        "노드 1,000대에서 새 이미지가 이전 이미지를 대체하는 과정을 봅니다.",
+      ],
+      steps: 3,
+    },
+    "large-zone-lost": {
+      title: [
+        "A zone is lost",
+        "가용 영역 장애",
+      ],
+      about: [
+        "Switch off 200 of 1,000 nodes, and see why their pods are not replaced.",
+        "노드 1,000대 중 200대의 전원을 끄고, 그 파드가 교체되지 않는 이유를 알아봅니다.",
+      ],
+      steps: 4,
+    },
     "first-election": {
       title: [
         "First election",
