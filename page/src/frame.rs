@@ -40,7 +40,7 @@ fn tick(page: Page, frame: StoredValue<Frame, LocalStorage>) {
     let speed = page.with_host(|host| host.speed());
     state.pace.begin(elapsed, speed);
     if page.store.is_large.get_untracked() {
-        state.pace.hurry();
+        state.pace.hurry(speed);
     }
     let busy = run_slices(page, &mut state.pace, start);
     let keep_running = busy || page.with_host(|host| host.speed()).is_some();

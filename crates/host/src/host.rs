@@ -334,6 +334,10 @@ impl Host for EngineHost {
         if self.wanted_download().is_some() {
             return Slice { simulated: budget, ..Slice::default() };
         }
+        if self.is_drawing_next() {
+            self.dirty = true;
+            return Slice { is_catching_up: true, ..Slice::default() };
+        }
         let before = (self.work, self.session.cluster().moment());
         let slice = self.run_playback(budget).or_else(|| self.advance_autoplay(budget));
         let slice = slice.unwrap_or_else(|| self.run_slice(budget));

@@ -56,6 +56,13 @@ impl EngineHost {
             || self.frame % UPDATE_FRAMES == 2
     }
 
+    /// Returns whether the next frame draws the large map, and so has no time left to play.
+    pub(super) fn is_drawing_next(&self) -> bool {
+        self.pictures.loads().is_some()
+            && self.work == Work::Play
+            && self.frame % UPDATE_FRAMES == 1
+    }
+
     /// Tells the picture which node and object it must include even if it is a sample.
     pub(super) fn focus_picture(&mut self) {
         let selected = self.inspector.selected().and_then(|subject| subject.object().cloned());

@@ -16,6 +16,9 @@ const BUDGET_MAX: Duration = Duration::from_millis(8);
 /// The budget while the cluster boots and there is nothing to show.
 const BUDGET_LOADING: Duration = Duration::from_millis(80);
 
+/// The speed from which a large cluster gets the budget of loading.
+const RUSHING_SPEED: Speed = Speed { thousandths: 100_000 };
+
 /// Maximum real time to catch up on, after a hidden tab or on a slow machine.
 const OWED_MAX: Duration = Duration::from_millis(100);
 
@@ -28,6 +31,8 @@ pub struct Pace {
     owed: Duration,
     /// Whether the user is waiting on the engine.
     is_urgent: bool,
+    /// Whether frames are as long as while loading.
+    is_rushing: bool,
     measured_real: Duration,
     measured_simulated: Duration,
     reached: Option<Speed>,
@@ -46,17 +51,20 @@ impl Pace {
             None => *self = Self::default(),
         }
         self.is_urgent = speed.is_none_or(|speed| speed > Speed::REAL);
+        self.is_rushing = false;
     }
 
-    /// Gives this frame the largest budget, which a large cluster needs even at real speed.
-    pub const fn hurry(&mut self) {
+    /// Gives this frame the budget of a large cluster, which keeps the engine busy at any speed.
+    /// A seek or a very high `speed` asks for the result more than for smooth frames.
+    pub fn hurry(&mut self, speed: Option<Speed>) {
         self.is_urgent = true;
+        self.is_rushing = speed.is_none_or(|speed| speed >= RUSHING_SPEED);
     }
 
     /// Returns this frame's main-thread budget. `is_loading` means that there is no cluster to show
     /// yet.
     pub const fn share(&self, is_loading: bool) -> Duration {
-        match (is_loading, self.is_urgent) {
+        match (is_loading || self.is_rushing, self.is_urgent) {
             (true, _) => BUDGET_LOADING,
             (false, true) => BUDGET_MAX,
             (false, false) => BUDGET,
@@ -120,6 +128,11 @@ mod tests {
         pace.begin(FRAME, None);
         assert_eq!((pace.owed(), pace.share(false)), (Duration::ZERO, BUDGET_MAX));
         assert_eq!(pace.share(true), BUDGET_LOADING);
+        for (speed, budget) in [(RUSHING_SPEED, BUDGET_LOADING), (Speed::REAL, BUDGET_MAX)] {
+            pace.begin(FRAME, Some(speed));
+            pace.hurry(Some(speed));
+            assert_eq!(pace.share(false), budget);
+        }
     }
 
     #[test]

@@ -10,7 +10,10 @@ export const largeBenchmarks = {
 
 const timeout = 20 * 60_000;
 
-/** Prints the seconds until the cluster is up and all pods are ready, the memory and the frame time. */
+/**
+ * Prints the seconds until the cluster is up and until all pods are ready, then the memory, and the
+ * frame time during a rolling update at real speed.
+ */
 export function measureLarge(playground, name) {
   const { workers, deployments, replicas } = largeBenchmarks[name];
   const prepare = (page) => page.addInitScript(trackMemories);
@@ -30,12 +33,16 @@ export function measureLarge(playground, name) {
     await page.locator("#terminal-input").fill(`for n in $(seq ${deployments}); do ${create}; done`);
     await page.locator("#terminal-input").press("Enter");
     start = Date.now();
-    for (const key of "llllllk") await page.locator(".scrubber").press(key);
-    const sampled = page.evaluate(frameP95);
+    // The first command has started time, and these keys choose the highest speed.
+    for (const key of "llllll") await page.locator(".scrubber").press(key);
     await page.waitForFunction(hasReadyPods, deployments * replicas, { polling: 200, timeout });
     print("pods", (Date.now() - start) / 1000, "s");
-    print("frame-p95", await sampled, "ms");
     print("memory", await page.evaluate(() => memories.reduce((sum, it) => sum + it.buffer.byteLength, 0) / 1e6), "MB");
+
+    for (const key of "jjjjjj") await page.locator(".scrubber").press(key);
+    await page.locator("#terminal-input").fill("kubectl rollout restart deployment web-1");
+    await page.locator("#terminal-input").press("Enter");
+    print("frame-p95", await page.evaluate(frameP95), "ms");
   });
 }
 

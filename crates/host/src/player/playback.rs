@@ -159,7 +159,10 @@ impl EngineHost {
         self.continue_playback(if is_paced { SLICE.0 } else { SLICE.1 });
         let simulated =
             self.session.cluster().now().since(before.min(self.session.cluster().now()));
-        Some(Slice { simulated, busy: !is_paced || simulated.is_zero(), ..Slice::default() })
+        // Skipping a large cluster's step takes seconds, so it gets the long frames of loading.
+        let is_loading = !is_paced && self.pictures.loads().is_some();
+        let busy = !is_paced || simulated.is_zero();
+        Some(Slice { simulated, busy, is_loading, ..Slice::default() })
     }
 
     /// Finishes the step that is playing before an intent that would mix with its actions. In a

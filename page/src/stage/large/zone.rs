@@ -141,7 +141,10 @@ fn Cells(block: Block, palette: Memo<Palette>, label: Signal<String>) -> impl In
     Effect::new(move || {
         let (Some(element), is_dark) = (element.get(), page.dark.get()) else { return };
         // The colors are read from the root element, which another effect may update only later.
-        dom::set_root("data-theme", if is_dark { "dark" } else { "light" });
+        let theme = if is_dark { "dark" } else { "light" };
+        if !dom::root_is("data-theme", theme) {
+            dom::set_root("data-theme", theme);
+        }
         let (zone, placement) = (zone.read(), placement.read());
         let drawing =
             ZoneDrawing::new(&zone, grid.get(), &placement, palette.get(), page.lang.get());
