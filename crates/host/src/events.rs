@@ -17,6 +17,7 @@ use orrery_etcd::raft::Role;
 use orrery_kubelet::{self as kubelet, ContainerRecord};
 use orrery_scheduler as scheduler;
 use orrery_scheduler::explain::{Decided, Decision};
+use orrery_sim::Address;
 use orrery_timeline::{self as timeline, Payload, Timeline};
 use orrery_view::story::{ActivityEvent, Actor, Fault};
 use orrery_view::stream::RecordKind;
@@ -183,6 +184,14 @@ pub fn actor_at(location: Option<&Location>) -> Actor {
     }
 }
 
+/// Returns the actor at an address. The stand-ins share one, so their actor names no node.
+pub fn actor_of(address: Address, topology: &Topology) -> Actor {
+    match topology.component(address) {
+        Some(Component::StandIns) => Actor::Kubelet(SmolStr::default()),
+        _ => actor_at(Some(&address_location(address, topology))),
+    }
+}
+
 /// Returns the actor for a controller, named without its `-controller` suffix.
 pub fn controller_actor(name: &str) -> Actor {
     let short = name.strip_suffix("-controller").unwrap_or(name);
@@ -208,7 +217,7 @@ pub fn writer(record: &timeline::Record<Record>, records: &Records, topology: &T
     };
     match writes.find(is_match).and_then(|write| write.origin.writer) {
         Some(Writer::Controller(name)) => controller_actor(name.as_str()),
-        Some(Writer::At(address)) => actor_at(Some(&address_location(address, topology))),
+        Some(Writer::At(address)) => actor_of(address, topology),
         None => actor_at(reporter(record, topology).as_ref()),
     }
 }

@@ -644,7 +644,7 @@ mod tests {
         let script = kept(&relay).script;
         let cluster = "cluster kubeadm\nmasters 1\nnodes 4 cpu=8 memory=4Gi zones=2\nseed 3\n";
         assert!(script.contains(cluster), "{script}");
-        relay.send(Intent::CreateCluster(NewCluster { workers: 501, ..NewCluster::default() }));
+        relay.send(Intent::CreateCluster(NewCluster { workers: 5001, ..NewCluster::default() }));
         let error = work(&mut relay).and_then(|opened| opened.error);
         assert!(matches!(error, Some(OpenError::InvalidCluster(_))), "{error:?}");
         assert!(kept(&relay).script.contains(cluster), "the old cluster remains");

@@ -21,7 +21,7 @@ pub enum Actor {
     Scheduler,
     /// A controller by its name in kube-controller-manager: `deployment`, `replicaset`.
     Controller(SmolStr),
-    /// A kubelet, by its node.
+    /// A kubelet, by its node; empty for a stand-in.
     Kubelet(SmolStr),
     Balancer,
     /// A client process such as `kubectl`.

@@ -162,7 +162,11 @@ fn status_write_cause(
 ) -> Option<RecordId> {
     let pod = id_from_store_key(key).filter(|id| id.kind == "Pod")?;
     let writer = events::writer(record, ctx.session.timeline(), ctx.session.cluster().topology());
-    let Actor::Kubelet(_) = writer else { return None };
+    let Actor::Kubelet(node) = writer else { return None };
+    if node.is_empty() {
+        // The stand-ins share one watch, so the trigger may be a change to another pod.
+        return last_write(id, Resource::PODS, &Key::new(&pod.namespace, &pod.name), ctx);
+    }
     find_last(id, ctx, |record| {
         let Record::Kubelet(..) = &record.payload else { return false };
         let about = record.payload.subject();
@@ -193,7 +197,8 @@ fn notable_event(record: &Entry, ctx: InspectContext<'_>) -> Option<ActivityEven
     }
     match describe(record, ctx.session.timeline(), ctx.session.cluster()).event {
         // The chain already has the decision or action that this write stores.
-        ActivityEvent::Updated(Actor::Scheduler | Actor::Kubelet(_), _) => None,
+        ActivityEvent::Updated(Actor::Scheduler, _) => None,
+        ActivityEvent::Updated(Actor::Kubelet(node), _) if !node.is_empty() => None,
         // A long list of commands would fill the panel, and its last one usually matters.
         ActivityEvent::Ran(line) if line.len() > LINE_MAX => {
             let last = line.rsplit_once(" && ").map(|(_, last)| format!("… && {last}").into());

@@ -13,7 +13,7 @@ use orrery_view::editor::FileView;
 use orrery_view::host::{Change, Host, Slice};
 use orrery_view::intent::Intent;
 use orrery_view::panel::is_on_machine;
-use orrery_view::player::{Outcome, Phase};
+use orrery_view::player::{Outcome, Phase, PlayerAction};
 
 /// Maximum number of events per slice while the learner watches, and otherwise.
 const SLICE: (u64, u64) = (16, 128);
@@ -170,7 +170,8 @@ impl EngineHost {
     pub(crate) fn interrupt_playback(&mut self, intent: Intent) -> Option<Intent> {
         let moves = matches!(intent, Intent::Seek(_) | Intent::Step { .. } | Intent::Branch(_));
         let writes = matches!(intent, Intent::Interrupt | Intent::Save { .. });
-        if moves || writes || intent.is_command() {
+        let leaves = matches!(&intent, Intent::Player(action) if *action != PlayerAction::Next);
+        if moves || writes || leaves || intent.is_command() {
             if self.pictures.loads().is_some() && self.skip_playback() {
                 // Dragging the timeline sends many seeks, of which only the last matters.
                 self.deferred.pop_if(|last| moves && matches!(last, Intent::Seek(_)));

@@ -2,7 +2,8 @@
 
 use orrery_view::document::NewCluster;
 use orrery_view::overview::{Coloring, Overview, OverviewQuery, PodState};
-use orrery_view::player::PlayerAction;
+use orrery_view::player::{Phase, PlayerAction};
+use orrery_view::story::Actor;
 
 use super::*;
 
@@ -83,6 +84,24 @@ fn the_picture_is_a_sample_that_follows_the_search_and_the_selection() {
 }
 
 #[test]
+fn the_causes_of_a_pod_are_its_own() {
+    let mut page = Page::with_script(WEB);
+    let pods: Vec<_> = page.picture.pods.values().cloned().collect();
+    assert!(pods.len() > 3);
+    for pod in pods {
+        page.send(Intent::Select(Some(pod.subject())));
+        let causes = &page.inspector.as_ref().unwrap().causes;
+        let events: Vec<_> = causes.iter().filter_map(Step::event).collect();
+        let [ActivityEvent::Ran(_), .., ActivityEvent::Scheduled(_, node), last] = events[..]
+        else {
+            panic!("{events:#?}")
+        };
+        assert_eq!(Some(node), pod.node.as_ref());
+        assert_eq!(*last, ActivityEvent::Updated(Actor::Kubelet("".into()), pod.object()));
+    }
+}
+
+#[test]
 fn pending_pods_are_counted_by_reason() {
     let page = Page::with_script(
         "cluster bare\nnodes 21 pods=1\n\
@@ -142,8 +161,12 @@ fn the_large_lessons_reach_their_goals() {
 #[test]
 fn a_seek_waits_for_the_step_that_is_playing() {
     let mut page = Page::with_script(&scaled_lesson("large-spread"));
-    page.send(Intent::Player(PlayerAction::Next));
-    page.work();
+    for _ in 0..2 {
+        // The first press may only end the first step.
+        page.send(Intent::Player(PlayerAction::Next));
+        page.work();
+    }
+    assert_eq!(page.player.as_ref().unwrap().step.phase, Phase::Predicting);
     page.send(Intent::Player(PlayerAction::Predict(String::new())));
     page.send(Intent::Seek(SeekTo::Start));
     assert!(page.clock.position > 0, "the step is not played at once");

@@ -24,6 +24,7 @@ messages! {
     nodes_off = "off, not noticed yet", "꺼짐, 아직 감지 전";
     cell_keys = "Arrow keys choose a node, Enter zooms in and Escape zooms out.",
         "화살표 키로 노드를 고르고 Enter로 확대, Esc로 축소합니다.";
+    stand_in_kubelet = "A stand-in kubelet", "가상 kubelet";
     stand_ins = "Stand-in kubelets: no logs or exec", "가상 kubelet: 로그와 exec 없음";
     stand_ins_hint = "The kubelets are stand-ins: every pod is ready after half a second, whatever \
         its image. Logs, exec, probes and the pod network are not simulated.",

@@ -7,6 +7,7 @@ use super::MapState;
 use crate::derived::memo;
 use crate::icons::Icon;
 use crate::text::t;
+use orrery_view::format::grouped;
 use orrery_view::i18n::Lang;
 use orrery_view::overview::{Coloring, Match};
 
@@ -16,6 +17,10 @@ pub(super) fn Toolbar(map: MapState) -> impl IntoView {
     let size = move || {
         let totals = map.overview().totals();
         page.lang.get().nodes_and_pods(totals.nodes, totals.pods_total())
+    };
+    let queued = move || match map.overview().pending_total() {
+        0 => String::new(),
+        pods => format!(" · {} Pending", grouped(pods)),
     };
     let zoom_out = move |_| {
         map.node.set(None);
@@ -33,7 +38,7 @@ pub(super) fn Toolbar(map: MapState) -> impl IntoView {
                 <Icon name="left"/>
                 {t(Lang::all_zones)}
             </button>
-            <strong class="large__size">{size}</strong>
+            <strong class="large__size">{size}<span class="large__queued">{queued}</span></strong>
             <ColorSelect map=map/>
             <button
                 type="button"

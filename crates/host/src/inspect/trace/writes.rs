@@ -1,6 +1,6 @@
 //! Adds etcd writes to a command trace, attributed to their writers.
 
-use crate::events::{Records, actor_at, controller_actor};
+use crate::events::{Records, actor_of, controller_actor};
 use crate::names::{address_location, component_location};
 use orrery_api::{Key, rpc};
 use orrery_apiserver::RequestInfo;
@@ -30,7 +30,7 @@ impl CommandTrace {
         let topology = session.cluster().topology();
         let writer = origin.writer.map(|writer| match writer {
             Writer::Controller(name) => controller_actor(name.as_str()),
-            Writer::At(address) => actor_at(Some(&address_location(address, topology))),
+            Writer::At(address) => actor_of(address, topology),
         });
         let pod = (object.kind == "Pod").then(|| Key::new(&object.namespace, &object.name));
         let is_client = matches!(writer, Some(Actor::Client(_)));

@@ -137,6 +137,7 @@ impl Lang {
             Actor::Scheduler => "스케줄러".to_string(),
             Actor::Controller(name) if en => format!("The {} controller", en::controller(name)),
             Actor::Controller(name) => format!("{} 컨트롤러", ko::controller(name)),
+            Actor::Kubelet(node) if node.is_empty() => self.stand_in_kubelet().into(),
             Actor::Kubelet(node) if en => format!("The kubelet on {node}"),
             Actor::Kubelet(node) => format!("{node}의 kubelet"),
             Actor::Balancer if en => "The load balancer".to_string(),
