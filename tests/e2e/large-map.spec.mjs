@@ -35,7 +35,7 @@ const hasColor = (page, name, variable) =>
 for (const [lang, ui] of Object.entries(uiText)) {
   test(`the large map zooms, searches and lists by keyboard (${lang})`, () =>
     playground.visit({ lang, theme: ui.theme, hash: link(script) }, async (page) => {
-      await page.getByText(ui.size, { exact: true }).waitFor();
+      await page.locator(".large__size", { hasText: ui.size }).waitFor();
       await zone(page, "zone-b").getByText(ui.lost).waitFor();
       await page.locator(".tray--stuck").getByText("node affinity/selector").waitFor();
       await eventually(async () => assert.ok(await hasColor(page, "zone-b", "--lost")));

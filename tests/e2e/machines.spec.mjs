@@ -76,8 +76,8 @@ const fixes = {
   async "kubelet-stopped"(page) {
     await run(page, "kubectl get nodes", "NotReady");
     await run(page, "ssh worker-1");
-    await page.locator(".machine__details").getByText("inactive").waitFor();
     await page.locator(".terminal__sign", { hasText: "root@worker-1:~#" }).waitFor();
+    await run(page, "systemctl is-active kubelet", "inactive");
     await run(page, "systemctl start kubelet");
   },
   async "scheduler-moved"(page) {
@@ -103,6 +103,7 @@ for (const [lang, theme] of [["en", "light"], ["ko", "dark"]]) {
       await page.locator("#break-menu").press("Enter");
       await page.getByRole("menuitem", { name: ui.inject }).press("Enter");
       const player = page.locator(".player");
+      const solved = player.locator(".player__outcome--solved");
       await player.getByText(ui.broken).waitFor();
       await press(player, ui.hint);
       await press(player, ui.solution);
@@ -113,10 +114,10 @@ for (const [lang, theme] of [["en", "light"], ["ko", "dark"]]) {
         // A drill is a task in the player, and a panel once its answer is revealed.
         const isRevealed = name === "apiserver-flag";
         await open(page, `cluster drill\ndrill ${name}\nwait 80s\n${isRevealed ? "drill reveal\n" : ""}`);
-        await player.locator(".player__result").waitFor({ state: "detached" });
+        await solved.waitFor({ state: "detached" });
         if (!isRevealed) await player.getByText(ui.broken).waitFor();
         await fix(page);
-        await playUntil(page, isRevealed ? drill(page).getByText(ui.fixed) : player.locator(".player__result"));
+        await playUntil(page, isRevealed ? drill(page).getByText(ui.fixed) : solved);
       }
     }));
 
