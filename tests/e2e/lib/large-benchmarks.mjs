@@ -37,7 +37,8 @@ export function measureLarge(playground, name) {
     for (const key of "llllll") await page.locator(".scrubber").press(key);
     await page.waitForFunction(hasReadyPods, deployments * replicas, { polling: 200, timeout });
     print("pods", (Date.now() - start) / 1000, "s");
-    print("memory", await page.evaluate(() => memories.reduce((sum, it) => sum + it.buffer.byteLength, 0) / 1e6), "MB");
+    const bytes = await page.evaluate(() => globalThis.memories.reduce((sum, it) => sum + it.buffer.byteLength, 0));
+    print("memory", bytes / 1e6, "MB");
 
     for (const key of "jjjjjj") await page.locator(".scrubber").press(key);
     await page.locator("#terminal-input").fill("kubectl rollout restart deployment web-1");
@@ -53,7 +54,7 @@ function trackMemories() {
     const original = WebAssembly[name];
     WebAssembly[name] = async (...args) => {
       const result = await original(...args);
-      memories.push((result.instance ?? result).exports.memory);
+      globalThis.memories.push((result.instance ?? result).exports.memory);
       return result;
     };
   }
