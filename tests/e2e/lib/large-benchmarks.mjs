@@ -2,6 +2,9 @@
 
 import { ready } from "./wait.mjs";
 
+/** @typedef {import("playwright-core").Page} Page */
+/** @typedef {typeof globalThis & { memories: WebAssembly.Memory[] }} Probe */
+
 /** The workers, and the Deployments with their replicas, of each benchmark. */
 export const largeBenchmarks = {
   "large-10000": { workers: 1000, deployments: 1, replicas: 10_000 },
@@ -13,9 +16,13 @@ const timeout = 20 * 60_000;
 /**
  * Prints the seconds until the cluster is up and until all pods are ready, then the memory, and the
  * frame time during a rolling update at real speed.
+ *
+ * @param {{ visit: (options: object, body: (page: Page) => Promise<void>) => Promise<void> }} playground
+ * @param {keyof typeof largeBenchmarks} name
  */
 export function measureLarge(playground, name) {
   const { workers, deployments, replicas } = largeBenchmarks[name];
+  /** @param {Page} page */
   const prepare = (page) => page.addInitScript(trackMemories);
   return playground.visit({ prepare, motion: "no-preference" }, async (page) => {
     await ready(page);
@@ -24,6 +31,7 @@ export function measureLarge(playground, name) {
     await page.locator("#zones-5").click();
     await page.locator("#workers").fill(String(workers));
     let start = Date.now();
+    /** @type {(figure: string, value: number, unit: string) => void} */
     const print = (figure, value, unit) => console.log(`${name}-${figure}-browser ${value.toFixed(1)} ${unit}`);
     await page.locator("#workers").press("Enter");
     await page.locator(".zone").first().waitFor({ timeout });
@@ -37,8 +45,7 @@ export function measureLarge(playground, name) {
     for (const key of "llllll") await page.locator(".scrubber").press(key);
     await page.waitForFunction(hasReadyPods, deployments * replicas, { polling: 200, timeout });
     print("pods", (Date.now() - start) / 1000, "s");
-    const bytes = await page.evaluate(() => globalThis.memories.reduce((sum, it) => sum + it.buffer.byteLength, 0));
-    print("memory", bytes / 1e6, "MB");
+    print("memory", (await page.evaluate(memoryBytes)) / 1e6, "MB");
 
     for (const key of "jjjjjj") await page.locator(".scrubber").press(key);
     await page.locator("#terminal-input").fill("kubectl rollout restart deployment web-1");
@@ -49,23 +56,31 @@ export function measureLarge(playground, name) {
 
 // Runs in the page: collects the memories of its WebAssembly modules.
 function trackMemories() {
-  globalThis.memories = [];
+  const probe = /** @type {Probe} */ (globalThis);
+  probe.memories = [];
   for (const name of ["instantiate", "instantiateStreaming"]) {
-    const original = WebAssembly[name];
-    WebAssembly[name] = async (...args) => {
+    const original = Reflect.get(WebAssembly, name);
+    Reflect.set(WebAssembly, name, async (/** @type {unknown[]} */ ...args) => {
       const result = await original(...args);
-      globalThis.memories.push((result.instance ?? result).exports.memory);
+      probe.memories.push((result.instance ?? result).exports.memory);
       return result;
-    };
+    });
   }
 }
 
-// Runs in the page: returns whether the map shows this many pods, and none that waits.
+// Runs in the page: returns the size of those memories.
+function memoryBytes() {
+  return /** @type {Probe} */ (globalThis).memories.reduce((sum, it) => sum + it.buffer.byteLength, 0);
+}
+
+/**
+ * Runs in the page: returns whether the map shows this many pods, and none that waits.
+ *
+ * @param {number} pods
+ */
 function hasReadyPods(pods) {
-  const count = pods.toLocaleString("en");
-  const legend = document.querySelector(".large__legend").textContent;
-  const isWaiting = document.querySelector(".tray__count") || legend.includes("not ready");
-  return document.querySelector(".large__size").textContent.includes(`${count} pods`) && !isWaiting;
+  const text = document.querySelector(".large")?.textContent ?? "";
+  return text.includes(` ${pods.toLocaleString("en")} pods`) && !/Pending|not ready/.test(text);
 }
 
 // Runs in the page: returns the 95th percentile of the main thread's time in 600 frames, with paint.
