@@ -7,7 +7,7 @@ use super::directive::STANDALONE_COMPONENTS;
 use super::run::WARM_UP;
 use super::{LessonStep, VERSION, context, external, lesson, library, setup};
 use orrery_bundle::escape;
-use orrery_cluster::{Command, Component, IssuedCommand, Moment, Session, Time, Topology};
+use orrery_cluster::{Command, Component, Config, IssuedCommand, Moment, Session, Time, Topology};
 
 /// The UI state saved with a session.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -41,6 +41,12 @@ pub enum OpenPosition {
 
 /// Serializes a session as a script.
 pub fn write(session: &Session, workspace: &Workspace, position: OpenPosition) -> String {
+    let (log, here) = (write_log(session), write_position(session, position));
+    log + &here + &write_lesson(session, workspace) + &write_page_state(workspace)
+}
+
+/// Returns the first part of a session's script: the cluster and the commands of every branch.
+pub fn write_log(session: &Session) -> String {
     let cluster = session.cluster();
     let (start, topology) = (cluster.config().start, cluster.topology());
     let mut out = format!("# Orrery {VERSION}\n");
@@ -66,12 +72,34 @@ pub fn write(session: &Session, workspace: &Workspace, position: OpenPosition) -
             out += &format!("at {}\n", moment(start, branch.head()));
         }
     }
-    out += &here_directive(session, position);
-    out += &lesson::serialize(&workspace.titles, &workspace.beats, start);
+    out
+}
+
+/// Returns the lines that issue commands at the opening position, without waiting for them.
+pub fn write_pending(commands: &[Command]) -> String {
+    // The hosts of another cluster are unknown here, which `command` marks as allowed.
+    let topology = Topology::new(&Config::etcd(0, 1, 0));
+    let line = |pending: &Command| match pending {
+        Command::Type { line } => format!("type {}\n", escape::line(line)),
+        _ => command(pending, &topology) + "\n",
+    };
+    commands.iter().map(line).collect()
+}
+
+/// Returns the part of a session's script for its lesson and the learner's progress.
+pub fn write_lesson(session: &Session, workspace: &Workspace) -> String {
+    let start = session.cluster().config().start;
+    let mut out = lesson::serialize(&workspace.titles, &workspace.beats, start);
     if !workspace.lesson.is_empty() {
         out += &format!("lesson {}\n", escape::text(&workspace.lesson));
     }
     out.extend(workspace.progress.iter().map(|line| format!("progress {line}\n")));
+    out
+}
+
+/// Returns the last part of a session's script: the selection, unsaved text and a stashed session.
+pub fn write_page_state(workspace: &Workspace) -> String {
+    let mut out = String::new();
     if !workspace.selected.is_empty() {
         out += &format!("select {}\n", escape::line(&workspace.selected));
     }
@@ -125,7 +153,7 @@ pub fn lesson_draft(session: &Session) -> String {
 }
 
 /// Returns the `here` directive for the opening position.
-fn here_directive(session: &Session, position: OpenPosition) -> String {
+pub fn write_position(session: &Session, position: OpenPosition) -> String {
     let (cluster, active) = (session.cluster(), session.active());
     let (start, branch) = (cluster.config().start, &session.branches()[active]);
     let first = branch.commands().first().filter(|_| position == OpenPosition::Start);

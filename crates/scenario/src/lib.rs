@@ -88,7 +88,10 @@ pub use question::Question;
 pub use task::{Attempt, Check, CheckResult, Condition, Evaluation, Reading, Task, task_draft};
 pub use translation::{ANSWER, ExerciseText};
 
-pub use document::{OpenPosition, Workspace, applied, lesson_draft, write};
+pub use document::{
+    OpenPosition, Workspace, applied, lesson_draft, write, write_lesson, write_log,
+    write_page_state, write_pending, write_position,
+};
 pub use manifests::{Manifests, Verdict as ManifestVerdict};
 pub use normalise::{common_lines, first_difference, normalise};
 pub use orrery_bundle::encoding::decode;
