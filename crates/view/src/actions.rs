@@ -5,6 +5,7 @@
 
 use smol_str::{SmolStr, format_smolstr};
 
+use super::document::NewCluster;
 use super::i18n::Lang;
 use super::intent::Intent;
 use super::node::{ComponentState, NodeComponents, Power, WorkerView};
@@ -99,31 +100,44 @@ pub fn actions_for(picture: &Picture, subject: &Subject, lang: Lang) -> Vec<Menu
 
 /// Returns the "Break something" menu, which is independent of the selection.
 pub fn break_menu(picture: &Picture, lang: Lang) -> Vec<MenuGroup> {
-    let power = |name: &SmolStr, power: Power, is_leader: bool| match power {
+    let workers = picture.workers.values().take(6);
+    let hands = workers.map(|worker| power_item(&worker.name, worker.power, false, lang)).collect();
+    let nodes = MenuGroup { title: lang.menu_nodes().to_string(), hands };
+    fault_groups(nodes, picture, !picture.workers.is_empty(), is_broken(picture), lang)
+}
+
+fn power_item(name: &SmolStr, power: Power, is_leader: bool, lang: Lang) -> MenuItem {
+    match power {
         Power::Off => start(name, lang),
         _ if is_leader => stop(lang.action_stop_leader(name), name),
         _ => stop(lang.action_stop(name), name),
-    };
-    let drill = (!picture.workers.is_empty()).then(|| MenuItem {
+    }
+}
+
+/// Returns `first`, then the groups that every "Break something" menu has.
+fn fault_groups(
+    first: MenuGroup,
+    picture: &Picture,
+    has_drills: bool,
+    can_heal: bool,
+    lang: Lang,
+) -> Vec<MenuGroup> {
+    let drill = has_drills.then(|| MenuItem {
         act: MenuAction::Send(Intent::Drill("any".into())),
         ..MenuItem::run(lang.drill_start(), String::new())
     });
     let masters = picture.masters.values();
-    let workers = picture.workers.values();
     let groups = [
-        MenuGroup {
-            title: lang.menu_nodes().to_string(),
-            hands: workers.take(6).map(|w| power(&w.name, w.power, false)).collect(),
-        },
+        first,
         MenuGroup {
             title: lang.menu_masters().to_string(),
-            hands: masters.map(|m| power(&m.name, m.power, m.leads())).collect(),
+            hands: masters.map(|it| power_item(&it.name, it.power, it.leads(), lang)).collect(),
         },
         MenuGroup { title: lang.menu_links().to_string(), hands: master_links(picture, lang) },
         MenuGroup { title: lang.drill_menu().to_string(), hands: drill.into_iter().collect() },
         MenuGroup {
             title: String::new(),
-            hands: is_broken(picture).then(|| heal_all(lang)).into_iter().collect(),
+            hands: can_heal.then(|| heal_all(lang)).into_iter().collect(),
         },
     ];
     groups.into_iter().filter(|group| !group.hands.is_empty()).collect()
@@ -148,21 +162,11 @@ pub fn large_break_menu(picture: &Picture, overview: &Overview, lang: Lang) -> V
         }
     };
     let zones = overview.zones.iter().filter(|zone| !zone.name.is_empty());
-    let hands = zones.take(6).map(power).collect();
-    let mut groups = break_menu(picture, lang);
+    let hands = zones.take(NewCluster::ZONES_MAX.into()).map(power).collect();
     // A node is stopped from its card, and a drill needs a full kubelet.
-    let is_dropped = |title: &str| {
-        title == lang.menu_nodes()
-            || title.is_empty()
-            || overview.has_stand_ins && title == lang.drill_menu()
-    };
-    groups.retain(|group| !is_dropped(&group.title));
-    groups.insert(0, MenuGroup { title: lang.menu_zones().into(), hands });
-    if is_broken(picture) || overview.zones.iter().flat_map(|it| &it.cells).any(|it| it.is_off) {
-        groups.push(MenuGroup { title: String::new(), hands: vec![heal_all(lang)] });
-    }
-    groups.retain(|group| !group.hands.is_empty());
-    groups
+    let zones = MenuGroup { title: lang.menu_zones().into(), hands };
+    let is_off = overview.zones.iter().flat_map(|zone| &zone.cells).any(|cell| cell.is_off);
+    fault_groups(zones, picture, !overview.has_stand_ins, is_broken(picture) || is_off, lang)
 }
 
 /// Returns whether a link is cut, a host is powered off or a worker's component is stopped.
