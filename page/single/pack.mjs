@@ -33,9 +33,12 @@ function start(files, name) {
     const stream = new Blob([packed]).stream().pipeThrough(new DecompressionStream("gzip"));
     return new Response(stream, { headers: { "content-type": types[file.split(".").pop()] } });
   };
-  const load = async (path) => import(URL.createObjectURL(await (await open(path)).blob()));
+  const scriptUrl = async (path) => URL.createObjectURL(await (await open(path)).blob());
   const { orrery } = window;
-  orrery.load = load;
+  orrery.load = async (path) => import(await scriptUrl(path));
+  // A worker of a page from disk has an origin of its own, and cannot import the page's blobs.
+  const dataUrl = async (path) => `data:text/javascript,${encodeURIComponent(await (await open(path)).text())}`;
+  orrery.scriptUrl = (path) => (path.startsWith("lazy/") ? scriptUrl(path) : dataUrl(path));
   orrery.open = open;
   orrery.start(`${name}.js`, `${name}_bg.wasm`);
 }

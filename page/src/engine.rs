@@ -10,6 +10,7 @@ use wasm_bindgen::prelude::*;
 
 use orrery_view::picture::PictureChange;
 use orrery_view::remote::{Remote, try_decode};
+use orrery_view::worker::Port;
 
 use crate::dom;
 
@@ -20,6 +21,52 @@ extern "C" {
 
     #[wasm_bindgen(method)]
     fn handle(this: &Module, request: &[u8]) -> Vec<u8>;
+
+    /// The result of `orrery.startWorker`.
+    type Worker;
+
+    #[wasm_bindgen(catch, js_namespace = orrery, js_name = startWorker)]
+    fn new_worker() -> Result<Worker, JsValue>;
+
+    #[wasm_bindgen(method)]
+    fn post(this: &Worker, request: &[u8]);
+
+    #[wasm_bindgen(method)]
+    fn receive(this: &Worker) -> Option<Vec<u8>>;
+
+    #[wasm_bindgen(method, getter)]
+    fn failed(this: &Worker) -> bool;
+
+    #[wasm_bindgen(method)]
+    fn stop(this: &Worker);
+}
+
+/// An engine in a Web Worker.
+struct WorkerPort(Worker);
+
+impl Port for WorkerPort {
+    fn post(&self, request: &[u8]) {
+        self.0.post(request);
+    }
+
+    fn receive(&self) -> Option<Vec<u8>> {
+        self.0.receive()
+    }
+
+    fn has_failed(&self) -> bool {
+        self.0.failed()
+    }
+}
+
+impl Drop for WorkerPort {
+    fn drop(&mut self) {
+        self.0.stop();
+    }
+}
+
+/// Starts a second engine in a worker. Returns `None` if the browser refuses.
+pub fn start_worker() -> Option<Box<dyn Port>> {
+    Some(Box::new(WorkerPort(new_worker().ok()?)))
 }
 
 /// Waits for the engine's module and starts a cluster with `seed` in it.

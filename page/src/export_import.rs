@@ -17,13 +17,14 @@ const FILE: &str = "orrery.sh";
 pub fn ExportImportDialog() -> impl IntoView {
     let page = page();
     let title = t(Lang::portable_title);
-    let script = page.with_host(|host| host.export());
+    let script = RwSignal::new(None);
+    page.fetch(|host| host.export(), Box::new(move |text| _ = script.try_set(Some(text))));
     view! {
         <Modal
             title=Signal::derive(move || title().to_string())
             on_close=move |()| page.dialog.set(None)
         >
-            <ExportSection script=script/>
+            {move || script.get().map(|script| view! { <ExportSection script=script/> })}
             <ImportSection/>
         </Modal>
     }

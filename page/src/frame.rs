@@ -6,6 +6,7 @@
 
 use leptos::prelude::*;
 
+use orrery_view::host::Slice;
 use orrery_view::pace::Pace;
 use std::time::Duration;
 
@@ -42,7 +43,10 @@ fn tick(page: Page, frame: StoredValue<Frame, LocalStorage>) {
     if page.store.is_large.get_untracked() {
         state.pace.hurry(speed);
     }
-    let busy = run_slices(page, &mut state.pace, start);
+    let has_time = |pace: &Pace, slice: Slice| {
+        dom::now_ms() - start < pace.share(slice.is_loading).as_secs_f64() * 1000.0
+    };
+    let busy = page.with_host(|host| state.pace.run(host, &has_time)).has_more_work();
     let keep_running = busy || page.with_host(|host| host.speed()).is_some();
     state.last_ms = keep_running.then_some(start);
     let reached = speed.and_then(|speed| state.pace.shortfall(speed));
@@ -51,24 +55,7 @@ fn tick(page: Page, frame: StoredValue<Frame, LocalStorage>) {
     }
     frame.set_value(state);
     page.drain();
-    if keep_running {
+    if keep_running || page.waits_for_worker() {
         wake(page, frame);
-    }
-}
-
-/// Runs slices until the simulation has caught up or the budget is spent. Returns whether work
-/// remains.
-fn run_slices(page: Page, pace: &mut Pace, start: f64) -> bool {
-    loop {
-        let slice = page.with_host(|host| host.run(pace.owed()));
-        pace.pay(slice.simulated);
-        let idle = slice.simulated.is_zero() && !slice.busy;
-        let done = pace.owed().is_zero() && !slice.busy;
-        let over_budget =
-            dom::now_ms() - start >= pace.share(slice.is_loading).as_secs_f64() * 1000.0;
-        if idle || done || over_budget {
-            pace.end();
-            return slice.has_more_work();
-        }
     }
 }

@@ -64,6 +64,7 @@ use orrery_view::intent::Intent;
 use orrery_view::library::Library;
 use orrery_view::raft::SandboxMembers;
 use orrery_view::remote::DEFAULT_SEED;
+use orrery_view::worker::Router;
 
 use page::Page;
 
@@ -136,12 +137,12 @@ async fn connect(page: Page, seed: u64, examples: String) {
         Err(error) if !examples.is_empty() => page.offer(&error, None),
         Err(_) => {}
     }
-    let Some(remote) = engine::start(seed, examples).await else { return };
+    let Some(remote) = engine::start(seed, examples.clone()).await else { return };
     // Load descriptions before any command runs, so `kubectl explain` never prints an empty one.
-    if let Some(descriptions) = engine::descriptions().await {
-        remote.describe(descriptions);
-    }
+    let descriptions = engine::descriptions().await.unwrap_or_default();
+    remote.describe(descriptions.clone());
     bench::start(page, remote.clone());
     workspace::start(page);
-    page.connect(Box::new(remote));
+    let router = Router::new(remote, Box::new(engine::start_worker), examples, descriptions);
+    page.connect(Box::new(router));
 }

@@ -174,6 +174,8 @@ pub struct Page {
     pub change_count: RwSignal<u64>,
     /// The result of opening a document.
     pub opened: RwSignal<Option<OpenResult>>,
+    /// Changes when the engine's worker has a new response to a query.
+    query_updates: RwSignal<u64>,
     next_toast: StoredValue<u64>,
     relay: StoredValue<Rc<RefCell<Relay>>, LocalStorage>,
     frame: StoredValue<Frame, LocalStorage>,
@@ -219,6 +221,7 @@ impl Page {
             first_file: StoredValue::new(library.first()),
             change_count: RwSignal::new(0),
             opened: RwSignal::new(None),
+            query_updates: RwSignal::new(0),
             next_toast: StoredValue::new(0),
             relay: StoredValue::new_local(Rc::new(RefCell::new(relay))),
             frame: StoredValue::new_local(Frame::default()),
@@ -350,6 +353,41 @@ impl Page {
         self.relay.with_value(|relay| with(&mut *relay.borrow_mut()))
     }
 
+    /// Reads logs or a panel. A worker responds later, which reruns the calling memo.
+    pub fn query<T>(self, read: impl FnOnce(&mut dyn Host) -> T) -> T {
+        self.query_updates.track();
+        let result = self.with_host(read);
+        if self.waits_for_worker() {
+            self.wake();
+        }
+        result
+    }
+
+    /// Passes a current export or lesson draft to `then`, once a worker has responded.
+    pub fn fetch(self, read: fn(&mut dyn Host) -> String, then: Box<dyn FnOnce(String)>) {
+        let result = self.with_host(read);
+        if !self.waits_for_worker() {
+            return then(result);
+        }
+        self.drain();
+        self.after_worker(Box::new(move || then(self.with_host(read))));
+    }
+
+    /// Calls `then` once the engine has responded to everything sent so far.
+    pub fn after_worker(self, then: Box<dyn FnOnce()>) {
+        const POLL_INTERVAL: Duration = Duration::from_millis(10);
+        if self.waits_for_worker() {
+            self.wake();
+            return set_timeout(move || self.after_worker(then), POLL_INTERVAL);
+        }
+        then();
+    }
+
+    /// Returns whether the engine is in a worker that has yet to respond to an intent or a query.
+    pub fn waits_for_worker(self) -> bool {
+        self.with_host(|host| host.worker()).is_some_and(|worker| worker.has_pending)
+    }
+
     /// Applies all pending changes from the engine.
     pub fn drain(self) {
         for change in self.with_host(|host| host.changes()) {
@@ -367,12 +405,15 @@ impl Page {
             let relay = relay.borrow();
             (relay.shows_preview(), relay.queued_lines())
         });
+        let worker = self.with_host(|host| host.worker());
+        set_if_changed(self.query_updates, worker.unwrap_or_default().updates);
         set_if_changed(self.shows_preview, shows_preview);
         set_if_changed(self.queued, queued);
         let shown = self.store.inspector.with_untracked(|inspector| {
             inspector.as_ref().map(|inspector| inspector.subject.clone())
         });
-        if shown.is_some() && shown != self.selected.get_untracked() {
+        // A worker may not have received the latest selection yet.
+        if shown.is_some() && !self.waits_for_worker() && shown != self.selected.get_untracked() {
             if shown == Some(Subject::Script) && self.layout.has_tabs() {
                 self.panel.set(LayoutPanel::Inspector);
             }

@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { link } from "./lib/link.mjs";
 import { usePlayground } from "./lib/playground.mjs";
 
 const pack = fileURLToPath(new URL("../../page/npm/pack.mjs", import.meta.url));
@@ -49,6 +50,9 @@ test("the one-file HTML opens a lesson and runs commands without a request", () 
     await line.press("Enter");
     await page.getByRole("log").getByText("NodeName indicates in which node").waitFor();
     await page.locator(".cm-editor").waitFor();
+    await page.evaluate((hash) => (location.hash = hash), link("cluster bare\nnodes 30\nwait 1s\n"));
+    await page.getByText("30 nodes · 0 pods", { exact: true }).waitFor();
+    assert.equal(page.workers().length, 1);
     const external = requests.filter((url) => !/^(data|blob):/.test(url) && !url.includes("/orrery.html"));
     assert.deepEqual(external, []);
   });

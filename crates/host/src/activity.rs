@@ -11,7 +11,7 @@ use orrery_sim::RecordId;
 use orrery_timeline as timeline;
 use orrery_view::i18n::Lang;
 use orrery_view::story::plain;
-use orrery_view::stream::{StreamFilter, StreamQuery, StreamRow, StreamWindow};
+use orrery_view::stream::{HOSTS_MAX, StreamFilter, StreamQuery, StreamRow, StreamWindow};
 use orrery_view::subject::Subject;
 
 use super::events::{Records, describe, kind};
@@ -24,13 +24,10 @@ const SLICE: usize = 2000;
 /// Maximum number of records read per slice when the filter renders each one.
 const SLICE_RENDERED: usize = 200;
 
-/// Maximum number of hosts to choose from. The text filter finds the others.
-const HOSTS_MAX: usize = 105;
-
 /// The filtered list of records.
 #[derive(Default)]
 pub struct ActivityLog {
-    query: StreamQuery,
+    pub query: StreamQuery,
     branch: BranchId,
     next: RecordId,
     /// Matching records that survive in the pruned part of the timeline.

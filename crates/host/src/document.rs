@@ -7,52 +7,104 @@ use orrery_cluster::{Command, IssuedCommand, Session};
 use orrery_scenario::{self as scenario, OpenPosition, link};
 use orrery_view::document::{OpenAt, SavedSession, Workspace};
 use orrery_view::editor::FileView;
+use orrery_view::intent::Intent;
+use orrery_view::panel::is_on_machine;
 use orrery_view::subject::Subject;
+use orrery_view::worker::Snapshot;
 
-use super::lesson::Lesson;
-use super::player::Player;
+use super::faults;
+use super::host::EngineHost;
+use super::inspect::diagnosis::applied::apply_line;
 use orrery_sim::VecSet;
 
-/// Serializes a session with the user's workspace, the script of a stashed session and the
-/// session's lesson, if any.
-pub fn save_session(
-    session: &Session,
-    workspace: &Workspace,
-    (link_position, stashed): (OpenAt, String),
-    (lesson, player): (Option<&Lesson>, Option<&Player>),
-) -> SavedSession {
-    let session_files = files(session);
-    let is_in_session = |draft: &FileView| match link_position {
-        // A link to the start replays every write, so any written version counts.
-        OpenAt::Start => session.commands().iter().any(|it| written_file(it) == Some(parts(draft))),
-        OpenAt::Current | OpenAt::Resume => session_files.contains(draft),
+impl EngineHost {
+    /// Returns the engine's part of a saved session.
+    pub(super) fn snapshot(&self) -> Snapshot {
+        let (session, files) = (&self.session, files(&self.session));
+        let own_commands = session.branches().iter().flat_map(|branch| branch.own_commands());
+        let written = session.commands().iter().filter_map(written_file);
+        let others = written.filter(|version| files.iter().all(|file| parts(file) != *version));
+        let file = |(name, text): (&str, &str)| FileView { name: name.into(), text: text.into() };
+        let mut lesson = scenario::Workspace::default();
+        self.inspector.lesson.iter().for_each(|it| it.write(&mut lesson));
+        self.player.iter().for_each(|player| player.write(session, &mut lesson));
+        Snapshot {
+            log: scenario::write_log(session),
+            positions: [OpenPosition::Here, OpenPosition::Start]
+                .map(|position| scenario::write_position(session, position)),
+            lesson: scenario::write_lesson(session, &lesson),
+            stashed: self.stashed_script(),
+            other_versions: others.map(file).collect(),
+            files,
+            editing: session.cluster().terminal().editing().cloned(),
+            commands: own_commands.filter(|issued| written_file(issued).is_none()).count(),
+            pending: self.deferred.clone(),
+        }
+    }
+}
+
+/// Serializes a session with the user's workspace.
+pub fn save(snapshot: Snapshot, workspace: &Workspace, open_at: OpenAt) -> SavedSession {
+    let from_start = open_at == OpenAt::Start;
+    let pending = if from_start { Vec::new() } else { pending_commands(&snapshot) };
+    // A link to the start replays every write, so any written version counts.
+    let is_in_session = |draft: &FileView| {
+        pending.is_empty() && snapshot.files.contains(draft)
+            || from_start && snapshot.other_versions.contains(draft)
     };
     let draft = |draft: &FileView| {
         let text = (!is_in_session(draft)).then(|| draft.text.clone());
         (draft.name.to_string(), text)
     };
-    let own_commands = session.branches().iter().flat_map(|branch| branch.own_commands());
-    let commands = own_commands.filter(|issued| written_file(issued).is_none()).count();
-    let names = session_files.iter().chain(&workspace.drafts).map(|file| &file.name);
-    let mut saved = scenario::Workspace {
+    let names = snapshot.files.iter().chain(&workspace.drafts).map(|file| &file.name);
+    let page_state = scenario::Workspace {
         drafts: workspace.drafts.iter().map(draft).collect(),
         typing: workspace.terminal_input.clone(),
         selected: workspace.selected.as_ref().map(Subject::script_name).unwrap_or_default(),
-        aside: stashed,
+        aside: if open_at == OpenAt::Resume { snapshot.stashed } else { String::new() },
         ..scenario::Workspace::default()
     };
-    lesson.into_iter().for_each(|lesson| lesson.write(&mut saved));
-    player.into_iter().for_each(|player| player.write(session, &mut saved));
-    let position =
-        if link_position == OpenAt::Start { OpenPosition::Start } else { OpenPosition::Here };
-    let script = scenario::write(session, &saved, position);
+    let script = snapshot.log
+        + &snapshot.positions[usize::from(from_start)]
+        + &scenario::write_pending(&pending)
+        + &snapshot.lesson
+        + &scenario::write_page_state(&page_state);
     SavedSession {
         hash: link::write(&script),
-        commands,
+        commands: snapshot.commands,
         files: names.collect::<VecSet<_>>().len(),
         has_secrets: script.lines().any(mentions_secret),
         script,
     }
+}
+
+/// Returns the commands of the intents that the engine has not handled yet, as far as they are
+/// known without the cluster.
+fn pending_commands(snapshot: &Snapshot) -> Vec<Command> {
+    let is_explicit =
+        |file: &SmolStr| is_on_machine(file) || snapshot.editing.as_ref() == Some(file);
+    let write = |file: &SmolStr, text: &String| Command::Write {
+        name: file.to_string(),
+        text: text.clone(),
+    };
+    let mut commands = Vec::new();
+    for intent in &snapshot.pending {
+        match intent {
+            Intent::Run(line) | Intent::Type(line) => {
+                commands.push(Command::Type { line: line.clone() });
+            }
+            Intent::Save { file, text } if !is_explicit(file) => commands.push(write(file, text)),
+            Intent::Apply { file, text } => {
+                commands.push(write(file, text));
+                commands
+                    .extend((!is_explicit(file)).then(|| Command::Type { line: apply_line(file) }));
+            }
+            Intent::Interrupt => commands.push(Command::Interrupt),
+            Intent::Fault(fault) => commands.extend(faults::host_commands(fault)),
+            _ => {}
+        }
+    }
+    commands
 }
 
 /// Returns the files written on the displayed branch, as of the current position. A file not yet

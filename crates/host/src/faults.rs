@@ -16,14 +16,8 @@ use super::work::Work;
 impl EngineHost {
     /// Injects or clears a fault.
     pub(super) fn fault(&mut self, fault: &Fault) {
-        let host = |name: &SmolStr| name.to_string();
         let topology = self.session.cluster().topology().clone();
         let commands = match fault {
-            Fault::StopHost(name) => vec![Command::PowerOff { host: host(name) }],
-            Fault::StartHost(name) => vec![Command::PowerOn { host: host(name) }],
-            Fault::RestartHost(name) => {
-                vec![Command::PowerOff { host: host(name) }, Command::PowerOn { host: host(name) }]
-            }
             Fault::StopPart(Location::Part(name, Part::Runtime)) => {
                 return self.control_runtime("stop", name);
             }
@@ -38,10 +32,8 @@ impl EngineHost {
                 let component = component_at(location, &topology);
                 component.map(|component| Command::Start { component }).into_iter().collect()
             }
-            Fault::Isolate(name) => vec![Command::Isolate { host: host(name) }],
-            Fault::CutLink(a, b) => vec![Command::Cut { a: host(a), b: host(b) }],
-            Fault::HealLink(a, b) => vec![Command::Mend { a: host(a), b: host(b) }],
             Fault::HealAll => self.heal_all_commands(),
+            _ => host_commands(fault),
         };
         commands.into_iter().for_each(|command| self.execute(command));
         if *fault == Fault::HealAll {
@@ -114,5 +106,21 @@ impl EngineHost {
         });
         let all = std::iter::once(Command::MendAll).chain(on).chain(stopped);
         all.chain(members).chain(held).collect()
+    }
+}
+
+/// Returns the commands of a fault that only names hosts; none for any other fault.
+pub fn host_commands(fault: &Fault) -> Vec<Command> {
+    let host = |name: &SmolStr| name.to_string();
+    match fault {
+        Fault::StopHost(name) => vec![Command::PowerOff { host: host(name) }],
+        Fault::StartHost(name) => vec![Command::PowerOn { host: host(name) }],
+        Fault::RestartHost(name) => {
+            vec![Command::PowerOff { host: host(name) }, Command::PowerOn { host: host(name) }]
+        }
+        Fault::Isolate(name) => vec![Command::Isolate { host: host(name) }],
+        Fault::CutLink(a, b) => vec![Command::Cut { a: host(a), b: host(b) }],
+        Fault::HealLink(a, b) => vec![Command::Mend { a: host(a), b: host(b) }],
+        Fault::StopPart(_) | Fault::StartPart(_) | Fault::HealAll => Vec::new(),
     }
 }

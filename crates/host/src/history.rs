@@ -149,7 +149,7 @@ impl History {
 /// Returns whether an entry at `at` is too close to the `last` one to get a place in a lane. A
 /// large cluster has thousands of entries for each pixel, so its lanes keep only some.
 fn is_crowded(session: &Session, last: Duration, at: Duration) -> bool {
-    is_large(session.cluster()) && at.saturating_sub(last) < (at / 1500).max(LANE_GAP_MIN)
+    at.saturating_sub(last) < (at / 1500).max(LANE_GAP_MIN) && is_large(session.cluster())
 }
 
 /// Adds one record to the lanes.

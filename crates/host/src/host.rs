@@ -90,6 +90,8 @@ pub struct EngineHost {
     pub(super) comparison: Option<Box<BranchComparison>>,
     pub(super) large_map: LargeMap,
     pub(super) memory: MemoryGuard,
+    /// Whether large clusters are left to an engine in a worker.
+    pub(super) uses_worker: bool,
     /// The progress of loading that the page has.
     pub(super) loading: Option<u8>,
     /// The intents that wait for the end of the lesson's step.
@@ -137,6 +139,7 @@ impl EngineHost {
             comparison: None,
             large_map: LargeMap::default(),
             memory: MemoryGuard::default(),
+            uses_worker: false,
             loading: None,
             deferred: Vec::new(),
             out,
@@ -334,10 +337,6 @@ impl Host for EngineHost {
         if self.wanted_download().is_some() {
             return Slice { simulated: budget, ..Slice::default() };
         }
-        if self.is_drawing_next() {
-            self.dirty = true;
-            return Slice { is_catching_up: true, ..Slice::default() };
-        }
         let before = (self.work, self.session.cluster().moment());
         let slice = self.run_playback(budget).or_else(|| self.advance_autoplay(budget));
         let slice = slice.unwrap_or_else(|| self.run_slice(budget));
@@ -402,14 +401,7 @@ impl Host for EngineHost {
     }
 
     fn save(&self, workspace: &Workspace, link_position: OpenAt) -> SavedSession {
-        let stashed =
-            if link_position == OpenAt::Resume { self.stashed_script() } else { String::new() };
-        document::save_session(
-            &self.session,
-            workspace,
-            (link_position, stashed),
-            (self.inspector.lesson.as_ref(), self.player.as_deref()),
-        )
+        document::save(self.snapshot(), workspace, link_position)
     }
 
     fn lesson_draft(&self) -> String {

@@ -12,7 +12,8 @@
 //!   (terminal output) and `editor` (manifest diagnostics and completion).
 //! - Raft sandbox: `raft` (its view), `sandbox` (its members) and `raft_actions` (user actions).
 //! - In-flight messages: `flights` and `raft_messages`.
-//! - Saving and loading a session: `document` and `open`.
+//! - Saving and loading a session: `document` and `open`; `handover` leaves a large one to a
+//!   worker.
 //! - Step-by-step playback: `walkthrough`, with the steps of a lesson in `lesson`.
 //!
 //! [`Server`] exposes the host to the page's module, and [`replay`] compares builds of the engine.
@@ -32,6 +33,7 @@ mod events;
 mod faults;
 mod files;
 mod flights;
+mod handover;
 mod hints;
 mod history;
 mod host;
@@ -68,6 +70,8 @@ mod library_tests;
 mod relay_tests;
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod worker_tests;
 
 pub use host::EngineHost;
 pub use replay::replay;

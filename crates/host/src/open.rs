@@ -16,12 +16,14 @@ use orrery_sim::{Duration, VecSet};
 use orrery_view::document::{OpenError, OpenResult, ScriptDiagnostic};
 use orrery_view::editor::{Caret, FileView};
 use orrery_view::host::{Change, Imported, Notice, Slice};
+use orrery_view::intent::Intent;
 use orrery_view::library::{Library, SCRIPT};
 use orrery_view::subject::Subject;
 
 use super::document;
 use super::host::EngineHost;
 use super::lesson::Lesson;
+use super::picture::is_large;
 use super::player::{Origin, Player};
 use super::work::{Work, is_up};
 
@@ -53,6 +55,8 @@ pub struct DocumentLoader {
     name: SmolStr,
     /// The whole script of a lesson for the player. Only its set-up is replayed.
     lesson: Option<Box<Script>>,
+    /// The intent that makes another engine load the same document, until it is handed over.
+    pub intent: Option<Intent>,
 }
 
 enum LoadStage {
@@ -124,6 +128,7 @@ impl DocumentLoader {
             missed_goal: None,
             name,
             lesson,
+            intent: None,
         })
     }
 
@@ -133,6 +138,12 @@ impl DocumentLoader {
         let cluster = runner.session().cluster();
         let elapsed = cluster.now().since(cluster.config().start).as_micros();
         (elapsed * 100 / length.as_micros().max(1)).min(99) as u8
+    }
+
+    /// Returns whether the document is valid and describes a large cluster to display.
+    pub fn suits_worker(&self) -> bool {
+        let LoadStage::Replaying { runner, .. } = &self.stage else { return false };
+        !self.stash_result && is_large(runner.session().cluster())
     }
 
     /// Runs one slice.
@@ -229,7 +240,10 @@ impl EngineHost {
     pub(super) fn open(&mut self, text: &str) {
         let seed = self.session.cluster().config().seed;
         match DocumentLoader::new(text, seed, &self.library) {
-            Ok(loader) => self.loader = Some(Box::new(loader)),
+            Ok(loader) => {
+                let intent = Some(Intent::Open(text.to_owned()));
+                self.loader = Some(Box::new(DocumentLoader { intent, ..loader }));
+            }
             Err(error) => self.out.push(Change::Opened(error.into())),
         }
     }
@@ -243,7 +257,7 @@ impl EngineHost {
         };
         let config = import.config(self.session.cluster().config().seed);
         let summary = imported(&import);
-        let text = import.manifests;
+        let (intent, text) = (Some(Intent::Import(text.to_owned())), import.manifests);
         match config {
             Some(config) => {
                 let mut script = scenario::cluster(&config);
@@ -252,7 +266,7 @@ impl EngineHost {
                 }
                 match DocumentLoader::script(script, false) {
                     Ok(loader) => {
-                        let loader = DocumentLoader { imported: Some(summary), ..loader };
+                        let loader = DocumentLoader { imported: Some(summary), intent, ..loader };
                         self.loader = Some(Box::new(loader));
                     }
                     Err(error) => self.out.push(Change::Opened(error.into())),
@@ -291,7 +305,8 @@ impl EngineHost {
 
     /// Runs one slice of loading.
     pub(super) fn run_load_slice(&mut self, mut loader: Box<DocumentLoader>) -> Slice {
-        let status = loader.run_slice();
+        let waits = self.uses_worker && loader.suits_worker();
+        let status = if waits { LoadStatus::InProgress } else { loader.run_slice() };
         // Only the progress changes until loading ends.
         self.dirty |= !matches!(status, LoadStatus::InProgress);
         // The learner reads the lesson's text meanwhile, so long frames delay nothing.

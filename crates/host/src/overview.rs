@@ -11,8 +11,8 @@ use orrery_sim::{SharedSort, VecMap};
 use orrery_view::host::Change;
 use orrery_view::node::NodeCondition;
 use orrery_view::overview::{
-    Cell, Coloring, Match, Overview, OverviewQuery, PendingPods, PodCounts, PodState, Workload,
-    Zone,
+    Cell, Coloring, MATCHES_MAX, Match, Overview, OverviewQuery, PendingPods, PodCounts, PodState,
+    Workload, Zone,
 };
 use orrery_view::owners::SYSTEM_COLOUR;
 use orrery_view::subject::ObjectId;
@@ -26,15 +26,13 @@ use super::work::Work;
 const WORKLOADS_MAX: usize = 200;
 /// Maximum number of reasons for Pending pods. The last one also counts the pods of all others.
 const REASONS_MAX: usize = 4;
-/// Maximum number of search results.
-const MATCHES_MAX: usize = 8;
 /// Number of frames between updates of a large cluster's picture while the engine works.
 const UPDATE_FRAMES: u64 = 6;
 
 /// The state of the large map.
 #[derive(Default)]
 pub struct LargeMap {
-    query: OverviewQuery,
+    pub query: OverviewQuery,
     matches: Vec<Match>,
     /// The view that the page has.
     sent: Option<Arc<Overview>>,
@@ -54,13 +52,6 @@ impl EngineHost {
             || self.needs_full_update
             || self.work == Work::Idle
             || self.frame % UPDATE_FRAMES == 2
-    }
-
-    /// Returns whether the next frame draws the large map, and so has no time left to play.
-    pub(super) fn is_drawing_next(&self) -> bool {
-        self.pictures.loads().is_some()
-            && self.work == Work::Play
-            && self.frame % UPDATE_FRAMES == 1
     }
 
     /// Tells the picture which node and object it must include even if it is a sample.
@@ -100,6 +91,7 @@ impl EngineHost {
             zones: zones(loads, cluster, counts.as_deref()),
             pending: pending(loads, self.hides_causes()),
             workloads: listed.map(workload).collect(),
+            has_more_workloads: workloads.len() > WORKLOADS_MAX,
             colored: colored.map(|(id, _)| workload(id)),
             matches: self.large_map.matches.clone(),
             has_stand_ins: cluster.config().style == Style::Bare,
@@ -200,5 +192,5 @@ fn search(pictures: &PictureTracker, cluster: &Cluster, text: &str) -> Vec<Match
         let node = pod.get::<Pod>()?.spec.node_name.clone();
         Some(Match { id: ObjectId::pod(pod.namespace(), pod.name()), node })
     });
-    nodes.chain(pods).take(MATCHES_MAX).collect()
+    nodes.chain(pods).take(MATCHES_MAX + 1).collect()
 }

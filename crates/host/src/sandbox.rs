@@ -132,6 +132,10 @@ fn config(options: &NewCluster, seed: u64) -> Result<Config, SmolStr> {
         let most = NewCluster::KUBELETS_MAX;
         return Err(format_smolstr!("above {most} workers, the machines must be ready to use"));
     }
+    if has_stand_ins && *runtime != NewCluster::RUNTIMES[0] {
+        let most = NewCluster::KUBELETS_MAX;
+        return Err(format_smolstr!("above {most} workers, container runtimes are not simulated"));
+    }
     let kind = match machines {
         Provisioning::Kubeadm if has_stand_ins => "bare qps=1000",
         Provisioning::Kubeadm => "kubeadm",

@@ -4,23 +4,35 @@ use orrery_bench::{Meter, NAMES, Suite, TYPED, keystrokes, percentile};
 use orrery_cluster::Config;
 use orrery_manifest::descriptions;
 use orrery_sim::Duration;
-use orrery_view::host::{Change, Host};
+use orrery_view::host::{Change, Host, Slice};
+use orrery_view::intent::Intent;
 use orrery_view::library::Library;
+use orrery_view::pace::Pace;
 use orrery_view::picture::PictureChange;
 use orrery_view::remote::{Benchmarks, DEFAULT_SEED, Request, decode, encode};
+use orrery_view::worker::{Batch, BatchResult, Snapshot};
 
-use crate::EngineHost;
+use crate::{EngineHost, document, editor};
+
+/// The time for which a worker simulates before it responds. It covers a slow frame of the page.
+const BATCH_BUDGET: Duration = Duration::from_millis(30);
 
 /// Responds to the requests of one page.
 pub struct Server {
     host: Option<EngineHost>,
     suite: Suite,
+    clock: fn() -> Duration,
+    /// In a worker: its pacing, and the start of its last run.
+    pace: (Pace, Duration),
+    /// In a worker: the snapshot that the page has.
+    snapshot: Snapshot,
 }
 
 impl Server {
     /// Creates a server whose benchmarks read time and memory from `meter`.
     pub fn new(meter: Meter) -> Self {
-        Self { host: None, suite: Suite::new(meter) }
+        let (clock, pace, snapshot) = (meter.clock, Default::default(), Snapshot::default());
+        Self { host: None, suite: Suite::new(meter), clock, pace, snapshot }
     }
 
     /// Handles an encoded [`Request`] and returns the encoded response.
@@ -43,7 +55,7 @@ impl Server {
             Request::Speed => encode(&self.host().speed()),
             Request::Run(budget) => encode(&self.host().run(budget)),
             Request::Changes => encode(&self.host().changes()),
-            Request::Suggest(text, at) => encode(&self.host().suggest(&text, at)),
+            Request::Suggest(text, at) => encode(&editor::suggest(&text, at)),
             Request::Logs(subject) => encode(&self.host().logs(&subject)),
             Request::Panel(topic, lang) => encode(&self.host().panel(&topic, lang)),
             Request::Export => encode(&self.host().export()),
@@ -65,7 +77,50 @@ impl Server {
                 encode(&self.suite.measure(&name).map(|figure| figure.to_string()))
             }
             Request::Percentile(mut samples, percent) => encode(&percentile(&mut samples, percent)),
+            Request::UseWorker(uses_worker) => {
+                self.host().uses_worker = uses_worker;
+                encode(&())
+            }
+            Request::Handover => encode(&self.host().handover()),
+            Request::Stop => encode(&self.host.take().map(EngineHost::stop).unwrap_or_default()),
+            Request::Batch(batch) => encode(&self.handle_batch(batch)),
+            Request::SaveSnapshot(snapshot, workspace, open_at) => {
+                encode(&document::save(*snapshot, &workspace, open_at))
+            }
         }
+    }
+
+    /// Does in a worker what the page does with its own engine in a frame, or for each intent.
+    fn handle_batch(&mut self, Batch { intents, queries }: Batch) -> BatchResult {
+        let (has_intents, mut changes) = (!intents.is_empty(), Vec::new());
+        for intent in intents {
+            let is_save = matches!(intent, Intent::Save { .. });
+            self.host().send(intent);
+            if !is_save {
+                changes.extend(self.host().changes());
+            }
+        }
+        // Whether the intents started any work shows in the next batch.
+        let mut slice = Slice { busy: true, ..Slice::default() };
+        if !has_intents {
+            slice = self.run();
+            changes = self.host().changes();
+        }
+        let has_moved = has_intents || changes.iter().any(|it| matches!(it, Change::Clock(_)));
+        let snapshot = has_moved.then(|| self.host().snapshot()).filter(|it| *it != self.snapshot);
+        snapshot.iter().for_each(|snapshot| self.snapshot.clone_from(snapshot));
+        let responses = queries.iter().map(|request| self.handle(request)).collect();
+        BatchResult { slice, speed: self.host().speed(), changes, responses, snapshot }
+    }
+
+    /// Simulates the time that has passed since the last run.
+    fn run(&mut self) -> Slice {
+        let (clock, start) = (self.clock, (self.clock)());
+        let (mut pace, last) = std::mem::take(&mut self.pace);
+        pace.begin(start.saturating_sub(last), self.host().speed());
+        let slice = pace.run(self.host(), &|_, _| clock() < start + BATCH_BUDGET);
+        self.pace = (pace, start);
+        slice
     }
 
     fn host(&mut self) -> &mut EngineHost {

@@ -28,6 +28,7 @@ use super::player::PlayerView;
 use super::raft::RaftView;
 use super::stream::StreamWindow;
 use super::subject::Subject;
+use super::worker::WorkerStatus;
 
 /// The result of one time slice of work.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -62,6 +63,12 @@ pub trait Host {
 
     /// Returns the changes since the last call, in order.
     fn changes(&mut self) -> Vec<Change>;
+
+    /// Returns the state of the worker, if the engine runs in one. [`Host::run`] then only
+    /// exchanges messages, and logs, panels, exports and lesson drafts are cached responses.
+    fn worker(&self) -> Option<WorkerStatus> {
+        None
+    }
 
     /// Returns the completions at a position in a manifest, or `None` if there are none.
     fn suggest(&self, text: &str, at: Caret) -> Option<Suggestions>;

@@ -16,6 +16,7 @@
 //! - `stage`, `float`: geometry. `announce`: screen reader output. `format`, `order`: numbers,
 //!   times and names.
 //! - `remote`: the protocol to the engine's module. `relay`: the queue used while that downloads.
+//!   `worker`: the engine in a Web Worker.
 //! - `share`, `embed`, `drawing`: links, embeds and standalone SVG images.
 //! - `sample`: fixture clusters for tests.
 //!
@@ -69,3 +70,4 @@ pub mod subject;
 pub mod treegrid;
 pub mod vi;
 pub mod walkthrough;
+pub mod worker;

@@ -8,6 +8,7 @@
 use std::time::Duration;
 
 use super::clock::Speed;
+use super::host::{Host, Slice};
 
 /// The main-thread time per frame for simulation; the rest is for rendering.
 const BUDGET: Duration = Duration::from_millis(2);
@@ -54,8 +55,8 @@ impl Pace {
         self.is_rushing = false;
     }
 
-    /// Gives this frame the budget of a large cluster, which keeps the engine busy at any speed.
-    /// A seek or a very high `speed` asks for the result more than for smooth frames.
+    /// Gives this frame the budget of a large cluster that has no worker. A
+    /// seek or a very high `speed` asks for the result more than for smooth frames.
     pub fn hurry(&mut self, speed: Option<Speed>) {
         self.is_urgent = true;
         self.is_rushing = speed.is_none_or(|speed| speed >= RUSHING_SPEED);
@@ -68,6 +69,22 @@ impl Pace {
             (true, _) => BUDGET_LOADING,
             (false, true) => BUDGET_MAX,
             (false, false) => BUDGET,
+        }
+    }
+
+    /// Runs slices until the simulation has caught up or `has_time` returns false, and ends the
+    /// frame. Returns the last slice, with the simulated time of all.
+    pub fn run(&mut self, host: &mut dyn Host, has_time: &dyn Fn(&Self, Slice) -> bool) -> Slice {
+        let mut simulated = Duration::ZERO;
+        loop {
+            let slice = host.run(self.owed);
+            self.pay(slice.simulated);
+            simulated += slice.simulated;
+            let is_done = !slice.busy && (slice.simulated.is_zero() || self.owed.is_zero());
+            if is_done || host.worker().is_some() || !has_time(self, slice) {
+                self.end();
+                return Slice { simulated, ..slice };
+            }
         }
     }
 

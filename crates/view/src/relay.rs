@@ -18,6 +18,7 @@ use super::library::Library;
 use super::panel::{Panel, Topic};
 use super::picture::PictureChange;
 use super::subject::Subject;
+use super::worker::WorkerStatus;
 
 /// Maximum number of queued intents.
 const QUEUE_MAX: usize = 1000;
@@ -158,7 +159,7 @@ const fn is_read_only(intent: &Intent) -> bool {
 }
 
 /// Applies a playback intent to `clock`, and returns whether `intent` was one.
-fn apply_to_clock(clock: &mut ClockView, intent: &Intent) -> bool {
+pub(crate) fn apply_to_clock(clock: &mut ClockView, intent: &Intent) -> bool {
     match intent {
         Intent::Play => clock.playing = true,
         Intent::Pause => clock.playing = false,
@@ -267,6 +268,10 @@ impl Host for Relay {
             });
         }
         changes
+    }
+
+    fn worker(&self) -> Option<WorkerStatus> {
+        self.engine.as_deref()?.worker()
     }
 
     fn suggest(&self, text: &str, at: Caret) -> Option<Suggestions> {

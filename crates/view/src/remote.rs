@@ -1,8 +1,10 @@
 //! The protocol between the page's WebAssembly module and the engine's.
 //!
 //! The page encodes a [`Request`] with postcard, passes the bytes to the engine's one export, and
-//! decodes the response. Calls are synchronous. Invariant: both modules come from one build,
-//! because `index.html` names each by its digest, so the encoding needs no version.
+//! decodes the response. Calls are synchronous, except to a `worker`.
+//!
+//! Invariant: both modules come from one build, because `index.html` names each by its digest, so
+//! the encoding needs no version.
 
 use std::rc::Rc;
 use std::time::Duration;
@@ -18,6 +20,7 @@ use crate::i18n::Lang;
 use crate::intent::Intent;
 use crate::panel::{Panel, Topic};
 use crate::subject::Subject;
+use crate::worker::{Batch, Snapshot};
 
 /// The seed of the cluster that a first visit starts with.
 pub const DEFAULT_SEED: u64 = 7;
@@ -26,7 +29,10 @@ pub const DEFAULT_SEED: u64 = 7;
 /// and gives the type of its response.
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Request {
-    Start { seed: u64, examples: String },
+    Start {
+        seed: u64,
+        examples: String,
+    },
     Send(Intent),
     Speed,
     Run(Duration),
@@ -42,6 +48,16 @@ pub enum Request {
     Benchmarks,
     Measure(String),
     Percentile(Vec<f64>, usize),
+    /// Sets whether large clusters are left to a worker.
+    UseWorker(bool),
+    /// Returns a `Handover`.
+    Handover,
+    /// Drops the cluster. Returns the changes that clear the page, and the view settings as intents.
+    Stop,
+    /// Returns a `BatchResult`.
+    Batch(Batch),
+    /// Like `Save`, for the session of another engine.
+    SaveSnapshot(Box<Snapshot>, Workspace, OpenAt),
 }
 
 /// The data that the page needs to run the benchmarks.
@@ -115,7 +131,7 @@ impl Remote {
         self.call(&Request::Percentile(samples.to_vec(), percent))
     }
 
-    fn call<T: DeserializeOwned>(&self, request: &Request) -> T {
+    pub(crate) fn call<T: DeserializeOwned>(&self, request: &Request) -> T {
         decode(&(self.transport)(&encode(request)))
     }
 }

@@ -92,6 +92,9 @@ pub struct StreamQuery {
     pub count: usize,
 }
 
+/// Maximum number of hosts to choose from. The text filter finds the others.
+pub const HOSTS_MAX: usize = 105;
+
 /// The response to a [`StreamQuery`].
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct StreamWindow {

@@ -14,7 +14,7 @@ use orrery_view::format::instant;
 use orrery_view::i18n::Lang;
 use orrery_view::intent::{Intent, SeekTo};
 use orrery_view::story::plain;
-use orrery_view::stream::{RecordKind, StreamFilter, StreamQuery, StreamRow, Viewport};
+use orrery_view::stream::{HOSTS_MAX, RecordKind, StreamFilter, StreamQuery, StreamRow, Viewport};
 
 /// The kinds shown by default; network and Raft messages are too noisy.
 const DEFAULT_KINDS: [RecordKind; 3] = [RecordKind::Command, RecordKind::Action, RecordKind::Write];
@@ -243,6 +243,7 @@ fn HostFilter(filter: RwSignal<StreamFilter>) -> impl IntoView {
         let lang = page.lang.get_untracked();
         let now = filter.with_untracked(|filter| filter.host.clone());
         let hosts = page.store.stream.with_untracked(|stream| stream.hosts.clone());
+        let title = if hosts.len() < HOSTS_MAX { "" } else { lang.record_first_hosts() };
         let all = std::iter::once(None).chain(hosts.into_iter().map(Some));
         let items = all.map(|host| Item {
             label: match &host {
@@ -254,7 +255,7 @@ fn HostFilter(filter: RwSignal<StreamFilter>) -> impl IntoView {
             checked: host == now,
             on_choose: Callback::new(move |()| filter.update(|f| f.host.clone_from(&host))),
         });
-        let group = Group { title: String::new(), items: items.collect() };
+        let group = Group { title: title.to_owned(), items: items.collect() };
         page.open_menu_below(&event, lang.record().to_string(), vec![group]);
     };
     view! {

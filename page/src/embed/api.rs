@@ -156,7 +156,7 @@ fn exec(page: Page, port: MessagePort, id: f64, value: &JsValue) {
     leptos::task::spawn_local(async move {
         loop {
             gloo_timers::future::sleep(POLL_INTERVAL).await;
-            if !page.store.busy.get_untracked() {
+            if !page.store.busy.get_untracked() && !page.waits_for_worker() {
                 break;
             }
         }

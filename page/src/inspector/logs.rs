@@ -18,7 +18,7 @@ pub fn Logs(view: Arc<InspectorView>) -> impl IntoView {
     let text = memo(move || {
         // The clock updates a few times per second, often enough to follow the logs.
         page.store.clock.track();
-        page.with_host(|host| host.logs(&view.subject))
+        page.query(|host| host.logs(&view.subject))
     });
     let is_empty = memo(move || text.with(String::is_empty));
     move || match is_empty.get() {

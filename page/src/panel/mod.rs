@@ -26,7 +26,7 @@ pub fn panel_memo(
         page.store.clock.track();
         page.change_count.track();
         let lang = page.lang.get();
-        page.with_host(|host| host.panel(&topic, lang))
+        page.query(|host| host.panel(&topic, lang))
     })
 }
 

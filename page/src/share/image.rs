@@ -90,7 +90,9 @@ pub async fn animation(page: Page, from: Duration, to: Duration) -> String {
 async fn seek(page: Page, to: SeekTo) {
     const POLL_INTERVAL: Duration = Duration::from_millis(4);
     page.send(Intent::Seek(to));
-    while page.store.clock.with_untracked(|clock| clock.seeking_percent.is_some()) {
+    while page.waits_for_worker()
+        || page.store.clock.with_untracked(|clock| clock.seeking_percent.is_some())
+    {
         gloo_timers::future::sleep(POLL_INTERVAL).await;
     }
 }

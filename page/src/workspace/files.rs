@@ -39,10 +39,8 @@ pub fn save(workspace: Workspace) {
 
 /// Saves the session as a lesson draft, for an author to add narration to.
 pub fn save_lesson_draft(workspace: Workspace) {
-    dom::save_text(
-        &format!("lesson{SCRIPT}"),
-        &workspace.page.with_host(|host| host.lesson_draft()),
-    );
+    let save = |draft: String| dom::save_text(&format!("lesson{SCRIPT}"), &draft);
+    workspace.page.fetch(|host| host.lesson_draft(), Box::new(save));
 }
 
 /// Opens a lesson in the editor whose task is what the user has just done.

@@ -105,7 +105,9 @@ impl Workspace {
     /// Saves the session to the URL if the user has changed anything.
     fn save(self) {
         let start = dom::now_ms();
+        let is_seeking = self.page.store.clock.with_untracked(|it| it.seeking_percent.is_some());
         if self.page.change_count.get_untracked() > 0
+            && !is_seeking
             && let Some(saved) = self.saveable_document()
         {
             self.write_url(&saved.hash);
@@ -113,12 +115,11 @@ impl Workspace {
         }
     }
 
-    /// Returns the document to save, or `None` while booting, seeking or opening, and after a
-    /// panic.
+    /// Returns the document to save, or `None` while booting or opening, and after a panic.
     pub fn saveable_document(self) -> Option<SavedSession> {
         let page = self.page;
-        let in_transition =
-            page.store.clock.with_untracked(|c| c.booting || c.seeking_percent.is_some());
+        let in_transition = page.store.clock.with_untracked(|clock| clock.booting)
+            || page.store.loading.get_untracked().is_some();
         if in_transition || self.opening.get_value() || panic::has_panicked() {
             return None;
         }

@@ -3,7 +3,6 @@
 import { ready } from "./wait.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
-/** @typedef {typeof globalThis & { memories: WebAssembly.Memory[] }} Probe */
 
 /** The workers, and the Deployments with their replicas, of each benchmark. */
 export const largeBenchmarks = {
@@ -22,9 +21,7 @@ const timeout = 20 * 60_000;
  */
 export function measureLarge(playground, name) {
   const { workers, deployments, replicas } = largeBenchmarks[name];
-  /** @param {Page} page */
-  const prepare = (page) => page.addInitScript(trackMemories);
-  return playground.visit({ prepare, motion: "no-preference" }, async (page) => {
+  return playground.visit({ motion: "no-preference" }, async (page) => {
     await ready(page);
     await page.locator("#file-menu").click();
     await page.getByRole("menuitem", { name: /^New cluster/ }).click();
@@ -45,7 +42,8 @@ export function measureLarge(playground, name) {
     for (const key of "llllll") await page.locator(".scrubber").press(key);
     await page.waitForFunction(hasReadyPods, deployments * replicas, { polling: 200, timeout });
     print("pods", (Date.now() - start) / 1000, "s");
-    print("memory", (await page.evaluate(memoryBytes)) / 1e6, "MB");
+    const script = new URL(`${await page.locator("#downloads").getAttribute("data-engine")}.js`, page.url());
+    print("memory", (await page.workers()[0].evaluate(memoryBytes, script.href)) / 1e6, "MB");
 
     for (const key of "jjjjjj") await page.locator(".scrubber").press(key);
     await page.locator("#terminal-input").fill("kubectl rollout restart deployment web-1");
@@ -54,23 +52,14 @@ export function measureLarge(playground, name) {
   });
 }
 
-// Runs in the page: collects the memories of its WebAssembly modules.
-function trackMemories() {
-  const probe = /** @type {Probe} */ (globalThis);
-  probe.memories = [];
-  for (const name of ["instantiate", "instantiateStreaming"]) {
-    const original = Reflect.get(WebAssembly, name);
-    Reflect.set(WebAssembly, name, async (/** @type {unknown[]} */ ...args) => {
-      const result = await original(...args);
-      probe.memories.push((result.instance ?? result).exports.memory);
-      return result;
-    });
-  }
-}
-
-// Runs in the page: returns the size of those memories.
-function memoryBytes() {
-  return /** @type {Probe} */ (globalThis).memories.reduce((sum, it) => sum + it.buffer.byteLength, 0);
+/**
+ * Runs in the worker: returns the size of its engine's memory.
+ *
+ * @param {string} script the URL of the engine's script
+ */
+async function memoryBytes(script) {
+  const engine = await import(script);
+  return (await engine.default()).memory.buffer.byteLength;
 }
 
 /**

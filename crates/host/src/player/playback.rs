@@ -19,6 +19,8 @@ use orrery_view::player::{Outcome, Phase, PlayerAction};
 const SLICE: (u64, u64) = (16, 128);
 /// Maximum number of slices that are played at once: about 20 minutes of a small cluster.
 const FINISH_SLICES: u32 = 8000;
+/// Maximum number of intents that wait for the end of a step. One more finishes the step at once.
+const DEFERRED_MAX: usize = 1000;
 /// The simulated time between two evaluations of a task while time plays.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// The time for which a running command delays the evaluation of a task.
@@ -175,10 +177,13 @@ impl EngineHost {
             if self.pictures.loads().is_some() && self.skip_playback() {
                 // Dragging the timeline sends many seeks, of which only the last matters.
                 self.deferred.pop_if(|last| moves && matches!(last, Intent::Seek(_)));
-                self.deferred.push(intent);
-                return None;
+                if self.deferred.len() < DEFERRED_MAX {
+                    self.deferred.push(intent);
+                    return None;
+                }
             }
             self.finish_playback();
+            self.send_deferred();
         }
         Some(intent)
     }

@@ -18,6 +18,8 @@ messages! {
     group_by_state = "Group by state", "상태별로 묶기";
     find_node_or_pod = "Find a node or pod", "노드나 파드 찾기";
     no_match = "No node or pod has that name.", "일치하는 노드나 파드가 없습니다.";
+    more_matches = "There are more. Type more of the name.", "결과가 더 있습니다. 이름을 더 입력하세요.";
+    more_workloads = "More workloads are not listed", "목록에 없는 워크로드가 더 있습니다";
     pods_pending = "Pending", "Pending";
     in_scheduling_queue = "not tried yet", "스케줄링 시도 전";
     nodes_evicted = "NotReady, pods evicted", "NotReady, 파드 축출됨";

@@ -30,6 +30,7 @@ messages! {
     record_empty = "No matches", "일치하는 항목 없음";
     record_empty_hint = "Try fewer filters.", "필터를 줄여 보세요.";
     record_clear = "Clear filters", "필터 초기화";
+    record_first_hosts = "The first hosts. Search to find others.", "일부 호스트만 표시합니다. 나머지는 검색하세요.";
     record_all_hosts = "all hosts", "모든 호스트";
     kind_command = "You", "사용자";
     kind_message = "Messages", "메시지";

@@ -19,6 +19,8 @@ use super::subject::ObjectId;
 
 /// Maximum number of workers that the map draws as cards.
 pub const CARDS_MAX: usize = super::stage::layout::WORKERS_AS_CARDS_MAX;
+/// Maximum number of search results shown. The engine sends one more if there are more.
+pub const MATCHES_MAX: usize = 8;
 
 /// The page's settings for the large map.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -70,6 +72,8 @@ pub struct Overview {
     pub pending: Vec<PendingPods>,
     /// The first workloads by name, with system workloads last.
     pub workloads: Vec<Workload>,
+    /// Whether `workloads` was cut.
+    pub has_more_workloads: bool,
     /// The workload that the cells count. Without one, they count all but system pods.
     pub colored: Option<Workload>,
     /// The first nodes and pods that match the search.

@@ -9,7 +9,7 @@ use crate::icons::Icon;
 use crate::text::t;
 use orrery_view::format::grouped;
 use orrery_view::i18n::Lang;
-use orrery_view::overview::{Coloring, Match};
+use orrery_view::overview::{Coloring, MATCHES_MAX, Match};
 
 #[component]
 pub(super) fn Toolbar(map: MapState) -> impl IntoView {
@@ -65,6 +65,7 @@ fn ColorSelect(map: MapState) -> impl IntoView {
         let ids = overview.workloads.iter().chain(unlisted).map(|workload| workload.id.clone());
         (ids.collect::<Vec<_>>(), overview.colored.as_ref().map(|workload| workload.id.clone()))
     });
+    let has_more = memo(move || map.overview().has_more_workloads);
     let options = move || {
         let (ids, chosen) = choices.get();
         let fullness = (map.page.lang.get().fullness().to_owned(), chosen.is_none());
@@ -83,7 +84,10 @@ fn ColorSelect(map: MapState) -> impl IntoView {
     view! {
         <label class="large__color">
             <span>{t(Lang::color_by)}</span>
-            <select id="map-color" on:change=choose>{options}</select>
+            <select id="map-color" on:change=choose>
+                {options}
+                <option disabled hidden=move || !has_more.get()>{t(Lang::more_workloads)}</option>
+            </select>
         </label>
     }
 }
@@ -102,13 +106,16 @@ fn Search(map: MapState) -> impl IntoView {
             page.select(found.id.into());
         }
     };
-    let on_key = move |event: KeyboardEvent| match (
-        event.key().as_str(),
-        matches.get_untracked().into_iter().next(),
-    ) {
-        ("Enter", Some(found)) => open(found),
-        ("Escape", _) => map.search.set("".into()),
+    let open_first = move || matches.try_get_untracked()?.into_iter().next().map(open);
+    let on_key = move |event: KeyboardEvent| match event.key().as_str() {
+        "Enter" => page.after_worker(Box::new(move || _ = open_first())),
+        "Escape" => map.search.set("".into()),
         _ => {}
+    };
+    let status = move || match matches.with(Vec::len) {
+        0 => page.lang.get().no_match(),
+        1..=MATCHES_MAX => "",
+        _ => page.lang.get().more_matches(),
     };
     let result = move |found: Match| {
         let name = found.id.name.to_string();
@@ -132,10 +139,8 @@ fn Search(map: MapState) -> impl IntoView {
                 class="large__matches"
                 hidden=move || map.search.with(|text| text.trim().is_empty())
             >
-                {move || matches.get().into_iter().map(result).collect_view()}
-                <p role="status">
-                    {move || matches.with(Vec::is_empty).then(|| page.lang.get().no_match())}
-                </p>
+                {move || matches.get().into_iter().take(MATCHES_MAX).map(result).collect_view()}
+                <p role="status">{status}</p>
             </div>
         </div>
     }

@@ -73,9 +73,9 @@ impl Block {
                 // The menu needs the node in the picture, which its card brings.
                 self.map.open_node(cell.name.clone());
                 let id = self.canvas_id();
-                request_animation_frame(move || {
-                    page.open_actions_at(&id, &Subject::node(&cell.name), &cell.name)
-                });
+                let open =
+                    move || page.open_actions_at(&id, &Subject::node(&cell.name), &cell.name);
+                request_animation_frame(move || page.after_worker(Box::new(open)));
             }
             (LocalAction::Menu, None) => {}
         });

@@ -1,0 +1,60 @@
+//! Leaves a large cluster to an engine in a worker (`orrery_view::worker`).
+
+use orrery_view::console::ConsoleChange;
+use orrery_view::host::Change;
+use orrery_view::intent::Intent;
+use orrery_view::picture::PictureChange;
+use orrery_view::worker::Handover;
+
+use super::host::EngineHost;
+
+impl EngineHost {
+    /// Returns whether loading waits for a worker, and the first time also what that must open.
+    pub(super) fn handover(&mut self) -> Handover {
+        let loader = self.loader.as_mut().filter(|it| self.uses_worker && it.suits_worker());
+        let Some(loader) = loader else { return Handover::None };
+        let Some(open) = loader.intent.take() else { return Handover::Waiting };
+        let intents = vec![Intent::SetSpeed(self.speed), Intent::SetGrain(self.step_size), open];
+        Handover::Start { seed: self.session.cluster().config().seed, intents }
+    }
+
+    /// Returns the changes that remove this engine's cluster from the page, and the intents that
+    /// give another engine its view settings.
+    pub(super) fn stop(mut self) -> (Vec<Change>, Vec<Intent>) {
+        let picture = self.pictures.current();
+        // Queued removals are no longer in the picture.
+        let mut removals = self.throttle.take_all();
+        removals.extend(picture.pods.keys().cloned().map(PictureChange::PodGone));
+        removals.extend(picture.objects.keys().cloned().map(PictureChange::ObjectGone));
+        removals.extend(picture.workers.keys().cloned().map(PictureChange::WorkerGone));
+        removals.extend(picture.masters.keys().cloned().map(PictureChange::MasterGone));
+        removals.push(PictureChange::Balancer(Default::default()));
+        removals.push(PictureChange::Cuts(Vec::new()));
+        let console = [
+            ConsoleChange::Clear,
+            ConsoleChange::Busy(false),
+            ConsoleChange::LoggedIn(None),
+            ConsoleChange::InContainer(None),
+            ConsoleChange::Continued(false),
+            ConsoleChange::Editing(None),
+        ];
+        let mut changes = vec![
+            Change::Inspector(None),
+            Change::Comparison(None),
+            Change::Player(None),
+            Change::Download(None),
+            Change::Overview(None),
+        ];
+        changes.extend(removals.into_iter().map(Change::Picture));
+        changes.extend(console.map(Change::Console));
+        let mut settings = vec![
+            Intent::Stream(self.activity.query),
+            Intent::Network(self.network.open),
+            Intent::Rules(self.network.rules_of),
+            Intent::Fold(self.sandbox.skips_heartbeats),
+            Intent::Overview(self.large_map.query),
+        ];
+        settings.extend(self.sandbox.open.then_some(Intent::Bench(true)));
+        (changes, settings)
+    }
+}
