@@ -16,7 +16,7 @@ struct Part {
 }
 
 const PARTS: [Part; 7] = [
-    Part { title: "the page", prefix: "", brotli_max: 760_000 },
+    Part { title: "the page", prefix: "", brotli_max: 766_000 },
     Part { title: "editor, API reference and styles", prefix: "lazy/", brotli_max: 250_000 },
     Part { title: "the engine", prefix: "lazy/engine-", brotli_max: 3_300_000 },
     Part { title: "the lessons", prefix: "lazy/lessons-", brotli_max: 145_000 },

@@ -48,7 +48,9 @@ fn cells(drawing: &ZoneDrawing) -> String {
         _ = write!(
             shapes,
             "<path {paint}=\"var({})\" opacity=\"{}\" d=\"{}\"/>",
-            layer.color, layer.opacity, layer.path
+            layer.color,
+            layer.opacity,
+            layer.svg_path()
         );
     }
     drawing.labels.iter().for_each(|it| shapes += &text(&it.text, it.x, it.y, it.color));

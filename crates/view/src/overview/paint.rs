@@ -1,6 +1,6 @@
-//! The drawing of one zone of the large map, as one path for each color.
+//! The drawing of one zone of the large map, as one layer for each color.
 //!
-//! The page fills the paths on a canvas, and `drawing` puts them into an SVG. Trouble has a shape
+//! The page fills the layers on a canvas, and `drawing` puts them into an SVG. Trouble has a shape
 //! as well as a color, and is drawn larger where it is rare.
 
 use std::fmt::Write as _;
@@ -44,8 +44,18 @@ pub struct Layer {
     pub opacity: f64,
     /// The width of the outline; zero to fill the shapes.
     pub stroke: f64,
-    /// SVG path data.
+    /// The rectangles, which a canvas fills much faster one by one than as a path.
+    pub rects: Vec<Bounds>,
+    /// The other shapes, as SVG path data.
     pub path: String,
+}
+
+impl Layer {
+    /// Returns all shapes as SVG path data.
+    pub fn svg_path(&self) -> String {
+        let rect = |(x, y, width, height): &Bounds| format!("M{x} {y}h{width}v{height}h-{width}z");
+        self.rects.iter().map(rect).collect::<String>() + &self.path
+    }
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -88,7 +98,7 @@ enum Ink {
 }
 
 /// The left, top, width and height of a cell.
-type Bounds = (u32, u32, u32, u32);
+pub type Bounds = (u32, u32, u32, u32);
 
 impl Palette {
     pub fn of(overview: &Overview) -> Self {
@@ -174,13 +184,18 @@ impl ZoneDrawing {
             let text = lang.node_group(group, count);
             drawing.labels.push(Label { text, x, y: top - 5, color: "--ink-3" });
         }
-        drawing.layers.retain(|layer| !layer.path.is_empty());
+        drawing.layers.retain(|layer| !layer.rects.is_empty() || !layer.path.is_empty());
         drawing
     }
 
     fn blank(palette: Palette) -> Self {
-        let layer =
-            |(color, opacity), stroke| Layer { color, opacity, stroke, path: String::new() };
+        let layer = |(color, opacity), stroke| Layer {
+            color,
+            opacity,
+            stroke,
+            rects: Vec::new(),
+            path: String::new(),
+        };
         let plain = |color: &str, stroke| layer((color.to_owned(), 1.0), stroke);
         let mut layers = vec![plain("--cell-empty", 0.0)];
         for state in PodState::ALL {
@@ -207,7 +222,7 @@ impl ZoneDrawing {
 
     fn rect(&mut self, layer: usize, (x, y, width, height): Bounds) {
         if height > 0 {
-            _ = write!(self.path(layer), "M{x} {y}h{width}v{height}h-{width}z");
+            self.layers[layer].rects.push((x, y, width, height));
         }
     }
 
@@ -297,7 +312,7 @@ mod tests {
         let grid = Grid { columns: 1, width: pitch + 8, pitch };
         let palette = Palette { slot, pods_max: 10 };
         let drawing = ZoneDrawing::new(zone, grid, &grid.place(zone, false), palette, Lang::En);
-        drawing.layers.into_iter().map(|layer| (layer.color, layer.path)).collect()
+        drawing.layers.iter().map(|layer| (layer.color.clone(), layer.svg_path())).collect()
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Draws a zone's paths and labels on a canvas, in the page's current colors.
+//! Draws a zone's layers and labels on a canvas, in the page's current colors.
 
 use wasm_bindgen::prelude::*;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, Path2d};
@@ -17,10 +17,14 @@ pub fn draw(
     let value = |name: &str| style.get_property_value(name).unwrap_or_default();
     // Whole pixels keep the edges of the cells sharp.
     let scale = window().device_pixel_ratio().ceil().clamp(1.0, 3.0);
-    // Setting the size also clears the canvas.
-    canvas.set_width(width * scale as u32);
-    canvas.set_height(height * scale as u32);
-    context.scale(scale, scale).ok()?;
+    let pixels = (width * scale as u32, height * scale as u32);
+    // Setting the size reallocates the canvas.
+    if (canvas.width(), canvas.height()) != pixels {
+        canvas.set_width(pixels.0);
+        canvas.set_height(pixels.1);
+    }
+    context.set_transform(scale, 0.0, 0.0, scale, 0.0, 0.0).ok()?;
+    context.clear_rect(0.0, 0.0, width.into(), height.into());
     for layer in &drawing.layers {
         let path = Path2d::new_with_path_string(&layer.path).ok()?;
         context.set_global_alpha(layer.opacity);
@@ -31,6 +35,9 @@ pub fn draw(
         } else {
             context.set_fill_style_str(&value(&layer.color));
             context.fill_with_path_2d(&path);
+            for &(x, y, width, height) in &layer.rects {
+                context.fill_rect(x.into(), y.into(), width.into(), height.into());
+            }
         }
     }
     context.set_global_alpha(1.0);

@@ -5,6 +5,7 @@
 mod canvas;
 mod legend;
 mod node;
+mod redraw;
 mod table;
 mod toolbar;
 mod tray;
@@ -36,6 +37,7 @@ struct MapState {
     coloring: RwSignal<Coloring>,
     is_grouped: RwSignal<bool>,
     search: RwSignal<SmolStr>,
+    redraws: redraw::RedrawQueue,
 }
 
 impl MapState {
@@ -75,6 +77,7 @@ pub fn LargeMap() -> impl IntoView {
         coloring: RwSignal::default(),
         is_grouped: RwSignal::new(false),
         search: RwSignal::default(),
+        redraws: redraw::RedrawQueue::new(),
     };
     Effect::new(move || {
         let (coloring, node, search) = (map.coloring.get(), map.node.get(), map.search.get());

@@ -132,24 +132,43 @@ pub(super) fn ZoneBlock(
     }
 }
 
-#[component]
-fn Cells(block: Block, palette: Memo<Palette>, label: Signal<String>) -> impl IntoView {
-    let Block { map, zone, grid, placement, cursor } = block;
-    let page = map.page;
-    let element: NodeRef<html::Canvas> = NodeRef::new();
-    let size = move || (grid.get().width, placement.with(|it| it.height));
+/// Redraws the canvas at once for a new layout, theme or language, and in turn for new counts.
+fn keep_drawn(block: Block, palette: Memo<Palette>, element: NodeRef<html::Canvas>) {
+    let Block { map, zone, grid, placement, .. } = block;
+    let (page, redraw, is_queued) = (map.page, Trigger::new(), StoredValue::new(false));
     Effect::new(move || {
+        palette.track();
+        let cells = zone.with(|zone| zone.cells.len());
+        if !page.store.playing.get_untracked() {
+            redraw.notify();
+        } else if !is_queued.get_value() {
+            is_queued.set_value(true);
+            map.redraws.push(redraw, cells);
+        }
+    });
+    Effect::new(move || {
+        redraw.track();
+        is_queued.set_value(false);
         let (Some(element), is_dark) = (element.get(), page.dark.get()) else { return };
         // The colors are read from the root element, which another effect may update only later.
         let theme = if is_dark { "dark" } else { "light" };
         if !dom::root_is("data-theme", theme) {
             dom::set_root("data-theme", theme);
         }
-        let (zone, placement) = (zone.read(), placement.read());
-        let drawing =
-            ZoneDrawing::new(&zone, grid.get(), &placement, palette.get(), page.lang.get());
-        canvas::draw(&element, size(), &drawing);
+        let (placement, grid) = (placement.read(), grid.get());
+        let (zone, palette) = (zone.read_untracked(), palette.get_untracked());
+        let drawing = ZoneDrawing::new(&zone, grid, &placement, palette, page.lang.get());
+        canvas::draw(&element, (grid.width, placement.height), &drawing);
     });
+}
+
+#[component]
+fn Cells(block: Block, palette: Memo<Palette>, label: Signal<String>) -> impl IntoView {
+    let Block { map, zone, grid, placement, cursor } = block;
+    let page = map.page;
+    let element: NodeRef<html::Canvas> = NodeRef::new();
+    let size = move || (grid.get().width, placement.with(|it| it.height));
+    keep_drawn(block, palette, element);
     let opened = move || {
         let name = map.node.get()?;
         zone.with(|zone| zone.cells.iter().position(|cell| cell.name == name))
