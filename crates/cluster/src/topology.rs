@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::external_clients::LINES_MAX;
 use super::{Config, Machine};
 use orrery_api::Str;
-use orrery_sim::{Address, HostId};
+use orrery_sim::{Address, HostId, SharedSort};
 
 /// A component of the simulation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
@@ -88,6 +88,8 @@ pub mod port {
 pub struct Topology {
     masters: u8,
     names: Vec<Str>,
+    /// The hosts in the order of their names.
+    by_name: Vec<HostId>,
     addresses: Vec<Str>,
     /// The configuration that the user gave `kubeadm init`; `None` for the standard one.
     pub(super) installation: Option<std::sync::Arc<orrery_machines::Installation>>,
@@ -113,7 +115,9 @@ impl Topology {
             addresses.push(Str::new_static(address));
         }
         let (installation, former_members) = (None, Vec::new());
-        Self { masters: config.masters, names, addresses, installation, former_members }
+        let mut by_name: Vec<HostId> = (0..names.len() as u16).map(HostId).collect();
+        by_name.shared_sort_by_key(|host| &names[usize::from(host.0)]);
+        Self { masters: config.masters, names, by_name, addresses, installation, former_members }
     }
 
     /// Returns the number of masters.
@@ -171,7 +175,8 @@ impl Topology {
 
     /// Returns the host named `name`.
     pub fn host(&self, name: &str) -> Option<HostId> {
-        self.names.iter().position(|n| n == name).map(|at| HostId(at as u16))
+        let at = self.by_name.partition_point(|host| self.name(*host).as_str() < name);
+        self.by_name.get(at).copied().filter(|host| self.name(*host) == name)
     }
 
     /// Returns the address that a component listens on.
