@@ -28,8 +28,9 @@ impl EngineHost {
         let mut lesson = scenario::Workspace::default();
         self.inspector.lesson.iter().for_each(|it| it.write(&mut lesson));
         self.player.iter().for_each(|player| player.write(session, &mut lesson));
+        let header = self.header.get_or_init(|| scenario::write_header(session.cluster().config()));
         Snapshot {
-            log: scenario::write_log(session),
+            log: header.clone() + &scenario::write_log(session),
             positions: [OpenPosition::Here, OpenPosition::Start]
                 .map(|position| scenario::write_position(session, position)),
             lesson: scenario::write_lesson(session, &lesson),

@@ -1,5 +1,7 @@
 //! `EngineHost`: accepts intents and emits view changes once per frame.
 
+use std::sync::OnceLock;
+
 use orrery_cluster::portable::Export;
 use orrery_cluster::{Command, Config, Session};
 use orrery_scenario as scenario;
@@ -54,6 +56,8 @@ pub(super) enum UpdateSlot {
 pub struct EngineHost {
     pub(super) library: Library,
     pub(super) session: Session,
+    /// The first lines of the session's script, which are slow to write for thousands of nodes.
+    pub(super) header: OnceLock<String>,
     pub(super) work: Work,
     pub(super) speed: Speed,
     pub(super) step_size: StepSize,
@@ -111,6 +115,7 @@ impl EngineHost {
         Self {
             library,
             session: Session::new(config),
+            header: OnceLock::new(),
             work: Work::Boot,
             speed: Speed::REAL,
             step_size: StepSize::default(),

@@ -101,6 +101,7 @@ impl EngineHost {
 
     /// Resets all state derived from the previous session.
     pub(super) fn reset_views(&mut self) {
+        self.header.take();
         self.history = History::default();
         self.pictures.switch_session();
         self.deferred.clear();

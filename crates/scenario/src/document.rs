@@ -41,16 +41,22 @@ pub enum OpenPosition {
 
 /// Serializes a session as a script.
 pub fn write(session: &Session, workspace: &Workspace, position: OpenPosition) -> String {
-    let (log, here) = (write_log(session), write_position(session, position));
-    log + &here + &write_lesson(session, workspace) + &write_page_state(workspace)
+    let log = write_header(session.cluster().config()) + &write_log(session);
+    log + &write_position(session, position)
+        + &write_lesson(session, workspace)
+        + &write_page_state(workspace)
 }
 
-/// Returns the first part of a session's script: the cluster and the commands of every branch.
+/// Returns the first part of a session's script: the version and the cluster.
+pub fn write_header(config: &Config) -> String {
+    format!("# Orrery {VERSION}\n") + &setup::written(config)
+}
+
+/// Returns the part of a session's script with the commands of every branch.
 pub fn write_log(session: &Session) -> String {
     let cluster = session.cluster();
     let (start, topology) = (cluster.config().start, cluster.topology());
-    let mut out = format!("# Orrery {VERSION}\n");
-    out += &setup::written(cluster.config());
+    let mut out = String::new();
     for branch in session.branches() {
         let mut last = Moment { position: 0, time: start };
         let own_commands = branch.own_commands();

@@ -89,7 +89,7 @@ pub use task::{Attempt, Check, CheckResult, Condition, Evaluation, Reading, Task
 pub use translation::{ANSWER, ExerciseText};
 
 pub use document::{
-    OpenPosition, Workspace, applied, lesson_draft, write, write_lesson, write_log,
+    OpenPosition, Workspace, applied, lesson_draft, write, write_header, write_lesson, write_log,
     write_page_state, write_pending, write_position,
 };
 pub use manifests::{Manifests, Verdict as ManifestVerdict};
