@@ -103,6 +103,9 @@ impl Cluster {
             }
             Command::HangUp { line } => self.close_external(*line, record),
         }
+        if changes_links(command) {
+            self.update_stand_in_links(record, sink);
+        }
     }
 
     /// Starts a process unless it is already running.
@@ -160,6 +163,7 @@ impl Cluster {
                 let stand_ins = kubelet::StandIns::new(profiles, self.balancer_address, rng);
                 self.stand_ins.start(stand_ins);
                 self.run_stand_ins(kubelet::standin::Input::Start, record, sink);
+                self.update_stand_in_links(record, sink);
             }
             Component::LoadBalancer => {
                 self.run_balancer(&super::balancer::Input::Start, record, sink);
@@ -342,7 +346,23 @@ impl Cluster {
 
     /// Returns whether a host's kubelet is a stand-in, as on every worker of a bare cluster.
     pub(super) fn has_stand_in(&self, host: HostId) -> bool {
-        self.stand_ins.get().is_some() && !self.topology.is_master(host)
+        let is_worker = host < self.topology.balancer() && !self.topology.is_master(host);
+        is_worker && self.stand_ins.get().is_some()
+    }
+
+    /// Tells the stand-in kubelets which workers have lost or regained their link to the load
+    /// balancer. They send from the balancer's host, so the network cannot stop their packets.
+    fn update_stand_in_links(&mut self, record: RecordId, sink: &mut impl Sink) {
+        let balancer = self.topology.balancer();
+        for host in self.topology.workers().collect::<Vec<_>>() {
+            let Some(stand_ins) = self.stand_ins.get() else { return };
+            let name = self.topology.name(host);
+            let passes = self.network.passes(host, balancer) && self.network.passes(balancer, host);
+            if passes != stand_ins.is_linked(name) {
+                let input = kubelet::standin::Input::Link(name.clone(), passes);
+                self.run_stand_ins(input, record, sink);
+            }
+        }
     }
 
     /// Starts or stops the stand-in kubelet of a bare cluster's node.
@@ -489,6 +509,15 @@ impl Cluster {
             act(self, host);
         }
     }
+}
+
+/// Returns whether a command cuts or restores links.
+fn changes_links(command: &Command) -> bool {
+    use Command::{Cut, CutOneWay, Isolate, Mend, MendAll, Partition};
+    matches!(
+        command,
+        Cut { .. } | CutOneWay { .. } | Partition { .. } | Isolate { .. } | Mend { .. } | MendAll
+    )
 }
 
 fn is_between(rule: &Rule, a: HostId, b: HostId) -> bool {

@@ -62,6 +62,8 @@ pub enum Input {
     StopNode(Str),
     /// Restarts the named node's kubelet.
     StartNode(Str),
+    /// The named node lost (`false`) or regained (`true`) its link to the apiservers.
+    Link(Str, bool),
     /// Makes the containers of running pods exit.
     Finish {
         /// The prefix of the pod names.
@@ -104,6 +106,8 @@ pub struct StandIns {
 #[derive(Clone, Debug)]
 struct FakeNodeState {
     is_running: bool,
+    /// Whether the node can reach the apiservers.
+    is_linked: bool,
     is_registered: bool,
     lease: Option<Typed<Lease>>,
     /// A bitmap of the allocated pod IP octets; `last` is the most recent one.
@@ -147,6 +151,7 @@ impl StandIns {
         let identity = Identity { user: Str::new_static("system:node"), agent: AGENT };
         let state = FakeNodeState {
             is_running: true,
+            is_linked: true,
             is_registered: false,
             lease: None,
             used: [0; 4],
@@ -173,8 +178,16 @@ impl StandIns {
 
     /// Returns whether a node's kubelet is running.
     pub fn is_running(&self, node: &str) -> bool {
-        let at = self.by_name.get(node);
-        at.is_some_and(|at| self.runs(*at))
+        self.state_of(node).is_some_and(|state| state.is_running)
+    }
+
+    /// Returns whether a node has its link to the apiservers; see [`Input::Link`].
+    pub fn is_linked(&self, node: &str) -> bool {
+        self.state_of(node).is_some_and(|state| state.is_linked)
+    }
+
+    fn state_of(&self, node: &str) -> Option<&FakeNodeState> {
+        self.nodes.get(self.by_name.get(node)?)
     }
 
     /// Handles one input.
@@ -187,6 +200,7 @@ impl StandIns {
             Input::Timer(timer) => self.on_timer(timer, out),
             Input::StopNode(name) => self.stop_node(&name, out),
             Input::StartNode(name) => self.start_node(&name, out),
+            Input::Link(name, is_linked) => self.set_link(&name, is_linked, out),
             Input::Finish { prefix, code } => self.finish(&prefix, code, out),
         }
     }
@@ -332,8 +346,15 @@ impl StandIns {
         self.client.send(out, request, token);
     }
 
-    fn runs(&self, at: u32) -> bool {
-        self.nodes.get(&at).is_some_and(|state| state.is_running)
+    fn is_active(&self, at: u32) -> bool {
+        self.nodes.get(&at).is_some_and(FakeNodeState::is_active)
+    }
+}
+
+impl FakeNodeState {
+    /// Returns whether the kubelet runs and can reach the apiservers. Otherwise it sends nothing.
+    fn is_active(&self) -> bool {
+        self.is_running && self.is_linked
     }
 }
 

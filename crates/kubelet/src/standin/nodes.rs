@@ -20,7 +20,7 @@ impl StandIns {
             return;
         };
         let at = self.by_name.get(node.name()).copied();
-        if let Some(at) = at.filter(|at| self.runs(*at) && !node.is_ready()) {
+        if let Some(at) = at.filter(|at| self.is_active(*at) && !node.is_ready()) {
             self.report_ready(at, &node, out);
         }
     }
@@ -40,7 +40,24 @@ impl StandIns {
         }
         let causes = Causes::one(out.current());
         let name = self.profiles[at as usize].name.clone();
-        out.record_now(causes, Record::Node(name.clone(), NodeRecord::Starting));
+        out.record_now(causes, Record::Node(name, NodeRecord::Starting));
+        self.catch_up(at, out);
+    }
+
+    pub(super) fn set_link(&mut self, name: &str, is_linked: bool, out: &mut Out) {
+        let Some(&at) = self.by_name.get(name) else { return };
+        if let Some(state) = self.nodes.get_mut(&at) {
+            state.is_linked = is_linked;
+        }
+        self.catch_up(at, out);
+    }
+
+    /// Sends what an active node left undone while it was stopped or cut off.
+    fn catch_up(&mut self, at: u32, out: &mut Out) {
+        if !self.is_active(at) {
+            return;
+        }
+        let name = self.profiles[at as usize].name.clone();
         self.renew(at, out);
         let node =
             self.node_informer.get(&Key::new("", &name)).and_then(|object| object.typed::<Node>());
@@ -67,14 +84,14 @@ impl StandIns {
         self.register(at, out);
         let key = Key::new("", &self.profiles[at as usize].name);
         let node = self.node_informer.get(&key).and_then(|object| object.typed::<Node>());
-        if let Some(node) = node.filter(|node| self.runs(at) && !node.is_ready()) {
+        if let Some(node) = node.filter(|node| self.is_active(at) && !node.is_ready()) {
             self.report_ready(at, &node, out);
         }
     }
 
     /// Registers a running node that is not registered yet.
     pub(super) fn register(&mut self, at: u32, out: &mut Out) {
-        if self.nodes.get(&at).is_none_or(|state| !state.is_running || state.is_registered) {
+        if self.nodes.get(&at).is_none_or(|state| !state.is_active() || state.is_registered) {
             return;
         }
         let profile = &self.profiles[at as usize];
@@ -102,7 +119,7 @@ impl StandIns {
     }
 
     pub(super) fn renew(&mut self, at: u32, out: &mut Out) {
-        let Some(state) = self.nodes.get(&at).filter(|state| state.is_running) else { return };
+        let Some(state) = self.nodes.get(&at).filter(|state| state.is_active()) else { return };
         let (resource, namespace) = (Resource::LEASES, Str::new_static(LEASE_NAMESPACE));
         let now = Some(MicroTime::at(out.now()));
         let name = &self.profiles[at as usize].name;

@@ -44,7 +44,7 @@ impl StandIns {
     pub(super) fn sync_pod(&mut self, key: &Key, out: &mut Out) {
         let Some(pod) = self.pods.get(key).and_then(|object| object.typed::<Pod>()) else { return };
         let Some(&at) = self.by_name.get(&pod.spec.node_name) else { return };
-        if !self.runs(at) {
+        if !self.is_active(at) {
             return;
         }
         if pod.meta().is_deleting() {
@@ -86,7 +86,7 @@ impl StandIns {
         let pods: Vec<_> = pods.filter(is_match).collect();
         for pod in pods {
             let Some(&at) = self.by_name.get(&pod.spec.node_name) else { continue };
-            if self.runs(at) {
+            if self.is_active(at) {
                 let status = statuses::finished(pod.meta(), &pod, code, out.now());
                 let before = self.trace(at, &pod, PodRecord::Finished(code), out);
                 self.patch_status(at, &pod, status, Token::UpdatePod(pod.key()), out);
