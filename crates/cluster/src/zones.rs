@@ -1,10 +1,10 @@
 //! Zones: `zone/NAME` stands for all workers of a zone where a command powers hosts on or off.
 
 use super::{Cluster, Config, Machine};
+use orrery_api::{Key, Resource};
 use orrery_sim::HostId;
 
-/// The zone label of a node.
-pub const ZONE_LABEL: &str = "topology.kubernetes.io/zone";
+pub use orrery_scheduler::node_info::ZONE as ZONE_LABEL;
 
 impl Machine {
     /// Returns the zone that the machine is in, whatever its Node is labeled later.
@@ -26,19 +26,32 @@ impl Config {
 }
 
 impl Cluster {
-    /// Returns the host that `target` names, or the workers of `zone/NAME`.
+    /// Returns the host that `target` names, or the workers of `zone/NAME`. A zone that has no
+    /// machines consists of the workers whose Nodes are labeled with it.
     pub fn hosts_named(&self, target: &str) -> Vec<HostId> {
         if let Some(host) = self.topology.host(target) {
             return vec![host];
         }
+        let Some(zone) = target.strip_prefix("zone/") else { return Vec::new() };
+        let has_machines = self.config().has_zone(target);
+        let is_member = |(host, machine): &(HostId, &Machine)| match has_machines {
+            true => machine.is_in(target),
+            false => self.labeled_zone(*host) == Some(zone),
+        };
         let workers = self.topology.workers().zip(&self.config().workers);
-        workers.filter(|(_, machine)| machine.is_in(target)).map(|(host, _)| host).collect()
+        workers.filter(is_member).map(|(host, _)| host).collect()
+    }
+
+    /// Returns the zone label of a host's Node.
+    fn labeled_zone(&self, host: HostId) -> Option<&str> {
+        let node =
+            self.collection(Resource::NODES)?.get(&Key::new("", self.topology.name(host)))?;
+        node.meta().labels.get(ZONE_LABEL).map(|zone| zone.as_str())
     }
 
     /// Returns whether a host is powered on. A host with a stand-in kubelet is on while that runs.
     pub fn is_powered(&self, host: HostId) -> bool {
-        let is_worker = host < self.topology.balancer() && !self.topology.is_master(host);
-        match self.stand_ins.get().filter(|_| is_worker) {
+        match self.stand_ins.get().filter(|_| self.has_stand_in(host)) {
             Some(stand_ins) => stand_ins.is_running(self.topology.name(host)),
             None => self.network.is_up(host),
         }

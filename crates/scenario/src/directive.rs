@@ -196,7 +196,8 @@ impl CommandParser<'_> {
         let name = escape::unescape(token.text);
         match name.starts_with("zone/") {
             true if self.config.has_zone(&name) || self.anyway => Ok(name),
-            true => Err(token.error("no worker is in this zone")),
+            true => Err(token
+                .error("no worker is in this zone; add `optional` if it is only a label of Nodes")),
             false => self.resolve_host(token),
         }
     }
