@@ -81,6 +81,7 @@ impl Cluster {
             cloud_state: CloudState::new(&config, &topology),
             pending_requests: Default::default(),
             pod_clients: Default::default(),
+            policies: Arc::default(),
             stopped_kubelets: vec![None; hosts],
             volumes: Map::new(),
             host_states: VecMap::new(),

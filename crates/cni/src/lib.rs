@@ -11,9 +11,9 @@ mod network_policy;
 use std::fmt;
 use std::net::Ipv4Addr;
 
-use orrery_api::labels::Selector;
-use orrery_api::types::{LabelSelector, Pod};
-use orrery_api::{Codec, Collection, Key, Object};
+use network_policy::{Policy, Rule};
+use orrery_api::types::Pod;
+use orrery_api::{Collection, Key, Object};
 use orrery_network::Flow;
 
 /// The cluster state that policies are evaluated against.
@@ -21,6 +21,14 @@ use orrery_network::Flow;
 pub struct View<'a> {
     pub policies: &'a Collection,
     pub namespaces: &'a Collection,
+}
+
+/// NetworkPolicies that are parsed once, to check many connections.
+#[derive(Debug, Default)]
+pub struct Policies {
+    source: Collection,
+    /// In key order.
+    parsed: Vec<Policy>,
 }
 
 /// The source or destination of a connection.
@@ -55,21 +63,15 @@ pub struct Refusal {
 
 impl View<'_> {
     /// Checks a connection against egress and ingress policies. A pod can always reach itself, and
-    /// ingress from the pod's own node (`is_from_own_node`) is always allowed.
+    /// ingress from the pod's own node (`is_from_own_node`) is always allowed. Each call parses the
+    /// policies; [`Policies`] keeps them parsed.
     pub fn evaluate(
         &self,
         flow: Flow,
         (from, to): (End, End),
         is_from_own_node: bool,
     ) -> Result<(), Refusal> {
-        if from.ip == to.ip {
-            return Ok(());
-        }
-        self.check(Way::OutOf, flow, from, to)?;
-        if is_from_own_node {
-            return Ok(());
-        }
-        self.check(Way::Into, flow, to, from)
+        Policies::parse(self.policies).evaluate(self.namespaces, flow, (from, to), is_from_own_node)
     }
 
     #[doc(hidden)]
@@ -102,32 +104,73 @@ impl View<'_> {
     ) -> impl Iterator<Item = &'a Object> + 'a {
         self.isolating_policies(way, pod)
     }
+}
 
-    fn check(&self, way: Way, flow: Flow, subject: End, peer: End) -> Result<(), Refusal> {
-        let Some(pod) = subject.pod else { return Ok(()) };
+impl Policies {
+    /// Parses all policies of a collection.
+    pub fn parse(source: &Collection) -> Self {
+        Self { parsed: source.iter().map(Policy::parse).collect(), source: source.clone() }
+    }
+
+    /// Returns whether these are the policies of `source`.
+    pub fn are_of(&self, source: &Collection) -> bool {
+        self.source == *source
+    }
+
+    /// Checks a connection like [`View::evaluate`].
+    pub fn evaluate(
+        &self,
+        namespaces: &Collection,
+        flow: Flow,
+        (from, to): (End, End),
+        is_from_own_node: bool,
+    ) -> Result<(), Refusal> {
+        if from.ip == to.ip {
+            return Ok(());
+        }
+        self.check(Way::OutOf, flow, (from, to), namespaces)?;
+        if is_from_own_node {
+            return Ok(());
+        }
+        self.check(Way::Into, flow, (to, from), namespaces)
+    }
+
+    fn check(
+        &self,
+        way: Way,
+        flow: Flow,
+        (subject, peer): (End, End),
+        namespaces: &Collection,
+    ) -> Result<(), Refusal> {
+        let Some(pod) = subject.pod.filter(|pod| uses_pod_network(pod)) else { return Ok(()) };
         let destination = if way == Way::Into { subject.pod } else { peer.pod };
+        let (namespace, labels) = (pod.namespace(), &pod.meta().labels);
+        let allows = |rule: &Rule| {
+            rule.matches_peer(namespace, peer, namespaces) && rule.matches_port(flow, destination)
+        };
+        let local = self.in_namespace(namespace);
+        let isolating = local.iter().filter_map(|policy| Some((policy, policy.rules(way)?)));
+        // Peers differ more often than the selected pods do, so the rules are tested first.
+        if (isolating.clone())
+            .any(|(it, rules)| rules.iter().any(allows) && it.pods.matches(labels))
+        {
+            return Ok(());
+        }
         let (mut policies, mut is_closed) = (Vec::new(), true);
-        for policy in self.isolating_policies(way, pod) {
-            let rules = policy.part("spec").at(way.rules_field()).items();
-            let allows = |rule| {
-                network_policy::matches_port(rule, flow, destination)
-                    && network_policy::matches_peer(
-                        rule,
-                        way,
-                        (policy.namespace(), peer),
-                        self.namespaces,
-                    )
-            };
-            if rules.iter().any(allows) {
-                return Ok(());
-            }
+        for (policy, rules) in isolating.filter(|(policy, _)| policy.pods.matches(labels)) {
             is_closed &= rules.is_empty();
-            policies.push(policy.key());
+            policies.push(policy.key.clone());
         }
         match policies.is_empty() {
             true => Ok(()),
             false => Err(Refusal { way, pod: pod.key(), policies, is_closed }),
         }
+    }
+
+    fn in_namespace(&self, namespace: &str) -> &[Policy] {
+        let keys = Key::namespace_range(namespace);
+        let position = |key: &Key| self.parsed.partition_point(|policy| policy.key < *key);
+        &self.parsed[position(&keys.start)..position(&keys.end)]
     }
 }
 
@@ -149,9 +192,12 @@ impl Way {
 }
 
 fn selects(policy: &Object, pod: &Object) -> bool {
-    let selector = LabelSelector::load(policy.part("spec").at("podSelector"));
-    let uses_pod_network = pod.get::<Pod>().is_some_and(|pod| !pod.spec.host_network);
-    uses_pod_network && Selector::from(&selector).matches(&pod.meta().labels)
+    let selector = network_policy::selector(policy.part("spec").at("podSelector"));
+    uses_pod_network(pod) && selector.matches(&pod.meta().labels)
+}
+
+fn uses_pod_network(pod: &Object) -> bool {
+    pod.get::<Pod>().is_some_and(|pod| !pod.spec.host_network)
 }
 
 /// Formats the denial as one sentence.

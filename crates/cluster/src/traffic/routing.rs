@@ -8,7 +8,7 @@ use super::super::{Cluster, Sink};
 use super::hop::Hop;
 use super::{CallError, CallTrace, LOOKUP_DURATION, is_cluster_internal};
 use orrery_api::{Collection, HttpResponse, Key, Object, Resource, Str};
-use orrery_cni::{End, View};
+use orrery_cni::{End, Policies};
 use orrery_dns::{LookupResult, Question, Resolver};
 use orrery_network::{Flow, Protocol};
 use orrery_programs::net::NetResult;
@@ -343,22 +343,25 @@ impl Cluster {
     }
 
     pub(super) fn check_network_policies(
-        &self,
+        &mut self,
         source: &PacketSource,
         flow: Flow,
         to: Option<&Object>,
     ) -> Result<(), orrery_cni::Refusal> {
         let none = Collection::default();
-        let all = |resource| self.collection(resource).unwrap_or(&none);
-        let policies = all(Resource::NETWORKPOLICIES);
+        let policies = self.collection(Resource::NETWORKPOLICIES).unwrap_or(&none);
         if policies.is_empty() {
             return Ok(());
         }
-        let view = View { policies, namespaces: all(Resource::NAMESPACES) };
+        if !self.policies.are_of(policies) {
+            self.policies = Policies::parse(policies).into();
+        }
+        let namespaces = self.collection(Resource::NAMESPACES).unwrap_or(&none);
         let from = End { ip: flow.from, pod: source.pod.as_ref() };
         let node = to.and_then(|pod| pod.field("spec.nodeName"));
         let is_node = self.topology.ip(source.host).parse() == Ok(flow.from);
         let is_from_local_node = is_node && node.as_ref() == Some(self.topology.name(source.host));
-        view.evaluate(flow, (from, End { ip: flow.to, pod: to }), is_from_local_node)
+        let ends = (from, End { ip: flow.to, pod: to });
+        self.policies.evaluate(namespaces, flow, ends, is_from_local_node)
     }
 }
