@@ -91,7 +91,7 @@ pub struct Apply {
     warnings: Vec<String>,
     /// The options for deletions by `--force` and `--prune`.
     delete_options: DeleteOptions,
-    /// The UIDs of the applied objects, which are not pruned.
+    /// With `--prune`, the UIDs of the applied objects, which are kept.
     uids: Vec<Str>,
 }
 
@@ -382,7 +382,9 @@ impl Apply {
         object: Value,
     ) -> Flow<()> {
         self.count += 1;
-        self.uids.push(object.at_path(&["metadata", "uid"]).text().into());
+        if self.prune.is_some() {
+            self.uids.push(object.at_path(&["metadata", "uid"]).text().into());
+        }
         if self.format.is_human() {
             let named = output::name_link(manifest.resource, &manifest.key);
             ctx.println(named.with(format!(" {operation}{}", self.dry_run.suffix())));
