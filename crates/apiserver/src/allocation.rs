@@ -9,7 +9,8 @@ use super::plan::{PlanError, TxnExtras, WriteContext};
 use super::storage::{PREFIX, Stored, key_of, put};
 use orrery_api::types::{ObjectMeta, Service, Uid};
 use orrery_api::{
-    Body, Cause, Fields, Key, Object, Resource, Status, Str, StrMap, Timestamp, Value, quote,
+    Body, Cause, Collection, Fields, Key, Object, Resource, Status, Str, StrMap, Timestamp, Value,
+    quote,
 };
 use orrery_etcd::mvcc::{self, KeyRange, Op};
 use orrery_sim::{SharedSort, VecSet};
@@ -137,7 +138,7 @@ fn allocate_address(
         let reason = format!("failed to allocate IP {address}: {reason}");
         return Err(("spec.clusterIPs".into(), format!("Invalid value: {list}: {reason}")));
     }
-    if in_use.addresses.contains(&address) {
+    if in_use.has_address(&address) {
         let list = quoted_list(&address);
         let reason = format!("failed to allocate IP {address}: provided IP is already allocated");
         return Err(("spec.clusterIPs".into(), format!("Invalid value: {list}: {reason}")));
@@ -292,25 +293,34 @@ pub fn release(object: &Object) -> TxnExtras {
 
 /// The addresses and node ports allocated to other Services.
 struct Allocations {
-    addresses: Vec<Str>,
-    ports: Vec<i64>,
+    services: Collection,
+    /// The Service being written.
+    owner: Key,
 }
 
 impl Allocations {
     fn of(ctx: &WriteContext<'_>, owner: &str) -> Self {
-        let services = ctx.cache.collection(Resource::SERVICES);
-        let mut in_use = Self { addresses: Vec::new(), ports: Vec::new() };
-        for object in services.into_iter().flat_map(|services| services.iter()) {
-            let Some(service) = object.get::<Service>() else { continue };
-            if object.key().as_str() == owner {
-                continue;
-            }
-            in_use.addresses.push(service.spec.cluster_ip.clone());
-            let ports = service.spec.ports.iter().map(|port| i64::from(port.node_port));
-            let check = service.spec.other("healthCheckNodePort").and_then(Value::as_int);
-            in_use.ports.extend(ports.chain(check).filter(|port| *port != 0));
-        }
-        in_use
+        let services = ctx.cache.collection(Resource::SERVICES).cloned().unwrap_or_default();
+        Self { services, owner: Key::parse(owner) }
+    }
+
+    /// Returns whether another Service satisfies `test`.
+    fn any(&self, test: &dyn Fn(&Service) -> bool) -> bool {
+        let mut all = self.services.iter();
+        all.any(|object| object.get().is_some_and(test) && object.key() != self.owner)
+    }
+
+    fn has_address(&self, address: &Str) -> bool {
+        self.any(&|service| service.spec.cluster_ip == *address)
+    }
+
+    fn has_port(&self, port: i64) -> bool {
+        port != 0
+            && self.any(&|service| {
+                service.spec.ports.iter().any(|other| i64::from(other.node_port) == port)
+                    || service.spec.other("healthCheckNodePort").and_then(Value::as_int)
+                        == Some(port)
+            })
     }
 
     /// Picks a free address. The lowest ones are reserved for explicit requests until the rest run
@@ -321,7 +331,7 @@ impl Allocations {
         let dynamic = range.size() - reserved - 1;
         let start = ctx.rng.split("cluster IP").below(dynamic.into()) as u32;
         let offsets = (0..dynamic).map(|n| reserved + (start + n) % dynamic).chain(1..reserved);
-        offsets.map(|offset| range.at(offset)).find(|address| !self.addresses.contains(address))
+        offsets.map(|offset| range.at(offset)).find(|address| !self.has_address(address))
     }
 
     /// Checks that `port` is in range, unallocated and not in `pending`. A dry run skips the range
@@ -334,7 +344,7 @@ impl Allocations {
                  {first}-{last}"
             ));
         }
-        match self.ports.contains(&port) || pending.contains(&port) {
+        match self.has_port(port) || pending.contains(&port) {
             true => Err("provided port is already allocated".to_owned()),
             false => Ok(()),
         }
@@ -352,7 +362,7 @@ impl Allocations {
 
     /// Picks a free node port, or returns 0 if none is left.
     fn free_port(&self, pending: &[i64], ctx: &mut WriteContext<'_>) -> i64 {
-        let free = |port: &i64| !self.ports.contains(port) && !pending.contains(port);
+        let free = |port: &i64| !self.has_port(*port) && !pending.contains(port);
         let (first, last) = ctx.cache.options.node_ports;
         // The lowest ports are reserved for explicit requests until the rest run out.
         let reserved = if last - first < 16 { 0 } else { ((last - first + 1) / 32).clamp(16, 128) };
