@@ -164,11 +164,10 @@ fn begin(ctx: &mut Ctx<'_, Key>, key: &Key) -> Next<Progress> {
     let limits = [("Complete", "successfulJobsHistoryLimit"), ("Failed", "failedJobsHistoryLimit")];
     for (finished_type, field) in limits {
         let Some(limit) = value.at_path(&["spec", field]).as_int() else { continue };
-        let done = jobs.iter().map(|job| (job, job.to_value()));
-        let done = done.filter(|(_, value)| finished_condition(value) == Some(finished_type));
+        let done = jobs.iter().filter(|job| finished_condition(job) == Some(finished_type));
         let mut done: Vec<_> = done
-            .map(|(job, value)| {
-                let start = value.at_path(&["status", "startTime"]);
+            .map(|job| {
+                let start = job.part("status").at("startTime");
                 // Jobs that never started sort last.
                 ((start.is_null(), start.text().to_owned(), job.name()), job)
             })
@@ -188,7 +187,7 @@ fn begin(ctx: &mut Ctx<'_, Key>, key: &Key) -> Next<Progress> {
 /// against the apiserver.
 fn check_active(ctx: &mut Ctx<'_, Key>, state: CronJobSync) -> Next<Progress> {
     let active = state.active();
-    let running = state.jobs.iter().filter(|job| finished_condition(&job.to_value()).is_none());
+    let running = state.jobs.iter().filter(|job| finished_condition(job).is_none());
     let unexpected = running.map(job).filter(|job| !active.contains(job));
     let unexpected: Vec<JobRef> = unexpected.collect();
     let is_missing = |(uid, _): &JobRef| state.jobs.iter().all(|job| job.uid() != *uid);
@@ -292,15 +291,14 @@ fn on_active_checked(
 /// Records finished Jobs in the status, then checks whether a run is due. Models syncCronJob.
 fn sync(ctx: &mut Ctx<'_, Key>, mut state: CronJobSync) -> Next<Progress> {
     for object in state.jobs.clone() {
-        let value = object.to_value();
-        let Some(finished_type) = finished_condition(&value) else { continue };
+        let Some(finished_type) = finished_condition(&object) else { continue };
         let job = job(&object);
         if state.active().contains(&job) {
             let message = format!("Saw completed job: {}, condition: {finished_type}", job.1);
             ctx.normal(&state.cron_job, "SawCompletedJob", message);
             state.remove_active(&job);
         }
-        let completion_time = value.at_path(&["status", "completionTime"]);
+        let completion_time = object.part("status").at("completionTime");
         let last_successful = state.value.at_path(&["status", "lastSuccessfulTime"]);
         // These RFC 3339 timestamps compare correctly as strings.
         if finished_type == "Complete" && completion_time.text() > last_successful.text() {
@@ -402,8 +400,8 @@ fn finish(result: SyncResult) -> Next<Progress> {
 }
 
 /// Returns a finished Job's condition type, `Complete` or `Failed`.
-fn finished_condition(job: &Value) -> Option<&str> {
-    let conditions = job.at_path(&["status", "conditions"]).items();
+fn finished_condition(job: &Object) -> Option<&str> {
+    let conditions = job.part("status").at("conditions").items();
     let done = conditions.iter().find(|condition| {
         matches!(condition.at("type").text(), "Complete" | "Failed")
             && condition.at("status").text() == "True"
