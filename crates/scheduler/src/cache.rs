@@ -10,9 +10,10 @@
 use std::sync::Arc;
 
 use orrery_api::codec::StrMap;
+use orrery_api::labels::{Operator, Selector};
 use orrery_api::types::{Node, Pod};
 use orrery_api::{Str, Typed, Uid};
-use orrery_sim::{Log, Map, VecMap};
+use orrery_sim::{Fingerprint, Log, Map, VecMap};
 
 use super::node_info::NodeInfo;
 use super::pod::{LabelSetId, Needs, Placed, PodInfo, has_same_needs};
@@ -42,6 +43,8 @@ pub struct Cache {
 #[derive(Clone, Debug)]
 pub struct LabelSet {
     pub labels: StrMap,
+    /// A Bloom filter of the labels; see [`label_bits`].
+    filter: u64,
     pods: u32,
     /// The needs of the last pod added, shared with the next pod if it has the same template.
     last_needs: Arc<Needs>,
@@ -101,9 +104,31 @@ impl Cache {
 
     /// Returns the distinct label sets of the pods in `namespace`.
     pub fn label_sets_in(&self, namespace: &Str) -> impl Iterator<Item = (LabelSetId, &StrMap)> {
+        self.sets_in(namespace).map(|(id, set)| (id, &set.labels))
+    }
+
+    /// Returns the label sets in `namespace` that match all of `selectors`, sorted.
+    pub(crate) fn matching_label_sets(
+        &self,
+        namespace: &Str,
+        selectors: &[Selector],
+    ) -> Vec<LabelSetId> {
+        let mut required = 0;
+        for requirement in selectors.iter().flat_map(Selector::requirements) {
+            if let (Operator::Equals, [value]) = (requirement.operator, &*requirement.values) {
+                required |= label_bits(&requirement.key, value);
+            }
+        }
+        let matches = |set: &LabelSet| {
+            set.filter & required == required && selectors.iter().all(|it| it.matches(&set.labels))
+        };
+        self.sets_in(namespace).filter(|(_, set)| matches(set)).map(|(id, _)| id).collect()
+    }
+
+    fn sets_in(&self, namespace: &Str) -> impl Iterator<Item = (LabelSetId, &LabelSet)> {
         let (min, max) = (LabelSetId(0), LabelSetId(u64::MAX));
         let bounds = (namespace.clone(), min)..=(namespace.clone(), max);
-        self.label_sets.range(bounds).map(|((_, id), set)| (*id, &set.labels))
+        self.label_sets.range(bounds).map(|((_, id), set)| (*id, set))
     }
 
     /// Returns the distinct label sets of all pods, with their namespaces.
@@ -260,7 +285,10 @@ impl Cache {
     fn count(&mut self, pod: &mut Placed) {
         let (namespace, id) = (Str::from(pod.key.namespace()), pod.needs.labels);
         let labels = &pod.needs.label_values;
-        let new = || LabelSet { labels: labels.clone(), pods: 0, last_needs: pod.needs.clone() };
+        let new = || {
+            let filter = labels.iter().fold(0, |bits, (key, value)| bits | label_bits(key, value));
+            LabelSet { labels: labels.clone(), filter, pods: 0, last_needs: pod.needs.clone() }
+        };
         let set = self.label_sets.entry_or((namespace, id), new);
         set.pods += 1;
         *self.priorities.entry(pod.priority).or_default() += 1;
@@ -330,6 +358,15 @@ impl Cache {
             }
         }
     }
+}
+
+/// Returns the bits that stand for one label in the filter of a [`LabelSet`].
+fn label_bits(key: &str, value: &str) -> u64 {
+    let mut hash = Fingerprint::new();
+    hash.str(key);
+    hash.str(value);
+    let hash = hash.finish();
+    (1 << (hash % 64)) | (1 << (hash >> 58))
 }
 
 fn info_mut(nodes: &mut Log<Arc<NodeInfo>>, slot: u64) -> &mut NodeInfo {

@@ -19,6 +19,10 @@ pub const HOSTNAME: &str = "kubernetes.io/hostname";
 pub const ZONE: &str = "topology.kubernetes.io/zone";
 /// The well-known region label.
 const REGION: &str = "topology.kubernetes.io/region";
+/// The size of a node's filter of label sets.
+const FILTER_WORDS: usize = 8;
+/// The number of label sets up to which testing each against a node's filter is always cheap.
+const FEW_LABEL_SETS: usize = 8;
 
 /// A node and its pods. The fields that every cycle reads on hundreds of nodes come first, so that
 /// they span few CPU cache lines.
@@ -34,6 +38,9 @@ pub struct NodeInfo {
     pub allocatable: Resources,
     /// The sum of the pods' requests.
     pub requested: Resources,
+    /// A Bloom filter of the label sets in `by_labels`, which rules out most others without reading
+    /// that list.
+    label_filter: [u64; FILTER_WORDS],
     /// The pods, sorted by UID.
     pods: Vec<Placed>,
     /// The number of pods per label set.
@@ -103,6 +110,7 @@ impl NodeInfo {
             used: CpuMemory::default(),
             pods: Vec::new(),
             by_labels: Vec::new(),
+            label_filter: [0; FILTER_WORDS],
             domains: [None; 2],
             host_ports: Vec::new(),
             with_affinity: 0,
@@ -152,7 +160,8 @@ impl NodeInfo {
             self.pods_max,
             self.allocatable.memory,
             self.requested.memory,
-            self.by_labels.get(self.by_labels.len() / 2).map(|count| count.pods),
+            self.label_filter[FILTER_WORDS / 2],
+            self.by_labels.len(),
             self.images.len(),
         ));
     }
@@ -201,16 +210,17 @@ impl NodeInfo {
 
     /// Counts the non-terminating pods that have one of the sorted label sets `labels`.
     pub fn count_staying(&self, labels: &[LabelSetId]) -> i64 {
+        if labels.len() > self.by_labels.len().max(FEW_LABEL_SETS) {
+            let wanted =
+                self.by_labels.iter().filter(|it| labels.binary_search(&it.labels).is_ok());
+            return wanted.map(|count| i64::from(count.staying)).sum();
+        }
         let mut staying = 0;
-        let mut wanted = labels;
-        for count in &self.by_labels {
-            if wanted.first().is_some_and(|first| *first < count.labels) {
-                wanted = &wanted[wanted.partition_point(|labels| *labels < count.labels)..];
-            }
-            match wanted.first() {
-                Some(first) if *first == count.labels => staying += i64::from(count.staying),
-                Some(_) => {}
-                None => break,
+        for labels in labels {
+            let (word, bit) = filter_position(*labels);
+            if self.label_filter[word] & bit != 0 {
+                let found = self.by_labels.iter().find(|count| count.labels == *labels);
+                staying += found.map_or(0, |count| i64::from(count.staying));
             }
         }
         staying
@@ -282,12 +292,18 @@ impl NodeInfo {
             self.by_labels.insert(at, none);
             at
         });
+        self.add_to_filter(needs.labels);
         self.by_labels[at].pods += 1;
         self.by_labels[at].staying += u32::from(!pod.terminating);
         if let Some(affinity) = &needs.affinity {
             self.with_affinity += 1;
             self.with_anti_affinity += u32::from(!affinity.required_anti.is_empty());
         }
+    }
+
+    fn add_to_filter(&mut self, labels: LabelSetId) {
+        let (word, bit) = filter_position(labels);
+        self.label_filter[word] |= bit;
     }
 
     fn uncount(&mut self, pod: &Placed) {
@@ -305,12 +321,22 @@ impl NodeInfo {
         self.by_labels[at].staying -= u32::from(!pod.terminating);
         if self.by_labels[at].pods == 0 {
             self.by_labels.remove(at);
+            self.label_filter = [0; FILTER_WORDS];
+            for at in 0..self.by_labels.len() {
+                self.add_to_filter(self.by_labels[at].labels);
+            }
         }
         if let Some(affinity) = &needs.affinity {
             self.with_affinity -= 1;
             self.with_anti_affinity -= u32::from(!affinity.required_anti.is_empty());
         }
     }
+}
+
+/// Returns the word and the bit that stand for a label set in a node's filter.
+#[inline]
+fn filter_position(LabelSetId(hash): LabelSetId) -> (usize, u64) {
+    ((hash >> 6) as usize % FILTER_WORDS, 1 << (hash % 64))
 }
 
 impl TopologyKey {
@@ -374,6 +400,28 @@ mod tests {
         assert!(node.is_taken(&b.needs.host_ports[0]), "the other pod still uses it");
         assert!(node.take(b.uid).is_some() && node.take(b.uid).is_none());
         assert_eq!(format!("{node:?}"), empty);
+    }
+
+    #[test]
+    fn counts_pods_of_few_and_of_many_label_sets() {
+        let pod =
+            |n: usize| placed(&format!("{{metadata: {{name: p{n}, labels: {{app: a{n}}}}}}}"));
+        let pods: Vec<_> = (0..200).map(pod).collect();
+        let mut node = NodeInfo::new("n".into());
+        for pod in &pods[..100] {
+            node.put(pod.clone());
+        }
+        for pod in &pods[..50] {
+            node.take(pod.uid);
+        }
+        let count = |pods: &[Placed]| {
+            let mut labels: Vec<_> = pods.iter().map(|pod| pod.needs.labels).collect();
+            labels.shared_sort();
+            node.count_staying(&labels)
+        };
+        assert_eq!(count(&pods[45..55]), 5);
+        assert_eq!(count(&pods[100..150]), 0);
+        assert_eq!(count(&pods[60..]), 40);
     }
 
     #[test]

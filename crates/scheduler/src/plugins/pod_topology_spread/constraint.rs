@@ -173,9 +173,7 @@ fn selectors(pod: &PodInfo, constraint: &TopologySpreadConstraint) -> Vec<Select
 
 /// Returns the label sets in the pod's namespace that match all of `selectors`.
 fn matching_label_sets(ctx: &Ctx<'_>, selectors: &[Selector]) -> Vec<LabelSetId> {
-    let sets = ctx.cache.label_sets_in(&ctx.pod.meta().namespace);
-    let matching = sets.filter(|(_, labels)| selectors.iter().all(|s| s.matches(labels)));
-    matching.map(|(id, _)| id).collect()
+    ctx.cache.matching_label_sets(&ctx.pod.meta().namespace, selectors)
 }
 
 /// Models plugin.go systemDefaultConstraints: a soft maxSkew of 3 over hosts and 5 over zones, for
