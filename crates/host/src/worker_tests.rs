@@ -215,6 +215,20 @@ fn a_saved_session_is_the_one_that_the_page_shows() {
 }
 
 #[test]
+fn a_session_saved_during_a_seek_keeps_its_future() {
+    let mut page = Page::large();
+    page.send(Intent::Run(CREATE.into()));
+    page.play(30);
+    let end = page.clock.position;
+    page.send(Intent::Seek(SeekTo::Start));
+    page.settle();
+    page.send(Intent::Seek(SeekTo::Time(Duration::from_secs(23))));
+    assert!((0..10).any(|_| page.frame() && page.clock.seeking_percent.is_some()));
+    let (host, opened) = reopen(page.host.save(&Workspace::default(), OpenAt::Resume).hash);
+    assert_eq!((opened.error, host.clock().position_end), (None, end));
+}
+
+#[test]
 fn saving_includes_what_the_worker_has_not_received() {
     let mut page = Page::large();
     let manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: kept}\n";

@@ -268,15 +268,13 @@ fn host_actions(picture: &Picture, name: &SmolStr, lang: Lang) -> Vec<MenuGroup>
             ]
         }
     };
-    // Stand-in kubelets share one connection, so a single node's links cannot fail.
-    if picture.workers.get(name).is_some_and(|worker| worker.components.is_none()) {
-        return vec![MenuGroup { title: String::new(), hands: items }];
-    }
-    let links = picture.masters.keys().filter(|other| *other != name);
+    // A stand-in kubelet has no shell, and only a link to the load balancer.
+    let is_stand_in = picture.workers.get(name).is_some_and(|worker| worker.components.is_none());
+    let links = picture.masters.keys().filter(|other| *other != name && !is_stand_in);
     let links = links.map(|other| link(picture, name, other, lang));
     let isolate = MenuItem::fault(
         lang.action_isolate(name),
-        format!("ssh {name} sudo ip link set eth0 down"),
+        if is_stand_in { String::new() } else { format!("ssh {name} sudo ip link set eth0 down") },
         Fault::Isolate(name.clone()),
     );
     let links = links.chain(std::iter::once(isolate.harmful()));
