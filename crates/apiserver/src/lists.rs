@@ -175,10 +175,28 @@ impl Apiserver {
         } else if selection.is_everything() {
             (all, ListMeta::complete(revision))
         } else {
-            let selected = all.filtered(&selection.namespace, |object| selection.matches(object));
-            (selected, ListMeta::complete(revision))
+            (self.select(&all, selection, &job.request.user), ListMeta::complete(revision))
         };
         self.finish_list(job, list, out);
+    }
+
+    /// Returns the selected objects of `all`. Every kubelet lists its Node and its pods, so these
+    /// are looked up. Other users scan the pods, since the index by node costs memory once built.
+    fn select(&self, all: &Collection, selection: &Selection, user: &str) -> Collection {
+        let required = |path| selection.fields.required(path).filter(|value| !value.is_empty());
+        let candidates: Vec<&Object> = if selection.resource == Resource::NODES
+            && let Some(name) = required("metadata.name")
+        {
+            all.get(&Key::new("", name)).into_iter().collect()
+        } else if selection.resource == Resource::PODS
+            && user.starts_with("system:node:")
+            && let Some(node) = required("spec.nodeName")
+        {
+            self.cache.pods_on(node).collect()
+        } else {
+            return all.filtered(&selection.namespace, |object| selection.matches(object));
+        };
+        candidates.into_iter().filter(|object| selection.matches(object)).cloned().collect()
     }
 
     /// Builds the response body: a list, or a table if one was requested.
