@@ -219,11 +219,28 @@ impl NodeInfo {
         for labels in labels {
             let (word, bit) = filter_position(*labels);
             if self.label_filter[word] & bit != 0 {
-                let found = self.by_labels.iter().find(|count| count.labels == *labels);
-                staying += found.map_or(0, |count| i64::from(count.staying));
+                staying += self.count_of(*labels).map_or(0, |count| i64::from(count.staying));
             }
         }
         staying
+    }
+
+    /// Finds the count of a label set. Hashes are spread evenly, so the search starts where this
+    /// one is likely to be, and reads few cache lines.
+    fn count_of(&self, labels: LabelSetId) -> Option<&LabelCount> {
+        let counts = &self.by_labels;
+        let mut at = (((labels.0 >> 32) * counts.len() as u64) >> 32) as usize;
+        while at > 0 && counts[at].labels > labels {
+            at -= 1;
+        }
+        counts[at..].iter().find(|count| count.labels >= labels).filter(|it| it.labels == labels)
+    }
+
+    /// Returns the domain for an uncommon label. If it were inlined, callers would load the Node
+    /// from a cold cache line for the common labels too.
+    #[inline(never)]
+    fn domain_by_label(&self, key: &str) -> Option<DomainId> {
+        self.label(key).map(DomainId::of)
     }
 
     /// Returns the pods with inter-pod affinity or anti-affinity terms.
@@ -364,7 +381,7 @@ impl TopologyKey {
         match self {
             Self::Hostname => node.domains[0],
             Self::Zone => node.domains[1],
-            Self::Other(key) => node.label(key).map(DomainId::of),
+            Self::Other(key) => node.domain_by_label(key),
         }
     }
 }
