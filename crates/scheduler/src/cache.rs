@@ -17,6 +17,7 @@ use orrery_sim::{Fingerprint, Log, Map, VecMap};
 
 use super::node_info::NodeInfo;
 use super::pod::{LabelSetId, Needs, Placed, PodInfo, has_same_needs};
+use super::services::ServiceIndex;
 use super::zones::Zones;
 
 /// Nodes and the pods on them.
@@ -37,6 +38,8 @@ pub struct Cache {
     zones: Zones,
     /// The number of pods per priority.
     priorities: VecMap<i32, u32>,
+    /// The index of the Services in the listers; `None` if the cache's owner keeps none.
+    pub(crate) services: Option<ServiceIndex>,
 }
 
 /// A set of pod labels, with the number of assigned pods that have it.

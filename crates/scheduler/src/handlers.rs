@@ -22,9 +22,13 @@ impl Work {
                 let node = |object: &Option<Object>| object.as_ref()?.typed::<Node>();
                 self.on_node(node(&delta.before), node(&delta.after), env);
             }
+            Watched::Services => {
+                if let Some(services) = &mut self.cache.services {
+                    services.apply(delta);
+                }
+            }
             // Plugins read these during a cycle, but changes to them requeue no pods.
             Watched::Namespaces
-            | Watched::Services
             | Watched::ReplicationControllers
             | Watched::ReplicaSets
             | Watched::Budgets => {}

@@ -38,6 +38,7 @@ pub mod pod;
 pub mod queue;
 mod record;
 pub mod resources;
+mod services;
 #[cfg(test)]
 mod testing;
 #[cfg(test)]

@@ -100,6 +100,8 @@ impl Work {
             flush_armed: None,
             sweep_armed: None,
         };
+        let services = work.cache.services.insert(Default::default());
+        informers.objects(Watched::Services).iter().for_each(|service| services.add(service));
         for node in informers.objects(Watched::Nodes).iter().filter_map(|o| o.typed::<Node>()) {
             work.cache.set_node(node);
         }

@@ -11,8 +11,13 @@ use orrery_api::{Collection, Key, Kind};
 /// Returns the selectors of the Services and the controller of `ctx.pod`; empty if it has none.
 pub fn selectors(ctx: &Ctx<'_>) -> Vec<Selector> {
     let meta = ctx.pod.meta();
-    let services = ctx.listers.services.in_namespace(&meta.namespace);
+    let all = ctx.listers.services;
+    let services: Vec<_> = match &ctx.cache.services {
+        Some(index) => index.candidates(meta).into_iter().filter_map(|key| all.get(key)).collect(),
+        None => all.in_namespace(&meta.namespace).collect(),
+    };
     let mut selectors: Vec<_> = services
+        .into_iter()
         .filter_map(|object| object.get::<Service>())
         .map(|service| &service.spec.selector)
         .filter(|selector| !selector.is_empty())
