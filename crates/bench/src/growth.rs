@@ -28,14 +28,15 @@ const TIMEOUT: Duration = Duration::from_secs(3600);
 pub fn ratios(meter: Meter) -> Vec<Figure> {
     let start = boot(WORKERS);
     let ratio = |(name, size, load): (_, usize, Load)| {
-        let seconds = |size| {
-            let mut session = start.clone();
-            meter.time(|| load(&mut session, size)).1
+        let run = |factor: usize| {
+            let mut session = Box::new(start.clone());
+            (meter.time(|| load(&mut session, factor * size)).1, session)
         };
         // Ten usual runs around the large one take as long as it does, and so meet similar noise.
-        let five_runs = || [size; 5].map(seconds).iter().sum::<f64>();
-        let (before, large, after) = (five_runs(), seconds(10 * size), five_runs());
-        Figure { name, value: 10.0 * large / (before + after), unit: "x" }
+        // All sessions stay alive, or only the large run would pay for touching new memory.
+        let runs = [1, 1, 1, 1, 1, 10, 1, 1, 1, 1, 1].map(run);
+        let (large, total) = (runs[5].0, runs.iter().map(|(seconds, _)| seconds).sum::<f64>());
+        Figure { name, value: 10.0 * large / (total - large), unit: "x" }
     };
     LOADS.into_iter().map(ratio).collect()
 }
