@@ -41,6 +41,7 @@ mod record;
 mod run;
 mod services;
 mod session;
+mod stand_ins;
 mod static_pods;
 mod summary;
 mod throttled;

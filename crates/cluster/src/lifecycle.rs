@@ -8,6 +8,7 @@ use super::config::Style;
 use super::event::Event;
 use super::host_path::InstalledFiles;
 use super::record::Record;
+use super::stand_ins::changes_links;
 use super::static_pods::PROCESSES;
 use super::topology::{Component, port};
 use super::{Cluster, Sink, bootstrap};
@@ -344,43 +345,6 @@ impl Cluster {
         }
     }
 
-    /// Returns whether a host's kubelet is a stand-in, as on every worker of a bare cluster.
-    pub(super) fn has_stand_in(&self, host: HostId) -> bool {
-        let is_worker = host < self.topology.balancer() && !self.topology.is_master(host);
-        is_worker && self.stand_ins.get().is_some()
-    }
-
-    /// Tells the stand-in kubelets which workers have lost or regained their link to the load
-    /// balancer. They send from the balancer's host, so the network cannot stop their packets.
-    fn update_stand_in_links(&mut self, record: RecordId, sink: &mut impl Sink) {
-        let balancer = self.topology.balancer();
-        for host in self.topology.workers().collect::<Vec<_>>() {
-            let Some(stand_ins) = self.stand_ins.get() else { return };
-            let name = self.topology.name(host);
-            let passes = self.network.passes(host, balancer) && self.network.passes(balancer, host);
-            if passes != stand_ins.is_linked(name) {
-                let input = kubelet::standin::Input::Link(name.clone(), passes);
-                self.run_stand_ins(input, record, sink);
-            }
-        }
-    }
-
-    /// Starts or stops the stand-in kubelet of a bare cluster's node.
-    pub(super) fn set_stand_in_running(
-        &mut self,
-        host: HostId,
-        on: bool,
-        record: RecordId,
-        sink: &mut impl Sink,
-    ) {
-        let name = self.topology.name(host).clone();
-        let input = match on {
-            true => kubelet::standin::Input::StartNode(name),
-            false => kubelet::standin::Input::StopNode(name),
-        };
-        self.run_stand_ins(input, record, sink);
-    }
-
     fn finish_pods(&mut self, prefix: &str, code: i32, record: RecordId, sink: &mut impl Sink) {
         let prefix = Str::from(prefix);
         if self.stand_ins.get().is_some() {
@@ -509,15 +473,6 @@ impl Cluster {
             act(self, host);
         }
     }
-}
-
-/// Returns whether a command cuts or restores links.
-fn changes_links(command: &Command) -> bool {
-    use Command::{Cut, CutOneWay, Isolate, Mend, MendAll, Partition};
-    matches!(
-        command,
-        Cut { .. } | CutOneWay { .. } | Partition { .. } | Isolate { .. } | Mend { .. } | MendAll
-    )
 }
 
 fn is_between(rule: &Rule, a: HostId, b: HostId) -> bool {

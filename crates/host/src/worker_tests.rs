@@ -1,8 +1,9 @@
 //! Tests of `Router`, with a second `Server` as its worker.
 
-use std::cell::{Cell, RefCell};
+use std::cell::Cell;
 use std::collections::VecDeque;
 use std::rc::Rc;
+use std::sync::Mutex;
 
 use orrery_bench::Meter;
 use orrery_cluster::Config;
@@ -30,16 +31,16 @@ thread_local! {
 }
 
 /// Returns a server whose clock advances by a millisecond with every reading.
-fn server() -> RefCell<Server> {
+fn server() -> Mutex<Server> {
     let clock = || NOW.replace(NOW.get() + Duration::from_millis(1));
-    RefCell::new(Server::new(Meter { clock, memory: || 0 }))
+    Mutex::new(Server::new(Meter { clock, memory: || 0 }))
 }
 
 /// A worker that handles its requests only when a test lets it.
 struct Worker {
-    server: RefCell<Server>,
-    requests: RefCell<VecDeque<Vec<u8>>>,
-    responses: RefCell<VecDeque<Vec<u8>>>,
+    server: Mutex<Server>,
+    requests: Mutex<VecDeque<Vec<u8>>>,
+    responses: Mutex<VecDeque<Vec<u8>>>,
     has_failed: bool,
 }
 
@@ -47,11 +48,11 @@ struct Handle(Rc<Worker>);
 
 impl Port for Handle {
     fn post(&self, request: &[u8]) {
-        self.0.requests.borrow_mut().push_back(request.to_vec());
+        self.0.requests.lock().unwrap().push_back(request.to_vec());
     }
 
     fn receive(&self) -> Option<Vec<u8>> {
-        self.0.responses.borrow_mut().pop_front()
+        self.0.responses.lock().unwrap().pop_front()
     }
 
     fn has_failed(&self) -> bool {
@@ -73,7 +74,7 @@ impl Page {
     fn new(has_failed: bool) -> Self {
         let (local, (requests, responses)) = (server(), Default::default());
         let worker = Rc::new(Worker { server: server(), requests, responses, has_failed });
-        let local = Remote::start(move |it| local.borrow_mut().handle(it), 7, String::new());
+        let local = Remote::start(move |it| local.lock().unwrap().handle(it), 7, String::new());
         let port = Rc::downgrade(&worker);
         let spawn = Box::new(move || Some(Box::new(Handle(port.upgrade()?)) as Box<dyn Port>));
         let mut host = Relay::new(7);
@@ -116,8 +117,8 @@ impl Page {
     /// Runs a frame of the worker and of the page. Returns whether there is more to do.
     fn frame(&mut self) -> bool {
         let Worker { server, requests, responses, has_failed } = &*self.worker;
-        for request in requests.take().iter().filter(|_| !has_failed) {
-            responses.borrow_mut().push_back(server.borrow_mut().handle(request));
+        for request in requests.lock().unwrap().drain(..).filter(|_| !has_failed) {
+            responses.lock().unwrap().push_back(server.lock().unwrap().handle(&request));
         }
         let slice = self.host.run(Duration::ZERO);
         self.drain();

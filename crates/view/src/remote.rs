@@ -52,7 +52,7 @@ pub enum Request {
     UseWorker(bool),
     /// Returns a `Handover`.
     Handover,
-    /// Drops the cluster. Returns the changes that clear the page, and the view settings as intents.
+    /// Drops the cluster. Returns the changes that clear the page, and the view settings.
     Stop,
     /// Returns a `BatchResult`.
     Batch(Batch),

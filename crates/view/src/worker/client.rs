@@ -3,9 +3,9 @@
 //! The worker simulates only when it has a batch, so it stops with the page's frames in a hidden
 //! tab and never sends more than the page draws.
 
-use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::mem::take;
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use serde::de::DeserializeOwned;
 
@@ -26,7 +26,8 @@ pub struct Client {
     /// The intents that wait for the next batch.
     outbox: Vec<Intent>,
     in_flight: VecDeque<Batch>,
-    queries: RefCell<Queries>,
+    /// Locked, because the readers of `Host` take `&self`.
+    queries: Mutex<Queries>,
     /// The last slice, with the simulated time that `run` has not reported yet.
     slice: Slice,
     pub speed: Option<Speed>,
@@ -43,7 +44,7 @@ impl Client {
             port,
             outbox: intents,
             in_flight: VecDeque::new(),
-            queries: RefCell::default(),
+            queries: Mutex::default(),
             slice: Slice::default(),
             speed: None,
             clock: ClockView::default(),
@@ -66,7 +67,7 @@ impl Client {
             _ => false,
         });
         if intent.concerns_cluster() {
-            self.queries.get_mut().invalidate();
+            self.queries().invalidate();
         }
         // The next key press builds on this one, so the page must not wait for the worker's clock.
         if apply_to_clock(&mut self.clock, &intent) {
@@ -97,7 +98,7 @@ impl Client {
 
     /// Returns the cached response to a request that only reads, or the default without one.
     pub fn query<T: DeserializeOwned + Default>(&self, request: &Request) -> T {
-        self.queries.borrow_mut().read(encode(request)).map(decode).unwrap_or_default()
+        self.queries().read(encode(request)).map(decode).unwrap_or_default()
     }
 
     /// Returns the last snapshot, with the intents that it does not reflect yet.
@@ -108,12 +109,16 @@ impl Client {
     }
 
     pub fn status(&self) -> WorkerStatus {
-        let queries = self.queries.borrow();
+        let queries = self.queries();
         let has_pending = self.unconfirmed().next().is_some()
             || !self.snapshot.pending.is_empty()
             || !queries.outbox.is_empty()
             || self.in_flight.iter().any(|batch| !batch.queries.is_empty());
         WorkerStatus { has_pending, updates: queries.updates }
+    }
+
+    fn queries(&self) -> MutexGuard<'_, Queries> {
+        self.queries.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn unconfirmed(&self) -> impl Iterator<Item = &Intent> {
@@ -123,7 +128,7 @@ impl Client {
     /// Posts what is queued, and then empty batches if the worker `has_work`.
     fn post(&mut self, has_work: bool) {
         while self.in_flight.len() < IN_FLIGHT_MAX {
-            let queries = take(&mut self.queries.get_mut().outbox);
+            let queries = take(&mut self.queries().outbox);
             if !has_work && queries.is_empty() && self.outbox.is_empty() {
                 return;
             }
@@ -140,12 +145,11 @@ impl Client {
             // Only the start-up requests have empty responses.
             let Some(batch) = self.in_flight.pop_front_if(|_| !bytes.is_empty()) else { continue };
             let result: BatchResult = decode(&bytes);
-            let queries = self.queries.get_mut();
             for (request, response) in batch.queries.iter().zip(result.responses) {
-                queries.store(request, response);
+                self.queries().store(request, response);
             }
             if let Some(snapshot) = result.snapshot {
-                queries.invalidate();
+                self.queries().invalidate();
                 self.snapshot = snapshot;
             }
             let simulated = self.slice.simulated + result.slice.simulated;
