@@ -38,7 +38,7 @@ function start(files, name) {
   orrery.load = async (path) => import(await scriptUrl(path));
   // A worker of a page from disk has an origin of its own, and cannot import the page's blobs.
   const dataUrl = async (path) => `data:text/javascript,${encodeURIComponent(await (await open(path)).text())}`;
-  orrery.scriptUrl = (path) => (path.startsWith("lazy/") ? scriptUrl(path) : dataUrl(path));
+  orrery.scriptUrl = (path) => (path.endsWith("worker.js") ? scriptUrl(path) : dataUrl(path));
   orrery.open = open;
   orrery.start(`${name}.js`, `${name}_bg.wasm`);
 }
