@@ -12,6 +12,8 @@ import { zipSync } from "fflate";
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const dist = join(root, "dist");
 const LAUNCH_FILES = ["page/scorm/index.html", "page/scorm/launch.js", "page/scorm/platform.js", "style/scorm.css"];
+// These go in the package's root. They cover all of it, because the launch page uses no library.
+const LICENSE_FILES = ["LICENSE", "NOTICES.txt"];
 
 /**
  * @param {string} message
@@ -79,7 +81,7 @@ ${paths.map((path) => `      <file href="${escapeXml(path)}"/>`).join("\n")}
 }
 
 const [file, ...names] = process.argv.slice(2);
-if (names.length === 0 || !existsSync(join(dist, "index.html"))) {
+if (names.length === 0 || !existsSync(join(dist, "NOTICES.txt"))) {
   fail("usage: node page/scorm/pack.mjs FILE NAME…, once `cargo xtask build --release` has run");
 }
 const paths = pageFiles();
@@ -89,10 +91,10 @@ const lessons = names.map((name) => lessonOf(bundle, name));
 
 /** @type {Record<string, Uint8Array>} */
 const files = {};
-for (const path of [...LAUNCH_FILES, "LICENSE"]) files[path.replace(/.*\//, "")] = readFileSync(join(root, path));
+for (const path of LAUNCH_FILES) files[path.replace(/.*\//, "")] = readFileSync(join(root, path));
 const list = JSON.stringify(lessons).replaceAll("<", "\\u003c");
 files["index.html"] = Buffer.from(String(files["index.html"]).replace("[]</script>", () => `${list}</script>`));
-for (const path of paths) files[`page/${path}`] = readFileSync(join(dist, path));
+for (const path of paths) files[LICENSE_FILES.includes(path) ? path : `page/${path}`] = readFileSync(join(dist, path));
 mkdirSync(dirname(file), { recursive: true });
 writeFileSync(file, zipSync({ "imsmanifest.xml": Buffer.from(manifest(lessons, Object.keys(files))), ...files }));
 console.log(file);

@@ -24,6 +24,12 @@ const pack = (name) => {
   return gzipSync(bytes, { level: 9 }).toString("base64");
 };
 
+/** Returns a text file as inert HTML that stays readable in the source. Escaped, it cannot close its element. */
+function template(name) {
+  const text = readFileSync(join(dist, name), "utf8").replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+  return `<template data-file="${name}">\n${text}</template>\n`;
+}
+
 /** Runs in the page, replacing the script that would load the wasm module. */
 function start(files, name) {
   const types = { js: "text/javascript", wasm: "application/wasm", txt: "text/plain", bin: "application/octet-stream" };
@@ -44,7 +50,7 @@ function start(files, name) {
 }
 
 const [file] = process.argv.slice(2);
-if (!file || !existsSync(join(dist, "index.html"))) {
+if (!file || !existsSync(join(dist, "NOTICES.txt"))) {
   console.error("usage: node page/single/pack.mjs FILE, once `cargo xtask build --release` has run");
   process.exit(2);
 }
@@ -63,6 +69,7 @@ const dataUrl = (name) => `data:text/css;base64,${readFileSync(join(dist, "lazy"
 const styles = Object.fromEntries(stylesheets.map((name) => [name.replace(".css", ""), dataUrl(name)]));
 replace(/<\/head>/, `<script>orrery.sheet=function(name){return ${JSON.stringify(styles)}[name]}</script></head>`);
 replace(/<script type="module">.*?<\/script>/s, `<script type="module">(${start})(${JSON.stringify(files)},"${name}")</script>`);
+replace(/<\/body>(?=\s*<\/html>\s*$)/, `\n${template("LICENSE")}${template("NOTICES.txt")}</body>`);
 mkdirSync(dirname(file), { recursive: true });
 writeFileSync(file, page);
 console.log(file);

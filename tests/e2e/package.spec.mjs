@@ -14,6 +14,8 @@ import { usePlayground } from "./lib/playground.mjs";
 const pack = fileURLToPath(new URL("../../page/npm/pack.mjs", import.meta.url));
 const site = mkdtempSync(join(tmpdir(), "orrery-site-"));
 const installed = join(site, "node_modules/orrery-playground");
+const licenseFiles = ["LICENSE", "NOTICES.txt"];
+const built = (name) => readFileSync(new URL(`../../dist/${name}`, import.meta.url), "utf8");
 
 const tarball = execFileSync(process.execPath, [pack, site], { encoding: "utf8" }).trim();
 execFileSync("npm", ["install", "--offline", "--no-audit", "--no-fund", "--prefix", site, tarball]);
@@ -27,15 +29,24 @@ test("the installed page runs a cluster under any base path", () =>
     await line.fill("kubectl get nodes");
     await line.press("Enter");
     await page.getByRole("log").getByText("control-plane").first().waitFor();
+    assert.deepEqual(playground.server.requests.filter((path) => /LICENSE|NOTICES/.test(path)), []);
   }));
 
-test("the package includes the licenses of its dependencies", () => {
+test("the site and the package include the licenses of their dependencies", () => {
   const notices = readFileSync(join(installed, "NOTICES.txt"), "utf8");
   for (const part of [/^leptos [\d.]+: MIT/m, /^serde [\d.]+: MIT OR Apache-2.0/m]) {
     assert.match(notices, part);
   }
+  // Only the engine depends on the first, and only the editor on the second.
+  assert.match(notices, /^regex-lite [\d.]+: MIT/m);
+  assert.match(notices, /^@codemirror\/view [\d.]+: MIT/m);
   assert.match(notices, /Permission is hereby granted/);
   assert.match(readFileSync(join(installed, "LICENSE"), "utf8"), /Apache License/);
+  for (const name of licenseFiles) {
+    for (const dir of [installed, join(installed, "page")]) {
+      assert.ok(readFileSync(join(dir, name), "utf8") === built(name), `${dir} has the site's ${name}`);
+    }
+  }
 });
 
 test("the one-file HTML opens a lesson and runs commands without a request", () => {
@@ -55,5 +66,9 @@ test("the one-file HTML opens a lesson and runs commands without a request", () 
     assert.equal(page.workers().length, 1);
     const external = requests.filter((url) => !/^(data|blob):/.test(url) && !url.includes("/orrery.html"));
     assert.deepEqual(external, []);
+    for (const name of licenseFiles) {
+      const text = await page.locator(`template[data-file="${name}"]`).evaluate(({ content }) => content.textContent);
+      assert.ok(text.trim() === built(name).trim(), `the file has the site's ${name}`);
+    }
   });
 });

@@ -67,6 +67,10 @@ test("the manifest names the launch page and every file, and an unknown lesson i
   );
   assert.deepEqual(found, { version: "1.2", type: "sco", launch: "index.html", paths: Object.keys(files) });
   assert.deepEqual(found.paths.filter((path) => path.endsWith(".br")), []);
+  for (const name of ["LICENSE", "NOTICES.txt"]) {
+    const built = readFileSync(new URL(`../../dist/${name}`, import.meta.url));
+    assert.ok(found.paths.includes(name) && built.equals(files[name]), `the package has the site's ${name}`);
+  }
 
   const refused = spawnSync(process.execPath, [pack, zip, "nonesuch"], { encoding: "utf8" });
   assert.deepEqual([refused.status, refused.stderr], [2, "the built page has no lesson `nonesuch`\n"]);

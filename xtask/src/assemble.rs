@@ -6,6 +6,7 @@
 use std::fs;
 use std::path::Path;
 
+use crate::console::{run, step};
 use crate::files::{copy, copy_directory, digest, files_below, read, with_path, write};
 use crate::modules::BindgenOutput;
 use crate::{Result, lesson_pages, library, tools};
@@ -13,6 +14,8 @@ use crate::{Result, lesson_pages, library, tools};
 const LINK: &str = "<link data-trunk ";
 /// The `index.html` element that receives the content-hashed file names.
 const DOWNLOADS: &str = "id=\"downloads\"";
+/// The page's own license and those of its dependencies. The page never requests them.
+pub const LICENSE_FILES: [&str; 2] = ["LICENSE", "NOTICES.txt"];
 
 /// Adds the engine, its preview, the examples and the lessons to the page in `dir`, and lists them
 /// in its `index.html`. Also adds the lessons' static pages.
@@ -59,6 +62,19 @@ pub fn add_page(module: &BindgenOutput, dir: &Path) -> Result<()> {
     page.push_str(rest);
     let page = page.replace("</body>", &format!("{}</body>", start_script(name)));
     write(&dir.join("index.html"), page)
+}
+
+/// Adds `LICENSE_FILES` to the page in `dir`. Without Node.js it adds only the page's own license.
+pub fn add_licenses(dir: &Path) -> Result<()> {
+    let [license, notices] = LICENSE_FILES;
+    copy(&tools::root().join(license), &dir.join(license))?;
+    if !tools::has_node() {
+        println!("-- Node.js 20 or newer not found: the page lacks {notices}; do not publish it");
+        return Ok(());
+    }
+    step("collecting the license notices", || {
+        run(tools::node()?.arg("page/notices.mjs").arg(dir.join(notices)))
+    })
 }
 
 /// Writes the site's URL into the pages in `dir`. Link previews need an absolute image URL.

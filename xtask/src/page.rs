@@ -140,6 +140,9 @@ impl Build {
         if self.profile == Profile::Release && tools::has_node() {
             step("minifying", || run(tools::node()?.arg("editor/shorten.mjs").arg(&staging)))?;
         }
+        if self.profile == Profile::Release {
+            assemble::add_licenses(&staging)?;
+        }
         files::remove_directory(directory)?;
         fs::rename(&staging, directory).map_err(with_path(directory))
     }
