@@ -13,8 +13,11 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
+        with:
+          # A tag cannot read another tag's cache. The tests on main build the same page.
+          cache: test
       - run: cargo xtask build --single-file
       - run: cargo xtask package
       - name: Zip the page
