@@ -1,4 +1,4 @@
-// Generated: ORRERY_REWRITE=1 cargo test -p orrery-host posters
+// Generated: ORRERY_REWRITE=1 cargo test -p orrery-presenter posters
 
 Object.assign(globalThis, {
   posters: {

@@ -9,7 +9,7 @@ pub use orrery_kubelet::*;
 pub use orrery_kubelet::ContainerEvent as Turn;
 
 pub mod workload {
-    pub use orrery_kubelet::workload::*;
+    pub use orrery_images::*;
 
     #[deprecated(note = "renamed to `PodProcesses`")]
     pub type Inside = PodProcesses;
@@ -25,5 +25,5 @@ pub mod workload {
 
     #[deprecated(note = "renamed to `argv`")]
     #[doc(hidden)]
-    pub use orrery_kubelet::workload::argv as words;
+    pub use orrery_images::argv as words;
 }

@@ -74,15 +74,15 @@ pub use orrery_bench as bench;
 pub use orrery_client as client;
 #[doc(hidden)]
 pub use orrery_cloud as cloud;
-#[doc(inline)]
-pub use orrery_cni as cni;
 #[doc(hidden)]
 pub use orrery_machines as machines;
 #[doc(hidden)]
 pub use orrery_network as network;
-#[doc(hidden)]
-pub use orrery_programs as programs;
+#[doc(inline)]
+pub use orrery_network_policy as cni;
 #[doc(inline)]
 pub use orrery_proxy as proxy;
 #[doc(inline)]
 pub use orrery_sim as sim;
+#[doc(hidden)]
+pub use orrery_userland as programs;

@@ -88,13 +88,13 @@ pub mod library {
 
 /// The simulated cluster as a `Host`.
 pub mod engine {
-    /// An `orrery_host::EngineHost` with the compiled-in library.
-    pub struct EngineHost(pub(super) orrery_host::EngineHost);
+    /// An `orrery_presenter::EngineHost` with the compiled-in library.
+    pub struct EngineHost(pub(super) orrery_presenter::EngineHost);
 
     impl EngineHost {
         /// Creates a host for the cluster that `config` describes. The cluster boots first.
         pub fn new(config: orrery_cluster::Config) -> Self {
-            Self(orrery_host::EngineHost::with_library(config, super::library::built_in()))
+            Self(orrery_presenter::EngineHost::with_library(config, super::library::built_in()))
         }
     }
 }

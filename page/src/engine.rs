@@ -16,7 +16,7 @@ use crate::dom;
 
 #[wasm_bindgen]
 extern "C" {
-    /// The exports of `orrery-web`.
+    /// The exports of `orrery-wasm`.
     type Module;
 
     #[wasm_bindgen(method)]

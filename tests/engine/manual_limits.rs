@@ -97,7 +97,7 @@ crates/cluster/src/session/loading.rs LOADED_COMMANDS_MAX count
     Commands in a script or link, counting shared ones once per branch | The next branch fails
 crates/scenario/src/link/mod.rs TEXT_MAX bytes
     Script opened in the page, or decoded from a link | It does not open
-crates/host/src/open.rs STEPS_MAX count
+crates/presenter/src/open.rs STEPS_MAX count
     Directives of a script opened in the page | It does not open
 page/src/workspace/persist.rs HASH_MAX characters
     Session in the address bar | It moves to the tab's session storage; use **Share** to keep it
@@ -113,7 +113,7 @@ crates/scenario/src/run.rs COMMAND_MAX seconds
     One command in a script | It is interrupted
 crates/scenario/src/run.rs GOAL_MAX seconds
     One goal in a script | The goal fails
-crates/host/src/work.rs STEP_MAX seconds
+crates/presenter/src/work.rs STEP_MAX seconds
     One step forward in the page | The search for the next step ends
 crates/scenario/src/migration.rs WAIT_MAX seconds
     Wait for the previous line, in a session of another version | The next action runs anyway
@@ -125,11 +125,11 @@ page/src/embed/api.rs STEPS_MAX count
     Steps in one call to an embedded cluster | Error";
 
 const TOOLS: &str = "\
-crates/programs/src/net/url.rs URLS_MAX count
+crates/userland/src/net/url.rs URLS_MAX count
     URLs of one `curl` | Error
-crates/programs/src/net/cookies.rs COOKIES_MAX count
+crates/userland/src/net/cookies.rs COOKIES_MAX count
     Cookies of one `curl` | The oldest are dropped
-crates/programs/src/tools/jq/run/strings.rs GROUPS_MAX count
+crates/userland/src/tools/jq/run/strings.rs GROUPS_MAX count
     Groups in a regular expression of `jq` | Error
 crates/sim/src/budget.rs DEPTH_MAX levels
     Nesting in the shell, `jq`, `awk`, `test`, JSONPath and Go templates | The command fails
@@ -137,27 +137,27 @@ crates/sim/src/budget.rs STEPS_MAX steps
     Work of one `jq`, `awk`, `sed` or output template | The command fails
 crates/sim/src/budget.rs BYTES_MAX bytes
     Data that one command builds | The command fails
-crates/programs/src/tools/mod.rs LINES_MAX lines
+crates/userland/src/tools/mod.rs LINES_MAX lines
     Input of a tool that keeps every line, such as `sort` | The command fails
-crates/programs/src/shell/state.rs VARIABLES_MAX count
+crates/userland/src/shell/state.rs VARIABLES_MAX count
     Shell variables | The assignment fails
-crates/programs/src/shell/work.rs WORK_MAX count
+crates/userland/src/shell/work.rs WORK_MAX count
     Pending commands of a shell, as in recursive functions | The shell aborts
-crates/programs/src/shell/jobs.rs JOBS_MAX count
+crates/userland/src/shell/jobs.rs JOBS_MAX count
     Jobs of a shell | The oldest finished job is forgotten
-crates/programs/src/machine.rs PROCESSES_MAX count
+crates/userland/src/machine.rs PROCESSES_MAX count
     Processes in the terminal or in one pod | `fork` fails
-crates/programs/src/regex.rs CAPTURES_MAX count
+crates/userland/src/regex.rs CAPTURES_MAX count
     Capturing groups in a regular expression | Later groups do not capture
 crates/cli-runtime/src/printers/go_template/format.rs WIDTH_MAX characters
     Width in a Go template's `printf` | The command fails
-crates/programs/src/net/reach.rs PINGS_MAX count
+crates/userland/src/net/reach.rs PINGS_MAX count
     Packets of `ping` without `-q` | The command fails
-crates/workload/src/apache_bench.rs REQUESTS_MAX count
+crates/images/src/apache_bench.rs REQUESTS_MAX count
     Requests of `ab` | The command fails
-crates/workload/src/apache_bench.rs CONCURRENCY_MAX count
+crates/images/src/apache_bench.rs CONCURRENCY_MAX count
     Concurrency of `ab` | The command fails
-crates/workload/src/startup.rs PI_DIGITS_MAX count
+crates/images/src/startup.rs PI_DIGITS_MAX count
     Digits of pi from Perl's `bpi` | The container fails";
 
 const FILES: &str = "\
@@ -171,23 +171,23 @@ crates/terminal/src/lib.rs QUEUED_MAX lines
     Input pasted or typed ahead | The input is refused
 crates/terminal/src/completion.rs OPTIONS_MAX count
     Completions offered | The rest are not shown
-crates/programs/src/files.rs FILES_MAX count
+crates/userland/src/files.rs FILES_MAX count
     Files and directories in the terminal, or in one machine, container or volume | The write fails
 crates/sim/src/budget.rs BYTES_MAX bytes
     One file | The write fails
 crates/cli-runtime/src/files.rs BYTES_MAX bytes
     Text in all files of the terminal, or of one machine | No space left on device
-crates/workload/src/disk.rs BYTES_MAX bytes
+crates/images/src/disk.rs BYTES_MAX bytes
     Text in all files of one container or volume | No space left on device
-crates/programs/src/files.rs PATH_MAX bytes
+crates/userland/src/files.rs PATH_MAX bytes
     Path of a file | The write fails
-crates/programs/src/files.rs LINKS_MAX count
+crates/userland/src/files.rs LINKS_MAX count
     Symbolic links followed in one path | The path does not resolve
 crates/machines/src/tools/containers.rs UNMANAGED_MAX count
     Containers started with `docker`, `nerdctl` or `ctr` on one machine | The command fails
 crates/machines/src/systemd.rs ARGS_MAX count
     Arguments of a systemd unit's command | The rest are ignored
-crates/workload/src/container.rs LOG_MAX bytes
+crates/images/src/container.rs LOG_MAX bytes
     Log of one container | The oldest lines are dropped
 crates/cluster/src/logs.rs LINES_MAX lines
     Log collector | The oldest are dropped
@@ -203,15 +203,15 @@ crates/cluster/src/traffic/dns.rs SERVERS_MAX count
     DNS servers that one query reaches | The query fails
 crates/addons/src/nginx/access.rs BUCKETS_MAX count
     Rate limit counters of ingress-nginx | All are reset
-crates/workload/src/assumed.rs ITEMS_MAX count
+crates/images/src/assumed.rs ITEMS_MAX count
     Assumed ports or files of a container | The rest are not assumed
-crates/workload/src/nginx/syntax.rs DIRECTIVES_MAX count
+crates/images/src/nginx/syntax.rs DIRECTIVES_MAX count
     Directives of an nginx configuration | nginx does not start
-crates/workload/src/nginx/proxy.rs HOSTS_MAX count
+crates/images/src/nginx/proxy.rs HOSTS_MAX count
     `proxy_pass` directives of an nginx configuration | Status 502
 crates/cluster/src/traffic/kubectl.rs PER_POD_MAX count
     kubectl processes in a pod | Error
-crates/programs/src/net/fetch.rs REDIRECTS_MAX count
+crates/userland/src/net/fetch.rs REDIRECTS_MAX count
     Redirects that `curl` follows | Error
 crates/kubelet/src/container_env.rs ARG_MAX bytes
     Expansion of a container's `$(VAR)` references | The container fails: argument list too long
@@ -259,35 +259,35 @@ src/serve/line_discipline.rs LINE_MAX bytes
     Line typed in `exec -it` | Further keys are ignored";
 
 const VIEWS: &str = "\
-crates/host/src/inspect/diagnosis/placeholders.rs OBJECTS_MAX count
+crates/presenter/src/inspect/diagnosis/placeholders.rs OBJECTS_MAX count
     Placeholders that one click creates | Click again
-crates/host/src/inspect/diagnosis/applied.rs OBJECTS_MAX count
+crates/presenter/src/inspect/diagnosis/applied.rs OBJECTS_MAX count
     Objects of a file that the editor examines for faults | Select the others to see their faults
-crates/host/src/inspect/diagnosis/workload.rs PODS_MAX count
+crates/presenter/src/inspect/diagnosis/workload.rs PODS_MAX count
     Pods that a workload's diagnosis examines | The rest are not examined
-crates/host/src/panels/tables.rs ROWS_MAX rows
+crates/presenter/src/panels/tables.rs ROWS_MAX rows
     Tables tab, at a time | The rest are not shown
-crates/host/src/panels/usage.rs NODES_MAX nodes
+crates/presenter/src/panels/usage.rs NODES_MAX nodes
     Usage tab, at a time | The rest are not shown
-crates/host/src/panels/logs.rs LINES_MAX lines
+crates/presenter/src/panels/logs.rs LINES_MAX lines
     Logs tab | Only the latest matches are shown
 crates/cluster/src/logs.rs CONTAINERS_MAX containers
     Search in the Logs tab without a collector | The rest are not searched
-crates/host/src/panels/cloud.rs ROWS_MAX rows
+crates/presenter/src/panels/cloud.rs ROWS_MAX rows
     Cloud tab | The rest are not shown
-crates/host/src/panels/machine.rs CONTAINERS_MAX containers
+crates/presenter/src/panels/machine.rs CONTAINERS_MAX containers
     Machine panel | The rest are not shown
 crates/view/src/network/grid.rs COLUMNS_MAX columns
     Nodes in the Network view | The last column holds the rest
-crates/host/src/network/grid.rs REQUESTS_MAX rows
+crates/presenter/src/network/grid.rs REQUESTS_MAX rows
     Requests in the Network view | The rest are not shown
-crates/host/src/network/grid.rs RULE_SERVICES_MAX count
+crates/presenter/src/network/grid.rs RULE_SERVICES_MAX count
     Services whose rules are listed for a node | The rest are not shown
-crates/host/src/inspect/causes.rs CAUSES_MAX count
+crates/presenter/src/inspect/causes.rs CAUSES_MAX count
     Causes shown for an event | The middle of the chain is left out
 page/src/compare.rs ROWS_MAX rows
     Differences in a branch comparison | The rest are not shown
-crates/host/src/editor.rs DIAGNOSTICS_MAX count
+crates/presenter/src/editor.rs DIAGNOSTICS_MAX count
     Errors and warnings in the editor | The rest are not shown";
 
 /// Evaluates integers with `*` and `<<`, round floats such as `5e6`, and `Duration::from_secs`.

@@ -55,7 +55,7 @@ impl Module {
     const fn names(self) -> (&'static str, &'static str) {
         match self {
             Self::Page => ("playground", "playground"),
-            Self::Engine => ("orrery-web", "engine"),
+            Self::Engine => ("orrery-wasm", "engine"),
         }
     }
 }
@@ -99,6 +99,6 @@ pub fn bind(profile: Profile, module: Module) -> Result<BindgenOutput> {
 
 fn record_preview(engine: &Path, preview: &Path) -> Result<()> {
     step("recording the cluster preview", || {
-        run(tools::node()?.arg("crates/web/preview.mjs").arg(engine).arg(preview))
+        run(tools::node()?.arg("crates/wasm/preview.mjs").arg(engine).arg(preview))
     })
 }

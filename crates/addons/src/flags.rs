@@ -9,9 +9,9 @@ use super::installed::known;
 use super::unsimulated::is_in_effect;
 use super::{cloud, gateway, metallb, metrics, nginx};
 use orrery_api::{Str, parse_bool, parse_duration};
-use orrery_programs::getopt::{Arg, Parser, Style};
 use orrery_sim::Duration;
 use orrery_sim::support::{Arity, Support, Table};
+use orrery_userland::getopt::{Arg, Parser, Style};
 
 /// The image repository, support file, name and release of each program that has a table of flags.
 const PROGRAMS: [(&str, &str, &str, &str); 6] = [

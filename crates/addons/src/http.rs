@@ -3,7 +3,7 @@
 
 use super::{HttpReply, RoutingVerdict, unsimulated};
 use orrery_api::{HttpRequest, HttpResponse, Str};
-use orrery_programs::net::reason_phrase;
+use orrery_userland::net::reason_phrase;
 
 /// Maximum number of proxies that one request may pass.
 pub const PROXY_HOPS_MAX: u8 = 20;

@@ -16,8 +16,8 @@ use orrery_api::types::Uid;
 use orrery_api::{Connect, HttpRequest, HttpResponse, Key, ProxyOptions, Str, volumes};
 use orrery_client::Client;
 use orrery_cloud::{CloudReply, CloudRequest};
-use orrery_programs::net::NetResult;
 use orrery_sim::{Address, Outbox, RecordId, Rng, Time, VecMap};
+use orrery_userland::net::NetResult;
 
 /// The component's outbox.
 pub type Out = Outbox<Message, Timer, Record>;

@@ -8,12 +8,12 @@
 use std::sync::Arc;
 
 use orrery_api::Str;
-use orrery_programs::Files as _;
-use orrery_programs::files::{
+use orrery_sim::{Map, Time};
+use orrery_userland::Files as _;
+use orrery_userland::files::{
     Entry, FileKind, FsError, VirtualFiles, absolute_path, check_limits, parent_dir,
     resolve_symlinks, walk,
 };
-use orrery_sim::{Map, Time};
 
 /// The user's home and initial working directory.
 pub const HOME: &str = "/home/user";
@@ -268,7 +268,7 @@ impl Files {
     }
 }
 
-impl orrery_programs::Files for Files {
+impl orrery_userland::Files for Files {
     fn stat(&self, path: &str) -> Result<Entry, FsError> {
         if path == "/dev/null" {
             return Ok(Entry::text(EMPTY.clone()).with_mode(0o666));
@@ -367,8 +367,8 @@ impl orrery_programs::Files for Files {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use orrery_programs::files::{FILES_MAX, PATH_MAX};
-    use orrery_programs::shell::expand_glob;
+    use orrery_userland::files::{FILES_MAX, PATH_MAX};
+    use orrery_userland::shell::expand_glob;
 
     fn files(names: &[&str]) -> Files {
         let mut files = Files::default();

@@ -15,11 +15,11 @@ use orrery_addons::{self as addons, Input, ProgramContext, WorkItem};
 use orrery_api::{Key, Object, Quantity, Resource, Str, Value};
 use orrery_cloud::tool::{self, CommandResult, MANAGER, MachineEffect};
 use orrery_cloud::{Balancer, CallKind, Cloud, CloudReply, CloudRequest, DiskSpec, InstanceSpec};
-use orrery_kubelet::workload::disk_of_volume;
+use orrery_images::disk_of_volume;
 use orrery_machines::tools::text::columns;
-use orrery_programs::Stream;
 use orrery_sim::{Causes, Duration, HostId, RecordId, VecSet};
 use orrery_terminal::HostResult;
+use orrery_userland::Stream;
 
 /// The time from provisioning a machine to its kubelet starting: boot plus `kubeadm join`.
 const JOIN_DELAY: Duration = Duration::from_millis(8800);

@@ -102,7 +102,7 @@ mod tests {
 
     #[test]
     fn database_is_recognized_in_any_directory() {
-        let root = [("/".into(), orrery_programs::files::Entry::dir())];
+        let root = [("/".into(), orrery_userland::files::Entry::dir())];
         let mut files = Files::with_entries(root.into_iter(), ROOT_HOME, ROOT);
         assert_eq!(data_dir_state("/a", &files), DataDirState::Empty);
         for number in [0, 7] {

@@ -18,10 +18,10 @@ use orrery_machines::systemd::UnitFiles;
 use orrery_machines::tools::journal::Journal;
 use orrery_machines::tools::{ServiceFailure, Unit};
 use orrery_machines::{self as machines, components, manifest};
-use orrery_programs::Files as _;
 use orrery_scheduler as scheduler;
 use orrery_sim::{Address, HostId, RecordId, Time, VecMap};
 use orrery_terminal::Files;
+use orrery_userland::Files as _;
 use std::sync::Arc;
 
 /// The configuration loaded from a machine's files, and the state of its services.

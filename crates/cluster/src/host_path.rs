@@ -12,8 +12,8 @@ use super::{Cluster, Sink, bootstrap};
 use orrery_api::Str;
 use orrery_kubelet as kubelet;
 use orrery_machines as machines;
-use orrery_programs::files::Entry;
 use orrery_sim::{HostId, RecordId};
+use orrery_userland::files::Entry;
 
 /// The lazily generated files of a machine as kubeadm left it.
 #[derive(Debug)]

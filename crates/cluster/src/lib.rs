@@ -173,7 +173,7 @@ pub struct Cluster {
     pending_requests: traffic::PendingRequests,
     pod_clients: traffic::PodClients,
     /// The NetworkPolicies as of the last packet that was checked.
-    policies: Arc<orrery_cni::Policies>,
+    policies: Arc<orrery_network_policy::Policies>,
     /// Per host: a stopped kubelet, with the containers it left running, and the time it stopped.
     stopped_kubelets: Vec<Option<(Arc<Kubelet>, Time)>>,
     /// The contents of volumes that outlive their pods.

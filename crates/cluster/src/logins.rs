@@ -18,9 +18,9 @@ use orrery_api::{Collection, Quantity, Resource, Str};
 use orrery_kubelet as kubelet;
 use orrery_machines::tools::{self, Effect, MachineContext, ToolResult, Unit};
 use orrery_machines::{self as machines, LogFiles, MachineInfo};
-use orrery_programs::{Flavour, ProcessEnv, Stream};
 use orrery_sim::{Address, Duration, HostId, RecordId, Time};
 use orrery_terminal::{self as terminal, Files, Host, HostRequest, HostResult};
+use orrery_userland::{Flavour, ProcessEnv, Stream};
 
 /// The minimum run time of a tool.
 const TOOL_DURATION_MIN: Duration = Duration::from_millis(5);

@@ -13,10 +13,10 @@ use orrery_kubectl::command::{self, ResolvedCommand};
 use orrery_kubectl::config::{KubeConfig, NamedEntry, loader};
 use orrery_kubectl::process::{Process, ProcessSpec};
 use orrery_kubectl::step::LocalListener;
-use orrery_programs::Stream;
-use orrery_programs::files::Entry;
-use orrery_programs::net::{KubectlCommand, KubectlOutput, LocalPort};
 use orrery_sim::{Address, Duration, Time};
+use orrery_userland::Stream;
+use orrery_userland::files::Entry;
+use orrery_userland::net::{KubectlCommand, KubectlOutput, LocalPort};
 
 /// The time kubectl takes to load its configuration and discovery data.
 const STARTUP: Duration = Duration::from_millis(100);

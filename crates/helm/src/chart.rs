@@ -6,8 +6,8 @@ use crate::command::Invocation;
 use crate::{repo, semver, values};
 use orrery_api::{Fields, Str, Value, base64, quote};
 use orrery_cli_runtime::files::Files;
-use orrery_programs::glob;
 use orrery_sim::budget::Budget;
+use orrery_userland::glob;
 
 /// A chart's files, by their path in its directory.
 pub type ChartFiles = Vec<(String, Str)>;

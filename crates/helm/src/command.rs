@@ -4,9 +4,9 @@
 //! most operands, and their names.
 
 use orrery_api::{Str, parse_bool, parse_duration, quote};
-use orrery_programs::getopt::{Flags, Style};
 use orrery_sim::support::{Arity, Support, Table};
 use orrery_sim::{Duration, VecMap};
+use orrery_userland::getopt::{Flags, Style};
 
 const SUPPORT: &str = include_str!("helm.support");
 

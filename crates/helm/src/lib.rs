@@ -33,8 +33,8 @@ use orrery_cli_runtime::Out;
 use orrery_kubectl::error::Error;
 use orrery_kubectl::process::{Process, ProcessSpec};
 use orrery_kubectl::step::Stop;
-use orrery_programs::shell::Shell;
 use orrery_sim::Time;
+use orrery_userland::shell::Shell;
 
 /// The reason why a command did not get to its end.
 #[derive(Debug)]

@@ -8,8 +8,8 @@ use orrery_api::labels::Selector;
 use orrery_api::rpc::{Call, Payload, Selection};
 use orrery_api::{Key, Resource, Timestamp, Value, base64};
 use orrery_kubectl::step::Ctx;
-use orrery_programs::gzip;
 use orrery_sim::SharedSort;
+use orrery_userland::gzip;
 
 pub const NOT_FOUND: &str = "release: not found";
 /// The labels that Helm itself puts on a release's Secret.

@@ -11,8 +11,8 @@ use crate::plan::Plan;
 use crate::{Flow, Halt, context, release, schema, semver, values};
 use orrery_api::{Timestamp, Value, quote};
 use orrery_kubectl::step::Ctx;
-use orrery_programs::glob;
 use orrery_sim::VecMap;
+use orrery_userland::glob;
 
 /// The Kubernetes version that Helm assumes without a cluster.
 const KUBE_VERSION: &str = "v1.36.0";

@@ -13,7 +13,7 @@ use orrery_api::labels::Selector;
 use orrery_api::rpc::{FieldValidation, Payload};
 use orrery_api::{Codec, Key, Resource, Str, StrMap, Value, decode, quote};
 use orrery_manifest as manifest;
-use orrery_programs::shell::expand_glob;
+use orrery_userland::shell::expand_glob;
 
 /// An object read from a file.
 #[derive(Clone, PartialEq, Debug)]

@@ -27,8 +27,8 @@ use orrery_cli_runtime::screen::OutputChunk;
 use orrery_cli_runtime::{Out, Timer};
 use orrery_cli_runtime::{ProcessEvent, ProcessStep};
 use orrery_client::{Client, Identity, Inbound};
-use orrery_programs::net::Fetch;
 use orrery_sim::{Address, Duration, HostId, Time};
+use orrery_userland::net::Fetch;
 
 /// The client's QPS and burst. Models cli-runtime's defaults.
 const RATE_LIMIT: (u32, u32) = (50, 300);

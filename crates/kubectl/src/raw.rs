@@ -15,8 +15,8 @@ use super::task::Task;
 use orrery_api::rpc::{Call, ResponseBody};
 use orrery_api::{HttpRequest, HttpResponse, Status, Str, quote};
 use orrery_manifest as manifest;
-use orrery_programs::net::{self, Fetch, NetResult};
-use orrery_programs::{Files as _, Stream};
+use orrery_userland::net::{self, Fetch, NetResult};
+use orrery_userland::{Files as _, Stream};
 
 /// The task that sends a raw request.
 #[derive(Clone, Debug)]

@@ -64,7 +64,7 @@ pub struct CommandEnv {
     pub downloads: Vec<Download>,
     pub config: Arc<KubeConfig>,
     /// The `curl` request being relayed, if any. Every response is then printed, including errors.
-    pub curl_fetch: Option<Arc<orrery_programs::net::Fetch>>,
+    pub curl_fetch: Option<Arc<orrery_userland::net::Fetch>>,
     /// Local ports that other processes have bound.
     pub ports_in_use: Vec<u16>,
     /// The parsed global flags.

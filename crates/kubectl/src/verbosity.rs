@@ -9,8 +9,8 @@ use orrery_api::rpc::{Call, FieldValidation, Request, Response, ResponseBody};
 use orrery_api::{klog, quote};
 use orrery_cli_runtime::files::Files;
 use orrery_cli_runtime::screen::OutputChunk;
-use orrery_programs::net::reason_phrase;
 use orrery_sim::Time;
+use orrery_userland::net::reason_phrase;
 
 /// The lowest verbosity at which requests are logged.
 pub const REQUESTS: i64 = 6;

@@ -8,7 +8,7 @@
 use super::container::{all_containers, is_sidecar};
 use orrery_api::Str;
 use orrery_api::types::{Container, ContainerPort, Node, ObjectMeta, PodSpec, ResourceList, Taint};
-use orrery_programs::glob;
+use orrery_userland::glob;
 
 /// A pod's total resource requests.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

@@ -1,7 +1,7 @@
 //! Per-container state that a pod worker keeps outside the runtime, and helpers for container
 //! specs.
 
-pub use orrery_workload::is_sidecar;
+pub use orrery_images::is_sidecar;
 use std::sync::Arc;
 
 use super::backoff::Backoff;

@@ -18,10 +18,10 @@ use super::volume_manager::VolumeLocation;
 use super::worker::{PodWorker, container_at};
 use orrery_api::types::{Container, Pod, Service};
 use orrery_api::{Key, Quantity, Resource, Str, Typed, Value, quote};
-use orrery_programs::{Flavour, ProcessEnv};
+use orrery_images::assumed::{self, Expectations};
+use orrery_images::{self as images, ContainerConfig, Disks, expanded};
 use orrery_sim::Time;
-use orrery_workload::assumed::{self, Expectations};
-use orrery_workload::{self as workload, ContainerConfig, Disks, expanded};
+use orrery_userland::{Flavour, ProcessEnv};
 
 /// The default `$PATH`.
 const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -74,7 +74,7 @@ pub fn build_process_env(
     let mut files = generated.map(|(path, text)| (path.into(), text.into())).to_vec();
     files.extend(cgroups::files(&pod.spec, container));
     for sysctl in pod.spec.other("securityContext").map_or(&[][..], |it| it.at("sysctls").items()) {
-        let path = workload::sysctl_path(sysctl.at("name").text());
+        let path = images::sysctl_path(sysctl.at("name").text());
         files.push((path.into(), format!("{}\n", sysctl.at("value").text()).into()));
     }
     let setting = |name: &str| container.other(name).map_or("", Value::text);
@@ -87,9 +87,9 @@ pub fn build_process_env(
     ContainerConfig {
         name: container.name.clone(),
         started,
-        image: workload::ResolvedImage::new(&container.image),
+        image: images::ResolvedImage::new(&container.image),
         directory: match setting("workingDir") {
-            "" => workload::directory(&container.image).into(),
+            "" => images::directory(&container.image).into(),
             path => path.into(),
         },
         env,
@@ -187,9 +187,9 @@ pub fn security_setting<'a>(
 /// Returns the UID of a container's image. An unknown image is non-root if the pod requires that.
 fn image_user(pod: &Typed<Pod>, container: &Container) -> u32 {
     let is_required = security_setting(pod, container, "runAsNonRoot").as_bool() == Some(true);
-    match is_required && workload::ResolvedImage::new(&container.image).is_assumed() {
+    match is_required && images::ResolvedImage::new(&container.image).is_assumed() {
         true => assumed::NON_ROOT_USER,
-        false => workload::user(&container.image),
+        false => images::user(&container.image),
     }
 }
 
@@ -199,7 +199,7 @@ pub fn verify_run_as_non_root(pod: &Typed<Pod>, container: &Container) -> Option
     if security_setting(pod, container, "runAsNonRoot").as_bool() != Some(true) {
         return None;
     }
-    let user_name = workload::Image::find(&container.image).and_then(|it| it.list("user").get(1));
+    let user_name = images::Image::find(&container.image).and_then(|it| it.list("user").get(1));
     let reason = match (security_setting(pod, container, "runAsUser").as_int(), user_name) {
         (Some(0), _) => "container's runAsUser breaks non-root policy".to_owned(),
         (None, Some(name)) => format!(
@@ -245,7 +245,7 @@ impl ContainerEnvBuilder<'_> {
     fn identity(&self, hostname: Str, fqdn: Str) -> ProcessEnv {
         let number = |value: &Value| value.as_int().and_then(|number| u32::try_from(number).ok());
         let image = &self.container.image;
-        let flavor = workload::flavour(image);
+        let flavor = images::flavour(image);
         let user = number(self.security_setting("runAsUser"));
         let image_user = image_user(self.pod, self.container);
         let group = number(self.security_setting("runAsGroup")).unwrap_or(if user.is_some() {

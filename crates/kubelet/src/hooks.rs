@@ -10,8 +10,8 @@ use super::resync::Retry;
 use super::worker::{PodWorker, WorkerStep, container_at, grace};
 use orrery_api::types::Container;
 use orrery_api::{HttpRequest, Value};
+use orrery_images::{self as images, Foreseen, Outcome};
 use orrery_sim::{Duration, Time};
-use orrery_workload::{self as workload, Foreseen, Outcome};
 
 /// The timeout of a hook that has no other deadline.
 pub(super) const HOOK_TIMEOUT: Duration = Duration::from_secs(3600);
@@ -61,7 +61,7 @@ impl PodWorker {
                 self.run_http_hook((at, hook.at("httpGet")), host, now),
             );
         }
-        let (name, args) = (&self.about.containers[at], workload::listed(exec));
+        let (name, args) = (&self.about.containers[at], images::listed(exec));
         match host.runtime.exec(self.uid(), name, &args, (now, limit)) {
             Ok((Foreseen::Ends(Outcome { takes: duration, code, .. }), _)) => {
                 HookResult::Completes(duration, code == 0)
@@ -84,7 +84,7 @@ impl PodWorker {
             path => path,
         });
         let response = host.runtime.with_interpreter(self.uid(), now, |inside, disks| {
-            workload::visit(&mut inside.any_view(disks)?, port, &request, "")
+            images::visit(&mut inside.any_view(disks)?, port, &request, "")
         });
         response.flatten().is_some()
     }

@@ -6,8 +6,8 @@ use super::cri::Reference;
 use super::host::{Host, Out};
 use super::worker::{PodWorker, container_at};
 use orrery_api::{Str, Value, quote};
+use orrery_images::ResolvedImage;
 use orrery_sim::Duration;
-use orrery_workload::ResolvedImage;
 
 impl PodWorker {
     /// Pulls the image volumes of container `at`. Fails with the reason and message of its status.

@@ -7,8 +7,8 @@ use super::timer::Timer;
 use orrery_api::rpc::{ToClient, ToNode};
 use orrery_api::types::{Pod, Uid};
 use orrery_api::{List, Str, Typed, volumes};
-use orrery_programs::files::Entry;
 use orrery_sim::Address;
+use orrery_userland::files::Entry;
 
 /// An input to the kubelet.
 #[derive(Clone, Debug)]

@@ -13,9 +13,9 @@ use super::worker::{PodWorker, WorkerStep};
 use super::{Config, Kubelet, Timer};
 use orrery_api::types::{Pod, Uid};
 use orrery_api::{Key, Str, Typed};
-use orrery_programs::files::Entry;
+use orrery_images::{Disks, Foreseen};
 use orrery_sim::{Duration, Time};
-use orrery_workload::{Disks, Foreseen};
+use orrery_userland::files::Entry;
 
 /// A pod that has state in the machine's runtime.
 #[derive(Clone, Copy, Debug)]

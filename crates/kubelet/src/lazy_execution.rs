@@ -12,9 +12,9 @@ use super::sync_loop::Kubelet;
 use super::worker::{PodWorker, container_at};
 use orrery_api::Object;
 use orrery_api::types::Uid;
-use orrery_programs::Input;
+use orrery_images::{self as images, ContainerConfig};
 use orrery_sim::{Duration, Time};
-use orrery_workload::{self as workload, ContainerConfig};
+use orrery_userland::Input;
 
 impl Kubelet {
     /// Notifies the pods that reference a changed object.
@@ -89,7 +89,7 @@ impl PodWorker {
         }
         for (at, started) in all {
             let process_env = self.process_env(at, host, started);
-            let args = workload::argv(container_at(&self.pod.spec, at), &process_env.env);
+            let args = images::argv(container_at(&self.pod.spec, at), &process_env.env);
             // The container is already running, so its command is known to be executable.
             _ = host.runtime.start_inside(self.uid(), process_env, &args, &Input::Null);
         }

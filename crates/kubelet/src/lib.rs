@@ -78,7 +78,7 @@ pub use input::Input;
 pub use inventory::Seen;
 pub use options::{Options, Threshold};
 pub use orrery_api::rpc::Message;
-pub use orrery_workload as workload;
+pub use orrery_images::{Disk, Untouched};
 pub use pod_traffic::{Call, Calls};
 pub use probe::ProbeKind;
 pub use record::{About, ContainerRecord, NodeRecord, PodRecord, Record};
@@ -86,7 +86,6 @@ pub use server::stats::Used;
 pub use standin::StandIns;
 pub use sync_loop::Kubelet;
 pub use timer::Timer;
-pub use workload::{Disk, Untouched};
 
 #[cfg(test)]
 mod tests;

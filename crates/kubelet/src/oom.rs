@@ -12,8 +12,8 @@ use super::static_pods::KILLED;
 use super::sync_loop::Kubelet;
 use super::{Config, Used};
 use orrery_api::types::{Container, Pod, ResourceList};
+use orrery_images::{self as images, overrides, usage};
 use orrery_sim::SharedSort;
-use orrery_workload::{self as workload, overrides, usage};
 
 /// Returns a container's `oom_score_adj`.
 pub fn oom_score_adj(pod: &Pod, container: &Container, config: &Config) -> i64 {
@@ -70,7 +70,7 @@ impl Kubelet {
             total -= bytes;
             let container = super::worker::container_at(&worker.pod.spec, at);
             used.retain(|it| it.pod != worker.about.pod || container.name != it.container);
-            let program = workload::argv(container, &[]).into_iter().next().unwrap_or_default();
+            let program = images::argv(container, &[]).into_iter().next().unwrap_or_default();
             let run = self.host.runtime.pod(worker.uid()).and_then(|it| it.latest(&container.name));
             let pid = run.and_then(|run| Some(cri::pid(&run.id.to_string(), run.times()?.0)));
             let pid = pid.unwrap_or_default();

@@ -6,7 +6,7 @@ use super::container::all_containers;
 use super::host::{Host, Out};
 use super::worker::PodWorker;
 use orrery_api::types::ObjectMeta;
-use orrery_workload::overrides::{self, Overrides};
+use orrery_images::overrides::{self, Overrides};
 
 impl PodWorker {
     /// Emits a warning event for each annotation that has no effect.

@@ -263,8 +263,8 @@ mod tests {
     use crate::cri::{Ending, Reference, Runtime, resolve};
     use orrery_api::types::{ContainerSettings, PodSettings};
     use orrery_api::{Str, Uid};
+    use orrery_images::Program;
     use orrery_sim::Time;
-    use orrery_workload::Program;
 
     const POD: Uid = Uid(1);
 

@@ -12,10 +12,10 @@ use super::worker::PodWorker;
 use orrery_api::types::{Pod, Uid};
 use orrery_api::{Key, Object, Str};
 use orrery_dns::Resolver;
-use orrery_programs::net::NetResult;
+use orrery_images as images;
+use orrery_images::assumed::Expectations;
 use orrery_sim::{Duration, VecMap};
-use orrery_workload as workload;
-use orrery_workload::assumed::Expectations;
+use orrery_userland::net::NetResult;
 
 /// An outbound network call from a program in a container.
 #[derive(Clone, PartialEq, Debug)]
@@ -27,7 +27,7 @@ pub struct Call {
     /// The calling container's image, since programs of the same name differ between images.
     pub image: Str,
     /// The request.
-    pub call: workload::Call,
+    pub call: images::Call,
 }
 
 /// The outstanding outbound calls of a node's pods.
@@ -42,13 +42,13 @@ pub struct Calls {
 #[derive(Clone, Debug)]
 struct PendingCall {
     pod: Uid,
-    call: workload::Call,
+    call: images::Call,
     result: Option<NetResult>,
 }
 
 impl Calls {
     /// Queues calls made by programs in `pod`.
-    pub fn add(&mut self, pod: Uid, calls: Vec<workload::Call>) {
+    pub fn add(&mut self, pod: Uid, calls: Vec<images::Call>) {
         for call in calls {
             self.next = self.next.wrapping_add(1);
             self.queued.push(self.next);

@@ -12,8 +12,8 @@ pub use self::handler::{Endpoint, Handler, ProbeResponse};
 use super::cri::ContainerId;
 use super::go_format::seconds;
 use orrery_api::types::Container;
+use orrery_images::{HttpProbe, Image};
 use orrery_sim::{Duration, Time};
-use orrery_workload::{HttpProbe, Image};
 
 /// Returns the HTTP probes of a web server that started at `started`, which it logs.
 pub fn logged_probes(container: &Container, started: Time) -> Vec<HttpProbe> {

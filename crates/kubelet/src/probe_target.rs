@@ -10,12 +10,12 @@ use super::host::Host;
 use super::probe::{Endpoint, Handler, ProbeResponse, ProbeTarget};
 use super::worker::{PodWorker, container_at};
 use orrery_api::{Str, quote};
-use orrery_sim::{Duration, Time};
-use orrery_workload::assumed::{self, Expectations};
-use orrery_workload::{
-    self as workload, Disks, Foreseen, Image, LOOPBACK, PodProcesses, Program, Protocol, Reply,
+use orrery_images::assumed::{self, Expectations};
+use orrery_images::{
+    self as images, Disks, Foreseen, Image, LOOPBACK, PodProcesses, Program, Protocol, Reply,
     Serves,
 };
+use orrery_sim::{Duration, Time};
 
 /// Container `at` of a worker's pod, which has run since `started`.
 pub struct ProbedContainer<'a> {
@@ -102,7 +102,7 @@ impl ProbedContainer<'_> {
             }
             let protocol = if view.answers_without_http(port) { Protocol::Tcp } else { protocol };
             handler.handshake(protocol).or_else(|| {
-                Some(match workload::serve(&mut view, port, request?, client)? {
+                Some(match images::serve(&mut view, port, request?, client)? {
                     Reply::Ready(response) => ProbeResponse::Status(response.code),
                     Reply::Pending(id) => ProbeResponse::Pending(id),
                 })

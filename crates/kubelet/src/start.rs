@@ -17,10 +17,10 @@ use super::resync::Retry;
 use super::static_pods;
 use super::worker::{PodWorker, PullRequest, WorkerStep, container_at};
 use orrery_api::{Str, Value, quote};
-use orrery_programs::Input;
+use orrery_images::overrides::Overrides;
+use orrery_images::{self as images, ContainerConfig, Program};
 use orrery_sim::{Duration, Time};
-use orrery_workload::overrides::Overrides;
-use orrery_workload::{self as workload, ContainerConfig, Program};
+use orrery_userland::Input;
 
 /// The interval for polling whether referenced objects have been fetched.
 pub(super) const CACHE_POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -177,7 +177,7 @@ impl PodWorker {
             let overrides = Overrides::of(container, &spec, self.pod.meta());
             let process_env =
                 ContainerConfig { overrides, host_ports, ..self.process_env(at, host, now) };
-            let args = workload::argv(container, &process_env.env);
+            let args = images::argv(container, &process_env.env);
             let is_open = container.other("stdin").and_then(Value::as_bool) == Some(true);
             let input = if is_open { Input::Open } else { Input::Null };
             host.runtime.start_inside(self.uid(), process_env, &args, &input)?;

@@ -4,8 +4,8 @@
 
 use orrery_api::types::{ObjectMeta, OwnerReference, Pod, Toleration, Uid};
 use orrery_api::{Codec, MicroTime, Object, Str, Typed};
+use orrery_images::Program;
 use orrery_sim::{Duration, Fingerprint, Time};
-use orrery_workload::Program;
 
 const HASH: &str = "kubernetes.io/config.hash";
 const MIRROR: &str = "kubernetes.io/config.mirror";

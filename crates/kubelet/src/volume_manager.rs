@@ -10,8 +10,8 @@ use super::host::{Host, Out};
 use super::start::CACHE_POLL_INTERVAL;
 use super::worker::PodWorker;
 use orrery_api::{Key, Object, Resource, Status, Str, Value, volumes};
+use orrery_images::MACHINE;
 use orrery_sim::{Duration, SharedSort, Time};
-use orrery_workload::MACHINE;
 
 /// The interval for polling whether a disk is attached.
 const ATTACH_POLL_INTERVAL: Duration = Duration::from_millis(300);
@@ -243,7 +243,7 @@ impl VolumeResolver<'_> {
             self.check_csi_volume((name, spec.at("csi")), disks)?;
         }
         let disk = match spec.at("nfs") {
-            Value::Null => orrery_workload::disk_of_volume(name),
+            Value::Null => orrery_images::disk_of_volume(name),
             nfs => self.mount_nfs(name, nfs)?,
         };
         Ok(Some((disk, Str::default())))

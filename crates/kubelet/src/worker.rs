@@ -29,9 +29,9 @@ use orrery_api::codec::Rest;
 use orrery_api::types::{Container, ObjectReference, Pod, PodCondition, Uid};
 use orrery_api::{Object, Str, Typed};
 use orrery_dns::Resolver;
+use orrery_images::assumed::Expectations;
+use orrery_images::{Program, Serves};
 use orrery_sim::{Causes, Duration, Time};
-use orrery_workload::assumed::Expectations;
-use orrery_workload::{Program, Serves};
 
 /// The state of one pod on the node.
 #[derive(Clone, Debug)]

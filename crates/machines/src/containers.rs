@@ -7,10 +7,10 @@ use std::sync::Arc;
 
 use orrery_api::types::Container;
 use orrery_api::{Codec, Str, Value};
-use orrery_kubelet::workload::{self, ContainerConfig, Disks, PodProcesses, ResolvedImage};
-use orrery_programs::net::NetResult;
-use orrery_programs::{Input, ProcessEnv};
+use orrery_images::{self as images, ContainerConfig, Disks, PodProcesses, ResolvedImage};
 use orrery_sim::{Duration, Time};
+use orrery_userland::net::NetResult;
+use orrery_userland::{Input, ProcessEnv};
 
 /// Maximum number of wake-ups simulated per advance; the remaining time passes in one step.
 const ROUNDS_MAX: usize = 1000;
@@ -50,7 +50,7 @@ impl UnmanagedContainer {
     ) -> Result<Self, String> {
         let args = args.iter().copied().map(Value::from).collect();
         let container = Value::map([("args", args), ("image", image.clone().into())]);
-        let argv = workload::argv(&Container::load(&container), &[]);
+        let argv = images::argv(&Container::load(&container), &[]);
         let hostname = Str::from(format!("{id:.12}"));
         let default_env =
             ["HOME=/root", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"];
@@ -60,14 +60,14 @@ impl UnmanagedContainer {
             name: name.into(),
             started: now,
             image: ResolvedImage::new(&image),
-            directory: workload::directory(&image).into(),
+            directory: images::directory(&image).into(),
             env: env.collect(),
             place: ProcessEnv {
                 fqdn: hostname.clone(),
                 hostname,
                 address: "127.0.0.1".into(),
-                uid: workload::user(&image),
-                flavour: workload::flavour(&image),
+                uid: images::user(&image),
+                flavour: images::flavour(&image),
                 ..ProcessEnv::default()
             },
             ..ContainerConfig::default()

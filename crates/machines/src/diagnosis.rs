@@ -9,8 +9,8 @@ use super::tools::{MachineContext, Service, Unit};
 use super::{Certificate, kubelet, manifest, network, read_text};
 use orrery_api::Str;
 use orrery_kubelet::cri::Plugins;
-use orrery_programs::files::{Entry, FileKind};
 use orrery_sim::{SharedSort, VecMap};
+use orrery_userland::files::{Entry, FileKind};
 
 /// The API server's serving certificate.
 pub const APISERVER_CERT: &str = "/etc/kubernetes/pki/apiserver.crt";

@@ -8,8 +8,8 @@ use super::components;
 use super::manifest::ContainerFs;
 use orrery_api::Typed;
 use orrery_api::types::Pod;
-use orrery_kubelet::workload::argv;
-use orrery_programs::files::{Entry, FileKind, Files};
+use orrery_images::argv;
+use orrery_userland::files::{Entry, FileKind, Files};
 
 /// The database path within a data directory.
 const DATABASE: &str = "member/snap/db";

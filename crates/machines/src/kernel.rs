@@ -6,8 +6,8 @@
 use super::tools::Effect;
 use super::{DiskBuilder, MachineInfo, manifest, read_text};
 use orrery_api::{Str, Value};
-use orrery_programs::files::{Entry, Files};
 use orrery_sim::VecMap;
+use orrery_userland::files::{Entry, Files};
 
 pub const FSTAB: &str = "/etc/fstab";
 pub const SWAPS: &str = "/proc/swaps";

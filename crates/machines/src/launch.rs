@@ -6,9 +6,9 @@ use super::systemd::UnitFiles;
 use super::{MachineInfo, read_text};
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Str, Typed, Value};
-use orrery_kubelet::workload::argv;
-use orrery_programs::files::Files;
+use orrery_images::argv;
 use orrery_sim::SharedSort;
+use orrery_userland::files::Files;
 
 /// The control plane components.
 pub const COMPONENTS: [&str; 4] =

@@ -31,8 +31,8 @@ pub use self::logs::LogFiles;
 pub use self::packages::is_release;
 use orrery_api::Str;
 use orrery_kubelet::cri::Engine;
-use orrery_programs::files::{Entry, FileKind, Files};
 use orrery_sim::{Map, Rng, Time};
+use orrery_userland::files::{Entry, FileKind, Files};
 
 /// The Kubernetes version of the packages preinstalled on every machine.
 pub const VERSION: &str = "1.36.2";

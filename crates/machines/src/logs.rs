@@ -8,8 +8,8 @@ use std::sync::Arc;
 use orrery_api::Str;
 use orrery_kubelet::cri::Container;
 use orrery_kubelet::{Kubelet, Seen};
-use orrery_programs::files::{Entry, FileKind, VirtualFiles};
 use orrery_sim::{SharedSort, Time};
+use orrery_userland::files::{Entry, FileKind, VirtualFiles};
 
 const POD_LOGS_DIR: &str = "/var/log/pods";
 const CONTAINER_LOGS_DIR: &str = "/var/log/containers";

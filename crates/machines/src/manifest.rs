@@ -6,8 +6,8 @@
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Str, Typed, Value, decode, quote};
 use orrery_manifest as manifest;
-use orrery_programs::files::{Entry, FileKind, Files, FsError};
 use orrery_sim::Time;
+use orrery_userland::files::{Entry, FileKind, Files, FsError};
 use orrery_validation::defaults;
 use orrery_validation::validate_create;
 

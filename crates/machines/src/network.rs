@@ -6,7 +6,7 @@
 use orrery_api::{Str, Value};
 use orrery_kubelet::cri::Plugins;
 use orrery_manifest as manifest;
-use orrery_programs::files::{FileKind, Files};
+use orrery_userland::files::{FileKind, Files};
 
 const CONF_DIR: &str = "/etc/cni/net.d";
 /// The extensions of CNI configuration files.

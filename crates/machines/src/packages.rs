@@ -5,8 +5,8 @@
 
 use super::tools::Unit;
 use super::{DiskBuilder, Engine, MANIFESTS, MachineInfo, VERSION, read_text, runtime, system};
-use orrery_programs::files::{Entry, FileKind, Files};
 use orrery_sim::SharedSort;
+use orrery_userland::files::{Entry, FileKind, Files};
 
 /// The dpkg status database.
 pub const STATUS: &str = "/var/lib/dpkg/status";

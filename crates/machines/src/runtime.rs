@@ -5,7 +5,7 @@
 
 use super::{Engine, read_text};
 use orrery_manifest as manifest;
-use orrery_programs::files::Files;
+use orrery_userland::files::Files;
 
 /// The configuration of containerd on a prepared machine.
 pub const CONTAINERD: &str = "version = 3\n\n\

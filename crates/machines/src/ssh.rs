@@ -5,10 +5,10 @@
 use super::read_text;
 use super::tools::ToolResult;
 use orrery_api::Str;
-use orrery_programs::files::{Entry, Files, absolute_path};
-use orrery_programs::getopt::{Args, Flags, Style};
 use orrery_sim::Duration;
 use orrery_sim::support::{Support, Table};
+use orrery_userland::files::{Entry, Files, absolute_path};
+use orrery_userland::getopt::{Args, Flags, Style};
 
 pub(crate) const SUPPORT: &str = include_str!("ssh.support");
 const PORT: &str = "22";

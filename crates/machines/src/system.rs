@@ -4,7 +4,7 @@
 //! pkgs.k8s.io.
 
 use super::{DiskBuilder, Engine, MachineInfo, etcd, kernel, packages};
-use orrery_programs::files::{Entry, FileKind};
+use orrery_userland::files::{Entry, FileKind};
 
 const OS_RELEASE: &str = "PRETTY_NAME=\"Debian GNU/Linux 12 (bookworm)\"\nNAME=\"Debian GNU/Linux\"\n\
     VERSION_ID=\"12\"\nVERSION=\"12 (bookworm)\"\nVERSION_CODENAME=bookworm\nID=debian\n\

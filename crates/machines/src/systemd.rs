@@ -9,9 +9,9 @@ use std::sync::Arc;
 use super::tools::Unit;
 use super::{DiskBuilder, MachineInfo, manifest, read_text};
 use orrery_api::Str;
-use orrery_programs::files::{Entry, FileKind, Files, lookup_id, read_link};
-use orrery_programs::split_args;
 use orrery_sim::VecMap;
+use orrery_userland::files::{Entry, FileKind, Files, lookup_id, read_link};
+use orrery_userland::split_args;
 
 /// The unit search path, highest precedence first.
 const UNIT_DIRS: [&str; 2] = ["/etc/systemd/system", "/usr/lib/systemd/system"];

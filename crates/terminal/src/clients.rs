@@ -19,11 +19,11 @@ use orrery_etcdctl::snapshot::registry::{self, SnapshotRegistry};
 use orrery_etcdctl::{self as etcdctl, Hosts};
 use orrery_kubectl::config::KubeConfig;
 use orrery_kubectl::process::{self as kubectl, ProcessSpec};
-use orrery_programs::files::{FileKind, Files as _, absolute_path, parent_dir};
-use orrery_programs::net::ClientEnv;
-use orrery_programs::shell::Shell;
-use orrery_programs::{self as programs, Attachment, Input, Machine, World as _, split_args};
 use orrery_sim::{Address, Duration, Map};
+use orrery_userland::files::{FileKind, Files as _, absolute_path, parent_dir};
+use orrery_userland::net::ClientEnv;
+use orrery_userland::shell::Shell;
+use orrery_userland::{self as userland, Attachment, Input, Machine, World as _, split_args};
 
 /// The time kubectl takes to load its configuration and discovery data. Every command therefore
 /// takes at least a tenth of a second.
@@ -424,7 +424,7 @@ fn write_files(
     written.iter().all(|(name, text)| {
         let (files, path) = (world.files_at_mut(machine.env_id(id)), absolute_path(&cwd, name));
         let result = match name.ends_with('/') {
-            true => files.insert_with_parents(&path, programs::files::Entry::dir()),
+            true => files.insert_with_parents(&path, userland::files::Entry::dir()),
             false => files.put(&path, text.clone()),
         };
         let report = |error| OutputChunk::err(format!("Error: open {path}: {error}\n"));
@@ -435,8 +435,8 @@ fn write_files(
 /// Writes a client's output to the streams of its process.
 fn print(id: u32, piece: &OutputChunk, machine: &mut Machine, world: &mut Workstation) {
     let stream = match piece.stream {
-        Stream::Err => programs::Stream::Err,
-        Stream::Out | Stream::Typed => programs::Stream::Out,
+        Stream::Err => userland::Stream::Err,
+        Stream::Out | Stream::Typed => userland::Stream::Out,
     };
     world.rich_text = Some(piece.text.clone());
     machine.write_output(id, stream, piece.text.as_str(), world);

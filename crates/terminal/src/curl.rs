@@ -3,7 +3,7 @@
 
 use orrery_api::Str;
 use orrery_kubectl::step::LocalListener;
-use orrery_programs::net::{ClientEnv, Fetch};
+use orrery_userland::net::{ClientEnv, Fetch};
 
 /// A `curl` request translated into a request to the API server.
 pub struct LocalTarget {

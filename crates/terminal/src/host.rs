@@ -11,11 +11,11 @@ use orrery_api::Str;
 use orrery_cli_runtime::files::Files;
 use orrery_kubectl::config::KubeConfig;
 use orrery_manifest as manifest;
-use orrery_programs::getopt::{FlagError, Flags, Style};
-use orrery_programs::shell::{Dialect, Shell};
-use orrery_programs::{ProcessEnv, Stream};
 use orrery_sim::support::Table;
 use orrery_sim::{Address, HostId, Time};
+use orrery_userland::getopt::{FlagError, Flags, Style};
+use orrery_userland::shell::{Dialect, Shell};
+use orrery_userland::{ProcessEnv, Stream};
 
 /// Root's home directory.
 pub const HOME: &str = "/root";

@@ -50,11 +50,11 @@ use orrery_etcd::Backup;
 use orrery_etcd::rpc as store;
 use orrery_etcdctl as etcdctl;
 use orrery_etcdctl::snapshot::registry::{DATABASE, SnapshotFile};
-use orrery_programs::files::absolute_path;
-use orrery_programs::net::{NetRequest, NetResult};
-use orrery_programs::shell::{Dialect, parse_interactive};
-use orrery_programs::{Attachment, Machine, World as _};
 use orrery_sim::{Address, HostId, Log, Map, Time};
+use orrery_userland::files::absolute_path;
+use orrery_userland::net::{NetRequest, NetResult};
+use orrery_userland::shell::{Dialect, parse_interactive};
+use orrery_userland::{Attachment, Machine, World as _};
 use world::{NetCall, Workstation};
 
 /// The workstation's shell prompt.

@@ -9,9 +9,9 @@ use std::sync::Arc;
 use super::Terminal;
 use super::host::{self, Host, HostRequest, HostResult};
 use orrery_cli_runtime::files::Files;
-use orrery_programs::files::VirtualFiles;
-use orrery_programs::net::{NetRequest, NetResult};
 use orrery_sim::{HostId, Time};
+use orrery_userland::files::VirtualFiles;
+use orrery_userland::net::{NetRequest, NetResult};
 
 impl Terminal {
     /// Returns whether any host request is waiting to be taken.

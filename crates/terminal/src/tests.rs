@@ -10,9 +10,9 @@ use orrery_api::rpc::Response;
 use orrery_api::rpc::ToServer;
 use orrery_kubectl::flags;
 use orrery_kubectl::task::COMMANDS;
-use orrery_programs::ProcessEnv;
-use orrery_programs::files::Entry;
 use orrery_sim::{Duration, Effect, HostId, RecordId, SharedSort};
+use orrery_userland::ProcessEnv;
+use orrery_userland::files::Entry;
 
 /// The behavior of the stub server.
 #[derive(Clone, Copy, PartialEq, Debug)]

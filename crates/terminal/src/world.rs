@@ -15,11 +15,11 @@ use orrery_cli_runtime::screen::{OutputChunk, Screen, Stream};
 use orrery_cli_runtime::text::Text;
 use orrery_kubectl::manifests::Download;
 use orrery_kubectl::step::LocalListener;
-use orrery_programs::files::{Entry, FileKind, FsError};
-use orrery_programs::net::{ClientEnv, NetRequest, NetResult};
-use orrery_programs::shell::{Dialect, Shell};
-use orrery_programs::{self as programs, Attachment, Flavour, ProcessEnv, ProgramState};
 use orrery_sim::{HostId, Time, VecMap};
+use orrery_userland::files::{Entry, FileKind, FsError};
+use orrery_userland::net::{ClientEnv, NetRequest, NetResult};
+use orrery_userland::shell::{Dialect, Shell};
+use orrery_userland::{self as userland, Attachment, Flavour, ProcessEnv, ProgramState};
 
 /// The programs that the terminal implements itself.
 const TERMINAL_PROGRAMS: [&str; 21] = [
@@ -144,8 +144,8 @@ impl Default for Workstation {
 
 /// Returns the names of all programs and builtins.
 pub fn names() -> impl Iterator<Item = &'static str> {
-    let common = programs::names().filter(|name| *name != "[");
-    common.chain(programs::shell::names()).chain(PROCESS_UTILS).chain(TERMINAL_PROGRAMS)
+    let common = userland::names().filter(|name| *name != "[");
+    common.chain(userland::shell::names()).chain(PROCESS_UTILS).chain(TERMINAL_PROGRAMS)
 }
 
 /// Returns whether kubectl or an etcd tool reads stdin with these arguments.
@@ -185,7 +185,7 @@ impl Workstation {
 
     /// Saves a file from the page. Empty text deletes it.
     pub fn save_file(&mut self, name: &str, text: Str) {
-        use programs::Files as _;
+        use userland::Files as _;
         let (env_id, name) = self.find(name);
         let files = self.files_at_mut(env_id);
         let path = files.path(name);
@@ -249,7 +249,7 @@ impl Workstation {
     }
 }
 
-impl programs::Files for Workstation {
+impl userland::Files for Workstation {
     fn stat(&self, path: &str) -> Result<Entry, FsError> {
         self.files_at(self.current_env_id).stat(path)
     }
@@ -264,7 +264,7 @@ impl programs::Files for Workstation {
 
     fn append(&mut self, path: &str, text: &str) -> Result<(), FsError> {
         let (env_id, path) =
-            programs::split_pinned_path(path).unwrap_or((self.current_env_id, path));
+            userland::split_pinned_path(path).unwrap_or((self.current_env_id, path));
         self.files_at_mut(env_id).append(path, text)
     }
 
@@ -289,7 +289,7 @@ impl programs::Files for Workstation {
     }
 }
 
-impl programs::World for Workstation {
+impl userland::World for Workstation {
     fn now(&self) -> Time {
         self.files.now
     }
@@ -302,10 +302,10 @@ impl programs::World for Workstation {
         self.current_env_id = attachment.env_id;
     }
 
-    fn print(&mut self, stream: programs::Stream, text: &str) {
+    fn print(&mut self, stream: userland::Stream, text: &str) {
         let stream = match stream {
-            programs::Stream::Out => Stream::Out,
-            programs::Stream::Err => Stream::Err,
+            userland::Stream::Out => Stream::Out,
+            userland::Stream::Err => Stream::Err,
         };
         let mut text = self.rich_text.take().unwrap_or_else(|| text.into());
         if let Some((_, rest)) = text.as_str().rsplit_once(CLEAR[0]) {
@@ -365,13 +365,13 @@ impl programs::World for Workstation {
             }
             "nano" | "vi" | "vim" => {
                 if let Err(reason) = self.check_editor_args(args) {
-                    return done((programs::Stream::Err, format!("{name}: {reason}\n")), 1);
+                    return done((userland::Stream::Err, format!("{name}: {reason}\n")), 1);
                 }
             }
             "sshpass" => {
                 return match host::sshpass_command(args) {
                     Ok(command) => self.request_from_host(id, command, None),
-                    Err(error) => done((programs::Stream::Err, error.message + "\n"), error.code),
+                    Err(error) => done((userland::Stream::Err, error.message + "\n"), error.code),
                 };
             }
             "openssl" if input.is_none() && host::openssl_reads_stdin(args) => {
@@ -383,14 +383,14 @@ impl programs::World for Workstation {
             _ if self.current_env_id > 0 && host::is_tool(name) => {
                 return self.request_from_host(id, argv, input);
             }
-            "history" => return done((programs::Stream::Out, self.history()), 0),
+            "history" => return done((userland::Stream::Out, self.history()), 0),
             "help" => {
                 let names = names().collect::<Vec<_>>().join(", ");
                 let text = format!(
                     "Use kubectl for the cluster, and etcdctl and etcdutl to inspect the store \
                      behind it. Available commands: {names}.\n"
                 );
-                return done((programs::Stream::Out, text), 0);
+                return done((userland::Stream::Out, text), 0);
             }
             _ => return ProgramState::NotFound,
         }

@@ -26,7 +26,7 @@ const BANNED: &[(&str, &str)] = &[
 ];
 /// Paths where banned names are allowed: the page, binaries, benchmarks and real-time code.
 const EXEMPT_PATHS: [&str; 6] =
-    ["page/", "src/bin/", "crates/bench/", "crates/web/", "src/serve/", "xtask/"];
+    ["page/", "src/bin/", "crates/bench/", "crates/wasm/", "src/serve/", "xtask/"];
 
 pub fn check(path: &str, text: &str) -> Vec<Finding> {
     let Ok(tokens) = TokenStream::from_str(text) else {

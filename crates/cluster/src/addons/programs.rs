@@ -11,8 +11,8 @@ use orrery_api::certificate::Certificate;
 use orrery_api::rpc::ToNode;
 use orrery_api::{Connect, Key, Resource};
 use orrery_kubelet::{self as kubelet, ContainerEvent};
-use orrery_programs::net::{CertificateError, Fetch, NetResult};
 use orrery_sim::{HostId, RecordId, Time};
+use orrery_userland::net::{CertificateError, Fetch, NetResult};
 
 impl Cluster {
     /// Starts and stops the programs of the containers that have started or exited on a host.

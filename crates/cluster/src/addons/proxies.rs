@@ -8,7 +8,7 @@ use super::super::topology::Component;
 use super::super::{Cluster, Sink};
 use orrery_api::types::Uid;
 use orrery_api::{Key, Object, Resource};
-use orrery_kubelet::workload::proxies::mode_in;
+use orrery_images::proxies::mode_in;
 use orrery_proxy::Mode;
 use orrery_sim::{HostId, RecordId};
 

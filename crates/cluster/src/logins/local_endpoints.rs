@@ -7,8 +7,8 @@ use crate::Cluster;
 use crate::topology::Component;
 use orrery_api::{HttpResponse, Timestamp};
 use orrery_machines::kubelet::HEALTHZ_PORT;
-use orrery_programs::net::{CertificateError, NetRequest, NetResult};
 use orrery_sim::{Duration, HostId, RecordId};
+use orrery_userland::net::{CertificateError, NetRequest, NetResult};
 
 const RESPONSE_DELAY: Duration = Duration::from_millis(1);
 

@@ -4,10 +4,10 @@ use crate::Cluster;
 use crate::config::Style;
 use orrery_machines::ssh::{self, Invocation};
 use orrery_machines::tools::ToolResult;
-use orrery_programs::files::{Entry, absolute_path};
-use orrery_programs::{Files as _, Stream};
 use orrery_sim::{Duration, HostId};
 use orrery_terminal::{self as terminal, HostResult, ROOT_HOME};
+use orrery_userland::files::{Entry, absolute_path};
+use orrery_userland::{Files as _, Stream};
 
 const LOGIN_DURATION: Duration = Duration::from_millis(120);
 /// The time until ssh fails for a powered-off machine; `CONNECT_TIMEOUT` applies if the link is

@@ -4,7 +4,7 @@ use std::fmt;
 use std::net::Ipv4Addr;
 
 use orrery_api::Str;
-use orrery_cni::Refusal;
+use orrery_network_policy::Refusal;
 
 /// The reason a network call failed.
 #[derive(Clone, PartialEq, Eq, Debug)]

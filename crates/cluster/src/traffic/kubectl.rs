@@ -20,9 +20,9 @@ use orrery_api::types::Uid;
 use orrery_cli_runtime::{self as cli, Message, Out, ProcessEvent};
 use orrery_kubelet::Call;
 use orrery_network::{Packet, Transport};
-use orrery_programs::Stream;
-use orrery_programs::net::{KubectlCommand, KubectlOutput, NetResult};
 use orrery_sim::{Address, Causes, Duration, Effect, HostId, Map, RecordId, Time};
+use orrery_userland::Stream;
+use orrery_userland::net::{KubectlCommand, KubectlOutput, NetResult};
 
 /// The time after which client-go gives up a connection attempt.
 const DIAL_TIMEOUT: Duration = Duration::from_secs(30);

@@ -36,9 +36,9 @@ use orrery_api::{Connect, HttpRequest, HttpResponse, Key, ProxyOptions, Str};
 use orrery_dns::{Resolver, tools};
 use orrery_kubelet::{self as kubelet, Call};
 use orrery_network::{Packet, Protocol, Transport};
-use orrery_programs::net::{CertificateError, Fetch, NetRequest, NetResult, lookup_hosts_file};
 use orrery_sim::{Address, Causes, Duration, HostId, RecordId};
 use orrery_terminal as terminal;
+use orrery_userland::net::{CertificateError, Fetch, NetRequest, NetResult, lookup_hosts_file};
 
 /// The duration of a DNS query.
 const LOOKUP_DURATION: Duration = Duration::from_micros(600);

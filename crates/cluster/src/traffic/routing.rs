@@ -8,12 +8,12 @@ use super::super::{Cluster, Sink};
 use super::hop::Hop;
 use super::{CallError, CallTrace, LOOKUP_DURATION, is_cluster_internal};
 use orrery_api::{Collection, HttpResponse, Key, Object, Resource, Str};
-use orrery_cni::{End, Policies};
 use orrery_dns::{LookupResult, Question, Resolver};
 use orrery_network::{Flow, Protocol};
-use orrery_programs::net::NetResult;
+use orrery_network_policy::{End, Policies};
 use orrery_proxy::{Agent, Fate};
 use orrery_sim::{HostId, Time};
+use orrery_userland::net::NetResult;
 
 /// The sender of a packet.
 pub struct PacketSource {
@@ -347,7 +347,7 @@ impl Cluster {
         source: &PacketSource,
         flow: Flow,
         to: Option<&Object>,
-    ) -> Result<(), orrery_cni::Refusal> {
+    ) -> Result<(), orrery_network_policy::Refusal> {
         let none = Collection::default();
         let policies = self.collection(Resource::NETWORKPOLICIES).unwrap_or(&none);
         if policies.is_empty() {

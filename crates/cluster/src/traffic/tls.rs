@@ -11,7 +11,7 @@ use orrery_api::Str;
 use orrery_api::certificate::Certificate;
 use orrery_api::rpc::{Call, Request};
 use orrery_machines::Authority;
-use orrery_programs::net::{CertificateError, Fetch};
+use orrery_userland::net::{CertificateError, Fetch};
 
 /// The common name of the cluster's CA.
 const CA_NAME: &str = "kubernetes";

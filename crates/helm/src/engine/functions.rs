@@ -9,8 +9,8 @@ use crate::semver::{self, Version};
 use crate::{output, values};
 use orrery_api::{Fields, Timestamp, Value, base64, parse_rfc3339, quote};
 use orrery_cli_runtime::printers::go_template::{Library, Runtime, TemplateValue};
-use orrery_programs::glob;
 use orrery_sim::budget::check_size;
+use orrery_userland::glob;
 
 const TABLE: &str = "include:sa tpl:sa required:sa fail:s lookup:ssss getHostByName:s \
     toYaml:a mustToYaml:a fromYaml:s fromYamlArray:s toJson:a mustToJson:a toRawJson:a \

@@ -19,7 +19,7 @@ use super::step::{CommandEnv, Ctx, Flow};
 use super::task::Task;
 use orrery_api::rpc::Patch;
 use orrery_api::{Fields, Quantity, Resource, Str, Value, patch, quote};
-use orrery_programs::glob;
+use orrery_userland::glob;
 
 pub const IMAGE: Command = Command {
     path: "set image",

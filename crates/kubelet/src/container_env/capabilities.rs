@@ -3,7 +3,7 @@
 //! Models containerd's default set, and how Linux shows capabilities in `/proc`.
 
 use orrery_api::{Str, Value};
-use orrery_programs::ProcessEnv;
+use orrery_userland::ProcessEnv;
 
 /// The commonly added or dropped capabilities, with their bit numbers.
 const NAMES: [(&str, u32); 22] = [

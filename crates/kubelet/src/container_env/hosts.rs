@@ -4,9 +4,9 @@
 
 use orrery_api::Value;
 use orrery_api::types::PodSpec;
-use orrery_programs::ProcessEnv;
+use orrery_images::Disks;
 use orrery_sim::Time;
-use orrery_workload::Disks;
+use orrery_userland::ProcessEnv;
 
 /// Returns the file of a pod. On the host's network, that is a copy of the node's.
 pub fn hosts_file(pod: &PodSpec, identity: &ProcessEnv, disks: &mut Disks, now: Time) -> String {

@@ -9,9 +9,9 @@ use crate::container::all_containers;
 use crate::host::Host;
 use crate::worker::{PodWorker, container_at};
 use orrery_api::{Key, Quantity, Resource, Str, Value, token};
-use orrery_programs::files::Entry;
+use orrery_images::{Disk, Disks, MACHINE, Mount, ResolvedImage, expanded};
 use orrery_sim::{SharedSort, Time};
-use orrery_workload::{Disk, Disks, MACHINE, Mount, ResolvedImage, expanded};
+use orrery_userland::files::Entry;
 
 /// Rewrites the pod's volumes whose sources have changed, skipping those not created yet. Returns
 /// whether any changed.

@@ -2,7 +2,7 @@
 //! versions that the catalog of well-known images allows.
 
 use super::Reference;
-use orrery_workload::Image;
+use orrery_images::Image;
 
 /// The size of Debian slim, the base of most images, in kB.
 pub(super) const DEBIAN_KILOBYTES: u32 = 28_230;

@@ -16,7 +16,7 @@ mod runtime;
 pub use catalog::catalog_images;
 pub use engine::Engine;
 pub use images::{ImageStore, Pull, StoredImage};
-pub use orrery_workload::Reference;
+pub use orrery_images::Reference;
 pub use processes::{Failure, Processes, pid};
 pub use registry::{Image, PullError, digest_text, resolve};
 pub use runtime::{

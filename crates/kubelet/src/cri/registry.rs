@@ -8,8 +8,8 @@ use std::fmt::Write as _;
 
 use super::catalog::{self, ALPINE_KILOBYTES, DEBIAN_KILOBYTES};
 use orrery_api::Str;
+use orrery_images as images;
 use orrery_sim::Fingerprint;
-use orrery_workload as workload;
 
 /// An image manifest.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -82,7 +82,7 @@ pub fn digest_text(seed: u64) -> String {
     text
 }
 
-fn build_image(reference: &Reference, entry: Option<workload::Image>) -> Image {
+fn build_image(reference: &Reference, entry: Option<images::Image>) -> Image {
     let tag = reference.tag.as_deref().unwrap_or_default();
     let is_alpine = tag.contains("alpine");
     let total = total_kilobytes(reference, entry, is_alpine);
@@ -102,7 +102,7 @@ fn build_image(reference: &Reference, entry: Option<workload::Image>) -> Image {
     Image { digest, layers }
 }
 
-fn total_kilobytes(reference: &Reference, entry: Option<workload::Image>, is_alpine: bool) -> u64 {
+fn total_kilobytes(reference: &Reference, entry: Option<images::Image>, is_alpine: bool) -> u64 {
     let size = |field: &str| entry?.number(field);
     match size("alpine-size").filter(|_| is_alpine).or(size("size")) {
         Some(kilobytes) => kilobytes.into(),

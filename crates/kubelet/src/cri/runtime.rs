@@ -20,8 +20,8 @@ use super::processes::Processes;
 use crate::{Calls, ContainerEvent};
 use orrery_api::types::Uid;
 use orrery_api::{Str, volumes};
+use orrery_images::{Disks, PodProcesses, Program};
 use orrery_sim::{Map, Time};
-use orrery_workload::{Disks, PodProcesses, Program};
 
 /// The exit code that containerd reports after a reboot for containers lost with the power.
 const EXIT_UNKNOWN: i32 = 255;
@@ -473,8 +473,8 @@ mod tests {
     use super::*;
     use crate::cri::{Reference, resolve};
     use orrery_api::types::{Container as Spec, ContainerSettings, PodSpec};
-    use orrery_programs::Input;
-    use orrery_workload::{ContainerConfig, ResolvedImage, argv};
+    use orrery_images::{ContainerConfig, ResolvedImage, argv};
+    use orrery_userland::Input;
 
     const POD: Uid = Uid(7);
 

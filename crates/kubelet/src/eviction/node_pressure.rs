@@ -16,8 +16,8 @@ use crate::sync_loop::Kubelet;
 use crate::worker::{PodWorker, WorkerStage};
 use orrery_api::types::{Pod, PodCondition, Uid};
 use orrery_api::{Format, Key, Quantity, Str, Timestamp};
+use orrery_images::{MACHINE, overrides, usage};
 use orrery_sim::Duration;
-use orrery_workload::{MACHINE, overrides, usage};
 
 /// The grace period of an evicted pod. Models immediateEvictionGracePeriodSeconds.
 const GRACE: Duration = Duration::from_secs(1);

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use crate::container::resolve_port;
 use orrery_api::types::Container;
 use orrery_api::{HttpRequest, Str, Value, quote};
+use orrery_images::{self as images, Protocol};
 use orrery_sim::Duration;
-use orrery_workload::{self as workload, Protocol};
 
 /// The action of a probe.
 #[derive(Clone, PartialEq, Debug)]
@@ -66,7 +66,7 @@ impl Handler {
     pub fn load(spec: &Value, container: &Container) -> Option<Self> {
         let exec = spec.at_path(&["exec", "command"]);
         if !exec.is_null() {
-            return Some(Self::Exec(workload::listed(exec)));
+            return Some(Self::Exec(images::listed(exec)));
         }
         let field =
             ["httpGet", "tcpSocket", "grpc"].into_iter().find(|it| !spec.at(it).is_null())?;
@@ -148,7 +148,7 @@ impl Handler {
             }
             _ => format!(
                 "dial tcp {}: connect: connection refused",
-                address.replace("localhost", workload::LOOPBACK)
+                address.replace("localhost", images::LOOPBACK)
             ),
         };
         let Self::Http { is_tls, request, .. } = self else { return reason };

@@ -13,9 +13,9 @@ use crate::host::Out;
 use crate::worker::{PodWorker, container_at};
 use orrery_api::channel::{CLOSE, END, ERROR, INTERRUPT, STDERR, STDIN, STDOUT};
 use orrery_api::{Connect, ExecOptions, HttpResponse, Str, Value};
-use orrery_programs::{Input, Stream as Channel};
+use orrery_images::PodProcesses;
 use orrery_sim::Time;
-use orrery_workload::PodProcesses;
+use orrery_userland::{Input, Stream as Channel};
 
 /// The maximum number of buffered stdin bytes.
 const INPUT_MAX: usize = 8 << 20;

@@ -12,7 +12,7 @@ use super::{
 use crate::Kubelet;
 use crate::host::Out;
 use orrery_api::{HttpRequest, HttpResponse, Str};
-use orrery_workload::{LOOPBACK, Reply};
+use orrery_images::{LOOPBACK, Reply};
 
 /// The maximum number of bytes buffered for an incomplete request.
 const BUFFER_MAX: usize = 1 << 20;

@@ -17,9 +17,9 @@ use crate::worker::{PodWorker, container_at};
 use orrery_api::rpc::NodeRequest;
 use orrery_api::types::Uid;
 use orrery_api::{Connect, HttpResponse, Key, LogOptions, MicroTime, Str, quote};
-use orrery_programs::{Input, Stream as Channel};
+use orrery_images::{self as images, PodProcesses};
 use orrery_sim::{Address, Duration, HostId, SharedSort, Time};
-use orrery_workload::{self as workload, PodProcesses};
+use orrery_userland::{Input, Stream as Channel};
 
 /// The progress of a log request.
 #[derive(Clone, Default, Debug)]
@@ -199,7 +199,7 @@ impl Kubelet {
                     found.started,
                 );
                 let args =
-                    workload::argv(container_at(&worker.pod.spec, stream.at), &process_env.env);
+                    images::argv(container_at(&worker.pod.spec, stream.at), &process_env.env);
                 // A container that could not be started has printed nothing.
                 _ = inside.begin(stream.attempt, process_env, &args, &Input::Null, &mut disks);
                 inside

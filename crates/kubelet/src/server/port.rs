@@ -13,8 +13,8 @@ use orrery_api::rpc::{FromNode, NodeRequest};
 use orrery_api::types::{ObjectMeta, Service, Uid};
 use orrery_api::{Codec, Connect, HttpRequest, Key, Object};
 use orrery_dns as dns;
+use orrery_images::{self as images, Reply};
 use orrery_sim::{Duration, Time};
-use orrery_workload::{self as workload, Reply};
 
 /// The source address of requests from apiservers.
 const CLIENT: &str = "10.244.0.1";
@@ -57,11 +57,11 @@ impl Kubelet {
         (request, from): (&HttpRequest, &str),
         out: &Out,
     ) -> Option<Reply> {
-        if !self.listens(pod, (port, from), out.now()) && request.method != workload::DATAGRAM {
+        if !self.listens(pod, (port, from), out.now()) && request.method != images::DATAGRAM {
             return None;
         }
         let reply = self.host.runtime.with_interpreter(pod, out.now(), |inside, disks| {
-            workload::serve(&mut inside.any_view(disks)?, port, request, from)
+            images::serve(&mut inside.any_view(disks)?, port, request, from)
         });
         reply.flatten()
     }
@@ -73,7 +73,7 @@ impl Kubelet {
         let Some((pod, port)) = pod.zip(options.port.parse().ok()) else { return false };
         let served = self.host.runtime.with_interpreter(pod, now, |inside, disks| {
             let request = (&*options.request, options.from.as_str());
-            Some(workload::serve_repeats(&mut inside.any_view(disks)?, port, request, count))
+            Some(images::serve_repeats(&mut inside.any_view(disks)?, port, request, count))
         });
         served.flatten() == Some(true)
     }
@@ -87,16 +87,16 @@ impl Kubelet {
 
     /// Returns the CoreDNS server running in a pod, if any.
     pub fn name_server(&mut self, pod: Uid, now: Time) -> Option<Arc<dns::Server>> {
-        let find_server = |inside: &mut workload::PodProcesses, disks: &mut workload::Disks| {
-            workload::name_server(&mut inside.any_view(disks)?)
+        let find_server = |inside: &mut images::PodProcesses, disks: &mut images::Disks| {
+            images::name_server(&mut inside.any_view(disks)?)
         };
         self.host.runtime.with_interpreter(pod, now, find_server)?
     }
 
     /// Writes to the log of the CoreDNS server running in a pod.
     pub fn log_in_name_server(&mut self, pod: Uid, now: Time, text: &str) {
-        let log = |inside: &mut workload::PodProcesses, disks: &mut workload::Disks| {
-            workload::log_in_name_server(&mut inside.any_view(disks)?, text)
+        let log = |inside: &mut images::PodProcesses, disks: &mut images::Disks| {
+            images::log_in_name_server(&mut inside.any_view(disks)?, text)
         };
         self.host.runtime.with_interpreter(pod, now, log);
     }
@@ -104,7 +104,7 @@ impl Kubelet {
     /// Returns whether the named pod's listener on `port` speaks HTTP without TLS.
     pub fn speaks_plain_http(&mut self, key: &Key, port: u16, now: Time) -> bool {
         let pod = self.pods.get(key).map(Object::uid);
-        let check = |inside: &mut workload::PodProcesses, disks: &mut workload::Disks| {
+        let check = |inside: &mut images::PodProcesses, disks: &mut images::Disks| {
             inside.any_view(disks).is_some_and(|view| view.speaks_plain_http(port))
         };
         let pod = pod.filter(|_| self.is_open(key, port, now));
@@ -122,7 +122,7 @@ impl Kubelet {
         let found = self.workers.values().find(|worker| worker.about.pod == *key);
         found.map(|worker| worker.uid()).is_some_and(|pod| {
             !self.listens(pod, (port, CLIENT), now)
-                && self.listens(pod, (port, workload::LOOPBACK), now)
+                && self.listens(pod, (port, images::LOOPBACK), now)
         })
     }
 

@@ -6,7 +6,7 @@
 use crate::manifest::ContainerFs;
 use orrery_api::{Str, Value, base64, quote};
 use orrery_manifest as manifest;
-use orrery_programs::files::FileKind;
+use orrery_userland::files::FileKind;
 
 /// Returns each pattern of resources with the prefix of its written values, which is empty for
 /// `identity`.

@@ -10,8 +10,8 @@ use crate::manifest::ContainerFs;
 use crate::systemd::UnitFiles;
 use crate::{Certificate, MANIFESTS};
 use orrery_kubelet::cri::Failure;
-use orrery_programs::files::{Entry, FileKind, FsError};
 use orrery_sim::Time;
+use orrery_userland::files::{Entry, FileKind, FsError};
 
 /// The port on which the members on other machines serve clients.
 const CLIENT_PORT: u16 = 2379;

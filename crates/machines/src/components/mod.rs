@@ -10,11 +10,11 @@ pub mod values;
 use super::manifest::ContainerFs;
 use orrery_api::types::Pod;
 use orrery_api::{Str, Typed, klog, quote};
+use orrery_images::argv;
 use orrery_kubelet::cri::Failure;
-use orrery_kubelet::workload::argv;
-use orrery_programs::files::{Entry, Files, FsError};
-use orrery_programs::getopt::{Arg, Parser, Style};
 use orrery_sim::{Duration, Time};
+use orrery_userland::files::{Entry, Files, FsError};
+use orrery_userland::getopt::{Arg, Parser, Style};
 
 /// The flags that each component accepts, and other named lists.
 const FLAGS: &str = include_str!("flags.txt");

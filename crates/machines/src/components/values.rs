@@ -7,7 +7,7 @@ use crate::manifest::ContainerFs;
 use orrery_api::gates::Gates;
 use orrery_api::{Value, parse_duration, quote};
 use orrery_manifest as manifest;
-use orrery_programs::files::FileKind;
+use orrery_userland::files::FileKind;
 
 /// Returns the error for a `--cloud-provider` value other than empty or `external`.
 pub fn cloud_provider_error(name: &str) -> Option<String> {

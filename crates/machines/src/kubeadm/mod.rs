@@ -13,8 +13,8 @@ use super::certificate::{
 };
 use super::{DiskBuilder, MachineInfo, VERSION};
 use orrery_api::{Str, Value, base64};
-use orrery_programs::files::{Entry, FileKind};
 use orrery_sim::{Duration, SharedSort, Time};
+use orrery_userland::files::{Entry, FileKind};
 
 pub use installation::{Installation, REPOSITORY, document, merged, parse_cidr};
 pub use objects::{

@@ -16,8 +16,8 @@ use orrery_api::types::Taint;
 use orrery_api::{Str, Value, parse_duration, quote};
 use orrery_kubelet::{Options, Waits};
 use orrery_manifest as manifest;
-use orrery_programs::files::Files;
 use orrery_sim::support::Support;
+use orrery_userland::files::Files;
 
 /// The path at which kubeadm writes the KubeletConfiguration.
 pub const CONFIG: &str = "/var/lib/kubelet/config.yaml";

@@ -157,7 +157,7 @@ pub fn read(config: &Value, ignored: &mut Ignored) -> Result<Options, String> {
         cluster_dns: servers.join(",").into(),
         cluster_domain: config.at("clusterDomain").text().into(),
         reserved: reserved(config)?,
-        unsafe_sysctls: orrery_kubelet::workload::listed(config.at("allowedUnsafeSysctls")),
+        unsafe_sysctls: orrery_images::listed(config.at("allowedUnsafeSysctls")),
         ..Options::default()
     };
     let period = parse_duration(config.at("evictionPressureTransitionPeriod").text());

@@ -149,7 +149,7 @@ pub fn run_attached(
     (result.code, result.duration) = (code, until.since(ctx.now));
     if container.ended.is_none() {
         let note = "the container goes on in the background: staying attached is not simulated\n";
-        result.output.push((orrery_programs::Stream::Err, note.to_owned()));
+        result.output.push((orrery_userland::Stream::Err, note.to_owned()));
     }
     result.effects.extend(
         (container.ended.is_none() || !auto_remove).then_some(Effect::SaveContainer(container)),

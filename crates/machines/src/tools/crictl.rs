@@ -10,11 +10,11 @@ use orrery_api::{MicroTime, Timestamp, Value, parse_duration, parse_rfc3339, quo
 use orrery_kubelet::cri::{self, Container};
 use orrery_kubelet::{Kubelet, Seen};
 use orrery_manifest as manifest;
-use orrery_programs::Stream;
-use orrery_programs::getopt::{Args, FlagError, Flags, Style};
-use orrery_programs::regex::Regex;
 use orrery_sim::support::{Support, Table};
 use orrery_sim::{SharedSort, Time};
+use orrery_userland::Stream;
+use orrery_userland::getopt::{Args, FlagError, Flags, Style};
+use orrery_userland::regex::Regex;
 
 /// The length of truncated IDs in tables.
 const SHORT_ID_LEN: usize = 13;

@@ -7,9 +7,9 @@ use orrery_api::types::ContainerImage;
 use orrery_api::{Timestamp, Value, quote};
 use orrery_kubelet::Kubelet;
 use orrery_kubelet::cri::Reference;
-use orrery_programs::Stream;
-use orrery_programs::getopt::Args;
 use orrery_sim::{Fingerprint, SharedSort, Time};
+use orrery_userland::Stream;
+use orrery_userland::getopt::Args;
 
 /// Runs `crictl inspectp ID...`, which prints the simulated subset of a sandbox's status.
 pub fn sandbox(args: &Args<'_>, kubelet: &Kubelet, ctx: &MachineContext<'_>) -> ToolResult {

@@ -8,8 +8,8 @@ use super::text::{ago, columns, size};
 use super::{Effect, MachineContext, ToolResult, Unit, crictl};
 use orrery_api::{Str, Timestamp, Value};
 use orrery_kubelet::cri::Engine;
-use orrery_programs::getopt::{Args, Style, Syntax};
 use orrery_sim::{Duration, SharedSort};
+use orrery_userland::getopt::{Args, Style, Syntax};
 
 const SYNTAX: Syntax<'static> = Syntax {
     stops_at_operand: true,

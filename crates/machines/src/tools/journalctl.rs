@@ -7,9 +7,9 @@ use super::systemctl::{SUPPORT, matches_unit};
 use super::text::journal_date;
 use super::{MachineContext, ToolResult};
 use orrery_api::{Timestamp, parse_rfc3339};
-use orrery_programs::getopt::{Args, Style};
-use orrery_programs::regex::Regex;
 use orrery_sim::{Duration, Time};
+use orrery_userland::getopt::{Args, Style};
+use orrery_userland::regex::Regex;
 
 const PRIORITIES: [&str; 8] =
     ["emerg", "alert", "crit", "err", "warning", "notice", "info", "debug"];

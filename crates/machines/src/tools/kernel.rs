@@ -4,9 +4,9 @@
 
 use super::{MachineContext, ToolResult};
 use crate::kernel::{self, SWAP_DEVICE};
-use orrery_programs::Stream;
-use orrery_programs::getopt::{Args, Flags, Style};
 use orrery_sim::support::Table;
+use orrery_userland::Stream;
+use orrery_userland::getopt::{Args, Flags, Style};
 
 pub const NAMES: [&str; 5] = ["lsmod", "modprobe", "swapoff", "swapon", "sysctl"];
 const SUPPORT: &str = include_str!("kernel.support");

@@ -38,12 +38,12 @@ use crate::{MachineInfo, runtime};
 use orrery_api::types::Uid;
 use orrery_api::{Collection, Resource, Str};
 use orrery_kubelet::Kubelet;
-use orrery_programs::Stream;
-use orrery_programs::files::{Entry, Files, absolute_path};
-use orrery_programs::getopt::{Args, FlagError, Flags, Style};
 use orrery_proxy as proxy;
 use orrery_sim::support::Table;
 use orrery_sim::{Duration, Rng, Time};
+use orrery_userland::Stream;
+use orrery_userland::files::{Entry, Files, absolute_path};
+use orrery_userland::getopt::{Args, FlagError, Flags, Style};
 
 pub use service::{Service, ServiceFailure, Unit};
 

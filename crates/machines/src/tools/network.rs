@@ -6,9 +6,9 @@ use super::{MachineContext, ToolResult, processes};
 use crate::components::parse_flags;
 use crate::etcd::endpoints;
 use crate::kubelet::HEALTHZ_PORT;
-use orrery_programs::getopt::Style;
-use orrery_programs::split_args;
 use orrery_sim::SharedSort;
+use orrery_userland::getopt::Style;
+use orrery_userland::split_args;
 
 pub const SUPPORT: &str = include_str!("network.support");
 

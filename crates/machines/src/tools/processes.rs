@@ -4,10 +4,10 @@
 
 use super::{MachineContext, Service, ToolResult, containers, ctr};
 use crate::kernel;
+use orrery_images as images;
 use orrery_kubelet::Seen;
 use orrery_kubelet::cri::Engine;
 use orrery_kubelet::cri::{self, Container};
-use orrery_kubelet::workload;
 use orrery_sim::{Duration, SharedSort, Time};
 
 /// An entry in the process list.
@@ -30,7 +30,7 @@ pub fn command(record: &Seen<'_>, run: &Container) -> String {
 pub fn argv(record: &Seen<'_>, run: &Container) -> Vec<orrery_api::Str> {
     let spec = &record.pod().spec;
     let all = spec.init_containers.iter().chain(spec.containers.iter());
-    let args = all.filter(|container| container.name == run.name).map(|it| workload::argv(it, &[]));
+    let args = all.filter(|container| container.name == run.name).map(|it| images::argv(it, &[]));
     args.flatten().collect()
 }
 

@@ -6,8 +6,8 @@
 use super::{Effect, MachineContext, ToolResult};
 use crate::ssh::SUPPORT;
 use orrery_api::{base64, der};
-use orrery_programs::files::{Entry, absolute_path, parent_dir};
-use orrery_programs::getopt::Style;
+use orrery_userland::files::{Entry, absolute_path, parent_dir};
+use orrery_userland::getopt::Style;
 use sha2::{Digest, Sha256};
 
 const PRIVATE_LABEL: &str = "OPENSSH PRIVATE KEY";

@@ -5,10 +5,10 @@
 use super::systemctl_status::{property, status};
 use super::{Effect, MachineContext, Service, ToolResult, Unit};
 use crate::systemd::{self, UnitFiles, unit_file_state};
-use orrery_programs::Stream;
-use orrery_programs::files::read_link;
-use orrery_programs::getopt::{Args, Style};
 use orrery_sim::support::{Support, Table};
+use orrery_userland::Stream;
+use orrery_userland::files::read_link;
+use orrery_userland::getopt::{Args, Style};
 
 pub const SUPPORT: &str = include_str!("systemd.support");
 /// The services of Debian that a real machine has besides the simulated ones.

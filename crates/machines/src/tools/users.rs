@@ -3,7 +3,7 @@
 //! Models shadow-utils. Every user gets a group with the same name and ID.
 
 use super::{Effect, MachineContext, ToolResult};
-use orrery_programs::files::lookup_id;
+use orrery_userland::files::lookup_id;
 
 /// Runs `useradd [FLAG...] NAME`.
 pub fn useradd(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {

@@ -23,8 +23,8 @@ use address::{LibraryManifest, is_github_page};
 use orrery_api::{HttpResponse, Str, quote};
 use orrery_cli_runtime::Out;
 use orrery_kubectl::manifests;
-use orrery_programs::net::{NetRequest, NetResult, reason_phrase};
 use orrery_sim::{Duration, Map, Time};
+use orrery_userland::net::{NetRequest, NetResult, reason_phrase};
 
 /// The simulated time for which a program waits for a download.
 pub const DOWNLOAD_WAIT: Duration = Duration::from_secs(1);

@@ -30,7 +30,7 @@ impl Timing {
     /// The slider stops for the timer jitter.
     pub const SPREAD_STOPS: [u64; 8] = [0, 100, 200, 500, 1000, 2000, 5000, 10_000];
 
-    /// Returns etcd's error for these timeouts, if it rejects them. A test in `orrery-host`
+    /// Returns etcd's error for these timeouts, if it rejects them. A test in `orrery-presenter`
     /// compares this with etcd's own check, which the page does not contain.
     pub fn refusal(self) -> Option<String> {
         let Self { heartbeat_ms, election_ms, .. } = self;

@@ -9,9 +9,9 @@ use std::sync::Arc;
 use super::{Ending, NOT_STARTED, Note, PodRuntime, Run, Runtime};
 use orrery_api::Str;
 use orrery_api::types::Uid;
-use orrery_programs::Input;
+use orrery_images::{Call, ContainerConfig, Disks, Foreseen, PodProcesses, Program, Serves};
 use orrery_sim::{Duration, Time};
-use orrery_workload::{Call, ContainerConfig, Disks, Foreseen, PodProcesses, Program, Serves};
+use orrery_userland::Input;
 
 impl Runtime {
     /// Returns the pods whose programs are interpreted, and can therefore use memory and fill

@@ -5,9 +5,9 @@
 
 use super::{MachineContext, configuration};
 use orrery_api::{Str, Value};
-use orrery_programs::getopt::{Flags, Style};
 use orrery_sim::SharedSort;
 use orrery_sim::support::{Support, Table};
+use orrery_userland::getopt::{Flags, Style};
 
 const SUPPORT: &str = include_str!("flags.support");
 /// The defaults of the flags and keys whose other values are not simulated.

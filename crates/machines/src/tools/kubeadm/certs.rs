@@ -179,7 +179,7 @@ fn check_expiration(ctx: &MachineContext<'_>) -> ToolResult {
 /// Renews one certificate, or all if `wanted` is `None`.
 fn renew(wanted: Option<&CertSpec>, info: &MachineInfo, ctx: &MachineContext<'_>) -> ToolResult {
     let mut result = ToolResult::stdout(preamble("renew", ctx));
-    let mut print = |text: String| result.output.push((orrery_programs::Stream::Out, text));
+    let mut print = |text: String| result.output.push((orrery_userland::Stream::Out, text));
     let all = CERTIFICATES.iter().filter(|spec| wanted.is_none_or(|wanted| wanted.0 == spec.0));
     for (name, _, _, description) in all {
         match renewal_effect(name, info, ctx) {

@@ -74,7 +74,7 @@ fn migrate(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolRes
     let text = documents.iter().map(to_yaml).collect::<Vec<_>>().join("---\n");
     Ok(match parsed.value("new-config") {
         Some(name) => {
-            let path = orrery_programs::files::absolute_path(ctx.cwd, name);
+            let path = orrery_userland::files::absolute_path(ctx.cwd, name);
             ToolResult::with_effect(Effect::Write(path.to_string(), text.into()))
         }
         None => ToolResult::stdout(text),
@@ -107,7 +107,7 @@ fn images(
     let version = parsed.value("kubernetes-version");
     let mut result = ToolResult::default();
     if version.is_none_or(|version| version.starts_with("stable")) {
-        result.output.push((orrery_programs::Stream::Err, offline_warnings("stable-1", ctx)));
+        result.output.push((orrery_userland::Stream::Err, offline_warnings("stable-1", ctx)));
         result.duration = Duration::from_secs(5);
     }
     let version =
@@ -117,7 +117,7 @@ fn images(
         "pull" => format!("[config/images] Pulled {image}\n"),
         _ => format!("{image}\n"),
     };
-    result.output.push((orrery_programs::Stream::Out, all.map(line).collect()));
+    result.output.push((orrery_userland::Stream::Out, all.map(line).collect()));
     if verb == "pull" {
         result.duration += Duration::from_secs(6);
     }

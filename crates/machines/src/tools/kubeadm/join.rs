@@ -17,8 +17,8 @@ use orrery_api::bootstrap::{self, Token};
 use orrery_api::der::{self, tag};
 use orrery_api::types::Node;
 use orrery_api::{Key, Object, Resource, base64, quote};
-use orrery_programs::files::Entry;
 use orrery_sim::Duration;
+use orrery_userland::files::Entry;
 
 /// The phases that cannot be skipped.
 const PHASES: &str = "control-plane-prepare kubelet-start etcd-join kubelet-wait-bootstrap \

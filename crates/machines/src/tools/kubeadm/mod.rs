@@ -27,8 +27,8 @@ use crate::{Certificate, VERSION, kubeadm as files};
 use arguments::KubeadmArgs;
 use orrery_api::{Key, Resource, Value, klog, quote};
 use orrery_kubelet::cri;
-use orrery_programs::Stream;
 use orrery_sim::Duration;
+use orrery_userland::Stream;
 use script::Script;
 pub use script::shell_quote;
 

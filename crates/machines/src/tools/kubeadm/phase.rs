@@ -13,8 +13,8 @@ use crate::kubeadm::{PhaseObjects, master_files};
 use crate::tools::Unit;
 use crate::{Authority, MANIFESTS, MachineInfo};
 use orrery_api::{Str, quote};
-use orrery_programs::files::{Entry, FileKind};
 use orrery_sim::Duration;
+use orrery_userland::files::{Entry, FileKind};
 
 const PKI: &str = "/etc/kubernetes/pki";
 /// The certificates in generation order: phase name, file base name, and whether it is a CA.

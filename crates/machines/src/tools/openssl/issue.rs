@@ -9,8 +9,8 @@ use crate::certificate;
 use crate::{CertUsage, Certificate};
 use orrery_api::certificate::{instant, signature};
 use orrery_api::der::{self, tag};
-use orrery_programs::Stream;
 use orrery_sim::{Duration, Fingerprint, Time};
+use orrery_userland::Stream;
 
 const REQUEST: &str = "CERTIFICATE REQUEST";
 const SUBJECT_ALT_NAME: [u8; 3] = [0x55, 0x1d, 0x11];
@@ -129,7 +129,7 @@ pub fn req(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
         None => {
             let name = args.value("keyout").unwrap_or("privkey.pem");
             let text = keys::generate(ctx, name);
-            let path = orrery_programs::files::absolute_path(ctx.cwd, name);
+            let path = orrery_userland::files::absolute_path(ctx.cwd, name);
             key_writes.push(super::super::Effect::Write(path, text.clone().into()));
             text
         }

@@ -16,9 +16,9 @@ use super::{MachineContext, ToolResult};
 use crate::Certificate;
 use orrery_api::der;
 use orrery_api::{Str, Timestamp};
-use orrery_programs::Stream;
-use orrery_programs::getopt::{Args, Style, Syntax};
 use orrery_sim::Time;
+use orrery_userland::Stream;
+use orrery_userland::getopt::{Args, Style, Syntax};
 
 const SYNTAX: Syntax<'static> = Syntax {
     switches: "CAcreateserial|batch|check|dates|fingerprint|hash|issuer|modulus|new|\
@@ -42,7 +42,7 @@ fn read_input<'a>(args: &Args<'a>, ctx: &MachineContext<'_>) -> (&'a str, Option
 fn write_output(args: &Args<'_>, ctx: &MachineContext<'_>, text: String) -> ToolResult {
     match args.value("out") {
         Some(name) => {
-            let path = orrery_programs::files::absolute_path(ctx.cwd, name);
+            let path = orrery_userland::files::absolute_path(ctx.cwd, name);
             ToolResult::with_effect(super::Effect::Write(path, text.into()))
         }
         None => ToolResult::stdout(text),

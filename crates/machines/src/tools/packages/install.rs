@@ -3,9 +3,9 @@
 use super::save;
 use crate::packages::{Package, available, files_of, installed, parse_version};
 use crate::tools::{Effect, MachineContext, ToolResult, Unit};
-use orrery_programs::getopt::Args;
-use orrery_programs::{Stream, glob};
 use orrery_sim::Duration;
+use orrery_userland::getopt::Args;
+use orrery_userland::{Stream, glob};
 
 const READING_LISTS: &str = "Reading package lists... Done\nBuilding dependency tree... Done\n\
     Reading state information... Done\n";

@@ -10,10 +10,10 @@ use super::{Effect, MachineContext, ToolResult};
 use crate::packages::{self, Package, STATUS, available, format_status, installed};
 use crate::runtime;
 use orrery_kubelet::cri::Engine;
-use orrery_programs::getopt::{Args, Flags, Style};
-use orrery_programs::glob;
 use orrery_sim::SharedSort;
 use orrery_sim::support::Table;
+use orrery_userland::getopt::{Args, Flags, Style};
+use orrery_userland::glob;
 
 pub const NAMES: [&str; 10] = [
     "add-apt-repository",

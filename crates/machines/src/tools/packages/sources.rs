@@ -6,10 +6,10 @@ use crate::manifest::read_text_files;
 use crate::packages::{DOCKER_URL, KUBERNETES_SIGNER, KUBERNETES_URL, LISTS, RELEASES, list_path};
 use crate::tools::kubeadm::shell_quote;
 use crate::tools::{Effect, MachineContext, ToolResult};
-use orrery_programs::Stream;
-use orrery_programs::files::Entry;
-use orrery_programs::getopt::Args;
 use orrery_sim::Duration;
+use orrery_userland::Stream;
+use orrery_userland::files::Entry;
+use orrery_userland::getopt::Args;
 
 const SOURCES_DIR: &str = "/etc/apt/sources.list.d";
 /// The directory of the keys that apt trusts for every repository.

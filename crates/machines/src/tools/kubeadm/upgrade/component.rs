@@ -11,7 +11,7 @@ use crate::tools::kubeadm::{
 };
 use crate::{MANIFESTS, MachineInfo, etcd};
 use orrery_api::{Resource, quote};
-use orrery_programs::files::Entry;
+use orrery_userland::files::Entry;
 
 /// The components in upgrade order, each with its certificates.
 pub const ALL: [(&str, &[&str]); 4] = [

@@ -19,7 +19,7 @@ use super::{
 };
 use crate::kubeadm::kubelet_config_of;
 use orrery_api::Timestamp;
-use orrery_programs::files::Entry;
+use orrery_userland::files::Entry;
 
 const SKIPPABLE: &str = "control-plane upload-config kubelet-config bootstrap-token addon \
     addon/coredns addon/kube-proxy post-upgrade";

@@ -1,0 +1,214 @@
+//! The state of one container: its writable layer, listeners and log.
+//!
+//! Invariant: a log keeps only its newest [`LOG_MAX`] bytes.
+
+use std::sync::Arc;
+
+use super::assumed;
+use super::container_config::ContainerConfig;
+use super::listeners::Listener;
+use super::overrides::Overrides;
+use super::probe_log::HttpProbe;
+use super::usage::{Meter, memory_of};
+use orrery_api::Str;
+use orrery_sim::{Log, Map, Time};
+use orrery_userland::files::Entry;
+use orrery_userland::shell::{Dialect, Shell, Var};
+use orrery_userland::{ExitStatus, Flavour, ProcessEnv, Stream};
+
+/// Maximum bytes of log kept. A real kubelet keeps ten million.
+const LOG_MAX: usize = 256 << 10;
+
+/// One write to a container's log.
+#[derive(Clone, PartialEq, Debug)]
+pub struct LogEntry {
+    /// The time of the write.
+    pub at: Time,
+    /// Stdout or stderr.
+    pub stream: Stream,
+    pub text: Str,
+}
+
+/// One write to an exec channel.
+#[derive(Clone, PartialEq, Debug)]
+pub struct ExecOutput {
+    pub channel: u32,
+    pub stream: Stream,
+    pub text: Str,
+}
+
+/// The state of one attempt of a container.
+#[derive(Clone, Debug)]
+pub struct ContainerInstance {
+    pub config: Arc<ContainerConfig>,
+    /// The environment as seen by the process that is currently running.
+    pub env: ProcessEnv,
+    /// Changes to the image by path. `None` is a whiteout for a deleted file.
+    pub writable_layer: Map<Str, Option<Entry>>,
+    pub main_pid: u32,
+    /// The attempt number, as in the CRI.
+    pub attempt: u32,
+    pub listeners: Vec<Listener>,
+    /// The time from which a program whose health checks are assumed passes them.
+    pub(super) assumed_ready_at: Option<Time>,
+    /// True if its program listens on the target port of any Service that selects the pod.
+    pub(super) follows_services: bool,
+    /// The current overrides, and the time at which those of memory were set.
+    pub(super) overrides: (Overrides, Time),
+    /// The time at which the overridden exit was set.
+    exit_set_at: Time,
+    /// The listeners of the `ports` override, which replace the program's own.
+    overridden_listeners: Option<Vec<Listener>>,
+    /// A scheduled exit of the main process.
+    pub(super) exit: Option<(Time, ExitStatus)>,
+    /// The next time at which its server responds differently without outside influence.
+    pub(super) changes_at: Option<Time>,
+    /// The arguments its server was started with.
+    pub(super) server_args: Vec<Str>,
+    /// The probes whose requests are still to be logged.
+    pub(super) probes: Vec<HttpProbe>,
+    pub meter: Meter,
+    /// The channels that have a TTY.
+    pub tty_channels: Vec<u32>,
+    /// The keys and values that its server holds in memory.
+    pub(super) server_state: Map<Str, Str>,
+    pub(super) log: Log<LogEntry>,
+    pub(super) log_bytes: usize,
+    /// True once SIGTERM has been scheduled.
+    pub(super) is_terminating: bool,
+    /// The number and log of the previous attempt.
+    pub(super) previous: Option<(u32, Log<LogEntry>)>,
+}
+
+impl ContainerInstance {
+    /// Creates a container that has not started its main process yet.
+    pub(super) fn new(attempt: u32, config: ContainerConfig, previous: Option<Self>) -> Self {
+        let (overrides, started) = (config.overrides.clone(), config.started);
+        let mut container = Self {
+            env: config.place.clone(),
+            writable_layer: Map::new(),
+            main_pid: 0,
+            attempt,
+            listeners: Vec::new(),
+            assumed_ready_at: None,
+            follows_services: false,
+            overrides: (Overrides::default(), started),
+            exit_set_at: started,
+            overridden_listeners: None,
+            exit: None,
+            changes_at: None,
+            server_args: Vec::new(),
+            probes: config.probes.clone(),
+            meter: Meter::default(),
+            tty_channels: if config.place.has_terminal { vec![0] } else { Vec::new() },
+            server_state: Map::new(),
+            log: Log::default(),
+            log_bytes: 0,
+            is_terminating: false,
+            previous: previous.map(|container| (container.attempt, container.log)),
+            config: Arc::new(config),
+        };
+        container.set_overrides(overrides, started);
+        container
+    }
+
+    /// Changes the container's behavior from `now` on.
+    pub(super) fn set_overrides(&mut self, new: Overrides, now: Time) {
+        if new == self.overrides.0 {
+            return;
+        }
+        if new.log != self.overrides.0.log && !new.log.is_empty() {
+            self.log(now, Stream::Out, &format!("{}\n", new.log.trim_end_matches('\n')));
+        }
+        // Without a server of its own, the container answers as an unknown program.
+        let ready = self.config.started + assumed::TIMING.ready_after;
+        let listen = |port: &u16| assumed::listener(*port, ready);
+        self.overridden_listeners =
+            new.ports.as_ref().map(|ports| ports.iter().map(listen).collect());
+        let (old, since) = &self.overrides;
+        let has_same_memory = (old.memory, old.leak) == (new.memory, new.leak);
+        let since = if has_same_memory { *since } else { now };
+        if old.exit() != new.exit() {
+            self.exit_set_at = now;
+        }
+        let exit = new.exit().map(|(after, code)| {
+            (self.exit_set_at + after, ExitStatus { code, is_oom_killed: false })
+        });
+        let idle = memory_of(&self.config.image);
+        let oom = self.config.memory.and_then(|limit| new.time_to_exceed(idle, limit));
+        let oom = oom.map(|after| (since + after, ExitStatus { code: 137, is_oom_killed: true }));
+        self.exit = exit.into_iter().chain(oom).min_by_key(|(at, _)| *at);
+        self.overrides = (new, since);
+    }
+
+    /// Returns the end of the start-up time that an override sets.
+    pub(super) fn started_up_at(&self) -> Time {
+        self.config.started + self.overrides.0.startup
+    }
+
+    /// Returns the listeners that accept connections at `now`.
+    pub(super) fn active_listeners(&self, now: Time) -> impl Iterator<Item = &Listener> {
+        self.all_listeners().filter(move |listener| listener.since.max(self.started_up_at()) <= now)
+    }
+
+    /// Returns its listeners, including those that do not accept connections yet.
+    pub(super) fn all_listeners(&self) -> impl Iterator<Item = &Listener> {
+        self.overridden_listeners.as_ref().unwrap_or(&self.listeners).iter()
+    }
+
+    /// Returns the time of its next scheduled exit or change.
+    pub(super) fn next_timer(&self) -> Option<Time> {
+        self.exit.map(|(at, _)| at).into_iter().chain(self.changes_at).min()
+    }
+
+    /// Closes its sockets and cancels its timers, because its processes have ended.
+    pub(super) fn shut_down(&mut self) {
+        self.listeners.clear();
+        self.probes.clear();
+        (self.overridden_listeners, self.exit, self.changes_at) = (None, None, None);
+        (self.assumed_ready_at, self.follows_services) = (None, false);
+    }
+
+    /// Appends to the log and drops the oldest entries beyond `LOG_MAX`.
+    pub fn log(&mut self, at: Time, stream: Stream, text: &str) {
+        self.log_bytes += text.len();
+        self.log.push(LogEntry { at, stream, text: text.into() });
+        while self.log_bytes > LOG_MAX
+            && let Some(oldest) = self.log.get(self.log.start())
+        {
+            self.log_bytes -= oldest.text.len().min(self.log_bytes);
+            self.log.cut_front(self.log.start() + 1);
+        }
+    }
+
+    /// Returns a shell with the container's environment and working directory.
+    pub(super) fn shell(config: &ContainerConfig) -> Shell {
+        let mut shell = Shell {
+            dialect: match config.place.flavour {
+                Flavour::Busybox => Dialect::Ash,
+                Flavour::Gnu => Dialect::Dash,
+            },
+            name: "sh".into(),
+            cwd: if config.directory.is_empty() { "/".into() } else { config.directory.clone() },
+            ..Shell::default()
+        };
+        for (name, value) in &config.env {
+            shell.vars.insert(name.clone(), Var { is_exported: true, ..Var::from(value.as_str()) });
+        }
+        let cwd = shell.cwd.clone();
+        shell.set("PWD", &cwd);
+        shell
+    }
+
+    /// Returns the tail of the log: at most 80 lines and 2048 bytes.
+    pub(super) fn log_tail(&self) -> Str {
+        let text: String = self.log.iter().map(|entry| entry.text.as_str()).collect();
+        let lines: Vec<&str> = text.split_inclusive('\n').collect();
+        let mut text = lines[lines.len().saturating_sub(80)..].concat();
+        let mut from = text.len().saturating_sub(2048);
+        while !text.is_char_boundary(from) {
+            from += 1;
+        }
+        text.split_off(from).into()
+    }
+}

@@ -1,0 +1,299 @@
+//! HTTP requests to the servers in a pod.
+
+use std::fmt::Write;
+
+use super::listeners::{Handler, Listener, Protocol};
+use super::nginx::AccessLog;
+use super::servers::option;
+use super::view::View;
+use super::{agnhost, databases, nginx};
+use orrery_api::{HttpRequest, HttpResponse, Str, Timestamp};
+use orrery_userland::Stream;
+use orrery_userland::files::{FileKind, Files, absolute_path};
+use orrery_userland::net::{DATAGRAM, STREAM, reason_phrase};
+
+/// The response body of a server whose responses are not known.
+const DEFAULT_BODY: &str = "Simulated response from {host} to {method} {path}\\n";
+
+/// The ID of a reply that never arrives.
+const NO_REPLY: u32 = 0;
+
+/// A server's reply to a request.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Reply {
+    Ready(HttpResponse),
+    /// The server has forwarded the request. [`crate::PodProcesses::take_reply`] returns the
+    /// response for this ID once it has arrived.
+    Pending(u32),
+}
+
+/// Serves a request whose sender does not wait for a forwarded response; see [`serve`].
+pub fn visit(
+    view: &mut View<'_>,
+    port: u16,
+    request: &HttpRequest,
+    client: &str,
+) -> Option<HttpResponse> {
+    Some(match serve(view, port, request, client)? {
+        Reply::Ready(response) => response,
+        Reply::Pending(_) => error_page(504, "nginx"),
+    })
+}
+
+/// Serves an HTTP request on a port of the pod, or returns `None` if nothing listens for this
+/// client. Web servers write an access log line unless `client` is empty.
+pub fn serve(view: &mut View<'_>, port: u16, request: &HttpRequest, client: &str) -> Option<Reply> {
+    let found = match request.method == DATAGRAM {
+        true => view.udp_socket(port),
+        false => view.listener_for(port, client),
+    };
+    let (at, listener) = found.map(|(at, it)| (at, it.clone()))?;
+    if let Some(response) = refuse_stream(&listener).filter(|_| request.method == STREAM) {
+        return Some(Reply::Ready(response));
+    }
+    let attachment = view.attachment;
+    view.attachment.env_id = at as u16;
+    // An overridden port leads to the program's own first port, if it has one.
+    let container = view.container();
+    let own = container.listeners.first().filter(|_| container.overrides.0.ports.is_some());
+    let listener = own.cloned().unwrap_or(listener);
+    let mut reply = respond(view, &listener, request, client);
+    // nginx names itself and logs as it is configured to.
+    if let Reply::Ready(response) = &mut reply
+        && response.server.is_empty()
+    {
+        response.server = server_header(view, &listener.handler);
+        let is_nginx = matches!(listener.handler, Handler::Nginx(_));
+        if is_nginx || matches!(listener.handler, Handler::StaticFiles(_, "httpd")) {
+            log_access(view, request, response, (client, is_nginx), &AccessLog::Stdout);
+        }
+    }
+    charge_requests(view, 1);
+    view.attachment = attachment;
+    Some(reply)
+}
+
+/// Accounts for `count` identical requests, in the server's CPU time and log. Returns `false` and
+/// does nothing if they could have any other effect.
+pub fn serve_repeats(
+    view: &mut View<'_>,
+    port: u16,
+    (request, client): (&HttpRequest, &str),
+    count: u32,
+) -> bool {
+    let Some((at, listener)) = view.listener_for(port, client) else { return false };
+    let handler = listener.handler.clone();
+    view.attachment.env_id = at as u16;
+    let is_stateless = match handler {
+        Handler::Nginx(site) => site.logs_probe(view, port, request),
+        Handler::Text(_) | Handler::StaticFiles(..) | Handler::Other(_) => true,
+        Handler::Netcat(_) | Handler::Agnhost(_) | Handler::Dns(_) => false,
+    };
+    // An overridden port may lead to another handler.
+    if !is_stateless || request.method != "GET" || view.container().overrides.0.ports.is_some() {
+        return false;
+    }
+    let (now, log_end) = (view.now, view.container().log.end());
+    serve(view, port, request, client);
+    let others = count.saturating_sub(1);
+    charge_requests(view, others);
+    let container = view.container_mut();
+    let line = container.log.get(log_end).map(|entry| (entry.stream, entry.text.clone()));
+    for (stream, text) in (0..others).filter_map(|_| line.as_ref()) {
+        container.log(now, *stream, text);
+    }
+    true
+}
+
+/// Charges the current container the CPU time of `count` requests.
+fn charge_requests(view: &mut View<'_>, count: u32) {
+    let (now, container) = (view.now, view.container_mut());
+    let config = &container.config;
+    container.meter.serve_within(config.image.request * count, config.cpu, now);
+}
+
+/// Returns a listener's response to data that is not HTTP, unless its handler takes such data.
+fn refuse_stream(listener: &Listener) -> Option<HttpResponse> {
+    match (listener.protocol, &listener.handler) {
+        (Protocol::Tcp, Handler::Agnhost(_)) => None,
+        (Protocol::Http, _) => Some(plain(400, "400 Bad Request")),
+        _ => Some(plain(501, "the protocol of this server is not simulated\n")),
+    }
+}
+
+/// Returns the `Server` header of a listener's responses; empty if they have none.
+fn server_header(view: &View<'_>, handler: &Handler) -> Str {
+    match handler {
+        Handler::Nginx(_) => nginx::server_name(view).into(),
+        Handler::StaticFiles(_, "httpd") => Str::new_static("Apache/2.4 (Unix)"),
+        Handler::StaticFiles(_, "python") => Str::new_static("SimpleHTTP/0.6 Python/3"),
+        _ => Str::default(),
+    }
+}
+
+/// Returns a plain text response.
+pub fn plain(code: u16, body: &str) -> HttpResponse {
+    HttpResponse::new(code, "text/plain; charset=utf-8", body)
+}
+
+fn respond(view: &mut View<'_>, listener: &Listener, request: &HttpRequest, client: &str) -> Reply {
+    let (overrides, _) = &view.container().overrides;
+    if overrides.status.is_some() || overrides.response.is_some() {
+        let code = overrides.status.unwrap_or(200);
+        let body = overrides.response.as_deref().unwrap_or(reason_phrase(code));
+        return Reply::Ready(plain(code, &format!("{}\n", body.trim_end_matches('\n'))));
+    }
+    Reply::Ready(match &listener.handler {
+        Handler::Nginx(site) => {
+            return nginx::respond(view, (site, listener.port), request, client);
+        }
+        Handler::Text(text) => plain(200, text),
+        Handler::Netcat(Some(answer)) => answer.response(),
+        Handler::Netcat(None) => return Reply::Pending(NO_REPLY),
+        Handler::Agnhost(command) => {
+            return agnhost::respond(view, (command, listener), request, client);
+        }
+        // CoreDNS serves only DNS on this port.
+        Handler::Dns(_) => plain(400, ""),
+        Handler::StaticFiles(dir, server) => serve_file(view, dir, &request.path, server),
+        Handler::Other("coredns") => super::coredns::respond(request),
+        Handler::Other(name) => {
+            databases::serve(view, request, Some(client)).unwrap_or_else(|| {
+                let image = view.container().config.image.known().filter(|it| it.like() == *name);
+                let template = image.and_then(|image| image.text("body")).unwrap_or(DEFAULT_BODY);
+                let code = image.and_then(|image| image.text("status")?.parse().ok());
+                let response =
+                    || plain(code.unwrap_or(200), &render(view, template, request, client));
+                discovery(request).filter(|_| image.is_none()).unwrap_or_else(response)
+            })
+        }
+    })
+}
+
+/// Responds to an apiserver as an aggregated API without resources, if the request is for one.
+fn discovery(request: &HttpRequest) -> Option<HttpResponse> {
+    let path = request.path.strip_prefix("/apis/").filter(|path| path.contains("/v"))?;
+    let body = orrery_api::Value::map([
+        ("kind", "APIResourceList".into()),
+        ("apiVersion", "v1".into()),
+        ("groupVersion", path.into()),
+        ("resources", Vec::<orrery_api::Value>::new().into()),
+    ]);
+    Some(match path.matches('/').count() {
+        1 => HttpResponse::new(200, "application/json", body.to_json()),
+        _ => plain(501, "the API of this image is not simulated\n"),
+    })
+}
+
+/// Fills in the placeholders of a `body` of the catalog.
+fn render(view: &View<'_>, template: &str, request: &HttpRequest, client: &str) -> String {
+    let (config, args) = (&view.container().config, &view.container().server_args);
+    let header = |(name, value): &(_, _)| format!("{name}: {value}\n");
+    let setting = |source: &str| match source.split_at_checked(1)? {
+        ("=", default) => Some(default.to_owned()),
+        ("-", _) => option(args, source).map(str::to_owned),
+        _ => view.env_var(source).map(ToString::to_string),
+    };
+    let value = |name: &str| match name {
+        "host" => Some(config.place.hostname.to_string()),
+        "ip" => Some(config.place.address.to_string()),
+        "client" => Some(client.to_owned()),
+        "method" => Some(request.method.to_string()),
+        "path" => Some(request.path.to_string()),
+        "headers" => Some(
+            request
+                .headers
+                .iter()
+                .filter(|it| !it.0.starts_with("x-orrery-"))
+                .map(header)
+                .collect(),
+        ),
+        "tag" => Some(config.image.tag.to_string()),
+        "version" => Some(config.image.tag.trim_start_matches('v').replace("latest", "1.0")),
+        _ => name.split('|').filter(|_| name.contains("|=")).find_map(setting),
+    };
+    let template = template.replace("\\n", "\n").replace("\\t", "\t");
+    let mut pieces = template.split('{');
+    let mut out = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        match piece.split_once('}').and_then(|(name, rest)| Some((value(name)?, rest))) {
+            Some((value, rest)) => out.extend([&value, rest]),
+            None => out.extend(["{", piece]),
+        }
+    }
+    out
+}
+
+/// Returns the file that a request path names below a document root. `..` cannot leave the root.
+pub fn file_path(root: &str, path: &str) -> String {
+    absolute_path("/", &format!("{root}{}", absolute_path("/", path)))
+}
+
+/// Serves a static file from a document root.
+pub fn serve_file(view: &View<'_>, root: &str, path: &str, server: &str) -> HttpResponse {
+    let file = file_path(root, path);
+    let kind = |path: &str| view.entry(path).map(|entry| entry.kind);
+    match (kind(&file), kind(&absolute_path(&file, "index.html"))) {
+        (Ok(FileKind::Text(body)), _) | (Ok(FileKind::Dir), Ok(FileKind::Text(body))) => {
+            HttpResponse::new(200, "text/html", body)
+        }
+        (Ok(FileKind::Dir), _) if server == "python" => {
+            listing(view, &file, "Directory listing for", path)
+        }
+        (Ok(FileKind::Dir), _) if server == "httpd" => listing(view, &file, "Index of", path),
+        (Ok(FileKind::Dir), _) if server == "go" => listing(view, &file, "Contents of", path),
+        _ if server == "go" => plain(404, "404 page not found\n"),
+        _ => error_page(404, server),
+    }
+}
+
+/// Returns a page that lists a directory.
+pub fn listing(view: &View<'_>, dir: &str, title: &str, path: &str) -> HttpResponse {
+    let mut body =
+        format!("<html>\n<title>{title} {path}</title>\n<h1>{title} {path}</h1>\n<ul>\n");
+    for (name, entry) in view.list(dir).unwrap_or_default() {
+        let slash = if entry.is_dir() { "/" } else { "" };
+        _ = writeln!(body, "<li><a href=\"{name}{slash}\">{name}{slash}</a></li>");
+    }
+    HttpResponse::new(200, "text/html", body + "</ul>\n</html>\n")
+}
+
+/// Returns the page that a web server sends with an error or a redirect.
+pub fn error_page(code: u16, server: &str) -> HttpResponse {
+    let text = format!("{code} {}", reason_phrase(code));
+    let body = format!(
+        "<html>\r\n<head><title>{text}</title></head>\r\n<body>\r\n<center><h1>{text}</h1></center>\r\n\
+         <hr><center>{server}</center>\r\n</body>\r\n</html>\r\n"
+    );
+    HttpResponse::new(code, "text/html", body)
+}
+
+/// Writes an access log line for a request from `client`, unless that is empty. `has_agent` selects
+/// the combined log format.
+pub fn log_access(
+    view: &mut View<'_>,
+    request: &HttpRequest,
+    response: &HttpResponse,
+    (client, has_agent): (&str, bool),
+    log: &AccessLog,
+) {
+    if client.is_empty() || *log == AccessLog::Off {
+        return;
+    }
+    let now = view.now;
+    let time = Timestamp::at(now).common_log();
+    let (method, path, agent) = (&request.method, &request.path, request.header("user-agent"));
+    let agent = if agent.is_empty() { "-" } else { agent };
+    let (code, len) = (response.code, response.body.len());
+    let mut line = String::with_capacity(128);
+    _ = write!(line, "{client} - - [{time}] \"{method} {path} HTTP/1.1\" {code} {len}");
+    if has_agent {
+        line.extend([" \"-\" \"", agent, "\" \"-\""]);
+    }
+    line.push('\n');
+    match log {
+        // A server keeps running when its log cannot be written.
+        AccessLog::File(path) => _ = view.append(path, &line),
+        _ => view.container_mut().log(now, Stream::Out, &line),
+    }
+}

@@ -1,0 +1,241 @@
+//! Container images: their programs, userland and default command.
+//!
+//! An image whose base layer is unknown is assumed to have the common tools.
+
+mod catalog;
+mod files;
+
+pub use self::catalog::{Image, ImageBase, ServerTiming, base_name, server_images};
+pub use self::files::{BINARY, account_files};
+use super::Reference;
+use orrery_api::Str;
+use orrery_sim::Duration;
+use orrery_userland::{self as userland, Flavour};
+
+/// BusyBox programs in addition to the common ones.
+const BUSYBOX: [&str; 29] = [
+    "ash",
+    "busybox",
+    "hexdump",
+    "httpd",
+    "ifconfig",
+    "ip",
+    "killall",
+    "mount",
+    "nc",
+    "netstat",
+    "nohup",
+    "nslookup",
+    "pgrep",
+    "pidof",
+    "ping",
+    "route",
+    "sh",
+    "sleep",
+    "sysctl",
+    "tar",
+    "timeout",
+    "top",
+    "traceroute",
+    "usleep",
+    "vi",
+    "watch",
+    "wget",
+    "xargs",
+    "yes",
+];
+/// Debian programs in addition to the common ones.
+const DEBIAN: [&str; 16] = [
+    "apt", "apt-get", "bash", "dash", "dpkg", "mount", "nice", "nohup", "perl", "setsid", "sh",
+    "sleep", "tar", "timeout", "xargs", "yes",
+];
+/// Common programs that Debian's minimal images lack.
+const NOT_IN_DEBIAN: [&str; 9] =
+    ["column", "envsubst", "free", "jq", "less", "more", "ps", "uptime", "yq"];
+/// Common programs that BusyBox lacks.
+const NOT_IN_BUSYBOX: [&str; 5] = ["arch", "column", "envsubst", "jq", "yq"];
+
+/// The tools that `slim` and `alpine` tags lack, unless their base has them.
+const ONLY_IN_FULL_TAGS: [&str; 4] = ["curl", "git", "ps", "wget"];
+
+/// Returns whether a base layer has a program.
+fn base_has(base: ImageBase, name: &str) -> bool {
+    let is_common = || userland::names().any(|known| known == name);
+    match base {
+        ImageBase::Scratch => false,
+        ImageBase::Busybox | ImageBase::Alpine => {
+            BUSYBOX.contains(&name)
+                || name == "apk" && base == ImageBase::Alpine
+                || !NOT_IN_BUSYBOX.contains(&name) && is_common()
+        }
+        ImageBase::Debian | ImageBase::Ubuntu | ImageBase::Rhel => {
+            // Where `sh` is bash, it has `[[`.
+            DEBIAN.contains(&name)
+                || matches!(name, "[[" | "dnf" | "yum") && base == ImageBase::Rhel
+                || !NOT_IN_DEBIAN.contains(&name) && is_common()
+        }
+    }
+}
+
+/// Returns whether any base layer or well-known image has a tool of this name.
+pub fn is_tool(name: &str) -> bool {
+    base_has(ImageBase::Rhel, name)
+        || base_has(ImageBase::Alpine, name)
+        || Image::all().any(|image| image.list("tools").contains(&name))
+}
+
+/// A container's image reference, parsed and looked up once.
+#[derive(Clone, Debug, Default)]
+pub struct ResolvedImage {
+    text: Str,
+    pub tag: Str,
+    /// CPU time of one request to the image's server.
+    pub request: Duration,
+    known: Option<Image>,
+    base: Option<ImageBase>,
+}
+
+impl ResolvedImage {
+    /// Parses a reference and looks up the image.
+    pub fn new(text: &str) -> Self {
+        let reference = Reference::parse(text).ok();
+        let known = reference.as_ref().and_then(Image::of);
+        let tag = reference.and_then(|reference| reference.tag).unwrap_or_default();
+        let base = known.and_then(Image::base);
+        let is_alpine = tag.contains("alpine") && base.is_some_and(|it| it != ImageBase::Scratch);
+        let micros = known.and_then(|image| image.number("request")).unwrap_or(200);
+        Self {
+            text: text.into(),
+            tag,
+            request: Duration::from_micros(micros.into()),
+            known,
+            base: if is_alpine { Some(ImageBase::Alpine) } else { base },
+        }
+    }
+
+    /// Returns the image's entry in the catalog.
+    pub fn known(&self) -> Option<Image> {
+        self.known
+    }
+
+    /// Returns the base layer, or `None` if the image's files and tools are assumed.
+    pub fn base(&self) -> Option<ImageBase> {
+        self.base
+    }
+
+    /// Returns whether the image's default program is unknown, so that its behavior is assumed.
+    pub fn is_assumed(&self) -> bool {
+        self.known.is_none_or(|image| image.program().is_none() || image.like() == "assumed")
+    }
+
+    /// Returns the image's commonly inspected files, by absolute path.
+    pub fn files(&self) -> &'static [(&'static str, &'static str)] {
+        self.known.map_or(&[], files::files)
+    }
+
+    /// Returns the image's directories other than the parents of its files.
+    pub fn dirs(&self) -> &'static [&'static str] {
+        self.known.map_or(&[], files::dirs)
+    }
+
+    /// Returns the content of `/etc/os-release`, if the image has that file.
+    pub fn os_release(&self) -> Option<&'static str> {
+        files::os_release(self.base)
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `dirs`")]
+    pub fn folders(&self) -> &'static [&'static str] {
+        self.dirs()
+    }
+
+    /// Returns whether the image has a program. `is_main` marks the container's command, which an
+    /// image with an unknown base layer always has.
+    pub fn has(&self, name: &str, is_main: bool) -> bool {
+        let short = base_name(name);
+        let (Some(known), Some(base)) = (self.known, self.base) else {
+            return is_main
+                || matches!(short, "[[" | "curl" | "envsubst" | "wget" | "ps" | "jq")
+                || base_has(ImageBase::Debian, short);
+        };
+        let is_reduced = self.tag.contains("alpine") || self.tag.contains("slim");
+        let is_left_out =
+            is_reduced && ONLY_IN_FULL_TAGS.contains(&short) && known.like() != "nginx";
+        // MongoDB 6 removed the legacy shell.
+        let has_legacy_shell = known.name == "mongo" && self.tag.starts_with(['3', '4', '5']);
+        known.is_own_program(short)
+            || short == "mongo" && has_legacy_shell
+            || known.list("tools").contains(&short) && !is_left_out
+            || short == "docker-entrypoint.sh" && known.server().is_some()
+            || base_has(base, short)
+    }
+}
+
+impl std::ops::Deref for ResolvedImage {
+    type Target = str;
+
+    fn deref(&self) -> &str {
+        &self.text
+    }
+}
+
+impl PartialEq for ResolvedImage {
+    fn eq(&self, other: &Self) -> bool {
+        self.text == other.text
+    }
+}
+
+/// Returns whether an image has the BusyBox or the GNU userland.
+pub fn flavour(image: &str) -> Flavour {
+    let image = ResolvedImage::new(image);
+    match image.base {
+        Some(ImageBase::Busybox | ImageBase::Alpine) => Flavour::Busybox,
+        _ if image.tag.contains("alpine") => Flavour::Busybox,
+        _ => Flavour::Gnu,
+    }
+}
+
+/// Returns an image's default working directory.
+pub fn directory(image: &str) -> &'static str {
+    Image::find(image).and_then(|image| image.text("dir")).unwrap_or("/")
+}
+
+/// Returns an image's default UID.
+pub fn user(image: &str) -> u32 {
+    Image::find(image).and_then(|image| image.number("user")).unwrap_or(0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn has(image: &str, name: &str, is_main: bool) -> bool {
+        ResolvedImage::new(image).has(name, is_main)
+    }
+
+    #[test]
+    fn images_have_their_programs() {
+        let check = |image: &str, name: &str, expected: bool| {
+            assert_eq!(has(image, name, false), expected, "{image} {name}");
+        };
+        check("nginx:1.28", "sh", true);
+        check("nginx", "/bin/bash", true);
+        check("nginx", "curl", true);
+        check("nginx", "ps", false);
+        check("nginx", "envsubst", true);
+        check("debian", "envsubst", false);
+        check("debian", "[[", false);
+        check("mysql", "[[", true);
+        check("nginx:alpine", "bash", false);
+        check("busybox", "sh", true);
+        check("busybox", "wget", true);
+        check("busybox", "curl", false);
+        check("busybox", "python3", false);
+        check("registry.k8s.io/pause:3.10", "sh", false);
+        check("registry.k8s.io/busybox:1.27.2", "cat", true);
+        check("team/app", "sh", true);
+        check("team/app", "frobnicate", false);
+        assert!(has("team/app", "frobnicate", true) && !has("busybox", "python3", true));
+        assert_eq!(flavour("redis:7-alpine"), Flavour::Busybox);
+    }
+}

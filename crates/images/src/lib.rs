@@ -1,0 +1,123 @@
+//! Container workloads: simulates the programs in container images.
+//!
+//! The behavior of a plain server or `sleep` is predicted from the pod spec alone
+//! ([`Program::predict`]), so a pod that is never inspected costs nothing. Every other program runs
+//! in [`PodProcesses`], and so does a predicted one once its pod is inspected.
+
+mod agnhost;
+mod apache_bench;
+pub mod assumed;
+mod calico;
+mod call;
+pub mod capabilities;
+mod container;
+mod container_config;
+mod coredns;
+mod databases;
+mod disk;
+mod flannel;
+mod hexdump;
+mod http;
+mod images;
+mod interfaces;
+mod interpreters;
+mod launch;
+mod listeners;
+mod mounts;
+mod netcat;
+mod nginx;
+pub mod overrides;
+mod packages;
+mod pod_processes;
+mod prediction;
+mod probe_log;
+mod processes;
+pub mod proxies;
+mod reference;
+mod servers;
+mod startup;
+mod sysctl;
+pub mod usage;
+mod view;
+
+pub use call::Call;
+pub use container::LogEntry;
+pub use container_config::{ContainerConfig, Mount};
+pub use coredns::{log as log_in_name_server, server as name_server};
+pub use disk::{Disk, Disks, MACHINE, Untouched, disk_of_volume};
+pub use http::{Reply, serve, serve_repeats, visit};
+pub use images::{Image, ResolvedImage, directory, flavour, server_images, user};
+pub use listeners::{LOOPBACK, Protocol};
+pub use orrery_userland::net::DATAGRAM;
+pub use pod_processes::{Ended, Foreseen, Outcome, PodProcesses, is_shell};
+pub use prediction::{Program, Serves};
+pub use probe_log::HttpProbe;
+pub use reference::Reference;
+pub use sysctl::sysctl_path;
+pub use view::View;
+
+use orrery_api::types::Container;
+use orrery_api::{Codec, Str, Value};
+
+/// Returns a container's argv: its `command` and `args`, or the image's defaults.
+pub fn argv(container: &Container, env: &[(Str, Str)]) -> Vec<Str> {
+    let expand = |arg: &Str| Str::from(expanded(arg, env));
+    let specified = container.command.iter().chain(container.args.iter()).map(expand);
+    if !container.command.is_empty() {
+        return specified.collect();
+    }
+    let (entrypoint, command) = match Image::find(&container.image) {
+        Some(image) if image.program().is_some() => {
+            (image.list("entrypoint"), image.list("command"))
+        }
+        // The program of an unknown image is unknown too, so it is called `app`.
+        _ => (&[][..], &["app"][..]),
+    };
+    // An entrypoint script passes flags and a configuration file on to the default program.
+    let is_option = |arg: &Str| arg.starts_with('-') || arg.ends_with(".conf");
+    let defaults = match container.args.first() {
+        None => command,
+        Some(first) if entrypoint.is_empty() && is_option(first) => &command[..1],
+        Some(_) => &[],
+    };
+    entrypoint.iter().chain(defaults).copied().map(Str::new_static).chain(specified).collect()
+}
+
+/// Expands `$(NAME)` references. Models third_party/forked/golang/expansion Expand.
+pub fn expanded(text: &str, vars: &[(Str, Str)]) -> String {
+    let (mut out, mut rest) = (String::new(), text);
+    while let Some(at) = rest.find('$') {
+        out.push_str(&rest[..at]);
+        rest = &rest[at + 1..];
+        if let Some(after) = rest.strip_prefix('$') {
+            out.push('$');
+            rest = after;
+            continue;
+        }
+        let name = rest.strip_prefix('(').and_then(|inner| inner.split_once(')'));
+        let Some((name, after)) = name else {
+            out.push('$');
+            continue;
+        };
+        match vars.iter().rev().find(|(vars, _)| vars == name) {
+            Some((_, value)) => out.push_str(value),
+            None => out.push_str(&format!("$({name})")),
+        }
+        rest = after;
+    }
+    out + rest
+}
+
+/// Reads a list of strings from a manifest value.
+pub fn listed(value: &Value) -> Vec<Str> {
+    value.items().iter().map(Str::load).collect()
+}
+
+/// Returns whether an init container is a sidecar. Models pkg/api/v1/pod/util.go
+/// IsRestartableInitContainer.
+pub fn is_sidecar(container: &Container) -> bool {
+    container.restart_policy.as_deref() == Some("Always")
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,57 @@
+//! The assumed and overridden behavior of a pod's running containers.
+
+use super::PodProcesses;
+use crate::disk::Disks;
+use crate::overrides::Overrides;
+use crate::probe_log;
+use orrery_api::Str;
+use orrery_sim::Time;
+use orrery_userland::Attachment;
+use std::sync::Arc;
+
+impl PodProcesses {
+    /// Changes the overrides of a running container.
+    pub fn set_overrides(&mut self, name: &str, overrides: Overrides) {
+        let at = self.at(name).filter(|_| self.is_running(name));
+        if let Some(container) = at.and_then(|at| self.containers[at].as_mut()) {
+            container.set_overrides(overrides, self.now);
+        }
+    }
+
+    /// Applies new CPU and memory limits to a running container, with the files that show them.
+    pub fn resize(&mut self, name: &str, limits: [Option<u64>; 2], files: Vec<(Str, Str)>) {
+        let Some(container) = self.at(name).and_then(|at| self.containers[at].as_mut()) else {
+            return;
+        };
+        let config = Arc::make_mut(&mut container.config);
+        container.meter.settle(config.cpu, self.now);
+        [config.cpu, config.memory] = limits;
+        config.files.retain(|(path, _)| files.iter().all(|(new, _)| new != path));
+        config.files.extend(files);
+        self.version += 1;
+    }
+
+    /// Writes the access log lines of the probes that are due by `until`.
+    pub(super) fn log_probes(&mut self, until: Time, disks: &mut Disks) {
+        for at in 0..self.containers.len() {
+            if self.containers[at].iter().flat_map(|it| &it.probes).any(|it| it.next <= until) {
+                let attachment = Attachment { env_id: at as u16, channel: 0 };
+                probe_log::catch_up(&mut self.view(attachment, disks).0, until);
+            }
+        }
+    }
+
+    /// Returns whether the container's program passes a health check that only the real program
+    /// could answer, or `None` if its health is not assumed.
+    pub fn assumed_health(&self, name: &str) -> Option<bool> {
+        let container = self.containers[self.at(name)?].as_ref()?;
+        let ready_at = container.assumed_ready_at?.max(container.started_up_at());
+        Some(ready_at <= self.now && container.overrides.0.status.is_none_or(|code| code < 400))
+    }
+
+    /// Returns the ports on which the pod's programs listen, or are about to.
+    pub fn ports(&self) -> impl Iterator<Item = u16> {
+        let listeners = self.containers.iter().flatten().flat_map(|it| it.all_listeners());
+        listeners.map(|listener| listener.port)
+    }
+}

@@ -1,0 +1,112 @@
+//! Starts the servers of well-known images, as the catalog describes them.
+
+use super::assumed;
+use super::capabilities::SETGID_SETUID;
+use super::images::{Image, ServerTiming};
+use super::launch::{failed, runs};
+use super::listeners::{Handler, Listener, is_loopback};
+use super::view::View;
+use orrery_api::Str;
+use orrery_userland::ProgramState;
+use orrery_userland::files::{FileKind, Files, absolute_path};
+
+/// httpd's document root.
+const HTTPD_ROOT: &str = "/usr/local/apache2/htdocs";
+const HTTPD_PID: &str = "/usr/local/apache2/logs/httpd.pid";
+
+/// Returns the value of a flag, given as `--flag VALUE` or `--flag=VALUE`. Like Go's `flag`
+/// package, it accepts one dash or two.
+pub fn option<'a>(args: &'a [Str], flag: &str) -> Option<&'a str> {
+    let name = flag.trim_start_matches('-');
+    args.iter().enumerate().find_map(|(at, arg)| {
+        match arg.strip_prefix('-')?.trim_start_matches('-').strip_prefix(name)? {
+            "" => args.get(at + 1).map(Str::as_str),
+            rest => rest.strip_prefix('='),
+        }
+    })
+}
+
+/// Returns the value of the flag that a field of the catalog names.
+pub fn flag_of<'a>(image: Image, field: &str, args: &'a [Str]) -> Option<&'a str> {
+    image.list(field).iter().find_map(|flag| option(args, flag))
+}
+
+/// Returns the memory in bytes below which a server is killed while it starts.
+fn memory_needed(image: Image, tag: &str, args: &[Str]) -> u64 {
+    // About half of MySQL's memory is the performance schema of version 8.
+    let is_lean = tag.starts_with('5') || args.iter().any(|arg| arg.contains("performance"));
+    (u64::from(image.number("memory-min").unwrap_or(0)) << 10) >> u8::from(is_lean)
+}
+
+/// Starts an image's own server.
+pub fn start(
+    view: &mut View<'_>,
+    image: Image,
+    timing: ServerTiming,
+    args: &[Str],
+) -> ProgramState {
+    let (name, config) = (image.like(), view.container().config.clone());
+    if let Some(user) = image.text("switches-to")
+        && config.place.uid == 0
+        && !config.is_capable(SETGID_SETUID)
+    {
+        return failed(
+            1,
+            format!("error: failed switching to \"{user}\": operation not permitted\n"),
+        );
+    }
+    if config.memory.is_some_and(|limit| limit < memory_needed(image, &config.image.tag, args)) {
+        return ProgramState::OutOfMemory;
+    }
+    view.log_startup(name);
+    if name == "httpd" && view.write(HTTPD_PID, FileKind::Text("1\n".into())).is_err() {
+        return failed(1, format!("AH00099: could not create {HTTPD_PID}\n"));
+    }
+    let from_env = image.text("port-env").and_then(|name| view.env_var(name)).map(Str::as_str);
+    let file = args.iter().find(|arg| arg.ends_with(".conf") && name == "redis");
+    let file = file.and_then(|path| {
+        view.entry(&absolute_path(&config.directory, path)).ok()?.kind.read().ok()
+    });
+    let lines = || file.iter().flat_map(|text| text.lines());
+    let from_file =
+        |key: &str| lines().filter_map(|line| line.trim().strip_prefix(key)).next_back();
+    let first = flag_of(image, "port-flag", args).or(from_env).or(from_file("port "));
+    let first = first.or_else(|| args.iter().find_map(|arg| arg.strip_prefix("port=")));
+    let first = first.and_then(|port| port.parse().ok());
+    let bind = flag_of(image, "bind-flag", args).or(from_file("bind "));
+    let is_loopback = bind.is_some_and(|addresses| addresses.split([',', ' ']).all(is_loopback));
+    let since = view.now + timing.ready_after;
+    for (at, default) in image.ports().iter().enumerate() {
+        let port = first.filter(|_| at == 0).unwrap_or(*default);
+        if let Err(error) = view.check_bind(port) {
+            return failed(1, format!("{name}: bind to port {port}: {}\n", error.errno().1));
+        }
+        let handler = match name {
+            "httpd" => Handler::StaticFiles(Str::new_static(HTTPD_ROOT), name),
+            _ => Handler::Other(name),
+        };
+        let listener = Listener { port, is_loopback, protocol: image.protocol(at), since, handler };
+        view.container_mut().listeners.push(listener);
+    }
+    view.container_mut().server_args = args.to_vec();
+    if image.is_configurable() {
+        assumed::listen_as_expected(view, since);
+    } else if image.base().is_none() {
+        view.container_mut().assumed_ready_at = Some(since);
+    }
+    ProgramState::Running { end: None, on_term: Some(timing.on_term) }
+}
+
+/// Starts an HTTP server on `address`, which is `PORT` or `HOST:PORT`.
+pub fn serve(view: &mut View<'_>, address: &str, handler: Handler) -> ProgramState {
+    let Some(port) = address.rsplit(':').next().and_then(|port| port.parse().ok()) else {
+        return failed(1, format!("bad address '{address}'\n"));
+    };
+    if let Err(error) = view.check_bind(port) {
+        return failed(1, format!("bind: {}\n", error.errno().1));
+    }
+    let listener = Listener::new(port, view.now, handler);
+    let listener = Listener { is_loopback: is_loopback(address), ..listener };
+    view.container_mut().listeners.push(listener);
+    runs(143)
+}

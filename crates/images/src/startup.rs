@@ -1,0 +1,275 @@
+//! Startup logs of well-known servers.
+//!
+//! Each follows the real program's format.
+
+use orrery_api::{MicroTime, Str, Timestamp};
+use orrery_sim::{Duration, Time};
+use orrery_userland::Stream;
+
+/// A log line with its delay after the start.
+pub type StartupLine = (Duration, Stream, String);
+
+/// Returns the startup log of a server. `version` is the image tag.
+pub fn lines(name: &str, version: &str, (started, address): (Time, &str)) -> Vec<StartupLine> {
+    let version = version.split('-').next().unwrap_or_default();
+    let is_number = version.starts_with(|c: char| c.is_ascii_digit());
+    let or = |known| if is_number { version } else { known };
+    match name {
+        "nginx" => nginx(or("1.29.3"), started),
+        "httpd" => httpd(or("2.4.65"), started, address),
+        "redis" => redis(or("8.2.2"), started),
+        "mysql" => mysql(or("9.5.0"), started),
+        "mariadb" => mysql(or("12.0.2"), started),
+        "postgres" => postgres(or("18.0"), started),
+        "memcached" | "pause" => Vec::new(),
+        "hello-app" => lines_at(
+            Stream::Err,
+            20,
+            &format!("{} Server listening on port 8080\n", {
+                slash_timestamp(started + Duration::from_millis(20))
+            }),
+        ),
+        "registry" => lines_at(Stream::Err, 150, "level=info msg=\"listening on [::]:5000\"\n"),
+        _ => Vec::new(),
+    }
+}
+
+/// Returns the output of the `hello-world` image.
+pub fn hello_world() -> &'static str {
+    HELLO
+}
+
+/// Returns the output of an interpreter one-liner: a string literal or digits of pi.
+pub fn one_liner_output(argv: &[Str]) -> Result<String, String> {
+    let Some(line) = argv.last() else { return Ok(String::new()) };
+    let inner = |start: &str| line.split_once(start).and_then(|(_, rest)| rest.split_once(')'));
+    if let Some((digits, _)) = inner("bpi(") {
+        return match digits.trim().parse().unwrap_or(0) {
+            digits @ 0..=PI_DIGITS_MAX => Ok(pi(digits) + "\n"),
+            _ => {
+                Err(format!("simulation limit exceeded: more than {PI_DIGITS_MAX} digits of pi\n"))
+            }
+        };
+    }
+    let argument = inner("print(").or_else(|| inner("console.log("));
+    let Some((text, _)) = argument else { return Ok(String::new()) };
+    let quoted = ["\"", "'"].iter().find_map(|mark| text.strip_prefix(mark)?.strip_suffix(mark));
+    Ok(quoted.map(|text| format!("{text}\n")).unwrap_or_default())
+}
+
+const PI_DIGITS_MAX: usize = 5000;
+
+const HELLO: &str = "\nHello from Docker!\nThis message shows that your installation appears to be \
+                     working correctly.\n\n";
+
+/// Splits `text` into lines that share one delay.
+fn lines_at(stream: Stream, after_ms: u64, text: &str) -> Vec<StartupLine> {
+    let after = Duration::from_millis(after_ms);
+    let lines = text.split_inclusive('\n');
+    lines.map(|line| (after, stream, line.to_owned())).collect()
+}
+
+fn nginx(version: &str, started: Time) -> Vec<StartupLine> {
+    const ENTRYPOINT: &str = "/docker-entrypoint.sh:";
+    const DIR: &str = "/docker-entrypoint.d";
+    const LISTEN: &str = "10-listen-on-ipv6-by-default.sh";
+    const CONFIGURATION: &str = "/etc/nginx/conf.d/default.conf";
+    let entrypoint = format!(
+        "{ENTRYPOINT} {DIR}/ is not empty, will attempt to perform configuration\n\
+         {ENTRYPOINT} Looking for shell scripts in {DIR}/\n\
+         {ENTRYPOINT} Launching {DIR}/{LISTEN}\n\
+         {LISTEN}: info: Getting the checksum of {CONFIGURATION}\n\
+         {LISTEN}: info: Enabled listen on IPv6 in {CONFIGURATION}\n\
+         {ENTRYPOINT} Sourcing {DIR}/15-local-resolvers.envsh\n\
+         {ENTRYPOINT} Launching {DIR}/20-envsubst-on-templates.sh\n\
+         {ENTRYPOINT} Launching {DIR}/30-tune-worker-processes.sh\n\
+         {ENTRYPOINT} Configuration complete; ready for start up\n"
+    );
+    let mut all = lines_at(Stream::Out, 40, &entrypoint);
+    let time = slash_timestamp(started + Duration::from_millis(90));
+    let notices = [
+        "using the \"epoll\" event method".to_owned(),
+        format!("nginx/{version}"),
+        "OS: Linux 6.12.0".to_owned(),
+        "getrlimit(RLIMIT_NOFILE): 1048576:1048576".to_owned(),
+        "start worker processes".to_owned(),
+        "start worker process 29".to_owned(),
+        "start worker process 30".to_owned(),
+    ];
+    let notices: String =
+        notices.iter().map(|notice| format!("{time} [notice] 1#1: {notice}\n")).collect();
+    all.extend(lines_at(Stream::Err, 90, &notices));
+    all
+}
+
+fn httpd(version: &str, started: Time, address: &str) -> Vec<StartupLine> {
+    let name = format!(
+        "AH00558: httpd: Could not reliably determine the server's fully qualified domain name, \
+         using {address}. Set the 'ServerName' directive globally to suppress this message\n"
+    );
+    let moment = MicroTime::at(started + Duration::from_millis(120));
+    // The format is `Sat Nov 21 23:48:43.123456 2026`.
+    let rfc = Timestamp::at(moment.time()).rfc1123();
+    let part = |range: std::ops::Range<usize>| rfc.get(range).unwrap_or_default();
+    let micros = moment.0.rem_euclid(1_000_000);
+    let time = format!(
+        "{} {} {} {}.{micros:06} {}",
+        part(0..3),
+        part(8..11),
+        part(5..7),
+        part(17..25),
+        part(12..16)
+    );
+    let notices = format!(
+        "[{time}] [mpm_event:notice] [pid 1:tid 1] AH00489: Apache/{version} (Unix) configured -- \
+         resuming normal operations\n\
+         [{time}] [core:notice] [pid 1:tid 1] AH00094: Command line: 'httpd -D FOREGROUND'\n"
+    );
+    let mut all = lines_at(Stream::Err, 60, &name.repeat(2));
+    all.extend(lines_at(Stream::Err, 120, &notices));
+    all
+}
+
+fn redis(version: &str, started: Time) -> Vec<StartupLine> {
+    let rfc = Timestamp::at(started).rfc1123();
+    let part = |range: std::ops::Range<usize>| rfc.get(range).unwrap_or_default();
+    let millis = started.as_micros() / 1000 % 1000;
+    let time =
+        format!("{} {} {} {}.{millis:03}", part(5..7), part(8..11), part(12..16), part(17..25));
+    let text = [
+        "* oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo".to_owned(),
+        format!("* Redis version={version}, bits=64, commit=00000000, modified=0, pid=1, just started"),
+        "# Warning: no config file specified, using the default config. In order to specify a config \
+         file use redis-server /path/to/redis.conf"
+            .to_owned(),
+        "* Running mode=standalone, port=6379.".to_owned(),
+        "* Server initialized".to_owned(),
+        "* Ready to accept connections tcp".to_owned(),
+    ];
+    let role = |at: usize| if at < 3 { 'C' } else { 'M' };
+    let lines = text.iter().enumerate();
+    let text: String = lines.map(|(at, line)| format!("1:{} {time} {line}\n", role(at))).collect();
+    lines_at(Stream::Out, 50, &text)
+}
+
+fn mysql(version: &str, started: Time) -> Vec<StartupLine> {
+    let line = |after_ms: u64, text: &str| {
+        let time = MicroTime::at(started + Duration::from_millis(after_ms));
+        lines_at(Stream::Err, after_ms, &format!("{time} 0 [System] {text}\n"))
+    };
+    let mut all = line(
+        500,
+        &format!(
+            "[MY-015015] [Server] MySQL Server - start. /usr/sbin/mysqld (mysqld {version}) starting as \
+         process 1"
+        ),
+    );
+    all.extend(line(1500, "[MY-013576] [InnoDB] InnoDB initialization has started."));
+    all.extend(line(3000, "[MY-013577] [InnoDB] InnoDB initialization has ended."));
+    all.extend(line(12_000, &format!(
+        "[MY-010931] [Server] /usr/sbin/mysqld: ready for connections. Version: '{version}'  socket: \
+         '/var/run/mysqld/mysqld.sock'  port: 3306  MySQL Community Server - GPL."
+    )));
+    all
+}
+
+fn postgres(version: &str, started: Time) -> Vec<StartupLine> {
+    let line = |after_ms: u64, text: &str| {
+        let time = MicroTime::at(started + Duration::from_millis(after_ms)).to_string();
+        let time = time.get(..23).unwrap_or_default().replace('T', " ");
+        lines_at(Stream::Err, after_ms, &format!("{time} UTC [1] LOG:  {text}\n"))
+    };
+    let mut all = Vec::new();
+    all.extend(line(
+        2100,
+        &format!("starting PostgreSQL {version} on x86_64-pc-linux-gnu, 64-bit"),
+    ));
+    all.extend(line(2200, "listening on IPv4 address \"0.0.0.0\", port 5432"));
+    all.extend(line(2200, "listening on IPv6 address \"::\", port 5432"));
+    all.extend(line(2500, "database system is ready to accept connections"));
+    all
+}
+
+/// Formats a time as `2026/11/21 23:48:43`.
+pub fn slash_timestamp(time: Time) -> String {
+    let text = Timestamp::at(time).to_string();
+    text.trim_end_matches('Z').replace('T', " ").replace('-', "/")
+}
+
+/// Returns pi to `digits` significant digits, as the Job of the Kubernetes docs prints it. Models
+/// Perl's `bpi`, using the spigot algorithm of Rabinowitz and Wagon.
+fn pi(digits: usize) -> String {
+    /// Extra digits computed, since a carry may still turn trailing nines into zeros.
+    const HELD_MAX: usize = 20;
+    let len = (digits + HELD_MAX) * 10 / 3 + 2;
+    let mut remainders = vec![2_u64; len];
+    let (mut out, mut nines, mut held): (String, usize, Option<u64>) = (String::new(), 0, None);
+    for _ in 0..digits + HELD_MAX {
+        let mut carry = 0;
+        for at in (1..len).rev() {
+            let value = remainders[at] * 10 + carry * (at as u64 + 1);
+            let divisor = 2 * at as u64 + 1;
+            (remainders[at], carry) = (value % divisor, value / divisor);
+        }
+        let value = remainders[0] * 10 + carry;
+        remainders[0] = value % 10;
+        let digit = value / 10;
+        let mut release = |held: Option<u64>, add: u64, fill: char, nines: usize| {
+            out.extend(held.map(|held| char::from(b'0' + ((held + add) % 10) as u8)));
+            out.extend(std::iter::repeat_n(fill, nines));
+        };
+        match digit {
+            9 => nines += 1,
+            10 => {
+                release(held, 1, '0', nines);
+                (held, nines) = (Some(0), 0);
+            }
+            digit => {
+                release(held, 0, '9', nines);
+                (held, nines) = (Some(digit), 0);
+            }
+        }
+    }
+    let out: String = out.chars().take(digits).collect();
+    if out.len() < 2 { out } else { format!("{}.{}", &out[..1], &out[1..]) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_tutorial_computes_pi() {
+        let known = "3.141592653589793238462643383279502884197169399375105820974944592307816406286";
+        assert!(pi(2000).starts_with(known));
+        assert_eq!(pi(2000).len(), 2001);
+        // The Feynman point has six consecutive nines.
+        assert!(pi(1000).contains("134999999837"));
+        assert_eq!(pi(0), "");
+    }
+
+    #[test]
+    fn servers_log_their_startup() {
+        let text = |name| -> String {
+            let lines = lines(name, "1.28", (Time::default(), "10.244.1.2"));
+            lines.into_iter().map(|(_, _, text)| text).collect()
+        };
+        assert!(text("nginx").contains("1970/01/01 00:00:00 [notice] 1#1: nginx/1.28\n"));
+        assert!(text("httpd").contains("using 10.244.1.2. Set"));
+        assert!(text("httpd").contains("[Thu Jan 01 00:00:00.120000 1970] [mpm_event:notice]"));
+        assert_eq!(text("pause"), "");
+        assert_eq!(text("team/app"), "");
+    }
+
+    #[test]
+    fn one_liners_print_literals_and_pi() {
+        let check = |argv: &[&str], expected: &str| {
+            let argv: Vec<Str> = argv.iter().map(|arg| Str::from(*arg)).collect();
+            assert_eq!(one_liner_output(&argv).unwrap(), expected, "{argv:?}");
+        };
+        check(&["perl", "-Mbignum=bpi", "-wle", "print bpi(6)"], "3.14159\n");
+        check(&["python", "-c", "print('hi there')"], "hi there\n");
+        check(&["python", "-c", "print(1 + 1)"], "");
+        assert!(one_liner_output(&["print bpi(5001)".into()]).is_err());
+    }
+}

@@ -1,0 +1,226 @@
+//! Diagnosis of a pod's containers: images, configuration, exits and restarts.
+
+use orrery_api::types::{Container, ContainerStateTerminated, ContainerStatus, Pod};
+use orrery_api::{Object, Resource};
+use orrery_images::overrides::{self, Overrides};
+use orrery_kubelet::cri::Reference;
+
+use super::{Context, Diagnosis, probe, references, shell, texts};
+
+/// Seconds that a restarted container must outlive its previous run to count as recovered.
+const RECOVERY_SECONDS: i64 = 20;
+/// Seconds after which a running init container is worth reporting.
+const INIT_SECONDS: i64 = 15;
+/// The registry of stand-in images. Like any other outside the example domains, it resolves.
+const STAND_IN_REGISTRY: &str = "registry.internal";
+
+/// A container with its pod and its status.
+#[derive(Clone, Copy)]
+pub struct PodContainer<'a> {
+    pub object: &'a Object,
+    pub pod: &'a Pod,
+    pub spec: &'a Container,
+    pub status: &'a ContainerStatus,
+    /// Whether it is an init container that must exit before the next one starts.
+    is_init: bool,
+}
+
+impl PodContainer<'_> {
+    /// Returns "Container" or "Init container", to begin a sentence with.
+    pub fn noun(self, ctx: Context<'_>) -> &'static str {
+        (if self.is_init { texts::INIT_CONTAINER } else { texts::CONTAINER })[ctx.lang as usize]
+    }
+
+    pub fn overrides(self) -> Overrides {
+        Overrides::of(self.spec, &self.pod.spec, self.object.meta())
+    }
+}
+
+/// Begins the fix with the pod's behavior annotation whose key starts with `key`, if it has one
+/// that is not addressed to a container other than `container`.
+pub fn with_override(
+    ctx: Context<'_>,
+    pod: &Object,
+    container: Option<&str>,
+    key: &str,
+    found: Diagnosis,
+) -> Diagnosis {
+    let applies = |name: &str| {
+        let rest = name.strip_prefix(overrides::PREFIX)?.strip_prefix(key)?;
+        Some(rest.split_once('.').zip(container).is_none_or(|((_, named), own)| named == own))
+    };
+    let mut annotations = pod.meta().annotations.iter();
+    let Some((name, value)) = annotations.find(|(name, _)| applies(name) == Some(true)) else {
+        return found;
+    };
+    let note = ctx.format(texts::OVERRIDDEN, &[&format!("{name}={value}")]);
+    Diagnosis { fix: format!("{note} {}", found.fix).trim_end().to_owned(), ..found }
+}
+
+/// Returns the fault of the first container that has one.
+pub fn diagnose(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
+    let init = pod.spec.init_containers.iter().map(|it| (it, it.restart_policy.is_none()));
+    let all = init.chain(pod.spec.containers.iter().map(|it| (it, false)));
+    let (init, regular) = (&pod.status.init_container_statuses, &pod.status.container_statuses);
+    let found = all.filter_map(|(spec, is_init)| {
+        let status = init.iter().chain(regular.iter()).find(|it| it.name == spec.name)?;
+        of_container(ctx, PodContainer { object, pod, spec, status, is_init })
+    });
+    found.min_by_key(|found| !found.is_fault())
+}
+
+fn of_container(ctx: Context<'_>, it: PodContainer<'_>) -> Option<Diagnosis> {
+    let (state, last) = (&it.status.state, it.status.last_state.terminated.as_ref());
+    if let Some(ended) = &state.terminated {
+        let is_done =
+            ended.exit_code == 0 && (it.is_init || it.pod.spec.restart_policy != "Always");
+        return (!is_done).then(|| exit(ctx, it, ended));
+    }
+    if let Some(waiting) = &state.waiting {
+        return match waiting.reason.as_str() {
+            "" | "ContainerCreating" | "PodInitializing" => None,
+            "CrashLoopBackOff" => last.map(|ended| exit(ctx, it, ended)),
+            reason => Some(not_started(ctx, it, reason, &waiting.message)),
+        };
+    }
+    let uptime = ctx.seconds_since(state.running.as_ref()?.started_at);
+    // A crash loop passes through Running, which must not count as a recovery.
+    let is_recent = |ended: &&ContainerStateTerminated| {
+        let lasted = ctx.seconds_since(ended.started_at) - ctx.seconds_since(ended.finished_at);
+        ended.reason != "Unknown" && uptime < lasted.min(600) + RECOVERY_SECONDS
+    };
+    if let Some(ended) = last.filter(is_recent) {
+        return Some(exit(ctx, it, ended));
+    }
+    if it.is_init {
+        let found = || ctx.diagnosis(&texts::INIT_RUNNING, &[&it.spec.name]);
+        return (uptime >= INIT_SECONDS).then(|| with_last_log_line(ctx, it, false, found()));
+    }
+    probe::failing(ctx, it)
+}
+
+/// Diagnoses a container that waits for `reason`.
+fn not_started(ctx: Context<'_>, it: PodContainer<'_>, reason: &str, message: &str) -> Diagnosis {
+    let (noun, name, image) = (it.noun(ctx), it.spec.name.as_str(), it.spec.image.as_str());
+    let found = match reason {
+        "ErrImagePull" | "ImagePullBackOff" => pull_error(ctx, it, message),
+        "InvalidImageName" => ctx.diagnosis(&texts::IMAGE_NAME, &[image]),
+        "ErrImageNeverPull" => ctx.diagnosis(&texts::IMAGE_NEVER, &[image]),
+        _ if message.contains("non-numeric user") => ctx.diagnosis(&texts::NAMED_USER, &[image]),
+        _ if message.contains("runAsNonRoot") => ctx.diagnosis(&texts::ROOT_IMAGE, &[image]),
+        _ if message.contains("non-root policy") => ctx.diagnosis(&texts::ROOT_USER, &[noun, name]),
+        "CreateContainerConfigError" if references::is_about_missing(message) => {
+            references::diagnose(ctx, it.object, message)
+        }
+        "PostStartHookError" => ctx.diagnosis(&texts::POST_START, &[noun, name]),
+        _ => start_error(ctx, it, message),
+    };
+    // The back-off prefix comes and goes with each attempt.
+    let message = message.split_once("ErrImagePull: ").map_or(message, |(_, error)| error);
+    if found.is_fault() { found.evidence(message) } else { found }
+}
+
+fn pull_error(ctx: Context<'_>, it: PodContainer<'_>, message: &str) -> Diagnosis {
+    let image = it.spec.image.as_str();
+    let Ok(reference) = Reference::parse(image) else {
+        return ctx.diagnosis(&texts::IMAGE_NAME, &[image]);
+    };
+    if message.contains("no such host") {
+        let path = image.split_once('/').map_or(image, |(_, path)| path);
+        let stand_in = format!("{STAND_IN_REGISTRY}/{path}");
+        let found = ctx.diagnosis(&texts::IMAGE_REGISTRY, &[&reference.domain, &stand_in]);
+        let owner = ctx.top_owner(it.object);
+        let change = shell::word(&format!("{}={stand_in}", it.spec.name));
+        let button = ctx.run(texts::USE_STAND_IN, shell::kubectl("set image", owner, &change));
+        // A Job's template is immutable.
+        return found.button(button.filter(|_| owner.resource() != Resource::JOBS));
+    }
+    match reference.tag.as_deref() {
+        _ if message.contains("authoriz") => ctx.diagnosis(&texts::IMAGE_DENIED, &[image]),
+        Some(tag) if message.contains("not found") => {
+            let repository = image.rsplit_once(':').map_or(image, |(repository, _)| repository);
+            let repository = if image.ends_with(tag) { repository } else { image };
+            ctx.diagnosis(&texts::IMAGE_TAG, &[repository, tag])
+        }
+        _ => ctx.diagnosis(&texts::IMAGE_PULL, &[image]),
+    }
+}
+
+fn start_error(ctx: Context<'_>, it: PodContainer<'_>, message: &str) -> Diagnosis {
+    let is_missing = message.contains("not found") || message.contains("no such file");
+    let program = message.split_once("exec: \"").and_then(|(_, rest)| rest.split('"').next());
+    match program.filter(|_| is_missing) {
+        Some(program) => ctx.diagnosis(&texts::NO_EXECUTABLE, &[&it.spec.image, program]),
+        None => ctx.diagnosis(&texts::START_ERROR, &[it.noun(ctx), &it.spec.name]),
+    }
+}
+
+/// Diagnoses a container by how its last run ended.
+fn exit(ctx: Context<'_>, it: PodContainer<'_>, ended: &ContainerStateTerminated) -> Diagnosis {
+    let (noun, name) = (it.noun(ctx), it.spec.name.as_str());
+    let hook = || ctx.last_event(it.object, &["FailedPostStartHook"]);
+    let found = match ended.reason.as_str() {
+        "OOMKilled" => {
+            let found = match it.spec.resources.limits.get("memory") {
+                Some(limit) => ctx.diagnosis(&texts::OOM_LIMIT, &[noun, name, &limit.to_string()]),
+                None => ctx.diagnosis(&texts::OOM_NODE, &[noun, name]),
+            };
+            match it.overrides().sets_memory() {
+                true => with_override(ctx, it.object, Some(name), "memory", found),
+                false => found,
+            }
+        }
+        "StartError" => start_error(ctx, it, &ended.message).evidence(&ended.message),
+        "Unknown" | "ContainerStatusUnknown" => ctx.diagnosis(&texts::LOST, &[noun, name]),
+        _ => match (probe::killed(ctx, it, ended), hook()) {
+            (Some(found), _) => found,
+            (None, Some(event)) if probe::is_about(event, it) => {
+                ctx.diagnosis(&texts::POST_START, &[noun, name]).evidence(&event.message)
+            }
+            _ => own_exit(ctx, it, ended.exit_code),
+        },
+    };
+    match it.status.restart_count {
+        0 => found,
+        count => found.effect(ctx.format(texts::RESTARTS, &[&count.to_string()])),
+    }
+}
+
+/// Diagnoses a program that exited by itself.
+fn own_exit(ctx: Context<'_>, it: PodContainer<'_>, code: i32) -> Diagnosis {
+    let text = if code == 0 { &texts::EXIT_ZERO } else { &texts::EXIT };
+    let found = ctx.diagnosis(text, &[it.noun(ctx), &it.spec.name, &code.to_string()]);
+    let found = with_last_log_line(ctx, it, true, found);
+    if it.overrides().exit().is_some_and(|(_, simulated)| simulated == code) {
+        return with_override(ctx, it.object, Some(&it.spec.name), "exit-", found.fix(""));
+    }
+    let upstream = found.evidence.split_once("host not found in upstream \"");
+    match upstream.and_then(|(_, rest)| rest.split(['"', ':']).next()) {
+        Some(host) => ctx.diagnosis(&texts::NO_UPSTREAM, &[host]).evidence(&found.evidence),
+        None => found,
+    }
+}
+
+/// Adds the last line that the container's latest exited, or else running, instance printed.
+fn with_last_log_line(
+    ctx: Context<'_>,
+    it: PodContainer<'_>,
+    has_exited: bool,
+    found: Diagnosis,
+) -> Diagnosis {
+    let host = ctx.cluster.topology().host(&it.pod.spec.node_name);
+    let Some(kubelet) = host.and_then(|host| ctx.cluster.kubelet(host)) else { return found };
+    let key = it.object.key();
+    let runs = kubelet.containers_called("").filter(|(pod, run)| {
+        run.name == it.spec.name && *pod.key() == key && run.exited().is_some() == has_exited
+    });
+    let Some((_, run)) = runs.max_by_key(|(_, run)| run.attempt) else { return found };
+    let lines = kubelet.lines_of(it.object.uid(), run, ctx.cluster.now());
+    match lines.iter().rfind(|line| !line.text.trim().is_empty()) {
+        Some(line) => {
+            let label = ctx.format(texts::LAST_LOG_LINE, &[]);
+            found.evidence(&format!("{label} {}", line.text))
+        }
+        None => found.evidence(&ctx.format(texts::NO_LOG, &[])),
+    }
+}

@@ -1,0 +1,223 @@
+//! Diagnosis of a Service: its selector, its pods, its target ports and its load balancer.
+
+use orrery_api::labels::Selector;
+use orrery_api::types::{Pod, Service, ServicePort};
+use orrery_api::{IntOrString, Object, Resource, StrMap};
+use orrery_images::overrides::Overrides;
+use orrery_sim::SharedSort;
+use orrery_view::panel::{Block, Cell};
+use orrery_view::subject::ObjectId;
+
+use super::{Context, Diagnosis, container, id_of, pod, texts, workload};
+
+/// Maximum number of nearly matching pods shown.
+const NEAR_MATCHES_MAX: usize = 3;
+/// Maximum number of pods compared with a selector that matches none.
+const COMPARED_MAX: usize = 2000;
+/// Seconds that a program gets to open its ports.
+const STARTUP_SECONDS: i64 = 10;
+/// The ports that are tried, besides the declared ones, to find where a pod does listen.
+const USUAL_PORTS: [u16; 11] = [80, 8080, 3000, 5000, 8000, 5678, 9376, 3306, 5432, 6379, 27017];
+
+pub(super) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
+    let service = object.get::<Service>().filter(|it| it.spec.kind != "ExternalName")?;
+    let found = [backends(ctx, object, service), balancer(ctx, object, service)];
+    // A load balancer's reported failure comes first, and its mere absence last.
+    let has_failed = found[1].as_ref().is_some_and(|it| !it.evidence.is_empty());
+    found.into_iter().skip(usize::from(has_failed)).flatten().next()
+}
+
+/// Formats labels as `kubectl get -l` takes them.
+pub(super) fn pairs(labels: &StrMap) -> String {
+    labels.iter().map(|(key, value)| format!("{key}={value}")).collect::<Vec<_>>().join(",")
+}
+
+/// Returns the tables that compare a Service's selector with the pods that nearly match it.
+pub fn near_matches(ctx: Context<'_>, id: &ObjectId) -> Vec<Block> {
+    let object = ctx.get(Resource::SERVICES, &id.namespace, &id.name);
+    let found = object.and_then(|object| backends(ctx, object, object.get::<Service>()?));
+    found.map(|found| found.tables).unwrap_or_default()
+}
+
+fn backends(ctx: Context<'_>, object: &Object, service: &Service) -> Option<Diagnosis> {
+    let (labels, namespace) = (&service.spec.selector, object.namespace());
+    if labels.is_empty() {
+        let is_its_slice = |slice: &Object| {
+            let owner = slice.meta().labels.get("kubernetes.io/service-name");
+            owner.is_some_and(|owner| owner == object.name())
+        };
+        let has_slices = ctx.list(Resource::ENDPOINTSLICES, namespace).any(is_its_slice);
+        return (!has_slices).then(|| ctx.diagnosis(&texts::NO_SELECTOR, &[object.name()]));
+    }
+    let selector = Selector::from_map(labels);
+    let matching = || live_pods(ctx, namespace).filter(|it| selector.matches(&it.meta().labels));
+    if let Some(ready) = matching().find(|it| pod::is_ready(it)) {
+        return target_ports(ctx, &service.spec.ports, ready);
+    }
+    let pods: Vec<&Object> = matching().take(COMPARED_MAX).collect();
+    let found = match (pods.is_empty(), selected_workload(ctx, labels, namespace)) {
+        (false, _) => workload::worst_pod(ctx, &pods),
+        (true, Some(owner)) if owner.to_value().at("spec").at("replicas").as_int() == Some(0) => {
+            let found = ctx.diagnosis(&texts::SCALED_TO_ZERO, &[owner.name()]);
+            Some(Diagnosis { origin: Some(id_of(owner)), ..found })
+        }
+        (true, Some(owner)) => super::diagnose(ctx, owner),
+        (true, None) => return Some(no_match(ctx, labels, namespace)),
+    };
+    let found = found.unwrap_or_else(|| ctx.diagnosis(&texts::PODS_STARTING, &[]));
+    Some(found.effect(ctx.format(texts::NO_ENDPOINTS, &[])))
+}
+
+fn live_pods<'a>(ctx: Context<'a>, namespace: &str) -> impl Iterator<Item = &'a Object> + use<'a> {
+    let is_live = |object: &&Object| object.get::<Pod>().is_some_and(|pod| !pod.is_terminal());
+    ctx.list(Resource::PODS, namespace).filter(is_live)
+}
+
+/// Returns a workload whose pods would match the selector.
+fn selected_workload<'a>(ctx: Context<'a>, labels: &StrMap, namespace: &str) -> Option<&'a Object> {
+    let mut all = workload::KINDS.iter().flat_map(|kind| ctx.list(*kind, namespace));
+    all.find(|owner| {
+        let value = owner.to_value();
+        let template = value.at_path(&["spec", "template", "metadata", "labels"]);
+        owner.meta().controller().is_none()
+            && labels.iter().all(|(key, value)| template.at(key).as_str() == Some(value))
+    })
+}
+
+fn no_match(ctx: Context<'_>, selector: &StrMap, namespace: &str) -> Diagnosis {
+    let full = Selector::from_map(selector);
+    let here = live_pods(ctx, namespace).take(COMPARED_MAX);
+    let elsewhere = live_pods(ctx, "").take(COMPARED_MAX);
+    let elsewhere = elsewhere.filter(|pod| full.matches(&pod.meta().labels));
+    let mut near: Vec<(usize, &Object)> = Vec::new();
+    for pod in here.chain(elsewhere) {
+        let labels = &pod.meta().labels;
+        let score = selector.iter().map(|(key, value)| closest(labels, key, value).0).sum();
+        // The pods of one workload have the same labels, so one stands for all.
+        let is_sibling = |(_, other): &(usize, &Object)| ctx.top_owner(other) == ctx.top_owner(pod);
+        let is_better = near.len() < NEAR_MATCHES_MAX || near.iter().any(|it| it.0 < score);
+        if score > 0 && is_better && !near.iter().any(is_sibling) {
+            near.push((score, pod));
+            near.shared_sort_by_key(|(score, _)| std::cmp::Reverse(*score));
+            near.truncate(NEAR_MATCHES_MAX);
+        }
+    }
+    let other = near.first().map(|(_, pod)| pod.namespace()).filter(|it| *it != namespace);
+    let text = match other {
+        Some(_) => &texts::OTHER_NAMESPACE,
+        None if near.is_empty() => &texts::NO_MATCH,
+        None => &texts::NEAR_MATCH,
+    };
+    let best = near.first().map_or(0, |(score, _)| *score);
+    near.retain(|(score, _)| *score == best);
+    let found = ctx.diagnosis(text, &[&pairs(selector), namespace, other.unwrap_or_default()]);
+    Diagnosis {
+        tables: near.iter().map(|(_, pod)| comparison(ctx, selector, pod)).collect(),
+        origin: None,
+        ..found.effect(ctx.format(texts::NO_ENDPOINTS, &[]))
+    }
+}
+
+/// Returns how well the closest of `labels` resembles a selector's label, and that label.
+fn closest(labels: &StrMap, key: &str, value: &str) -> (usize, Option<String>) {
+    let resembles = |a: &str, b: &str| {
+        let sorted = |text: &str| {
+            let mut bytes = text.to_ascii_lowercase().into_bytes();
+            bytes.shared_sort();
+            bytes
+        };
+        let shared = a.bytes().zip(b.bytes()).take_while(|(a, b)| a == b).count();
+        a.contains(b) || b.contains(a) || shared >= 3 || sorted(a) == sorted(b)
+    };
+    let scored = labels.iter().map(|(other_key, other)| {
+        let score = match (other_key == key, other == value) {
+            (true, true) => 4,
+            (false, true) => 2,
+            (true, false) if resembles(other, value) => 3,
+            (true, false) => 1,
+            (false, false) => 0,
+        };
+        (score, (score > 0).then(|| format!("{other_key}={other}")))
+    });
+    scored.max_by_key(|(score, _)| *score).unwrap_or_default()
+}
+
+/// Returns a table of the selector beside a pod's labels, with the differences marked.
+fn comparison(ctx: Context<'_>, selector: &StrMap, pod: &Object) -> Block {
+    let row = |(key, value): (&orrery_api::Str, &orrery_api::Str)| {
+        let wanted = format!("{key}={value}");
+        let actual = match closest(&pod.meta().labels, key, value).1 {
+            Some(label) if label == wanted => Cell::Text(label),
+            Some(label) => Cell::Error(format!("≠ {label}")),
+            None => Cell::Error(format!("≠ {}", ctx.format(texts::NO_LABEL, &[]))),
+        };
+        vec![Cell::Text(wanted), actual]
+    };
+    let headers =
+        vec![ctx.format(texts::SELECTOR, &[]), ctx.format(texts::LABELS_OF, &[pod.name()])];
+    Block::Table(headers, selector.iter().map(row).collect())
+}
+
+/// Diagnoses a port name that a ready pod lacks, or target ports of which it listens at none.
+fn target_ports(ctx: Context<'_>, ports: &[ServicePort], object: &Object) -> Option<Diagnosis> {
+    let pod = object.get::<Pod>()?;
+    let containers = || pod.spec.containers.iter().chain(pod.spec.init_containers.iter());
+    let declared = || containers().flat_map(|container| container.ports.iter());
+    let mut targets = Vec::new();
+    for port in ports {
+        let number = match &port.target_port {
+            IntOrString::Int(number) => *number,
+            IntOrString::Str(name) => match declared().find(|it| it.name == *name) {
+                Some(named) => named.container_port,
+                None => return Some(ctx.diagnosis(&texts::PORT_NAME, &[name, object.name()])),
+            },
+        };
+        targets.extend(u16::try_from(number).ok().filter(|_| port.protocol == "TCP"));
+    }
+    let (first, ready_since) = (targets.first()?, pod.condition("Ready")?.last_transition_time);
+    // An add-on serves its ports outside the pod's processes.
+    let is_addon = containers().any(|container| orrery_addons::is_known(&container.image));
+    if is_addon || ctx.seconds_since(ready_since) < STARTUP_SECONDS {
+        return None;
+    }
+    // Looking for a listener starts the pod's interpreter, so it is done on a copy.
+    let host = ctx.cluster.topology().host(&pod.spec.node_name)?;
+    let mut kubelet = ctx.cluster.kubelet(host)?.clone();
+    let (key, now) = (object.key(), ctx.cluster.now());
+    let is_local = kubelet.is_loopback_only(&key, *first, now);
+    let mut is_open = |port: &u16| kubelet.is_open(&key, *port, now);
+    if targets.iter().any(&mut is_open) {
+        return None;
+    }
+    if is_local {
+        return Some(ctx.diagnosis(&texts::LOOPBACK, &[&first.to_string()]));
+    }
+    let mut candidates: Vec<u16> = Vec::new();
+    for container in containers() {
+        candidates
+            .extend(Overrides::of(container, &pod.spec, object.meta()).ports.unwrap_or_default());
+    }
+    candidates.extend(declared().filter_map(|it| u16::try_from(it.container_port).ok()));
+    let open = candidates.into_iter().chain(USUAL_PORTS).find(is_open)?;
+    let found = ctx.diagnosis(&texts::TARGET_PORT, &[&first.to_string(), &open.to_string()]);
+    Some(container::with_override(ctx, object, None, "ports", found))
+}
+
+fn balancer(ctx: Context<'_>, object: &Object, service: &Service) -> Option<Diagnosis> {
+    let has_address = !object.to_value().at_path(&["status", "loadBalancer", "ingress"]).is_empty();
+    if service.spec.kind != "LoadBalancer" || has_address {
+        return None;
+    }
+    let failures = ["SyncLoadBalancerFailed", "AllocationFailed", "LoadBalancerFailed"];
+    Some(match ctx.last_event(object, &failures) {
+        Some(event) if event.reason == failures[0] => {
+            let found = ctx.diagnosis(&texts::BALANCER_FAILED, &[]).evidence(&event.message);
+            found.fix(ctx.lang.advice_no_balancer())
+        }
+        Some(event) => ctx.diagnosis(&texts::NO_ADDRESS, &[]).evidence(&event.message),
+        None if ctx.last_event(object, &["EnsuringLoadBalancer"]).is_some() => {
+            ctx.diagnosis(&texts::BALANCER_PENDING, &[])
+        }
+        None => ctx.diagnosis(&texts::NO_BALANCER, &[]),
+    })
+}

@@ -1,0 +1,401 @@
+//! Lays out the Network view: the grid of pods, the request list and the selected request's path.
+
+use smol_str::{SmolStr, ToSmolStr, format_smolstr};
+
+use orrery_api::Key;
+use orrery_cluster::{CallError, Hop, Session};
+use orrery_network_policy as cni;
+use orrery_sim::{RecordId, SharedSort, VecMap, VecSet};
+use orrery_view::network::{
+    Cell, Column, GridPod, NetworkView, NodeRules, PathHop, RequestOutcome, RequestPath,
+    RequestRow, RulesSync, ServiceRow, TargetPod, columns, send_command,
+};
+use orrery_view::order::natural;
+use orrery_view::picture::Picture;
+use orrery_view::pod::PodView;
+use orrery_view::subject::ObjectId;
+use orrery_view::walkthrough::{StepContent, TraceStep};
+
+use super::call_view::CallTarget;
+use super::calls::{Call, Calls};
+use super::rules::{self, MatchedRules};
+use super::services::{PodWithIp, ServiceBackends};
+
+/// Maximum number of pods drawn per cell.
+const PODS_MAX: usize = 3;
+/// Number of Service rows visible without scrolling.
+const ROWS_MAX: usize = 3;
+/// Maximum number of request rows.
+const REQUESTS_MAX: usize = 30;
+/// Maximum number of Services whose rules are listed for a node.
+const RULE_SERVICES_MAX: usize = 12;
+
+/// The inputs of the Network view.
+#[derive(Clone, Copy)]
+pub struct GridBuilder<'a> {
+    pub session: &'a Session,
+    pub picture: &'a Picture,
+    pub calls: &'a Calls,
+    pub selected: Option<(RecordId, &'a Call)>,
+    pub backends: &'a [ServiceBackends],
+    pub idle_clients: &'a [PodWithIp],
+}
+
+/// The calls that one run of a program made to the same target.
+struct Burst<'a> {
+    target: CallTarget,
+    calls: Vec<(RecordId, &'a Call)>,
+}
+
+impl<'a> GridBuilder<'a> {
+    /// Builds the view, including the rules of the node `rules_of`.
+    pub fn view(self, rules_of: Option<&SmolStr>) -> NetworkView {
+        let bursts = self.bursts();
+        let callers = self.callers(&bursts);
+        let columns = self.columns(&callers);
+        let mut backends: Vec<&ServiceBackends> = self.backends.iter().collect();
+        if backends.len() > ROWS_MAX {
+            // The selected call's Service goes first, so it is visible without scrolling.
+            let cluster = self.session.cluster();
+            let selected = self.selected.and_then(|(_, call)| call.target(cluster).service);
+            backends.shared_sort_by_key(|backends| Some(&backends.id) != selected.as_ref());
+        }
+        let services = backends.into_iter().map(|backends| self.row(backends, &columns, &bursts));
+        let mut view = NetworkView {
+            clients: self.cells(&callers, self.caller(), &columns, &VecMap::new()),
+            services: services.collect(),
+            requests: self.requests(&bursts),
+            columns,
+            path: None,
+            rules: Vec::new(),
+        };
+        view.path = self.selected.map(|(_, call)| self.path(call, &view));
+        view.rules = self.rules(rules_of, view.path.as_ref());
+        view
+    }
+
+    /// Returns the name of the pod that sent the selected request.
+    fn caller(self) -> Option<SmolStr> {
+        self.selected.and_then(|(_, call)| Some(call.caller.as_ref()?.name().into()))
+    }
+
+    fn position(self) -> u64 {
+        self.session.cluster().moment().position
+    }
+
+    /// Groups the calls into bursts, newest first.
+    fn bursts(self) -> Vec<Burst<'a>> {
+        let mut indexes = VecMap::new();
+        let mut bursts: Vec<Burst<'a>> = Vec::new();
+        for (id, call) in self.calls.all() {
+            let target = call.target(self.session.cluster());
+            let key = (call.run_id, call.caller.clone(), target.name.clone());
+            let index = *indexes.entry(key).or_insert(bursts.len());
+            if index == bursts.len() {
+                bursts.push(Burst { target, calls: Vec::new() });
+            }
+            bursts[index].calls.push((id, call));
+        }
+        bursts.reverse();
+        bursts
+    }
+
+    /// Returns the idle client pods, and the backend pods that have made calls.
+    fn callers(self, bursts: &[Burst<'_>]) -> Vec<PodWithIp> {
+        let mut callers = self.idle_clients.to_vec();
+        let past_callers: VecSet<&Key> = bursts
+            .iter()
+            .flat_map(|burst| &burst.calls)
+            .filter_map(|it| it.1.caller.as_ref())
+            .collect();
+        for pod in self.backends.iter().flat_map(|service| &service.pods) {
+            let key = Key::new(&pod.0.namespace, &pod.0.name);
+            if past_callers.contains(&key) && callers.iter().all(|other| other.0.id != pod.0.id) {
+                callers.push(pod.clone());
+            }
+        }
+        // The selected caller goes last because the path leaves from below it.
+        let selected = self.caller();
+        callers.shared_sort_by_key(|(pod, _)| Some(&pod.name) == selected.as_ref());
+        callers
+    }
+
+    fn columns(self, callers: &[PodWithIp]) -> Vec<Column> {
+        let pods = self.backends.iter().flat_map(|service| &service.pods).chain(callers);
+        let used = pods.filter_map(|(pod, _)| pod.node.clone());
+        let nodes: VecSet<SmolStr> = used.chain(self.picture.workers.keys().cloned()).collect();
+        let mut nodes: Vec<SmolStr> = nodes.into_iter().collect();
+        nodes.shared_sort_by(|one, other| natural(one, other));
+        let on_path = self.selected.map(|(_, call)| self.nodes_of(call)).unwrap_or_default();
+        let shown = columns(&nodes, &on_path);
+        let column = |name: &SmolStr| super::column(self.session, self.picture, name);
+        let mut all: Vec<Column> = shown.iter().map(column).collect();
+        let rest: Vec<Column> =
+            { nodes.iter() }.filter(|it| !shown.contains(it)).map(column).collect();
+        if !rest.is_empty() {
+            let oldest = rest.iter().map(|column| column.rules).max();
+            all.push(Column {
+                name: SmolStr::default(),
+                nodes: rest.len(),
+                is_ready: rest.iter().all(|column| column.is_ready),
+                rules: oldest.unwrap_or(RulesSync::UpToDate),
+            });
+        }
+        all
+    }
+
+    /// Returns the source and destination nodes of a call.
+    fn nodes_of(self, call: &Call) -> Vec<SmolStr> {
+        let from = self.session.cluster().topology().name(call.host).clone();
+        let name = destination(call);
+        let pods = self.backends.iter().flat_map(|service| &service.pods);
+        let to = pods.filter(|(pod, _)| Some(&pod.name) == name.as_ref());
+        [from].into_iter().chain(to.filter_map(|(pod, _)| pod.node.clone())).collect()
+    }
+
+    /// Distributes pods over cells, always including `wanted`. `received` has each pod's request
+    /// count and the client that a NetworkPolicy blocked.
+    fn cells(
+        self,
+        pods: &[PodWithIp],
+        wanted: Option<SmolStr>,
+        columns: &[Column],
+        received: &VecMap<SmolStr, (u32, Option<SmolStr>)>,
+    ) -> Vec<Cell> {
+        let mut cells = vec![Cell::default(); columns.len()];
+        for (pod, ip) in pods {
+            let node_column =
+                columns.iter().position(|column| Some(&column.name) == pod.node.as_ref());
+            let Some(index) =
+                node_column.or_else(|| columns.iter().position(|it| it.name.is_empty()))
+            else {
+                continue;
+            };
+            let (cell, is_wanted) = (&mut cells[index], wanted.as_ref() == Some(&pod.name));
+            let has_capacity = cell.pods.len() < PODS_MAX && !columns[index].name.is_empty();
+            if !has_capacity {
+                cell.more += 1;
+                if !is_wanted || cell.pods.pop().is_none() {
+                    continue;
+                }
+            }
+            let (received, blocked_client) = received.get(&pod.name).cloned().unwrap_or_default();
+            cell.pods.push(pod_tile(pod, ip, received, blocked_client));
+        }
+        cells
+    }
+
+    fn row(
+        self,
+        backends: &ServiceBackends,
+        columns: &[Column],
+        bursts: &[Burst<'_>],
+    ) -> ServiceRow {
+        let is_selected = |burst: &&Burst<'_>| {
+            self.selected.is_some_and(|(id, _)| burst.calls.iter().any(|call| call.0 == id))
+        };
+        let service_bursts =
+            || bursts.iter().filter(|it| it.target.service.as_ref() == Some(&backends.id));
+        let has_begun = |burst: &&Burst<'_>| burst.calls[0].1.hops[0].position <= self.position();
+        let shown = service_bursts().find(is_selected).or_else(|| service_bursts().find(has_begun));
+        let received = shown.map(|burst| self.request_counts(burst)).unwrap_or_default();
+        let caller = self.sender(bursts);
+        // The destination pod goes first because the path enters there.
+        let destination = self.selected.and_then(|(_, call)| destination(call));
+        let mut pods = backends.pods.clone();
+        pods.shared_sort_by_key(|(pod, _)| Some(&pod.name) != destination.as_ref());
+        ServiceRow {
+            id: backends.id.clone(),
+            address: match backends.ip.as_str() {
+                "" => SmolStr::default(),
+                ip if ip.parse::<std::net::Ipv4Addr>().is_ok() => {
+                    format_smolstr!("{ip}:{}", backends.port)
+                }
+                other => other.into(),
+            },
+            slot: backends.pods.first().map(|(pod, _)| pod.owner.slot),
+            cells: self.cells(&pods, destination, columns, &received),
+            no_endpoints: backends.no_endpoints.clone(),
+            policies: backends.ingress_policies.clone(),
+            sent: received.values().map(|(received, _)| received).sum(),
+            send_command: send_command(&backends.id, backends.port, caller.as_ref()),
+        }
+    }
+
+    /// Returns each pod's request count so far in `burst`, and the client that a NetworkPolicy
+    /// blocked.
+    fn request_counts(self, burst: &Burst<'_>) -> VecMap<SmolStr, (u32, Option<SmolStr>)> {
+        let mut received: VecMap<SmolStr, (u32, Option<SmolStr>)> = VecMap::new();
+        for (_, call) in &burst.calls {
+            for timed in call.hops.iter().filter(|timed| timed.position <= self.position()) {
+                match &*timed.hop {
+                    Hop::Reached(pod, _) => received.entry(pod.clone()).or_default().0 += 1,
+                    Hop::Failed(CallError::Policy(refusal)) if refusal.way == cni::Way::Into => {
+                        received.entry(refusal.pod.name().into()).or_default().1 =
+                            Some(call.caller_name());
+                    }
+                    _ => {}
+                }
+            }
+        }
+        received
+    }
+
+    /// Returns the idle pod to send requests from, preferring the one that called last.
+    fn sender(self, bursts: &[Burst<'_>]) -> Option<ObjectId> {
+        let is_match = |pod: &ObjectId, key: &Key| {
+            (pod.namespace.as_str(), pod.name.as_str()) == (key.namespace(), key.name())
+        };
+        let idle_clients: Vec<ObjectId> =
+            self.idle_clients.iter().map(|(pod, _)| pod.object()).collect();
+        let past_callers = bursts.iter().filter_map(|burst| burst.calls[0].1.caller.as_ref());
+        let last =
+            { past_callers }.find_map(|key| idle_clients.iter().find(|pod| is_match(pod, key)));
+        last.or(idle_clients.first()).cloned()
+    }
+
+    fn requests(self, bursts: &[Burst<'a>]) -> Vec<RequestRow> {
+        let row = |burst: &Burst<'a>| {
+            let is_bad = |call: &Call| {
+                matches!(call.outcome(), RequestOutcome::Failed(_) | RequestOutcome::ErrorStatus(_))
+            };
+            let failed = burst.calls.iter().filter(|(_, call)| is_bad(call));
+            let selected = self.selected.map(|(id, _)| id);
+            let selected_call = burst.calls.iter().find(|(id, _)| Some(*id) == selected);
+            let (id, call) =
+                selected_call.or(failed.clone().next_back()).or(burst.calls.last()).copied()?;
+            let first = call.hops.first()?;
+            Some(RequestRow {
+                id: id.0,
+                from: call.caller_name(),
+                to: burst.target.name.clone(),
+                count: burst.calls.len(),
+                failed: failed.count(),
+                outcome: call.outcome(),
+                at: first.at,
+                is_future: first.position > self.position(),
+                is_selected: selected_call.is_some(),
+            })
+        };
+        bursts.iter().filter_map(row).take(REQUESTS_MAX).collect()
+    }
+
+    /// Returns the path of a call through the grid.
+    fn path(self, call: &Call, view: &NetworkView) -> RequestPath {
+        let cluster = self.session.cluster();
+        let host = cluster.topology().name(call.host);
+        let steps = call.walkthrough(cluster).steps;
+        let step = |is_match: fn(&TraceStep) -> bool| {
+            steps.iter().position(
+                |step| matches!(&step.content, StepContent::Trace(content) if is_match(content)),
+            )
+        };
+        let service = call.target(cluster).service;
+        let row = view.services.iter().position(|row| Some(&row.id) == service.as_ref());
+        let name = destination(call);
+        let destination = row.zip(name).and_then(|(row, name)| {
+            let is_match = |tile: &GridPod| tile.pod.name == name;
+            let cells = view.services[row].cells.iter().enumerate();
+            let mut matches =
+                cells.filter_map(|(at, cell)| Some((at, cell.pods.iter().position(is_match)?)));
+            matches.next().map(|(column, index)| TargetPod { row, column, index })
+        });
+        let from = self.caller();
+        let mut callers = view.clients.iter().enumerate();
+        let caller = callers.find_map(|(column, cell)| {
+            let is_match = |tile: &GridPod| Some(&tile.pod.name) == from.as_ref();
+            Some((column, cell.pods.iter().position(is_match)?))
+        });
+        let picked =
+            destination.map(|it| &view.services[it.row].cells[it.column].pods[it.index].ip);
+        let rules = step(|content| matches!(content, TraceStep::Forwarded(..)));
+        let stopped = matches!(call.outcome(), RequestOutcome::Failed(_)).then(|| {
+            match (destination, rules) {
+                (Some(_), _) => PathHop::Target,
+                (None, None)
+                    if step(|content| matches!(content, TraceStep::Resolved(..))).is_none() =>
+                {
+                    PathHop::Client
+                }
+                _ => PathHop::Rules,
+            }
+        });
+        RequestPath {
+            from: view.columns.iter().position(|column| column.name == *host),
+            client: caller,
+            target: destination,
+            chosen_address: picked.cloned().unwrap_or_default(),
+            lookup: step(|content| matches!(content, TraceStep::Resolved(..))),
+            rules,
+            arrival: step(|content| matches!(content, TraceStep::Delivered(..))),
+            end: step(|content| {
+                matches!(content, TraceStep::Responded(..) | TraceStep::NoResponse(_))
+            }),
+            stopped_at: stopped,
+        }
+    }
+
+    /// Returns the rules on the selected call's source node and on the node `rules_of`.
+    fn rules(self, rules_of: Option<&SmolStr>, path: Option<&RequestPath>) -> Vec<NodeRules> {
+        let cluster = self.session.cluster();
+        let agent = |node: &str| {
+            cluster.topology().host(node).and_then(|host| cluster.rules_in_force(host))
+        };
+        let hits = self.selected.iter().flat_map(|(_, call)| &call.hops);
+        let hits = hits.filter_map(|timed| match &*timed.hop {
+            Hop::Rule(rule) => Some(rule.to_smolstr()),
+            _ => None,
+        });
+        let (hits, picks) =
+            (hits.collect::<Vec<_>>(), path.map_or("", |path| path.chosen_address.as_str()));
+        let matched = MatchedRules { rules: &hits, endpoint_ip: picks };
+        let sender = self.selected.map(|(_, call)| cluster.topology().name(call.host));
+        let target = self.selected.and_then(|(_, call)| call.target(cluster).service);
+        let sender_rules = sender
+            .and_then(|node| Some(rules::summarize(agent(node)?, &[target.as_ref()?], matched)));
+        let read = rules_of.filter(|node| Some(*node) != sender).and_then(|node| {
+            let services: Vec<&ObjectId> =
+                self.backends.iter().take(RULE_SERVICES_MAX).map(|it| &it.id).collect();
+            Some(rules::summarize(agent(node)?, &services, MatchedRules::default()))
+        });
+        sender_rules.into_iter().chain(read).collect()
+    }
+}
+
+/// Returns the name of a call's destination pod, if known.
+fn destination(call: &Call) -> Option<SmolStr> {
+    call.hops.iter().rev().find_map(|timed| match &*timed.hop {
+        Hop::Reached(pod, _) => Some(pod.clone()),
+        Hop::Failed(CallError::Policy(refusal)) if refusal.way == cni::Way::Into => {
+            Some(refusal.pod.name().into())
+        }
+        _ => None,
+    })
+}
+
+fn pod_tile(
+    pod: &PodView,
+    ip: &SmolStr,
+    received: u32,
+    blocked_client: Option<SmolStr>,
+) -> GridPod {
+    GridPod {
+        pod: pod.object(),
+        short_name: short_name(pod),
+        node: pod.node.clone().unwrap_or_default(),
+        ip: ip.clone(),
+        state: pod.look,
+        slot: pod.owner.slot,
+        received,
+        blocked_client,
+    }
+}
+
+/// Elides the template hash from a pod name: `web-…-m8d2q`.
+fn short_name(pod: &PodView) -> SmolStr {
+    let (name, owner) = (&pod.name, &pod.owner.id.name);
+    match name.strip_prefix(owner.as_str()).and_then(|rest| rest.rsplit_once('-')) {
+        Some((hash, suffix)) if !hash.is_empty() => format_smolstr!("{owner}-…-{suffix}"),
+        _ => name.clone(),
+    }
+}

@@ -1,0 +1,181 @@
+//! Finds the user's Services, their backend pods and the NetworkPolicies that apply to them.
+
+use smol_str::{SmolStr, ToSmolStr, format_smolstr};
+
+use orrery_api::labels::Selector;
+use orrery_api::types::{self, EndpointSlice, LabelSelector, Service};
+use orrery_api::{Codec, Collection, Key, Object, Resource, Value};
+use orrery_cluster::Cluster;
+use orrery_images as images;
+use orrery_network_policy::{View, Way};
+use orrery_sim::{SharedSort, VecMap};
+use orrery_view::network::{IngressPolicy, NoEndpoints};
+use orrery_view::picture::Picture;
+use orrery_view::pod::{PodDisplayState, PodId, PodView};
+use orrery_view::subject::ObjectId;
+
+/// A Service with its backends.
+#[derive(Clone, Debug)]
+pub struct ServiceBackends {
+    pub id: ObjectId,
+    /// The cluster IP (the string "None" for a headless Service), or the external name.
+    pub ip: SmolStr,
+    /// The first port.
+    pub port: u16,
+    /// The backend pods, sorted by name.
+    pub pods: Vec<PodWithIp>,
+    /// The reason that there are no backends.
+    pub no_endpoints: Option<NoEndpoints>,
+    /// The NetworkPolicies that restrict ingress to the first backend.
+    pub ingress_policies: Vec<IngressPolicy>,
+}
+
+/// A pod and its IP.
+pub type PodWithIp = (PodView, SmolStr);
+
+/// The versions of the `INPUT_RESOURCES` collections.
+pub type InputVersions = [u64; 5];
+
+const INPUT_RESOURCES: [Resource; 5] = [
+    Resource::SERVICES,
+    Resource::ENDPOINTSLICES,
+    Resource::PODS,
+    Resource::NETWORKPOLICIES,
+    Resource::NAMESPACES,
+];
+
+/// Returns a value that changes whenever the result of `all` may change.
+pub fn input_versions(cluster: &Cluster) -> InputVersions {
+    INPUT_RESOURCES.map(|resource| cluster.collection(resource).map_or(0, Collection::version))
+}
+
+/// Returns all Services except `default/kubernetes` and those in `kube-system`.
+pub fn all(cluster: &Cluster, picture: &Picture) -> Vec<ServiceBackends> {
+    let none = Collection::default();
+    let of = |resource| cluster.collection(resource).unwrap_or(&none);
+    let mut slices: VecMap<Key, Vec<&Object>> = VecMap::new();
+    for slice in of(Resource::ENDPOINTSLICES).iter() {
+        if let Some(name) = slice.meta().labels.get("kubernetes.io/service-name") {
+            slices.entry(Key::new(slice.namespace(), name)).or_default().push(slice);
+        }
+    }
+    let view =
+        View { policies: of(Resource::NETWORKPOLICIES), namespaces: of(Resource::NAMESPACES) };
+    let is_user_service = |service: &&Object| {
+        let key = (service.namespace(), service.name());
+        service.namespace() != "kube-system" && key != ("default", "kubernetes")
+    };
+    let services = of(Resource::SERVICES).iter().filter(is_user_service);
+    let backends = services.filter_map(|object| {
+        let service = object.get::<Service>()?;
+        let id = ObjectId::new("Service", object.namespace(), object.name());
+        let slices = slices.get(&object.key()).map_or(&[][..], Vec::as_slice);
+        let mut pods: Vec<PodWithIp> = slices.iter().flat_map(|it| pods_of(it, picture)).collect();
+        pods.shared_sort_by(|one, other| one.0.name.cmp(&other.0.name));
+        pods.dedup_by(|one, other| one.0.id == other.0.id);
+        let first = pods.first().map(|(pod, _)| Key::new(&pod.namespace, &pod.name));
+        let first = first.and_then(|key| of(Resource::PODS).get(&key));
+        Some(ServiceBackends {
+            no_endpoints: pods
+                .is_empty()
+                .then(|| no_endpoints_reason(object, service, of(Resource::PODS))),
+            ingress_policies: first.map(|pod| ingress_policies(&view, pod)).unwrap_or_default(),
+            ip: match service.spec.kind.as_str() {
+                "ExternalName" => service.spec.external_name.clone(),
+                _ => service.spec.cluster_ip.clone(),
+            },
+            port: service
+                .spec
+                .ports
+                .first()
+                .and_then(|port| port.port.try_into().ok())
+                .unwrap_or(80),
+            id,
+            pods,
+        })
+    });
+    backends.collect()
+}
+
+/// Returns the ready user pods that back no Service and have busybox's programs, including `wget`.
+pub fn idle_clients(
+    cluster: &Cluster,
+    picture: &Picture,
+    backends: &[ServiceBackends],
+) -> Vec<PodWithIp> {
+    let is_backend = |pod: &PodView| {
+        backends.iter().flat_map(|service| &service.pods).any(|(other, _)| other.id == pod.id)
+    };
+    let mut clients: Vec<PodWithIp> = { picture.pods.values() }
+        .filter(|pod| pod.look == PodDisplayState::Ready && !pod.is_system() && !is_backend(pod))
+        .filter_map(|pod| with_wget(cluster, pod))
+        .collect();
+    clients.shared_sort_by(|one, other| one.0.name.cmp(&other.0.name));
+    clients
+}
+
+/// Returns a pod with its IP if its first container has `wget`.
+fn with_wget(cluster: &Cluster, pod: &PodView) -> Option<PodWithIp> {
+    let object = cluster.collection(Resource::PODS)?.get(&Key::new(&pod.namespace, &pod.name))?;
+    let typed = object.get::<types::Pod>()?;
+    let image = &typed.spec.containers.first()?.image;
+    let has_wget = images::flavour(image) == images::flavour("busybox");
+    has_wget.then(|| (pod.clone(), typed.status.pod_ip.clone()))
+}
+
+/// Returns the pods of an EndpointSlice with their IPs.
+fn pods_of(slice: &Object, picture: &Picture) -> Vec<PodWithIp> {
+    let Some(slice) = slice.get::<EndpointSlice>() else { return Vec::new() };
+    let pods = slice.body.endpoints.iter().filter_map(|endpoint| {
+        let uid = PodId(endpoint.target_ref.as_ref()?.uid.to_smolstr());
+        Some((picture.pods.get(&uid)?.clone(), endpoint.addresses.first()?.clone()))
+    });
+    pods.collect()
+}
+
+fn no_endpoints_reason(object: &Object, service: &Service, pods: &Collection) -> NoEndpoints {
+    let selector = &service.spec.selector;
+    if selector.is_empty() {
+        return NoEndpoints::NoSelector;
+    }
+    let labels = selector.iter().map(|(key, value)| format!("{key}={value}"));
+    let labels = labels.collect::<Vec<_>>().join(",");
+    let selector = Selector::from_map(selector);
+    let mut candidates = pods.in_namespace(object.namespace());
+    match candidates.any(|pod| selector.matches(&pod.meta().labels)) {
+        true => NoEndpoints::PodsNotRunning,
+        false => NoEndpoints::NoMatchingPods(labels.into()),
+    }
+}
+
+/// Returns the NetworkPolicies that isolate a pod for ingress, with the peers that each allows.
+fn ingress_policies(view: &View<'_>, pod: &Object) -> Vec<IngressPolicy> {
+    let to_view = |policy: &Object| {
+        let rules = policy.part("spec").at("ingress").items();
+        let peers = rules.iter().flat_map(|rule| rule.at("from").items());
+        IngressPolicy {
+            policy: ObjectId::new("NetworkPolicy", policy.namespace(), policy.name()),
+            allowed_peers: peers.map(peer).collect(),
+            allows_all: rules.iter().any(|rule| rule.at("from").items().is_empty()),
+        }
+    };
+    view.isolating_policies(Way::Into, pod).map(to_view).collect()
+}
+
+/// Formats a NetworkPolicy peer: `app=web`, `team=a/app=web` or `10.0.0.0/8`.
+fn peer(peer: &Value) -> SmolStr {
+    let labels = |name: &str| match peer.at(name) {
+        Value::Null => None,
+        selector => Some(Selector::from(&LabelSelector::load(selector)).to_smolstr()),
+    };
+    let or_wildcard = |labels: SmolStr| if labels.is_empty() { "*".into() } else { labels };
+    match (peer.at("ipBlock").at("cidr").text(), labels("namespaceSelector"), labels("podSelector"))
+    {
+        ("", Some(namespace), Some(pod)) => {
+            format_smolstr!("{}/{}", or_wildcard(namespace), or_wildcard(pod))
+        }
+        ("", Some(namespace), None) => format_smolstr!("{}/*", or_wildcard(namespace)),
+        ("", None, pod) => or_wildcard(pod.unwrap_or_default()),
+        (range, ..) => range.into(),
+    }
+}

@@ -1,0 +1,196 @@
+//! The behavior panel of a pod or workload: says what is assumed of unknown images, and writes the
+//! annotations that override it.
+
+use orrery_api::types::{Container, ObjectMeta, PodSpec};
+use orrery_api::{Codec, Key, Object, Value};
+use orrery_cluster::{Cluster, Style};
+use orrery_images::assumed::{self, Expectations};
+use orrery_images::{ResolvedImage, overrides};
+use orrery_view::i18n::{Lang, Texts};
+use orrery_view::panel::{Block, Cell, Form, FormField, run_button};
+use orrery_view::subject::{ObjectId, Subject};
+
+use crate::EngineHost;
+use crate::inspect::diagnosis::{shell, texts::format};
+use crate::names::resource_of;
+
+const ASSUMED: Texts = [
+    "The behavior of `{0}` is assumed from the manifest; its code does not run. {1}",
+    "`{0}` 이미지의 코드는 실행되지 않으며, 동작은 매니페스트를 보고 가정한 것입니다. {1}",
+];
+const LISTENS: Texts = ["It listens on port {0}.", "{0}번 포트에서 요청을 받습니다."];
+const LISTENS_ON_SEVERAL: Texts = ["It listens on ports {0}.", LISTENS[1]];
+const FOLLOWS_SERVICES: Texts = [
+    "It listens on the target port of any Service that selects it.",
+    "이 파드를 선택한 서비스의 targetPort에서 요청을 받습니다.",
+];
+const COMPLETES: Texts =
+    ["It exits with 0 after a few seconds.", "몇 초 뒤 종료 코드 0으로 끝납니다."];
+const IS_OVERRIDDEN: Texts =
+    ["Annotations change the behavior: `{0}`", "어노테이션으로 동작을 바꿨습니다: `{0}`"];
+const CHANGE: Texts = ["Change the behavior", "동작 바꾸기"];
+const OF_POD: Texts = [
+    "These annotations exist only in the simulation. They change this pod at once.",
+    "시뮬레이션 전용 어노테이션입니다. 이 파드에 바로 적용됩니다.",
+];
+const OF_TEMPLATE: Texts = [
+    "These annotations exist only in the simulation. They change the pod template, so they apply to new pods.",
+    "시뮬레이션 전용 어노테이션입니다. 파드 템플릿을 바꾸므로 새 파드부터 적용됩니다.",
+];
+const RESET: Texts = ["Reset", "초기화"];
+const SAVE: Texts = ["Save", "저장"];
+/// The label of each of `overrides::KEYS`.
+const LABELS: [Texts; 9] = [
+    ["Ports", "포트"],
+    ["Start-up time", "기동 시간"],
+    ["Exit code", "종료 코드"],
+    ["Exit after", "종료까지 시간"],
+    ["Memory", "메모리"],
+    ["Memory leak", "메모리 누수"],
+    ["Log line", "로그"],
+    ["HTTP status", "HTTP 상태 코드"],
+    ["Response", "응답 본문"],
+];
+/// The buttons, each with the annotations that it sets. A running pod has already started, so the
+/// first is only for templates.
+const PRESETS: [(Texts, &[(&str, &str)]); 4] = [
+    (["Start slowly", "느리게 기동"], &[("startup", "45s")]),
+    (["Crash", "크래시"], &[("exit-code", "1"), ("log", "FATAL: cannot connect to the database")]),
+    (["Leak memory", "메모리 누수"], &[("memory-leak", "10Mi/s")]),
+    (["Return 503", "503 응답"], &[("status", "503")]),
+];
+
+/// The pods that an object stands for.
+struct Template {
+    /// The path from the object to the template; empty for a pod.
+    path: &'static [&'static str],
+    spec: PodSpec,
+    meta: ObjectMeta,
+}
+
+fn find<'a>(cluster: &'a Cluster, id: &ObjectId) -> Option<(&'a Object, Template)> {
+    let path: &[&str] = match id.kind.as_str() {
+        "Pod" => &[],
+        "Deployment" | "StatefulSet" | "DaemonSet" => &["spec", "template"],
+        "CronJob" => &["spec", "jobTemplate", "spec", "template"],
+        _ => return None,
+    };
+    let object =
+        cluster.collection(resource_of(&id.kind)?)?.get(&Key::new(&id.namespace, &id.name))?;
+    let value = object.to_value();
+    let template = value.at_path(path);
+    let (spec, meta) =
+        (PodSpec::load(template.at("spec")), ObjectMeta::load(template.at("metadata")));
+    Some((object, Template { path, spec, meta }))
+}
+
+/// Returns the panel of a subject, or `None` if its programs cannot be changed.
+pub fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Vec<Block>> {
+    let Subject::Object(id) = subject else { return None };
+    let (_, template) = find(cluster, id).filter(|_| cluster.config().style != Style::Bare)?;
+    let Template { path, spec, meta } = &template;
+    // Add-ons and control plane components are simulated outside their containers.
+    let is_addon = spec.containers.iter().any(|it| orrery_addons::is_known(&it.image));
+    if is_addon || meta.annotation("kubernetes.io/config.mirror").is_some() {
+        return None;
+    }
+    let text = |texts: Texts| texts[lang as usize].to_owned();
+    let containers = spec.init_containers.iter().chain(spec.containers.iter());
+    let is_job = id.kind == "CronJob";
+    let mut blocks: Vec<Block> =
+        containers.filter_map(|it| assumption(it, &template, is_job, lang)).collect();
+    blocks.dedup();
+    let value = |key: &str| meta.annotation(&[overrides::PREFIX, key].concat()).unwrap_or_default();
+    let current = meta
+        .annotations
+        .iter()
+        .filter_map(|(name, value)| Some((name.strip_prefix(overrides::PREFIX)?, value.as_str())));
+    let current: Vec<(&str, &str)> = current.collect();
+    let presets = PRESETS.iter().skip(usize::from(path.is_empty()));
+    let mut buttons: Vec<_> = presets
+        .filter_map(|(label, values)| {
+            Some(run_button(&text(*label), command(cluster, id, values)?))
+        })
+        .collect();
+    if !current.is_empty() {
+        let list: Vec<String> =
+            current.iter().map(|(key, value)| format!("{key}={value}")).collect();
+        blocks.push(Block::Note(format(&text(IS_OVERRIDDEN), &[&list.join(", ")])));
+        let removed: Vec<(&str, &str)> = current.iter().map(|(key, _)| (*key, "")).collect();
+        buttons.extend(command(cluster, id, &removed).map(|line| run_button(&text(RESET), line)));
+    }
+    blocks.extend(overrides::errors(spec, meta).into_iter().map(Block::Note));
+    let field = |((key, example), label): (&(&str, &str), Texts)| FormField {
+        key: (*key).to_owned(),
+        label: text(label),
+        value: value(key).to_owned(),
+        example: (*example).to_owned(),
+    };
+    let form = Block::Form(Form {
+        title: text(CHANGE),
+        hint: text(if path.is_empty() { OF_POD } else { OF_TEMPLATE }),
+        buttons: Cell::Buttons(buttons),
+        object: id.clone(),
+        fields: overrides::KEYS.iter().zip(LABELS).map(field).collect(),
+        submit: text(SAVE),
+    });
+    // The notes are one block, so that the form keeps its place and the focus when they change.
+    Some(vec![Block::Columns(vec![blocks]), form])
+}
+
+/// Returns the note on what is assumed of a container, unless its image is well known.
+fn assumption(
+    container: &Container,
+    template: &Template,
+    is_job: bool,
+    lang: Lang,
+) -> Option<Block> {
+    if !ResolvedImage::new(&container.image).is_assumed() {
+        return None;
+    }
+    let Template { spec, meta, .. } = template;
+    let ports: Vec<String> =
+        Expectations::ports(container, spec).iter().map(u16::to_string).collect();
+    let completes = is_job && !orrery_images::is_sidecar(container)
+        || assumed::runs_to_completion(container, spec, meta);
+    let detail = match (completes, ports.len()) {
+        (true, _) => COMPLETES,
+        (false, 0) => FOLLOWS_SERVICES,
+        (false, 1) => LISTENS,
+        (false, _) => LISTENS_ON_SEVERAL,
+    };
+    let detail = format(detail[lang as usize], &[&ports.join(", ")]);
+    Some(Block::Note(format(ASSUMED[lang as usize], &[&container.image, &detail])))
+}
+
+/// Returns the command that sets annotations by key. An empty value removes one.
+pub fn command(cluster: &Cluster, id: &ObjectId, values: &[(&str, &str)]) -> Option<String> {
+    let (object, Template { path, .. }) = find(cluster, id)?;
+    let named = values.iter().map(|(key, value)| ([overrides::PREFIX, key].concat(), *value));
+    if path.is_empty() {
+        let arg = |(name, value): (String, &str)| match value {
+            "" => shell::word(&format!("{name}-")),
+            _ => shell::word(&format!("{name}={value}")),
+        };
+        let args = named.map(arg).collect::<Vec<_>>().join(" ");
+        return Some(shell::kubectl("annotate", object, &format!("--overwrite {args}")));
+    }
+    let entry = |(name, value): (String, &str)| {
+        (name.into(), if value.is_empty() { Value::Null } else { value.into() })
+    };
+    let annotations: orrery_api::Fields = named.map(entry).collect();
+    let keys = path.iter().chain(&["metadata", "annotations"]).rev();
+    let patch = keys.fold(Value::from(annotations), |inner, key| Value::map([(*key, inner)]));
+    Some(shell::kubectl("patch", object, &format!("-p {}", shell::word(&patch.to_json()))))
+}
+
+impl EngineHost {
+    /// Runs the command that sets an object's annotations by key.
+    pub(crate) fn set_overrides(&mut self, id: &ObjectId, values: &[(String, String)]) {
+        let values: Vec<(&str, &str)> =
+            values.iter().map(|(key, value)| (&**key, &**value)).collect();
+        if let Some(line) = command(self.session.cluster(), id, &values) {
+            self.run_line(line);
+        }
+    }
+}

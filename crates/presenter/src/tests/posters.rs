@@ -1,0 +1,80 @@
+//! Checks that `embed/posters.js` has the title and the picture of every entry of the library.
+
+use std::fmt::Write;
+
+use orrery_api::Value;
+use orrery_view::editor::ExampleView;
+use orrery_view::intent::SeekTo;
+use orrery_view::library::SCRIPT;
+use orrery_view::player::PlayerAction;
+use orrery_view::share::placeholder;
+use orrery_view::walkthrough::StepContent;
+
+use super::*;
+
+const COMMAND: &str = "ORRERY_REWRITE=1 cargo test -p orrery-presenter posters";
+
+/// Returns a property whose value is a text in both languages.
+fn texts(name: &str, texts: &[smol_str::SmolStr; 2]) -> String {
+    let [en, ko] = texts.each_ref().map(|text| Value::from(text.as_str()).to_json());
+    format!("      {name}: [\n        {en},\n        {ko},\n      ],\n")
+}
+
+/// Returns the properties that describe a lesson: its length, its view, and the cluster of its
+/// first step that has pods or, in the Raft view, a leader.
+fn lesson(page: &mut Page, entry: &ExampleView) -> String {
+    let about = texts("about", &entry.about);
+    let (script, _) = orrery_scenario::Script::parse(&entry.text);
+    if script.config.workers.len() > orrery_view::overview::CARDS_MAX {
+        // A poster can draw only cards, so it shows its generic picture.
+        return format!("{about}      steps: {},\n", script.beats.len());
+    }
+    page.send(Intent::Open(entry.text.clone()));
+    page.work();
+    if page.player.is_some() {
+        // A later step of the course would give a prediction away.
+        page.send(Intent::Player(PlayerAction::Next));
+        page.work();
+        let (player, map) = (page.player.as_ref().unwrap(), placeholder(&page.picture));
+        let (steps, view) = (player.total, player.step.shows.first().map_or("", |it| it));
+        return format!(
+            "{about}      steps: {steps},\n      view: \"{view}\",\n      map: \"{map}\",\n"
+        );
+    }
+    let steps = page.inspector.as_ref().unwrap().steps().to_vec();
+    let StepContent::Lesson(first) = &steps[0].content else { panic!("{}", entry.id) };
+    let is_telling = |picture: &Picture| match first.view.as_str() {
+        "raft" => picture.masters.values().any(|master| master.leads()),
+        _ => picture.pods.values().any(|pod| !pod.is_system()),
+    };
+    for step in 0..steps.len() {
+        page.send(Intent::Seek(SeekTo::Step(step)));
+        page.work();
+        if is_telling(&page.picture) {
+            break;
+        }
+    }
+    let map = placeholder(&page.picture);
+    let (steps, view) = (steps.len(), &first.view);
+    format!("{about}      steps: {steps},\n      view: \"{view}\",\n      map: \"{map}\",\n")
+}
+
+#[test]
+fn posters_are_current() {
+    let mut page = Page::new();
+    let mut current =
+        format!("// Generated: {COMMAND}\n\nObject.assign(globalThis, {{\n  posters: {{\n");
+    for entry in crate::library_tests::library().entries() {
+        let more =
+            if entry.file.ends_with(SCRIPT) { lesson(&mut page, entry) } else { String::new() };
+        let title = texts("title", &entry.title);
+        writeln!(current, "    \"{}\": {{\n{title}{more}    }},", entry.id).unwrap();
+    }
+    current += "  },\n});\n";
+    let path = orrery_testkit::checkout().join("embed/posters.js");
+    if std::env::var_os("ORRERY_REWRITE").is_some() {
+        return std::fs::write(path, current).unwrap();
+    }
+    let stale = orrery_api::diff::unified(&std::fs::read_to_string(path).unwrap(), &current);
+    assert!(stale.is_empty(), "run `{COMMAND}` to update embed/posters.js:\n{stale}");
+}

@@ -1,0 +1,65 @@
+//! The engine as a WebAssembly module: the exports that the page, the build and the tests call.
+
+use std::cell::RefCell;
+use std::time::Duration;
+
+use js_sys::{ArrayBuffer, WebAssembly};
+use orrery_bench::Meter;
+use orrery_presenter::Server;
+use wasm_bindgen::prelude::*;
+
+thread_local! {
+    static SERVER: RefCell<Server> = RefCell::new(Server::new(Meter { clock, memory }));
+}
+
+#[wasm_bindgen]
+extern "C" {
+    #[wasm_bindgen(js_namespace = performance)]
+    fn now() -> f64;
+
+    /// Shows the rescue dialog of `index.html`. Throws outside the page.
+    #[wasm_bindgen(catch, js_namespace = ["globalThis", "orrery"])]
+    fn fail(panic: &str) -> Result<(), JsValue>;
+}
+
+/// Installs a hook that reports panics to the console and to the page's rescue dialog.
+#[wasm_bindgen(start)]
+fn install_panic_hook() {
+    std::panic::set_hook(Box::new(|info| {
+        console_error_panic_hook::hook(info);
+        // Outside the page this call fails, but the console already has the message.
+        let _ = fail(&info.to_string());
+    }));
+}
+
+/// Handles one encoded request from the page and returns the encoded response.
+#[wasm_bindgen]
+pub fn handle(request: &[u8]) -> Vec<u8> {
+    SERVER.with_borrow_mut(|server| server.handle(request))
+}
+
+/// Returns the encoded snapshot of the initial cluster, which the build stores.
+#[wasm_bindgen]
+pub fn preview() -> Vec<u8> {
+    orrery_view::remote::encode(&orrery_presenter::preview())
+}
+
+/// Replays a link, for the test that compares this module with the native engine.
+///
+/// # Errors
+///
+/// Throws if the link is damaged or its script has errors.
+#[wasm_bindgen]
+pub fn replay(link: &str) -> Result<String, String> {
+    orrery_presenter::replay(link)
+}
+
+fn clock() -> Duration {
+    Duration::from_secs_f64(now().max(0.0) / 1000.0)
+}
+
+/// Returns the size of this module's memory, which grows and never shrinks.
+fn memory() -> u64 {
+    let memory: WebAssembly::Memory = wasm_bindgen::memory().unchecked_into();
+    memory.buffer().unchecked_into::<ArrayBuffer>().byte_length().into()
+}
