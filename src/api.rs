@@ -1,6 +1,10 @@
 //! The Kubernetes API: types, the field table, defaulting, validation, requests and responses.
 
 pub use orrery_api::*;
+pub use orrery_cron as cron;
+pub use orrery_diff as diff;
+pub use orrery_pki::{SigningRequest, certificate, der};
+pub use orrery_telemetry::{klog, prometheus};
 #[doc(inline)]
 pub use orrery_validation::{self as validation, defaults, warnings};
 

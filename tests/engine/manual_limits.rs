@@ -67,7 +67,7 @@ crates/api/src/patch/json.rs COPIED_MAX bytes
     Data that a JSON patch copies | The request fails
 crates/api/src/decode/mod.rs UNKNOWN_MAX count
     Unknown fields reported for one object | The rest are not reported
-crates/api/src/diff.rs COMPARISONS_MAX count
+crates/diff/src/lib.rs COMPARISONS_MAX count
     Pairs of lines that `diff` and `kubectl diff` compare | The rest is shown as changed
 crates/apiserver/src/custom/schema.rs DEPTH_MAX levels
     Nesting of a custom resource's schema | Deeper levels are skipped

@@ -18,12 +18,13 @@ use super::response::ResponseFilter;
 use super::verdict::RoutingVerdict;
 use super::{gateway, metallb, unsimulated};
 use orrery_api::rpc::{Response, ToClient};
-use orrery_api::{HttpRequest, Status, Str, klog, volumes};
+use orrery_api::{HttpRequest, Status, Str, volumes};
 use orrery_client::{
     Client, DELAYS, Delta, EventSpec, Identity, Inbound, Recorder, Source, WorkQueue,
 };
 use orrery_cloud::{CloudReply, CloudRequest};
 use orrery_sim::{Address, Causes, Duration, RecordId, Rng, VecMap, VecSet};
+use orrery_telemetry::klog;
 
 /// Maximum number of items in progress at once.
 const WORKERS: usize = 5;

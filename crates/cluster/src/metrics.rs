@@ -6,11 +6,11 @@
 use super::event::Payload;
 use super::topology::port;
 use super::{Cluster, Sink};
-use orrery_api::prometheus::Page;
 use orrery_api::rpc::{FromNode, ToNode};
 use orrery_api::{Connect, HttpResponse};
 use orrery_network::{Packet, Transport};
 use orrery_sim::{HostId, RecordId};
+use orrery_telemetry::prometheus::Page;
 
 /// The metrics port of etcd.
 const ETCD_METRICS_PORT: u16 = 2381;

@@ -9,9 +9,10 @@ use super::disk::MACHINE;
 use super::launch::{failed, flag_value};
 use super::listeners::Handler;
 use super::view::View;
-use orrery_api::{Str, klog};
+use orrery_api::Str;
 use orrery_manifest as manifest;
 use orrery_sim::Duration;
+use orrery_telemetry::klog;
 use orrery_userland::files::{FileKind, Files};
 use orrery_userland::{ProgramState, Stream};
 

@@ -5,7 +5,8 @@
 
 use super::launch::{failed, runs};
 use super::view::View;
-use orrery_api::{Str, klog, quote};
+use orrery_api::{Str, quote};
+use orrery_telemetry::klog;
 use orrery_userland::files::FileKind;
 use orrery_userland::{Files as _, ProgramState, World as _};
 

@@ -14,9 +14,9 @@ use super::resources::{self, FindOptions, Target};
 use super::step::{self, CommandEnv, Ctx, Flow, Next, RequestOptions};
 use super::task::Task;
 use super::walk::Walk;
-use orrery_api::diff::unified as unified_diff;
 use orrery_api::rpc::{Call, Part, Patch};
 use orrery_api::{Resource, Timestamp, Value};
+use orrery_diff::unified as unified_diff;
 use orrery_manifest as manifest;
 
 pub const COMMAND: Command = Command {

@@ -5,10 +5,10 @@
 //! machine's files. If no user has logged in to that machine, the certificate is assumed valid.
 
 use crate::config::KubeConfig;
-use orrery_api::certificate::{Certificate, names_other_key};
 use orrery_api::rpc::BEARER;
 use orrery_api::{Str, base64};
 use orrery_cli_runtime::files::Files;
+use orrery_pki::certificate::{Certificate, names_other_key};
 use orrery_sim::{HostId, Time};
 
 /// The common name of the CA that signs client and API server certificates.

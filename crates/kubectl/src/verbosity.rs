@@ -5,11 +5,12 @@
 use super::config::DEFAULT_PATH;
 use super::flags::Flags;
 use super::url;
+use orrery_api::quote;
 use orrery_api::rpc::{Call, FieldValidation, Request, Response, ResponseBody};
-use orrery_api::{klog, quote};
 use orrery_cli_runtime::files::Files;
 use orrery_cli_runtime::screen::OutputChunk;
 use orrery_sim::Time;
+use orrery_telemetry::klog;
 use orrery_userland::net::reason_phrase;
 
 /// The lowest verbosity at which requests are logged.

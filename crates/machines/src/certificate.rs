@@ -4,8 +4,8 @@
 //! `openssl` parses them, but the key material is random bytes and useless for encryption.
 
 use orrery_api::Timestamp;
-use orrery_api::certificate::{instant, signature};
-use orrery_api::der::{self, tag};
+use orrery_pki::certificate::{instant, signature};
+use orrery_pki::der::{self, tag};
 use orrery_sim::{Duration, Rng, Time};
 
 /// The OID of sha256WithRSAEncryption, the signature algorithm of kubeadm's RSA keys.

@@ -1,6 +1,6 @@
 //! Scheduler metrics for `/metrics`. Models pkg/scheduler/metrics.
 
-use orrery_api::prometheus::{Histogram, Page};
+use orrery_telemetry::prometheus::{Histogram, Page};
 
 /// The buckets of `scheduler_pod_scheduling_attempts`.
 const ATTEMPT_BUCKETS: [f64; 5] = [1.0, 2.0, 4.0, 8.0, 16.0];

@@ -3,8 +3,8 @@
 use super::common::one_of;
 use super::meta::not_negative;
 use super::{Errors, Field, Rules, job, meta};
-use orrery_api::cron::{Schedule, Zone};
 use orrery_api::formats as text;
+use orrery_cron::{Schedule, Zone};
 
 pub(super) const RULES: Rules = Rules { create, update, status };
 

@@ -64,11 +64,11 @@ pub use customresourcedefinition::{schemas, shown_rule};
 pub use embedded::embedded;
 pub use errors::{Errors, Json, Shown};
 pub use field::{Field, semantically_equal};
-pub use orrery_api::diff::unified as unified_diff;
 pub use orrery_api::formats::RESERVED_IN_CEL;
 pub use orrery_api::formats::{
     config_map_key, dns1123_label, dns1123_subdomain, label_value, qualified_name,
 };
+pub use orrery_diff::unified as unified_diff;
 pub use priorityclass::SYSTEM as SYSTEM_PRIORITY_CLASSES;
 
 use orrery_api::{Cause, Resource, Value};

@@ -5,9 +5,9 @@
 use super::common::{csi_driver_name, one_of, one_of_if_set, positive_quantity, require_fields};
 use super::errors::Json;
 use super::{Errors, Field, Rules, go, meta, pod, quantity, selector, semantically_equal};
-use orrery_api::diff::unified as unified_diff;
 use orrery_api::formats as text;
 use orrery_api::{Fields, Quantity, Value, volumes};
+use orrery_diff::unified as unified_diff;
 
 /// Validators for PersistentVolumes.
 pub(super) const RULES: Rules = Rules { create, update, status };

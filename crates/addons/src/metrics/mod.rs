@@ -17,10 +17,11 @@ use orrery_api::labels::Selector;
 use orrery_api::rpc::{Call, ResponseBody, Selection};
 use orrery_api::{
     Connect, HttpRequest, HttpResponse, Key, Object, ProxyOptions, Quantity, Reason, Resource,
-    Status, Str, Timestamp, Value, klog,
+    Status, Str, Timestamp, Value,
 };
 use orrery_client::Delta;
 use orrery_sim::{Rng, Time, VecMap};
+use orrery_telemetry::klog;
 
 pub const SUPPORT: &str = include_str!("metrics-server.support");
 /// Seconds that a container must have run before a single scrape yields a usable rate.

@@ -6,7 +6,8 @@
 use crate::authorization::{is_allowed, is_superuser, with_implied_groups};
 use crate::plan::{PlanError, WriteContext};
 use orrery_api::rpc::{Access, Part, Request, Subject};
-use orrery_api::{Object, Resource, SigningRequest, Status, Str, quote};
+use orrery_api::{Object, Resource, Status, Str, quote};
+use orrery_pki::SigningRequest;
 
 /// Rejects a request for a `system:masters` client certificate.
 pub fn restrict_subject(request: &Object) -> Result<(), PlanError> {

@@ -5,8 +5,8 @@
 
 use crate::RequestInfo;
 use orrery_api::Resource;
-use orrery_api::prometheus::{Histogram, Page};
 use orrery_sim::{Duration, Map};
+use orrery_telemetry::prometheus::{Histogram, Page};
 
 /// The bucket bounds of `apiserver_request_duration_seconds`.
 const DURATION_BUCKETS: [f64; 23] = [

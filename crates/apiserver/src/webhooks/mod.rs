@@ -14,12 +14,12 @@ use crate::plan::{PlanError, WebhookBackend, WebhookCall};
 use crate::watchers::WatchId;
 use crate::{Apiserver, Message, Out, Timer};
 use orrery_api::base64;
-use orrery_api::certificate::Certificate;
 use orrery_api::rpc::{FromNode, ToNode};
 use orrery_api::{
     Collection, HttpRequest, HttpResponse, ListMeta, Object, ProxyOptions, Status, Str, Value,
 };
 use orrery_manifest::parse_json;
+use orrery_pki::certificate::Certificate;
 use orrery_sim::{Address, Time};
 
 const UNTRUSTED: &str =

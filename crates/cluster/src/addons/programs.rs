@@ -7,10 +7,10 @@ use super::super::topology::Component;
 use super::super::{Cluster, Sink};
 use super::proxies::is_proxy;
 use orrery_addons::{self as addons, AddonEffect, Handshake, Input, ProgramContext};
-use orrery_api::certificate::Certificate;
 use orrery_api::rpc::ToNode;
 use orrery_api::{Connect, Key, Resource};
 use orrery_kubelet::{self as kubelet, ContainerEvent};
+use orrery_pki::certificate::Certificate;
 use orrery_sim::{HostId, RecordId, Time};
 use orrery_userland::net::{CertificateError, Fetch, NetResult};
 

@@ -8,9 +8,9 @@ use std::sync::Arc;
 
 use crate::Cluster;
 use orrery_api::Str;
-use orrery_api::certificate::Certificate;
 use orrery_api::rpc::{Call, Request};
 use orrery_machines::Authority;
+use orrery_pki::certificate::Certificate;
 use orrery_userland::net::{CertificateError, Fetch};
 
 /// The common name of the cluster's CA.

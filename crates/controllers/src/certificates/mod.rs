@@ -12,10 +12,9 @@ use super::{Caches, Config};
 use orrery_api::rpc::{
     Access, Call, DeleteOptions, Part, Payload, ResponseBody, Review, Subject as Who,
 };
-use orrery_api::{
-    Key, Object, Resource, SigningRequest, Status, Timestamp, Value, base64, parse_rfc3339, quote,
-};
+use orrery_api::{Key, Object, Resource, Status, Timestamp, Value, base64, parse_rfc3339, quote};
 use orrery_client::Delta;
+use orrery_pki::SigningRequest;
 use orrery_sim::{Duration, Fingerprint, Rng, SharedSort, Time};
 
 const CSRS: Resource = Resource::CERTIFICATESIGNINGREQUESTS;

@@ -3,10 +3,11 @@
 //! Models pkg/controller/certificates/authority. The simulation has no private keys: the signature
 //! is a digest of the signed bytes, and a request's own signature is not verified.
 
-use orrery_api::der::tag::{
+use orrery_api::Timestamp;
+use orrery_pki::der::tag::{
     BITS, GENERALIZED_TIME, OCTETS, OID, PRINTABLE, SEQUENCE, SET, UTC_TIME,
 };
-use orrery_api::{SigningRequest, Timestamp, certificate, der};
+use orrery_pki::{SigningRequest, certificate, der};
 use orrery_sim::{Duration, Time};
 
 /// The DER-encoded signature algorithm, sha256WithRSAEncryption.

@@ -6,9 +6,9 @@
 use super::{CRON_JOBS, CronJobSync, JOBS, JobRef, Progress, SyncResult, SyncStep, finish};
 use crate::controller::{Ctx, Next, Replies};
 use crate::ownership::controller_ref;
-use orrery_api::cron::Zone;
 use orrery_api::rpc::{Call, DeleteOptions, Part, Payload, Propagation};
 use orrery_api::{Codec, Key, Object, Str, Timestamp, Value};
+use orrery_cron::Zone;
 
 impl CronJobSync {
     pub(super) fn delete(

@@ -2,7 +2,7 @@
 //!
 //! Models pkg/controller/cronjob/utils.go. All times are Unix seconds.
 
-use orrery_api::cron::Schedule;
+use orrery_cron::Schedule;
 
 /// The runs that were scheduled between two times.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -51,8 +51,8 @@ pub fn next(schedule: &Schedule, since: i64, now: i64) -> Option<i64> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use orrery_api::cron::Zone;
     use orrery_api::{Timestamp, parse_rfc3339};
+    use orrery_cron::Zone;
 
     /// Checks the latest run between two times, the run count and the next run.
     #[track_caller]

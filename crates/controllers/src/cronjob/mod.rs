@@ -10,10 +10,10 @@ use self::missed::missed;
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use orrery_api::cron::{Schedule, Zone};
 use orrery_api::rpc::{Call, Part};
 use orrery_api::{Codec, Key, Object, Resource, Str, Timestamp, Uid, Value};
 use orrery_client::Delta;
+use orrery_cron::{Schedule, Zone};
 use orrery_sim::{Duration, Rng, SharedSort, Time};
 
 /// The CronJob controller (stateless).

@@ -7,7 +7,8 @@ use std::net::{Ipv4Addr, Ipv6Addr};
 use super::prefix_writer::{PrefixWriter, format_labels};
 use crate::error::Error;
 use crate::step::{Ctx, Flow};
-use orrery_api::{Object, SigningRequest, Value, age};
+use orrery_api::{Object, Value, age};
+use orrery_pki::SigningRequest;
 
 /// The X.509 subject attributes, each with the last arc of its OID (2.5.4.n).
 const SUBJECT_ATTRIBUTES: [(&str, u8); 7] = [

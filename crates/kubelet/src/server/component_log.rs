@@ -6,8 +6,9 @@
 
 use super::{LogLine, StreamTarget};
 use crate::Kubelet;
-use orrery_api::{MicroTime, klog};
+use orrery_api::MicroTime;
 use orrery_sim::{Duration, SharedSort, Time};
+use orrery_telemetry::klog;
 
 /// One line per entry: component, milliseconds after the start, source file and text.
 const STARTUP: &str = include_str!("component_log.txt");

@@ -4,11 +4,11 @@
 
 use crate::Kubelet;
 use crate::container;
-use orrery_api::prometheus::Page;
 use orrery_api::types::Pod;
 use orrery_api::{Key, Timestamp, Value};
 use orrery_images::usage;
 use orrery_sim::{Duration, SharedSort, Time, VecMap};
+use orrery_telemetry::prometheus::Page;
 
 /// The machine's usage outside of pods: millicores and bytes.
 const SYSTEM_USAGE: (u32, u64) = (45, 620 << 20);

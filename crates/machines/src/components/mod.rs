@@ -9,10 +9,11 @@ pub mod values;
 
 use super::manifest::ContainerFs;
 use orrery_api::types::Pod;
-use orrery_api::{Str, Typed, klog, quote};
+use orrery_api::{Str, Typed, quote};
 use orrery_images::argv;
 use orrery_kubelet::cri::Failure;
 use orrery_sim::{Duration, Time};
+use orrery_telemetry::klog;
 use orrery_userland::files::{Entry, Files, FsError};
 use orrery_userland::getopt::{Arg, Parser, Style};
 

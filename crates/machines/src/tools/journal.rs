@@ -11,10 +11,11 @@ use super::text::journal_date;
 use super::{MachineContext, Service, ServiceFailure, Unit};
 use crate::kubelet::{KUBECONFIG, server_address};
 use crate::manifest;
-use orrery_api::{Str, klog, quote};
+use orrery_api::{Str, quote};
 use orrery_kubelet::Seen;
 use orrery_kubelet::cri::{self, Plugins};
 use orrery_sim::{Duration, Time};
+use orrery_telemetry::klog;
 
 /// Maximum number of entries that a journal keeps.
 pub const ENTRIES_MAX: usize = 2000;

@@ -5,7 +5,8 @@
 
 use super::{Effect, MachineContext, ToolResult};
 use crate::ssh::SUPPORT;
-use orrery_api::{base64, der};
+use orrery_api::base64;
+use orrery_pki::der;
 use orrery_userland::files::{Entry, absolute_path, parent_dir};
 use orrery_userland::getopt::Style;
 use sha2::{Digest, Sha256};

@@ -75,6 +75,6 @@ fn posters_are_current() {
     if std::env::var_os("ORRERY_REWRITE").is_some() {
         return std::fs::write(path, current).unwrap();
     }
-    let stale = orrery_api::diff::unified(&std::fs::read_to_string(path).unwrap(), &current);
+    let stale = orrery_diff::unified(&std::fs::read_to_string(path).unwrap(), &current);
     assert!(stale.is_empty(), "run `{COMMAND}` to update embed/posters.js:\n{stale}");
 }

@@ -12,8 +12,8 @@ use super::write_out::write_out;
 use super::{CertificateError, ClientEnv, NetRequest, NetResult, Next, ProgramOutput, failed};
 use crate::files::Files;
 use crate::{BYTES_MAX, ProgramState, Stream};
-use orrery_api::certificate::Certificate;
 use orrery_api::{HttpResponse, Str};
+use orrery_pki::certificate::Certificate;
 use orrery_sim::budget::Exceeded;
 use orrery_sim::{Duration, Time};
 

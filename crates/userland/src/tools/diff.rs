@@ -5,7 +5,7 @@
 
 use super::time::long_time;
 use super::{Call, ToolResult, lines};
-use orrery_api::diff::{Block, blocks, unified_with_context};
+use orrery_diff::{Block, blocks, unified_with_context};
 
 /// Marks a last line without a newline, so that it differs from one that has it.
 const UNTERMINATED: char = '\u{ffff}';

@@ -4,8 +4,9 @@
 use super::super::errors::Json;
 use super::super::{go, meta, semantically_equal};
 use super::{Errors, Field, scheduling};
+use orrery_api::formats as text;
 use orrery_api::{Value, quote};
-use orrery_api::{diff, formats as text};
+use orrery_diff as diff;
 use orrery_sim::{VecMap, VecSet};
 
 /// Annotation that marks the mirror pod of a static pod.

@@ -14,9 +14,9 @@ use crate::certificate;
 use crate::kubeadm::{Authority, worker_files};
 use crate::tools::Unit;
 use orrery_api::bootstrap::{self, Token};
-use orrery_api::der::{self, tag};
 use orrery_api::types::Node;
 use orrery_api::{Key, Object, Resource, base64, quote};
+use orrery_pki::der::{self, tag};
 use orrery_sim::Duration;
 use orrery_userland::files::Entry;
 

@@ -12,8 +12,8 @@ use super::{
 use crate::kubeadm::{Authority, default_token_options};
 use crate::tools::text::columns;
 use orrery_api::bootstrap::{self, Terms, Token};
-use orrery_api::der::{self, tag};
 use orrery_api::{Resource, Timestamp, quote};
+use orrery_pki::der::{self, tag};
 use orrery_sim::Duration;
 
 const PATTERN: &str = "\\\\A([a-z0-9]{6})\\\\.([a-z0-9]{16})\\\\z";

@@ -7,8 +7,8 @@ use super::names::Subject;
 use super::{Args, keys, text};
 use crate::certificate;
 use crate::{CertUsage, Certificate};
-use orrery_api::certificate::{instant, signature};
-use orrery_api::der::{self, tag};
+use orrery_pki::certificate::{instant, signature};
+use orrery_pki::der::{self, tag};
 use orrery_sim::{Duration, Fingerprint, Time};
 use orrery_userland::Stream;
 

@@ -4,7 +4,7 @@
 use super::super::{MachineContext, ToolResult};
 use super::Args;
 use crate::certificate;
-use orrery_api::der::{self, tag};
+use orrery_pki::der::{self, tag};
 
 const PKCS8_LABEL: &str = "PRIVATE KEY";
 const PKCS1_LABEL: &str = "RSA PRIVATE KEY";

@@ -14,8 +14,8 @@ use sha2::{Digest, Sha256};
 
 use super::{MachineContext, ToolResult};
 use crate::Certificate;
-use orrery_api::der;
 use orrery_api::{Str, Timestamp};
+use orrery_pki::der;
 use orrery_sim::Time;
 use orrery_userland::Stream;
 use orrery_userland::getopt::{Args, Style, Syntax};

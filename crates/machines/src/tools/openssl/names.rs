@@ -1,6 +1,6 @@
 //! X.509 distinguished names that preserve the order of their attributes.
 
-use orrery_api::der::{self, tag};
+use orrery_pki::der::{self, tag};
 
 /// Common attribute names, with the last arc of their X.520 OIDs.
 const ATTRIBUTES: [(&str, u8); 8] = [

@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 use super::names::Subject;
 use super::{date, issue};
 use crate::Certificate;
-use orrery_api::der;
+use orrery_pki::der;
 
 /// A formatted extension.
 struct Extension {

@@ -31,7 +31,7 @@ pub fn run(
 
 /// Formats a unified diff of a manifest.
 fn unified_diff(path: &str, old: &str, new: &str, context: u16) -> String {
-    let out = orrery_api::diff::unified_with_context(old, new, context.into());
+    let out = orrery_diff::unified_with_context(old, new, context.into());
     if out.is_empty() { out } else { format!("--- {path}\n+++ new manifest\n{out}") }
 }
 

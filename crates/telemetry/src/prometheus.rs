@@ -2,7 +2,7 @@
 
 use std::fmt::{Display, Write};
 
-use super::HttpResponse;
+use orrery_api::HttpResponse;
 
 /// A builder for a `/metrics` response.
 #[derive(Default, Debug)]

@@ -1,7 +1,7 @@
 //! Tests of cron parsing and activation times against the behavior of github.com/robfig/cron.
 
 use super::*;
-use crate::{Timestamp, parse_rfc3339};
+use orrery_api::{Timestamp, parse_rfc3339};
 
 /// Checks the successive activations following `after`, formatted in `zone`.
 #[track_caller]

@@ -3,7 +3,7 @@
 //! Models DER (X.690) as far as X.509, PKCS #1 and PKCS #10 need it. Invariant: decoding stops at
 //! the first malformed element and never reads past its input.
 
-use super::base64;
+use orrery_api::base64;
 
 /// Universal ASN.1 tags.
 pub mod tag {

@@ -1,6 +1,6 @@
 //! The klog line format, which all Kubernetes components use. Models k8s.io/klog.
 
-use super::MicroTime;
+use orrery_api::MicroTime;
 use orrery_sim::Time;
 
 /// Formats a newline-terminated log line of the process `pid`:

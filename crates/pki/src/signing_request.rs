@@ -3,8 +3,8 @@
 //! Models ParseCSR of pkg/apis/certificates. Invariant: for any input, parsing stops at the first
 //! malformed element.
 
-use super::base64;
 use super::der::{self, Element, elements, tag};
+use orrery_api::base64;
 use orrery_sim::SharedSort;
 
 const SUBJECT_ALT_NAME_OID: &[u8] = &[0x55, 0x1d, 0x11];

@@ -12,8 +12,8 @@ pub use zone::Zone;
 
 use std::num::IntErrorKind;
 
-use super::time::Civil;
-use super::{parse_duration, quote};
+use orrery_api::calendar::Civil;
+use orrery_api::{parse_duration, quote};
 
 /// A parsed cron schedule.
 #[derive(Clone, PartialEq, Eq, Debug)]

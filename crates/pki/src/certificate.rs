@@ -5,8 +5,8 @@
 //! yields a different digest.
 
 use super::der::{self, elements};
-use super::parse_rfc3339;
 use super::signing_request::SigningRequest;
+use orrery_api::parse_rfc3339;
 use orrery_sim::{Fingerprint, Time};
 
 /// The length of a signature in bytes.
@@ -106,7 +106,7 @@ impl Certificate {
     /// Verifies this as the serving certificate of `host` at `now`. Returns Go's error message, or
     /// `None` if the certificate is valid.
     pub fn distrust(&self, host: &str, now: Time) -> Option<String> {
-        let time = |at: Time| super::Timestamp::at(at).to_string();
+        let time = |at: Time| orrery_api::Timestamp::at(at).to_string();
         let expired = "certificate has expired or is not yet valid: current time";
         let is_address = host.split('.').all(|part| part.parse::<u8>().is_ok());
         if now > self.not_after {

@@ -1,0 +1,9 @@
+//! Public key infrastructure: X.509 certificates and signing requests, and their DER and PEM forms.
+//!
+//! Invariant: there is no cryptography. A signature is a digest, and secures nothing.
+
+pub mod certificate;
+pub mod der;
+mod signing_request;
+
+pub use signing_request::SigningRequest;
