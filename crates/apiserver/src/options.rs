@@ -6,6 +6,7 @@ use std::net::Ipv4Addr;
 
 use orrery_api::gates::Gates;
 use orrery_api::{Str, Value};
+use orrery_cidr::Prefix;
 
 /// The admission plugins that flags can enable or disable.
 pub const ADMISSION_PLUGINS: [&str; 17] = [
@@ -108,12 +109,9 @@ impl Options {
 impl Range {
     /// Parses a CIDR such as `10.96.0.0/12`. A range has at least four addresses.
     pub fn parse(text: &str) -> Option<Self> {
-        let (ip, prefix) = text.split_once('/')?;
-        let prefix: u32 = prefix.parse().ok().filter(|prefix| (1..=30).contains(prefix))?;
-        Some(Self {
-            first: u32::from(ip.parse::<Ipv4Addr>().ok()?) & u32::MAX << (32 - prefix),
-            prefix,
-        })
+        let range = Prefix::parse(text)?.to_ipv4()?;
+        let (first, prefix) = (range.address().into(), range.prefix_len().into());
+        (1..=30).contains(&prefix).then_some(Self { first, prefix })
     }
 
     /// Returns the number of addresses.

@@ -7,6 +7,7 @@ use std::net::IpAddr;
 use super::eval::no_overload;
 use super::value::Val;
 use orrery_api::{HttpRequest, Str, Value, quote};
+use orrery_cidr::Prefix;
 
 type EvalResult = Result<Val, String>;
 
@@ -25,10 +26,10 @@ fn parse_ip(text: &str) -> Option<IpAddr> {
     text.parse().ok().filter(|ip: &IpAddr| ip.to_canonical() == *ip)
 }
 
+/// Parses a CIDR. Its length may not have a leading zero.
 fn parse_cidr(text: &str) -> Option<(IpAddr, u32)> {
-    let (address, length) = text.split_once('/')?;
-    let (ip, prefix): (IpAddr, u32) = (parse_ip(address)?, length.parse().ok()?);
-    (prefix <= width(ip) && prefix.to_string() == length).then_some((ip, prefix))
+    let Prefix { address, length } = Prefix::parse_with(text, parse_ip)?;
+    text.ends_with(&format!("/{length}")).then_some((address, length.into()))
 }
 
 fn ip_of(value: &Val) -> Result<IpAddr, String> {
@@ -50,17 +51,9 @@ fn cidr_of(value: &Val) -> Result<(IpAddr, u32), String> {
     }
 }
 
-fn width(ip: IpAddr) -> u32 {
-    if ip.is_ipv4() { 32 } else { 128 }
-}
-
 /// Clears the bits of an address after the prefix.
 fn masked(ip: IpAddr, prefix: u32) -> IpAddr {
-    let mask = u128::MAX.checked_shl(width(ip).saturating_sub(prefix)).unwrap_or(0);
-    match ip {
-        IpAddr::V4(ip) => IpAddr::V4((ip.to_bits() & mask as u32).into()),
-        IpAddr::V6(ip) => IpAddr::V6((ip.to_bits() & mask).into()),
-    }
+    Prefix { address: ip, length: prefix as u8 }.masked()
 }
 
 /// Splits an absolute URL or path into its scheme, host with port, and path.

@@ -11,6 +11,7 @@ use super::record::Subject;
 use super::{Caches, Config};
 use orrery_api::rpc::{Call, Part, Payload};
 use orrery_api::{Key, Object, Resource, Str, Timestamp, Value};
+use orrery_cidr::Prefix;
 use orrery_client::Delta;
 use orrery_sim::{Duration, Rng, Time};
 
@@ -129,31 +130,17 @@ fn update_ready(
 fn is_needed(caches: &Caches, cidr: &Object) -> bool {
     let others =
         caches.of(SERVICE_CIDRS).objects().iter().filter(|other| other.key() != cidr.key());
-    let others: Vec<(IpAddr, u8)> = others.flat_map(ranges).collect();
+    let others: Vec<Prefix> = others.flat_map(ranges).collect();
     let own_ranges = ranges(cidr);
-    let is_within = |ranges: &[(IpAddr, u8)], address| ranges.iter().any(|r| contains(*r, address));
+    let is_within = |ranges: &[Prefix], address| ranges.iter().any(|it| it.contains(address));
     let addresses = caches.of(IP_ADDRESSES).objects().iter();
     let mut addresses = addresses.filter_map(|address| address.name().parse().ok());
     addresses.any(|address| is_within(&own_ranges, address) && !is_within(&others, address))
 }
 
-/// Returns a ServiceCIDR's ranges as address and prefix length.
-fn ranges(cidr: &Object) -> Vec<(IpAddr, u8)> {
+fn ranges(cidr: &Object) -> Vec<Prefix> {
     let ranges = cidr.part("spec").at("cidrs").items().iter();
-    let ranges = ranges.filter_map(|range| range.text().split_once('/'));
-    ranges.filter_map(|(from, bits)| Some((from.parse().ok()?, bits.parse().ok()?))).collect()
-}
-
-fn contains((from, bits): (IpAddr, u8), address: IpAddr) -> bool {
-    let (one, other, length) = match (from, address) {
-        (IpAddr::V4(one), IpAddr::V4(other)) => {
-            (u128::from(u32::from(one)), u128::from(u32::from(other)), 32_u32)
-        }
-        (IpAddr::V6(one), IpAddr::V6(other)) => (u128::from(one), u128::from(other), 128),
-        _ => return false,
-    };
-    let host_bits = length.saturating_sub(bits.into());
-    one.checked_shr(host_bits).unwrap_or(0) == other.checked_shr(host_bits).unwrap_or(0)
+    ranges.filter_map(|range| Prefix::parse(range.text())).collect()
 }
 
 #[cfg(test)]
@@ -162,19 +149,6 @@ mod tests {
     use crate::testing::World;
     use orrery_api::rpc::DeleteOptions;
     use orrery_testkit::json;
-
-    #[test]
-    fn ranges_contain_their_addresses() {
-        let check = |range: (&str, u8), address: &str, expected: bool| {
-            let range = (range.0.parse().unwrap(), range.1);
-            assert_eq!(contains(range, address.parse().unwrap()), expected, "{range:?} {address}");
-        };
-        check(("10.96.0.0", 12), "10.96.0.1", true);
-        check(("10.96.0.0", 12), "10.112.0.1", false);
-        check(("0.0.0.0", 0), "255.0.0.1", true);
-        check(("fd00::", 64), "fd00::1", true);
-        check(("fd00::", 64), "10.0.0.1", false);
-    }
 
     #[test]
     fn deletion_is_blocked_while_an_address_needs_the_cidr() {

@@ -1,12 +1,16 @@
 //! Line diff, for validation errors, `kubectl diff`, `kubeadm upgrade diff` and `diff`.
 //!
 //! Models github.com/pmezard/go-difflib, a port of Python's difflib: it finds the longest matching
-//! blocks, and ignores very frequent lines in long texts.
+//! blocks, and ignores very frequent lines in long texts. `distance` compares words.
+
+mod distance;
 
 use std::fmt::Write;
 use std::ops::Range;
 
 use orrery_sim::{SharedSort, VecMap};
+
+pub use distance::{EditCosts, edit_distance};
 
 /// The default number of unchanged lines around a change.
 const CONTEXT: usize = 3;

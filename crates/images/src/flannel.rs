@@ -10,6 +10,7 @@ use super::launch::{failed, flag_value};
 use super::listeners::Handler;
 use super::view::View;
 use orrery_api::Str;
+use orrery_cidr::Prefix;
 use orrery_manifest as manifest;
 use orrery_sim::Duration;
 use orrery_telemetry::klog;
@@ -101,9 +102,8 @@ fn lease_error(view: &View<'_>, network: &str) -> Option<String> {
     if config.lacks_pod_cidr {
         return Some(format!("node \"{node}\" pod cidr not assigned"));
     }
-    let (first, length) = network.split_once('/')?;
-    let difference = first.parse::<Ipv4Addr>().ok()?.to_bits() ^ u32::from_be_bytes([a, b, c, 0]);
-    (difference.leading_zeros().min(24) < length.parse().ok()?).then(|| {
+    let range = Prefix::parse(network)?.to_ipv4()?;
+    (range.prefix_len() > 24 || !range.contains(Ipv4Addr::new(a, b, c, 0))).then(|| {
         format!(
             "subnet \"{network}\" specified in the flannel net config doesn't contain \
              \"{a}.{b}.{c}.0/24\" PodCIDR of the \"{node}\" node"

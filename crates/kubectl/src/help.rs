@@ -6,6 +6,7 @@ use super::command::{ALIASES, Command};
 use super::flags::{self, Flag, FlagKind};
 use super::task::COMMANDS;
 use super::{examples, globals};
+use orrery_diff::{EditCosts, edit_distance};
 use orrery_sim::SharedSort;
 
 /// Commands that only group subcommands, with their descriptions.
@@ -184,7 +185,8 @@ pub fn suggestions(input: &str) -> Vec<&'static str> {
     let mut names: Vec<&'static str> =
         SECTIONS.iter().flat_map(|(_, names)| names.iter().copied()).collect();
     let lower = input.to_lowercase();
-    names.retain(|name| edit_distance(&lower, name) <= 2 || name.starts_with(&lower));
+    let is_close = |name: &str| edit_distance(&lower, name, EditCosts::LEVENSHTEIN) <= 2;
+    names.retain(|name| is_close(name) || name.starts_with(&lower));
     names
 }
 
@@ -215,29 +217,12 @@ pub fn flags_of(path: &str) -> impl Iterator<Item = &'static Flag> {
     flags::all(tables_of(path)).filter(|flag| flag.deprecated.is_none())
 }
 
-/// Returns the Levenshtein distance between `a` and `b`.
-fn edit_distance(a: &str, b: &str) -> usize {
-    let b: Vec<char> = b.chars().collect();
-    let mut row: Vec<usize> = (0..=b.len()).collect();
-    for (i, x) in a.chars().enumerate() {
-        let mut diagonal = row[0];
-        row[0] = i + 1;
-        for (j, y) in b.iter().enumerate() {
-            let changed = diagonal + usize::from(x != *y);
-            diagonal = row[j + 1];
-            row[j + 1] = changed.min(row[j] + 1).min(diagonal + 1);
-        }
-    }
-    row[b.len()]
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
     fn suggests_similar_commands() {
-        assert_eq!(edit_distance("kitten", "sitting"), 3);
         assert_eq!(suggestions("gett"), ["set", "get"]);
         assert!(suggestions("desc").contains(&"describe"));
         assert!(suggestions("nosuchcommand").is_empty());

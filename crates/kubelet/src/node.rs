@@ -16,6 +16,7 @@ use super::server::UNAVAILABLE;
 use orrery_api::rpc::{Call, Part, Patch, Payload, Response, ResponseBody};
 use orrery_api::types::{Lease, LeaseSpec, Node, ObjectMeta, ObjectReference, OwnerReference, Uid};
 use orrery_api::{Key, List, MicroTime, Object, Resource, Str, Typed};
+use orrery_cidr::Prefix;
 use orrery_client::{Client, Identity};
 use orrery_sim::{Causes, Duration, Fingerprint, Time};
 
@@ -409,10 +410,9 @@ fn revision(node: &Typed<Node>) -> u64 {
 
 /// Returns the first three octets of a /24 CIDR such as `10.244.3.0/24`.
 fn prefix(cidr: &str) -> Option<[u8; 3]> {
-    let (address, bits) = cidr.split_once('/')?;
-    let mut parts = address.split('.').map(|part| part.parse().ok());
-    let prefix = [parts.next()??, parts.next()??, parts.next()??];
-    (bits == "24").then_some(prefix)
+    let range = Prefix::parse(cidr)?.to_ipv4().filter(|range| range.prefix_len() == 24)?;
+    let [a, b, c, _] = range.address().octets();
+    Some([a, b, c])
 }
 
 /// Returns the Node reference for events. Upstream puts the node name in the UID field; this leaves

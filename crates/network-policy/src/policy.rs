@@ -6,7 +6,8 @@ use super::{End, Way};
 use orrery_api::labels::Selector;
 use orrery_api::types::{LabelSelector, Pod};
 use orrery_api::{Codec, Collection, Key, Object, Value};
-use orrery_network::{Cidr, Flow, Protocol};
+use orrery_cidr::Cidr;
+use orrery_network::{Flow, Protocol};
 
 /// A NetworkPolicy with its selectors compiled.
 #[derive(Debug)]

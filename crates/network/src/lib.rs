@@ -15,7 +15,8 @@ use std::sync::Arc;
 
 use orrery_sim::{Address, Duration, HostId, Rng, SharedSort, Time};
 
-pub use flow::{Cidr, Flow, Protocol};
+pub use flow::{Flow, Protocol};
+pub use orrery_cidr::Cidr;
 pub use packet::{Packet, Transport};
 pub use rule::{Action, Ends, Rule, RuleId};
 

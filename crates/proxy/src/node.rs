@@ -4,7 +4,8 @@ use std::net::Ipv4Addr;
 
 use super::{Endpoint, Kernel, Passage, ServicePort, endpoints, iptables, nftables};
 use orrery_api::{Object, Str};
-use orrery_network::{Cidr, Flow};
+use orrery_cidr::Cidr;
+use orrery_network::Flow;
 
 /// kube-proxy's view of the node it runs on.
 #[derive(Clone, PartialEq, Eq, Debug)]

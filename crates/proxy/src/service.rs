@@ -6,7 +6,8 @@ use std::net::Ipv4Addr;
 
 use orrery_api::types::Service;
 use orrery_api::{Key, Object, Str, Value};
-use orrery_network::{Cidr, Protocol};
+use orrery_cidr::Cidr;
+use orrery_network::Protocol;
 
 /// The default session affinity timeout, in seconds.
 const DEFAULT_AFFINITY_SECONDS: u32 = 10_800;

@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use super::{Errors, Field};
+use orrery_cidr::Prefix;
 
 /// Parses an IP address, allowing leading zeros in IPv4 octets.
 pub fn parse(text: &str) -> Option<IpAddr> {
@@ -71,7 +72,7 @@ pub fn check_cidr(field: &Field, text: &str, errors: &mut Errors) {
 /// Requires a valid CIDR in canonical form. Models IsValidCIDR.
 pub fn check_canonical_cidr(field: &Field, errors: &mut Errors) {
     let text = field.text();
-    let canonical = || parse_cidr(text).map(|(start, bits)| format!("{start}/{bits}"));
+    let canonical = || parse_cidr(text).map(|it| format!("{}/{}", it.address, it.length));
     let error = cidr_error(text).map(Cow::Borrowed);
     if let Some(detail) = error.or_else(|| non_canonical_error(text, canonical()?)) {
         errors.invalid(field, text, detail);
@@ -81,19 +82,15 @@ pub fn check_canonical_cidr(field: &Field, errors: &mut Errors) {
 /// Returns an error message if `text` is not a CIDR or is ambiguous between parsers. Models
 /// parseCIDR.
 fn cidr_error(text: &str) -> Option<&'static str> {
-    let Some((start, bits)) = parse_cidr(text) else {
+    let Some(prefix) = parse_cidr(text) else {
         return Some("must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)");
     };
     let (address, length) = text.split_once('/')?;
-    let left_aligned = match start {
-        IpAddr::V4(start) => u128::from(u32::from(start)) << 96,
-        IpAddr::V6(start) => u128::from(start),
-    };
     if has_leading_zeros(address) || length.len() > 1 && length.starts_with('0') {
         Some("must not have leading 0s in IP or prefix length")
-    } else if is_ipv4_mapped(start) {
+    } else if is_ipv4_mapped(prefix.address) {
         Some("must not have an IPv4-mapped IPv6 address")
-    } else if left_aligned.checked_shl(bits).unwrap_or(0) != 0 {
+    } else if prefix.masked() != prefix.address {
         Some("must not have bits set beyond the prefix length")
     } else {
         None
@@ -146,31 +143,13 @@ pub fn check_not_special(field: &Field, errors: &mut Errors) {
 
 /// Returns whether `inner` is a strict subset of `outer`, or `None` if either is not a CIDR.
 pub fn is_strictly_within(inner: &str, outer: &str) -> Option<bool> {
-    let (inner_start, inner_bits) = parse_cidr(inner)?;
-    let (outer_start, outer_bits) = parse_cidr(outer)?;
-    let (a, b, width) = match (inner_start, outer_start) {
-        (IpAddr::V4(a), IpAddr::V4(b)) => (u32::from(a).into(), u32::from(b).into(), 32),
-        (IpAddr::V6(a), IpAddr::V6(b)) => (u128::from(a), u128::from(b), 128),
-        _ => return Some(false),
-    };
-    let host_bits = width - outer_bits;
-    let same = host_bits == 128 || a >> host_bits == b >> host_bits;
-    Some(same && inner_bits > outer_bits)
+    let (inner, outer) = (parse_cidr(inner)?, parse_cidr(outer)?);
+    Some(outer.contains(inner.address) && inner.length > outer.length)
 }
 
-/// Parses a CIDR into its address (not masked) and prefix length.
-pub fn parse_cidr(text: &str) -> Option<(IpAddr, u32)> {
-    let (address, bits) = text.split_once('/').filter(|_| is_cidr(text))?;
-    Some((parse(address)?, bits.parse().ok()?))
-}
-
-fn is_cidr(text: &str) -> bool {
-    let Some((address, bits)) = text.split_once('/') else {
-        return false;
-    };
-    let bits_max = if address.contains(':') { 128 } else { 32 };
-    let digits = bits.len() <= 3 && bits.bytes().all(|b| b.is_ascii_digit());
-    parse(address).is_some() && digits && bits.parse::<u32>().is_ok_and(|bits| bits <= bits_max)
+/// Parses a CIDR, whose octets may have leading zeros.
+pub fn parse_cidr(text: &str) -> Option<Prefix> {
+    Prefix::parse_with(text, parse)
 }
 
 #[cfg(test)]
@@ -185,6 +164,7 @@ mod tests {
         for bad in ["", "10.0.0", "10.0.0.256", "10.0.0.1.2", "a.b.c.d", "1.2.3.", "+1.2.3.4"] {
             assert!(parse(bad).is_none(), "{bad}");
         }
+        let is_cidr = |text| parse_cidr(text).is_some();
         assert!(is_cidr("10.0.0.0/8") && is_cidr("::/0"));
         assert!(!is_cidr("10.0.0.0/33") && !is_cidr("10.0.0.0") && !is_cidr("10.0.0.0/+1"));
         assert_eq!(is_strictly_within("10.1.0.0/16", "10.0.0.0/8"), Some(true));

@@ -38,7 +38,7 @@ fn cidr_list(cidrs: &Field, errors: &mut Errors) {
     for cidr in cidrs.items() {
         ip::check_canonical_cidr(&cidr, errors);
     }
-    let family = |cidr: &Field| ip::parse_cidr(cidr.text()).map(|(start, _)| start.is_ipv6());
+    let family = |cidr: &Field| ip::parse_cidr(cidr.text()).map(|it| it.address.is_ipv6());
     let first = family(&cidrs.index(0));
     if cidrs.len() == 2 && first.is_some() && first == family(&cidrs.index(1)) {
         let detail = "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and \

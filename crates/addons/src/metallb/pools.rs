@@ -8,6 +8,7 @@ use crate::Caches;
 use orrery_api::labels::Selector;
 use orrery_api::types::{LabelSelector, Service};
 use orrery_api::{Codec, Key, Object, Resource, Str, StrMap, Typed, Value};
+use orrery_cidr::Cidr;
 
 /// An IPAddressPool.
 #[derive(Clone, Debug)]
@@ -120,11 +121,7 @@ fn range(text: &str) -> Option<(u32, u32)> {
         let (first, last) = (number(first)?, number(last)?);
         return (first <= last).then_some((first, last));
     }
-    let (start, bits) = text.split_once('/')?;
-    let bits: u32 = bits.parse().ok().filter(|bits| *bits <= 32)?;
-    let rest = u32::MAX.checked_shr(bits).unwrap_or(0);
-    let first = number(start)? & !rest;
-    Some((first, first | rest))
+    Some(Cidr::parse(text)?.bounds())
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use crate::caches::decoded;
 use crate::http::{error_page, not_simulated};
 use crate::{Caches, HttpReply, RoutingVerdict, ServeContext};
 use orrery_api::{HttpRequest, Key, Resource, Str, base64};
-use orrery_network::Cidr;
+use orrery_cidr::Cidr;
 use orrery_sim::{Map, Time};
 
 /// Maximum number of rate limit buckets. A full table is emptied.

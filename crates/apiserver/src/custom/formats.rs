@@ -5,6 +5,7 @@
 //! pkg/validation/strfmt. Unknown formats are ignored.
 
 use orrery_api::{Value, base64, parse_rfc3339};
+use orrery_cidr::Prefix;
 use orrery_validation::{dns1123_label, dns1123_subdomain};
 
 /// The supported string formats, with dashes removed.
@@ -71,7 +72,7 @@ pub fn is_valid(format: &str, text: &str) -> bool {
         "duration" => is_duration(text),
         "ipv4" => text.parse::<std::net::Ipv4Addr>().is_ok(),
         "ipv6" => text.parse::<std::net::Ipv6Addr>().is_ok(),
-        "cidr" => is_cidr(text),
+        "cidr" => Prefix::parse(text).is_some(),
         "mac" => is_mac(text),
         "byte" => !text.is_empty() && base64::decode(text).is_ok(),
         "uri" => is_uri(text),
@@ -132,16 +133,6 @@ fn is_duration(text: &str) -> bool {
             };
             UNITS.iter().any(is_unit)
         })
-}
-
-fn is_cidr(text: &str) -> bool {
-    let Some((address, length)) = text.split_once('/') else { return false };
-    let max = match address.parse::<std::net::IpAddr>() {
-        Ok(std::net::IpAddr::V4(_)) => 32,
-        Ok(std::net::IpAddr::V6(_)) => 128,
-        Err(_) => return false,
-    };
-    length.parse::<u8>().is_ok_and(|length| length <= max)
 }
 
 fn is_mac(text: &str) -> bool {

@@ -10,6 +10,7 @@ pub mod values;
 use super::manifest::ContainerFs;
 use orrery_api::types::Pod;
 use orrery_api::{Str, Typed, quote};
+use orrery_cidr::Prefix;
 use orrery_images::argv;
 use orrery_kubelet::cri::Failure;
 use orrery_sim::{Duration, Time};
@@ -160,7 +161,7 @@ pub fn start(name: &str, pod: &Typed<Pod>, files: &dyn Files, now: Time) -> Resu
     }
     let mut range = flags.iter().filter(|_| name == "kube-apiserver");
     let range = range.find(|flag| flag.name == "service-cluster-ip-range");
-    if range.is_some_and(|flag| !is_cidr(flag.value.split(',').next().unwrap_or_default())) {
+    if range.is_some_and(|flag| flag.value.split(',').next().and_then(Prefix::parse).is_none()) {
         return Err(command_failed(
             name,
             "service-cluster-ip-range[0] is not a valid cidr",
@@ -201,17 +202,6 @@ pub fn etcd_bind_failure(flags: &[Flag], own_ip: &str) -> Option<Failure> {
     let reason = format!("listen tcp {address}: bind: cannot assign requested address");
     (!ip.is_loopback() && !ip.is_unspecified() && ip.to_string() != own_ip)
         .then(|| etcd_failure("fatal", DISCOVERY_FAILED, &reason, FILES_OPENED))
-}
-
-/// Returns whether `text` is a CIDR, such as `10.96.0.0/12`.
-fn is_cidr(text: &str) -> bool {
-    let Some((ip, length)) = text.split_once('/') else { return false };
-    let max_length = match ip.parse::<std::net::IpAddr>() {
-        Ok(ip) if ip.is_ipv4() => 32,
-        Ok(_) => 128,
-        Err(_) => return false,
-    };
-    length.parse::<u8>().is_ok_and(|length| length <= max_length)
 }
 
 /// Returns the failure of an etcd whose flags are inconsistent.

@@ -11,6 +11,7 @@ use crate::MachineInfo;
 use orrery_api::bootstrap::{Terms, Token};
 use orrery_api::patch::apply_merge;
 use orrery_api::{Str, Value, parse_duration};
+use orrery_cidr::Prefix;
 use orrery_manifest::{self as manifest, to_yaml};
 use orrery_sim::{Duration, Rng, SharedSort};
 
@@ -47,10 +48,8 @@ pub struct Installation {
 
 /// Parses an IPv4 CIDR into its network address and prefix length.
 pub fn parse_cidr(text: &str) -> Option<(Ipv4Addr, u8)> {
-    let (address, length) = text.split_once('/')?;
-    let length = length.parse().ok().filter(|length| *length <= 32)?;
-    let mask = u32::MAX.checked_shl(32 - u32::from(length)).unwrap_or(0);
-    Some((Ipv4Addr::from_bits(address.parse::<Ipv4Addr>().ok()?.to_bits() & mask), length))
+    let range = Prefix::parse(text)?.to_ipv4()?;
+    Some((range.address(), range.prefix_len()))
 }
 
 /// Parses the first document of a YAML text.

@@ -13,7 +13,7 @@ pub use rule::{Listed, Match, Rule, Side, Target};
 
 use super::{Endpoint, Node, Portal};
 use orrery_api::Str;
-use orrery_network::Cidr;
+use orrery_cidr::Cidr;
 use orrery_sim::VecMap;
 
 /// The total number of endpoints above which per-endpoint rules have no comments.

@@ -7,7 +7,8 @@ use std::fmt;
 use std::sync::OnceLock;
 
 use orrery_api::Str;
-use orrery_network::{Cidr, Protocol};
+use orrery_cidr::Cidr;
+use orrery_network::Protocol;
 
 /// A rule in a chain.
 #[derive(Clone, PartialEq, Debug, Default)]

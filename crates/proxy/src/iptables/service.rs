@@ -11,7 +11,8 @@ use super::{
 };
 use crate::{Reachable, ServicePort, names};
 use orrery_api::Str;
-use orrery_network::{Cidr, Protocol};
+use orrery_cidr::Cidr;
+use orrery_network::Protocol;
 
 /// Writes the rules of one port. `is_commented` enables comments on per-endpoint rules.
 pub(super) fn write(tables: &mut Tables, node: &Node, portal: &Portal, is_commented: bool) {

@@ -4,7 +4,8 @@ use std::fmt;
 
 use crate::Endpoint;
 use orrery_api::Str;
-use orrery_network::{Cidr, Protocol};
+use orrery_cidr::Cidr;
+use orrery_network::Protocol;
 use orrery_sim::SharedSort;
 
 /// The verdict of a map element.

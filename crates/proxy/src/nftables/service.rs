@@ -8,7 +8,7 @@ use std::net::Ipv4Addr;
 use super::{Endpoint, Entry, Node, Portal, Rule, Table, Verdict};
 use crate::{Reachable, ServicePort, names};
 use orrery_api::Str;
-use orrery_network::Cidr;
+use orrery_cidr::Cidr;
 
 /// Writes the chains and map elements of one port.
 pub(super) fn write(table: &mut Table, node: &Node, portal: &Portal) {

@@ -2,8 +2,8 @@
 
 use super::{Difference, Files, compare, objects};
 use orrery_api::{Object, Value};
+use orrery_cidr::Cidr;
 use orrery_manifest::parse_json;
-use orrery_network::Cidr;
 use orrery_proxy::{Node, Portal, iptables, nftables};
 use orrery_sim::SharedSort;
 
