@@ -11,4 +11,4 @@ pub mod record;
 pub mod screen;
 pub mod text;
 
-pub use process::{Exec, Message, Out, ProcessEvent, ProcessStep, SnapshotFile, Timer};
+pub use process::{Exec, Out, ProcessEvent, ProcessStep, Timer};

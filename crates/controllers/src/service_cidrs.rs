@@ -3,8 +3,6 @@
 //!
 //! Models pkg/controller/servicecidrs.
 
-use std::net::IpAddr;
-
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::ownership::metadata_patch;
 use super::record::Subject;

@@ -9,7 +9,7 @@
 use std::sync::Arc;
 
 use super::replay::Endpoint;
-use orrery_cli_runtime::{Message, Out};
+use crate::io::{Message, Out};
 use orrery_etcd::rpc::Request;
 use orrery_sim::{Address, Duration, Time};
 
@@ -46,7 +46,7 @@ impl Connections {
         for member in endpoints.iter().filter_map(|endpoint| endpoint.address) {
             if !self.links.iter().any(|(address, _)| *address == member) {
                 self.links.push((member, ConnectionState::Opening(*next)));
-                out.send(member, Message::Store(*next, Arc::new(Request::Connect)));
+                out.send(member, Message::Request(*next, Arc::new(Request::Connect)));
                 *next += 1;
             }
         }

@@ -18,6 +18,7 @@ mod format;
 pub mod get;
 mod help;
 mod hosts;
+mod io;
 mod json;
 pub mod lease;
 pub mod member;
@@ -35,6 +36,7 @@ pub mod watch;
 
 pub use command::subcommand_names;
 pub use hosts::Hosts;
+pub use io::{Event, Message, Out, SavedSnapshot};
 pub use process::{Process, ProcessSpec};
 
 /// The environment variable that lists the endpoints.

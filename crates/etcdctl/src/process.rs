@@ -15,11 +15,14 @@ use super::replay::{
     CommandEnv, Completion, Endpoint, Next, StepContext, StepOutcome, StepState, Stop, WaitFor,
 };
 use super::snapshot::registry::SnapshotRegistry;
+use crate::io::Event;
+use crate::io::SavedSnapshot;
+use crate::io::{Message, Out};
 use orrery_api::{Stored, Str};
+use orrery_cli_runtime::ProcessStep;
+use orrery_cli_runtime::Timer;
 use orrery_cli_runtime::files::Files;
 use orrery_cli_runtime::screen::OutputChunk;
-use orrery_cli_runtime::{Message, Out, Timer};
-use orrery_cli_runtime::{ProcessEvent, ProcessStep};
 use orrery_etcd::rpc::{Cancelled, Events, Request, Response};
 use orrery_sim::{Address, Duration, HostId, Map, Time};
 
@@ -75,6 +78,8 @@ pub struct Process {
     next_request: u32,
     /// The ID of the current timer; older timers are ignored.
     timer: u64,
+    /// The snapshots that the command wrote, once it has exited.
+    saved: Vec<SavedSnapshot>,
 }
 
 #[derive(Clone, Debug)]
@@ -121,22 +126,17 @@ impl Process {
             watch_buffer: VecDeque::new(),
             next_request: (start.number % 256) << 24 | 1,
             timer,
+            saved: Vec::new(),
         }
     }
 
     /// Handles an event and resumes the command if its wait is over.
-    pub fn handle(&mut self, now: Time, event: ProcessEvent, out: &mut Out) -> ProcessStep {
+    pub fn handle(&mut self, now: Time, event: Event, out: &mut Out) -> ProcessStep {
         let can_resume = match event {
-            ProcessEvent::StoreResponse(number, response) => {
-                self.on_response(now, number, *response, out)
-            }
-            ProcessEvent::StoreWatch(number, changes) => self.on_changes(now, number, changes),
-            ProcessEvent::StoreDisconnected(member) => self.on_member_lost(now, member, out),
-            ProcessEvent::Timer(timer) => timer == self.timer && self.on_timer(now, out),
-            ProcessEvent::Message(_)
-            | ProcessEvent::Disconnected
-            | ProcessEvent::Edited(_)
-            | ProcessEvent::EditorFailed(_) => false,
+            Event::Response(number, response) => self.on_response(now, number, *response, out),
+            Event::Watch(number, changes) => self.on_changes(now, number, changes),
+            Event::Disconnected(member) => self.on_member_lost(now, member, out),
+            Event::Timer(timer) => timer == self.timer && self.on_timer(now, out),
         };
         let mut step = ProcessStep::default();
         if can_resume {
@@ -152,6 +152,11 @@ impl Process {
         step
     }
 
+    /// Takes the snapshots that an exited process has written.
+    pub fn take_saved(&mut self) -> Vec<SavedSnapshot> {
+        std::mem::take(&mut self.saved)
+    }
+
     /// Returns the host whose container runs the process, if any.
     pub fn inside(&self) -> Option<&Str> {
         self.inside.as_ref()
@@ -160,7 +165,7 @@ impl Process {
     /// Cancels the open watch, if any.
     pub fn close_connections(&mut self, out: &mut Out) {
         if let Some(OpenWatch { number, member: Some(member), .. }) = self.watch.take() {
-            out.send(member, Message::CancelStore(number));
+            out.send(member, Message::Cancel(number));
         }
     }
 
@@ -249,7 +254,7 @@ impl Process {
                     std::mem::take(inflight)
                 {
                     if let Some(member) = target {
-                        out.send(member, Message::CancelStore(number));
+                        out.send(member, Message::Cancel(number));
                     }
                     is_complete |= self
                         .complete_request(now, Completion::NoResponse(index, DEADLINE_EXCEEDED));
@@ -287,7 +292,7 @@ impl Process {
                         let (number, target) = (*number, Some(member));
                         self.watch = Some(OpenWatch { number, member: target, endpoints, request });
                     }
-                    out.send(member, Message::Store(*number, request.clone()));
+                    out.send(member, Message::Request(*number, request.clone()));
                 }
             }
             Some(WaitState::Events) => {
@@ -297,7 +302,7 @@ impl Process {
                 watch.member = links.pick(&watch.endpoints, now);
                 match watch.member {
                     Some(target) => {
-                        out.send(target, Message::Store(watch.number, watch.request.clone()));
+                        out.send(target, Message::Request(watch.number, watch.request.clone()));
                     }
                     None => {
                         links.connect(&watch.endpoints, next, out);
@@ -371,7 +376,7 @@ impl Process {
                     self.completions.clear();
                 }
                 Ok(Next::Exit(code)) => {
-                    (step.exit, step.saved) = (Some(code), saved);
+                    (step.exit, self.saved) = (Some(code), saved);
                     return;
                 }
                 Err(Stop::Failed(text, code)) => {

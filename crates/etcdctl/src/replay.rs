@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 use super::command::Format;
 use super::snapshot::registry::SnapshotRegistry;
+use crate::io::SavedSnapshot;
 use orrery_api::{Stored, Str};
-use orrery_cli_runtime::SnapshotFile;
 use orrery_cli_runtime::files::Files;
 use orrery_cli_runtime::flags::Flags;
 use orrery_cli_runtime::screen::OutputChunk;
@@ -134,7 +134,7 @@ pub struct StepContext<'a> {
     now: Time,
     wait_for: Option<WaitFor>,
     output: Vec<OutputChunk>,
-    saved: Vec<SnapshotFile>,
+    saved: Vec<SavedSnapshot>,
 }
 
 /// The effects of one run of a step.
@@ -145,7 +145,7 @@ pub struct StepOutcome {
     /// Everything the step printed.
     pub output: Vec<OutputChunk>,
     /// The files the step wrote.
-    pub saved: Vec<SnapshotFile>,
+    pub saved: Vec<SavedSnapshot>,
     pub state: StepState,
     /// The time at which the run ended.
     pub now: Time,
@@ -192,7 +192,7 @@ impl<'a> StepContext<'a> {
     }
 
     /// Writes a snapshot file.
-    pub fn save(&mut self, saved: SnapshotFile) {
+    pub fn save(&mut self, saved: SavedSnapshot) {
         self.saved.push(saved);
     }
 

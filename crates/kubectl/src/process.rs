@@ -163,9 +163,6 @@ impl Process {
             ProcessEvent::Timer(timer) => timer == self.timer && self.on_timer(now, out),
             ProcessEvent::Edited(text) => self.on_edited(now, Ok(text)),
             ProcessEvent::EditorFailed(reason) => self.on_edited(now, Err(reason)),
-            ProcessEvent::StoreResponse(..)
-            | ProcessEvent::StoreWatch(..)
-            | ProcessEvent::StoreDisconnected(_) => false,
         };
         let mut step = ProcessStep::default();
         if can_resume {

@@ -195,6 +195,23 @@ impl<M, T, R> Outbox<M, T, R> {
         std::mem::replace(&mut self.current, record)
     }
 
+    /// Lends an outbox to a part of the component that has messages of its own. Its effects follow
+    /// those so far, as if it had written to this one.
+    pub fn nested<N: Into<M>, V>(&mut self, part: impl FnOnce(&mut Outbox<N, T, R>) -> V) -> V {
+        let Self { now, current, next, .. } = *self;
+        let mut inner = Outbox { now, current, next, effects: Vec::new() };
+        let result = part(&mut inner);
+        (self.current, self.next) = (inner.current, inner.next);
+        self.effects.extend(inner.effects.into_iter().map(|effect| match effect {
+            Effect::Send { to, after, throttled, message, cause } => {
+                Effect::Send { to, after, throttled, message: message.into(), cause }
+            }
+            Effect::Timer { at, token, cause } => Effect::Timer { at, token, cause },
+            Effect::Record { causes, payload } => Effect::Record { causes, payload },
+        }));
+        result
+    }
+
     /// Drains the effects in insertion order.
     pub fn drain(&mut self) -> std::vec::Drain<'_, Effect<M, T, R>> {
         self.effects.drain(..)
@@ -228,5 +245,19 @@ mod tests {
             })
             .collect();
         assert_eq!(causes, [10, 3, 11, 10]);
+    }
+
+    #[test]
+    fn a_nested_outbox_continues_the_records_and_converts_its_messages() {
+        let mut out: Outbox<u64, (), &str> = Outbox::new();
+        out.open(Time::from_secs(1), RecordId(10));
+        out.record("outer");
+        out.nested(|inner| {
+            inner.record_now(Causes::one(inner.current()), "inner");
+            inner.send(Address::default(), 7_u8);
+        });
+        assert_eq!((out.current(), out.record("last")), (RecordId(12), RecordId(13)));
+        let effects: Vec<_> = out.drain().collect();
+        assert!(matches!(effects[2], Effect::Send { message: 7, cause: RecordId(12), .. }));
     }
 }

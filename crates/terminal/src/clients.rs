@@ -7,14 +7,14 @@ use std::sync::Arc;
 
 use super::curl;
 use super::etcd_container;
-use super::program::ClientProgram;
+use super::program::{ClientEvent, ClientProgram};
 use super::world::{ClientLaunch, Workstation};
 use super::{Out, Record};
 use crate::tls;
 use orrery_api::{Str, quote};
 use orrery_cli_runtime::files::{Files, HOME};
 use orrery_cli_runtime::screen::{OutputChunk, Stream};
-use orrery_cli_runtime::{ProcessEvent, ProcessStep, SnapshotFile};
+use orrery_cli_runtime::{ProcessEvent, ProcessStep};
 use orrery_etcdctl::snapshot::registry::{self, SnapshotRegistry};
 use orrery_etcdctl::{self as etcdctl, Hosts};
 use orrery_kubectl::config::KubeConfig;
@@ -110,7 +110,7 @@ impl Clients {
     /// Passes an event to every client.
     pub fn dispatch(
         &mut self,
-        event: &ProcessEvent,
+        event: &ClientEvent,
         machine: &mut Machine,
         world: &mut Workstation,
         out: &mut Out,
@@ -123,15 +123,14 @@ impl Clients {
     fn dispatch_to(
         &mut self,
         id: u32,
-        event: ProcessEvent,
+        event: ClientEvent,
         machine: &mut Machine,
         world: &mut Workstation,
         out: &mut Out,
     ) {
         let now = world.now();
         let Some(client) = self.get(id) else { return };
-        let ProcessStep { printed, exit, exec, edits, saved } =
-            client.program.handle(now, event, out);
+        let ProcessStep { printed, exit, exec, edits } = client.program.handle(now, event, out);
         printed.iter().for_each(|piece| print(id, piece, machine, world));
         if let Some((name, text)) = edits {
             return self.edit(id, (name, text), machine, world, out);
@@ -146,9 +145,9 @@ impl Clients {
             Some(config) => world.write_kubeconfig(env_id, config),
             None => {}
         }
-        saved
-            .into_iter()
-            .for_each(|saved| self.save_snapshot((ended.container_host(), env_id), saved, world));
+        for saved in ended.take_saved() {
+            self.save_snapshot((ended.container_host(), env_id), saved, world);
+        }
         let Some(exec) = exec else { return machine.finish(id, code) };
         let Some(host) = &exec.host else { return machine.exec(id, &exec.args) };
         self.started += 1;
@@ -168,7 +167,8 @@ impl Clients {
             needs_certificates: false,
             inside: Some(host.clone()),
         };
-        let program = ClientProgram::Etcdctl(etcdctl::Process::start(start, now, out));
+        let program =
+            ClientProgram::Etcdctl(out.nested(|out| etcdctl::Process::start(start, now, out)));
         self.all.push(Client { id, env_id, program, editor: None });
     }
 
@@ -186,7 +186,7 @@ impl Clients {
     fn save_snapshot(
         &mut self,
         (container_host, env_id): (Option<&Str>, u16),
-        (name, snapshot): SnapshotFile,
+        (name, snapshot): etcdctl::SavedSnapshot,
         world: &mut Workstation,
     ) {
         let files = match container_host {
@@ -236,7 +236,7 @@ impl Clients {
             let reason = format!("unable to launch the editor {}", quote(&editor));
             return self.dispatch_to(
                 id,
-                ProcessEvent::EditorFailed(reason.into()),
+                ClientEvent::Kubectl(ProcessEvent::EditorFailed(reason.into())),
                 machine,
                 world,
                 out,
@@ -283,7 +283,7 @@ impl Clients {
             } else {
                 ProcessEvent::EditorFailed(reason())
             };
-            self.dispatch_to(id, event, machine, world, out);
+            self.dispatch_to(id, ClientEvent::Kubectl(event), machine, world, out);
             has_ended = true;
         }
         let is_busy = has_ended || !requested.is_empty() || self.all.len() != before;
@@ -353,7 +353,9 @@ impl Clients {
                 needs_certificates: env_id > 0,
                 inside: None,
             };
-            return ClientProgram::Etcdctl(etcdctl::Process::start(start, now, out));
+            return ClientProgram::Etcdctl(
+                out.nested(|out| etcdctl::Process::start(start, now, out)),
+            );
         }
         let mut args: Vec<String> = argv[1..].iter().map(Str::to_string).collect();
         let mut curls = None;
@@ -385,9 +387,11 @@ impl Clients {
             ports_in_use: world.served.iter().map(|served| served.port()).collect(),
         };
         if name == "helm" {
-            return ClientProgram::Kubectl(orrery_helm::start(start, shell, now, out));
+            return ClientProgram::Kubectl(
+                out.nested(|out| orrery_helm::start(start, shell, now, out)),
+            );
         }
-        let process = kubectl::Process::start(start, now, out);
+        let process = out.nested(|out| kubectl::Process::start(start, now, out));
         process.manifests().iter().for_each(|(name, text)| world.hints.check_manifest(name, text));
         ClientProgram::Kubectl(process)
     }

@@ -18,6 +18,7 @@ mod etcd_container;
 mod etcdctl_tests;
 mod hints;
 mod host;
+mod message;
 mod packages;
 mod program;
 mod sessions;
@@ -32,20 +33,22 @@ pub use completion::{Completion, CompletionSource};
 pub use downloads::{DOWNLOAD_WAIT, DownloadError, Source};
 pub use hints::{HINT_PREFIX, Hint};
 pub use host::{HOME as ROOT_HOME, HOST_TOOLS, Host, HostRequest, HostResult, env_id_of, host_at};
+pub use message::Message;
+pub use orrery_cli_runtime::Timer;
 pub use orrery_cli_runtime::files::{Files, ROOT};
 pub use orrery_cli_runtime::record::Record;
 pub use orrery_cli_runtime::screen::{Command, LINES_MAX, Line, Screen, Stream};
 pub use orrery_cli_runtime::text::{Link, Text};
-pub use orrery_cli_runtime::{Message, Timer};
 pub use orrery_etcdctl::Hosts;
 pub use world::programs;
 
 use clients::{Client, Clients};
 use downloads::Downloads;
+use message::Out;
 use orrery_api::rpc::ToClient;
 use orrery_api::{Key, Resource, Stored, Str};
+use orrery_cli_runtime::ProcessEvent;
 use orrery_cli_runtime::files::HOME;
-use orrery_cli_runtime::{Out, ProcessEvent};
 use orrery_etcd::Backup;
 use orrery_etcd::rpc as store;
 use orrery_etcdctl as etcdctl;
@@ -55,6 +58,7 @@ use orrery_userland::files::absolute_path;
 use orrery_userland::net::{NetRequest, NetResult};
 use orrery_userland::shell::{Dialect, parse_interactive};
 use orrery_userland::{Attachment, Machine, World as _};
+use program::ClientEvent::{self, Etcd, Kubectl};
 use world::{NetCall, Workstation};
 
 /// The workstation's shell prompt.
@@ -325,18 +329,18 @@ impl Terminal {
         self.deliver_host_results(now);
         match input {
             Input::Start | Input::Timer(MACHINE) => {}
-            Input::Message(message) => self.dispatch(&ProcessEvent::Message(message), out),
-            Input::Disconnected => self.dispatch(&ProcessEvent::Disconnected, out),
+            Input::Message(message) => self.dispatch(&Kubectl(ProcessEvent::Message(message)), out),
+            Input::Disconnected => self.dispatch(&Kubectl(ProcessEvent::Disconnected), out),
             Input::Answer(id, response) => {
-                self.dispatch(&ProcessEvent::StoreResponse(id, response), out)
+                self.dispatch(&Etcd(etcdctl::Event::Response(id, response)), out)
             }
             Input::Changes(id, changes) => {
-                self.dispatch(&ProcessEvent::StoreWatch(id, changes), out)
+                self.dispatch(&Etcd(etcdctl::Event::Watch(id, changes)), out)
             }
             Input::StoreGone(member) => {
-                self.dispatch(&ProcessEvent::StoreDisconnected(member), out)
+                self.dispatch(&Etcd(etcdctl::Event::Disconnected(member)), out)
             }
-            Input::Timer(Timer(timer)) => self.dispatch(&ProcessEvent::Timer(timer), out),
+            Input::Timer(Timer(timer)) => self.dispatch(&ClientEvent::Timer(timer), out),
             Input::File { name, text } if self.editing() == Some(&name) => {
                 self.clients.finish_editing(Some(text), &mut self.machine, &mut self.world);
             }
@@ -364,7 +368,7 @@ impl Terminal {
         self.run(now, out);
     }
 
-    fn dispatch(&mut self, event: &ProcessEvent, out: &mut Out) {
+    fn dispatch(&mut self, event: &ClientEvent, out: &mut Out) {
         self.clients.dispatch(event, &mut self.machine, &mut self.world, out);
     }
 

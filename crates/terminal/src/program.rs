@@ -5,8 +5,9 @@
 
 use std::sync::Arc;
 
+use crate::message::Out;
 use orrery_api::Str;
-use orrery_cli_runtime::{Out, ProcessEvent, ProcessStep};
+use orrery_cli_runtime::{ProcessEvent, ProcessStep};
 use orrery_etcdctl as etcdctl;
 use orrery_kubectl as kubectl;
 use orrery_kubectl::config::KubeConfig;
@@ -25,20 +26,44 @@ pub enum ClientProgram {
     Editor(Str),
 }
 
+/// An input to the clients.
+#[derive(Clone, Debug)]
+pub enum ClientEvent {
+    Kubectl(ProcessEvent),
+    Etcd(etcdctl::Event),
+    /// The timer with this number fired.
+    Timer(u64),
+}
+
 impl ClientProgram {
-    pub fn handle(&mut self, now: Time, event: ProcessEvent, out: &mut Out) -> ProcessStep {
-        match self {
-            Self::Kubectl(process) => process.handle(now, event, out),
-            Self::Etcdctl(process) => process.handle(now, event, out),
-            Self::Editor(_) => ProcessStep::default(),
+    pub fn handle(&mut self, now: Time, event: ClientEvent, out: &mut Out) -> ProcessStep {
+        match (self, event) {
+            (Self::Kubectl(it), ClientEvent::Kubectl(event)) => {
+                out.nested(|out| it.handle(now, event, out))
+            }
+            (Self::Kubectl(it), ClientEvent::Timer(timer)) => {
+                out.nested(|out| it.handle(now, ProcessEvent::Timer(timer), out))
+            }
+            (Self::Etcdctl(it), ClientEvent::Etcd(event)) => {
+                out.nested(|out| it.handle(now, event, out))
+            }
+            (Self::Etcdctl(it), ClientEvent::Timer(timer)) => {
+                out.nested(|out| it.handle(now, etcdctl::Event::Timer(timer), out))
+            }
+            _ => ProcessStep::default(),
         }
+    }
+
+    /// Takes the etcd snapshots that an exited program has written.
+    pub fn take_saved(&mut self) -> Vec<etcdctl::SavedSnapshot> {
+        if let Self::Etcdctl(process) = self { process.take_saved() } else { Vec::new() }
     }
 
     /// Closes the program's connections.
     pub fn hang_up(&mut self, out: &mut Out) {
         match self {
-            Self::Kubectl(process) => process.disconnect(out),
-            Self::Etcdctl(process) => process.close_connections(out),
+            Self::Kubectl(process) => out.nested(|out| process.disconnect(out)),
+            Self::Etcdctl(process) => out.nested(|out| process.close_connections(out)),
             Self::Editor(_) => {}
         }
     }
@@ -85,13 +110,17 @@ impl ClientProgram {
 
     /// Handles Ctrl+C. Returns whether it was passed on to a shell in a container.
     pub fn interrupt(&mut self, out: &mut Out) -> bool {
-        if let Self::Kubectl(process) = self { process.interrupt(out) } else { false }
+        if let Self::Kubectl(process) = self {
+            out.nested(|out| process.interrupt(out))
+        } else {
+            false
+        }
     }
 
     /// Sends a typed line; `None` is Ctrl+D.
     pub fn type_line(&mut self, line: Option<&str>, out: &mut Out) {
         if let Self::Kubectl(process) = self {
-            process.type_line(line, out);
+            out.nested(|out| process.type_line(line, out));
         }
     }
 }

@@ -17,7 +17,7 @@ use crate::topology::{Component, port};
 use crate::{Cluster, Sink, Timer};
 use orrery_api::rpc::{ToClient, ToServer};
 use orrery_api::types::Uid;
-use orrery_cli_runtime::{self as cli, Message, Out, ProcessEvent};
+use orrery_cli_runtime::{self as cli, Out, ProcessEvent};
 use orrery_kubelet::Call;
 use orrery_network::{Packet, Transport};
 use orrery_sim::{Address, Causes, Duration, Effect, HostId, Map, RecordId, Time};
@@ -192,7 +192,7 @@ impl Cluster {
                         Process { component: Component::Addons(from.host), incarnation: 0 };
                     self.queue.push(at, Event::Timer(process, Timer::Terminal(token), cause));
                 }
-                Effect::Send { after, throttled, message: Message::Server(message), .. } => {
+                Effect::Send { after, throttled, message, .. } => {
                     if client.apiserver.is_none() && matches!(message, ToServer::Request(..)) {
                         self.connect_pod_client((from, &mut client), &mut trace, sink);
                     }
@@ -206,7 +206,7 @@ impl Cluster {
                         self.transmit(sent, packet, sink)
                     }
                 }
-                _ => {}
+                Effect::Record { .. } => {}
             }
         }
         let output = &mut client.kubectl.output;
