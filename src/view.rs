@@ -3,7 +3,31 @@
 //! The page downloads its examples. Native programs cannot, so the items here use a compiled-in
 //! copy of `examples/`.
 
+pub use orrery_protocol::{pace, remote, worker};
 pub use orrery_view::*;
+pub use orrery_widgets::{actions, announce, console, drawing, keys, share};
+
+pub use orrery_i18n as i18n;
+
+pub mod host {
+    pub use orrery_protocol::host::*;
+    pub use orrery_view::document::Imported;
+}
+
+pub mod intent {
+    pub use orrery_view::clock::SeekTo;
+    pub use orrery_widgets::intent::*;
+}
+
+pub mod overview {
+    pub use orrery_view::overview::*;
+    pub use orrery_widgets::{overview_paint as paint, overview_table as table};
+}
+
+pub mod panel {
+    pub use orrery_i18n::ProblemKind;
+    pub use orrery_widgets::panel::*;
+}
 
 /// Implements `Host` for a wrapper by forwarding to its field.
 macro_rules! forward_host {
@@ -101,13 +125,13 @@ pub mod engine {
 
 /// The queue in front of an engine that is not ready yet.
 pub mod relay {
-    /// An `orrery_view::relay::Relay` with the compiled-in library.
-    pub struct Relay(pub(super) orrery_view::relay::Relay);
+    /// An `orrery_protocol::relay::Relay` with the compiled-in library.
+    pub struct Relay(pub(super) orrery_protocol::relay::Relay);
 
     impl Relay {
         /// Creates a relay that waits for an engine with this seed.
         pub fn new(seed: u64) -> Self {
-            Self(orrery_view::relay::Relay::with_library(seed, &super::library::built_in()))
+            Self(orrery_protocol::relay::Relay::with_library(seed, &super::library::built_in()))
         }
 
         /// Connects the engine, which then receives the queued intents.
@@ -142,11 +166,11 @@ pub mod float {
 #[deprecated(note = "renamed to `actions`")]
 #[doc(hidden)]
 pub mod hands {
-    pub use orrery_view::actions::*;
+    pub use orrery_widgets::actions::*;
 
     #[deprecated(note = "renamed to `MenuAction`")]
     #[doc(hidden)]
-    pub use orrery_view::actions::MenuAction as Act;
+    pub use orrery_widgets::actions::MenuAction as Act;
 
     #[deprecated(note = "renamed to `MenuItem`")]
     pub type Hand = MenuItem;
@@ -156,7 +180,7 @@ pub mod hands {
 
     #[deprecated(note = "renamed to `actions_for`")]
     #[doc(hidden)]
-    pub use orrery_view::actions::actions_for as hands_for;
+    pub use orrery_widgets::actions::actions_for as hands_for;
 }
 
 #[deprecated(note = "renamed to `editor`")]
@@ -221,6 +245,7 @@ pub mod raft {
 
 pub mod stage {
     pub use orrery_view::stage::*;
+    pub use orrery_widgets::component_status as status;
 
     pub mod route {
         pub use orrery_view::stage::route::*;
@@ -262,5 +287,5 @@ pub mod subject {
 #[deprecated(note = "renamed to `i18n`")]
 #[doc(hidden)]
 pub mod words {
-    pub use orrery_view::i18n::*;
+    pub use orrery_i18n::*;
 }

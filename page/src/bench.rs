@@ -11,9 +11,9 @@ use std::time::Duration;
 use leptos::prelude::*;
 use web_sys::Element;
 
-use orrery_view::intent::Intent;
+use orrery_protocol::remote::Remote;
 use orrery_view::raft::SandboxMembers;
-use orrery_view::remote::Remote;
+use orrery_widgets::intent::Intent;
 
 use super::page::{Centre, Page};
 use super::{dom, keystrokes};

@@ -12,10 +12,10 @@ use crate::text::t;
 use crate::url;
 use crate::widgets::{Button, ButtonKind, Modal, Number};
 use crate::workspace::NewClusterDialog;
-use orrery_view::actions::scale_command;
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
+use orrery_i18n::Lang;
 use orrery_view::subject::ObjectId;
+use orrery_widgets::actions::scale_command;
+use orrery_widgets::intent::Intent;
 
 /// Maximum number of replicas in the scale dialog.
 const REPLICAS_MAX: u32 = 1000;
@@ -147,7 +147,7 @@ fn ScaleDialog(
     let apply = move || {
         let line = command.get_untracked();
         close();
-        page.act(orrery_view::actions::MenuAction::Send(Intent::Run(line)));
+        page.act(orrery_widgets::actions::MenuAction::Send(Intent::Run(line)));
     };
     view! {
         <Modal title=title on_close=move |()| close()>

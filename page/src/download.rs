@@ -13,9 +13,9 @@ use crate::dom::{self, await_promise, call, get};
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind, Modal};
+use orrery_i18n::Lang;
 use orrery_view::download::{DownloadFailure, DownloadRequest};
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
+use orrery_widgets::intent::Intent;
 
 /// The time after which a download is given up.
 const TIMEOUT: Duration = Duration::from_secs(60);

@@ -8,9 +8,9 @@ use js_sys::futures::JsFuture;
 use leptos::prelude::window;
 use wasm_bindgen::prelude::*;
 
+use orrery_protocol::remote::{Remote, try_decode};
+use orrery_protocol::worker::Port;
 use orrery_view::picture::PictureChange;
-use orrery_view::remote::{Remote, try_decode};
-use orrery_view::worker::Port;
 
 use crate::dom;
 

@@ -6,8 +6,8 @@ use crate::dom;
 use crate::page::{Page, page};
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind, Modal};
-use orrery_view::host::Notice;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
+use orrery_protocol::host::Notice;
 
 /// The name of the downloaded script.
 const FILE: &str = "orrery.sh";

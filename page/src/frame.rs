@@ -6,8 +6,8 @@
 
 use leptos::prelude::*;
 
-use orrery_view::host::Slice;
-use orrery_view::pace::Pace;
+use orrery_protocol::host::Slice;
+use orrery_protocol::pace::Pace;
 use std::time::Duration;
 
 use super::dom;

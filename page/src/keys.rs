@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
-use orrery_view::keys::{Area, KeyAction, Press, action, latin_key};
 use orrery_view::stage::roving::Direction;
+use orrery_widgets::keys::{Area, KeyAction, Press, action, latin_key};
 
 use super::page::{Dialog, Page};
 
@@ -51,6 +51,6 @@ pub fn press(page: Page, area: Area, event: &KeyboardEvent, local: impl FnOnce(L
         KeyAction::Pan(right) => {
             page.window.update(|window| *window = window.panned(right, extent))
         }
-        KeyAction::Deselect => page.send(orrery_view::intent::Intent::Select(None)),
+        KeyAction::Deselect => page.send(orrery_widgets::intent::Intent::Select(None)),
     }
 }

@@ -11,7 +11,7 @@ use web_sys::HtmlElement;
 
 use super::dom;
 use super::page::Page;
-use orrery_view::remote::Benchmarks;
+use orrery_protocol::remote::Benchmarks;
 
 /// Time allowed for CodeMirror, which displays the diagnostics, to load after the first paint.
 const EDITOR_LOAD_DELAY: Duration = Duration::from_secs(3);

@@ -60,11 +60,11 @@ use leptos::tachys::view::Mountable;
 use leptos::task::spawn_local_scoped_with_cancellation;
 use web_sys::HtmlElement;
 
-use orrery_view::intent::Intent;
+use orrery_protocol::remote::DEFAULT_SEED;
+use orrery_protocol::worker::Router;
 use orrery_view::library::Library;
 use orrery_view::raft::SandboxMembers;
-use orrery_view::remote::DEFAULT_SEED;
-use orrery_view::worker::Router;
+use orrery_widgets::intent::Intent;
 
 use page::Page;
 

@@ -5,8 +5,8 @@ use leptos::prelude::*;
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::Button;
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
+use orrery_i18n::Lang;
+use orrery_widgets::intent::Intent;
 
 /// The progress bar. Its stylesheet delays it, so that a short wait shows nothing.
 #[component]

@@ -8,19 +8,19 @@ use std::time::Duration;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
-use orrery_view::actions::MenuAction;
+use orrery_i18n::Lang;
+use orrery_protocol::host::{Change, Host, Notice};
+use orrery_protocol::relay::Relay;
 use orrery_view::clock::Speed;
 use orrery_view::document::OpenResult;
 use orrery_view::editor::FileView;
-use orrery_view::host::{Change, Host, Notice};
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
 use orrery_view::lanes::Window;
 use orrery_view::library::Library;
 use orrery_view::picture::PictureChange;
-use orrery_view::relay::Relay;
 use orrery_view::stage::roving::MapKey;
 use orrery_view::subject::{ObjectId, Subject};
+use orrery_widgets::actions::MenuAction;
+use orrery_widgets::intent::Intent;
 
 use super::dom;
 use super::editor::Files;

@@ -11,13 +11,12 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use orrery_protocol::host::Change;
 use orrery_view::clock::{BranchView, ClockView, StepSize};
 use orrery_view::compare::Comparison;
-use orrery_view::console::{Completion, ConsoleChange, LINES_MAX, Line};
 use orrery_view::download::DownloadRequest;
 use orrery_view::editor::{Correction, Diagnostic, ExampleGroup, FileView};
 use orrery_view::flight::{Flight, StepView};
-use orrery_view::host::Change;
 use orrery_view::inspector::{InspectorView, Section};
 use orrery_view::lanes::LanesView;
 use orrery_view::network::NetworkView;
@@ -32,6 +31,7 @@ use orrery_view::raft::{RaftView, SandboxMembers};
 use orrery_view::story::ActivityEvent;
 use orrery_view::stream::StreamWindow;
 use orrery_view::subject::ObjectId;
+use orrery_widgets::console::{Completion, ConsoleChange, LINES_MAX, Line};
 
 pub use keyed::Keyed;
 

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::story::{Sentence, TextSpan};
 

@@ -9,8 +9,8 @@ use web_sys::UrlSearchParams;
 
 use super::dom::{call, get};
 use super::page::Centre;
+use orrery_i18n::Lang;
 use orrery_view::embed::Pane;
-use orrery_view::i18n::Lang;
 
 /// The settings given in the URL.
 #[derive(Clone, Debug, Default)]

@@ -7,9 +7,9 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use orrery_cluster::{BranchId, IssuedCommand, Record, Session};
+use orrery_i18n::Lang;
 use orrery_sim::RecordId;
 use orrery_timeline as timeline;
-use orrery_view::i18n::Lang;
 use orrery_view::story::plain;
 use orrery_view::stream::{HOSTS_MAX, StreamFilter, StreamQuery, StreamRow, StreamWindow};
 use orrery_view::subject::Subject;

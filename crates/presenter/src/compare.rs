@@ -6,11 +6,11 @@
 use std::sync::Arc;
 
 use orrery_cluster::{Branch, BranchId, Session};
+use orrery_protocol::host::Change;
 use orrery_sim::Time;
 use orrery_timeline::Moment;
 use orrery_view::clock;
 use orrery_view::compare::Comparison;
-use orrery_view::host::Change;
 
 use super::host::{EngineHost, UPDATE_CYCLE};
 use super::names::instant;

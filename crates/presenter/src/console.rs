@@ -8,12 +8,12 @@ use std::collections::VecDeque;
 use smol_str::SmolStr;
 
 use orrery_cluster::{Cluster, Command, IssuedCommand, Session};
+use orrery_i18n::Lang;
+use orrery_protocol::host::Change;
 use orrery_terminal::{self as terminal, Stream};
-use orrery_view::console::{Completion, ConsoleChange, LINES_MAX, Line, LineKind, Piece};
 use orrery_view::editor::FileView;
-use orrery_view::host::Change;
-use orrery_view::i18n::Lang;
 use orrery_view::subject::Subject;
+use orrery_widgets::console::{Completion, ConsoleChange, LINES_MAX, Line, LineKind, Piece};
 
 use super::hints::korean_hint;
 use super::names::object_id;

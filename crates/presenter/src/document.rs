@@ -4,13 +4,13 @@ use smol_str::SmolStr;
 
 use orrery_api::Resource;
 use orrery_cluster::{Command, IssuedCommand, Session};
+use orrery_protocol::worker::Snapshot;
 use orrery_scenario::{self as scenario, OpenPosition, link};
 use orrery_view::document::{OpenAt, SavedSession, Workspace};
 use orrery_view::editor::FileView;
-use orrery_view::intent::Intent;
-use orrery_view::panel::is_on_machine;
 use orrery_view::subject::Subject;
-use orrery_view::worker::Snapshot;
+use orrery_widgets::intent::Intent;
+use orrery_widgets::panel::is_on_machine;
 
 use super::faults;
 use super::host::EngineHost;

@@ -6,9 +6,9 @@
 
 use super::host::EngineHost;
 use orrery_cluster::Command;
+use orrery_protocol::host::Change;
 use orrery_terminal::{DownloadError, Source};
 use orrery_view::download::{DownloadFailure, DownloadRequest};
-use orrery_view::host::Change;
 
 /// Maximum number of typed lines that are remembered while they wait for their turn.
 const TYPED_MAX: usize = 100;
@@ -90,10 +90,11 @@ impl EngineHost {
 mod tests {
     use super::*;
     use orrery_cluster::Config;
+    use orrery_protocol::host::Host;
     use orrery_sim::Duration;
+    use orrery_view::clock::SeekTo;
     use orrery_view::document::{OpenAt, Workspace};
-    use orrery_view::host::Host;
-    use orrery_view::intent::{Intent, SeekTo};
+    use orrery_widgets::intent::Intent;
 
     const URL: &str = "https://example.org/dev.yaml";
     const MANIFEST: &str = "apiVersion: v1\nkind: Namespace\nmetadata: {name: dev}\n";

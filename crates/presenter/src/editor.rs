@@ -4,10 +4,10 @@ use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
 use super::hints::korean_artifact;
 use orrery_api::{Collection, Value, quote};
+use orrery_i18n::josa::Josa;
 use orrery_manifest as manifest;
 use orrery_manifest::artifacts::{self, Artifact, Found};
 use orrery_view::editor::{Caret, Correction, Diagnostic, Severity, Suggestion, Suggestions};
-use orrery_view::i18n::josa::Josa;
 
 /// Maximum number of diagnostics reported.
 const DIAGNOSTICS_MAX: usize = 100;

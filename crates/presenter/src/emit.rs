@@ -1,8 +1,8 @@
 //! The view changes of one frame: which views are updated, and in which order.
 
+use orrery_protocol::host::Change;
 use orrery_view::clock::{Speed, StepSize};
 use orrery_view::flight::StepView;
-use orrery_view::host::Change;
 
 use super::host::{EngineHost, UpdateSlot};
 use super::work::Work;

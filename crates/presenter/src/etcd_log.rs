@@ -6,8 +6,8 @@ use super::events::Records;
 use orrery_cluster::{Cluster, Record};
 use orrery_etcd as etcd;
 use orrery_etcd::raft::log_line::{Election, Replication, Request, Sentence, Store};
+use orrery_i18n::raft_terms;
 use orrery_sim::RecordId;
-use orrery_view::i18n::raft_terms;
 use orrery_view::raft::{Meaning, RaftLogLine};
 
 /// Maximum number of lines shown.

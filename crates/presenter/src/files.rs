@@ -11,8 +11,8 @@ use super::inspect::diagnosis::applied::apply_line;
 use super::work::Work;
 use orrery_api::Resource;
 use orrery_cluster::Command;
-use orrery_view::host::{Change, Notice};
-use orrery_view::panel::is_on_machine;
+use orrery_protocol::host::{Change, Notice};
+use orrery_widgets::panel::is_on_machine;
 
 impl EngineHost {
     /// Emits the diagnostics for a file. On a machine, only static pod manifests are checked.

@@ -1,10 +1,10 @@
-//! Leaves a large cluster to an engine in a worker (`orrery_view::worker`).
+//! Leaves a large cluster to an engine in a worker (`orrery_protocol::worker`).
 
-use orrery_view::console::ConsoleChange;
-use orrery_view::host::Change;
-use orrery_view::intent::Intent;
+use orrery_protocol::host::Change;
+use orrery_protocol::worker::Handover;
 use orrery_view::picture::PictureChange;
-use orrery_view::worker::Handover;
+use orrery_widgets::console::ConsoleChange;
+use orrery_widgets::intent::Intent;
 
 use super::host::EngineHost;
 

@@ -4,18 +4,19 @@ use std::sync::OnceLock;
 
 use orrery_cluster::portable::Export;
 use orrery_cluster::{Command, Config, Session};
+use orrery_i18n::Lang;
+use orrery_protocol::host::{Change, Host, Notice, Slice};
 use orrery_scenario as scenario;
 use orrery_sim::{Duration, RecordId};
+use orrery_view::clock::SeekTo;
 use orrery_view::clock::{self, ClockView, Speed, StepSize};
 use orrery_view::document::{NewCluster, OpenAt, SavedSession, Workspace};
 use orrery_view::download::DownloadRequest;
 use orrery_view::editor::{Caret, FileView, Suggestions};
-use orrery_view::host::{Change, Host, Notice, Slice};
-use orrery_view::i18n::Lang;
-use orrery_view::intent::{Intent, SeekTo};
 use orrery_view::library::Library;
-use orrery_view::panel::{Panel, Topic};
 use orrery_view::subject::Subject;
+use orrery_widgets::intent::Intent;
+use orrery_widgets::panel::{Panel, Topic};
 
 use super::activity::ActivityLog;
 use super::compare::BranchComparison;

@@ -3,8 +3,8 @@
 use orrery_cluster::{Branch, BranchId, Session, Style};
 use orrery_scenario::{self as scenario, LessonStep, Script, ScriptRunner};
 use orrery_view::clock;
+use orrery_view::clock::SeekTo;
 use orrery_view::inspector::WalkthroughView;
-use orrery_view::intent::SeekTo;
 use orrery_view::walkthrough::{LessonText, Step, StepContent};
 
 use super::document::parse_subject;

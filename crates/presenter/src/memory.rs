@@ -1,6 +1,6 @@
 //! The memory guard: pauses playback before the engine's memory runs out, which would crash it.
 
-use orrery_view::host::{Change, Notice};
+use orrery_protocol::host::{Change, Notice};
 
 use super::host::EngineHost;
 use super::work::Work;

@@ -9,16 +9,17 @@ use smol_str::SmolStr;
 
 use orrery_cluster::portable::Import;
 use orrery_cluster::{Cluster, Command, Config, Session, Style};
+use orrery_protocol::host::{Change, Notice, Slice};
 use orrery_scenario::{
     self as scenario, Action, Reader, Script, ScriptError, ScriptRunner, Verdict, link, unescape,
 };
 use orrery_sim::{Duration, VecSet};
+use orrery_view::document::Imported;
 use orrery_view::document::{OpenError, OpenResult, ScriptDiagnostic};
 use orrery_view::editor::{Caret, FileView};
-use orrery_view::host::{Change, Imported, Notice, Slice};
-use orrery_view::intent::Intent;
 use orrery_view::library::{Library, SCRIPT};
 use orrery_view::subject::Subject;
+use orrery_widgets::intent::Intent;
 
 use super::document;
 use super::host::EngineHost;
@@ -495,12 +496,13 @@ fn script_error(problem: ScriptError) -> ScriptDiagnostic {
 mod tests {
     use super::*;
     use crate::library_tests::library;
+    use orrery_protocol::host::Host;
+    use orrery_protocol::relay::Relay;
+    use orrery_view::clock::SeekTo;
     use orrery_view::document::{NewCluster, OpenAt, SavedSession, Workspace};
-    use orrery_view::host::Host;
-    use orrery_view::intent::{Intent, SeekTo};
     use orrery_view::raft::SandboxMembers;
-    use orrery_view::relay::Relay;
     use orrery_view::subject::{ObjectId, Subject};
+    use orrery_widgets::intent::Intent;
 
     /// Returns a relay connected to a default cluster that has not booted yet.
     fn page() -> Relay {

@@ -7,8 +7,8 @@ use smol_str::SmolStr;
 use orrery_api::Resource;
 use orrery_api::types::Pod;
 use orrery_cluster::{Cluster, Style};
+use orrery_protocol::host::Change;
 use orrery_sim::{SharedSort, VecMap};
-use orrery_view::host::Change;
 use orrery_view::node::NodeCondition;
 use orrery_view::overview::{
     Cell, Coloring, MATCHES_MAX, Match, Overview, OverviewQuery, PendingPods, PodCounts, PodState,

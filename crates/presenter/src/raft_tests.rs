@@ -5,19 +5,19 @@ use std::sync::Arc;
 
 use crate::EngineHost;
 use orrery_cluster::Config;
+use orrery_i18n::Lang;
+use orrery_protocol::host::{Change, Host};
 use orrery_sim::Duration;
 use orrery_view::clock::{ClockView, StepSize};
-use orrery_view::console::{ConsoleChange, Line};
-use orrery_view::host::{Change, Host};
-use orrery_view::i18n::Lang;
 use orrery_view::inspector::InspectorView;
-use orrery_view::intent::Intent;
 use orrery_view::library::RAFT;
 use orrery_view::node::RaftRole;
 use orrery_view::picture::PictureChange;
 use orrery_view::raft::{MemberAction, RaftAction, RaftMember, RaftView, SandboxMembers};
 use orrery_view::story::plain;
 use orrery_view::subject::Subject;
+use orrery_widgets::console::{ConsoleChange, Line};
+use orrery_widgets::intent::Intent;
 
 /// A fake page with the Raft view open.
 struct SandboxPage {

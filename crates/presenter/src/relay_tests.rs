@@ -1,13 +1,13 @@
 //! Tests of `Relay`, the page's intent queue, connected to a real engine.
 
 use orrery_cluster::Config;
+use orrery_protocol::host::{Change, Host};
+use orrery_protocol::relay::Relay;
 use orrery_sim::Duration;
 use orrery_view::clock::{ClockView, Speed};
-use orrery_view::host::{Change, Host};
-use orrery_view::intent::Intent;
 use orrery_view::picture::{Picture, PictureChange};
 use orrery_view::raft::SandboxMembers;
-use orrery_view::relay::Relay;
+use orrery_widgets::intent::Intent;
 
 use crate::{EngineHost, preview};
 

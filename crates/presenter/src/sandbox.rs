@@ -9,9 +9,9 @@
 use smol_str::{SmolStr, format_smolstr};
 
 use orrery_cluster::{Config, Session, Style};
+use orrery_protocol::host::Change;
 use orrery_scenario::{Script, escape_token};
 use orrery_view::document::{NewCluster, OpenError, OpenResult, Provisioning};
-use orrery_view::host::Change;
 use orrery_view::overview::CARDS_MAX;
 use orrery_view::raft::SandboxMembers;
 

@@ -1,16 +1,16 @@
-//! The engine's side of the protocol in `orrery_view::remote`.
+//! The engine's side of the protocol in `orrery_protocol::remote`.
 
 use orrery_bench::{Meter, NAMES, Suite, TYPED, keystrokes, percentile};
 use orrery_cluster::Config;
 use orrery_manifest::descriptions;
+use orrery_protocol::host::{Change, Host, Slice};
+use orrery_protocol::pace::Pace;
+use orrery_protocol::remote::{Benchmarks, DEFAULT_SEED, Request, decode, encode};
+use orrery_protocol::worker::{Batch, BatchResult, Snapshot};
 use orrery_sim::Duration;
-use orrery_view::host::{Change, Host, Slice};
-use orrery_view::intent::Intent;
 use orrery_view::library::Library;
-use orrery_view::pace::Pace;
 use orrery_view::picture::PictureChange;
-use orrery_view::remote::{Benchmarks, DEFAULT_SEED, Request, decode, encode};
-use orrery_view::worker::{Batch, BatchResult, Snapshot};
+use orrery_widgets::intent::Intent;
 
 use crate::{EngineHost, document, editor};
 

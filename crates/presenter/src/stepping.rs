@@ -6,10 +6,10 @@ use orrery_cluster::{
     Cluster, Command, Component, Limit, Payload, Record, Session, Stepped, Timer, port,
 };
 use orrery_etcd as etcd;
+use orrery_protocol::host::{Change, Notice, Slice};
 use orrery_sim::{Duration, RecordId};
 use orrery_timeline as timeline;
 use orrery_view::clock::StepSize;
-use orrery_view::host::{Change, Notice, Slice};
 
 use super::host::EngineHost;
 use super::raft_messages::is_peer;

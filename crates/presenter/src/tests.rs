@@ -11,14 +11,13 @@ mod workers;
 
 use super::EngineHost;
 use orrery_cluster::Config;
+use orrery_protocol::host::{Change, Host, Notice};
 use orrery_sim::Duration;
+use orrery_view::clock::SeekTo;
 use orrery_view::clock::{BranchId, ClockView, StepSize};
 use orrery_view::compare::{Comparison, SubjectState};
-use orrery_view::console::ConsoleChange;
 use orrery_view::flight::{Flight, StepView};
-use orrery_view::host::{Change, Host, Notice};
 use orrery_view::inspector::InspectorView;
-use orrery_view::intent::{Intent, SeekTo};
 use orrery_view::network::NetworkView;
 use orrery_view::picture::{Picture, diff};
 use orrery_view::pod::PodDisplayState;
@@ -26,6 +25,8 @@ use orrery_view::story::{ActivityEvent, Explanation, Fault};
 use orrery_view::stream::{StreamQuery, StreamWindow};
 use orrery_view::subject::{Location, ObjectId, Part, Subject};
 use orrery_view::walkthrough::Step;
+use orrery_widgets::console::ConsoleChange;
+use orrery_widgets::intent::Intent;
 
 /// A fake page that stores the changes it receives.
 struct Page {
@@ -108,7 +109,7 @@ impl Page {
                 Change::Step(step) => self.step = step,
                 Change::Notice(Notice::AppliedWhilePaused) => self.paused_notices += 1,
                 Change::Console(ConsoleChange::Lines(lines)) => {
-                    self.output.extend(lines.iter().map(orrery_view::console::Line::text));
+                    self.output.extend(lines.iter().map(orrery_widgets::console::Line::text));
                 }
                 Change::Console(ConsoleChange::InContainer(prompt)) => {
                     self.in_container = prompt.is_some();

@@ -3,13 +3,13 @@
 //! If the next step has not happened yet, the simulation plays until it does. Autoplay shows every
 //! step for the same duration, however close together the steps were.
 
+use orrery_protocol::host::{Change, Notice, Slice};
 use orrery_sim::{Duration, Time};
 use orrery_view::clock::StepSize;
 use orrery_view::flight::{Flight, StepView};
-use orrery_view::host::{Change, Notice, Slice};
-use orrery_view::intent::Intent;
 use orrery_view::subject::Subject;
 use orrery_view::walkthrough::{Step, StepContent, StepCursor, adjacent_step, current_step};
+use orrery_widgets::intent::Intent;
 
 use super::host::EngineHost;
 use super::work::Work;

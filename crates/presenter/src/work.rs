@@ -7,10 +7,10 @@ use orrery_api::{Object, Resource};
 use orrery_apiserver::Stored;
 use orrery_cluster::{Cluster, Limit, Session, Stepped, Style};
 use orrery_etcd::Member;
+use orrery_protocol::host::Slice;
 use orrery_sim::{Duration, Time};
 use orrery_timeline as timeline;
 use orrery_view::clock::StepSize;
-use orrery_view::host::Slice;
 
 use super::picture::{Keys, objects_with_prefix};
 use super::stepping::Skip;

@@ -7,19 +7,20 @@ use std::sync::Mutex;
 
 use orrery_bench::Meter;
 use orrery_cluster::Config;
+use orrery_protocol::host::{Change, Host};
+use orrery_protocol::relay::Relay;
+use orrery_protocol::remote::Remote;
+use orrery_protocol::worker::{Port, Router};
 use orrery_sim::Duration;
+use orrery_view::clock::SeekTo;
 use orrery_view::clock::{ClockView, Speed};
-use orrery_view::console::ConsoleChange;
 use orrery_view::document::{NewCluster, OpenAt, OpenError, OpenResult, Workspace};
 use orrery_view::editor::FileView;
-use orrery_view::host::{Change, Host};
-use orrery_view::intent::{Intent, SeekTo};
 use orrery_view::overview::Overview;
 use orrery_view::picture::Picture;
-use orrery_view::relay::Relay;
-use orrery_view::remote::Remote;
 use orrery_view::story::Fault;
-use orrery_view::worker::{Port, Router};
+use orrery_widgets::console::ConsoleChange;
+use orrery_widgets::intent::Intent;
 
 use crate::{EngineHost, Server};
 

@@ -175,6 +175,23 @@ impl ClockView {
     }
 }
 
+/// The target of a seek.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum SeekTo {
+    /// Before the first event.
+    Start,
+    /// After the last recorded event.
+    Now,
+    /// After this many events.
+    Position(u64),
+    /// After the last event at or before this time.
+    Time(Duration),
+    /// After this many events of another branch.
+    OnBranch(BranchId, u64),
+    /// This step of the current walkthrough, counted from 0.
+    Step(usize),
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -168,3 +168,16 @@ impl From<OpenError> for OpenResult {
         Self { error: Some(error), ..Self::default() }
     }
 }
+
+/// A summary of an import from a real cluster.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Imported {
+    /// The number of nodes in the new cluster, if the input had any.
+    pub nodes: usize,
+    /// The number of objects applied.
+    pub objects: usize,
+    /// The number of objects skipped because their controllers recreate them.
+    pub owned: usize,
+    /// The number of objects skipped because every cluster has them or their kind is unknown.
+    pub other: usize,
+}

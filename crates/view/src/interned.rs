@@ -9,7 +9,8 @@ use std::sync::{Mutex, PoisonError};
 use serde::{Deserialize, Deserializer};
 use smol_str::SmolStr;
 
-use crate::i18n::Texts;
+/// A text in English and Korean.
+pub type Texts = [&'static str; 2];
 
 /// A constant label. The alias keeps serde's derive from borrowing the field from its input.
 pub type Label = &'static str;

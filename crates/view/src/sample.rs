@@ -7,6 +7,7 @@ use crate::node::{
     RaftRole, Share, WorkerView,
 };
 use crate::object::ObjectView;
+use crate::overview::{Cell, Zone};
 use crate::owners::Owners;
 use crate::picture::Picture;
 use crate::pod::{Owner, PodDisplayState, PodId, PodView};
@@ -266,4 +267,17 @@ fn suffix(serial: usize) -> String {
         rest += serial * 31;
     }
     out
+}
+
+/// Returns a zone of ready nodes with two ready pods each.
+pub fn zone(name: &str, nodes: usize) -> Zone {
+    let cell = |n| Cell {
+        name: format!("{name}-{n}").into(),
+        condition: NodeCondition::Ready,
+        is_off: false,
+        is_cordoned: false,
+        fullness: 50,
+        pods: [2, 0, 0, 0, 0],
+    };
+    Zone { name: name.into(), cells: (0..nodes).map(cell).collect() }
 }

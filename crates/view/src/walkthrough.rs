@@ -11,8 +11,8 @@ use serde::{Deserialize, Serialize};
 use smol_str::{SmolStr, format_smolstr};
 
 use super::clock::BranchId;
+use super::clock::SeekTo;
 use super::flight::FlightKind;
-use super::intent::SeekTo;
 use super::story::{ActivityEvent, Actor};
 use super::subject::{Location, MessageId, ObjectId, Subject};
 

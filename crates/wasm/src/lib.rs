@@ -41,7 +41,7 @@ pub fn handle(request: &[u8]) -> Vec<u8> {
 /// Returns the encoded snapshot of the initial cluster, which the build stores.
 #[wasm_bindgen]
 pub fn preview() -> Vec<u8> {
-    orrery_view::remote::encode(&orrery_presenter::preview())
+    orrery_protocol::remote::encode(&orrery_presenter::preview())
 }
 
 /// Replays a link, for the test that compares this module with the native engine.

@@ -6,10 +6,11 @@ use crate::derived::distinct;
 use crate::page::{Centre, page};
 use crate::text::{RichText, t};
 use crate::widgets::{Button, ButtonKind};
-use orrery_view::i18n::Lang;
-use orrery_view::intent::{Intent, SeekTo};
+use orrery_i18n::Lang;
+use orrery_view::clock::SeekTo;
 use orrery_view::story::TextSpan;
 use orrery_view::subject::Subject;
+use orrery_widgets::intent::Intent;
 
 #[component]
 pub fn Caption() -> impl IntoView {

@@ -7,8 +7,8 @@ use crate::page::page;
 use crate::panel::{blocks, panel_memo};
 use crate::text::t;
 use crate::widgets::IconButton;
-use orrery_view::i18n::Lang;
-use orrery_view::panel::Topic;
+use orrery_i18n::Lang;
+use orrery_widgets::panel::Topic;
 
 #[component]
 pub fn MachinePanels() -> impl IntoView {

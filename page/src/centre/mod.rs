@@ -20,7 +20,7 @@ use super::text::t;
 use super::walkthrough::CreatedSoFar;
 use super::widgets::Segmented;
 use super::widgets::segmented::Choice;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 
 #[component]
 pub fn CentrePanel() -> impl IntoView {

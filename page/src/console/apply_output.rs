@@ -5,8 +5,8 @@ use leptos::prelude::*;
 use crate::derived::memo;
 use crate::page::{Page, page};
 use crate::text::t;
-use orrery_view::console::{ApplyOutput, last_apply};
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
+use orrery_widgets::console::{ApplyOutput, last_apply};
 
 /// Returns a memo of the last command's output, if that command applied a manifest.
 pub fn apply_output(page: Page) -> Memo<Option<ApplyOutput>> {

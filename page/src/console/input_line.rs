@@ -7,8 +7,8 @@ use web_sys::{Event, KeyboardEvent};
 use crate::dom::{call, get};
 use crate::page::Page;
 use crate::workspace::session_storage;
-use orrery_view::console::{History, edit_line};
-use orrery_view::intent::Intent;
+use orrery_widgets::console::{History, edit_line};
+use orrery_widgets::intent::Intent;
 
 /// The name of the history in the tab's storage.
 pub const HISTORY: &str = "history";

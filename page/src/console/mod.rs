@@ -12,8 +12,8 @@ use super::panel::outcome;
 use super::text::t;
 use super::widgets::tabs::{panel_id, tab_id};
 use super::widgets::{Tab, Tabs};
-use orrery_view::i18n::Lang;
-use orrery_view::panel::Topic;
+use orrery_i18n::Lang;
+use orrery_widgets::panel::Topic;
 
 /// The element ID prefix of these tabs.
 const NAME: &str = "console";

@@ -14,11 +14,11 @@ use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::text::t;
 use crate::workspace::session_storage;
-use orrery_view::console::{Completion, History, Line, LineKind, Piece};
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
-use orrery_view::keys::latin_key;
+use orrery_i18n::Lang;
 use orrery_view::subject::Subject;
+use orrery_widgets::console::{Completion, History, Line, LineKind, Piece};
+use orrery_widgets::intent::Intent;
+use orrery_widgets::keys::latin_key;
 
 /// The `id` of the input element.
 pub const INPUT: &str = "terminal-input";

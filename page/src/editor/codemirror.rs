@@ -10,8 +10,8 @@ use wasm_bindgen::prelude::Closure;
 use web_sys::HtmlElement;
 
 use crate::dom::{self, call, object};
+use orrery_i18n::{EDITOR_PHRASES, Lang};
 use orrery_view::editor::{Caret, Diagnostic, Suggestion, Suggestions};
-use orrery_view::i18n::{EDITOR_PHRASES, Lang};
 
 /// A mounted CodeMirror instance.
 pub struct CodeMirror {

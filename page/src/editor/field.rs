@@ -9,9 +9,9 @@ use web_sys::KeyboardEvent;
 
 use crate::page::{Page, page};
 use crate::text::t;
+use orrery_i18n::Lang;
 use orrery_view::editor::Diagnostic;
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
+use orrery_widgets::intent::Intent;
 
 use super::codemirror::{self, CodeMirror};
 use super::vi::Vi;

@@ -7,8 +7,8 @@ use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::text::t;
 use crate::widgets::menu::{Group, Item};
+use orrery_i18n::Lang;
 use orrery_view::editor::{ExampleGroup, ExampleView};
-use orrery_view::i18n::Lang;
 use orrery_view::library::{CHALLENGES, COURSE, SCRIPT};
 
 /// Opens the Examples menu below the event's target.

@@ -13,9 +13,9 @@ use super::console::apply_output::{ApplyReport, apply_output};
 use super::derived::memo;
 use super::page::page;
 use super::panel::outcome;
-use orrery_view::intent::Intent;
 use orrery_view::layout::LayoutMode;
-use orrery_view::panel::Topic;
+use orrery_widgets::intent::Intent;
+use orrery_widgets::panel::Topic;
 
 pub use files::Files;
 

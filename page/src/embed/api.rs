@@ -18,12 +18,13 @@ use crate::derived::distinct;
 use crate::dom::get;
 use crate::page::Page;
 use crate::workspace::Workspace;
+use orrery_view::clock::SeekTo;
 use orrery_view::clock::Speed;
-use orrery_view::console::LineKind;
 use orrery_view::embed::Pane;
-use orrery_view::intent::{Intent, SeekTo};
 use orrery_view::player::Outcome;
 use orrery_view::pod::PodId;
+use orrery_widgets::console::LineKind;
+use orrery_widgets::intent::Intent;
 
 /// The editor file that `apply` requests write to.
 const FILE: &str = "page.yaml";

@@ -8,7 +8,7 @@ use crate::text::t;
 use crate::url;
 use crate::walkthrough;
 use crate::workspace::Workspace;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 
 /// The lesson's title and the number of its step.
 #[component]

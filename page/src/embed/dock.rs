@@ -6,8 +6,8 @@ use super::{PaneBar, panel_content, panel_of, shown_pane};
 use crate::derived::memo;
 use crate::page::{LayoutPanel, page};
 use crate::text::t;
+use orrery_i18n::Lang;
 use orrery_view::embed::Pane;
-use orrery_view::i18n::Lang;
 use orrery_view::player::Phase;
 
 #[component]

@@ -29,10 +29,10 @@ use crate::widgets::toast::Toasts;
 use crate::widgets::tooltip::TooltipHost;
 use crate::workspace::Workspace;
 use chrome::{LessonHeader, OpenFull};
+use orrery_i18n::Lang;
 use orrery_view::embed::Pane;
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
 use orrery_view::subject::Subject;
+use orrery_widgets::intent::Intent;
 use side_panel::SidePanel;
 
 /// Starts the embed API and renders the embed.

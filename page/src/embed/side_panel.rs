@@ -10,9 +10,9 @@ use crate::page::{Centre, Page, page};
 use crate::panel::outcome;
 use crate::player::Player;
 use crate::text::t;
+use orrery_i18n::Lang;
 use orrery_view::embed::Pane;
-use orrery_view::i18n::Lang;
-use orrery_view::panel::Topic;
+use orrery_widgets::panel::Topic;
 
 #[component]
 pub fn SidePanel(

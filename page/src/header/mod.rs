@@ -7,9 +7,9 @@ use super::icons::Icon;
 use super::page::{Centre, Dialog, LayoutPanel, page};
 use super::text::t;
 use super::widgets::IconButton;
-use orrery_view::actions::{break_menu, large_break_menu};
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::raft::{RaftView, SandboxMembers};
+use orrery_widgets::actions::{break_menu, large_break_menu};
 
 /// The logo, a reference into the icon sprite.
 const LOGO: &str = r##"<use href="#orrery"/>"##;

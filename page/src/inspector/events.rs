@@ -8,8 +8,8 @@ use crate::icons::Icon;
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::Empty;
+use orrery_i18n::Lang;
 use orrery_view::format::instant;
-use orrery_view::i18n::Lang;
 use orrery_view::inspector::{EventView, InspectorView};
 
 #[component]

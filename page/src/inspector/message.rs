@@ -5,7 +5,7 @@ use smol_str::SmolStr;
 
 use crate::page::page;
 use crate::text::t;
-use orrery_view::i18n::{Lang, Texts};
+use orrery_i18n::{Lang, Texts};
 use orrery_view::raft::MessageView;
 
 #[component]

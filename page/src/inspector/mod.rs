@@ -23,11 +23,11 @@ use super::widgets::tabs::{panel_id, tab_id};
 use super::widgets::{Empty, IconButton, Tab, Tabs};
 use crate::panel::{TopicPanel, behavior};
 use crate::walkthrough::WalkthroughFooter;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::inspector::InspectorView;
-use orrery_view::intent::Intent;
-use orrery_view::panel::Topic;
 use orrery_view::subject::Subject;
+use orrery_widgets::intent::Intent;
+use orrery_widgets::panel::Topic;
 
 /// The element ID prefix of these tabs.
 const NAME: &str = "inspect";

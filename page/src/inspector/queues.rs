@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::page::page;
 use crate::text::t;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::inspector::{ComponentActivity, Queue};
 
 use super::summary::FieldView;

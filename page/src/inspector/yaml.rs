@@ -8,9 +8,9 @@ use crate::dom;
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::IconButton;
+use orrery_i18n::Lang;
+use orrery_protocol::host::Notice;
 use orrery_view::highlight::yaml_line;
-use orrery_view::host::Notice;
-use orrery_view::i18n::Lang;
 use orrery_view::inspector::InspectorView;
 
 /// Highlighted YAML with a copy button.

@@ -27,7 +27,7 @@ use super::widgets::menu::MenuHost;
 use super::widgets::split::Axis;
 use super::widgets::toast::Toasts;
 use super::widgets::tooltip::TooltipHost;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::layout::LayoutMode;
 use panel_bar::PanelBar;
 use welcome::Welcome;

@@ -7,7 +7,7 @@ use crate::page::{LayoutPanel, page};
 use crate::text::t;
 use crate::widgets::split::Axis;
 use crate::widgets::{IconButton, Split};
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::layout::LayoutMode;
 
 /// The panel switcher, with the dock's splitter and the button that maximizes it.

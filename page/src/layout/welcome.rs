@@ -6,8 +6,8 @@ use crate::dom;
 use crate::icons::Icon;
 use crate::page::{Centre, Page, page};
 use crate::text::{Message, t};
+use orrery_i18n::Lang;
 use orrery_view::editor::Caret;
-use orrery_view::i18n::Lang;
 
 /// A way to start: its icon, title, hint and action.
 type Start = (&'static str, Message, Message, fn(Page));

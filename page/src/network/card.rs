@@ -6,7 +6,7 @@ use crate::derived::memo;
 use crate::page::page;
 use crate::text::{StateIcon, t};
 use crate::walkthrough::StepBadge;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::network::{self, GridPod, GridPosition, PathHop, RequestPath};
 use orrery_view::pod::PodDisplayState;
 use orrery_view::stage::label::keep_ends;

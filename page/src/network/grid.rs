@@ -9,12 +9,12 @@ use crate::dom;
 use crate::page::{Page, page};
 use crate::text::t;
 use crate::walkthrough::{StepBadge, now};
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
+use orrery_i18n::Lang;
 use orrery_view::network::{
     Column, Direction, GridPosition, NetworkView, PathHop, RequestPath, RulesSync, adjacent,
     tab_stop,
 };
+use orrery_widgets::intent::Intent;
 
 use super::card::{Cell, dom_id, position_of};
 use super::rules::RulesPanel;

@@ -15,9 +15,9 @@ use super::keys::press;
 use super::page::{Page, page};
 use super::text::t;
 use super::widgets::{Button, ButtonKind, Empty};
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
-use orrery_view::keys::Area;
+use orrery_i18n::Lang;
+use orrery_widgets::intent::Intent;
+use orrery_widgets::keys::Area;
 
 pub use rules::MatchedRules;
 

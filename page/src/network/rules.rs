@@ -5,10 +5,10 @@ use leptos::prelude::*;
 use crate::page::{Centre, page};
 use crate::text::t;
 use crate::widgets::IconButton;
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
+use orrery_i18n::Lang;
 use orrery_view::network::{Chain, NodeRules, Rule};
 use orrery_view::walkthrough::{StepContent, TraceStep};
+use orrery_widgets::intent::Intent;
 
 use super::grid::network_memo;
 

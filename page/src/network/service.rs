@@ -6,12 +6,12 @@ use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::panel::TopicPanel;
 use crate::text::t;
-use orrery_view::actions::MenuAction;
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
+use orrery_i18n::Lang;
 use orrery_view::network::{IngressPolicy, ServiceRow};
-use orrery_view::panel::Topic;
 use orrery_view::subject::ObjectId;
+use orrery_widgets::actions::MenuAction;
+use orrery_widgets::intent::Intent;
+use orrery_widgets::panel::Topic;
 
 use super::card::Cell;
 use super::grid::{GridContext, network_memo};

@@ -10,7 +10,7 @@ use super::text::{StateIcon, t};
 use super::widgets::treegrid::{Cells, RowDelegate};
 use super::widgets::{Empty, TreeGrid};
 use crate::derived::memo;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::object::{Leaf, NodeKey, tree_rows};
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::subject::{ObjectId, Subject};

@@ -7,10 +7,10 @@ use leptos::prelude::*;
 
 use crate::page::{LayoutPanel, Page};
 use crate::text::StateIcon;
-use orrery_view::actions::MenuAction;
 use orrery_view::editor::Caret;
-use orrery_view::intent::Intent;
-use orrery_view::panel::{Block, ButtonAction, Cell, Gauge, Headline};
+use orrery_widgets::actions::MenuAction;
+use orrery_widgets::intent::Intent;
+use orrery_widgets::panel::{Block, ButtonAction, Cell, Gauge, Headline};
 
 /// Renders blocks in a vertical stack.
 pub fn all(page: Page, blocks: Vec<Block>) -> AnyView {

@@ -10,8 +10,8 @@ use crate::text::t;
 use crate::url;
 use crate::widgets::Segmented;
 use crate::widgets::segmented;
-use orrery_view::i18n::Lang;
-use orrery_view::panel::{Dropdown, Filter, Topic};
+use orrery_i18n::Lang;
+use orrery_widgets::panel::{Dropdown, Filter, Topic};
 
 /// A dashboard tab: its `tab` query value, its label, and its panel topic (`None` for the tree).
 type DashboardTab = (&'static str, fn(Lang) -> &'static str, Option<fn(Filter) -> Topic>);

@@ -11,7 +11,7 @@ use leptos::prelude::*;
 
 use crate::derived::memo;
 use crate::page::{Page, page};
-use orrery_view::panel::{Panel, Topic};
+use orrery_widgets::panel::{Panel, Topic};
 
 pub use dashboard::Dashboard;
 pub use form::behavior;

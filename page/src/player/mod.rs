@@ -11,9 +11,9 @@ use crate::dom;
 use crate::icons::Icon;
 use crate::page::{Centre, LayoutPanel, Page, page};
 use crate::text::t;
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
+use orrery_i18n::Lang;
 use orrery_view::player::{CheckView, Phase, PlayerAction, PlayerStep, PlayerView};
+use orrery_widgets::intent::Intent;
 
 pub use footer::button;
 pub use prose::label;

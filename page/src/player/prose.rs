@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 
 use crate::page::{LayoutPanel, Page};
-use orrery_view::intent::Intent;
 use orrery_view::player::{Span, spans};
+use orrery_widgets::intent::Intent;
 
 /// Renders a text whose lines are paragraphs, list items and lines of code.
 pub fn prose(page: Page, text: &str) -> AnyView {

@@ -6,7 +6,7 @@ use super::prose::{label, line, prose};
 use super::{PlayerState, act};
 use crate::icons::Icon;
 use crate::page::Page;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::player::{
     CheckView, GUESS_MAX, Outcome, Phase, PlayerAction, Prediction, StepTexts,
 };

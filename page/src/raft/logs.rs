@@ -7,7 +7,7 @@ use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::page::page;
 use crate::text::t;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::raft::{LogCell, LogEdges, RaftMember, RaftView};
 
 /// The number of colors that terms cycle through.

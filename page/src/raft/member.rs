@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::derived::distinct;
 use crate::icons::Icon;
 use crate::page::{Page, page};
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::node::RaftRole;
 use orrery_view::raft::{RaftMember, RingLayout};
 use orrery_view::stage::Point;

@@ -16,8 +16,8 @@ use leptos::prelude::*;
 use super::derived::distinct;
 use super::keys::press;
 use super::page::page;
-use orrery_view::intent::Intent;
-use orrery_view::keys::Area;
+use orrery_widgets::intent::Intent;
+use orrery_widgets::keys::Area;
 
 #[component]
 pub fn RaftSandbox() -> impl IntoView {

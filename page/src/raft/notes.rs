@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::derived::distinct;
 use crate::page::page;
 use crate::text::t;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::raft::{RaftLogLine, SafetyInvariant};
 
 /// The safety invariants, each with an indicator that turns red on a violation.

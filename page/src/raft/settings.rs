@@ -6,9 +6,9 @@ use crate::derived::distinct;
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::Slider;
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
+use orrery_i18n::Lang;
 use orrery_view::raft::{Cables, RaftAction, RaftView, Timing};
+use orrery_widgets::intent::Intent;
 
 /// A slider's definition: its label, its values, and how it reads and updates the sandbox.
 #[derive(Clone, Copy)]

@@ -8,12 +8,12 @@ use crate::page::page;
 use crate::text::t;
 use crate::widgets::Segmented;
 use crate::widgets::segmented::Choice;
+use orrery_i18n::Lang;
 use orrery_view::editor::ExampleView;
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
 use orrery_view::library::RAFT;
 use orrery_view::raft::SandboxMembers;
 use orrery_view::story::Fault;
+use orrery_widgets::intent::Intent;
 
 /// The name of the section that is unfolded below the toolbar: `lessons` or `settings`.
 type Unfolded = RwSignal<Option<&'static str>>;

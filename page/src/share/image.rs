@@ -9,8 +9,9 @@ use wasm_bindgen::{JsCast, JsValue};
 
 use crate::dom;
 use crate::page::Page;
-use orrery_view::drawing::{DrawStyle, Frame, animate, large_map, still};
-use orrery_view::intent::{Intent, SeekTo};
+use orrery_view::clock::SeekTo;
+use orrery_widgets::drawing::{DrawStyle, Frame, animate, large_map, still};
+use orrery_widgets::intent::Intent;
 
 /// PNG pixels per SVG pixel, for high-density screens.
 const PNG_SCALE: f64 = 2.0;

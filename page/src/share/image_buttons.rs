@@ -8,7 +8,7 @@ use crate::dom;
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::Button;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 
 use super::image;
 

@@ -8,7 +8,7 @@ use crate::dom;
 use crate::icons::Icon;
 use crate::page::{LayoutPanel, page};
 use crate::text::t;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::stage::roving::MapKey;
 use orrery_view::subject::{Location, Subject};
 

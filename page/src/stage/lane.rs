@@ -6,7 +6,7 @@ use crate::derived::memo;
 use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::text::t;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::object::ObjectView;
 use orrery_view::pod::PodId;
 use orrery_view::stage::layout::LANE_TILE;

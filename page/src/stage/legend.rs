@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use crate::derived::memo;
 use crate::page::page;
 use crate::text::{StateIcon, t};
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::object::LegendEntry;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::{ObjectId, Subject};

@@ -12,12 +12,12 @@ use crate::keys::{LocalAction, press};
 use crate::page::{Page, page};
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind};
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
-use orrery_view::keys::Area;
+use orrery_i18n::Lang;
 use orrery_view::object::ObjectView;
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::subject::ObjectId;
+use orrery_widgets::intent::Intent;
+use orrery_widgets::keys::Area;
 
 use super::balancer::{Balancer, TerminalMark};
 use super::lane::UnscheduledLane;

@@ -24,7 +24,7 @@ use leptos::prelude::*;
 
 use super::page::page;
 use super::text::t;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 
 #[component]
 pub fn Stage() -> impl IntoView {

@@ -9,8 +9,8 @@ use crate::page::page;
 use orrery_view::stage::Rect;
 use orrery_view::stage::density::STACKED_H;
 use orrery_view::stage::roving::MapKey;
-use orrery_view::stage::status::{PartStatus, Tone, counters};
 use orrery_view::subject::{Location, Part, Subject};
+use orrery_widgets::component_status::{PartStatus, Tone, counters};
 
 use super::scene::{changed, is_acting, is_selected, scene, tab_stop};
 use super::step_badge::MapStepBadge;

@@ -14,9 +14,9 @@ use orrery_view::stage::layout::{MasterForm, StageInput, StageLayout};
 use orrery_view::stage::path::Path;
 use orrery_view::stage::route::{self, RouteEnd};
 use orrery_view::stage::roving::{MapKey, Roving};
-use orrery_view::stage::status::notable_part;
 use orrery_view::stage::tiles::TileSize;
 use orrery_view::subject::{Location, Part, Subject};
+use orrery_widgets::component_status::notable_part;
 
 /// The map's layout, as memos.
 #[derive(Clone, Copy)]

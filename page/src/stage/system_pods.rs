@@ -6,7 +6,7 @@ use crate::derived::distinct;
 use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::text::t;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::subject::{ObjectId, Subject};
 
 /// Whether system pods are shown: the user asked for them, or a lesson's step is about one.

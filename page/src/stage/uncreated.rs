@@ -6,7 +6,7 @@ use smol_str::SmolStr;
 use crate::derived::memo;
 use crate::page::{Page, page};
 use crate::text::{StateIcon, t};
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::object::ObjectView;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::stage::roving::MapKey;

@@ -13,11 +13,11 @@ use crate::page::{Centre, Page, page};
 use crate::text::t;
 use crate::walkthrough::now;
 use crate::widgets::IconButton;
+use orrery_i18n::Lang;
 use orrery_view::clock::StepSize;
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
 use orrery_view::lanes::{AxisTick, BandShape, LanesView, MarkerKind, MarkerShape, Scale, Window};
 use orrery_view::walkthrough::Step;
+use orrery_widgets::intent::Intent;
 
 use super::scrubber::Scrubber;
 

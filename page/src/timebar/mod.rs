@@ -14,7 +14,7 @@ pub use steps::Steps;
 
 use super::text::t;
 use super::widgets::IconButton;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 
 #[component]
 pub fn TimeBar() -> impl IntoView {

@@ -4,8 +4,8 @@ use leptos::prelude::*;
 
 use crate::page::page;
 use crate::text::PlainText;
+use orrery_i18n::Lang;
 use orrery_view::format::instant;
-use orrery_view::i18n::Lang;
 use orrery_view::lanes::MarkerKind;
 
 use super::lanes::LaneContext;

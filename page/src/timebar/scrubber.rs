@@ -12,10 +12,11 @@ use crate::keys::press;
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::drag;
+use orrery_i18n::Lang;
+use orrery_view::clock::SeekTo;
 use orrery_view::format::instant;
-use orrery_view::i18n::Lang;
-use orrery_view::intent::{Intent, SeekTo};
-use orrery_view::keys::Area;
+use orrery_widgets::intent::Intent;
+use orrery_widgets::keys::Area;
 
 use super::lanes::LaneContext;
 use super::preview::Preview;

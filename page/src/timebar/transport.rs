@@ -7,10 +7,11 @@ use crate::page::{Centre, page};
 use crate::text::t;
 use crate::widgets::segmented::Choice;
 use crate::widgets::{IconButton, Segmented, Slider};
+use orrery_i18n::Lang;
+use orrery_view::clock::SeekTo;
 use orrery_view::clock::{Speed, StepSize};
 use orrery_view::format::instant;
-use orrery_view::i18n::Lang;
-use orrery_view::intent::{Intent, SeekTo};
+use orrery_widgets::intent::Intent;
 
 /// The left half of the time bar.
 #[component]

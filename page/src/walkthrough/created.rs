@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::derived::memo;
 use crate::page::page;
 use crate::text::t;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::walkthrough::CreatedObjects;
 
 use super::{StepBadge, now};

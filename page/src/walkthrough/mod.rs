@@ -16,11 +16,12 @@ use super::network::MatchedRules;
 use super::page::{Centre, Page, page};
 use super::text::{PlainText, t};
 use super::widgets::{Button, ButtonKind, IconButton};
+use orrery_i18n::Lang;
+use orrery_view::clock::SeekTo;
 use orrery_view::clock::StepSize;
 use orrery_view::format::instant;
-use orrery_view::i18n::Lang;
-use orrery_view::intent::{Intent, SeekTo};
 use orrery_view::walkthrough::{Step, StepContent, StepMessage, adjacent_step, current_step};
+use orrery_widgets::intent::Intent;
 
 /// The list of steps, with the current one expanded.
 #[component]

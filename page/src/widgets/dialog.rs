@@ -4,7 +4,7 @@ use leptos::html;
 use leptos::prelude::*;
 
 use crate::text::t;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 
 use super::IconButton;
 

@@ -4,8 +4,8 @@ use leptos::prelude::*;
 
 use crate::page::{Toast, page};
 use crate::text::t;
-use orrery_view::host::Notice;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
+use orrery_protocol::host::Notice;
 
 use super::{Button, IconButton};
 

@@ -9,7 +9,7 @@ use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
 use crate::text::t;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::treegrid::{Motion, Row, on_key};
 
 /// The cells of a row.

@@ -16,9 +16,9 @@ use super::Workspace;
 use crate::dom::{self, await_promise, call, get};
 use crate::page::{LayoutPanel, Page};
 use orrery_view::editor::Caret;
-use orrery_view::intent::Intent;
 use orrery_view::library;
 use orrery_view::progress::{self, Progress};
+use orrery_widgets::intent::Intent;
 
 /// The file extension of scripts.
 const SCRIPT: &str = ".orrery";

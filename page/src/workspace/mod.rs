@@ -21,7 +21,7 @@ use leptos::prelude::*;
 
 use super::page::{Dialog, Page};
 use super::widgets::menu::{Group, Item};
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 
 pub use files::{pick, save_script};
 pub use new_cluster::NewClusterDialog;

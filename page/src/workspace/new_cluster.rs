@@ -10,8 +10,8 @@ use crate::dom;
 use crate::text::t;
 use crate::widgets::segmented::Choice;
 use crate::widgets::{Button, ButtonKind, Modal, Number, Segmented};
+use orrery_i18n::Lang;
 use orrery_view::document::{NewCluster, Provisioning};
-use orrery_view::i18n::Lang;
 
 /// The master counts on offer.
 const MASTERS: [u8; 3] = [1, 3, 5];

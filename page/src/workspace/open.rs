@@ -9,12 +9,12 @@ use super::session_storage;
 use crate::page::ToastAction;
 use crate::text::Message;
 use crate::url;
+use orrery_i18n::Lang;
+use orrery_protocol::host::Notice;
 use orrery_view::document::{NewCluster, OpenError};
 use orrery_view::editor::FileView;
-use orrery_view::host::Notice;
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
 use orrery_view::overview::CARDS_MAX;
+use orrery_widgets::intent::Intent;
 
 /// A callback to run once a document has opened.
 pub type OnOpened = Box<dyn FnOnce() + Send + Sync>;

@@ -13,9 +13,9 @@ use crate::console::terminal;
 use crate::derived::distinct;
 use crate::page::Page;
 use crate::{dom, panic, url};
+use orrery_i18n::Lang;
 use orrery_view::document::{self, OpenAt, SavedSession};
 use orrery_view::editor::FileView;
-use orrery_view::i18n::Lang;
 
 /// The delay between the last change and saving it.
 const DEBOUNCE: Duration = Duration::from_secs(1);

@@ -9,7 +9,7 @@ use crate::names::hop_location;
 use orrery_api::types::Service;
 use orrery_api::{Key, Resource};
 use orrery_cluster::{CallError, Cluster, Hop};
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::inspector::WalkthroughView;
 use orrery_view::network::RequestOutcome;
 use orrery_view::subject::ObjectId;

@@ -4,11 +4,11 @@
 use orrery_api::types::{Container, ObjectMeta, PodSpec};
 use orrery_api::{Codec, Key, Object, Value};
 use orrery_cluster::{Cluster, Style};
+use orrery_i18n::{Lang, Texts};
 use orrery_images::assumed::{self, Expectations};
 use orrery_images::{ResolvedImage, overrides};
-use orrery_view::i18n::{Lang, Texts};
-use orrery_view::panel::{Block, Cell, Form, FormField, run_button};
 use orrery_view::subject::{ObjectId, Subject};
+use orrery_widgets::panel::{Block, Cell, Form, FormField, run_button};
 
 use crate::EngineHost;
 use crate::inspect::diagnosis::{shell, texts::format};

@@ -2,16 +2,16 @@
 
 use orrery_api::{Key, Resource};
 use orrery_cluster::{Cluster, Engine};
+use orrery_i18n::Lang;
 use orrery_kubelet::Kubelet;
 use orrery_machines::diagnosis::{Finding, ProblemKind};
 use orrery_machines::tools::{MachineContext, Service, Unit, journal};
 use orrery_sim::{HostId, SharedSort};
 use orrery_view::editor::FileView;
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
-use orrery_view::panel::{Block, ButtonAction, Cell, Headline, run_button};
 use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::{Location, ObjectId, Subject};
+use orrery_widgets::intent::Intent;
+use orrery_widgets::panel::{Block, ButtonAction, Cell, Headline, run_button};
 
 const CONTAINERS_MAX: usize = 30;
 const JOURNAL_LINES: usize = 4;
@@ -209,8 +209,8 @@ pub fn runtime(kubelet: &Kubelet, lang: Lang) -> Vec<Block> {
         .collect()
 }
 
-const fn fault_view(kind: ProblemKind) -> orrery_view::panel::ProblemKind {
-    use orrery_view::panel::ProblemKind as View;
+const fn fault_view(kind: ProblemKind) -> orrery_i18n::ProblemKind {
+    use orrery_i18n::ProblemKind as View;
     match kind {
         ProblemKind::NotJoined => View::NotJoined,
         ProblemKind::Stopped => View::Stopped,

@@ -11,8 +11,8 @@ mod usage;
 mod worker;
 
 use orrery_cluster::{Session, Time};
-use orrery_view::i18n::Lang;
-use orrery_view::panel::{Panel, Topic};
+use orrery_i18n::Lang;
+use orrery_widgets::panel::{Panel, Topic};
 
 use crate::inspect::diagnosis::{self, Context, applied};
 pub use machine::finding_head;

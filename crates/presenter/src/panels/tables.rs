@@ -3,10 +3,10 @@
 use crate::names::object_id;
 use orrery_api::{Clock, Object, Resource};
 use orrery_cluster::{Cluster, Search};
+use orrery_i18n::Lang;
 use orrery_sim::SharedSort;
-use orrery_view::i18n::Lang;
-use orrery_view::panel::{Block, Cell, Dropdown, Filter, Panel, run_button};
 use orrery_view::subject::ObjectId;
+use orrery_widgets::panel::{Block, Cell, Dropdown, Filter, Panel, run_button};
 
 const ROWS_MAX: usize = 100;
 

@@ -8,13 +8,13 @@ use orrery_api::resources::{pod_limits, pod_requests};
 use orrery_api::types::{Node, Pod, ResourceList};
 use orrery_api::{Key, Quantity, Resource, Typed};
 use orrery_cluster::{Cluster, Search, Session, Time};
+use orrery_i18n::Lang;
 use orrery_kubelet::Used;
 use orrery_sim::{Duration, HostId, VecMap};
 use orrery_view::format;
-use orrery_view::i18n::Lang;
-use orrery_view::panel::{Block, Filter, Gauge, Headline};
 use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::Subject;
+use orrery_widgets::panel::{Block, Filter, Gauge, Headline};
 
 const NODES_MAX: usize = 12;
 const POINTS_MAX: usize = 40;

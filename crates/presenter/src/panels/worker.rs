@@ -2,11 +2,11 @@
 //! consequences.
 
 use orrery_cluster::Cluster;
-use orrery_view::actions::{MenuAction, component_action};
-use orrery_view::i18n::{Lang, Texts};
+use orrery_i18n::{Lang, Texts};
 use orrery_view::node::ComponentState;
-use orrery_view::panel::{Block, ButtonAction, Headline, run_button};
 use orrery_view::subject::{Location, Part, Subject};
+use orrery_widgets::actions::{MenuAction, component_action};
+use orrery_widgets::panel::{Block, ButtonAction, Headline, run_button};
 
 use crate::nodes;
 

@@ -8,9 +8,9 @@ use crate::history::History;
 use crate::host::EngineHost;
 use crate::work::Work;
 use orrery_cluster::Command;
+use orrery_protocol::host::{Change, Notice};
 use orrery_sim::Duration;
 use orrery_view::editor::FileView;
-use orrery_view::host::{Change, Notice};
 use orrery_view::player::{GUESS_MAX, Outcome, Phase, PlayerAction};
 
 /// The simulated time that one press of the fast-forward button covers.

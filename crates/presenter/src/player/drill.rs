@@ -6,10 +6,10 @@ use super::{Origin, Player};
 use crate::host::EngineHost;
 use crate::panels::machine;
 use orrery_cluster::{Command, DrillAction, Session};
+use orrery_i18n::Lang;
+use orrery_protocol::host::Change;
 use orrery_scenario::Script;
-use orrery_view::host::Change;
-use orrery_view::i18n::Lang;
-use orrery_view::panel::Block;
+use orrery_widgets::panel::Block;
 
 const SCRIPT: &str = include_str!("drill.case");
 

@@ -6,14 +6,14 @@ use super::{Player, Position, beats};
 use crate::host::EngineHost;
 use crate::work::Work;
 use orrery_cluster::{Cluster, Command, Session, Time};
+use orrery_protocol::host::{Change, Host, Slice};
 use orrery_scenario::{Evaluation, ScriptRunner, step_failure};
 use orrery_sim::Duration;
 use orrery_view::clock::Speed;
 use orrery_view::editor::FileView;
-use orrery_view::host::{Change, Host, Slice};
-use orrery_view::intent::Intent;
-use orrery_view::panel::is_on_machine;
 use orrery_view::player::{Outcome, Phase, PlayerAction};
+use orrery_widgets::intent::Intent;
+use orrery_widgets::panel::is_on_machine;
 
 /// Maximum number of events per slice while the learner watches, and otherwise.
 const SLICE: (u64, u64) = (16, 128);

@@ -1,7 +1,7 @@
 //! Tests of what the page learns about the terminal's editor and prompt.
 
+use orrery_view::clock::SeekTo;
 use orrery_view::document::{OpenAt, Workspace};
-use orrery_view::intent::SeekTo;
 
 use super::*;
 

@@ -1,11 +1,11 @@
 //! Tests of the lesson player.
 
+use orrery_i18n::Lang;
+use orrery_view::clock::SeekTo;
 use orrery_view::document::{OpenAt, Workspace};
-use orrery_view::i18n::Lang;
-use orrery_view::intent::SeekTo;
 use orrery_view::library::{CHALLENGES, COURSE};
-use orrery_view::panel::Topic;
 use orrery_view::player::{Outcome, Phase, PlayerAction, PlayerStep};
+use orrery_widgets::panel::Topic;
 
 use super::*;
 

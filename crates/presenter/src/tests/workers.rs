@@ -1,14 +1,14 @@
 //! Tests of the kubelet, container runtime and kube-proxy of a worker.
 
 use super::Page;
-use orrery_view::host::Host;
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
+use orrery_i18n::Lang;
+use orrery_protocol::host::Host;
 use orrery_view::node::ComponentState::{self, Failed, Hidden, Running, Starting, Stopped};
 use orrery_view::node::{NodeCondition, Power};
-use orrery_view::panel::{Block, ButtonAction, Topic};
 use orrery_view::story::Fault;
 use orrery_view::subject::{Location, Part, Subject};
+use orrery_widgets::intent::Intent;
+use orrery_widgets::panel::{Block, ButtonAction, Topic};
 
 impl Page {
     fn states(&self, node: &str) -> [ComponentState; 3] {

@@ -175,7 +175,7 @@ impl Placement {
 mod tests {
     use super::*;
     use crate::node::NodeCondition;
-    use crate::overview::tests::zone;
+    use crate::sample::zone;
 
     #[test]
     fn cells_shrink_in_steps_and_all_fit() {

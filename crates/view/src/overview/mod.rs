@@ -1,13 +1,11 @@
 //! The large map: a cell for each worker, in a block for each zone.
 //!
 //! A cluster with more than [`CARDS_MAX`] workers is shown as an [`Overview`], which holds counts
-//! instead of pods. `grid` places the cells, `paint` turns them into paths, and `table` lists them.
+//! instead of pods. `grid` places the cells; `orrery_widgets` paints them and lists them.
 //!
 //! Invariant: the size of an overview depends on the number of nodes, not on the number of pods.
 
 pub mod grid;
-pub mod paint;
-pub mod table;
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
@@ -250,21 +248,9 @@ pub fn main_reason(message: &str) -> &str {
 }
 
 #[cfg(test)]
-pub(crate) mod tests {
+mod tests {
     use super::*;
-
-    /// Returns a zone of ready nodes with two ready pods each.
-    pub fn zone(name: &str, nodes: usize) -> Zone {
-        let cell = |n| Cell {
-            name: format!("{name}-{n}").into(),
-            condition: NodeCondition::Ready,
-            is_off: false,
-            is_cordoned: false,
-            fullness: 50,
-            pods: [2, 0, 0, 0, 0],
-        };
-        Zone { name: name.into(), cells: (0..nodes).map(cell).collect() }
-    }
+    use crate::sample::zone;
 
     #[test]
     fn totals_separate_lost_nodes_from_evicted_ones() {

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use crate::i18n::Texts;
+use crate::interned::Texts;
 
 /// A line that an etcd member logged.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]

@@ -7,8 +7,8 @@
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use crate::i18n::Texts;
 use crate::interned::Label;
+use crate::interned::Texts;
 
 /// A field of a Raft message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

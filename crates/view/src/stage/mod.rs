@@ -14,7 +14,6 @@ pub mod pills;
 mod plan;
 pub mod route;
 pub mod roving;
-pub mod status;
 pub mod tiles;
 pub mod workers;
 

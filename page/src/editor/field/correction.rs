@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::Button;
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 
 /// The bar below the text, shown while the engine has a correction for the active file.
 #[component]

@@ -5,8 +5,8 @@ use leptos::prelude::*;
 use super::MapState;
 use crate::derived::memo;
 use crate::text::t;
-use orrery_view::i18n::Lang;
-use orrery_view::overview::paint::{LegendEntry, legend};
+use orrery_i18n::Lang;
+use orrery_widgets::overview_paint::{LegendEntry, legend};
 
 #[component]
 pub(super) fn Legend(map: MapState) -> impl IntoView {

@@ -21,10 +21,10 @@ use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::page::{Page, page};
 use crate::store::set_if_changed;
-use orrery_view::intent::Intent;
 use orrery_view::overview::grid::Grid;
-use orrery_view::overview::paint::Palette;
 use orrery_view::overview::{Coloring, Overview, OverviewQuery};
+use orrery_widgets::intent::Intent;
+use orrery_widgets::overview_paint::Palette;
 
 /// The state that the parts of the large map share.
 #[derive(Clone, Copy)]

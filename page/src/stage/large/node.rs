@@ -12,7 +12,7 @@ use crate::page::Page;
 use crate::stage::table::worker_status;
 use crate::stage::worker::BarLine;
 use crate::text::{StateIcon, t};
-use orrery_view::i18n::Lang;
+use orrery_i18n::Lang;
 use orrery_view::node::{WorkerView, bytes_of, cores_of};
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::stage::label::pod_name;

@@ -6,8 +6,8 @@ use super::MapState;
 use crate::derived::memo;
 use crate::text::t;
 use crate::widgets::Button;
-use orrery_view::i18n::Lang;
-use orrery_view::overview::table::{Table, TableRow};
+use orrery_i18n::Lang;
+use orrery_widgets::overview_table::{Table, TableRow};
 
 #[component]
 pub(super) fn Tables(map: MapState) -> impl IntoView {

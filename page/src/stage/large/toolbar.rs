@@ -7,8 +7,8 @@ use super::MapState;
 use crate::derived::memo;
 use crate::icons::Icon;
 use crate::text::t;
+use orrery_i18n::Lang;
 use orrery_view::format::grouped;
-use orrery_view::i18n::Lang;
 use orrery_view::overview::{Coloring, MATCHES_MAX, Match};
 
 #[component]

@@ -11,12 +11,12 @@ use crate::dom;
 use crate::keys::{LocalAction, press};
 use crate::store::set_if_changed;
 use crate::text::{StateIcon, t};
-use orrery_view::i18n::Lang;
-use orrery_view::keys::Area;
+use orrery_i18n::Lang;
 use orrery_view::overview::grid::{Grid, Placement};
-use orrery_view::overview::paint::{Palette, ZoneDrawing};
 use orrery_view::overview::{Cell, Zone};
 use orrery_view::subject::Subject;
+use orrery_widgets::keys::Area;
+use orrery_widgets::overview_paint::{Palette, ZoneDrawing};
 
 /// A zone with the places of its cells.
 #[derive(Clone, Copy)]

@@ -2,7 +2,7 @@
 
 use orrery_api::{Object, Resource, Str, Value};
 use orrery_terminal::Screen;
-use orrery_view::panel::Block;
+use orrery_widgets::panel::Block;
 
 use super::placeholders::Placeholders;
 use super::{Context, Diagnosis, blocks, creation, id_of, is_drill_unsolved, shell, unsimulated};

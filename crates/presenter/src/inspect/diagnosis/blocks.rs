@@ -1,9 +1,9 @@
 //! Lays out a diagnosis as panel blocks.
 
 use orrery_api::Object;
-use orrery_view::intent::Intent;
-use orrery_view::panel::{Block, ButtonAction, Headline};
 use orrery_view::subject::ObjectId;
+use orrery_widgets::intent::Intent;
+use orrery_widgets::panel::{Block, ButtonAction, Headline};
 
 use super::{Context, Diagnosis, id_of, texts};
 

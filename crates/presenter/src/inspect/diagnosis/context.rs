@@ -6,11 +6,11 @@ use orrery_api::types::{Event, EventBody};
 use orrery_api::{Key, Object, Resource, Timestamp};
 use orrery_apiserver::key_of;
 use orrery_cluster::{Cluster, Record, Session};
+use orrery_i18n::{Lang, Texts};
 use orrery_scheduler::{self as scheduler, explain::Decision};
 use orrery_sim::SharedSort;
-use orrery_view::i18n::{Lang, Texts};
-use orrery_view::intent::Intent;
-use orrery_view::panel::ButtonAction;
+use orrery_widgets::intent::Intent;
+use orrery_widgets::panel::ButtonAction;
 
 use super::Diagnosis;
 use super::texts::{self, Text};

@@ -4,8 +4,8 @@ use smol_str::SmolStr;
 
 use orrery_api::{Object, Resource, Value};
 use orrery_cluster::Cluster;
+use orrery_i18n::Lang;
 use orrery_sim::VecMap;
-use orrery_view::i18n::Lang;
 use orrery_view::object::UncreatedPods;
 use orrery_view::subject::ObjectId;
 

@@ -28,9 +28,9 @@ mod workload;
 use orrery_api::{Object, Resource};
 use orrery_cluster::Cluster;
 use orrery_machines::diagnosis::ProblemKind;
-use orrery_view::panel::{Block, ButtonAction, Headline};
 use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::{ObjectId, Subject};
+use orrery_widgets::panel::{Block, ButtonAction, Headline};
 
 use crate::names::{object_id, resource_of};
 pub use context::Context;

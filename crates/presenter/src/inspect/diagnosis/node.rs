@@ -5,9 +5,9 @@ use orrery_api::{Object, Resource};
 use orrery_cluster::Component;
 use orrery_machines::diagnosis::{Finding, ProblemKind};
 use orrery_sim::HostId;
-use orrery_view::intent::Intent;
 use orrery_view::story::Fault;
 use orrery_view::subject::{Location, ObjectId, Part};
+use orrery_widgets::intent::Intent;
 
 use super::texts::{self, Text};
 use super::{Context, Diagnosis, shell};

@@ -5,8 +5,8 @@ use orrery_api::types::{Pod, Service, ServicePort};
 use orrery_api::{IntOrString, Object, Resource, StrMap};
 use orrery_images::overrides::Overrides;
 use orrery_sim::SharedSort;
-use orrery_view::panel::{Block, Cell};
 use orrery_view::subject::ObjectId;
+use orrery_widgets::panel::{Block, Cell};
 
 use super::{Context, Diagnosis, container, id_of, pod, texts, workload};
 

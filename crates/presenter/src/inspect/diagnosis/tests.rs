@@ -8,10 +8,10 @@
 //! - `#! LABEL` presses one of its buttons.
 
 use orrery_cluster::Session;
+use orrery_i18n::Lang;
 use orrery_scenario::{Script, ScriptRunner};
-use orrery_view::i18n::Lang;
-use orrery_view::intent::Intent;
-use orrery_view::panel::{Block, ButtonAction, Topic};
+use orrery_widgets::intent::Intent;
+use orrery_widgets::panel::{Block, ButtonAction, Topic};
 
 use super::texts::Text;
 use super::{Context, id_of};

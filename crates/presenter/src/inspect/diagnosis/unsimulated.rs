@@ -2,7 +2,7 @@
 
 use orrery_addons as addons;
 use orrery_api::{Object, Resource};
-use orrery_view::panel::Block;
+use orrery_widgets::panel::Block;
 
 use super::{Context, texts};
 

@@ -1,9 +1,9 @@
 //! Tests that each fault is the root of the cause chains of what it affects, and of nothing else.
 
 use orrery_cluster::{Payload, Session};
+use orrery_i18n::Lang;
 use orrery_machines::drills::DRILLS;
 use orrery_scenario::{Script, ScriptRunner};
-use orrery_view::i18n::Lang;
 use orrery_view::pod::PodView;
 use orrery_view::story::plain;
 use orrery_view::subject::ObjectId;

@@ -2,8 +2,8 @@
 
 use super::*;
 use orrery_cluster::Config;
+use orrery_i18n::Lang;
 use orrery_sim::Duration;
-use orrery_view::i18n::Lang;
 use orrery_view::story::plain;
 
 /// Runs each line for its number of seconds on a booted cluster, and returns the last one's trace.

@@ -7,10 +7,10 @@ use crate::events::Records;
 use crate::names::{component_location, hop_location};
 use orrery_addons::{self as addons, RoutingVerdict};
 use orrery_cluster::{CallError, Component, Hop, Session};
+use orrery_i18n::josa::Josa;
 use orrery_network_policy::{Refusal, Way};
 use orrery_proxy as proxy;
 use orrery_sim::{HostId, RecordId};
-use orrery_view::i18n::josa::Josa;
 use orrery_view::walkthrough::TraceStep;
 
 /// Maximum number of triggers followed to attribute a hop to the command.

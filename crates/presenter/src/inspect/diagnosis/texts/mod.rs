@@ -1,6 +1,6 @@
 //! The sentences of diagnoses, in English and Korean.
 //!
-//! They are here rather than in `orrery_view::i18n` because only the engine needs them. In a
+//! They are here rather than in `orrery_i18n` because only the engine needs them. In a
 //! template, `{0}` is an argument, `{이}` is a Korean particle in the form that fits the preceding
 //! word, and backticks enclose a name or a command.
 
@@ -10,8 +10,8 @@ mod scheduling;
 mod service;
 mod workload;
 
-use orrery_view::i18n::Texts;
-use orrery_view::i18n::josa::Josa;
+use orrery_i18n::Texts;
+use orrery_i18n::josa::Josa;
 use orrery_view::pod::PodDisplayState;
 
 pub use node::*;
@@ -50,7 +50,7 @@ macro_rules! faults {
 /// Defines labels and single sentences: `NAME = English, Korean;`.
 macro_rules! labels {
     ($($name:ident = $en:literal, $ko:literal;)*) => {
-        $(pub const $name: orrery_view::i18n::Texts = [$en, $ko];)*
+        $(pub const $name: orrery_i18n::Texts = [$en, $ko];)*
     };
 }
 

@@ -1,0 +1,322 @@
+//! The queue between the page and an engine that is still downloading or booting.
+//!
+//! The user can edit, browse and type commands at once.
+//!
+//! Invariant: intents sent before the cluster is up are queued and run first, in order, so kubectl
+//! never reports an unreachable server merely because it is still booting.
+
+use std::mem::{discriminant, take};
+use std::time::Duration;
+
+use crate::host::{Change, Host, Slice};
+use crate::worker::WorkerStatus;
+use orrery_i18n::Lang;
+use orrery_view::clock::{ClockView, Speed};
+use orrery_view::document::{OpenAt, SavedSession, Workspace};
+use orrery_view::editor::{Caret, Suggestions};
+use orrery_view::library::Library;
+use orrery_view::picture::PictureChange;
+use orrery_view::subject::Subject;
+use orrery_widgets::intent::Intent;
+use orrery_widgets::panel::{Panel, Topic};
+
+/// Maximum number of queued intents.
+const QUEUE_MAX: usize = 1000;
+/// The speed multiplier while catching up on the time lost to loading.
+const CATCH_UP_FACTOR: u32 = 4;
+/// Maximum time to catch up on.
+const MISSED_MAX: Duration = Duration::from_secs(10);
+
+/// A [`Host`] that queues intents until its engine is ready for them.
+pub struct Relay {
+    engine: Option<Box<dyn Host>>,
+    /// Whether the cluster has booted and accepts commands.
+    is_up: bool,
+    /// Whether any cluster has been up yet.
+    has_booted: bool,
+    /// Whether a document is being opened.
+    is_opening: bool,
+    /// Whether the engine last reported that it is loading, which a new cluster can also need.
+    is_loading: bool,
+    queue: Vec<Intent>,
+    /// The clock as the engine last reported it.
+    clock: ClockView,
+    /// The simulated time that should have passed while there was no cluster.
+    missed: Duration,
+    /// The changes that remove the preview from the map; empty when none is shown.
+    preview_removals: Vec<PictureChange>,
+    out: Vec<Change>,
+}
+
+impl Relay {
+    /// Creates a relay without examples that waits for the engine of this seed.
+    pub fn new(seed: u64) -> Self {
+        Self::with_library(seed, &Library::default())
+    }
+
+    /// Creates a relay that offers the manifests of `library` at once and opens the first.
+    pub fn with_library(seed: u64, library: &Library) -> Self {
+        let clock = ClockView { booting: true, ..ClockView::default() };
+        let mut out = vec![
+            Change::Seed(seed),
+            Change::Clock(clock.clone()),
+            Change::Examples(library.manifests()),
+        ];
+        out.extend(library.first().map(Change::Open));
+        Self {
+            engine: None,
+            is_up: false,
+            has_booted: false,
+            is_opening: false,
+            is_loading: false,
+            queue: Vec::new(),
+            clock,
+            missed: Duration::ZERO,
+            preview_removals: Vec::new(),
+            out,
+        }
+    }
+
+    /// Shows a recorded picture of the cluster until the engine has booted it. Does nothing once
+    /// an engine is connected.
+    pub fn show_preview(&mut self, picture: Vec<PictureChange>) {
+        if self.engine.is_none() {
+            self.preview_removals.extend(picture.iter().filter_map(removal));
+            self.out.extend(picture.into_iter().map(Change::Picture));
+        }
+    }
+
+    /// Returns whether the map shows the preview.
+    pub fn shows_preview(&self) -> bool {
+        !self.preview_removals.is_empty()
+    }
+
+    /// Returns the command lines that wait for the cluster, in order.
+    pub fn queued_lines(&self) -> Vec<String> {
+        let line = |intent: &Intent| match intent {
+            Intent::Run(line) | Intent::Type(line) => Some(line.clone()),
+            Intent::Apply { file, .. } => Some(format!("kubectl apply -f {file}")),
+            _ => None,
+        };
+        self.queue.iter().filter_map(line).collect()
+    }
+
+    /// Connects the engine. Intents that choose the cluster go to it now, the others once that
+    /// cluster is up.
+    pub fn connect(&mut self, engine: Box<dyn Host>) {
+        self.engine = Some(engine);
+        let (setup, others): (Vec<_>, _) = take(&mut self.queue).into_iter().partition(is_setup);
+        self.queue = others;
+        setup.into_iter().for_each(|intent| self.send(intent));
+    }
+
+    fn enqueue(&mut self, intent: Intent) {
+        if is_read_only(&intent) {
+            // Only the response to the last one would be read.
+            self.queue.retain(|old| discriminant(old) != discriminant(&intent));
+        }
+        if self.queue.len() < QUEUE_MAX {
+            let changes_clock = apply_to_clock(&mut self.clock.clone(), &intent);
+            self.queue.push(intent);
+            if changes_clock {
+                self.out.push(Change::Clock(self.pending_clock()));
+            }
+        }
+    }
+
+    /// Returns the clock as it will be once the queue has run.
+    fn pending_clock(&self) -> ClockView {
+        let mut clock = self.clock.clone();
+        for intent in &self.queue {
+            apply_to_clock(&mut clock, intent);
+        }
+        clock
+    }
+}
+
+/// Returns the change that removes what `change` puts on the map.
+fn removal(change: &PictureChange) -> Option<PictureChange> {
+    match change {
+        PictureChange::Master(view) => Some(PictureChange::MasterGone(view.name.clone())),
+        PictureChange::Worker(view) => Some(PictureChange::WorkerGone(view.name.clone())),
+        PictureChange::Pod(view) => Some(PictureChange::PodGone(view.id.clone())),
+        PictureChange::Object(view) => Some(PictureChange::ObjectGone(view.id.clone())),
+        PictureChange::Balancer(_) => Some(PictureChange::Balancer(Default::default())),
+        _ => None,
+    }
+}
+
+/// Returns whether an intent only reads, so that its position in the queue does not matter.
+const fn is_read_only(intent: &Intent) -> bool {
+    matches!(
+        intent,
+        Intent::Check { .. }
+            | Intent::Complete(_)
+            | Intent::Select(_)
+            | Intent::Stream(_)
+            | Intent::Overview(_)
+    )
+}
+
+/// Applies a playback intent to `clock`, and returns whether `intent` was one.
+pub(crate) fn apply_to_clock(clock: &mut ClockView, intent: &Intent) -> bool {
+    match intent {
+        Intent::Play => clock.playing = true,
+        Intent::Pause => clock.playing = false,
+        Intent::SetSpeed(speed) => clock.speed = *speed,
+        Intent::SetGrain(step_size) => clock.grain = *step_size,
+        _ => return false,
+    }
+    true
+}
+
+/// Returns whether an intent chooses the cluster to boot.
+const fn chooses_cluster(intent: &Intent) -> bool {
+    matches!(intent, Intent::Open(_) | Intent::CreateCluster(_) | Intent::Masters(_))
+}
+
+/// Returns whether an intent chooses the cluster or sets up the Raft sandbox.
+const fn is_setup(intent: &Intent) -> bool {
+    chooses_cluster(intent) || matches!(intent, Intent::Bench(_) | Intent::Troupe(_))
+}
+
+impl Host for Relay {
+    fn send(&mut self, intent: Intent) {
+        match &mut self.engine {
+            Some(engine) if self.is_up || is_setup(&intent) => {
+                // A new cluster has to boot too.
+                self.is_up &= !chooses_cluster(&intent) && !matches!(intent, Intent::Import(_));
+                self.is_opening |= matches!(intent, Intent::Open(_));
+                engine.send(intent);
+            }
+            // Opening can be slow, so the user can interrupt it.
+            Some(engine) if (self.is_opening || self.is_loading) && intent == Intent::Interrupt => {
+                engine.send(intent)
+            }
+            _ => self.enqueue(intent),
+        }
+    }
+
+    fn speed(&self) -> Option<Speed> {
+        match &self.engine {
+            // Playback runs faster until it has caught up on the missed time.
+            Some(engine) if self.has_booted => engine.speed().map(|speed| match self.missed {
+                Duration::ZERO => speed,
+                _ => Speed { thousandths: speed.thousandths.saturating_mul(CATCH_UP_FACTOR) },
+            }),
+            _ => {
+                let clock = self.pending_clock();
+                clock.playing.then_some(clock.speed)
+            }
+        }
+    }
+
+    fn run(&mut self, owed: Duration) -> Slice {
+        if let Some(engine) = self.engine.as_mut().filter(|_| self.is_up) {
+            let slice = engine.run(owed);
+            let caught_up = slice.simulated * (CATCH_UP_FACTOR - 1) / CATCH_UP_FACTOR;
+            let is_paused = engine.speed().is_none();
+            self.missed =
+                if is_paused { Duration::ZERO } else { self.missed.saturating_sub(caught_up) };
+            return slice;
+        }
+        // Missed time is reported as simulated, so that frame pacing does not accumulate it.
+        let simulated = if self.has_booted { Duration::ZERO } else { owed };
+        self.missed = (self.missed + simulated).min(MISSED_MAX);
+        let idle = Slice { simulated, ..Slice::default() };
+        let Some(engine) = self.engine.as_mut() else { return idle };
+        let slice = engine.run(owed - simulated);
+        if slice.busy {
+            return Slice { simulated: simulated + slice.simulated, is_loading: true, ..slice };
+        }
+        // The engine is no longer busy, so the cluster is up.
+        if take(&mut self.is_opening) {
+            // The user should see what follows the saved moment, so nothing is caught up.
+            self.missed = Duration::ZERO;
+        }
+        (self.is_up, self.has_booted) = (true, true);
+        take(&mut self.queue).into_iter().for_each(|intent| self.send(intent));
+        Slice { busy: true, ..idle }
+    }
+
+    fn changes(&mut self) -> Vec<Change> {
+        let mut changes = take(&mut self.out);
+        // Intermediate boot states would flicker over the preview.
+        let is_covered = self.shows_preview() && !self.has_booted && !self.is_opening;
+        let Some(engine) = self.engine.as_mut().filter(|_| !is_covered) else { return changes };
+        let engine_changes = engine.changes();
+        // An engine's first changes hold its whole picture, so the rest of the preview is removed.
+        for gone in take(&mut self.preview_removals) {
+            let is_replaced = |change: &Change| match change {
+                Change::Picture(new) => removal(new).as_ref() == Some(&gone),
+                _ => false,
+            };
+            if !engine_changes.iter().any(is_replaced) {
+                changes.push(Change::Picture(gone));
+            }
+        }
+        for change in engine_changes {
+            if let Change::Loading(percent) = change {
+                self.is_loading = percent.is_some();
+            }
+            changes.push(match change {
+                Change::Clock(clock) => {
+                    self.clock = clock;
+                    Change::Clock(self.pending_clock())
+                }
+                other => other,
+            });
+        }
+        changes
+    }
+
+    fn worker(&self) -> Option<WorkerStatus> {
+        self.engine.as_deref()?.worker()
+    }
+
+    fn suggest(&self, text: &str, at: Caret) -> Option<Suggestions> {
+        self.engine.as_deref()?.suggest(text, at)
+    }
+
+    fn logs(&self, subject: &Subject) -> String {
+        self.engine.as_deref().map_or_else(String::new, |engine| engine.logs(subject))
+    }
+
+    fn panel(&mut self, topic: &Topic, lang: Lang) -> Panel {
+        self.engine.as_mut().map(|engine| engine.panel(topic, lang)).unwrap_or_default()
+    }
+
+    fn export(&self) -> String {
+        self.engine.as_deref().map_or_else(String::new, Host::export)
+    }
+
+    fn save(&self, workspace: &Workspace, open_at: OpenAt) -> SavedSession {
+        self.engine
+            .as_deref()
+            .map_or_else(SavedSession::default, |engine| engine.save(workspace, open_at))
+    }
+
+    fn report(&self) -> String {
+        self.engine.as_deref().map_or_else(String::new, Host::report)
+    }
+
+    fn lesson_draft(&self) -> String {
+        self.engine.as_deref().map_or_else(String::new, Host::lesson_draft)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn queue_keeps_only_the_last_check_and_is_bounded() {
+        let mut relay = Relay::new(7);
+        for text in ["a", "ab", "abc"] {
+            relay.send(Intent::Check { file: "a.yaml".into(), text: text.into() });
+        }
+        assert_eq!(relay.queue, [Intent::Check { file: "a.yaml".into(), text: "abc".into() }]);
+        (0..2 * QUEUE_MAX).for_each(|_| relay.send(Intent::Interrupt));
+        assert_eq!(relay.queue.len(), QUEUE_MAX);
+    }
+}

@@ -1,0 +1,174 @@
+//! Intents: every request that the page can send to the engine.
+//!
+//! The page never changes the cluster itself. It sends an intent and waits for the resulting
+//! changes, so the engine could also run remotely (in a worker, behind an embed).
+
+use serde::{Deserialize, Serialize};
+use smol_str::SmolStr;
+
+use orrery_i18n::Lang;
+use orrery_view::clock::SeekTo;
+use orrery_view::clock::{BranchId, Speed, StepSize};
+use orrery_view::document::NewCluster;
+use orrery_view::download::DownloadFailure;
+use orrery_view::overview::OverviewQuery;
+use orrery_view::player::PlayerAction;
+use orrery_view::raft::{RaftAction, SandboxMembers};
+use orrery_view::story::Fault;
+use orrery_view::stream::StreamQuery;
+use orrery_view::subject::{ObjectId, Subject};
+
+/// A user's request to the engine.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Intent {
+    Play,
+    Pause,
+    /// Moves by one step and pauses.
+    Step {
+        /// The step size.
+        grain: StepSize,
+        /// Whether to step backward.
+        back: bool,
+    },
+    /// Moves to another point in the history.
+    Seek(SeekTo),
+    SetSpeed(Speed),
+    /// Sets the step size.
+    SetGrain(StepSize),
+    /// Switches to the end of another branch.
+    Branch(BranchId),
+    /// Starts comparing the current branch with another one; `None` ends the comparison.
+    Compare(Option<BranchId>),
+    /// Requests diagnostics for a file being edited.
+    Check {
+        file: SmolStr,
+        text: String,
+    },
+    /// Runs `kubectl apply -f FILE` with this text.
+    Apply {
+        file: SmolStr,
+        text: String,
+    },
+    /// Makes the editor's version of a file visible to the terminal.
+    Save {
+        file: SmolStr,
+        text: String,
+    },
+    /// Opens a document: a script, or a URL fragment without `#` (`s1.…`, `yaml=…`, `example=…`).
+    Open(String),
+    /// Starts over with a new cluster.
+    CreateCluster(NewCluster),
+    /// Starts over with this number of masters.
+    Masters(u8),
+    /// Imports the output of `kubectl get -o yaml` from a real cluster.
+    Import(String),
+    /// Runs a command line in the terminal.
+    Run(String),
+    /// Runs a command line that the user typed. Only such a line can cause a download.
+    Type(String),
+    /// Runs the command that sets an object's behavior overrides, by key. An empty value removes
+    /// one.
+    Override(ObjectId, Vec<(String, String)>),
+    /// Reports the result of a [`DownloadRequest`](orrery_view::download::DownloadRequest).
+    Downloaded {
+        /// The request's `url`.
+        url: String,
+        result: Result<String, DownloadFailure>,
+    },
+    /// Requests tab completion for a command line.
+    Complete(String),
+    /// Interrupts the running command (Ctrl+C).
+    Interrupt,
+    /// Injects or clears a fault.
+    Fault(Fault),
+    /// Starts or ends a drill, by its script keyword: `any`, `reveal` or `undo`.
+    Drill(SmolStr),
+    /// Sets or clears the selection.
+    Select(Option<Subject>),
+    /// Requests a window of the Activity log.
+    Stream(StreamQuery),
+    /// Sets whether the Raft sandbox is visible.
+    Bench(bool),
+    /// Sets whether the Network view is visible.
+    Network(bool),
+    /// Chooses the node whose kube-proxy rules the Network view shows, if any.
+    Rules(Option<SmolStr>),
+    /// Moves to the next or previous walkthrough step.
+    Beat {
+        /// Whether to move backward.
+        back: bool,
+    },
+    /// Sets whether stepping by message skips heartbeats and ticks.
+    Fold(bool),
+    /// Replaces the members of the Raft sandbox.
+    Troupe(SandboxMembers),
+    /// Performs an action in the Raft sandbox.
+    Raft(RaftAction),
+    /// Performs an action in the lesson player.
+    Player(PlayerAction),
+    /// Opens a lesson in the editor that is drafted from the session, in this language.
+    MakeLesson(Lang),
+    /// Changes the settings of the large map.
+    Overview(OverviewQuery),
+}
+
+impl Intent {
+    /// Returns whether the intent can change the cluster or the way it is shown.
+    pub const fn concerns_cluster(&self) -> bool {
+        !matches!(self, Self::Check { .. })
+    }
+
+    /// Returns whether the intent acts on the cluster, so that a crash report must include it.
+    pub const fn is_command(&self) -> bool {
+        matches!(
+            self,
+            Self::Apply { .. }
+                | Self::Run(_)
+                | Self::Type(_)
+                | Self::Override(..)
+                | Self::Downloaded { .. }
+                | Self::Fault(_)
+                | Self::Raft(_)
+                | Self::Drill(_)
+        )
+    }
+
+    /// Returns whether the session needs saving afterwards, which viewing it or opening a URL does
+    /// not require.
+    pub const fn needs_save(&self) -> bool {
+        !matches!(
+            self,
+            Self::Check { .. }
+                | Self::Complete(_)
+                | Self::Stream(_)
+                | Self::Overview(_)
+                | Self::Compare(_)
+                | Self::Bench(_)
+                | Self::Network(_)
+                | Self::Rules(_)
+                | Self::Fold(_)
+                | Self::SetGrain(_)
+                | Self::SetSpeed(_)
+                | Self::Open(_)
+                | Self::Masters(_)
+                | Self::Troupe(_)
+        )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn user_actions_need_saving_but_viewing_does_not() {
+        for edit in [Intent::Run("ls".into()), Intent::Pause, Intent::Select(None)] {
+            assert!(edit.needs_save(), "{edit:?}");
+        }
+        assert!(Intent::Run("ls".into()).is_command() && !Intent::Pause.is_command());
+        let typed = Intent::Check { file: "a.yaml".into(), text: "a".into() };
+        for read_only in [typed, Intent::Bench(true), Intent::Open("s1.AA".into())] {
+            assert!(!read_only.needs_save(), "{read_only:?}");
+        }
+    }
+}

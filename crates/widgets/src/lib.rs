@@ -1,0 +1,23 @@
+//! Widgets: the view models that hold translated text or a user's action, computed and tested
+//! without a browser.
+//!
+//! - `intent`: everything that a user can ask of the engine. `actions` and `keys` are the menus and
+//!   keyboard shortcuts that send intents.
+//! - `panel`: machines, logs, usage, the cloud and *Why*, as blocks. `console`: the terminal.
+//! - `component_status`: a component's label on the map. `overview_paint`, `overview_table`: the
+//!   large map as layers of color, and as a table. `announce`: screen reader output.
+//! - `share`, `drawing`: links, embed snippets and standalone SVG images.
+//!
+//! Invariant: no Leptos and no browser here.
+
+pub mod actions;
+pub mod announce;
+pub mod component_status;
+pub mod console;
+pub mod drawing;
+pub mod intent;
+pub mod keys;
+pub mod overview_paint;
+pub mod overview_table;
+pub mod panel;
+pub mod share;

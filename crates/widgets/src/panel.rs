@@ -1,0 +1,218 @@
+//! Generic panels for machines, drills, the cloud, logs, usage and object tables.
+//!
+//! The page requests a [`Topic`] while it is visible, and receives localized blocks that are ready
+//! to render.
+//!
+//! Invariant: a panel is computed from the moment shown, so it rewinds with time, and it costs
+//! nothing unless requested.
+
+use serde::{Deserialize, Serialize};
+use smol_str::SmolStr;
+
+use crate::intent::Intent;
+use orrery_view::editor::FileView;
+use orrery_view::interned::Label;
+use orrery_view::pod::PodDisplayState;
+use orrery_view::subject::{ObjectId, Subject};
+
+/// The content to show in a panel.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Topic {
+    /// The drill in progress.
+    Drill,
+    /// The machine that the user is logged in to.
+    Machine,
+    /// The problem on the machine of a subject.
+    Infrastructure(Subject),
+    /// A pod's or node's resource usage, and a node's container runtime.
+    Resources(Subject),
+    /// The objects of one kind.
+    Table(Filter),
+    /// The nodes' capacity, requests and usage.
+    Usage(Filter),
+    /// Container and component logs.
+    Logs(Filter),
+    /// The cloud's resources and their cost.
+    Cloud,
+    /// A subject's present fault and its fix. It begins with a headline if there is a fault.
+    Diagnosis(Subject),
+    /// A Service's selector beside the labels of the pods that nearly match it.
+    NearMatches(ObjectId),
+    /// The first fault among the objects of an applied file.
+    Applied(SmolStr),
+    /// The missing object for which the terminal's last command was refused, unless that command
+    /// applied this file, for which `Applied` is shown.
+    Refusal(Option<SmolStr>),
+    /// What is assumed of the programs of a pod or workload, and the form that overrides it.
+    Behavior(Subject),
+    /// The reason that a subject's Logs tab is empty.
+    NoLogs(Subject),
+}
+
+impl Topic {
+    /// Returns whether the panel names the cause of a fault, which a challenge must hide.
+    pub const fn names_faults(&self) -> bool {
+        !matches!(
+            self,
+            Self::Resources(_)
+                | Self::Table(_)
+                | Self::Usage(_)
+                | Self::Logs(_)
+                | Self::NoLogs(..)
+                | Self::Cloud
+        )
+    }
+}
+
+/// The state of the filter controls above a panel.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Filter {
+    /// The selected value of each [`Dropdown`]; empty selects the first option.
+    pub selected: [SmolStr; 2],
+    /// Search terms, all of which must match.
+    pub search: String,
+}
+
+/// A dropdown filter.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Dropdown {
+    #[serde(deserialize_with = "orrery_view::interned::label")]
+    pub label: Label,
+    /// The value and label of each option.
+    pub options: Vec<(SmolStr, String)>,
+}
+
+/// The content of a panel.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Panel {
+    /// The filters above the blocks.
+    pub dropdowns: Vec<Dropdown>,
+    pub blocks: Vec<Block>,
+}
+
+/// A block of a panel.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Block {
+    Headline(Headline),
+    Note(String),
+    /// A title, and the command that prints the same data as the blocks after it.
+    Title(String, String),
+    /// Column headings and rows.
+    Table(Vec<String>, Vec<Vec<Cell>>),
+    /// Log lines: time, source and message.
+    Lines(Vec<[Cell; 3]>),
+    /// A call chain of programs, each with whether it is active now.
+    Chain(Vec<(String, bool)>),
+    /// The requests and usage of a resource.
+    Gauge(Gauge),
+    /// Groups laid out side by side if they fit.
+    Columns(Vec<Vec<Block>>),
+    /// A framed group.
+    Card(Vec<Block>),
+    Form(Form),
+}
+
+/// A folded form that overrides the behavior of an object's programs.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Form {
+    pub title: String,
+    pub hint: String,
+    /// The common choices.
+    pub buttons: Cell,
+    pub object: ObjectId,
+    pub fields: Vec<FormField>,
+    /// The label of the button that sends the changed fields as [`Intent::Override`].
+    pub submit: String,
+}
+
+/// A text field of a [`Form`].
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct FormField {
+    pub key: String,
+    pub label: String,
+    pub value: String,
+    /// The placeholder.
+    pub example: String,
+}
+
+/// A panel's status summary. In its title and text, backticks enclose a name or a command.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Headline {
+    /// The status icon.
+    pub state: Option<PodDisplayState>,
+    pub title: String,
+    /// A one-sentence explanation.
+    pub text: String,
+    /// A program's verbatim message.
+    pub message: String,
+    pub buttons: Vec<(String, ButtonAction)>,
+}
+
+/// A table cell.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Cell {
+    Text(String),
+    /// Text styled as an error.
+    Error(String),
+    /// A status with its icon.
+    State(PodDisplayState, String),
+    Link(String, ButtonAction),
+    /// The row's actions.
+    Buttons(Vec<(String, ButtonAction)>),
+}
+
+/// The effect of a button or link.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum ButtonAction {
+    /// Sends an intent to the engine.
+    Send(Intent),
+    /// Opens a file at a line, counted from 1.
+    Open(FileView, usize),
+}
+
+/// CPU or memory usage, current and over time.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Gauge {
+    pub title: String,
+    /// Each bar's label, amount and length in percent.
+    #[serde(deserialize_with = "orrery_view::interned::bars")]
+    pub bars: Vec<(Label, String, u8)>,
+    /// Usage over time, as the points of an SVG polyline in a 100 by 100 box.
+    pub line: String,
+    /// The labels for the line's start time, peak and end time.
+    pub axis: [String; 3],
+}
+
+impl Cell {
+    /// Creates a text cell.
+    pub fn text(text: impl ToString) -> Self {
+        Self::Text(text.to_string())
+    }
+
+    /// Creates a link that selects `subject`.
+    pub fn link(text: impl ToString, subject: impl Into<Subject>) -> Self {
+        Self::Link(text.to_string(), ButtonAction::Send(Intent::Select(Some(subject.into()))))
+    }
+}
+
+impl Block {
+    /// Creates a table with these headings.
+    pub fn table(headings: &[&str], rows: Vec<Vec<Cell>>) -> Self {
+        Self::Table(headings.iter().map(ToString::to_string).collect(), rows)
+    }
+
+    /// Creates a title with its equivalent command.
+    pub fn title(title: &str, command: &str) -> Self {
+        Self::Title(title.to_owned(), command.to_owned())
+    }
+}
+
+/// Creates a button that runs a command line in the terminal.
+pub fn run_button(label: &str, line: impl Into<String>) -> (String, ButtonAction) {
+    (label.to_owned(), ButtonAction::Send(Intent::Run(line.into())))
+}
+
+/// Returns whether an editor file name refers to a file on a machine: `node-1:/etc/hosts`.
+pub fn is_on_machine(file: &str) -> bool {
+    file.contains(":/")
+}
