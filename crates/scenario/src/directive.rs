@@ -28,7 +28,7 @@ pub fn action(
     Ok(action)
 }
 
-/// Parses a user action. A trailing `anyway` allows one that has no effect, since a saved session
+/// Parses a user action. A trailing `optional` allows one that has no effect, since a saved session
 /// records what was done whether or not it worked.
 pub fn command(
     config: &Config,
@@ -36,9 +36,9 @@ pub fn command(
     name: Token<'_>,
     tokens: &mut Tokens<'_>,
 ) -> Result<Command, ScriptError> {
-    let anyway = !matches!(name.text, "type" | "send")
+    let is_optional = !matches!(name.text, "type" | "send")
         && (tokens.strip_last("optional") || tokens.strip_last("anyway"));
-    let command = CommandParser { config, topology, anyway }.command(name, tokens)?;
+    let command = CommandParser { config, topology, is_optional }.command(name, tokens)?;
     tokens.end()?;
     Ok(command)
 }
@@ -82,7 +82,7 @@ struct CommandParser<'a> {
     config: &'a Config,
     topology: &'a Topology,
     /// Whether to accept unknown host names and invalid flags.
-    anyway: bool,
+    is_optional: bool,
 }
 
 impl CommandParser<'_> {
@@ -115,7 +115,7 @@ impl CommandParser<'_> {
                 }
             }
             "cut" => self.cut(tokens)?,
-            "degrade" | "worsen" => self.worsen(tokens)?,
+            "degrade" | "worsen" => self.degrade(tokens)?,
             "partition" => self.partition(tokens)?,
             "etcd" => Command::Member { host: self.host(tokens)?, deed: member_action(tokens)? },
             "timers" => match tokens.require("align or spread")? {
@@ -123,7 +123,7 @@ impl CommandParser<'_> {
                 token if token.text == "spread" => Command::Timers { aligned: false },
                 token => return Err(token.error("expected align or spread")),
             },
-            "etcd-flags" => Command::Tune { tuning: tuning(tokens, self.anyway)? },
+            "etcd-flags" => Command::Tune { tuning: tuning(tokens, self.is_optional)? },
             "restore" => {
                 let directory = tokens.require("a directory that etcdutl has restored")?;
                 Command::Restore { directory: escape::unescape(directory.text) }
@@ -153,7 +153,7 @@ impl CommandParser<'_> {
         }
     }
 
-    fn worsen(&self, tokens: &mut Tokens<'_>) -> Result<Command, ScriptError> {
+    fn degrade(&self, tokens: &mut Tokens<'_>) -> Result<Command, ScriptError> {
         let (a, b) = (self.host(tokens)?, self.host(tokens)?);
         let (mut loss_per_million, mut delay_micros, mut jitter_micros) = (0, 0, 0);
         while let Some(token) = tokens.next() {
@@ -195,7 +195,7 @@ impl CommandParser<'_> {
         let token = tokens.require("the name of a host")?;
         let name = escape::unescape(token.text);
         match name.starts_with("zone/") {
-            true if self.config.has_zone(&name) || self.anyway => Ok(name),
+            true if self.config.has_zone(&name) || self.is_optional => Ok(name),
             true => Err(token
                 .error("no worker is in this zone; add `optional` if it is only a label of Nodes")),
             false => self.resolve_host(token),
@@ -205,7 +205,7 @@ impl CommandParser<'_> {
     fn resolve_host(&self, token: Token<'_>) -> Result<String, ScriptError> {
         let name = escape::unescape(token.text);
         match self.topology.host(&name) {
-            None if !self.anyway => {
+            None if !self.is_optional => {
                 let hosts = self.topology.hosts().map(|host| &**self.topology.name(host));
                 Err(token.unknown("there is no such host", &hosts.collect::<Vec<&str>>()))
             }
@@ -213,7 +213,7 @@ impl CommandParser<'_> {
         }
     }
 
-    /// Parses `COMPONENT HOST`, or `NODE` alone for its kubelet. A node with a stub kubelet has no
+    /// Parses `COMPONENT HOST`, or `NODE` alone for its kubelet. A node with a stand-in kubelet has no
     /// process to stop, so its name is returned as the inner `Err`.
     fn component(&self, tokens: &mut Tokens<'_>) -> Result<Result<Component, String>, ScriptError> {
         let first = tokens.require("a component and its host")?;
@@ -288,7 +288,7 @@ fn parse_wait(tokens: &mut Tokens<'_>) -> Result<Action, ScriptError> {
 }
 
 /// Parses etcd flags; omitted ones keep their defaults.
-fn tuning(tokens: &mut Tokens<'_>, anyway: bool) -> Result<Tuning, ScriptError> {
+fn tuning(tokens: &mut Tokens<'_>, is_optional: bool) -> Result<Tuning, ScriptError> {
     let mut tuning = Tuning::default();
     let mut last = None;
     while let Some(token) = tokens.next() {
@@ -323,7 +323,7 @@ fn tuning(tokens: &mut Tokens<'_>, anyway: bool) -> Result<Tuning, ScriptError> 
         }
     }
     match (tuning.check(), last) {
-        (Err(error), Some(token)) if !anyway => Err(token.error(error.to_string())),
+        (Err(error), Some(token)) if !is_optional => Err(token.error(error.to_string())),
         _ => Ok(tuning),
     }
 }

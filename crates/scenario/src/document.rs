@@ -118,7 +118,7 @@ pub fn write_page_state(workspace: &Workspace) -> String {
         out += &format!("typing {}\n", escape::line(&workspace.typing));
     }
     if !workspace.aside.is_empty() {
-        out += &format!("aside {}\n", escape::text(&workspace.aside));
+        out += &format!("stash {}\n", escape::text(&workspace.aside));
     }
     out
 }
@@ -220,7 +220,7 @@ pub(super) fn command(command: &Command, topology: &Topology) -> String {
         Command::Cut { a, b } => format!("cut {} {}", host(a), host(b)),
         Command::CutOneWay { from, to } => format!("cut {} {} one-way", host(from), host(to)),
         Command::Worsen { a, b, loss_per_million, delay_micros, jitter_micros } => format!(
-            "worsen {} {} loss={loss_per_million}ppm delay={delay_micros}us jitter={jitter_micros}us",
+            "degrade {} {} loss={loss_per_million}ppm delay={delay_micros}us jitter={jitter_micros}us",
             host(a),
             host(b)
         ),
@@ -235,7 +235,7 @@ pub(super) fn command(command: &Command, topology: &Topology) -> String {
             let groups: String = groups.iter().map(&mut group).collect();
             format!("partition{groups}")
         }
-        Command::Mend { a, b } => format!("mend {} {}", host(a), host(b)),
+        Command::Mend { a, b } => format!("heal {} {}", host(a), host(b)),
         Command::Isolate { host: name } => format!("isolate {}", host(name)),
         Command::Member { host: name, deed: action } => format!("etcd {} {action}", host(name)),
         Command::Tune { tuning } => {
@@ -255,10 +255,11 @@ pub(super) fn command(command: &Command, topology: &Topology) -> String {
         }
         Command::HangUp { line } => format!("hang-up {line}"),
         // These commands already display in script syntax.
-        Command::Timers { .. } | Command::Message { .. } | Command::MendAll => command.to_string(),
+        Command::Timers { .. } | Command::Message { .. } => command.to_string(),
+        Command::MendAll => "heal all".to_owned(),
         Command::Interrupt => "interrupt".to_owned(),
     };
-    if unknown { text + " anyway" } else { text }
+    if unknown { text + " optional" } else { text }
 }
 
 /// Formats a component with the host that it runs on.

@@ -11,10 +11,10 @@
 //!
 //! A step may be a [`Task`], or ask a [`Question`] first.
 //!
-//! Translated text goes in `words en <<EOF` and `words ko <<EOF`: `# title`, a summary that this
+//! Translated text goes in `text en <<EOF` and `text ko <<EOF`: `# title`, a summary that this
 //! parser skips, then one `## heading` with its text for each `beat`. The text can also be in files
 //! beside the script, `spread.en.md` or `en.md` ([`with_translations`]). A saved session stores
-//! each lesson step with the moment at which it is shown, as `told 0 21.3s#10432 HEADING`.
+//! each lesson step with the moment at which it is shown, as `beat-at 0 21.3s#10432 HEADING`.
 
 use super::document::moment;
 use super::goal::{Goal, resource};
@@ -115,7 +115,7 @@ pub fn serialize(titles: &[String; 2], steps: &[LessonStep], start: Time) -> Str
     let mut out = String::new();
     for LessonStep { words: [english, _], show, at, .. } in steps {
         let Some((branch, at)) = at else { continue };
-        out += &format!("told {branch} {}", moment(start, *at));
+        out += &format!("beat-at {branch} {}", moment(start, *at));
         if is_same {
             out += format!(" {}", english.heading).trim_end();
             out.push('\n');
@@ -132,7 +132,7 @@ pub fn serialize(titles: &[String; 2], steps: &[LessonStep], start: Time) -> Str
         };
         let text: String = steps.iter().map(section).collect();
         let text = format!("# {}\n\n{text}", titles[at]);
-        out += &format!("words {language} {}\n", escape::text(&text));
+        out += &format!("text {language} {}\n", escape::text(&text));
     }
     out
 }

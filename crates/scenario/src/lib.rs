@@ -35,14 +35,14 @@
 //! select pod/default/web-0                   the selection
 //! draft web.yaml                             an open file; with <<EOF, its unsaved text
 //! typing kubectl get po                      a half-typed command line
-//! aside <<EOF                                the script of a session that was set aside
+//! stash <<EOF                                the script of a session that was set aside
 //! ```
 //!
 //! If the first action is `at 0s`, the script starts at power-on. Otherwise the cluster first runs
 //! for 20 s, until every component is ready.
 //!
 //! `undone=2` after a moment excludes the last two commands issued by then, because rewinding to a
-//! moment stops before the commands issued at it. `anyway` after a fault means that it may have had
+//! moment stops before the commands issued at it. `optional` after a fault means that it may have had
 //! no effect. Special characters in names and half-typed lines are percent-encoded, such as `%20`.
 //! So are those in heredocs that start with `<<EOF %`, where a trailing `%` continues the line.
 //! [`link`] encodes a script as a link.

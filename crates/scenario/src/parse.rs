@@ -304,7 +304,7 @@ impl Reader {
         Ok(action)
     }
 
-    /// Parses the workspace directives: `select`, `typing`, `draft` and `aside`.
+    /// Parses the workspace directives: `select`, `typing`, `draft` and `stash`.
     fn workspace_directive(
         &mut self,
         name: Token<'_>,

@@ -33,7 +33,7 @@ pub struct Setup {
 }
 
 impl Setup {
-    /// Creates the recordings' default setup: one master, no workers and stub kubelets.
+    /// Creates the recordings' default setup: one master, no workers and stand-in kubelets.
     pub fn new() -> Self {
         Self {
             config: Config::bare(1, 0),
@@ -411,7 +411,7 @@ fn machine_option(machine: &mut Machine, token: Token<'_>) -> Result<(), ScriptE
             found.ok_or_else(|| name.error("a runtime is containerd, cri-o or docker"))?;
     } else {
         return Err(
-            token.error("expected cpu=, memory=, disk=, pods=, joined=, rented= or runtime=")
+            token.error("expected cpu=, memory=, disk=, pods=, joined=, provisioned= or runtime=")
         );
     }
     Ok(())

@@ -178,7 +178,7 @@ mod tests {
         let library = parse(index).unwrap();
         let lesson = &library.groups[0].examples[0];
         assert_eq!((lesson.title[1].as_str(), lesson.about[0].as_str()), ("가", "About it."));
-        assert!(library.named("a").unwrap().text.starts_with("beat\nwords en a.en.md <<EOF\n# A"));
+        assert!(library.named("a").unwrap().text.starts_with("beat\ntext en a.en.md <<EOF\n# A"));
         assert_eq!(library.first().unwrap().name, "pod.yaml");
         assert_eq!(library.manifests(), library.groups[1..]);
         assert_eq!(library.named("b"), None);

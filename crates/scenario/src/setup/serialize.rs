@@ -60,7 +60,7 @@ pub fn written(config: &Config) -> String {
         out += &format!("spares {spares}\n");
     }
     if *start != default.start {
-        out += &format!("began {}\n", escape::time(start.as_micros()));
+        out += &format!("started {}\n", escape::time(start.as_micros()));
     }
     out + &format!("seed {seed}\n")
 }
@@ -113,7 +113,7 @@ fn machine_options(machine: &Machine) -> String {
         out += &format!(" runtime={}", machine.runtime.name());
     }
     if machine.is_spare {
-        out += " rented=no";
+        out += " provisioned=no";
     }
     out
 }
