@@ -5,7 +5,7 @@
 use crate::console::{capture, step};
 use crate::files::{files_below, read};
 use crate::page::dist;
-use crate::{Result, lesson_pages, tools};
+use crate::{Result, assemble, lesson_pages, tools};
 
 /// A group of files in `dist/` with a budget.
 struct Part {
@@ -43,6 +43,8 @@ struct PageFile {
 /// for each part that is over its budget, and for a poster that states the wrong size.
 pub fn compress() -> Result<Vec<String>> {
     let mut files = measure()?;
+    // No visit downloads these.
+    files.retain(|file| !assemble::LICENSE_FILES.contains(&file.name.as_str()));
     files.sort_by_key(|file| std::cmp::Reverse(file.bytes[1]));
     let mut errors = Vec::new();
     for (index, Part { title, brotli_max, .. }) in PARTS.iter().enumerate() {
