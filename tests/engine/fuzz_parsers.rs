@@ -221,7 +221,7 @@ fn cel() {
         ];
         fuzz(&samples, MUTATIONS, |text| {
             _ = orrery_cel::type_check(text, Vec::new());
-            if let Ok(program) = orrery_cel::Program::compile(text, &[]) {
+            if let Ok(program) = orrery_cel::CompiledExpression::compile(text, &[]) {
                 _ = program.evaluate(&mut orrery_cel::Scope::new([]));
             }
         });

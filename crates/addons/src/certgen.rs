@@ -5,7 +5,7 @@
 //! into the webhook configuration. That step is omitted, because the certificate is never verified
 //! here.
 
-use super::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
+use super::{Addon, Caches, Enqueuer, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, Payload, Selection};
 use orrery_api::{Key, Resource, Str, Value, base64};
 use orrery_client::Delta;
@@ -35,7 +35,7 @@ impl CertGen {
     }
 }
 
-impl Program for CertGen {
+impl Addon for CertGen {
     fn source(&self) -> Str {
         Str::new_static("kube-webhook-certgen")
     }

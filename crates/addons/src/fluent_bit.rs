@@ -3,7 +3,7 @@
 //! It reads nothing unless the machine's `/var/log` is mounted, and sends nothing while the Service
 //! named by `host=` has no ready pod. Parsers and filters are omitted.
 
-use super::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
+use super::{Addon, Caches, Enqueuer, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::Selection;
 use orrery_api::types::Pod;
 use orrery_api::{Key, Resource, Str};
@@ -32,7 +32,7 @@ impl FluentBit {
     }
 }
 
-impl Program for FluentBit {
+impl Addon for FluentBit {
     fn source(&self) -> Str {
         Str::new_static("fluent-bit")
     }

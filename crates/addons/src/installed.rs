@@ -1,6 +1,6 @@
 //! The table that maps container images to add-on programs.
 
-use super::program::{Program, ProgramContext};
+use super::program::{Addon, ProgramContext};
 use super::{certgen, cloud, csi, fluent_bit, gateway, local_path, metallb, metrics, nginx};
 use orrery_sim::Rng;
 
@@ -27,13 +27,13 @@ macro_rules! installed {
                 all
             }
 
-            pub fn program(&self) -> &dyn Program {
+            pub fn program(&self) -> &dyn Addon {
                 match self {
                     $(Self::$name(program) => program,)*
                 }
             }
 
-            pub fn program_mut(&mut self) -> &mut dyn Program {
+            pub fn program_mut(&mut self) -> &mut dyn Addon {
                 match self {
                     $(Self::$name(program) => program,)*
                 }

@@ -3,10 +3,10 @@
 //!
 //! An add-on is a program that runs for as long as its container does. It is identified by its
 //! image, authenticates as its pod's service account, is subject to RBAC, and sees the cluster
-//! through informer caches. Each one implements [`Program`]; [`Addons`] is the component that runs
+//! through informer caches. Each one implements [`Addon`]; [`Addons`] is the component that runs
 //! those of one machine.
 //!
-//! To add one, write a module that implements [`Program`] and add a line to `installed`. Its
+//! To add one, write a module that implements [`Addon`] and add a line to `installed`. Its
 //! container's log output and listening ports are in the tables of `kubelet/workload`.
 //!
 //! Invariants: programs interact only through the API and the network; a machine that runs none has
@@ -44,7 +44,7 @@ pub use http::{PROXY_HOPS_MAX, PROXY_PATH_BYTES_MAX, plain_http_error};
 pub use installed::{REPOSITORIES, is_known};
 pub use machine::{AddonEffect, Addons, FIRST_PROXY_REQUEST, Input, Out, Timer, Wake};
 pub use program::{
-    Enqueuer, Handshake, HttpReply, Program, ProgramContext, ReconcileContext, ServeContext,
+    Addon, Enqueuer, Handshake, HttpReply, ProgramContext, ReconcileContext, ServeContext,
     Upstream, WorkItem,
 };
 pub use record::{Record, RecordKind};

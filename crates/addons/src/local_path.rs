@@ -7,7 +7,7 @@
 mod manifests;
 
 use self::manifests::{Config, Directory};
-use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
+use crate::{Addon, Caches, Enqueuer, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, DeleteOptions, Payload, Selection};
 use orrery_api::types::Pod;
 use orrery_api::volumes::{self, SELECTED_NODE};
@@ -218,7 +218,7 @@ fn delete(resource: Resource, key: &Key) -> Call {
     Call::Delete { resource, key: key.clone(), options: DeleteOptions::default() }
 }
 
-impl Program for LocalPathProvisioner {
+impl Addon for LocalPathProvisioner {
     fn source(&self) -> Str {
         self.source.clone()
     }

@@ -1,4 +1,4 @@
-//! The [`Program`] trait, which every add-on controller implements.
+//! The [`Addon`] trait, which every add-on controller implements.
 //!
 //! A program holds its own state, enqueues work items when its caches change, and reconciles one
 //! item at a time: it compares actual with desired state and lists the API requests that close the
@@ -25,7 +25,7 @@ pub type WorkItem = (Resource, Key);
 
 /// An API client that runs in a container. The value is its in-memory state, which is lost with the
 /// container.
-pub trait Program: Debug {
+pub trait Addon: Debug {
     /// Returns the name used as event source and user agent.
     fn source(&self) -> Str;
 

@@ -10,8 +10,7 @@ use super::http::{error_page, limit_proxying};
 use super::installed::Installed;
 use super::machine::{AddonEffect, Out, Timer, Wake};
 use super::program::{
-    Enqueuer, Handshake, HttpReply, Program, ProgramContext, ReconcileContext, ServeContext,
-    WorkItem,
+    Addon, Enqueuer, Handshake, HttpReply, ProgramContext, ReconcileContext, ServeContext, WorkItem,
 };
 use super::record::{Record, RecordKind};
 use super::response::ResponseFilter;
@@ -219,7 +218,7 @@ impl ProgramRunner {
         self.process_queue(out);
     }
 
-    fn program(&self) -> &dyn Program {
+    fn program(&self) -> &dyn Addon {
         self.program.program()
     }
 

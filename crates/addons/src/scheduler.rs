@@ -3,7 +3,7 @@
 //! Models cmd/kube-scheduler with the default plugins. Departure: it holds no Lease, so each
 //! replica schedules; one that would wait for the Lease of the first scheduler does nothing.
 
-use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
+use crate::{Addon, Caches, Enqueuer, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Patch, Selection};
 use orrery_api::types::{Node, Pod, PodCondition};
 use orrery_api::{Collection, Fields, Key, Object, Resource, Str, Timestamp, Typed, Value};
@@ -184,7 +184,7 @@ fn report_unschedulable(pod: &Typed<Pod>, message: Str, work: &mut ReconcileCont
     }
 }
 
-impl Program for SecondScheduler {
+impl Addon for SecondScheduler {
     fn source(&self) -> Str {
         self.names.first().cloned().unwrap_or(Str::new_static(REPOSITORY))
     }

@@ -1,7 +1,7 @@
 //! The Common Expression Language (CEL): the subset used by validation rules and admission
 //! policies.
 //!
-//! Models cel-go with the libraries of apiserver/pkg/cel/library. [`Program::compile`] rejects
+//! Models cel-go with the libraries of apiserver/pkg/cel/library. [`CompiledExpression::compile`] rejects
 //! undeclared names but does not check types; type errors surface during evaluation, or earlier
 //! through [`type_check`].
 //!
@@ -29,7 +29,7 @@ pub use value::Val;
 
 /// A compiled expression.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Program(Expr);
+pub struct CompiledExpression(Expr);
 
 /// The runtime cost limit of a policy or schema, in evaluator steps (not upstream's cost units),
 /// shared by all expressions evaluated in one [`Scope`].
@@ -61,7 +61,7 @@ impl<'a> Scope<'a> {
     }
 }
 
-impl Program {
+impl CompiledExpression {
     /// Parses an expression that may reference the variables in `declared`.
     ///
     /// # Errors
@@ -131,7 +131,7 @@ fn find_type_name_mismatch(expr: &Expr, path: &str) -> Option<String> {
 /// Returns the formatted compile or type error.
 pub fn type_check(text: &str, variables: Variables<'_>) -> Result<String, String> {
     let names: Vec<&str> = variables.iter().map(|(name, _)| *name).collect();
-    let Program(expr) = Program::compile(text, &names)?;
+    let CompiledExpression(expr) = CompiledExpression::compile(text, &names)?;
     let mut env: Variables<'_> = variables;
     let found = check::check(&expr, &mut env).map_err(|error| format_error(text, error))?;
     Ok(if found == Type::Unknown { String::new() } else { found.to_string() })

@@ -9,7 +9,7 @@ fn run(text: &str) -> Result<Val, String> {
          containers: [{name: a, ports: [80]}, {name: b}], memory: 512Mi, empty: null, ratio: 2.5}}",
     );
     let mut scope = Scope::new([("object", Val::of(&object)), ("oldObject", Val::Null)]);
-    Program::compile(text, &["object", "oldObject"])?.evaluate(&mut scope)
+    CompiledExpression::compile(text, &["object", "oldObject"])?.evaluate(&mut scope)
 }
 
 #[test]

@@ -38,14 +38,14 @@ pub(super) struct Kubernetes<'a> {
 
 /// A backend that a name resolves to.
 struct Target {
-    host: Host,
+    host: RecordTarget,
     /// The port, if the backend has one.
     port: Option<u16>,
     /// The backend's own name, used as the SRV target.
     name: String,
 }
 
-enum Host {
+enum RecordTarget {
     Ip(Ipv4Addr),
     Name(Str),
 }
@@ -111,10 +111,10 @@ impl<'a> Kubernetes<'a> {
         Record { name: name.into(), ttl: self.ttl, data }
     }
 
-    fn cname_record(&self, name: &str, host: Host) -> Option<Record> {
+    fn cname_record(&self, name: &str, host: RecordTarget) -> Option<Record> {
         match host {
-            Host::Name(host) => Some(self.record(name, Data::Cname(fqdn(&host)))),
-            Host::Ip(_) => None,
+            RecordTarget::Name(host) => Some(self.record(name, Data::Cname(fqdn(&host)))),
+            RecordTarget::Ip(_) => None,
         }
     }
 
@@ -128,12 +128,12 @@ impl<'a> Kubernetes<'a> {
         let (name, mut seen, mut records) = (&question.name, VecSet::new(), Vec::new());
         for target in self.targets(name, zone)? {
             let host = match target.host {
-                Host::Ip(ip) if question.kind == Kind::A && seen.insert(ip) => {
+                RecordTarget::Ip(ip) if question.kind == Kind::A && seen.insert(ip) => {
                     records.push(self.record(name, Data::A(ip)));
                     continue;
                 }
-                Host::Ip(_) => continue,
-                Host::Name(host) => Question::new(&host, question.kind),
+                RecordTarget::Ip(_) => continue,
+                RecordTarget::Name(host) => Question::new(&host, question.kind),
             };
             if host.name == *name || depth > MAX_CNAME_CHAIN {
                 continue;
@@ -156,8 +156,8 @@ impl<'a> Kubernetes<'a> {
         let name = &question.name;
         let targets = self.targets(name, zone)?;
         let targets = targets.into_iter().filter_map(|target| match target.host {
-            Host::Ip(ip) => Some((ip, target.port, target.name)),
-            Host::Name(_) => None,
+            RecordTarget::Ip(ip) => Some((ip, target.port, target.name)),
+            RecordTarget::Name(_) => None,
         });
         let targets: Vec<_> = targets.collect();
         let weight = (100.0 / (100 * targets.len()) as f64 * 100.0).floor().max(1.0) as u16;
@@ -257,7 +257,8 @@ impl<'a> Kubernetes<'a> {
     fn targets(&self, name: &str, zone: &str) -> Result<Vec<Target>, NameError> {
         let base = name.strip_suffix(zone).unwrap_or("").trim_end_matches('.');
         if base == "ns.dns" {
-            let target = |(_, ip)| Target { host: Host::Ip(ip), port: None, name: name.to_owned() };
+            let target =
+                |(_, ip)| Target { host: RecordTarget::Ip(ip), port: None, name: name.to_owned() };
             return Ok(self.ns_addresses(zone).into_iter().map(target).collect());
         }
         let Some(request) = RecordRequest::parse(base)? else { return Ok(Vec::new()) };
@@ -299,7 +300,7 @@ impl<'a> Kubernetes<'a> {
             }),
             _ => false,
         };
-        let target = Target { host: Host::Ip(ip), port: None, name: name.to_owned() };
+        let target = Target { host: RecordTarget::Ip(ip), port: None, name: name.to_owned() };
         if is_allowed && request.endpoint.is_empty() { Ok(vec![target]) } else { Err(NameError) }
     }
 
@@ -311,9 +312,12 @@ impl<'a> Kubernetes<'a> {
         if service.spec.kind == "ExternalName" {
             let is_plain = request.endpoint.is_empty() && request.port.is_empty();
             let host = &service.spec.external_name;
-            let host = host.parse().map_or_else(|_| Host::Name(host.clone()), Host::Ip);
+            let host =
+                host.parse().map_or_else(|_| RecordTarget::Name(host.clone()), RecordTarget::Ip);
             return match (is_plain, &host) {
-                (true, Host::Name(_)) => Ok(vec![Target { host, port: None, name: domain }]),
+                (true, RecordTarget::Name(_)) => {
+                    Ok(vec![Target { host, port: None, name: domain }])
+                }
                 _ => Err(NameError),
             };
         }
@@ -337,7 +341,7 @@ impl<'a> Kubernetes<'a> {
                     }
                     let name = format!("{host}.{domain}");
                     let target = |port: &Option<u16>| Target {
-                        host: Host::Ip(ip),
+                        host: RecordTarget::Ip(ip),
                         port: *port,
                         name: name.clone(),
                     };
@@ -348,7 +352,7 @@ impl<'a> Kubernetes<'a> {
             let ports = service.spec.ports.iter();
             let ports = ports.map(|p| (p.name.clone(), p.protocol.clone(), Some(p.port)));
             for port in request.ports(ports.collect()) {
-                let target = |ip| Target { host: Host::Ip(ip), port, name: domain.clone() };
+                let target = |ip| Target { host: RecordTarget::Ip(ip), port, name: domain.clone() };
                 targets.extend(cluster_ips(object).into_iter().map(target));
             }
         }

@@ -1,6 +1,6 @@
 //! `etcdctl alarm`: lists and disarms alarms. Models etcdctl/ctlv3/command/alarm_command.go.
 
-use super::command::{Command, Format};
+use super::command::{Format, Subcommand};
 use super::json::{self, Json};
 use super::replay::{Flow, Header, Next, StepContext, unexpected};
 use super::{fields, print};
@@ -8,12 +8,12 @@ use orrery_etcd::rpc::{Reply, Request};
 use orrery_etcd::{Alarm, AlarmKind};
 
 /// `etcdctl alarm list`.
-pub const LIST: Command =
-    Command { program: "etcdctl", path: "alarm list", flags: &[], step: list };
+pub const LIST: Subcommand =
+    Subcommand { program: "etcdctl", path: "alarm list", flags: &[], step: list };
 
 /// `etcdctl alarm disarm`.
-pub const DISARM: Command =
-    Command { program: "etcdctl", path: "alarm disarm", flags: &[], step: disarm };
+pub const DISARM: Subcommand =
+    Subcommand { program: "etcdctl", path: "alarm disarm", flags: &[], step: disarm };
 
 fn list(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let (header, reply) = ctx.call(Request::Alarms)?;

@@ -13,7 +13,7 @@ use orrery_cli_runtime::flags::{self, FlagTables, Flags};
 
 /// An etcdctl or etcdutl subcommand.
 #[derive(Debug)]
-pub struct Command {
+pub struct Subcommand {
     /// `etcdctl` or `etcdutl`.
     pub program: &'static str,
     /// The subcommand path, such as `lease grant`.
@@ -25,7 +25,7 @@ pub struct Command {
 }
 
 /// All commands, in help order.
-pub const COMMANDS: &[&Command] = &[
+pub const COMMANDS: &[&Subcommand] = &[
     &get::COMMAND,
     &put::COMMAND,
     &del::COMMAND,
@@ -77,7 +77,7 @@ pub enum Format {
 #[derive(Clone, Debug)]
 pub enum Invocation {
     /// A command to run, with its environment.
-    Command(&'static Command, Box<CommandEnv>),
+    Command(&'static Subcommand, Box<CommandEnv>),
     /// Help text to print.
     Help(String),
 }

@@ -1,13 +1,13 @@
 //! `etcdctl compaction`: discards old revisions. Models
 //! etcdctl/ctlv3/command/compaction_command.go.
 
-use super::command::{Command, exact_args};
+use super::command::{Subcommand, exact_args};
 use super::replay::{Flow, Next, StepContext, bad_args};
 use orrery_api::quote;
 use orrery_cli_runtime::flags::Flag;
 use orrery_etcd::rpc::Request;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     program: "etcdctl",
     path: "compaction",
     flags: &[&[Flag::switch("physical", "Wait until all revisions are really gone.")]],

@@ -1,14 +1,14 @@
 //! `etcdctl defrag`: reclaims free database space. Models etcdctl/ctlv3/command/defrag_command.go.
 
-use super::command::Command;
+use super::command::Subcommand;
 use super::endpoint::target_endpoints;
 use super::format;
 use super::options::CLUSTER;
 use super::replay::{Flow, Next, StepContext};
 use orrery_etcd::rpc::Request;
 
-pub const COMMAND: Command =
-    Command { program: "etcdctl", path: "defrag", flags: &[&[CLUSTER]], step };
+pub const COMMAND: Subcommand =
+    Subcommand { program: "etcdctl", path: "defrag", flags: &[&[CLUSTER]], step };
 
 fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let mut code = 0;

@@ -1,6 +1,6 @@
 //! `etcdctl del`: deletes keys. Models etcdctl/ctlv3/command/del_command.go.
 
-use super::command::{Command, Format};
+use super::command::{Format, Subcommand};
 use super::get::parse_range;
 use super::options::{FROM_KEY, PREFIX, PREV_KV};
 use super::print::{self, KvOptions};
@@ -10,7 +10,7 @@ use orrery_cli_runtime::flags::Flag;
 use orrery_etcd::mvcc::{Op, OpResult, Txn};
 use orrery_etcd::rpc::{Reply, Request};
 
-pub const COMMAND: Command = Command { program: "etcdctl", path: "del", flags: FLAGS, step };
+pub const COMMAND: Subcommand = Subcommand { program: "etcdctl", path: "del", flags: FLAGS, step };
 
 /// The flags of `del`, also accepted inside `txn`.
 pub const FLAGS: &[&[Flag]] = &[&[

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::command::{Command, Format};
+use super::command::{Format, Subcommand};
 use super::options::{FROM_KEY, PREFIX, REV, VALUE_ONLY};
 use super::print::{self, KvOptions};
 use super::replay::{Flow, Header, Next, StepContext, Stop, bad_args, exit, unexpected};
@@ -13,7 +13,7 @@ use orrery_etcd::mvcc::{KeyRange, KeyValue, RangeEnd, Ranged, StoredValue};
 use orrery_etcd::rpc::{Reply, Request};
 use orrery_sim::SharedSort;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     program: "etcdctl",
     path: "get",
     flags: &[&[

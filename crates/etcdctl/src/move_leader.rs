@@ -1,13 +1,14 @@
 //! `etcdctl move-leader`: transfers leadership. Models
 //! etcdctl/ctlv3/command/move_leader_command.go.
 
-use super::command::{Command, Format, exact_args};
+use super::command::{Format, Subcommand, exact_args};
 use super::member::parse_member_id;
 use super::replay::{Flow, Next, StepContext, bad_args, unexpected};
 use super::{json, print};
 use orrery_etcd::rpc::{Reply, Request};
 
-pub const COMMAND: Command = Command { program: "etcdctl", path: "move-leader", flags: &[], step };
+pub const COMMAND: Subcommand =
+    Subcommand { program: "etcdctl", path: "move-leader", flags: &[], step };
 
 /// Finds the leader among the endpoints and sends it the transfer request.
 fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {

@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::Hosts;
-use super::command::{self, Command, Invocation};
+use super::command::{self, Invocation, Subcommand};
 use super::connections::Connections;
 use super::open_watch::OpenWatch;
 use super::replay::{
@@ -63,7 +63,7 @@ pub struct ProcessSpec {
 /// A running etcdctl or etcdutl process.
 #[derive(Clone, Debug)]
 pub struct Process {
-    invocation: Result<(&'static Command, Arc<CommandEnv>), (OutputChunk, i32)>,
+    invocation: Result<(&'static Subcommand, Arc<CommandEnv>), (OutputChunk, i32)>,
     inside: Option<Str>,
     memory: StepState,
     /// The start time of the current step.

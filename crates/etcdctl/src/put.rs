@@ -1,6 +1,6 @@
 //! `etcdctl put`: writes a key. Models etcdctl/ctlv3/command/put_command.go.
 
-use super::command::{Command, Format};
+use super::command::{Format, Subcommand};
 use super::options::PREV_KV;
 use super::print::{self, KvOptions};
 use super::replay::{Flow, Next, StepContext, bad_args, unexpected};
@@ -10,7 +10,7 @@ use orrery_cli_runtime::flags::{Flag, Flags};
 use orrery_etcd::mvcc::{Op, OpResult, Txn};
 use orrery_etcd::rpc::{Reply, Request};
 
-pub const COMMAND: Command = Command { program: "etcdctl", path: "put", flags: FLAGS, step };
+pub const COMMAND: Subcommand = Subcommand { program: "etcdctl", path: "put", flags: FLAGS, step };
 
 /// The flags of `put`, also accepted inside `txn`.
 pub const FLAGS: &[&[Flag]] = &[&[

@@ -3,7 +3,7 @@
 //! The input has three blocks, each ended by an empty line: comparisons, success requests and
 //! failure requests.
 
-use super::command::{Command, Format};
+use super::command::{Format, Subcommand};
 use super::print::{self, KvOptions};
 use super::replay::{Flow, Header, Next, StepContext, Stop, bad_args, exit, unexpected};
 use super::{del, fields, get, json, put};
@@ -12,7 +12,7 @@ use orrery_cli_runtime::flags::{self, Flag};
 use orrery_etcd::mvcc::{Compare, CompareOp, CompareTarget, Op, OpResult, Txn};
 use orrery_etcd::rpc::{Reply, Request};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     program: "etcdctl",
     path: "txn",
     flags: &[&[Flag::switch("interactive", "Prompt for each block.").short('i')]],

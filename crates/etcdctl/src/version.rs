@@ -1,6 +1,6 @@
 //! `etcdctl version`, `etcdutl version`. Models etcdctl/ctlv3/command/version_command.go.
 
-use super::command::Command;
+use super::command::Subcommand;
 use super::replay::{Flow, Next, StepContext};
 
 /// The etcd version that kubeadm v1.36 installs.
@@ -8,7 +8,7 @@ pub const VERSION: &str = "3.6.8";
 pub const API_VERSION: &str = "3.6";
 
 /// `etcdctl version`.
-pub const CTL: Command = Command {
+pub const CTL: Subcommand = Subcommand {
     program: "etcdctl",
     path: "version",
     flags: &[],
@@ -16,7 +16,7 @@ pub const CTL: Command = Command {
 };
 
 /// `etcdutl version`.
-pub const UTL: Command = Command {
+pub const UTL: Subcommand = Subcommand {
     program: "etcdutl",
     path: "version",
     flags: &[],

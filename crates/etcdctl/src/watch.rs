@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::command::{Command, Format};
+use super::command::{Format, Subcommand};
 use super::fields;
 use super::get::parse_range;
 use super::json::{self, Json};
@@ -14,7 +14,7 @@ use orrery_cli_runtime::flags::Flag;
 use orrery_etcd::mvcc::Event;
 use orrery_etcd::rpc::{Request, WatchOptions};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     program: "etcdctl",
     path: "watch",
     flags: &[&[

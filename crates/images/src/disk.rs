@@ -57,8 +57,10 @@ pub struct Disks {
     pub untouched: Option<Arc<dyn Untouched>>,
     /// The version of the node's file system at the last sync with the node.
     synced_version: u64,
-    /// Persistent disks that may have been written to, and those that must be fetched to this node.
-    pending_sync: (Vec<Str>, Vec<Str>),
+    /// The persistent disks that may have been written to since the last sync.
+    written: Vec<Str>,
+    /// The persistent disks that must be fetched to this node.
+    wanted: Vec<Str>,
     /// Incremented on every mutable access to a shared disk.
     shared_version: u64,
 }
@@ -86,10 +88,8 @@ impl Disks {
     /// Returns a disk for writing, and marks it as changed if it is shared or persistent.
     pub fn get_mut(&mut self, id: &str) -> Option<&mut Disk> {
         self.shared_version += u64::from(Self::is_shared(id));
-        if id.starts_with(PERSISTENT_PREFIX)
-            && self.pending_sync.0.last().is_none_or(|last| last != id)
-        {
-            self.pending_sync.0.push(id.into());
+        if id.starts_with(PERSISTENT_PREFIX) && self.written.last().is_none_or(|last| last != id) {
+            self.written.push(id.into());
         }
         self.all.get_mut(id)
     }
@@ -104,19 +104,20 @@ impl Disks {
     pub fn want(&mut self, id: &Str, now: Time) {
         if id.starts_with(PERSISTENT_PREFIX) && self.all.get(id).is_none() {
             self.all.insert(id.clone(), Disk::new(0o777, 0, now));
-            self.pending_sync.1.push(id.clone());
+            self.wanted.push(id.clone());
         }
     }
 
     /// Returns whether any persistent disk has been written to or requested.
     pub fn has_moved(&self) -> bool {
-        !self.pending_sync.0.is_empty() || !self.pending_sync.1.is_empty()
+        !self.written.is_empty() || !self.wanted.is_empty()
     }
 
     /// Takes the persistent disks that may have been written to since the last call, and the IDs of
     /// the requested ones.
     pub fn take_moved(&mut self) -> (Vec<(Str, Disk)>, Vec<Str>) {
-        let (written, wanted) = std::mem::take(&mut self.pending_sync);
+        let written = std::mem::take(&mut self.written);
+        let wanted = std::mem::take(&mut self.wanted);
         let with_disk = |id: Str| self.all.get(&id).cloned().map(|disk| (id, disk));
         (written.into_iter().filter_map(with_disk).collect(), wanted)
     }

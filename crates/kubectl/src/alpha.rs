@@ -1,11 +1,11 @@
 //! `kubectl alpha`, which has no subcommands in this version. Models kubectl/pkg/cmd/alpha.go.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::step::{CommandEnv, Next};
 use super::task::{Local, Task};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "alpha",
     usage: "[flags]",
     about: "Commands that may still change",

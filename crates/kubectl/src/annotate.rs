@@ -1,13 +1,13 @@
 //! `kubectl annotate`: sets and removes annotations. Models kubectl/pkg/cmd/annotate/annotate.go.
 
 use super::change::{Edit, EditResult};
-use super::command::Command;
+use super::command::Subcommand;
 use super::error::Error;
 use super::last_applied::CHANGE_CAUSE;
 use super::metadata::{self, MetadataEdit, Verb};
 use orrery_api::{Fields, Value};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "annotate",
     usage: "[--overwrite] (-f FILENAME | TYPE NAME) KEY_1=VAL_1 ... KEY_N=VAL_N \
             [--resource-version=version]",

@@ -3,7 +3,7 @@
 //! Models kubectl/pkg/cmd/apiresources/apiresources.go. Built-in resources are compiled into the
 //! client; custom resources come from discovery.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::{Flag, FlagKind};
 use super::output::Format;
@@ -15,7 +15,7 @@ use orrery_cli_runtime::printers::tabwriter::TabWriter;
 use orrery_cli_runtime::text::Text;
 use orrery_sim::SharedSort;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "api-resources",
     usage: "[flags]",
     about: "Show the API resources the server supports",

@@ -2,14 +2,14 @@
 //!
 //! Models kubectl/pkg/cmd/apiresources/apiversions.go.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::step::{CommandEnv, Next};
 use super::task::{Local, Task};
 use orrery_api::discovery;
 use orrery_sim::SharedSort;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "api-versions",
     usage: "",
     about: "Show the API versions the server supports",

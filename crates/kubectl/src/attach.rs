@@ -2,7 +2,7 @@
 //!
 //! Models kubectl/pkg/cmd/attach/attach.go.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::exec::StreamEvent;
 use super::flags::{Flag, FlagKind, Flags};
@@ -11,7 +11,7 @@ use super::task::Task;
 use super::{exec, logs};
 use orrery_api::{Connect, ExecOptions, Key, LogOptions, Object, Resource, Str};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "attach",
     usage: "(POD | TYPE/NAME) -c CONTAINER",
     about: "Attach to a running container",

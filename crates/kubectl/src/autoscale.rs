@@ -2,7 +2,7 @@
 //!
 //! Models kubectl/pkg/cmd/autoscale/autoscale.go.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::create::generator;
 use super::error::Error;
 use super::flags::Flag;
@@ -16,7 +16,7 @@ use super::walk::Walk;
 use orrery_api::rpc::{Call, Payload};
 use orrery_api::{Key, Quantity, Resource, Str, Value};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "autoscale",
     usage: "(-f FILENAME | TYPE NAME | TYPE/NAME) [--min=MINPODS] --max=MAXPODS [--cpu=CPU] \
             [--memory=MEMORY]",

@@ -1,6 +1,6 @@
 //! `kubectl certificate approve` and `deny`. Models kubectl/pkg/cmd/certificates/certificates.go.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::Flag;
 use super::options;
@@ -12,7 +12,7 @@ use super::walk::Walk;
 use orrery_api::rpc::{Call, Part, Payload};
 use orrery_api::{Key, Resource, Timestamp, Value, quote};
 
-pub const APPROVE: Command = Command {
+pub const APPROVE: Subcommand = Subcommand {
     path: "certificate approve",
     usage: "(-f FILENAME | NAME)",
     about: "Approve a certificate signing request",
@@ -25,7 +25,7 @@ pub const APPROVE: Command = Command {
     start: |invocation, env| start(invocation, env, "Approved"),
 };
 
-pub const DENY: Command = Command {
+pub const DENY: Subcommand = Subcommand {
     path: "certificate deny",
     about: "Deny a certificate signing request",
     start: |invocation, env| start(invocation, env, "Denied"),

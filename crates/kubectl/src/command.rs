@@ -12,7 +12,7 @@ use orrery_api::{Str, quote};
 
 /// The definition of a kubectl command.
 #[derive(Debug)]
-pub struct Command {
+pub struct Subcommand {
     /// The command path, such as `config view`.
     pub path: &'static str,
     /// The usage text after the path.
@@ -30,7 +30,7 @@ pub struct Command {
 /// A command with its parsed flags and arguments.
 #[derive(Clone, Debug)]
 pub struct Invocation {
-    pub command: &'static Command,
+    pub command: &'static Subcommand,
     pub flags: Flags,
     /// Positional arguments after the command path.
     pub args: Vec<String>,
@@ -103,7 +103,7 @@ pub fn find(args: &[String]) -> Result<ResolvedCommand, Error> {
     };
     let found = longest(3).or_else(|| longest(2)).or_else(|| longest(1));
     let group = group_of(&canonical(&positionals)).map_or(0, |group| group.split(' ').count());
-    let is_deeper = |command: &&Command| command.path.split(' ').count() > group;
+    let is_deeper = |command: &&Subcommand| command.path.split(' ').count() > group;
     let Some(command) = found.filter(is_deeper) else {
         return unknown_command(args, first, &positionals);
     };

@@ -3,7 +3,7 @@
 //! Models kubectl/pkg/cmd/drain/drain.go RunCordonOrUncordon.
 
 use super::change::{Change, Edit, EditResult};
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::FlagTables;
 use super::options::{self, DryRun};
@@ -14,7 +14,7 @@ use super::task::Task;
 use orrery_api::Value;
 use orrery_api::rpc::Patch;
 
-pub const CORDON: Command = Command {
+pub const CORDON: Subcommand = Subcommand {
     path: "cordon",
     usage: "NODE",
     about: "Mark nodes as unschedulable",
@@ -23,7 +23,7 @@ pub const CORDON: Command = Command {
     start: |invocation, env| start(invocation, env, true),
 };
 
-pub const UNCORDON: Command = Command {
+pub const UNCORDON: Subcommand = Subcommand {
     path: "uncordon",
     about: "Mark nodes as schedulable",
     start: |invocation, env| start(invocation, env, false),

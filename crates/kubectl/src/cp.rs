@@ -4,14 +4,14 @@
 //! each side and `kubectl exec` in between, so a container without `tar` fails with its runtime's
 //! own error.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::exec::Exec;
 use super::flags::Flag;
 use super::step::{CommandEnv, Ctx, Flow, Next};
 use super::task::Task;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "cp",
     usage: "<file-spec-src> <file-spec-dest>",
     about: "Copy files to and from containers",

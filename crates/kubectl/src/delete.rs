@@ -4,7 +4,7 @@
 //! sent before waiting starts. Invariant: an object recreated under the same name is not waited
 //! for.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::{Flag, FlagKind};
 use super::options::{self, DryRun};
@@ -19,7 +19,7 @@ use orrery_api::rpc::{Call, DeleteOptions, Propagation, ResponseBody};
 use orrery_api::{Key, Object, Resource, Uid, quote};
 use orrery_sim::Duration;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "delete",
     usage: "([-f FILENAME] | [-k DIRECTORY] | TYPE [(NAME | -l label | --all)])",
     about: "Delete objects, named or described by files or selectors",

@@ -3,7 +3,7 @@
 //! Models kubectl/pkg/cmd/diff/diff.go and diff(1), which it runs. Invariant: nothing is persisted.
 
 use super::apply;
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::{Flag, FlagKind};
 use super::last_applied;
@@ -19,7 +19,7 @@ use orrery_api::{Resource, Timestamp, Value};
 use orrery_diff::unified as unified_diff;
 use orrery_manifest as manifest;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "diff",
     usage: "-f FILENAME",
     about: "Show what applying files would change",

@@ -4,7 +4,7 @@
 //! blocked by a PodDisruptionBudget are retried until the timeout. Invariant: if the filters reject
 //! any pod of a node, no pod of that node is evicted.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::cordon::{self, Cordon};
 use super::error::Error;
 use super::flags::{Flag, FlagKind};
@@ -20,7 +20,7 @@ use orrery_api::types::Pod;
 use orrery_api::{Key, Object, Resource, quote};
 use orrery_sim::{Duration, Time};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "drain",
     usage: "NODE",
     about: "Cordon nodes and evict their pods",

@@ -5,7 +5,7 @@
 //! the edit, the text is reopened with the errors as comments. `edit` sends a patch of the changes;
 //! `edit-last-applied` replaces the whole annotation.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::Flag;
 use super::last_applied::{LAST_APPLIED, annotated, record_change_cause};
@@ -19,7 +19,7 @@ use orrery_api::rpc::{Call, FieldValidation, Part, Patch};
 use orrery_api::{Cause, Key, Resource, Str, Value, patch};
 use orrery_manifest as manifest;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "edit",
     usage: "(RESOURCE/NAME | -f FILENAME)",
     about: "Edit objects on the server",
@@ -40,7 +40,7 @@ pub const COMMAND: Command = Command {
     start: |invocation, env| start(invocation, env, EditMode::Object),
 };
 
-pub const EDIT_LAST_APPLIED: Command = Command {
+pub const EDIT_LAST_APPLIED: Subcommand = Subcommand {
     path: "apply edit-last-applied",
     usage: "(RESOURCE/NAME | -f FILENAME)",
     about: "Edit the last-applied configuration of an object",

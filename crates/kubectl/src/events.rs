@@ -1,6 +1,6 @@
 //! `kubectl events`: lists events, oldest first. Models kubectl/pkg/cmd/events/events.go.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::describe::events as shown;
 use super::error::Error;
 use super::flags::{Flag, FlagKind};
@@ -15,7 +15,7 @@ use orrery_api::{Object, Resource, Str, Value};
 use orrery_cli_runtime::printers::tabwriter::TabWriter;
 use orrery_cli_runtime::text::Text;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "events",
     usage: " \
             [(-o|--output=)json|yaml|kyaml|name|go-template|go-template-file|template|templatefile|jsonpath|jsonpath-as-json|jsonpath-file] \

@@ -7,7 +7,7 @@
 
 pub use orrery_cli_runtime::Exec;
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::{Flag, FlagKind};
 use super::logs;
@@ -16,7 +16,7 @@ use super::task::Task;
 use orrery_api::{Connect, ExecOptions, Key, Resource, Str, channel};
 use orrery_manifest as manifest;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "exec",
     usage: "(POD | TYPE/NAME) [-c CONTAINER] [flags] -- COMMAND [args...]",
     about: "Execute a command in a container",

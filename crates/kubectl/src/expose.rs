@@ -2,7 +2,7 @@
 //!
 //! Models kubectl/pkg/cmd/expose/expose.go and kubectl/pkg/polymorphichelpers.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::Flag;
 use super::last_applied::{annotated, record_change_cause};
@@ -16,7 +16,7 @@ use super::walk::Walk;
 use orrery_api::rpc::{Call, Payload};
 use orrery_api::{Fields, Key, Resource, Value};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "expose",
     usage: "(-f FILENAME | TYPE NAME) [--port=port] [--protocol=TCP|UDP|SCTP] \
             [--target-port=number-or-name] [--name=name] [--external-ip=external-ip-of-service] \

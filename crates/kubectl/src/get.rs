@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::Flag;
 use super::options;
@@ -22,7 +22,7 @@ use orrery_api::{Object, Resource, Str, Value, age};
 use orrery_cli_runtime::printers::sort;
 use orrery_cli_runtime::printers::table::{PrintOptions, TablePrinter};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "get",
     usage: " \
             [(-o|--output=)json|yaml|kyaml|name|go-template|go-template-file|template|templatefile|jsonpath|jsonpath-as-json|jsonpath-file|custom-columns|custom-columns-file|wide] \

@@ -1,12 +1,12 @@
 //! `kubectl options`: lists the global flags. Models kubectl/pkg/cmd/options.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::help;
 use super::step::{CommandEnv, Next};
 use super::task::{Local, Task};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "options",
     usage: "[flags]",
     about: "Print the list of flags inherited by all commands",

@@ -2,7 +2,7 @@
 //!
 //! Models the layout of kubectl/pkg/util/templates; the wording is Orrery's own.
 
-use super::command::{ALIASES, Command};
+use super::command::{ALIASES, Subcommand};
 use super::flags::{self, Flag, FlagKind};
 use super::task::COMMANDS;
 use super::{examples, globals};
@@ -94,8 +94,8 @@ pub fn about(components: &[&str]) -> Option<String> {
 }
 
 /// Returns the help for one command.
-pub fn of(command: &Command) -> String {
-    let Command { path, usage, about, .. } = command;
+pub fn of(command: &Subcommand) -> String {
+    let Subcommand { path, usage, about, .. } = command;
     let mut text = format!("{about}.\n");
     text.push_str(&aliases(path));
     let lines: Vec<String> = examples::of(path)

@@ -1,14 +1,14 @@
 //! `kubectl label`: sets and removes labels. Models kubectl/pkg/cmd/label/label.go.
 
 use super::change::{Edit, EditResult};
-use super::command::Command;
+use super::command::Subcommand;
 use super::error::Error;
 use super::flags::Flag;
 use super::metadata::{self, MetadataEdit, Verb};
 use super::{options, output};
 use orrery_api::{Fields, Value, quote};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "label",
     usage: "[--overwrite] (-f FILENAME | TYPE NAME) KEY_1=VAL_1 ... KEY_N=VAL_N \
             [--resource-version=version]",

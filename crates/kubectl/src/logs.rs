@@ -1,7 +1,7 @@
 //! `kubectl logs`: prints or follows container logs. Models kubectl/pkg/cmd/logs/logs.go and
 //! kubectl/pkg/polymorphichelpers/logsforobject.go.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::{Flag, FlagKind};
 use super::options;
@@ -15,7 +15,7 @@ use orrery_api::{
 };
 use orrery_sim::{Duration, SharedSort};
 
-pub const LOGS: Command = Command {
+pub const LOGS: Subcommand = Subcommand {
     path: "logs",
     usage: "[-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]",
     about: "Print the logs of a container",

@@ -2,7 +2,7 @@
 //! kubectl/pkg/cmd/patch/patch.go.
 
 use super::change::{Change, Edit, EditResult};
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::Flag;
 use super::options::{self, DryRun};
@@ -14,7 +14,7 @@ use orrery_api::rpc::Patch;
 use orrery_api::{Reason, Status, Value, quote};
 use orrery_manifest as manifest;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "patch",
     usage: "(-f FILENAME | TYPE NAME) [-p PATCH|--patch-file FILE]",
     about: "Change fields of objects",

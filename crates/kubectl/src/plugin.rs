@@ -1,13 +1,13 @@
 //! `kubectl plugin list`: always fails, since the simulation has no plugins. Models
 //! kubectl/pkg/cmd/plugin/plugin.go.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::Flag;
 use super::step::CommandEnv;
 use super::task::Task;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "plugin list",
     usage: "[flags]",
     about: "List the plugins that can be found",

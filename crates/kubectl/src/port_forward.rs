@@ -3,7 +3,7 @@
 //! Models kubectl/pkg/cmd/portforward/portforward.go. Runs until interrupted. `curl` can reach only
 //! the first forwarded port, and its requests go through the pod's `proxy` subresource.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::{Flag, FlagKind};
 use super::logs;
@@ -11,7 +11,7 @@ use super::step::{CommandEnv, Ctx, Flow, LocalListener, Next};
 use super::task::Task;
 use orrery_api::{Key, Resource, Value, quote};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "port-forward",
     usage: "TYPE/NAME [options] [LOCAL_PORT:]REMOTE_PORT [...[LOCAL_PORT_N:]REMOTE_PORT_N]",
     about: "Forward one or more local ports to a pod",

@@ -3,13 +3,13 @@
 //! Models kubectl/pkg/cmd/proxy/proxy.go. Runs until interrupted; `curl` finds the process by its
 //! port.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::{Flag, FlagKind};
 use super::step::{CommandEnv, Ctx, Flow, LocalListener, Next};
 use super::task::Task;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "proxy",
     usage: "[--port=PORT] [--www=static-dir] [--www-prefix=prefix] [--api-prefix=prefix]",
     about: "Serve the API of the cluster on this machine",

@@ -3,7 +3,7 @@
 //! Models kubectl/pkg/cmd/replace/replace.go. Invariant: without `--force`, a missing object is not
 //! created.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::delete;
 use super::error::Error;
 use super::flags::{Flag, FlagKind};
@@ -21,7 +21,7 @@ use orrery_api::rpc::{Call, DeleteOptions, FieldValidation, Part, Payload};
 use orrery_api::{Value, quote};
 use orrery_sim::Duration;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "replace",
     usage: "-f FILENAME",
     about: "Replace objects from manifests",

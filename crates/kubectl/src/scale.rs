@@ -6,7 +6,7 @@
 
 use std::collections::VecDeque;
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::{Flag, FlagKind};
 use super::last_applied::record_change_cause;
@@ -20,7 +20,7 @@ use orrery_api::rpc::{Call, Part, Patch, Payload};
 use orrery_api::{Key, Object, Resource, Str, Value};
 use orrery_sim::Duration;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "scale",
     usage: "[--resource-version=version] [--current-replicas=count] --replicas=COUNT (-f FILENAME \
             | TYPE NAME)",

@@ -1,7 +1,7 @@
 //! `kubectl taint`: adds and removes node taints. Models kubectl/pkg/cmd/taint.
 
 use super::change::{Change, Edit, EditResult};
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::Flag;
 use super::label::{LABEL_VALUE, is_label_value};
@@ -13,7 +13,7 @@ use super::task::Task;
 use orrery_api::rpc::Patch;
 use orrery_api::{Resource, Str, Value, quote};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "taint",
     usage: "NODE NAME KEY_1=VAL_1:TAINT_EFFECT_1 ... KEY_N=VAL_N:TAINT_EFFECT_N",
     about: "Set the taints of nodes",

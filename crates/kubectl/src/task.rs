@@ -1,6 +1,6 @@
 //! The registry of kubectl commands and of the tasks that run them. Each verb has its own file.
 
-use super::command::Command;
+use super::command::Subcommand;
 use super::config::{self, KubeConfig};
 use super::error::Error;
 use super::guest::Guest;
@@ -15,7 +15,7 @@ use super::{
 use orrery_cli_runtime::text::Text;
 
 /// All commands, in help order.
-pub const COMMANDS: &[&Command] = &[
+pub const COMMANDS: &[&Subcommand] = &[
     &create::COMMAND,
     &create::configmap::COMMAND,
     &create::role::CLUSTER_ROLE,

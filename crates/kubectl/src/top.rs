@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::Flag;
 use super::options;
@@ -20,7 +20,7 @@ use orrery_cli_runtime::text::Text;
 use orrery_manifest as manifest;
 use orrery_sim::SharedSort;
 
-pub const NODE: Command = Command {
+pub const NODE: Subcommand = Subcommand {
     path: "top node",
     usage: "[NAME | -l label]",
     about: "Show the CPU and memory usage of nodes",
@@ -38,7 +38,7 @@ pub const NODE: Command = Command {
     start,
 };
 
-pub const POD: Command = Command {
+pub const POD: Subcommand = Subcommand {
     path: "top pod",
     usage: "[NAME | -l label]",
     about: "Show the CPU and memory usage of pods",

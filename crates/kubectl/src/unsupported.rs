@@ -5,7 +5,7 @@
 //! Models the argument checks of kubectl/pkg/cmd/{completion,kuberc}. Invariant: no request is
 //! sent.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::{Flag, FlagKind};
 use super::output;
@@ -13,7 +13,7 @@ use super::step::CommandEnv;
 use super::task::Task;
 use orrery_api::quote;
 
-pub const COMPLETION: Command = Command {
+pub const COMPLETION: Subcommand = Subcommand {
     path: "completion",
     usage: "SHELL",
     about: "Print shell completion code",
@@ -22,7 +22,7 @@ pub const COMPLETION: Command = Command {
     start: completion,
 };
 
-pub const KUBERC_SET: Command = Command {
+pub const KUBERC_SET: Subcommand = Subcommand {
     path: "kuberc set",
     usage: "--section (defaults|aliases) --command COMMAND",
     about: "Set values in the kuberc preferences file",
@@ -41,7 +41,7 @@ pub const KUBERC_SET: Command = Command {
     start: |_, _| Err(kuberc_error()),
 };
 
-pub const KUBERC_VIEW: Command = Command {
+pub const KUBERC_VIEW: Subcommand = Subcommand {
     path: "kuberc view",
     usage: "",
     about: "Show the preferences",

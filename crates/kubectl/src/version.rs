@@ -1,6 +1,6 @@
 //! `kubectl version`. Models kubectl/pkg/cmd/version/version.go.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::Flag;
 use super::step::{CommandEnv, Ctx, Flow, Next, RequestOptions};
@@ -9,7 +9,7 @@ use orrery_api::rpc::{Call, ResponseBody};
 use orrery_api::{HttpRequest, Str, Value, discovery};
 use orrery_manifest as manifest;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "version",
     usage: "[flags]",
     about: "Show the versions of the client and of the server",

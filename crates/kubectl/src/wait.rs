@@ -1,6 +1,6 @@
 //! `kubectl wait`: waits until objects meet a condition. Models kubectl/pkg/cmd/wait.
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::{Flag, FlagKind};
 use super::options;
@@ -15,7 +15,7 @@ use orrery_cli_runtime::printers::custom_columns::relaxed_jsonpath;
 use orrery_cli_runtime::printers::jsonpath::JsonPathTemplate;
 use orrery_sim::{Duration, Time};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "wait",
     usage: "([-f FILENAME] | resource.group/resource.name | resource.group [(-l label | --all)]) \
             [--for=create|--for=delete|--for condition=available|--for=jsonpath='{}'[=value]]",

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::host::{Out, Token};
+use super::node_context::{Out, Token};
 use orrery_api::labels::FieldSelector;
 use orrery_api::rpc::{Response, Selection, WatchEvent};
 use orrery_api::types::{Container, Pod, PodSpec};

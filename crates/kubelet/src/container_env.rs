@@ -12,7 +12,7 @@ use super::cgroups;
 use super::config::Config;
 use super::configmap_secret::{ContainerInputs, items};
 use super::container::all_containers;
-use super::host::Host;
+use super::node_context::NodeContext;
 use super::resolv_conf::resolv_conf;
 use super::volume_manager::VolumeLocation;
 use super::worker::{PodWorker, container_at};
@@ -46,7 +46,7 @@ fn fqdn(pod: &Typed<Pod>, hostname: &Str) -> Str {
 pub fn build_process_env(
     worker: &PodWorker,
     at: usize,
-    host: &Host,
+    host: &NodeContext,
     disks: &mut Disks,
     started: Time,
 ) -> ContainerConfig {
@@ -112,7 +112,7 @@ pub fn build_process_env(
     }
 }
 
-fn pod_address(worker: &PodWorker, host: &Host) -> Str {
+fn pod_address(worker: &PodWorker, host: &NodeContext) -> Str {
     let runtime = host.runtime.pod(worker.uid());
     match runtime.and_then(|runtime| runtime.sandbox.as_ref()?.octet) {
         Some(octet) => host.runtime.address(octet),
@@ -122,7 +122,12 @@ fn pod_address(worker: &PodWorker, host: &Host) -> Str {
 
 /// Returns an error message if the `$(VAR)` references of container `at` exceed [`ARG_MAX`] or
 /// make a `subPathExpr` invalid.
-pub fn verify_references(worker: &PodWorker, at: usize, host: &Host, now: Time) -> Option<String> {
+pub fn verify_references(
+    worker: &PodWorker,
+    at: usize,
+    host: &NodeContext,
+    now: Time,
+) -> Option<String> {
     let (pod, config) = (&worker.pod, &host.config);
     let container = container_at(&pod.spec, at);
     let values = items(container, "env").iter().map(|entry| entry.at("value").text());

@@ -5,7 +5,7 @@
 //! next heartbeat.
 
 use super::Kubelet;
-use super::host::{Host, Out, Token};
+use super::node_context::{NodeContext, Out, Token};
 use super::worker::WorkerStage;
 use orrery_api::rpc::{Call, Part, Patch, Payload, Response};
 use orrery_api::{Key, Object, Resource, Str, Value, volumes};
@@ -57,7 +57,7 @@ impl Kubelet {
         else {
             return;
         };
-        let Host { runtime, config, client, .. } = &mut self.host;
+        let NodeContext { runtime, config, client, .. } = &mut self.host;
         let drivers =
             Value::from(runtime.drivers.iter().map(csi_node_driver).collect::<Vec<Value>>());
         let spec = Value::map([("drivers", drivers)]);

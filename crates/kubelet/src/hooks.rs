@@ -5,7 +5,7 @@
 
 use super::container::resolve_port;
 use super::go_format::seconds;
-use super::host::{Host, Out};
+use super::node_context::{NodeContext, Out};
 use super::resync::Retry;
 use super::worker::{PodWorker, WorkerStep, container_at, grace};
 use orrery_api::types::Container;
@@ -33,7 +33,7 @@ pub(super) fn hook<'a>(container: &'a Container, name: &str) -> Option<&'a Value
 
 impl PodWorker {
     /// Starts a container's postStart hook, if it has one.
-    pub(super) fn begin_post_start(&mut self, at: usize, host: &mut Host, out: &mut Out) {
+    pub(super) fn begin_post_start(&mut self, at: usize, host: &mut NodeContext, out: &mut Out) {
         let spec = self.pod.spec.clone();
         let Some(hook) = hook(container_at(&spec, at), "postStart") else { return };
         let result = self.run_hook((at, hook), HOOK_TIMEOUT, host, out.now());
@@ -47,7 +47,7 @@ impl PodWorker {
         &mut self,
         (at, hook): (usize, &Value),
         limit: Duration,
-        host: &mut Host,
+        host: &mut NodeContext,
         now: Time,
     ) -> HookResult {
         let exec = hook.at_path(&["exec", "command"]);
@@ -74,7 +74,7 @@ impl PodWorker {
 
     /// Runs an `httpGet` hook against the pod; any response is a success. A hook with an explicit
     /// `host` is assumed to succeed.
-    fn run_http_hook(&self, (at, get): (usize, &Value), host: &mut Host, now: Time) -> bool {
+    fn run_http_hook(&self, (at, get): (usize, &Value), host: &mut NodeContext, now: Time) -> bool {
         let port = resolve_port(get.at("port"), container_at(&self.pod.spec, at));
         let Some(port) = port.filter(|_| get.at("host").text().is_empty()) else {
             return !get.at("host").text().is_empty();
@@ -94,7 +94,7 @@ impl PodWorker {
         &mut self,
         at: usize,
         result: HookResult,
-        host: &mut Host,
+        host: &mut NodeContext,
         out: &mut Out,
     ) {
         let succeeded = match result {
@@ -116,7 +116,7 @@ impl PodWorker {
     }
 
     /// Checks whether hooks that were blocked on a network call have finished.
-    pub(super) fn poll_hooks(&mut self, host: &mut Host, out: &mut Out) {
+    pub(super) fn poll_hooks(&mut self, host: &mut NodeContext, out: &mut Out) {
         let now = out.now();
         if let Some(WorkerStep::Hook(at, HookResult::Pending(channel))) = self.step
             && let Some(code) = self.hook_exit_code(channel, false, host, out)
@@ -147,7 +147,7 @@ impl PodWorker {
         &self,
         channel: u32,
         timed_out: bool,
-        host: &mut Host,
+        host: &mut NodeContext,
         out: &Out,
     ) -> Option<i32> {
         let ended = host

@@ -3,7 +3,7 @@
 //! Models kuberuntime_manager.go getImageVolumes. Departure: the pull takes no time.
 
 use super::cri::Reference;
-use super::host::{Host, Out};
+use super::node_context::{NodeContext, Out};
 use super::worker::{PodWorker, container_at};
 use orrery_api::{Str, Value, quote};
 use orrery_images::ResolvedImage;
@@ -14,7 +14,7 @@ impl PodWorker {
     pub(super) fn pull_volumes(
         &self,
         at: usize,
-        host: &mut Host,
+        host: &mut NodeContext,
         out: &mut Out,
     ) -> Result<(), (&'static str, Str)> {
         let mounts = &container_at(&self.pod.spec, at).volume_mounts;

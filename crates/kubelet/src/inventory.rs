@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::cri::{Container, ContainerId, Plugins, PodRuntime, Sandbox};
 use super::go_format::exec_error;
-use super::host::Out;
+use super::node_context::Out;
 use super::static_pods::KILLED;
 use super::worker::{PodWorker, WorkerStep};
 use super::{Config, Kubelet, Timer};

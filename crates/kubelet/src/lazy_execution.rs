@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::configmap_secret::{ContainerInputs, ObjectRef};
 use super::container_env;
-use super::host::{Host, Out};
+use super::node_context::{NodeContext, Out};
 use super::sync_loop::Kubelet;
 use super::worker::{PodWorker, container_at};
 use orrery_api::Object;
@@ -42,7 +42,7 @@ impl Kubelet {
 
 impl PodWorker {
     /// Returns the Services, ConfigMaps and Secrets that container `at` is configured from.
-    pub fn container_inputs(&self, at: usize, host: &Host) -> ContainerInputs {
+    pub fn container_inputs(&self, at: usize, host: &NodeContext) -> ContainerInputs {
         let at_start = self.caches[at].objects_at_start.clone();
         let objects = at_start.unwrap_or_else(|| host.objects.snapshot(&self.object_refs));
         let services = host.objects.services().cloned().unwrap_or_default();
@@ -50,13 +50,13 @@ impl PodWorker {
     }
 
     /// Returns the ConfigMaps and Secrets that back the pod's volumes.
-    pub fn mounted_objects(&self, host: &Host) -> Arc<[Object]> {
+    pub fn mounted_objects(&self, host: &NodeContext) -> Arc<[Object]> {
         self.mounted_objects.clone().unwrap_or_else(|| host.objects.snapshot(&self.object_refs))
     }
 
     /// Schedules a volume refresh for the next periodic sync, in about a minute, because a
     /// referenced object changed. Models syncFrequency.
-    pub fn on_object_changed(&mut self, host: &mut Host, out: &mut Out) {
+    pub fn on_object_changed(&mut self, host: &mut NodeContext, out: &mut Out) {
         const RESYNC: Duration = Duration::from_secs(60);
         if self.mounted_objects.is_some() && self.refresh_due.is_none() {
             self.refresh_due = Some(out.now() + host.jittered(RESYNC, self.pod.uid(), out.now()));
@@ -65,7 +65,12 @@ impl PodWorker {
     }
 
     /// Builds the process environment of container `at`.
-    pub(super) fn process_env(&self, at: usize, host: &mut Host, started: Time) -> ContainerConfig {
+    pub(super) fn process_env(
+        &self,
+        at: usize,
+        host: &mut NodeContext,
+        started: Time,
+    ) -> ContainerConfig {
         let mut disks = std::mem::take(&mut host.runtime.disks);
         let process_env = container_env::build_process_env(self, at, host, &mut disks, started);
         host.runtime.disks = disks;
@@ -73,7 +78,7 @@ impl PodWorker {
     }
 
     /// Starts interpreting the programs in the pod's running containers.
-    pub fn start_interpreting(&self, host: &mut Host) {
+    pub fn start_interpreting(&self, host: &mut NodeContext) {
         let Some(runtime) = host.runtime.pod(self.uid()) else {
             return;
         };
@@ -96,7 +101,7 @@ impl PodWorker {
     }
 
     /// Rewrites the volumes whose sources have changed.
-    pub(super) fn refresh_volumes(&mut self, host: &mut Host, now: Time) {
+    pub(super) fn refresh_volumes(&mut self, host: &mut NodeContext, now: Time) {
         if container_env::refresh(self, host, now) {
             host.runtime.with_interpreter(self.uid(), now, |_, _| ());
         }

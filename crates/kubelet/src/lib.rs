@@ -14,7 +14,7 @@
 //!                    Host (host): shared state ──▶ cri::Runtime ──▶ workload ──▶ programs
 //! ```
 //!
-//! Bare clusters have no kubelets; [`StandIns`] fakes all their nodes at once.
+//! Bare clusters have no kubelets; [`StandIns`] stands in for all of them at once.
 //!
 //! Invariant: only [`cri::Runtime`] holds what runs on a machine. A kubelet can be dropped at any
 //! time, and a new one created from the same runtime resumes its work.
@@ -32,7 +32,6 @@ mod csi_drivers;
 mod eviction;
 mod go_format;
 mod hooks;
-mod host;
 mod image_volumes;
 mod input;
 mod inventory;
@@ -40,6 +39,7 @@ mod lazy_execution;
 mod lookups;
 mod mirrors;
 mod node;
+mod node_context;
 mod node_status;
 mod oom;
 mod options;

@@ -4,7 +4,7 @@
 //! Models pkg/kubelet/volumemanager/populator, which fetches them on demand.
 
 use super::configmap_secret::ObjectRef;
-use super::host::{Host, Out, Token};
+use super::node_context::{NodeContext, Out, Token};
 use orrery_api::rpc::{Call, Part, Response, ResponseBody};
 use orrery_api::{Object, Status};
 use orrery_sim::{Time, VecMap};
@@ -46,7 +46,7 @@ impl Lookups {
     }
 }
 
-impl Host {
+impl NodeContext {
     /// Returns an object as read at `since` or later. Otherwise sends a GET, unless one is in
     /// flight, and returns `None`.
     pub fn lookup(

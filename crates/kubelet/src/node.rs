@@ -9,7 +9,7 @@
 //! Invariant: an idle node sends one request per heartbeat, and computes its status only when an
 //! input has changed or a report is due.
 
-use super::host::{Host, Out, Token};
+use super::node_context::{NodeContext, Out, Token};
 use super::node_status::{self, Transition};
 use super::record::{NodeRecord, Record};
 use super::server::UNAVAILABLE;
@@ -81,7 +81,7 @@ impl NodeAgent {
     }
 
     /// Creates the agent of an unregistered node.
-    pub fn new(host: &Host) -> Self {
+    pub fn new(host: &NodeContext) -> Self {
         let identity = Identity {
             user: format!("system:node:{}", host.config.name).into(),
             agent: Str::new_static("kubelet"),
@@ -120,7 +120,7 @@ impl NodeAgent {
     }
 
     /// Emits the kubelet's startup events.
-    pub fn emit_startup_events(&mut self, host: &mut Host, out: &mut Out) {
+    pub fn emit_startup_events(&mut self, host: &mut NodeContext, out: &mut Out) {
         trace(host, out, NodeRecord::Starting);
         self.gc_due = out.now() + CONTAINER_GC_PERIOD;
         let object = node_reference(host);
@@ -132,7 +132,7 @@ impl NodeAgent {
     }
 
     /// Attempts to register the node. Models tryRegisterWithAPIServer.
-    pub fn register(&mut self, host: &mut Host, out: &mut Out) {
+    pub fn register(&mut self, host: &mut NodeContext, out: &mut Out) {
         if self.registration == Registration::Done {
             return;
         }
@@ -148,7 +148,7 @@ impl NodeAgent {
     pub fn on_register_response(
         &mut self,
         response: Option<&Response>,
-        host: &mut Host,
+        host: &mut NodeContext,
         out: &mut Out,
     ) -> Option<Duration> {
         match response.map(|response| &response.result) {
@@ -179,7 +179,7 @@ impl NodeAgent {
     }
 
     /// Handles a new version of the Node object; `None` means it was deleted.
-    pub fn on_node(&mut self, node: Option<Typed<Node>>, host: &mut Host, out: &mut Out) {
+    pub fn on_node(&mut self, node: Option<Typed<Node>>, host: &mut NodeContext, out: &mut Out) {
         if let Some(prefix) = node.as_ref().and_then(|node| prefix(&node.spec.pod_cidr)) {
             host.runtime.set_network(prefix);
         }
@@ -196,7 +196,7 @@ impl NodeAgent {
     }
 
     /// Renews the Lease and updates the status. Returns the delay until the next heartbeat.
-    pub fn on_heartbeat(&mut self, host: &mut Host, out: &mut Out) -> Duration {
+    pub fn on_heartbeat(&mut self, host: &mut NodeContext, out: &mut Out) -> Duration {
         self.renew(host, out);
         self.update_status(host, out);
         self.garbage_collect(host, out);
@@ -205,7 +205,7 @@ impl NodeAgent {
 
     /// Emits `ContainerGCFailed` once per period while the runtime is down. Models
     /// StartGarbageCollection.
-    fn garbage_collect(&mut self, host: &mut Host, out: &mut Out) {
+    fn garbage_collect(&mut self, host: &mut NodeContext, out: &mut Out) {
         let now = out.now();
         if now < self.gc_due {
             return;
@@ -220,7 +220,7 @@ impl NodeAgent {
     pub fn on_lease_response(
         &mut self,
         response: Option<&Response>,
-        host: &mut Host,
+        host: &mut NodeContext,
         out: &mut Out,
     ) {
         self.is_renewing = false;
@@ -255,7 +255,7 @@ impl NodeAgent {
     pub fn on_status_response(
         &mut self,
         response: Option<&Response>,
-        host: &mut Host,
+        host: &mut NodeContext,
         out: &mut Out,
     ) {
         self.is_reporting = false;
@@ -269,7 +269,7 @@ impl NodeAgent {
 
     /// Recomputes the status if its inputs changed, and patches it if it differs or a report is
     /// due.
-    pub fn update_status(&mut self, host: &mut Host, out: &mut Out) {
+    pub fn update_status(&mut self, host: &mut NodeContext, out: &mut Out) {
         let now = out.now();
         let Some(node) = self.node.clone().filter(|_| !self.is_reporting) else { return };
         let mut disks = Fingerprint::new();
@@ -317,7 +317,7 @@ impl NodeAgent {
         self.heartbeat.call(out, call, Token::NodeStatus);
     }
 
-    fn renew(&mut self, host: &mut Host, out: &mut Out) {
+    fn renew(&mut self, host: &mut NodeContext, out: &mut Out) {
         if self.is_renewing {
             // The previous renewal got no response, so abandon it.
             self.heartbeat.abandon(out, |token| *token == Token::Lease);
@@ -342,7 +342,12 @@ impl NodeAgent {
 
     /// Returns the renewed Lease. A Lease can be created before the Node, so its owner reference is
     /// added here.
-    fn renewed(&self, lease: Typed<Lease>, host: &Host, now: Option<MicroTime>) -> Typed<Lease> {
+    fn renewed(
+        &self,
+        lease: Typed<Lease>,
+        host: &NodeContext,
+        now: Option<MicroTime>,
+    ) -> Typed<Lease> {
         let renewed = lease.with(|lease| {
             let spec = LeaseSpec { renew_time: now, ..(*lease.spec).clone() };
             lease.spec = spec.into();
@@ -353,7 +358,7 @@ impl NodeAgent {
         renewed
     }
 
-    fn owners(&self, host: &Host) -> List<OwnerReference> {
+    fn owners(&self, host: &NodeContext) -> List<OwnerReference> {
         let owner = |uid| OwnerReference {
             api_version: Str::new_static("v1"),
             kind: Str::new_static("Node"),
@@ -364,7 +369,7 @@ impl NodeAgent {
         self.registered_uid().map(owner).into_iter().collect()
     }
 
-    fn new_lease(&self, host: &Host, now: Option<MicroTime>) -> Object {
+    fn new_lease(&self, host: &NodeContext, now: Option<MicroTime>) -> Object {
         let name = &host.config.name;
         let meta = ObjectMeta {
             name: name.clone(),
@@ -382,7 +387,7 @@ impl NodeAgent {
     }
 
     /// Adds the missing labels to a Node that already existed. Models updateDefaultLabels.
-    fn update_default_labels(&mut self, host: &mut Host, out: &mut Out) {
+    fn update_default_labels(&mut self, host: &mut NodeContext, out: &mut Out) {
         let Some(node) = &self.node else { return };
         let wanted = node_status::labels(&host.config);
         if wanted.iter().all(|(key, value)| node.meta().labels.get(key) == Some(value)) {
@@ -400,7 +405,7 @@ impl NodeAgent {
 /// The namespace of node Leases. Models corev1.NamespaceNodeLease.
 const LEASE_NAMESPACE: &str = "kube-node-lease";
 
-fn lease_key(host: &Host) -> Key {
+fn lease_key(host: &NodeContext) -> Key {
     Key::new(LEASE_NAMESPACE, &host.config.name)
 }
 
@@ -417,7 +422,7 @@ fn prefix(cidr: &str) -> Option<[u8; 3]> {
 
 /// Returns the Node reference for events. Upstream puts the node name in the UID field; this leaves
 /// it empty.
-pub(super) fn node_reference(host: &Host) -> ObjectReference {
+pub(super) fn node_reference(host: &NodeContext) -> ObjectReference {
     ObjectReference {
         kind: Str::new_static("Node"),
         name: host.config.name.clone(),
@@ -425,7 +430,7 @@ pub(super) fn node_reference(host: &Host) -> ObjectReference {
     }
 }
 
-fn emit_transitions(transitions: &[Transition], host: &mut Host, out: &mut Out) {
+fn emit_transitions(transitions: &[Transition], host: &mut NodeContext, out: &mut Out) {
     let object = node_reference(host);
     for reason in transitions {
         let message = format!("Node {} status is now: {reason}", host.config.name);
@@ -433,7 +438,7 @@ fn emit_transitions(transitions: &[Transition], host: &mut Host, out: &mut Out) 
     }
 }
 
-fn trace(host: &Host, out: &mut Out, record: NodeRecord) {
+fn trace(host: &NodeContext, out: &mut Out, record: NodeRecord) {
     let causes = Causes::one(out.current());
     out.record_now(causes, Record::Node(host.config.name.clone(), record));
 }

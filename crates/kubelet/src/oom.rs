@@ -6,8 +6,8 @@
 
 use super::container::all_containers;
 use super::cri::{self, Note};
-use super::host::Out;
 use super::node::node_reference;
+use super::node_context::Out;
 use super::static_pods::KILLED;
 use super::sync_loop::Kubelet;
 use super::{Config, Used};

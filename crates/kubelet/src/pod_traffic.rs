@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::Kubelet;
-use super::host::Out;
+use super::node_context::Out;
 use super::resolv_conf::resolv_conf;
 use super::worker::PodWorker;
 use orrery_api::types::{Pod, Uid};

@@ -4,7 +4,7 @@
 
 use super::container;
 use super::cri::Run;
-use super::host::{Host, Out};
+use super::node_context::{NodeContext, Out};
 use super::probe::{ProbeKind, ProbeRound, Prober};
 use super::probe_target::ProbedContainer;
 use super::record::ContainerRecord;
@@ -14,7 +14,7 @@ use orrery_sim::Time;
 impl PodWorker {
     /// Creates probers for newly started containers, and triggers the readiness probes of the
     /// others.
-    pub(super) fn attach_probers(&mut self, host: &Host, now: Time) {
+    pub(super) fn attach_probers(&mut self, host: &NodeContext, now: Time) {
         let was_new = std::mem::replace(&mut self.is_new, false);
         let Some(runtime) = host.runtime.pod(self.uid()) else { return };
         let spec = self.pod.spec.clone();
@@ -40,7 +40,7 @@ impl PodWorker {
     }
 
     /// Runs the probes that are due.
-    pub(super) fn run_probes(&mut self, host: &mut Host, out: &mut Out) {
+    pub(super) fn run_probes(&mut self, host: &mut NodeContext, out: &mut Out) {
         let now = out.now();
         for at in 0..self.caches.len() {
             let next = self.caches[at].prober.as_ref().and_then(|prober| prober.next());
@@ -51,7 +51,7 @@ impl PodWorker {
         }
     }
 
-    fn run_prober(&mut self, at: usize, host: &mut Host, now: Time) -> ProbeRound {
+    fn run_prober(&mut self, at: usize, host: &mut NodeContext, now: Time) -> ProbeRound {
         let Some(mut prober) = self.caches[at].prober.take() else { return ProbeRound::default() };
         let name = &self.about.containers[at];
         let latest = host.runtime.pod(self.uid()).and_then(|runtime| runtime.latest(name));
@@ -66,7 +66,7 @@ impl PodWorker {
         round
     }
 
-    fn on_round(&mut self, at: usize, round: &ProbeRound, host: &mut Host, out: &mut Out) {
+    fn on_round(&mut self, at: usize, round: &ProbeRound, host: &mut NodeContext, out: &mut Out) {
         for (kind, text) in &round.failures {
             self.trace_container(out, at, ContainerRecord::Probed(*kind, false));
             let message = format!("{} probe failed: {text}", kind.name());

@@ -6,7 +6,7 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::go_format::exec_error;
-use super::host::Host;
+use super::node_context::NodeContext;
 use super::probe::{Endpoint, Handler, ProbeResponse, ProbeTarget};
 use super::worker::{PodWorker, container_at};
 use orrery_api::{Str, quote};
@@ -20,7 +20,7 @@ use orrery_sim::{Duration, Time};
 /// Container `at` of a worker's pod, which has run since `started`.
 pub struct ProbedContainer<'a> {
     pub worker: &'a PodWorker,
-    pub host: &'a mut Host,
+    pub host: &'a mut NodeContext,
     pub at: usize,
     pub started: Time,
     pub now: Time,

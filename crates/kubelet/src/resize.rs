@@ -10,7 +10,7 @@ use std::sync::Arc;
 use super::admission::{self, Rejection, Requests};
 use super::cgroups;
 use super::container::{all_containers, pod_resource_status, status_fields};
-use super::host::{Host, Out};
+use super::node_context::{NodeContext, Out};
 use super::status;
 use super::sync_loop::Kubelet;
 use super::worker::PodWorker;
@@ -93,7 +93,7 @@ impl PodWorker {
     }
 
     /// Allocates the desired resources and requests a sync.
-    pub(super) fn allocate_resources(&mut self, host: &mut Host, out: &mut Out) {
+    pub(super) fn allocate_resources(&mut self, host: &mut NodeContext, out: &mut Out) {
         let Some(desired) = self.resizing.desired.take() else { return };
         let now = out.now();
         let before = self.pod.spec.clone();
@@ -109,7 +109,12 @@ impl PodWorker {
     }
 
     /// Marks the resize as deferred because it does not fit on the node.
-    pub(super) fn defer_resize(&mut self, (_, message): Rejection, host: &mut Host, out: &mut Out) {
+    pub(super) fn defer_resize(
+        &mut self,
+        (_, message): Rejection,
+        host: &mut NodeContext,
+        out: &mut Out,
+    ) {
         let Some(desired) = self.resizing.desired.clone() else { return };
         let generation = self.pod.meta().generation;
         let before = self.resizing.condition(PENDING);
@@ -128,7 +133,7 @@ impl PodWorker {
 
     /// Applies the allocated resources, and returns the indices of the containers that must
     /// restart.
-    pub(super) fn resize_containers(&mut self, host: &mut Host, now: Time) -> Vec<usize> {
+    pub(super) fn resize_containers(&mut self, host: &mut NodeContext, now: Time) -> Vec<usize> {
         let Some(actual) = self.resizing.actual.take() else { return Vec::new() };
         // Another sync must report the completion.
         self.sync_state.is_requested = true;
@@ -157,7 +162,7 @@ impl PodWorker {
     }
 
     /// Completes a resize whose resources an earlier sync has applied.
-    pub(super) fn finish_resize(&mut self, host: &mut Host, out: &mut Out) {
+    pub(super) fn finish_resize(&mut self, host: &mut NodeContext, out: &mut Out) {
         if self.resizing.actual.is_some() {
             return;
         }

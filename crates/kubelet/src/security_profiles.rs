@@ -3,7 +3,7 @@
 //! Models containerd's loading of them. Departure: no system call is blocked.
 
 use super::container_env::security_setting;
-use super::host::{Host, Out};
+use super::node_context::{NodeContext, Out};
 use super::worker::{PodWorker, container_at};
 
 impl PodWorker {
@@ -11,7 +11,7 @@ impl PodWorker {
     pub(super) fn load_profiles(
         &self,
         at: usize,
-        host: &mut Host,
+        host: &mut NodeContext,
         out: &mut Out,
     ) -> Result<(), String> {
         let container = container_at(&self.pod.spec, at);

@@ -11,7 +11,7 @@ use super::container_env;
 use super::container_events::ContainerEvent;
 use super::cri::{Pull, Reference, StoredImage};
 use super::go_format::{go_duration, truncate_to_millis};
-use super::host::{Host, Out};
+use super::node_context::{NodeContext, Out};
 use super::record::ContainerRecord;
 use super::resync::Retry;
 use super::static_pods;
@@ -29,7 +29,7 @@ const PROBE_DETECTION_DELAY: Duration = Duration::from_secs(4);
 
 impl PodWorker {
     /// Begins to start a container, unless it is in back-off.
-    pub(super) fn begin_start(&mut self, at: usize, host: &mut Host, out: &mut Out) {
+    pub(super) fn begin_start(&mut self, at: usize, host: &mut NodeContext, out: &mut Out) {
         if self.is_process {
             // An external process that is already running is adopted, and one that a user stopped
             // cannot be started.
@@ -47,7 +47,12 @@ impl PodWorker {
     }
 
     /// Begins the pull of a pod that has reached the front of the queue.
-    pub(super) fn begin_pull(&mut self, pulling: Box<PullRequest>, host: &mut Host, out: &mut Out) {
+    pub(super) fn begin_pull(
+        &mut self,
+        pulling: Box<PullRequest>,
+        host: &mut NodeContext,
+        out: &mut Out,
+    ) {
         let costs = &host.config.costs;
         let mut rng = host.rng.keyed("image pull", &pulling.reference.full());
         let latency = costs.registry_latency + rng.up_to(costs.registry_jitter);
@@ -61,7 +66,7 @@ impl PodWorker {
         &mut self,
         pulling: PullRequest,
         pull: Pull,
-        host: &mut Host,
+        host: &mut NodeContext,
         out: &mut Out,
     ) {
         host.leave_pull_queue(self.uid());
@@ -101,7 +106,7 @@ impl PodWorker {
         &mut self,
         at: usize,
         image: Arc<StoredImage>,
-        host: &mut Host,
+        host: &mut NodeContext,
         out: &mut Out,
     ) {
         let spec = self.pod.spec.clone();
@@ -112,7 +117,7 @@ impl PodWorker {
         self.begin_step(WorkerStep::Start(at), host.config.costs.start, out);
     }
 
-    pub(super) fn on_started(&mut self, at: usize, host: &mut Host, out: &mut Out) {
+    pub(super) fn on_started(&mut self, at: usize, host: &mut NodeContext, out: &mut Out) {
         let spec = self.pod.spec.clone();
         let container = container_at(&spec, at);
         let has_refs = !self.object_refs.is_empty();
@@ -151,7 +156,7 @@ impl PodWorker {
     }
 
     /// Starts a container's program, predicted if possible. Fails with the runtime's message.
-    fn start_program(&self, at: usize, host: &mut Host, now: Time) -> Result<(), String> {
+    fn start_program(&self, at: usize, host: &mut NodeContext, now: Time) -> Result<(), String> {
         let spec = self.pod.spec.clone();
         let container = container_at(&spec, at);
         let known_program = match self.is_process {
@@ -192,7 +197,7 @@ impl PodWorker {
     }
 
     /// Models doBackOff.
-    fn must_back_off(&mut self, at: usize, host: &mut Host, out: &mut Out) -> bool {
+    fn must_back_off(&mut self, at: usize, host: &mut NodeContext, out: &mut Out) -> bool {
         let name = self.about.containers[at].clone();
         let (now, began) = (out.now(), self.sync_state.began);
         // This sync does not yet see the exits that it caused, so a container killed by a probe can
@@ -220,7 +225,7 @@ impl PodWorker {
     }
 
     /// Models EnsureImageExists.
-    fn ensure_image(&mut self, at: usize, host: &mut Host, out: &mut Out) {
+    fn ensure_image(&mut self, at: usize, host: &mut NodeContext, out: &mut Out) {
         let spec = self.pod.spec.clone();
         let container = container_at(&spec, at);
         let quoted = quote(&container.image);
@@ -255,7 +260,7 @@ impl PodWorker {
         }
     }
 
-    fn pull(&mut self, at: usize, reference: Reference, host: &mut Host, out: &mut Out) {
+    fn pull(&mut self, at: usize, reference: Reference, host: &mut NodeContext, out: &mut Out) {
         let image = container_at(&self.pod.spec, at).image.clone();
         let quoted = quote(&image);
         let failed = self.caches[at].pull.as_ref().filter(|pull| pull.image == image);
@@ -285,7 +290,7 @@ impl PodWorker {
         &mut self,
         at: usize,
         image: Arc<StoredImage>,
-        host: &mut Host,
+        host: &mut NodeContext,
         out: &mut Out,
     ) {
         let spec = self.pod.spec.clone();
@@ -332,7 +337,7 @@ impl PodWorker {
         at: usize,
         reason: &'static str,
         message: Str,
-        host: &mut Host,
+        host: &mut NodeContext,
         out: &mut Out,
     ) {
         let text = format!("Error: {reason}");

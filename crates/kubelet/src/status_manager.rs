@@ -9,7 +9,7 @@
 use std::sync::Arc;
 
 use super::cri;
-use super::host::{Host, Out, Token};
+use super::node_context::{NodeContext, Out, Token};
 use super::record::PodRecord;
 use super::status::{self, PodStatusInputs};
 use super::worker::{PodWorker, WorkerStage};
@@ -59,7 +59,7 @@ impl StatusTracker {
 
 impl PodWorker {
     /// Regenerates the pod's status and sends it if it changed.
-    pub(super) fn update_status(&mut self, host: &mut Host, out: &mut Out) {
+    pub(super) fn update_status(&mut self, host: &mut NodeContext, out: &mut Out) {
         let runtime = host.runtime.pod(self.uid());
         let octet = runtime.and_then(|runtime| runtime.sandbox.as_ref()?.octet);
         let address = octet.map(|octet| host.runtime.address(octet));
@@ -89,7 +89,7 @@ impl PodWorker {
     }
 
     /// Stores a status and sends it if it changed.
-    pub fn set_status(&mut self, status: PodStatus, host: &mut Host, out: &mut Out) {
+    pub fn set_status(&mut self, status: PodStatus, host: &mut NodeContext, out: &mut Out) {
         if *self.status_tracker.status() == status {
             return;
         }
@@ -100,7 +100,7 @@ impl PodWorker {
     }
 
     /// Sends the status if it is dirty and no patch is in flight.
-    pub fn send_status(&mut self, host: &mut Host, out: &mut Out) {
+    pub fn send_status(&mut self, host: &mut NodeContext, out: &mut Out) {
         if !self.status_tracker.is_dirty() || self.is_removed {
             return;
         }
@@ -121,7 +121,7 @@ impl PodWorker {
     pub fn on_status_response(
         &mut self,
         response: Option<&Response>,
-        host: &mut Host,
+        host: &mut NodeContext,
         out: &mut Out,
     ) {
         self.status_tracker.is_sending = false;
@@ -144,7 +144,7 @@ impl PodWorker {
     }
 
     /// Handles the response to the final deletion, `None` if the connection was lost.
-    pub fn on_delete_response(&mut self, response: Option<&Response>, host: &mut Host) {
+    pub fn on_delete_response(&mut self, response: Option<&Response>, host: &mut NodeContext) {
         let is_done = match response.map(|response| &response.result) {
             Some(Ok(_)) => true,
             Some(Err(status)) => status.is_not_found() || status.is_conflict(),
@@ -158,7 +158,7 @@ impl PodWorker {
 
     /// Deletes a pod that is marked for deletion, once it has stopped and its final status is
     /// stored. Models status_manager.go canBeDeleted.
-    pub fn delete_if_terminated(&mut self, host: &mut Host, out: &mut Out) {
+    pub fn delete_if_terminated(&mut self, host: &mut NodeContext, out: &mut Out) {
         let is_synced = !self.status_tracker.is_dirty && !self.status_tracker.is_sending;
         let should_delete = self.pod.meta().is_deleting() && !self.is_static && !self.is_removed;
         if self.stage != WorkerStage::Stopped
@@ -180,7 +180,7 @@ impl PodWorker {
     }
 
     /// Marks the status for resending if the API's copy differs from it. Models needsReconcile.
-    pub(super) fn reconcile_status(&mut self, host: &mut Host) {
+    pub(super) fn reconcile_status(&mut self, host: &mut NodeContext) {
         if self.status_tracker.is_sending || self.status_tracker.is_dirty {
             return;
         }

@@ -6,7 +6,7 @@
 
 use super::container::{all_containers, is_sidecar};
 use super::hooks::{HookResult, hook};
-use super::host::{Host, Out};
+use super::node_context::{NodeContext, Out};
 use super::record::ContainerRecord;
 use super::worker::{PodWorker, WorkerStage, WorkerStep, container_at};
 use orrery_api::types::Container;
@@ -17,7 +17,12 @@ const GRACE_MIN: Duration = Duration::from_secs(2);
 
 impl PodWorker {
     /// Begins to terminate the pod, or shortens the grace period if it is already terminating.
-    pub(super) fn begin_stopping(&mut self, grace: Duration, host: &mut Host, out: &mut Out) {
+    pub(super) fn begin_stopping(
+        &mut self,
+        grace: Duration,
+        host: &mut NodeContext,
+        out: &mut Out,
+    ) {
         let deadline = out.now() + grace;
         match self.stage {
             WorkerStage::Running => {
@@ -37,7 +42,7 @@ impl PodWorker {
     }
 
     /// Takes the next step of the pod's termination.
-    pub(super) fn continue_stopping(&mut self, host: &mut Host, out: &mut Out) {
+    pub(super) fn continue_stopping(&mut self, host: &mut NodeContext, out: &mut Out) {
         let Some(runtime) = host.runtime.pod(self.uid()) else {
             return self.mark_terminated(host, out);
         };
@@ -57,7 +62,7 @@ impl PodWorker {
         at: usize,
         grace: Duration,
         message: &str,
-        host: &mut Host,
+        host: &mut NodeContext,
         out: &mut Out,
     ) -> bool {
         let now = out.now();
@@ -102,7 +107,7 @@ impl PodWorker {
         true
     }
 
-    fn mark_terminating(&mut self, deadline: Time, host: &mut Host, out: &mut Out) {
+    fn mark_terminating(&mut self, deadline: Time, host: &mut NodeContext, out: &mut Out) {
         self.stage = WorkerStage::Stopping;
         self.stop_by = deadline;
         host.leave_pull_queue(self.uid());
@@ -114,7 +119,7 @@ impl PodWorker {
         self.update_status(host, out);
     }
 
-    fn mark_terminated(&mut self, host: &mut Host, out: &mut Out) {
+    fn mark_terminated(&mut self, host: &mut NodeContext, out: &mut Out) {
         self.stage = WorkerStage::Stopped;
         host.volumes_in_use_changed |= !self.disks.is_empty();
         (self.step, self.step_due) = (None, None);
@@ -126,7 +131,7 @@ impl PodWorker {
     }
 
     /// Kills every container except the sidecars that must wait for the others.
-    fn kill_all(&mut self, host: &mut Host, out: &mut Out) {
+    fn kill_all(&mut self, host: &mut NodeContext, out: &mut Out) {
         let spec = self.pod.spec.clone();
         for (at, container) in all_containers(&spec).enumerate() {
             // Sidecars are stopped in order later, unless they have been signaled already.
@@ -137,7 +142,7 @@ impl PodWorker {
     }
 
     /// Kills the sidecars in reverse start order once no app container is running.
-    fn kill_next_sidecar(&mut self, host: &mut Host, out: &mut Out) {
+    fn kill_next_sidecar(&mut self, host: &mut NodeContext, out: &mut Out) {
         let spec = self.pod.spec.clone();
         let Some(runtime) = host.runtime.pod(self.uid()) else { return };
         let running = |(_, container): &(usize, &Container)| runtime.is_running(&container.name);
@@ -151,7 +156,7 @@ impl PodWorker {
         }
     }
 
-    fn kill_by_deadline(&mut self, at: usize, host: &mut Host, out: &mut Out) {
+    fn kill_by_deadline(&mut self, at: usize, host: &mut NodeContext, out: &mut Out) {
         let message = format!("Stopping container {}", self.about.containers[at]);
         self.kill_container(at, self.stop_by.since(out.now()), &message, host, out);
     }

@@ -5,7 +5,7 @@
 
 use super::configmap_secret;
 use super::container::all_containers;
-use super::host::{Host, Out};
+use super::node_context::{NodeContext, Out};
 use super::pod_actions::{self, KillReason};
 use super::record::PodRecord;
 use super::resync::Retry;
@@ -30,7 +30,7 @@ const RESYNC: Duration = Duration::from_secs(60);
 
 impl PodWorker {
     /// Begins a sync: updates the status and queues the sync's tasks.
-    pub(super) fn sync_pod(&mut self, host: &mut Host, out: &mut Out) {
+    pub(super) fn sync_pod(&mut self, host: &mut NodeContext, out: &mut Out) {
         let now = out.now();
         self.sync_state = self.sync_state.next(now);
         self.attach_probers(host, now);
@@ -65,7 +65,7 @@ impl PodWorker {
     }
 
     /// Completes the current step and continues with the next.
-    pub(super) fn on_step_done(&mut self, host: &mut Host, out: &mut Out) {
+    pub(super) fn on_step_done(&mut self, host: &mut NodeContext, out: &mut Out) {
         let Some(step) = self.step.take() else { return };
         match step {
             WorkerStep::Volumes => self.on_volumes(host, out),
@@ -93,7 +93,7 @@ impl PodWorker {
 
     /// Mounts the volumes, retrying with back-off if one of their sources is missing. Models
     /// nestedpendingoperations.
-    fn on_volumes(&mut self, host: &mut Host, out: &mut Out) {
+    fn on_volumes(&mut self, host: &mut NodeContext, out: &mut Out) {
         if !self.is_static {
             match self.resolve_volumes(host, out) {
                 Ok(()) => {}
@@ -124,7 +124,7 @@ impl PodWorker {
     }
 
     /// Emits `FailedMount` and retries with exponential back-off.
-    fn retry_mount(&mut self, message: String, host: &mut Host, out: &mut Out) {
+    fn retry_mount(&mut self, message: String, host: &mut NodeContext, out: &mut Out) {
         host.warning(out, &self.reference(), "FailedMount", message);
         let wait = MOUNT_RETRY.saturating_mul(1 << self.mount_failures.min(8));
         self.mount_failures += 1;
@@ -133,7 +133,7 @@ impl PodWorker {
     }
 
     /// Resumes a sync or termination that was waiting for a container to exit.
-    pub(super) fn on_container_exited(&mut self, host: &mut Host, out: &mut Out) {
+    pub(super) fn on_container_exited(&mut self, host: &mut NodeContext, out: &mut Out) {
         match (self.stage, &self.step) {
             (WorkerStage::Stopping, _) => self.continue_stopping(host, out),
             (WorkerStage::Running, Some(WorkerStep::Kill(at))) => {
@@ -149,7 +149,7 @@ impl PodWorker {
     }
 
     /// Runs tasks until one takes time or the sync is complete.
-    pub(super) fn run_tasks(&mut self, host: &mut Host, out: &mut Out) {
+    pub(super) fn run_tasks(&mut self, host: &mut NodeContext, out: &mut Out) {
         while self.step.is_none() {
             let Some(task) = self.tasks.pop_front() else {
                 self.complete_sync(host, out);
@@ -165,7 +165,7 @@ impl PodWorker {
         self.step_due = Some(out.now() + duration);
     }
 
-    fn run_task(&mut self, task: SyncTask, host: &mut Host, out: &mut Out) {
+    fn run_task(&mut self, task: SyncTask, host: &mut NodeContext, out: &mut Out) {
         let costs = &host.config.costs;
         self.sync_state.has_acted |= !matches!(task, SyncTask::Volumes | SyncTask::Plan);
         match task {
@@ -181,7 +181,7 @@ impl PodWorker {
     }
 
     /// Computes the pod actions and queues them as tasks.
-    fn plan(&mut self, host: &mut Host, out: &mut Out) {
+    fn plan(&mut self, host: &mut NodeContext, out: &mut Out) {
         self.probed_since.get_or_insert(out.now());
         let spec = self.pod.spec.clone();
         if host.runtime.pod(self.uid()).is_some_and(|pod| pod_actions::restarts_all(&spec, pod)) {
@@ -206,7 +206,7 @@ impl PodWorker {
 
     /// Removes all containers without a grace period, so that the next sync restarts them from the
     /// first.
-    fn restart_all_containers(&mut self, host: &mut Host, out: &mut Out) {
+    fn restart_all_containers(&mut self, host: &mut NodeContext, out: &mut Out) {
         for at in (0..self.about.containers.len()).rev() {
             let runtime = host.runtime.pod(self.uid());
             if runtime.is_some_and(|runtime| runtime.is_running(&self.about.containers[at])) {
@@ -217,7 +217,13 @@ impl PodWorker {
         self.sync_state.is_requested = true;
     }
 
-    fn kill_for_reason(&mut self, at: usize, reason: KillReason, host: &mut Host, out: &mut Out) {
+    fn kill_for_reason(
+        &mut self,
+        at: usize,
+        reason: KillReason,
+        host: &mut NodeContext,
+        out: &mut Out,
+    ) {
         let spec = self.pod.spec.clone();
         let pod_grace = spec.termination_grace_period_seconds;
         let name = &self.about.containers[at];
@@ -245,7 +251,7 @@ impl PodWorker {
         }
     }
 
-    fn on_sandbox(&mut self, host: &mut Host, out: &mut Out) {
+    fn on_sandbox(&mut self, host: &mut NodeContext, out: &mut Out) {
         match host.runtime.run_sandbox(self.uid(), self.pod.spec.host_network) {
             Ok(_) => {
                 self.trace(out, PodRecord::SandboxCreated);
@@ -268,7 +274,7 @@ impl PodWorker {
     }
 
     /// Models pod_workers.go completeWork.
-    fn complete_sync(&mut self, host: &mut Host, out: &mut Out) {
+    fn complete_sync(&mut self, host: &mut NodeContext, out: &mut Out) {
         let now = out.now();
         let next = self.sync_state.end(now, host.relist_after(now));
         let retry_at = self.sync_state.retry.map(|retry| {

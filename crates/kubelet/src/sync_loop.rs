@@ -7,9 +7,9 @@ use std::sync::Arc;
 use super::admission;
 use super::config::Config;
 use super::cri::Runtime;
-use super::host::{Host, Out, Token};
 use super::input::Input;
 use super::node::NodeAgent;
+use super::node_context::{NodeContext, Out, Token};
 use super::record::{PodRecord, Record};
 use super::server::Server;
 use super::static_pods;
@@ -26,7 +26,7 @@ use orrery_sim::{Address, Duration, Map, Rng, SharedSort, Time, VecSet};
 /// The kubelet of one node.
 #[derive(Clone, Debug)]
 pub struct Kubelet {
-    pub(super) host: Host,
+    pub(super) host: NodeContext,
     pub(super) agent: NodeAgent,
     pub(super) workers: Map<Uid, Arc<PodWorker>>,
     pub(super) pods: Informer,
@@ -50,7 +50,7 @@ impl Kubelet {
         let by_name = FieldSelector::equal("metadata.name", config.name.clone());
         let pods = Selection { fields: on_node, ..Selection::all(Resource::PODS) };
         let nodes = Selection { fields: by_name, ..Selection::all(Resource::NODES) };
-        let host = Host::new(Arc::new(config), server, rng, runtime);
+        let host = NodeContext::new(Arc::new(config), server, rng, runtime);
         Self {
             agent: NodeAgent::new(&host),
             host,
@@ -152,7 +152,7 @@ impl Kubelet {
                 self.sync_batch(out);
                 self.create_mirror_pods(out);
                 self.host.resend_events(out);
-                let Host { objects, client, .. } = &mut self.host;
+                let NodeContext { objects, client, .. } = &mut self.host;
                 objects.retry(client, out);
             }
             Timer::Register => self.agent.register(&mut self.host, out),
@@ -191,7 +191,7 @@ impl Kubelet {
                 self.on_pods_progress(progress, out);
             }
             Some(Inbound::WatchClosed(Token::Object(number), _)) => {
-                let Host { objects, client, rng, .. } = &mut self.host;
+                let NodeContext { objects, client, rng, .. } = &mut self.host;
                 objects.on_closed(number, client, out, rng);
             }
             Some(Inbound::WatchClosed(_, status)) => {
@@ -205,18 +205,18 @@ impl Kubelet {
     fn on_response(&mut self, token: Token, response: &Response, out: &mut Out) {
         match token {
             Token::Pods => {
-                let Host { client, rng, .. } = &mut self.host;
+                let NodeContext { client, rng, .. } = &mut self.host;
                 let progress = self.pods.on_response(response, client, out, Token::Pods, rng);
                 self.on_pods_progress(progress, out);
             }
             Token::Node => {
-                let Host { client, rng, .. } = &mut self.host;
+                let NodeContext { client, rng, .. } = &mut self.host;
                 let progress = self.nodes.on_response(response, client, out, Token::Node, rng);
                 self.on_nodes_progress(progress, out);
             }
             Token::Event => self.host.on_event_response(response),
             Token::Object(number) => {
-                let Host { objects, client, rng, .. } = &mut self.host;
+                let NodeContext { objects, client, rng, .. } = &mut self.host;
                 objects.on_response(number, Some(response), client, (out, rng));
             }
             other => self.on_outcome(other, Some(response), out),
@@ -251,7 +251,7 @@ impl Kubelet {
                 }
             }
             Token::Object(number) => {
-                let Host { objects, client, rng, .. } = &mut self.host;
+                let NodeContext { objects, client, rng, .. } = &mut self.host;
                 objects.on_response(number, None, client, (out, rng));
             }
             Token::Pods | Token::Node | Token::Event => {}
@@ -416,7 +416,7 @@ impl Kubelet {
         &mut self,
         prefix: &str,
         out: &mut Out,
-        action: impl Fn(&mut PodWorker, &mut Host, &mut Out),
+        action: impl Fn(&mut PodWorker, &mut NodeContext, &mut Out),
     ) {
         let is_match = |worker: &&Arc<PodWorker>| {
             worker.about.pod.name().starts_with(prefix) && worker.stage == WorkerStage::Running
@@ -432,7 +432,7 @@ impl Kubelet {
         &mut self,
         uid: Uid,
         out: &mut Out,
-        update_worker: impl FnOnce(&mut PodWorker, &mut Host, &mut Out),
+        update_worker: impl FnOnce(&mut PodWorker, &mut NodeContext, &mut Out),
     ) {
         let Some(worker) = self.workers.get_mut(&uid) else { return };
         let before = out.current();

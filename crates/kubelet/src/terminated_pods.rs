@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::backoff::Backoff;
-use super::host::{Host, Out};
+use super::node_context::{NodeContext, Out};
 use super::status;
 use super::worker::{PodWorker, WorkerStage};
 use orrery_api::types::{PodStatus, Uid};
@@ -46,7 +46,7 @@ impl TerminatedPods {
 
 impl PodWorker {
     /// Restores the back-offs of a static pod that ran here before, and emits `SandboxChanged`.
-    pub fn restore_backoffs(&mut self, host: &mut Host, out: &mut Out) {
+    pub fn restore_backoffs(&mut self, host: &mut NodeContext, out: &mut Out) {
         let Some(terminated) = host.terminated_pods.get(self.uid()).cloned() else { return };
         let message = "Pod sandbox changed, it will be killed and re-created.";
         host.normal(out, &self.reference(), "SandboxChanged", message);
@@ -57,7 +57,7 @@ impl PodWorker {
 
     /// Returns whether the pod already terminated on this node, as after an etcd restore. If so,
     /// keeps it stopped and reports a terminal status.
-    pub fn restore_terminal_status(&mut self, host: &mut Host, out: &mut Out) -> bool {
+    pub fn restore_terminal_status(&mut self, host: &mut NodeContext, out: &mut Out) -> bool {
         let Some(terminated) = host.terminated_pods.get(self.uid()) else { return false };
         let mut status = (*terminated.status).clone();
         if !status::is_terminal(&status.phase) {

@@ -4,7 +4,7 @@
 //! checks for claims in state `NodeResizePending`.
 
 use super::Kubelet;
-use super::host::{Out, Token};
+use super::node_context::{Out, Token};
 use super::volume_manager::time_before;
 use super::worker::WorkerStage;
 use orrery_api::rpc::{Call, Part, Patch};

@@ -6,7 +6,7 @@
 mod nfs;
 
 use super::configmap_secret::ObjectRef;
-use super::host::{Host, Out};
+use super::node_context::{NodeContext, Out};
 use super::start::CACHE_POLL_INTERVAL;
 use super::worker::PodWorker;
 use orrery_api::{Key, Object, Resource, Status, Str, Value, volumes};
@@ -52,7 +52,7 @@ pub struct VolumeLocation {
 
 /// Resolves the volumes of one pod.
 struct VolumeResolver<'a> {
-    host: &'a mut Host,
+    host: &'a mut NodeContext,
     out: &'a mut Out,
     /// Lookups older than this are stale.
     since: Time,
@@ -63,7 +63,7 @@ impl PodWorker {
     /// attached.
     pub(super) fn resolve_volumes(
         &mut self,
-        host: &mut Host,
+        host: &mut NodeContext,
         out: &mut Out,
     ) -> Result<(), MountError> {
         let pod = self.pod.clone();

@@ -17,7 +17,7 @@ use super::container::{self, ContainerCache};
 use super::cri::{Ending, Pull, Reference, StoredImage};
 use super::go_format::seconds;
 use super::hooks::HookResult;
-use super::host::{Host, Out};
+use super::node_context::{NodeContext, Out};
 use super::pod_actions::KillReason;
 use super::record::{About, ContainerRecord, PodRecord, Record};
 use super::resize::ResizeState;
@@ -202,7 +202,7 @@ impl PodWorker {
     }
 
     /// Starts managing an admitted pod.
-    pub fn begin(&mut self, host: &mut Host, out: &mut Out) {
+    pub fn begin(&mut self, host: &mut NodeContext, out: &mut Out) {
         let runtime = host.runtime.pod(self.uid());
         let has_leftovers = runtime.is_some_and(|pod| pod.any_running() || pod.has_sandbox());
         if status::is_terminal(&self.pod.status.phase) && !has_leftovers {
@@ -233,7 +233,7 @@ impl PodWorker {
     }
 
     /// Handles an update of the pod from the API.
-    pub fn on_update(&mut self, pod: Typed<Pod>, host: &mut Host, out: &mut Out) {
+    pub fn on_update(&mut self, pod: Typed<Pod>, host: &mut NodeContext, out: &mut Out) {
         let pod = self.keep_allocated_resources(pod);
         let before = std::mem::replace(&mut self.pod, pod);
         let (old, new) = (before.meta(), self.pod.meta());
@@ -264,7 +264,7 @@ impl PodWorker {
     }
 
     /// Handles the removal of the pod, graceful or not.
-    pub fn on_removed(&mut self, host: &mut Host, out: &mut Out) {
+    pub fn on_removed(&mut self, host: &mut NodeContext, out: &mut Out) {
         self.is_removed = true;
         self.trace(out, PodRecord::Removed);
         let grace = grace(self.pod.spec.termination_grace_period_seconds);
@@ -273,7 +273,13 @@ impl PodWorker {
     }
 
     /// Fails a pod that was not admitted. Models kubelet.go rejectPod.
-    pub fn reject(&mut self, reason: &'static str, message: &str, host: &mut Host, out: &mut Out) {
+    pub fn reject(
+        &mut self,
+        reason: &'static str,
+        message: &str,
+        host: &mut NodeContext,
+        out: &mut Out,
+    ) {
         self.object_refs.clear();
         self.trace(out, PodRecord::Rejected(reason.into()));
         host.warning(out, &self.reference(), reason, message.to_owned());
@@ -285,7 +291,7 @@ impl PodWorker {
     }
 
     /// Handles a change of the mirror pod; `None` means it was deleted.
-    pub fn on_mirror(&mut self, mirror: Option<Typed<Pod>>, host: &mut Host, out: &mut Out) {
+    pub fn on_mirror(&mut self, mirror: Option<Typed<Pod>>, host: &mut NodeContext, out: &mut Out) {
         let is_new = self.mirror.as_ref().map(Typed::uid) != mirror.as_ref().map(Typed::uid);
         self.mirror = mirror;
         if self.mirror.is_some() && is_new {
@@ -297,13 +303,13 @@ impl PodWorker {
     }
 
     /// Starts the image pull of a pod that has reached the front of the queue.
-    pub fn on_pull_ready(&mut self, host: &mut Host, out: &mut Out) {
+    pub fn on_pull_ready(&mut self, host: &mut NodeContext, out: &mut Out) {
         self.step_due = Some(out.now());
         self.on_wake(host, out);
     }
 
     /// Makes all app containers exit with `code`.
-    pub fn exit_app_containers(&mut self, code: i32, host: &mut Host, out: &mut Out) {
+    pub fn exit_app_containers(&mut self, code: i32, host: &mut NodeContext, out: &mut Out) {
         let first = self.pod.spec.init_containers.len();
         self.exit_containers(first..first + self.pod.spec.containers.len(), code, host, out);
     }
@@ -313,7 +319,7 @@ impl PodWorker {
         &mut self,
         indices: Range<usize>,
         code: i32,
-        host: &mut Host,
+        host: &mut NodeContext,
         out: &mut Out,
     ) {
         self.trace(out, PodRecord::Finished(code));
@@ -330,7 +336,7 @@ impl PodWorker {
     pub fn inject_probe_failure(
         &mut self,
         has_injected_failure: bool,
-        host: &mut Host,
+        host: &mut NodeContext,
         out: &mut Out,
     ) {
         self.has_injected_failure = has_injected_failure;
@@ -338,13 +344,13 @@ impl PodWorker {
     }
 
     /// Handles files that were changed from outside the containers' own programs.
-    pub fn on_files_changed(&mut self, host: &mut Host, out: &mut Out) {
+    pub fn on_files_changed(&mut self, host: &mut NodeContext, out: &mut Out) {
         host.runtime.with_interpreter(self.uid(), out.now(), |_, _| ());
         self.on_container_activity(host, out);
     }
 
     /// Rechecks hooks and probes after a change inside the containers.
-    pub fn on_container_activity(&mut self, host: &mut Host, out: &mut Out) {
+    pub fn on_container_activity(&mut self, host: &mut NodeContext, out: &mut Out) {
         self.poll_hooks(host, out);
         for prober in self.caches.iter_mut().filter_map(|cache| cache.prober.as_mut()) {
             prober.wake(out.now());
@@ -367,7 +373,7 @@ impl PodWorker {
     }
 
     /// Schedules a sync for the relist that will report a runtime change.
-    pub(super) fn on_runtime_change(&mut self, host: &Host, now: Time) {
+    pub(super) fn on_runtime_change(&mut self, host: &NodeContext, now: Time) {
         let reported_at = self.sync_state.record_change(now, host.relist_after(now));
         if self.is_idle() {
             self.sync_due = Some(self.sync_due.map_or(reported_at, |due| due.min(reported_at)));
@@ -410,7 +416,7 @@ impl PodWorker {
 
     /// Adds state for new ephemeral containers. Containers are only ever appended; if an apiserver
     /// allowed any other change, the per-index state is invalid and is reset.
-    fn sync_container_list(&mut self, host: &mut Host) {
+    fn sync_container_list(&mut self, host: &mut NodeContext) {
         let spec = self.pod.spec.clone();
         let names = || container::all_containers(&spec).map(|container| &container.name);
         let known = self.about.containers.clone();

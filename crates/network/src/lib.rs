@@ -98,7 +98,7 @@ pub enum Closed {
 #[derive(Clone, Debug)]
 pub struct Network<P> {
     costs: Arc<Costs>,
-    hosts: Vec<Arc<Host>>,
+    hosts: Vec<Arc<Interface>>,
     rules: Vec<(RuleId, Rule)>,
     next_rule: u32,
     stuck: Vec<Packet<P>>,
@@ -107,7 +107,7 @@ pub struct Network<P> {
 }
 
 #[derive(Clone, Debug)]
-struct Host {
+struct Interface {
     up: bool,
     rng: Rng,
     /// Port states, sorted by port number.
@@ -142,7 +142,7 @@ impl<P> Network<P> {
 
     /// Adds a powered-on host with no open ports. Host IDs are assigned sequentially.
     pub fn add_host(&mut self, rng: Rng) -> HostId {
-        let host = Host { up: true, rng, ports: Vec::new(), streams: Vec::new() };
+        let host = Interface { up: true, rng, ports: Vec::new(), streams: Vec::new() };
         self.hosts.push(Arc::new(host));
         HostId(u16::try_from(self.hosts.len() - 1).expect("there are fewer than 65,536 hosts"))
     }
@@ -409,12 +409,12 @@ impl<P> Network<P> {
         Some(latency)
     }
 
-    fn host_mut(&mut self, host: HostId) -> &mut Host {
+    fn host_mut(&mut self, host: HostId) -> &mut Interface {
         Arc::make_mut(&mut self.hosts[usize::from(host.0)])
     }
 }
 
-impl Host {
+impl Interface {
     fn port(&self, port: u16) -> Port {
         let at = self.ports.binary_search_by_key(&port, |(p, _)| *p);
         at.map(|at| self.ports[at].1).unwrap_or_default()

@@ -62,7 +62,7 @@ pub const HOST_TOOLS: [&str; 35] = [
 
 /// A machine that the user has logged in to.
 #[derive(Clone, Debug)]
-pub struct Host {
+pub struct RemoteMachine {
     pub id: HostId,
     /// The hostname, address and user that its processes see.
     pub env: ProcessEnv,
@@ -179,7 +179,7 @@ impl Workstation {
     }
 }
 
-impl Host {
+impl RemoteMachine {
     /// Returns the shell prompt for a working directory.
     pub fn prompt(&self, cwd: &str) -> String {
         let below = cwd.strip_prefix(HOME).filter(|rest| rest.is_empty() || rest.starts_with('/'));

@@ -32,7 +32,9 @@ use std::sync::{Arc, OnceLock};
 pub use completion::{Completion, CompletionSource};
 pub use downloads::{DOWNLOAD_WAIT, DownloadError, Source};
 pub use hints::{HINT_PREFIX, Hint};
-pub use host::{HOME as ROOT_HOME, HOST_TOOLS, Host, HostRequest, HostResult, env_id_of, host_at};
+pub use host::{
+    HOME as ROOT_HOME, HOST_TOOLS, HostRequest, HostResult, RemoteMachine, env_id_of, host_at,
+};
 pub use message::Message;
 pub use orrery_cli_runtime::Timer;
 pub use orrery_cli_runtime::files::{Files, ROOT};

@@ -1,7 +1,7 @@
 //! Packages as the terminal sees them: the programs that a machine lacks until they are installed,
 //! and the signing keys of their repositories.
 
-use super::host::Host;
+use super::host::RemoteMachine;
 use orrery_api::Str;
 
 /// Programs, and how the dpkg status entries of the packages that contain them begin.
@@ -14,7 +14,7 @@ const PACKAGES: [(&str, &str); 6] = [
     ("kubelet", "kubelet\n"),
 ];
 
-impl Host {
+impl RemoteMachine {
     /// Returns whether the package of a program is not installed.
     pub(super) fn lacks_package(&self, program: &str) -> bool {
         let Some((_, start)) = PACKAGES.iter().find(|(name, _)| *name == program) else {

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::Terminal;
-use super::host::{self, Host, HostRequest, HostResult};
+use super::host::{self, HostRequest, HostResult, RemoteMachine};
 use orrery_cli_runtime::files::Files;
 use orrery_sim::{HostId, Time};
 use orrery_userland::files::VirtualFiles;
@@ -76,7 +76,7 @@ impl Terminal {
     }
 
     /// Returns a machine, if the user has ever logged in to it.
-    pub fn host(&self, host: HostId) -> Option<&Host> {
+    pub fn host(&self, host: HostId) -> Option<&RemoteMachine> {
         self.world.hosts.get(&host::env_id_of(host))
     }
 
@@ -95,7 +95,7 @@ impl Terminal {
     }
 
     /// Adds a machine at the user's first login.
-    pub fn add_host(&mut self, host: Host) {
+    pub fn add_host(&mut self, host: RemoteMachine) {
         self.world.hosts.insert(host::env_id_of(host.id), host);
         self.clients.move_mounted_files(&mut self.world);
     }

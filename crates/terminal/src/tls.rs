@@ -8,7 +8,7 @@ use orrery_api::{Str, base64};
 use orrery_sim::{HostId, VecMap};
 
 use crate::Terminal;
-use crate::host::Host;
+use crate::host::RemoteMachine;
 
 /// The path of the API server's serving certificate.
 const SERVING_CERT: &str = "/etc/kubernetes/pki/apiserver.crt";
@@ -25,7 +25,7 @@ impl Terminal {
 }
 
 /// Returns the serving certificates of the machines on which the user may have changed them.
-pub fn certificates(hosts: &VecMap<u16, Host>) -> Arc<[(HostId, Str)]> {
-    let certificate = |host: &Host| Some((host.id, host.files.get(SERVING_CERT)?.clone()));
+pub fn certificates(hosts: &VecMap<u16, RemoteMachine>) -> Arc<[(HostId, Str)]> {
+    let certificate = |host: &RemoteMachine| Some((host.id, host.files.get(SERVING_CERT)?.clone()));
     hosts.values().filter_map(certificate).collect()
 }

@@ -2,13 +2,13 @@
 //!
 //! Models Debian with kubectl and the etcd clients. Programs that contact a server are only queued
 //! here; [`Clients`](super::clients::Clients) starts them. A process in an SSH session sees that
-//! [`Host`] instead, with the same screen.
+//! [`RemoteMachine`] instead, with the same screen.
 
 use std::net::Ipv4Addr;
 
 use super::curl;
 use super::hints::Hints;
-use super::host::{self, Host, HostRequest, HostRequests};
+use super::host::{self, HostRequest, HostRequests, RemoteMachine};
 use orrery_api::Str;
 use orrery_cli_runtime::files::{Files, USER};
 use orrery_cli_runtime::screen::{OutputChunk, Screen, Stream};
@@ -103,7 +103,7 @@ pub struct Workstation {
     /// The ID and command of each workstation process.
     pub running: Vec<(u32, Str)>,
     /// The machines that the user has logged in to, by environment ID.
-    pub hosts: VecMap<u16, Host>,
+    pub hosts: VecMap<u16, RemoteMachine>,
     pub host_requests: HostRequests,
     env: ProcessEnv,
     /// The environment ID of the process that is currently running.

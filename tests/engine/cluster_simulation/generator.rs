@@ -139,7 +139,7 @@ fn control_plane(master: u8) -> [Component; 4] {
     ]
 }
 
-/// Returns whether the cluster runs this component; bare clusters have only stub kubelets.
+/// Returns whether the cluster runs this component; bare clusters have only stand-in kubelets.
 fn exists(cluster: &Cluster, component: Component) -> bool {
     match component {
         Component::Kubelet(host) => cluster.has_kubelet(host),

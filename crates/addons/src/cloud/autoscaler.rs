@@ -10,7 +10,7 @@ use super::{
     with_taints,
 };
 use crate::caches::single_object;
-use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
+use crate::{Addon, Caches, Enqueuer, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::labels::Selector;
 use orrery_api::rpc::{Call, DeleteOptions, Selection};
 use orrery_api::types::{LabelSelector, Node, Pod, Taint};
@@ -322,7 +322,7 @@ fn disruptions_allowed(pod: &Typed<Pod>, caches: &Caches) -> Option<i64> {
     allowed.min()
 }
 
-impl Program for Autoscaler {
+impl Addon for Autoscaler {
     fn source(&self) -> Str {
         Str::new_static("cluster-autoscaler")
     }

@@ -6,7 +6,7 @@
 use super::{
     SHUTDOWN, find_instance, has_taint, periodic_item, taints_without, update, with_taints,
 };
-use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
+use crate::{Addon, Caches, Enqueuer, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, DeleteOptions, Selection};
 use orrery_api::types::{Node, Taint};
 use orrery_api::{Resource, Str};
@@ -27,7 +27,7 @@ impl CloudNodeLifecycleController {
     }
 }
 
-impl Program for CloudNodeLifecycleController {
+impl Addon for CloudNodeLifecycleController {
     fn source(&self) -> Str {
         Str::new_static("cloud-node-lifecycle-controller")
     }

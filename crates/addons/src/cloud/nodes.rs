@@ -4,7 +4,7 @@
 //! Models node_controller.go.
 
 use super::{UNINITIALIZED, find_instance, has_taint, taints_without, update};
-use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
+use crate::{Addon, Caches, Enqueuer, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, Part, Patch, Selection};
 use orrery_api::types::Node;
 use orrery_api::{Key, Object, Resource, Str, StrMap, Typed, Value};
@@ -60,7 +60,7 @@ impl CloudNodeController {
     }
 }
 
-impl Program for CloudNodeController {
+impl Addon for CloudNodeController {
     fn source(&self) -> Str {
         Str::new_static("cloud-node-controller")
     }

@@ -3,7 +3,7 @@
 //! Models route/route_controller.go.
 
 use super::periodic_item;
-use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
+use crate::{Addon, Caches, Enqueuer, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, Part, Patch, Selection};
 use orrery_api::types::Node;
 use orrery_api::{Key, Resource, Str, Timestamp, Typed, Value};
@@ -68,7 +68,7 @@ impl RouteController {
     }
 }
 
-impl Program for RouteController {
+impl Addon for RouteController {
     fn source(&self) -> Str {
         Str::new_static("route_controller")
     }

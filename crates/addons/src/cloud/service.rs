@@ -5,7 +5,7 @@
 
 use super::{TO_BE_DELETED, has_taint};
 use crate::csi::without_finalizer;
-use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
+use crate::{Addon, Caches, Enqueuer, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, Part, Patch, Selection};
 use orrery_api::types::{Node, Service, ServicePort};
 use orrery_api::{Key, Object, Resource, Str, StrMap, Typed, Uid, Value};
@@ -230,7 +230,7 @@ impl CachedService {
     }
 }
 
-impl Program for ServiceController {
+impl Addon for ServiceController {
     fn source(&self) -> Str {
         Str::new_static("service-controller")
     }

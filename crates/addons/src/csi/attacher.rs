@@ -4,7 +4,7 @@
 
 use super::DriverInfo;
 use super::provisioner::without_finalizer;
-use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
+use crate::{Addon, Caches, Enqueuer, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, Part, Patch, Selection};
 use orrery_api::{Resource, Str, Value};
 use orrery_client::Delta;
@@ -28,7 +28,7 @@ impl Attacher {
     }
 }
 
-impl Program for Attacher {
+impl Addon for Attacher {
     fn source(&self) -> Str {
         format!("csi-attacher-{}", self.driver).into()
     }

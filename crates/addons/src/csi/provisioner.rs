@@ -5,7 +5,7 @@
 use super::snapshots::snapshots;
 use super::{DriverInfo, derived_uuid};
 use crate::claims::claim_ref;
-use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
+use crate::{Addon, Caches, Enqueuer, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Patch, Payload, ResponseBody, Selection};
 use orrery_api::volumes::{self, SELECTED_NODE};
 use orrery_api::{Key, Object, Quantity, Resource, Str, Value};
@@ -339,7 +339,7 @@ pub fn without_finalizer(object: &Object, finalizer: &str) -> Option<Call> {
     Some(Call::Patch { resource: object.resource(), key: object.key(), part: Part::Main, patch })
 }
 
-impl Program for Provisioner {
+impl Addon for Provisioner {
     fn source(&self) -> Str {
         self.source.clone()
     }

@@ -3,7 +3,7 @@
 //! Models node-driver-registrar, whose socket the kubelet discovers in its plugin directory.
 
 use super::DriverInfo;
-use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
+use crate::{Addon, Caches, Enqueuer, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::Selection;
 use orrery_api::{Resource, Str, volumes};
 use orrery_client::Delta;
@@ -22,7 +22,7 @@ impl Registrar {
     }
 }
 
-impl Program for Registrar {
+impl Addon for Registrar {
     fn source(&self) -> Str {
         Str::new_static("node-driver-registrar")
     }

@@ -4,7 +4,7 @@
 //! mounts it.
 
 use super::DriverInfo;
-use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
+use crate::{Addon, Caches, Enqueuer, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, Part, Patch, Selection};
 use orrery_api::{Key, Quantity, Resource, Str, Timestamp, Value, volumes};
 use orrery_client::Delta;
@@ -50,7 +50,7 @@ fn resize_status(state: &str, size: &Quantity, conditions: Vec<Value>) -> Value 
     Value::map([("status", status)])
 }
 
-impl Program for Resizer {
+impl Addon for Resizer {
     fn source(&self) -> Str {
         format!("external-resizer {}", self.driver).into()
     }

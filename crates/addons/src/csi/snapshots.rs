@@ -5,7 +5,7 @@
 //! omitted.
 
 use super::{DriverInfo, without_finalizer};
-use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
+use crate::{Addon, Caches, Enqueuer, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Patch, Payload, Selection};
 use orrery_api::{Format, Key, Object, Quantity, Resource, Str, Timestamp, Value};
 use orrery_client::Delta;
@@ -162,7 +162,7 @@ fn content_for(snapshot: &Object, name: &str, caches: &Caches) -> Result<Value, 
     ]))
 }
 
-impl Program for SnapshotController {
+impl Addon for SnapshotController {
     fn source(&self) -> Str {
         Str::new_static("snapshot-controller")
     }
@@ -209,7 +209,7 @@ impl Snapshotter {
     }
 }
 
-impl Program for Snapshotter {
+impl Addon for Snapshotter {
     fn source(&self) -> Str {
         format!("csi-snapshotter {}", self.driver).into()
     }

@@ -119,8 +119,9 @@ pub fn resolve_backend(
     caches: &Caches,
 ) -> Result<Key, Condition> {
     let path = format!("spec.rules[{rule}].backendRefs[{at}]");
-    let refused =
-        |reason, message: String| Err(Condition("ResolvedRefs", false, reason, message.into()));
+    let refused = |reason, message: String| {
+        Err(Condition { kind: "ResolvedRefs", is_true: false, reason, message: message.into() })
+    };
     let (kind, name) = (reference.at("kind").text(), reference.at("name").text());
     if !matches!(kind, "" | "Service") {
         let message = format!(

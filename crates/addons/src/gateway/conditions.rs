@@ -5,9 +5,15 @@
 use orrery_api::{Object, Str, Timestamp, Value};
 use orrery_sim::Time;
 
-/// A condition: type, status, reason and message.
+/// An entry of `status.conditions`.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Condition(pub &'static str, pub bool, pub &'static str, pub Str);
+pub struct Condition {
+    /// The condition's `type`.
+    pub kind: &'static str,
+    pub is_true: bool,
+    pub reason: &'static str,
+    pub message: Str,
+}
 
 /// Creates a condition with a static message.
 pub const fn static_condition(
@@ -16,7 +22,7 @@ pub const fn static_condition(
     reason: &'static str,
     message: &'static str,
 ) -> Condition {
-    Condition(kind, is_true, reason, Str::new_static(message))
+    Condition { kind, is_true, reason, message: Str::new_static(message) }
 }
 
 /// Conditions of an accepted GatewayClass.
@@ -65,7 +71,7 @@ pub fn merged(
     others: impl IntoIterator<Item = Condition>,
 ) -> Vec<Condition> {
     for other in others {
-        match all.iter_mut().find(|one| one.0 == other.0) {
+        match all.iter_mut().find(|one| one.kind == other.kind) {
             Some(one) => *one = other,
             None => all.push(other),
         }
@@ -78,7 +84,7 @@ pub fn merged(
 pub fn to_status(all: &[Condition], object: &Object, before: &Value, now: Time) -> Value {
     let generation = object.meta().generation;
     let now = Value::from(Timestamp::at(now).to_string());
-    let one = |Condition(kind, is_true, reason, message): &Condition| {
+    let one = |Condition { kind, is_true, reason, message }: &Condition| {
         let status = if *is_true { "True" } else { "False" };
         let previous = before.items().iter().find(|previous| previous.at("type").text() == *kind);
         let previous = previous.filter(|previous| previous.at("status").text() == status);

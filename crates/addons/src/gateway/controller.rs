@@ -17,7 +17,7 @@ use crate::hosts::{HostIndex, host_name};
 use crate::http::error_page;
 use crate::response::AccessLog;
 use crate::{
-    Caches, Enqueuer, Handshake, HttpReply, Program, ProgramContext, ReconcileContext,
+    Addon, Caches, Enqueuer, Handshake, HttpReply, ProgramContext, ReconcileContext,
     RoutingVerdict, ServeContext, WorkItem,
 };
 use orrery_api::rpc::{Call, Part, Payload, Selection};
@@ -292,7 +292,7 @@ impl GatewayController {
             for route in self.hosts.keys(&name).filter_map(|key| caches.get(routes(), key)) {
                 let parents = self.parents(route, caches).into_iter();
                 let attached: Vec<Str> = parents.filter_map(|(_, it)| it.ok()).flatten().collect();
-                let is_accepted = rules_condition(route).is_none_or(|condition| condition.1);
+                let is_accepted = rules_condition(route).is_none_or(|condition| condition.is_true);
                 for (_, listener) in
                     listeners.iter().filter(|it| is_accepted && accepts_host(it.1, host))
                 {
@@ -318,7 +318,7 @@ fn accepts_host(listener: &Value, host: &str) -> bool {
     hostname.is_empty() || overlap(hostname, host)
 }
 
-impl Program for GatewayController {
+impl Addon for GatewayController {
     fn source(&self) -> Str {
         Str::new_static("nginx-gateway-fabric-nginx")
     }

@@ -56,7 +56,7 @@ impl Proxy {
         };
         let key = match resolve_backend(found.route, (found.at, at), reference, ctx.caches) {
             Ok(key) => key,
-            Err(Condition(.., message)) => return invalid(message),
+            Err(Condition { message, .. }) => return invalid(message),
         };
         let (service, wanted) = (ctx.caches.typed::<Service>(&key), reference.at("port").as_int());
         let mut ports = service.iter().flat_map(|service| service.spec.ports.iter());

@@ -84,7 +84,8 @@ pub fn rules_condition(route: &Object) -> Option<Condition> {
         true => ("PartiallyInvalid", true, "Dropped Rule(s)"),
         false => ("Accepted", false, "All rules are invalid"),
     };
-    Some(Condition(kind, is_partial, "UnsupportedValue", format!("{prefix}: {errors}").into()))
+    let message = format!("{prefix}: {errors}").into();
+    Some(Condition { kind, is_true: is_partial, reason: "UnsupportedValue", message })
 }
 
 /// Returns the Secret of a listener's certificate.
@@ -104,12 +105,15 @@ pub fn validate_listener(
         return Vec::new();
     };
     let message = Str::from(message);
-    let refused = |kind, reason| Condition(kind, false, reason, message.clone());
+    let refused =
+        |kind, reason| Condition { kind, is_true: false, reason, message: message.clone() };
     let mut all = vec![refused("Accepted", reason), refused("Programmed", "Invalid")];
     match reason {
         "InvalidCertificateRef" | "RefNotPermitted" => all.push(refused("ResolvedRefs", reason)),
-        "InvalidRouteKinds" => all[0].0 = "ResolvedRefs",
-        "ProtocolConflict" => all.push(Condition("Conflicted", true, reason, message)),
+        "InvalidRouteKinds" => all[0].kind = "ResolvedRefs",
+        "ProtocolConflict" => {
+            all.push(Condition { kind: "Conflicted", is_true: true, reason, message })
+        }
         _ => {}
     }
     all

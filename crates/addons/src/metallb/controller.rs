@@ -8,7 +8,7 @@ use std::net::Ipv4Addr;
 use super::allocation::{Allocations, Requirements};
 use super::pools::{Pool, invalid_range};
 use super::{assigned_ip, in_pod_namespace, is_ours, pools};
-use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
+use crate::{Addon, Caches, Enqueuer, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, Part, Payload, Selection};
 use orrery_api::types::{LoadBalancerStatus, Service, ServiceStatus};
 use orrery_api::{Key, Object, Resource, Str, Typed, Value, base64};
@@ -188,7 +188,7 @@ impl MetalLbController {
     }
 }
 
-impl Program for MetalLbController {
+impl Addon for MetalLbController {
     fn source(&self) -> Str {
         Str::new_static("metallb-controller")
     }

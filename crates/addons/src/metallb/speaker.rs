@@ -8,7 +8,7 @@ use std::net::Ipv4Addr;
 use super::election::{Advertisement, elected};
 use super::pools::Pool;
 use super::{advertisements, assigned_ip, in_pod_namespace, is_ours, pools};
-use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
+use crate::{Addon, Caches, Enqueuer, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::Selection;
 use orrery_api::types::{Node, Pod, Service};
 use orrery_api::{Key, Object, Resource, Str, Uid};
@@ -58,7 +58,7 @@ impl Speaker {
     }
 }
 
-impl Program for Speaker {
+impl Addon for Speaker {
     fn source(&self) -> Str {
         Str::new_static("metallb-speaker")
     }

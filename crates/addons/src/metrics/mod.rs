@@ -10,7 +10,7 @@ use std::sync::Arc;
 use self::options::Options;
 use super::http::error_page;
 use super::{
-    Caches, Enqueuer, HttpReply, Program, ProgramContext, ReconcileContext, RoutingVerdict,
+    Addon, Caches, Enqueuer, HttpReply, ProgramContext, ReconcileContext, RoutingVerdict,
     ServeContext, WorkItem,
 };
 use orrery_api::labels::Selector;
@@ -286,7 +286,7 @@ fn resources() -> Value {
     ])
 }
 
-impl Program for MetricsServer {
+impl Addon for MetricsServer {
     fn source(&self) -> Str {
         Str::new_static("metrics-server")
     }

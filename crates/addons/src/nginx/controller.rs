@@ -12,8 +12,8 @@ use super::settings::{Config, list};
 use crate::caches::single_object;
 use crate::hosts::HostIndex;
 use crate::{
-    Caches, Enqueuer, Handshake, HttpReply, Program, ProgramContext, ReconcileContext,
-    ServeContext, WorkItem,
+    Addon, Caches, Enqueuer, Handshake, HttpReply, ProgramContext, ReconcileContext, ServeContext,
+    WorkItem,
 };
 use orrery_api::rpc::{Call, Part, Payload, Selection};
 use orrery_api::types::{Node, Service};
@@ -141,7 +141,7 @@ impl IngressController {
     }
 }
 
-impl Program for IngressController {
+impl Addon for IngressController {
     fn source(&self) -> Str {
         Str::new_static("nginx-ingress-controller")
     }

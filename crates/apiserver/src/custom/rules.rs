@@ -7,7 +7,7 @@ use super::costs::{self, RuleCosts};
 use super::schema::{DEPTH_MAX, prune};
 use super::validate::{old_item, validate_value};
 use orrery_api::{Cause, Fields, Str, Value};
-use orrery_cel::{Program, Scope, Type, Val, type_check};
+use orrery_cel::{CompiledExpression, Scope, Type, Val, type_check};
 use orrery_validation::{Errors, Field, Json, schemas, shown_rule};
 
 const RULES: &str = "x-kubernetes-validations";
@@ -97,7 +97,8 @@ impl RuleValidator<'_> {
         };
         let mut scope = Scope::new([("self", Val::of(field.value)), ("oldSelf", before)]);
         let run = |text: &str, scope: &mut Scope<'_>| {
-            Program::compile(text, &VARIABLES).and_then(|program| program.evaluate(scope))
+            CompiledExpression::compile(text, &VARIABLES)
+                .and_then(|program| program.evaluate(scope))
         };
         // Errors identify a rule by its message, if it has one.
         let (kind, message) = (schema.at("type").text(), rule.at("message").text().trim());

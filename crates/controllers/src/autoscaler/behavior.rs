@@ -5,6 +5,13 @@
 use orrery_api::Value;
 use orrery_sim::{Duration, Time};
 
+/// The direction in which a scaling policy applies.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Direction {
+    Up,
+    Down,
+}
+
 /// Default scale-down stabilization window.
 const DOWNSCALE_STABILIZATION_SECS: i64 = 300;
 
@@ -104,7 +111,7 @@ impl ScaleHistory {
         if desired > current {
             let rate_limit = match spec.at("behavior") {
                 Value::Null => (2 * current).max(4),
-                _ => self.policy_limit(up, (current, true), now).max(current),
+                _ => self.policy_limit(up, Direction::Up, current, now).max(current),
             };
             return match desired {
                 desired if desired <= max_replicas.min(rate_limit) => (desired, WITHIN_RANGE),
@@ -126,7 +133,7 @@ impl ScaleHistory {
                 ),
             };
         }
-        let rate_limit = self.policy_limit(down, (current, false), now).min(current);
+        let rate_limit = self.policy_limit(down, Direction::Down, current, now).min(current);
         match desired {
             desired if desired >= min_replicas.max(rate_limit) => (desired, WITHIN_RANGE),
             _ if min_replicas >= rate_limit => (
@@ -149,7 +156,8 @@ impl ScaleHistory {
     }
 
     /// Returns the furthest replica count that one direction's policies allow.
-    fn policy_limit(&self, rules: &Value, (current, is_up): (i64, bool), now: Time) -> i64 {
+    fn policy_limit(&self, rules: &Value, direction: Direction, current: i64, now: Time) -> i64 {
+        let is_up = direction == Direction::Up;
         let policy = |kind: &str, value: i64| {
             Value::map([
                 ("periodSeconds", Value::Int(15)),

@@ -2,15 +2,15 @@
 //! etcdctl/ctlv3/command/ep_command.go.
 
 use super::target_endpoints;
-use crate::command::{Command, Format};
+use crate::command::{Format, Subcommand};
 use crate::json::{self, Json};
 use crate::options::{CLUSTER, REV};
 use crate::replay::{Flow, Next, StepContext, Stop, exit, unexpected};
 use crate::{fields, format};
 use orrery_etcd::rpc::{Reply, Request};
 
-pub const COMMAND: Command =
-    Command { program: "etcdctl", path: "endpoint hashkv", flags: &[&[CLUSTER, REV]], step };
+pub const COMMAND: Subcommand =
+    Subcommand { program: "etcdctl", path: "endpoint hashkv", flags: &[&[CLUSTER, REV]], step };
 
 const HEADING: [&str; 3] = ["Endpoint", "Hash", "Hash Revision"];
 

@@ -2,7 +2,7 @@
 //! etcdctl/ctlv3/command/ep_command.go.
 
 use super::target_endpoints;
-use crate::command::{Command, Format};
+use crate::command::{Format, Subcommand};
 use orrery_etcd::mvcc::KeyRange;
 use orrery_etcd::rpc::{Reply, Request};
 
@@ -11,8 +11,8 @@ use crate::options::CLUSTER;
 use crate::replay::{Endpoint, Flow, Next, RpcResult, StepContext, Stop, exit};
 use crate::{fields, format};
 
-pub const COMMAND: Command =
-    Command { program: "etcdctl", path: "endpoint health", flags: &[&[CLUSTER]], step };
+pub const COMMAND: Subcommand =
+    Subcommand { program: "etcdctl", path: "endpoint health", flags: &[&[CLUSTER]], step };
 
 /// The health of one endpoint.
 struct Health {

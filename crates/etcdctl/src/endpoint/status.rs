@@ -2,7 +2,7 @@
 //! etcdctl/ctlv3/command/ep_command.go.
 
 use super::target_endpoints;
-use crate::command::{Command, Format};
+use crate::command::{Format, Subcommand};
 use crate::json::{self, Json};
 use crate::options::CLUSTER;
 use crate::replay::{Flow, Header, Next, StepContext, unexpected};
@@ -10,8 +10,8 @@ use crate::version::{API_VERSION, VERSION};
 use crate::{fields, format};
 use orrery_etcd::rpc::{Reply, Request, Status};
 
-pub const COMMAND: Command =
-    Command { program: "etcdctl", path: "endpoint status", flags: &[&[CLUSTER]], step };
+pub const COMMAND: Subcommand =
+    Subcommand { program: "etcdctl", path: "endpoint status", flags: &[&[CLUSTER]], step };
 
 const HEADING: [&str; 16] = [
     "Endpoint",

@@ -1,13 +1,14 @@
 //! `etcdctl lease grant`: creates a lease. Models etcdctl/ctlv3/command/lease_command.go.
 
 use super::ttl_fields;
-use crate::command::{Command, Format, exact_args};
+use crate::command::{Format, Subcommand, exact_args};
 use crate::replay::{Flow, Next, StepContext, Stop, bad_args, exit, unexpected};
 use crate::{json, print};
 use orrery_api::quote;
 use orrery_etcd::rpc::{Reply, Request};
 
-pub const COMMAND: Command = Command { program: "etcdctl", path: "lease grant", flags: &[], step };
+pub const COMMAND: Subcommand =
+    Subcommand { program: "etcdctl", path: "lease grant", flags: &[], step };
 
 fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let args = exact_args(ctx, 1, "lease grant command needs TTL argument")?;

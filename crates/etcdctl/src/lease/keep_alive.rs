@@ -2,14 +2,14 @@
 //! etcdctl/ctlv3/command/lease_command.go.
 
 use super::{parse_lease_id, ttl_fields};
-use crate::command::{Command, Format, exact_args};
+use crate::command::{Format, Subcommand, exact_args};
 use crate::replay::{Flow, Next, StepContext, Stop, exit, unexpected};
 use crate::{json, print};
 use orrery_cli_runtime::flags::Flag;
 use orrery_etcd::rpc::{Error, Reply, Request};
 use orrery_sim::Duration;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     program: "etcdctl",
     path: "lease keep-alive",
     flags: &[&[Flag::switch("once", "Renew the lease once and exit.")]],

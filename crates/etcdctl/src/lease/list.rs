@@ -1,13 +1,14 @@
 //! `etcdctl lease list`: lists the active leases. Models etcdctl/ctlv3/command/lease_command.go.
 
 use super::failed;
-use crate::command::{Command, Format};
+use crate::command::{Format, Subcommand};
 use crate::json::{self, Json};
 use crate::replay::{Flow, Next, StepContext, unexpected};
 use crate::{fields, print};
 use orrery_etcd::rpc::{Reply, Request};
 
-pub const COMMAND: Command = Command { program: "etcdctl", path: "lease list", flags: &[], step };
+pub const COMMAND: Subcommand =
+    Subcommand { program: "etcdctl", path: "lease list", flags: &[], step };
 
 fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let (header, reply) = ctx.request(Request::Leases)?.map_err(failed)?;

@@ -1,12 +1,13 @@
 //! `etcdctl lease revoke`: revokes a lease. Models etcdctl/ctlv3/command/lease_command.go.
 
 use super::parse_lease_id;
-use crate::command::{Command, Format, exact_args};
+use crate::command::{Format, Subcommand, exact_args};
 use crate::replay::{Flow, Next, StepContext, Stop, exit};
 use crate::{fields, json, print};
 use orrery_etcd::rpc::Request;
 
-pub const COMMAND: Command = Command { program: "etcdctl", path: "lease revoke", flags: &[], step };
+pub const COMMAND: Subcommand =
+    Subcommand { program: "etcdctl", path: "lease revoke", flags: &[], step };
 
 fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let args = exact_args(ctx, 1, "lease revoke command needs 1 argument")?;

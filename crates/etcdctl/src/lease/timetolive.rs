@@ -2,14 +2,14 @@
 //! etcdctl/ctlv3/command/lease_command.go.
 
 use super::{failed, parse_lease_id, ttl_fields};
-use crate::command::{Command, Format, exact_args};
+use crate::command::{Format, Subcommand, exact_args};
 use crate::replay::{Flow, Next, StepContext, unexpected};
 use crate::{fields, json, print};
 use orrery_api::base64;
 use orrery_cli_runtime::flags::Flag;
 use orrery_etcd::rpc::{Reply, Request};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     program: "etcdctl",
     path: "lease timetolive",
     flags: &[&[Flag::switch("keys", "Get the keys attached to this lease.")]],

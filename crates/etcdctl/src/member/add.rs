@@ -2,12 +2,12 @@
 //! etcdctl/ctlv3/command/member_command.go.
 
 use super::{PEER_URLS, peer_urls, print_member_change};
-use crate::command::{Command, Format};
+use crate::command::{Format, Subcommand};
 use crate::replay::{Flow, Next, StepContext, bad_args, unexpected};
 use orrery_cli_runtime::flags::Flag;
 use orrery_etcd::rpc::{Reply, Request};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     program: "etcdctl",
     path: "member add",
     flags: &[&[PEER_URLS, Flag::switch("learner", "Add it as a learner, which does not vote.")]],

@@ -1,13 +1,13 @@
 //! `etcdctl member list`: lists the members. Models etcdctl/ctlv3/command/member_command.go.
 
-use crate::command::{Command, Format};
+use crate::command::{Format, Subcommand};
 use crate::replay::{Flow, Next, StepContext, unexpected};
 use crate::{fields, format, json};
 use orrery_cli_runtime::flags::Flag;
 use orrery_etcd::MemberInfo;
 use orrery_etcd::rpc::{Reply, Request, Text};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     program: "etcdctl",
     path: "member list",
     flags: &[&[Flag::text("consistency", "Linearizable(l) or Serializable(s).").default("l")]],

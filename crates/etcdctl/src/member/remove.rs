@@ -2,12 +2,12 @@
 //! etcdctl/ctlv3/command/member_command.go.
 
 use super::{parse_member_id, print_member_change};
-use crate::command::{Command, exact_args};
+use crate::command::{Subcommand, exact_args};
 use crate::replay::{Flow, Next, StepContext, unexpected};
 use orrery_etcd::rpc::{Reply, Request};
 
-pub const COMMAND: Command =
-    Command { program: "etcdctl", path: "member remove", flags: &[], step };
+pub const COMMAND: Subcommand =
+    Subcommand { program: "etcdctl", path: "member remove", flags: &[], step };
 
 fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let id = parse_member_id(&exact_args(ctx, 1, "member ID is not provided")?[0])?;

@@ -3,7 +3,7 @@
 
 use super::open;
 use super::registry::{DATABASE, SnapshotFile};
-use crate::command::{Command, exact_args};
+use crate::command::{Subcommand, exact_args};
 use crate::replay::{Flow, Next, StepContext, failed};
 use orrery_cli_runtime::flags::Flag;
 
@@ -16,8 +16,8 @@ const FLAGS: &[&[Flag]] = &[&[
     Flag::switch("skip-hash-check", "Ignore the snapshot's integrity hash."),
 ]];
 
-pub const COMMAND: Command =
-    Command { program: "etcdutl", path: "snapshot restore", flags: FLAGS, step };
+pub const COMMAND: Subcommand =
+    Subcommand { program: "etcdutl", path: "snapshot restore", flags: FLAGS, step };
 
 fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let args = exact_args(ctx, 1, "snapshot restore requires exactly one argument")?;

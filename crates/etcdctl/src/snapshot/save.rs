@@ -1,13 +1,13 @@
 //! `etcdctl snapshot save`: copies a member's database into a file. Models
 //! etcdctl/ctlv3/command/snapshot_command.go.
 
-use crate::command::{Command, exact_args};
+use crate::command::{Subcommand, exact_args};
 use crate::replay::{Flow, Next, StepContext, bad_args, unexpected};
 use crate::version;
 use orrery_etcd::rpc::{Reply, Request};
 
-pub const COMMAND: Command =
-    Command { program: "etcdctl", path: "snapshot save", flags: &[], step };
+pub const COMMAND: Subcommand =
+    Subcommand { program: "etcdctl", path: "snapshot save", flags: &[], step };
 
 fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let args = exact_args(ctx, 1, "snapshot save expects one argument")?;

@@ -3,13 +3,13 @@
 
 use super::open;
 use super::registry::SnapshotFile;
-use crate::command::{Command, Format, exact_args};
+use crate::command::{Format, Subcommand, exact_args};
 use crate::json::Json;
 use crate::replay::{Flow, Next, StepContext, failed};
 use crate::{format, version};
 
-pub const COMMAND: Command =
-    Command { program: "etcdutl", path: "snapshot status", flags: &[], step };
+pub const COMMAND: Subcommand =
+    Subcommand { program: "etcdutl", path: "snapshot status", flags: &[], step };
 
 const HEADING: [&str; 5] = ["Hash", "Revision", "Total Keys", "Total Size", "Version"];
 

@@ -10,7 +10,7 @@ mod server_side;
 pub mod set_last_applied;
 pub mod view_last_applied;
 
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::delete;
 use crate::error::Error;
 use crate::flags::{Flag, FlagKind, Flags};
@@ -26,7 +26,7 @@ use orrery_api::{List, Resource, Str, Value, patch};
 use orrery_manifest as manifest;
 use orrery_sim::Duration;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "apply",
     usage: "(-f FILENAME | -k DIRECTORY)",
     about: "Create or update objects to match manifests",

@@ -4,7 +4,7 @@
 //! Models kubectl/pkg/cmd/apply/apply_set_last_applied.go. Invariant: nothing is patched until
 //! every manifest has been validated.
 
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::Flag;
 use crate::last_applied::{self, LAST_APPLIED};
@@ -18,7 +18,7 @@ use crate::walk::Walk;
 use orrery_api::Value;
 use orrery_api::rpc::{Call, Part, Patch};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "apply set-last-applied",
     usage: "-f FILENAME",
     about: "Set the last-applied annotation of objects from manifests",

@@ -2,7 +2,7 @@
 //!
 //! Models kubectl/pkg/cmd/apply/apply_view_last_applied.go.
 
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::Flag;
 use crate::last_applied::LAST_APPLIED;
@@ -13,7 +13,7 @@ use crate::task::Task;
 use crate::walk::Walk;
 use orrery_manifest as manifest;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "apply view-last-applied",
     usage: "(TYPE [NAME | -l label] | TYPE/NAME | -f FILENAME)",
     about: "Show the last-applied annotation of objects",

@@ -1,7 +1,7 @@
 //! `kubectl auth can-i VERB RESOURCE`. Models kubectl/pkg/cmd/auth/cani.go.
 
 use super::subject;
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::Flag;
 use crate::options;
@@ -13,7 +13,7 @@ use orrery_api::{Str, discovery};
 use orrery_cli_runtime::printers::tabwriter::TabWriter;
 use orrery_cli_runtime::text::Text;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "auth can-i",
     usage: "VERB [TYPE | TYPE/NAME | NONRESOURCEURL]",
     about: "Check whether an action is allowed",

@@ -4,7 +4,7 @@
 //! Models kubectl/pkg/cmd/auth/reconcile.go and component-helpers/auth/rbac/reconciliation.
 //! Invariant: permissions are removed only on request.
 
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::Flag;
 use crate::manifests::Manifest;
@@ -19,7 +19,7 @@ use orrery_api::rbac::{self, Operation, Plan};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Payload};
 use orrery_api::{Key, Resource, Value};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "auth reconcile",
     usage: "-f FILENAME",
     about: "Reconcile roles and bindings with manifests",

@@ -1,7 +1,7 @@
 //! `kubectl auth whoami`. Models kubectl/pkg/cmd/auth/whoami.go.
 
 use super::subject;
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::output::{self, Format};
 use crate::step::{self, CommandEnv, Ctx, Flow, Next, RequestOptions};
@@ -11,7 +11,7 @@ use orrery_api::{Reason, Str, Timestamp, Value};
 use orrery_cli_runtime::printers::tabwriter::TabWriter;
 use orrery_cli_runtime::text::Text;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "auth whoami",
     usage: "",
     about: "Show the user that you are authenticated as",

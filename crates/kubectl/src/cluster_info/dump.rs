@@ -5,7 +5,7 @@
 
 use std::collections::VecDeque;
 
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::{Flag, FlagKind};
 use crate::options;
@@ -15,7 +15,7 @@ use crate::task::Task;
 use orrery_api::rpc::Selection;
 use orrery_api::{Connect, Key, LogOptions, Object, Resource, Str, Value};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "cluster-info dump",
     usage: "[flags]",
     about: "Dump the state of the cluster for debugging",

@@ -2,7 +2,7 @@
 
 pub mod dump;
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::step::{CommandEnv, Ctx, Flow, Next};
 use super::task::Task;
@@ -10,7 +10,7 @@ use orrery_api::Resource;
 use orrery_api::labels::Selector;
 use orrery_api::rpc::Selection;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "cluster-info",
     usage: "[flags]",
     about: "Show the addresses of the control plane and cluster services",

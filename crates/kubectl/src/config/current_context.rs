@@ -1,11 +1,11 @@
 //! `kubectl config current-context`. Models kubectl/pkg/cmd/config/current_context.go.
 
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::step::{CommandEnv, Next};
 use crate::task::{Local, Task};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "config current-context",
     usage: "[flags]",
     about: "Print the name of the current context",

@@ -4,13 +4,13 @@
 
 use super::set::Section;
 use super::{DEFAULT_PATH, KubeConfig};
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::help;
 use crate::step::{CommandEnv, Next};
 use crate::task::{Local, Task};
 
-pub const CLUSTER: Command = Command {
+pub const CLUSTER: Subcommand = Subcommand {
     path: "config delete-cluster",
     usage: "NAME",
     about: "Delete a cluster from the kubeconfig",
@@ -19,14 +19,14 @@ pub const CLUSTER: Command = Command {
     start: |invocation, env| start(invocation, env, Section::Clusters),
 };
 
-pub const CONTEXT: Command = Command {
+pub const CONTEXT: Subcommand = Subcommand {
     path: "config delete-context",
     about: "Delete a context from the kubeconfig",
     start: |invocation, env| start(invocation, env, Section::Contexts),
     ..CLUSTER
 };
 
-pub const USER: Command = Command {
+pub const USER: Subcommand = Subcommand {
     path: "config delete-user",
     about: "Delete a user from the kubeconfig",
     start: |invocation, env| start(invocation, env, Section::Users),

@@ -1,7 +1,7 @@
 //! `kubectl config get-contexts`. Models kubectl/pkg/cmd/config/get_contexts.go.
 
 use super::NamedEntry;
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::Flag;
 use crate::step::{CommandEnv, Next};
@@ -9,7 +9,7 @@ use crate::task::{Local, Task};
 use orrery_cli_runtime::printers::tabwriter::TabWriter;
 use orrery_cli_runtime::text::Text;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "config get-contexts",
     usage: "[(-o|--output=)name)]",
     about: "List the contexts in the kubeconfig",

@@ -1,11 +1,11 @@
 //! `kubectl config get-users`. Models kubectl/pkg/cmd/config/get_users.go.
 
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::step::{CommandEnv, Next};
 use crate::task::{Local, Task};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "config get-users",
     usage: "[flags]",
     about: "List the users in the kubeconfig",

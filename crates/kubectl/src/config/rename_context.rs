@@ -1,13 +1,13 @@
 //! `kubectl config rename-context OLD NEW`. Models kubectl/pkg/cmd/config/rename_context.go.
 
 use super::{DEFAULT_PATH, KubeConfig, get_or_insert, unexpected_args};
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::step::CommandEnv;
 use crate::task::{Local, Task};
 use orrery_api::quote;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "config rename-context",
     usage: "CONTEXT_NAME NEW_NAME",
     about: "Give a context another name",

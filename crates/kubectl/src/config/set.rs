@@ -3,14 +3,14 @@
 //! Models kubectl/pkg/cmd/config/{set,navigation_step_parser}.go.
 
 use super::{KubeConfig, get_or_insert, parse_bool, unexpected_args};
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::Flag;
 use crate::step::CommandEnv;
 use crate::task::{Local, Task};
 use orrery_api::{Str, Value, base64, quote};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "config set",
     usage: "PROPERTY_NAME PROPERTY_VALUE",
     about: "Set an individual value in a kubeconfig file",

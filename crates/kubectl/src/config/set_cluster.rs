@@ -2,14 +2,14 @@
 //! kubectl/pkg/cmd/config/set_cluster.go.
 
 use super::{KubeConfig, get_or_insert, unexpected_args};
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::Flag;
 use crate::step::CommandEnv;
 use crate::task::{Local, Task};
 use orrery_api::{Value, base64, quote};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "config set-cluster",
     usage: "NAME [--server=server] [--certificate-authority=path/to/certificate/authority] \
             [--insecure-skip-tls-verify=true] [--tls-server-name=example.com]",

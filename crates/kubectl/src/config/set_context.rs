@@ -3,14 +3,14 @@
 //! Models kubectl/pkg/cmd/config/set_context.go.
 
 use super::{KubeConfig, get_or_insert, unexpected_args};
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::Flag;
 use crate::step::CommandEnv;
 use crate::task::{Local, Task};
 use orrery_api::{Str, quote};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "config set-context",
     usage: "[NAME | --current] [--cluster=cluster_nickname] [--user=user_nickname] \
             [--namespace=namespace]",

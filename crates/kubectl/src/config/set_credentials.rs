@@ -3,14 +3,14 @@
 
 use super::set_cluster::certificate_field;
 use super::{KubeConfig, get_or_insert, unexpected_args};
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::{Flag, FlagKind, Flags};
 use crate::step::CommandEnv;
 use crate::task::{Local, Task};
 use orrery_api::{Fields, Value, quote};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "config set-credentials",
     usage: "NAME [--client-certificate=path/to/certfile] [--client-key=path/to/keyfile] \
             [--token=bearer_token] [--username=basic_user] [--password=basic_password] \

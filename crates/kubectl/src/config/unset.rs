@@ -2,13 +2,13 @@
 
 use super::set::Property;
 use super::{KubeConfig, unexpected_args};
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::step::CommandEnv;
 use crate::task::{Local, Task};
 use orrery_api::{Str, quote};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "config unset",
     usage: "PROPERTY_NAME",
     about: "Unset an individual value in a kubeconfig file",

@@ -1,13 +1,13 @@
 //! `kubectl config use-context NAME`. Models kubectl/pkg/cmd/config/use_context.go.
 
 use super::{KubeConfig, unexpected_args};
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::step::CommandEnv;
 use crate::task::{Local, Task};
 use orrery_api::quote;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "config use-context",
     usage: "CONTEXT_NAME",
     about: "Make a context the current one",

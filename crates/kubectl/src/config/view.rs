@@ -1,6 +1,6 @@
 //! `kubectl config view`. Models kubectl/pkg/cmd/config/view.go.
 
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::create::data::read_file;
 use crate::error::Error;
 use crate::flags::Flag;
@@ -9,7 +9,7 @@ use crate::step::{CommandEnv, Next};
 use crate::task::{Local, Task};
 use orrery_api::base64;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "config view",
     usage: "[flags]",
     about: "Show the kubeconfig, with secrets redacted",

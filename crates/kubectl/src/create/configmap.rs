@@ -3,7 +3,7 @@
 //! Models kubectl/pkg/cmd/create/create_configmap.go.
 
 use super::{data, generator, hash};
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::step::CommandEnv;
 use crate::task::Task;
@@ -11,7 +11,7 @@ use crate::{options, output};
 use orrery_api::bytes::from_text;
 use orrery_api::{Resource, Value, base64};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "create configmap",
     usage: "NAME [--from-file=[key=]source] [--from-literal=key1=value1] \
             [--dry-run=server|client|none]",

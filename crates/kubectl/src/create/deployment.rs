@@ -3,7 +3,7 @@
 //! Models kubectl/pkg/cmd/create/create_deployment.go.
 
 use super::generator;
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::{Flag, FlagKind};
 use crate::options;
@@ -13,7 +13,7 @@ use crate::task::Task;
 use orrery_api::{Fields, Resource, Value};
 use orrery_sim::Fingerprint;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "create deployment",
     usage: "NAME --image=image -- [COMMAND] [args...]",
     about: "Create a deployment",

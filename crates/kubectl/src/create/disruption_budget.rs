@@ -3,7 +3,7 @@
 //! Models kubectl/pkg/cmd/create/create_pdb.go.
 
 use super::generator;
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::Flag;
 use crate::step::CommandEnv;
@@ -11,7 +11,7 @@ use crate::task::Task;
 use crate::{label_selector, options, output};
 use orrery_api::{Resource, Value};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "create poddisruptionbudget",
     usage: "NAME --selector=SELECTOR --min-available=N [--dry-run=server|client|none]",
     about: "Create a pod disruption budget",

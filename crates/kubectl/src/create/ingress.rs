@@ -4,7 +4,7 @@
 //! are merged into one rule.
 
 use super::generator;
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::{Flag, FlagKind};
 use crate::step::CommandEnv;
@@ -12,7 +12,7 @@ use crate::task::Task;
 use crate::{options, output};
 use orrery_api::{Fields, Resource, Str, Value};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "create ingress",
     usage: "NAME --rule=host/path=service:port[,tls[=secret]]",
     about: "Create an ingress",

@@ -3,7 +3,7 @@
 //! Models kubectl/pkg/cmd/create/{create_job,create_cronjob}.go.
 
 use super::{Create, generator};
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::Flag;
 use crate::step::{CommandEnv, Ctx, Flow, Next};
@@ -11,7 +11,7 @@ use crate::task::Task;
 use crate::{options, output, resources};
 use orrery_api::{Fields, Key, Resource, Value};
 
-pub const JOB: Command = Command {
+pub const JOB: Subcommand = Subcommand {
     path: "create job",
     usage: "NAME --image=image [--from=cronjob/name] -- [COMMAND] [args...]",
     about: "Create a job",
@@ -30,7 +30,7 @@ pub const JOB: Command = Command {
     start: job,
 };
 
-pub const CRON_JOB: Command = Command {
+pub const CRON_JOB: Subcommand = Subcommand {
     path: "create cronjob",
     usage: "NAME --image=image --schedule='0/5 * * * ?' -- [COMMAND] [args...] [flags]",
     about: "Create a cron job",

@@ -22,7 +22,7 @@ pub mod service_account;
 pub mod token;
 pub(crate) mod unstored;
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::Flag;
 use super::last_applied;
@@ -37,7 +37,7 @@ use super::task::Task;
 use orrery_api::rpc::{Call, FieldValidation};
 use orrery_api::{List, Str, Value};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "create",
     usage: "-f FILENAME",
     about: "Create objects from manifests",

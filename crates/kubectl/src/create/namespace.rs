@@ -1,13 +1,13 @@
 //! `kubectl create namespace NAME`. Models kubectl/pkg/cmd/create/create_namespace.go.
 
 use super::generator;
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::step::CommandEnv;
 use crate::task::Task;
 use orrery_api::{Fields, Resource, Value};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "create namespace",
     usage: "NAME [--dry-run=server|client|none]",
     about: "Create a namespace",

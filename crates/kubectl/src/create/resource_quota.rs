@@ -1,7 +1,7 @@
 //! `kubectl create quota NAME --hard=pods=10,…`. Models kubectl/pkg/cmd/create/create_quota.go.
 
 use super::generator;
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::Flag;
 use crate::step::CommandEnv;
@@ -9,7 +9,7 @@ use crate::task::Task;
 use crate::{options, output};
 use orrery_api::{Fields, Quantity, Resource, Value};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "create quota",
     usage: "NAME [--hard=key1=value1,key2=value2] [--scopes=Scope1,Scope2] \
             [--dry-run=server|client|none]",

@@ -4,7 +4,7 @@
 //! single API group.
 
 use super::generator;
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::{Flag, FlagKind, Flags};
 use crate::step::CommandEnv;
@@ -13,7 +13,7 @@ use crate::{options, output};
 use orrery_api::{Fields, Resource, Str, Value, quote};
 use orrery_sim::VecMap;
 
-pub const ROLE: Command = Command {
+pub const ROLE: Subcommand = Subcommand {
     path: "create role",
     usage: "NAME --verb=verb --resource=resource.group/subresource [--resource-name=resourcename] \
             [--dry-run=server|client|none]",
@@ -29,7 +29,7 @@ pub const ROLE: Command = Command {
     start: role,
 };
 
-pub const CLUSTER_ROLE: Command = Command {
+pub const CLUSTER_ROLE: Subcommand = Subcommand {
     path: "create clusterrole",
     usage: "NAME --verb=verb --resource=resource.group [--resource-name=resourcename] \
             [--dry-run=server|client|none]",

@@ -3,7 +3,7 @@
 //! Models kubectl/pkg/cmd/create/{create_rolebinding,create_clusterrolebinding}.go.
 
 use super::generator;
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::{Flag, FlagKind, Flags};
 use crate::step::CommandEnv;
@@ -12,7 +12,7 @@ use crate::task::Task;
 use crate::{options, output};
 use orrery_api::{Resource, Value};
 
-pub const ROLE_BINDING: Command = Command {
+pub const ROLE_BINDING: Subcommand = Subcommand {
     path: "create rolebinding",
     usage: "NAME --clusterrole=NAME|--role=NAME [--user=username] [--group=groupname] \
             [--serviceaccount=namespace:serviceaccountname] [--dry-run=server|client|none]",
@@ -29,7 +29,7 @@ pub const ROLE_BINDING: Command = Command {
     start: role_binding,
 };
 
-pub const CLUSTER_ROLE_BINDING: Command = Command {
+pub const CLUSTER_ROLE_BINDING: Subcommand = Subcommand {
     path: "create clusterrolebinding",
     usage: "NAME --clusterrole=NAME [--user=username] [--group=groupname] \
             [--serviceaccount=namespace:serviceaccountname] [--dry-run=server|client|none]",

@@ -4,7 +4,7 @@
 //! encrypted.
 
 use super::{data, generator, hash};
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::{Flag, FlagKind};
 use crate::options;
@@ -14,7 +14,7 @@ use crate::task::Task;
 use orrery_api::bytes::from_text;
 use orrery_api::{Fields, Resource, Value, base64};
 
-pub const GENERIC: Command = Command {
+pub const GENERIC: Subcommand = Subcommand {
     path: "create secret generic",
     usage: "NAME [--type=string] [--from-file=[key=]source] [--from-literal=key1=value1] \
             [--dry-run=server|client|none]",
@@ -31,7 +31,7 @@ pub const GENERIC: Command = Command {
     start: generic,
 };
 
-pub const DOCKER_REGISTRY: Command = Command {
+pub const DOCKER_REGISTRY: Subcommand = Subcommand {
     path: "create secret docker-registry",
     usage: "NAME --docker-username=user --docker-password=password --docker-email=email \
             [--docker-server=string] [--from-file=[key=]source] [--dry-run=server|client|none]",
@@ -55,7 +55,7 @@ pub const DOCKER_REGISTRY: Command = Command {
     start: docker_registry,
 };
 
-pub const TLS: Command = Command {
+pub const TLS: Subcommand = Subcommand {
     path: "create secret tls",
     usage: "NAME --cert=path/to/cert/file --key=path/to/key/file [--dry-run=server|client|none]",
     about: "Create a secret that holds a certificate and its key",

@@ -3,7 +3,7 @@
 //! Models kubectl/pkg/cmd/create/create_service.go.
 
 use super::generator;
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::{Flag, FlagKind, FlagTables};
 use crate::step::CommandEnv;
@@ -11,7 +11,7 @@ use crate::task::Task;
 use crate::{options, output};
 use orrery_api::{Fields, Resource, Value, quote};
 
-pub const CLUSTER_IP: Command = Command {
+pub const CLUSTER_IP: Subcommand = Subcommand {
     path: "create service clusterip",
     usage: "NAME [--tcp=<port>:<targetPort>] [--dry-run=server|client|none]",
     about: "Create a ClusterIP service",
@@ -20,7 +20,7 @@ pub const CLUSTER_IP: Command = Command {
     start: |invocation, env| start(invocation, env, "ClusterIP"),
 };
 
-pub const NODE_PORT: Command = Command {
+pub const NODE_PORT: Subcommand = Subcommand {
     path: "create service nodeport",
     usage: "NAME [--tcp=port:targetPort] [--dry-run=server|client|none]",
     about: "Create a NodePort service",
@@ -29,7 +29,7 @@ pub const NODE_PORT: Command = Command {
     ..CLUSTER_IP
 };
 
-pub const LOAD_BALANCER: Command = Command {
+pub const LOAD_BALANCER: Subcommand = Subcommand {
     path: "create service loadbalancer",
     usage: "NAME [--tcp=port:targetPort] [--dry-run=server|client|none]",
     about: "Create a LoadBalancer service",
@@ -38,7 +38,7 @@ pub const LOAD_BALANCER: Command = Command {
     ..CLUSTER_IP
 };
 
-pub const EXTERNAL_NAME: Command = Command {
+pub const EXTERNAL_NAME: Subcommand = Subcommand {
     path: "create service externalname",
     usage: "NAME --external-name external.name [--dry-run=server|client|none]",
     about: "Create an ExternalName service",

@@ -1,6 +1,6 @@
 //! `kubectl create token NAME`. Models kubectl/pkg/cmd/create/create_token.go.
 
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::{Flag, FlagKind};
 use crate::output::{self, Format};
@@ -9,7 +9,7 @@ use crate::task::Task;
 use orrery_api::rpc::{Call, ResponseBody};
 use orrery_api::{Key, Value};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "create token",
     usage: "SERVICE_ACCOUNT_NAME",
     about: "Request a service account token",

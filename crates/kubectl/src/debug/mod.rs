@@ -6,7 +6,7 @@
 
 mod profile;
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::{Flag, FlagKind};
 use super::resources::{self, FindOptions};
@@ -19,7 +19,7 @@ use orrery_api::{Key, Object, Resource, Str, Value, names, patch, quote};
 use orrery_sim::{Duration, Fingerprint, Rng};
 use profile::{DebugStyle, Profile};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "debug",
     usage: "(POD | TYPE[[.VERSION].GROUP]/NAME) [ -- COMMAND [args...] ]",
     about: "Run a debugging container in a pod or on a node",

@@ -37,7 +37,7 @@ mod storage;
 pub mod template;
 mod volumes;
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::Flag;
 use super::options;
@@ -49,7 +49,7 @@ use orrery_api::rpc::Selection;
 use orrery_api::{Key, Object, Resource};
 use prefix_writer::PrefixWriter;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "describe",
     usage: "(-f FILENAME | TYPE [NAME_PREFIX | -l label] | TYPE/NAME)",
     about: "Show objects in detail, with the events about them",

@@ -8,7 +8,7 @@
 
 mod schema;
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::Flag;
 use super::step::{CommandEnv, Ctx, Flow, Next};
@@ -17,7 +17,7 @@ use orrery_api::schema::Type;
 use orrery_api::{Key, Resource, quote};
 use schema::Schema;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "explain",
     usage: "TYPE [--recursive=FALSE|TRUE] [--api-version=api-version-group] \
             [-o|--output=plaintext|plaintext-openapiv2]",

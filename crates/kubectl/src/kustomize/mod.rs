@@ -27,7 +27,7 @@ mod variables;
 
 use loader::Loader;
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::{Flag, FlagKind};
 use super::step::{CommandEnv, Next};
@@ -38,7 +38,7 @@ use orrery_manifest as manifest;
 const ROOT_ONLY: &str = "LoadRestrictionsRootOnly";
 const UNRESTRICTED: &str = "LoadRestrictionsNone";
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "kustomize",
     usage: "DIR [flags]",
     about: "Build a kustomization from a directory",

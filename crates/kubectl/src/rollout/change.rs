@@ -4,7 +4,7 @@
 //! polymorphichelpers/object{restarter,pauser,resumer}.go.
 
 use super::{finish, walk};
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::FlagTables;
 use crate::output::{self, Format};
@@ -15,7 +15,7 @@ use crate::{options, revisions, step};
 use orrery_api::rpc::{Call, Part, Patch};
 use orrery_api::{Key, Resource, Timestamp, Value, quote};
 
-pub const RESTART: Command = Command {
+pub const RESTART: Subcommand = Subcommand {
     path: "rollout restart",
     usage: "RESOURCE",
     about: "Restart the pods of a workload",
@@ -24,14 +24,14 @@ pub const RESTART: Command = Command {
     start: |invocation, env| start(invocation, env, RolloutAction::Restart),
 };
 
-pub const PAUSE: Command = Command {
+pub const PAUSE: Subcommand = Subcommand {
     path: "rollout pause",
     about: "Mark a deployment as paused",
     start: |invocation, env| start(invocation, env, RolloutAction::Pause),
     ..RESTART
 };
 
-pub const RESUME: Command = Command {
+pub const RESUME: Subcommand = Subcommand {
     path: "rollout resume",
     about: "Resume a paused deployment",
     start: |invocation, env| start(invocation, env, RolloutAction::Resume),

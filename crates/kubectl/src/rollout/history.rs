@@ -3,7 +3,7 @@
 //! Models kubectl/pkg/cmd/rollout/rollout_history.go and polymorphichelpers/history.go.
 
 use super::{has_kind_visitor, quoted_group_kind, walk};
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::describe::prefix_writer::PrefixWriter;
 use crate::describe::template;
 use crate::error::Error;
@@ -20,7 +20,7 @@ use orrery_sim::SharedSort;
 /// The annotation that records the reason for a revision.
 pub const CHANGE_CAUSE: &str = "kubernetes.io/change-cause";
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "rollout history",
     usage: "(TYPE NAME | TYPE/NAME) [flags]",
     about: "Show the revisions of a workload",

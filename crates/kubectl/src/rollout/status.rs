@@ -3,7 +3,7 @@
 //! Models kubectl/pkg/cmd/rollout/rollout_status.go and polymorphichelpers/rollout_status.go.
 
 use super::{finish, walk};
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::{Flag, FlagKind};
 use crate::step::{CommandEnv, Ctx, Flow, InboundEvent, Next, RequestOptions, Stop};
@@ -15,7 +15,7 @@ use orrery_api::rpc::{Selection, WatchEvent};
 use orrery_api::{Key, Resource, Value, quote};
 use orrery_sim::{Duration, Time};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "rollout status",
     usage: "(TYPE NAME | TYPE/NAME) [flags]",
     about: "Show the status of a rollout until it completes",

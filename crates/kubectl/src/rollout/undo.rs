@@ -3,7 +3,7 @@
 //! Models kubectl/pkg/cmd/rollout/rollout_undo.go and polymorphichelpers/rollback.go.
 
 use super::{has_kind_visitor, history, quoted_group_kind, walk};
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::Flag;
 use crate::last_applied;
@@ -17,7 +17,7 @@ use orrery_api::rpc::{Call, Part, Patch};
 use orrery_api::{Key, Object, Resource, Value, quote};
 use orrery_sim::SharedSort;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "rollout undo",
     usage: "(TYPE NAME | TYPE/NAME) [flags]",
     about: "Go back to an earlier revision of a workload",

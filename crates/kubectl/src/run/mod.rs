@@ -4,7 +4,7 @@
 
 mod attached;
 
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::create::generator;
 use super::error::Error;
 use super::flags::{Flag, FlagKind, Flags};
@@ -16,7 +16,7 @@ pub use attached::AttachedRun;
 use orrery_api::{Fields, Resource, Value, patch, quote};
 use orrery_manifest as manifest;
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "run",
     usage: "NAME --image=image [--env=\"key=value\"] [--port=port] [--dry-run=server|client] \
             [--overrides=inline-json] [--command] -- [COMMAND] [args...]",

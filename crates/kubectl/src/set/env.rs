@@ -3,7 +3,7 @@
 //! Models kubectl/pkg/cmd/set/env.
 
 use super::{ALL, COMMON_FLAGS, SetEdit, matching_containers, start_edit};
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::{Flag, FlagKind};
 use crate::options;
@@ -14,7 +14,7 @@ use crate::task::Task;
 use orrery_api::rpc::Selection;
 use orrery_api::{Key, Object, Resource, Str, Value, base64, quote};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "set env",
     usage: "RESOURCE/NAME KEY_1=VAL_1 ... KEY_N=VAL_N",
     about: "Change the environment variables of a template",

@@ -8,7 +8,7 @@ pub mod env;
 pub mod subject;
 
 use super::change::{Change, Edit, EditResult};
-use super::command::{Command, Invocation};
+use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::{Flag, FlagTables};
 use super::options::{self, DryRun};
@@ -21,7 +21,7 @@ use orrery_api::rpc::Patch;
 use orrery_api::{Fields, Quantity, Resource, Str, Value, patch, quote};
 use orrery_userland::glob;
 
-pub const IMAGE: Command = Command {
+pub const IMAGE: Subcommand = Subcommand {
     path: "set image",
     usage: "(-f FILENAME | TYPE NAME) CONTAINER_NAME_1=CONTAINER_IMAGE_1 ... \
             CONTAINER_NAME_N=CONTAINER_IMAGE_N",
@@ -39,7 +39,7 @@ pub const IMAGE: Command = Command {
     start: image,
 };
 
-pub const RESOURCES: Command = Command {
+pub const RESOURCES: Subcommand = Subcommand {
     path: "set resources",
     usage: "(-f FILENAME | TYPE NAME)  ([--limits=LIMITS & --requests=REQUESTS]",
     about: "Change the resource requests and limits of a template",
@@ -62,7 +62,7 @@ pub const RESOURCES: Command = Command {
     start: start_resources,
 };
 
-pub const SERVICE_ACCOUNT: Command = Command {
+pub const SERVICE_ACCOUNT: Subcommand = Subcommand {
     path: "set serviceaccount",
     usage: "(-f FILENAME | TYPE NAME) SERVICE_ACCOUNT",
     about: "Change the service account of a template",
@@ -71,7 +71,7 @@ pub const SERVICE_ACCOUNT: Command = Command {
     start: start_service_account,
 };
 
-pub const SELECTOR: Command = Command {
+pub const SELECTOR: Subcommand = Subcommand {
     path: "set selector",
     usage: "(-f FILENAME | TYPE NAME) EXPRESSIONS [--resource-version=version]",
     about: "Change the selector of a service",

@@ -4,7 +4,7 @@
 
 use super::{ALL, COMMON_FLAGS, SetEdit, object_name, start_edit};
 use crate::change::EditResult;
-use crate::command::{Command, Invocation};
+use crate::command::{Invocation, Subcommand};
 use crate::error::Error;
 use crate::flags::{Flag, FlagKind};
 use crate::options;
@@ -15,7 +15,7 @@ use crate::task::Task;
 use orrery_api::rpc::Patch;
 use orrery_api::{Resource, Value, patch};
 
-pub const COMMAND: Command = Command {
+pub const COMMAND: Subcommand = Subcommand {
     path: "set subject",
     usage: "(-f FILENAME | TYPE NAME) [--user=username] [--group=groupname] \
             [--serviceaccount=namespace:serviceaccountname] [--dry-run=server|client|none]",

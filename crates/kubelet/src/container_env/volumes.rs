@@ -6,7 +6,7 @@
 use super::{ContainerEnvBuilder, security_setting};
 use crate::configmap_secret::ContainerInputs;
 use crate::container::all_containers;
-use crate::host::Host;
+use crate::node_context::NodeContext;
 use crate::worker::{PodWorker, container_at};
 use orrery_api::{Key, Quantity, Resource, Str, Value, token};
 use orrery_images::{Disk, Disks, MACHINE, Mount, ResolvedImage, expanded};
@@ -15,7 +15,7 @@ use orrery_userland::files::Entry;
 
 /// Rewrites the pod's volumes whose sources have changed, skipping those not created yet. Returns
 /// whether any changed.
-pub fn refresh(worker: &PodWorker, host: &mut Host, now: Time) -> bool {
+pub fn refresh(worker: &PodWorker, host: &mut NodeContext, now: Time) -> bool {
     let (pod, config) = (&worker.pod, host.config.clone());
     let services = Default::default();
     let inputs = ContainerInputs {

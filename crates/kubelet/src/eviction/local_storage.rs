@@ -5,7 +5,7 @@
 
 use crate::container::all_containers;
 use crate::cri::Runtime;
-use crate::host::{Host, Out};
+use crate::node_context::{NodeContext, Out};
 use crate::record::PodRecord;
 use crate::worker::{PodWorker, WorkerStage};
 use orrery_api::resources::pod_limits;
@@ -21,7 +21,7 @@ const EPHEMERAL_STORAGE: &str = "ephemeral-storage";
 
 impl PodWorker {
     /// Schedules a usage check if the pod has a storage limit.
-    pub(crate) fn schedule_storage_check(&mut self, host: &mut Host, out: &Out) {
+    pub(crate) fn schedule_storage_check(&mut self, host: &mut NodeContext, out: &Out) {
         let spec = &self.pod.spec;
         let has_limit = !spec.volumes.iter().all(|it| it.at("emptyDir").at("sizeLimit").is_null())
             || all_containers(spec)
@@ -33,7 +33,7 @@ impl PodWorker {
     }
 
     /// Measures the pod's storage usage and evicts the pod if it exceeds a limit.
-    pub(crate) fn check_storage(&mut self, host: &mut Host, out: &mut Out) {
+    pub(crate) fn check_storage(&mut self, host: &mut NodeContext, out: &mut Out) {
         self.storage_due = None;
         if self.stage != WorkerStage::Running {
             return;
@@ -50,7 +50,7 @@ impl PodWorker {
         &mut self,
         message: String,
         grace: Duration,
-        host: &mut Host,
+        host: &mut NodeContext,
         out: &mut Out,
     ) {
         self.trace(out, PodRecord::Evicted);

@@ -9,8 +9,8 @@ use std::cmp::Reverse;
 
 use crate::admission::Rejection;
 use crate::container::all_containers;
-use crate::host::Out;
 use crate::node::node_reference;
+use crate::node_context::Out;
 use crate::options::Options;
 use crate::sync_loop::Kubelet;
 use crate::worker::{PodWorker, WorkerStage};

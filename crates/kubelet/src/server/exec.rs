@@ -9,7 +9,7 @@ use super::{
 };
 use crate::Kubelet;
 use crate::go_format::exec_error;
-use crate::host::Out;
+use crate::node_context::Out;
 use crate::worker::{PodWorker, container_at};
 use orrery_api::channel::{CLOSE, END, ERROR, INTERRUPT, STDERR, STDIN, STDOUT};
 use orrery_api::{Connect, ExecOptions, HttpResponse, Str, Value};

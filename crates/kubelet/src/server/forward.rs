@@ -10,7 +10,7 @@ use super::{
     POLL_INTERVAL, Stream, StreamKind, StreamPoll, TEXT_PLAIN, end_stream, respond, send_chunk,
 };
 use crate::Kubelet;
-use crate::host::Out;
+use crate::node_context::Out;
 use orrery_api::{HttpRequest, HttpResponse, Str};
 use orrery_images::{LOOPBACK, Reply};
 

@@ -12,7 +12,7 @@ use super::{
 use crate::Kubelet;
 use crate::container_env;
 use crate::cri::{Container as Run, PodRuntime};
-use crate::host::Out;
+use crate::node_context::Out;
 use crate::worker::{PodWorker, container_at};
 use orrery_api::rpc::NodeRequest;
 use orrery_api::types::Uid;

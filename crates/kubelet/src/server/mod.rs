@@ -21,7 +21,7 @@ use std::sync::Arc;
 
 use super::Kubelet;
 use super::cri::{Container as Run, PodRuntime};
-use super::host::Out;
+use super::node_context::Out;
 use super::start::CACHE_POLL_INTERVAL;
 use super::timer::Timer;
 use super::worker::PodWorker;

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::{Stream, StreamKind, StreamPoll, respond};
 use crate::Kubelet;
-use crate::host::Out;
+use crate::node_context::Out;
 use orrery_api::labels::Selector;
 use orrery_api::rpc::{FromNode, NodeRequest};
 use orrery_api::types::{ObjectMeta, Service, Uid};

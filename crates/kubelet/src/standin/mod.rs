@@ -1,9 +1,9 @@
-//! Fake kubelets for a bare cluster: a pod is running and ready half a second after it is bound, a
+//! Stand-in kubelets for a bare cluster: a pod is running and ready half a second after it is bound, a
 //! deleted pod is removed immediately, and Leases are renewed. Nothing else happens.
 //!
 //! Like kwok, one component acts for all nodes with a single pod cache; each request is sent as the
 //! user of its node. Models no code of Kubernetes; the recordings of bare clusters were made with
-//! similar fake kubelets.
+//! similar stand-in kubelets.
 //!
 //! Invariant: there is no per-pod state beyond the cache; the next action for a pod can always be
 //! derived from its object.
@@ -31,7 +31,7 @@ const RENEW_GROUPS: usize = 100;
 /// The retry delay after a failed request.
 const RETRY: Duration = Duration::from_secs(1);
 
-/// The configuration of a fake node.
+/// The configuration of a stand-in node.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Profile {
     /// The node name.
@@ -47,7 +47,7 @@ pub struct Profile {
     pub allocatable: ResourceList,
 }
 
-/// An input to the fake kubelets.
+/// An input to the stand-in kubelets.
 #[derive(Clone, Debug)]
 pub enum Input {
     /// The cluster starts.
@@ -73,7 +73,7 @@ pub enum Input {
     },
 }
 
-/// A timer of the fake kubelets.
+/// A timer of the stand-in kubelets.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Timer {
     /// Sync a pod.
@@ -88,14 +88,14 @@ pub enum Timer {
     Nodes,
 }
 
-/// All fake kubelets of a bare cluster.
+/// All stand-in kubelets of a bare cluster.
 #[derive(Clone, Debug)]
 pub struct StandIns {
     profiles: Arc<[Profile]>,
     /// The user name of each node.
     users: Arc<[Str]>,
     by_name: Arc<VecMap<Str, u32>>,
-    nodes: Map<u32, FakeNodeState>,
+    nodes: Map<u32, StandInNode>,
     client: Client<Token>,
     pods: Informer,
     node_informer: Informer,
@@ -104,7 +104,7 @@ pub struct StandIns {
 }
 
 #[derive(Clone, Debug)]
-struct FakeNodeState {
+struct StandInNode {
     is_running: bool,
     /// Whether the node can reach the apiservers.
     is_linked: bool,
@@ -145,11 +145,11 @@ impl Profile {
 }
 
 impl StandIns {
-    /// Creates the fake kubelets of these nodes, without starting them.
+    /// Creates the stand-in kubelets of these nodes, without starting them.
     pub fn new(profiles: Vec<Profile>, server: Address, rng: Rng) -> Self {
         let by_name = profiles.iter().zip(0..).map(|(profile, at)| (profile.name.clone(), at));
         let identity = Identity { user: Str::new_static("system:node"), agent: AGENT };
-        let state = FakeNodeState {
+        let state = StandInNode {
             is_running: true,
             is_linked: true,
             is_registered: false,
@@ -186,7 +186,7 @@ impl StandIns {
         self.state_of(node).is_some_and(|state| state.is_linked)
     }
 
-    fn state_of(&self, node: &str) -> Option<&FakeNodeState> {
+    fn state_of(&self, node: &str) -> Option<&StandInNode> {
         self.nodes.get(self.by_name.get(node)?)
     }
 
@@ -347,11 +347,11 @@ impl StandIns {
     }
 
     fn is_active(&self, at: u32) -> bool {
-        self.nodes.get(&at).is_some_and(FakeNodeState::is_active)
+        self.nodes.get(&at).is_some_and(StandInNode::is_active)
     }
 }
 
-impl FakeNodeState {
+impl StandInNode {
     /// Returns whether the kubelet runs and can reach the apiservers. Otherwise it sends nothing.
     fn is_active(&self) -> bool {
         self.is_running && self.is_linked

@@ -1,4 +1,4 @@
-//! Fake nodes: registration, Leases, and stopping and starting their kubelets.
+//! Stand-in nodes: registration, Leases, and stopping and starting their kubelets.
 
 use super::{Out, StandIns, Token, statuses};
 use crate::record::{NodeRecord, Record};

@@ -1,8 +1,8 @@
-//! Pods on fake nodes: starting, finishing and deleting them.
+//! Pods on stand-in nodes: starting, finishing and deleting them.
 
 use std::sync::Arc;
 
-use super::{FakeNodeState, Out, StandIns, Timer, Token, statuses};
+use super::{Out, StandInNode, StandIns, Timer, Token, statuses};
 use crate::record::{About, PodRecord, Record};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Patch};
 use orrery_api::types::{Pod, PodStatus};
@@ -65,7 +65,7 @@ impl StandIns {
     }
 
     fn start_pod(&mut self, at: u32, pod: &Typed<Pod>, out: &mut Out) {
-        let Some(octet) = self.nodes.get_mut(&at).map(FakeNodeState::allocate) else { return };
+        let Some(octet) = self.nodes.get_mut(&at).map(StandInNode::allocate) else { return };
         let profile = &self.profiles[at as usize];
         let address = match pod.spec.host_network {
             true => profile.host_ip().clone(),
@@ -137,7 +137,7 @@ impl StandIns {
     }
 }
 
-impl FakeNodeState {
+impl StandInNode {
     /// Allocates the next free IP octet. A node with more pods than addresses reuses some.
     fn allocate(&mut self) -> u8 {
         const FIRST: u8 = 2;

@@ -1,4 +1,4 @@
-//! The pod and node statuses that fake kubelets report.
+//! The pod and node statuses that stand-in kubelets report.
 //!
 //! Pods that start in the same second from the same template have equal conditions and container
 //! statuses. They share these lists, so that 100,000 pods fit in memory.

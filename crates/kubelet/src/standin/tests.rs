@@ -1,4 +1,4 @@
-//! Tests of two fake kubelets against a fake apiserver.
+//! Tests of two stand-in kubelets against a fake apiserver.
 
 use super::*;
 use orrery_api::rpc::{DeleteOptions, Payload};

@@ -5,13 +5,13 @@
 use super::{PodWorker, WorkerStage, grace};
 use crate::Timer;
 use crate::go_format::seconds;
-use crate::host::{Host, Out};
+use crate::node_context::{NodeContext, Out};
 use crate::record::{ContainerRecord, PodRecord};
 use orrery_api::Timestamp;
 
 impl PodWorker {
     /// Runs everything that is due and rearms the timer.
-    pub fn on_wake(&mut self, host: &mut Host, out: &mut Out) {
+    pub fn on_wake(&mut self, host: &mut NodeContext, out: &mut Out) {
         let now = out.now();
         if self.armed.is_some_and(|armed| armed <= now) {
             self.armed = None;
@@ -48,7 +48,7 @@ impl PodWorker {
         self.deadline = start.zip(length).map(|(start, length)| start + length);
     }
 
-    fn on_deadline(&mut self, host: &mut Host, out: &mut Out) {
+    fn on_deadline(&mut self, host: &mut NodeContext, out: &mut Out) {
         const MESSAGE: &str = "Pod was active on the node longer than the specified deadline";
         self.deadline = None;
         if self.stage == WorkerStage::Running {
@@ -60,7 +60,7 @@ impl PodWorker {
         }
     }
 
-    fn observe_exits(&mut self, host: &mut Host, out: &mut Out) {
+    fn observe_exits(&mut self, host: &mut NodeContext, out: &mut Out) {
         let ended = host.runtime.advance(self.uid(), out.now());
         if ended.is_empty() {
             return;
@@ -77,7 +77,7 @@ impl PodWorker {
     }
 
     /// Sets the timer for the worker's earliest deadline.
-    pub(crate) fn arm_timer(&mut self, host: &Host, out: &mut Out) {
+    pub(crate) fn arm_timer(&mut self, host: &NodeContext, out: &mut Out) {
         let probes = self.caches.iter().filter_map(|cache| cache.prober.as_ref()?.next());
         let sync_due = self.sync_due.filter(|_| self.is_idle());
         let ends = host.runtime.next_end(self.uid());

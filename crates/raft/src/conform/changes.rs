@@ -6,7 +6,7 @@
 use std::fmt::Write as _;
 
 use super::Runner;
-use super::script::Command;
+use super::script::Directive;
 use crate::confchange::{Changer, ConfChangeSingle};
 use crate::tracker::{Config, Limits, ProgressMap};
 
@@ -29,7 +29,7 @@ impl Default for ConfChangeRunner {
 }
 
 impl Runner for ConfChangeRunner {
-    fn run(&mut self, command: &Command) -> Result<String, String> {
+    fn run(&mut self, command: &Directive) -> Result<String, String> {
         let changer = self.changer.clone();
         // Each command increments the index, so the output shows when a progress was created.
         self.changer.last_index += 1;

@@ -12,7 +12,7 @@ mod script;
 
 use std::fmt;
 
-use script::Command;
+use script::Directive;
 
 /// A kind of test script. Each kind has its own directory.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -47,7 +47,7 @@ pub struct Difference {
 /// An interpreter that runs the commands of one script in order. An error means that the command is
 /// malformed.
 trait Runner {
-    fn run(&mut self, command: &Command) -> Result<String, String>;
+    fn run(&mut self, command: &Directive) -> Result<String, String>;
 }
 
 impl Suite {

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use super::Runner;
-use super::script::{Arg, Command};
+use super::script::{Arg, Directive};
 use crate::{JointConfig, MajorityConfig};
 
 /// The stateless runner for quorum scripts.
@@ -29,7 +29,7 @@ struct QuorumArgs {
 }
 
 impl Runner for QuorumRunner {
-    fn run(&mut self, command: &Command) -> Result<String, String> {
+    fn run(&mut self, command: &Directive) -> Result<String, String> {
         let parsed = QuorumArgs::parse(&command.args)?;
         let joint = JointConfig {
             incoming: parsed.ids.iter().copied().collect(),

@@ -6,7 +6,7 @@
 //! with `#` before a command are comments.
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Command {
+pub struct Directive {
     /// The 1-based line number.
     pub line: usize,
     /// The full command line.
@@ -31,12 +31,12 @@ type Lines<'a> = std::iter::Peekable<std::iter::Enumerate<std::str::Lines<'a>>>;
 const SEPARATOR: &str = "----";
 
 /// Parses the commands in `text`.
-pub fn parse(text: &str) -> impl Iterator<Item = Command> {
+pub fn parse(text: &str) -> impl Iterator<Item = Directive> {
     let mut lines = text.lines().enumerate().peekable();
     std::iter::from_fn(move || next_command(&mut lines))
 }
 
-fn next_command(lines: &mut Lines<'_>) -> Option<Command> {
+fn next_command(lines: &mut Lines<'_>) -> Option<Directive> {
     let is_skipped = |line: &str| line.trim().is_empty() || line.starts_with('#');
     while lines.next_if(|(_, line)| is_skipped(line)).is_some() {}
     let (number, first) = lines.next()?;
@@ -52,7 +52,7 @@ fn next_command(lines: &mut Lines<'_>) -> Option<Command> {
     }
     let expected = expected(lines);
     let mut parts = split(&text).into_iter();
-    Some(Command {
+    Some(Directive {
         line: number + 1,
         name: parts.next().unwrap_or_default(),
         args: parts.map(|part| parse_arg(&part)).collect(),
@@ -125,7 +125,7 @@ mod tests {
                     second \\\n  more\nin 1\n\nin 2\n----\n----\none\n\n\
                     two\n----\nthree\n----\n----\n\n\
                     third\n----\n";
-        let commands: Vec<Command> = parse(text).collect();
+        let commands: Vec<Directive> = parse(text).collect();
         let summary: Vec<_> = commands
             .iter()
             .map(|c| (c.line, c.name.as_str(), c.input.as_str(), c.expected.as_str()))
@@ -138,7 +138,7 @@ mod tests {
                 (24, "third", "", ""),
             ]
         );
-        let args = |command: &Command| -> Vec<(String, String)> {
+        let args = |command: &Directive| -> Vec<(String, String)> {
             let args = command.args.iter();
             args.map(|arg| (arg.key.clone(), arg.values.join("|"))).collect()
         };

@@ -101,7 +101,7 @@ type Outcome = Result<Str, DownloadError>;
 
 /// A program that needs a file from the internet.
 #[derive(Clone, Debug)]
-enum Program {
+enum Downloader {
     /// kubectl, which starts once each of its addresses has an outcome.
     Kubectl(ClientLaunch),
     /// `curl` or `wget`, whose host the cluster could not resolve.
@@ -110,7 +110,7 @@ enum Program {
 
 #[derive(Clone, Debug)]
 struct Waiting {
-    program: Program,
+    program: Downloader,
     url: Str,
     deadline: Time,
 }
@@ -152,7 +152,7 @@ impl Terminal {
     /// Forgets the programs whose process has ended or was interrupted.
     fn drop_abandoned_downloads(&mut self) {
         self.downloads.waiting.retain(|waiting| match &waiting.program {
-            Program::Kubectl(ClientLaunch { id, .. }) | Program::Call(NetCall { id, .. }) => {
+            Downloader::Kubectl(ClientLaunch { id, .. }) | Downloader::Call(NetCall { id, .. }) => {
                 self.machine.is_external(*id)
             }
         });
@@ -173,7 +173,7 @@ impl Terminal {
         while !self.world.launches.is_empty() {
             for launch in std::mem::take(&mut self.world.launches) {
                 match missing_url(&launch) {
-                    Some(url) => self.download(Program::Kubectl(launch), url, now, out),
+                    Some(url) => self.download(Downloader::Kubectl(launch), url, now, out),
                     None => ready.push(launch),
                 }
             }
@@ -185,16 +185,16 @@ impl Terminal {
     pub(super) fn download_call(&mut self, call: NetCall, out: &mut Out) -> Option<NetCall> {
         let Some((at, NetResult::UnknownHost)) = call.result else { return Some(call) };
         let Some(url) = url_of(&call) else { return Some(call) };
-        self.download(Program::Call(call), url, at, out);
+        self.download(Downloader::Call(call), url, at, out);
         None
     }
 
     /// Resumes a program at once if the outcome is known, and otherwise makes it wait.
-    fn download(&mut self, program: Program, url: Str, now: Time, out: &mut Out) {
+    fn download(&mut self, program: Downloader, url: Str, now: Time, out: &mut Out) {
         let outcome = if let Some(text) = self.downloads.files.get(&url) {
             // The saved copy is what a user wants to delete, but it may be stale for anything else.
             let deletes = |launch: &ClientLaunch| launch.argv.iter().any(|arg| arg == "delete");
-            if !matches!(&program, Program::Kubectl(launch) if deletes(launch)) {
+            if !matches!(&program, Downloader::Kubectl(launch) if deletes(launch)) {
                 self.world.hints.add(Hint::SavedCopy);
             }
             Ok(text.clone())
@@ -213,19 +213,19 @@ impl Terminal {
         self.resume(program, &url, outcome);
     }
 
-    fn resume(&mut self, program: Program, url: &Str, outcome: Outcome) {
+    fn resume(&mut self, program: Downloader, url: &Str, outcome: Outcome) {
         match outcome {
             Err(error) => self.world.hints.add(Hint::NotDownloaded(error)),
             Ok(_) if is_github_page(url) => self.world.hints.add(Hint::GitHubPage),
             Ok(_) => {}
         }
         match program {
-            Program::Kubectl(mut launch) => {
+            Downloader::Kubectl(mut launch) => {
                 let outcome = outcome.map_err(|error| error.kubectl_message(url));
                 launch.downloads.push((url.clone(), outcome));
                 self.world.launches.push(launch);
             }
-            Program::Call(call) => {
+            Downloader::Call(call) => {
                 let response = |code, body| {
                     let response = HttpResponse::new(code, "text/plain", body);
                     NetResult::Response(SERVER_ADDRESS, Arc::new(response))

@@ -5,7 +5,7 @@
 use std::net::Ipv4Addr;
 
 use super::cookies::Jar;
-use super::fetch::{Command, Fetch, REDIRECTS_MAX, basic_authorization};
+use super::fetch::{Fetch, FetchArgs, REDIRECTS_MAX, basic_authorization};
 use super::headers::{joined, request_lines, response_lines};
 use super::url::{self, percent_encoded};
 use super::write_out::write_out;
@@ -29,7 +29,7 @@ const CERTIFICATE_HELP: &str = "More details here: https://curl.se/docs/sslcerts
 type Failure = (i32, String);
 
 /// Derives the request from the flags, and reads the files that they name.
-pub fn configure(command: &mut Command, env: Option<ClientEnv<'_>>) -> Result<(), ProgramState> {
+pub fn configure(command: &mut FetchArgs, env: Option<ClientEnv<'_>>) -> Result<(), ProgramState> {
     if command.has("V|version") {
         let text = "curl 7.88.1 (x86_64-pc-linux-gnu) libcurl/7.88.1\nProtocols: http https\n";
         return Err(ProgramState::Exited { output: vec![(Stream::Out, text.into())], code: 0 });
@@ -88,7 +88,7 @@ pub fn configure(command: &mut Command, env: Option<ClientEnv<'_>>) -> Result<()
 }
 
 /// Checks the values of the flags, and expands the patterns in the URLs.
-fn check_values(command: &mut Command) -> Result<(), ProgramState> {
+fn check_values(command: &mut FetchArgs) -> Result<(), ProgramState> {
     const NUMBERS: &str = "m|connect-timeout|max-redirs|retry|retry-delay|retry-max-time";
     let fail = |code, text: &str| failed(error_text(command, &(code, text.to_owned())), code);
     if let Some((name, _)) = command.flags(NUMBERS).iter().find(|it| it.1.parse::<f64>().is_err()) {
@@ -119,7 +119,7 @@ fn check_values(command: &mut Command) -> Result<(), ProgramState> {
 }
 
 /// Reads the cookie files, and replaces `-H @FILE` and `-w @FILE` with the files' contents.
-fn read_files(command: &mut Command, env: ClientEnv<'_>) -> Result<(), ProgramState> {
+fn read_files(command: &mut FetchArgs, env: ClientEnv<'_>) -> Result<(), ProgramState> {
     let host =
         command.urls.first().and_then(|url| url.rsplit("://").next()?.split([':', '/']).next());
     let mut bytes = 0;
@@ -163,7 +163,7 @@ fn read_file(name: &str, env: ClientEnv<'_>, bytes: &mut usize) -> Result<Str, P
 }
 
 /// Joins the values of `--data` and its variants, reading those that name a file.
-fn read_data(command: &Command, env: Option<ClientEnv<'_>>) -> Result<String, ProgramState> {
+fn read_data(command: &FetchArgs, env: Option<ClientEnv<'_>>) -> Result<String, ProgramState> {
     let (mut parts, mut len) = (Vec::new(), 0);
     for (flag, value) in command.flags(DATA_FLAGS) {
         if flag == "data-urlencode" {
@@ -190,12 +190,12 @@ fn read_data(command: &Command, env: Option<ClientEnv<'_>>) -> Result<String, Pr
 }
 
 /// Returns the name of the file with the CAs to trust; empty for the system's.
-fn authorities_file(command: &Command, env: ClientEnv<'_>) -> String {
+fn authorities_file(command: &FetchArgs, env: ClientEnv<'_>) -> String {
     command.value("cacert").map_or_else(|| env.shell.get("CURL_CA_BUNDLE"), str::to_owned)
 }
 
 /// Checks that the files for TLS hold what their flags say.
-fn check_tls_files(command: &Command, env: ClientEnv<'_>) -> Result<(), Failure> {
+fn check_tls_files(command: &FetchArgs, env: ClientEnv<'_>) -> Result<(), Failure> {
     let is_certificate = |text: &Option<Str>| text.as_deref().and_then(Certificate::read).is_some();
     if let Some(name) = command.value("E|cert") {
         if !is_certificate(&command.tls_files.certificate) {
@@ -214,7 +214,7 @@ fn check_tls_files(command: &Command, env: ClientEnv<'_>) -> Result<(), Failure>
 }
 
 /// Returns the text that curl prints for a failure.
-fn error_text(command: &Command, (code, message): &Failure) -> String {
+fn error_text(command: &FetchArgs, (code, message): &Failure) -> String {
     if command.has("s|silent") && !command.has("S|show-error") {
         return String::new();
     }
@@ -235,7 +235,7 @@ pub fn url_error(url: Option<&Str>) -> (String, i32) {
 /// The output of one request.
 struct Report<'a> {
     fetch: &'a Fetch,
-    command: &'a Command,
+    command: &'a FetchArgs,
     now: Time,
     output: &'a mut ProgramOutput,
 }

@@ -38,7 +38,7 @@ pub struct TlsFiles {
 
 /// A command line, with the files that it names.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(super) struct Command {
+pub(super) struct FetchArgs {
     pub client: Client,
     pub flags: Vec<(Str, Str)>,
     pub urls: Vec<Str>,
@@ -69,7 +69,7 @@ pub struct Fetch {
     pub request: HttpRequest,
     /// Whether the request uses TLS, and whether any server certificate is accepted.
     pub tls: (bool, bool),
-    pub(super) command: Arc<Command>,
+    pub(super) command: Arc<FetchArgs>,
     /// The path and query in the URL, which a proxy's rewrite of `request` leaves unchanged.
     pub(super) target: Str,
     /// The index of the command's URL.
@@ -85,7 +85,7 @@ pub struct Fetch {
     original: Option<Arc<Fetch>>,
 }
 
-impl Command {
+impl FetchArgs {
     pub fn has(&self, names: &str) -> bool {
         self.value(names).is_some()
     }
@@ -162,12 +162,12 @@ impl Fetch {
             _ => (Client::BusyboxWget, "busybox wget"),
         };
         let args = parse_flags(program, table, args)?;
-        let mut command = Command {
+        let mut command = FetchArgs {
             client,
             flags: args.flags.iter().map(|(name, it)| ((*name).into(), (*it).into())).collect(),
             urls: args.values("url").into_iter().chain(args.operands).map(Str::from).collect(),
             cwd: env.map_or(Str::new_static("/"), |env| env.shell.cwd.clone()),
-            ..Command::default()
+            ..FetchArgs::default()
         };
         match client {
             Client::Curl => curl::configure(&mut command, env)?,
@@ -186,12 +186,12 @@ impl Fetch {
     /// Builds the request for one of the command's URLs. An error holds the program's message and
     /// exit code.
     fn of_url(
-        command: &Arc<Command>,
+        command: &Arc<FetchArgs>,
         url_index: usize,
         jar: Option<Jar>,
         now: Time,
     ) -> Result<Self, (String, i32)> {
-        let Command { method, body, query, timeout, is_insecure, .. } = &**command;
+        let FetchArgs { method, body, query, timeout, is_insecure, .. } = &**command;
         let mut fetch = Self {
             timeout: *timeout,
             request: HttpRequest {

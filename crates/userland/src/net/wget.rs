@@ -4,7 +4,7 @@
 
 use std::net::Ipv4Addr;
 
-use super::fetch::{Client, Command, Fetch, REDIRECTS_MAX, basic_authorization};
+use super::fetch::{Client, Fetch, FetchArgs, REDIRECTS_MAX, basic_authorization};
 use super::headers::{joined, reason_phrase, response_lines};
 use super::{CertificateError, ClientEnv, NetRequest, NetResult, Next, ProgramOutput, failed};
 use crate::files::{Files, absolute_path};
@@ -16,7 +16,7 @@ use orrery_sim::{Duration, Time};
 const REDIRECTS: (u32, u32) = (16, 20);
 
 /// Derives the request from the flags, and reads the files that they name.
-pub fn configure(command: &mut Command, env: Option<ClientEnv<'_>>) -> Result<(), ProgramState> {
+pub fn configure(command: &mut FetchArgs, env: Option<ClientEnv<'_>>) -> Result<(), ProgramState> {
     let is_gnu = command.client == Client::GnuWget;
     if let Some((_, rest)) = command.flags("n").iter().find(|it| is_gnu && !"vcdHp".contains(it.1))
     {
@@ -64,7 +64,7 @@ pub fn url_error(url: Option<&Str>) -> (String, i32) {
 /// The output of one request.
 struct Report<'a> {
     fetch: &'a Fetch,
-    command: &'a Command,
+    command: &'a FetchArgs,
     now: Time,
     output: &'a mut ProgramOutput,
 }

@@ -17,7 +17,7 @@ use crate::plan::WriteContext;
 use orrery_api::labels::Selector;
 use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Object, Resource, Str, Value, convert, quote};
-use orrery_cel::{Program, Scope, Val};
+use orrery_cel::{CompiledExpression, Scope, Val};
 
 /// The variables available to expressions.
 const VARIABLES: [&str; 6] =
@@ -86,7 +86,7 @@ fn evaluate(expression: &str, scope: &mut Scope<'_>) -> Result<Val, String> {
 }
 
 fn run(expression: &str, scope: &mut Scope<'_>) -> Result<Val, String> {
-    Program::compile(expression, &VARIABLES).and_then(|program| program.evaluate(scope))
+    CompiledExpression::compile(expression, &VARIABLES).and_then(|program| program.evaluate(scope))
 }
 
 /// Returns whether all `matchConditions` hold. A false condition takes precedence over errors in

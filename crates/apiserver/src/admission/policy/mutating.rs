@@ -12,7 +12,7 @@ use crate::plan::{PlanError, WriteContext};
 use orrery_api::managed::{self, Versions};
 use orrery_api::patch::{PatchError, apply_json};
 use orrery_api::{Cause, Reason, Resource, Status, Str, Value, decode};
-use orrery_cel::{Program, Scope, Val};
+use orrery_cel::{CompiledExpression, Scope, Val};
 use orrery_validation::defaults;
 
 const KINDS: (Resource, Resource) =
@@ -172,7 +172,8 @@ fn apply_mutation(
 /// Evaluates a patch expression to JSON, checking the type names of its object literals.
 fn evaluate_patch(expression: &str, scope: &mut Scope<'_>) -> Result<Value, String> {
     let value = evaluate(expression, scope)?;
-    if let Some(error) = Program::compile(expression, &super::VARIABLES)?.find_type_name_mismatch()
+    if let Some(error) =
+        CompiledExpression::compile(expression, &super::VARIABLES)?.find_type_name_mismatch()
     {
         return Err(format!("type mismatch: {error}"));
     }

@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use super::runtime::{Library, Named, Runtime};
-use super::tree::{Arg, Command, Node, Operand, Pipeline};
+use super::tree::{Arg, CommandNode, Node, Operand, Pipeline};
 use super::{NIL, TemplateValue, format};
 use orrery_api::{Value, quote};
 use orrery_sim::budget::DEPTH_MAX;
@@ -252,7 +252,7 @@ impl<'a> ExecState<'a> {
 
     fn eval_command(
         &mut self,
-        eval_command: &'a Command,
+        eval_command: &'a CommandNode,
         dot: &TemplateValue,
         piped: Option<TemplateValue>,
     ) -> Result<TemplateValue> {

@@ -2,7 +2,7 @@
 
 use super::lex::{self, Token, TokenKind};
 use super::runtime::Runtime;
-use super::tree::{Arg, Command, Node, Operand, Pipeline, TemplateCall};
+use super::tree::{Arg, CommandNode, Node, Operand, Pipeline, TemplateCall};
 use orrery_api::{Value, quote};
 use orrery_sim::VecMap;
 use orrery_sim::budget::check_depth;
@@ -254,7 +254,7 @@ impl<'a> Parser<'a> {
         if found.commands.is_empty() {
             return Err(format!("missing value for {context}"));
         }
-        let is_executable = |command: &Command| {
+        let is_executable = |command: &CommandNode| {
             !matches!(command.args[0].operand, Operand::Dot | Operand::Nil | Operand::Literal(..))
         };
         match found.commands.iter().skip(1).position(|command| !is_executable(command)) {
@@ -294,8 +294,8 @@ impl<'a> Parser<'a> {
         Ok(())
     }
 
-    fn command(&mut self) -> Result<Command> {
-        let mut command = Command { at: self.peek().at, args: Vec::new() };
+    fn command(&mut self) -> Result<CommandNode> {
+        let mut command = CommandNode { at: self.peek().at, args: Vec::new() };
         loop {
             self.skip_space();
             if let Some(arg) = self.operand()? {

@@ -43,12 +43,12 @@ pub struct Pipeline {
     pub variables: Vec<String>,
     /// Whether the variables are assigned (`=`) rather than declared (`:=`).
     pub is_assign: bool,
-    pub commands: Vec<Command>,
+    pub commands: Vec<CommandNode>,
 }
 
 /// A function call or a single value.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Command {
+pub struct CommandNode {
     /// The byte offset in the source.
     pub at: usize,
     /// The function or value, then the arguments; never empty.
@@ -109,7 +109,7 @@ impl Display for Arg {
     }
 }
 
-impl Display for Command {
+impl Display for CommandNode {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         for (at, arg) in self.args.iter().enumerate() {
             write!(f, "{}{arg}", if at > 0 { " " } else { "" })?;

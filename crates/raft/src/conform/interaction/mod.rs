@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use super::Runner;
 use super::output::RedirectLogger;
-use super::script::{Arg, Command};
+use super::script::{Arg, Directive};
 use crate::{
     Bytes, ConfChange, ConfChangeSingle, ConfChangeTransition, ConfChangeV2, Level, Message,
     MessageType, RawNode, Role, Snapshot,
@@ -43,7 +43,7 @@ enum CommandError {
 type CommandResult = Result<(), CommandError>;
 
 impl Runner for InteractionEnv {
-    fn run(&mut self, command: &Command) -> Result<String, String> {
+    fn run(&mut self, command: &Directive) -> Result<String, String> {
         let result = self.execute(command);
         // Errors are printed even when all other output is suppressed.
         let is_quiet = self.output.is_quiet();
@@ -59,7 +59,7 @@ impl Runner for InteractionEnv {
 }
 
 impl InteractionEnv {
-    fn execute(&mut self, command: &Command) -> CommandResult {
+    fn execute(&mut self, command: &Directive) -> CommandResult {
         let args = &command.args;
         match command.name.as_str() {
             "_breakpoint" => Ok(()),
@@ -260,7 +260,7 @@ impl InteractionEnv {
         Ok(())
     }
 
-    fn propose_conf_change(&mut self, command: &Command) -> CommandResult {
+    fn propose_conf_change(&mut self, command: &Directive) -> CommandResult {
         let at = self.at(&first_arg(&command.args)?.key)?;
         let mut is_v1 = false;
         let mut transition = ConfChangeTransition::Auto;

@@ -4,7 +4,7 @@ use crate::regex::Regex;
 
 /// A parsed awk program.
 #[derive(Default)]
-pub struct Program {
+pub struct AwkProgram {
     pub begin: Vec<Statement>,
     /// The pattern-action rules applied to each line.
     pub rules: Vec<(Pattern, Vec<Statement>)>,

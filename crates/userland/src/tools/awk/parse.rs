@@ -3,7 +3,7 @@
 //! Invariant: nesting depth is bounded and chains are flat, so that no program can overflow the
 //! stack.
 
-use super::ast::{Expr, Pattern, Program, Statement};
+use super::ast::{AwkProgram, Expr, Pattern, Statement};
 use super::lex::{identifier, number_len, regex_literal_len, string_literal};
 use crate::regex::{Regex, Syntax};
 use orrery_sim::budget::Budget;
@@ -29,9 +29,9 @@ const CONCATENATION: usize = 4;
 type ParseResult<T> = Result<T, String>;
 
 /// Parses a program.
-pub fn parse(text: &str) -> ParseResult<Program> {
+pub fn parse(text: &str) -> ParseResult<AwkProgram> {
     let mut parser = Parser { text, ..Parser::default() };
-    let mut program = Program::default();
+    let mut program = AwkProgram::default();
     loop {
         parser.skip_separators();
         if parser.rest().is_empty() {

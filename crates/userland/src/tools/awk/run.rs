@@ -10,7 +10,7 @@ mod tests;
 use std::borrow::Cow;
 
 pub use self::io::{Input, Output};
-use super::ast::{Expr, Pattern, Program, Statement};
+use super::ast::{AwkProgram, Expr, Pattern, Statement};
 use super::value::Val;
 use crate::regex::{Regex, Syntax};
 use orrery_sim::VecMap;
@@ -22,7 +22,7 @@ const BYTES_PER_STEP: usize = 256;
 const ITEM_BYTES: usize = 32;
 
 pub struct AwkInterpreter<'a> {
-    program: &'a Program,
+    program: &'a AwkProgram,
     vars: VecMap<String, Val>,
     arrays: VecMap<String, VecMap<String, Val>>,
     fields: Vec<String>,
@@ -58,7 +58,7 @@ enum Stop {
 type Flow = Result<(), Stop>;
 
 impl<'a> AwkInterpreter<'a> {
-    pub fn new(program: &'a Program) -> Self {
+    pub fn new(program: &'a AwkProgram) -> Self {
         let text = |text: &str| Val::Text(text.to_owned());
         let vars = [("FS", " "), ("OFS", " "), ("ORS", "\n"), ("RS", "\n"), ("SUBSEP", "\u{1c}")];
         let vars = vars.map(|(name, value)| (name, text(value))).into_iter();

@@ -11,7 +11,7 @@ pub enum Dialect {
 }
 
 /// A filter with the functions that it uses from the library.
-pub struct Program {
+pub struct JqProgram {
     pub main: Filter,
     pub library: Vec<Function>,
     pub dialect: Dialect,

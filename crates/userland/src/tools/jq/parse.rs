@@ -6,7 +6,7 @@
 mod names;
 mod terms;
 
-use super::filter::{Dialect, Filter, Function, Link, Pattern, Program};
+use super::filter::{Dialect, Filter, Function, JqProgram, Link, Pattern};
 use super::value::Json;
 use orrery_api::Str;
 use orrery_sim::budget::Budget;
@@ -20,7 +20,7 @@ const YQ_PRECEDENCE: [&str; 9] =
 type ParseResult<T = Filter> = Result<T, String>;
 
 /// Parses a filter that may use the given variables.
-pub fn parse(text: &str, dialect: Dialect, variables: &[(Str, Json)]) -> ParseResult<Program> {
+pub fn parse(text: &str, dialect: Dialect, variables: &[(Str, Json)]) -> ParseResult<JqProgram> {
     let mut parser = Parser {
         rest: text,
         dialect,
@@ -34,7 +34,7 @@ pub fn parse(text: &str, dialect: Dialect, variables: &[(Str, Json)]) -> ParseRe
         return parser.syntax_error();
     }
     let library = parser.library.into_iter().map(|(_, function)| function).collect();
-    Ok(Program { main, library, dialect, reads_inputs: parser.reads_inputs })
+    Ok(JqProgram { main, library, dialect, reads_inputs: parser.reads_inputs })
 }
 
 struct Parser<'a> {

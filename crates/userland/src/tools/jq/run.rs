@@ -16,7 +16,7 @@ mod strings;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use super::filter::{Dialect, Filter, Function, Link, Pattern, Program};
+use super::filter::{Dialect, Filter, Function, JqProgram, Link, Pattern};
 use super::value::{ITEM_BYTES, Json};
 use orrery_api::Str;
 use orrery_sim::budget::{Budget, Exceeded, check_depth, check_size};
@@ -92,7 +92,7 @@ impl<'p> Scope<'p> {
 }
 
 pub struct Evaluator<'p> {
-    program: &'p Program,
+    program: &'p JqProgram,
     /// The variables of the command line, and `$ENV`.
     globals: &'p [(Str, Json)],
     pub budget: Budget,
@@ -111,7 +111,7 @@ fn for_each((items, end): (Vec<Item>, Outcome), each: &mut dyn FnMut(Item) -> Ou
 }
 
 impl<'p> Evaluator<'p> {
-    pub fn new(program: &'p Program, globals: &'p [(Str, Json)]) -> Self {
+    pub fn new(program: &'p JqProgram, globals: &'p [(Str, Json)]) -> Self {
         let (budget, inputs, position, stderr, now) = Default::default();
         Self { program, globals, budget, inputs, position, stderr, now }
     }

@@ -40,7 +40,7 @@ pub fn sed(call: &mut Call<'_>) -> ToolResult {
     if suffix.is_some() && operands.is_empty() {
         return call.fail(1, "no input files");
     }
-    let streams = !script.iter().any(parse::Command::looks_ahead) && !args.has('z');
+    let streams = !script.iter().any(parse::SedCommand::looks_ahead) && !args.has('z');
     let (texts, all_read) = call.file_contents(&operands, streams)?;
     let mut editor = Editor::new(&script, args.has('n'), if args.has('z') { '\0' } else { '\n' });
     let is_separate = suffix.is_some() || args.has('s');
@@ -87,7 +87,7 @@ mod tests {
     use super::*;
     use orrery_sim::budget::Exceeded;
 
-    fn parse(script: &str) -> Result<Vec<parse::Command>, (usize, String)> {
+    fn parse(script: &str) -> Result<Vec<parse::SedCommand>, (usize, String)> {
         parse::parse(script, false, &|_| Err(FsError::NotFound))
     }
 

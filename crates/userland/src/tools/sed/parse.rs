@@ -10,7 +10,7 @@ use orrery_sim::budget::Budget;
 /// The bytes charged for a command, besides its text.
 const COMMAND_BYTES: usize = 1024;
 
-pub struct Command {
+pub struct SedCommand {
     pub from: Option<Address>,
     pub to: Option<Address>,
     pub is_negated: bool,
@@ -42,7 +42,7 @@ pub enum Action {
     Substitute(Substitution),
 }
 
-impl Command {
+impl SedCommand {
     /// Returns whether the command depends on the existence of another line of input.
     pub fn looks_ahead(&self) -> bool {
         matches!(self.action, Action::Plain('n' | 'N'))
@@ -53,7 +53,11 @@ impl Command {
 type Read<'a> = &'a dyn Fn(&str) -> Result<Str, FsError>;
 
 /// Parses a script. An error has the number of characters read and the reason.
-pub fn parse(text: &str, extended: bool, read: Read<'_>) -> Result<Vec<Command>, (usize, String)> {
+pub fn parse(
+    text: &str,
+    extended: bool,
+    read: Read<'_>,
+) -> Result<Vec<SedCommand>, (usize, String)> {
     let syntax = if extended { Syntax::Extended } else { Syntax::Basic };
     let mut parser = Parser { rest: text, syntax, last_regex: None, read };
     let script = parser.script();
@@ -92,8 +96,8 @@ impl<'a> Parser<'a> {
         self.take_until(|c| !c.is_ascii_digit()).parse().ok()
     }
 
-    fn script(&mut self) -> Result<Vec<Command>, String> {
-        let (mut commands, mut budget) = (Vec::<Command>::new(), Budget::default());
+    fn script(&mut self) -> Result<Vec<SedCommand>, String> {
+        let (mut commands, mut budget) = (Vec::<SedCommand>::new(), Budget::default());
         let (mut blocks, mut labels, mut jumps) = (Vec::new(), VecMap::new(), Vec::new());
         loop {
             self.rest = self.rest.trim_start_matches([';', ' ', '\n', '\t']);
@@ -130,7 +134,7 @@ impl<'a> Parser<'a> {
             }
             let text_bytes = if let Action::Text(_, text) = &action { text.len() } else { 0 };
             budget.allocate(COMMAND_BYTES + text_bytes).map_err(|limit| limit.to_string())?;
-            commands.push(Command { from, to, is_negated, action });
+            commands.push(SedCommand { from, to, is_negated, action });
         }
         for (at, letter, label) in jumps {
             let target = if label.is_empty() { Some(&usize::MAX) } else { labels.get(&label) };

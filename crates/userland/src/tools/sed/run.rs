@@ -2,7 +2,7 @@
 
 use std::mem::{swap, take};
 
-use super::parse::{Action, Address, Command};
+use super::parse::{Action, Address, SedCommand};
 use orrery_sim::budget::{Budget, Exceeded, check_size};
 
 /// The bytes of the pattern and hold space that cost one step to copy.
@@ -18,7 +18,7 @@ enum End {
 
 #[derive(Default)]
 pub struct Editor<'a> {
-    script: &'a [Command],
+    script: &'a [SedCommand],
     is_quiet: bool,
     terminator: char,
     /// The unread lines, last first.
@@ -42,7 +42,7 @@ pub struct Editor<'a> {
 }
 
 impl<'a> Editor<'a> {
-    pub fn new(script: &'a [Command], is_quiet: bool, terminator: char) -> Self {
+    pub fn new(script: &'a [SedCommand], is_quiet: bool, terminator: char) -> Self {
         Self { script, is_quiet, terminator, ..Self::default() }
     }
 
@@ -50,7 +50,8 @@ impl<'a> Editor<'a> {
     pub fn edit(&mut self, texts: &[&'a str]) -> Result<String, Exceeded> {
         let lines = texts.iter().flat_map(|text| text.split_inclusive(self.terminator));
         (self.lines, self.number) = (lines.rev().collect(), 0);
-        let starts_at_zero = |it: &Command| matches!(it.from, Some(Address::Line(0))).then_some(0);
+        let starts_at_zero =
+            |it: &SedCommand| matches!(it.from, Some(Address::Line(0))).then_some(0);
         self.ranges = self.script.iter().map(starts_at_zero).collect();
         let mut end = End::Print;
         while self.exit_code.is_none() {
@@ -191,7 +192,7 @@ impl<'a> Editor<'a> {
     }
 
     /// Returns whether the addresses of the command at index `at` select the current line.
-    fn selects(&mut self, command: &Command, at: usize) -> Result<bool, Exceeded> {
+    fn selects(&mut self, command: &SedCommand, at: usize) -> Result<bool, Exceeded> {
         let Some(from) = &command.from else { return Ok(true) };
         let Some(to) = &command.to else { return self.matches(from) };
         let active = self.ranges[at];

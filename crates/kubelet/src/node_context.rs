@@ -60,7 +60,7 @@ pub enum Token {
 
 /// State shared by all pod workers of a node.
 #[derive(Clone, Debug)]
-pub struct Host {
+pub struct NodeContext {
     pub config: Arc<Config>,
     pub runtime: Runtime,
     /// The main API client.
@@ -95,7 +95,7 @@ pub struct SerialImagePuller {
     queue: VecDeque<Uid>,
 }
 
-impl Host {
+impl NodeContext {
     pub fn new(config: Arc<Config>, server: Address, rng: Rng, runtime: Runtime) -> Self {
         let identity = || Identity {
             user: format!("system:node:{}", config.name).into(),
