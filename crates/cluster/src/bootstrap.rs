@@ -8,13 +8,14 @@ use std::sync::Arc;
 use super::balancer::LoadBalancer;
 use super::cloud::CloudState;
 use super::config::{Config, Ground, Machine, Style};
-use super::etcd_hosts::EtcdHost;
 use super::event::Event;
 use super::external_clients::Outside;
+use super::hosts::{Hosts, Master};
 use super::process::Slot;
 use super::run::Outboxes;
 use super::throttled::Throttled;
 use super::topology::{Component, Topology, port};
+use super::traffic::Traffic;
 use super::{Cluster, Engine, Installer, Sink, addons, static_pods};
 use orrery_api::types::{HostIp, ResourceList, Taint};
 use orrery_api::{Format, List, Quantity, Str, StrMap, Value};
@@ -44,8 +45,6 @@ impl Cluster {
         for host in topology.hosts() {
             network.add_host(rng.split(&format!("wires of {}", topology.name(host))));
         }
-        let masters = usize::from(config.masters);
-        let hosts = topology.hosts().count();
         let backends = (0..config.masters).map(|at| topology.address(Component::Apiserver(at)));
         let balancer = LoadBalancer::new(backends.collect::<Vec<_>>());
         let balancer_address = Address::new(topology.balancer(), port::APISERVER);
@@ -65,27 +64,13 @@ impl Cluster {
             last_recorded: etcd::RecordWatermark::default(),
             pending_breaks: Vec::new(),
             held: VecMap::new(),
-            etcd: vec![Slot::empty(); masters],
-            disks: vec![None; masters],
-            etcd_hosts: etcd_hosts(&config),
+            masters: (0..config.masters).map(|at| Master::new(at >= config.founders())).collect(),
+            hosts: Hosts::new(topology.hosts().count()),
+            traffic: Traffic::default(),
             inactive_databases: VecMap::new(),
             tuning: etcd::Tuning::default(),
-            apiservers: vec![Slot::empty(); masters],
-            schedulers: vec![Slot::empty(); masters],
-            managers: vec![Slot::empty(); masters],
-            kubelets: vec![Slot::empty(); hosts],
-            proxies: vec![Slot::empty(); hosts],
-            proxy_pods: VecMap::new(),
-            stale_rules: vec![None; hosts],
-            addons: vec![Slot::empty(); hosts],
-            announced_ips: VecMap::new(),
             cloud_state: CloudState::new(&config, &topology),
-            pending_requests: Default::default(),
-            pod_clients: Default::default(),
-            policies: Arc::default(),
-            stopped_kubelets: vec![None; hosts],
             volumes: Map::new(),
-            host_states: VecMap::new(),
             exercise: None,
             logs: super::LogStore::default(),
             stand_ins: Slot::empty(),
@@ -146,14 +131,6 @@ impl Cluster {
         self.start(Component::LoadBalancer, RecordId::NONE, sink);
         self.start(Component::Terminal, RecordId::NONE, sink);
     }
-}
-
-/// Returns the initial host state of each etcd member. Members on spare machines join the existing
-/// cluster.
-fn etcd_hosts(config: &Config) -> Vec<EtcdHost> {
-    let etcd_host =
-        |at| EtcdHost { joins_existing: at >= config.founders(), ..EtcdHost::default() };
-    (0..config.masters).map(etcd_host).collect()
 }
 
 /// Returns the host names and addresses known to the user's machine.

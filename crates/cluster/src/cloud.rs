@@ -150,7 +150,7 @@ impl Cluster {
         if let Ok(delivery) = &result {
             self.apply_cloud_result(&request, delivery, record, sink);
         }
-        let Some(addons) = self.addons[usize::from(host.0)].get_mut() else { return };
+        let Some(addons) = self.hosts[host].addons.get_mut() else { return };
         let number = addons.set_cloud_result(program, subject, result);
         let component = Component::Addons(host);
         let process = Process { component, incarnation: self.incarnation(component) };
@@ -343,8 +343,8 @@ impl Cluster {
             cloud_state.cloud.terminate(name, now);
             cloud_state.absent.insert(host);
         }
-        self.stopped_kubelets[usize::from(host.0)] = None;
-        self.host_states.remove(&host);
+        self.hosts[host].stopped_kubelet = None;
+        self.hosts[host].state = None;
         Arc::make_mut(&mut self.terminal).remove_host(host);
     }
 

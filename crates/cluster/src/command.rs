@@ -163,7 +163,8 @@ pub enum Command {
     },
 }
 
-/// Formats the command as a shell-like line.
+/// Formats the command as a shell-like line. The record hash covers this text, so a change of
+/// wording is a change of version.
 impl fmt::Display for Command {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -35,7 +35,7 @@ impl Cluster {
         let Some((launch, files)) = self.launch(host, "etcd") else { return Ok(false) };
         let (n, dir) = (usize::from(at), data_dir(&launch.pod, files));
         let found = dir.as_ref().map_or(DataDirState::Empty, |dir| data_dir_state(dir, files));
-        let before = self.etcd_hosts[n].database;
+        let before = self.masters[n].etcd_host.database;
         if found == DataDirState::Database(before) {
             return Ok(false);
         }
@@ -64,13 +64,14 @@ impl Cluster {
             _ if dir.is_none() => UNMOUNTED,
             _ => newest + 1,
         };
-        if let Some(old) = self.disks[n].take() {
+        if let Some(old) = self.masters[n].etcd_disk.take() {
             self.inactive_databases.insert((at, before), Arc::from(old));
         }
         let revision = disk.as_ref().map_or(1, |disk| disk.state().store.revision());
         self.last_recorded = etcd::RecordWatermark { revision, index: 0 };
-        self.disks[n] = disk.map(Box::new);
-        (self.etcd_hosts[n].database, self.etcd_hosts[n].joins_existing) = (number, false);
+        self.masters[n].etcd_disk = disk.map(Box::new);
+        (self.masters[n].etcd_host.database, self.masters[n].etcd_host.joins_existing) =
+            (number, false);
         if let Some((dir, files)) = dir.zip(self.files_of_mut(host)) {
             write(&dir, number, files);
         }

@@ -37,8 +37,8 @@ impl Cluster {
     /// Starts the etcd member on a master, unless it has to join and no member was added for it.
     pub(super) fn start_etcd(&mut self, at: u8, rng: Rng, record: RecordId, sink: &mut impl Sink) {
         let n = usize::from(at);
-        let (disk, members) = match self.disks[n].take() {
-            None if self.etcd_hosts[n].joins_existing => match self.join_state(at) {
+        let (disk, members) = match self.masters[n].etcd_disk.take() {
+            None if self.masters[n].etcd_host.joins_existing => match self.join_state(at) {
                 Some(join_state) => join_state,
                 None => return,
             },
@@ -52,9 +52,9 @@ impl Cluster {
         let mut settings = bootstrap::etcd(&self.config).tuned(&self.tuning);
         settings.quota_bytes = self.etcd_quota(at).unwrap_or(settings.quota_bytes);
         let member = Member::new((id, identity), settings, members, disk, rng);
-        self.etcd[n].start(member);
+        self.masters[n].etcd.start(member);
         self.run_etcd(at, etcd::Input::Start, record, sink);
-        let EtcdHost { extra_sync_latency, is_full, .. } = self.etcd_hosts[n];
+        let EtcdHost { extra_sync_latency, is_full, .. } = self.masters[n].etcd_host;
         let slow = (extra_sync_latency > Duration::ZERO)
             .then_some(etcd::Fault::SlowDisk(extra_sync_latency));
         let full = is_full.then_some(etcd::Fault::FullDisk(true));
@@ -68,16 +68,16 @@ impl Cluster {
     pub(super) fn is_unregistered_member(&self, component: Component) -> bool {
         let Component::Etcd(at) = component else { return false };
         let n = usize::from(at);
-        self.etcd_hosts[n].joins_existing
-            && self.disks[n].is_none()
+        self.masters[n].etcd_host.joins_existing
+            && self.masters[n].etcd_disk.is_none()
             && self.join_state(at).is_none()
     }
 
     /// Stops a member's process and keeps its data directory.
     pub(super) fn stop_etcd(&mut self, at: u8, loses_unsynced: bool) {
-        let member = self.etcd[usize::from(at)].stop();
+        let member = self.masters[usize::from(at)].etcd.stop();
         let disk = member.map(|member| Box::new(member.stop(loses_unsynced)));
-        self.disks[usize::from(at)] = disk;
+        self.masters[usize::from(at)].etcd_disk = disk;
     }
 
     /// Returns the ID of a master's member. The only member of a kubeadm cluster gets a hash of its
@@ -110,7 +110,7 @@ impl Cluster {
     /// master. Replaces the request that a starting etcd sends to its peers.
     fn join_state(&self, at: u8) -> Option<(Disk<Stored>, MemberList)> {
         let peer_address = Address::new(self.topology.master(at), port::ETCD_PEER);
-        let running = self.etcd.iter().filter_map(|slot| slot.get());
+        let running = self.masters.iter().filter_map(|master| master.etcd.get());
         let newest = running.max_by_key(|member| member.state().applied)?;
         let membership = &newest.state().membership;
         let mut unstarted = membership.iter().filter(|member| !member.is_started());
@@ -125,9 +125,10 @@ impl Cluster {
 
     /// Returns the master whose etcd member, running or stopped, has this ID.
     pub fn master_of(&self, member: u64) -> Option<u8> {
-        let runs = |n: usize| self.etcd[n].get().is_some_and(|m| m.node().id() == member);
-        let ran = |n: usize| self.disks[n].as_ref().is_some_and(|disk| disk.id() == member);
-        let at = (0..self.etcd.len()).find(|&n| runs(n) || ran(n))?;
+        let runs = |n: usize| self.masters[n].etcd.get().is_some_and(|m| m.node().id() == member);
+        let ran =
+            |n: usize| self.masters[n].etcd_disk.as_ref().is_some_and(|disk| disk.id() == member);
+        let at = (0..self.masters.len()).find(|&n| runs(n) || ran(n))?;
         u8::try_from(at).ok()
     }
 
@@ -135,7 +136,8 @@ impl Cluster {
     /// their disks.
     pub fn member_fault_fixes(&self) -> impl Iterator<Item = (HostId, MemberAction)> {
         (0..self.topology.masters()).flat_map(move |at| {
-            let EtcdHost { extra_sync_latency, is_full, .. } = self.etcd_hosts[usize::from(at)];
+            let EtcdHost { extra_sync_latency, is_full, .. } =
+                self.masters[usize::from(at)].etcd_host;
             let fixes = [
                 (self.is_paused(Component::Etcd(at)), MemberAction::Resume),
                 (extra_sync_latency > Duration::ZERO, MemberAction::SlowDisk { micros: 0 }),
@@ -155,7 +157,9 @@ impl Cluster {
     /// Returns whether a component is a paused etcd member.
     pub fn is_paused(&self, component: Component) -> bool {
         match component {
-            Component::Etcd(at) => self.etcd[usize::from(at)].get().is_some_and(Member::is_paused),
+            Component::Etcd(at) => {
+                self.masters[usize::from(at)].etcd.get().is_some_and(Member::is_paused)
+            }
             _ => false,
         }
     }

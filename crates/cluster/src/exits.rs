@@ -18,12 +18,14 @@ impl Cluster {
     /// Returns the number of times a process has exited on its own.
     pub(super) fn exit_count(&self, component: Component) -> u32 {
         match component {
-            Component::Scheduler(at) => self.schedulers[usize::from(at)]
+            Component::Scheduler(at) => self.masters[usize::from(at)]
+                .scheduler
                 .get()
                 .map_or(0, orrery_scheduler::Scheduler::incarnation),
-            Component::ControllerManager(at) => {
-                self.managers[usize::from(at)].get().map_or(0, orrery_controllers::Manager::life)
-            }
+            Component::ControllerManager(at) => self.masters[usize::from(at)]
+                .manager
+                .get()
+                .map_or(0, orrery_controllers::Manager::life),
             _ => 0,
         }
     }
@@ -32,21 +34,25 @@ impl Cluster {
     fn log_leadership(&mut self, component: Component) {
         let is_leading = match component {
             Component::Scheduler(at) => {
-                self.schedulers[usize::from(at)].get().is_some_and(|it| it.is_leading())
+                self.masters[usize::from(at)].scheduler.get().is_some_and(|it| it.is_leading())
             }
             Component::ControllerManager(at) => {
-                self.managers[usize::from(at)].get().is_some_and(|it| it.is_leading())
+                self.masters[usize::from(at)].manager.get().is_some_and(|it| it.is_leading())
             }
             _ => false,
         };
         let Some(name) = component.static_pod().filter(|_| is_leading) else { return };
-        let at = usize::from(self.topology.address(component).host.0);
+        let host = self.topology.address(component).host;
         let is_new = |it: &kubelet::Kubelet| !it.runtime().processes.leaders.contains(&name);
-        if self.kubelets[at].get().is_some_and(is_new)
+        if self.hosts[host].kubelet.get().is_some_and(is_new)
             && self.container_start_time(component, name).is_some()
         {
             let now = self.now;
-            self.kubelets[at].get_mut().into_iter().for_each(|it| it.log_leadership(name, now));
+            self.hosts[host]
+                .kubelet
+                .get_mut()
+                .into_iter()
+                .for_each(|it| it.log_leadership(name, now));
         }
     }
 
@@ -113,7 +119,7 @@ impl Cluster {
     /// Returns the start time of a process's running container, if a kubelet knows of one.
     pub(super) fn container_start_time(&self, component: Component, name: &str) -> Option<Time> {
         let host = self.topology.address(component).host;
-        let kubelet = self.kubelets[usize::from(host.0)].get()?;
+        let kubelet = self.hosts[host].kubelet.get()?;
         let mut all = kubelet.seen().flat_map(|pod| pod.containers());
         let run = all.find(|run| run.name == name && run.is_running())?;
         run.times().map(|(started, _)| started)

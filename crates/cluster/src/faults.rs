@@ -44,16 +44,16 @@ impl Cluster {
             MemberAction::TimeOut => etcd::Fault::TimeOut,
             MemberAction::CorruptData => etcd::Fault::CorruptData,
             MemberAction::SlowDisk { micros } => {
-                self.etcd_hosts[n].extra_sync_latency = Duration::from_micros(micros);
-                etcd::Fault::SlowDisk(self.etcd_hosts[n].extra_sync_latency)
+                self.masters[n].etcd_host.extra_sync_latency = Duration::from_micros(micros);
+                etcd::Fault::SlowDisk(self.masters[n].etcd_host.extra_sync_latency)
             }
             MemberAction::FullDisk { is_full } => {
-                self.etcd_hosts[n].is_full = is_full;
+                self.masters[n].etcd_host.is_full = is_full;
                 etcd::Fault::FullDisk(is_full)
             }
             MemberAction::Crash | MemberAction::CrashStop => {
                 if self.is_running(component) {
-                    self.etcd_hosts[n].loses_unsynced = true;
+                    self.masters[n].etcd_host.loses_unsynced = true;
                     self.stop(component, record, sink);
                     if action == MemberAction::Crash {
                         self.queue.push(self.now + CRASH_DOWNTIME, Event::Start(component));
@@ -63,15 +63,15 @@ impl Cluster {
             }
             MemberAction::CorruptSnapshot => {
                 self.stop(component, record, sink);
-                if let Some(disk) = &mut self.disks[n] {
+                if let Some(disk) = &mut self.masters[n].etcd_disk {
                     disk.corrupt();
                 }
                 return;
             }
             MemberAction::Wipe => {
                 self.stop(component, record, sink);
-                self.disks[n] = None;
-                self.etcd_hosts[n].joins_existing = true;
+                self.masters[n].etcd_disk = None;
+                self.masters[n].etcd_host.joins_existing = true;
                 return;
             }
         };
@@ -113,13 +113,13 @@ impl Cluster {
         }
         self.last_recorded = etcd::RecordWatermark { revision: backup.status().revision, index: 0 };
         // Members that were added later belonged to the old cluster.
-        for at in usize::from(self.config.founders())..self.disks.len() {
-            self.disks[at] = None;
-            self.etcd_hosts[at].joins_existing = true;
+        for at in usize::from(self.config.founders())..self.masters.len() {
+            self.masters[at].etcd_disk = None;
+            self.masters[at].etcd_host.joins_existing = true;
         }
         for (at, disk) in disks.into_iter().enumerate() {
-            self.disks[at] = Some(Box::new(disk));
-            self.etcd_hosts[at].joins_existing = false;
+            self.masters[at].etcd_disk = Some(Box::new(disk));
+            self.masters[at].etcd_host.joins_existing = false;
         }
         for component in all {
             let wait = if matches!(component, Component::Etcd(_)) { 0 } else { 3 };

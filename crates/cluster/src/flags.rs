@@ -33,7 +33,7 @@ impl Cluster {
     /// Returns a control-plane program's launch specification from its machine's possibly edited
     /// files, along with those files.
     pub(super) fn launch(&self, host: HostId, name: &str) -> Option<(LaunchConfig, &Files)> {
-        let (files, state) = (&self.terminal.host(host)?.files, self.host_states.get(&host)?);
+        let (files, state) = (&self.terminal.host(host)?.files, self.hosts.state(host)?);
         Some((LaunchConfig::find(name, state.manifest_dir(), &state.units, files)?, files))
     }
 
@@ -78,7 +78,7 @@ impl Cluster {
             }
         }
         settings.options = options.into();
-        self.host_states.entry(host).or_default().audit_log = log.map(Str::from);
+        self.hosts.state_or_default(host).audit_log = log.map(Str::from);
     }
 
     /// Applies the flags of a master's controller manager to `config`.

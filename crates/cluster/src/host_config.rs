@@ -4,6 +4,7 @@
 //! stopping the control plane. Invariant: a machine that no user has logged in to has kubeadm's
 //! files, and they are valid.
 
+use super::hosts::StoppedKubelet;
 use super::static_pods::PROCESSES;
 use super::topology::Component;
 use super::{Cluster, Sink, bootstrap};
@@ -92,7 +93,7 @@ impl HostState {
 impl Cluster {
     /// Applies file changes on every machine whose file system has been created.
     pub(super) fn sync_host_files(&mut self, record: RecordId, sink: &mut impl Sink) {
-        for host in self.host_states.keys().copied().collect::<Vec<_>>() {
+        for host in self.hosts.with_state() {
             if self.sync_files_of(host, record, sink) {
                 self.sync_files_to_pods(host, record, sink);
             }
@@ -107,7 +108,7 @@ impl Cluster {
         sink: &mut impl Sink,
     ) -> bool {
         let machine = self.terminal.host(host).map(|machine| &machine.files);
-        let Some((files, state)) = machine.zip(self.host_states.get_mut(&host)) else {
+        let Some((files, state)) = machine.zip(self.hosts.state_mut(host)) else {
             return false;
         };
         if std::mem::replace(&mut state.version, files.version()) == files.version() {
@@ -125,7 +126,7 @@ impl Cluster {
         if plugins_changed || manifests_changed {
             self.record_journal(host);
         }
-        let state = self.host_states.entry(host).or_default();
+        let state = self.hosts.state_or_default(host);
         (state.manifests, state.plugins) = (texts, plugins.clone());
         if plugins_changed {
             state.network_changed = self.now;
@@ -148,8 +149,7 @@ impl Cluster {
 
     /// Returns whether a master's apiserver serves a certificate that components reject.
     pub(super) fn has_invalid_certificate(&self, host: HostId) -> bool {
-        let certificate =
-            self.host_states.get(&host).and_then(|state| state.certificate.as_deref());
+        let certificate = self.hosts.state(host).and_then(|state| state.certificate.as_deref());
         certificate
             .is_some_and(|it| !it.is_sound || !(it.not_before..=it.not_after).contains(&self.now))
     }
@@ -157,7 +157,7 @@ impl Cluster {
     /// Reads a machine's static pods from its possibly edited files.
     pub(super) fn manifests(&self, host: HostId) -> List<Typed<Pod>> {
         let manifest_dir =
-            self.host_states.get(&host).map_or(machines::MANIFESTS, |state| &state.manifest_dir);
+            self.hosts.state(host).map_or(machines::MANIFESTS, |state| &state.manifest_dir);
         let machine = self.terminal.host(host);
         machine
             .into_iter()
@@ -172,12 +172,14 @@ impl Cluster {
         record: RecordId,
         sink: &mut impl Sink,
     ) {
-        let at = usize::from(host.0);
-        if !self.kubelets[at].get().is_some_and(Kubelet::has_process_requests) {
+        if !self.hosts[host].kubelet.get().is_some_and(Kubelet::has_process_requests) {
             return;
         }
-        let requests =
-            self.kubelets[at].get_mut().map(Kubelet::take_process_requests).unwrap_or_default();
+        let requests = self.hosts[host]
+            .kubelet
+            .get_mut()
+            .map(Kubelet::take_process_requests)
+            .unwrap_or_default();
         for (name, starts) in requests {
             let components = self.processes_on(host).into_iter();
             let has_name = |component: &Component| component.static_pod() == Some(name.as_str());
@@ -218,7 +220,7 @@ impl Cluster {
         }
         if let Component::Apiserver(_) = component {
             // The kubelets stop logging that they cannot reach it.
-            let hosts: Vec<HostId> = self.host_states.keys().copied().collect();
+            let hosts: Vec<HostId> = self.hosts.with_state();
             hosts.into_iter().for_each(|host| self.record_journal(host));
         }
         self.start(component, record, sink);
@@ -288,7 +290,7 @@ impl Cluster {
         let info = self.machine_info(host);
         let outage =
             self.inspect_machine(host, |ctx| ctx.cri_error(info.runtime.socket())).flatten();
-        let state = self.host_states.entry(host).or_default();
+        let state = self.hosts.state_or_default(host);
         let started = machines::kubelet::start(&state.units, (&info, outage), &machine.files);
         if let Ok(settings) = &started {
             state.kubelet = Some(settings.clone().into());
@@ -331,7 +333,7 @@ impl Cluster {
         if component.static_pod().is_none() || self.unit_of(component).is_some() || is_untouched {
             return true;
         }
-        if let Some((kubelet, _)) = &mut self.stopped_kubelets[usize::from(host.0)] {
+        if let Some(StoppedKubelet { kubelet, .. }) = &mut self.hosts[host].stopped_kubelet {
             Arc::make_mut(kubelet).expect_processes(&PROCESSES);
         }
         false

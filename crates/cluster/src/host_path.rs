@@ -38,15 +38,15 @@ impl Cluster {
         record: RecordId,
         sink: &mut impl Sink,
     ) {
-        let at = usize::from(host.0);
-        if self.kubelets[at].get().is_some_and(|kubelet| kubelet.runtime().disks.has_moved()) {
+        if self.hosts[host].kubelet.get().is_some_and(|kubelet| kubelet.runtime().disks.has_moved())
+        {
             self.sync_volumes(host);
         }
         let changed = |kubelet: &kubelet::Kubelet| kubelet.runtime().disks.has_changed_machine();
-        if !self.kubelets[at].get().is_some_and(changed) {
+        if !self.hosts[host].kubelet.get().is_some_and(changed) {
             return;
         }
-        let files = self.kubelets[at].get_mut().and_then(kubelet::Kubelet::take_files);
+        let files = self.hosts[host].kubelet.get_mut().and_then(kubelet::Kubelet::take_files);
         self.init_host_files(host);
         let host_files = Arc::make_mut(&mut self.terminal).host_files_mut(host);
         if let Some((host_files, files)) = host_files.zip(files) {
@@ -58,8 +58,7 @@ impl Cluster {
     /// Syncs volume contents between a host and the cluster, so that data follows pods across
     /// nodes.
     fn sync_volumes(&mut self, host: HostId) {
-        let at = usize::from(host.0);
-        let Some(kubelet) = self.kubelets[at].get_mut() else { return };
+        let Some(kubelet) = self.hosts[host].kubelet.get_mut() else { return };
         let (written, wanted) = kubelet.disks().take_moved();
         for id in wanted {
             if let Some(disk) = self.volumes.get(&id) {
@@ -71,10 +70,10 @@ impl Cluster {
             if self.volumes.get(&id).is_some_and(is_current) {
                 continue;
             }
-            for (other, slot) in self.kubelets.iter_mut().enumerate() {
+            for (other, slot) in self.hosts.iter_mut().map(|it| &mut it.kubelet).enumerate() {
                 let has_volume =
                     |kubelet: &kubelet::Kubelet| kubelet.runtime().disks.get(&id).is_some();
-                if other != at && slot.get().is_some_and(has_volume) {
+                if other != usize::from(host.0) && slot.get().is_some_and(has_volume) {
                     slot.get_mut().into_iter().for_each(|it| it.disks().bring(&id, &disk));
                 }
             }

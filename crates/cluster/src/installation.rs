@@ -11,7 +11,7 @@ use orrery_controllers as controllers;
 use orrery_machines::tools::{ToolResult, Unit};
 use orrery_machines::{Installation, kernel, packages};
 use orrery_sim::{Address, HostId, RecordId};
-use orrery_terminal::Host;
+use orrery_terminal::RemoteMachine;
 
 impl Cluster {
     /// Makes `installation` the configuration of the cluster that starts on the first master.
@@ -31,7 +31,7 @@ impl Cluster {
         }
         for host in nodes {
             let Some(machine) = self.terminal.host(host) else { continue };
-            let machine = Host { servers: self.server_urls(host), ..machine.clone() };
+            let machine = RemoteMachine { servers: self.server_urls(host), ..machine.clone() };
             Arc::make_mut(&mut self.terminal).add_host(machine);
         }
     }

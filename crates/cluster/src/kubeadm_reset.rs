@@ -6,6 +6,7 @@
 
 use std::sync::Arc;
 
+use super::hosts::StoppedKubelet;
 use super::static_pods::PROCESSES;
 use super::topology::Component;
 use super::{Cluster, Sink};
@@ -20,25 +21,26 @@ const APISERVER_MANIFEST: &str = "/etc/kubernetes/manifests/kube-apiserver.yaml"
 impl Cluster {
     /// Stops everything that a machine's kubelet was running and deletes its data.
     pub(super) fn reset_host(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
-        let at = usize::from(host.0);
         let in_pods = [Component::Proxy(host), Component::Addons(host)];
         for component in in_pods.into_iter().chain(self.processes_on(host)) {
             self.stop(component, record, sink);
         }
-        self.proxy_pods.remove(&host);
+        self.hosts[host].proxy_pod = None;
         Arc::make_mut(&mut self.topology).former_members.retain(|it| *it != host);
         let is_master = self.topology.is_master(host);
-        if let Some((kubelet, _)) = &mut self.stopped_kubelets[at] {
+        if let Some(StoppedKubelet { kubelet, .. }) = &mut self.hosts[host].stopped_kubelet {
             let kubelet = Arc::make_mut(kubelet);
             kubelet.remove_all_pods();
             // The control-plane processes start again once their manifests exist.
             kubelet.expect_processes(if is_master { &PROCESSES } else { &[] });
         }
         if is_master {
-            self.disks[at] = None;
-            let others = self.etcd.iter().any(|slot| slot.get().is_some());
-            self.etcd_hosts[at].joins_existing = others || self.disks.iter().any(Option::is_some);
-            if !self.etcd_hosts[at].joins_existing {
+            let at = usize::from(host.0);
+            self.masters[at].etcd_disk = None;
+            let others = self.masters.iter().any(|master| master.etcd.get().is_some());
+            self.masters[at].etcd_host.joins_existing =
+                others || self.masters.iter().any(|master| master.etcd_disk.is_some());
+            if !self.masters[at].etcd_host.joins_existing {
                 // The next cluster starts a new history.
                 self.last_recorded = etcd::RecordWatermark::default();
             }
@@ -64,7 +66,7 @@ impl Cluster {
 
     /// Passes the CNI configuration to the runtime of a machine whose kubelet is starting.
     pub(super) fn configure_cni(&self, host: HostId, runtime: &mut Runtime) {
-        let Some(state) = self.host_states.get(&host) else { return };
+        let Some(state) = self.hosts.state(host) else { return };
         runtime.plugins = state.plugins().clone();
         if runtime.plugins != Plugins::Missing {
             runtime.set_up_network(self.now);

@@ -21,12 +21,14 @@ mod etcd_actions;
 mod etcd_data;
 mod etcd_hosts;
 mod event;
+mod execute;
 mod exits;
 mod external_clients;
 mod faults;
 mod flags;
 mod host_config;
 mod host_path;
+mod hosts;
 mod installation;
 mod kubeadm_reset;
 mod lifecycle;
@@ -49,16 +51,12 @@ mod topology;
 mod traffic;
 mod zones;
 
-use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use balancer::LoadBalancer;
 use cloud::CloudState;
-use etcd_hosts::EtcdHost;
 use event::Event;
-use host_config::HostState;
-use orrery_addons::Addons;
-use orrery_api::types::Uid;
+use hosts::{Hosts, Master};
 use orrery_api::{Collection, Str};
 use orrery_apiserver::{Apiserver, Stored};
 use orrery_controllers::Manager;
@@ -142,44 +140,18 @@ pub struct Cluster {
     pending_breaks: Vec<Broken>,
     /// Messages held by the user, keyed by queue sequence number.
     held: VecMap<u64, Box<Packet<Payload>>>,
-    etcd: Vec<Slot<Member<Stored>>>,
-    /// Per master: the data directory of a stopped etcd member.
-    disks: Vec<Option<Box<Disk<Stored>>>>,
-    /// Per master: the host state of its etcd member.
-    etcd_hosts: Vec<EtcdHost>,
+    /// The control plane's processes, by the number of their master.
+    masters: Vec<Master>,
+    hosts: Hosts,
+    traffic: traffic::Traffic,
     /// Databases that etcd members left on disk when they switched data directories.
     inactive_databases: etcd_data::InactiveDatabases,
     /// The flags that all etcd members run with.
     tuning: etcd::Tuning,
-    apiservers: Vec<Slot<Apiserver>>,
-    schedulers: Vec<Slot<Scheduler>>,
-    managers: Vec<Slot<Manager>>,
-    /// Indexed by host.
-    kubelets: Vec<Slot<Kubelet>>,
-    /// Indexed by host.
-    proxies: Vec<Slot<proxy::Agent>>,
-    /// The kube-proxy pod on each host.
-    proxy_pods: VecMap<HostId, Uid>,
-    /// Per host: the rules that a stopped kube-proxy left in the kernel.
-    stale_rules: Vec<Option<Box<proxy::Agent>>>,
-    /// Per host: the programs in its pods that are API clients.
-    addons: Vec<Slot<Addons>>,
-    /// Node-network IPs that add-ons announce, and from which hosts. Several hosts may briefly
-    /// announce the same IP; the latest wins.
-    announced_ips: VecMap<Ipv4Addr, Vec<HostId>>,
     /// The cloud that hosts the machines, if any.
     cloud_state: Option<Arc<CloudState>>,
-    /// Requests from pods that await a response.
-    pending_requests: traffic::PendingRequests,
-    pod_clients: traffic::PodClients,
-    /// The NetworkPolicies as of the last packet that was checked.
-    policies: Arc<orrery_network_policy::Policies>,
-    /// Per host: a stopped kubelet, with the containers it left running, and the time it stopped.
-    stopped_kubelets: Vec<Option<(Arc<Kubelet>, Time)>>,
     /// The contents of volumes that outlive their pods.
     volumes: Map<Str, kubelet::Disk>,
-    /// The state loaded from the files of each machine whose file system has been created.
-    host_states: VecMap<HostId, HostState>,
     /// The troubleshooting drill in progress, if any.
     exercise: Option<Arc<Exercise>>,
     logs: LogStore,
@@ -249,7 +221,7 @@ impl Cluster {
 
     /// Returns the etcd member on a master, if it is running.
     pub fn etcd(&self, at: u8) -> Option<&Member<Stored>> {
-        self.etcd[usize::from(at)].get()
+        self.masters[usize::from(at)].etcd.get()
     }
 
     /// Returns the flags that all etcd members run with.
@@ -259,21 +231,23 @@ impl Cluster {
 
     /// Returns a view of every etcd member, running or stopped, for checking Raft invariants.
     pub fn raft_views(&self) -> Vec<View<'_, Proposal<Stored>>> {
-        let views = self.etcd.iter().zip(&self.disks).filter_map(|(slot, disk)| match slot.get() {
+        let views = self.masters.iter().filter_map(|master| match master.etcd.get() {
             Some(member) => Some(View::running(member.node())),
-            None => disk.as_deref().map(|disk| View::stopped(disk.id(), disk.storage())),
+            None => {
+                master.etcd_disk.as_deref().map(|disk| View::stopped(disk.id(), disk.storage()))
+            }
         });
         views.collect()
     }
 
     /// Returns the data directory of a master's stopped etcd member.
     pub fn etcd_disk(&self, at: u8) -> Option<&Disk<Stored>> {
-        self.disks[usize::from(at)].as_deref()
+        self.masters[usize::from(at)].etcd_disk.as_deref()
     }
 
     /// Returns the apiserver on a master, if it is running.
     pub fn apiserver(&self, at: u8) -> Option<&Apiserver> {
-        self.apiservers[usize::from(at)].get()
+        self.masters[usize::from(at)].apiserver.get()
     }
 
     /// Returns all objects of a resource from the most up-to-date apiserver; `None` if there are
@@ -284,33 +258,34 @@ impl Cluster {
 
     /// Returns the running apiserver with the highest revision.
     pub fn furthest_apiserver(&self) -> Option<&Apiserver> {
-        self.apiservers.iter().filter_map(Slot::get).max_by_key(|apiserver| apiserver.revision())
+        let running = self.masters.iter().filter_map(|master| master.apiserver.get());
+        running.max_by_key(|apiserver| apiserver.revision())
     }
 
     /// Returns the scheduler on a master, if it is running.
     pub fn scheduler(&self, at: u8) -> Option<&Scheduler> {
-        self.schedulers[usize::from(at)].get()
+        self.masters[usize::from(at)].scheduler.get()
     }
 
     /// Returns the controller manager on a master, if it is running.
     pub fn controller_manager(&self, at: u8) -> Option<&Manager> {
-        self.managers[usize::from(at)].get()
+        self.masters[usize::from(at)].manager.get()
     }
 
     /// Returns the kubelet on a host, if it is running.
     pub fn kubelet(&self, host: HostId) -> Option<&Kubelet> {
-        self.kubelets[usize::from(host.0)].get()
+        self.hosts[host].kubelet.get()
     }
 
     /// Returns the kube-proxy on a host, if it is running.
     pub fn proxy(&self, host: HostId) -> Option<&proxy::Agent> {
-        self.proxies[usize::from(host.0)].get()
+        self.hosts[host].proxy.get()
     }
 
     /// Returns the kube-proxy whose rules are in force on a host. They outlast its process.
     pub fn rules_in_force(&self, host: HostId) -> Option<&proxy::Agent> {
         let running = self.proxy(host).filter(|proxy| proxy.is_ready());
-        running.or(self.stale_rules[usize::from(host.0)].as_deref())
+        running.or(self.hosts[host].stale_rules.as_deref())
     }
 
     /// Returns whether a host has a kubelet, running or not.
@@ -320,8 +295,9 @@ impl Cluster {
 
     /// Returns the store with the highest revision among all etcd members, running or stopped.
     pub fn store(&self) -> Option<&Store<Stored>> {
-        let running = self.etcd.iter().filter_map(Slot::get).map(Member::state);
-        let stopped = self.disks.iter().flatten().map(|disk| disk.state());
+        let running = self.masters.iter().filter_map(|master| master.etcd.get()).map(Member::state);
+        let stopped =
+            self.masters.iter().filter_map(|master| Some(master.etcd_disk.as_ref()?.state()));
         running.chain(stopped).map(|state| &state.store).max_by_key(|store| store.revision())
     }
 
@@ -342,7 +318,7 @@ impl Cluster {
         hash.u64(self.position);
         hash.u64(self.now.as_micros());
         hash.u64(self.queue.len() as u64);
-        for slot in &self.etcd {
+        for Master { etcd: slot, .. } in &self.masters {
             slot.hash_into(&mut hash);
             if let Some(member) = slot.get() {
                 hash.u64(member.state().store.hash());
@@ -351,15 +327,15 @@ impl Cluster {
                 hash.u64(member.node().commit_index());
             }
         }
-        for slot in &self.apiservers {
+        for Master { apiserver: slot, .. } in &self.masters {
             slot.hash_into(&mut hash);
             hash.u64(slot.get().map_or(0, Apiserver::revision));
         }
-        self.schedulers.iter().for_each(|slot| slot.hash_into(&mut hash));
-        self.managers.iter().for_each(|slot| slot.hash_into(&mut hash));
-        self.kubelets.iter().for_each(|slot| slot.hash_into(&mut hash));
-        self.proxies.iter().for_each(|slot| slot.hash_into(&mut hash));
-        self.addons.iter().for_each(|slot| slot.hash_into(&mut hash));
+        self.masters.iter().for_each(|master| master.scheduler.hash_into(&mut hash));
+        self.masters.iter().for_each(|master| master.manager.hash_into(&mut hash));
+        self.hosts.iter().for_each(|host| host.kubelet.hash_into(&mut hash));
+        self.hosts.iter().for_each(|host| host.proxy.hash_into(&mut hash));
+        self.hosts.iter().for_each(|host| host.addons.hash_into(&mut hash));
         hash.finish()
     }
 

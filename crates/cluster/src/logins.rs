@@ -1,6 +1,6 @@
 //! SSH logins to the cluster's machines, and the host tools that run there.
 //!
-//! The terminal owns the shells and files ([`terminal::Host`]); [`machines`] defines a machine's
+//! The terminal owns the shells and files ([`terminal::RemoteMachine`]); [`machines`] defines a machine's
 //! contents and its tools' output. This module connects both to the cluster's state. Invariant: a
 //! machine that no user has logged in to costs nothing, and one that is not inspected costs almost
 //! nothing.
@@ -19,7 +19,7 @@ use orrery_kubelet as kubelet;
 use orrery_machines::tools::{self, Effect, MachineContext, ToolResult, Unit};
 use orrery_machines::{self as machines, LogFiles, MachineInfo};
 use orrery_sim::{Address, Duration, HostId, RecordId, Time};
-use orrery_terminal::{self as terminal, Files, Host, HostRequest, HostResult};
+use orrery_terminal::{self as terminal, Files, HostRequest, HostResult, RemoteMachine};
 use orrery_userland::{Flavour, ProcessEnv, Stream};
 
 /// The minimum run time of a tool.
@@ -31,13 +31,12 @@ impl Cluster {
         let now = self.now;
         for host in self.terminal.hosts_in_use() {
             let at = usize::from(host.0);
-            let kubelet = self.kubelets.get(at).and_then(|slot| slot.share());
-            let stopped =
-                || self.stopped_kubelets.get(at)?.as_ref().map(|(kubelet, _)| kubelet.clone());
-            let kubelet = kubelet.or_else(stopped);
-            let path = self.host_states.get(&host).and_then(|state| state.audit_log.clone());
-            let audit = path
-                .and_then(|path| Some((path, self.apiservers.get(at)?.get()?.audit_log().clone())));
+            let stopped = || Some(self.hosts[host].stopped_kubelet.as_ref()?.kubelet.clone());
+            let kubelet = self.hosts[host].kubelet.share().or_else(stopped);
+            let path = self.hosts.state(host).and_then(|state| state.audit_log.clone());
+            let audit = path.and_then(|path| {
+                Some((path, self.masters.get(at)?.apiserver.get()?.audit_log().clone()))
+            });
             let logs = attached.then_some(LogFiles { kubelet, audit, now });
             Arc::make_mut(&mut self.terminal)
                 .set_virtual_files(host, logs.map(|logs| Arc::new(logs) as _));
@@ -120,18 +119,16 @@ impl Cluster {
         );
         files.capacity = bootstrap::disk_size(&self.config, &self.topology, host);
         let servers = self.server_urls(host);
-        self.host_states.insert(host, HostState::new(&files));
-        let machine = Host { id: host, env, files, servers };
+        self.hosts[host].state = Some(Box::new(HostState::new(&files)));
+        let machine = RemoteMachine { id: host, env, files, servers };
         Arc::make_mut(&mut self.terminal).add_host(machine);
         self.write_tuning(host, orrery_etcd::Tuning::default());
         if !machine_info.has_joined && self.network.is_up(host) {
             // An unjoined machine's kubelet has been crash-looping for lack of a configuration.
             _ = self.load_kubelet_settings(host, RecordId::NONE);
             let restarts = self.now.since(machine_info.installed_at).as_secs() / 10;
-            let failure = self
-                .host_states
-                .get_mut(&host)
-                .and_then(|state| state.failures.get_mut(&Unit::Kubelet));
+            let failure =
+                self.hosts.state_mut(host).and_then(|state| state.failures.get_mut(&Unit::Kubelet));
             failure.into_iter().for_each(|failure| failure.restart_count = restarts as u32);
         }
     }
@@ -164,8 +161,7 @@ impl Cluster {
         record: RecordId,
         sink: &mut impl Sink,
     ) -> (HostResult, Duration) {
-        let containers =
-            self.host_states.get_mut(&host).into_iter().flat_map(|it| &mut it.containers);
+        let containers = self.hosts.state_mut(host).into_iter().flat_map(|it| &mut it.containers);
         containers.for_each(|container| container.advance(self.now));
         if args[0].ends_with("journalctl") {
             // A line that the user has seen stays in the journal.
@@ -217,7 +213,7 @@ impl Cluster {
         } else {
             let info = self.machine_info(host);
             let services = self.services(host, &info);
-            (self.host_states.get(&host)?, info, self.last_kubelet(host), services)
+            (self.hosts.state(host)?, info, self.last_kubelet(host), services)
         };
         let peer = |other| {
             let prefix = self.last_kubelet(other).filter(|_| other != host)?.runtime().prefix();
@@ -277,17 +273,17 @@ impl Cluster {
 
     /// Removes a container that the user created outside Kubernetes.
     fn remove_foreign_container(&mut self, host: HostId, namespace: &str, id: &str) {
-        let all = &mut self.host_states.entry(host).or_default().containers;
+        let all = &mut self.hosts.state_or_default(host).containers;
         all.retain(|it| it.namespace != namespace || it.id != id);
     }
 
     /// Hides a pod's exited container from `crictl`, until the kubelet removes it too.
     fn remove_pod_container(&mut self, host: HostId, id: String) {
-        let mut all = self.host_states.entry(host).or_default().removed_containers.clone();
+        let mut all = self.hosts.state_or_default(host).removed_containers.clone();
         let kubelet = self.last_kubelet(host);
         all.retain(|id| kubelet.is_some_and(|it| it.containers_called(id).next().is_some()));
         all.push(id);
-        self.host_states.entry(host).or_default().removed_containers = all;
+        self.hosts.state_or_default(host).removed_containers = all;
     }
 
     /// Applies a tool's effects to its machine.
@@ -316,7 +312,7 @@ impl Cluster {
                 Effect::Start(unit) => self.set_service_running(host, unit, true, record, sink),
                 Effect::Stop(unit) => self.set_service_running(host, unit, false, record, sink),
                 Effect::Exec(pod, container, args) => {
-                    let Some(kubelet) = self.kubelets[usize::from(host.0)].get_mut() else {
+                    let Some(kubelet) = self.hosts[host].kubelet.get_mut() else {
                         continue;
                     };
                     let (text, exit_code) = kubelet.run_in(pod, &container, &args, self.now);
@@ -336,7 +332,7 @@ impl Cluster {
                 }
                 Effect::SaveContainer(container) => {
                     self.remove_foreign_container(host, &container.namespace, &container.id);
-                    self.host_states.entry(host).or_default().containers.push(container);
+                    self.hosts.state_or_default(host).containers.push(container);
                 }
                 Effect::RemoveContainer(namespace, id) => {
                     self.remove_foreign_container(host, &namespace, &id)

@@ -155,7 +155,7 @@ impl Cluster {
         if !self.topology.host(store).is_some_and(is_reachable) {
             return;
         }
-        let Some(kubelet) = self.kubelets[usize::from(host.0)].get_mut() else { return };
+        let Some(kubelet) = self.hosts[host].kubelet.get_mut() else { return };
         kubelet.catch_up(self.now);
         let since = self.logs.collected_until.insert(host, self.now).unwrap_or_default();
         let mut lines: Vec<LogLine> = lines_since(kubelet, since, self.now).flatten().collect();

@@ -97,7 +97,7 @@ impl Cluster {
     run!(run_etcd_at, etcd, at: u8, etcd::Input<Stored>, Component::Etcd(at),
     |cluster, input, out| {
         let last_recorded = &mut cluster.last_recorded;
-        if let Some(member) = cluster.etcd[usize::from(at)].get_mut() {
+        if let Some(member) = cluster.masters[usize::from(at)].etcd.get_mut() {
             member.handle(input, last_recorded, out);
         }
     },
@@ -125,7 +125,7 @@ impl Cluster {
 
     run!(run_apiserver, apiserver, at: u8, apiserver::Input, Component::Apiserver(at),
     |cluster, input, out| {
-        if let Some(apiserver) = cluster.apiservers[usize::from(at)].get_mut() {
+        if let Some(apiserver) = cluster.masters[usize::from(at)].apiserver.get_mut() {
             apiserver.swap_creations(&mut cluster.creations);
             apiserver.handle(input, out);
             apiserver.swap_creations(&mut cluster.creations);
@@ -152,7 +152,7 @@ impl Cluster {
     run!(run_scheduler, scheduler, at: u8, scheduler::Input, Component::Scheduler(at),
     |cluster, input, out| {
         let now = cluster.now;
-        if let Some(scheduler) = cluster.schedulers[usize::from(at)].get_mut() {
+        if let Some(scheduler) = cluster.masters[usize::from(at)].scheduler.get_mut() {
             scheduler.handle(now, input, out);
         }
     },
@@ -169,7 +169,7 @@ impl Cluster {
     Component::ControllerManager(at),
     |cluster, input, out| {
         let now = cluster.now;
-        if let Some(manager) = cluster.managers[usize::from(at)].get_mut() {
+        if let Some(manager) = cluster.masters[usize::from(at)].manager.get_mut() {
             manager.handle(now, input, out);
         }
     },
@@ -187,7 +187,7 @@ impl Cluster {
     run!(run_kubelet_at, kubelet, host: HostId, kubelet::Input, Component::Kubelet(host),
     |cluster, input, out| {
         let now = cluster.now;
-        if let Some(kubelet) = cluster.kubelets[usize::from(host.0)].get_mut() {
+        if let Some(kubelet) = cluster.hosts[host].kubelet.get_mut() {
             kubelet.handle(now, input, out);
         }
     },
@@ -202,7 +202,7 @@ impl Cluster {
 
     run!(run_proxy, proxy, host: HostId, proxy::Input, Component::Proxy(host),
     |cluster, input, out| {
-        if let Some(proxy) = cluster.proxies[usize::from(host.0)].get_mut() {
+        if let Some(proxy) = cluster.hosts[host].proxy.get_mut() {
             proxy.handle(input, out);
         }
     },
@@ -217,7 +217,7 @@ impl Cluster {
 
     run!(run_addons_at, addons, host: HostId, addons::Input, Component::Addons(host),
     |cluster, input, out| {
-        if let Some(addons) = cluster.addons[usize::from(host.0)].get_mut() {
+        if let Some(addons) = cluster.hosts[host].addons.get_mut() {
             addons.handle(input, out);
         }
     },
@@ -293,7 +293,7 @@ impl Cluster {
         sink: &mut impl Sink,
     ) {
         self.run_etcd_at(at, input, record, sink);
-        let member = self.etcd[usize::from(at)].get();
+        let member = self.masters[usize::from(at)].etcd.get();
         if member.is_some_and(|member| member.exit().is_some()) {
             self.stop(Component::Etcd(at), record, sink);
         }

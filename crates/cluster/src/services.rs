@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use super::event::Event;
+use super::hosts::StoppedKubelet;
 use super::topology::Component;
 use super::{Cluster, Sink};
 use orrery_kubelet::{self as kubelet, Kubelet};
@@ -19,20 +20,19 @@ const RESTART_DELAY: Duration = Duration::from_secs(10);
 impl Cluster {
     /// Returns a host's running kubelet, or the one that ran last.
     pub fn last_kubelet(&self, host: HostId) -> Option<&Kubelet> {
-        self.kubelet(host)
-            .or_else(|| Some(&*self.stopped_kubelets[usize::from(host.0)].as_ref()?.0))
+        self.kubelet(host).or_else(|| Some(&*self.hosts[host].stopped_kubelet.as_ref()?.kubelet))
     }
 
     pub(super) fn last_kubelet_mut(&mut self, host: HostId) -> Option<&mut Kubelet> {
-        let at = usize::from(host.0);
-        let stopped = self.stopped_kubelets[at].as_mut();
-        self.kubelets[at].get_mut().or_else(|| Some(Arc::make_mut(&mut stopped?.0)))
+        let node = &mut self.hosts[host];
+        let stopped = node.stopped_kubelet.as_mut();
+        node.kubelet.get_mut().or_else(|| Some(Arc::make_mut(&mut stopped?.kubelet)))
     }
 
     /// Copies the log lines of the services' current state into a machine's journal.
     pub(super) fn record_journal(&mut self, host: HostId) {
         let entries = self.inspect_machine(host, journal::current);
-        if let Some((entries, state)) = entries.zip(self.host_states.get_mut(&host)) {
+        if let Some((entries, state)) = entries.zip(self.hosts.state_mut(host)) {
             state.journal.record(entries);
         }
     }
@@ -58,7 +58,7 @@ impl Cluster {
 
     /// Returns whether a service exits at startup, so that systemd keeps restarting it.
     pub fn is_failing(&self, host: HostId, unit: Unit) -> bool {
-        self.host_states.get(&host).is_some_and(|state| state.failures.get(&unit).is_some())
+        self.hosts.state(host).is_some_and(|state| state.failures.get(&unit).is_some())
     }
 
     /// Returns the main service of a host's container runtime.
@@ -69,7 +69,7 @@ impl Cluster {
 
     /// Returns whether a host's container runtime serves the CRI; `None` if it is not running.
     pub fn serves_cri(&self, host: HostId) -> Option<bool> {
-        let state = self.host_states.get(&host);
+        let state = self.hosts.state(host);
         let runs = self.network.is_up(host)
             && state.is_none_or(|it| it.runtime_stopped.is_none() && it.helpers_stopped.is_empty());
         runs.then(|| state.is_none_or(|it| !it.lacks_cri))
@@ -88,7 +88,7 @@ impl Cluster {
 
     /// Returns the status of a machine's services.
     pub(super) fn services(&self, host: HostId, info: &MachineInfo) -> Vec<Service> {
-        let (installed, state) = (info.installed_at, self.host_states.get(&host));
+        let (installed, state) = (info.installed_at, self.hosts.state(host));
         let failure = |unit| state.and_then(|state| state.failures.get(&unit)).cloned();
         if info.is_manual_master() {
             let service = |component| {
@@ -115,9 +115,8 @@ impl Cluster {
                 failure: failure(unit),
             }
         });
-        let stopped_at = self.stopped_kubelets[usize::from(host.0)]
-            .as_ref()
-            .map_or(installed, |(_, since)| *since);
+        let stopped_at =
+            self.hosts[host].stopped_kubelet.as_ref().map_or(installed, |stopped| stopped.at);
         let kubelet_service = Service {
             unit: Unit::Kubelet,
             started: kubelet.map_or(installed, Kubelet::started),
@@ -139,7 +138,7 @@ impl Cluster {
         let component =
             self.processes_on(host).into_iter().find(|it| self.unit_of(*it) == Some(unit));
         self.record_journal(host);
-        if let Some(state) = self.host_states.get_mut(&host) {
+        if let Some(state) = self.hosts.state_mut(host) {
             state.last_transition.insert(unit, self.now);
             state.failures.retain(|other, _| on || *other != unit);
         }
@@ -157,7 +156,7 @@ impl Cluster {
     /// Starts the enabled services of the container runtime on a machine that boots.
     pub(super) fn boot_runtime(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
         self.record_journal(host);
-        let Some(state) = self.host_states.get_mut(&host) else { return };
+        let Some(state) = self.hosts.state_mut(host) else { return };
         // After `reboot`, the entries of the shutdown have the present time.
         let booted = self.now + Duration::from_micros(1);
         state.journal.boots.push(booted);
@@ -165,7 +164,7 @@ impl Cluster {
         for unit in Unit::for_runtime(super::bootstrap::engine(&self.config, &self.topology, host))
         {
             self.set_daemon_running((host, unit), self.is_enabled(host, unit), record, sink);
-            let started = self.host_states.entry(host).or_default().last_start.get_mut(&unit);
+            let started = self.hosts.state_or_default(host).last_start.get_mut(&unit);
             started.into_iter().filter(|at| **at == self.now).for_each(|at| *at = booted);
         }
     }
@@ -180,7 +179,7 @@ impl Cluster {
     ) {
         let on = on && self.has_package(host, self.runtime_unit(host));
         let engine = super::bootstrap::engine(&self.config, &self.topology, host);
-        let Some((machine, state)) = self.terminal.host(host).zip(self.host_states.get_mut(&host))
+        let Some((machine, state)) = self.terminal.host(host).zip(self.hosts.state_mut(host))
         else {
             return;
         };
@@ -201,7 +200,7 @@ impl Cluster {
         let serves_cri = self.serves_cri(host) == Some(true);
         if self.kubelet(host).is_some() {
             self.run_kubelet(host, kubelet::Input::Containerd(serves_cri), record, sink);
-        } else if let Some((kubelet, _)) = &mut self.stopped_kubelets[usize::from(host.0)] {
+        } else if let Some(StoppedKubelet { kubelet, .. }) = &mut self.hosts[host].stopped_kubelet {
             Arc::make_mut(kubelet).set_containerd(serves_cri, self.now);
         }
     }
@@ -235,7 +234,7 @@ impl Cluster {
         failure: Option<String>,
         cause: RecordId,
     ) {
-        let Some(state) = self.host_states.get_mut(&host) else { return };
+        let Some(state) = self.hosts.state_mut(host) else { return };
         let count = state.failures.remove(&unit).map_or(0, |previous| previous.restart_count + 1);
         if let Some(reason) = failure {
             state
@@ -255,7 +254,7 @@ impl Cluster {
         cause: RecordId,
         sink: &mut impl Sink,
     ) {
-        let failure = self.host_states.get(&host).and_then(|state| state.failures.get(&unit));
+        let failure = self.hosts.state(host).and_then(|state| state.failures.get(&unit));
         if failure.is_some_and(|failure| failure.at + RESTART_DELAY == self.now)
             && self.network.is_up(host)
         {
@@ -265,9 +264,7 @@ impl Cluster {
 
     /// Reloads a machine's unit files (`systemctl daemon-reload`).
     pub(super) fn reload_units(&mut self, host: HostId) {
-        if let Some((machine, state)) =
-            self.terminal.host(host).zip(self.host_states.get_mut(&host))
-        {
+        if let Some((machine, state)) = self.terminal.host(host).zip(self.hosts.state_mut(host)) {
             state.units = UnitFiles::read(&machine.files);
         }
     }

@@ -17,8 +17,7 @@ use orrery_userland::net::{CertificateError, Fetch, NetResult};
 impl Cluster {
     /// Starts and stops the programs of the containers that have started or exited on a host.
     pub(crate) fn sync_addons(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
-        let at = usize::from(host.0);
-        let Some(kubelet) = self.kubelets[at].get_mut() else { return };
+        let Some(kubelet) = self.hosts[host].kubelet.get_mut() else { return };
         for transition in kubelet.take_container_events() {
             match transition {
                 ContainerEvent::Started(pod, container, record) => {
@@ -33,7 +32,7 @@ impl Cluster {
                 }
                 ContainerEvent::Exited(pod, container) => {
                     self.on_proxy_exited(host, pod, record, sink);
-                    if self.addons[at].get().is_some() {
+                    if self.hosts[host].addons.get().is_some() {
                         self.run_addons(
                             host,
                             Input::ContainerStopped(pod, container),
@@ -64,15 +63,15 @@ impl Cluster {
         sink: &mut impl Sink,
     ) {
         self.run_addons_at(host, input, record, sink);
-        let Some(addons) = self.addons[usize::from(host.0)].get_mut() else { return };
+        let Some(addons) = self.hosts[host].addons.get_mut() else { return };
         for addon_request in addons.take_effects() {
             match addon_request {
                 AddonEffect::Claim(ip, is_announced) => {
-                    let announcers = self.announced_ips.entry(ip).or_default();
+                    let announcers = self.traffic.announced_ips.entry(ip).or_default();
                     announcers.retain(|announcer| *announcer != host);
                     announcers.extend(is_announced.then_some(host));
                     if announcers.is_empty() {
-                        self.announced_ips.remove(&ip);
+                        self.traffic.announced_ips.remove(&ip);
                     }
                 }
                 AddonEffect::Driver(driver, is_registered) => {
@@ -82,12 +81,12 @@ impl Cluster {
                     }
                 }
                 AddonEffect::Print(ctx, line) => {
-                    if let Some(kubelet) = self.kubelets[usize::from(host.0)].get_mut() {
+                    if let Some(kubelet) = self.hosts[host].kubelet.get_mut() {
                         kubelet.print(ctx.pod.uid(), &ctx.container, &line, self.now);
                     }
                 }
                 AddonEffect::Unready(pod) => {
-                    if let Some(kubelet) = self.kubelets[usize::from(host.0)].get_mut() {
+                    if let Some(kubelet) = self.hosts[host].kubelet.get_mut() {
                         kubelet.fail_readyz(pod);
                     }
                 }
@@ -120,7 +119,7 @@ impl Cluster {
 
     /// Returns whether an add-on listens on a pod's port.
     pub(crate) fn is_addon(&self, host: HostId, pod: &Key, port: u16) -> bool {
-        let addons = self.addons[usize::from(host.0)].get();
+        let addons = self.hosts[host].addons.get();
         addons.is_some_and(|addons| addons.serves_port(pod, port))
     }
 
@@ -131,7 +130,7 @@ impl Cluster {
         fetch: &Fetch,
         ip: Ipv4Addr,
     ) -> Option<NetResult> {
-        let addons = self.addons[usize::from(host.0)].get()?;
+        let addons = self.hosts[host].addons.get()?;
         let error = match (addons.handshake(pod, port, &fetch.host)?, fetch.tls) {
             (Handshake::Plain, (true, _)) => CertificateError::NoTls,
             (Handshake::Tls(_), (false, _)) => {
@@ -148,7 +147,7 @@ impl Cluster {
     /// Returns the host that serves a virtual IP, because an add-on announces it there or a cloud
     /// load balancer routes to it.
     pub(crate) fn host_for_virtual_ip(&self, ip: Ipv4Addr) -> Option<HostId> {
-        let announcers = self.announced_ips.get(&ip);
+        let announcers = self.traffic.announced_ips.get(&ip);
         announcers.and_then(|all| all.last().copied()).or_else(|| self.pick_cloud_backend(ip))
     }
 }

@@ -30,7 +30,7 @@ impl Cluster {
         record: RecordId,
         sink: &mut impl Sink,
     ) {
-        self.proxy_pods.insert(host, pod);
+        self.hosts[host].proxy_pod = Some(pod);
         self.start(Component::Proxy(host), record, sink);
         let mode = if self.proxy_mode() == Mode::Nftables { "nftables" } else { "iptables" };
         self.last_kubelet_mut(host).into_iter().for_each(|kubelet| kubelet.set_proxy_mode(mode));
@@ -44,15 +44,15 @@ impl Cluster {
         record: RecordId,
         sink: &mut impl Sink,
     ) {
-        if self.proxy_pods.get(&host) == Some(&pod) {
-            self.proxy_pods.remove(&host);
+        if self.hosts[host].proxy_pod == Some(pod) {
+            self.hosts[host].proxy_pod = None;
             self.stop(Component::Proxy(host), record, sink);
         }
     }
 
     /// Returns whether kube-proxy's container runs on a host, even if its process was stopped.
     pub fn has_proxy_container(&self, host: HostId) -> bool {
-        let pod = || self.last_kubelet(host)?.runtime().pod(*self.proxy_pods.get(&host)?);
+        let pod = || self.last_kubelet(host)?.runtime().pod(self.hosts[host].proxy_pod?);
         pod().is_some_and(|pod| pod.any_running())
     }
 

@@ -39,7 +39,7 @@ impl Cluster {
         let (port, is_local) = (request.port()?, ip.is_loopback());
         let has_ip = |host: &HostId| self.topology.ip(*host).parse() == Ok(ip);
         let host = if is_local { from } else { self.topology.hosts().find(has_ip)? };
-        let settings = self.host_states.get(&host).and_then(|state| state.kubelet.as_ref());
+        let settings = self.hosts.state(host).and_then(|state| state.kubelet.as_ref());
         let master = u8::try_from(host.0).ok().filter(|_| self.topology.is_master(host));
         let (component, has_tls) = match port {
             10_250 => (Component::Kubelet(host), true),

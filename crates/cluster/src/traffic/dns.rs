@@ -103,8 +103,9 @@ impl Cluster {
         trace: &mut CallTrace,
         sink: &mut impl Sink,
     ) -> Result<DnsResponse, Failure> {
-        let (now, slot, port) = (self.now, usize::from(host.0), flow.port);
-        let server = self.kubelets[slot].get_mut().and_then(|it| it.name_server(pod.uid(), now));
+        let (now, port) = (self.now, flow.port);
+        let server =
+            self.hosts[host].kubelet.get_mut().and_then(|it| it.name_server(pod.uid(), now));
         let server = server.filter(|server| server.zones().any(|(_, own)| *own == port));
         let closed = || (ForwardError::Refused, Some(CallError::Closed(port, pod.name().into())));
         let server = server.ok_or_else(closed)?;
@@ -124,7 +125,7 @@ impl Cluster {
         let mut exchange = dns::Exchange { view, pods, client, port, is_tcp, forward, log };
         let (response, log) = (server.serve(question, &mut exchange), exchange.log);
         if !log.is_empty()
-            && let Some(kubelet) = self.kubelets[slot].get_mut()
+            && let Some(kubelet) = self.hosts[host].kubelet.get_mut()
         {
             kubelet.log_in_name_server(pod.uid(), now, &log);
         }

@@ -72,8 +72,11 @@ impl Cluster {
     ) -> Option<NetResult> {
         let (host, record) = (trace.host, trace.last);
         let pod = self.kubelet(host)?.pod(&call.pod)?.uid();
-        let on_host =
-            self.pod_clients.running.range(Address::new(host, 0)..=Address::new(host, u16::MAX));
+        let on_host = self
+            .traffic
+            .pod_clients
+            .running
+            .range(Address::new(host, 0)..=Address::new(host, u16::MAX));
         let (mut own, mut abandoned) = (None, Vec::new());
         for (address, client) in on_host {
             let is_own = (client.pod, client.call.call.process) == (pod, call.call.process);
@@ -94,20 +97,23 @@ impl Cluster {
             self.apply_client_effects((address, client), &mut out, sink);
             return None;
         };
-        if self.pod_clients.running.values().filter(|it| it.pod == pod).count() >= PER_POD_MAX {
+        if self.traffic.pod_clients.running.values().filter(|it| it.pod == pod).count()
+            >= PER_POD_MAX
+        {
             return Some(failure(&format!(
                 "kubectl: simulation limit exceeded: more than {PER_POD_MAX} kubectl processes in a pod"
             )));
         }
         let mut addresses = port::POD_CLIENTS.map(|port| Address::new(host, port));
-        let Some(address) = addresses.find(|it| !self.pod_clients.running.contains_key(it)) else {
+        let Some(address) = addresses.find(|it| !self.traffic.pod_clients.running.contains_key(it))
+        else {
             let limit = port::POD_CLIENTS.len();
             return Some(failure(&format!(
                 "kubectl: simulation limit exceeded: more than {limit} kubectl processes on a node"
             )));
         };
-        self.pod_clients.started = self.pod_clients.started.wrapping_add(1);
-        let number = self.pod_clients.started;
+        self.traffic.pod_clients.started = self.traffic.pod_clients.started.wrapping_add(1);
+        let number = self.traffic.pod_clients.started;
         let client = PodClient {
             kubectl: PodKubectl::start(command, number, self.now, &mut out),
             number,
@@ -138,7 +144,7 @@ impl Cluster {
         cause: RecordId,
         sink: &mut impl Sink,
     ) {
-        let mut running = self.pod_clients.running.iter();
+        let mut running = self.traffic.pod_clients.running.iter();
         let found = running.find(|(_, client)| u64::from(client.number) == timer.0 >> 32);
         let Some(address) = found.map(|(address, _)| *address) else { return };
         let fired = Record::Timer(Component::Addons(host), Timer::Terminal(timer));
@@ -154,7 +160,7 @@ impl Cluster {
         record: RecordId,
         sink: &mut impl Sink,
     ) {
-        let Some(client) = self.pod_clients.running.remove(&address) else { return };
+        let Some(client) = self.traffic.pod_clients.running.remove(&address) else { return };
         if !self.is_awaited(address.host, &client) {
             return self.close_pod_client(address, record);
         }
@@ -223,7 +229,7 @@ impl Cluster {
             }
             client.returned = Some(self.now + trace.elapsed);
         }
-        self.pod_clients.running.insert(from, client.into());
+        self.traffic.pod_clients.running.insert(from, client.into());
     }
 
     /// Routes a process's connection to an apiserver, or ends the process with the error.
@@ -262,7 +268,7 @@ impl Cluster {
 
     /// Removes a process and closes its connection.
     fn close_pod_client(&mut self, address: Address, record: RecordId) {
-        self.pod_clients.running.remove(&address);
+        self.traffic.pod_clients.running.remove(&address);
         self.drop_throttled(address);
         self.close_port(address, record);
     }

@@ -22,8 +22,8 @@ use std::sync::Arc;
 
 pub use error::CallError;
 pub use hop::Hop;
-pub use kubectl::PodClients;
 
+use self::kubectl::PodClients;
 use self::routing::{Destination, PacketSource};
 use super::event::{Event, Payload, Process};
 use super::record::Record;
@@ -36,7 +36,7 @@ use orrery_api::{Connect, HttpRequest, HttpResponse, Key, ProxyOptions, Str};
 use orrery_dns::{Resolver, tools};
 use orrery_kubelet::{self as kubelet, Call};
 use orrery_network::{Packet, Protocol, Transport};
-use orrery_sim::{Address, Causes, Duration, HostId, RecordId};
+use orrery_sim::{Address, Causes, Duration, HostId, RecordId, VecMap};
 use orrery_terminal as terminal;
 use orrery_userland::net::{CertificateError, Fetch, NetRequest, NetResult, lookup_hosts_file};
 
@@ -48,6 +48,18 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(127);
 /// Returns whether an address is a pod or Service IP, reachable only from the cluster's machines.
 fn is_cluster_internal(ip: Ipv4Addr) -> bool {
     ip.octets()[0] == 10
+}
+
+/// The state of the traffic between pods.
+#[derive(Clone, Default, Debug)]
+pub struct Traffic {
+    /// Node-network IPs that add-ons announce, and from which hosts. Several hosts may briefly
+    /// announce the same IP; the latest wins.
+    pub announced_ips: VecMap<Ipv4Addr, Vec<HostId>>,
+    pub pending_requests: PendingRequests,
+    pub pod_clients: PodClients,
+    /// The NetworkPolicies as of the last packet that was checked.
+    policies: Arc<orrery_network_policy::Policies>,
 }
 
 /// Requests that await a response.
@@ -95,7 +107,7 @@ impl CallTrace {
 impl Cluster {
     /// Routes the pending calls of the programs on a node.
     pub(super) fn route_pod_calls(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
-        let Some(kubelet) = self.kubelets[usize::from(host.0)].get_mut() else { return };
+        let Some(kubelet) = self.hosts[host].kubelet.get_mut() else { return };
         for call in kubelet.take_calls() {
             let mut trace = CallTrace { host, last: record, elapsed: call.call.want.pause() };
             let result = self.start_call(&call, &mut trace, sink);
@@ -244,7 +256,7 @@ impl Cluster {
                 }
                 if fetch.tls.0
                     && !self.is_addon(to, &pod, port)
-                    && let Some(kubelet) = self.kubelets[usize::from(to.0)].get_mut()
+                    && let Some(kubelet) = self.hosts[to].kubelet.get_mut()
                     && kubelet.speaks_plain_http(&pod, port, self.now)
                 {
                     return Some(NetResult::BadCertificate(ip, CertificateError::NoTls));
@@ -291,7 +303,7 @@ impl Cluster {
         let request = Arc::new(NodeRequest { pod, container: Str::default(), how });
         let payload = Payload::ToNode(ToNode::Ask(number, request.clone()));
         let pending = PendingRequest { ip, to, pod: name, port, request: Some(request) };
-        self.pending_requests.all.insert((trace.host, number), pending);
+        self.traffic.pending_requests.all.insert((trace.host, number), pending);
         let from = self.response_address(trace.host);
         let to = Address::new(to, port::KUBELET_API);
         let (via, sent, cause) = (Transport::Stream, self.now + trace.elapsed, trace.last);
@@ -321,7 +333,7 @@ impl Cluster {
         let to = self.topology.address(Component::Apiserver(at));
         let pod = "kube-apiserver".into();
         let pending = PendingRequest { ip, to: to.host, pod, port: fetch.port, request: None };
-        self.pending_requests.all.insert((trace.host, number), pending);
+        self.traffic.pending_requests.all.insert((trace.host, number), pending);
         let payload = Payload::ToServer(ToServer::Request(number, Arc::new(request)));
         let from = self.response_address(trace.host);
         let (via, sent, cause) = (Transport::Stream, self.now + trace.elapsed, trace.last);
@@ -338,7 +350,9 @@ impl Cluster {
         sink: &mut impl Sink,
     ) {
         let ToClient::Response(number, response) = message else { return };
-        let Some(pending) = self.pending_requests.all.remove(&(host, *number)) else { return };
+        let Some(pending) = self.traffic.pending_requests.all.remove(&(host, *number)) else {
+            return;
+        };
         let mut trace = CallTrace { host, last: record, elapsed: Duration::ZERO };
         let result = match &response.result {
             Ok(ResponseBody::Http(http)) => {
@@ -418,7 +432,9 @@ impl Cluster {
     ) {
         let (FromNode::Answer(number, _) | FromNode::Refused(number)) = &message else { return };
         let number = *number;
-        let Some(pending) = self.pending_requests.all.remove(&(host, number)) else { return };
+        let Some(pending) = self.traffic.pending_requests.all.remove(&(host, number)) else {
+            return;
+        };
         let mut trace = CallTrace { host, last: record, elapsed: Duration::ZERO };
         let result = match message {
             FromNode::Answer(_, http) if http.code != 404 || http.body != NO_POD => {
@@ -444,6 +460,7 @@ impl Cluster {
         sink: &mut impl Sink,
     ) {
         let broken = self
+            .traffic
             .pending_requests
             .all
             .extract_if(.., |(from, _), it| *from == host && it.to == peer);
@@ -471,13 +488,12 @@ impl Cluster {
             self.queue.push(at, Event::Timer(process, timer, trace.last));
             return;
         }
-        let slot = usize::from(host.0);
         let (component, timer) = if number >= addons::FIRST_PROXY_REQUEST {
-            let Some(addons) = self.addons[slot].get_mut() else { return };
+            let Some(addons) = self.hosts[host].addons.get_mut() else { return };
             addons.set_proxy_result(number, result);
             (Component::Addons(host), Timer::Addons(addons::Timer::ProxyResponse(number)))
         } else {
-            let Some(kubelet) = self.kubelets[slot].get_mut() else { return };
+            let Some(kubelet) = self.hosts[host].kubelet.get_mut() else { return };
             kubelet.set_call_result(number, result);
             (Component::Kubelet(host), Timer::Kubelet(kubelet::Timer::Heard(number)))
         };

@@ -56,16 +56,17 @@ impl Cluster {
         if self.is_addon(pending.to, &request.pod, pending.port) {
             return;
         }
-        let load = &mut self.pending_requests.load;
+        let load = &mut self.traffic.pending_requests.load;
         load.advance(self.now);
         let repeats = load.repeats(period);
         let is_repeated = repeats > 0
-            && self.kubelets[usize::from(pending.to.0)]
+            && self.hosts[pending.to]
+                .kubelet
                 .get_mut()
                 .is_some_and(|server| server.repeat_request(request, repeats, self.now));
         let repeats = if is_repeated { repeats } else { 0 };
         load.current = load.current.saturating_add(1 + repeats);
-        if let Some(client) = self.kubelets[usize::from(host.0)].get_mut() {
+        if let Some(client) = self.hosts[host].kubelet.get_mut() {
             client.set_call_repeats(number, repeats);
         }
     }

@@ -238,7 +238,7 @@ impl Cluster {
         trace: &mut CallTrace,
         sink: &mut impl Sink,
     ) -> NetResult {
-        let kubelet = self.kubelets[usize::from(host.0)].get_mut();
+        let kubelet = self.hosts[host].kubelet.get_mut();
         let is_open =
             port == 0 || kubelet.is_some_and(|kubelet| kubelet.is_open(key, port, self.now));
         trace.elapsed += LOOKUP_DURATION;
@@ -281,10 +281,9 @@ impl Cluster {
 
     /// Returns the rules in force on a node: its kube-proxy's, or those left by the previous one.
     pub(super) fn rules_on(&mut self, host: HostId) -> Option<&mut Agent> {
-        let at = usize::from(host.0);
-        match self.proxies[at].get().is_some_and(Agent::is_ready) {
-            true => self.proxies[at].get_mut(),
-            false => self.stale_rules[at].as_deref_mut(),
+        match self.hosts[host].proxy.get().is_some_and(Agent::is_ready) {
+            true => self.hosts[host].proxy.get_mut(),
+            false => self.hosts[host].stale_rules.as_deref_mut(),
         }
     }
 
@@ -353,8 +352,8 @@ impl Cluster {
         if policies.is_empty() {
             return Ok(());
         }
-        if !self.policies.are_of(policies) {
-            self.policies = Policies::parse(policies).into();
+        if !self.traffic.policies.are_of(policies) {
+            self.traffic.policies = Policies::parse(policies).into();
         }
         let namespaces = self.collection(Resource::NAMESPACES).unwrap_or(&none);
         let from = End { ip: flow.from, pod: source.pod.as_ref() };
@@ -362,6 +361,6 @@ impl Cluster {
         let is_node = self.topology.ip(source.host).parse() == Ok(flow.from);
         let is_from_local_node = is_node && node.as_ref() == Some(self.topology.name(source.host));
         let ends = (from, End { ip: flow.to, pod: to });
-        self.policies.evaluate(namespaces, flow, ends, is_from_local_node)
+        self.traffic.policies.evaluate(namespaces, flow, ends, is_from_local_node)
     }
 }

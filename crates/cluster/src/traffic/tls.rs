@@ -22,7 +22,7 @@ impl Cluster {
     /// Returns the serving certificate of the apiserver on master `at`.
     fn serving_certificate(&self, at: u8) -> Certificate {
         let host = self.topology.master(at);
-        if let Some(stored) = self.host_states.get(&host).and_then(|it| it.certificate.as_deref()) {
+        if let Some(stored) = self.hosts.state(host).and_then(|it| it.certificate.as_deref()) {
             return stored.clone();
         }
         let info = self.machine_info(host);

@@ -1,0 +1,127 @@
+//! What belongs to one machine: its processes, and what they leave behind when they stop.
+
+use std::ops::{Index, IndexMut};
+use std::sync::Arc;
+
+use super::etcd_hosts::EtcdHost;
+use super::host_config::HostState;
+use super::process::Slot;
+use orrery_addons::Addons;
+use orrery_api::types::Uid;
+use orrery_apiserver::{Apiserver, Stored};
+use orrery_controllers::Manager;
+use orrery_etcd::{Disk, Member};
+use orrery_kubelet::Kubelet;
+use orrery_proxy as proxy;
+use orrery_scheduler::Scheduler;
+use orrery_sim::{HostId, Time};
+
+/// The control plane's processes on one master.
+#[derive(Clone, Debug)]
+pub struct Master {
+    pub etcd: Slot<Member<Stored>>,
+    /// The data directory of the etcd member, while it is stopped.
+    pub etcd_disk: Option<Box<Disk<Stored>>>,
+    pub etcd_host: EtcdHost,
+    pub apiserver: Slot<Apiserver>,
+    pub scheduler: Slot<Scheduler>,
+    pub manager: Slot<Manager>,
+}
+
+impl Master {
+    /// Creates a master on which nothing runs. Its etcd member either joins an existing cluster or
+    /// founds one.
+    pub fn new(joins_existing: bool) -> Self {
+        Self {
+            etcd: Slot::empty(),
+            etcd_disk: None,
+            etcd_host: EtcdHost { joins_existing, ..EtcdHost::default() },
+            apiserver: Slot::empty(),
+            scheduler: Slot::empty(),
+            manager: Slot::empty(),
+        }
+    }
+}
+
+/// The processes and state that any machine can have, master or worker.
+#[derive(Clone, Debug)]
+pub struct Node {
+    pub kubelet: Slot<Kubelet>,
+    pub stopped_kubelet: Option<StoppedKubelet>,
+    pub proxy: Slot<proxy::Agent>,
+    /// The pod in which kube-proxy runs.
+    pub proxy_pod: Option<Uid>,
+    /// The rules that a stopped kube-proxy left in the kernel.
+    pub stale_rules: Option<Box<proxy::Agent>>,
+    /// The programs in the machine's pods that are API clients.
+    pub addons: Slot<Addons>,
+    /// The state loaded from the machine's files, once its file system has been created.
+    pub state: Option<Box<HostState>>,
+}
+
+/// A kubelet that has stopped, with the containers that it left running.
+#[derive(Clone, Debug)]
+pub struct StoppedKubelet {
+    pub kubelet: Arc<Kubelet>,
+    pub at: Time,
+}
+
+/// One [`Node`] for each host.
+#[derive(Clone, Debug)]
+pub struct Hosts(Vec<Node>);
+
+impl Hosts {
+    /// Creates `count` hosts on which nothing runs.
+    pub fn new(count: usize) -> Self {
+        let idle = Node {
+            kubelet: Slot::empty(),
+            stopped_kubelet: None,
+            proxy: Slot::empty(),
+            proxy_pod: None,
+            stale_rules: None,
+            addons: Slot::empty(),
+            state: None,
+        };
+        Self(vec![idle; count])
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = &Node> {
+        self.0.iter()
+    }
+
+    pub fn iter_mut(&mut self) -> impl Iterator<Item = &mut Node> {
+        self.0.iter_mut()
+    }
+
+    pub fn state(&self, host: HostId) -> Option<&HostState> {
+        self.0.get(usize::from(host.0))?.state.as_deref()
+    }
+
+    pub fn state_mut(&mut self, host: HostId) -> Option<&mut HostState> {
+        self.0.get_mut(usize::from(host.0))?.state.as_deref_mut()
+    }
+
+    pub fn state_or_default(&mut self, host: HostId) -> &mut HostState {
+        self[host].state.get_or_insert_default()
+    }
+
+    /// Returns the hosts whose file system has been created.
+    pub fn with_state(&self) -> Vec<HostId> {
+        let hosts = (0..).map(HostId).zip(&self.0);
+        hosts.filter(|(_, node)| node.state.is_some()).map(|(host, _)| host).collect()
+    }
+}
+
+impl Index<HostId> for Hosts {
+    type Output = Node;
+
+    fn index(&self, host: HostId) -> &Node {
+        &self.0[usize::from(host.0)]
+    }
+}
+
+impl IndexMut<HostId> for Hosts {
+    fn index_mut(&mut self, host: HostId) -> &mut Node {
+        &mut self.0[usize::from(host.0)]
+    }
+}
