@@ -26,6 +26,7 @@ pub mod overview {
 
 pub mod panel {
     pub use orrery_i18n::ProblemKind;
+    pub use orrery_view::editor::is_on_machine;
     pub use orrery_widgets::panel::*;
 }
 

@@ -13,6 +13,7 @@ mod compare;
 mod course;
 mod dashboards;
 mod deprecated;
+pub mod diagnosis;
 mod document;
 pub mod josa;
 mod manifests;

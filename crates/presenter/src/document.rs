@@ -8,13 +8,13 @@ use orrery_protocol::worker::Snapshot;
 use orrery_scenario::{self as scenario, OpenPosition, link};
 use orrery_view::document::{OpenAt, SavedSession, Workspace};
 use orrery_view::editor::FileView;
+use orrery_view::editor::is_on_machine;
 use orrery_view::subject::Subject;
 use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::is_on_machine;
 
 use super::faults;
 use super::host::EngineHost;
-use super::inspect::diagnosis::applied::apply_line;
+use orrery_diagnosis::applied::apply_line;
 use orrery_sim::VecSet;
 
 impl EngineHost {

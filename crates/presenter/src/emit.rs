@@ -83,9 +83,11 @@ impl EngineHost {
     fn step_view(&self) -> StepView {
         let (session, records) = (&self.session, self.session.timeline());
         match (self.step_from, self.work) {
-            (None, Work::Idle) if self.player.is_some() && !self.sandbox.open => {
-                self.player.as_ref().map(|player| player.highlights()).unwrap_or_default()
-            }
+            (None, Work::Idle) if self.player.is_some() && !self.sandbox.open => self
+                .player
+                .as_ref()
+                .map(|player| player.highlights(super::document::parse_subject))
+                .unwrap_or_default(),
             (Some(from), _) => steps::step(from, self.step_size, records, session.cluster()),
             (None, Work::Play) if self.speed <= Speed::REAL => {
                 steps::latest(records, session.cluster())

@@ -7,12 +7,12 @@ use smol_str::SmolStr;
 
 use super::editor;
 use super::host::EngineHost;
-use super::inspect::diagnosis::applied::apply_line;
 use super::work::Work;
 use orrery_api::Resource;
 use orrery_cluster::Command;
+use orrery_diagnosis::applied::apply_line;
 use orrery_protocol::host::{Change, Notice};
-use orrery_widgets::panel::is_on_machine;
+use orrery_view::editor::is_on_machine;
 
 impl EngineHost {
     /// Emits the diagnostics for a file. On a machine, only static pod manifests are checked.

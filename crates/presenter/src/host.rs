@@ -31,13 +31,13 @@ use super::open::{DocumentLoader, StashedCluster};
 use super::overview::LargeMap;
 use super::panels::Panels;
 use super::picture::PictureTracker;
-use super::player::Player;
 use super::raft::RaftSandbox;
 use super::throttle::ChangeThrottle;
 use super::walkthrough::WalkthroughState;
 use super::work::Work;
 use super::{document, editor, inspect, raft_actions};
 use orrery_manifest::Diagnoser;
+use orrery_player::Player;
 
 /// Number of frames between updates of the text-heavy views while playing.
 pub(super) const UPDATE_CYCLE: u64 = 12;

@@ -9,6 +9,8 @@ use orrery_cluster::{Cluster, Component, Hop, Topology};
 use orrery_sim::{Address, Duration, HostId, Time};
 use orrery_view::subject::{Location, ObjectId, Part, Subject};
 
+pub use orrery_diagnosis::resource_of;
+
 pub fn object_id(resource: Resource, key: &Key) -> ObjectId {
     ObjectId::new(resource.info().kind, key.namespace(), key.name())
 }
@@ -20,11 +22,6 @@ pub fn referenced_id(reference: &ObjectReference) -> ObjectId {
     let namespaced = resource.is_none_or(|resource| resource.info().namespaced);
     let namespace = if namespaced { reference.namespace.as_str() } else { "" };
     ObjectId::new(&reference.kind, namespace, &reference.name)
-}
-
-/// Returns the resource for a kind name.
-pub fn resource_of(kind: &str) -> Option<Resource> {
-    Resource::all().find(|resource| resource.info().kind == kind)
 }
 
 /// Returns the etcd key of an object.

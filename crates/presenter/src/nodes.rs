@@ -1,8 +1,8 @@
 //! View models of hosts: machine state combined with the Node objects in the API.
 
-use smol_str::{SmolStr, format_smolstr};
+use smol_str::SmolStr;
 
-use orrery_api::types::{Node, Taint};
+use orrery_api::types::Node;
 use orrery_api::{Key, Resource};
 use orrery_apiserver::key_of;
 use orrery_cluster::Cluster;
@@ -61,7 +61,7 @@ pub fn worker_view(cluster: &Cluster, keys: &Keys, host: HostId) -> WorkerView {
         power: power(cluster, host),
         condition: stored.map_or(NodeCondition::NotReady, condition),
         cordoned: node.spec.unschedulable,
-        taints: node.spec.taints.iter().map(taint).collect(),
+        taints: node.spec.taints.iter().map(orrery_diagnosis::taint).collect(),
         cpu: bar(allocatable("cpu")),
         memory: bar(allocatable("memory") / 1000),
         pods_max: (allocatable("pods") / 1000) as u32,
@@ -135,14 +135,6 @@ pub fn condition(node: &Node) -> NodeCondition {
         Some("True") => NodeCondition::Ready,
         Some("Unknown") => NodeCondition::Unreachable,
         _ => NodeCondition::NotReady,
-    }
-}
-
-/// Formats a taint as `kubectl describe` does.
-pub fn taint(taint: &Taint) -> SmolStr {
-    match taint.value.as_str() {
-        "" => format_smolstr!("{}:{}", taint.key, taint.effect),
-        value => format_smolstr!("{}={value}:{}", taint.key, taint.effect),
     }
 }
 

@@ -4,9 +4,14 @@ use smol_str::{SmolStr, format_smolstr};
 
 use orrery_api::{Body, Object, Resource};
 use orrery_apiserver::printers;
+use orrery_cluster::Cluster;
+use orrery_diagnosis::creation::{self, Uncreated};
 use orrery_sim::Time;
+use orrery_sim::VecMap;
 use orrery_view::object::ObjectView;
+use orrery_view::object::UncreatedPods;
 use orrery_view::owners::Owners;
+use orrery_view::subject::ObjectId;
 
 use super::names::object_id;
 use super::pods::owner_id;
@@ -54,4 +59,23 @@ fn note(object: &Object) -> SmolStr {
         Resource::NAMESPACES => cell(1).into(),
         _ => SmolStr::default(),
     }
+}
+
+/// Returns the pods that controllers fail to create, by top-level workload. `owners` are the
+/// objects that have a `FailedCreate` Event.
+pub fn uncreated(
+    cluster: &Cluster,
+    owners: &mut dyn Iterator<Item = &ObjectId>,
+) -> VecMap<ObjectId, UncreatedPods> {
+    let mut all: VecMap<ObjectId, UncreatedPods> = VecMap::new();
+    let of_owner = |id: &ObjectId| creation::uncreated(cluster, &id.kind, &id.namespace, &id.name);
+    for Uncreated { workload, count, reason } in owners.filter_map(of_owner) {
+        let id = object_id(workload.resource, &workload.key);
+        match all.get_mut(&id) {
+            // The ReplicaSets of a rollout stand for the same pods.
+            Some(known) => known.count = known.count.max(count),
+            None => _ = all.insert(id, UncreatedPods { count, reason }),
+        }
+    }
+    all
 }

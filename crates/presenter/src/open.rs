@@ -25,8 +25,8 @@ use super::document;
 use super::host::EngineHost;
 use super::lesson::Lesson;
 use super::picture::is_large;
-use super::player::{Origin, Player};
 use super::work::{Work, is_up};
+use orrery_player::{Origin, Player};
 
 /// Maximum number of events handled per slice.
 const SLICE: u64 = 128;

@@ -29,7 +29,6 @@ use orrery_view::picture::{self, Picture, PictureChange};
 use orrery_view::pod::{OwnerSlot, PodDisplayState, PodId};
 use orrery_view::subject::ObjectId;
 
-use super::inspect::diagnosis::creation;
 use super::names::{object_id, referenced_id};
 use super::node_loads::NodeLoads;
 use super::{nodes, objects, pods};
@@ -367,7 +366,7 @@ impl PictureTracker {
 
     /// Returns the changes to the pods that workloads fail to create.
     fn diff_uncreated(&mut self, cluster: &Cluster) -> Vec<PictureChange> {
-        let now = creation::uncreated(cluster, &mut self.refused.iter());
+        let now = super::objects::uncreated(cluster, &mut self.refused.iter());
         let mut ids = std::mem::replace(&mut self.uncreated, now.keys().cloned().collect());
         ids.retain(|id| now.get(id).is_none());
         let views = ids.iter().chain(now.keys()).filter_map(|id| self.current.objects.get(id));

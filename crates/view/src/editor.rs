@@ -148,6 +148,11 @@ pub fn free_name(name: &str, taken: &[SmolStr]) -> SmolStr {
     name.into()
 }
 
+/// Returns whether an editor file name refers to a file on a machine: `node-1:/etc/hosts`.
+pub fn is_on_machine(file: &str) -> bool {
+    file.contains(":/")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -211,8 +211,3 @@ impl Block {
 pub fn run_button(label: &str, line: impl Into<String>) -> (String, ButtonAction) {
     (label.to_owned(), ButtonAction::Send(Intent::Run(line.into())))
 }
-
-/// Returns whether an editor file name refers to a file on a machine: `node-1:/etc/hosts`.
-pub fn is_on_machine(file: &str) -> bool {
-    file.contains(":/")
-}

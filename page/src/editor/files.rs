@@ -9,7 +9,7 @@ use crate::text::t;
 use crate::widgets::IconButton;
 use orrery_i18n::Lang;
 use orrery_view::editor::free_name;
-use orrery_widgets::panel::is_on_machine;
+use orrery_view::editor::is_on_machine;
 
 use super::library::LibraryButton;
 

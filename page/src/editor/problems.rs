@@ -8,9 +8,9 @@ use crate::page::page;
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind};
 use orrery_i18n::Lang;
+use orrery_view::editor::is_on_machine;
 use orrery_view::editor::{Diagnostic, Severity};
 use orrery_view::library::script_of;
-use orrery_widgets::panel::is_on_machine;
 
 use super::vi::Vi;
 

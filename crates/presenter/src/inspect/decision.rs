@@ -1,10 +1,11 @@
 //! Explains a scheduling decision: the per-node filter and score results, and the deciding factor.
 
-use smol_str::{SmolStr, ToSmolStr, format_smolstr};
+use smol_str::{SmolStr, format_smolstr};
 
+use orrery_diagnosis::Shortage;
+use orrery_i18n::diagnosis::amount;
 use orrery_scheduler::explain::{self, Decided, OnNode};
 use orrery_view::inspector::{Decision, NodeScore, NodeVerdict};
-use orrery_view::node::{bytes, cores};
 use orrery_view::story::{Deciding, Explanation};
 
 /// Returns a decision as a table, with the plugins selected by `is_relevant`.
@@ -50,26 +51,11 @@ pub fn explanation(decision: &explain::Decision) -> Explanation {
             Explanation::Placed(node.clone(), decision.feasible, deciding_factor(decision, node))
         }
         Decided::Unschedulable(..) => {
-            insufficient_resource(decision).unwrap_or(Explanation::Unplaced(decision.evaluated))
+            let lacking =
+                |it: Shortage| Explanation::Lacking(it.resource, it.needs, it.node, it.free);
+            Shortage::of(decision).map_or(Explanation::Unplaced(decision.evaluated), lacking)
         }
     }
-}
-
-/// Explains an unschedulable pod by the node that comes closest, among those short of exactly one
-/// resource.
-fn insufficient_resource(decision: &explain::Decision) -> Option<Explanation> {
-    let short = decision.verdicts.iter().filter_map(|verdict| match &verdict.verdict {
-        OnNode::Refused(rejection) => match &*rejection.short_of {
-            [short] => Some((&verdict.node, short)),
-            _ => None,
-        },
-        _ => None,
-    });
-    let closeness =
-        |(_, (_, requested, free)): &(_, &(_, i64, i64))| free.saturating_mul(1000) / requested;
-    let (node, (resource, requested, free)) = short.max_by_key(closeness)?;
-    let (needs, free) = (amount(resource, *requested), amount(resource, *free));
-    Some(Explanation::Lacking(resource.clone(), needs, node.clone(), free))
 }
 
 /// Returns the filter plugin's message for a rejected node, with the free amounts, in English and
@@ -85,16 +71,6 @@ fn rejection_message(rejection: &explain::Refused) -> [SmolStr; 2] {
     });
     let free = free.collect::<Vec<_>>().join(", ");
     [format_smolstr!("{message} ({free} free)"), format_smolstr!("{message} (여유 {free})")]
-}
-
-/// Formats a resource quantity as in a manifest.
-fn amount(resource: &str, amount: i64) -> SmolStr {
-    let amount = amount.max(0).cast_unsigned();
-    match resource {
-        "cpu" => cores(amount).into(),
-        "memory" | "ephemeral-storage" => bytes(amount).into(),
-        _ => amount.to_smolstr(),
-    }
 }
 
 /// Returns the factor that put `chosen` ahead of the runner-up.

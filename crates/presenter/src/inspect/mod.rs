@@ -4,7 +4,6 @@
 mod causes;
 mod component;
 mod decision;
-pub mod diagnosis;
 pub mod logs;
 mod message;
 mod object;
@@ -166,7 +165,7 @@ impl Inspector {
         let cluster = session.cluster();
         let at = (session.done().len(), instant(cluster, cluster.now()).as_secs());
         if self.subject.is_some() && (self.key.is_none() || at != self.drill.1) {
-            let is_hidden = self.is_in_challenge || diagnosis::is_drill_unsolved(cluster);
+            let is_hidden = self.is_in_challenge || orrery_diagnosis::is_drill_unsolved(cluster);
             if is_hidden != self.drill.0 {
                 (self.key, self.walkthrough) = (None, None);
             }

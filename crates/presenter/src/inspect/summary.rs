@@ -3,7 +3,6 @@
 
 use smol_str::{SmolStr, format_smolstr};
 
-use crate::nodes::taint;
 use crate::pods::owner_id;
 use orrery_api::types::{Container, ContainerStatus, Node, Pod, ResourceList};
 use orrery_api::{Body, Object, StrMap};
@@ -74,7 +73,7 @@ fn chips(key: &str, map: &StrMap) -> Option<Field> {
 }
 
 fn taints(node: &Node) -> Option<Field> {
-    let taints: Vec<SmolStr> = node.spec.taints.iter().map(taint).collect();
+    let taints: Vec<SmolStr> = node.spec.taints.iter().map(orrery_diagnosis::taint).collect();
     (!taints.is_empty()).then(|| field("Taints", Value::Chips(taints)))
 }
 

@@ -11,8 +11,9 @@ use orrery_view::subject::{ObjectId, Subject};
 use orrery_widgets::panel::{Block, Cell, Form, FormField, run_button};
 
 use crate::EngineHost;
-use crate::inspect::diagnosis::{shell, texts::format};
 use crate::names::resource_of;
+use orrery_diagnosis::shell;
+use orrery_i18n::diagnosis::format;
 
 const ASSUMED: Texts = [
     "The behavior of `{0}` is assumed from the manifest; its code does not run. {1}",

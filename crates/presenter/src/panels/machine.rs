@@ -2,16 +2,18 @@
 
 use orrery_api::{Key, Resource};
 use orrery_cluster::{Cluster, Engine};
+use orrery_diagnosis::machine::{FindingText, describe};
 use orrery_i18n::Lang;
 use orrery_kubelet::Kubelet;
 use orrery_machines::diagnosis::{Finding, ProblemKind};
 use orrery_machines::tools::{MachineContext, Service, Unit, journal};
 use orrery_sim::{HostId, SharedSort};
-use orrery_view::editor::FileView;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::{Location, ObjectId, Subject};
 use orrery_widgets::intent::Intent;
 use orrery_widgets::panel::{Block, ButtonAction, Cell, Headline, run_button};
+
+use super::why;
 
 const CONTAINERS_MAX: usize = 30;
 const JOURNAL_LINES: usize = 4;
@@ -90,25 +92,11 @@ pub fn host_fault(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Ve
 }
 
 /// Returns the header for a finding, with a button that opens the offending line.
-pub fn finding_head(cluster: &Cluster, host: HostId, finding: &Finding, lang: Lang) -> Headline {
-    let machine = cluster.topology().name(host);
-    let (title, text) = lang.problem(fault_view(finding.kind), &finding.program, machine);
-    let open = finding.location.as_ref().and_then(|(path, line)| {
-        let name = format!("{machine}:{path}");
-        let file =
-            FileView { text: cluster.terminal().file(&name)?.to_string(), name: name.into() };
-        Some((lang.machine_go_to(path.rsplit('/').next()?, *line), ButtonAction::Open(file, *line)))
-    });
-    let is_harmless = matches!(finding.kind, ProblemKind::IgnoredFlag | ProblemKind::NotJoined);
-    let display_state =
-        Some(if is_harmless { PodDisplayState::Waiting } else { PodDisplayState::Failed });
-    Headline {
-        state: display_state,
-        title,
-        text: text.into(),
-        message: format!("{:.400}", finding.message),
-        buttons: open.into_iter().collect(),
-    }
+fn finding_head(cluster: &Cluster, host: HostId, finding: &Finding, lang: Lang) -> Headline {
+    let FindingText { state, title, text, message, remedy } =
+        describe(cluster, host, finding, lang);
+    let buttons = remedy.into_iter().map(why::button).collect();
+    Headline { state: Some(why::icon(state)), title, text: text.into(), message, buttons }
 }
 
 /// Returns the blocks for the host that the user is logged in to.
@@ -207,20 +195,4 @@ pub fn runtime(kubelet: &Kubelet, lang: Lang) -> Vec<Block> {
         .into_iter()
         .chain(shim)
         .collect()
-}
-
-const fn fault_view(kind: ProblemKind) -> orrery_i18n::ProblemKind {
-    use orrery_i18n::ProblemKind as View;
-    match kind {
-        ProblemKind::NotJoined => View::NotJoined,
-        ProblemKind::Stopped => View::Stopped,
-        ProblemKind::StartupFailure => View::StartupFailure,
-        ProblemKind::InvalidManifest => View::InvalidManifest,
-        ProblemKind::NoManifest => View::NoManifest,
-        ProblemKind::WrongServer => View::WrongServer,
-        ProblemKind::ExpiredCertificate => View::ExpiredCertificate,
-        ProblemKind::NoNetwork => View::NoNetwork,
-        ProblemKind::DiskPressure => View::DiskPressure,
-        ProblemKind::IgnoredFlag => View::IgnoredFlag,
-    }
 }

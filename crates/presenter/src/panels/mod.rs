@@ -3,19 +3,19 @@
 pub mod behavior;
 mod cloud;
 mod logs;
-pub mod machine;
+mod machine;
 mod tables;
 #[cfg(test)]
 mod tests;
 mod usage;
+mod why;
 mod worker;
 
 use orrery_cluster::{Session, Time};
 use orrery_i18n::Lang;
 use orrery_widgets::panel::{Panel, Topic};
 
-use crate::inspect::diagnosis::{self, Context, applied};
-pub use machine::finding_head;
+use orrery_diagnosis::{Context, applied};
 
 /// Number of frames that a panel stays cached while playing.
 const CACHE_FRAMES: u64 = 45;
@@ -67,10 +67,12 @@ impl Panels {
                     [worker::blocks, machine::host_fault].map(|it| it(cluster, subject, lang));
                 plain(parts.into_iter().flatten().flatten().collect())
             }
-            Topic::Diagnosis(subject) => plain(diagnosis::blocks(ctx, subject)),
-            Topic::NearMatches(service) => plain(diagnosis::service::near_matches(ctx, service)),
-            Topic::Applied(file) => plain(self.manifests.outcome(ctx, file)),
-            Topic::Refusal(file) => plain(applied::refusal(ctx, file.as_deref())),
+            Topic::Diagnosis(subject) => plain(why::blocks(ctx, subject)),
+            Topic::NearMatches(service) => plain(why::near_matches(ctx, service)),
+            Topic::Applied(file) => plain(why::outcome(ctx, self.manifests.outcome(ctx, file))),
+            Topic::Refusal(file) => {
+                plain(why::outcome(ctx, applied::refusal(ctx, file.as_deref())))
+            }
             Topic::Resources(subject) => {
                 plain(self.samples.of_subject(session, subject, lang).unwrap_or_default())
             }

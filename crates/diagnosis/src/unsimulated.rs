@@ -2,7 +2,6 @@
 
 use orrery_addons as addons;
 use orrery_api::{Object, Resource};
-use orrery_widgets::panel::Block;
 
 use super::{Context, texts};
 
@@ -12,7 +11,7 @@ const NOTES_MAX: usize = 10;
 const WORKLOADS: [Resource; 2] = [Resource::DEPLOYMENTS, Resource::DAEMONSETS];
 
 /// Returns one note for each option of an object that is not simulated.
-pub fn notes(ctx: Context<'_>, object: &Object) -> Vec<Block> {
+pub fn notes(ctx: Context<'_>, object: &Object) -> Vec<String> {
     let mut options = addons::unsimulated(object);
     match object.resource() {
         Resource::PODS | Resource::DEPLOYMENTS | Resource::DAEMONSETS => {
@@ -29,7 +28,7 @@ pub fn notes(ctx: Context<'_>, object: &Object) -> Vec<Block> {
         _ => {}
     }
     let note = |(program, option): &addons::Unsimulated| {
-        Block::Note(ctx.format(texts::NOT_SIMULATED, &[option, program]))
+        ctx.format(texts::NOT_SIMULATED, &[option, program])
     };
     options.iter().take(NOTES_MAX).map(note).collect()
 }

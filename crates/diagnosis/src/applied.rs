@@ -2,13 +2,22 @@
 
 use orrery_api::{Object, Resource, Str, Value};
 use orrery_terminal::Screen;
-use orrery_widgets::panel::Block;
 
 use super::placeholders::Placeholders;
-use super::{Context, Diagnosis, blocks, creation, id_of, is_drill_unsolved, shell, unsimulated};
+use super::{Context, Diagnosis, ObjectRef, creation, is_drill_unsolved, shell, unsimulated};
 
 /// Maximum number of a manifest's objects that are diagnosed.
 const OBJECTS_MAX: usize = 40;
+
+/// What the user should know about what was applied.
+pub enum Outcome {
+    /// The fault of one of the manifest's objects.
+    Fault(ObjectRef, Diagnosis),
+    /// Objects that the manifest needs and that do not exist.
+    Missing(Diagnosis),
+    /// A note on an option that is not simulated.
+    NotSimulated(String),
+}
 
 /// The documents of the last manifest read, kept because a large one takes long to parse.
 #[derive(Default)]
@@ -19,14 +28,14 @@ pub struct Manifests {
 
 impl Manifests {
     /// Returns the outcome of applying the editor's file; nothing if all is well.
-    pub fn outcome(&mut self, ctx: Context<'_>, file: &str) -> Vec<Block> {
+    pub fn outcome(&mut self, ctx: Context<'_>, file: &str) -> Option<Outcome> {
         let (terminal, apply) = (ctx.cluster.terminal(), apply_line(file));
         let screen = terminal.screen();
         let mut commands = (0..screen.commands_end()).rev().map_while(|at| screen.command(at));
         let ended = commands.find(|it| it.typed.contains(&apply)).and_then(|it| it.ended);
-        let (Some((_, code)), Some(text)) = (ended, terminal.file(file)) else { return Vec::new() };
+        let ((_, code), text) = (ended?, terminal.file(file)?);
         if is_drill_unsolved(ctx.cluster) {
-            return Vec::new();
+            return None;
         }
         let documents = self.read(text);
         let live: Vec<&Object> = documents.iter().filter_map(|it| stored(ctx, it)).collect();
@@ -36,7 +45,7 @@ impl Manifests {
         if let Some(found) = missing.refusal().filter(|_| code != 0 && live.len() < documents.len())
         {
             then.insert(0, apply);
-            return blocks::brief(ctx, None, missing.offer(found, &then));
+            return Some(Outcome::Missing(missing.offer(found, &then)));
         }
         // A Service usually only repeats the fault of its workload, so Services come last.
         let of_kind = |is_service: bool| {
@@ -45,14 +54,16 @@ impl Manifests {
             })
         };
         let fault = of_kind(false).chain(of_kind(true)).take(OBJECTS_MAX).find_map(|it| {
-            Some((Some(id_of(it)), super::diagnose(ctx, it).filter(Diagnosis::is_fault)?))
+            Some((ObjectRef::of(it), super::diagnose(ctx, it).filter(Diagnosis::is_fault)?))
         });
-        let warning = || Some((None, missing.warning().filter(|_| !live.is_empty())?));
-        let Some((subject, found)) = fault.or_else(warning) else {
-            let notes = live.iter().take(OBJECTS_MAX).flat_map(|it| unsimulated::notes(ctx, it));
-            return notes.take(1).collect();
-        };
-        blocks::brief(ctx, subject, missing.offer(found, &then))
+        if let Some((object, found)) = fault {
+            return Some(Outcome::Fault(object, missing.offer(found, &then)));
+        }
+        if let Some(found) = missing.warning().filter(|_| !live.is_empty()) {
+            return Some(Outcome::Missing(missing.offer(found, &then)));
+        }
+        let mut notes = live.iter().take(OBJECTS_MAX).flat_map(|it| unsimulated::notes(ctx, it));
+        notes.next().map(Outcome::NotSimulated)
     }
 
     fn read(&mut self, text: &Str) -> &[Value] {
@@ -71,12 +82,10 @@ impl Manifests {
 
 /// Returns the offer to create the Namespace or ServiceAccount for lack of which the terminal's
 /// last command failed, and to run that command again. The apply of `except` is left out.
-pub fn refusal(ctx: Context<'_>, except: Option<&str>) -> Vec<Block> {
+pub fn refusal(ctx: Context<'_>, except: Option<&str>) -> Option<Outcome> {
     let is_left_out = |line: &str| except.is_some_and(|file| line.contains(&apply_line(file)));
     let failed = failed_creation(ctx.cluster.terminal().screen());
-    let Some((line, output)) = failed.filter(|(line, _)| !is_left_out(line)) else {
-        return Vec::new();
-    };
+    let (line, output) = failed.filter(|(line, _)| !is_left_out(line))?;
     let mut missing = Placeholders::new(ctx, &[]);
     for error in output.lines().filter(|line| line.ends_with("\" not found")) {
         let after = |part: &str, end: char| error.rsplit_once(part)?.1.split(end).next();
@@ -89,8 +98,7 @@ pub fn refusal(ctx: Context<'_>, except: Option<&str>) -> Vec<Block> {
             missing.add_empty(Resource::SERVICEACCOUNTS, namespace, name);
         }
     }
-    let found = missing.refusal().map(|it| missing.offer(it, &[line.to_owned()]));
-    found.map(|found| blocks::brief(ctx, None, found)).unwrap_or_default()
+    Some(Outcome::Missing(missing.offer(missing.refusal()?, &[line.to_owned()])))
 }
 
 /// Returns the command that applies one of the editor's files.

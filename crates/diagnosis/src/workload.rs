@@ -93,7 +93,7 @@ fn deployment(ctx: Context<'_>, object: &Object, value: &Value) -> Option<Diagno
     let has_ready_pods = |set: &&Object| ctx.owned(Resource::PODS, set).any(super::pod::is_ready);
     if value.at("spec").at("paused").as_bool() == Some(true) {
         let resume = ctx.run(texts::RESUME, shell::kubectl("rollout resume", object, ""));
-        return Some(ctx.diagnosis(&texts::PAUSED, &[object.name()]).button(resume));
+        return Some(ctx.diagnosis(&texts::PAUSED, &[object.name()]).remedy(resume));
     }
     let undo = ctx.run(texts::ROLL_BACK, shell::kubectl("rollout undo", object, ""));
     let undo = undo.filter(|_| old.iter().any(has_ready_pods));
@@ -105,7 +105,7 @@ fn deployment(ctx: Context<'_>, object: &Object, value: &Value) -> Option<Diagno
         None => of_newest?,
     };
     let undo = undo.filter(|_| found.is_fault());
-    Some(found.button(undo))
+    Some(found.remedy(undo))
 }
 
 fn job(ctx: Context<'_>, object: &Object, value: &Value) -> Option<Diagnosis> {
@@ -148,5 +148,5 @@ fn cron_job(ctx: Context<'_>, object: &Object, value: &Value) -> Option<Diagnosi
 fn suspended(ctx: Context<'_>, object: &Object, value: &Value) -> Option<Diagnosis> {
     value.at("spec").at("suspend").as_bool().filter(|is_suspended| *is_suspended)?;
     let patch = shell::kubectl("patch", object, r#"-p '{"spec":{"suspend":false}}'"#);
-    Some(ctx.diagnosis(&texts::SUSPENDED, &[object.name()]).button(ctx.run(texts::RESUME, patch)))
+    Some(ctx.diagnosis(&texts::SUSPENDED, &[object.name()]).remedy(ctx.run(texts::RESUME, patch)))
 }

@@ -1,8 +1,7 @@
 //! The sentences of diagnoses, in English and Korean.
 //!
-//! They are here rather than in `orrery_i18n` because only the engine needs them. In a
-//! template, `{0}` is an argument, `{이}` is a Korean particle in the form that fits the preceding
-//! word, and backticks enclose a name or a command.
+//! In a template, `{0}` is an argument, `{이}` is a Korean particle in the form that fits the
+//! preceding word, and backticks enclose a name or a command.
 
 mod node;
 mod pod;
@@ -10,9 +9,10 @@ mod scheduling;
 mod service;
 mod workload;
 
-use orrery_i18n::Texts;
-use orrery_i18n::josa::Josa;
-use orrery_view::pod::PodDisplayState;
+use crate::Texts;
+use crate::josa::Josa;
+use orrery_view::node::{bytes, cores};
+use smol_str::{SmolStr, ToSmolStr};
 
 pub use node::*;
 pub use pod::*;
@@ -23,38 +23,45 @@ pub use workload::*;
 /// Maximum number of characters shown of an argument.
 const ARGUMENT_MAX: usize = 160;
 
+/// How bad a fault is. `Waiting` and `Terminating` end without the user's help.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Severity {
+    Failed,
+    NotReady,
+    Unknown,
+    Waiting,
+    Terminating,
+}
+
 /// The templates of one kind of fault.
 pub struct Text {
-    pub state: PodDisplayState,
+    pub state: Severity,
     pub cause: Texts,
     /// Empty if the caller supplies the fix.
     pub fix: Texts,
 }
 
 /// Defines faults: `NAME: State, English cause, Korean cause, English fix, Korean fix;`.
-macro_rules! faults {
+macro_rules! fault_texts {
     ($($name:ident: $state:ident, $en:literal, $ko:literal, $fix:literal, $ko_fix:literal;)*) => {
         $(pub static $name: super::Text = super::Text {
-            state: super::PodDisplayState::$state,
+            state: super::Severity::$state,
             cause: [$en, $ko],
             fix: [$fix, $ko_fix],
         };)*
 
-        #[test]
-        fn each_fault_has_a_row_in_the_table() {
-            super::super::tests::assert_rows(&[$((stringify!($name), &$name)),*]);
-        }
+        pub(super) static FAULTS: &[(&str, &super::Text)] = &[$((stringify!($name), &$name)),*];
     };
 }
 
 /// Defines labels and single sentences: `NAME = English, Korean;`.
 macro_rules! labels {
     ($($name:ident = $en:literal, $ko:literal;)*) => {
-        $(pub const $name: orrery_i18n::Texts = [$en, $ko];)*
+        $(pub const $name: crate::Texts = [$en, $ko];)*
     };
 }
 
-use {faults, labels};
+use {fault_texts, labels};
 
 labels! {
     OPEN = "Open the {0}", "{0} 보기";
@@ -70,6 +77,22 @@ labels! {
         "Orrery는 {1}의 `{0}`{을} 시뮬레이션하지 않습니다. 실제 클러스터에서는 다르게 동작할 수 있습니다.";
     SYMPTOM = "`{0}` is {1}", "`{0}`의 상태는 {1}입니다";
     SYMPTOM_NOT_READY = "`{0}` is not ready", "`{0}`{이} 준비되지 않았습니다";
+}
+
+/// Returns every kind of fault with its name.
+pub fn faults() -> impl Iterator<Item = (&'static str, &'static Text)> {
+    let all = [node::FAULTS, pod::FAULTS, scheduling::FAULTS, service::FAULTS, workload::FAULTS];
+    all.into_iter().flatten().copied()
+}
+
+/// Formats a resource quantity as in a manifest.
+pub fn amount(resource: &str, amount: i64) -> SmolStr {
+    let amount = amount.max(0).cast_unsigned();
+    match resource {
+        "cpu" => cores(amount).into(),
+        "memory" | "ephemeral-storage" => bytes(amount).into(),
+        _ => amount.to_smolstr(),
+    }
 }
 
 /// Fills in a template. Arguments are inserted as they are, never read as templates.

@@ -5,13 +5,10 @@ use smol_str::SmolStr;
 use orrery_api::{Object, Resource, Value};
 use orrery_cluster::Cluster;
 use orrery_i18n::Lang;
-use orrery_sim::VecMap;
-use orrery_view::object::UncreatedPods;
-use orrery_view::subject::ObjectId;
 
+use super::resource_of;
 use super::texts::{self, Text};
-use super::{Context, Diagnosis, id_of, shell, workload};
-use crate::names::resource_of;
+use super::{Context, Diagnosis, ObjectRef, shell, workload};
 
 /// Parts of the apiserver's message. The word that follows one names the object at fault.
 static REFUSALS: [(&str, &Text); 10] = [
@@ -27,30 +24,24 @@ static REFUSALS: [(&str, &Text); 10] = [
     ("ValidatingAdmissionPolicy ", &texts::POLICY),
 ];
 
-/// Returns the pods that controllers fail to create, by top-level workload. `owners` are the
-/// objects that have a `FailedCreate` Event.
-pub fn uncreated(
-    cluster: &Cluster,
-    owners: &mut dyn Iterator<Item = &ObjectId>,
-) -> VecMap<ObjectId, UncreatedPods> {
+/// The pods that a controller fails to create.
+pub struct Uncreated {
+    /// The top-level workload that wants them.
+    pub workload: ObjectRef,
+    pub count: u32,
+    /// The cause, in English and Korean.
+    pub reason: [SmolStr; 2],
+}
+
+/// Returns the pods that the apiserver refuses to an object that has a `FailedCreate` Event.
+pub fn uncreated(cluster: &Cluster, kind: &str, namespace: &str, name: &str) -> Option<Uncreated> {
     let ctx = Context { cluster, session: None, lang: Lang::En };
-    let mut all: VecMap<ObjectId, UncreatedPods> = VecMap::new();
-    for id in owners {
-        let owner = resource_of(&id.kind).and_then(|it| ctx.get(it, &id.namespace, &id.name));
-        let Some(owner) = owner else { continue };
-        let Some((count, message)) = refusal(ctx, owner) else { continue };
-        let top = id_of(ctx.top_owner(owner));
-        if let Some(known) = all.get_mut(&top) {
-            // The ReplicaSets of a rollout stand for the same pods.
-            known.count = known.count.max(count);
-            continue;
-        }
-        let reason = [Lang::En, Lang::Ko].map(|lang| {
-            SmolStr::from(classify(Context { lang, ..ctx }, owner, &message).cause.replace('`', ""))
-        });
-        all.insert(top, UncreatedPods { count, reason });
-    }
-    all
+    let owner = ctx.get(resource_of(kind)?, namespace, name)?;
+    let (count, message) = refusal(ctx, owner)?;
+    let reason = [Lang::En, Lang::Ko].map(|lang| {
+        SmolStr::from(classify(Context { lang, ..ctx }, owner, &message).cause.replace('`', ""))
+    });
+    Some(Uncreated { workload: ObjectRef::of(ctx.top_owner(owner)), count, reason })
 }
 
 /// Diagnoses a controller's object whose pods, or Jobs, are refused.
@@ -60,7 +51,7 @@ pub fn diagnose(ctx: Context<'_>, owner: &Object) -> Option<Diagnosis> {
     // For a missing ServiceAccount, the offer of placeholders includes the retry.
     let needs_retry = !message.contains("service account") || !found.is_fault();
     let retry = retry_command(ctx, ctx.top_owner(owner)).filter(|_| needs_retry);
-    let found = found.button(retry.and_then(|line| ctx.run(texts::RETRY, line)));
+    let found = found.remedy(retry.and_then(|line| ctx.run(texts::RETRY, line)));
     Some(if found.is_fault() { found.evidence(&message) } else { found })
 }
 

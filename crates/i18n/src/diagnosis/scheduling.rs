@@ -6,7 +6,7 @@ super::labels! {
     SCALING_UP = "The cluster autoscaler is adding a node.", "클러스터 오토스케일러가 노드를 추가하고 있습니다.";
 }
 
-super::faults! {
+super::fault_texts! {
     GATED: NotReady, "Scheduling gate `{0}` holds the pod back", "스케줄링 게이트 `{0}` 때문에 파드가 대기 중입니다",
         "The scheduler ignores the pod until `schedulingGates` is empty.",
         "`schedulingGates`를 비워야 스케줄러가 파드를 처리합니다.";

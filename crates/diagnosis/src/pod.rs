@@ -39,7 +39,7 @@ fn terminating(ctx: Context<'_>, object: &Object, pod: &Pod) -> Diagnosis {
         return ctx.diagnosis(&texts::TERMINATING, &[&grace.to_string()]);
     };
     let force = shell::kubectl("delete", object, "--force --grace-period=0");
-    outage.effect(ctx.format(texts::STUCK_TERMINATING, &[])).button(ctx.run(texts::FORCE, force))
+    outage.effect(ctx.format(texts::STUCK_TERMINATING, &[])).remedy(ctx.run(texts::FORCE, force))
 }
 
 /// Diagnoses a pod in the phase Failed, whose containers never restart.

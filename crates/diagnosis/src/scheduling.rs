@@ -3,11 +3,11 @@
 use orrery_api::types::{Node, Pod, Taint};
 use orrery_api::{Object, Resource, volumes};
 use orrery_cluster::Component;
-use orrery_view::story::Explanation;
+use orrery_scheduler::explain::{Decided, Decision, OnNode};
+use smol_str::{SmolStr, format_smolstr};
 
 use super::texts::{self, Text};
 use super::{Context, Diagnosis, node, shell};
-use crate::inspect::decision;
 
 /// Parts of the scheduler's message. Filters that run later come first, because a node that reached
 /// them is closer to fitting.
@@ -29,7 +29,7 @@ pub fn diagnose(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosi
     if let Some(gate) = pod.spec.scheduling_gates.first() {
         let patch = r#"--type=merge -p '{"spec":{"schedulingGates":null}}'"#;
         let remove = ctx.run(texts::REMOVE_GATES, shell::kubectl("patch", object, patch));
-        return Some(ctx.diagnosis(&texts::GATED, &[gate.at("name").text()]).button(remove));
+        return Some(ctx.diagnosis(&texts::GATED, &[gate.at("name").text()]).remedy(remove));
     }
     if !matches!(pod.spec.scheduler_name.as_str(), "" | "default-scheduler") {
         return Some(ctx.diagnosis(&texts::UNKNOWN_SCHEDULER, &[&pod.spec.scheduler_name]));
@@ -73,8 +73,8 @@ pub fn claim_fault(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagn
 
 fn insufficient(ctx: Context<'_>, object: &Object, message: &str) -> Diagnosis {
     let prose = |resource: &str| if resource == "cpu" { "CPU" } else { resource }.to_owned();
-    if let Some(Explanation::Lacking(resource, needs, node, free)) =
-        ctx.decision(object).map(decision::explanation)
+    if let Some(Shortage { resource, needs, node, free }) =
+        ctx.decision(object).and_then(Shortage::of)
     {
         return ctx.diagnosis(&texts::LACKING, &[&needs, &prose(&resource), &node, &free]);
     }
@@ -111,7 +111,7 @@ fn no_candidate(ctx: Context<'_>, pod: &Pod) -> Option<Diagnosis> {
     let is_condition = taint.key.starts_with("node.kubernetes.io/");
     let of_node = is_condition.then(|| super::diagnose(ctx, closest)).flatten();
     let of_node = of_node.map(|found| found.effect(ctx.format(texts::NO_OTHER_NODE, &[])));
-    let taint = crate::nodes::taint(taint);
+    let taint = self::taint(taint);
     of_node.or_else(|| Some(ctx.diagnosis(&texts::TAINT, &[&taint, closest.name()])))
 }
 
@@ -126,5 +126,42 @@ fn with_autoscaler(ctx: Context<'_>, object: &Object, found: Diagnosis) -> Diagn
             found.fix(ctx.lang.advice_no_machines())
         }
         _ => found,
+    }
+}
+
+/// Formats a taint as `kubectl describe` does.
+pub fn taint(taint: &Taint) -> SmolStr {
+    match taint.value.as_str() {
+        "" => format_smolstr!("{}:{}", taint.key, taint.effect),
+        value => format_smolstr!("{}={value}:{}", taint.key, taint.effect),
+    }
+}
+
+/// The one resource that keeps an unschedulable pod from the node that comes closest.
+pub struct Shortage {
+    pub resource: SmolStr,
+    /// The amount that the pod requests, as in a manifest.
+    pub needs: SmolStr,
+    pub node: SmolStr,
+    /// The amount that the node has left.
+    pub free: SmolStr,
+}
+
+impl Shortage {
+    /// Finds the closest node among those short of exactly one resource, if the pod fit nowhere.
+    pub fn of(decision: &Decision) -> Option<Self> {
+        let Decided::Unschedulable(..) = decision.result else { return None };
+        let short = decision.verdicts.iter().filter_map(|verdict| match &verdict.verdict {
+            OnNode::Refused(rejection) => match &*rejection.short_of {
+                [short] => Some((&verdict.node, short)),
+                _ => None,
+            },
+            _ => None,
+        });
+        let closeness =
+            |(_, (_, requested, free)): &(_, &(_, i64, i64))| free.saturating_mul(1000) / requested;
+        let (node, (resource, requested, free)) = short.max_by_key(closeness)?;
+        let [needs, free] = [*requested, *free].map(|it| texts::amount(resource, it));
+        Some(Self { resource: resource.clone(), needs, node: node.clone(), free })
     }
 }

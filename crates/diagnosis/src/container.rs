@@ -133,7 +133,7 @@ fn pull_error(ctx: Context<'_>, it: PodContainer<'_>, message: &str) -> Diagnosi
         let change = shell::word(&format!("{}={stand_in}", it.spec.name));
         let button = ctx.run(texts::USE_STAND_IN, shell::kubectl("set image", owner, &change));
         // A Job's template is immutable.
-        return found.button(button.filter(|_| owner.resource() != Resource::JOBS));
+        return found.remedy(button.filter(|_| owner.resource() != Resource::JOBS));
     }
     match reference.tag.as_deref() {
         _ if message.contains("authoriz") => ctx.diagnosis(&texts::IMAGE_DENIED, &[image]),

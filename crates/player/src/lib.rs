@@ -19,6 +19,7 @@ use smol_str::SmolStr;
 
 use orrery_cluster::{Branch, BranchId, Command, IssuedCommand, Moment, Session, Time};
 use orrery_scenario::{Action, CheckResult, Evaluation, LessonStep, Script};
+use orrery_view::editor::FileView;
 use orrery_view::player::{Outcome, Phase};
 use playback::Playback;
 
@@ -44,6 +45,24 @@ pub struct Player {
     fault: [String; 2],
     /// Whether the page lacks the present view.
     is_changed: bool,
+    /// The effects that the caller has not taken yet.
+    effects: Vec<Effect>,
+}
+
+/// What the player asks of whoever shows the session.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Effect {
+    /// Lets time play.
+    Play,
+    Pause,
+    /// Stops showing the last step that the user took through time.
+    HideStep,
+    /// Opens a file in the editor.
+    Open(FileView),
+    /// Notifies the learner that the lesson goes on from the task's solution.
+    ContinuedFromSolution,
+    /// The active branch was truncated or forked, so anything read from it is stale.
+    BranchRewritten,
 }
 
 /// Where a lesson comes from.
@@ -150,7 +169,13 @@ impl Player {
             fast_forward: Range::default(),
             fault: Default::default(),
             is_changed: true,
+            effects: Vec::new(),
         }
+    }
+
+    /// Takes the effects of the calls so far, in order.
+    pub fn take_effects(&mut self) -> Vec<Effect> {
+        std::mem::take(&mut self.effects)
     }
 
     fn step(&self) -> &LessonStep {

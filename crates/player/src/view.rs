@@ -1,10 +1,10 @@
 //! Builds what the page shows of the player.
 
 use super::Player;
-use crate::document::parse_subject;
 use orrery_scenario::{ANSWER, CheckResult, Condition, Reading};
 use orrery_view::flight::StepView;
 use orrery_view::player::{CheckView, Phase, PlayerStep, PlayerView, Prediction, StepTexts};
+use orrery_view::subject::Subject;
 
 impl Player {
     /// Returns the view if it has changed since the last call.
@@ -13,7 +13,7 @@ impl Player {
     }
 
     /// Returns the objects that the step highlights on the map.
-    pub fn highlights(&self) -> StepView {
+    pub fn highlights(&self, parse_subject: fn(&str) -> Option<Subject>) -> StepView {
         let objects = self.step().show.iter().filter(|show| show.contains('/'));
         StepView {
             changed: objects.filter_map(|it| parse_subject(it)).collect(),

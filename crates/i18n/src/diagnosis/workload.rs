@@ -12,7 +12,7 @@ super::labels! {
     ROLL_BACK = "Roll back", "롤백";
 }
 
-super::faults! {
+super::fault_texts! {
     NAMESPACE_MISSING: Failed, "Namespace `{0}` does not exist, so its objects were refused",
         "네임스페이스 `{0}`{이} 없어 오브젝트 생성이 거부되었습니다",
         "The button creates it and repeats the command.", "버튼을 누르면 네임스페이스를 만들고 명령을 다시 실행합니다.";

@@ -2,13 +2,11 @@
 
 use orrery_api::labels::Selector;
 use orrery_api::types::{Pod, Service, ServicePort};
-use orrery_api::{IntOrString, Object, Resource, StrMap};
+use orrery_api::{IntOrString, Object, Resource, Str, StrMap};
 use orrery_images::overrides::Overrides;
 use orrery_sim::SharedSort;
-use orrery_view::subject::ObjectId;
-use orrery_widgets::panel::{Block, Cell};
 
-use super::{Context, Diagnosis, container, id_of, pod, texts, workload};
+use super::{Context, Diagnosis, ObjectRef, container, pod, texts, workload};
 
 /// Maximum number of nearly matching pods shown.
 const NEAR_MATCHES_MAX: usize = 3;
@@ -32,11 +30,26 @@ pub(super) fn pairs(labels: &StrMap) -> String {
     labels.iter().map(|(key, value)| format!("{key}={value}")).collect::<Vec<_>>().join(",")
 }
 
-/// Returns the tables that compare a Service's selector with the pods that nearly match it.
-pub fn near_matches(ctx: Context<'_>, id: &ObjectId) -> Vec<Block> {
-    let object = ctx.get(Resource::SERVICES, &id.namespace, &id.name);
+/// A Service's selector beside the labels of one pod.
+#[derive(Clone, Debug)]
+pub struct LabelComparison {
+    pub pod: Str,
+    pub rows: Vec<LabelRow>,
+}
+
+/// One label of a selector, as `KEY=VALUE`.
+#[derive(Clone, Debug)]
+pub struct LabelRow {
+    pub wanted: String,
+    /// The pod's closest label, if any is close.
+    pub actual: Option<String>,
+}
+
+/// Compares a Service's selector with the pods that nearly match it.
+pub fn near_matches(ctx: Context<'_>, namespace: &str, name: &str) -> Vec<LabelComparison> {
+    let object = ctx.get(Resource::SERVICES, namespace, name);
     let found = object.and_then(|object| backends(ctx, object, object.get::<Service>()?));
-    found.map(|found| found.tables).unwrap_or_default()
+    found.map(|found| found.near_matches).unwrap_or_default()
 }
 
 fn backends(ctx: Context<'_>, object: &Object, service: &Service) -> Option<Diagnosis> {
@@ -59,7 +72,7 @@ fn backends(ctx: Context<'_>, object: &Object, service: &Service) -> Option<Diag
         (false, _) => workload::worst_pod(ctx, &pods),
         (true, Some(owner)) if owner.to_value().at("spec").at("replicas").as_int() == Some(0) => {
             let found = ctx.diagnosis(&texts::SCALED_TO_ZERO, &[owner.name()]);
-            Some(Diagnosis { origin: Some(id_of(owner)), ..found })
+            Some(Diagnosis { origin: Some(ObjectRef::of(owner)), ..found })
         }
         (true, Some(owner)) => super::diagnose(ctx, owner),
         (true, None) => return Some(no_match(ctx, labels, namespace)),
@@ -112,7 +125,7 @@ fn no_match(ctx: Context<'_>, selector: &StrMap, namespace: &str) -> Diagnosis {
     near.retain(|(score, _)| *score == best);
     let found = ctx.diagnosis(text, &[&pairs(selector), namespace, other.unwrap_or_default()]);
     Diagnosis {
-        tables: near.iter().map(|(_, pod)| comparison(ctx, selector, pod)).collect(),
+        near_matches: near.iter().map(|(_, pod)| comparison(selector, pod)).collect(),
         origin: None,
         ..found.effect(ctx.format(texts::NO_ENDPOINTS, &[]))
     }
@@ -142,20 +155,13 @@ fn closest(labels: &StrMap, key: &str, value: &str) -> (usize, Option<String>) {
     scored.max_by_key(|(score, _)| *score).unwrap_or_default()
 }
 
-/// Returns a table of the selector beside a pod's labels, with the differences marked.
-fn comparison(ctx: Context<'_>, selector: &StrMap, pod: &Object) -> Block {
-    let row = |(key, value): (&orrery_api::Str, &orrery_api::Str)| {
-        let wanted = format!("{key}={value}");
-        let actual = match closest(&pod.meta().labels, key, value).1 {
-            Some(label) if label == wanted => Cell::Text(label),
-            Some(label) => Cell::Error(format!("≠ {label}")),
-            None => Cell::Error(format!("≠ {}", ctx.format(texts::NO_LABEL, &[]))),
-        };
-        vec![Cell::Text(wanted), actual]
+/// Compares a selector with a pod's labels.
+fn comparison(selector: &StrMap, pod: &Object) -> LabelComparison {
+    let row = |(key, value): (&Str, &Str)| LabelRow {
+        wanted: format!("{key}={value}"),
+        actual: closest(&pod.meta().labels, key, value).1,
     };
-    let headers =
-        vec![ctx.format(texts::SELECTOR, &[]), ctx.format(texts::LABELS_OF, &[pod.name()])];
-    Block::Table(headers, selector.iter().map(row).collect())
+    LabelComparison { pod: pod.name().into(), rows: selector.iter().map(row).collect() }
 }
 
 /// Diagnoses a port name that a ready pod lacks, or target ports of which it listens at none.

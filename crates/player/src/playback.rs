@@ -2,25 +2,18 @@
 
 use std::ops::Range;
 
-use super::{Player, Position, beats};
-use crate::host::EngineHost;
-use crate::work::Work;
+use super::{Effect, Player, Position, beats};
 use orrery_cluster::{Cluster, Command, Session, Time};
-use orrery_protocol::host::{Change, Host, Slice};
 use orrery_scenario::{Evaluation, ScriptRunner, step_failure};
 use orrery_sim::Duration;
 use orrery_view::clock::Speed;
-use orrery_view::editor::FileView;
-use orrery_view::player::{Outcome, Phase, PlayerAction};
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::is_on_machine;
+use orrery_view::editor::{FileView, is_on_machine};
+use orrery_view::player::{Outcome, Phase};
 
 /// Maximum number of events per slice while the learner watches, and otherwise.
 const SLICE: (u64, u64) = (16, 128);
 /// Maximum number of slices that are played at once: about 20 minutes of a small cluster.
 const FINISH_SLICES: u32 = 8000;
-/// Maximum number of intents that wait for the end of a step. One more finishes the step at once.
-const DEFERRED_MAX: usize = 1000;
 /// The simulated time between two evaluations of a task while time plays.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// The time for which a running command delays the evaluation of a task.
@@ -137,126 +130,84 @@ fn is_mid_command(cluster: &Cluster) -> bool {
     cluster.terminal().busy() && last.is_some_and(|it| cluster.now() < it.started + COMMAND_GRACE)
 }
 
-impl EngineHost {
+impl Player {
     /// Returns the speed of a step that plays. It rises with the time that has passed, so that a
     /// short step can be followed and five minutes take a few seconds. A task has a speed of
     /// its own only while it is fast-forwarded.
-    pub(crate) fn playback_speed(&self) -> Option<Speed> {
-        let (player, now) = (self.player.as_ref()?, self.session.cluster().now());
-        if player.fast_forward.contains(&now) && player.phase() == Phase::Working {
+    pub fn speed(&self, now: Time) -> Option<Speed> {
+        if self.fast_forward.contains(&now) && self.phase() == Phase::Working {
             return Some(FAST_FORWARD_SPEED);
         }
-        let elapsed = now.since(player.playback.as_ref()?.started);
+        let elapsed = now.since(self.playback.as_ref()?.started);
         Some(Speed { thousandths: 1000 + elapsed.as_millis().min(600_000) as u32 })
     }
 
-    /// Plays one slice of the step that is playing; `None` if there is none.
-    pub(crate) fn run_playback(&mut self, budget: Duration) -> Option<Slice> {
-        let playback = self.player.as_ref()?.playback.as_ref()?;
-        let is_paced = playback.is_paced;
-        if is_paced && (budget.is_zero() || self.work != Work::Play) {
-            return Some(Slice::default());
-        }
-        let before = self.session.cluster().now();
-        self.continue_playback(if is_paced { SLICE.0 } else { SLICE.1 });
-        let simulated =
-            self.session.cluster().now().since(before.min(self.session.cluster().now()));
-        // Skipping a large cluster's step takes seconds, so it gets the long frames of loading.
-        let is_loading = !is_paced && self.pictures.loads().is_some();
-        let busy = !is_paced || simulated.is_zero();
-        Some(Slice { simulated, busy, is_loading, ..Slice::default() })
+    /// Returns whether a step's own actions are being played.
+    pub fn is_playing(&self) -> bool {
+        self.playback.is_some()
     }
 
-    /// Finishes the step that is playing before an intent that would mix with its actions. In a
-    /// large cluster that takes seconds, so the intent is deferred instead of returned.
-    pub(crate) fn interrupt_playback(&mut self, intent: Intent) -> Option<Intent> {
-        let moves = matches!(intent, Intent::Seek(_) | Intent::Step { .. } | Intent::Branch(_));
-        let writes = matches!(intent, Intent::Interrupt | Intent::Save { .. });
-        let leaves = matches!(&intent, Intent::Player(action) if *action != PlayerAction::Next);
-        if moves || writes || leaves || intent.is_command() {
-            if self.pictures.loads().is_some() && self.skip_playback() {
-                // Dragging the timeline sends many seeks, of which only the last matters.
-                self.deferred.pop_if(|last| moves && matches!(last, Intent::Seek(_)));
-                if self.deferred.len() < DEFERRED_MAX {
-                    self.deferred.push(intent);
-                    return None;
-                }
-            }
-            self.finish_playback();
-            self.send_deferred();
-        }
-        Some(intent)
+    /// Returns whether a step plays at a pace that the learner can follow.
+    pub fn is_paced(&self) -> bool {
+        self.playback.as_ref().is_some_and(|playback| playback.is_paced)
     }
 
-    /// Sends the deferred intents once the step has ended. Returns whether there were any.
-    pub(crate) fn send_deferred(&mut self) -> bool {
-        let is_playing = self.player.as_ref().is_some_and(|player| player.playback.is_some());
-        let intents = if is_playing { Vec::new() } else { std::mem::take(&mut self.deferred) };
-        let has_intents = !intents.is_empty();
-        intents.into_iter().for_each(|intent| self.send(intent));
-        has_intents
+    /// Plays one slice of the step that is playing.
+    pub fn play_slice(&mut self, session: &mut Session) {
+        self.continue_playback(session, if self.is_paced() { SLICE.0 } else { SLICE.1 });
     }
 
     /// Plays the rest of the step that is playing at once. A step of hours would freeze the page,
     /// so it ends where it is after `FINISH_SLICES`.
-    pub(crate) fn finish_playback(&mut self) {
+    pub fn finish_playback(&mut self, session: &mut Session) {
         for slice in 0.. {
-            let Some(playback) = self.player.as_mut().and_then(|it| it.playback.as_mut()) else {
-                return;
-            };
+            let Some(playback) = &mut self.playback else { return };
             playback.is_cut_short = slice >= FINISH_SLICES;
-            self.continue_playback(SLICE.1);
+            self.continue_playback(session, SLICE.1);
         }
     }
 
     /// Lets the step that is playing run as fast as it can. Returns whether there is one.
-    pub(crate) fn skip_playback(&mut self) -> bool {
-        let Some(playback) = self.player.as_mut().and_then(|it| it.playback.as_mut()) else {
-            return false;
-        };
-        (playback.is_paced, self.work) = (false, Work::Play);
+    pub fn skip_playback(&mut self) -> bool {
+        let Some(playback) = &mut self.playback else { return false };
+        playback.is_paced = false;
+        self.effects.push(Effect::Play);
         true
     }
 
-    fn continue_playback(&mut self, events_max: u64) {
-        let Some(mut player) = self.player.take() else { return };
-        self.dirty = true;
-        let has_ended = player.play(&mut self.session, events_max);
-        if let Some(playback) = player.playback.take_if(|_| has_ended) {
-            let record = player.record_mut();
-            record.answer = playback.runner.answer().map(str::to_owned);
-            // Later steps continue from the first end, so showing a solution again must keep it.
-            record.end.get_or_insert(Position::of(&self.session));
-            record.is_over = true;
-            self.work = Work::Idle;
-            if playback.is_watched {
-                self.open_files_since(player.record().start);
-            } else {
-                self.enter_step(&mut player);
-            }
+    fn continue_playback(&mut self, session: &mut Session, events_max: u64) {
+        let has_ended = self.play(session, events_max);
+        let Some(playback) = self.playback.take_if(|_| has_ended) else { return };
+        let record = self.record_mut();
+        record.answer = playback.runner.answer().map(str::to_owned);
+        // Later steps continue from the first end, so showing a solution again must keep it.
+        record.end.get_or_insert(Position::of(session));
+        record.is_over = true;
+        self.effects.push(Effect::Pause);
+        if playback.is_watched {
+            self.open_files_since(session, self.record().start);
+        } else {
+            self.enter_step(session);
         }
-        self.player = Some(player);
     }
 
     /// Opens the workstation's files that a step has written since `start`, and has not removed.
-    fn open_files_since(&mut self, start: Position) {
-        let terminal = self.session.cluster().terminal();
-        for issued in self.session.done().iter().skip(start.commands) {
+    fn open_files_since(&mut self, session: &Session, start: Position) {
+        let terminal = session.cluster().terminal();
+        for issued in session.done().iter().skip(start.commands) {
             if let Command::Write { name, text } = &*issued.command
                 && !is_on_machine(name)
                 && terminal.file(name).is_some()
             {
-                self.out.push(Change::Open(FileView { name: name.into(), text: text.clone() }));
+                self.effects.push(Effect::Open(FileView { name: name.into(), text: text.clone() }));
             }
         }
     }
 
     /// Evaluates the present task for one slice. Returns whether that work goes on.
-    pub(crate) fn evaluate_task(&mut self) -> bool {
-        let is_playing = self.work != Work::Idle;
-        let player = self.player.as_mut().filter(|player| player.playback.is_none());
+    pub fn evaluate_task(&mut self, session: &Session, is_playing: bool) -> bool {
         // A solved task keeps the results that solved it.
-        let player = player.filter(|it| it.phase() == Phase::Working || it.results.contains(&None));
-        player.is_some_and(|player| player.evaluate(&self.session, is_playing))
+        let is_open = self.phase() == Phase::Working || self.results.contains(&None);
+        self.playback.is_none() && is_open && self.evaluate(session, is_playing)
     }
 }

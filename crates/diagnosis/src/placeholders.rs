@@ -3,8 +3,8 @@
 use orrery_api::{Object, Resource, Value, volumes};
 use orrery_kubelet::cri::Reference;
 use orrery_sim::Fingerprint;
-use orrery_view::pod::PodDisplayState;
 
+use super::Severity;
 use super::claim::{self, NO_PROVISIONER};
 use super::shell::{namespace_flag, word};
 use super::{Context, Diagnosis, references, texts};
@@ -65,7 +65,7 @@ impl<'a> Placeholders<'a> {
         let first = self.missing.iter().find(is_absent)?;
         let args = [first.resource.info().kind, &first.name, &first.namespace];
         let found = self.ctx.diagnosis(&texts::MISSING, &args);
-        let found = Diagnosis { state: PodDisplayState::NotReady, ..found };
+        let found = Diagnosis { state: Severity::NotReady, ..found };
         Some(match first.content {
             Content::Registry(_) => found.fix(&self.ctx.format(texts::PULL_SECRET, &[])),
             _ => found,
@@ -211,7 +211,7 @@ impl<'a> Placeholders<'a> {
         found.placeholders = self.missing.iter().map(name).collect();
         let commands = self.missing.iter().map(|it| self.command(it)).chain(then.iter().cloned());
         let line = commands.collect::<Vec<_>>().join(" && ");
-        found.buttons.splice(0..0, self.ctx.run(texts::CREATE_PLACEHOLDERS, line));
+        found.remedies.splice(0..0, self.ctx.run(texts::CREATE_PLACEHOLDERS, line));
         found
     }
 

@@ -5,13 +5,9 @@ use orrery_api::{Object, Resource};
 use orrery_cluster::Component;
 use orrery_machines::diagnosis::{Finding, ProblemKind};
 use orrery_sim::HostId;
-use orrery_view::story::Fault;
-use orrery_view::subject::{Location, ObjectId, Part};
-use orrery_widgets::intent::Intent;
 
 use super::texts::{self, Text};
-use super::{Context, Diagnosis, shell};
-use crate::panels::finding_head;
+use super::{Context, Diagnosis, ObjectRef, Remedy, machine, shell};
 
 /// The conditions that report a fault when they are true.
 static PRESSURES: [(&str, &Text); 3] = [
@@ -31,7 +27,7 @@ pub fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     };
     let cordon = || {
         let uncordon = ctx.run(texts::UNCORDON, format!("kubectl uncordon {}", shell::word(name)));
-        node.spec.unschedulable.then(|| ctx.diagnosis(&texts::CORDONED, &[name]).button(uncordon))
+        node.spec.unschedulable.then(|| ctx.diagnosis(&texts::CORDONED, &[name]).remedy(uncordon))
     };
     outage(ctx, name)
         .or_else(|| machine_fault(ctx, name, None))
@@ -46,23 +42,23 @@ pub fn outage(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
     let Some(host) = cluster.topology().host(name) else {
         return Some(ctx.diagnosis(&texts::NO_MACHINE, &[name]));
     };
-    let repair = |label, fault| ctx.send(label, Intent::Fault(fault));
     let is_silent = |it: &Finding| !is_one_program(it) && it.kind != ProblemKind::NoNetwork;
     let found = if !cluster.network().is_up(host) {
-        let start = repair(texts::START_NODE, Fault::StartHost(name.into()));
-        ctx.diagnosis(&texts::POWERED_OFF, &[name]).button(start)
+        let start = ctx.offer(texts::START_NODE, Remedy::StartHost(name.into()));
+        ctx.diagnosis(&texts::POWERED_OFF, &[name]).remedy(start)
     } else if is_cut_off(ctx, host) {
-        ctx.diagnosis(&texts::CUT_OFF, &[name]).button(repair(texts::HEAL, Fault::HealAll))
+        ctx.diagnosis(&texts::CUT_OFF, &[name]).remedy(ctx.offer(texts::HEAL, Remedy::HealAll))
     } else if let Some(found) = finding(ctx, host, &is_silent) {
         found
     } else if cluster.has_kubelet(host) && cluster.kubelet(host).is_none() {
-        let start = Fault::StartPart(Location::part(name, Part::Kubelet));
-        ctx.diagnosis(&texts::KUBELET_STOPPED, &[name]).button(repair(texts::START_KUBELET, start))
+        let start = Remedy::StartKubelet(name.into());
+        ctx.diagnosis(&texts::KUBELET_STOPPED, &[name])
+            .remedy(ctx.offer(texts::START_KUBELET, start))
     } else {
         let ready = ready_condition(ctx, name).filter(|(status, _)| *status == "Unknown")?;
         ctx.diagnosis(&texts::NO_HEARTBEAT, &[name]).evidence(ready.1)
     };
-    Some(Diagnosis { origin: Some(ObjectId::node(name)), ..found })
+    Some(Diagnosis { origin: Some(ObjectRef::node(name)), ..found })
 }
 
 /// Returns the fault that a node's kubelet reports in its Ready condition.
@@ -70,7 +66,7 @@ pub fn not_ready(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
     let (_, message) = ready_condition(ctx, name).filter(|(status, _)| *status == "False")?;
     let text = if message.contains("cni") { &texts::NO_CNI } else { &texts::NOT_READY };
     let found = ctx.diagnosis(text, &[name]).evidence(message);
-    Some(Diagnosis { origin: Some(ObjectId::node(name)), ..found })
+    Some(Diagnosis { origin: Some(ObjectRef::node(name)), ..found })
 }
 
 /// Returns a fault in a machine's files or services: any, or that of one static pod.
@@ -98,7 +94,7 @@ pub fn control_plane(ctx: Context<'_>, component: fn(u8) -> Component) -> Option
     };
     let name = cluster.topology().name(cluster.topology().master(0));
     let master = ctx.get(Resource::NODES, "", name).filter(|_| masters == 1);
-    Some(Diagnosis { origin: master.map(super::id_of), ..found })
+    Some(Diagnosis { origin: master.map(ObjectRef::of), ..found })
 }
 
 /// Returns whether cut links leave a worker without a route to any master and back.
@@ -128,7 +124,7 @@ fn finding(
     // Disk pressure is diagnosed from the node's condition.
     let is_fault = |kind| !matches!(kind, ProblemKind::IgnoredFlag | ProblemKind::DiskPressure);
     let finding = findings.iter().find(|it| is_fault(it.kind) && is_wanted(it))?;
-    let head = finding_head(ctx.cluster, host, finding, ctx.lang);
+    let head = machine::describe(ctx.cluster, host, finding, ctx.lang);
     let name = ctx.cluster.topology().name(host);
     let text = match finding.kind {
         ProblemKind::Stopped => &texts::UNIT_STOPPED,
@@ -136,7 +132,7 @@ fn finding(
     };
     let found = ctx.diagnosis(text, &[&head.title, name, &finding.program]);
     let evidence = format!("{} {}", head.text, head.message);
-    Some(Diagnosis { buttons: head.buttons, ..found.evidence(&evidence) })
+    Some(Diagnosis { remedies: head.remedy.into_iter().collect(), ..found.evidence(&evidence) })
 }
 
 /// Returns the status and message of a node's Ready condition.

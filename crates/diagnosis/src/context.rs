@@ -9,12 +9,9 @@ use orrery_cluster::{Cluster, Record, Session};
 use orrery_i18n::{Lang, Texts};
 use orrery_scheduler::{self as scheduler, explain::Decision};
 use orrery_sim::SharedSort;
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::ButtonAction;
 
-use super::Diagnosis;
 use super::texts::{self, Text};
-use crate::names::resource_of;
+use super::{Diagnosis, Remedy, resource_of};
 
 /// Number of leading characters that a generated name is sure to keep of its owner's name.
 const NAME_PREFIX_MAX: usize = 40;
@@ -33,7 +30,7 @@ pub struct Context<'a> {
 }
 
 impl<'a> Context<'a> {
-    pub(super) fn get(self, resource: Resource, namespace: &str, name: &str) -> Option<&'a Object> {
+    pub fn get(self, resource: Resource, namespace: &str, name: &str) -> Option<&'a Object> {
         let namespace = if resource.info().namespaced { namespace } else { "" };
         let key = key_of(resource, &Key::new(namespace, name));
         self.cluster.store()?.keys().get(&key)?.value.object()
@@ -49,17 +46,17 @@ impl<'a> Context<'a> {
         let separator = if namespace.is_empty() { "" } else { "/" };
         let all = key_of(resource, &Key::new("", ""));
         let start = format!("{all}{namespace}{separator}{prefix}");
-        let keys = self.cluster.store().map(|store| store.keys());
-        let range =
-            |keys: &'a crate::picture::Keys| keys.range(orrery_etcd::mvcc::Key::from(&start)..);
-        let from_start = keys.map(range).into_iter().flatten();
+        let first = orrery_etcd::mvcc::Key::from(&start);
+        let from_start = self.cluster.store().map(|store| store.keys().range(first..));
         from_start
+            .into_iter()
+            .flatten()
             .take_while(move |(key, _)| key.starts_with(&start))
             .filter_map(|(_, kv)| Some((kv.mod_revision, kv.value.object()?)))
     }
 
     /// Returns the objects in a namespace, or in all of them if it is empty.
-    pub(super) fn list(
+    pub fn list(
         self,
         resource: Resource,
         namespace: &str,
@@ -124,7 +121,7 @@ impl<'a> Context<'a> {
         time.map_or(0, |time| Timestamp::at(self.cluster.now()).0.saturating_sub(time.0))
     }
 
-    pub(super) fn format(self, text: Texts, args: &[&str]) -> String {
+    pub fn format(self, text: Texts, args: &[&str]) -> String {
         texts::format(text[self.lang as usize], args)
     }
 
@@ -134,21 +131,21 @@ impl<'a> Context<'a> {
             cause: self.format(text.cause, args),
             effect: String::new(),
             evidence: String::new(),
-            tables: Vec::new(),
+            near_matches: Vec::new(),
             fix: self.format(text.fix, args),
-            buttons: Vec::new(),
+            remedies: Vec::new(),
             placeholders: Vec::new(),
             origin: None,
         }
     }
 
-    /// Returns a button that sends an intent.
-    pub(super) fn send(self, label: Texts, intent: Intent) -> Option<(String, ButtonAction)> {
-        Some((self.format(label, &[]), ButtonAction::Send(intent)))
+    /// Returns a remedy with its label.
+    pub(super) fn offer(self, label: Texts, remedy: Remedy) -> Option<(String, Remedy)> {
+        Some((self.format(label, &[]), remedy))
     }
 
-    /// Returns a button that runs a command line in the terminal.
-    pub(super) fn run(self, label: Texts, line: String) -> Option<(String, ButtonAction)> {
-        self.send(label, Intent::Run(line))
+    /// Returns a remedy that runs a command line in the terminal.
+    pub(super) fn run(self, label: Texts, line: String) -> Option<(String, Remedy)> {
+        self.offer(label, Remedy::Run(line))
     }
 }

@@ -27,7 +27,7 @@ super::labels! {
     REMOVE_FINALIZERS = "Remove finalizers", "파이널라이저 제거";
 }
 
-super::faults! {
+super::fault_texts! {
     IMAGE_TAG: Failed, "Image `{0}` has no tag `{1}`", "이미지 `{0}`에 `{1}` 태그가 없습니다",
         "Correct the tag or the name in `image`, then apply again.", "`image`의 태그나 이름을 고친 뒤 다시 적용하세요.";
     IMAGE_REGISTRY: Failed, "Registry `{0}` cannot be found", "레지스트리 `{0}`{을} 찾을 수 없습니다",

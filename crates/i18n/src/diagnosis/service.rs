@@ -7,7 +7,7 @@ super::labels! {
     NO_LABEL = "(no such label)", "(레이블 없음)";
 }
 
-super::faults! {
+super::fault_texts! {
     NO_SELECTOR: NotReady, "Service `{0}` has no selector and no EndpointSlice",
         "서비스 `{0}`에 셀렉터도 엔드포인트슬라이스도 없습니다",
         "Add a `selector` with the pods’ labels, or create an EndpointSlice yourself.",

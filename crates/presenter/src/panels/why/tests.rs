@@ -9,16 +9,16 @@
 
 use orrery_cluster::Session;
 use orrery_i18n::Lang;
+use orrery_i18n::diagnosis::{Text, faults};
 use orrery_scenario::{Script, ScriptRunner};
 use orrery_widgets::intent::Intent;
 use orrery_widgets::panel::{Block, ButtonAction, Topic};
 
-use super::texts::Text;
-use super::{Context, id_of};
+use super::{Context, ObjectRef, id_of};
 use crate::names::resource_of;
 use crate::panels::Panels;
 
-const CASES: &str = "src/inspect/diagnosis/cases";
+const CASES: &str = "src/panels/why/cases";
 
 fn topic(session: &Session, subject: &str) -> Topic {
     let (kind, name) = subject.split_once(' ').unwrap_or((subject, ""));
@@ -34,7 +34,8 @@ fn topic(session: &Session, subject: &str) -> Topic {
         Some(prefix) => object.name().starts_with(prefix),
         None => object.name() == name,
     });
-    Topic::Diagnosis(id_of(object.unwrap_or_else(|| panic!("there is no {subject}"))).into())
+    let object = object.unwrap_or_else(|| panic!("there is no {subject}"));
+    Topic::Diagnosis(id_of(&ObjectRef::of(object)).into())
 }
 
 fn headline(blocks: &[Block]) -> &str {
@@ -56,8 +57,8 @@ fn command<'a>(blocks: &'a [Block], label: &str) -> Option<&'a str> {
     })
 }
 
-/// Asserts that some row has the headline of each of these named faults.
-pub fn assert_rows(faults: &[(&str, &Text)]) {
+#[test]
+fn each_fault_has_a_row_in_the_table() {
     let files = std::fs::read_dir(CASES).unwrap();
     let table: String =
         files.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap()).collect();
@@ -67,7 +68,7 @@ pub fn assert_rows(faults: &[(&str, &Text)]) {
         let mut rows = table.lines().filter(|line| line.starts_with("#? "));
         rows.any(|row| literals.clone().all(|literal| row.contains(literal)))
     };
-    let missing: Vec<_> = faults.iter().filter(|it| !has_row(it.1)).map(|it| it.0).collect();
+    let missing: Vec<_> = faults().filter(|it| !has_row(it.1)).map(|it| it.0).collect();
     assert!(missing.is_empty(), "no row in {CASES} has the headline of {missing:?}");
 }
 

@@ -7,7 +7,7 @@ super::labels! {
     UNCORDON = "Uncordon", "uncordon 실행";
 }
 
-super::faults! {
+super::fault_texts! {
     POWERED_OFF: Unknown, "Node `{0}` is powered off", "노드 `{0}`의 전원이 꺼져 있습니다",
         "Start the node.", "노드를 다시 시작하세요.";
     CUT_OFF: Unknown, "Node `{0}` is cut off from the control plane", "노드 `{0}`{과} 컨트롤 플레인의 연결이 끊어졌습니다",

@@ -1,0 +1,169 @@
+//! The Why tab, and the outcome of an apply: lays out `orrery_diagnosis`' data as panel blocks.
+
+#[cfg(test)]
+mod tests;
+
+use orrery_api::Object;
+use orrery_diagnosis::applied::Outcome;
+use orrery_diagnosis::{self as diagnosis, Context, Diagnosis, LabelComparison, LabelRow};
+use orrery_diagnosis::{ObjectRef, Remedy, Severity};
+use orrery_i18n::diagnosis as texts;
+use orrery_view::editor::FileView;
+use orrery_view::pod::PodDisplayState;
+use orrery_view::story::Fault;
+use orrery_view::subject::{Location, ObjectId, Part, Subject};
+use orrery_widgets::intent::Intent;
+use orrery_widgets::panel::{Block, ButtonAction, Cell, Headline};
+
+use crate::names::{object_id, resource_of};
+
+/// Returns the blocks that lead the Why tab: the subject's fault, and notes on its options that are
+/// not simulated.
+pub fn blocks(ctx: Context<'_>, subject: &Subject) -> Vec<Block> {
+    let object = match subject {
+        Subject::Object(id) => {
+            resource_of(&id.kind).and_then(|kind| ctx.get(kind, &id.namespace, &id.name))
+        }
+        _ => None,
+    };
+    let found = object.and_then(|object| Some((object, diagnosis::diagnose(ctx, object)?)));
+    if diagnosis::is_drill_unsolved(ctx.cluster) {
+        let state = Some(PodDisplayState::Unknown);
+        let title = found.and_then(|(object, _)| diagnosis::symptom(ctx, object));
+        let head =
+            title.map(|title| Block::Headline(Headline { state, title, ..Headline::default() }));
+        return head.into_iter().chain([Block::Note(ctx.format(texts::DRILL, &[]))]).collect();
+    }
+    let fault = found
+        .map(|(object, found)| full(ctx, object, diagnosis::with_placeholders(ctx, object, found)));
+    let notes = object.into_iter().flat_map(|object| diagnosis::notes(ctx, object));
+    fault.into_iter().flatten().chain(notes.map(Block::Note)).collect()
+}
+
+/// Returns the blocks for the outcome of an apply; none if all is well.
+pub fn outcome(ctx: Context<'_>, outcome: Option<Outcome>) -> Vec<Block> {
+    match outcome {
+        Some(Outcome::Fault(object, found)) => brief(ctx, Some(id_of(&object)), found),
+        Some(Outcome::Missing(found)) => brief(ctx, None, found),
+        Some(Outcome::NotSimulated(note)) => vec![Block::Note(note)],
+        None => Vec::new(),
+    }
+}
+
+/// Returns the tables that compare a Service's selector with the pods that nearly match it.
+pub fn near_matches(ctx: Context<'_>, service: &ObjectId) -> Vec<Block> {
+    let all = diagnosis::near_matches(ctx, &service.namespace, &service.name);
+    all.into_iter().map(|comparison| table(ctx, comparison)).collect()
+}
+
+/// Returns the icon for a fault.
+pub const fn icon(severity: Severity) -> PodDisplayState {
+    match severity {
+        Severity::Failed => PodDisplayState::Failed,
+        Severity::NotReady => PodDisplayState::NotReady,
+        Severity::Unknown => PodDisplayState::Unknown,
+        Severity::Waiting => PodDisplayState::Waiting,
+        Severity::Terminating => PodDisplayState::Terminating,
+    }
+}
+
+/// Returns the button for a labeled remedy.
+pub fn button((label, remedy): (String, Remedy)) -> (String, ButtonAction) {
+    let repair = |fault: Fault| ButtonAction::Send(Intent::Fault(fault));
+    let action = match remedy {
+        Remedy::Run(line) => ButtonAction::Send(Intent::Run(line)),
+        Remedy::StartHost(host) => repair(Fault::StartHost(host)),
+        Remedy::StartKubelet(host) => {
+            repair(Fault::StartPart(Location::part(&host, Part::Kubelet)))
+        }
+        Remedy::HealAll => repair(Fault::HealAll),
+        Remedy::OpenFile { name, text, line } => {
+            ButtonAction::Open(FileView { name: name.into(), text }, line)
+        }
+    };
+    (label, action)
+}
+
+/// Returns a table of a selector beside a pod's labels, with the differences marked.
+fn table(ctx: Context<'_>, LabelComparison { pod, rows }: LabelComparison) -> Block {
+    let row = |LabelRow { wanted, actual }: LabelRow| {
+        let actual = match actual {
+            Some(label) if label == wanted => Cell::Text(label),
+            Some(label) => Cell::Error(format!("≠ {label}")),
+            None => Cell::Error(format!("≠ {}", ctx.format(texts::NO_LABEL, &[]))),
+        };
+        vec![Cell::Text(wanted), actual]
+    };
+    let headers = vec![ctx.format(texts::SELECTOR, &[]), ctx.format(texts::LABELS_OF, &[&pod])];
+    Block::Table(headers, rows.into_iter().map(row).collect())
+}
+
+fn id_of(object: &ObjectRef) -> ObjectId {
+    object_id(object.resource, &object.key)
+}
+
+/// Returns the blocks of the Why tab: the cause with its evidence, then the fix.
+fn full(ctx: Context<'_>, object: &Object, found: Diagnosis) -> Vec<Block> {
+    let is_fault = found.is_fault();
+    let fix = match found.placeholders.join(", ") {
+        list if list.is_empty() => found.fix,
+        list => format!("{} {} {list}", found.fix, ctx.format(texts::PLACEHOLDERS, &[])),
+    };
+    let Diagnosis { state, cause, effect, evidence, near_matches, remedies, origin, .. } = found;
+    let mut buttons: Vec<_> = remedies.into_iter().map(button).collect();
+    let note = busy_note(ctx, &buttons);
+    if let Some(origin) = origin.filter(|origin| *origin != ObjectRef::of(object)) {
+        let origin = id_of(&origin);
+        buttons.push(select(ctx.format(texts::OPEN, &[&origin.kind]), origin));
+    }
+    let head = Headline {
+        state: Some(icon(state)),
+        title: cause,
+        text: effect,
+        message: evidence,
+        buttons: Vec::new(),
+    };
+    let mut blocks = vec![Block::Headline(head)];
+    blocks.extend(near_matches.into_iter().map(|comparison| table(ctx, comparison)));
+    blocks.extend(is_fault.then(|| Block::title(ctx.lang.advice_title(), "")));
+    blocks.push(Block::Headline(Headline { text: fix, buttons, ..Headline::default() }));
+    blocks.extend(note);
+    blocks
+}
+
+/// Returns the short form of a diagnosis: the cause, and a button that opens the Why tab of
+/// `subject`. Without a subject, the fix is shown in its place.
+fn brief(ctx: Context<'_>, subject: Option<ObjectId>, found: Diagnosis) -> Vec<Block> {
+    let Diagnosis { state, cause, effect, fix, remedies, placeholders, .. } = found;
+    let mut buttons: Vec<_> = remedies.into_iter().map(button).collect();
+    let note = busy_note(ctx, &buttons);
+    let text = match (&subject, placeholders.len().saturating_sub(1)) {
+        (Some(id), _) if effect.is_empty() => format!("`{}`", id.slash()),
+        (Some(id), _) => format!("`{}` · {effect}", id.slash()),
+        (None, 0) => fix,
+        (None, more) => {
+            format!("{fix} {}", ctx.format(texts::MORE_PLACEHOLDERS, &[&more.to_string()]))
+        }
+    };
+    buttons.extend(subject.map(|id| select(ctx.format(texts::SHOW_WHY, &[]), id)));
+    let head =
+        Headline { state: Some(icon(state)), title: cause, text, buttons, ..Headline::default() };
+    [Block::Headline(head)].into_iter().chain(note).collect()
+}
+
+fn select(label: String, id: ObjectId) -> (String, ButtonAction) {
+    (label, ButtonAction::Send(Intent::Select(Some(id.into()))))
+}
+
+/// Returns a note if the buttons' commands would not reach the user's own shell at once.
+fn busy_note(ctx: Context<'_>, buttons: &[(String, ButtonAction)]) -> Option<Block> {
+    const GRACE_SECONDS: u64 = 3;
+    let terminal = ctx.cluster.terminal();
+    let screen = terminal.screen();
+    let last = screen.command(screen.commands_end().checked_sub(1)?)?;
+    let runs_on = ctx.cluster.now().since(last.started).as_secs() >= GRACE_SECONDS;
+    let is_taken =
+        terminal.busy() && runs_on || terminal.is_in_container() || terminal.logged_in().is_some();
+    let runs = buttons.iter().any(|(_, it)| matches!(it, ButtonAction::Send(Intent::Run(_))));
+    (is_taken && runs).then(|| Block::Note(ctx.format(texts::TERMINAL_BUSY, &[])))
+}
