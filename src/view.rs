@@ -113,13 +113,13 @@ pub mod library {
 
 /// The simulated cluster as a `Host`.
 pub mod engine {
-    /// An `orrery_presenter::EngineHost` with the compiled-in library.
-    pub struct EngineHost(pub(super) orrery_presenter::EngineHost);
+    /// An `orrery_presenter::Presenter` with the compiled-in library.
+    pub struct EngineHost(pub(super) orrery_presenter::Presenter);
 
     impl EngineHost {
         /// Creates a host for the cluster that `config` describes. The cluster boots first.
         pub fn new(config: orrery_cluster::Config) -> Self {
-            Self(orrery_presenter::EngineHost::with_library(config, super::library::built_in()))
+            Self(orrery_presenter::Presenter::with_library(config, super::library::built_in()))
         }
     }
 }

@@ -12,9 +12,9 @@ use orrery_timeline::Moment;
 use orrery_view::clock;
 use orrery_view::compare::Comparison;
 
-use super::host::{EngineHost, UPDATE_CYCLE};
 use super::names::instant;
 use super::picture::PictureTracker;
+use super::presenter::{Presenter, UPDATE_CYCLE};
 use super::work::Work;
 
 /// Maximum number of events handled per slice.
@@ -38,7 +38,7 @@ pub struct BranchComparison {
 /// The displayed branch, its moment and the number of commands applied by then.
 type DisplayedState = (BranchId, Moment, usize);
 
-impl EngineHost {
+impl Presenter {
     /// Starts comparing the displayed branch with `other`; `None` ends the comparison.
     pub(super) fn compare_with(&mut self, other: Option<clock::BranchId>) {
         let others = 0..self.session.branches().len();

@@ -13,11 +13,11 @@ use orrery_view::subject::Subject;
 use orrery_widgets::intent::Intent;
 
 use super::faults;
-use super::host::EngineHost;
+use super::presenter::Presenter;
 use orrery_diagnosis::applied::apply_line;
 use orrery_sim::VecSet;
 
-impl EngineHost {
+impl Presenter {
     /// Returns the engine's part of a saved session.
     pub(super) fn snapshot(&self) -> Snapshot {
         let (session, files) = (&self.session, files(&self.session));

@@ -4,7 +4,7 @@
 //! Links, lessons, buttons and the embed API send other intents, and a replay finds the recorded
 //! result.
 
-use super::host::EngineHost;
+use super::presenter::Presenter;
 use orrery_cluster::Command;
 use orrery_protocol::host::Change;
 use orrery_terminal::{DownloadError, Source};
@@ -22,7 +22,7 @@ pub struct Consent {
     hosts: Vec<String>,
 }
 
-impl EngineHost {
+impl Presenter {
     /// Runs a line that the user typed.
     pub(super) fn type_line(&mut self, line: String) {
         let typed = &mut self.consent.typed;
@@ -103,14 +103,14 @@ mod tests {
         format!("kubectl apply -f {url}")
     }
 
-    fn booted() -> EngineHost {
-        let mut host = EngineHost::new(Config::teaching(7));
+    fn booted() -> Presenter {
+        let mut host = Presenter::new(Config::teaching(7));
         while host.run(Duration::ZERO).busy {}
         host
     }
 
     /// Sends an intent, runs until idle, and returns the requests that the page received.
-    fn send(host: &mut EngineHost, intent: Intent) -> Vec<DownloadRequest> {
+    fn send(host: &mut Presenter, intent: Intent) -> Vec<DownloadRequest> {
         host.send(intent);
         let mut changes = host.changes();
         while host.run(Duration::ZERO).busy {
@@ -124,7 +124,7 @@ mod tests {
         Intent::Downloaded { url: URL.into(), result: result.map(str::to_owned) }
     }
 
-    fn output(host: &EngineHost) -> String {
+    fn output(host: &Presenter) -> String {
         let screen = host.session.cluster().terminal().screen();
         screen.output(screen.commands_end() - 1)
     }

@@ -4,7 +4,7 @@ use orrery_protocol::host::Change;
 use orrery_view::clock::{Speed, StepSize};
 use orrery_view::flight::StepView;
 
-use super::host::{EngineHost, UpdateSlot};
+use super::presenter::{Presenter, UpdateSlot};
 use super::work::Work;
 use super::{flights, history, steps};
 
@@ -12,7 +12,7 @@ use super::{flights, history, steps};
 /// page animates messages in between.
 const FLIGHT_UPDATE_FRAMES: u64 = 3;
 
-impl EngineHost {
+impl Presenter {
     /// Emits the view changes since the last frame.
     pub(super) fn emit_changes(&mut self) {
         let step = self.current_step();

@@ -8,12 +8,12 @@ use orrery_view::node::ComponentState;
 use orrery_view::story::Fault;
 use orrery_view::subject::{Location, Part};
 
-use super::host::EngineHost;
 use super::names::component_at;
 use super::nodes;
+use super::presenter::Presenter;
 use super::work::Work;
 
-impl EngineHost {
+impl Presenter {
     /// Injects or clears a fault.
     pub(super) fn fault(&mut self, fault: &Fault) {
         let topology = self.session.cluster().topology().clone();

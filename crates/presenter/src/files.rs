@@ -6,7 +6,7 @@
 use smol_str::SmolStr;
 
 use super::editor;
-use super::host::EngineHost;
+use super::presenter::Presenter;
 use super::work::Work;
 use orrery_api::Resource;
 use orrery_cluster::Command;
@@ -14,7 +14,7 @@ use orrery_diagnosis::applied::apply_line;
 use orrery_protocol::host::{Change, Notice};
 use orrery_view::editor::is_on_machine;
 
-impl EngineHost {
+impl Presenter {
     /// Emits the diagnostics for a file. On a machine, only static pod manifests are checked.
     pub(super) fn check(&mut self, file: SmolStr, text: &str) {
         if let Some(found) = editor::check_lesson(&file, text) {

@@ -6,9 +6,9 @@ use orrery_view::picture::PictureChange;
 use orrery_widgets::console::ConsoleChange;
 use orrery_widgets::intent::Intent;
 
-use super::host::EngineHost;
+use super::presenter::Presenter;
 
-impl EngineHost {
+impl Presenter {
     /// Returns whether loading waits for a worker, and the first time also what that must open.
     pub(super) fn handover(&mut self) -> Handover {
         let loader = self.loader.as_mut().filter(|it| self.uses_worker && it.suits_worker());

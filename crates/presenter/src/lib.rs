@@ -1,6 +1,6 @@
 //! The engine host: runs a simulation session and converts it into the page's view models.
 //!
-//! [`EngineHost`] implements the engine's side of the `Host` trait:
+//! [`Presenter`] implements the engine's side of the `Host` trait:
 //!
 //! - Input: intents become commands (`faults`) and seeks (`work`).
 //! - Cluster state: `picture` builds it from `pods`, `nodes` and `objects`; `throttle` paces it.
@@ -36,7 +36,6 @@ mod flights;
 mod handover;
 mod hints;
 mod history;
-mod host;
 mod inspect;
 mod lesson;
 mod memory;
@@ -51,6 +50,7 @@ mod panels;
 mod picture;
 mod player;
 mod pods;
+mod presenter;
 mod raft;
 mod raft_actions;
 mod raft_messages;
@@ -73,6 +73,6 @@ mod tests;
 #[cfg(test)]
 mod worker_tests;
 
-pub use host::EngineHost;
+pub use presenter::Presenter;
 pub use replay::replay;
 pub use server::{Server, preview};

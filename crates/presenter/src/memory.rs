@@ -2,7 +2,7 @@
 
 use orrery_protocol::host::{Change, Notice};
 
-use super::host::EngineHost;
+use super::presenter::Presenter;
 use super::work::Work;
 
 /// The memory in MiB beyond which playback pauses. WebAssembly can address 4,096.
@@ -27,7 +27,7 @@ impl Default for MemoryGuard {
     }
 }
 
-impl EngineHost {
+impl Presenter {
     /// Pauses playback and cancels loading if the memory has grown past its limit.
     pub(super) fn guard_memory(&mut self) {
         let size = (self.memory.size)();

@@ -22,9 +22,9 @@ use orrery_view::subject::Subject;
 use orrery_widgets::intent::Intent;
 
 use super::document;
-use super::host::EngineHost;
 use super::lesson::Lesson;
 use super::picture::is_large;
+use super::presenter::Presenter;
 use super::work::{Work, is_up};
 use orrery_player::{Origin, Player};
 
@@ -236,7 +236,7 @@ impl DocumentLoader {
     }
 }
 
-impl EngineHost {
+impl Presenter {
     /// Starts loading a document.
     pub(super) fn open(&mut self, text: &str) {
         let seed = self.session.cluster().config().seed;
@@ -507,7 +507,7 @@ mod tests {
     /// Returns a relay connected to a default cluster that has not booted yet.
     fn page() -> Relay {
         let mut relay = Relay::new(7);
-        relay.connect(Box::new(EngineHost::with_library(Config::teaching(7), library())));
+        relay.connect(Box::new(Presenter::with_library(Config::teaching(7), library())));
         relay
     }
 

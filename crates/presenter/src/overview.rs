@@ -17,9 +17,9 @@ use orrery_view::overview::{
 use orrery_view::owners::SYSTEM_COLOUR;
 use orrery_view::subject::ObjectId;
 
-use super::host::EngineHost;
 use super::node_loads::NodeLoads;
 use super::picture::{PictureTracker, objects_with_prefix};
+use super::presenter::Presenter;
 use super::work::Work;
 
 /// Maximum number of workloads to choose a color from.
@@ -38,7 +38,7 @@ pub struct LargeMap {
     sent: Option<Arc<Overview>>,
 }
 
-impl EngineHost {
+impl Presenter {
     pub(super) fn set_overview_query(&mut self, query: OverviewQuery) {
         if query.search != self.large_map.query.search {
             self.large_map.matches = search(&self.pictures, self.session.cluster(), &query.search);

@@ -10,13 +10,13 @@ use orrery_view::player::PlayerAction;
 use orrery_widgets::intent::Intent;
 
 use super::history::History;
-use super::host::EngineHost;
+use super::presenter::Presenter;
 use super::work::Work;
 
 /// Maximum number of intents that wait for the end of a step. One more finishes the step at once.
 const DEFERRED_MAX: usize = 1000;
 
-impl EngineHost {
+impl Presenter {
     /// Starts a lesson whose set-up has just been played.
     pub(super) fn start_player(&mut self, player: Player) {
         self.player = Some(Box::new(player));

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::EngineHost;
+use crate::Presenter;
 use orrery_cluster::Config;
 use orrery_i18n::Lang;
 use orrery_protocol::host::{Change, Host};
@@ -21,7 +21,7 @@ use orrery_widgets::intent::Intent;
 
 /// A fake page with the Raft view open.
 struct SandboxPage {
-    host: EngineHost,
+    host: Presenter,
     raft: Arc<RaftView>,
     clock: ClockView,
     inspector: Option<Arc<InspectorView>>,
@@ -35,7 +35,7 @@ impl SandboxPage {
     fn of(config: Config) -> Self {
         let (raft, clock, inspector) = (Arc::default(), ClockView::default(), None);
         let (host, masters, output) = (
-            EngineHost::with_library(config, crate::library_tests::library()),
+            Presenter::with_library(config, crate::library_tests::library()),
             BTreeSet::new(),
             Vec::new(),
         );

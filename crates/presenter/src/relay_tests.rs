@@ -9,7 +9,7 @@ use orrery_view::picture::{Picture, PictureChange};
 use orrery_view::raft::SandboxMembers;
 use orrery_widgets::intent::Intent;
 
-use crate::{EngineHost, preview};
+use crate::{Presenter, preview};
 
 /// Returns the last clock change from `relay`.
 fn clock(relay: &mut Relay) -> ClockView {
@@ -22,7 +22,7 @@ fn clock(relay: &mut Relay) -> ClockView {
 
 /// Connects an engine to `relay`.
 fn connected(mut relay: Relay) -> Relay {
-    relay.connect(Box::new(EngineHost::new(Config::teaching(7))));
+    relay.connect(Box::new(Presenter::new(Config::teaching(7))));
     relay
 }
 

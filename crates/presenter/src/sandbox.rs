@@ -16,14 +16,14 @@ use orrery_view::overview::CARDS_MAX;
 use orrery_view::raft::SandboxMembers;
 
 use super::history::History;
-use super::host::EngineHost;
 use super::open::StashedCluster;
+use super::presenter::Presenter;
 use super::work::Work;
 
 /// The seed of standalone etcd clusters, chosen so that the first election succeeds immediately.
 const SEED: u64 = 1;
 
-impl EngineHost {
+impl Presenter {
     /// Handles the Raft view opening or closing.
     pub(super) fn set_sandbox_open(&mut self, open: bool) {
         self.sandbox.open = open;

@@ -12,14 +12,14 @@ use orrery_view::library::Library;
 use orrery_view::picture::PictureChange;
 use orrery_widgets::intent::Intent;
 
-use crate::{EngineHost, document, editor};
+use crate::{Presenter, document, editor};
 
 /// The time for which a worker simulates before it responds. It covers a slow frame of the page.
 const BATCH_BUDGET: Duration = Duration::from_millis(30);
 
 /// Responds to the requests of one page.
 pub struct Server {
-    host: Option<EngineHost>,
+    host: Option<Presenter>,
     suite: Suite,
     clock: fn() -> Duration,
     /// In a worker: its pacing, and the start of its last run.
@@ -45,7 +45,7 @@ impl Server {
             Request::Start { seed, examples } => {
                 // The page has parsed the same bundle and reports its errors.
                 let library = Library::parse(&examples).unwrap_or_default();
-                self.host = Some(EngineHost::with_library(Config::teaching(seed), library));
+                self.host = Some(Presenter::with_library(Config::teaching(seed), library));
                 encode(&())
             }
             Request::Send(intent) => {
@@ -82,7 +82,7 @@ impl Server {
                 encode(&())
             }
             Request::Handover => encode(&self.host().handover()),
-            Request::Stop => encode(&self.host.take().map(EngineHost::stop).unwrap_or_default()),
+            Request::Stop => encode(&self.host.take().map(Presenter::stop).unwrap_or_default()),
             Request::Batch(batch) => encode(&self.handle_batch(batch)),
             Request::SaveSnapshot(snapshot, workspace, open_at) => {
                 encode(&document::save(*snapshot, &workspace, open_at))
@@ -123,7 +123,7 @@ impl Server {
         slice
     }
 
-    fn host(&mut self) -> &mut EngineHost {
+    fn host(&mut self) -> &mut Presenter {
         self.host.as_mut().expect("the first request is Start")
     }
 }
@@ -131,7 +131,7 @@ impl Server {
 /// Boots the cluster of a first visit and returns its picture. The build stores the picture, and
 /// the page shows it while the engine downloads.
 pub fn preview() -> Vec<PictureChange> {
-    let mut host = EngineHost::new(Config::teaching(DEFAULT_SEED));
+    let mut host = Presenter::new(Config::teaching(DEFAULT_SEED));
     while host.run(Duration::ZERO).busy {}
     let picture = |change: Change| match change {
         Change::Picture(change) => Some(change),

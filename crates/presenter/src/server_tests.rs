@@ -47,7 +47,7 @@ fn visit(host: &mut dyn Host) -> Vec<String> {
 
 #[test]
 fn every_response_survives_encoding() {
-    let direct = visit(&mut EngineHost::with_library(Config::teaching(DEFAULT_SEED), library()));
+    let direct = visit(&mut Presenter::with_library(Config::teaching(DEFAULT_SEED), library()));
     for kind in ["Picture(", "Raft(", "Network(", "Inspector(Some", "Diagnostics(", "Opened("] {
         assert!(direct.iter().any(|line| line.contains(kind)), "the visit never saw {kind}");
     }

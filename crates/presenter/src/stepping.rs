@@ -11,7 +11,7 @@ use orrery_sim::{Duration, RecordId};
 use orrery_timeline as timeline;
 use orrery_view::clock::StepSize;
 
-use super::host::EngineHost;
+use super::presenter::Presenter;
 use super::raft_messages::is_peer;
 use super::work::{Work, timeline_step_size};
 use super::{flights, raft};
@@ -125,7 +125,7 @@ fn has_sent(cluster: &Cluster, from: RecordId) -> bool {
         .any(|(_, _, packet)| matches!(packet.payload, Payload::Peer(_)) && packet.cause >= from)
 }
 
-impl EngineHost {
+impl Presenter {
     /// Starts a step of `step_size`.
     pub(super) fn step(&mut self, step_size: StepSize, back: bool) {
         if step_size == StepSize::Walkthrough {

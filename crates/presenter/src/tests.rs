@@ -9,7 +9,7 @@ mod posters;
 mod walkthrough;
 mod workers;
 
-use super::EngineHost;
+use super::Presenter;
 use orrery_cluster::Config;
 use orrery_protocol::host::{Change, Host, Notice};
 use orrery_sim::Duration;
@@ -30,7 +30,7 @@ use orrery_widgets::intent::Intent;
 
 /// A fake page that stores the changes it receives.
 struct Page {
-    host: EngineHost,
+    host: Presenter,
     picture: Picture,
     clock: ClockView,
     inspector: Option<InspectorView>,
@@ -50,7 +50,7 @@ struct Page {
 impl Page {
     fn new() -> Self {
         let mut page = Self {
-            host: EngineHost::with_library(Config::teaching(7), crate::library_tests::library()),
+            host: Presenter::with_library(Config::teaching(7), crate::library_tests::library()),
             picture: Picture::default(),
             clock: ClockView::default(),
             inspector: None,

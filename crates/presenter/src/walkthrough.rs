@@ -11,7 +11,7 @@ use orrery_view::subject::Subject;
 use orrery_view::walkthrough::{Step, StepContent, StepCursor, adjacent_step, current_step};
 use orrery_widgets::intent::Intent;
 
-use super::host::EngineHost;
+use super::presenter::Presenter;
 use super::work::Work;
 
 /// Maximum simulated time to wait for a next step, which may never happen.
@@ -41,7 +41,7 @@ struct AwaitedStep {
     until: Option<Time>,
 }
 
-impl EngineHost {
+impl Presenter {
     /// Moves to the next or previous step.
     pub(super) fn step_walkthrough(&mut self, back: bool) {
         let Some(walkthrough) = self.inspector.walkthrough(&self.session) else { return };

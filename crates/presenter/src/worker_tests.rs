@@ -22,7 +22,7 @@ use orrery_view::story::Fault;
 use orrery_widgets::console::ConsoleChange;
 use orrery_widgets::intent::Intent;
 
-use crate::{EngineHost, Server};
+use crate::{Presenter, Server};
 
 const LARGE: &str = "cluster bare\nnodes 24 zones=3\nwait 1s\n";
 const CREATE: &str = "kubectl create deployment web --image=nginx --replicas=48";
@@ -151,8 +151,8 @@ impl Page {
 }
 
 /// Opens `document` in a new engine.
-fn reopen(document: String) -> (EngineHost, OpenResult) {
-    let mut host = EngineHost::new(Config::teaching(7));
+fn reopen(document: String) -> (Presenter, OpenResult) {
+    let mut host = Presenter::new(Config::teaching(7));
     host.send(Intent::Open(document));
     while host.run(Duration::ZERO).busy {}
     let opened = host.changes().into_iter().find_map(|change| match change {

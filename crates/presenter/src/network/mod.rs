@@ -23,9 +23,9 @@ use orrery_view::network::{Column, NetworkView, NoEndpoints, RequestOutcome, Rul
 use orrery_view::node::NodeCondition;
 use orrery_view::picture::Picture;
 
-use super::host::{EngineHost, UpdateSlot};
 use super::inspect::HIDDEN_REASON;
 use super::names::id_from_store_key;
+use super::presenter::{Presenter, UpdateSlot};
 use calls::Calls;
 use grid::GridBuilder;
 use services::{InputVersions, PodWithIp, ServiceBackends};
@@ -79,7 +79,7 @@ impl NetworkState {
     }
 }
 
-impl EngineHost {
+impl Presenter {
     /// Emits the Network view if it is open and due.
     pub(super) fn emit_network(&mut self) {
         if self.network.open && self.is_due(UpdateSlot::Network) {

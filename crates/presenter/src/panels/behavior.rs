@@ -10,7 +10,7 @@ use orrery_images::{ResolvedImage, overrides};
 use orrery_view::subject::{ObjectId, Subject};
 use orrery_widgets::panel::{Block, Cell, Form, FormField, run_button};
 
-use crate::EngineHost;
+use crate::Presenter;
 use crate::names::resource_of;
 use orrery_diagnosis::shell;
 use orrery_i18n::diagnosis::format;
@@ -185,7 +185,7 @@ pub fn command(cluster: &Cluster, id: &ObjectId, values: &[(&str, &str)]) -> Opt
     Some(shell::kubectl("patch", object, &format!("-p {}", shell::word(&patch.to_json()))))
 }
 
-impl EngineHost {
+impl Presenter {
     /// Runs the command that sets an object's annotations by key.
     pub(crate) fn set_overrides(&mut self, id: &ObjectId, values: &[(String, String)]) {
         let values: Vec<(&str, &str)> =

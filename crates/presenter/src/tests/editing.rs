@@ -6,7 +6,7 @@ use orrery_view::document::{OpenAt, Workspace};
 use super::*;
 
 /// Sends an intent, runs until idle, and returns the terminal's changes other than its lines.
-fn send(host: &mut EngineHost, intent: Intent) -> Vec<ConsoleChange> {
+fn send(host: &mut Presenter, intent: Intent) -> Vec<ConsoleChange> {
     host.send(intent);
     let mut changes = host.changes();
     while host.run(Duration::ZERO).has_more_work() {
@@ -20,7 +20,7 @@ fn send(host: &mut EngineHost, intent: Intent) -> Vec<ConsoleChange> {
     changes.into_iter().chain(host.changes()).filter_map(console).collect()
 }
 
-fn run(host: &mut EngineHost, line: &str) -> Vec<ConsoleChange> {
+fn run(host: &mut Presenter, line: &str) -> Vec<ConsoleChange> {
     send(host, Intent::Type(line.into()))
 }
 

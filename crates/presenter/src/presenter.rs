@@ -1,4 +1,4 @@
-//! `EngineHost`: accepts intents and emits view changes once per frame.
+//! `Presenter`: accepts intents and emits view changes once per frame.
 
 use std::sync::OnceLock;
 
@@ -54,7 +54,7 @@ pub(super) enum UpdateSlot {
 }
 
 /// The `Host` implementation that runs the simulation.
-pub struct EngineHost {
+pub struct Presenter {
     pub(super) library: Library,
     pub(super) session: Session,
     /// The first lines of the session's script, which are slow to write for thousands of nodes.
@@ -104,7 +104,7 @@ pub struct EngineHost {
     pub(super) out: Vec<Change>,
 }
 
-impl EngineHost {
+impl Presenter {
     /// Creates a host without examples for the cluster that `config` describes.
     pub fn new(config: Config) -> Self {
         Self::with_library(config, Library::default())
@@ -267,7 +267,7 @@ impl EngineHost {
     }
 }
 
-impl Host for EngineHost {
+impl Host for Presenter {
     fn send(&mut self, intent: Intent) {
         self.dirty |= intent.concerns_cluster();
         self.needs_full_update |= intent.concerns_cluster();
