@@ -44,10 +44,10 @@ impl Presenter {
         let others = 0..self.session.branches().len();
         let other = other.map(|other| other.0 as usize);
         let other = other.filter(|other| others.contains(other) && *other != self.session.active());
-        if other.is_none() && self.comparison.is_none() {
+        if other.is_none() && self.derived.comparison.is_none() {
             return;
         }
-        self.comparison = other.map(|other| {
+        self.derived.comparison = other.map(|other| {
             Box::new(BranchComparison::new(
                 &self.session,
                 other,
@@ -55,13 +55,14 @@ impl Presenter {
             ))
         });
         // The page shows the comparison immediately; the differences follow once computed.
-        let initial = self.comparison.as_ref().map(|comparing| comparing.view(&self.session));
+        let initial =
+            self.derived.comparison.as_ref().map(|comparing| comparing.view(&self.session));
         self.out.push(Change::Comparison(initial.map(Arc::new)));
     }
 
     /// Advances the compared branch toward the displayed time. Returns whether it is still behind.
     pub(super) fn catch_up(&mut self) -> bool {
-        match &mut self.comparison {
+        match &mut self.derived.comparison {
             // During a seek the target time is not displayed yet, so the comparison waits.
             Some(comparing) if !matches!(self.work, Work::Seek(_)) => {
                 comparing.advance(&self.session);
@@ -78,7 +79,7 @@ impl Presenter {
         let session = &self.session;
         let now = Some(session.cluster().now());
         let is_caught_up = |it: &&mut Box<BranchComparison>| !it.is_behind && it.target == now;
-        let Some(comparing) = self.comparison.as_mut().filter(is_caught_up) else { return };
+        let Some(comparing) = self.derived.comparison.as_mut().filter(is_caught_up) else { return };
         let displayed = (session.active(), session.cluster().moment(), session.done().len());
         let is_due = comparing.last_emitted.is_none_or(|(previous, at)| {
             previous != displayed && (is_full_update || frame >= at + UPDATE_CYCLE)

@@ -26,9 +26,10 @@ impl Presenter {
         let others = written.filter(|version| files.iter().all(|file| parts(file) != *version));
         let file = |(name, text): (&str, &str)| FileView { name: name.into(), text: text.into() };
         let mut lesson = scenario::Workspace::default();
-        self.inspector.lesson.iter().for_each(|it| it.write(&mut lesson));
-        self.player.iter().for_each(|player| player.write(session, &mut lesson));
-        let header = self.header.get_or_init(|| scenario::write_header(session.cluster().config()));
+        self.derived.inspector.lesson.iter().for_each(|it| it.write(&mut lesson));
+        self.derived.player.iter().for_each(|player| player.write(session, &mut lesson));
+        let header =
+            self.derived.header.get_or_init(|| scenario::write_header(session.cluster().config()));
         Snapshot {
             log: header.clone() + &scenario::write_log(session),
             positions: [OpenPosition::Here, OpenPosition::Start]
@@ -39,7 +40,7 @@ impl Presenter {
             files,
             editing: session.cluster().terminal().editing().cloned(),
             commands: own_commands.filter(|issued| written_file(issued).is_none()).count(),
-            pending: self.deferred.clone(),
+            pending: self.derived.deferred.clone(),
         }
     }
 }

@@ -22,21 +22,20 @@ pub struct Consent {
     hosts: Vec<String>,
 }
 
+impl Consent {
+    /// Allows a line that the user typed to download.
+    pub fn allow(&mut self, line: &str) {
+        self.typed.drain(..self.typed.len().saturating_sub(TYPED_MAX - 1));
+        self.typed.push(line.to_owned());
+    }
+
+    /// Forbids a line to download, even if the user typed the same line before.
+    pub fn forbid(&mut self, line: &str) {
+        self.typed.retain(|typed| typed != line);
+    }
+}
+
 impl Presenter {
-    /// Runs a line that the user typed.
-    pub(super) fn type_line(&mut self, line: String) {
-        let typed = &mut self.consent.typed;
-        typed.drain(..typed.len().saturating_sub(TYPED_MAX - 1));
-        typed.push(line.clone());
-        self.send_to_terminal(Command::Type { line });
-    }
-
-    /// Runs a line that a button or the embed API sent.
-    pub(super) fn run_line(&mut self, line: String) {
-        self.consent.typed.retain(|typed| *typed != line);
-        self.send_to_terminal(Command::Type { line });
-    }
-
     /// Returns the download that the user's running line waits for. Time stands still meanwhile.
     pub(super) fn wanted_download(&self) -> Option<DownloadRequest> {
         let terminal = self.session.cluster().terminal();
@@ -44,12 +43,15 @@ impl Presenter {
         let screen = terminal.screen();
         let line = screen.command(screen.commands_end().checked_sub(1)?)?.typed.as_str();
         let is_live = self.session.is_at_head() && !self.session.is_seeking() && terminal.busy();
-        if !is_live || self.loader.is_some() || self.consent.typed.iter().all(|it| it != line) {
+        if !is_live
+            || self.loader.is_some()
+            || self.derived.consent.typed.iter().all(|it| it != line)
+        {
             return None;
         }
         let Source { host, url: source } = Source::of(url)?;
         // An address that the line does not show may come from an alias or a job of an opened link.
-        let is_confirmed = self.consent.hosts.contains(&host) && line.contains(url);
+        let is_confirmed = self.derived.consent.hosts.contains(&host) && line.contains(url);
         let bytes_max = orrery_manifest::BYTES_MAX;
         Some(DownloadRequest { url: url.to_owned(), source, host, is_confirmed, bytes_max })
     }
@@ -68,8 +70,10 @@ impl Presenter {
         let Some(wanted) = self.wanted_download().filter(|wanted| wanted.url == url) else {
             return;
         };
-        if result != Err(DownloadFailure::Declined) && !self.consent.hosts.contains(&wanted.host) {
-            self.consent.hosts.push(wanted.host);
+        if result != Err(DownloadFailure::Declined)
+            && !self.derived.consent.hosts.contains(&wanted.host)
+        {
+            self.derived.consent.hosts.push(wanted.host);
         }
         let outcome = result.map_err(|failure| match failure {
             DownloadFailure::Declined => DownloadError::Declined,

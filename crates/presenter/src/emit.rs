@@ -44,12 +44,12 @@ impl Presenter {
             self.out.push(Change::Clock(self.clock()));
         }
         self.out.extend(self.console.update_editing(&self.session));
-        self.history.update(&self.session);
+        self.derived.history.update(&self.session);
         if self.is_due(UpdateSlot::Lanes) {
-            self.out.push(Change::Lanes(self.history.view(&self.session)));
+            self.out.push(Change::Lanes(self.derived.history.view(&self.session)));
         }
-        if self.branches != self.session.branches().len() {
-            self.branches = self.session.branches().len();
+        if self.derived.branches != self.session.branches().len() {
+            self.derived.branches = self.session.branches().len();
             self.out.push(Change::Branches(history::branches(&self.session)));
         }
         self.emit_sandbox();
@@ -63,7 +63,7 @@ impl Presenter {
             self.throttle.add(self.pictures.update(self.session.cluster()));
             self.emit_overview();
             if self.session.is_at_head() {
-                self.history.sample_ready_pods(&self.session, &self.pictures);
+                self.derived.history.sample_ready_pods(&self.session, &self.pictures);
             }
         }
         let update = match self.is_full_update() {
@@ -82,8 +82,9 @@ impl Presenter {
 
     fn step_view(&self) -> StepView {
         let (session, records) = (&self.session, self.session.timeline());
-        match (self.step_from, self.work) {
-            (None, Work::Idle) if self.player.is_some() && !self.sandbox.open => self
+        match (self.derived.step_from, self.work) {
+            (None, Work::Idle) if self.derived.player.is_some() && !self.sandbox.open => self
+                .derived
                 .player
                 .as_ref()
                 .map(|player| player.highlights(super::document::parse_subject))

@@ -69,7 +69,7 @@ impl Presenter {
     pub(super) fn drill(&mut self, name: &str) {
         let Ok(action) = name.parse() else { return };
         if action != DrillAction::Reveal {
-            (self.work, self.step_from) = (Work::Play, None);
+            (self.work, self.derived.step_from) = (Work::Play, None);
         }
         self.execute(Command::Drill { deed: action });
         self.follow_drill();

@@ -38,13 +38,8 @@ impl Presenter {
             ConsoleChange::Continued(false),
             ConsoleChange::Editing(None),
         ];
-        let mut changes = vec![
-            Change::Inspector(None),
-            Change::Comparison(None),
-            Change::Player(None),
-            Change::Download(None),
-            Change::Overview(None),
-        ];
+        let mut changes: Vec<Change> = self.derived.removals().collect();
+        changes.extend([Change::Download(None), Change::Overview(None)]);
         changes.extend(removals.into_iter().map(Change::Picture));
         changes.extend(console.map(Change::Console));
         let mut settings = vec![

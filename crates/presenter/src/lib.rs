@@ -1,8 +1,8 @@
-//! The engine host: runs a simulation session and converts it into the page's view models.
+//! The presenter: runs a simulation session and converts it into the page's view models.
 //!
 //! [`Presenter`] implements the engine's side of the `Host` trait:
 //!
-//! - Input: intents become commands (`faults`) and seeks (`work`).
+//! - Input: intents become commands (`execute`, `faults`) and seeks (`work`).
 //! - Cluster state: `picture` builds it from `pods`, `nodes` and `objects`; `throttle` paces it.
 //! - Large clusters: `node_loads` counts their pods, `overview` builds their map, and `memory`
 //!   pauses before they outgrow the tab.
@@ -14,22 +14,26 @@
 //! - In-flight messages: `flights` and `raft_messages`.
 //! - Saving and loading a session: `document` and `open`; `handover` leaves a large one to a
 //!   worker.
-//! - Step-by-step playback: `walkthrough`, with the steps of a lesson in `lesson`.
+//! - Step-by-step playback: `walkthrough`, with the steps of a lesson in `lesson`; `player`
+//!   connects the lesson player.
+//! - `derived` holds the state that is replaced with the session.
 //!
-//! [`Server`] exposes the host to the page's module, and [`replay`] compares builds of the engine.
+//! [`Server`] exposes the presenter to the page's module, and [`replay`] compares builds of the engine.
 //!
-//! Invariant: the host changes the cluster only through commands, and all its state is derived from
-//! the session and can be recomputed.
+//! Invariant: the presenter changes the cluster only through commands, and all its state is derived
+//! from the session and can be recomputed.
 
 mod activity;
 mod compare;
 mod console;
+mod derived;
 mod document;
 mod downloads;
 mod editor;
 mod emit;
 mod etcd_log;
 mod events;
+mod execute;
 mod faults;
 mod files;
 mod flights;

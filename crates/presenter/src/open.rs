@@ -356,7 +356,7 @@ impl Presenter {
             );
             match player {
                 Some(player) => self.start_player(player),
-                None if is_saved_session || self.inspector.lesson.is_some() => {}
+                None if is_saved_session || self.derived.inspector.lesson.is_some() => {}
                 None => self.follow_drill(),
             }
         }
@@ -386,10 +386,10 @@ impl Presenter {
         is_saved_session: bool,
     ) {
         let from_start = lesson.is_some() && !is_saved_session;
-        self.inspector.lesson = lesson;
+        self.derived.inspector.lesson = lesson;
         self.select(if from_start { Some(Subject::Script) } else { selected });
         if from_start {
-            let first = self.inspector.lesson.as_ref().and_then(Lesson::start);
+            let first = self.derived.inspector.lesson.as_ref().and_then(Lesson::start);
             first.into_iter().for_each(|first| self.seek(first));
         }
     }

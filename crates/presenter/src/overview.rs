@@ -56,7 +56,8 @@ impl Presenter {
 
     /// Tells the picture which node and object it must include even if it is a sample.
     pub(super) fn focus_picture(&mut self) {
-        let selected = self.inspector.selected().and_then(|subject| subject.object().cloned());
+        let selected =
+            self.derived.inspector.selected().and_then(|subject| subject.object().cloned());
         self.pictures.focus(self.large_map.query.node.clone(), selected);
     }
 
@@ -73,7 +74,7 @@ impl Presenter {
         let (loads, cluster) = (self.pictures.loads()?, self.session.cluster());
         let workloads = workloads(loads, &self.pictures);
         let own: Vec<&ObjectId> = workloads.keys().filter(|id| !id.is_system()).collect();
-        let selected = self.inspector.selected().and_then(|subject| subject.object());
+        let selected = self.derived.inspector.selected().and_then(|subject| subject.object());
         let colored = match (&self.large_map.query.coloring, &own[..]) {
             (Coloring::Fullness, _) => None,
             (Coloring::Workload(id), _) | (Coloring::Automatic, &[id]) => Some(id),

@@ -19,7 +19,7 @@ const DEFERRED_MAX: usize = 1000;
 impl Presenter {
     /// Starts a lesson whose set-up has just been played.
     pub(super) fn start_player(&mut self, player: Player) {
-        self.player = Some(Box::new(player));
+        self.derived.player = Some(Box::new(player));
         let setup = self.with_player(|player, session| {
             player.start(session);
             player.setup_commands()
@@ -32,7 +32,7 @@ impl Presenter {
     /// Opens the player for a drill that has just begun, or closes it for one that has ended or
     /// whose fault was revealed. An open lesson stays.
     pub(super) fn follow_drill(&mut self) {
-        if self.player.as_ref().is_some_and(|player| !player.is_drill()) {
+        if self.derived.player.as_ref().is_some_and(|player| !player.is_drill()) {
             return;
         }
         self.close_player();
@@ -42,7 +42,7 @@ impl Presenter {
     }
 
     pub(super) fn close_player(&mut self) {
-        self.out.extend(self.player.take().map(|_| Change::Player(None)));
+        self.out.extend(self.derived.player.take().map(|_| Change::Player(None)));
     }
 
     /// Performs an action of the learner's.
@@ -59,12 +59,13 @@ impl Presenter {
 
     /// Returns the speed that the player asks for, if any.
     pub(super) fn playback_speed(&self) -> Option<Speed> {
-        self.player.as_ref()?.speed(self.session.cluster().now())
+        self.derived.player.as_ref()?.speed(self.session.cluster().now())
     }
 
     /// Plays one slice of the step that is playing; `None` if there is none.
     pub(super) fn run_playback(&mut self, budget: Duration) -> Option<Slice> {
-        let is_paced = self.player.as_ref().filter(|player| player.is_playing())?.is_paced();
+        let is_paced =
+            self.derived.player.as_ref().filter(|player| player.is_playing())?.is_paced();
         if is_paced && (budget.is_zero() || self.work != Work::Play) {
             return Some(Slice::default());
         }
@@ -88,9 +89,9 @@ impl Presenter {
         if moves || writes || leaves || intent.is_command() {
             if self.pictures.loads().is_some() && self.skip_playback() {
                 // Dragging the timeline sends many seeks, of which only the last matters.
-                self.deferred.pop_if(|last| moves && matches!(last, Intent::Seek(_)));
-                if self.deferred.len() < DEFERRED_MAX {
-                    self.deferred.push(intent);
+                self.derived.deferred.pop_if(|last| moves && matches!(last, Intent::Seek(_)));
+                if self.derived.deferred.len() < DEFERRED_MAX {
+                    self.derived.deferred.push(intent);
                     return None;
                 }
             }
@@ -102,8 +103,11 @@ impl Presenter {
 
     /// Sends the deferred intents once the step has ended. Returns whether there were any.
     pub(super) fn send_deferred(&mut self) -> bool {
-        let intents =
-            if self.is_playing_step() { Vec::new() } else { std::mem::take(&mut self.deferred) };
+        let intents = if self.is_playing_step() {
+            Vec::new()
+        } else {
+            std::mem::take(&mut self.derived.deferred)
+        };
         let has_intents = !intents.is_empty();
         intents.into_iter().for_each(|intent| self.send(intent));
         has_intents
@@ -112,11 +116,14 @@ impl Presenter {
     /// Evaluates the present task for one slice. Returns whether that work goes on.
     pub(super) fn evaluate_task(&mut self) -> bool {
         let is_playing = self.work != Work::Idle;
-        self.player.as_mut().is_some_and(|player| player.evaluate_task(&self.session, is_playing))
+        self.derived
+            .player
+            .as_mut()
+            .is_some_and(|player| player.evaluate_task(&self.session, is_playing))
     }
 
     fn is_playing_step(&self) -> bool {
-        self.player.as_ref().is_some_and(|player| player.is_playing())
+        self.derived.player.as_ref().is_some_and(|player| player.is_playing())
     }
 
     pub(super) fn finish_playback(&mut self) {
@@ -130,7 +137,7 @@ impl Presenter {
 
     /// Calls `act` on the player, if there is one, and applies its effects.
     fn with_player<T>(&mut self, act: impl FnOnce(&mut Player, &mut Session) -> T) -> Option<T> {
-        let player = self.player.as_mut()?;
+        let player = self.derived.player.as_mut()?;
         let result = act(player, &mut self.session);
         player.take_effects().into_iter().for_each(|effect| self.apply_effect(effect));
         Some(result)
@@ -140,14 +147,14 @@ impl Presenter {
         match effect {
             Effect::Play => self.work = Work::Play,
             Effect::Pause => self.work = Work::Idle,
-            Effect::HideStep => self.step_from = None,
+            Effect::HideStep => self.derived.step_from = None,
             Effect::Open(file) => self.out.push(Change::Open(file)),
             Effect::ContinuedFromSolution => {
                 self.out.push(Change::Notice(Notice::ContinuedFromSolution));
             }
             // These views assume that a branch only grows.
             Effect::BranchRewritten => {
-                (self.history, self.branches) = (History::default(), 0);
+                (self.derived.history, self.derived.branches) = (History::default(), 0);
                 self.activity.reset();
             }
         }

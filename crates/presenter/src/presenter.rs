@@ -1,13 +1,11 @@
 //! `Presenter`: accepts intents and emits view changes once per frame.
 
-use std::sync::OnceLock;
-
 use orrery_cluster::portable::Export;
 use orrery_cluster::{Command, Config, Session};
 use orrery_i18n::Lang;
-use orrery_protocol::host::{Change, Host, Notice, Slice};
+use orrery_protocol::host::{Change, Host, Slice};
 use orrery_scenario as scenario;
-use orrery_sim::{Duration, RecordId};
+use orrery_sim::Duration;
 use orrery_view::clock::SeekTo;
 use orrery_view::clock::{self, ClockView, Speed, StepSize};
 use orrery_view::document::{NewCluster, OpenAt, SavedSession, Workspace};
@@ -19,11 +17,8 @@ use orrery_widgets::intent::Intent;
 use orrery_widgets::panel::{Panel, Topic};
 
 use super::activity::ActivityLog;
-use super::compare::BranchComparison;
 use super::console::{self, Console};
-use super::downloads::Consent;
-use super::history::History;
-use super::inspect::Inspector;
+use super::derived::Derived;
 use super::memory::MemoryGuard;
 use super::names::instant;
 use super::network::NetworkState;
@@ -33,11 +28,9 @@ use super::panels::Panels;
 use super::picture::PictureTracker;
 use super::raft::RaftSandbox;
 use super::throttle::ChangeThrottle;
-use super::walkthrough::WalkthroughState;
 use super::work::Work;
 use super::{document, editor, inspect, raft_actions};
 use orrery_manifest::Diagnoser;
-use orrery_player::Player;
 
 /// Number of frames between updates of the text-heavy views while playing.
 pub(super) const UPDATE_CYCLE: u64 = 12;
@@ -57,20 +50,16 @@ pub(super) enum UpdateSlot {
 pub struct Presenter {
     pub(super) library: Library,
     pub(super) session: Session,
-    /// The first lines of the session's script, which are slow to write for thousands of nodes.
-    pub(super) header: OnceLock<String>,
+    pub(super) derived: Derived,
     pub(super) work: Work,
     pub(super) speed: Speed,
     pub(super) step_size: StepSize,
     pub(super) pictures: PictureTracker,
     pub(super) throttle: ChangeThrottle,
-    pub(super) history: History,
     pub(super) activity: ActivityLog,
     pub(super) console: Console,
-    pub(super) consent: Consent,
     /// The download that the page was asked for.
     pub(super) download: Option<DownloadRequest>,
-    pub(super) inspector: Inspector,
     pub(super) sandbox: RaftSandbox,
     pub(super) network: NetworkState,
     panels: Panels,
@@ -79,28 +68,17 @@ pub struct Presenter {
     /// The document being loaded.
     pub(super) loader: Option<Box<DocumentLoader>>,
     pub(super) diagnoser: Diagnoser,
-    /// A copy of the session that runs a step speculatively, until the step finds its event.
-    pub(super) speculative: Option<Box<Session>>,
-    /// The first record of the displayed step; `None` if no step is displayed.
-    pub(super) step_from: Option<RecordId>,
     /// True if anything changed since the last frame.
     pub(super) dirty: bool,
     /// True if the next frame must update every view: after an intent or a change of `work`.
     pub(super) needs_full_update: bool,
     pub(super) frame: u64,
-    pub(super) branches: usize,
-    pub(super) walkthrough: WalkthroughState,
-    /// The lesson with predictions or tasks that is being taken.
-    pub(super) player: Option<Box<Player>>,
-    pub(super) comparison: Option<Box<BranchComparison>>,
     pub(super) large_map: LargeMap,
     pub(super) memory: MemoryGuard,
     /// Whether large clusters are left to an engine in a worker.
     pub(super) uses_worker: bool,
     /// The progress of loading that the page has.
     pub(super) loading: Option<u8>,
-    /// The intents that wait for the end of the lesson's step.
-    pub(super) deferred: Vec<Intent>,
     pub(super) out: Vec<Change>,
 }
 
@@ -116,59 +94,30 @@ impl Presenter {
         Self {
             library,
             session: Session::new(config),
-            header: OnceLock::new(),
+            derived: Derived::default(),
             work: Work::Boot,
             speed: Speed::REAL,
             step_size: StepSize::default(),
             pictures: PictureTracker::default(),
             throttle: ChangeThrottle::default(),
-            history: History::default(),
             activity: ActivityLog::default(),
             console: Console::default(),
-            consent: Consent::default(),
             download: None,
-            inspector: Inspector::default(),
             sandbox: RaftSandbox::default(),
             network: NetworkState::default(),
             panels: Panels::default(),
             stashed: None,
             loader: None,
             diagnoser: Diagnoser::default(),
-            speculative: None,
-            step_from: None,
             dirty: true,
             needs_full_update: true,
             frame: 0,
-            branches: 0,
-            walkthrough: WalkthroughState::default(),
-            player: None,
-            comparison: None,
             large_map: LargeMap::default(),
             memory: MemoryGuard::default(),
             uses_worker: false,
             loading: None,
-            deferred: Vec::new(),
             out,
         }
-    }
-
-    /// Executes a command at the current position, and notifies the page if that forks a branch.
-    pub(super) fn execute(&mut self, command: Command) {
-        // A step that is still searching runs on a copy that lacks this command.
-        if self.speculative.take().is_some() && self.work.is_step() {
-            self.work = Work::Idle;
-        }
-        let before = self.session.active();
-        self.session.execute(command);
-        let after = self.session.active();
-        if before != after {
-            self.out.push(Change::Notice(Notice::Branched(clock::BranchId(after as u32))));
-        }
-    }
-
-    pub(super) fn send_to_terminal(&mut self, command: Command) {
-        self.execute(command);
-        self.work.line_typed(self.session.cluster());
     }
 
     pub(super) fn seek(&mut self, to: SeekTo) {
@@ -191,7 +140,7 @@ impl Presenter {
     /// Tracks the seek that the session has started, and runs its first slice immediately.
     fn start_seek(&mut self) {
         self.work = Work::Seek(self.session.cluster().now());
-        self.step_from = None;
+        self.derived.step_from = None;
         self.work.run_slice(&mut self.session, Duration::ZERO);
     }
 
@@ -233,23 +182,25 @@ impl Presenter {
 
     /// Returns whether a challenge is open, whose cause the page must not name.
     pub(super) fn hides_causes(&self) -> bool {
-        self.player.as_ref().is_some_and(|player| player.hides_causes())
+        self.derived.player.as_ref().is_some_and(|player| player.hides_causes())
     }
 
     pub(super) fn inspect(&mut self) {
-        self.inspector.is_in_challenge = self.hides_causes();
-        let view = self.inspector.update(&self.session, &self.pictures, &self.history);
+        self.derived.inspector.is_in_challenge = self.hides_causes();
+        let view =
+            self.derived.inspector.update(&self.session, &self.pictures, &self.derived.history);
         self.out.extend(view.map(Change::Inspector));
         if self.is_due(UpdateSlot::Clock) {
-            let summary = self.inspector.update_summary(self.session.cluster(), &self.pictures);
+            let summary =
+                self.derived.inspector.update_summary(self.session.cluster(), &self.pictures);
             self.out.extend(summary.map(Change::Summary));
         }
     }
 
     pub(super) fn select(&mut self, subject: Option<Subject>) {
         // Clearing another selection during a lesson returns to the lesson.
-        let subject =
-            subject.or_else(|| self.inspector.is_away_from_lesson().then_some(Subject::Script));
+        let subject = subject
+            .or_else(|| self.derived.inspector.is_away_from_lesson().then_some(Subject::Script));
         // Commands, requests and lessons are stepped through as walkthroughs.
         let is_walkthrough =
             matches!(subject, Some(Subject::Command(_) | Subject::Request(_) | Subject::Script));
@@ -259,7 +210,7 @@ impl Presenter {
             (false, StepSize::Walkthrough) => self.step_size = StepSize::default(),
             (false, _) => {}
         }
-        self.inspector.select(subject);
+        self.derived.inspector.select(subject);
         // A sampled picture lacks the subject until its next update.
         if !self.pictures.is_sampled() {
             self.inspect();
@@ -276,7 +227,7 @@ impl Host for Presenter {
         match intent {
             Intent::Play if self.start_autoplay() => {}
             Intent::Play => {
-                self.step_from = None;
+                self.derived.step_from = None;
                 self.work = Work::Play;
             }
             Intent::Pause => self.work = Work::Idle,
@@ -377,7 +328,7 @@ impl Host for Presenter {
         if (dirty || read) && self.is_due(UpdateSlot::Activity) {
             self.out.push(Change::Stream(self.activity.window(&self.session)));
         }
-        let player = self.player.as_mut().and_then(|player| player.take_view());
+        let player = self.derived.player.as_mut().and_then(|player| player.take_view());
         self.out.extend(player.map(|view| Change::Player(Some(view.into()))));
         self.emit_comparison();
         self.emit_download();

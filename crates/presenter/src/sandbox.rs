@@ -15,7 +15,6 @@ use orrery_view::document::{NewCluster, OpenError, OpenResult, Provisioning};
 use orrery_view::overview::CARDS_MAX;
 use orrery_view::raft::SandboxMembers;
 
-use super::history::History;
 use super::open::StashedCluster;
 use super::presenter::Presenter;
 use super::work::Work;
@@ -28,7 +27,7 @@ impl Presenter {
     pub(super) fn set_sandbox_open(&mut self, open: bool) {
         self.sandbox.open = open;
         // A lesson keeps its cluster across views.
-        if !open && !self.inspector.is_in_lesson() && self.player.is_none() {
+        if !open && !self.derived.inspector.is_in_lesson() && self.derived.player.is_none() {
             self.set_sandbox_members(SandboxMembers::Cluster);
         }
     }
@@ -97,25 +96,6 @@ impl Presenter {
         }
         self.work = Work::Boot;
         self.reset_views();
-    }
-
-    /// Resets all state derived from the previous session.
-    pub(super) fn reset_views(&mut self) {
-        self.header.take();
-        self.history = History::default();
-        self.pictures.switch_session();
-        self.deferred.clear();
-        self.activity.reset();
-        self.console.reset();
-        self.consent = Default::default();
-        self.inspector.reset();
-        self.out.extend(self.player.take().map(|_| Change::Player(None)));
-        self.select(None);
-        self.compare_with(None);
-        self.sandbox.reset();
-        self.branches = 0;
-        self.step_from = None;
-        (self.dirty, self.needs_full_update) = (true, true);
     }
 }
 

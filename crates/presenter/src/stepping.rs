@@ -135,16 +135,17 @@ impl Presenter {
             return self.step_back(step_size);
         }
         let skip = self.skipped_events(step_size);
-        self.step_from = Some(self.session.cluster().next_record());
+        self.derived.step_from = Some(self.session.cluster().next_record());
         self.work = Work::step(step_size, skip, self.session.cluster());
         // Another message always follows, but another write, action or event in etcd may not.
-        self.speculative = (skip != Some(Skip::Timers)).then(|| Box::new(self.session.clone()));
+        self.derived.speculative =
+            (skip != Some(Skip::Timers)).then(|| Box::new(self.session.clone()));
         // Most steps are short, so the first slice runs immediately.
         self.run_slice(Duration::ZERO);
     }
 
     fn step_back(&mut self, step_size: StepSize) {
-        (self.work, self.step_from) = (Work::Idle, None);
+        (self.work, self.derived.step_from) = (Work::Idle, None);
         self.session.settle();
         if let Some(skip) = self.skipped_events(step_size) {
             return skip.go_back(&mut self.session);
@@ -155,7 +156,7 @@ impl Presenter {
             // The Raft view stops after the event, which the caption then describes.
             Some(position) if self.sandbox.open => {
                 self.session.seek_position(position);
-                self.step_from = Some(self.session.cluster().next_record());
+                self.derived.step_from = Some(self.session.cluster().next_record());
                 self.session.seek_position(position + 1);
             }
             _ => _ = self.session.step_back(size),
@@ -164,15 +165,16 @@ impl Presenter {
 
     /// Runs one slice of work. A step that may find nothing runs on `speculative`.
     pub(super) fn run_slice(&mut self, budget: Duration) -> Slice {
-        let Some(mut speculative) = self.speculative.take().filter(|_| self.work.is_step()) else {
+        let Some(mut speculative) = self.derived.speculative.take().filter(|_| self.work.is_step())
+        else {
             return self.work.run_slice(&mut self.session, budget);
         };
         let slice = self.work.run_slice(&mut speculative, budget);
         match self.work {
-            work if work.is_step() => self.speculative = Some(speculative),
+            work if work.is_step() => self.derived.speculative = Some(speculative),
             Work::Missed => {
                 self.work = Work::Idle;
-                self.step_from = None;
+                self.derived.step_from = None;
                 self.out.push(Change::Notice(Notice::NothingAhead));
             }
             _ => self.session = *speculative,

@@ -44,10 +44,10 @@ struct AwaitedStep {
 impl Presenter {
     /// Moves to the next or previous step.
     pub(super) fn step_walkthrough(&mut self, back: bool) {
-        let Some(walkthrough) = self.inspector.walkthrough(&self.session) else { return };
+        let Some(walkthrough) = self.derived.inspector.walkthrough(&self.session) else { return };
         let mut cursor = self.cursor();
-        if let Some(at) =
-            current_step(&walkthrough.steps, cursor).filter(|_| self.inspector.request().is_some())
+        if let Some(at) = current_step(&walkthrough.steps, cursor)
+            .filter(|_| self.derived.inspector.request().is_some())
         {
             // A request is shown complete, so going back from its end goes to the step before the
             // last.
@@ -63,26 +63,26 @@ impl Presenter {
 
     /// Seeks to step `to`.
     pub(super) fn go_to_step(&mut self, to: usize) {
-        let Some(walkthrough) = self.inspector.walkthrough(&self.session) else { return };
+        let Some(walkthrough) = self.derived.inspector.walkthrough(&self.session) else { return };
         let Some(step) = walkthrough.steps.get(to) else { return };
         let is_here = step.branch.is_none() && step.position == self.cursor().position;
         if !is_here || self.work != Work::Idle {
             self.seek(step.seek_target());
         }
-        self.walkthrough.chosen = Some(to);
+        self.derived.walkthrough.chosen = Some(to);
     }
 
     /// Returns the current position among the steps.
     pub(super) fn cursor(&self) -> StepCursor {
         StepCursor {
             position: self.session.cluster().moment().position,
-            step: self.walkthrough.chosen,
+            step: self.derived.walkthrough.chosen,
         }
     }
 
     /// Clears the selected step.
     pub(super) fn leave_step(&mut self) {
-        self.walkthrough.chosen = None;
+        self.derived.walkthrough.chosen = None;
     }
 
     /// Plays until there are more than `steps` steps. Manual stepping first jumps to the head,
@@ -93,30 +93,32 @@ impl Presenter {
             self.session.settle();
             self.session.cluster().now() + WAIT_MAX
         });
-        self.walkthrough.awaited = Some(AwaitedStep { steps, until });
-        self.step_from = None;
+        self.derived.walkthrough.awaited = Some(AwaitedStep { steps, until });
+        self.derived.step_from = None;
         self.work = Work::Play;
     }
 
     /// Pauses at the awaited step once it has happened. Returns whether it moved to that step.
     pub(super) fn stop_at_awaited_step(&mut self) -> bool {
-        let Some(AwaitedStep { steps, until }) = self.walkthrough.awaited else { return false };
+        let Some(AwaitedStep { steps, until }) = self.derived.walkthrough.awaited else {
+            return false;
+        };
         let walkthrough = match self.work {
-            Work::Play => self.inspector.walkthrough(&self.session),
+            Work::Play => self.derived.inspector.walkthrough(&self.session),
             // The user paused or started other work.
             _ => None,
         };
         let Some(walkthrough) = walkthrough else {
-            self.walkthrough.awaited = None;
+            self.derived.walkthrough.awaited = None;
             return false;
         };
         if walkthrough.steps.len() > steps {
-            self.walkthrough.awaited = None;
+            self.derived.walkthrough.awaited = None;
             self.go_to_step(steps);
             return true;
         }
         if until.is_some_and(|until| self.session.cluster().now() > until) {
-            self.walkthrough.awaited = None;
+            self.derived.walkthrough.awaited = None;
             self.work = Work::Idle;
             self.out.push(Change::Notice(Notice::NothingAhead));
         }
@@ -124,7 +126,7 @@ impl Presenter {
     }
 
     pub(super) fn is_autoplaying(&self) -> bool {
-        self.walkthrough.autoplay_remaining.is_some()
+        self.derived.walkthrough.autoplay_remaining.is_some()
     }
 
     /// Starts autoplay if a walkthrough is active and has more steps. Returns whether it is
@@ -132,14 +134,16 @@ impl Presenter {
     pub(super) fn start_autoplay(&mut self) -> bool {
         let can_start = self.step_size == StepSize::Walkthrough && self.has_more_steps();
         if can_start && !self.is_autoplaying() {
-            self.walkthrough.autoplay_remaining = Some(Duration::ZERO);
+            self.derived.walkthrough.autoplay_remaining = Some(Duration::ZERO);
             self.work = Work::Idle;
         }
         can_start
     }
 
     fn has_more_steps(&mut self) -> bool {
-        let Some(walkthrough) = self.inspector.walkthrough(&self.session) else { return false };
+        let Some(walkthrough) = self.derived.inspector.walkthrough(&self.session) else {
+            return false;
+        };
         let next = adjacent_step(&walkthrough.steps, self.cursor(), false);
         walkthrough.is_ongoing || next.is_some_and(|next| next < walkthrough.steps.len())
     }
@@ -147,13 +151,14 @@ impl Presenter {
     /// Advances autoplay by `budget`, moving on when the current step's time is up. Returns `None`
     /// if autoplay is off or other work is under way.
     pub(super) fn advance_autoplay(&mut self, budget: Duration) -> Option<Slice> {
-        let left = self.walkthrough.autoplay_remaining.filter(|_| self.work == Work::Idle)?;
+        let left =
+            self.derived.walkthrough.autoplay_remaining.filter(|_| self.work == Work::Idle)?;
         if left > budget {
-            self.walkthrough.autoplay_remaining = Some(left - budget);
+            self.derived.walkthrough.autoplay_remaining = Some(left - budget);
             return Some(Slice { simulated: budget, ..Slice::default() });
         }
         let has_more = self.has_more_steps();
-        self.walkthrough.autoplay_remaining = has_more.then_some(STEP_DURATION);
+        self.derived.walkthrough.autoplay_remaining = has_more.then_some(STEP_DURATION);
         if has_more {
             self.step_walkthrough(false);
         }
@@ -183,7 +188,7 @@ impl Presenter {
             let is_navigation =
                 matches!(intent, Intent::Step { .. } | Intent::Beat { .. } | Intent::Seek(_));
             self.work = if is_navigation { Work::Idle } else { Work::Play };
-            self.walkthrough = WalkthroughState::default();
+            self.derived.walkthrough = WalkthroughState::default();
         }
     }
 
@@ -192,7 +197,7 @@ impl Presenter {
         if self.work != Work::Idle {
             return None;
         }
-        let walkthrough = self.inspector.walkthrough(&self.session)?;
+        let walkthrough = self.derived.inspector.walkthrough(&self.session)?;
         let at = current_step(&walkthrough.steps, self.cursor())?;
         walkthrough.steps.get(at).cloned()
     }

@@ -202,11 +202,6 @@ impl Inspector {
         }
     }
 
-    /// Resets the inspector for a new session.
-    pub fn reset(&mut self) {
-        *self = Self::default();
-    }
-
     /// Reads new records into the trace of the selected command or request.
     fn update_trace(&mut self, session: &Session) {
         if self.request().is_some() {

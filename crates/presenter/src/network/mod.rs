@@ -83,8 +83,8 @@ impl Presenter {
     /// Emits the Network view if it is open and due.
     pub(super) fn emit_network(&mut self) {
         if self.network.open && self.is_due(UpdateSlot::Network) {
-            let (session, selected) = (&self.session, self.inspector.request());
-            let calls = self.inspector.calls(session);
+            let (session, selected) = (&self.session, self.derived.inspector.request());
+            let calls = self.derived.inspector.calls(session);
             let mut view = self.network.update(session, self.pictures.current(), calls, selected);
             if self.hides_causes() {
                 hide_reasons(&mut view);

@@ -1,0 +1,64 @@
+//! The presenter's state that belongs to one session, and its replacement with the session.
+
+use std::sync::OnceLock;
+
+use orrery_cluster::Session;
+use orrery_player::Player;
+use orrery_protocol::host::Change;
+use orrery_sim::RecordId;
+use orrery_widgets::intent::Intent;
+
+use super::compare::BranchComparison;
+use super::downloads::Consent;
+use super::history::History;
+use super::inspect::Inspector;
+use super::presenter::Presenter;
+use super::walkthrough::WalkthroughState;
+
+/// What means nothing in another session. A new session gets a new value, so a field that is added
+/// here cannot outlive its session.
+#[derive(Default)]
+pub struct Derived {
+    /// The first lines of the session's script, which are slow to write for thousands of nodes.
+    pub header: OnceLock<String>,
+    pub history: History,
+    pub consent: Consent,
+    pub inspector: Inspector,
+    /// A copy of the session that runs a step speculatively, until the step finds its event.
+    pub speculative: Option<Box<Session>>,
+    /// The first record of the displayed step; `None` if no step is displayed.
+    pub step_from: Option<RecordId>,
+    pub branches: usize,
+    pub walkthrough: WalkthroughState,
+    /// The lesson with predictions or tasks that is being taken.
+    pub player: Option<Box<Player>>,
+    pub comparison: Option<Box<BranchComparison>>,
+    /// The intents that wait for the end of the lesson's step.
+    pub deferred: Vec<Intent>,
+}
+
+impl Derived {
+    /// Returns the changes that remove this state's views from the page.
+    pub fn removals(self) -> impl Iterator<Item = Change> {
+        let removals = [
+            Some(Change::Inspector(None)),
+            self.comparison.map(|_| Change::Comparison(None)),
+            self.player.map(|_| Change::Player(None)),
+        ];
+        removals.into_iter().flatten()
+    }
+}
+
+impl Presenter {
+    /// Discards what belonged to the previous session.
+    pub(super) fn reset_views(&mut self) {
+        self.out.extend(std::mem::take(&mut self.derived).removals());
+        // These outlive a session, because they hold the page's settings or what it shows.
+        self.pictures.switch_session();
+        self.activity.reset();
+        self.console.reset();
+        self.sandbox.reset();
+        self.select(None);
+        (self.dirty, self.needs_full_update) = (true, true);
+    }
+}
