@@ -114,6 +114,10 @@ impl BenchRun {
             return watch_frames(StoredValue::new_local(frames));
         }
         let Some(name) = self.names.next() else { return self.write("done") };
+        if self.engine.benchmarks().names.is_empty() {
+            self.write(&format!("error {name} needs the engine of `cargo xtask bench --browser`"));
+            return self.schedule_next();
+        }
         if name == KEYSTROKE {
             let page = self.page;
             return keystrokes::measure(page, self.engine.benchmarks(), move |samples| {

@@ -1,7 +1,8 @@
 //! `cargo xtask bench`: runs the benchmarks of `orrery bench`, natively or in a headless browser.
 //!
 //! Both print one line per result, `NAME VALUE UNIT`; browser names end in `-browser`. Invariant:
-//! benchmarks run on the shipped builds (native release, and the page's profile).
+//! benchmarks run on the shipped builds (native release, and the page's profile). In the browser,
+//! the engine's own benchmarks add the feature `bench`.
 
 use crate::console::run;
 use crate::modules::Profile;
@@ -17,7 +18,11 @@ pub fn run_benchmarks(args: &[String]) -> Result<()> {
         let native = "run --release -- bench";
         return run(tools::cargo().args(native.split_whitespace()).args(names));
     }
-    page::build_page(Profile::Release, &page::dist())?;
+    // These time the page from outside, so they get the engine that visitors download.
+    let is_outside = |name: &&String| name.starts_with("first-") || name.starts_with("large-");
+    let is_shipped = !names.is_empty() && names.iter().all(is_outside);
+    let profile = if is_shipped { Profile::Release } else { Profile::Bench };
+    page::build_page(profile, &page::dist())?;
     size::compress()?;
     run(tools::browser_script()?.arg("tests/e2e/bench.mjs").args(names))
 }

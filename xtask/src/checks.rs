@@ -101,7 +101,7 @@ fn lint(_filter: &[String]) -> Result<()> {
     javascript::check()?;
     tools::ensure_wasm_target()?;
     // The page and its tests are linted for wasm only, everything else natively only.
-    cargo("clippy --all-targets -- --deny warnings")?;
+    cargo("clippy --all-targets --features orrery-wasm/bench -- --deny warnings")?;
     cargo(
         "clippy --all-targets --package xtask --package schema --package compress \
          -- --deny warnings",

@@ -19,6 +19,8 @@ pub enum Profile {
     Dev,
     /// Small and fast, as shipped.
     Release,
+    /// As shipped, with the engine's benchmarks added.
+    Bench,
 }
 
 /// One WebAssembly module.
@@ -45,7 +47,7 @@ impl Profile {
     const fn name(self) -> &'static str {
         match self {
             Self::Dev => "serve",
-            Self::Release => "page",
+            Self::Release | Self::Bench => "page",
         }
     }
 }
@@ -67,6 +69,9 @@ pub fn compile(profile: Profile, modules: &[Module]) -> Result<Command> {
     cargo.args(["build", "--target", tools::WASM_TARGET, "--profile", profile.name()]);
     for module in modules {
         cargo.args(["--package", module.names().0]);
+    }
+    if profile == Profile::Bench && modules.contains(&Module::Engine) {
+        cargo.args(["--features", "orrery-wasm/bench"]);
     }
     Ok(cargo)
 }

@@ -137,10 +137,10 @@ impl Build {
         files::remove_directory(&staging)?;
         assemble::add_page(&modules::bind(self.profile, Module::Page)?, &staging)?;
         assemble::add_downloads(&modules::bind(self.profile, Module::Engine)?, &staging)?;
-        if self.profile == Profile::Release && tools::has_node() {
+        if self.profile != Profile::Dev && tools::has_node() {
             step("minifying", || run(tools::node()?.arg("editor/shorten.mjs").arg(&staging)))?;
         }
-        if self.profile == Profile::Release {
+        if self.profile != Profile::Dev {
             assemble::add_licenses(&staging)?;
         }
         files::remove_directory(directory)?;

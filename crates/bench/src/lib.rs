@@ -21,9 +21,8 @@ mod traffic;
 use std::fmt;
 use std::time::Duration;
 
-use orrery_sim::SharedSort;
-
 pub use editor::{TYPED, keystrokes};
+pub use orrery_sim::percentile;
 
 /// The names of all benchmarks, in the best order to run them.
 pub const NAMES: [&str; 23] = [
@@ -191,12 +190,6 @@ impl fmt::Display for Figure {
         let digits = if *value >= 100.0 { 0 } else { 3 };
         write!(f, "{name} {value:.digits$} {unit}")
     }
-}
-
-/// Returns the nearest-rank `percent`th percentile. Panics if `values` is empty.
-pub fn percentile(values: &mut [f64], percent: usize) -> f64 {
-    values.shared_sort_by(f64::total_cmp);
-    values[(values.len() * percent).div_ceil(100).saturating_sub(1)]
 }
 
 #[cfg(test)]

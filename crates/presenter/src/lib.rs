@@ -79,4 +79,4 @@ mod worker_tests;
 
 pub use presenter::Presenter;
 pub use replay::replay;
-pub use server::{Server, preview};
+pub use server::{BenchmarkSuite, Server, preview};

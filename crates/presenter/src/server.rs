@@ -1,13 +1,12 @@
 //! The engine's side of the protocol in `orrery_protocol::remote`.
 
-use orrery_bench::{Meter, NAMES, Suite, TYPED, keystrokes, percentile};
 use orrery_cluster::Config;
 use orrery_manifest::descriptions;
 use orrery_protocol::host::{Change, Host, Slice};
 use orrery_protocol::pace::Pace;
 use orrery_protocol::remote::{Benchmarks, DEFAULT_SEED, Request, decode, encode};
 use orrery_protocol::worker::{Batch, BatchResult, Snapshot};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, percentile};
 use orrery_view::library::Library;
 use orrery_view::picture::PictureChange;
 use orrery_widgets::intent::Intent;
@@ -17,10 +16,18 @@ use crate::{Presenter, document, editor};
 /// The time for which a worker simulates before it responds. It covers a slow frame of the page.
 const BATCH_BUDGET: Duration = Duration::from_millis(30);
 
+/// The engine's benchmarks. Only a build for measuring has them.
+pub trait BenchmarkSuite: Send {
+    fn describe(&self) -> Benchmarks;
+
+    /// Runs a benchmark and returns its line, `NAME VALUE UNIT`; `None` for an unknown name.
+    fn measure(&mut self, name: &str) -> Option<String>;
+}
+
 /// Responds to the requests of one page.
 pub struct Server {
     host: Option<Presenter>,
-    suite: Suite,
+    benchmarks: Option<Box<dyn BenchmarkSuite>>,
     clock: fn() -> Duration,
     /// In a worker: its pacing, and the start of its last run.
     pace: (Pace, Duration),
@@ -29,10 +36,10 @@ pub struct Server {
 }
 
 impl Server {
-    /// Creates a server whose benchmarks read time and memory from `meter`.
-    pub fn new(meter: Meter) -> Self {
-        let (clock, pace, snapshot) = (meter.clock, Default::default(), Snapshot::default());
-        Self { host: None, suite: Suite::new(meter), clock, pace, snapshot }
+    /// Creates a server that reads real time from `clock`.
+    pub fn new(clock: fn() -> Duration, benchmarks: Option<Box<dyn BenchmarkSuite>>) -> Self {
+        let (pace, snapshot) = (Default::default(), Snapshot::default());
+        Self { host: None, benchmarks, clock, pace, snapshot }
     }
 
     /// Handles an encoded [`Request`] and returns the encoded response.
@@ -68,13 +75,11 @@ impl Server {
                 descriptions::provide(text);
                 encode(&())
             }
-            Request::Benchmarks => encode(&Benchmarks {
-                names: NAMES.map(str::to_owned).to_vec(),
-                manifest: keystrokes().next().unwrap_or_default(),
-                typed: TYPED.to_owned(),
-            }),
+            Request::Benchmarks => {
+                encode(&self.benchmarks.as_ref().map(|it| it.describe()).unwrap_or_default())
+            }
             Request::Measure(name) => {
-                encode(&self.suite.measure(&name).map(|figure| figure.to_string()))
+                encode(&self.benchmarks.as_mut().and_then(|it| it.measure(&name)))
             }
             Request::Percentile(mut samples, percent) => encode(&percentile(&mut samples, percent)),
             Request::UseWorker(uses_worker) => {

@@ -12,8 +12,7 @@ use super::*;
 use crate::library_tests::{bundle, library};
 
 fn remote() -> Remote {
-    let meter = Meter { clock: || Duration::ZERO, memory: || 0 };
-    let server = Mutex::new(Server::new(meter));
+    let server = Mutex::new(Server::new(|| Duration::ZERO, None));
     Remote::start(move |request| server.lock().unwrap().handle(request), DEFAULT_SEED, bundle())
 }
 

@@ -5,7 +5,6 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 use std::sync::Mutex;
 
-use orrery_bench::Meter;
 use orrery_cluster::Config;
 use orrery_protocol::host::{Change, Host};
 use orrery_protocol::relay::Relay;
@@ -34,7 +33,7 @@ thread_local! {
 /// Returns a server whose clock advances by a millisecond with every reading.
 fn server() -> Mutex<Server> {
     let clock = || NOW.replace(NOW.get() + Duration::from_millis(1));
-    Mutex::new(Server::new(Meter { clock, memory: || 0 }))
+    Mutex::new(Server::new(clock, None))
 }
 
 /// A worker that handles its requests only when a test lets it.

@@ -61,7 +61,7 @@ pub enum Request {
 }
 
 /// The data that the page needs to run the benchmarks.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 pub struct Benchmarks {
     /// The names of the engine's benchmarks.
     pub names: Vec<String>,

@@ -28,6 +28,8 @@ pub use outbox::{Address, Causes, Effect, HostId, Outbox, RecordId};
 pub use queue::Queue;
 pub use rng::Rng;
 pub use sort::SharedSort;
+#[doc(hidden)]
+pub use sort::percentile;
 pub use stored_value::StoredValue;
 pub use time::{Duration, Time};
 pub use vec_map::{VecMap, VecSet};

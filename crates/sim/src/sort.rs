@@ -104,6 +104,12 @@ fn sort(len: usize, elements: &mut dyn Elements) {
     }
 }
 
+/// Returns the nearest-rank `percent`th percentile. Panics if `values` is empty.
+pub fn percentile(values: &mut [f64], percent: usize) -> f64 {
+    values.shared_sort_by(f64::total_cmp);
+    values[(values.len() * percent).div_ceil(100).saturating_sub(1)]
+}
+
 #[cfg(test)]
 #[allow(clippy::disallowed_methods)]
 mod tests {

@@ -1,15 +1,18 @@
 //! The engine as a WebAssembly module: the exports that the page, the build and the tests call.
 
+#[cfg(feature = "bench")]
+mod benchmarks;
+
 use std::cell::RefCell;
 use std::time::Duration;
 
-use js_sys::{ArrayBuffer, WebAssembly};
-use orrery_bench::Meter;
+#[cfg(feature = "bench")]
+use benchmarks::suite;
 use orrery_presenter::Server;
 use wasm_bindgen::prelude::*;
 
 thread_local! {
-    static SERVER: RefCell<Server> = RefCell::new(Server::new(Meter { clock, memory }));
+    static SERVER: RefCell<Server> = RefCell::new(Server::new(clock, suite()));
 }
 
 #[wasm_bindgen]
@@ -58,8 +61,7 @@ fn clock() -> Duration {
     Duration::from_secs_f64(now().max(0.0) / 1000.0)
 }
 
-/// Returns the size of this module's memory, which grows and never shrinks.
-fn memory() -> u64 {
-    let memory: WebAssembly::Memory = wasm_bindgen::memory().unchecked_into();
-    memory.buffer().unchecked_into::<ArrayBuffer>().byte_length().into()
+#[cfg(not(feature = "bench"))]
+fn suite() -> Option<Box<dyn orrery_presenter::BenchmarkSuite>> {
+    None
 }
