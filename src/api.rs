@@ -1,64 +1,7 @@
-//! The Kubernetes API: types, the field table, defaulting, validation, requests and responses.
+//! Kubernetes objects, typed or as JSON values.
 
-pub use orrery_api::*;
-pub use orrery_cron as cron;
-pub use orrery_diff as diff;
-pub use orrery_pki::{SigningRequest, certificate, der};
-pub use orrery_telemetry::{klog, prometheus};
 #[doc(inline)]
-pub use orrery_validation::{self as validation, defaults, warnings};
+pub use orrery_api::{Collection, Key, Object, Quantity, Resource, Status, Str, Value};
 
-// Aliases for the names of earlier releases. A module below shadows the re-exported one.
-
-pub mod budget {
-    pub use orrery_api::budget::*;
-
-    #[deprecated(note = "renamed to `set_condition`")]
-    #[doc(hidden)]
-    pub use orrery_api::budget::set_condition as note;
-
-    #[deprecated(note = "renamed to `update_disruption_allowed_condition`")]
-    #[doc(hidden)]
-    pub use orrery_api::budget::update_disruption_allowed_condition as note_allowed;
-}
-
-pub mod decode {
-    pub use orrery_api::decode::*;
-
-    #[deprecated(note = "renamed to `DecodeError`")]
-    pub type Mistake = DecodeError;
-}
-
-pub mod managed {
-    pub use orrery_api::managed::*;
-
-    #[deprecated(note = "renamed to `validation_error`")]
-    #[doc(hidden)]
-    pub use orrery_api::managed::validation_error as mistakes;
-}
-
-#[deprecated(note = "renamed to `rbac`")]
 #[doc(hidden)]
-pub mod rights {
-    pub use orrery_api::rbac::*;
-}
-
-pub mod rpc {
-    pub use orrery_api::rpc::*;
-
-    #[deprecated(note = "renamed to `ResponseBody`")]
-    #[doc(hidden)]
-    pub use orrery_api::rpc::ResponseBody as Answer;
-}
-
-pub mod volumes {
-    pub use orrery_api::volumes::*;
-
-    #[deprecated(note = "renamed to `matches_allowed_topologies`")]
-    #[doc(hidden)]
-    pub use orrery_api::volumes::matches_allowed_topologies as is_made_for;
-
-    #[deprecated(note = "renamed to `bind_volume_to_claim`")]
-    #[doc(hidden)]
-    pub use orrery_api::volumes::bind_volume_to_claim as set_aside;
-}
+pub use crate::compat::api::*;

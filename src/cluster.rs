@@ -1,51 +1,10 @@
 //! Clusters, the commands that act on them, and sessions that can be rewound and replayed.
 
-pub use orrery_cluster::*;
+#[doc(inline)]
+pub use orrery_cluster::{
+    Branch, BranchId, Cluster, Command, Component, Config, Machine, Moment, Record, Session, Sink,
+    StepSize, Style, Topology,
+};
 
-/// The components of a cluster.
-#[deprecated(note = "use `orrery::etcd`, `orrery::kubelet` and so on")]
-pub mod rooms {
-    pub use crate::{
-        addons, apiserver, cloud, cni, controllers, dns, etcd, kubelet, machines, manifest,
-        network, proxy, scheduler, terminal,
-    };
-}
-
-// Aliases for the names of earlier releases. A module below shadows the re-exported one.
-
-#[deprecated(note = "renamed to `DrillAction`")]
 #[doc(hidden)]
-pub use orrery_cluster::DrillAction as DrillDeed;
-
-#[deprecated(note = "renamed to `IssuedCommand`")]
-pub type Given = IssuedCommand;
-
-#[deprecated(note = "renamed to `StepSize`")]
-#[doc(hidden)]
-pub use orrery_cluster::StepSize as Grain;
-
-#[deprecated(note = "renamed to `ExternalEvent`")]
-pub type Heard = ExternalEvent;
-
-#[deprecated(note = "renamed to `MemberAction`")]
-#[doc(hidden)]
-pub use orrery_cluster::MemberAction as MemberDeed;
-
-#[deprecated(note = "renamed to `MessageAction`")]
-#[doc(hidden)]
-pub use orrery_cluster::MessageAction as MessageDeed;
-
-#[deprecated(note = "renamed to `Topology`")]
-pub type Places = Topology;
-
-#[deprecated(note = "renamed to `PayloadSummary`")]
-#[doc(hidden)]
-pub use orrery_cluster::PayloadSummary as Said;
-
-#[deprecated(note = "renamed to `CallError`")]
-#[doc(hidden)]
-pub use orrery_cluster::CallError as Trouble;
-
-#[deprecated(note = "renamed to `ExternalPayload`")]
-#[doc(hidden)]
-pub use orrery_cluster::ExternalPayload as Word;
+pub use crate::compat::cluster::*;

@@ -1,8 +1,16 @@
-//! etcd: the MVCC store, leases, watches and membership, replicated by [`raft`].
+//! etcd's consensus algorithm, [`raft`].
 
-pub use orrery_etcd::*;
+#[doc(hidden)]
+pub use crate::compat::etcd::*;
 
-// Aliases for the names of earlier releases.
+/// Raft as etcd implements it, without a clock, a disk or a network.
+pub mod raft {
+    #[doc(inline)]
+    pub use orrery_etcd::raft::{
+        ConfState, Config, Entry, HardState, Message, MessageType, Payload, RawNode, Ready, Role,
+        Snapshot, Storage,
+    };
 
-#[deprecated(note = "renamed to `RecordWatermark`")]
-pub type Told = RecordWatermark;
+    #[doc(hidden)]
+    pub use orrery_etcd::raft::*;
+}

@@ -7,8 +7,9 @@
 //! ```
 //! use std::time::Duration;
 //!
-//! use orrery::cluster::{Command, Config, Record, Session};
-//! use orrery::{scheduler, sim::RecordId};
+//! use orrery::api::Resource;
+//! use orrery::cluster::{Command, Config, Session};
+//! use orrery::sim::RecordId;
 //!
 //! // Three masters and three workers, which need a moment to come up.
 //! let mut session = Session::new(Config::teaching(7));
@@ -19,15 +20,21 @@
 //! session.execute(Command::Type { line });
 //! session.play(session.cluster().now() + Duration::from_secs(60), u64::MAX);
 //!
-//! // The timeline records each scheduling decision with its reasons.
-//! let mut decisions = 0;
-//! for (_, record) in session.timeline().from(RecordId::NONE) {
-//!     if let Record::Scheduler(_, scheduler::Record::Decided(decision)) = &record.payload {
-//!         println!("{} {:?}", decision.pod, decision.verdicts);
-//!         decisions += usize::from(decision.pod.name().starts_with("web-"));
-//!     }
+//! let pods = |session: &Session| {
+//!     let all = session.cluster().collection(Resource::PODS);
+//!     all.map_or(0, |all| all.in_namespace("default").count())
+//! };
+//! assert_eq!(pods(&session), 3);
+//!
+//! // The timeline has every event with its causes.
+//! for (id, record) in session.timeline().from(RecordId::NONE).take(5) {
+//!     println!("{id:?} {} {:?}", record.payload, record.causes);
 //! }
-//! assert_eq!(decisions, 3);
+//!
+//! // Rewind to before the command.
+//! session.seek(session.cluster().config().start + Duration::from_secs(10));
+//! session.settle();
+//! assert_eq!(pods(&session), 0);
 //! ```
 //!
 //! # Where to start
@@ -46,43 +53,25 @@
 //!
 //! Set `default-features = false` to get only the simulation.
 //!
-//! Each component is a separate crate, `orrery-NAME`, which this crate re-exports.
+//! `docs/library.md` lists the documented API by name. Whatever else is reachable is internal: it
+//! stays for the programs that earlier releases allowed, and new items there promise nothing.
 
 pub mod api;
-pub mod apiserver;
 pub mod cluster;
-pub mod controllers;
-pub mod dns;
+mod compat;
 pub mod etcd;
-pub mod kubelet;
 pub mod manifest;
 pub mod scenario;
-pub mod scheduler;
 #[cfg(feature = "serve")]
 pub mod serve;
-#[doc(hidden)]
-pub mod terminal;
+pub mod sim;
 pub mod timeline;
-#[doc(hidden)]
-pub mod view;
 
 #[doc(hidden)]
-pub use orrery_addons as addons;
+pub use compat::{apiserver, controllers, dns, kubelet, scheduler, terminal, view};
 #[doc(hidden)]
-pub use orrery_bench as bench;
-#[doc(hidden)]
-pub use orrery_client as client;
-#[doc(hidden)]
-pub use orrery_cloud as cloud;
-#[doc(hidden)]
-pub use orrery_machines as machines;
-#[doc(hidden)]
-pub use orrery_network as network;
-#[doc(inline)]
-pub use orrery_network_policy as cni;
-#[doc(inline)]
-pub use orrery_proxy as proxy;
-#[doc(inline)]
-pub use orrery_sim as sim;
-#[doc(hidden)]
-pub use orrery_userland as programs;
+pub use {
+    orrery_addons as addons, orrery_bench as bench, orrery_client as client, orrery_cloud as cloud,
+    orrery_machines as machines, orrery_network as network, orrery_network_policy as cni,
+    orrery_proxy as proxy, orrery_userland as programs,
+};

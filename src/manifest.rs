@@ -1,12 +1,9 @@
 //! YAML and JSON parsing, with a line and column for every error.
 
-pub use orrery_manifest::*;
+#[doc(inline)]
+pub use orrery_manifest::{
+    Diagnostic, Document, Pos, Severity, Span, SyntaxError, diagnose, read, to_yaml,
+};
 
-// Aliases for the names of earlier releases.
-
-#[deprecated(note = "renamed to `SpanTree`")]
-pub type Spot = SpanTree;
-
-#[deprecated(note = "renamed to `read_with_strict_booleans`")]
 #[doc(hidden)]
-pub use orrery_manifest::read_with_strict_booleans as read_with_words;
+pub use crate::compat::manifest::*;

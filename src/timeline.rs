@@ -1,9 +1,7 @@
 //! The record of everything that happened, with the causes of each entry.
 
-pub use orrery_timeline::*;
+#[doc(inline)]
+pub use orrery_timeline::{Payload, Record, Timeline};
 
-// Aliases for the names of earlier releases.
-
-#[deprecated(note = "renamed to `StepSize`")]
 #[doc(hidden)]
-pub use orrery_timeline::StepSize as Grain;
+pub use crate::compat::timeline::*;

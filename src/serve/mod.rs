@@ -30,11 +30,10 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::sync::mpsc;
 
+#[doc(hidden)]
+pub use crate::compat::serve::*;
 use bridge::Bridge;
 pub use control::ControlHandle;
-
-#[deprecated(note = "renamed to `ControlHandle`")]
-pub type Hands = ControlHandle;
 use orrery_cluster::{Cluster, Command, Config, Machine, Style};
 use orrery_sim::{Duration, Time};
 

@@ -14,6 +14,10 @@ mod release_016989c;
 #[allow(clippy::all)]
 #[path = "0fc4dc6.rs"]
 mod release_0fc4dc6;
+#[rustfmt::skip]
+#[allow(clippy::all)]
+#[path = "887ba909.rs"]
+mod release_887ba909;
 
 use std::time::Duration;
 

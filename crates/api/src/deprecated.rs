@@ -1,6 +1,6 @@
 //! Deprecated functions of earlier releases, unused in this workspace. See `docs/upgrading.md`.
 
-use crate::{Cause, Object, Quantity, Reason, Resource, Status, Str, Uid, Version, quota, quote};
+use crate::{Cause, Reason, Status, Str, Uid, Version, quote};
 
 impl Uid {
     /// Parses a UUID such as `0f8fad5b-d9cb-469f-a165-70867728950e`.
@@ -92,18 +92,4 @@ fn validate_version_match((version, matching): (&str, &str), continuation: &str)
         causes.push(forbidden(DETAIL));
     }
     causes
-}
-
-/// Returns the resource whose objects count towards the quota `name`.
-#[deprecated(note = "use `quota::counts`")]
-pub fn resource_of(name: &str) -> Option<Resource> {
-    let counted = Resource::all().find(|resource| quota::counts(*resource, name));
-    counted.or_else(|| (!name.starts_with("count/")).then_some(Resource::PODS))
-}
-
-/// Returns how much of the quota `name` an object uses, or `None` if it uses none.
-#[deprecated(note = "use `quota::usage`")]
-pub fn amount(object: &Object, name: &str) -> Option<Quantity> {
-    let usage = quota::usage(object, [name].into_iter(), orrery_sim::Time::default());
-    usage.into_iter().next().filter(|amount| *amount != Quantity::default())
 }

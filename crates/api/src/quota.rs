@@ -9,9 +9,6 @@ use super::types::{Pod, PodAffinityTerm, PodSpec, ResourceQuotaSpec};
 use super::{Format, Object, Quantity, Resource, Value, volumes};
 use orrery_sim::{Duration, Time};
 
-#[allow(deprecated)]
-pub use crate::deprecated::{amount, resource_of};
-
 const ONE: Quantity = Quantity::new(1, Format::DecimalSi);
 /// The separator between a StorageClass name and the resource limited for that class.
 const STORAGE_CLASS_INFIX: &str = ".storageclass.storage.k8s.io/";

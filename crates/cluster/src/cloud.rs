@@ -86,17 +86,20 @@ fn instance_spec(config: &Config, topology: &Topology, host: HostId) -> Instance
 
 impl Cluster {
     /// Returns the cloud that hosts the cluster, if any.
+    #[doc(hidden)]
     pub fn cloud(&self) -> Option<&Cloud> {
         self.cloud_state.as_deref().map(|cloud_state| &cloud_state.cloud)
     }
 
     /// Returns whether a host's machine exists. A cloud instance exists only while it is
     /// provisioned.
+    #[doc(hidden)]
     pub fn is_there(&self, host: HostId) -> bool {
         self.cloud_state.as_ref().is_none_or(|cloud_state| !cloud_state.absent.contains(&host))
     }
 
     /// Returns whether to display a host: its machine exists, or its Node object still does.
+    #[doc(hidden)]
     pub fn is_shown(&self, host: HostId) -> bool {
         let has_node =
             || self.collection(Resource::NODES)?.get(&Key::new("", self.topology.name(host)));
@@ -104,6 +107,7 @@ impl Cluster {
     }
 
     /// Returns whether the provider runs this program alongside the control plane.
+    #[doc(hidden)]
     pub fn is_managed(&self, program: &str) -> bool {
         self.cloud_state
             .as_ref()
@@ -191,6 +195,7 @@ impl Cluster {
     }
 
     /// Returns the backends of a cloud load balancer that pass its health check.
+    #[doc(hidden)]
     pub fn healthy_behind(&self, balancer: &Balancer) -> Vec<HostId> {
         let hosts = balancer.spec.nodes.iter().filter_map(|name| self.topology.host(name));
         let is_healthy = |host: &HostId| {

@@ -48,16 +48,19 @@ pub struct Exercise {
 
 impl Cluster {
     /// Returns the drill in progress.
+    #[doc(hidden)]
     pub fn exercise(&self) -> Option<&Exercise> {
         self.exercise.as_deref()
     }
 
     /// Diagnoses a machine. An untouched machine has no findings.
+    #[doc(hidden)]
     pub fn findings(&self, host: HostId) -> Vec<Finding> {
         self.inspect_machine(host, diagnosis::diagnose).unwrap_or_default()
     }
 
     /// Returns whether a machine has no faults, runs all its processes, and its node is ready.
+    #[doc(hidden)]
     pub fn is_well(&self, host: HostId) -> bool {
         let node = || {
             self.collection(Resource::NODES)?

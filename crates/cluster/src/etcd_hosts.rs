@@ -124,6 +124,7 @@ impl Cluster {
     }
 
     /// Returns the master whose etcd member, running or stopped, has this ID.
+    #[doc(hidden)]
     pub fn master_of(&self, member: u64) -> Option<u8> {
         let runs = |n: usize| self.masters[n].etcd.get().is_some_and(|m| m.node().id() == member);
         let ran =
@@ -134,6 +135,7 @@ impl Cluster {
 
     /// Returns, per host, the actions that would undo the faults injected into etcd members and
     /// their disks.
+    #[doc(hidden)]
     pub fn member_fault_fixes(&self) -> impl Iterator<Item = (HostId, MemberAction)> {
         (0..self.topology.masters()).flat_map(move |at| {
             let EtcdHost { extra_sync_latency, is_full, .. } =
@@ -155,6 +157,7 @@ impl Cluster {
     }
 
     /// Returns whether a component is a paused etcd member.
+    #[doc(hidden)]
     pub fn is_paused(&self, component: Component) -> bool {
         match component {
             Component::Etcd(at) => {

@@ -90,6 +90,7 @@ impl ExternalPayload {
 
 impl Cluster {
     /// Returns the buffered events for external clients.
+    #[doc(hidden)]
     pub fn outside(&self) -> &Outside {
         &self.outside
     }

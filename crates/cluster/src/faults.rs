@@ -22,6 +22,7 @@ const SPREAD_TICKS: u64 = 3;
 
 impl Cluster {
     /// Returns the messages held by the user, with their queue sequence numbers.
+    #[doc(hidden)]
     pub fn held(&self) -> impl Iterator<Item = (u64, &Packet<Payload>)> {
         self.held.iter().map(|(number, packet)| (*number, &**packet))
     }

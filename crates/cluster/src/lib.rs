@@ -193,6 +193,7 @@ impl Cluster {
     }
 
     /// Returns the ID that the next record will get.
+    #[doc(hidden)]
     pub fn next_record(&self) -> RecordId {
         self.next_record
     }
@@ -208,6 +209,7 @@ impl Cluster {
     }
 
     /// Returns the packets in flight, each with its arrival time and queue sequence number.
+    #[doc(hidden)]
     pub fn in_flight(&self) -> impl Iterator<Item = (Time, u64, &Packet<Payload>)> {
         self.queue.iter().filter_map(|(at, seq, event)| match event {
             Event::Packet(packet) => Some((at, seq, &**packet)),
@@ -215,21 +217,25 @@ impl Cluster {
         })
     }
 
+    #[doc(hidden)]
     pub fn network(&self) -> &Network<Payload> {
         &self.network
     }
 
     /// Returns the etcd member on a master, if it is running.
+    #[doc(hidden)]
     pub fn etcd(&self, at: u8) -> Option<&Member<Stored>> {
         self.masters[usize::from(at)].etcd.get()
     }
 
     /// Returns the flags that all etcd members run with.
+    #[doc(hidden)]
     pub fn tuning(&self) -> etcd::Tuning {
         self.tuning
     }
 
     /// Returns a view of every etcd member, running or stopped, for checking Raft invariants.
+    #[doc(hidden)]
     pub fn raft_views(&self) -> Vec<View<'_, Proposal<Stored>>> {
         let views = self.masters.iter().filter_map(|master| match master.etcd.get() {
             Some(member) => Some(View::running(member.node())),
@@ -241,11 +247,13 @@ impl Cluster {
     }
 
     /// Returns the data directory of a master's stopped etcd member.
+    #[doc(hidden)]
     pub fn etcd_disk(&self, at: u8) -> Option<&Disk<Stored>> {
         self.masters[usize::from(at)].etcd_disk.as_deref()
     }
 
     /// Returns the apiserver on a master, if it is running.
+    #[doc(hidden)]
     pub fn apiserver(&self, at: u8) -> Option<&Apiserver> {
         self.masters[usize::from(at)].apiserver.get()
     }
@@ -257,43 +265,51 @@ impl Cluster {
     }
 
     /// Returns the running apiserver with the highest revision.
+    #[doc(hidden)]
     pub fn furthest_apiserver(&self) -> Option<&Apiserver> {
         let running = self.masters.iter().filter_map(|master| master.apiserver.get());
         running.max_by_key(|apiserver| apiserver.revision())
     }
 
     /// Returns the scheduler on a master, if it is running.
+    #[doc(hidden)]
     pub fn scheduler(&self, at: u8) -> Option<&Scheduler> {
         self.masters[usize::from(at)].scheduler.get()
     }
 
     /// Returns the controller manager on a master, if it is running.
+    #[doc(hidden)]
     pub fn controller_manager(&self, at: u8) -> Option<&Manager> {
         self.masters[usize::from(at)].manager.get()
     }
 
     /// Returns the kubelet on a host, if it is running.
+    #[doc(hidden)]
     pub fn kubelet(&self, host: HostId) -> Option<&Kubelet> {
         self.hosts[host].kubelet.get()
     }
 
     /// Returns the kube-proxy on a host, if it is running.
+    #[doc(hidden)]
     pub fn proxy(&self, host: HostId) -> Option<&proxy::Agent> {
         self.hosts[host].proxy.get()
     }
 
     /// Returns the kube-proxy whose rules are in force on a host. They outlast its process.
+    #[doc(hidden)]
     pub fn rules_in_force(&self, host: HostId) -> Option<&proxy::Agent> {
         let running = self.proxy(host).filter(|proxy| proxy.is_ready());
         running.or(self.hosts[host].stale_rules.as_deref())
     }
 
     /// Returns whether a host has a kubelet, running or not.
+    #[doc(hidden)]
     pub fn has_kubelet(&self, host: HostId) -> bool {
         bootstrap::has_kubelet(&self.config, &self.topology, host)
     }
 
     /// Returns the store with the highest revision among all etcd members, running or stopped.
+    #[doc(hidden)]
     pub fn store(&self) -> Option<&Store<Stored>> {
         let running = self.masters.iter().filter_map(|master| master.etcd.get()).map(Member::state);
         let stopped =
@@ -302,17 +318,20 @@ impl Cluster {
     }
 
     /// Returns the load balancer in front of the apiservers.
+    #[doc(hidden)]
     pub fn balancer(&self) -> &LoadBalancer {
         &self.balancer
     }
 
     /// Returns the user's terminal.
+    #[doc(hidden)]
     pub fn terminal(&self) -> &Terminal {
         &self.terminal
     }
 
     /// Returns a hash of the state: the store contents, the Raft log positions and each component's
     /// progress.
+    #[doc(hidden)]
     pub fn state_hash(&self) -> u64 {
         let mut hash = Fingerprint::new();
         hash.u64(self.position);

@@ -300,6 +300,7 @@ impl Cluster {
     }
 
     /// Returns the processes that are stopped although their host is powered on.
+    #[doc(hidden)]
     pub fn stopped(&self) -> impl Iterator<Item = Component> {
         let up = self.topology.hosts().filter(|host| self.network.is_up(*host));
         let machines = up.filter(|host| *host < self.topology.balancer());

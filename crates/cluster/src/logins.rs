@@ -178,6 +178,7 @@ impl Cluster {
     }
 
     /// Calls `inspect` with a machine as its tools see it; `None` if its files were never accessed.
+    #[doc(hidden)]
     pub fn inspect_machine<T>(
         &self,
         host: HostId,

@@ -118,11 +118,13 @@ fn lines_since(kubelet: &Kubelet, since: Time, now: Time) -> impl Iterator<Item 
 
 impl Cluster {
     /// Returns the number of lines in the store.
+    #[doc(hidden)]
     pub fn collected_lines(&self) -> usize {
         self.logs.lines.len()
     }
 
     /// Returns up to `limit` matching lines from the store and the nodes, newest first.
+    #[doc(hidden)]
     pub fn search_logs(&self, search: &mut Search, limit: usize) -> Vec<LogLine> {
         let mut found = self.logs.search(search, limit);
         let on_node = |host| {

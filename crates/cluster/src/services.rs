@@ -19,6 +19,7 @@ const RESTART_DELAY: Duration = Duration::from_secs(10);
 
 impl Cluster {
     /// Returns a host's running kubelet, or the one that ran last.
+    #[doc(hidden)]
     pub fn last_kubelet(&self, host: HostId) -> Option<&Kubelet> {
         self.kubelet(host).or_else(|| Some(&*self.hosts[host].stopped_kubelet.as_ref()?.kubelet))
     }
@@ -45,6 +46,7 @@ impl Cluster {
     }
 
     /// Returns whether a host is up and has yet to start its kubelet.
+    #[doc(hidden)]
     pub fn is_booting(&self, host: HostId) -> bool {
         let kubelet = Component::Kubelet(host);
         let is_start = |event: &Event| matches!(event, Event::Start(it) if *it == kubelet);
@@ -57,17 +59,20 @@ impl Cluster {
     }
 
     /// Returns whether a service exits at startup, so that systemd keeps restarting it.
+    #[doc(hidden)]
     pub fn is_failing(&self, host: HostId, unit: Unit) -> bool {
         self.hosts.state(host).is_some_and(|state| state.failures.get(&unit).is_some())
     }
 
     /// Returns the main service of a host's container runtime.
+    #[doc(hidden)]
     pub fn runtime_unit(&self, host: HostId) -> Unit {
         let engine = super::bootstrap::engine(&self.config, &self.topology, host);
         Unit::for_runtime(engine).next().unwrap_or(Unit::CONTAINERD)
     }
 
     /// Returns whether a host's container runtime serves the CRI; `None` if it is not running.
+    #[doc(hidden)]
     pub fn serves_cri(&self, host: HostId) -> Option<bool> {
         let state = self.hosts.state(host);
         let runs = self.network.is_up(host)

@@ -28,6 +28,7 @@ impl Config {
 impl Cluster {
     /// Returns the host that `target` names, or the workers of `zone/NAME`. A zone that has no
     /// machines consists of the workers whose Nodes are labeled with it.
+    #[doc(hidden)]
     pub fn hosts_named(&self, target: &str) -> Vec<HostId> {
         if let Some(host) = self.topology.host(target) {
             return vec![host];
@@ -50,6 +51,7 @@ impl Cluster {
     }
 
     /// Returns whether a host is powered on. A host with a stand-in kubelet is on while that runs.
+    #[doc(hidden)]
     pub fn is_powered(&self, host: HostId) -> bool {
         match self.stand_ins.get().filter(|_| self.has_stand_in(host)) {
             Some(stand_ins) => stand_ins.is_running(self.topology.name(host)),

@@ -51,6 +51,7 @@ impl Cluster {
     }
 
     /// Returns whether kube-proxy's container runs on a host, even if its process was stopped.
+    #[doc(hidden)]
     pub fn has_proxy_container(&self, host: HostId) -> bool {
         let pod = || self.last_kubelet(host)?.runtime().pod(self.hosts[host].proxy_pod?);
         pod().is_some_and(|pod| pod.any_running())

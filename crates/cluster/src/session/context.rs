@@ -110,6 +110,7 @@ impl Cluster {
     ///
     /// Without a `recorded` object, the choice is the oldest running one, of the same revision if
     /// possible.
+    #[doc(hidden)]
     pub fn counterpart(
         &self,
         name: &str,
@@ -144,6 +145,7 @@ impl Cluster {
 
     /// Returns the newest Service's cluster IP or node port, if `old` is one that no Service has.
     /// Values in `taken` are not chosen.
+    #[doc(hidden)]
     pub fn address_counterpart(&self, old: &str, taken: &[&str]) -> Option<Str> {
         let is_ip = matches!(old.parse().map(|ip: Ipv4Addr| ip.octets()), Ok([10, 96..=111, ..]));
         if !is_ip && !matches!(old.parse::<u16>(), Ok(30_000..=32_767)) {

@@ -6,6 +6,7 @@ impl Session {
     /// Returns a copy that ends at the present moment and has a new shell. It cannot be rewound or
     /// saved, because no command stands for that shell.
     #[must_use]
+    #[doc(hidden)]
     pub fn scratch_copy(&self) -> Self {
         let mut copy = self.clone();
         copy.fork();
@@ -14,6 +15,7 @@ impl Session {
     }
 
     /// Starts a new branch at the present moment, unless that is the head of its branch.
+    #[doc(hidden)]
     pub fn fork(&mut self) {
         self.settle();
         if !self.is_at_head() {
@@ -23,6 +25,7 @@ impl Session {
 
     /// Discards what follows the present moment on the active branch. If that would invalidate
     /// other branches or its own start, it forks instead.
+    #[doc(hidden)]
     pub fn truncate(&mut self) {
         let (old, count) = (self.active, self.branches.len());
         self.fork();

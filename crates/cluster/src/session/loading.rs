@@ -10,11 +10,13 @@ const LOADED_COMMANDS_MAX: usize = 1_000_000;
 
 impl Session {
     /// Extends the last branch to `moment` and appends `command` there, without replaying.
+    #[doc(hidden)]
     pub fn note(&mut self, moment: Moment, command: Option<Command>) {
         self.note_with_context(moment, command, Context::default());
     }
 
     /// Does the same as [`Session::note`], and keeps the command's recorded context.
+    #[doc(hidden)]
     pub fn note_with_context(
         &mut self,
         moment: Moment,
@@ -34,6 +36,7 @@ impl Session {
     /// Adds a branch that forks from `parent` at `moment`, without the last `undone` commands of
     /// that moment. Returns `false` if `parent` does not exist or the command limit would be
     /// exceeded.
+    #[doc(hidden)]
     pub fn note_branch(&mut self, parent: BranchId, moment: Moment, undone: usize) -> bool {
         let Some(old) = self.branches.get(parent) else { return false };
         let shared = old.issued_by(moment).saturating_sub(undone);

@@ -213,6 +213,7 @@ impl Session {
     }
 
     /// Continues a seek for at most `events_max` events. Returns whether it is complete.
+    #[doc(hidden)]
     pub fn seek_on(&mut self, events_max: u64) -> bool {
         if let Some(target) = self.seeking
             && self.advance(target, events_max).1
@@ -223,6 +224,7 @@ impl Session {
     }
 
     /// Returns the simulated time remaining in the current seek.
+    #[doc(hidden)]
     pub fn seek_remaining(&self) -> Duration {
         self.seeking.map_or(Duration::ZERO, |target| target.moment.time.since(self.cluster.now()))
     }
@@ -234,6 +236,7 @@ impl Session {
     }
 
     /// Seeks synchronously to just before the event at `position` on the active branch.
+    #[doc(hidden)]
     pub fn seek_position(&mut self, position: u64) {
         self.seek_event(position);
         self.settle();
@@ -251,6 +254,7 @@ impl Session {
 
     /// Starts a seek to an exact moment of a branch, leaving the last `undone` commands of that
     /// moment unapplied.
+    #[doc(hidden)]
     pub fn seek_exact(&mut self, branch: BranchId, moment: Moment, undone: usize) {
         let Some(target_branch) = self.branches.get(branch) else { return };
         let issued_count = target_branch.issued_by(moment);

@@ -24,9 +24,6 @@ const NARROW_BELOW: f64 = 480.0;
 const TRACK: f64 = 22.0;
 /// The width that an unscheduled pod's tile takes, with its gap.
 pub const LANE_TILE: f64 = 102.0;
-#[doc(hidden)]
-#[deprecated(note = "the height varies; use `StageLayout::worker`")]
-pub const WORKER_HEAD: f64 = 80.0;
 /// Maximum padding inside a card.
 pub const CARD_PAD: f64 = 10.0;
 

@@ -75,15 +75,9 @@ pub fn arrange(mut pills: Vec<Pill>, layout: &StageLayout) -> Vec<Pill> {
     separate(pills, layout.width, &cards)
 }
 
-#[doc(hidden)]
-#[deprecated(note = "use `arrange`, which also avoids the cards")]
-pub fn declutter(pills: Vec<Pill>, width: f64) -> Vec<Pill> {
-    separate(pills, width, &[])
-}
-
 /// Shifts labels so that none overlap, and none moves onto `cards`; older messages keep their
 /// position. A label with no free position is not shifted, since there are then too many to read.
-fn separate(mut pills: Vec<Pill>, width: f64, cards: &[Rect]) -> Vec<Pill> {
+pub fn separate(mut pills: Vec<Pill>, width: f64, cards: &[Rect]) -> Vec<Pill> {
     const SHIFTS: [f64; 5] = [0.0, 1.0, -1.0, 2.0, -2.0];
     order::sort_by_key(&mut pills, |pill| pill.id);
     let mut taken: Vec<Rect> = Vec::with_capacity(pills.len());

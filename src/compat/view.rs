@@ -152,7 +152,6 @@ pub mod clock {
     pub use orrery_view::clock::*;
 
     #[deprecated(note = "renamed to `StepSize`")]
-    #[doc(hidden)]
     pub use orrery_view::clock::StepSize as Grain;
 }
 
@@ -160,17 +159,14 @@ pub mod float {
     pub use orrery_view::float::*;
 
     #[deprecated(note = "renamed to `position`")]
-    #[doc(hidden)]
     pub use orrery_view::float::position as place;
 }
 
 #[deprecated(note = "renamed to `actions`")]
-#[doc(hidden)]
 pub mod hands {
     pub use orrery_widgets::actions::*;
 
     #[deprecated(note = "renamed to `MenuAction`")]
-    #[doc(hidden)]
     pub use orrery_widgets::actions::MenuAction as Act;
 
     #[deprecated(note = "renamed to `MenuItem`")]
@@ -180,12 +176,10 @@ pub mod hands {
     pub type HandGroup = MenuGroup;
 
     #[deprecated(note = "renamed to `actions_for`")]
-    #[doc(hidden)]
     pub use orrery_widgets::actions::actions_for as hands_for;
 }
 
 #[deprecated(note = "renamed to `editor`")]
-#[doc(hidden)]
 pub mod manuscript {
     pub use orrery_view::editor::*;
 }
@@ -194,15 +188,12 @@ pub mod pod {
     pub use orrery_view::pod::*;
 
     #[deprecated(note = "renamed to `PodDisplayState`")]
-    #[doc(hidden)]
     pub use orrery_view::pod::PodDisplayState as PodLook;
 
     #[deprecated(note = "renamed to `count_states`")]
-    #[doc(hidden)]
     pub use orrery_view::pod::count_states as count_looks;
 
     #[deprecated(note = "renamed to `top_states`")]
-    #[doc(hidden)]
     pub use orrery_view::pod::top_states as telling_looks;
 }
 
@@ -213,34 +204,27 @@ pub mod raft {
     pub type Known = FollowerProgress;
 
     #[deprecated(note = "renamed to `SafetyInvariant`")]
-    #[doc(hidden)]
     pub use orrery_view::raft::SafetyInvariant as Lamp;
 
     #[deprecated(note = "renamed to `MemberAction`")]
-    #[doc(hidden)]
     pub use orrery_view::raft::MemberAction as MemberDeed;
 
     #[deprecated(note = "renamed to `MessageAction`")]
-    #[doc(hidden)]
     pub use orrery_view::raft::MessageAction as MessageDeed;
 
     #[deprecated(note = "renamed to `RaftAction`")]
-    #[doc(hidden)]
     pub use orrery_view::raft::RaftAction as RaftDeed;
 
     #[deprecated(note = "renamed to `RaftLogLine`")]
     pub type Saying = RaftLogLine;
 
     #[deprecated(note = "renamed to `EntryState`")]
-    #[doc(hidden)]
     pub use orrery_view::raft::EntryState as Standing;
 
     #[deprecated(note = "renamed to `SandboxMembers`")]
-    #[doc(hidden)]
     pub use orrery_view::raft::SandboxMembers as Troupe;
 
     #[deprecated(note = "renamed to `StabilityWarning`")]
-    #[doc(hidden)]
     pub use orrery_view::raft::StabilityWarning as Unrest;
 }
 
@@ -248,11 +232,26 @@ pub mod stage {
     pub use orrery_view::stage::*;
     pub use orrery_widgets::component_status as status;
 
+    pub mod layout {
+        pub use orrery_view::stage::layout::*;
+
+        #[deprecated(note = "the height varies; use `StageLayout::worker`")]
+        pub const WORKER_HEAD: f64 = 80.0;
+    }
+
+    pub mod pills {
+        pub use orrery_view::stage::pills::*;
+
+        #[deprecated(note = "use `arrange`, which also avoids the cards")]
+        pub fn declutter(pills: Vec<Pill>, width: f64) -> Vec<Pill> {
+            separate(pills, width, &[])
+        }
+    }
+
     pub mod route {
         pub use orrery_view::stage::route::*;
 
         #[deprecated(note = "renamed to `RouteEnd`")]
-        #[doc(hidden)]
         pub use orrery_view::stage::route::RouteEnd as Spot;
     }
 }
@@ -261,19 +260,15 @@ pub mod story {
     pub use orrery_view::story::*;
 
     #[deprecated(note = "renamed to `Explanation`")]
-    #[doc(hidden)]
     pub use orrery_view::story::Explanation as Answer;
 
     #[deprecated(note = "renamed to `TextSpan`")]
-    #[doc(hidden)]
     pub use orrery_view::story::TextSpan as Bit;
 
     #[deprecated(note = "renamed to `ActivityEvent`")]
-    #[doc(hidden)]
     pub use orrery_view::story::ActivityEvent as Deed;
 
     #[deprecated(note = "renamed to `WakeReason`")]
-    #[doc(hidden)]
     pub use orrery_view::story::WakeReason as Errand;
 }
 
@@ -281,12 +276,10 @@ pub mod subject {
     pub use orrery_view::subject::*;
 
     #[deprecated(note = "renamed to `Location`")]
-    #[doc(hidden)]
     pub use orrery_view::subject::Location as Place;
 }
 
 #[deprecated(note = "renamed to `i18n`")]
-#[doc(hidden)]
 pub mod words {
     pub use orrery_i18n::*;
 }

@@ -5,5 +5,7 @@ pub use orrery_terminal::*;
 // Aliases for the names of earlier releases.
 
 #[deprecated(note = "renamed to `CompletionSource`")]
-#[doc(hidden)]
 pub use orrery_terminal::CompletionSource as Known;
+
+#[deprecated(note = "renamed to `RemoteMachine`")]
+pub type Host = RemoteMachine;

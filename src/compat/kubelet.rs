@@ -5,7 +5,6 @@ pub use orrery_kubelet::*;
 // Aliases for the names of earlier releases. A module below shadows the re-exported one.
 
 #[deprecated(note = "renamed to `ContainerEvent`")]
-#[doc(hidden)]
 pub use orrery_kubelet::ContainerEvent as Turn;
 
 pub mod workload {
@@ -24,6 +23,5 @@ pub mod workload {
     pub type Scene = ContainerConfig;
 
     #[deprecated(note = "renamed to `argv`")]
-    #[doc(hidden)]
     pub use orrery_images::argv as words;
 }

@@ -8,7 +8,6 @@ pub mod framework {
     pub use orrery_scheduler::framework::*;
 
     #[deprecated(note = "renamed to `PostFilterContext`")]
-    #[doc(hidden)]
     pub use orrery_scheduler::framework::PostFilterContext as Help;
 }
 
@@ -16,7 +15,6 @@ pub mod pod {
     pub use orrery_scheduler::pod::*;
 
     #[deprecated(note = "renamed to `has_same_needs`")]
-    #[doc(hidden)]
     pub use orrery_scheduler::pod::has_same_needs as asks_the_same;
 }
 
@@ -24,6 +22,5 @@ pub mod queue {
     pub use orrery_scheduler::queue::*;
 
     #[deprecated(note = "renamed to `SubQueue`")]
-    #[doc(hidden)]
     pub use orrery_scheduler::queue::SubQueue as Place;
 }

@@ -8,17 +8,14 @@ pub use orrery_dns::*;
 pub type Answer = DnsResponse;
 
 #[deprecated(note = "renamed to `QueryFn`")]
-#[doc(hidden)]
 pub use orrery_dns::QueryFn as Ask;
 
 #[deprecated(note = "renamed to `LookupResult`")]
-#[doc(hidden)]
 pub use orrery_dns::LookupResult as Found;
 
 pub mod tools {
     pub use orrery_dns::tools::*;
 
     #[deprecated(note = "renamed to `format_dig_response`")]
-    #[doc(hidden)]
     pub use orrery_dns::tools::format_dig_response as shown;
 }

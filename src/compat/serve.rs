@@ -1,0 +1,4 @@
+//! Aliases for the names of earlier releases.
+
+#[deprecated(note = "renamed to `ControlHandle`")]
+pub type Hands = crate::serve::ControlHandle;
