@@ -12,6 +12,8 @@
 //! - `widgets`: generic components; `icons`: SVG symbols; `text`: localized text.
 //! - one directory per panel, each with a stylesheet in `style/`.
 
+#![expect(unreachable_pub, reason = "`#[component]` generates `pub` items")]
+
 mod actions;
 mod bench;
 mod centre;

@@ -54,6 +54,7 @@ pub use orrery_scenario::with_translations as with_words;
 #[deprecated(note = "renamed to `escape_token`")]
 pub use orrery_scenario::escape_token as word;
 
+#[expect(unreachable_pub, reason = "`crate::scenario::link` shadows and re-exports it")]
 pub mod link {
     pub use orrery_scenario::link::*;
 

@@ -18,7 +18,7 @@ use orrery_sim::{Duration, Time};
 
 /// A message to the simulation thread.
 #[derive(Debug)]
-pub enum BridgeMessage {
+pub(super) enum BridgeMessage {
     /// An HTTP request.
     Request {
         /// The line number, which identifies the connection in the simulation.
@@ -39,7 +39,7 @@ pub enum BridgeMessage {
 
 /// One part of a response.
 #[derive(Debug)]
-pub enum ResponseChunk {
+pub(super) enum ResponseChunk {
     /// The response. More chunks follow if its `streams` flag is set.
     Response(Arc<HttpResponse>),
     /// More of a streamed body.
@@ -49,7 +49,7 @@ pub enum ResponseChunk {
 }
 
 /// The maximum number of queued chunks per response. A watcher that stops reading is disconnected.
-pub const CHUNKS_MAX: usize = 1024;
+pub(super) const CHUNKS_MAX: usize = 1024;
 /// The maximum number of simulation events processed between two polls of the inbox.
 const SLICE_EVENTS: u64 = 5000;
 /// The longest time to block on the inbox.
@@ -58,7 +58,7 @@ const POLL_INTERVAL: WallTime = WallTime::from_millis(5);
 const BACKLOG_MAX: Duration = Duration::from_millis(500);
 
 /// The cluster, the clock that drives it, and the requests in flight.
-pub struct Bridge {
+pub(super) struct Bridge {
     cluster: Cluster,
     clock: ScaledClock,
     /// The mapping between the clients' clock and the cluster's, attached to each request.
@@ -72,7 +72,11 @@ pub struct Bridge {
 
 impl Bridge {
     /// Creates a bridge that runs `cluster` at the given speed, starting now.
-    pub fn new(cluster: Cluster, speed_thousandths: u32, inbox: Receiver<BridgeMessage>) -> Self {
+    pub(super) fn new(
+        cluster: Cluster,
+        speed_thousandths: u32,
+        inbox: Receiver<BridgeMessage>,
+    ) -> Self {
         let clock = ScaledClock::new(cluster.now(), speed_thousandths);
         let cursor = cluster.outside().kept().end;
         let client_clock = api::Clock::new(cluster.now(), speed_thousandths);
@@ -87,12 +91,12 @@ impl Bridge {
         }
     }
 
-    pub fn cluster(&self) -> &Cluster {
+    pub(super) fn cluster(&self) -> &Cluster {
         &self.cluster
     }
 
     /// Runs the event loop until `stop` is set.
-    pub fn run(&mut self, stop: &AtomicBool) {
+    pub(super) fn run(&mut self, stop: &AtomicBool) {
         while !stop.load(Ordering::Relaxed) {
             match self.inbox.recv_timeout(self.poll_timeout()) {
                 Ok(message) => {

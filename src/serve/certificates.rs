@@ -17,12 +17,12 @@ use tokio_rustls::rustls::server::WebPkiClientVerifier;
 use tokio_rustls::rustls::{RootCertStore, ServerConfig};
 
 /// The user name in the admin client certificate.
-pub const ADMIN: &str = "kubernetes-admin";
+pub(super) const ADMIN: &str = "kubernetes-admin";
 /// The user name of clients without a certificate.
-pub const ANONYMOUS: &str = "system:anonymous";
+pub(super) const ANONYMOUS: &str = "system:anonymous";
 
 /// The certificates and keys of one run.
-pub struct Certificates {
+pub(super) struct Certificates {
     /// The TLS server configuration.
     pub server: Arc<ServerConfig>,
     /// The CA certificate, in PEM.
@@ -34,7 +34,7 @@ pub struct Certificates {
 
 impl Certificates {
     /// Returns the user for a peer certificate chain that has already been verified.
-    pub fn user(&self, peer: Option<&[CertificateDer<'_>]>) -> &'static str {
+    pub(super) fn user(&self, peer: Option<&[CertificateDer<'_>]>) -> &'static str {
         let first = peer.and_then(|peer| peer.first());
         match first.is_some_and(|peer| *peer == self.admin_certificate) {
             true => ADMIN,
@@ -53,7 +53,7 @@ fn set_leaf_extensions(params: &mut CertificateParams, purpose: ExtendedKeyUsage
 }
 
 /// Generates all certificates for a server at `address`.
-pub fn issue(address: IpAddr) -> Result<Certificates, String> {
+pub(super) fn issue(address: IpAddr) -> Result<Certificates, String> {
     let to_message =
         |error: &dyn std::fmt::Display| format!("cannot generate certificates: {error}");
     let rcgen_error = |error: rcgen::Error| to_message(&error);

@@ -50,7 +50,7 @@ const FORWARDED_HEADERS: [&str; 7] = [
 ];
 
 /// The client of a connection.
-pub struct Peer {
+pub(super) struct Peer {
     /// The connection's line into the simulation.
     pub line: Line,
     /// The authenticated user.
@@ -60,7 +60,7 @@ pub struct Peer {
 }
 
 /// Serves a connection until it closes.
-pub async fn serve<S>(stream: S, peer: Peer)
+pub(super) async fn serve<S>(stream: S, peer: Peer)
 where
     S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
 {

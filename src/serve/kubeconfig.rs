@@ -9,7 +9,7 @@ use super::certificates::{ADMIN, Certificates};
 use orrery_api::base64;
 
 /// Writes the kubeconfig to `path`, readable only by its owner.
-pub fn write(path: &Path, server: SocketAddr, certs: &Certificates) -> Result<(), String> {
+pub(super) fn write(path: &Path, server: SocketAddr, certs: &Certificates) -> Result<(), String> {
     let with_path = |error: std::io::Error| format!("{}: {error}", path.display());
     if let Some(dir) = path.parent().filter(|dir| !dir.as_os_str().is_empty()) {
         fs::create_dir_all(dir).map_err(with_path)?;

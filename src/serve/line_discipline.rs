@@ -19,7 +19,7 @@ const ERASE_WORD: char = '\u{17}';
 
 /// The input state of one TTY session.
 #[derive(Debug, Default)]
-pub struct LineDiscipline {
+pub(super) struct LineDiscipline {
     line: String,
     /// The effect of the previous key on the next one.
     state: KeyState,
@@ -41,7 +41,7 @@ enum KeyState {
 
 impl LineDiscipline {
     /// Processes a client message. Returns the echo and the input for the process.
-    pub fn process_input(&mut self, message: String) -> (Option<String>, Option<String>) {
+    pub(super) fn process_input(&mut self, message: String) -> (Option<String>, Option<String>) {
         let Some(keys) = message.strip_prefix(STDIN) else { return (None, Some(message)) };
         let (mut echo, mut input) = (String::new(), String::new());
         keys.chars().for_each(|key| self.handle_key(key, &mut echo, &mut input));
@@ -52,7 +52,7 @@ impl LineDiscipline {
 
     /// Returns whether to forward a message from the process. Empty output and the echo of a
     /// submitted line are dropped.
-    pub fn should_forward(&mut self, message: &str) -> bool {
+    pub(super) fn should_forward(&mut self, message: &str) -> bool {
         let Some(text) = message.strip_prefix(STDOUT) else { return true };
         if text.is_empty() {
             return false;

@@ -20,20 +20,20 @@ const TLS_HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The pool of free lines.
 #[derive(Clone)]
-pub struct LinePool {
+pub(super) struct LinePool {
     free: Arc<Mutex<Vec<u16>>>,
     sender: SyncSender<BridgeMessage>,
 }
 
 /// A line held by a connection. Dropping it hangs up and returns it to the pool.
-pub struct Line {
+pub(super) struct Line {
     number: u16,
     pool: LinePool,
 }
 
 impl LinePool {
     /// Creates a pool in which all lines are free and send to `sender`.
-    pub fn new(sender: SyncSender<BridgeMessage>) -> Self {
+    pub(super) fn new(sender: SyncSender<BridgeMessage>) -> Self {
         Self { free: Arc::new(Mutex::new((0..LINES_MAX).rev().collect())), sender }
     }
 
@@ -45,17 +45,17 @@ impl LinePool {
 }
 
 impl Line {
-    pub fn number(&self) -> u16 {
+    pub(super) fn number(&self) -> u16 {
         self.number
     }
 
     /// Takes another line from the same pool, if one is free.
-    pub fn take_another(&self) -> Option<Self> {
+    pub(super) fn take_another(&self) -> Option<Self> {
         self.pool.take()
     }
 
     /// Sends a message to the simulation. Returns false if it has stopped or the queue is full.
-    pub fn send(&self, message: BridgeMessage) -> bool {
+    pub(super) fn send(&self, message: BridgeMessage) -> bool {
         self.pool.sender.try_send(message).is_ok()
     }
 }
@@ -78,7 +78,7 @@ impl Drop for Line {
 }
 
 /// Serves HTTPS. A client that presents the admin certificate is authenticated as the admin.
-pub async fn serve_tls(listener: TcpListener, certs: Arc<Certificates>, pool: LinePool) {
+pub(super) async fn serve_tls(listener: TcpListener, certs: Arc<Certificates>, pool: LinePool) {
     let acceptor = TlsAcceptor::from(certs.server.clone());
     accept(&listener, &pool, |stream, line| {
         let (acceptor, certs) = (acceptor.clone(), certs.clone());
@@ -96,7 +96,7 @@ pub async fn serve_tls(listener: TcpListener, certs: Arc<Certificates>, pool: Li
 
 /// Serves plain HTTP. On loopback every client is the admin, as with `kubectl proxy`; on any other
 /// address it is anonymous.
-pub async fn serve_plain(listener: TcpListener, is_local: bool, pool: LinePool) {
+pub(super) async fn serve_plain(listener: TcpListener, is_local: bool, pool: LinePool) {
     let user = if is_local { ADMIN } else { ANONYMOUS };
     accept(&listener, &pool, |stream, line| async move {
         connection::serve(stream, Peer { line, user, local_only: is_local }).await;

@@ -7,12 +7,12 @@ use orrery_api::Value;
 use orrery_manifest::{descriptions, parse_json};
 
 /// Returns whether `path` is that of an OpenAPI document.
-pub fn is_document_path(path: &str) -> bool {
+pub(super) fn is_document_path(path: &str) -> bool {
     path == "/openapi/v2" || path.starts_with("/openapi/v3/")
 }
 
 /// Parses a document and adds the descriptions of its types and fields.
-pub fn with_descriptions(document: &str) -> Value {
+pub(super) fn with_descriptions(document: &str) -> Value {
     let mut document = parse_json(document).unwrap_or_default();
     let path = match document.at("definitions").is_null() {
         true => &["components", "schemas"][..],

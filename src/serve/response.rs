@@ -13,7 +13,7 @@ use super::bridge::ResponseChunk;
 use orrery_api::HttpResponse;
 use orrery_api::bytes::from_text;
 
-pub enum ResponseBody {
+pub(super) enum ResponseBody {
     /// A complete body; `None` once it has been sent.
     Full(Option<Bytes>),
     /// A body that arrives in chunks.
@@ -56,14 +56,14 @@ impl Body for ResponseBody {
 }
 
 /// Builds a 200 response with `bytes` as its body.
-pub fn from_bytes(media_type: &'static str, bytes: Vec<u8>) -> Response<ResponseBody> {
+pub(super) fn from_bytes(media_type: &'static str, bytes: Vec<u8>) -> Response<ResponseBody> {
     let mut response = Response::new(ResponseBody::Full(Some(bytes.into())));
     response.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static(media_type));
     response
 }
 
 /// Converts a simulated response to hyper's type. A streamed body is read from `chunks`.
-pub fn from_simulated(
+pub(super) fn from_simulated(
     simulated: &HttpResponse,
     chunks: Receiver<ResponseChunk>,
 ) -> Response<ResponseBody> {

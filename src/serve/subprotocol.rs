@@ -32,7 +32,7 @@ const LOG_PROTOCOLS: [&str; 3] = ["", "binary.k8s.io", "base64.binary.k8s.io"];
 
 /// The kind of stream that a WebSocket carries.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum StreamKind {
+pub(super) enum StreamKind {
     /// Exec or attach, with the first channel that the server can write to.
     Exec(char),
     PortForward,
@@ -44,21 +44,21 @@ pub enum StreamKind {
 
 /// The negotiated subprotocol, which determines how messages are encoded and decoded.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Subprotocol {
+pub(super) struct Subprotocol {
     kind: StreamKind,
     /// The subprotocol's name; empty if the client offered none.
     pub protocol: String,
 }
 
 /// Returns whether the boolean query parameter `name` is true.
-pub fn query_flag(query: &str, name: &str) -> bool {
+pub(super) fn query_flag(query: &str, name: &str) -> bool {
     let pairs = query.split('&').filter_map(|pair| pair.split_once('='));
     pairs.filter(|pair| pair.0 == name).any(|(_, value)| !matches!(value, "0" | "false" | "False"))
 }
 
 impl StreamKind {
     /// Returns the stream kind of a request with this path and query.
-    pub fn from_request(path: &str, query: &str) -> Self {
+    pub(super) fn from_request(path: &str, query: &str) -> Self {
         let query_flag = |name: &str| query_flag(query, name);
         match path.rsplit('/').next() {
             Some("exec" | "attach") if query_flag("stdout") => Self::Exec(STDOUT),
@@ -72,7 +72,7 @@ impl StreamKind {
 
     /// Returns whether a response with this status code and streaming flag is upgraded to a
     /// WebSocket.
-    pub fn should_upgrade(&self, code: u16, streams: bool) -> bool {
+    pub(super) fn should_upgrade(&self, code: u16, streams: bool) -> bool {
         match self {
             Self::Exec(_) | Self::PortForward => code == 101,
             Self::Log => code == 200,
@@ -83,7 +83,7 @@ impl StreamKind {
 
 impl Subprotocol {
     /// Picks a subprotocol from the client's offers, or returns the status code of the rejection.
-    pub fn negotiate(kind: StreamKind, offers: &[&str]) -> Result<Self, StatusCode> {
+    pub(super) fn negotiate(kind: StreamKind, offers: &[&str]) -> Result<Self, StatusCode> {
         let supported: &[&str] = match kind {
             // A watch accepts any single offer, and rejects several as ambiguous.
             StreamKind::Watch => match offers {
@@ -103,7 +103,7 @@ impl Subprotocol {
     }
 
     /// Returns the message that the server sends first, if any.
-    pub fn initial_message(&self) -> Option<Message> {
+    pub(super) fn initial_message(&self) -> Option<Message> {
         match self.kind {
             // This empty message lets clients detect that a silent process has started.
             StreamKind::Exec(channel) => Some(self.frame(String::from(channel).into_bytes())),
@@ -113,7 +113,7 @@ impl Subprotocol {
     }
 
     /// Encodes simulation output as WebSocket messages.
-    pub fn encode(&self, text: &str) -> Vec<Message> {
+    pub(super) fn encode(&self, text: &str) -> Vec<Message> {
         match self.kind {
             StreamKind::Watch => text.split_inclusive('\n').map(Message::text).collect(),
             StreamKind::Log => vec![self.frame(from_text(text).into())],
@@ -133,7 +133,7 @@ impl Subprotocol {
     }
 
     /// Decodes a client message into simulation input. Returns `None` if it is invalid or ignored.
-    pub fn decode(&self, message: &[u8]) -> Option<String> {
+    pub(super) fn decode(&self, message: &[u8]) -> Option<String> {
         if matches!(self.kind, StreamKind::Log | StreamKind::Watch) {
             return None;
         }
@@ -158,7 +158,7 @@ impl Subprotocol {
     }
 
     /// Returns whether the WebSocket tunnels SPDY.
-    pub fn is_spdy_tunnel(&self) -> bool {
+    pub(super) fn is_spdy_tunnel(&self) -> bool {
         self.protocol == spdy::PROTOCOL
     }
 

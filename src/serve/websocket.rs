@@ -42,7 +42,7 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 const BEARER_PREFIX: &str = "base64url.bearer.authorization.k8s.io.";
 
 /// A client's request to upgrade to a WebSocket.
-pub struct Upgrade {
+pub(super) struct Upgrade {
     upgraded: OnUpgrade,
     accept: String,
     kind: StreamKind,
@@ -51,7 +51,7 @@ pub struct Upgrade {
 
 impl Upgrade {
     /// Parses the upgrade headers. Returns `None` if `request` is not a WebSocket upgrade.
-    pub fn from_request(request: &mut Request<Incoming>) -> Option<Self> {
+    pub(super) fn from_request(request: &mut Request<Incoming>) -> Option<Self> {
         let headers = request.headers_mut();
         if !header_contains(headers, UPGRADE, "websocket")
             || !header_contains(headers, CONNECTION, "upgrade")
@@ -81,18 +81,18 @@ impl Upgrade {
     }
 
     /// Returns whether the client negotiated a SPDY tunnel.
-    pub fn is_spdy_tunnel(&self) -> bool {
+    pub(super) fn is_spdy_tunnel(&self) -> bool {
         self.subprotocol.as_ref().is_ok_and(Subprotocol::is_spdy_tunnel)
     }
 
     /// Returns whether the simulation's response allows the upgrade.
-    pub fn should_upgrade(&self, response: &HttpResponse) -> bool {
+    pub(super) fn should_upgrade(&self, response: &HttpResponse) -> bool {
         self.kind.should_upgrade(response.code, response.streams)
     }
 
     /// Completes the handshake and spawns a task that sends `simulated` and `chunks` to the client
     /// and forwards its input to the simulation.
-    pub fn accept(
+    pub(super) fn accept(
         self,
         simulated: &HttpResponse,
         chunks: Receiver<ResponseChunk>,

@@ -14,14 +14,14 @@ use tokio::time::{Sleep, sleep};
 const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A stream whose writes fail after stalling for `WRITE_TIMEOUT`.
-pub struct TimeoutStream<S> {
+pub(super) struct TimeoutStream<S> {
     stream: S,
     /// The timer of the current stall; `None` while writes make progress.
     stalled: Option<Pin<Box<Sleep>>>,
 }
 
 impl<S> TimeoutStream<S> {
-    pub fn new(stream: S) -> Self {
+    pub(super) fn new(stream: S) -> Self {
         Self { stream, stalled: None }
     }
 

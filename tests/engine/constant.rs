@@ -2,7 +2,8 @@
 //! shipped WebAssembly engine.
 //!
 //! A change to the engine that alters the hash needs a new version, so that saved sessions of the
-//! old one are migrated. A mismatch between the two engines is a bug.
+//! old one are migrated. A mismatch between the two engines is a bug. `record_hashes` holds the
+//! scenarios and the stored links to the same rule.
 
 use orrery::scenario::{Script, ScriptRunner, VERSION, link};
 

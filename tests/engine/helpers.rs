@@ -6,7 +6,7 @@ use orrery::cluster::{Cluster, Command, Session};
 use orrery::scenario::{Script, ScriptRunner};
 
 /// Runs a script and returns the resulting session.
-pub fn run_script(text: &str) -> Session {
+pub(crate) fn run_script(text: &str) -> Session {
     let (script, problems) = Script::parse(text);
     assert_eq!(problems, []);
     let mut runner = ScriptRunner::new(&script);
@@ -15,12 +15,12 @@ pub fn run_script(text: &str) -> Session {
 }
 
 /// Advances simulated time.
-pub fn advance(session: &mut Session, seconds: u64) {
+pub(crate) fn advance(session: &mut Session, seconds: u64) {
     session.play(session.cluster().now() + Duration::from_secs(seconds), u64::MAX);
 }
 
 /// Runs a shell command to completion and returns its output.
-pub fn run(session: &mut Session, line: &str) -> String {
+pub(crate) fn run(session: &mut Session, line: &str) -> String {
     session.execute(Command::Type { line: line.to_owned() });
     while session.cluster().terminal().busy() {
         advance(session, 1);
@@ -33,7 +33,11 @@ pub fn run(session: &mut Session, line: &str) -> String {
 ///
 /// A small healthy cluster handles about 30, 130 or 260 events a second with 1, 3 or 5 masters,
 /// mostly Raft heartbeats. One key that is requeued every 5 ms adds 200.
-pub fn check_at_rest(cluster: &mut Cluster, wait: Duration, state: &str) -> Result<(), String> {
+pub(crate) fn check_at_rest(
+    cluster: &mut Cluster,
+    wait: Duration,
+    state: &str,
+) -> Result<(), String> {
     const SECONDS: u64 = 30;
     let rate_max = 70 * u64::from(cluster.topology().masters()) + 70;
     cluster.run_until(cluster.now() + wait, u64::MAX, &mut ());

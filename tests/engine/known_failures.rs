@@ -14,10 +14,10 @@ const INDENT: &str = "    ";
 static FILE: Mutex<()> = Mutex::new(());
 
 /// Differences by `CASE COMMAND`.
-pub type Differences = BTreeMap<String, String>;
+pub(crate) type Differences = BTreeMap<String, String>;
 
 /// Asserts that `found` equals the entries of the cases that `is_played` selects.
-pub fn check(is_played: impl Fn(&str) -> bool, found: Differences) {
+pub(crate) fn check(is_played: impl Fn(&str) -> bool, found: Differences) {
     let errors = {
         let _lock = FILE.lock().unwrap();
         let text = fs::read_to_string(PATH).unwrap();

@@ -101,7 +101,7 @@ crates/presenter/src/open.rs STEPS_MAX count
     Directives of a script opened in the page | It does not open
 page/src/workspace/persist.rs HASH_MAX characters
     Session in the address bar | It moves to the tab's session storage; use **Share** to keep it
-crates/view/src/share.rs SAFE_LINK_CHARS characters
+crates/widgets/src/share.rs SAFE_LINK_CHARS characters
     Shared link | **Share** warns that chat apps may truncate it
 page/src/workspace/files.rs FILES_MAX count
     Files opened at once | The rest are skipped
@@ -163,7 +163,7 @@ crates/images/src/startup.rs PI_DIGITS_MAX count
 const FILES: &str = "\
 crates/machines/src/tools/journal.rs ENTRIES_MAX count
     Entries in a machine's journal | The oldest are dropped
-crates/view/src/console.rs LINES_MAX lines
+crates/widgets/src/console.rs LINES_MAX lines
     Terminal scrollback in the page | The oldest are dropped
 crates/cli-runtime/src/screen.rs LINES_MAX lines
     Terminal scrollback in a script | The oldest are dropped
@@ -259,11 +259,11 @@ src/serve/line_discipline.rs LINE_MAX bytes
     Line typed in `exec -it` | Further keys are ignored";
 
 const VIEWS: &str = "\
-crates/presenter/src/inspect/diagnosis/placeholders.rs OBJECTS_MAX count
+crates/diagnosis/src/placeholders.rs OBJECTS_MAX count
     Placeholders that one click creates | Click again
-crates/presenter/src/inspect/diagnosis/applied.rs OBJECTS_MAX count
+crates/diagnosis/src/applied.rs OBJECTS_MAX count
     Objects of a file that the editor examines for faults | Select the others to see their faults
-crates/presenter/src/inspect/diagnosis/workload.rs PODS_MAX count
+crates/diagnosis/src/workload.rs PODS_MAX count
     Pods that a workload's diagnosis examines | The rest are not examined
 crates/presenter/src/panels/tables.rs ROWS_MAX rows
     Tables tab, at a time | The rest are not shown

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 /// Returns the seeds for the simulation `name`: only `ORRERY_<name>_SEED` if set, otherwise the
 /// first `ORRERY_<name>_RUNS` seeds (default `runs`).
-pub fn seeds(name: &str, runs: u64) -> Range<u64> {
+pub(crate) fn seeds(name: &str, runs: u64) -> Range<u64> {
     let number = |suffix| {
         let value = std::env::var(format!("ORRERY_{name}_{suffix}")).ok()?;
         Some(value.parse::<u64>().expect("seeds and runs are numbers"))

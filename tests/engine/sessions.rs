@@ -14,7 +14,7 @@ use proptest::test_runner::{Config as Cases, RngAlgorithm, TestRng, TestRunner};
 
 /// A user operation on a session. Times are in microseconds.
 #[derive(Clone, Debug)]
-pub enum SessionOp {
+pub(crate) enum SessionOp {
     Execute(Command),
     Play(u64),
     Step(u8),
@@ -137,7 +137,7 @@ fn op() -> impl Strategy<Value = SessionOp> {
 }
 
 /// Applies `ops` to a cluster that has been running for 8 s.
-pub fn run_session(config: Config, ops: &[SessionOp]) -> Session {
+pub(crate) fn run_session(config: Config, ops: &[SessionOp]) -> Session {
     let mut session = Session::new(config);
     let start = session.cluster().now();
     session.play(start + Duration::from_secs(8), u64::MAX);
@@ -164,7 +164,7 @@ pub fn run_session(config: Config, ops: &[SessionOp]) -> Session {
 }
 
 /// Opens a document incrementally, 100 events at a time, like the page.
-pub fn open(text: &str) -> Session {
+pub(crate) fn open(text: &str) -> Session {
     let (script, problems) = Script::parse(text);
     assert_eq!(problems, [], "{text}");
     let mut runner = ScriptRunner::switched_on(&script);
@@ -181,7 +181,7 @@ pub fn open(text: &str) -> Session {
 }
 
 /// Asserts that `session` survives a round trip through a document and a link. Returns the link.
-pub fn check_round_trip(session: &Session) -> String {
+pub(crate) fn check_round_trip(session: &Session) -> String {
     let mut lesson = LessonStep::new("What is told");
     lesson.push_line("and why");
     lesson.at = Some((0, session.branches()[0].head()));
@@ -212,7 +212,7 @@ pub fn check_round_trip(session: &Session) -> String {
 
 /// Round-trips `cases` deterministically generated sessions and stores them as cases for the
 /// WebAssembly engine.
-pub fn check_random_sessions(cases: u32) {
+pub(crate) fn check_random_sessions(cases: u32) {
     let cases = Cases { cases, failure_persistence: None, ..Cases::default() };
     let rng = TestRng::deterministic_rng(RngAlgorithm::ChaCha);
     let number = std::cell::Cell::new(0);

@@ -16,7 +16,7 @@ use std::path::Path;
 use orrery::sim::SharedSort;
 
 /// A rule violation.
-pub struct Finding {
+pub(crate) struct Finding {
     /// The `/`-separated path, relative to the repository root.
     pub path: String,
     /// The 1-based line number.
@@ -34,12 +34,12 @@ impl fmt::Display for Finding {
 /// Directories that contain no project sources.
 const SKIPPED_DIRS: [&str; 4] = ["target", "dist", "node_modules", ".git"];
 
-/// Path prefix of the generated files that list the API of earlier releases. They are never edited.
-const FROZEN: &str = "tests/released/0";
+/// The directory of the generated files that list the API of each release. They are never edited.
+const FROZEN: &str = "tests/released/";
 
 /// Returns all findings in one file, sorted by line.
 fn check(path: &str, text: &str) -> Vec<Finding> {
-    if path.starts_with(FROZEN) {
+    if path.strip_prefix(FROZEN).is_some_and(|name| name != "main.rs") {
         return Vec::new();
     }
     let mut findings = text::check(path, text);
@@ -51,7 +51,7 @@ fn check(path: &str, text: &str) -> Vec<Finding> {
 }
 
 /// Calls `visit` with the path and contents of every UTF-8 file outside `SKIPPED_DIRS`.
-fn walk(dir: &Path, path: &str, visit: &mut impl FnMut(&str, &str)) {
+pub(crate) fn walk(dir: &Path, path: &str, visit: &mut impl FnMut(&str, &str)) {
     let mut entries: Vec<_> = fs::read_dir(dir).unwrap().map(Result::unwrap).collect();
     entries.shared_sort_by_key(fs::DirEntry::file_name);
     for entry in entries {

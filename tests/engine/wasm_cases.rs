@@ -8,7 +8,7 @@ use orrery::cluster::Session;
 
 /// Asserts that `link` replays to the record hash of `session`, and writes the link and the result
 /// as the case `name`.
-pub fn write(name: &str, session: &Session, link: &str) {
+pub(crate) fn write(name: &str, session: &Session, link: &str) {
     let expected = orrery_presenter::replay(link).unwrap();
     let hash = format!("{:#x}", session.cluster().record_hash());
     assert_eq!(expected.lines().nth(1), Some(hash.as_str()), "{name}");

@@ -145,12 +145,12 @@ impl Caches {
 }
 
 /// Decodes a value of a Secret.
-pub fn decoded(value: &Value) -> Option<String> {
+pub(crate) fn decoded(value: &Value) -> Option<String> {
     String::from_utf8(base64::decode(value.as_str()?).ok()?).ok()
 }
 
 /// Selects the one object at `key`.
-pub fn single_object(resource: Resource, key: &Key) -> Selection {
+pub(crate) fn single_object(resource: Resource, key: &Key) -> Selection {
     let fields = FieldSelector::equal("metadata.name", key.name());
     Selection { namespace: key.namespace().into(), fields, ..Selection::all(resource) }
 }

@@ -16,7 +16,7 @@ const KEYGEN_TIME: Duration = Duration::from_millis(400);
 
 /// One run of kube-webhook-certgen, which exits when done.
 #[derive(Clone, Debug)]
-pub struct CertGen {
+pub(crate) struct CertGen {
     /// The Secret to create; `None` unless the command is `create`.
     secret: Option<Key>,
     has_generated_key: bool,
@@ -25,7 +25,7 @@ pub struct CertGen {
 
 impl CertGen {
     /// Creates the program for a newly started container.
-    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+    pub(crate) fn begin(ctx: &ProgramContext, _: Rng) -> Self {
         let args = ctx.manifest().map(|it| it.args.clone()).unwrap_or_default();
         let creates = args.iter().any(|arg| arg == "create");
         let namespace = ctx.flag("--namespace=").unwrap_or_default();

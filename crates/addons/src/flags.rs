@@ -25,7 +25,7 @@ const PROGRAMS: [(&str, &str, &str, &str); 6] = [
 
 /// A parsed command line.
 #[derive(Clone, Default, Debug)]
-pub struct Flags {
+pub(crate) struct Flags {
     /// The program's name; empty if it has no table.
     pub program: &'static str,
     values: Vec<(&'static str, Str)>,
@@ -37,7 +37,7 @@ pub struct Flags {
 
 impl Flags {
     /// Parses the command and arguments of a container in `namespace`.
-    pub fn parse(image: &str, mut args: Vec<&str>, namespace: &str) -> Self {
+    pub(crate) fn parse(image: &str, mut args: Vec<&str>, namespace: &str) -> Self {
         let program = known(image).and_then(|known| PROGRAMS.iter().find(|it| it.0 == known));
         let Some(&(_, file, program, release)) = program else { return Self::default() };
         let table = Table::of(file, &format!("{program} flags"));
@@ -84,28 +84,28 @@ impl Flags {
     }
 
     /// Returns the last value of a flag, unless it is empty.
-    pub fn get(&self, name: &str) -> Option<Str> {
+    pub(crate) fn get(&self, name: &str) -> Option<Str> {
         let found = self.values.iter().rev().find(|(flag, _)| *flag == name);
         found.map(|(_, value)| value.clone()).filter(|value| !value.is_empty())
     }
 
-    pub fn text(&self, name: &str, default: &'static str) -> Str {
+    pub(crate) fn text(&self, name: &str, default: &'static str) -> Str {
         self.get(name).unwrap_or(Str::new_static(default))
     }
 
-    pub fn is_on(&self, name: &str, default: bool) -> bool {
+    pub(crate) fn is_on(&self, name: &str, default: bool) -> bool {
         self.get(name).and_then(|value| parse_bool(&value).ok()).unwrap_or(default)
     }
 
     /// Returns the value of a duration flag. An invalid one sets `error`.
-    pub fn duration(&mut self, name: &str, default_secs: u64) -> Duration {
+    pub(crate) fn duration(&mut self, name: &str, default_secs: u64) -> Duration {
         let default = Duration::from_secs(default_secs);
         let Some(value) = self.get(name) else { return default };
         parse_duration(&value).map_err(|error| self.refuse(name, &value, &error)).unwrap_or(default)
     }
 
     /// Returns the value of a numeric flag. An invalid one sets `error`.
-    pub fn number<T: FromStr>(&mut self, name: &str, default: T) -> T {
+    pub(crate) fn number<T: FromStr>(&mut self, name: &str, default: T) -> T {
         let Some(value) = self.get(name) else { return default };
         value.parse().map_err(|_| self.refuse(name, &value, "parse error")).unwrap_or(default)
     }

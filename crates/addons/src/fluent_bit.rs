@@ -14,7 +14,7 @@ use orrery_sim::{Duration, Rng};
 const FLUSH_INTERVAL: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Debug)]
-pub struct FluentBit {
+pub(crate) struct FluentBit {
     /// The Service of the log store.
     store: Key,
     has_log_mount: bool,
@@ -22,7 +22,7 @@ pub struct FluentBit {
 
 impl FluentBit {
     /// Creates the program for a newly started container.
-    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+    pub(crate) fn begin(ctx: &ProgramContext, _: Rng) -> Self {
         let mut volumes = ctx.pod.get::<Pod>().into_iter().flat_map(|pod| pod.spec.volumes.iter());
         Self {
             store: Key::new(ctx.pod.namespace(), &ctx.flag("host=").unwrap_or_default()),

@@ -6,11 +6,11 @@ use orrery_sim::{Map, Set};
 
 /// Object keys indexed by the hosts in their rules.
 #[derive(Clone, Default, Debug)]
-pub struct HostIndex(Map<Str, Set<Key>>);
+pub(crate) struct HostIndex(Map<Str, Set<Key>>);
 
 impl HostIndex {
     /// Adds an object under `hosts`, or removes it if `is_present` is false.
-    pub fn update(&mut self, key: &Key, hosts: Vec<Str>, is_present: bool) {
+    pub(crate) fn update(&mut self, key: &Key, hosts: Vec<Str>, is_present: bool) {
         for host in hosts {
             let keys = self.0.entry_or(host.clone(), Set::new);
             match is_present {
@@ -25,7 +25,7 @@ impl HostIndex {
 
     /// Returns the indexed hosts that match a name, most specific first: the name itself, wildcards
     /// for at most `labels_max` labels, and the empty name.
-    pub fn matching(&self, name: &str, labels_max: usize) -> Vec<Str> {
+    pub(crate) fn matching(&self, name: &str, labels_max: usize) -> Vec<Str> {
         let dots = name.match_indices('.').take(labels_max);
         let wildcards = dots.map(|(at, _)| format!("*{}", &name[at..]).into());
         let mut all: Vec<Str> = [name.into()].into_iter().chain(wildcards).collect();
@@ -35,13 +35,13 @@ impl HostIndex {
     }
 
     /// Returns the objects that have rules for a host.
-    pub fn keys(&self, host: &str) -> impl Iterator<Item = &Key> {
+    pub(crate) fn keys(&self, host: &str) -> impl Iterator<Item = &Key> {
         self.0.get(host).into_iter().flat_map(Set::keys)
     }
 }
 
 /// Returns the lowercase host name of a `Host` header, without the port.
-pub fn host_name(header: &str) -> String {
+pub(crate) fn host_name(header: &str) -> String {
     header.split(':').next().unwrap_or_default().to_ascii_lowercase()
 }
 

@@ -14,7 +14,7 @@ pub const PROXY_PATH_BYTES_MAX: usize = 8 << 10;
 const HOPS_HEADER: &str = "x-orrery-hops";
 
 /// Returns the default page for a status code.
-pub fn page(code: u16) -> HttpResponse {
+pub(crate) fn page(code: u16) -> HttpResponse {
     let text = match code {
         302 => "302 Found".to_owned(),
         _ => format!("{code} {}", reason_phrase(code)),
@@ -33,44 +33,44 @@ pub fn plain_http_error() -> HttpResponse {
 }
 
 /// Returns a reply with the default page for `code` and the reason for it.
-pub fn error_page(code: u16, verdict: RoutingVerdict) -> HttpReply {
+pub(crate) fn error_page(code: u16, verdict: RoutingVerdict) -> HttpReply {
     HttpReply::Respond(page(code), verdict)
 }
 
 /// Returns the redirect that a rule makes.
-pub fn redirect(code: u16, rule: Str, to: String) -> HttpReply {
+pub(crate) fn redirect(code: u16, rule: Str, to: String) -> HttpReply {
     let location = Str::from(to);
     let response = HttpResponse { location: location.clone(), ..page(code) };
     HttpReply::Respond(response, RoutingVerdict::Redirected(rule, location))
 }
 
 /// Returns the 501 of a rule whose response depends on options that are not simulated.
-pub fn not_simulated(rule: Str, options: &[String]) -> HttpReply {
+pub(crate) fn not_simulated(rule: Str, options: &[String]) -> HttpReply {
     let body = format!("{rule}: {}\n", unsimulated::message(options));
     let verdict = RoutingVerdict::NotSimulated(rule, options.join(", ").into());
     HttpReply::Respond(HttpResponse::new(501, "text/plain", body), verdict)
 }
 
 /// Returns a request's path with its query.
-pub fn request_uri(request: &HttpRequest) -> String {
+pub(crate) fn request_uri(request: &HttpRequest) -> String {
     with_query(&request.path, request)
 }
 
 /// Appends a request's query to a path.
-pub fn with_query(path: &str, request: &HttpRequest) -> String {
+pub(crate) fn with_query(path: &str, request: &HttpRequest) -> String {
     let separator = if request.query.is_empty() { "" } else { "?" };
     format!("{path}{separator}{}", request.query)
 }
 
 /// Replaces a request header; an empty value removes it.
-pub fn set_header(request: &mut HttpRequest, name: &str, value: &str) {
+pub(crate) fn set_header(request: &mut HttpRequest, name: &str, value: &str) {
     let name = Str::from(name.to_ascii_lowercase());
     request.headers.retain(|(key, _)| *key != name);
     request.headers.extend((!value.is_empty()).then(|| (name, value.into())));
 }
 
 /// Returns a request's `X-Forwarded-For` with the client appended.
-pub fn forwarded_for(request: &HttpRequest, client: &str) -> String {
+pub(crate) fn forwarded_for(request: &HttpRequest, client: &str) -> String {
     match request.header("x-forwarded-for") {
         "" => client.to_owned(),
         proxies => format!("{proxies}, {client}"),
@@ -79,7 +79,7 @@ pub fn forwarded_for(request: &HttpRequest, client: &str) -> String {
 
 /// Counts a hop if `reply` proxies `received`, or returns a 502 that names the exceeded limit. The
 /// count comes from `received`, so a route's header filters cannot reset it.
-pub fn limit_proxying(received: &HttpRequest, mut reply: HttpReply) -> HttpReply {
+pub(crate) fn limit_proxying(received: &HttpRequest, mut reply: HttpReply) -> HttpReply {
     let HttpReply::Proxy(_, request, RoutingVerdict::Routed(rule, ..)) = &mut reply else {
         return reply;
     };

@@ -9,7 +9,7 @@ macro_rules! installed {
     ($($name:ident($program:ty) $repository:literal,)*) => {
         /// An instance of any add-on program.
         #[derive(Clone, Debug)]
-        pub enum Installed {
+        pub(crate) enum Installed {
             $($name($program),)*
         }
 
@@ -18,7 +18,7 @@ macro_rules! installed {
 
         impl Installed {
             /// Creates the programs of a container; none if its image is unknown.
-            pub fn begin(ctx: &ProgramContext, rng: &Rng) -> Vec<Self> {
+            pub(crate) fn begin(ctx: &ProgramContext, rng: &Rng) -> Vec<Self> {
                 let known = ctx.manifest().and_then(|manifest| known(&manifest.image));
                 let mut all = Vec::new();
                 $(if known == Some($repository) {
@@ -27,13 +27,13 @@ macro_rules! installed {
                 all
             }
 
-            pub fn program(&self) -> &dyn Addon {
+            pub(crate) fn program(&self) -> &dyn Addon {
                 match self {
                     $(Self::$name(program) => program,)*
                 }
             }
 
-            pub fn program_mut(&mut self) -> &mut dyn Addon {
+            pub(crate) fn program_mut(&mut self) -> &mut dyn Addon {
                 match self {
                     $(Self::$name(program) => program,)*
                 }
@@ -72,7 +72,7 @@ pub fn is_known(image: &str) -> bool {
 }
 
 /// Returns the entry of `REPOSITORIES` that matches an image, ignoring registry, tag and digest.
-pub fn known(image: &str) -> Option<&'static str> {
+pub(crate) fn known(image: &str) -> Option<&'static str> {
     let image = image.split('@').next().unwrap_or_default();
     let tag = image.rfind(':').filter(|at| !image[*at..].contains('/'));
     let repository = &image[..tag.unwrap_or(image.len())];

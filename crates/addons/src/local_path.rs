@@ -21,7 +21,7 @@ const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;
 const RETRY: (Duration, Duration) = (Duration::from_secs(15), Duration::from_secs(1000));
 
 #[derive(Clone, Debug)]
-pub struct LocalPathProvisioner {
+pub(crate) struct LocalPathProvisioner {
     /// The `provisioner` of its StorageClasses.
     name: Str,
     source: Str,
@@ -48,7 +48,7 @@ struct Operation {
 
 impl LocalPathProvisioner {
     /// Creates the program for a newly started container.
-    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+    pub(crate) fn begin(ctx: &ProgramContext, _: Rng) -> Self {
         let container = ctx.manifest().cloned().unwrap_or_default();
         let setting = |flag: &str, variable: &str, default: &'static str| {
             let args = container.command.iter().chain(container.args.iter());

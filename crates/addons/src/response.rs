@@ -9,7 +9,7 @@ use super::unsimulated;
 
 /// The changes to one response, whether a backend or the proxy itself produces it.
 #[derive(Clone, Default, Debug)]
-pub struct ResponseFilter {
+pub(crate) struct ResponseFilter {
     /// Names of headers to remove before `added` are added.
     pub removed: Vec<Str>,
     pub added: Vec<(Str, Str)>,
@@ -18,7 +18,7 @@ pub struct ResponseFilter {
 
 /// The parts of an access log line that are known before the response.
 #[derive(Clone, Debug)]
-pub struct AccessLog {
+pub(crate) struct AccessLog {
     /// The container that logs it; `None` for the program's own.
     pub container: Option<Str>,
     /// The client's address and user name.
@@ -34,20 +34,20 @@ pub struct AccessLog {
 }
 
 impl ResponseFilter {
-    pub fn set(&mut self, name: &str, value: &str) {
+    pub(crate) fn set(&mut self, name: &str, value: &str) {
         self.removed.push(name.into());
         self.added.push((name.into(), value.into()));
     }
 
     /// Adds a `Warning` header about options that are not simulated, if there are any.
-    pub fn warn(&mut self, options: &[String]) {
+    pub(crate) fn warn(&mut self, options: &[String]) {
         if !options.is_empty() {
             let text = format!("299 - \"{}\"", unsimulated::message(options));
             self.added.push(("Warning".into(), text.into()));
         }
     }
 
-    pub fn apply(&self, response: &mut HttpResponse) {
+    pub(crate) fn apply(&self, response: &mut HttpResponse) {
         for name in &self.removed {
             match name.to_ascii_lowercase().as_str() {
                 "server" => response.server = Str::default(),
@@ -67,7 +67,7 @@ impl ResponseFilter {
 }
 
 impl AccessLog {
-    pub fn new(request: &HttpRequest, user: &str, client: Ipv4Addr, now: Time) -> Self {
+    pub(crate) fn new(request: &HttpRequest, user: &str, client: Ipv4Addr, now: Time) -> Self {
         let or_dash = |text: &str| if text.is_empty() { "-" } else { text }.to_owned();
         let target = super::http::request_uri(request);
         let request_line = format!("{} {target} HTTP/1.1", request.method);
@@ -85,7 +85,7 @@ impl AccessLog {
     }
 
     /// Formats the line. `backend` is the address that the request was proxied to.
-    pub fn line(&self, response: &HttpResponse, backend: Option<&str>, now: Time) -> Str {
+    pub(crate) fn line(&self, response: &HttpResponse, backend: Option<&str>, now: Time) -> Str {
         let Self { client: (client, user), request_line, agent, request_bytes, .. } = self;
         let (time, code, bytes) =
             (Timestamp::at(now).common_log(), response.code, response.body.len());

@@ -34,7 +34,7 @@ const PROCESSING_DELAY: Duration = Duration::from_micros(500);
 
 /// The purpose of an API request.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Token {
+pub(crate) enum Token {
     /// The informer at this index.
     Cache(usize),
     /// The reconcile of this item.
@@ -56,7 +56,7 @@ struct PendingRequests {
 
 /// A running program.
 #[derive(Clone, Debug)]
-pub struct ProgramRunner {
+pub(crate) struct ProgramRunner {
     pub ctx: Arc<ProgramContext>,
     program: Installed,
     /// The ID that distinguishes its requests and timers from those of other programs on the
@@ -79,7 +79,7 @@ pub struct ProgramRunner {
 
 impl ProgramRunner {
     /// Creates the runner for a program in a newly started container.
-    pub fn new(
+    pub(crate) fn new(
         program: Installed,
         ctx: Arc<ProgramContext>,
         (server, id): (Address, u8),
@@ -107,7 +107,7 @@ impl ProgramRunner {
 
     /// Starts the informers, unless the program refuses its flags. A program that has none starts
     /// reconciling at once.
-    pub fn start(&mut self, out: &mut Out) {
+    pub(crate) fn start(&mut self, out: &mut Out) {
         let flags = self.ctx.flags();
         if let Some((message, code)) = flags.error.or(self.program().startup_error()) {
             self.print(format!("{message}\n"));
@@ -131,7 +131,7 @@ impl ProgramRunner {
 
     /// Stops the program with its container: abandons pending requests, withdraws its addresses and
     /// deregisters its driver.
-    pub fn stop(mut self, out: &mut Out) -> Vec<AddonEffect> {
+    pub(crate) fn stop(mut self, out: &mut Out) -> Vec<AddonEffect> {
         self.client.abandon(out, |_| true);
         self.effects.extend(self.claimed.into_iter().map(|ip| AddonEffect::Claim(ip, false)));
         self.effects.extend(self.driver.map(|driver| AddonEffect::Driver(driver, false)));
@@ -139,21 +139,21 @@ impl ProgramRunner {
     }
 
     /// Returns whether the program announces an address on the node network.
-    pub fn claims(&self, ip: Ipv4Addr) -> bool {
+    pub(crate) fn claims(&self, ip: Ipv4Addr) -> bool {
         self.claimed.contains(&ip)
     }
 
     /// Returns whether the program serves a port itself.
-    pub fn serves_port(&self, port: u16) -> bool {
+    pub(crate) fn serves_port(&self, port: u16) -> bool {
         self.program().serves_port(port, &self.caches)
     }
 
-    pub fn handshake(&self, host: &str, port: u16) -> Handshake {
+    pub(crate) fn handshake(&self, host: &str, port: u16) -> Handshake {
         self.program().handshake(host, port, &self.caches)
     }
 
     /// Serves an HTTP request from `client`. Responds with 404 until the caches have synced.
-    pub fn serve(
+    pub(crate) fn serve(
         &mut self,
         (client, port): (Ipv4Addr, u16),
         request: &HttpRequest,
@@ -173,7 +173,7 @@ impl ProgramRunner {
     }
 
     /// Handles a message for the API client.
-    pub fn receive(&mut self, message: ToClient, out: &mut Out) {
+    pub(crate) fn receive(&mut self, message: ToClient, out: &mut Out) {
         let Some(inbound) = self.client.receive(message) else { return };
         match inbound {
             Inbound::Response(Token::Event, response) => self.recorder.on_response(&response),
@@ -193,7 +193,7 @@ impl ProgramRunner {
     }
 
     /// Handles a lost connection, which fails all pending requests.
-    pub fn disconnected(&mut self, out: &mut Out) {
+    pub(crate) fn disconnected(&mut self, out: &mut Out) {
         let status = Status::unavailable("the connection to the server was lost");
         let lost = Response::refused(status);
         for token in self.client.disconnected(out.now()) {
@@ -210,7 +210,7 @@ impl ProgramRunner {
     }
 
     /// Handles a timer.
-    pub fn wake(&mut self, wake: Wake, out: &mut Out) {
+    pub(crate) fn wake(&mut self, wake: Wake, out: &mut Out) {
         match wake {
             Wake::Cache(at) => self.caches.start_one(at, &mut self.client, out),
             Wake::Tasks => self.tasks.wake(out.now()),
@@ -274,7 +274,7 @@ impl ProgramRunner {
     }
 
     /// Reconciles an item with the result of its cloud request.
-    pub fn on_cloud_result(
+    pub(crate) fn on_cloud_result(
         &mut self,
         item: WorkItem,
         cloud_result: Result<CloudReply, Str>,

@@ -17,7 +17,7 @@ use orrery_scheduler::{LEASE, NAME, plugins};
 use orrery_sim::support::{Support, Table};
 use orrery_sim::{Duration, Rng, VecMap};
 
-pub const REPOSITORY: &str = "kube-scheduler";
+pub(crate) const REPOSITORY: &str = "kube-scheduler";
 /// The annotation that carries the configuration file in the program's own copy of its pod.
 const CONFIG_FILE: &str = "config-file";
 /// The delay before another attempt at a pod that was not bound.
@@ -36,7 +36,7 @@ const WATCHED: [Resource; 10] = [
 ];
 
 #[derive(Clone, Debug)]
-pub struct SecondScheduler {
+pub(crate) struct SecondScheduler {
     pod: Key,
     /// The `schedulerName` of each profile; none if it never becomes the leader.
     names: Vec<Str>,
@@ -76,7 +76,7 @@ pub fn second_scheduler(
 
 impl SecondScheduler {
     /// Creates the program for a context from [`second_scheduler`].
-    pub fn begin(ctx: &ProgramContext, rng: Rng) -> Self {
+    pub(crate) fn begin(ctx: &ProgramContext, rng: Rng) -> Self {
         let (documents, _) =
             orrery_manifest::read(ctx.pod.meta().annotation(CONFIG_FILE).unwrap_or(""));
         let config = documents.first().map_or(Value::null(), |document| &document.value);

@@ -19,12 +19,12 @@ const ON_BY_DEFAULT: &str = "use-http2 generate-request-id ignore-invalid-header
 pub type Unsimulated = (&'static str, String);
 
 /// Returns whether an option with this value differs from leaving it out.
-pub fn is_in_effect(name: &str, value: &str) -> bool {
+pub(crate) fn is_in_effect(name: &str, value: &str) -> bool {
     !value.is_empty() && (value != "false" || ON_BY_DEFAULT.split(' ').any(|it| it == name))
 }
 
 /// Returns whether a table lists an option as not simulated, and the value makes use of it.
-pub fn is_unsimulated(table: Table, name: &str, value: &str) -> bool {
+pub(crate) fn is_unsimulated(table: Table, name: &str, value: &str) -> bool {
     table.support(name) == Some(Support::NotSimulated) && is_in_effect(name, value)
 }
 
@@ -84,7 +84,7 @@ fn container_flags(object: &Object) -> Vec<Flags> {
 }
 
 /// Returns the keys of an object's annotations that start with `prefix` and are not simulated.
-pub fn annotations(object: &Object, prefix: &str, table: Table) -> Vec<String> {
+pub(crate) fn annotations(object: &Object, prefix: &str, table: Table) -> Vec<String> {
     let found = object.meta().annotations.iter().filter(|(key, value)| {
         key.strip_prefix(prefix).is_some_and(|name| is_unsimulated(table, name, value))
     });
@@ -103,7 +103,7 @@ fn custom_resource(object: &Object, file: &'static str) -> Vec<String> {
 
 /// Returns the fields below `path` that the table does not know or lists as not simulated. A path
 /// starts below `spec` and has no list indexes.
-pub fn fields(table: Table, path: &str, value: &Value) -> Vec<String> {
+pub(crate) fn fields(table: Table, path: &str, value: &Value) -> Vec<String> {
     let mut found = Vec::new();
     collect_fields(table, path, value, &mut found);
     found
@@ -132,12 +132,12 @@ fn collect_fields(table: Table, path: &str, value: &Value, found: &mut Vec<Strin
 }
 
 /// Returns the sentence that reports options in an Event, a log or a response.
-pub fn message(options: &[String]) -> String {
+pub(crate) fn message(options: &[String]) -> String {
     format!("{} {} not simulated", options.join(", "), if options.len() > 1 { "are" } else { "is" })
 }
 
 /// Returns the kinds that the first table of a support file lists as not simulated.
-pub fn kinds(file: &'static str) -> Vec<String> {
+pub(crate) fn kinds(file: &'static str) -> Vec<String> {
     let entries = Table::all(file).next().unwrap_or_default().entries();
     entries.filter(|it| it.support == Support::NotSimulated).map(|it| it.name().into()).collect()
 }

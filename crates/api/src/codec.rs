@@ -489,6 +489,7 @@ impl<T: Codec> Codec for Arc<T> {
 }
 
 #[cfg(test)]
+#[expect(unreachable_pub, reason = "`object!` generates `pub` items")]
 mod tests {
     use super::*;
 

@@ -85,6 +85,6 @@ pub use value::{Fields, Str, Value};
 #[cfg(test)]
 extern crate self as orrery_api;
 #[cfg(test)]
-#[allow(dead_code)]
+#[allow(dead_code, unreachable_pub)]
 #[path = "../../testkit/src/fixtures.rs"]
 mod testkit;

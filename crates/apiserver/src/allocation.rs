@@ -23,7 +23,7 @@ const NODE_PORTS_KEY: &str = "ranges/servicenodeports";
 
 /// Allocates a Service's ClusterIP and node ports, and returns the operations to add to its
 /// transaction. `old` is the Service being replaced.
-pub fn allocate(
+pub(crate) fn allocate(
     resource: Resource,
     object: &mut Value,
     old: Option<&Value>,
@@ -279,7 +279,7 @@ fn node_ports(spec: &Value) -> Vec<i64> {
 
 /// Returns the operations that release the allocations of `object`, for the transaction that
 /// deletes it.
-pub fn release(object: &Object) -> TxnExtras {
+pub(crate) fn release(object: &Object) -> TxnExtras {
     let mut extra = TxnExtras::default();
     let Some(service) = object.get::<Service>() else { return extra };
     let address = &service.spec.cluster_ip;

@@ -12,7 +12,7 @@ use orrery_api::{HttpRequest, List, Reason, Status, Str, quote};
 
 /// Replaces the connection's identity in `request` with the bearer token from the `Authorization`
 /// header, if the header is set.
-pub fn with_header_credentials(request: &Arc<Request>, http: &HttpRequest) -> Arc<Request> {
+pub(crate) fn with_header_credentials(request: &Arc<Request>, http: &HttpRequest) -> Arc<Request> {
     let credentials = http.header("authorization");
     if credentials.is_empty() {
         return request.clone();
@@ -24,7 +24,7 @@ pub fn with_header_credentials(request: &Arc<Request>, http: &HttpRequest) -> Ar
 
 /// Returns `request` with `subject`, the owner of its token, as the user. Self reviews are
 /// rewritten to that user too.
-pub fn with_subject(request: &Request, subject: &Subject) -> Request {
+pub(crate) fn with_subject(request: &Request, subject: &Subject) -> Request {
     let resolve =
         |named: &Subject| if named.user == request.user { subject.clone() } else { named.clone() };
     let call = match &request.call {
@@ -44,7 +44,7 @@ pub fn with_subject(request: &Request, subject: &Subject) -> Request {
 
 /// Applies the `User-Agent` and impersonation headers to `request`. Fails with 401 if it is
 /// unauthenticated.
-pub fn identify(
+pub(crate) fn identify(
     cache: &WatchCache,
     request: &Request,
     http: &HttpRequest,
@@ -75,7 +75,10 @@ fn unauthorized() -> Status {
 
 /// Switches `request` to the impersonated user, if the caller is authorized to impersonate. Models
 /// WithImpersonation.
-pub fn impersonate(cache: &WatchCache, request: &Arc<Request>) -> Result<Arc<Request>, Status> {
+pub(crate) fn impersonate(
+    cache: &WatchCache,
+    request: &Arc<Request>,
+) -> Result<Arc<Request>, Status> {
     let Some(Subject { user, groups }) = &request.acts_as else { return Ok(request.clone()) };
     if request.user.is_empty() {
         return Err(unauthorized());

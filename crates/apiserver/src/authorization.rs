@@ -30,11 +30,11 @@ const ADMIN: (&str, &str) = ("kubernetes-admin", "1");
 /// The key is (user, verb, resource, subresource, lease). An entry covers all objects, except for
 /// Leases, where access is granted by name.
 #[derive(Clone, Debug, Default)]
-pub struct AuthzCache(Set<(Str, &'static str, Resource, &'static str, Option<Key>)>);
+pub(crate) struct AuthzCache(Set<(Str, &'static str, Resource, &'static str, Option<Key>)>);
 
 impl AuthzCache {
     /// Returns the same result as [`authorize`], using the cached decisions for components.
-    pub fn denial(&mut self, cache: &WatchCache, request: &Request) -> Option<Status> {
+    pub(crate) fn denial(&mut self, cache: &WatchCache, request: &Request) -> Option<Status> {
         let (call, user) = (&request.call, &request.user);
         let is_component = user.starts_with("system:kube-")
             || user.starts_with("system:serviceaccount:kube-system:");
@@ -61,7 +61,7 @@ impl AuthzCache {
     }
 
     /// Clears the cache if `changes` include a role or a binding.
-    pub fn invalidate(&mut self, changes: &[Arc<Change>]) {
+    pub(crate) fn invalidate(&mut self, changes: &[Arc<Change>]) {
         let mut changed = changes.iter().map(|change| change.object().resource());
         if changed.any(|resource| resource.info().group == "rbac.authorization.k8s.io") {
             self.0 = Set::new();
@@ -71,7 +71,7 @@ impl AuthzCache {
 
 /// Returns the error for an unauthenticated or unauthorized request, or `None` if it is allowed.
 /// Models WithAuthentication and WithAuthorization.
-pub fn authorize(cache: &WatchCache, request: &Request) -> Option<Status> {
+pub(crate) fn authorize(cache: &WatchCache, request: &Request) -> Option<Status> {
     if request.user.is_empty() {
         return Some(Status::new(401, Reason::Unauthorized, "Unauthorized"));
     }
@@ -113,7 +113,7 @@ fn kubelet_subresource(call: &Call) -> Option<&'static str> {
 }
 
 /// Returns the error for an unauthorized request to an aggregated API, or `None` if it is allowed.
-pub fn authorize_aggregated(
+pub(crate) fn authorize_aggregated(
     cache: &WatchCache,
     request: &Request,
     access: &Access,
@@ -158,7 +158,7 @@ fn authorize_review(cache: &WatchCache, subject: &Subject, review: &Review) -> O
 }
 
 /// Returns the user of a request, including the implied groups.
-pub fn subject(request: &Request) -> Subject {
+pub(crate) fn subject(request: &Request) -> Subject {
     let (user, mut groups) = (request.user.clone(), request.groups.clone());
     // A kubelet's certificate includes the group; an impersonator must pass it explicitly.
     if groups.is_empty()
@@ -172,7 +172,7 @@ pub fn subject(request: &Request) -> Subject {
 
 /// Returns the authorization attributes of a call. Models
 /// apiserver/pkg/endpoints/request/requestinfo.go.
-pub fn access(call: &Call) -> Access {
+pub(crate) fn access(call: &Call) -> Access {
     if let Call::Http(http) = call {
         let (verb, path) = (Str::new_static(call.verb()), http.path.clone());
         return Access { verb, path, ..Access::default() };
@@ -254,7 +254,7 @@ fn forbidden_message(user: &str, access: &Access, reason: &str) -> String {
 }
 
 /// Returns whether the caller may impersonate a user, a group or a service account.
-pub fn can_impersonate(
+pub(crate) fn can_impersonate(
     cache: &WatchCache,
     request: &Request,
     (resource, namespace, other): (&str, &str, &str),
@@ -280,18 +280,18 @@ fn is_trusted(user: &str) -> bool {
 
 /// Returns whether the caller is a superuser; `subject` must include the implied groups. Models
 /// EscalationAllowed.
-pub fn is_superuser(subject: &Subject, request: &Request) -> bool {
+pub(crate) fn is_superuser(subject: &Subject, request: &Request) -> bool {
     request.acts_as.is_none() && is_trusted(&request.user)
         || subject.groups.iter().any(|group| group == MASTERS)
 }
 
 /// Returns whether `subject`, including its implied groups, is allowed `access`.
-pub fn is_allowed(cache: &WatchCache, subject: &Subject, access: &Access) -> bool {
+pub(crate) fn is_allowed(cache: &WatchCache, subject: &Subject, access: &Access) -> bool {
     run_authorizers(cache, subject, access, None).is_ok()
 }
 
 /// Evaluates an access, rules, token or self-subject review.
-pub fn review(cache: &WatchCache, review: &Review, now: Time) -> Value {
+pub(crate) fn review(cache: &WatchCache, review: &Review, now: Time) -> Value {
     match review {
         Review::Access(subject, access) => {
             let decision = run_authorizers(cache, &with_implied_groups(subject), access, None);
@@ -322,7 +322,7 @@ pub fn review(cache: &WatchCache, review: &Review, now: Time) -> Value {
 }
 
 /// Adds the implied groups to a subject. Models the authenticators and the impersonation filter.
-pub fn with_implied_groups(subject: &Subject) -> Subject {
+pub(crate) fn with_implied_groups(subject: &Subject) -> Subject {
     let mut groups: Vec<Str> = subject.groups.to_vec();
     if groups.is_empty() {
         if subject.user == ADMIN.0 {

@@ -10,7 +10,7 @@ use orrery_sim::Time;
 
 /// Authenticates a token such as `abcdef.0123456789abcdef`. Returns `None` if it is unknown,
 /// expired or not usable for authentication.
-pub fn authenticate(cache: &WatchCache, token: &str, now: Time) -> Option<Subject> {
+pub(crate) fn authenticate(cache: &WatchCache, token: &str, now: Time) -> Option<Subject> {
     let token = Token::parse(token)?;
     let key = Key::new("kube-system", &bootstrap::name_of(&token.id));
     let secret = cache.get(Resource::SECRETS, &key)?.to_value();

@@ -22,7 +22,7 @@ const FOLLOWERS_LAG_MAX: u64 = 512;
 
 /// All objects by resource, and the recent changes.
 #[derive(Clone, Debug, Default)]
-pub struct WatchCache {
+pub(crate) struct WatchCache {
     /// The server's flags, kept here because authorization and admission need them with the
     /// objects.
     pub options: Arc<super::Options>,
@@ -47,11 +47,11 @@ fn node_index_entry(object: &Object) -> Option<(Str, Key)> {
 
 impl WatchCache {
     /// Returns the resources that have, or have had, objects.
-    pub fn resources(&self) -> impl Iterator<Item = Resource> {
+    pub(crate) fn resources(&self) -> impl Iterator<Item = Resource> {
         self.collections.keys().copied()
     }
     /// Builds the cache from the contents of etcd at `revision`.
-    pub fn load(kvs: &[Arc<KeyValue<Stored>>], revision: u64) -> Self {
+    pub(crate) fn load(kvs: &[Arc<KeyValue<Stored>>], revision: u64) -> Self {
         let mut cache = Self { revision, trimmed_revision: revision, ..Self::default() };
         for object in kvs.iter().filter_map(|kv| object_at(kv)) {
             cache.collections.entry(object.resource()).or_default().insert(object);
@@ -60,26 +60,26 @@ impl WatchCache {
     }
 
     #[cfg(test)]
-    pub fn insert(&mut self, object: Object) {
+    pub(crate) fn insert(&mut self, object: Object) {
         self.collections.entry(object.resource()).or_default().insert(object);
     }
 
     /// Returns the revision that the cache is synced to.
-    pub fn revision(&self) -> u64 {
+    pub(crate) fn revision(&self) -> u64 {
         self.revision
     }
 
     /// Returns all objects of a resource.
-    pub fn collection(&self, resource: Resource) -> Option<&Collection> {
+    pub(crate) fn collection(&self, resource: Resource) -> Option<&Collection> {
         self.collections.get(&resource)
     }
 
-    pub fn get(&self, resource: Resource, key: &Key) -> Option<&Object> {
+    pub(crate) fn get(&self, resource: Resource, key: &Key) -> Option<&Object> {
         self.collections.get(&resource)?.get(key)
     }
 
     /// Returns all objects of a resource, in whichever version each is stored.
-    pub fn in_all_versions(&self, resource: Resource) -> Collection {
+    pub(crate) fn in_all_versions(&self, resource: Resource) -> Collection {
         if !resource.is_custom() {
             return self.collection(resource).cloned().unwrap_or_default();
         }
@@ -87,7 +87,7 @@ impl WatchCache {
     }
 
     /// Returns an object, in whichever version it is stored.
-    pub fn in_any_version(&self, resource: Resource, key: &Key) -> Option<&Object> {
+    pub(crate) fn in_any_version(&self, resource: Resource, key: &Key) -> Option<&Object> {
         match resource.is_custom() {
             true => self.versions_of(resource).find_map(|all| all.get(key)),
             false => self.get(resource, key),
@@ -100,7 +100,7 @@ impl WatchCache {
     }
 
     /// Returns the pods bound to a node.
-    pub fn pods_on(&self, node: &str) -> impl Iterator<Item = &Object> {
+    pub(crate) fn pods_on(&self, node: &str) -> impl Iterator<Item = &Object> {
         let pods = self.collection(Resource::PODS);
         let pods_by_node = self.pods_by_node.get_or_init(|| {
             let entries = pods.into_iter().flat_map(Collection::iter).filter_map(node_index_entry);
@@ -113,12 +113,12 @@ impl WatchCache {
     }
 
     /// Returns the index of role bindings by subject.
-    pub fn bindings(&self) -> &BindingIndex {
+    pub(crate) fn bindings(&self) -> &BindingIndex {
         self.bindings.get_or_init(|| BindingIndex::of(self))
     }
 
     /// Applies etcd events up to `revision` and returns them as object changes.
-    pub fn apply_events(
+    pub(crate) fn apply_events(
         &mut self,
         events: &[Arc<Event<Stored>>],
         revision: u64,
@@ -164,7 +164,7 @@ impl WatchCache {
 
     /// Returns the changes after `revision`, oldest first, or `None` if the history no longer
     /// reaches back that far.
-    pub fn since(&self, revision: u64) -> Option<impl Iterator<Item = &Arc<Change>>> {
+    pub(crate) fn since(&self, revision: u64) -> Option<impl Iterator<Item = &Arc<Change>>> {
         if revision < self.trimmed_revision {
             return None;
         }
@@ -173,7 +173,7 @@ impl WatchCache {
     }
 
     /// Returns the oldest revision from which a watch can start.
-    pub fn oldest(&self) -> u64 {
+    pub(crate) fn oldest(&self) -> u64 {
         self.trimmed_revision
     }
 }

@@ -14,7 +14,7 @@ const KEY: &str = "compact_rev_key";
 
 /// An apiserver's compaction state.
 #[derive(Clone, Debug, Default)]
-pub struct Compactor {
+pub(crate) struct Compactor {
     /// The last observed version of the key.
     version: u64,
     /// The etcd revision at that time, which the next round compacts to.

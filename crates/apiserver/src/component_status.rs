@@ -16,7 +16,7 @@ const ETCD_NAME: &str = "etcd-0";
 
 /// A request that waits for component health checks.
 #[derive(Clone, Debug)]
-pub struct HealthCheck {
+pub(crate) struct HealthCheck {
     job: RequestJob,
     /// The components that have not responded yet.
     pending: Vec<(Str, Address)>,

@@ -12,7 +12,7 @@
 //! disconnects.
 
 mod location;
-pub mod web_proxy;
+pub(crate) mod web_proxy;
 
 use std::sync::Arc;
 
@@ -34,7 +34,7 @@ const KUBELET_PORT: u16 = 10250;
 
 /// A request that has been proxied to a node.
 #[derive(Clone, Debug)]
-pub struct ProxiedRequest {
+pub(crate) struct ProxiedRequest {
     job: RequestJob,
     node: Address,
     since: Time,

@@ -13,7 +13,7 @@ use orrery_sim::{SharedSort, VecMap};
 
 /// Rejects a role or binding that grants more than the caller may grant. `old` is the object being
 /// replaced.
-pub fn check(
+pub(crate) fn check(
     resource: Resource,
     value: &Value,
     old: Option<&Value>,

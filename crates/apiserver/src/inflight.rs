@@ -25,7 +25,7 @@ use orrery_sim::{Address, Duration, Rng, Time};
 
 /// An in-flight request.
 #[derive(Clone, Debug)]
-pub struct RequestJob {
+pub(crate) struct RequestJob {
     /// The client's address and request ID; `None` if no client waits for the response.
     pub client: Option<(Address, u32)>,
     /// The original request.
@@ -101,7 +101,7 @@ const ACCOUNT_RETRY_DELAY: Duration = Duration::from_millis(100);
 
 impl RequestJob {
     /// Creates the job for a request received at `now`.
-    pub fn new(client: Option<(Address, u32)>, request: Arc<Request>, now: Time) -> Self {
+    pub(crate) fn new(client: Option<(Address, u32)>, request: Arc<Request>, now: Time) -> Self {
         Self {
             client,
             call: request.call.clone().on_stored(),
@@ -126,7 +126,7 @@ impl RequestJob {
     }
 
     /// Creates the job for an HTTP request whose response is encoded as `form`.
-    pub fn over_http(
+    pub(crate) fn over_http(
         client: (Address, u32),
         request: Arc<Request>,
         form: ResponseFormat,
@@ -136,27 +136,27 @@ impl RequestJob {
     }
 
     /// Returns the response format, for an HTTP request.
-    pub fn form(&self) -> Option<&Arc<ResponseFormat>> {
+    pub(crate) fn form(&self) -> Option<&Arc<ResponseFormat>> {
         self.form.as_ref()
     }
 
     /// Returns the clock in which the client reads timestamps.
-    pub fn clock(&self) -> Clock {
+    pub(crate) fn clock(&self) -> Clock {
         self.form.as_ref().map(|form| form.clock).unwrap_or_default()
     }
 
     /// Returns since when the request has been waiting for etcd, if it is.
-    pub fn waiting_for_etcd_since(&self) -> Option<Time> {
+    pub(crate) fn waiting_for_etcd_since(&self) -> Option<Time> {
         (!matches!(self.state, JobState::New | JobState::WaitForCache | JobState::Webhooks(_)))
             .then_some(self.sent_at)
     }
 
     /// Returns whether this is a watch that is waiting for its initial state.
-    pub fn is_pending_watch(&self) -> bool {
+    pub(crate) fn is_pending_watch(&self) -> bool {
         matches!(self.call, Call::Watch { .. }) && !matches!(self.state, JobState::New)
     }
 
-    pub fn is_from(&self, client: Address) -> bool {
+    pub(crate) fn is_from(&self, client: Address) -> bool {
         self.client.is_some_and(|(address, _)| address == client)
     }
 }

@@ -11,11 +11,11 @@ const BOUND_PODS: u64 = 64;
 
 /// The last object per resource, verb, whether it was created and, for bindings, hash of labels.
 #[derive(Clone, Debug, Default)]
-pub struct LastWritten(VecMap<(Resource, bool, u64, &'static str), Object>);
+pub(crate) struct LastWritten(VecMap<(Resource, bool, u64, &'static str), Object>);
 
 impl LastWritten {
     /// Shares the parts of `object`, which `call` writes, with the last similar object.
-    pub fn share(&mut self, call: &Call, creates: bool, object: &mut Object) {
+    pub(crate) fn share(&mut self, call: &Call, creates: bool, object: &mut Object) {
         let mut variant = 0;
         if matches!(call, Call::Bind { .. }) {
             let mut hash = Fingerprint::new();

@@ -14,9 +14,9 @@ use orrery_api::volumes::claim_of;
 use orrery_api::{Key, Object, Resource, Str, Value};
 
 /// The prefix of kubelet user names.
-pub const USER_PREFIX: &str = "system:node:";
+pub(crate) const USER_PREFIX: &str = "system:node:";
 /// The group of all kubelets.
-pub const GROUP: &str = "system:nodes";
+pub(crate) const GROUP: &str = "system:nodes";
 
 /// The mirror pod annotation. A kubelet creates mirror pods itself, so their references grant it no
 /// access.
@@ -25,13 +25,13 @@ const LEASE_NAMESPACE: &str = "kube-node-lease";
 
 /// Returns the node name if `subject` is a kubelet. `subject.groups` must already include the
 /// implied groups.
-pub fn node_identity(subject: &Subject) -> Option<&str> {
+pub(crate) fn node_identity(subject: &Subject) -> Option<&str> {
     let node = subject.user.strip_prefix(USER_PREFIX).filter(|node| !node.is_empty())?;
     subject.groups.iter().any(|group| group == GROUP).then_some(node)
 }
 
 /// Authorizes a request from the kubelet of `node`. The error is a reason, which may be empty.
-pub fn authorize(
+pub(crate) fn authorize(
     cache: &WatchCache,
     node: &str,
     access: &Access,

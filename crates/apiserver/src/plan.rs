@@ -10,7 +10,7 @@ use orrery_sim::{Duration, Rng, Time};
 
 /// The planned storage operation for an object.
 #[derive(Clone, Debug)]
-pub enum WritePlan {
+pub(crate) enum WritePlan {
     /// Write this object.
     Store(Object, TxnExtras),
     /// Delete the object; holds its final state.
@@ -21,7 +21,7 @@ pub enum WritePlan {
 
 /// Additional guards and operations for the transaction that writes an object.
 #[derive(Clone, Debug, Default)]
-pub struct TxnExtras {
+pub(crate) struct TxnExtras {
     /// Keys and their expected mod revisions; 0 means that the key must not exist.
     pub guards: Vec<(mvcc::Key, u64)>,
     /// Operations in addition to the object's write.
@@ -30,7 +30,7 @@ pub struct TxnExtras {
 
 /// The reason that planning stopped.
 #[derive(Clone, Debug)]
-pub enum PlanError {
+pub(crate) enum PlanError {
     /// The request is rejected.
     Status(Status),
     /// An object must be read from etcd first.
@@ -47,7 +47,7 @@ impl From<Status> for PlanError {
 
 /// The result of reading an object from etcd.
 #[derive(Clone, Debug)]
-pub struct LookupResult {
+pub(crate) struct LookupResult {
     pub resource: Resource,
     pub key: Key,
     /// `None` if the object does not exist.
@@ -55,7 +55,7 @@ pub struct LookupResult {
 }
 
 /// The context for planning a write.
-pub struct WriteContext<'a> {
+pub(crate) struct WriteContext<'a> {
     pub now: Time,
     /// The generator for this object. Each purpose splits off its own.
     pub rng: Rng,
@@ -77,7 +77,7 @@ pub struct WriteContext<'a> {
 impl WriteContext<'_> {
     /// Returns an object that the plan depends on. A cache miss requests an etcd lookup, because
     /// the object may have just been created.
-    pub fn find(&self, resource: Resource, key: &Key) -> Result<Option<Object>, PlanError> {
+    pub(crate) fn find(&self, resource: Resource, key: &Key) -> Result<Option<Object>, PlanError> {
         if let Some(lookup) = self.lookups.iter().find(|f| f.resource == resource && f.key == *key)
         {
             return Ok(lookup.object.clone());
@@ -90,7 +90,7 @@ impl WriteContext<'_> {
 
     /// Returns an object that the same transaction will update: from the cache at first, and from
     /// etcd after a conflict.
-    pub fn find_for_update(
+    pub(crate) fn find_for_update(
         &self,
         resource: Resource,
         key: &Key,
@@ -105,7 +105,7 @@ impl WriteContext<'_> {
 
 /// A webhook call that must complete before a request can continue.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct WebhookCall {
+pub(crate) struct WebhookCall {
     /// The ID of the call, which names the webhook and what it reviews.
     pub id: Str,
     pub backend: WebhookBackend,
@@ -122,7 +122,7 @@ pub struct WebhookCall {
 
 /// The backend of a webhook.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum WebhookBackend {
+pub(crate) enum WebhookBackend {
     /// Any endpoint of a Service, at the named port.
     Service(Key, Str),
     /// A pod, at the given port.
@@ -131,4 +131,4 @@ pub enum WebhookBackend {
 
 /// The ID of a call, and the `response` of the returned review or the reason that the call failed.
 /// The response is null if the program behind the webhook is not simulated.
-pub type WebhookResult = (Str, Result<Value, String>);
+pub(crate) type WebhookResult = (Str, Result<Value, String>);

@@ -10,11 +10,11 @@ use orrery_sim::{Set, SharedSort};
 
 /// An index of bindings by subject: (subject, binding namespace, binding name).
 #[derive(Clone, Debug, Default)]
-pub struct BindingIndex(Set<(Str, Str, Str)>);
+pub(crate) struct BindingIndex(Set<(Str, Str, Str)>);
 
 impl BindingIndex {
     /// Builds the index from all bindings in the cache.
-    pub fn of(cache: &WatchCache) -> Self {
+    pub(crate) fn of(cache: &WatchCache) -> Self {
         let mut bindings = Self::default();
         for resource in [Resource::CLUSTERROLEBINDINGS, Resource::ROLEBINDINGS] {
             let all = cache.collection(resource).into_iter().flat_map(|all| all.iter());
@@ -24,7 +24,7 @@ impl BindingIndex {
     }
 
     /// Applies a change to the index, ignoring other resources.
-    pub fn apply_change(&mut self, change: &Change) {
+    pub(crate) fn apply_change(&mut self, change: &Change) {
         let resource = change.object().resource();
         if matches!(resource, Resource::CLUSTERROLEBINDINGS | Resource::ROLEBINDINGS) {
             for entry in change.before.iter().flat_map(entries) {
@@ -122,7 +122,7 @@ fn role<'a>(cache: &'a WatchCache, binding: &Object) -> Result<&'a Object, Strin
 }
 
 /// Resolves the `roleRef` of a binding in `namespace` to a resource and key.
-pub fn resolve_role_ref(reference: &Value, namespace: &str) -> (Resource, Key) {
+pub(crate) fn resolve_role_ref(reference: &Value, namespace: &str) -> (Resource, Key) {
     let name = reference.at("name").text();
     match reference.at("kind").text() {
         "Role" => (Resource::ROLES, Key::new(namespace, name)),
@@ -131,14 +131,18 @@ pub fn resolve_role_ref(reference: &Value, namespace: &str) -> (Resource, Key) {
 }
 
 /// Returns the rules that apply to a user in a namespace.
-pub fn rules(cache: &WatchCache, user: &Subject, namespace: &str) -> Vec<Value> {
+pub(crate) fn rules(cache: &WatchCache, user: &Subject, namespace: &str) -> Vec<Value> {
     let roles = grants(cache, user, namespace).into_iter().filter_map(|grant| grant.role.ok());
     roles.flat_map(|role| role.part("rules").items()).cloned().collect()
 }
 
 /// Authorizes a request. `Ok` names the allowing binding; `Err` lists the missing roles, if any.
 /// Models RBACAuthorizer Authorize.
-pub fn authorize(cache: &WatchCache, user: &Subject, access: &Access) -> Result<String, String> {
+pub(crate) fn authorize(
+    cache: &WatchCache,
+    user: &Subject,
+    access: &Access,
+) -> Result<String, String> {
     let mut missing = Vec::new();
     for grant in grants(cache, user, &access.namespace) {
         match grant.role {
@@ -192,7 +196,7 @@ fn describe(binding: &Object, user: &Subject) -> String {
 }
 
 /// Returns whether a rule allows `access`. Models RuleAllows.
-pub fn rule_allows(rule: &Value, access: &Access) -> bool {
+pub(crate) fn rule_allows(rule: &Value, access: &Access) -> bool {
     let contains = |field: &str, value: &str| {
         rule.at(field).items().iter().any(|item| item.text() == "*" || item.text() == value)
     };

@@ -58,7 +58,7 @@ impl Apiserver {
 }
 
 /// Returns the object, or its `Scale` for the `scale` subresource.
-pub fn subresource_body(cache: &WatchCache, object: &Object, part: Part) -> ResponseBody {
+pub(crate) fn subresource_body(cache: &WatchCache, object: &Object, part: Part) -> ResponseBody {
     match part {
         Part::Scale => scale_of(cache, object).map_or(ResponseBody::Done, ResponseBody::Value),
         _ => ResponseBody::Object(object.clone()),
@@ -66,12 +66,12 @@ pub fn subresource_body(cache: &WatchCache, object: &Object, part: Part) -> Resp
 }
 
 /// Returns the 404 status for an unknown resource or subresource.
-pub fn resource_not_found() -> Status {
+pub(crate) fn resource_not_found() -> Status {
     Status::new(404, Reason::NotFound, "the server could not find the requested resource")
 }
 
 /// Returns the field paths behind a resource's `scale` subresource, or `None` if it has none.
-pub fn scale_paths(cache: &WatchCache, resource: Resource) -> Option<ScalePaths> {
+pub(crate) fn scale_paths(cache: &WatchCache, resource: Resource) -> Option<ScalePaths> {
     if resource.is_custom() {
         return Definition::of(cache, resource)?.scale();
     }
@@ -95,7 +95,7 @@ fn selector_string(selector: &Selector) -> Str {
 
 /// Returns the `Scale` of a workload, or `None` if it is not scalable. Models
 /// pkg/registry/apps/*/storage scaleFromDeployment and its siblings.
-pub fn scale_of(cache: &WatchCache, object: &Object) -> Option<Value> {
+pub(crate) fn scale_of(cache: &WatchCache, object: &Object) -> Option<Value> {
     let paths = scale_paths(cache, object.resource())?;
     let value = object.to_value();
     let number = |path: &[Str]| at_path(&value, path).as_int();

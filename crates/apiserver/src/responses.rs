@@ -71,7 +71,7 @@ impl Apiserver {
 }
 
 /// Returns the response body of a write whose result is `object`.
-pub fn write_result(cache: &WatchCache, call: &Call, object: Object) -> ResponseBody {
+pub(crate) fn write_result(cache: &WatchCache, call: &Call, object: Object) -> ResponseBody {
     match call {
         Call::Bind { .. } => ResponseBody::Done,
         Call::Update { part, .. } | Call::Patch { part, .. } => {
@@ -83,7 +83,7 @@ pub fn write_result(cache: &WatchCache, call: &Call, object: Object) -> Response
 
 /// Returns the deprecation warning for a resource, if any; a 405 response has none. Models
 /// apiserver/pkg/endpoints/deprecation.
-pub fn deprecation_warning(resource: Resource, code: u16) -> Option<Str> {
+pub(crate) fn deprecation_warning(resource: Resource, code: u16) -> Option<Str> {
     let text = match resource {
         _ if code == 405 => return None,
         Resource::COMPONENTSTATUSES => "v1 ComponentStatus is deprecated in v1.19+",
@@ -96,14 +96,14 @@ pub fn deprecation_warning(resource: Resource, code: u16) -> Option<Str> {
 }
 
 /// Encodes a response as HTTP if `form` is set.
-pub fn encode_response(form: Option<&ResponseFormat>, response: Response) -> Response {
+pub(crate) fn encode_response(form: Option<&ResponseFormat>, response: Response) -> Response {
     let Some(form) = form else { return response };
     let http = form.encode(response);
     Response { warnings: http.warnings.clone(), result: Ok(ResponseBody::Http(Arc::new(http))) }
 }
 
 /// Converts a response body from the storage version to the requested version.
-pub fn to_requested_version(requested: Resource, body: ResponseBody) -> ResponseBody {
+pub(crate) fn to_requested_version(requested: Resource, body: ResponseBody) -> ResponseBody {
     if requested == requested.stored() {
         return body;
     }
@@ -125,7 +125,7 @@ pub fn to_requested_version(requested: Resource, body: ResponseBody) -> Response
 
 /// Converts the timestamps in a response body to the client's clock. Tables are already built with
 /// that clock.
-pub fn to_client_clock(clock: Clock, body: ResponseBody) -> ResponseBody {
+pub(crate) fn to_client_clock(clock: Clock, body: ResponseBody) -> ResponseBody {
     match body {
         body if clock.is_same() => body,
         ResponseBody::Object(object) => ResponseBody::Object(clock.object(&object)),
@@ -139,7 +139,11 @@ pub fn to_client_clock(clock: Clock, body: ResponseBody) -> ResponseBody {
 
 /// Converts the timestamps in a request body from the client's clock, assuming that the client last
 /// saw the cached version of the object.
-pub fn from_client_clock(clock: Clock, cache: &WatchCache, request: Arc<Request>) -> Arc<Request> {
+pub(crate) fn from_client_clock(
+    clock: Clock,
+    cache: &WatchCache,
+    request: Arc<Request>,
+) -> Arc<Request> {
     let stored = |resource: Resource, key: &Key| match cache.get(resource.stored(), key) {
         Some(object) => convert::from_stored(resource, object.to_value()),
         None => Value::Null,
@@ -164,7 +168,7 @@ pub fn from_client_clock(clock: Clock, cache: &WatchCache, request: Arc<Request>
 }
 
 /// Returns the AlreadyExists error, noting whether the existing object is being deleted.
-pub fn already_exists(resource: Resource, name: &str, existing: Option<&Object>) -> Status {
+pub(crate) fn already_exists(resource: Resource, name: &str, existing: Option<&Object>) -> Status {
     let status = Status::already_exists(resource, name);
     if existing.is_some_and(|object| object.meta().is_deleting()) {
         let message = format!("object is being deleted: {}", status.message).into();
@@ -174,6 +178,6 @@ pub fn already_exists(resource: Resource, name: &str, existing: Option<&Object>)
 }
 
 /// Converts an etcd error to a 500 status.
-pub fn store_error(error: etcd::Error) -> Status {
+pub(crate) fn store_error(error: etcd::Error) -> Status {
     Status::new(500, Reason::Unknown, error.to_string())
 }

@@ -29,12 +29,12 @@ pub fn range_of(resource: Resource, namespace: &str) -> KeyRange {
 }
 
 /// Returns the object in a key-value pair, or `None` if the value is not an object.
-pub fn object_at(kv: &KeyValue<Stored>) -> Option<Object> {
+pub(crate) fn object_at(kv: &KeyValue<Stored>) -> Option<Object> {
     Some(kv.value.object()?.at_revision(kv.mod_revision))
 }
 
 /// Converts an etcd event to an object change, or returns `None` if it is not about an object.
-pub fn change_of(event: &Event<Stored>) -> Option<Arc<Change>> {
+pub(crate) fn change_of(event: &Event<Stored>) -> Option<Arc<Change>> {
     event.derived.follow(0, APISERVERS, || {
         let before = event.before.as_deref().and_then(object_at);
         let after = event.now.as_deref().and_then(object_at);
@@ -45,7 +45,7 @@ pub fn change_of(event: &Event<Stored>) -> Option<Arc<Change>> {
 
 /// Builds a transaction that runs `ops` if `key` has mod revision `revision` (0: does not exist)
 /// and all `guards` hold, and otherwise reads `key`.
-pub fn guarded_txn(
+pub(crate) fn guarded_txn(
     key: mvcc::Key,
     revision: u64,
     guards: Vec<(mvcc::Key, u64)>,
@@ -65,12 +65,12 @@ pub fn guarded_txn(
 }
 
 /// Builds a put of `object` at `key`, attached to `lease` (0 for none).
-pub fn put(key: mvcc::Key, object: &Object, lease: i64) -> Op<Stored> {
+pub(crate) fn put(key: mvcc::Key, object: &Object, lease: i64) -> Op<Stored> {
     Op::Put { key, value: Stored::Object(object.at_revision(0)), lease }
 }
 
 /// Builds a put that encrypts `object` with the provider and key that `prefix` names, if any.
-pub fn put_encrypted(
+pub(crate) fn put_encrypted(
     key: mvcc::Key,
     object: &Object,
     lease: i64,
@@ -82,7 +82,7 @@ pub fn put_encrypted(
 }
 
 /// Returns the prefix of the value in a key-value pair, if it is encrypted.
-pub fn encryption_of(kv: &KeyValue<Stored>) -> Option<&Str> {
+pub(crate) fn encryption_of(kv: &KeyValue<Stored>) -> Option<&Str> {
     if let Stored::Encrypted(encrypted) = &kv.value { Some(&encrypted.1) } else { None }
 }
 

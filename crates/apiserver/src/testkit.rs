@@ -13,7 +13,7 @@ const ETCD: Address = Address::new(HostId(0), 2379);
 const CLIENT: Address = Address::new(HostId(1), 4000);
 
 /// An apiserver and a store that responds immediately.
-pub struct TestServer {
+pub(crate) struct TestServer {
     pub apiserver: Apiserver,
     store: Store<Stored>,
     now: Time,
@@ -26,7 +26,7 @@ pub struct TestServer {
 
 impl TestServer {
     /// Creates a bootstrapped server with a `default` service account in namespace `default`.
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let settings = Settings::new(ETCD, Arc::from([Str::new_static("192.168.1.1")]));
         let mut server = Self {
             apiserver: Apiserver::new(settings, Rng::new(7)),
@@ -46,7 +46,7 @@ impl TestServer {
     }
 
     /// Restarts the apiserver, keeping the store.
-    pub fn restart(&mut self) {
+    pub(crate) fn restart(&mut self) {
         let settings = Settings::new(ETCD, Arc::from([Str::new_static("192.168.1.1")]));
         self.apiserver = Apiserver::new(settings, Rng::new(8));
         self.timers.clear();
@@ -55,14 +55,14 @@ impl TestServer {
     }
 
     /// Reports a lost etcd connection and returns the number of pending reconnect timers.
-    pub fn disconnect_etcd(&mut self) -> usize {
+    pub(crate) fn disconnect_etcd(&mut self) -> usize {
         self.inputs.push(Input::Disconnected(ETCD));
         self.run();
         self.timers.values().filter(|timer| **timer == Timer::Reconnect).count()
     }
 
     /// Advances time by `secs` seconds, firing timers.
-    pub fn advance(&mut self, secs: u64) {
+    pub(crate) fn advance(&mut self, secs: u64) {
         let end = self.now + Duration::from_secs(secs);
         while let Some((&(at, number), _)) = self.timers.iter().next()
             && at <= end
@@ -76,12 +76,12 @@ impl TestServer {
     }
 
     /// Sends a call as the administrator.
-    pub fn call(&mut self, call: Call) -> Result<ResponseBody, Status> {
+    pub(crate) fn call(&mut self, call: Call) -> Result<ResponseBody, Status> {
         self.request(request(call)).result
     }
 
     /// Sends a request and waits up to ten seconds for the response.
-    pub fn request(&mut self, request: Request) -> Response {
+    pub(crate) fn request(&mut self, request: Request) -> Response {
         self.last_id += 1;
         let outgoing = ToServer::Request(self.last_id, Arc::new(request));
         self.inputs.push(Input::Client(CLIENT, outgoing));
@@ -101,7 +101,7 @@ impl TestServer {
     }
 
     /// Sends all requests at once and returns the status codes received within ten seconds.
-    pub fn flood(&mut self, requests: Vec<Request>) -> Vec<u16> {
+    pub(crate) fn flood(&mut self, requests: Vec<Request>) -> Vec<u16> {
         let first = self.last_id + 1;
         for request in requests {
             self.last_id += 1;
@@ -123,7 +123,7 @@ impl TestServer {
 
     /// Sends an HTTP GET with the given `Accept` header. Returns the status code and the body,
     /// including the frames streamed within `secs` seconds.
-    pub fn stream(&mut self, target: &str, accept: &str, secs: u64) -> (u16, String) {
+    pub(crate) fn stream(&mut self, target: &str, accept: &str, secs: u64) -> (u16, String) {
         let headers = vec![("accept".into(), accept.into())];
         let http = HttpRequest { headers, ..HttpRequest::get(target) };
         let response = self.request(request(Call::Http(http.into())));
@@ -137,12 +137,12 @@ impl TestServer {
     }
 
     /// Creates the object in a YAML manifest; the namespace defaults to `default`.
-    pub fn create(&mut self, text: &str) -> Result<Object, Status> {
+    pub(crate) fn create(&mut self, text: &str) -> Result<Object, Status> {
         self.request(self.create_request(text)).result.map(object)
     }
 
     /// Builds the create request for a YAML manifest.
-    pub fn create_request(&self, text: &str) -> Request {
+    pub(crate) fn create_request(&self, text: &str) -> Request {
         let value = orrery_testkit::document(text);
         let (version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
         let built_in = Resource::of_kind(version, kind);
@@ -157,20 +157,25 @@ impl TestServer {
     }
 
     /// Returns the served custom resource of a kind.
-    pub fn served(&self, api_version: &str, kind: &str) -> Option<Resource> {
+    pub(crate) fn served(&self, api_version: &str, kind: &str) -> Option<Resource> {
         let served = super::custom::served(&self.apiserver.cache);
         let mut resources = served.iter().map(|served| served.resource);
         resources.find(|r| r.api_version() == api_version && r.info().kind == kind)
     }
 
     /// Gets an object, or returns `None` on any error.
-    pub fn get(&mut self, resource: Resource, namespace: &str, name: &str) -> Option<Object> {
+    pub(crate) fn get(
+        &mut self,
+        resource: Resource,
+        namespace: &str,
+        name: &str,
+    ) -> Option<Object> {
         let key = Key::new(namespace, name);
         self.call(Call::Get { resource, key, part: Part::Main }).ok().map(object)
     }
 
     /// Compacts the store to its current revision.
-    pub fn compact(&mut self) {
+    pub(crate) fn compact(&mut self) {
         self.store.compact(self.store.revision()).expect("there is history to compact");
     }
 
@@ -225,13 +230,13 @@ impl TestServer {
 }
 
 /// Builds a request from the administrator.
-pub fn request(call: Call) -> Request {
+pub(crate) fn request(call: Call) -> Request {
     let field_validation = FieldValidation::Warn;
     Request { field_validation, ..Request::new("kubernetes-admin".into(), "kubectl".into(), call) }
 }
 
 /// Unwraps the object in a response body.
-pub fn object(body: ResponseBody) -> Object {
+pub(crate) fn object(body: ResponseBody) -> Object {
     match body {
         ResponseBody::Object(object) => object,
         other => panic!("{other:?} is not an object"),

@@ -17,7 +17,7 @@ const EXPIRATION_SECS_MIN: i64 = 600;
 const EXPIRATION_SECS_MAX: i64 = 1 << 32;
 
 /// Handles a TokenRequest for the service account `key`.
-pub fn create_token(
+pub(crate) fn create_token(
     cache: &WatchCache,
     key: &Key,
     request: &Value,
@@ -182,13 +182,13 @@ fn subject(claims: &Value, account: &Object) -> Subject {
 }
 
 /// Authenticates a token whose audience is the apiserver. Models the service account authenticator.
-pub fn authenticate(cache: &WatchCache, token: &str, now: Time) -> Option<Subject> {
+pub(crate) fn authenticate(cache: &WatchCache, token: &str, now: Time) -> Option<Subject> {
     let (claims, account) = validate(cache, token, now)?;
     claims.at("aud").items().contains(&ISSUER.into()).then(|| subject(&claims, account))
 }
 
 /// Handles a TokenReview, for any audience. Models pkg/registry/authentication/tokenreview.
-pub fn review(cache: &WatchCache, token: &str, now: Time) -> Value {
+pub(crate) fn review(cache: &WatchCache, token: &str, now: Time) -> Value {
     let Some((claims, account)) = validate(cache, token, now) else {
         return rejection("Token has been invalidated");
     };
@@ -208,7 +208,7 @@ pub fn review(cache: &WatchCache, token: &str, now: Time) -> Value {
 }
 
 /// Narrows the result of [`review`] to the `wanted` audiences, by default the apiserver's.
-pub fn for_audiences(mut status: Value, wanted: &[Value]) -> Value {
+pub(crate) fn for_audiences(mut status: Value, wanted: &[Value]) -> Value {
     let own = [ISSUER.into()];
     let (wanted, given) = (if wanted.is_empty() { &own } else { wanted }, status.at("audiences"));
     let common: Value = wanted.iter().filter(|it| given.items().contains(it)).cloned().collect();

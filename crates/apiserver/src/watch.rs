@@ -22,7 +22,7 @@ use orrery_sim::{Causes, Duration};
 
 /// The interval between bookmarks, for watchers that request them. Models cacher.go
 /// bookmarkFrequency.
-pub const BOOKMARK_INTERVAL: Duration = Duration::from_secs(60);
+pub(crate) const BOOKMARK_INTERVAL: Duration = Duration::from_secs(60);
 /// How long before a watch times out the final bookmark is sent. Models cache_watcher.go
 /// nextBookmarkTime.
 const LAST_BOOKMARK_LEAD: Duration = Duration::from_secs(2);

@@ -9,19 +9,19 @@ use orrery_api::{Change, Object, Resource, Str};
 use orrery_sim::{Address, Map, Set};
 
 /// A watch's identity: the client's address and request ID.
-pub type WatchId = (Address, u32);
+pub(crate) type WatchId = (Address, u32);
 
 /// All open watches, indexed by their most selective field. A kubelet watches only its node's pods,
 /// and must not be checked for every other pod.
 #[derive(Clone, Debug, Default)]
-pub struct Watchers {
+pub(crate) struct Watchers {
     watches: Map<WatchId, Arc<Watch>>,
     index: Map<IndexKey, Set<WatchId>>,
 }
 
 /// An open watch.
 #[derive(Clone, Debug)]
-pub struct Watch {
+pub(crate) struct Watch {
     /// The watched resource, namespace and selectors.
     pub selection: Selection,
     /// Whether the client requested bookmarks.
@@ -42,14 +42,14 @@ enum IndexKey {
 
 impl Watchers {
     /// Registers a watch.
-    pub fn add(&mut self, id: WatchId, watch: Watch) {
+    pub(crate) fn add(&mut self, id: WatchId, watch: Watch) {
         let key = IndexKey::of(&watch.selection);
         self.index.entry_or(key, Set::new).add(id);
         self.watches.insert(id, Arc::new(watch));
     }
 
     /// Unregisters a watch.
-    pub fn remove(&mut self, id: WatchId) {
+    pub(crate) fn remove(&mut self, id: WatchId) {
         let Some(watch) = self.watches.remove(&id) else { return };
         let key = IndexKey::of(&watch.selection);
         if let Some(ids) = self.index.get_mut(&key) {
@@ -61,33 +61,33 @@ impl Watchers {
     }
 
     /// Unregisters all watches of a client.
-    pub fn remove_client(&mut self, client: Address) {
+    pub(crate) fn remove_client(&mut self, client: Address) {
         for (id, _) in self.of(client) {
             self.remove(id);
         }
     }
 
-    pub fn get(&self, id: WatchId) -> Option<&Arc<Watch>> {
+    pub(crate) fn get(&self, id: WatchId) -> Option<&Arc<Watch>> {
         self.watches.get(&id)
     }
 
     /// Returns the watches of a client.
-    pub fn of(&self, client: Address) -> Vec<(WatchId, Arc<Watch>)> {
+    pub(crate) fn of(&self, client: Address) -> Vec<(WatchId, Arc<Watch>)> {
         let range = (client, 0)..=(client, u32::MAX);
         self.watches.range(range).map(|(id, watch)| (*id, watch.clone())).collect()
     }
 
-    pub fn iter(&self) -> impl Iterator<Item = (&WatchId, &Arc<Watch>)> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (&WatchId, &Arc<Watch>)> {
         self.watches.iter()
     }
 
     /// Returns the number of open watches.
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.watches.len()
     }
 
     /// Calls `send` for each watch that matches `change`, with the event for that watch.
-    pub fn dispatch(&self, change: &Arc<Change>, mut send: impl FnMut(WatchId, WatchEvent)) {
+    pub(crate) fn dispatch(&self, change: &Arc<Change>, mut send: impl FnMut(WatchId, WatchEvent)) {
         for key in IndexKey::all_of(change).into_iter().flatten() {
             let ids = self.index.get(&key).into_iter().flat_map(|ids| ids.keys());
             for id in ids {

@@ -20,7 +20,7 @@ $ kubectl create deployment load --image=busybox --replicas=3 -- sh -c \"$load\"
 ";
 
 /// Returns simulated seconds per wall-clock second for the first three minutes of load.
-pub fn speed(meter: Meter) -> f64 {
+pub(crate) fn speed(meter: Meter) -> f64 {
     let script = Script::parse(SCRIPT).0;
     let mut runner = ScriptRunner::new(&script);
     for step in &script.steps {

@@ -10,14 +10,14 @@ const REPLICAS: usize = 1000;
 
 /// The cluster after all its pods are running.
 #[derive(Clone, Debug)]
-pub struct Deployed {
+pub(crate) struct Deployed {
     session: Session,
     /// Wall-clock seconds from `apply` until all pods were running.
     pub seconds: f64,
 }
 
 impl Deployed {
-    pub fn new(meter: Meter) -> Self {
+    pub(crate) fn new(meter: Meter) -> Self {
         let workers = (1..=WORKERS).map(|n| Machine::new(format!("node-{n}"))).collect();
         let mut session = Session::new(Config { workers, ..Config::new(1, 3, Style::Kubeadm) });
         play(&mut session, Duration::from_secs(60));
@@ -31,7 +31,7 @@ impl Deployed {
     }
 
     /// Returns simulated seconds per wall-clock second for the idle cluster.
-    pub fn idle(&mut self, meter: Meter) -> f64 {
+    pub(crate) fn idle(&mut self, meter: Meter) -> f64 {
         // Work left over from the rollout finishes before the measurement starts.
         play(&mut self.session, Duration::from_secs(60));
         let span = Duration::from_secs(600);
@@ -42,7 +42,7 @@ impl Deployed {
 
 /// Returns a bare cluster configuration for creating many pods. As in upstream's scalability tests,
 /// client rate limits are raised; the defaults would take hours.
-pub fn high_qps_config(workers: usize) -> Config {
+pub(crate) fn high_qps_config(workers: usize) -> Config {
     let mut config = Config { masters: 3, ..Config::bare(1, workers) };
     config.costs.controllers.rate_factor = 50;
     config.costs.scheduler.rate = (5000, 5000);
@@ -50,13 +50,17 @@ pub fn high_qps_config(workers: usize) -> Config {
 }
 
 /// Advances simulated time by `span`.
-pub fn play(session: &mut Session, span: Duration) {
+pub(crate) fn play(session: &mut Session, span: Duration) {
     session.play(session.cluster().now() + span, u64::MAX);
 }
 
 /// Advances simulated time until `condition` holds. Panics after `limit`, since the measurement
 /// would be meaningless.
-pub fn play_until(session: &mut Session, limit: Duration, condition: impl Fn(&Cluster) -> bool) {
+pub(crate) fn play_until(
+    session: &mut Session,
+    limit: Duration,
+    condition: impl Fn(&Cluster) -> bool,
+) {
     let end = session.cluster().now() + limit;
     while !condition(session.cluster()) {
         assert!(session.cluster().now() < end, "timed out waiting for the condition");
@@ -65,7 +69,7 @@ pub fn play_until(session: &mut Session, limit: Duration, condition: impl Fn(&Cl
 }
 
 /// Writes a manifest to a file and runs `kubectl apply` on it.
-pub fn apply(session: &mut Session, name: &str, manifest: &str) {
+pub(crate) fn apply(session: &mut Session, name: &str, manifest: &str) {
     let name = format!("{name}.yaml");
     let line = format!("kubectl apply -f {name}");
     session.execute(Command::Write { name, text: manifest.to_owned() });
@@ -74,7 +78,7 @@ pub fn apply(session: &mut Session, name: &str, manifest: &str) {
 
 /// Returns whether the `default` namespace has exactly `count` pods, all running. It is polled
 /// during measurements, so it stops at the first pod that is not running.
-pub fn all_pods_running(cluster: &Cluster, count: usize) -> bool {
+pub(crate) fn all_pods_running(cluster: &Cluster, count: usize) -> bool {
     let Some(pods) = cluster.collection(Resource::PODS) else { return false };
     let mut phases = pods.in_namespace("default").map(|pod| pod.field("status.phase"));
     phases.all(|phase| phase.is_some_and(|phase| phase == "Running"))
@@ -82,7 +86,7 @@ pub fn all_pods_running(cluster: &Cluster, count: usize) -> bool {
 }
 
 /// Returns a Deployment manifest.
-pub fn deployment(name: &str, replicas: usize, image: &str) -> String {
+pub(crate) fn deployment(name: &str, replicas: usize, image: &str) -> String {
     format!(
         "apiVersion: apps/v1
 kind: Deployment

@@ -12,7 +12,7 @@ const INVALID_LINE: &str = "owner: shop\n";
 pub const TYPED: &str = "the_name_of_the_department_that_is_to_be_asked_about_the_shop_and_of_its_";
 
 /// Returns the 95th percentile of the time per keystroke, in milliseconds.
-pub fn keystroke_ms(meter: Meter) -> f64 {
+pub(crate) fn keystroke_ms(meter: Meter) -> f64 {
     let mut diagnoser = Diagnoser::default();
     let mut spent: Vec<f64> = keystrokes()
         .map(|text| {

@@ -25,7 +25,7 @@ const WORKERS: usize = 30;
 const TIMEOUT: Duration = Duration::from_secs(3600);
 
 /// Returns the ratio of each load.
-pub fn ratios(meter: Meter) -> Vec<Figure> {
+pub(crate) fn ratios(meter: Meter) -> Vec<Figure> {
     let start = boot(WORKERS);
     let ratio = |(name, size, load): (_, usize, Load)| {
         let run = |factor: usize| {

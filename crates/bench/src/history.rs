@@ -11,14 +11,14 @@ const SEEKS: u64 = 100;
 
 /// The session after those ten minutes.
 #[derive(Clone, Debug)]
-pub struct History {
+pub(crate) struct History {
     session: Session,
     start: Time,
     pub events_per_second: f64,
 }
 
 impl History {
-    pub fn new(meter: Meter) -> Self {
+    pub(crate) fn new(meter: Meter) -> Self {
         let mut session = Session::new(Config::teaching(1));
         let start = session.cluster().now();
         let ((), seconds) = meter.time(|| run_workload(&mut session, start));
@@ -27,7 +27,7 @@ impl History {
     }
 
     /// Returns the 95th percentile of the seek time, in milliseconds.
-    pub fn seek_ms(&mut self, meter: Meter) -> f64 {
+    pub(crate) fn seek_ms(&mut self, meter: Meter) -> f64 {
         let mut state = 1_u64;
         let seek = |_| {
             // Knuth's LCG picks arbitrary but reproducible times.

@@ -11,7 +11,7 @@ use orrery_sim::Duration;
 
 /// A cluster with 10,000 objects.
 #[derive(Clone, Debug)]
-pub struct HttpBench {
+pub(crate) struct HttpBench {
     cluster: Cluster,
     next_message: u64,
     objects: usize,
@@ -24,7 +24,7 @@ const CONFIG_MAPS: &str = "/api/v1/namespaces/default/configmaps";
 
 impl HttpBench {
     /// Boots a cluster and fills it.
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let mut cluster = Cluster::new(Config::new(1, 1, Style::Bare), &mut ());
         let ready = cluster.now() + Duration::from_secs(30);
         cluster.run_until(ready, u64::MAX, &mut ());
@@ -34,20 +34,20 @@ impl HttpBench {
     }
 
     /// Returns single-object GETs per second.
-    pub fn gets_per_second(&mut self, meter: Meter) -> f64 {
+    pub(crate) fn gets_per_second(&mut self, meter: Meter) -> f64 {
         let gets: Vec<HttpRequest> =
             (0..2000).map(|n| HttpRequest::get(&format!("{CONFIG_MAPS}/map-{}", n * 4))).collect();
         self.per_second(meter, gets)
     }
 
     /// Returns full LISTs per second.
-    pub fn lists_per_second(&mut self, meter: Meter) -> f64 {
+    pub(crate) fn lists_per_second(&mut self, meter: Meter) -> f64 {
         let list = HttpRequest::get(&format!("{CONFIG_MAPS}?resourceVersion=0"));
         self.per_second(meter, vec![list; 10])
     }
 
     /// Returns creates per second.
-    pub fn creates_per_second(&mut self, meter: Meter) -> f64 {
+    pub(crate) fn creates_per_second(&mut self, meter: Meter) -> f64 {
         let count = 1000;
         meter.time(|| self.create(count)).1.recip() * count as f64
     }

@@ -14,13 +14,13 @@ const CLONES: usize = 101;
 
 /// The cluster five minutes after all its pods are running.
 #[derive(Clone, Debug)]
-pub struct LargeCluster {
+pub(crate) struct LargeCluster {
     session: Session,
     bytes: u64,
 }
 
 impl LargeCluster {
-    pub fn new(meter: Meter) -> Self {
+    pub(crate) fn new(meter: Meter) -> Self {
         let before = (meter.memory)();
         let mut session = Session::new(high_qps_config(WORKERS));
         play(&mut session, Duration::from_secs(60));
@@ -36,13 +36,13 @@ impl LargeCluster {
     }
 
     /// Returns the median time to clone the cluster, in milliseconds.
-    pub fn clone_ms(&self, meter: Meter) -> f64 {
+    pub(crate) fn clone_ms(&self, meter: Meter) -> f64 {
         let clone = |_| meter.time(|| self.session.cluster().clone()).1 * 1000.0;
         percentile(&mut (0..CLONES).map(clone).collect::<Vec<_>>(), 50)
     }
 
     /// Returns the memory per running pod, including five minutes of history.
-    pub fn bytes_per_pod(&self) -> f64 {
+    pub(crate) fn bytes_per_pod(&self) -> f64 {
         self.bytes as f64 / PODS as f64
     }
 }

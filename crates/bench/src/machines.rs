@@ -13,14 +13,14 @@ $ kubectl wait --for=condition=Available -n kube-system deployment/coredns --tim
 ";
 
 /// Returns the wall-clock seconds for `kubeadm init`, two joins and a pod network.
-pub fn install_seconds(meter: Meter) -> f64 {
+pub(crate) fn install_seconds(meter: Meter) -> f64 {
     let (transcript, seconds) = meter.time(|| scenario::run(&Script::parse(SCRIPT).0));
     assert_eq!(transcript.differences().count(), 0, "the cluster does not come up");
     seconds
 }
 
 /// Returns the milliseconds needed to find the oldest of a million log lines.
-pub fn search_ms(meter: Meter) -> f64 {
+pub(crate) fn search_ms(meter: Meter) -> f64 {
     let mut store = LogStore::default();
     for n in 0..1_000_000 {
         let text =

@@ -35,7 +35,7 @@ struct EtcdCluster {
 }
 
 /// Returns the proposals that `count` members commit per wall-clock second.
-pub fn proposals_per_second(meter: Meter, count: u16) -> f64 {
+pub(crate) fn proposals_per_second(meter: Meter, count: u16) -> f64 {
     let mut members = EtcdCluster::new(count);
     let leader = members.elect();
     let ((), seconds) = meter.time(|| {
@@ -52,7 +52,7 @@ pub fn proposals_per_second(meter: Meter, count: u16) -> f64 {
 }
 
 /// Returns simulated seconds per wall-clock second while `count` members only exchange heartbeats.
-pub fn idle(meter: Meter, count: u16) -> f64 {
+pub(crate) fn idle(meter: Meter, count: u16) -> f64 {
     let mut members = EtcdCluster::new(count);
     members.elect();
     let span = Duration::from_secs(3600);

@@ -17,14 +17,14 @@ const LISTS: usize = 10;
 
 /// The cluster after all its pods are running.
 #[derive(Clone, Debug)]
-pub struct KubectlBench {
+pub(crate) struct KubectlBench {
     session: Session,
     /// The number of manifests written so far.
     manifests: usize,
 }
 
 impl KubectlBench {
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let mut session = Session::new(high_qps_config(WORKERS));
         play(&mut session, Duration::from_secs(60));
         for n in 1..=DEPLOYMENTS {
@@ -38,13 +38,13 @@ impl KubectlBench {
     }
 
     /// Returns the median time of `kubectl get pods`, in milliseconds.
-    pub fn table_ms(&mut self, meter: Meter) -> f64 {
+    pub(crate) fn table_ms(&mut self, meter: Meter) -> f64 {
         let once = |_| self.run(meter, "kubectl get pods".to_owned()) * 1000.0;
         percentile(&mut (0..LISTS).map(once).collect::<Vec<_>>(), 50)
     }
 
     /// Returns the seconds needed to apply a manifest of 1,000 new objects.
-    pub fn apply_seconds(&mut self, meter: Meter) -> f64 {
+    pub(crate) fn apply_seconds(&mut self, meter: Meter) -> f64 {
         let file = self.write_manifest();
         self.run(meter, format!("kubectl apply -f {file}"))
     }

@@ -21,7 +21,7 @@ const SPEC: &str = r#"{"containers": [{"name": "pause", "image": "registry.k8s.i
     "requests": {"cpu": "100m", "memory": "500Mi"}}}]}"#;
 
 /// Returns the pods scheduled per wall-clock second.
-pub fn pods_per_second(meter: Meter) -> f64 {
+pub(crate) fn pods_per_second(meter: Meter) -> f64 {
     let mut session = Session::new(Config { masters: 1, ..high_qps_config(WORKERS) });
     play(&mut session, Duration::from_secs(60));
     let ((), seconds) = meter.time(|| {

@@ -14,7 +14,7 @@ const CHANGES: usize = 10;
 const PROPAGATION_TIME: Duration = Duration::from_secs(5);
 
 /// Returns the median cost of one change across all machines, in milliseconds.
-pub fn change_ms(meter: Meter) -> f64 {
+pub(crate) fn change_ms(meter: Meter) -> f64 {
     let workers = (1..=WORKERS).map(|n| Machine::new(format!("node-{n}"))).collect();
     let mut config = Config { workers, ..Config::new(1, 3, Style::Kubeadm) };
     config.costs.controllers.rate_factor = 50;

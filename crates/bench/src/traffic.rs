@@ -11,10 +11,10 @@ const REQUESTS: u32 = 20_000;
 
 /// A small cluster with client pods.
 #[derive(Clone, Debug)]
-pub struct TrafficBench(Session);
+pub(crate) struct TrafficBench(Session);
 
 impl TrafficBench {
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let mut session = Session::new(Config::teaching(1));
         play(&mut session, Duration::from_secs(30));
         apply(&mut session, "web", &deployment("web", PODS, "nginx:1.28"));
@@ -34,12 +34,12 @@ impl TrafficBench {
     }
 
     /// Returns the load generator's completed requests per wall-clock second.
-    pub fn requests_per_second(&mut self, meter: Meter) -> f64 {
+    pub(crate) fn requests_per_second(&mut self, meter: Meter) -> f64 {
         self.run(meter, &format!("load -- ab -q -n {REQUESTS} -c 10 http://web/"))
     }
 
     /// Returns DNS lookups per wall-clock second.
-    pub fn lookups_per_second(&mut self, meter: Meter) -> f64 {
+    pub(crate) fn lookups_per_second(&mut self, meter: Meter) -> f64 {
         let program = "nslookup web.default.svc.cluster.local >/dev/null";
         let script =
             format!("i=0; while [ $i -lt {REQUESTS} ]; do {program} || exit 1; i=$((i+1)); done");

@@ -17,7 +17,7 @@ const NAMES: &str = "cidr containsCIDR containsIP family getEscapedPath getHost 
     isLinkLocalUnicast isLoopback isURL isUnspecified masked prefixLength url";
 
 /// Returns whether this library declares a function.
-pub fn is_declared(name: &str) -> bool {
+pub(crate) fn is_declared(name: &str) -> bool {
     NAMES.split(' ').any(|known| known == name)
 }
 
@@ -80,7 +80,7 @@ fn split_port(host: &str) -> (&str, &str) {
 }
 
 /// Calls a function with a string argument.
-pub fn function(name: &str, text: &Str) -> EvalResult {
+pub(crate) fn function(name: &str, text: &Str) -> EvalResult {
     let value = Val::Text(text.clone());
     Ok(match name {
         "isIP" => Val::Bool(parse_ip(text).is_some()),
@@ -96,7 +96,7 @@ pub fn function(name: &str, text: &Str) -> EvalResult {
 }
 
 /// Calls a method of an address.
-pub fn ip_method(name: &str, ip: IpAddr) -> EvalResult {
+pub(crate) fn ip_method(name: &str, ip: IpAddr) -> EvalResult {
     let (is_link_local, is_local_multicast) = match ip {
         IpAddr::V4(ip) => (ip.is_link_local(), ip.octets()[..3] == [224, 0, 0]),
         IpAddr::V6(ip) => (ip.is_unicast_link_local(), ip.segments()[0] & 0xff0f == 0xff02),
@@ -120,7 +120,11 @@ pub fn ip_method(name: &str, ip: IpAddr) -> EvalResult {
 }
 
 /// Calls a method of a range.
-pub fn cidr_method(name: &str, (ip, prefix): (IpAddr, u32), arguments: &[Val]) -> EvalResult {
+pub(crate) fn cidr_method(
+    name: &str,
+    (ip, prefix): (IpAddr, u32),
+    arguments: &[Val],
+) -> EvalResult {
     let contains = |other: IpAddr| masked(other, prefix) == masked(ip, prefix);
     Ok(match (name, arguments) {
         ("ip", []) => Val::Ip(ip),
@@ -136,7 +140,7 @@ pub fn cidr_method(name: &str, (ip, prefix): (IpAddr, u32), arguments: &[Val]) -
 }
 
 /// Calls a method of a URL.
-pub fn url_method(name: &str, url: &str) -> EvalResult {
+pub(crate) fn url_method(name: &str, url: &str) -> EvalResult {
     let (scheme, host, path) = split_url(url).unwrap_or_default();
     let escape = |byte: u8| match byte.is_ascii_graphic() && !b"\"<>\\^`{|}".contains(&byte) {
         true => char::from(byte).to_string(),

@@ -131,7 +131,7 @@ fn properties(schema: &Value) -> Vec<(&str, Type<'_>)> {
 
 /// Infers the type of an expression.
 // long: one arm per kind of expression.
-pub fn check<'a>(expr: &'a Expr, env: &mut Variables<'a>) -> CheckResult<'a> {
+pub(crate) fn check<'a>(expr: &'a Expr, env: &mut Variables<'a>) -> CheckResult<'a> {
     match &expr.node {
         Node::Literal(kind) => Ok(Simple(match kind {
             Kind::Int(_) => "int",

@@ -8,7 +8,7 @@ use orrery_api::formats::RESERVED_IN_CEL;
 const ESCAPES: [(&str, &str); 4] =
     [("__underscores__", "__"), ("__dot__", "."), ("__dash__", "-"), ("__slash__", "/")];
 /// Returns the field name that an escaped identifier refers to.
-pub fn unescape(name: &str) -> String {
+pub(crate) fn unescape(name: &str) -> String {
     let inner = name.strip_prefix("__").and_then(|rest| rest.strip_suffix("__"));
     if let Some(keyword) = inner.filter(|keyword| RESERVED_IN_CEL.contains(keyword)) {
         return keyword.to_owned();

@@ -14,7 +14,7 @@ use orrery_api::{Str, Value};
 use orrery_sim::budget::check_depth;
 
 /// The state of one evaluation.
-pub struct Evaluator<'m, 'a> {
+pub(crate) struct Evaluator<'m, 'a> {
     pub scope: &'m mut Scope<'a>,
     /// The variables bound by macros, innermost last.
     pub locals: Vec<(Str, Val)>,
@@ -25,13 +25,13 @@ type EvalResult = Result<Val, String>;
 const COST_LIMIT_EXCEEDED: &str = "operation cancelled: actual cost limit exceeded";
 
 /// Returns the error for an operation on unsupported operand types.
-pub fn no_overload() -> String {
+pub(crate) fn no_overload() -> String {
     "no such overload".into()
 }
 
 /// Returns the variables that a macro's leading arguments bind; empty if `name` is not such a
 /// macro.
-pub fn bound_variables<'e>(name: &str, arguments: &'e [Expr]) -> Vec<&'e Str> {
+pub(crate) fn bound_variables<'e>(name: &str, arguments: &'e [Expr]) -> Vec<&'e Str> {
     let count = match (name, arguments.len()) {
         ("all" | "exists" | "exists_one" | "existsOne" | "filter" | "map", 2) | ("map", 3) => 1,
         ("bind", 3) => 1,
@@ -47,7 +47,7 @@ pub fn bound_variables<'e>(name: &str, arguments: &'e [Expr]) -> Vec<&'e Str> {
 
 impl Evaluator<'_, '_> {
     /// Evaluates an expression.
-    pub fn eval(&mut self, expr: &Expr) -> EvalResult {
+    pub(crate) fn eval(&mut self, expr: &Expr) -> EvalResult {
         self.charge(1)?;
         match &expr.node {
             Node::Literal(kind) => Ok(literal(kind)),

@@ -92,17 +92,22 @@ const MORE_FUNCTIONS: [&str; 9] = [
 ];
 
 /// Returns whether `name` is a function namespace, such as `math` in `math.abs(x)`.
-pub fn is_namespace(name: &str) -> bool {
+pub(crate) fn is_namespace(name: &str) -> bool {
     matches!(name, "cel" | "jsonpatch" | "math" | "optional" | "sets" | "strings")
 }
 
 /// Returns whether a function called `name` is declared.
-pub fn is_declared(name: &str) -> bool {
+pub(crate) fn is_declared(name: &str) -> bool {
     FUNCTIONS.contains(&name) || MORE_FUNCTIONS.contains(&name) || addresses::is_declared(name)
 }
 
 /// Calls a function. For a method, the first of `values` is the receiver.
-pub fn call(namespace: Option<&str>, is_method: bool, name: &str, values: &[Val]) -> EvalResult {
+pub(crate) fn call(
+    namespace: Option<&str>,
+    is_method: bool,
+    name: &str,
+    values: &[Val],
+) -> EvalResult {
     match namespace {
         Some("math") => math(name, values),
         Some("sets") => sets(name, values),
@@ -178,7 +183,7 @@ fn size(value: &Val) -> EvalResult {
 }
 
 /// Converts a value to a string, as CEL's `string()` does.
-pub fn text(value: &Val) -> EvalResult {
+pub(crate) fn text(value: &Val) -> EvalResult {
     Ok(match value {
         Val::Text(_) => value.clone(),
         Val::Bool(boolean) => Val::text(boolean.to_string()),
@@ -229,7 +234,7 @@ fn uint(value: &Val) -> EvalResult {
 }
 
 /// Parses a duration such as `1h30m` into nanoseconds. Models Go's time.ParseDuration.
-pub fn parse_duration(text: &str) -> Option<i64> {
+pub(crate) fn parse_duration(text: &str) -> Option<i64> {
     let (negative, mut rest) = match text.strip_prefix('-') {
         Some(rest) => (true, rest),
         None => (false, text.strip_prefix('+').unwrap_or(text)),

@@ -1,9 +1,9 @@
 //! The Common Expression Language (CEL): the subset used by validation rules and admission
 //! policies.
 //!
-//! Models cel-go with the libraries of apiserver/pkg/cel/library. [`CompiledExpression::compile`] rejects
-//! undeclared names but does not check types; type errors surface during evaluation, or earlier
-//! through [`type_check`].
+//! Models cel-go with the libraries of apiserver/pkg/cel/library. [`CompiledExpression::compile`]
+//! rejects undeclared names but does not check types; type errors surface during evaluation, or
+//! earlier through [`type_check`].
 //!
 //! Invariant: evaluation takes a bounded number of steps for any expression and any input.
 

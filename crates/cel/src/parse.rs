@@ -9,7 +9,7 @@ use orrery_api::Str;
 
 /// An expression with its source position.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Expr {
+pub(crate) struct Expr {
     pub node: Node,
     /// The byte offset of its operator, such as the dot before a field, or else of its start.
     pub at: usize,
@@ -19,7 +19,7 @@ pub struct Expr {
 
 /// The kinds of expression.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Node {
+pub(crate) enum Node {
     Literal(Kind),
     /// An identifier.
     Name(Str),
@@ -44,7 +44,7 @@ pub enum Node {
 }
 
 /// The byte offset and message of a syntax error.
-pub type ParseError = (usize, String);
+pub(crate) type ParseError = (usize, String);
 
 /// The maximum nesting depth in the source.
 const DEPTH_MAX: usize = 60;
@@ -59,7 +59,7 @@ const PRECEDENCE: [&[&str]; 5] =
     [&["||"], &["&&"], &["<=", ">=", "==", "!=", "<", ">", "in"], &["+", "-"], &["*", "/", "%"]];
 
 /// Parses an expression.
-pub fn parse(text: &str) -> Result<Expr, ParseError> {
+pub(crate) fn parse(text: &str) -> Result<Expr, ParseError> {
     let tokens = tokens(text)?;
     let mut parser = Parser { text, tokens: &tokens, next: 0, depth: 0 };
     let expr = parser.expr()?;

@@ -28,7 +28,7 @@ fn char_index(text: &str, at: Option<usize>) -> Val {
 }
 
 /// Calls a string function on the first of `values`.
-pub fn call(name: &str, values: &[Val]) -> EvalResult {
+pub(crate) fn call(name: &str, values: &[Val]) -> EvalResult {
     let Some((Val::Text(text), arguments)) = values.split_first() else {
         return Err(no_overload());
     };
@@ -96,7 +96,7 @@ fn substring(text: &str, from: i64, to: i64) -> EvalResult {
 }
 
 /// Joins a list of strings with an optional separator.
-pub fn join(items: &[Val], arguments: &[Val]) -> EvalResult {
+pub(crate) fn join(items: &[Val], arguments: &[Val]) -> EvalResult {
     let separator = match arguments {
         [] => "",
         [Val::Text(separator)] => separator,

@@ -6,7 +6,7 @@ use orrery_api::Str;
 
 /// A token with its source position.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Token {
+pub(crate) struct Token {
     pub kind: Kind,
     /// The byte offset of its start.
     pub at: usize,
@@ -14,7 +14,7 @@ pub struct Token {
 
 /// The kinds of token.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Kind {
+pub(crate) enum Kind {
     /// An identifier or keyword.
     Name(Str),
     /// An integer literal.
@@ -39,7 +39,7 @@ const SYMBOLS: [&str; 27] = [
 ];
 
 /// Splits `text` into tokens, ending with `End`. An error is a byte offset and a message.
-pub fn tokens(text: &str) -> Result<Vec<Token>, (usize, String)> {
+pub(crate) fn tokens(text: &str) -> Result<Vec<Token>, (usize, String)> {
     let mut tokens = Vec::new();
     let mut at = 0;
     loop {

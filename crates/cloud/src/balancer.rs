@@ -53,7 +53,7 @@ const ADDRESSES: (Ipv4Addr, u32) = (Ipv4Addr::new(203, 0, 113, 10), 100);
 /// # Errors
 ///
 /// Returns the cloud's quota error if all addresses are taken.
-pub fn free_address(is_taken: impl Fn(Ipv4Addr) -> bool) -> Result<Ipv4Addr, Str> {
+pub(crate) fn free_address(is_taken: impl Fn(Ipv4Addr) -> bool) -> Result<Ipv4Addr, Str> {
     let (first, count) = ADDRESSES;
     let mut all = (0..count).map(|n| Ipv4Addr::from(u32::from(first) + n));
     let quota_error =

@@ -79,7 +79,7 @@ impl Cloud {
 }
 
 /// Returns the bill as a table: a heading, each resource, deleted resources, and the total.
-pub fn rows(cloud: &Cloud, now: Time) -> Vec<Vec<String>> {
+pub(crate) fn rows(cloud: &Cloud, now: Time) -> Vec<Vec<String>> {
     let (mut all, (price, cost)) = (cloud.items(now), cloud.total(now));
     all.push(("total".to_owned(), price, cost));
     let heading = ["ITEM", "PER HOUR", "SO FAR"].map(str::to_owned).to_vec();

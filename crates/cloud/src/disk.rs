@@ -5,7 +5,7 @@ use orrery_api::Str;
 use orrery_sim::Time;
 
 /// The account's total disk quota in GiB.
-pub const QUOTA: u64 = 2048;
+pub(crate) const QUOTA: u64 = 2048;
 /// The price per GiB and hour.
 const PER_GIB: Money = Money::hundredths_of_a_cent(1);
 

@@ -145,7 +145,7 @@ fn hosts_file(topology: &Topology) -> terminal::Hosts {
 }
 
 /// Returns whether a host has a full kubelet, as opposed to a stand-in or none.
-pub fn has_kubelet(config: &Config, topology: &Topology, host: HostId) -> bool {
+pub(crate) fn has_kubelet(config: &Config, topology: &Topology, host: HostId) -> bool {
     let worker = !topology.is_master(host) && host.0 < topology.balancer().0;
     match config.style {
         Style::Kubeadm => worker || topology.is_master(host),
@@ -155,27 +155,27 @@ pub fn has_kubelet(config: &Config, topology: &Topology, host: HostId) -> bool {
 }
 
 /// Returns whether a host starts out joined, without needing `kubeadm join`.
-pub fn has_joined(config: &Config, topology: &Topology, host: HostId) -> bool {
+pub(crate) fn has_joined(config: &Config, topology: &Topology, host: HostId) -> bool {
     config.installer != Installer::NotInstalled
         && worker(config, topology, host)
             .is_none_or(|worker| worker.has_joined || config.style != Style::Kubeadm)
 }
 
 /// Returns whether a host is a cloud instance that is not provisioned initially.
-pub fn is_spare(config: &Config, topology: &Topology, host: HostId) -> bool {
+pub(crate) fn is_spare(config: &Config, topology: &Topology, host: HostId) -> bool {
     config.ground != Ground::Own
         && worker(config, topology, host).is_some_and(|worker| worker.is_spare)
 }
 
 /// Returns the size of a host's disk in bytes.
-pub fn disk_size(config: &Config, topology: &Topology, host: HostId) -> u64 {
+pub(crate) fn disk_size(config: &Config, topology: &Topology, host: HostId) -> u64 {
     let size =
         worker(config, topology, host).map_or(Machine::new("").disk, |worker| worker.disk.clone());
     Quantity::parse(&size).map_or(0, |size| size.value().unsigned_abs())
 }
 
 /// Returns a host's container runtime.
-pub fn engine(config: &Config, topology: &Topology, host: HostId) -> Engine {
+pub(crate) fn engine(config: &Config, topology: &Topology, host: HostId) -> Engine {
     worker(config, topology, host).map(|worker| worker.runtime).unwrap_or_default()
 }
 
@@ -193,7 +193,7 @@ fn control_plane_endpoint(topology: &Topology) -> String {
 }
 
 /// Returns the description from which a machine's files are generated.
-pub fn machine_info(config: &Config, topology: &Topology, host: HostId) -> MachineInfo {
+pub(crate) fn machine_info(config: &Config, topology: &Topology, host: HostId) -> MachineInfo {
     let masters: Vec<HostId> = (0..topology.masters()).map(|at| topology.master(at)).collect();
     let info = MachineInfo {
         name: topology.name(host).clone(),
@@ -225,14 +225,14 @@ pub fn machine_info(config: &Config, topology: &Topology, host: HostId) -> Machi
 }
 
 /// Returns the cluster CA's certificate as PEM.
-pub fn root_ca(config: &Config, topology: &Topology) -> Str {
+pub(crate) fn root_ca(config: &Config, topology: &Topology) -> Str {
     machines::Authority::of_cluster(&machine_info(config, topology, topology.master(0)))
         .own()
         .into()
 }
 
 /// Returns the settings of an etcd member.
-pub fn etcd(config: &Config) -> etcd::Settings {
+pub(crate) fn etcd(config: &Config) -> etcd::Settings {
     let costs = config.costs.etcd.clone();
     // kubeadm enables the initial corruption check, in which a starting member compares its data
     // with its peers.
@@ -240,7 +240,7 @@ pub fn etcd(config: &Config) -> etcd::Settings {
 }
 
 /// Returns the settings of a master's apiserver.
-pub fn apiserver(config: &Config, topology: &Topology, at: u8) -> apiserver::Settings {
+pub(crate) fn apiserver(config: &Config, topology: &Topology, at: u8) -> apiserver::Settings {
     let advertised =
         (0..config.masters).map(|at| topology.ip(topology.master(at)).clone()).collect();
     let costs = config.costs.apiserver.clone();
@@ -265,14 +265,14 @@ pub fn apiserver(config: &Config, topology: &Topology, at: u8) -> apiserver::Set
 }
 
 /// Returns the configuration of a master's scheduler.
-pub fn scheduler(config: &Config, topology: &Topology, at: u8) -> scheduler::Config {
+pub(crate) fn scheduler(config: &Config, topology: &Topology, at: u8) -> scheduler::Config {
     let host = topology.name(topology.master(at)).clone();
     let costs = config.costs.scheduler.clone();
     scheduler::Config { costs, ..scheduler::Config::on(host) }
 }
 
 /// Returns the configuration of a controller manager.
-pub fn controllers(config: &Config) -> controllers::Config {
+pub(crate) fn controllers(config: &Config) -> controllers::Config {
     controllers::Config {
         // The stand-in kubelets of a bare cluster pick their own pod CIDRs.
         node_cidrs: (config.style == Style::Kubeadm
@@ -285,7 +285,7 @@ pub fn controllers(config: &Config) -> controllers::Config {
 }
 
 /// Returns the configuration of a host's kubelet.
-pub fn kubelet(config: &Config, topology: &Topology, host: HostId) -> kubelet::Config {
+pub(crate) fn kubelet(config: &Config, topology: &Topology, host: HostId) -> kubelet::Config {
     let master = topology.is_master(host);
     let machine = match master {
         true => Machine { cpu: "2".into(), memory: "4Gi".into(), ..Machine::new("") },
@@ -341,7 +341,7 @@ fn master_taints(topology: &Topology, host: HostId) -> Vec<Taint> {
 }
 
 /// Returns the node information for a host's kube-proxy.
-pub fn proxy_node(topology: &Topology, host: HostId) -> proxy::Node {
+pub(crate) fn proxy_node(topology: &Topology, host: HostId) -> proxy::Node {
     let subnets = topology.installation.as_ref().map(|it| (it.pod_subnet(), it.service_subnet()));
     let (pods, services) = subnets.unwrap_or(("10.244.0.0/16", "10.96.0.0/12"));
     proxy::Node {
@@ -354,7 +354,7 @@ pub fn proxy_node(topology: &Topology, host: HostId) -> proxy::Node {
 }
 
 /// Returns a machine's container runtime as installed. kubeadm pre-pulls the control-plane images.
-pub fn runtime(config: &kubelet::Config, cluster: &Config) -> Runtime {
+pub(crate) fn runtime(config: &kubelet::Config, cluster: &Config) -> Runtime {
     let mut runtime = Runtime::new(config.pod_network);
     if !config.static_pods.is_empty() {
         let needed = machines::images(&config.version, "registry.k8s.io");
@@ -371,7 +371,7 @@ pub fn runtime(config: &kubelet::Config, cluster: &Config) -> Runtime {
 }
 
 /// Returns the node profiles of a bare cluster.
-pub fn profiles(config: &Config, topology: &Topology) -> Vec<Profile> {
+pub(crate) fn profiles(config: &Config, topology: &Topology) -> Vec<Profile> {
     let workers = config.workers.iter().zip(topology.workers()).zip(1..);
     let profile = |((machine, host), number): ((&Machine, HostId), u32)| Profile {
         name: machine.name.clone(),

@@ -29,7 +29,7 @@ const ZONES: [&str; 2] = ["zone-a", "zone-b"];
 
 /// A cloud and the state of the cluster's machines in it.
 #[derive(Clone, Debug, Default)]
-pub struct CloudState {
+pub(crate) struct CloudState {
     cloud: Cloud,
     /// Machines that are not provisioned yet or have been terminated.
     absent: VecSet<HostId>,
@@ -39,7 +39,7 @@ pub struct CloudState {
 
 impl CloudState {
     /// Returns the initial cloud state, or `None` for an on-premises cluster.
-    pub fn new(config: &Config, topology: &Topology) -> Option<Arc<Self>> {
+    pub(crate) fn new(config: &Config, topology: &Topology) -> Option<Arc<Self>> {
         if config.ground == Ground::Own {
             return None;
         }

@@ -18,7 +18,7 @@ use orrery_sim::{RecordId, VecMap};
 
 /// Databases that members used earlier and that are still on disk, keyed by master and database
 /// number.
-pub type InactiveDatabases = VecMap<(u8, u16), Arc<Disk<Stored>>>;
+pub(crate) type InactiveDatabases = VecMap<(u8, u16), Arc<Disk<Stored>>>;
 
 /// The number of a database inside a container, which no later container sees.
 const UNMOUNTED: u16 = u16::MAX;

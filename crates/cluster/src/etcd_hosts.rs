@@ -16,7 +16,7 @@ use orrery_sim::{Address, Duration, Fingerprint, HostId, RecordId, Rng};
 
 /// The state of an etcd member's host and disk.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct EtcdHost {
+pub(crate) struct EtcdHost {
     /// Whether the member starts with `--initial-cluster-state=existing`, because its data
     /// directory was emptied after the cluster was bootstrapped.
     pub joins_existing: bool,

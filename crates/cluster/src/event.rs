@@ -19,7 +19,7 @@ use orrery_terminal as terminal;
 
 /// A scheduled event.
 #[derive(Clone, Debug)]
-pub enum Event {
+pub(crate) enum Event {
     /// A packet arrives.
     Packet(Box<Packet<Payload>>),
     /// A timer fires; the record ID is the cause that set it.
@@ -38,7 +38,7 @@ pub enum Event {
 
 /// One run of a component, from start to stop. Timers from an earlier run are ignored.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Process {
+pub(crate) struct Process {
     pub component: Component,
     /// The number of times the component has been started.
     pub incarnation: u16,

@@ -20,7 +20,7 @@ use orrery_sim::{Address, Log, RecordId};
 /// Maximum number of concurrent connections.
 pub const LINES_MAX: u16 = 1024;
 /// Maximum size of buffered responses, in bytes.
-pub const BYTES_MAX: usize = 32 << 20;
+pub(crate) const BYTES_MAX: usize = 32 << 20;
 
 /// An event on an external client's connection.
 #[derive(Clone, Debug)]

@@ -28,7 +28,7 @@ use std::sync::Arc;
 
 /// The configuration loaded from a machine's files, and the state of its services.
 #[derive(Clone, Debug, Default)]
-pub struct HostState {
+pub(crate) struct HostState {
     /// The file system version when it was last read.
     version: u64,
     /// The static pod directory that the kubelet watches.
@@ -68,7 +68,7 @@ pub struct HostState {
 
 impl HostState {
     /// Loads the state of a machine on first login.
-    pub fn new(files: &Files) -> Self {
+    pub(crate) fn new(files: &Files) -> Self {
         Self {
             manifest_dir: Str::new_static(machines::MANIFESTS),
             manifests: manifest::read_text_files(machines::MANIFESTS, files),
@@ -80,12 +80,12 @@ impl HostState {
     }
 
     /// Returns the static pod directory that the kubelet watches.
-    pub fn manifest_dir(&self) -> &str {
+    pub(crate) fn manifest_dir(&self) -> &str {
         &self.manifest_dir
     }
 
     /// Returns the CNI configuration.
-    pub fn plugins(&self) -> &Plugins {
+    pub(crate) fn plugins(&self) -> &Plugins {
         &self.plugins
     }
 }

@@ -17,7 +17,7 @@ use orrery_userland::files::Entry;
 
 /// The lazily generated files of a machine as kubeadm left it.
 #[derive(Debug)]
-pub struct InstalledFiles {
+pub(crate) struct InstalledFiles {
     pub config: Arc<Config>,
     pub topology: Arc<Topology>,
     pub host: HostId,

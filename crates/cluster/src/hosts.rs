@@ -18,7 +18,7 @@ use orrery_sim::{HostId, Time};
 
 /// The control plane's processes on one master.
 #[derive(Clone, Debug)]
-pub struct Master {
+pub(crate) struct Master {
     pub etcd: Slot<Member<Stored>>,
     /// The data directory of the etcd member, while it is stopped.
     pub etcd_disk: Option<Box<Disk<Stored>>>,
@@ -31,7 +31,7 @@ pub struct Master {
 impl Master {
     /// Creates a master on which nothing runs. Its etcd member either joins an existing cluster or
     /// founds one.
-    pub fn new(joins_existing: bool) -> Self {
+    pub(crate) fn new(joins_existing: bool) -> Self {
         Self {
             etcd: Slot::empty(),
             etcd_disk: None,
@@ -45,7 +45,7 @@ impl Master {
 
 /// The processes and state that any machine can have, master or worker.
 #[derive(Clone, Debug)]
-pub struct Node {
+pub(crate) struct Node {
     pub kubelet: Slot<Kubelet>,
     pub stopped_kubelet: Option<StoppedKubelet>,
     pub proxy: Slot<proxy::Agent>,
@@ -61,18 +61,18 @@ pub struct Node {
 
 /// A kubelet that has stopped, with the containers that it left running.
 #[derive(Clone, Debug)]
-pub struct StoppedKubelet {
+pub(crate) struct StoppedKubelet {
     pub kubelet: Arc<Kubelet>,
     pub at: Time,
 }
 
 /// One [`Node`] for each host.
 #[derive(Clone, Debug)]
-pub struct Hosts(Vec<Node>);
+pub(crate) struct Hosts(Vec<Node>);
 
 impl Hosts {
     /// Creates `count` hosts on which nothing runs.
-    pub fn new(count: usize) -> Self {
+    pub(crate) fn new(count: usize) -> Self {
         let idle = Node {
             kubelet: Slot::empty(),
             stopped_kubelet: None,
@@ -85,28 +85,28 @@ impl Hosts {
         Self(vec![idle; count])
     }
 
-    pub fn iter(&self) -> impl Iterator<Item = &Node> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &Node> {
         self.0.iter()
     }
 
-    pub fn iter_mut(&mut self) -> impl Iterator<Item = &mut Node> {
+    pub(crate) fn iter_mut(&mut self) -> impl Iterator<Item = &mut Node> {
         self.0.iter_mut()
     }
 
-    pub fn state(&self, host: HostId) -> Option<&HostState> {
+    pub(crate) fn state(&self, host: HostId) -> Option<&HostState> {
         self.0.get(usize::from(host.0))?.state.as_deref()
     }
 
-    pub fn state_mut(&mut self, host: HostId) -> Option<&mut HostState> {
+    pub(crate) fn state_mut(&mut self, host: HostId) -> Option<&mut HostState> {
         self.0.get_mut(usize::from(host.0))?.state.as_deref_mut()
     }
 
-    pub fn state_or_default(&mut self, host: HostId) -> &mut HostState {
+    pub(crate) fn state_or_default(&mut self, host: HostId) -> &mut HostState {
         self[host].state.get_or_insert_default()
     }
 
     /// Returns the hosts whose file system has been created.
-    pub fn with_state(&self) -> Vec<HostId> {
+    pub(crate) fn with_state(&self) -> Vec<HostId> {
         let hosts = (0..).map(HostId).zip(&self.0);
         hosts.filter(|(_, node)| node.state.is_some()).map(|(host, _)| host).collect()
     }

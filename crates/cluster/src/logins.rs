@@ -1,9 +1,9 @@
 //! SSH logins to the cluster's machines, and the host tools that run there.
 //!
-//! The terminal owns the shells and files ([`terminal::RemoteMachine`]); [`machines`] defines a machine's
-//! contents and its tools' output. This module connects both to the cluster's state. Invariant: a
-//! machine that no user has logged in to costs nothing, and one that is not inspected costs almost
-//! nothing.
+//! The terminal owns the shells and files ([`terminal::RemoteMachine`]); [`machines`] defines a
+//! machine's contents and its tools' output. This module connects both to the cluster's state.
+//! Invariant: a machine that no user has logged in to costs nothing, and one that is not inspected
+//! costs almost nothing.
 
 mod local_endpoints;
 mod ssh;

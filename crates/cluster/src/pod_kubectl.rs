@@ -25,7 +25,7 @@ const NO_CREDENTIALS: &str = "none";
 
 /// A kubectl process in a container.
 #[derive(Clone, Debug)]
-pub struct PodKubectl {
+pub(crate) struct PodKubectl {
     process: Process,
     /// The host and port in the server's URL.
     pub server: (Str, u16),
@@ -64,7 +64,7 @@ fn host_and_port(url: &str) -> Option<(Str, u16)> {
 
 impl PodKubectl {
     /// Starts a command. `number` keeps its timers apart from those of other processes.
-    pub fn start(command: &KubectlCommand, number: u32, now: Time, out: &mut Out) -> Self {
+    pub(crate) fn start(command: &KubectlCommand, number: u32, now: Time, out: &mut Out) -> Self {
         let mut files = Files::with_entries([("/".into(), Entry::dir())].into_iter(), "/", ROOT);
         (files.cwd, files.now) = (command.cwd.clone(), now);
         command.files.iter().for_each(|(path, text)| _ = files.put(path, text.clone()));
@@ -122,7 +122,7 @@ impl PodKubectl {
     }
 
     /// Handles an event, and adds what the process does to `output`.
-    pub fn handle(&mut self, now: Time, event: ProcessEvent, out: &mut Out) {
+    pub(crate) fn handle(&mut self, now: Time, event: ProcessEvent, out: &mut Out) {
         let step = self.process.handle(now, event, out);
         self.output.printed.extend(step.printed.iter().map(|chunk| {
             let stream =
@@ -144,7 +144,7 @@ impl PodKubectl {
     }
 
     /// Ends the process with an error.
-    pub fn fail(&mut self, message: &str) {
+    pub(crate) fn fail(&mut self, message: &str) {
         self.output.printed.push((Stream::Err, format!("{message}\n")));
         self.output.exit = Some(1);
     }

@@ -6,49 +6,49 @@ use orrery_sim::Fingerprint;
 
 /// A process that may or may not be running. Clones share its state copy-on-write.
 #[derive(Clone, Debug)]
-pub struct Slot<T> {
+pub(crate) struct Slot<T> {
     running: Option<Arc<T>>,
     incarnation: u16,
 }
 
 impl<T: Clone> Slot<T> {
     /// Returns a slot whose process has never been started.
-    pub const fn empty() -> Self {
+    pub(crate) const fn empty() -> Self {
         Self { running: None, incarnation: 0 }
     }
 
     /// Returns the process, if it is running.
-    pub fn get(&self) -> Option<&T> {
+    pub(crate) fn get(&self) -> Option<&T> {
         self.running.as_deref()
     }
 
     /// Returns a shared snapshot of the process, if it is running.
-    pub fn share(&self) -> Option<Arc<T>> {
+    pub(crate) fn share(&self) -> Option<Arc<T>> {
         self.running.clone()
     }
 
     /// Returns the process for mutation, if it is running.
-    pub fn get_mut(&mut self) -> Option<&mut T> {
+    pub(crate) fn get_mut(&mut self) -> Option<&mut T> {
         self.running.as_mut().map(Arc::make_mut)
     }
 
     /// Returns the number of times the process has been started.
-    pub const fn incarnation(&self) -> u16 {
+    pub(crate) const fn incarnation(&self) -> u16 {
         self.incarnation
     }
 
-    pub fn start(&mut self, process: T) {
+    pub(crate) fn start(&mut self, process: T) {
         self.running = Some(Arc::new(process));
         self.incarnation = self.incarnation.wrapping_add(1);
     }
 
     /// Stops the process and returns its final state.
-    pub fn stop(&mut self) -> Option<T> {
+    pub(crate) fn stop(&mut self) -> Option<T> {
         self.running.take().map(Arc::unwrap_or_clone)
     }
 
     /// Hashes whether the process is running and how often it was started.
-    pub fn hash_into(&self, hash: &mut Fingerprint) {
+    pub(crate) fn hash_into(&self, hash: &mut Fingerprint) {
         hash.u64(u64::from(self.incarnation) << 1 | u64::from(self.running.is_some()));
     }
 }

@@ -65,7 +65,7 @@ macro_rules! run {
 
 /// One outbox per kind of component, drained after each event and reused.
 #[derive(Default)]
-pub struct Outboxes {
+pub(crate) struct Outboxes {
     etcd: Outbox<etcd::Message<Stored>, etcd::Timer, etcd::Record>,
     apiserver: Outbox<apiserver::Message, apiserver::Timer, apiserver::Record>,
     scheduler: Outbox<ToServer, scheduler::Timer, scheduler::Record>,

@@ -45,7 +45,7 @@ impl Cluster {
 }
 
 /// Returns whether a command cuts or restores links.
-pub fn changes_links(command: &Command) -> bool {
+pub(crate) fn changes_links(command: &Command) -> bool {
     use Command::{Cut, CutOneWay, Isolate, Mend, MendAll, Partition};
     matches!(
         command,

@@ -10,7 +10,7 @@ use orrery_api::{List, Typed};
 use orrery_machines::{self as machines, manifest};
 use orrery_sim::HostId;
 
-pub use machines::launch::COMPONENTS as PROCESSES;
+pub(crate) use machines::launch::COMPONENTS as PROCESSES;
 
 impl Component {
     /// Returns the name of the component's static pod on a master.
@@ -26,7 +26,7 @@ impl Component {
 }
 
 /// Returns the static pods on `master` after `kubeadm init`.
-pub fn for_master(config: &Config, topology: &Topology, master: HostId) -> List<Typed<Pod>> {
+pub(crate) fn for_master(config: &Config, topology: &Topology, master: HostId) -> List<Typed<Pod>> {
     let texts = machines::manifests(&bootstrap::machine_info(config, topology, master)).into_iter();
     let pods = texts.map(|(_, text)| manifest::parse(&text).expect("every manifest is a pod"));
     pods.collect()

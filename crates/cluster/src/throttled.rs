@@ -11,7 +11,7 @@ use orrery_network::Packet;
 use orrery_sim::{Address, Map};
 
 /// Throttled requests, keyed by sender and request ID.
-pub type Throttled = Map<(Address, u32), Packet<Payload>>;
+pub(crate) type Throttled = Map<(Address, u32), Packet<Payload>>;
 
 impl Cluster {
     /// Holds a request until its send time.

@@ -18,7 +18,7 @@ const RETRY_PERIOD: Duration = Duration::from_secs(5);
 
 /// The APIService availability controller (stateless).
 #[derive(Clone, Debug)]
-pub struct ApiServices;
+pub(crate) struct ApiServices;
 
 impl Controller for ApiServices {
     type Key = Key;

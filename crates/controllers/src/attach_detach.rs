@@ -27,7 +27,7 @@ const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
 
 /// The attach/detach controller.
 #[derive(Clone, Debug)]
-pub struct AttachDetach {
+pub(crate) struct AttachDetach {
     /// VolumeAttachments whose attach operation is in progress.
     attaching: Set<Key>,
     /// The time at which each VolumeAttachment was first found to be unneeded.
@@ -38,7 +38,7 @@ pub struct AttachDetach {
 
 /// A VolumeAttachment create or delete is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct WritingAttachment;
+pub(crate) struct WritingAttachment;
 
 /// The fields of a VolumeAttachment that the controller reads.
 struct Attachment {

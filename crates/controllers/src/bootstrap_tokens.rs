@@ -26,15 +26,15 @@ const BLOCK_SIZE: usize = 64;
 
 /// The bootstrap signer (stateless).
 #[derive(Clone, Debug)]
-pub struct BootstrapSigner;
+pub(crate) struct BootstrapSigner;
 
 /// The token cleaner (stateless).
 #[derive(Clone, Debug)]
-pub struct TokenCleaner;
+pub(crate) struct TokenCleaner;
 
 /// A ConfigMap update or Secret deletion is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct WriteInFlight;
+pub(crate) struct WriteInFlight;
 
 /// Returns whether a Secret's namespace and name are those of a bootstrap token.
 fn is_token(secret: &Object) -> bool {

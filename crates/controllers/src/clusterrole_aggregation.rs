@@ -17,11 +17,11 @@ const ROLES: Resource = Resource::CLUSTERROLES;
 
 /// The ClusterRole aggregation controller (stateless).
 #[derive(Clone, Debug)]
-pub struct RoleAggregation;
+pub(crate) struct RoleAggregation;
 
 /// The ClusterRole update is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct UpdatingRules;
+pub(crate) struct UpdatingRules;
 
 impl Controller for RoleAggregation {
     type Key = Key;

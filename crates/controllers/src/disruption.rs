@@ -15,11 +15,11 @@ use orrery_sim::{Duration, Rng, Time};
 
 /// The disruption controller (stateless).
 #[derive(Clone, Debug)]
-pub struct Disruption;
+pub(crate) struct Disruption;
 
 /// A work queue key.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum DisruptionKey {
+pub(crate) enum DisruptionKey {
     /// A PodDisruptionBudget.
     Budget(Key),
     /// A pod that matches several budgets.

@@ -25,13 +25,13 @@ const MANAGED_BY: &str = "endpoints.kubernetes.io/managed-by";
 
 /// The Endpoints controller.
 #[derive(Clone, Debug)]
-pub struct EndpointsController {
+pub(crate) struct EndpointsController {
     trigger_times: TriggerTimes,
 }
 
 /// The Endpoints request in flight.
 #[derive(Clone, Copy, Debug)]
-pub enum EndpointsWrite {
+pub(crate) enum EndpointsWrite {
     Creating,
     Updating,
     /// The Service no longer exists.

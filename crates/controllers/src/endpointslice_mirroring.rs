@@ -31,13 +31,13 @@ const ADDRESSES_MAX: usize = 1000;
 /// The mirroring controller. It tracks the revision of the last slice written for each Endpoints
 /// object, and writes no more until the cache has reached that revision.
 #[derive(Clone, Debug)]
-pub struct EndpointSliceMirroring {
+pub(crate) struct EndpointSliceMirroring {
     written: Map<Key, u64>,
 }
 
 /// EndpointSlice writes are in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct WritingSlices;
+pub(crate) struct WritingSlices;
 
 impl Controller for EndpointSliceMirroring {
     type Key = Key;

@@ -17,11 +17,11 @@ const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 
 /// The ephemeral volume controller (stateless).
 #[derive(Clone, Debug)]
-pub struct EphemeralVolumes;
+pub(crate) struct EphemeralVolumes;
 
 /// Claim creations are in flight for the volumes with these names.
 #[derive(Clone, Debug)]
-pub struct CreatingClaims(Vec<Str>);
+pub(crate) struct CreatingClaims(Vec<Str>);
 
 impl Controller for EphemeralVolumes {
     type Key = Key;

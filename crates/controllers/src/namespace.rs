@@ -48,11 +48,11 @@ const CONDITIONS: [(&str, &str, &str); 5] = [
 
 /// The namespace controller (stateless).
 #[derive(Clone, Debug)]
-pub struct Namespaces;
+pub(crate) struct Namespaces;
 
 /// The requests in flight for a namespace.
 #[derive(Clone, Debug)]
-pub enum Progress {
+pub(crate) enum Progress {
     /// Getting the live namespace.
     Getting,
     /// Setting the phase to Terminating.
@@ -73,7 +73,7 @@ pub enum Progress {
 
 /// The state of one attempt to empty a namespace.
 #[derive(Clone, Debug)]
-pub struct DeletionAttempt {
+pub(crate) struct DeletionAttempt {
     namespace: Typed<Namespace>,
     /// The resources other than pods whose deletion has not been requested yet.
     content: Vec<Resource>,

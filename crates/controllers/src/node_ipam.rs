@@ -16,7 +16,7 @@ const NO_CIDRS_REMAINING: &str = "CIDR allocation failed; there are no remaining
 
 /// The range allocator.
 #[derive(Clone, Debug)]
-pub struct NodeIpam {
+pub(crate) struct NodeIpam {
     /// The cluster CIDR; `None` if allocation is disabled.
     cluster: Option<Blocks>,
     /// The node that holds each allocated range.
@@ -46,7 +46,7 @@ impl Blocks {
 
 /// The patch that assigns `range` to a node is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct PatchingCidr {
+pub(crate) struct PatchingCidr {
     range: u16,
 }
 

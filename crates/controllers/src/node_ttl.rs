@@ -27,13 +27,13 @@ const TTL_BOUNDARIES: [(usize, usize, u32); 6] = [
 
 /// The TTL controller. `step` is the current index into `TTL_BOUNDARIES`.
 #[derive(Clone, Debug)]
-pub struct NodeTtl {
+pub(crate) struct NodeTtl {
     step: usize,
 }
 
 /// The patch of a node's annotation is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct PatchingTtl;
+pub(crate) struct PatchingTtl;
 
 impl Controller for NodeTtl {
     type Key = Key;

@@ -23,7 +23,7 @@ const QUARANTINE_TIME: Duration = Duration::from_secs(40);
 
 /// The pod garbage collector.
 #[derive(Clone, Debug)]
-pub struct PodGc {
+pub(crate) struct PodGc {
     start: Time,
     is_synced: bool,
     /// Pods in a terminal phase.
@@ -38,7 +38,7 @@ pub struct PodGc {
 
 /// A work queue key.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum PodGcKey {
+pub(crate) enum PodGcKey {
     /// A full GC pass.
     Gc,
     /// A node that may have been deleted.
@@ -49,7 +49,7 @@ pub enum PodGcKey {
 
 /// The request in flight.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Progress {
+pub(crate) enum Progress {
     /// Getting the live node.
     GettingNode,
     /// Patching the pod's status.

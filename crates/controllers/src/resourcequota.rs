@@ -20,11 +20,11 @@ const SYNC_PERIOD: Duration = Duration::from_secs(300);
 
 /// The ResourceQuota controller (stateless).
 #[derive(Clone, Debug)]
-pub struct ResourceQuotas;
+pub(crate) struct ResourceQuotas;
 
 /// The status update is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct UpdatingQuotaStatus;
+pub(crate) struct UpdatingQuotaStatus;
 
 impl Controller for ResourceQuotas {
     type Key = Key;

@@ -21,13 +21,13 @@ const DESCRIPTION_TEXT: &str = "Contains a CA bundle that can be used to verify 
 
 /// The root CA publisher. `data` is the desired ConfigMap data.
 #[derive(Clone, Debug)]
-pub struct RootCa {
+pub(crate) struct RootCa {
     data: StrMap,
 }
 
 /// The ConfigMap create or update is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct WritingConfigMap;
+pub(crate) struct WritingConfigMap;
 
 impl Controller for RootCa {
     type Key = Key;

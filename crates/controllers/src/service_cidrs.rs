@@ -23,11 +23,11 @@ const DELETION_GRACE_PERIOD: Duration = Duration::from_secs(10);
 
 /// The ServiceCIDR controller (stateless).
 #[derive(Clone, Debug)]
-pub struct ServiceCidrs;
+pub(crate) struct ServiceCidrs;
 
 /// A ServiceCIDR write is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct WritingServiceCidr;
+pub(crate) struct WritingServiceCidr;
 
 impl Controller for ServiceCidrs {
     type Key = Key;

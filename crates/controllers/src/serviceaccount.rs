@@ -15,11 +15,11 @@ const DEFAULT_ACCOUNT: &str = "default";
 
 /// The ServiceAccount controller (stateless).
 #[derive(Clone, Debug)]
-pub struct ServiceAccounts;
+pub(crate) struct ServiceAccounts;
 
 /// The ServiceAccount creation is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct CreatingAccount;
+pub(crate) struct CreatingAccount;
 
 impl Controller for ServiceAccounts {
     type Key = Key;

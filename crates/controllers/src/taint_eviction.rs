@@ -17,7 +17,7 @@ const MAX_ATTEMPTS: u8 = 5;
 
 /// The taint eviction controller.
 #[derive(Clone, Debug)]
-pub struct TaintEviction {
+pub(crate) struct TaintEviction {
     /// Scheduled and in-progress evictions, by pod.
     evictions: Map<Key, Eviction>,
     /// Scheduled evictions, ordered by due time.
@@ -35,7 +35,7 @@ enum Eviction {
 
 /// A work queue key.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum TaintEvictionKey {
+pub(crate) enum TaintEvictionKey {
     /// A node whose taints changed. Nodes are processed before pods, as upstream.
     Node(Str),
     /// A pod that was deleted, or was bound or changed its tolerations on a tainted node.
@@ -48,7 +48,7 @@ pub enum TaintEvictionKey {
 
 /// The request in flight, with the attempt number.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Progress {
+pub(crate) enum Progress {
     /// Getting the live pod.
     Getting(u8),
     /// Adding the `DisruptionTarget` condition.

@@ -23,13 +23,13 @@ const STALE_CACHE_DELAY: Duration = Duration::from_millis(100);
 
 /// The tokens controller.
 #[derive(Clone, Debug)]
-pub struct TokenSecrets {
+pub(crate) struct TokenSecrets {
     root_ca: Str,
 }
 
 /// The request in flight.
 #[derive(Clone, Debug)]
-pub enum Progress {
+pub(crate) enum Progress {
     /// Getting the live ServiceAccount after a cache miss.
     GettingAccount,
     /// Requesting a token for this Secret and ServiceAccount.

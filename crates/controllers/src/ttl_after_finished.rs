@@ -14,11 +14,11 @@ const JOBS: Resource = Resource::JOBS;
 
 /// The TTL-after-finished controller (stateless).
 #[derive(Clone, Debug)]
-pub struct TtlAfterFinished;
+pub(crate) struct TtlAfterFinished;
 
 /// The request in flight.
 #[derive(Clone, Copy, Debug)]
-pub enum Progress {
+pub(crate) enum Progress {
     /// Getting the live Job, since the cache may be stale.
     Getting,
     /// Deleting the Job.

@@ -13,7 +13,7 @@ const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 
 /// The volume expand controller (stateless).
 #[derive(Clone, Debug)]
-pub struct VolumeExpand;
+pub(crate) struct VolumeExpand;
 
 /// Returns whether a bound claim requests more than its current capacity.
 fn needs_expansion(claim: &Object, value: &Value) -> bool {

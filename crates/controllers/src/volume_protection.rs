@@ -17,15 +17,15 @@ const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;
 
 /// The PVC protection controller (stateless).
 #[derive(Clone, Debug)]
-pub struct ClaimProtection;
+pub(crate) struct ClaimProtection;
 
 /// The PV protection controller (stateless).
 #[derive(Clone, Debug)]
-pub struct VolumeProtection;
+pub(crate) struct VolumeProtection;
 
 /// The update that removes the finalizer is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct RemovingFinalizer;
+pub(crate) struct RemovingFinalizer;
 
 impl Controller for ClaimProtection {
     type Key = Key;

@@ -6,11 +6,11 @@ use orrery_api::{Object, Resource, volumes};
 use super::{Context, Diagnosis, texts};
 
 /// The provisioner of a StorageClass whose volumes are created by hand.
-pub const NO_PROVISIONER: &str = "kubernetes.io/no-provisioner";
+pub(crate) const NO_PROVISIONER: &str = "kubernetes.io/no-provisioner";
 /// Seconds that binding or provisioning may take before it counts as a fault.
 const BINDING_SECONDS: i64 = 20;
 
-pub fn diagnose(ctx: Context<'_>, claim: &Object) -> Option<Diagnosis> {
+pub(crate) fn diagnose(ctx: Context<'_>, claim: &Object) -> Option<Diagnosis> {
     let (value, name) = (claim.to_value(), claim.name());
     let volume = value.at("spec").at("volumeName").text();
     match value.at("status").at("phase").text() {
@@ -56,7 +56,7 @@ pub fn diagnose(ctx: Context<'_>, claim: &Object) -> Option<Diagnosis> {
 }
 
 /// Returns whether a free PersistentVolume fits a claim.
-pub fn has_volume(ctx: Context<'_>, claim: &orrery_api::Value) -> bool {
+pub(crate) fn has_volume(ctx: Context<'_>, claim: &orrery_api::Value) -> bool {
     ctx.list(Resource::PERSISTENTVOLUMES, "").map(Object::to_value).any(|volume| {
         let holder = volume.at("spec").at("claimRef");
         let is_free = holder.is_null()
@@ -67,7 +67,7 @@ pub fn has_volume(ctx: Context<'_>, claim: &orrery_api::Value) -> bool {
 }
 
 /// Returns a pod that uses `claim`; `None` if there is none, or if the object is not a claim.
-pub fn user<'a>(ctx: Context<'a>, claim: &Object) -> Option<&'a Object> {
+pub(crate) fn user<'a>(ctx: Context<'a>, claim: &Object) -> Option<&'a Object> {
     if claim.resource() != Resource::PERSISTENTVOLUMECLAIMS {
         return None;
     }

@@ -16,7 +16,7 @@ const STAND_IN_REGISTRY: &str = "registry.internal";
 
 /// A container with its pod and its status.
 #[derive(Clone, Copy)]
-pub struct PodContainer<'a> {
+pub(crate) struct PodContainer<'a> {
     pub object: &'a Object,
     pub pod: &'a Pod,
     pub spec: &'a Container,
@@ -27,18 +27,18 @@ pub struct PodContainer<'a> {
 
 impl PodContainer<'_> {
     /// Returns "Container" or "Init container", to begin a sentence with.
-    pub fn noun(self, ctx: Context<'_>) -> &'static str {
+    pub(crate) fn noun(self, ctx: Context<'_>) -> &'static str {
         (if self.is_init { texts::INIT_CONTAINER } else { texts::CONTAINER })[ctx.lang as usize]
     }
 
-    pub fn overrides(self) -> Overrides {
+    pub(crate) fn overrides(self) -> Overrides {
         Overrides::of(self.spec, &self.pod.spec, self.object.meta())
     }
 }
 
 /// Begins the fix with the pod's behavior annotation whose key starts with `key`, if it has one
 /// that is not addressed to a container other than `container`.
-pub fn with_override(
+pub(crate) fn with_override(
     ctx: Context<'_>,
     pod: &Object,
     container: Option<&str>,
@@ -58,7 +58,7 @@ pub fn with_override(
 }
 
 /// Returns the fault of the first container that has one.
-pub fn diagnose(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
+pub(crate) fn diagnose(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
     let init = pod.spec.init_containers.iter().map(|it| (it, it.restart_policy.is_none()));
     let all = init.chain(pod.spec.containers.iter().map(|it| (it, false)));
     let (init, regular) = (&pod.status.init_container_statuses, &pod.status.container_statuses);

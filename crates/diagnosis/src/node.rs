@@ -16,7 +16,7 @@ static PRESSURES: [(&str, &Text); 3] = [
     ("NetworkUnavailable", &texts::NO_ROUTE),
 ];
 
-pub fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
+pub(crate) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     let (name, node) = (object.name(), object.get::<Node>()?);
     let pressure = || {
         PRESSURES.iter().find_map(|(kind, text)| {
@@ -37,7 +37,7 @@ pub fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
 }
 
 /// Returns the fault that keeps a node's kubelet from running pods or reporting on them.
-pub fn outage(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
+pub(crate) fn outage(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
     let cluster = ctx.cluster;
     let Some(host) = cluster.topology().host(name) else {
         return Some(ctx.diagnosis(&texts::NO_MACHINE, &[name]));
@@ -62,7 +62,7 @@ pub fn outage(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
 }
 
 /// Returns the fault that a node's kubelet reports in its Ready condition.
-pub fn not_ready(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
+pub(crate) fn not_ready(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
     let (_, message) = ready_condition(ctx, name).filter(|(status, _)| *status == "False")?;
     let text = if message.contains("cni") { &texts::NO_CNI } else { &texts::NOT_READY };
     let found = ctx.diagnosis(text, &[name]).evidence(message);
@@ -70,13 +70,13 @@ pub fn not_ready(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
 }
 
 /// Returns a fault in a machine's files or services: any, or that of one static pod.
-pub fn machine_fault(ctx: Context<'_>, name: &str, pod: Option<&str>) -> Option<Diagnosis> {
+pub(crate) fn machine_fault(ctx: Context<'_>, name: &str, pod: Option<&str>) -> Option<Diagnosis> {
     let host = ctx.cluster.topology().host(name)?;
     finding(ctx, host, &|it| pod.is_none_or(|pod| pod.starts_with(it.program.as_str())))
 }
 
 /// Returns the fault that keeps a control plane component from working on every master.
-pub fn control_plane(ctx: Context<'_>, component: fn(u8) -> Component) -> Option<Diagnosis> {
+pub(crate) fn control_plane(ctx: Context<'_>, component: fn(u8) -> Component) -> Option<Diagnosis> {
     let (cluster, masters) = (ctx.cluster, ctx.cluster.topology().masters());
     let works = |it: &Component| cluster.is_running(*it) && !cluster.is_paused(*it);
     let running = |of: fn(u8) -> Component| (0..masters).map(of).filter(works).count();

@@ -34,7 +34,7 @@ enum Content {
 }
 
 /// The missing objects found so far.
-pub struct Placeholders<'a> {
+pub(crate) struct Placeholders<'a> {
     ctx: Context<'a>,
     /// The documents of the manifest, which need no placeholders.
     defined: &'a [Value],
@@ -42,12 +42,12 @@ pub struct Placeholders<'a> {
 }
 
 impl<'a> Placeholders<'a> {
-    pub fn new(ctx: Context<'a>, defined: &'a [Value]) -> Self {
+    pub(crate) fn new(ctx: Context<'a>, defined: &'a [Value]) -> Self {
         Self { ctx, defined, missing: Vec::new() }
     }
 
     /// Diagnoses a command that the apiserver refused for lack of a Namespace or ServiceAccount.
-    pub fn refusal(&self) -> Option<Diagnosis> {
+    pub(crate) fn refusal(&self) -> Option<Diagnosis> {
         let first = self.missing.first()?;
         let text = match first.resource {
             Resource::NAMESPACES => &texts::NAMESPACE_MISSING,
@@ -58,7 +58,7 @@ impl<'a> Placeholders<'a> {
     }
 
     /// Diagnoses a missing object that no pod has failed on, so far.
-    pub fn warning(&self) -> Option<Diagnosis> {
+    pub(crate) fn warning(&self) -> Option<Diagnosis> {
         let is_absent = |it: &&Missing| {
             !it.namespace.is_empty() && self.ctx.get(it.resource, &it.namespace, &it.name).is_none()
         };
@@ -73,12 +73,12 @@ impl<'a> Placeholders<'a> {
     }
 
     /// Adds an object that has no contents, unless it exists.
-    pub fn add_empty(&mut self, resource: Resource, namespace: &str, name: &str) {
+    pub(crate) fn add_empty(&mut self, resource: Resource, namespace: &str, name: &str) {
         self.add(resource, (namespace, name), Content::Keys(Vec::new()));
     }
 
     /// Adds everything that an object in `namespace` refers to.
-    pub fn add_needs_of(&mut self, object: &Value, namespace: &str) {
+    pub(crate) fn add_needs_of(&mut self, object: &Value, namespace: &str) {
         self.add_empty(Resource::NAMESPACES, "", namespace);
         let (name, spec) = (object.at("metadata").at("name").text(), object.at("spec"));
         match object.at("kind").text() {
@@ -203,7 +203,7 @@ impl<'a> Placeholders<'a> {
     }
 
     /// Adds a button that creates the placeholders and then runs `then`, if anything is missing.
-    pub fn offer(&self, mut found: Diagnosis, then: &[String]) -> Diagnosis {
+    pub(crate) fn offer(&self, mut found: Diagnosis, then: &[String]) -> Diagnosis {
         if self.missing.is_empty() {
             return found;
         }

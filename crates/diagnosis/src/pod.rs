@@ -7,11 +7,11 @@ use super::{
     Context, Diagnosis, container, finalizers, node, references, scheduling, shell, texts,
 };
 
-pub fn is_ready(object: &Object) -> bool {
+pub(crate) fn is_ready(object: &Object) -> bool {
     object.get::<Pod>().is_some_and(Pod::is_ready)
 }
 
-pub fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
+pub(crate) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     let pod = object.get::<Pod>()?;
     if object.meta().deletion_timestamp.is_some() {
         return Some(terminating(ctx, object, pod));

@@ -15,12 +15,12 @@ const LIVENESS: Probe = ("livenessProbe", "Liveness probe");
 const READINESS: Probe = ("readinessProbe", "Readiness probe");
 
 /// Returns whether an Event of a pod concerns this container.
-pub fn is_about(event: &EventBody, it: PodContainer<'_>) -> bool {
+pub(crate) fn is_about(event: &EventBody, it: PodContainer<'_>) -> bool {
     event.involved_object.field_path.ends_with(&format!("{{{}}}", it.spec.name))
 }
 
 /// Diagnoses a running container by its probes.
-pub fn failing(ctx: Context<'_>, it: PodContainer<'_>) -> Option<Diagnosis> {
+pub(crate) fn failing(ctx: Context<'_>, it: PodContainer<'_>) -> Option<Diagnosis> {
     let started = it.status.state.running.as_ref()?.started_at;
     let spec = |probe: Probe| it.spec.other(probe.0);
     let period = spec(LIVENESS).and_then(|probe| probe.at("periodSeconds").as_int()).unwrap_or(0);
@@ -47,7 +47,7 @@ pub fn failing(ctx: Context<'_>, it: PodContainer<'_>) -> Option<Diagnosis> {
 }
 
 /// Diagnoses a container that the kubelet killed because a probe failed.
-pub fn killed(
+pub(crate) fn killed(
     ctx: Context<'_>,
     it: PodContainer<'_>,
     ended: &ContainerStateTerminated,

@@ -6,7 +6,7 @@ use orrery_images::ResolvedImage;
 use super::{Context, Diagnosis, texts};
 
 /// A reference to a ConfigMap or Secret that is not optional.
-pub struct Reference<'a> {
+pub(crate) struct Reference<'a> {
     pub resource: Resource,
     pub name: &'a str,
     /// The keys that must exist.
@@ -22,12 +22,12 @@ const KINDS: [(Resource, &str, &str, &str); 2] = [
 ];
 
 /// Returns the init containers and containers of a pod spec.
-pub fn containers(spec: &Value) -> impl Iterator<Item = &Value> {
+pub(crate) fn containers(spec: &Value) -> impl Iterator<Item = &Value> {
     spec.at("initContainers").items().iter().chain(spec.at("containers").items())
 }
 
 /// Returns the required references of a pod spec.
-pub fn of<'a>(spec: &'a Value) -> Vec<Reference<'a>> {
+pub(crate) fn of<'a>(spec: &'a Value) -> Vec<Reference<'a>> {
     let mut all = Vec::new();
     let mut add = |resource, source: &'a Value, mounted_keys| {
         let name = source.at("secretName").as_str().unwrap_or(source.at("name").text());
@@ -57,13 +57,13 @@ pub fn of<'a>(spec: &'a Value) -> Vec<Reference<'a>> {
 }
 
 /// Returns whether a ConfigMap or Secret has a key.
-pub fn has_key(object: &Object, key: &str) -> bool {
+pub(crate) fn has_key(object: &Object, key: &str) -> bool {
     let value = object.to_value();
     ["data", "binaryData"].iter().any(|part| !value.at(part).at(key).is_null())
 }
 
 /// Returns whether a kubelet's message reports a missing ConfigMap, Secret or key.
-pub fn is_about_missing(message: &str) -> bool {
+pub(crate) fn is_about_missing(message: &str) -> bool {
     ["configmap \"", "secret \"", "couldn't find key", "references non-existent"]
         .iter()
         .any(|part| message.contains(part))
@@ -82,7 +82,7 @@ fn would_create(job: &Object, name: &str) -> bool {
 }
 
 /// Diagnoses a pod for which the kubelet reported a missing reference in `message`.
-pub fn diagnose(ctx: Context<'_>, pod: &Object, message: &str) -> Diagnosis {
+pub(crate) fn diagnose(ctx: Context<'_>, pod: &Object, message: &str) -> Diagnosis {
     let value = pod.to_value();
     let missing = of(value.at("spec")).into_iter().filter_map(|it| {
         let (kind, namespace) = (it.resource.info().kind, pod.namespace());

@@ -25,7 +25,7 @@ static REASONS: [(&str, &Text); 11] = [
     ("free ports", &texts::HOST_PORT),
 ];
 
-pub fn diagnose(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
+pub(crate) fn diagnose(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
     if let Some(gate) = pod.spec.scheduling_gates.first() {
         let patch = r#"--type=merge -p '{"spec":{"schedulingGates":null}}'"#;
         let remove = ctx.run(texts::REMOVE_GATES, shell::kubectl("patch", object, patch));
@@ -61,7 +61,7 @@ pub fn diagnose(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosi
 }
 
 /// Returns the fault of the first claim of a pod that has one.
-pub fn claim_fault(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
+pub(crate) fn claim_fault(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
     pod.spec.volumes.iter().find_map(|volume| {
         let name = volumes::claim_of(object.name(), volume)?;
         match ctx.get(Resource::PERSISTENTVOLUMECLAIMS, object.namespace(), &name) {

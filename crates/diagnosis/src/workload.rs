@@ -10,7 +10,7 @@ use super::{Context, Diagnosis, creation, node, shell, texts};
 const PODS_MAX: usize = 20;
 
 /// The kinds that have a pod template of their own.
-pub const KINDS: [Resource; 6] = [
+pub(crate) const KINDS: [Resource; 6] = [
     Resource::DEPLOYMENTS,
     Resource::STATEFULSETS,
     Resource::DAEMONSETS,
@@ -20,13 +20,13 @@ pub const KINDS: [Resource; 6] = [
 ];
 
 /// Returns an object's condition of this type, if it has this status.
-pub fn condition<'a>(value: &'a Value, kind: &str, status: &str) -> Option<&'a Value> {
+pub(crate) fn condition<'a>(value: &'a Value, kind: &str, status: &str) -> Option<&'a Value> {
     let mut conditions = value.at("status").at("conditions").items().iter();
     conditions.find(|it| it.at("type").text() == kind && it.at("status").text() == status)
 }
 
 /// Diagnoses a workload; `None` for any other kind.
-pub fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
+pub(crate) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     let value = object.to_value();
     let found = match object.resource() {
         Resource::CRONJOBS => return cron_job(ctx, object, &value),
@@ -53,7 +53,7 @@ pub fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
 }
 
 /// Returns the worst fault among `pods`. Unready and restarted pods are examined first.
-pub fn worst_pod(ctx: Context<'_>, pods: &[&Object]) -> Option<Diagnosis> {
+pub(crate) fn worst_pod(ctx: Context<'_>, pods: &[&Object]) -> Option<Diagnosis> {
     let is_suspect = |object: &&&Object| {
         object.get::<Pod>().is_some_and(|pod| {
             let mut statuses = pod.status.container_statuses.iter();

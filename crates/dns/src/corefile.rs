@@ -70,34 +70,34 @@ pub(super) struct Plugin {
 
 impl Block {
     /// Returns the block's directives for the plugin `name`.
-    pub fn plugins(&self, name: &'static str) -> impl Iterator<Item = &Plugin> {
+    pub(crate) fn plugins(&self, name: &'static str) -> impl Iterator<Item = &Plugin> {
         self.plugins.iter().filter(move |plugin| plugin.name == name)
     }
 
-    pub fn plugin(&self, name: &'static str) -> Option<&Plugin> {
+    pub(crate) fn plugin(&self, name: &'static str) -> Option<&Plugin> {
         self.plugins(name).next()
     }
 }
 
 impl Plugin {
     /// Returns the arguments of an option, if it is set.
-    pub fn option(&self, name: &str) -> Option<&[Str]> {
+    pub(crate) fn option(&self, name: &str) -> Option<&[Str]> {
         let option = self.options.iter().rfind(|option| option[0] == name);
         option.map(|option| &option[1..])
     }
 
     /// Returns the argument at `index` of an option, as a number.
-    pub fn number(&self, name: &str, index: usize) -> Option<u32> {
+    pub(crate) fn number(&self, name: &str, index: usize) -> Option<u32> {
         self.option(name)?.get(index)?.parse().ok()
     }
 
     /// Returns the longest of the plugin's zones that contains `name`.
-    pub fn zone(&self, name: &str) -> Option<&Str> {
+    pub(crate) fn zone(&self, name: &str) -> Option<&Str> {
         self.zones.iter().filter(|zone| is_within(name, zone)).max_by_key(|zone| zone.len())
     }
 
     /// Returns whether a nonexistent `name` falls through to the next plugin.
-    pub fn falls_through(&self, name: &str) -> bool {
+    pub(crate) fn falls_through(&self, name: &str) -> bool {
         self.option("fallthrough").is_some_and(|zones| {
             zones.is_empty() || zones.iter().any(|zone| is_within(name, &zone_name(zone)))
         })

@@ -6,7 +6,7 @@ use super::corefile::Plugin;
 use super::message::{Code, Data, DnsResponse, Kind, Question, Record, fqdn, parse_reverse_name};
 
 /// Responds from the plugin's entries; `None` passes the query to the next plugin.
-pub fn respond(plugin: &Plugin, question: &Question) -> Option<DnsResponse> {
+pub(crate) fn respond(plugin: &Plugin, question: &Question) -> Option<DnsResponse> {
     let Question { name, kind } = question;
     let reversed = parse_reverse_name(name).filter(|_| plugin.option("no_reverse").is_none());
     let mut found = Vec::new();

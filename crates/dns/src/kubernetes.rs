@@ -65,13 +65,13 @@ struct RecordRequest<'a> {
 }
 
 impl<'a> Kubernetes<'a> {
-    pub fn new(view: View<'a>, pods: &'a Collection, plugin: &'a Plugin) -> Self {
+    pub(crate) fn new(view: View<'a>, pods: &'a Collection, plugin: &'a Plugin) -> Self {
         Self { view, pods, plugin, ttl: plugin.number("ttl", 0).unwrap_or(5) }
     }
 
     /// Resolves a query for a name in `zone` to its answer and additional sections, or to an error
     /// code. `upstream` resolves CNAME targets outside the zone.
-    pub fn resolve(
+    pub(crate) fn resolve(
         &self,
         question: &Question,
         zone: &str,
@@ -98,7 +98,7 @@ impl<'a> Kubernetes<'a> {
     }
 
     /// Returns the SOA record of `zone`.
-    pub fn soa(&self, zone: &str) -> Record {
+    pub(crate) fn soa(&self, zone: &str) -> Record {
         let of = |host: &str| Str::from(format!("{host}.{zone}").replace("..", "."));
         let (server, mail) = (of("ns.dns"), of("hostmaster"));
         let (refresh, retry, expire) = (7200, 1800, 86_400);

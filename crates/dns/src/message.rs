@@ -91,7 +91,7 @@ pub(super) fn is_within(name: &str, zone: &str) -> bool {
 }
 
 /// Returns the `in-addr.arpa` name of an IP.
-pub fn reverse_name(ip: Ipv4Addr) -> String {
+pub(crate) fn reverse_name(ip: Ipv4Addr) -> String {
     let [a, b, c, d] = ip.octets();
     format!("{d}.{c}.{b}.{a}.in-addr.arpa")
 }

@@ -8,7 +8,7 @@ use orrery_sim::support::{Support, Table};
 use regex_lite::Regex;
 
 /// The longest domain name, in bytes.
-pub const NAME_MAX: usize = 255;
+pub(crate) const NAME_MAX: usize = 255;
 
 /// A rule: `[continue|stop] FIELD [MATCH] FROM TO [answer …]`.
 struct Rule<'a> {
@@ -65,7 +65,7 @@ fn substitute(pattern: &str, to: &str, name: &str) -> Option<String> {
 }
 
 /// Checks the arguments of a directive.
-pub fn check(args: &[Str], warn: &mut dyn FnMut(&str)) -> Result<(), String> {
+pub(crate) fn check(args: &[Str], warn: &mut dyn FnMut(&str)) -> Result<(), String> {
     let field = args.iter().find(|word| *word != "continue" && *word != "stop");
     let field = field.ok_or("no rule type specified for rewrite")?;
     match Table::of(SUPPORT, "Corefile rewrite").support(field) {
@@ -94,7 +94,7 @@ pub fn check(args: &[Str], warn: &mut dyn FnMut(&str)) -> Result<(), String> {
 }
 
 /// Rewrites a question by the block's rules, passes it to `next`, and rewrites the response.
-pub fn respond(
+pub(crate) fn respond(
     block: &Block,
     original: &Question,
     next: &mut dyn FnMut(&Question) -> DnsResponse,

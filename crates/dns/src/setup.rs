@@ -16,12 +16,12 @@ const SINGLE: [&str; 7] =
     ["cache", "errors", "health", "hosts", "kubernetes", "loop", "prometheus"];
 
 /// Returns the log line for a part of the Corefile that has no effect here.
-pub fn not_simulated(what: &str) -> String {
+pub(crate) fn not_simulated(what: &str) -> String {
     format!("[WARNING] {what} is not simulated\n")
 }
 
 /// Checks a directive of `block`, and sets its zones. Adds what is not simulated to `warnings`.
-pub fn set_up(
+pub(crate) fn set_up(
     plugin: &mut Plugin,
     block: &Block,
     read: ReadFn,

@@ -53,7 +53,7 @@ fn rcode(plugin: &Plugin) -> Option<Code> {
 }
 
 /// Checks the options of a directive.
-pub fn check(plugin: &Plugin, warn: &mut dyn FnMut(&str)) -> Result<(), String> {
+pub(crate) fn check(plugin: &Plugin, warn: &mut dyn FnMut(&str)) -> Result<(), String> {
     if let Some(pattern) = values(plugin, "match").find(|it| Regex::new(it).is_err()) {
         return Err(format!("could not parse regex: {pattern}"));
     }
@@ -69,7 +69,7 @@ pub fn check(plugin: &Plugin, warn: &mut dyn FnMut(&str)) -> Result<(), String> 
 }
 
 /// Responds from the template; `None` passes the query on. `upstream` resolves CNAME targets.
-pub fn respond(
+pub(crate) fn respond(
     plugin: &Plugin,
     question: &Question,
     upstream: &mut dyn FnMut(&Question) -> Vec<Record>,

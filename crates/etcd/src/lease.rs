@@ -9,7 +9,7 @@ use orrery_sim::{Duration, Map, Set, Time};
 /// The minimum TTL: 1.5 election timeouts, rounded up, as in etcd.
 const TTL_SECS_MIN: u64 = 2;
 /// The maximum TTL. Models MaxLeaseTTL.
-pub const TTL_SECS_MAX: u64 = 9_000_000_000;
+pub(crate) const TTL_SECS_MAX: u64 = 9_000_000_000;
 
 /// All leases and their attached keys.
 #[derive(Clone, Debug, Default)]

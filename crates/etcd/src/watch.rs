@@ -10,7 +10,7 @@ use orrery_sim::{Address, Duration, Time};
 
 /// The watchers of one member.
 #[derive(Clone, Debug, Default)]
-pub struct WatchHub {
+pub(crate) struct WatchHub {
     watchers: Vec<Watcher>,
 }
 
@@ -28,7 +28,7 @@ struct Watcher {
 
 /// A pending message to one watcher.
 #[derive(Clone, Debug)]
-pub struct WatchNotification<V: StoredValue> {
+pub(crate) struct WatchNotification<V: StoredValue> {
     pub client: Address,
     /// The watch ID.
     pub id: u32,
@@ -38,7 +38,7 @@ pub struct WatchNotification<V: StoredValue> {
 
 impl WatchHub {
     /// Adds a watcher starting at revision `from` (0: the next one) and returns any past events.
-    pub fn add<V: StoredValue>(
+    pub(crate) fn add<V: StoredValue>(
         &mut self,
         (client, id): (Address, u32),
         (range, options): (KeyRange, WatchOptions),
@@ -56,17 +56,17 @@ impl WatchHub {
     }
 
     /// Cancels one watch.
-    pub fn remove(&mut self, client: Address, id: u32) {
+    pub(crate) fn remove(&mut self, client: Address, id: u32) {
         self.watchers.retain(|watcher| (watcher.client, watcher.id) != (client, id));
     }
 
     /// Cancels all watches of a client.
-    pub fn disconnected(&mut self, client: Address) {
+    pub(crate) fn disconnected(&mut self, client: Address) {
         self.watchers.retain(|watcher| watcher.client != client);
     }
 
     /// Syncs all watchers to the store's current revision and returns their notifications.
-    pub fn notifications<V: StoredValue>(
+    pub(crate) fn notifications<V: StoredValue>(
         &mut self,
         now: Time,
         store: &Store<V>,
@@ -83,7 +83,7 @@ impl WatchHub {
     }
 
     /// Returns progress notifications for watchers that opted in and were idle for `interval`.
-    pub fn progress<V: StoredValue>(
+    pub(crate) fn progress<V: StoredValue>(
         &mut self,
         now: Time,
         interval: Duration,
@@ -98,7 +98,7 @@ impl WatchHub {
     }
 
     /// Cancels the watches that require a leader.
-    pub fn cancel_requiring_leader<V: StoredValue>(
+    pub(crate) fn cancel_requiring_leader<V: StoredValue>(
         &mut self,
         compacted: u64,
     ) -> Vec<WatchNotification<V>> {
@@ -115,7 +115,7 @@ impl WatchHub {
     }
 
     /// Returns a progress notification for one watcher, if it is synced.
-    pub fn progress_of<V: StoredValue>(
+    pub(crate) fn progress_of<V: StoredValue>(
         &mut self,
         now: Time,
         client: Address,

@@ -17,7 +17,7 @@ use orrery_sim::{Address, Duration, Time};
 const SETTLE_WINDOW: Duration = Duration::from_millis(5);
 
 #[derive(Clone, Debug, Default)]
-pub struct Connections {
+pub(crate) struct Connections {
     links: Vec<(Address, ConnectionState)>,
     /// The time from which any open connection may be used; `None` until one opens.
     pub settled: Option<Time>,
@@ -34,7 +34,7 @@ enum ConnectionState {
 
 impl Connections {
     /// Returns the first connected endpoint, or `None` while an earlier one may still connect.
-    pub fn pick(&self, endpoints: &[Endpoint], now: Time) -> Option<Address> {
+    pub(crate) fn pick(&self, endpoints: &[Endpoint], now: Time) -> Option<Address> {
         let is_open = |member: &Address| self.links.contains(&(*member, ConnectionState::Open));
         let found = endpoints.iter().filter_map(|endpoint| endpoint.address).find(is_open);
         let is_first = found == endpoints.first().and_then(|endpoint| endpoint.address);
@@ -42,7 +42,7 @@ impl Connections {
     }
 
     /// Dials the `endpoints` that have no connection yet, numbering the requests from `next`.
-    pub fn connect(&mut self, endpoints: &[Endpoint], next: &mut u32, out: &mut Out) {
+    pub(crate) fn connect(&mut self, endpoints: &[Endpoint], next: &mut u32, out: &mut Out) {
         for member in endpoints.iter().filter_map(|endpoint| endpoint.address) {
             if !self.links.iter().any(|(address, _)| *address == member) {
                 self.links.push((member, ConnectionState::Opening(*next)));
@@ -53,7 +53,7 @@ impl Connections {
     }
 
     /// Handles the response to request `number`. Returns whether it opened a connection.
-    pub fn on_response(&mut self, number: u32, now: Time) -> bool {
+    pub(crate) fn on_response(&mut self, number: u32, now: Time) -> bool {
         let mut links = self.links.iter_mut();
         let found = links.find(|(_, link)| *link == ConnectionState::Opening(number));
         let Some((_, link)) = found else { return false };
@@ -63,19 +63,19 @@ impl Connections {
     }
 
     /// Marks a member as unreachable.
-    pub fn mark_lost(&mut self, member: Address) {
+    pub(crate) fn mark_lost(&mut self, member: Address) {
         for (_, link) in self.links.iter_mut().filter(|(address, _)| *address == member) {
             *link = ConnectionState::Lost;
         }
     }
 
     /// Returns whether any member is marked unreachable.
-    pub fn any_lost(&self) -> bool {
+    pub(crate) fn any_lost(&self) -> bool {
         self.links.iter().any(|(_, link)| *link == ConnectionState::Lost)
     }
 
     /// Allows unreachable members to be redialed.
-    pub fn forget_lost(&mut self) {
+    pub(crate) fn forget_lost(&mut self) {
         self.links.retain(|(_, link)| *link != ConnectionState::Lost);
     }
 }

@@ -7,17 +7,17 @@ use orrery_api::{Stored, quote};
 use orrery_etcd::mvcc::{KeyValue, StoredValue};
 
 /// Formats one field.
-pub fn field(name: &str, value: impl std::fmt::Display) -> String {
+pub(crate) fn field(name: &str, value: impl std::fmt::Display) -> String {
     format!("\"{name}\" : {value}\n")
 }
 
 /// Formats a quoted string field.
-pub fn text(name: &str, value: &str) -> String {
+pub(crate) fn text(name: &str, value: &str) -> String {
     field(name, quote(value))
 }
 
 /// Formats a cluster or member ID.
-pub fn id(ctx: &StepContext<'_>, name: &str, id: u64) -> String {
+pub(crate) fn id(ctx: &StepContext<'_>, name: &str, id: u64) -> String {
     match ctx.env.flags.is_on("hex") {
         true => field(name, format_args!("{id:x}")),
         false => field(name, id),
@@ -25,7 +25,7 @@ pub fn id(ctx: &StepContext<'_>, name: &str, id: u64) -> String {
 }
 
 /// Formats a lease ID.
-pub fn lease(ctx: &StepContext<'_>, name: &str, id: i64) -> String {
+pub(crate) fn lease(ctx: &StepContext<'_>, name: &str, id: i64) -> String {
     match ctx.env.flags.is_on("hex") {
         true => field(name, format_args!("{id:016x}")),
         false => field(name, id),
@@ -33,7 +33,7 @@ pub fn lease(ctx: &StepContext<'_>, name: &str, id: i64) -> String {
 }
 
 /// Formats a response header, omitting a zero revision.
-pub fn header(ctx: &StepContext<'_>, header: &Header) -> String {
+pub(crate) fn header(ctx: &StepContext<'_>, header: &Header) -> String {
     let revision = match header.revision {
         0 => String::new(),
         revision => field("Revision", revision),
@@ -43,7 +43,12 @@ pub fn header(ctx: &StepContext<'_>, header: &Header) -> String {
 }
 
 /// Formats a key-value; `prefix` is `Prev` for a previous value, otherwise empty.
-pub fn kv(ctx: &StepContext<'_>, prefix: &str, kv: &KeyValue<Stored>, keys_only: bool) -> String {
+pub(crate) fn kv(
+    ctx: &StepContext<'_>,
+    prefix: &str,
+    kv: &KeyValue<Stored>,
+    keys_only: bool,
+) -> String {
     let name = |name| format!("{prefix}{name}");
     let value = if keys_only { String::new() } else { kv.value.text() };
     text(&name("Key"), &kv.key)

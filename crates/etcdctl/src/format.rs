@@ -5,7 +5,7 @@
 use orrery_sim::Duration;
 
 /// Formats a duration as Go does: `2.09ms`.
-pub fn duration(duration: Duration) -> String {
+pub(crate) fn duration(duration: Duration) -> String {
     let micros = duration.as_micros();
     let (unit, digits, name) = match micros {
         0 => return "0s".to_owned(),
@@ -22,7 +22,7 @@ pub fn duration(duration: Duration) -> String {
 }
 
 /// Formats a human-readable size: `25 kB`.
-pub fn bytes(bytes: u64) -> String {
+pub(crate) fn bytes(bytes: u64) -> String {
     const UNITS: [&str; 7] = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
     let (mut unit, mut at) = (1, 0);
     while bytes / unit >= 1000 {
@@ -43,7 +43,7 @@ pub fn bytes(bytes: u64) -> String {
 }
 
 /// Formats a bordered table with centered headings and right-aligned cells.
-pub fn table(heading: &[&str], rows: &[Vec<String>]) -> String {
+pub(crate) fn table(heading: &[&str], rows: &[Vec<String>]) -> String {
     let width = |column: usize| {
         let cells = rows.iter().map(|row| row[column].chars().count());
         cells.chain([heading[column].chars().count()]).max().unwrap_or(0)
@@ -69,7 +69,7 @@ pub fn table(heading: &[&str], rows: &[Vec<String>]) -> String {
 }
 
 /// Formats rows in the `simple` format, with comma-separated cells.
-pub fn rows(rows: &[Vec<String>]) -> String {
+pub(crate) fn rows(rows: &[Vec<String>]) -> String {
     rows.iter().map(|row| row.join(", ") + "\n").collect()
 }
 

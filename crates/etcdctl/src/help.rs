@@ -79,7 +79,7 @@ impl<'a> HelpEntry<'a> {
 }
 
 /// Returns the help for `path` within `program`, or `None` if there is no such command.
-pub fn render(program: &str, path: &str) -> Option<String> {
+pub(crate) fn render(program: &str, path: &str) -> Option<String> {
     let all = HelpEntry::all();
     let full_path = format!("{program} {path}");
     let entry = all.iter().find(|entry| entry.path == full_path.trim_end())?;

@@ -11,16 +11,16 @@ use orrery_etcd::mvcc::{KeyValue, OpResult, StoredValue};
 
 /// A JSON object builder.
 #[derive(Default)]
-pub struct Json(String);
+pub(crate) struct Json(String);
 
 impl Json {
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self::default()
     }
 
     /// Adds a field whose value is already JSON.
     #[must_use]
-    pub fn raw(mut self, name: &str, value: impl std::fmt::Display) -> Self {
+    pub(crate) fn raw(mut self, name: &str, value: impl std::fmt::Display) -> Self {
         let comma = if self.0.is_empty() { "" } else { "," };
         self.0.push_str(&format!("{comma}\"{name}\":{value}"));
         self
@@ -28,45 +28,49 @@ impl Json {
 
     /// Adds a number or boolean, unless it is zero or false.
     #[must_use]
-    pub fn nonzero<T: std::fmt::Display + Default + PartialEq>(self, name: &str, value: T) -> Self {
+    pub(crate) fn nonzero<T: std::fmt::Display + Default + PartialEq>(
+        self,
+        name: &str,
+        value: T,
+    ) -> Self {
         if value == T::default() { self } else { self.raw(name, value) }
     }
 
     /// Adds a string, unless it is empty.
     #[must_use]
-    pub fn text(self, name: &str, value: &str) -> Self {
+    pub(crate) fn text(self, name: &str, value: &str) -> Self {
         if value.is_empty() { self } else { self.raw(name, string(value)) }
     }
 
     /// Adds an array, unless it is empty.
     #[must_use]
-    pub fn list(self, name: &str, values: &[String]) -> Self {
+    pub(crate) fn list(self, name: &str, values: &[String]) -> Self {
         if values.is_empty() { self } else { self.raw(name, list(values)) }
     }
 
     /// Returns the finished object.
-    pub fn object(self) -> String {
+    pub(crate) fn object(self) -> String {
         format!("{{{}}}", self.0)
     }
 
     /// Returns the finished object followed by a newline.
-    pub fn line(self) -> String {
+    pub(crate) fn line(self) -> String {
         self.object() + "\n"
     }
 }
 
 /// Encodes a JSON string.
-pub fn string(text: &str) -> String {
+pub(crate) fn string(text: &str) -> String {
     Value::from(text).to_json()
 }
 
 /// Joins encoded values into a JSON array.
-pub fn list(values: &[String]) -> String {
+pub(crate) fn list(values: &[String]) -> String {
     format!("[{}]", values.join(","))
 }
 
 /// Starts an object with the header's fields inline.
-pub fn header_fields(header: &Header) -> Json {
+pub(crate) fn header_fields(header: &Header) -> Json {
     Json::new()
         .nonzero("cluster_id", header.cluster)
         .nonzero("member_id", header.member)
@@ -75,12 +79,12 @@ pub fn header_fields(header: &Header) -> Json {
 }
 
 /// Starts an object with a `header` field.
-pub fn with_header(header: &Header) -> Json {
+pub(crate) fn with_header(header: &Header) -> Json {
     Json::new().raw("header", header_fields(header).object())
 }
 
 /// Encodes a key-value.
-pub fn kv(kv: &KeyValue<Stored>, keys_only: bool) -> String {
+pub(crate) fn kv(kv: &KeyValue<Stored>, keys_only: bool) -> String {
     let value = if keys_only { String::new() } else { kv.value.text() };
     Json::new()
         .text("key", &base64::encode(kv.key.as_bytes()))
@@ -93,7 +97,7 @@ pub fn kv(kv: &KeyValue<Stored>, keys_only: bool) -> String {
 }
 
 /// Encodes a member.
-pub fn member(member: &MemberInfo) -> String {
+pub(crate) fn member(member: &MemberInfo) -> String {
     let urls = |urls: &[orrery_etcd::rpc::Text]| urls.iter().map(|url| string(url)).collect();
     let (peers, clients): (Vec<String>, Vec<String>) =
         (urls(&member.peer_urls), urls(&member.client_urls));
@@ -107,7 +111,7 @@ pub fn member(member: &MemberInfo) -> String {
 }
 
 /// Encodes the response to one transaction operation.
-pub fn response(result: &OpResult<Stored>, header: &Header, parts: KvOptions) -> String {
+pub(crate) fn response(result: &OpResult<Stored>, header: &Header, parts: KvOptions) -> String {
     let inner =
         Json::new().raw("header", Json::new().nonzero("revision", header.revision).object());
     let (name, inner) = match result {

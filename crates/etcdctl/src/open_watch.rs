@@ -10,7 +10,7 @@ use orrery_etcd::rpc::Request;
 use orrery_sim::Address;
 
 #[derive(Clone, Debug)]
-pub struct OpenWatch {
+pub(crate) struct OpenWatch {
     /// The request number, reused when the watch is reopened.
     pub number: u32,
     /// The member serving the watch; `None` while disconnected.
@@ -23,14 +23,14 @@ pub struct OpenWatch {
 
 impl OpenWatch {
     /// Pins a watch without a start revision to the `revision` at which it was created.
-    pub fn on_created(&mut self, revision: u64) {
+    pub(crate) fn on_created(&mut self, revision: u64) {
         if matches!(*self.request, Request::Watch { from: 0, .. }) {
             self.advance(revision);
         }
     }
 
     /// Records that all events up to `revision` were received.
-    pub fn advance(&mut self, revision: u64) {
+    pub(crate) fn advance(&mut self, revision: u64) {
         if let Request::Watch { from, .. } = Arc::make_mut(&mut self.request) {
             *from = revision + 1;
         }

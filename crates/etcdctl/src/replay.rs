@@ -18,17 +18,17 @@ use orrery_etcd::rpc::{Cancelled, Events, Reply, Request, Response};
 use orrery_sim::{Address, Duration, Time};
 
 /// Exit codes. Models pkg/cobrautl/error.go.
-pub mod exit {
+pub(crate) mod exit {
     /// A general failure.
-    pub const ERROR: i32 = 1;
+    pub(crate) const ERROR: i32 = 1;
     /// A connection or RPC failure.
-    pub const BAD_CONNECTION: i32 = 2;
+    pub(crate) const BAD_CONNECTION: i32 = 2;
     /// Invalid input on stdin.
-    pub const INVALID_INPUT: i32 = 3;
+    pub(crate) const INVALID_INPUT: i32 = 3;
     /// An unsupported flag value or output format.
-    pub const BAD_FEATURE: i32 = 4;
+    pub(crate) const BAD_FEATURE: i32 = 4;
     /// Invalid arguments.
-    pub const BAD_ARGS: i32 = 128;
+    pub(crate) const BAD_ARGS: i32 = 128;
 }
 
 /// The reason a step returns early.
@@ -41,7 +41,7 @@ pub enum Stop {
 }
 
 /// The result of an operation that may block or fail.
-pub type Flow<T> = Result<T, Stop>;
+pub(crate) type Flow<T> = Result<T, Stop>;
 
 /// The action after a step completes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -123,7 +123,7 @@ pub struct Header {
 }
 
 /// The result of a request: a response or an error message.
-pub type RpcResult = Result<(Header, Reply<Stored>), String>;
+pub(crate) type RpcResult = Result<(Header, Reply<Stored>), String>;
 
 /// The context of one run of a step.
 #[derive(Debug)]
@@ -274,16 +274,16 @@ impl<'a> StepContext<'a> {
 }
 
 /// Fails with the exit code for invalid arguments.
-pub fn bad_args<T>(text: impl Into<String>) -> Flow<T> {
+pub(crate) fn bad_args<T>(text: impl Into<String>) -> Flow<T> {
     Err(Stop::Failed(text.into(), exit::BAD_ARGS))
 }
 
 /// Returns a general failure with message `text`.
-pub fn failed(text: String) -> Stop {
+pub(crate) fn failed(text: String) -> Stop {
     Stop::Failed(text, exit::ERROR)
 }
 
 /// Fails because the reply type does not match the request.
-pub fn unexpected<T>() -> Flow<T> {
+pub(crate) fn unexpected<T>() -> Flow<T> {
     Err(Stop::Failed("unexpected response".to_owned(), exit::ERROR))
 }

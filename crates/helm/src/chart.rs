@@ -10,7 +10,7 @@ use orrery_sim::budget::Budget;
 use orrery_userland::glob;
 
 /// A chart's files, by their path in its directory.
-pub type ChartFiles = Vec<(String, Str)>;
+pub(crate) type ChartFiles = Vec<(String, Str)>;
 
 /// The fields of `Chart.yaml`, as templates name them.
 const FIELDS: &str = "Name Home Sources Version Description Keywords Maintainers Icon APIVersion \
@@ -19,7 +19,7 @@ const FIELDS: &str = "Name Home Sources Version Description Keywords Maintainers
 const SUBCHART_STEPS: u64 = orrery_sim::budget::STEPS_MAX / 100;
 
 #[derive(Clone, Debug, Default)]
-pub struct Chart {
+pub(crate) struct Chart {
     /// The known fields of `Chart.yaml` that are not empty.
     pub metadata: Value,
     pub values: Value,
@@ -28,7 +28,7 @@ pub struct Chart {
 }
 
 /// Reads the chart at a local path, or from the repository.
-pub fn locate(name: &str, invocation: &Invocation, files: &Files) -> Result<Chart, String> {
+pub(crate) fn locate(name: &str, invocation: &Invocation, files: &Files) -> Result<Chart, String> {
     if name.ends_with(".tgz") {
         return Err("chart archives are not simulated; use the chart's directory".into());
     }
@@ -50,7 +50,7 @@ pub fn locate(name: &str, invocation: &Invocation, files: &Files) -> Result<Char
 }
 
 /// Reads a directory, without the files that its `.helmignore` names.
-pub fn read_dir(files: &Files, dir: &str) -> ChartFiles {
+pub(crate) fn read_dir(files: &Files, dir: &str) -> ChartFiles {
     let rules = files.get(&format!("{dir}/.helmignore")).map_or("", Str::as_str);
     let rules = rules.lines().map(str::trim).filter(|it| !it.is_empty() && !it.starts_with('#'));
     let rules: Vec<&str> = rules.chain(["templates/.?*"]).collect();
@@ -112,7 +112,7 @@ fn metadata(text: &str) -> Result<Value, String> {
 }
 
 impl Chart {
-    pub fn load(all: ChartFiles, budget: &mut Budget) -> Result<Self, String> {
+    pub(crate) fn load(all: ChartFiles, budget: &mut Budget) -> Result<Self, String> {
         budget.step(SUBCHART_STEPS).map_err(|limit| limit.to_string())?;
         let (mut chart, mut inner) = (Self::default(), Vec::<(String, ChartFiles)>::new());
         for (path, text) in all {
@@ -150,19 +150,19 @@ impl Chart {
         Ok(chart)
     }
 
-    pub fn name(&self) -> &str {
+    pub(crate) fn name(&self) -> &str {
         self.metadata.at("name").text()
     }
 
-    pub fn is_library(&self) -> bool {
+    pub(crate) fn is_library(&self) -> bool {
         self.metadata.at("type").text() == "library"
     }
 
-    pub fn file(&self, name: &str) -> Option<&str> {
+    pub(crate) fn file(&self, name: &str) -> Option<&str> {
         self.files.iter().find(|(path, _)| path == name).map(|(_, text)| text.as_str())
     }
 
-    pub fn templates(&self) -> impl Iterator<Item = (&str, &Str)> {
+    pub(crate) fn templates(&self) -> impl Iterator<Item = (&str, &Str)> {
         self.files
             .iter()
             .map(|(path, text)| (path.as_str(), text))
@@ -170,14 +170,14 @@ impl Chart {
     }
 
     /// Returns the files that templates see as `.Files`.
-    pub fn other_files(&self) -> impl Iterator<Item = (&str, &Str)> {
+    pub(crate) fn other_files(&self) -> impl Iterator<Item = (&str, &Str)> {
         const OWN: [&str; 4] = ["Chart.yaml", "Chart.lock", "values.yaml", "values.schema.json"];
         let all = self.files.iter().map(|(path, text)| (path.as_str(), text));
         all.filter(|(path, _)| !path.starts_with("templates/") && !OWN.contains(path))
     }
 
     /// Returns the manifests in `crds/` of the chart at `path` and its subcharts.
-    pub fn crds(&self, path: &str) -> ChartFiles {
+    pub(crate) fn crds(&self, path: &str) -> ChartFiles {
         let is_manifest =
             |name: &str| [".yaml", ".yml", ".json"].iter().any(|it| name.ends_with(it));
         let own =
@@ -190,18 +190,18 @@ impl Chart {
         all
     }
 
-    pub fn dependencies(&self) -> &[Value] {
+    pub(crate) fn dependencies(&self) -> &[Value] {
         self.metadata.at("dependencies").items()
     }
 
     /// Returns the names of the dependencies that `charts/` lacks.
-    pub fn missing_dependencies(&self) -> Vec<&str> {
+    pub(crate) fn missing_dependencies(&self) -> Vec<&str> {
         let names = self.dependencies().iter().map(|it| it.at("name").text());
         names.filter(|name| self.subcharts.iter().all(|it| it.name() != *name)).collect()
     }
 
     /// Returns `.Chart`, whose fields have Go's names and zero values.
-    pub fn template_metadata(&self) -> Value {
+    pub(crate) fn template_metadata(&self) -> Value {
         let capitalized = |item: &Value| match item {
             Value::Map(fields) => {
                 let name = |key: &str| match key {
@@ -234,7 +234,7 @@ impl Chart {
     }
 
     /// Returns the chart as a release stores it.
-    pub fn to_value(&self) -> Value {
+    pub(crate) fn to_value(&self) -> Value {
         let encoded = |text: &str| Value::from(base64::encode(text.as_bytes()));
         let file = |(name, text): (&str, &Str)| {
             Value::map([("name", name.into()), ("data", encoded(text))])
@@ -250,7 +250,7 @@ impl Chart {
     }
 
     /// Gives subcharts their aliases, drops the disabled ones and imports values from the rest.
-    pub fn process_dependencies(&mut self, given: &Value) -> Result<(), String> {
+    pub(crate) fn process_dependencies(&mut self, given: &Value) -> Result<(), String> {
         let tags = values::coalesce(self, given, false)?.at("tags").clone();
         self.choose_subcharts(given, &tags, &mut Budget::default())?;
         self.import_values()

@@ -28,7 +28,7 @@ const CLIENT_FLAGS: [[&str; 3]; 8] = [
 
 /// A checked command line.
 #[derive(Clone, Debug, Default)]
-pub struct Invocation {
+pub(crate) struct Invocation {
     /// The command without aliases, such as `helm get values`.
     pub path: String,
     pub args: Vec<String>,
@@ -48,7 +48,7 @@ fn subcommands(path: &str) -> Option<Table> {
 }
 
 impl Invocation {
-    pub fn parse(args: &[String], variables: VecMap<Str, Str>) -> Result<Self, String> {
+    pub(crate) fn parse(args: &[String], variables: VecMap<Str, Str>) -> Result<Self, String> {
         let mut rest: Vec<&str> = args.iter().map(String::as_str).collect();
         let (mut path, mut at) = (String::from("helm"), 0);
         while let (Some(table), Some(word)) = (subcommands(&path), rest.get(at).copied()) {
@@ -150,12 +150,12 @@ impl Invocation {
         Ok(())
     }
 
-    pub fn wants_help(&self) -> bool {
+    pub(crate) fn wants_help(&self) -> bool {
         self.is_on("help") || subcommands(&self.path).is_some()
     }
 
     /// Returns the command's subcommands or flags, as far as they are simulated.
-    pub fn help(&self) -> String {
+    pub(crate) fn help(&self) -> String {
         let usable =
             |table: Table| table.entries().filter(|it| it.support != Support::NotSimulated);
         if let Some(table) = subcommands(&self.path) {
@@ -174,51 +174,51 @@ impl Invocation {
     }
 
     /// Returns every value of a flag.
-    pub fn all(&self, flag: &str) -> Vec<&str> {
+    pub(crate) fn all(&self, flag: &str) -> Vec<&str> {
         self.flags.iter().filter(|(name, _)| name == flag).map(|(_, it)| it.as_str()).collect()
     }
 
     /// Returns every value of a flag, split at commas.
-    pub fn list(&self, flag: &str) -> Vec<&str> {
+    pub(crate) fn list(&self, flag: &str) -> Vec<&str> {
         self.all(flag).into_iter().flat_map(|value| value.split(',')).collect()
     }
 
     /// Returns the last value of a flag.
-    pub fn value(&self, flag: &str) -> Option<&str> {
+    pub(crate) fn value(&self, flag: &str) -> Option<&str> {
         self.all(flag).pop()
     }
 
-    pub fn text(&self, flag: &str) -> &str {
+    pub(crate) fn text(&self, flag: &str) -> &str {
         self.value(flag).unwrap_or_default()
     }
 
-    pub fn number(&self, flag: &str) -> Option<usize> {
+    pub(crate) fn number(&self, flag: &str) -> Option<usize> {
         self.text(flag).parse().ok()
     }
 
-    pub fn is_on(&self, flag: &str) -> bool {
+    pub(crate) fn is_on(&self, flag: &str) -> bool {
         let is_off = |it| matches!(it, "none" | "hookOnly") || parse_bool(it) == Ok(false);
         self.value(flag).is_some_and(|value| !is_off(value))
     }
 
-    pub fn variable(&self, name: &str) -> Option<&str> {
+    pub(crate) fn variable(&self, name: &str) -> Option<&str> {
         self.variables.get(name).map(Str::as_str).filter(|value| !value.is_empty())
     }
 
-    pub fn timeout(&self) -> Duration {
+    pub(crate) fn timeout(&self) -> Duration {
         parse_duration(self.text("timeout")).unwrap_or(Duration::from_secs(300))
     }
 
-    pub fn rolls_back_on_failure(&self) -> bool {
+    pub(crate) fn rolls_back_on_failure(&self) -> bool {
         self.is_on("rollback-on-failure") || self.is_on("atomic")
     }
 
-    pub fn waits(&self) -> bool {
+    pub(crate) fn waits(&self) -> bool {
         self.is_on("wait") || self.rolls_back_on_failure()
     }
 
     /// Returns the warnings for deprecated flags.
-    pub fn deprecations(&self) -> String {
+    pub(crate) fn deprecations(&self) -> String {
         let line = |(name, value): &(String, String)| match (name.as_str(), value.as_str()) {
             ("atomic", _) => {
                 "Flag --atomic has been deprecated, use --rollback-on-failure instead\n"
@@ -235,7 +235,7 @@ impl Invocation {
     }
 
     /// Returns the flags that configure the client, as kubectl spells them.
-    pub fn client_flags(&self) -> Vec<String> {
+    pub(crate) fn client_flags(&self) -> Vec<String> {
         let mut all = Vec::new();
         for [flag, variable, name] in CLIENT_FLAGS {
             for value in self.variable(variable).into_iter().chain(self.all(flag)) {

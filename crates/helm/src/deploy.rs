@@ -15,7 +15,7 @@ use orrery_kubectl::step::Ctx;
 /// The default of `--history-max`.
 const HISTORY_MAX: usize = 10;
 
-pub fn start(ctx: &mut Ctx<'_>, plan: &mut Plan, has_crds: bool) -> Flow<()> {
+pub(crate) fn start(ctx: &mut Ctx<'_>, plan: &mut Plan, has_crds: bool) -> Flow<()> {
     let invocation = plan.invocation.clone();
     let is_upgrade = invocation.path == "helm upgrade";
     let is_offline = invocation.is_on("dry-run") && invocation.text("dry-run") != "server";
@@ -135,7 +135,7 @@ fn new_release(
 }
 
 /// Returns the objects of a revision, marked as the release's own.
-pub fn targets(server: &Server, release: &Release, which: &str) -> Flow<Vec<Target>> {
+pub(crate) fn targets(server: &Server, release: &Release, which: &str) -> Flow<Vec<Target>> {
     let built = server.build(release.text("manifest"), release.text("namespace"));
     let mut all = context(
         built,
@@ -146,7 +146,7 @@ pub fn targets(server: &Server, release: &Release, which: &str) -> Flow<Vec<Targ
 }
 
 /// Returns those of `all` that `others` lacks.
-pub fn difference(all: &[Target], others: &[Target]) -> Vec<Target> {
+pub(crate) fn difference(all: &[Target], others: &[Target]) -> Vec<Target> {
     all.iter().filter(|it| !others.iter().any(|other| other.is(it))).cloned().collect()
 }
 
@@ -159,7 +159,11 @@ fn ownership_checks(invocation: &Invocation, added: &[Target], verb: &str) -> Ve
 }
 
 /// Returns the operations that turn the objects `before` into `after`, and wait if asked to.
-pub fn update(invocation: &Invocation, before: &[Target], mut after: Vec<Target>) -> Vec<Op> {
+pub(crate) fn update(
+    invocation: &Invocation,
+    before: &[Target],
+    mut after: Vec<Target>,
+) -> Vec<Op> {
     let mut ops: Vec<Op> = after.iter().cloned().map(Op::Apply).collect();
     ops.push(Op::Check(if before.is_empty() { "\n" } else { " && " }));
     ops.extend(difference(before, &after).into_iter().map(Op::Prune));
@@ -171,7 +175,7 @@ pub fn update(invocation: &Invocation, before: &[Target], mut after: Vec<Target>
 }
 
 /// Returns the operations that make room for a new revision. The deployed one is kept.
-pub fn trim_history(invocation: &Invocation, history: &[Release]) -> Vec<Op> {
+pub(crate) fn trim_history(invocation: &Invocation, history: &[Release]) -> Vec<Op> {
     let inherited = invocation.variable("HELM_MAX_HISTORY").and_then(|it| it.parse().ok());
     let most = invocation.number("history-max").or(inherited).unwrap_or(HISTORY_MAX);
     let surplus = if most == 0 { 0 } else { (history.len() + 1).saturating_sub(most) };

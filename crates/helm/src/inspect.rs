@@ -15,7 +15,12 @@ use orrery_sim::{SharedSort, VecMap};
 /// The default of `--max`.
 const ROWS_MAX: usize = 256;
 
-pub fn run(ctx: &mut Ctx<'_>, invocation: &Invocation, verb: &str, noun: &str) -> Flow<String> {
+pub(crate) fn run(
+    ctx: &mut Ctx<'_>,
+    invocation: &Invocation,
+    verb: &str,
+    noun: &str,
+) -> Flow<String> {
     let server = Server::connect(ctx)?;
     if verb == "list" {
         return list(ctx, invocation);
@@ -246,7 +251,11 @@ fn has_run(hook: &Value) -> bool {
 }
 
 /// Prints the release that `install`, `upgrade` or `test` has changed.
-pub fn print_status(ctx: &mut Ctx<'_>, invocation: &Invocation, release: &Release) -> Flow<()> {
+pub(crate) fn print_status(
+    ctx: &mut Ctx<'_>,
+    invocation: &Invocation,
+    release: &Release,
+) -> Flow<()> {
     let has_notes = !invocation.is_on("hide-notes") && invocation.path != "helm test";
     let table = || status(release, "", invocation.is_on("debug"), has_notes);
     ctx.print(output::encoded(invocation, &release.value).unwrap_or_else(table));

@@ -8,7 +8,7 @@ use orrery_api::rpc::{
 use orrery_api::{Connect, HttpRequest, Key, LogOptions, Resource, Value, discovery, quote};
 use orrery_kubectl::step::{self, Ctx, InboundEvent, RequestOptions};
 
-pub const OPTIONS: RequestOptions = RequestOptions {
+pub(crate) const OPTIONS: RequestOptions = RequestOptions {
     dry_run: false,
     validation: FieldValidation::Strict,
     as_table: false,
@@ -17,14 +17,14 @@ pub const OPTIONS: RequestOptions = RequestOptions {
 
 /// What discovery says about the cluster.
 #[derive(Clone, Debug, Default)]
-pub struct Server {
+pub(crate) struct Server {
     pub version: String,
     custom: Vec<Resource>,
 }
 
 /// An object of a manifest.
 #[derive(Clone, Debug)]
-pub struct Target {
+pub(crate) struct Target {
     pub resource: Resource,
     pub key: Key,
     pub value: Value,
@@ -32,7 +32,7 @@ pub struct Target {
 
 impl Server {
     /// Checks that the cluster answers, and reads its version and custom resources.
-    pub fn connect(ctx: &mut Ctx<'_>) -> Flow<Self> {
+    pub(crate) fn connect(ctx: &mut Ctx<'_>) -> Flow<Self> {
         let mut server = Self::default();
         for call in [Call::Http(HttpRequest::get("/version").into()), Call::Discover] {
             match context(ctx.request(call, OPTIONS)?, "kubernetes cluster unreachable")? {
@@ -50,7 +50,7 @@ impl Server {
     }
 
     /// Returns `.Capabilities.APIVersions`: each group version, and each with its kinds.
-    pub fn api_versions(&self) -> Vec<Value> {
+    pub(crate) fn api_versions(&self) -> Vec<Value> {
         let built_in = discovery::all().into_iter().map(|it| (it.group_version(), it.kind));
         let mut all = Vec::new();
         for (version, kind) in
@@ -77,7 +77,7 @@ impl Server {
     }
 
     /// Returns the objects of a manifest. Those that name no namespace are put into `namespace`.
-    pub fn build(&self, manifest: &str, namespace: &str) -> Result<Vec<Target>, String> {
+    pub(crate) fn build(&self, manifest: &str, namespace: &str) -> Result<Vec<Target>, String> {
         let mut all = Vec::new();
         for document in values::parse_documents(manifest)? {
             let is_list =
@@ -113,7 +113,7 @@ impl Server {
     }
 
     /// Implements the template function `lookup`.
-    pub fn lookup(
+    pub(crate) fn lookup(
         &self,
         ctx: &mut Ctx<'_>,
         [version, kind, namespace, name]: [&str; 4],
@@ -144,28 +144,28 @@ fn ownership<'a>(name: &'a str, namespace: &'a str) -> [[&'a str; 3]; 3] {
 }
 
 /// Returns whether an object asks to outlive its release.
-pub fn is_kept(object: &Value) -> bool {
+pub(crate) fn is_kept(object: &Value) -> bool {
     object.at_path(&["metadata", "annotations", "helm.sh/resource-policy"]).text().trim() == "keep"
 }
 
 impl Target {
-    pub fn kind(&self) -> &'static str {
+    pub(crate) fn kind(&self) -> &'static str {
         self.resource.info().kind
     }
 
-    pub fn is(&self, other: &Self) -> bool {
+    pub(crate) fn is(&self, other: &Self) -> bool {
         (self.kind(), self.resource.info().group, &self.key)
             == (other.kind(), other.resource.info().group, &other.key)
     }
 
-    pub fn mark_as_owned(&mut self, name: &str, namespace: &str) {
+    pub(crate) fn mark_as_owned(&mut self, name: &str, namespace: &str) {
         for [section, key, value] in ownership(name, namespace) {
             *self.value.entry_path(&["metadata", section, key]) = value.into();
         }
     }
 
     /// Reads the object; `None` if it does not exist.
-    pub fn get(&self, ctx: &mut Ctx<'_>) -> Flow<Option<Value>> {
+    pub(crate) fn get(&self, ctx: &mut Ctx<'_>) -> Flow<Option<Value>> {
         if self.key.name().is_empty() {
             return Ok(None);
         }
@@ -175,12 +175,17 @@ impl Target {
         }
     }
 
-    pub fn get_call(&self) -> Call {
+    pub(crate) fn get_call(&self) -> Call {
         Call::Get { resource: self.resource, key: self.key.clone(), part: Part::Main }
     }
 
     /// Fails if the object exists and is not part of the release.
-    pub fn check_ownership(&self, ctx: &mut Ctx<'_>, release: &str, namespace: &str) -> Flow<()> {
+    pub(crate) fn check_ownership(
+        &self,
+        ctx: &mut Ctx<'_>,
+        release: &str,
+        namespace: &str,
+    ) -> Flow<()> {
         let what = format!(
             "{} {} in namespace {}",
             self.kind(),
@@ -212,7 +217,7 @@ impl Target {
     }
 
     /// Applies the object on the server, and returns its name.
-    pub fn apply(&self, ctx: &mut Ctx<'_>, forces_conflicts: bool) -> Flow<Key> {
+    pub(crate) fn apply(&self, ctx: &mut Ctx<'_>, forces_conflicts: bool) -> Flow<Key> {
         let (resource, key, value) = (self.resource, self.key.clone(), self.value.clone());
         let call = match key.name() {
             "" => Call::Create {
@@ -247,7 +252,7 @@ impl Target {
     }
 
     /// Deletes the object if it exists.
-    pub fn delete(&self, ctx: &mut Ctx<'_>, propagation: Propagation) -> Flow<()> {
+    pub(crate) fn delete(&self, ctx: &mut Ctx<'_>, propagation: Propagation) -> Flow<()> {
         if self.key.name().is_empty() {
             return Ok(());
         }
@@ -263,7 +268,7 @@ impl Target {
 }
 
 /// Returns the log of a pod's only container.
-pub fn logs(ctx: &mut Ctx<'_>, pod: &Key) -> Flow<String> {
+pub(crate) fn logs(ctx: &mut Ctx<'_>, pod: &Key) -> Flow<String> {
     let response = ctx.connect(pod, Connect::Log(LogOptions::default()))??;
     let mut text = response.body.to_string();
     while response.streams

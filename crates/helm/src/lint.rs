@@ -23,7 +23,7 @@ impl Report {
     }
 }
 
-pub fn run(ctx: &mut Ctx<'_>, invocation: &Invocation) -> Flow<String> {
+pub(crate) fn run(ctx: &mut Ctx<'_>, invocation: &Invocation) -> Flow<String> {
     let (given, files) = (values::of_flags(invocation, ctx.env())?, &ctx.env().files);
     let (mut failed, mut is_quiet) = (0, invocation.is_on("quiet"));
     for dir in &invocation.args {

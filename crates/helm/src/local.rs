@@ -20,11 +20,11 @@ const BUILD: [(&str, &str); 5] = [
 ];
 
 /// Returns Helm's version information.
-pub fn build() -> Value {
+pub(crate) fn build() -> Value {
     Value::map(BUILD.map(|(name, text)| (name, text.into())))
 }
 
-pub fn run(ctx: &mut Ctx<'_>, plan: &mut Plan, verb: &str, noun: &str) -> Flow<String> {
+pub(crate) fn run(ctx: &mut Ctx<'_>, plan: &mut Plan, verb: &str, noun: &str) -> Flow<String> {
     let (invocation, files) = (plan.invocation.clone(), &ctx.env().files);
     let first = invocation.args.first().map_or(".", String::as_str);
     Ok(match verb {

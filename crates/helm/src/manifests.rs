@@ -18,24 +18,24 @@ const EVENTS: &str = "pre-install post-install pre-delete post-delete pre-upgrad
 
 /// One YAML document of a rendered template.
 #[derive(Clone, Debug)]
-pub struct Manifest {
+pub(crate) struct Manifest {
     pub path: String,
     pub text: String,
     pub value: Value,
 }
 
 /// Formats a document with its source, as a release stores it.
-pub fn with_source(path: &str, text: &str) -> String {
+pub(crate) fn with_source(path: &str, text: &str) -> String {
     format!("---\n# Source: {path}\n{text}\n")
 }
 
 /// Formats the hooks of a release.
-pub fn hooks_text(hooks: &[Value]) -> String {
+pub(crate) fn hooks_text(hooks: &[Value]) -> String {
     hooks.iter().map(|it| with_source(it.at("path").text(), it.at("manifest").text())).collect()
 }
 
 /// Splits a text at the lines that start with `---`. Models SplitManifests.
-pub fn split(text: &str) -> Vec<&str> {
+pub(crate) fn split(text: &str) -> Vec<&str> {
     let (mut all, mut rest) = (Vec::new(), text.trim_start());
     rest = rest.strip_prefix("---").unwrap_or(rest).trim_start();
     while let Some((document, after)) = rest.split_once("\n---") {
@@ -48,7 +48,7 @@ pub fn split(text: &str) -> Vec<&str> {
 }
 
 /// Parses a document, which must be a map or empty.
-pub fn parse(text: &str, go_type: &str) -> Result<Value, String> {
+pub(crate) fn parse(text: &str, go_type: &str) -> Result<Value, String> {
     match values::parse_yaml(text)? {
         value @ (Value::Null | Value::Map(_)) => Ok(value),
         other => Err(values::unmarshal_error(&other, go_type)),
@@ -56,12 +56,12 @@ pub fn parse(text: &str, go_type: &str) -> Result<Value, String> {
 }
 
 /// Returns where a kind comes in an installation. Unknown kinds come last.
-pub fn rank(kind: &str) -> (usize, &str) {
+pub(crate) fn rank(kind: &str) -> (usize, &str) {
     (INSTALL_ORDER.split_whitespace().position(|it| it == kind).unwrap_or(usize::MAX), kind)
 }
 
 /// Returns the manifests in the order of installation, and the hooks as a release stores them.
-pub fn sort(files: &VecMap<String, String>) -> Result<(Vec<Manifest>, Vec<Value>), String> {
+pub(crate) fn sort(files: &VecMap<String, String>) -> Result<(Vec<Manifest>, Vec<Value>), String> {
     let mut all = Vec::new();
     for (path, text) in files {
         for text in split(text) {
@@ -107,6 +107,6 @@ fn hook(manifest: &Manifest) -> Option<Value> {
 }
 
 /// Returns whether a hook's list `field` has `word`.
-pub fn has(hook: &Value, field: &str, word: &str) -> bool {
+pub(crate) fn has(hook: &Value, field: &str, word: &str) -> bool {
     hook.at(field).items().iter().any(|it| it.text() == word)
 }

@@ -6,11 +6,11 @@ use crate::values;
 use orrery_api::{Timestamp, Value, parse_rfc3339};
 
 /// The layout of time.Time's String.
-pub const GO_TIME: &str = "2006-01-02 15:04:05 -0700 MST";
-pub const ANSIC: &str = "Mon Jan _2 15:04:05 2006";
+pub(crate) const GO_TIME: &str = "2006-01-02 15:04:05 -0700 MST";
+pub(crate) const ANSIC: &str = "Mon Jan _2 15:04:05 2006";
 
 /// Formats a time in UTC by a Go layout.
-pub fn format_time(time: Timestamp, layout: &str) -> String {
+pub(crate) fn format_time(time: Timestamp, layout: &str) -> String {
     let (iso, named) = (time.to_string(), time.rfc1123());
     let part = |from, to| iso.get(from..to).unwrap_or_default();
     let bare = |from, to| part(from, to).strip_prefix('0').unwrap_or(part(from, to));
@@ -51,12 +51,12 @@ pub fn format_time(time: Timestamp, layout: &str) -> String {
 }
 
 /// Formats a time that a release stores.
-pub fn stored_time(time: &Value, layout: &str) -> String {
+pub(crate) fn stored_time(time: &Value, layout: &str) -> String {
     format_time(Timestamp(parse_rfc3339(time.text()).unwrap_or(0) / 1_000_000), layout)
 }
 
 /// Returns `value` as JSON or YAML, or `None` if `--output` asks for a table.
-pub fn encoded(invocation: &Invocation, value: &Value) -> Option<String> {
+pub(crate) fn encoded(invocation: &Invocation, value: &Value) -> Option<String> {
     match invocation.text("output") {
         "json" => Some(value.to_json() + "\n"),
         "yaml" => Some(values::to_yaml(value)),
@@ -65,7 +65,7 @@ pub fn encoded(invocation: &Invocation, value: &Value) -> Option<String> {
 }
 
 /// Pads the cells of each column to one width, and joins them with `separator`.
-pub fn aligned(rows: &[Vec<String>], separator: &str) -> String {
+pub(crate) fn aligned(rows: &[Vec<String>], separator: &str) -> String {
     let width =
         |at: usize| rows.iter().filter_map(|row| row.get(at)).map(|it| it.chars().count()).max();
     let widths: Vec<usize> = (0..).map_while(width).collect();
@@ -80,7 +80,7 @@ pub fn aligned(rows: &[Vec<String>], separator: &str) -> String {
 
 /// Formats rows in the format of `--output`. `columns` is `HEADER:json_key` for each column,
 /// separated by commas; a table cuts its cells at `width_max`.
-pub fn table(
+pub(crate) fn table(
     invocation: &Invocation,
     columns: &str,
     rows: Vec<Vec<Value>>,

@@ -22,7 +22,7 @@ use orrery_sim::{Duration, SharedSort, Time};
 const POLL: Duration = Duration::from_secs(1);
 
 #[derive(Clone, Debug)]
-pub enum Op {
+pub(crate) enum Op {
     /// Runs the command line, which may queue more. An installation runs again after its CRDs.
     Command {
         has_crds: bool,
@@ -63,7 +63,7 @@ pub enum Op {
 
 /// The change that a failure would have to record.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Action {
+pub(crate) enum Action {
     #[default]
     None,
     Install,
@@ -74,7 +74,7 @@ pub enum Action {
 }
 
 #[derive(Clone, Debug, Default)]
-pub struct Plan {
+pub(crate) struct Plan {
     pub invocation: Arc<Invocation>,
     ops: VecDeque<Arc<Op>>,
     pub server: Arc<Server>,
@@ -125,7 +125,7 @@ impl Guest for Plan {
 }
 
 impl Plan {
-    pub fn new(invocation: Result<Invocation, String>) -> Self {
+    pub(crate) fn new(invocation: Result<Invocation, String>) -> Self {
         let (first, invocation) = match invocation {
             Ok(invocation) => (Op::Command { has_crds: false }, invocation),
             Err(error) => (Op::Fail(error), Invocation::default()),
@@ -134,7 +134,7 @@ impl Plan {
     }
 
     /// Queues operations before the waiting ones.
-    pub fn then(&mut self, ops: Vec<Op>) {
+    pub(crate) fn then(&mut self, ops: Vec<Op>) {
         ops.into_iter().rev().for_each(|op| self.ops.push_front(op.into()));
     }
 

@@ -5,7 +5,7 @@ use orrery_api::Value;
 
 /// What a wait is for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Goal {
+pub(crate) enum Goal {
     /// Every workload is rolled out; a Job need only have started.
     Ready,
     ReadyWithJobs,
@@ -15,12 +15,12 @@ pub enum Goal {
 }
 
 /// kstatus's status and message for an object that has not reached the goal.
-pub type Pending = (&'static str, String);
+pub(crate) type Pending = (&'static str, String);
 
-pub const FAILED: &str = "Failed";
+pub(crate) const FAILED: &str = "Failed";
 
 /// Returns why `object` has not reached `goal`, or `None` if it has.
-pub fn pending(object: Option<&Value>, goal: Goal) -> Option<Pending> {
+pub(crate) fn pending(object: Option<&Value>, goal: Goal) -> Option<Pending> {
     let Some(object) = object else {
         return (goal != Goal::Deleted).then(|| ("NotFound", "Resource not found".into()));
     };

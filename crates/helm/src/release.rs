@@ -11,14 +11,14 @@ use orrery_kubectl::step::Ctx;
 use orrery_sim::SharedSort;
 use orrery_userland::gzip;
 
-pub const NOT_FOUND: &str = "release: not found";
+pub(crate) const NOT_FOUND: &str = "release: not found";
 /// The labels that Helm itself puts on a release's Secret.
-pub const SYSTEM_LABELS: [&str; 6] =
+pub(crate) const SYSTEM_LABELS: [&str; 6] =
     ["name", "owner", "status", "version", "createdAt", "modifiedAt"];
 
 /// One revision of a release.
 #[derive(Clone, Debug, Default)]
-pub struct Release {
+pub(crate) struct Release {
     /// The JSON that Helm stores.
     pub value: Value,
     /// The labels of its Secret.
@@ -26,44 +26,44 @@ pub struct Release {
 }
 
 impl Release {
-    pub fn text(&self, path: &str) -> &str {
+    pub(crate) fn text(&self, path: &str) -> &str {
         values::at_dotted(&self.value, path).text()
     }
 
-    pub fn name(&self) -> &str {
+    pub(crate) fn name(&self) -> &str {
         self.text("name")
     }
 
-    pub fn revision(&self) -> i64 {
+    pub(crate) fn revision(&self) -> i64 {
         self.value.at("version").as_int().unwrap_or(0)
     }
 
-    pub fn status(&self) -> &str {
+    pub(crate) fn status(&self) -> &str {
         self.text("info.status")
     }
 
-    pub fn hooks(&self) -> &[Value] {
+    pub(crate) fn hooks(&self) -> &[Value] {
         self.value.at("hooks").items()
     }
 
-    pub fn set_info(&mut self, field: &str, text: &str) {
+    pub(crate) fn set_info(&mut self, field: &str, text: &str) {
         *self.value.entry_path(&["info", field]) = text.into();
     }
 
     /// Returns the values that the user supplied.
-    pub fn config(&self) -> Value {
+    pub(crate) fn config(&self) -> Value {
         values::floats(self.value.at("config"))
     }
 
     /// Returns the user's values with the chart's defaults.
-    pub fn computed_values(&self) -> Value {
+    pub(crate) fn computed_values(&self) -> Value {
         let values = values::floats(self.value.at_path(&["chart", "values"]));
         values::coalesce(&Chart { values, ..Chart::default() }, &self.config(), false)
             .unwrap_or_default()
     }
 
     /// Returns the labels that the user gave.
-    pub fn custom_labels(&self) -> Value {
+    pub(crate) fn custom_labels(&self) -> Value {
         let mut labels = self.labels.clone();
         labels.make_map().retain(|key, _| !SYSTEM_LABELS.contains(&key));
         labels
@@ -75,7 +75,7 @@ impl Release {
     }
 
     /// Writes the release's Secret.
-    pub fn store(&self, ctx: &mut Ctx<'_>, is_new: bool) -> Flow<()> {
+    pub(crate) fn store(&self, ctx: &mut Ctx<'_>, is_new: bool) -> Flow<()> {
         let (resource, key, mut labels) = (Resource::SECRETS, self.key(), self.custom_labels());
         for (name, value) in [
             ("name", self.name()),
@@ -111,7 +111,7 @@ impl Release {
     }
 
     /// Returns the release's Secret, to delete it.
-    pub fn secret(&self) -> kube::Target {
+    pub(crate) fn secret(&self) -> kube::Target {
         kube::Target { resource: Resource::SECRETS, key: self.key(), value: Value::Null }
     }
 
@@ -129,7 +129,7 @@ impl Release {
 
 /// Returns the revisions in a namespace, or in all if it is empty, whose Secrets match `selector`,
 /// by name and revision. As in Helm, a Secret that cannot be decoded is skipped.
-pub fn query(ctx: &mut Ctx<'_>, namespace: &str, selector: &str) -> Flow<Vec<Release>> {
+pub(crate) fn query(ctx: &mut Ctx<'_>, namespace: &str, selector: &str) -> Flow<Vec<Release>> {
     let (namespace, labels) = (namespace.into(), Selector::parse(selector)?);
     let (secrets, _) =
         ctx.list(Selection { namespace, labels, ..Selection::all(Resource::SECRETS) })??;
@@ -142,7 +142,7 @@ pub fn query(ctx: &mut Ctx<'_>, namespace: &str, selector: &str) -> Flow<Vec<Rel
 }
 
 /// Returns the revisions of a release, oldest first.
-pub fn history(ctx: &mut Ctx<'_>, name: &str) -> Flow<Vec<Release>> {
+pub(crate) fn history(ctx: &mut Ctx<'_>, name: &str) -> Flow<Vec<Release>> {
     if !is_valid_name(name) {
         return Err(format!("release name is invalid: {name}").into());
     }
@@ -150,6 +150,6 @@ pub fn history(ctx: &mut Ctx<'_>, name: &str) -> Flow<Vec<Release>> {
     context(found, "query: failed to query with labels")
 }
 
-pub fn is_valid_name(name: &str) -> bool {
+pub(crate) fn is_valid_name(name: &str) -> bool {
     name.len() <= 53 && orrery_api::formats::dns1123_subdomain(name).is_empty()
 }

@@ -23,7 +23,7 @@ const INDEX: [[&str; 4]; 4] = [
 ];
 
 /// Splits a text into files, each of which starts with a line `-- PATH --`.
-pub fn unpack(text: &str) -> ChartFiles {
+pub(crate) fn unpack(text: &str) -> ChartFiles {
     let files = text.trim_start_matches("-- ").trim_end().split("\n-- ");
     let files = files.filter_map(|file| file.split_once(" --\n"));
     files.map(|(path, text)| (path.into(), format!("{text}\n").into())).collect()
@@ -33,7 +33,7 @@ fn files_of([_, version, app_version, text]: [&str; 4]) -> ChartFiles {
     unpack(&text.replace("<VERSION>", version).replace("<APP_VERSION>", app_version))
 }
 
-pub fn config_path(invocation: &Invocation) -> String {
+pub(crate) fn config_path(invocation: &Invocation) -> String {
     let given =
         invocation.value("repository-config").or(invocation.variable("HELM_REPOSITORY_CONFIG"));
     let home = invocation.variable("HOME").unwrap_or(HOME);
@@ -57,7 +57,7 @@ fn check_url(url: &str) -> Result<(), String> {
 }
 
 /// Returns the files of the chart `REPO/NAME`, or of `NAME` in the repository of `--repo`.
-pub fn fetch(
+pub(crate) fn fetch(
     reference: &str,
     invocation: &Invocation,
     files: &Files,
@@ -92,7 +92,7 @@ pub fn fetch(
     })
 }
 
-pub fn run(ctx: &mut Ctx<'_>, plan: &mut Plan, verb: &str, noun: &str) -> Flow<String> {
+pub(crate) fn run(ctx: &mut Ctx<'_>, plan: &mut Plan, verb: &str, noun: &str) -> Flow<String> {
     let (invocation, files) = (plan.invocation.clone(), &ctx.env().files);
     let (args, mut all, mut text) = (&invocation.args, added(&invocation, files)?, String::new());
     let position =

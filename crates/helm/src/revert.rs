@@ -13,7 +13,7 @@ use orrery_api::{Timestamp, Value, quote};
 use orrery_kubectl::step::Ctx;
 use orrery_sim::SharedSort;
 
-pub fn start(ctx: &mut Ctx<'_>, plan: &mut Plan, verb: &str) -> Flow<()> {
+pub(crate) fn start(ctx: &mut Ctx<'_>, plan: &mut Plan, verb: &str) -> Flow<()> {
     plan.server = Server::connect(ctx)?.into();
     let (args, mut ops) = (plan.invocation.args.clone(), Vec::new());
     match verb {
@@ -44,14 +44,14 @@ pub fn start(ctx: &mut Ctx<'_>, plan: &mut Plan, verb: &str) -> Flow<()> {
 }
 
 /// Returns whether the `--filter` of `helm test` selects a hook.
-pub fn is_selected(invocation: &Invocation, hook: &Value) -> bool {
+pub(crate) fn is_selected(invocation: &Invocation, hook: &Value) -> bool {
     let (filters, own) = (invocation.list("filter"), format!("name={}", hook.at("name").text()));
     let is_included =
         filters.contains(&own.as_str()) || !filters.iter().any(|it| it.starts_with("name="));
     is_included && !filters.contains(&format!("!{own}").as_str())
 }
 
-pub fn rollback(ctx: &mut Ctx<'_>, plan: &mut Plan, name: &str, revision: i64) -> Flow<()> {
+pub(crate) fn rollback(ctx: &mut Ctx<'_>, plan: &mut Plan, name: &str, revision: i64) -> Flow<()> {
     let (invocation, history) = (plan.invocation.clone(), release::history(ctx, name)?);
     let current = history.last().ok_or(NOT_FOUND)?;
     let revision = if revision == 0 { current.revision() - 1 } else { revision };
@@ -84,7 +84,7 @@ pub fn rollback(ctx: &mut Ctx<'_>, plan: &mut Plan, name: &str, revision: i64) -
     Ok(())
 }
 
-pub fn uninstall(ctx: &mut Ctx<'_>, plan: &mut Plan, name: &str) -> Flow<()> {
+pub(crate) fn uninstall(ctx: &mut Ctx<'_>, plan: &mut Plan, name: &str) -> Flow<()> {
     let (invocation, history) = (plan.invocation.clone(), release::history(ctx, name)?);
     let Some((last, earlier)) = history.split_last() else {
         let error = format!("uninstall: Release not loaded: {name}: {NOT_FOUND}");

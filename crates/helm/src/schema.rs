@@ -13,7 +13,7 @@ const UNCHECKED: &str = "not if contains dependencies dependentRequired dependen
     prefixItems propertyNames uniqueItems unevaluatedProperties";
 
 /// Checks the values of a chart and its subcharts. Appends warnings to `log`.
-pub fn validate(chart: &Chart, all: &Value, log: &mut String) -> Result<(), String> {
+pub(crate) fn validate(chart: &Chart, all: &Value, log: &mut String) -> Result<(), String> {
     let mut report = String::new();
     if let Some(text) = chart.file("values.schema.json") {
         let root = values::parse_json(text).map_err(|it| format!("{}:\n{it}\n", chart.name()))?;

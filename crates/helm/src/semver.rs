@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Version {
+pub(crate) struct Version {
     /// Major, minor and patch.
     pub numbers: [i64; 3],
     pub prerelease: String,
@@ -13,7 +13,7 @@ pub struct Version {
 
 impl Version {
     /// Parses a version, which may start with `v` and omit the minor and patch numbers.
-    pub fn parse(text: &str) -> Option<Self> {
+    pub(crate) fn parse(text: &str) -> Option<Self> {
         let numbers = text.split(['-', '+']).next()?;
         Self::pattern(text).filter(|_| !numbers.contains(['x', 'X', '*']))
     }
@@ -29,7 +29,7 @@ impl Version {
         Some(version)
     }
 
-    pub fn compare(&self, other: &Self) -> Ordering {
+    pub(crate) fn compare(&self, other: &Self) -> Ordering {
         // A release follows its prereleases, and numeric identifiers precede the others.
         let key = |it: &Self| {
             let part = |part: &str| part.parse::<u64>().map_err(|_| part.to_owned());
@@ -41,7 +41,7 @@ impl Version {
 }
 
 /// Returns whether `version` satisfies a constraint such as `>=1.19-0 <2 || ^3.1`.
-pub fn satisfies(version: &Version, constraint: &str) -> Result<bool, String> {
+pub(crate) fn satisfies(version: &Version, constraint: &str) -> Result<bool, String> {
     let mut is_satisfied = false;
     for group in constraint.split("||") {
         let group = match group.split_once(" - ") {
@@ -70,7 +70,7 @@ pub fn satisfies(version: &Version, constraint: &str) -> Result<bool, String> {
 }
 
 /// Like [`satisfies`], but an invalid version or constraint is not satisfied.
-pub fn is_compatible(version: &str, constraint: &str) -> bool {
+pub(crate) fn is_compatible(version: &str, constraint: &str) -> bool {
     Version::parse(version).is_some_and(|version| satisfies(&version, constraint) == Ok(true))
 }
 

@@ -25,7 +25,12 @@ fn until(rest: &mut &str, stops: &str) -> (String, Option<char>) {
 }
 
 /// Applies the assignments in `text`, which is the value of the flag `flag`.
-pub fn parse_into(all: &mut Value, flag: &str, text: &str, read: Read<'_>) -> Result<(), String> {
+pub(crate) fn parse_into(
+    all: &mut Value,
+    flag: &str,
+    text: &str,
+    read: Read<'_>,
+) -> Result<(), String> {
     let (mut rest, mut budget) = (text, Budget::default());
     while !rest.is_empty() {
         let place = place(all, &mut rest, &mut budget)?;

@@ -29,7 +29,7 @@ const API_VERSIONS: &str = ":v1 admissionregistration*:v1,v1alpha1,v1beta1 inter
 
 /// The revision that a chart is rendered for.
 #[derive(Clone, Copy)]
-pub struct Render<'a> {
+pub(crate) struct Render<'a> {
     pub name: &'a str,
     pub revision: i64,
     pub is_upgrade: bool,
@@ -37,7 +37,7 @@ pub struct Render<'a> {
     pub is_online: bool,
 }
 
-pub struct Rendered {
+pub(crate) struct Rendered {
     /// The text of each template but the notes, by path.
     pub files: VecMap<String, String>,
     pub notes: String,
@@ -45,7 +45,7 @@ pub struct Rendered {
 
 impl Rendered {
     /// Returns the release's manifest and hooks.
-    pub fn manifest(&self, invocation: &Invocation) -> Result<(String, Vec<Value>), String> {
+    pub(crate) fn manifest(&self, invocation: &Invocation) -> Result<(String, Vec<Value>), String> {
         let (all, hooks) = manifests::sort(&self.files)?;
         let text = |it: &manifests::Manifest| match it.value.at("kind").text() {
             "Secret" if invocation.is_on("hide-secret") => {
@@ -58,7 +58,7 @@ impl Rendered {
 }
 
 /// Returns the release name, chart and values of a command line.
-pub fn inputs(ctx: &mut Ctx<'_>, invocation: &Invocation) -> Flow<(String, Chart, Value)> {
+pub(crate) fn inputs(ctx: &mut Ctx<'_>, invocation: &Invocation) -> Flow<(String, Chart, Value)> {
     let generates = invocation.is_on("generate-name");
     let (name, source) = match &invocation.args[..] {
         [_, _] if generates => {
@@ -125,7 +125,7 @@ fn capabilities(invocation: &Invocation, server: &Server) -> Result<(String, Val
 }
 
 /// Checks the values and renders the chart, whose dependencies have been processed.
-pub fn render(
+pub(crate) fn render(
     ctx: &mut Ctx<'_>,
     plan: &Plan,
     render: Render<'_>,
@@ -181,7 +181,7 @@ pub fn render(
     Ok(Rendered { files, notes: notes.join("\n") })
 }
 
-pub fn run(ctx: &mut Ctx<'_>, plan: &mut Plan) -> Flow<String> {
+pub(crate) fn run(ctx: &mut Ctx<'_>, plan: &mut Plan) -> Flow<String> {
     let invocation = plan.invocation.clone();
     let (name, mut chart, given) = inputs(ctx, &invocation)?;
     let is_online = invocation.is_on("validate") || invocation.text("dry-run") == "server";

@@ -10,17 +10,17 @@ use orrery_api::{Fields, Value};
 use orrery_kubectl::step::CommandEnv;
 use orrery_manifest as manifest;
 
-pub fn empty() -> Value {
+pub(crate) fn empty() -> Value {
     Fields::new().into()
 }
 
 /// Returns the entries of a map; none for another type.
-pub fn entries(value: &Value) -> impl Iterator<Item = (&orrery_api::Str, &Value)> {
+pub(crate) fn entries(value: &Value) -> impl Iterator<Item = (&orrery_api::Str, &Value)> {
     value.as_map().into_iter().flat_map(Fields::iter)
 }
 
 /// Returns the value at a path with dots.
-pub fn at_dotted<'a>(value: &'a Value, path: &str) -> &'a Value {
+pub(crate) fn at_dotted<'a>(value: &'a Value, path: &str) -> &'a Value {
     path.split('.').fold(value, Value::at)
 }
 
@@ -36,24 +36,24 @@ fn map_scalars(value: &Value, change: fn(&Value) -> Option<Value>) -> Value {
 }
 
 /// Turns every integer into a float64, as decoding into a Go interface does.
-pub fn floats(value: &Value) -> Value {
+pub(crate) fn floats(value: &Value) -> Value {
     map_scalars(value, |it| it.as_int().map(|number| Value::Float(number as f64)))
 }
 
 /// Turns every whole float64 into an integer, as a round trip through JSON does.
-pub fn integers(value: &Value) -> Value {
+pub(crate) fn integers(value: &Value) -> Value {
     map_scalars(value, |it| match it {
         Value::Float(it) if it.fract() == 0.0 && it.abs() < 9e18 => Some(Value::Int(*it as i64)),
         _ => None,
     })
 }
 
-pub fn to_yaml(value: &Value) -> String {
+pub(crate) fn to_yaml(value: &Value) -> String {
     manifest::to_yaml(&integers(value))
 }
 
 /// Parses every document of a YAML text.
-pub fn parse_documents(text: &str) -> Result<Vec<Value>, String> {
+pub(crate) fn parse_documents(text: &str) -> Result<Vec<Value>, String> {
     match manifest::read(text) {
         (documents, None) => Ok(documents.into_iter().map(|it| it.value).collect()),
         (_, Some(error)) => Err(error.message),
@@ -61,16 +61,16 @@ pub fn parse_documents(text: &str) -> Result<Vec<Value>, String> {
 }
 
 /// Parses the first document of a YAML text.
-pub fn parse_yaml(text: &str) -> Result<Value, String> {
+pub(crate) fn parse_yaml(text: &str) -> Result<Value, String> {
     Ok(parse_documents(text)?.into_iter().next().unwrap_or_default())
 }
 
-pub fn parse_json(text: &str) -> Result<Value, String> {
+pub(crate) fn parse_json(text: &str) -> Result<Value, String> {
     manifest::parse_json(text).map_err(|error| error.to_string())
 }
 
 /// Returns Go's error for decoding `value` into a `wanted`.
-pub fn unmarshal_error(value: &Value, wanted: &str) -> String {
+pub(crate) fn unmarshal_error(value: &Value, wanted: &str) -> String {
     let kind = value.go_kind();
     format!(
         "error unmarshaling JSON: while decoding JSON: json: cannot unmarshal {kind} into Go value \
@@ -79,7 +79,7 @@ pub fn unmarshal_error(value: &Value, wanted: &str) -> String {
 }
 
 /// Checks that a document is a map or empty.
-pub fn table(value: Value) -> Result<Value, String> {
+pub(crate) fn table(value: Value) -> Result<Value, String> {
     match value {
         Value::Null => Ok(empty()),
         Value::Map(_) => Ok(value),
@@ -88,7 +88,7 @@ pub fn table(value: Value) -> Result<Value, String> {
 }
 
 /// Parses a values file. Models LoadValues.
-pub fn parse(text: &str) -> Result<Value, String> {
+pub(crate) fn parse(text: &str) -> Result<Value, String> {
     let mut all = empty();
     let invalid = |error| format!("cannot unmarshal yaml document: {error}");
     for document in parse_documents(text).map_err(invalid)? {
@@ -108,7 +108,7 @@ fn overlay(base: &mut Value, over: &Value) {
 }
 
 /// Returns the values that `-f` and the `--set` flags give.
-pub fn of_flags(invocation: &Invocation, env: &CommandEnv) -> Result<Value, String> {
+pub(crate) fn of_flags(invocation: &Invocation, env: &CommandEnv) -> Result<Value, String> {
     let read = |name: &str| match name {
         "-" => Ok(env.stdin.clone().unwrap_or_default()),
         _ if name.contains("://") => Err(format!("reading values from {name} is not simulated")),
@@ -136,7 +136,7 @@ pub fn of_flags(invocation: &Invocation, env: &CommandEnv) -> Result<Value, Stri
 
 /// Returns the user's values completed with the defaults of a chart and its subcharts. A null
 /// removes a default, unless `keeps_null`. Models CoalesceValues and MergeValues.
-pub fn coalesce(chart: &Chart, given: &Value, keeps_null: bool) -> Result<Value, String> {
+pub(crate) fn coalesce(chart: &Chart, given: &Value, keeps_null: bool) -> Result<Value, String> {
     let mut all = if given.is_null() { empty() } else { given.clone() };
     for (key, default) in entries(&chart.values) {
         let is_subchart = chart.subcharts.iter().any(|subchart| subchart.name() == key);
@@ -163,7 +163,7 @@ pub fn coalesce(chart: &Chart, given: &Value, keeps_null: bool) -> Result<Value,
 }
 
 /// Adds to `target` what only `defaults` has. Models CoalesceTables and MergeTables.
-pub fn fill(target: &mut Value, defaults: &Value, keeps_null: bool) {
+pub(crate) fn fill(target: &mut Value, defaults: &Value, keeps_null: bool) {
     for (key, default) in entries(defaults) {
         match target.make_map().get_mut(key) {
             Some(Value::Null) if !keeps_null && !default.is_null() => {

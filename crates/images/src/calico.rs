@@ -15,7 +15,7 @@ use orrery_userland::files::{FileKind, Files};
 const NODENAME_FILE: &str = "/var/lib/calico/nodename";
 
 /// Starts a program of one of Calico's images.
-pub fn start(view: &mut View<'_>) -> ProgramState {
+pub(crate) fn start(view: &mut View<'_>) -> ProgramState {
     if let Some(template) = view.env_var("CNI_NETWORK_CONFIG").cloned() {
         return install_cni(view, &template);
     }

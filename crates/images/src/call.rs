@@ -53,7 +53,7 @@ impl Call {
 
 /// The outbound calls of a pod's processes.
 #[derive(Clone, Default, Debug)]
-pub struct OutboundCalls {
+pub(crate) struct OutboundCalls {
     /// Calls made since they were last taken.
     pub pending: Vec<Call>,
     /// The number of calls ever queued.

@@ -100,7 +100,7 @@ fn listen(view: &mut View<'_>, state: &CoreDns, since: Time) {
     }
 }
 
-pub fn start(view: &mut View<'_>, args: &[&str]) -> ProgramState {
+pub(crate) fn start(view: &mut View<'_>, args: &[&str]) -> ProgramState {
     let tables = [Table::of(SUPPORT, "coredns")];
     let args = match Flags::new("coredns", &tables, Style::LongOnly).parse(args) {
         Ok(args) => args,
@@ -149,7 +149,7 @@ pub fn server(view: &mut View<'_>) -> Option<Arc<Server>> {
 }
 
 /// Applies a change of the Corefile, or sets a timer if the `reload` plugin has yet to notice it.
-pub fn reload(view: &mut View<'_>) -> Option<()> {
+pub(crate) fn reload(view: &mut View<'_>) -> Option<()> {
     let seen_version = attach(view)?.seen_version;
     let (version, now) = (view.version(), view.now);
     let mut state = attach(view).filter(|_| seen_version != version)?.clone();
@@ -193,7 +193,7 @@ pub fn log(view: &mut View<'_>, text: &str) -> Option<()> {
 }
 
 /// Responds on the port of `health`, `ready` or `prometheus`.
-pub fn respond(request: &HttpRequest) -> HttpResponse {
+pub(crate) fn respond(request: &HttpRequest) -> HttpResponse {
     match request.path.as_str() {
         "/health" | "/ready" => plain(200, "OK"),
         "/metrics" => plain(200, "# The metrics of CoreDNS are not simulated.\n"),

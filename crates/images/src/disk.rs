@@ -186,7 +186,7 @@ fn occupied_bytes(entry: &Entry) -> u64 {
 
 /// Checks that `entry` fits at `path` within the simulator's own limits. A file with only a
 /// length and no contents does not count toward the byte limit.
-pub fn check_capacity<'a>(
+pub(crate) fn check_capacity<'a>(
     all: impl Iterator<Item = (&'a Str, &'a Entry)> + Clone,
     path: &str,
     entry: &Entry,

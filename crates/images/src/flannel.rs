@@ -25,7 +25,7 @@ const NET_CONF_FILE: &str = "/etc/kube-flannel/net-conf.json";
 const BRIDGE_PARAMETER: &str = "/proc/sys/net/bridge/bridge-nf-call-iptables";
 
 /// Runs `install-conf FROM TO`, which copies a file.
-pub fn install_conf(view: &mut View<'_>, args: &[&str]) -> ProgramState {
+pub(crate) fn install_conf(view: &mut View<'_>, args: &[&str]) -> ProgramState {
     let [from, to] = args else {
         return failed(1, "usage: install-conf <source> <destination>\n");
     };
@@ -37,7 +37,7 @@ pub fn install_conf(view: &mut View<'_>, args: &[&str]) -> ProgramState {
 }
 
 /// Starts `flanneld`, which writes the node's pod subnet for the CNI plugin.
-pub fn start_flanneld(view: &mut View<'_>, args: &[&str]) -> ProgramState {
+pub(crate) fn start_flanneld(view: &mut View<'_>, args: &[&str]) -> ProgramState {
     let text = match view.entry(NET_CONF_FILE).map(|entry| entry.kind) {
         Ok(FileKind::Text(text)) => text,
         _ => {

@@ -12,7 +12,7 @@ use orrery_userland::getopt::{Flags, Style};
 use orrery_userland::{BYTES_MAX, ProgramState};
 
 /// Runs `hexdump -C [-v] [FILE]`.
-pub fn run(view: &View<'_>, args: &[&str], input: Option<&str>, cwd: &str) -> ProgramState {
+pub(crate) fn run(view: &View<'_>, args: &[&str], input: Option<&str>, cwd: &str) -> ProgramState {
     let tables = [Table::of(include_str!("hexdump.support"), "hexdump")];
     let args = match Flags::new("hexdump", &tables, Style::Gnu).parse(args) {
         Ok(args) => args,

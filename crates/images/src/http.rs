@@ -132,7 +132,7 @@ fn server_header(view: &View<'_>, handler: &Handler) -> Str {
 }
 
 /// Returns a plain text response.
-pub fn plain(code: u16, body: &str) -> HttpResponse {
+pub(crate) fn plain(code: u16, body: &str) -> HttpResponse {
     HttpResponse::new(code, "text/plain; charset=utf-8", body)
 }
 
@@ -225,12 +225,12 @@ fn render(view: &View<'_>, template: &str, request: &HttpRequest, client: &str) 
 }
 
 /// Returns the file that a request path names below a document root. `..` cannot leave the root.
-pub fn file_path(root: &str, path: &str) -> String {
+pub(crate) fn file_path(root: &str, path: &str) -> String {
     absolute_path("/", &format!("{root}{}", absolute_path("/", path)))
 }
 
 /// Serves a static file from a document root.
-pub fn serve_file(view: &View<'_>, root: &str, path: &str, server: &str) -> HttpResponse {
+pub(crate) fn serve_file(view: &View<'_>, root: &str, path: &str, server: &str) -> HttpResponse {
     let file = file_path(root, path);
     let kind = |path: &str| view.entry(path).map(|entry| entry.kind);
     match (kind(&file), kind(&absolute_path(&file, "index.html"))) {
@@ -248,7 +248,7 @@ pub fn serve_file(view: &View<'_>, root: &str, path: &str, server: &str) -> Http
 }
 
 /// Returns a page that lists a directory.
-pub fn listing(view: &View<'_>, dir: &str, title: &str, path: &str) -> HttpResponse {
+pub(crate) fn listing(view: &View<'_>, dir: &str, title: &str, path: &str) -> HttpResponse {
     let mut body =
         format!("<html>\n<title>{title} {path}</title>\n<h1>{title} {path}</h1>\n<ul>\n");
     for (name, entry) in view.list(dir).unwrap_or_default() {
@@ -259,7 +259,7 @@ pub fn listing(view: &View<'_>, dir: &str, title: &str, path: &str) -> HttpRespo
 }
 
 /// Returns the page that a web server sends with an error or a redirect.
-pub fn error_page(code: u16, server: &str) -> HttpResponse {
+pub(crate) fn error_page(code: u16, server: &str) -> HttpResponse {
     let text = format!("{code} {}", reason_phrase(code));
     let body = format!(
         "<html>\r\n<head><title>{text}</title></head>\r\n<body>\r\n<center><h1>{text}</h1></center>\r\n\
@@ -270,7 +270,7 @@ pub fn error_page(code: u16, server: &str) -> HttpResponse {
 
 /// Writes an access log line for a request from `client`, unless that is empty. `has_agent` selects
 /// the combined log format.
-pub fn log_access(
+pub(crate) fn log_access(
     view: &mut View<'_>,
     request: &HttpRequest,
     response: &HttpResponse,

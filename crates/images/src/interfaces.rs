@@ -44,7 +44,7 @@ fn has_flag(args: &[&str], letter: char) -> bool {
 }
 
 /// Runs `ip (address|link|route) [show] [DEVICE]`.
-pub fn ip(view: &View<'_>, args: &[&str]) -> ProgramState {
+pub(crate) fn ip(view: &View<'_>, args: &[&str]) -> ProgramState {
     let Interface { ip, net, mac, mtu, pod_network } = Interface::of(view);
     let operands: Vec<&str> = args.iter().copied().filter(|arg| !arg.starts_with('-')).collect();
     let Some((object, rest)) = operands.split_first() else {
@@ -81,7 +81,7 @@ fn select_devices(args: &[&str], both: [(&str, String); 2]) -> String {
 }
 
 /// Runs `ifconfig [DEVICE]`.
-pub fn ifconfig(view: &View<'_>, args: &[&str]) -> ProgramState {
+pub(crate) fn ifconfig(view: &View<'_>, args: &[&str]) -> ProgramState {
     let Interface { ip, net, mac, mtu, .. } = Interface::of(view);
     let eth0 = format!(
         "eth0      Link encap:Ethernet  HWaddr {}  \n          inet addr:{ip}  Bcast:{net}.255  \
@@ -94,7 +94,7 @@ pub fn ifconfig(view: &View<'_>, args: &[&str]) -> ProgramState {
 }
 
 /// Runs `route [-n]`.
-pub fn route(view: &View<'_>, args: &[&str]) -> ProgramState {
+pub(crate) fn route(view: &View<'_>, args: &[&str]) -> ProgramState {
     let Interface { net, pod_network, .. } = Interface::of(view);
     let (all, none) = if has_flag(args, 'n') { ("0.0.0.0", "0.0.0.0") } else { ("default", "*") };
     let (gateway, link_route) = (format!("{net}.1"), format!("{net}.0"));
@@ -132,13 +132,13 @@ fn listening(view: &View<'_>, args: &[&str]) -> Vec<(String, Option<String>)> {
 }
 
 /// Returns the base name of the program in a command line.
-pub fn program_of(command: &str) -> &str {
+pub(crate) fn program_of(command: &str) -> &str {
     let path = command.split(' ').next().unwrap_or_default();
     path.rsplit('/').next().unwrap_or_default()
 }
 
 /// Runs `netstat [-r] [-altunp]`.
-pub fn netstat(view: &View<'_>, args: &[&str]) -> ProgramState {
+pub(crate) fn netstat(view: &View<'_>, args: &[&str]) -> ProgramState {
     if has_flag(args, 'r') {
         return route(view, args);
     }
@@ -162,7 +162,7 @@ pub fn netstat(view: &View<'_>, args: &[&str]) -> ProgramState {
 }
 
 /// Runs `ss [-altunp]`.
-pub fn ss(view: &View<'_>, args: &[&str]) -> ProgramState {
+pub(crate) fn ss(view: &View<'_>, args: &[&str]) -> ProgramState {
     let mut out = "State  Recv-Q Send-Q Local Address:Port  Peer Address:PortProcess\n".to_owned();
     for (address, program) in listening(view, args) {
         let program = program.filter(|_| has_flag(args, 'p'));

@@ -18,7 +18,7 @@ const RUNS_ON: [&str; 6] =
     [".listen(", "app.run(", "serve_forever", "setInterval", "while True", "while (true"];
 
 /// Runs an interpreter. A one-liner prints and exits; a script is an unknown program.
-pub fn start(view: &mut View<'_>, name: &str, argv: &[Str]) -> ProgramState {
+pub(crate) fn start(view: &mut View<'_>, name: &str, argv: &[Str]) -> ProgramState {
     let args = &argv[1..];
     if let Some(at) = args.iter().position(|arg| arg == "http.server") {
         return http_server(view, &args[at + 1..]);

@@ -77,7 +77,7 @@ fn is_listen_flag(arg: &&str) -> bool {
 }
 
 /// Starts a program that reads interactive input.
-pub fn start_interactive(
+pub(crate) fn start_interactive(
     view: &mut View<'_>,
     id: u32,
     argv: &[Str],
@@ -94,14 +94,14 @@ pub fn start_interactive(
 }
 
 /// Returns whether a program is run as itself in any image, rather than as an unknown program.
-pub fn is_implemented(name: &str) -> bool {
+pub(crate) fn is_implemented(name: &str) -> bool {
     const IN_NO_BASE: &str = "agnhost dumb-init flanneld http-echo kube-proxy mongo php tini";
     images::is_tool(name) || IN_NO_BASE.split(' ').any(|known| known == name)
 }
 
 /// Starts a program as process `id`.
 // long: one arm for each program.
-pub fn start(
+pub(crate) fn start(
     view: &mut View<'_>,
     id: u32,
     argv: &[Str],

@@ -58,7 +58,7 @@ pub enum Handler {
 
 /// The reason a program cannot listen on a port.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum BindError {
+pub(crate) enum BindError {
     InUse,
     /// The port is privileged, and the process lacks `NET_BIND_SERVICE`.
     Denied,
@@ -66,7 +66,7 @@ pub enum BindError {
 
 impl BindError {
     /// Returns the error's number and message.
-    pub fn errno(self) -> (u8, &'static str) {
+    pub(crate) fn errno(self) -> (u8, &'static str) {
         match self {
             Self::InUse => (98, "Address already in use"),
             Self::Denied => (13, "Permission denied"),
@@ -75,7 +75,7 @@ impl BindError {
 }
 
 /// Returns whether a listen address, with or without a port, is a loopback address.
-pub fn is_loopback(address: &str) -> bool {
+pub(crate) fn is_loopback(address: &str) -> bool {
     ["127.", "localhost", "::1", "-::1", "[::1]"].iter().any(|prefix| address.starts_with(prefix))
 }
 

@@ -5,7 +5,7 @@ use super::view::View;
 use orrery_userland::ProgramState;
 
 /// The files that hold the table.
-pub const TABLES: [&str; 2] = ["/proc/mounts", "/proc/self/mounts"];
+pub(crate) const TABLES: [&str; 2] = ["/proc/mounts", "/proc/self/mounts"];
 /// The files that the runtime mounts from the node.
 const FILES: [&str; 4] =
     ["/etc/hosts", "/dev/termination-log", "/etc/hostname", "/etc/resolv.conf"];
@@ -31,12 +31,12 @@ fn all<'a>(view: &'a View<'_>) -> Vec<[&'a str; 4]> {
 }
 
 /// Returns the content of `/proc/mounts`.
-pub fn table(view: &View<'_>) -> String {
+pub(crate) fn table(view: &View<'_>) -> String {
     all(view).iter().map(|fields| fields.join(" ") + " 0 0\n").collect()
 }
 
 /// Runs `mount [-t TYPES]`, which lists the mounts.
-pub fn list(view: &View<'_>, args: &[&str]) -> ProgramState {
+pub(crate) fn list(view: &View<'_>, args: &[&str]) -> ProgramState {
     let types = match args {
         [] => None,
         ["-t", types] => Some(types),

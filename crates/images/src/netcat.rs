@@ -35,7 +35,7 @@ impl Answer {
 }
 
 /// Runs `nc -l [-p] PORT [-e PROGRAM...]`. `input` is `None` until all of stdin has arrived.
-pub fn listen(view: &mut View<'_>, args: &[&str], input: Option<&str>) -> ProgramState {
+pub(crate) fn listen(view: &mut View<'_>, args: &[&str], input: Option<&str>) -> ProgramState {
     let (args, program) = args.split_at(args.iter().take_while(|arg| **arg != "-e").count());
     let is_port = |arg: &&str| arg.parse::<u16>().is_ok();
     let named = args.windows(2).find(|pair| pair[0].starts_with('-') && pair[0].ends_with('p'));

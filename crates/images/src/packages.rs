@@ -10,7 +10,7 @@ use orrery_userland::ProgramState;
 use orrery_userland::files::{FileKind, Files};
 
 /// The package managers.
-pub const MANAGERS: [&str; 7] = ["apk", "apt", "apt-get", "dnf", "pip", "pip3", "yum"];
+pub(crate) const MANAGERS: [&str; 7] = ["apk", "apt", "apt-get", "dnf", "pip", "pip3", "yum"];
 
 /// The programs of the packages whose names begin with a prefix. Any other package has a program
 /// of its own name.
@@ -47,7 +47,7 @@ impl View<'_> {
 }
 
 /// Runs a package manager.
-pub fn run(view: &mut View<'_>, manager: &str, args: &[&str]) -> ProgramState {
+pub(crate) fn run(view: &mut View<'_>, manager: &str, args: &[&str]) -> ProgramState {
     let mut operands = args.iter().filter(|arg| !arg.starts_with('-'));
     let command = operands.next().copied().unwrap_or_default();
     if !matches!(command, "add" | "clean" | "install" | "update" | "upgrade") {

@@ -28,7 +28,7 @@ pub struct HttpProbe {
 }
 
 /// Makes the requests of the current container's probes that are due by `until`.
-pub fn catch_up(view: &mut View<'_>, until: Time) {
+pub(crate) fn catch_up(view: &mut View<'_>, until: Time) {
     let mut probes = std::mem::take(&mut view.container_mut().probes);
     for probe in &mut probes {
         let due = until.since(probe.next).as_micros() / probe.period.as_micros().max(1);

@@ -9,7 +9,7 @@ use orrery_sim::Duration;
 use orrery_userland::{ProgramState, Stream, World};
 
 /// Runs `top [-b] [-n COUNT]`. Without a count it runs until it is stopped.
-pub fn top(view: &mut View<'_>, args: &[&str]) -> ProgramState {
+pub(crate) fn top(view: &mut View<'_>, args: &[&str]) -> ProgramState {
     let user = match view.process_env().uid {
         0 => "root".to_owned(),
         number => number.to_string(),
@@ -26,7 +26,7 @@ pub fn top(view: &mut View<'_>, args: &[&str]) -> ProgramState {
 }
 
 /// Runs `pidof NAME` or `pgrep [-f] PATTERN`.
-pub fn find(view: &View<'_>, program: &str, args: &[&str]) -> ProgramState {
+pub(crate) fn find(view: &View<'_>, program: &str, args: &[&str]) -> ProgramState {
     let Some(pattern) = args.iter().find(|arg| !arg.starts_with('-')) else { return done(1, "") };
     let is_match = |command: &str| match program {
         "pidof" => program_of(command) == *pattern,

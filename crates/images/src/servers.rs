@@ -16,7 +16,7 @@ const HTTPD_PID: &str = "/usr/local/apache2/logs/httpd.pid";
 
 /// Returns the value of a flag, given as `--flag VALUE` or `--flag=VALUE`. Like Go's `flag`
 /// package, it accepts one dash or two.
-pub fn option<'a>(args: &'a [Str], flag: &str) -> Option<&'a str> {
+pub(crate) fn option<'a>(args: &'a [Str], flag: &str) -> Option<&'a str> {
     let name = flag.trim_start_matches('-');
     args.iter().enumerate().find_map(|(at, arg)| {
         match arg.strip_prefix('-')?.trim_start_matches('-').strip_prefix(name)? {
@@ -27,7 +27,7 @@ pub fn option<'a>(args: &'a [Str], flag: &str) -> Option<&'a str> {
 }
 
 /// Returns the value of the flag that a field of the catalog names.
-pub fn flag_of<'a>(image: Image, field: &str, args: &'a [Str]) -> Option<&'a str> {
+pub(crate) fn flag_of<'a>(image: Image, field: &str, args: &'a [Str]) -> Option<&'a str> {
     image.list(field).iter().find_map(|flag| option(args, flag))
 }
 
@@ -39,7 +39,7 @@ fn memory_needed(image: Image, tag: &str, args: &[Str]) -> u64 {
 }
 
 /// Starts an image's own server.
-pub fn start(
+pub(crate) fn start(
     view: &mut View<'_>,
     image: Image,
     timing: ServerTiming,
@@ -98,7 +98,7 @@ pub fn start(
 }
 
 /// Starts an HTTP server on `address`, which is `PORT` or `HOST:PORT`.
-pub fn serve(view: &mut View<'_>, address: &str, handler: Handler) -> ProgramState {
+pub(crate) fn serve(view: &mut View<'_>, address: &str, handler: Handler) -> ProgramState {
     let Some(port) = address.rsplit(':').next().and_then(|port| port.parse().ok()) else {
         return failed(1, format!("bad address '{address}'\n"));
     };

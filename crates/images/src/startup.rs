@@ -7,10 +7,14 @@ use orrery_sim::{Duration, Time};
 use orrery_userland::Stream;
 
 /// A log line with its delay after the start.
-pub type StartupLine = (Duration, Stream, String);
+pub(crate) type StartupLine = (Duration, Stream, String);
 
 /// Returns the startup log of a server. `version` is the image tag.
-pub fn lines(name: &str, version: &str, (started, address): (Time, &str)) -> Vec<StartupLine> {
+pub(crate) fn lines(
+    name: &str,
+    version: &str,
+    (started, address): (Time, &str),
+) -> Vec<StartupLine> {
     let version = version.split('-').next().unwrap_or_default();
     let is_number = version.starts_with(|c: char| c.is_ascii_digit());
     let or = |known| if is_number { version } else { known };
@@ -35,12 +39,12 @@ pub fn lines(name: &str, version: &str, (started, address): (Time, &str)) -> Vec
 }
 
 /// Returns the output of the `hello-world` image.
-pub fn hello_world() -> &'static str {
+pub(crate) fn hello_world() -> &'static str {
     HELLO
 }
 
 /// Returns the output of an interpreter one-liner: a string literal or digits of pi.
-pub fn one_liner_output(argv: &[Str]) -> Result<String, String> {
+pub(crate) fn one_liner_output(argv: &[Str]) -> Result<String, String> {
     let Some(line) = argv.last() else { return Ok(String::new()) };
     let inner = |start: &str| line.split_once(start).and_then(|(_, rest)| rest.split_once(')'));
     if let Some((digits, _)) = inner("bpi(") {
@@ -191,7 +195,7 @@ fn postgres(version: &str, started: Time) -> Vec<StartupLine> {
 }
 
 /// Formats a time as `2026/11/21 23:48:43`.
-pub fn slash_timestamp(time: Time) -> String {
+pub(crate) fn slash_timestamp(time: Time) -> String {
     let text = Timestamp::at(time).to_string();
     text.trim_end_matches('Z').replace('T', " ").replace('-', "/")
 }

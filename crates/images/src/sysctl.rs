@@ -28,7 +28,7 @@ pub fn sysctl_path(key: &str) -> String {
 }
 
 /// Runs `sysctl [-nqw] KEY[=VALUE]...`.
-pub fn sysctl(view: &mut View<'_>, args: &[&str]) -> ProgramState {
+pub(crate) fn sysctl(view: &mut View<'_>, args: &[&str]) -> ProgramState {
     let (flags, settings): (Vec<&str>, Vec<&str>) = args.iter().partition(|it| it.starts_with('-'));
     let flags = flags.concat();
     if settings.is_empty() || flags.contains(|c| !"-enqw".contains(c)) {

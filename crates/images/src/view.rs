@@ -75,7 +75,7 @@ enum Backing<'a> {
 
 /// Returns a number that changes whenever a file visible in the pod does. `rootfs_version` counts
 /// changes outside of volumes.
-pub fn version_of(
+pub(crate) fn version_of(
     containers: &[Option<ContainerInstance>],
     disks: &Disks,
     rootfs_version: u64,

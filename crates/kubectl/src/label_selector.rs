@@ -7,7 +7,7 @@ use orrery_api::labels::{Operator, Requirement, Selector};
 use orrery_api::{Value, quote};
 
 /// Parses a selector into `matchLabels` and `matchExpressions`, omitting the one that is empty.
-pub fn parse(text: &str) -> Result<Value, Error> {
+pub(crate) fn parse(text: &str) -> Result<Value, Error> {
     let selector = Selector::parse(text).map_err(|error| {
         Error::plain(format!("couldn't parse the selector string {}: {error}", quote(text)))
     })?;

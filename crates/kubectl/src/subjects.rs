@@ -8,11 +8,11 @@ use super::flags::Flags;
 use orrery_api::Value;
 
 /// The API group of roles and of `User` and `Group` subjects.
-pub const GROUP: &str = "rbac.authorization.k8s.io";
+pub(crate) const GROUP: &str = "rbac.authorization.k8s.io";
 
 /// Parses `--user`, `--group` and `--serviceaccount`. A service account written as `:name` defaults
 /// to `namespace`, or is an error if that is empty.
-pub fn from_flags(flags: &Flags, namespace: &str) -> Result<Vec<Value>, Error> {
+pub(crate) fn from_flags(flags: &Flags, namespace: &str) -> Result<Vec<Value>, Error> {
     let mut subjects = Vec::new();
     for (flag, kind) in [("user", "User"), ("group", "Group")] {
         subjects.extend(flags.list(flag).iter().map(|name| {

@@ -13,7 +13,7 @@ const REFUSED: &str = "accept-paths api-prefix edit interactive password prune p
     reject-methods reject-paths resource-version username www";
 
 /// Returns the notes about an invocation's flags, or the error for one that fails the command.
-pub fn check(invocation: &Invocation) -> Result<Vec<String>, Error> {
+pub(crate) fn check(invocation: &Invocation) -> Result<Vec<String>, Error> {
     let (path, given) = (invocation.path(), &invocation.flags);
     let mut notes = Vec::new();
     for flag in flags::all(invocation.command.flags) {

@@ -32,7 +32,7 @@ fn load_data_or_file(
 
 /// Returns the username and groups in the client certificate of a kubeconfig `user`, or `None` if
 /// it has no certificate.
-pub fn identity(
+pub(crate) fn identity(
     user: &Str,
     config: &KubeConfig,
     files: &Files,
@@ -53,7 +53,7 @@ pub fn identity(
 }
 
 /// Returns whether the cluster's certificate authority is either absent or PEM data.
-pub fn is_ca_parsable(cluster: &str, config: &KubeConfig, files: &Files) -> bool {
+pub(crate) fn is_ca_parsable(cluster: &str, config: &KubeConfig, files: &Files) -> bool {
     let entry = config.cluster(cluster);
     let text = entry.and_then(|entry| load_data_or_file(entry, "certificate-authority", files));
     text.is_none_or(|text| text.contains("-----BEGIN "))
@@ -61,7 +61,7 @@ pub fn is_ca_parsable(cluster: &str, config: &KubeConfig, files: &Files) -> bool
 
 /// Verifies the certificate of the server at `url`, which runs on `host`. Returns the TLS error, if
 /// any.
-pub fn verification_error(
+pub(crate) fn verification_error(
     (url, host): (&str, HostId),
     cluster: &str,
     config: &KubeConfig,

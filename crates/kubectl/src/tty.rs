@@ -9,7 +9,7 @@ use orrery_api::channel::{END, INTERRUPT, PROMPT, PROMPT_FOR_MORE, STDIN, STDOUT
 
 /// The state of an interactive session.
 #[derive(Clone, Debug, Default)]
-pub struct TtySession {
+pub(crate) struct TtySession {
     /// The most recent prompt; `None` if the program has never prompted.
     prompt: Option<Str>,
     /// True if the next message is a prompt.
@@ -23,17 +23,17 @@ pub struct TtySession {
 
 impl TtySession {
     /// Returns whether the program is waiting for a line, or `None` if it has never prompted.
-    pub fn awaits_input(&self) -> Option<bool> {
+    pub(crate) fn awaits_input(&self) -> Option<bool> {
         self.prompt.as_ref().map(|_| self.awaits_input)
     }
 
     /// Returns the prompt while the program is waiting for a line.
-    pub fn prompt(&self) -> Option<&Str> {
+    pub(crate) fn prompt(&self) -> Option<&Str> {
         self.prompt.as_ref().filter(|_| self.awaits_input)
     }
 
     /// Handles a typed line (`None` is Ctrl+D) and returns the message to send to the container.
-    pub fn line(&mut self, line: Option<&str>) -> String {
+    pub(crate) fn line(&mut self, line: Option<&str>) -> String {
         let is_shell = self.prompt().is_some_and(|it| [PROMPT, PROMPT_FOR_MORE].contains(&&**it));
         self.awaits_input = false;
         self.echo = line.filter(|_| is_shell).map(|line| format!("{}\r\n", line.trim_end()));
@@ -42,7 +42,7 @@ impl TtySession {
 
     /// Handles Ctrl+C and returns the message to send to the container. Returns `None` if the
     /// program has never prompted, or has not prompted since the last Ctrl+C.
-    pub fn interrupt(&mut self) -> Option<String> {
+    pub(crate) fn interrupt(&mut self) -> Option<String> {
         if self.prompt.is_none() || self.is_interrupted {
             return None;
         }
@@ -52,7 +52,7 @@ impl TtySession {
     }
 
     /// Returns the part of a container message to display. Echoes and prompts are dropped.
-    pub fn filter_output(&mut self, text: Str) -> Str {
+    pub(crate) fn filter_output(&mut self, text: Str) -> Str {
         let Some(output) = text.strip_prefix(STDOUT) else { return text };
         if std::mem::take(&mut self.expects_prompt) {
             (self.prompt, self.awaits_input, self.is_interrupted) =

@@ -14,12 +14,12 @@ use orrery_telemetry::klog;
 use orrery_userland::net::reason_phrase;
 
 /// The lowest verbosity at which requests are logged.
-pub const REQUESTS: i64 = 6;
+pub(crate) const REQUESTS: i64 = 6;
 /// The process ID in log lines.
 const PID: u32 = 4242;
 
 /// Returns the lines that precede the first request.
-pub fn preamble(flags: &Flags, files: &Files) -> Option<OutputChunk> {
+pub(crate) fn preamble(flags: &Flags, files: &Files) -> Option<OutputChunk> {
     let verbosity = Some(flags.int("v")).filter(|level| *level >= REQUESTS)?;
     let path = Some(flags.text("kubeconfig")).filter(|path| !path.is_empty());
     let text = format!("Config loaded from file:  {}", path.unwrap_or(DEFAULT_PATH));
@@ -31,7 +31,7 @@ pub fn preamble(flags: &Flags, files: &Files) -> Option<OutputChunk> {
 }
 
 /// Returns the line for a request to `server`, sent and answered at these times.
-pub fn response_line(
+pub(crate) fn response_line(
     server: &str,
     (request, sent): (&Request, Time),
     (response, now): (Option<&Response>, Time),

@@ -12,17 +12,17 @@ use orrery_userland::glob;
 
 /// A pod's total resource requests.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Requests {
+pub(crate) struct Requests {
     cpu_milli: i64,
     memory: i64,
     storage: i64,
 }
 
 /// The reason and message of a failed admission.
-pub type Rejection = (&'static str, String);
+pub(crate) type Rejection = (&'static str, String);
 
 /// Checks whether the node admits `pod` in addition to the `others` already on it.
-pub fn check(
+pub(crate) fn check(
     pod: &PodSpec,
     node: (&ObjectMeta, &Node),
     others: &[&PodSpec],
@@ -47,14 +47,14 @@ pub fn check(
 
 impl Requests {
     /// Returns whether the CPU or memory request (the resizable ones) exceeds that of `other`.
-    pub fn exceeds(self, other: Self) -> bool {
+    pub(crate) fn exceeds(self, other: Self) -> bool {
         self.cpu_milli > other.cpu_milli || self.memory > other.memory
     }
 
     /// Computes a pod's effective requests. App containers run together, init containers one at a
     /// time before them, and sidecars from their start to the end. Models
     /// component-helpers/resource PodRequests.
-    pub fn of(spec: &PodSpec) -> Self {
+    pub(crate) fn of(spec: &PodSpec) -> Self {
         let requests_of = |container: &Container| Self::read(&container.resources.requests);
         let mut sum = spec.containers.iter().map(requests_of).fold(Self::default(), Self::plus);
         let (mut sidecars, mut peak) = (Self::default(), Self::default());
@@ -148,7 +148,7 @@ fn host_ports(spec: &PodSpec) -> impl Iterator<Item = &ContainerPort> {
 }
 
 /// Rejects a pod with a sysctl that is neither safe nor `allowed`. Models pkg/kubelet/sysctl.
-pub fn sysctl_rejection(pod: &PodSpec, allowed: &[Str]) -> Option<Rejection> {
+pub(crate) fn sysctl_rejection(pod: &PodSpec, allowed: &[Str]) -> Option<Rejection> {
     const SAFE_IPV4: &str = "ip_local_port_range ip_local_reserved_ports \
         ip_unprivileged_port_start ping_group_range tcp_fin_timeout tcp_keepalive_intvl \
         tcp_keepalive_probes tcp_keepalive_time tcp_rmem tcp_syncookies tcp_wmem";

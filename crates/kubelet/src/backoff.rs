@@ -28,7 +28,7 @@ impl Waits {
 
 /// The back-off state of one container or image.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Backoff(Option<Entry>);
+pub(crate) struct Backoff(Option<Entry>);
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Entry {
@@ -39,7 +39,7 @@ struct Entry {
 impl Backoff {
     /// Returns the end and total length of the back-off for a failure at `failed`, or `None` if it
     /// is over at `now`. Models IsInBackOffSince.
-    pub fn in_backoff_since(&self, failed: Time, now: Time) -> Option<(Time, Duration)> {
+    pub(crate) fn in_backoff_since(&self, failed: Time, now: Time) -> Option<(Time, Duration)> {
         let entry = self.0.filter(|entry| !entry.has_expired(failed))?;
         let until = failed + entry.wait;
         (now < until).then_some((until, entry.wait))
@@ -47,14 +47,14 @@ impl Backoff {
 
     /// Returns the end of the back-off for the last recorded failure, or `None` if it is over at
     /// `now`. Models IsInBackOffSinceUpdate.
-    pub fn in_backoff_until(&self, now: Time) -> Option<Time> {
+    pub(crate) fn in_backoff_until(&self, now: Time) -> Option<Time> {
         let entry = self.0.filter(|entry| !entry.has_expired(now))?;
         let until = entry.updated + entry.wait;
         (now < until).then_some(until)
     }
 
     /// Records at `now` a failure that happened at `failed`, doubling the delay. Models Next.
-    pub fn record_failure(&mut self, failed: Time, now: Time, waits: Waits) {
+    pub(crate) fn record_failure(&mut self, failed: Time, now: Time, waits: Waits) {
         let previous = self.0.filter(|entry| !entry.has_expired(failed));
         let wait = previous.map_or(waits.first, |entry| entry.wait * 2).min(waits.longest);
         self.0 = Some(Entry { wait, updated: now });

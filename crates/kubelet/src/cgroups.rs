@@ -6,7 +6,7 @@ use orrery_api::types::{Container, PodSpec};
 use orrery_api::{Quantity, Str};
 
 /// Returns a container's limits in millicores and bytes. The pod's apply where it has none.
-pub fn limits(pod: &PodSpec, container: &Container) -> [Option<u64>; 2] {
+pub(crate) fn limits(pod: &PodSpec, container: &Container) -> [Option<u64>; 2] {
     let limit = |name: &str, amount: fn(Quantity) -> i64| {
         let own = container.resources.limits.get(name).filter(|limit| !limit.is_zero());
         let limit = own.or_else(|| pod.resources.as_ref()?.limits.get(name))?;
@@ -16,7 +16,7 @@ pub fn limits(pod: &PodSpec, container: &Container) -> [Option<u64>; 2] {
 }
 
 /// Returns the paths and contents of a container's cgroup files.
-pub fn files(pod: &PodSpec, container: &Container) -> Vec<(Str, Str)> {
+pub(crate) fn files(pod: &PodSpec, container: &Container) -> Vec<(Str, Str)> {
     let [cpu, memory] = limits(pod, container);
     let shown = |limit: Option<u64>| limit.map_or("max".to_owned(), |limit| limit.to_string());
     let request = container.resources.requests.get("cpu").map(|it| it.milli_value().unsigned_abs());

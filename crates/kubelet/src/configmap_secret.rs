@@ -16,15 +16,15 @@ use orrery_sim::{Map, Rng};
 /// The watch ID reserved for Services.
 const SERVICES: u32 = 0;
 /// The ConfigMap that every namespace has, and that is therefore not watched.
-pub const ROOT_CA: &str = "kube-root-ca.crt";
+pub(crate) const ROOT_CA: &str = "kube-root-ca.crt";
 /// The maximum number of objects watched for one pod.
 const OBJECTS_MAX: usize = 1000;
 
-pub type ObjectRef = (Resource, Key);
+pub(crate) type ObjectRef = (Resource, Key);
 
 /// The watched objects, by watch ID.
 #[derive(Clone, Default, Debug)]
-pub struct ObjectCache {
+pub(crate) struct ObjectCache {
     all: Map<u32, Arc<WatchedObject>>,
     last_id: u32,
 }
@@ -38,7 +38,7 @@ struct WatchedObject {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub enum CacheLookup<'a> {
+pub(crate) enum CacheLookup<'a> {
     /// The object's informer has not synced yet.
     NotSynced,
     NotFound,
@@ -47,7 +47,7 @@ pub enum CacheLookup<'a> {
 
 /// A snapshot of the API objects that a container is configured from.
 #[derive(Clone, Default, Debug)]
-pub struct ContainerInputs {
+pub(crate) struct ContainerInputs {
     pub services: Collection,
     /// The referenced ConfigMaps and Secrets.
     pub objects: Arc<[Object]>,
@@ -57,7 +57,7 @@ pub struct ContainerInputs {
 
 impl ContainerInputs {
     /// Returns the keys and decoded values of a ConfigMap or Secret, or `None` if it is missing.
-    pub fn data(&self, resource: Resource, key: &Key) -> Option<Vec<(String, Str)>> {
+    pub(crate) fn data(&self, resource: Resource, key: &Key) -> Option<Vec<(String, Str)>> {
         if resource == Resource::CONFIGMAPS && key.name() == ROOT_CA {
             return Some(vec![("ca.crt".to_owned(), self.root_ca.clone())]);
         }
@@ -65,7 +65,12 @@ impl ContainerInputs {
     }
 
     /// Returns the keys and decoded values of an object's `data` or `binaryData`.
-    pub fn field(&self, resource: Resource, key: &Key, field: &str) -> Option<Vec<(String, Str)>> {
+    pub(crate) fn field(
+        &self,
+        resource: Resource,
+        key: &Key,
+        field: &str,
+    ) -> Option<Vec<(String, Str)>> {
         let mut all = self.objects.iter();
         let found = all.find(|object| object.resource() == resource && object.key() == *key)?;
         let value = found.to_value();
@@ -83,7 +88,12 @@ impl ContainerInputs {
 
 impl ObjectCache {
     /// Adds a reference to each object, starting a watch for new ones.
-    pub fn register(&mut self, refs: &[ObjectRef], client: &mut Client<Token>, out: &mut Out) {
+    pub(crate) fn register(
+        &mut self,
+        refs: &[ObjectRef],
+        client: &mut Client<Token>,
+        out: &mut Out,
+    ) {
         for object_ref in refs {
             if let Some(watch_id) = self.watch_id(object_ref) {
                 if let Some(watched) = self.all.get_mut(&watch_id) {
@@ -115,7 +125,7 @@ impl ObjectCache {
     }
 
     /// Starts watching Services, unless already watching.
-    pub fn watch_services(&mut self, client: &mut Client<Token>, out: &mut Out) {
+    pub(crate) fn watch_services(&mut self, client: &mut Client<Token>, out: &mut Out) {
         if !self.all.contains_key(&SERVICES) {
             let selection = Selection::all(Resource::SERVICES);
             self.add((SERVICES, (Resource::SERVICES, Key::default())), selection, client, out);
@@ -123,13 +133,18 @@ impl ObjectCache {
     }
 
     /// Returns the Services once their informer has synced.
-    pub fn services(&self) -> Option<&Collection> {
+    pub(crate) fn services(&self) -> Option<&Collection> {
         let watched = self.all.get(&SERVICES).filter(|watched| watched.informer.is_synced());
         watched.map(|watched| watched.informer.objects())
     }
 
     /// Drops a reference to each object, stopping the watches that are no longer needed.
-    pub fn unregister(&mut self, refs: &[ObjectRef], client: &mut Client<Token>, out: &mut Out) {
+    pub(crate) fn unregister(
+        &mut self,
+        refs: &[ObjectRef],
+        client: &mut Client<Token>,
+        out: &mut Out,
+    ) {
         for object_ref in refs {
             let Some(watch_id) = self.watch_id(object_ref) else { continue };
             let Some(watched) = self.all.get_mut(&watch_id) else { continue };
@@ -149,7 +164,7 @@ impl ObjectCache {
             .map(|(watch_id, _)| *watch_id)
     }
 
-    pub fn get(&self, object_ref: &ObjectRef) -> CacheLookup<'_> {
+    pub(crate) fn get(&self, object_ref: &ObjectRef) -> CacheLookup<'_> {
         let found = self.watch_id(object_ref).and_then(|watch_id| self.all.get(&watch_id));
         let Some(watched) = found.filter(|watched| watched.informer.is_synced()) else {
             return CacheLookup::NotSynced;
@@ -158,7 +173,7 @@ impl ObjectCache {
     }
 
     /// Handles a list or watch response. `response` is `None` if the connection was lost.
-    pub fn on_response(
+    pub(crate) fn on_response(
         &mut self,
         watch_id: u32,
         response: Option<&Response>,
@@ -176,7 +191,7 @@ impl ObjectCache {
     }
 
     /// Restarts a closed watch.
-    pub fn on_closed(
+    pub(crate) fn on_closed(
         &mut self,
         watch_id: u32,
         client: &mut Client<Token>,
@@ -191,7 +206,7 @@ impl ObjectCache {
     }
 
     /// Restarts the informers that are waiting after a failure.
-    pub fn retry(&mut self, client: &mut Client<Token>, out: &mut Out) {
+    pub(crate) fn retry(&mut self, client: &mut Client<Token>, out: &mut Out) {
         // Touching any other entry would copy state that is shared with checkpoints.
         let waiting = self.all.iter().filter(|(_, watched)| watched.informer.is_waiting());
         let numbers: Vec<u32> = waiting.map(|(watch_id, _)| *watch_id).collect();
@@ -203,14 +218,14 @@ impl ObjectCache {
     }
 
     /// Applies watch events and returns the object that they concern.
-    pub fn on_events(&mut self, watch_id: u32, events: &[WatchEvent]) -> Option<ObjectRef> {
+    pub(crate) fn on_events(&mut self, watch_id: u32, events: &[WatchEvent]) -> Option<ObjectRef> {
         let watched = Arc::make_mut(self.all.get_mut(&watch_id)?);
         watched.informer.on_events(events);
         Some(watched.object_ref.clone())
     }
 
     /// Returns the current versions of those objects that exist.
-    pub fn snapshot(&self, refs: &[ObjectRef]) -> Arc<[Object]> {
+    pub(crate) fn snapshot(&self, refs: &[ObjectRef]) -> Arc<[Object]> {
         let found = refs.iter().filter_map(|object_ref| match self.get(object_ref) {
             CacheLookup::Found(object) => Some(object.clone()),
             _ => None,
@@ -220,7 +235,7 @@ impl ObjectCache {
 }
 
 /// Returns the ConfigMaps and Secrets that a pod references.
-pub fn references(pod: &Typed<Pod>) -> Vec<ObjectRef> {
+pub(crate) fn references(pod: &Typed<Pod>) -> Vec<ObjectRef> {
     let (mut all, namespace) = (Vec::new(), pod.key().namespace().to_owned());
     let mut add_ref = |resource, name: &Value| {
         let object_ref = (resource, Key::new(&namespace, name.text()));
@@ -249,12 +264,12 @@ pub fn references(pod: &Typed<Pod>) -> Vec<ObjectRef> {
 }
 
 /// Returns the items of a list field in a container's spec.
-pub fn items<'a>(container: &'a Container, name: &str) -> &'a [Value] {
+pub(crate) fn items<'a>(container: &'a Container, name: &str) -> &'a [Value] {
     container.other(name).map_or(&[], Value::items)
 }
 
 /// Returns the ConfigMap and Secret sources of a pod's volumes, including projected ones.
-pub fn volume_sources(spec: &PodSpec) -> Vec<(Resource, &Value)> {
+pub(crate) fn volume_sources(spec: &PodSpec) -> Vec<(Resource, &Value)> {
     let kinds = [("configMap", Resource::CONFIGMAPS), ("secret", Resource::SECRETS)];
     let mut all = Vec::new();
     for volume in spec.volumes.iter() {
@@ -268,7 +283,7 @@ pub fn volume_sources(spec: &PodSpec) -> Vec<(Resource, &Value)> {
 }
 
 /// The error for an object whose informer has not synced yet.
-pub struct NotSynced;
+pub(crate) struct NotSynced;
 
 /// The referenced kinds, in both spellings that the kubelet's messages use.
 const KINDS: [(&str, &str, Resource); 2] =
@@ -304,7 +319,7 @@ fn has_key(object: &Object, key: &str) -> bool {
 
 /// Returns an error message if a container's environment references a missing object or key. Models
 /// makeEnvironmentVariables.
-pub fn missing_in_env(
+pub(crate) fn missing_in_env(
     pod: &Typed<Pod>,
     container: &Container,
     objects: &ObjectCache,
@@ -338,7 +353,7 @@ pub fn missing_in_env(
 
 /// Returns the volume name and an error message if a volume references a missing object or key.
 /// Models the SetUp of pkg/volume/configmap and secret.
-pub fn missing_in_volume(
+pub(crate) fn missing_in_volume(
     pod: &Typed<Pod>,
     objects: &ObjectCache,
 ) -> Result<Option<(String, String)>, NotSynced> {

@@ -1,7 +1,7 @@
 //! Per-container state that a pod worker keeps outside the runtime, and helpers for container
 //! specs.
 
-pub use orrery_images::is_sidecar;
+pub(crate) use orrery_images::is_sidecar;
 use std::sync::Arc;
 
 use super::backoff::Backoff;
@@ -14,7 +14,7 @@ use orrery_sim::{Fingerprint, Time};
 
 /// A pod worker's in-memory state for one container.
 #[derive(Clone, Default, Debug)]
-pub struct ContainerCache {
+pub(crate) struct ContainerCache {
     /// The reason the last start attempt failed. Models reasonCache.
     pub waiting: Option<Waiting>,
     pub restart_backoff: Backoff,
@@ -35,7 +35,7 @@ pub struct ContainerCache {
 }
 
 /// Resolves a port number or a named container port.
-pub fn resolve_port(value: &Value, container: &Container) -> Option<u16> {
+pub(crate) fn resolve_port(value: &Value, container: &Container) -> Option<u16> {
     let named = || container.ports.iter().find(|port| port.name == value.text());
     let number = value.as_int().or_else(|| Some(i64::from(named()?.container_port)));
     number.and_then(|port| u16::try_from(port).ok())
@@ -43,13 +43,13 @@ pub fn resolve_port(value: &Value, container: &Container) -> Option<u16> {
 
 /// The reason and message of a waiting container.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Waiting {
+pub(crate) struct Waiting {
     pub reason: &'static str,
     pub message: Str,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct FailedPull {
+pub(crate) struct FailedPull {
     pub image: Str,
     pub backoff: Backoff,
     /// The runtime's error message.
@@ -57,26 +57,26 @@ pub struct FailedPull {
 }
 
 impl ContainerCache {
-    pub fn new(spec: &Container) -> Self {
+    pub(crate) fn new(spec: &Container) -> Self {
         Self { status_fields: status_fields(spec), ..Self::default() }
     }
 }
 
 /// Iterates over a pod's init, app and ephemeral containers. Workers index containers in this
 /// order.
-pub fn all_containers(spec: &PodSpec) -> impl DoubleEndedIterator<Item = &Container> {
+pub(crate) fn all_containers(spec: &PodSpec) -> impl DoubleEndedIterator<Item = &Container> {
     let regular = spec.init_containers.iter().chain(spec.containers.iter());
     regular.chain(spec.ephemeral_containers.iter())
 }
 
 /// Returns the index of the first ephemeral container.
-pub fn first_ephemeral(spec: &PodSpec) -> usize {
+pub(crate) fn first_ephemeral(spec: &PodSpec) -> usize {
     spec.init_containers.len() + spec.containers.len()
 }
 
 /// Hashes the fields whose change restarts a container. Models kubecontainer.HashContainer, which
 /// covers only the name and image.
-pub fn spec_hash(container: &Container) -> u64 {
+pub(crate) fn spec_hash(container: &Container) -> u64 {
     let mut hash = Fingerprint::new();
     hash.str(&container.name);
     hash.str(&container.image);
@@ -85,7 +85,7 @@ pub fn spec_hash(container: &Container) -> u64 {
 
 /// Returns the status fields derived from a container's spec: mounts, resources and user. Models
 /// kubelet_pods.go convertToAPIContainerStatuses.
-pub fn status_fields(spec: &Container) -> Rest {
+pub(crate) fn status_fields(spec: &Container) -> Rest {
     let mut fields = Fields::new();
     let mounts: Vec<Value> = spec.volume_mounts.iter().map(mount_status).collect();
     if !mounts.is_empty() {
@@ -106,7 +106,7 @@ pub fn status_fields(spec: &Container) -> Rest {
 
 /// Returns the pod-level resource fields of the status. Models generateAPIPodStatus and
 /// convertToAPIPodLevelResourcesStatus.
-pub fn pod_resource_status(spec: &PodSpec) -> Rest {
+pub(crate) fn pod_resource_status(spec: &PodSpec) -> Rest {
     let (all_requests, all_limits) = (pod_requests(spec), pod_limits(spec));
     let is_reported = |name: &Str| matches!(name.as_str(), "cpu" | "memory");
     let is_limited = |name: &Str| {

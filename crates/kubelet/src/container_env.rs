@@ -7,7 +7,7 @@ mod capabilities;
 mod hosts;
 mod volumes;
 
-pub use self::volumes::refresh;
+pub(crate) use self::volumes::refresh;
 use super::cgroups;
 use super::config::Config;
 use super::configmap_secret::{ContainerInputs, items};
@@ -43,7 +43,7 @@ fn fqdn(pod: &Typed<Pod>, hostname: &Str) -> Str {
 
 /// Builds the process environment of container `at`, which started at `started`. Creates the
 /// volumes that it mounts in `disks`.
-pub fn build_process_env(
+pub(crate) fn build_process_env(
     worker: &PodWorker,
     at: usize,
     host: &NodeContext,
@@ -122,7 +122,7 @@ fn pod_address(worker: &PodWorker, host: &NodeContext) -> Str {
 
 /// Returns an error message if the `$(VAR)` references of container `at` exceed [`ARG_MAX`] or
 /// make a `subPathExpr` invalid.
-pub fn verify_references(
+pub(crate) fn verify_references(
     worker: &PodWorker,
     at: usize,
     host: &NodeContext,
@@ -175,7 +175,7 @@ fn hostname(pod: &Typed<Pod>, config: &Config) -> Str {
 }
 
 /// Returns a field of the container's `securityContext`, falling back to the pod's.
-pub fn security_setting<'a>(
+pub(crate) fn security_setting<'a>(
     pod: &'a Typed<Pod>,
     container: &'a Container,
     field: &str,
@@ -200,7 +200,7 @@ fn image_user(pod: &Typed<Pod>, container: &Container) -> u32 {
 
 /// Returns an error message if the container violates `runAsNonRoot`. Models security_context.go
 /// verifyRunAsNonRoot.
-pub fn verify_run_as_non_root(pod: &Typed<Pod>, container: &Container) -> Option<String> {
+pub(crate) fn verify_run_as_non_root(pod: &Typed<Pod>, container: &Container) -> Option<String> {
     if security_setting(pod, container, "runAsNonRoot").as_bool() != Some(true) {
         return None;
     }

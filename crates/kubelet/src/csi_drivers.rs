@@ -15,7 +15,7 @@ const CSI_NODES: Resource = Resource::CSINODES;
 
 /// The sync state of the node's CSINode object.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
-pub enum CsiNodeState {
+pub(crate) enum CsiNodeState {
     #[default]
     Stale,
     Writing,

@@ -6,7 +6,7 @@ use orrery_sim::Duration;
 
 /// Formats a duration as Go does: `812ms`, `1.25s`, `1m20s`, `5m0s`. Models time.Duration.String,
 /// to the microsecond.
-pub fn go_duration(duration: Duration) -> String {
+pub(crate) fn go_duration(duration: Duration) -> String {
     let micros = duration.as_micros() as u64;
     let fraction = |value: u64, unit: u64| {
         let digits = unit.ilog10() as usize;
@@ -32,7 +32,7 @@ pub fn go_duration(duration: Duration) -> String {
 }
 
 /// Formats the runtime's error for a failed exec. `seed` determines the exec ID.
-pub fn exec_error(reason: &str, seed: u64) -> String {
+pub(crate) fn exec_error(reason: &str, seed: u64) -> String {
     let digest = digest_text(seed);
     let id = digest.trim_start_matches("sha256:");
     format!(
@@ -42,18 +42,18 @@ pub fn exec_error(reason: &str, seed: u64) -> String {
 }
 
 /// Formats strings as Go's `%v` does: `[a b]`.
-pub fn go_list(items: &[Str]) -> String {
+pub(crate) fn go_list(items: &[Str]) -> String {
     format!("[{}]", items.join(" "))
 }
 
 /// Converts user-supplied seconds, clamped to between zero and a century.
-pub fn seconds(number: i64) -> Duration {
+pub(crate) fn seconds(number: i64) -> Duration {
     const CENTURY: i64 = 100 * 365 * 24 * 3600;
     Duration::from_secs(number.clamp(0, CENTURY) as u64)
 }
 
 /// Truncates `duration` to milliseconds, like Go's Truncate.
-pub fn truncate_to_millis(duration: Duration) -> Duration {
+pub(crate) fn truncate_to_millis(duration: Duration) -> Duration {
     Duration::from_millis(duration.as_millis() as u64)
 }
 

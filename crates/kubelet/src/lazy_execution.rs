@@ -42,7 +42,7 @@ impl Kubelet {
 
 impl PodWorker {
     /// Returns the Services, ConfigMaps and Secrets that container `at` is configured from.
-    pub fn container_inputs(&self, at: usize, host: &NodeContext) -> ContainerInputs {
+    pub(crate) fn container_inputs(&self, at: usize, host: &NodeContext) -> ContainerInputs {
         let at_start = self.caches[at].objects_at_start.clone();
         let objects = at_start.unwrap_or_else(|| host.objects.snapshot(&self.object_refs));
         let services = host.objects.services().cloned().unwrap_or_default();
@@ -50,13 +50,13 @@ impl PodWorker {
     }
 
     /// Returns the ConfigMaps and Secrets that back the pod's volumes.
-    pub fn mounted_objects(&self, host: &NodeContext) -> Arc<[Object]> {
+    pub(crate) fn mounted_objects(&self, host: &NodeContext) -> Arc<[Object]> {
         self.mounted_objects.clone().unwrap_or_else(|| host.objects.snapshot(&self.object_refs))
     }
 
     /// Schedules a volume refresh for the next periodic sync, in about a minute, because a
     /// referenced object changed. Models syncFrequency.
-    pub fn on_object_changed(&mut self, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn on_object_changed(&mut self, host: &mut NodeContext, out: &mut Out) {
         const RESYNC: Duration = Duration::from_secs(60);
         if self.mounted_objects.is_some() && self.refresh_due.is_none() {
             self.refresh_due = Some(out.now() + host.jittered(RESYNC, self.pod.uid(), out.now()));
@@ -78,7 +78,7 @@ impl PodWorker {
     }
 
     /// Starts interpreting the programs in the pod's running containers.
-    pub fn start_interpreting(&self, host: &mut NodeContext) {
+    pub(crate) fn start_interpreting(&self, host: &mut NodeContext) {
         let Some(runtime) = host.runtime.pod(self.uid()) else {
             return;
         };

@@ -14,7 +14,7 @@ const LOOKUPS_MAX: usize = 256;
 
 /// Pending and completed lookups, by ID.
 #[derive(Clone, Default, Debug)]
-pub struct Lookups {
+pub(crate) struct Lookups {
     all: VecMap<u32, Lookup>,
     last_id: u32,
 }
@@ -28,12 +28,12 @@ struct Lookup {
 
 impl Lookups {
     /// Drops the cached result for an object.
-    pub fn invalidate(&mut self, object_ref: &ObjectRef) {
+    pub(crate) fn invalidate(&mut self, object_ref: &ObjectRef) {
         self.all.retain(|_, lookup| lookup.object_ref != *object_ref);
     }
 
     /// Handles the response to a lookup. `response` is `None` if the connection was lost.
-    pub fn on_response(&mut self, number: u32, response: Option<&Response>, now: Time) {
+    pub(crate) fn on_response(&mut self, number: u32, response: Option<&Response>, now: Time) {
         let result = response.map(|response| match &response.result {
             Ok(ResponseBody::Object(object)) => Ok(object.clone()),
             Ok(_) => Err(Status::unavailable("no object in the response")),
@@ -49,7 +49,7 @@ impl Lookups {
 impl NodeContext {
     /// Returns an object as read at `since` or later. Otherwise sends a GET, unless one is in
     /// flight, and returns `None`.
-    pub fn lookup(
+    pub(crate) fn lookup(
         &mut self,
         object_ref: ObjectRef,
         since: Time,

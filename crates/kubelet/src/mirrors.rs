@@ -184,7 +184,7 @@ impl Kubelet {
 
 impl PodWorker {
     /// Handles the start or stop of the pod's external process.
-    pub fn on_process(&mut self, runs: bool, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn on_process(&mut self, runs: bool, host: &mut NodeContext, out: &mut Out) {
         if !runs {
             self.exit_app_containers(static_pods::KILLED, host, out);
             return;
@@ -194,7 +194,12 @@ impl PodWorker {
     }
 
     /// Schedules the container's exit because its process fails shortly after starting.
-    pub fn fail_process(&mut self, failure: &Arc<Failure>, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn fail_process(
+        &mut self,
+        failure: &Arc<Failure>,
+        host: &mut NodeContext,
+        out: &mut Out,
+    ) {
         let Some(name) = self.about.containers.last().cloned() else { return };
         let uid = self.uid();
         let run = host.runtime.pod(uid).and_then(|pod| pod.latest(&name));

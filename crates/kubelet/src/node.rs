@@ -36,7 +36,7 @@ const MAX_RETRY: Duration = Duration::from_secs(7);
 
 /// Maintains the Node object and its Lease.
 #[derive(Clone, Debug)]
-pub struct NodeAgent {
+pub(crate) struct NodeAgent {
     /// A separate client, so that other requests cannot delay heartbeats.
     heartbeat: Client<Token>,
     node: Option<Typed<Node>>,
@@ -76,12 +76,12 @@ struct NodeStatusInputs {
 
 impl NodeAgent {
     /// Returns the time since which Lease renewals have been failing, if they are.
-    pub fn failing_since(&self) -> Option<Time> {
+    pub(crate) fn failing_since(&self) -> Option<Time> {
         self.failing_since
     }
 
     /// Creates the agent of an unregistered node.
-    pub fn new(host: &NodeContext) -> Self {
+    pub(crate) fn new(host: &NodeContext) -> Self {
         let identity = Identity {
             user: format!("system:node:{}", host.config.name).into(),
             agent: Str::new_static("kubelet"),
@@ -104,23 +104,23 @@ impl NodeAgent {
     }
 
     /// Returns the heartbeat client.
-    pub fn client(&mut self) -> &mut Client<Token> {
+    pub(crate) fn client(&mut self) -> &mut Client<Token> {
         &mut self.heartbeat
     }
 
     /// Returns the last known Node object.
-    pub fn node(&self) -> Option<&Typed<Node>> {
+    pub(crate) fn node(&self) -> Option<&Typed<Node>> {
         self.node.as_ref()
     }
 
     /// Returns the Node's UID once the node is registered.
-    pub fn registered_uid(&self) -> Option<Uid> {
+    pub(crate) fn registered_uid(&self) -> Option<Uid> {
         let node = self.node.as_ref().filter(|_| self.registration == Registration::Done);
         node.map(Typed::uid)
     }
 
     /// Emits the kubelet's startup events.
-    pub fn emit_startup_events(&mut self, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn emit_startup_events(&mut self, host: &mut NodeContext, out: &mut Out) {
         trace(host, out, NodeRecord::Starting);
         self.gc_due = out.now() + CONTAINER_GC_PERIOD;
         let object = node_reference(host);
@@ -132,7 +132,7 @@ impl NodeAgent {
     }
 
     /// Attempts to register the node. Models tryRegisterWithAPIServer.
-    pub fn register(&mut self, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn register(&mut self, host: &mut NodeContext, out: &mut Out) {
         if self.registration == Registration::Done {
             return;
         }
@@ -145,7 +145,7 @@ impl NodeAgent {
 
     /// Handles a registration response, `None` if the connection was lost. Returns the retry delay
     /// if registration failed.
-    pub fn on_register_response(
+    pub(crate) fn on_register_response(
         &mut self,
         response: Option<&Response>,
         host: &mut NodeContext,
@@ -179,7 +179,12 @@ impl NodeAgent {
     }
 
     /// Handles a new version of the Node object; `None` means it was deleted.
-    pub fn on_node(&mut self, node: Option<Typed<Node>>, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn on_node(
+        &mut self,
+        node: Option<Typed<Node>>,
+        host: &mut NodeContext,
+        out: &mut Out,
+    ) {
         if let Some(prefix) = node.as_ref().and_then(|node| prefix(&node.spec.pod_cidr)) {
             host.runtime.set_network(prefix);
         }
@@ -196,7 +201,7 @@ impl NodeAgent {
     }
 
     /// Renews the Lease and updates the status. Returns the delay until the next heartbeat.
-    pub fn on_heartbeat(&mut self, host: &mut NodeContext, out: &mut Out) -> Duration {
+    pub(crate) fn on_heartbeat(&mut self, host: &mut NodeContext, out: &mut Out) -> Duration {
         self.renew(host, out);
         self.update_status(host, out);
         self.garbage_collect(host, out);
@@ -217,7 +222,7 @@ impl NodeAgent {
     }
 
     /// Handles a Lease response, `None` if the connection was lost.
-    pub fn on_lease_response(
+    pub(crate) fn on_lease_response(
         &mut self,
         response: Option<&Response>,
         host: &mut NodeContext,
@@ -252,7 +257,7 @@ impl NodeAgent {
     }
 
     /// Handles the response to a status patch, `None` if the connection was lost.
-    pub fn on_status_response(
+    pub(crate) fn on_status_response(
         &mut self,
         response: Option<&Response>,
         host: &mut NodeContext,
@@ -269,7 +274,7 @@ impl NodeAgent {
 
     /// Recomputes the status if its inputs changed, and patches it if it differs or a report is
     /// due.
-    pub fn update_status(&mut self, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn update_status(&mut self, host: &mut NodeContext, out: &mut Out) {
         let now = out.now();
         let Some(node) = self.node.clone().filter(|_| !self.is_reporting) else { return };
         let mut disks = Fingerprint::new();

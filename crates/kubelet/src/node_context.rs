@@ -27,11 +27,11 @@ const JITTER: (u32, u32) = (1, 2);
 const UNSENT_EVENTS_MAX: usize = 200;
 
 /// Collects the messages, timers and records that the kubelet emits.
-pub type Out = Outbox<Message, Timer, Record>;
+pub(crate) type Out = Outbox<Message, Timer, Record>;
 
 /// The purpose of a request, used to route its response.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Token {
+pub(crate) enum Token {
     /// The list or watch of the node's pods.
     Pods,
     /// The list or watch of the Node object.
@@ -60,7 +60,7 @@ pub enum Token {
 
 /// State shared by all pod workers of a node.
 #[derive(Clone, Debug)]
-pub struct NodeContext {
+pub(crate) struct NodeContext {
     pub config: Arc<Config>,
     pub runtime: Runtime,
     /// The main API client.
@@ -90,13 +90,13 @@ pub struct NodeContext {
 
 /// The queue that serializes image pulls. Models pkg/kubelet/images/puller.go serialImagePuller.
 #[derive(Clone, Default, Debug)]
-pub struct SerialImagePuller {
+pub(crate) struct SerialImagePuller {
     /// The pod that is pulling, followed by those that are waiting.
     queue: VecDeque<Uid>,
 }
 
 impl NodeContext {
-    pub fn new(config: Arc<Config>, server: Address, rng: Rng, runtime: Runtime) -> Self {
+    pub(crate) fn new(config: Arc<Config>, server: Address, rng: Rng, runtime: Runtime) -> Self {
         let identity = || Identity {
             user: format!("system:node:{}", config.name).into(),
             agent: Str::new_static("kubelet"),
@@ -127,24 +127,24 @@ impl NodeContext {
     }
 
     /// Returns the client that sends events.
-    pub fn event_client(&mut self) -> &mut Client<Token> {
+    pub(crate) fn event_client(&mut self) -> &mut Client<Token> {
         &mut self.event_client
     }
 
     /// Resends events that were lost with a connection. Models recordToSink.
-    pub fn resend_events(&mut self, out: &mut Out) {
+    pub(crate) fn resend_events(&mut self, out: &mut Out) {
         self.event_client.send_lost(out, UNSENT_EVENTS_MAX);
     }
 
     /// Handles the response to an event write.
-    pub fn on_event_response(&mut self, response: &Response) {
+    pub(crate) fn on_event_response(&mut self, response: &Response) {
         if response.result.is_err() {
             Arc::make_mut(&mut self.recorder).on_response(response);
         }
     }
 
     /// Emits a Normal event.
-    pub fn normal(
+    pub(crate) fn normal(
         &mut self,
         out: &mut Out,
         object: &ObjectReference,
@@ -162,7 +162,7 @@ impl NodeContext {
     }
 
     /// Emits a Warning event.
-    pub fn warning(
+    pub(crate) fn warning(
         &mut self,
         out: &mut Out,
         object: &ObjectReference,
@@ -180,39 +180,39 @@ impl NodeContext {
     }
 
     /// Watches the objects that a pod references.
-    pub fn register_refs(&mut self, refs: &[ObjectRef], out: &mut Out) {
+    pub(crate) fn register_refs(&mut self, refs: &[ObjectRef], out: &mut Out) {
         self.objects.register(refs, &mut self.client, out);
     }
 
     /// Releases the objects that a removed pod referenced.
-    pub fn unregister_refs(&mut self, refs: &[ObjectRef], out: &mut Out) {
+    pub(crate) fn unregister_refs(&mut self, refs: &[ObjectRef], out: &mut Out) {
         self.objects.unregister(refs, &mut self.client, out);
     }
 
     /// Starts watching Services, for containers' environment variables.
-    pub fn watch_services(&mut self, out: &mut Out) {
+    pub(crate) fn watch_services(&mut self, out: &mut Out) {
         self.objects.watch_services(&mut self.client, out);
     }
 
     /// Returns the time of the first PLEG relist after `time`.
-    pub fn relist_after(&self, time: Time) -> Time {
+    pub(crate) fn relist_after(&self, time: Time) -> Time {
         let micros = RELIST.as_micros() as u64;
         let rounds = time.since(self.started).as_micros() as u64 / micros + 1;
         self.started + Duration::from_micros(rounds * micros)
     }
 
     /// Removes a pod from the pull queue and marks the next one as ready to pull.
-    pub fn leave_pull_queue(&mut self, pod: Uid) {
+    pub(crate) fn leave_pull_queue(&mut self, pod: Uid) {
         self.ready_to_pull.extend(self.puller.leave(pod));
     }
 
     /// Takes a pod that may now begin its pull.
-    pub fn take_ready_to_pull(&mut self) -> Option<Uid> {
+    pub(crate) fn take_ready_to_pull(&mut self) -> Option<Uid> {
         self.ready_to_pull.pop()
     }
 
     /// Adds random jitter to `wait`, so that retries do not coincide.
-    pub fn jittered(&self, wait: Duration, pod: Uid, now: Time) -> Duration {
+    pub(crate) fn jittered(&self, wait: Duration, pod: Uid, now: Time) -> Duration {
         wait + self
             .rng
             .nth("pod sync", pod.0 as u64 ^ now.as_secs())
@@ -220,20 +220,20 @@ impl NodeContext {
     }
 
     /// Returns whether the pod network is ready at `now`.
-    pub fn is_network_ready(&self, now: Time) -> bool {
+    pub(crate) fn is_network_ready(&self, now: Time) -> bool {
         self.runtime.not_ready_reason(now) != Some(NETWORK_NOT_READY)
     }
 }
 
 impl SerialImagePuller {
     /// Queues a pod and returns whether it may pull immediately.
-    pub fn join(&mut self, pod: Uid) -> bool {
+    pub(crate) fn join(&mut self, pod: Uid) -> bool {
         self.queue.push_back(pod);
         self.queue.len() == 1
     }
 
     /// Removes a pod and returns the new front of the queue, if that changed.
-    pub fn leave(&mut self, pod: Uid) -> Option<Uid> {
+    pub(crate) fn leave(&mut self, pod: Uid) -> Option<Uid> {
         let was_first = self.queue.front() == Some(&pod);
         self.queue.retain(|waiting| *waiting != pod);
         self.queue.front().copied().filter(|_| was_first)

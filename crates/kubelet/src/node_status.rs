@@ -18,10 +18,14 @@ use orrery_sim::{Fingerprint, Time};
 const PORT: i64 = 10_250;
 
 /// The event reason for a condition transition.
-pub type Transition = &'static str;
+pub(crate) type Transition = &'static str;
 
 /// Builds the Node object to register.
-pub fn initial_node(config: &Config, runtime: &Runtime, now: Time) -> (Object, Vec<Transition>) {
+pub(crate) fn initial_node(
+    config: &Config,
+    runtime: &Runtime,
+    now: Time,
+) -> (Object, Vec<Transition>) {
     let mut transitions = Vec::new();
     let status = status(&NodeStatus::default(), config, runtime, now, &mut transitions);
     let meta = ObjectMeta {
@@ -45,7 +49,7 @@ pub fn initial_node(config: &Config, runtime: &Runtime, now: Time) -> (Object, V
 }
 
 /// Returns the kubelet's default labels merged with the configured ones.
-pub fn labels(config: &Config) -> StrMap {
+pub(crate) fn labels(config: &Config) -> StrMap {
     let defaults = [
         ("beta.kubernetes.io/arch", "amd64"),
         ("beta.kubernetes.io/os", "linux"),
@@ -57,7 +61,7 @@ pub fn labels(config: &Config) -> StrMap {
 }
 
 /// Computes the node status at `now` from the `old` one, and appends its condition transitions.
-pub fn status(
+pub(crate) fn status(
     old: &NodeStatus,
     config: &Config,
     runtime: &Runtime,
@@ -102,7 +106,7 @@ pub fn status(
 }
 
 /// Returns whether two statuses are equal apart from heartbeat times. Models nodeStatusHasChanged.
-pub fn is_same(a: &NodeStatus, b: &NodeStatus) -> bool {
+pub(crate) fn is_same(a: &NodeStatus, b: &NodeStatus) -> bool {
     let without_heartbeats = |status: &NodeStatus| {
         let without = |condition: &NodeCondition| NodeCondition {
             last_heartbeat_time: None,
@@ -166,7 +170,7 @@ fn system_info(config: &Config, runtime: &Runtime) -> NodeSystemInfo {
 }
 
 /// Returns the system info that all nodes have in common.
-pub fn versions() -> NodeSystemInfo {
+pub(crate) fn versions() -> NodeSystemInfo {
     NodeSystemInfo {
         architecture: "amd64".into(),
         container_runtime_version: "containerd://2.1.0".into(),
@@ -180,7 +184,7 @@ pub fn versions() -> NodeSystemInfo {
 
 /// Computes the kubelet's conditions and preserves those of other components. `has_pressure` holds
 /// memory pressure, then disk pressure.
-pub fn conditions(
+pub(crate) fn conditions(
     old: &NodeStatus,
     (not_ready_reason, has_pressure): (Option<&'static str>, [bool; 2]),
     now: Time,

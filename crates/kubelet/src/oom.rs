@@ -16,7 +16,7 @@ use orrery_images::{self as images, overrides, usage};
 use orrery_sim::SharedSort;
 
 /// Returns a container's `oom_score_adj`.
-pub fn oom_score_adj(pod: &Pod, container: &Container, config: &Config) -> i64 {
+pub(crate) fn oom_score_adj(pod: &Pod, container: &Container, config: &Config) -> i64 {
     const CRITICAL: i32 = 2_000_001_000;
     match pod.status.qos_class.as_str() {
         _ if pod.spec.priority.is_some_and(|priority| priority >= CRITICAL) => -997,

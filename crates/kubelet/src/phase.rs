@@ -22,7 +22,7 @@ struct ContainerCounts {
 }
 
 /// Computes a pod's phase from its container statuses.
-pub fn phase(
+pub(crate) fn phase(
     spec: &PodSpec,
     inits: &[ContainerStatus],
     apps: &[ContainerStatus],

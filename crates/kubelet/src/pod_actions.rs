@@ -13,7 +13,7 @@ use orrery_api::types::{Container, PodSpec};
 
 /// The actions that bring a pod to its spec, in execution order.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct PodActions {
+pub(crate) struct PodActions {
     /// True if the sandbox is dead and its remains must be stopped first.
     pub kill_sandbox: bool,
     pub create_sandbox: bool,
@@ -24,7 +24,7 @@ pub struct PodActions {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum KillReason {
+pub(crate) enum KillReason {
     /// The container's spec hash has changed.
     SpecChanged,
     /// An in-place resize requires a restart.
@@ -37,7 +37,7 @@ pub enum KillReason {
 
 impl PodActions {
     /// Kills and restarts these running containers, skipping those already due to start.
-    pub fn restart(&mut self, containers: &[usize], reason: KillReason) {
+    pub(crate) fn restart(&mut self, containers: &[usize], reason: KillReason) {
         for at in containers.iter().filter(|at| !self.start.contains(at)).collect::<Vec<_>>() {
             self.kill.push((*at, reason));
             self.start.push(*at);
@@ -46,7 +46,7 @@ impl PodActions {
 }
 
 /// Computes the actions that bring a pod to its spec.
-pub fn compute_pod_actions(
+pub(crate) fn compute_pod_actions(
     spec: &PodSpec,
     runtime: Option<&PodRuntime>,
     caches: &[ContainerCache],
@@ -81,7 +81,7 @@ fn stop_sidecars(spec: &PodSpec, runtime: &PodRuntime, actions: &mut PodActions)
 
 /// Returns whether a container should be started, given its `latest` instance. Models
 /// kubecontainer.ShouldContainerBeRestarted.
-pub fn should_start(
+pub(crate) fn should_start(
     spec: &PodSpec,
     container: &Container,
     is_init: bool,
@@ -99,7 +99,7 @@ pub fn should_start(
 
 /// Returns whether a container's exit matches a rule that restarts all containers, init containers
 /// first. Models ShouldAllContainersRestart.
-pub fn restarts_all(spec: &PodSpec, runtime: &PodRuntime) -> bool {
+pub(crate) fn restarts_all(spec: &PodSpec, runtime: &PodRuntime) -> bool {
     all_containers(spec).filter(|container| !container.restart_policy_rules.is_empty()).any(
         |container| {
             let ending = runtime.latest(&container.name).and_then(cri::Container::exited);

@@ -8,7 +8,7 @@
 
 mod handler;
 
-pub use self::handler::{Endpoint, Handler, ProbeResponse};
+pub(crate) use self::handler::{Endpoint, Handler, ProbeResponse};
 use super::cri::ContainerId;
 use super::go_format::seconds;
 use orrery_api::types::Container;
@@ -16,7 +16,7 @@ use orrery_images::{HttpProbe, Image};
 use orrery_sim::{Duration, Time};
 
 /// Returns the HTTP probes of a web server that started at `started`, which it logs.
-pub fn logged_probes(container: &Container, started: Time) -> Vec<HttpProbe> {
+pub(crate) fn logged_probes(container: &Container, started: Time) -> Vec<HttpProbe> {
     let is_web_server = |image: Image| matches!(image.like(), "nginx" | "httpd");
     let logged = |kind| {
         let probe = Probe::load(kind, container, false)?;
@@ -45,7 +45,7 @@ pub enum ProbeKind {
 
 /// The probes of one container instance.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Prober {
+pub(crate) struct Prober {
     container: ContainerId,
     /// The container's start time, truncated to seconds.
     started: Time,
@@ -89,7 +89,7 @@ enum ProbeOutcome {
 }
 
 /// A container that can be probed.
-pub trait ProbeTarget {
+pub(crate) trait ProbeTarget {
     /// Runs one attempt of a probe.
     fn respond(&mut self, handler: &Handler, timeout: Duration) -> ProbeResponse;
 
@@ -108,7 +108,7 @@ pub trait ProbeTarget {
 
 /// The results of running the probes that were due.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct ProbeRound {
+pub(crate) struct ProbeRound {
     /// Failed probes, with the event message.
     pub failures: Vec<(ProbeKind, String)>,
     /// Probes that could not be run, with the reason.
@@ -142,7 +142,7 @@ impl Prober {
     /// Creates the prober of a container, or returns `None` if it has no probes. The pod has been
     /// probed since `since`; the container started at `started` and is first seen running at `now`.
     /// `was_ready` is the readiness reported before a kubelet restart.
-    pub fn new(
+    pub(crate) fn new(
         spec: &Container,
         container: ContainerId,
         (since, started, now): (Time, Time, Time),
@@ -166,50 +166,50 @@ impl Prober {
     }
 
     /// Returns the ID of the probed container instance.
-    pub fn container(&self) -> ContainerId {
+    pub(crate) fn container(&self) -> ContainerId {
         self.container
     }
 
     /// Returns whether the startup probe has succeeded or is absent.
-    pub fn is_started(&self) -> bool {
+    pub(crate) fn is_started(&self) -> bool {
         self.result(ProbeKind::Startup).is_none_or(|result| result == Some(true))
     }
 
     /// Returns whether the readiness probe is succeeding or is absent.
-    pub fn is_ready(&self) -> bool {
+    pub(crate) fn is_ready(&self) -> bool {
         self.result(ProbeKind::Readiness).is_none_or(|result| result == Some(true))
     }
 
     /// Returns the failed startup or liveness probe and its grace period in seconds.
-    pub fn fatal_failure(&self) -> Option<(ProbeKind, Option<i64>)> {
+    pub(crate) fn fatal_failure(&self) -> Option<(ProbeKind, Option<i64>)> {
         let fatal =
             |probe: &&Probe| probe.kind != ProbeKind::Readiness && probe.result == Some(false);
         self.probes.iter().find(fatal).map(|probe| (probe.kind, probe.grace))
     }
 
     /// Returns whether there is a startup or readiness probe.
-    pub fn gates_readiness(&self) -> bool {
+    pub(crate) fn gates_readiness(&self) -> bool {
         self.probes.iter().any(|probe| probe.kind != ProbeKind::Liveness)
     }
 
     /// Returns the time at which the next probe is due.
-    pub fn next(&self) -> Option<Time> {
+    pub(crate) fn next(&self) -> Option<Time> {
         self.probes.iter().filter_map(|probe| probe.next).min()
     }
 
     /// Stops the startup and liveness probes because the pod is terminating.
-    pub fn stop(&mut self) {
+    pub(crate) fn stop(&mut self) {
         self.probes.retain(|probe| probe.kind == ProbeKind::Readiness);
     }
 
     /// Reschedules idle probes from `now` because the container's state changed.
-    pub fn wake(&mut self, now: Time) {
+    pub(crate) fn wake(&mut self, now: Time) {
         self.schedule_all(now);
     }
 
     /// Triggers a failing readiness probe ahead of its period, on a pod sync. Models
     /// UpdatePodStatus.
-    pub fn trigger_readiness(&mut self, now: Time) {
+    pub(crate) fn trigger_readiness(&mut self, now: Time) {
         let is_started = self.is_started();
         for probe in &mut self.probes {
             let is_unready = probe.kind == ProbeKind::Readiness && probe.result == Some(false);
@@ -221,7 +221,7 @@ impl Prober {
     }
 
     /// Runs the probes that are due at `now`.
-    pub fn run_due(&mut self, now: Time, target: &mut dyn ProbeTarget) -> ProbeRound {
+    pub(crate) fn run_due(&mut self, now: Time, target: &mut dyn ProbeTarget) -> ProbeRound {
         let mut round = ProbeRound::default();
         for probe in &mut self.probes {
             if probe.next.is_none_or(|next| next > now) {

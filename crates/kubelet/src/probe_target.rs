@@ -18,7 +18,7 @@ use orrery_images::{
 use orrery_sim::{Duration, Time};
 
 /// Container `at` of a worker's pod, which has run since `started`.
-pub struct ProbedContainer<'a> {
+pub(crate) struct ProbedContainer<'a> {
     pub worker: &'a PodWorker,
     pub host: &'a mut NodeContext,
     pub at: usize,

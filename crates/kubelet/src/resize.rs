@@ -27,7 +27,7 @@ const IN_PROGRESS: &str = "PodResizeInProgress";
 
 /// The progress of a pod's resize.
 #[derive(Clone, Default, Debug)]
-pub struct ResizeState {
+pub(crate) struct ResizeState {
     /// The spec with the desired resources, until they are allocated.
     pub desired: Option<Arc<PodSpec>>,
     /// The spec with the containers' actual resources, until the allocated ones are applied.

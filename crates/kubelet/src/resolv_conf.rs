@@ -14,7 +14,7 @@ const SERVERS_MAX: usize = 3;
 const DOMAINS_MAX: usize = 32;
 
 /// Returns the contents of a pod's resolv.conf.
-pub fn resolv_conf(pod: &Typed<Pod>, kubelet: &Options) -> String {
+pub(crate) fn resolv_conf(pod: &Typed<Pod>, kubelet: &Options) -> String {
     let namespace = pod.meta().namespace.as_str();
     let other = |name| pod.spec.other(name).unwrap_or(Value::null());
     let policy = match other("dnsPolicy").text() {

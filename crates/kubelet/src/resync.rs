@@ -16,7 +16,7 @@ const RELIST_DURATION: Duration = Duration::from_millis(20);
 
 /// The state of the current or last sync, and of the request for the next.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct SyncState {
+pub(crate) struct SyncState {
     /// The start of the sync, which does not see later changes.
     pub began: Time,
     /// The retry time, if the sync had a failure.
@@ -33,7 +33,7 @@ pub struct SyncState {
 
 /// The time at which to retry a failed sync.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Retry {
+pub(crate) enum Retry {
     At(Time),
     /// After the default back-off period.
     Later,
@@ -41,7 +41,7 @@ pub enum Retry {
 
 impl SyncState {
     /// Returns the state for a sync that begins at `now`.
-    pub fn next(self, now: Time) -> Self {
+    pub(crate) fn next(self, now: Time) -> Self {
         let is_reported = self.reported_at.is_some_and(|at| at <= now);
         Self {
             began: now,
@@ -56,7 +56,7 @@ impl SyncState {
 
     /// Ends the sync and returns the start of the next one, if one is needed. `next_relist` is the
     /// next periodic relist.
-    pub fn end(&mut self, now: Time, next_relist: Time) -> Option<Time> {
+    pub(crate) fn end(&mut self, now: Time, next_relist: Time) -> Option<Time> {
         self.apply_relist(now);
         let relists_now = self.has_acted && self.retry.is_none();
         self.fresh_at = if relists_now { now + RELIST_DURATION } else { next_relist };
@@ -67,14 +67,14 @@ impl SyncState {
     }
 
     /// Requests a sync while none is in progress, and returns its start time.
-    pub fn request(&mut self, now: Time) -> Time {
+    pub(crate) fn request(&mut self, now: Time) -> Time {
         self.is_requested = self.fresh_at > now;
         self.fresh_at.max(now)
     }
 
     /// Records a runtime change and returns the time of the relist that will report it.
     /// `next_relist` is the next periodic relist.
-    pub fn record_change(&mut self, now: Time, next_relist: Time) -> Time {
+    pub(crate) fn record_change(&mut self, now: Time, next_relist: Time) -> Time {
         self.apply_relist(now);
         *self.reported_at.get_or_insert(next_relist)
     }

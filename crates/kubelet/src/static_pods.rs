@@ -13,10 +13,10 @@ const SEEN: &str = "kubernetes.io/config.seen";
 const SOURCE: &str = "kubernetes.io/config.source";
 
 /// The exit code after SIGKILL.
-pub const KILLED: i32 = 137;
+pub(crate) const KILLED: i32 = 137;
 
 /// Returns the container behavior of a control plane process.
-pub fn program(name: &str) -> Program {
+pub(crate) fn program(name: &str) -> Program {
     let program = Program::process();
     let ends_after = |secs| Some((Duration::from_secs(secs), 0));
     let on_term = match name {
@@ -30,7 +30,7 @@ pub fn program(name: &str) -> Program {
 }
 
 /// Builds the static pod for a manifest that `node` first sees at `now`.
-pub fn from_manifest(manifest: &Typed<Pod>, node: &Str, now: Time) -> Typed<Pod> {
+pub(crate) fn from_manifest(manifest: &Typed<Pod>, node: &Str, now: Time) -> Typed<Pod> {
     let hash = hash(manifest, node);
     let pod = manifest.with_meta(|meta| {
         meta.name = format!("{}-{node}", meta.name).into();
@@ -60,7 +60,7 @@ pub fn from_manifest(manifest: &Typed<Pod>, node: &Str, now: Time) -> Typed<Pod>
 }
 
 /// Builds the mirror pod of a static pod. Models CreateMirrorPod.
-pub fn mirror(pod: &Typed<Pod>, node: &Str, node_uid: Uid) -> Object {
+pub(crate) fn mirror(pod: &Typed<Pod>, node: &Str, node_uid: Uid) -> Object {
     let owner = OwnerReference {
         api_version: Str::new_static("v1"),
         kind: Str::new_static("Node"),
@@ -78,12 +78,12 @@ pub fn mirror(pod: &Typed<Pod>, node: &Str, node_uid: Uid) -> Object {
 }
 
 /// Returns whether an object is a mirror pod.
-pub fn is_mirror(meta: &ObjectMeta) -> bool {
+pub(crate) fn is_mirror(meta: &ObjectMeta) -> bool {
     meta.annotation(MIRROR).is_some()
 }
 
 /// Returns whether `mirror` matches the current version of the static pod. Models IsMirrorPodOf.
-pub fn is_mirror_of(mirror: &ObjectMeta, pod: &ObjectMeta) -> bool {
+pub(crate) fn is_mirror_of(mirror: &ObjectMeta, pod: &ObjectMeta) -> bool {
     mirror.annotation(MIRROR) == pod.annotation(HASH)
 }
 

@@ -25,7 +25,7 @@ const KUBELET_CONDITIONS: [&str; 5] =
     ["PodReadyToStartContainers", "Initialized", "Ready", "ContainersReady", "PodScheduled"];
 
 /// The reason of a container that was removed by a RestartAllContainers rule.
-pub const RESTARTING_ALL: &str = "RestartingAllContainers";
+pub(crate) const RESTARTING_ALL: &str = "RestartingAllContainers";
 /// The message for `RESTARTING_ALL`.
 const RESTARTING_ALL_MESSAGE: &str =
     "The container is removed because RestartAllContainers in place";
@@ -42,7 +42,7 @@ const FOREIGN_FIELDS: [&str; 3] = [
 
 /// The inputs that a pod status is generated from.
 #[derive(Clone, Copy)]
-pub struct PodStatusInputs<'a> {
+pub(crate) struct PodStatusInputs<'a> {
     pub meta: &'a ObjectMeta,
     /// The pod from the API, or a static pod's manifest.
     pub pod: &'a Pod,
@@ -67,7 +67,7 @@ pub struct PodStatusInputs<'a> {
 }
 
 /// Generates a pod's status at `now`. Models generateAPIPodStatus.
-pub fn generate(inputs: PodStatusInputs<'_>, now: Time) -> PodStatus {
+pub(crate) fn generate(inputs: PodStatusInputs<'_>, now: Time) -> PodStatus {
     let spec = &*inputs.pod.spec;
     let mut status = PodStatus { rest: inputs.resource_status.clone(), ..inputs.old.clone() };
     let (apps, ephemeral) = (spec.init_containers.len(), first_ephemeral(spec));
@@ -106,7 +106,7 @@ pub fn generate(inputs: PodStatusInputs<'_>, now: Time) -> PodStatus {
 }
 
 /// Returns the status of a pod that failed admission. Models kubelet.go rejectPod.
-pub fn rejected(
+pub(crate) fn rejected(
     meta: &ObjectMeta,
     old: &PodStatus,
     (reason, message): (&'static str, &str),
@@ -123,7 +123,7 @@ pub fn rejected(
 }
 
 /// Returns the final status of a stopped pod. Models status_manager.go TerminatePod.
-pub fn terminated(status: &PodStatus, spec: &PodSpec, is_static: bool) -> PodStatus {
+pub(crate) fn terminated(status: &PodStatus, spec: &PodSpec, is_static: bool) -> PodStatus {
     let mark_unknown = |status: &ContainerStatus| {
         let mut status = status.clone();
         if status.state.terminated.is_none() {
@@ -153,7 +153,7 @@ pub fn terminated(status: &PodStatus, spec: &PodSpec, is_static: bool) -> PodSta
 
 /// Merges the kubelet's status with the fields and conditions in `api` that others own. Models
 /// status_manager.go mergePodStatus.
-pub fn merge(api: &PodStatus, local: &PodStatus) -> PodStatus {
+pub(crate) fn merge(api: &PodStatus, local: &PodStatus) -> PodStatus {
     let foreign = api.conditions.iter().filter(is_foreign);
     let ours = local.conditions.iter().filter(|condition| !is_foreign(condition));
     let mut rest = local.rest.clone();
@@ -171,7 +171,7 @@ pub fn merge(api: &PodStatus, local: &PodStatus) -> PodStatus {
     }
 }
 
-pub fn is_terminal(phase: &str) -> bool {
+pub(crate) fn is_terminal(phase: &str) -> bool {
     phase == "Succeeded" || phase == "Failed"
 }
 
@@ -322,7 +322,7 @@ fn state(container: &cri::Container) -> ContainerState {
     }
 }
 
-pub fn state_waiting(reason: &'static str, message: Str) -> ContainerState {
+pub(crate) fn state_waiting(reason: &'static str, message: Str) -> ContainerState {
     let waiting = ContainerStateWaiting {
         reason: Str::new_static(reason),
         message,
@@ -331,12 +331,12 @@ pub fn state_waiting(reason: &'static str, message: Str) -> ContainerState {
     ContainerState { waiting: Some(waiting), ..ContainerState::default() }
 }
 
-pub fn state_terminated(terminated: ContainerStateTerminated) -> ContainerState {
+pub(crate) fn state_terminated(terminated: ContainerStateTerminated) -> ContainerState {
     ContainerState { terminated: Some(terminated), ..ContainerState::default() }
 }
 
 /// Returns whether a container is running or has run.
-pub fn has_started(status: &ContainerStatus) -> bool {
+pub(crate) fn has_started(status: &ContainerStatus) -> bool {
     let (state, last) = (&status.state, &status.last_state);
     state.running.is_some() || state.terminated.is_some() || last.terminated.is_some()
 }

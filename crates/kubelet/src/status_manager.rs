@@ -19,7 +19,7 @@ use orrery_api::{Object, Resource, Typed};
 
 /// A pod's latest status and the progress of sending it.
 #[derive(Clone, Debug)]
-pub struct StatusTracker {
+pub(crate) struct StatusTracker {
     status: Arc<PodStatus>,
     /// True while a patch is in flight.
     is_sending: bool,
@@ -31,28 +31,28 @@ pub struct StatusTracker {
 
 impl StatusTracker {
     /// Starts from the status that the API already has.
-    pub fn new(status: Arc<PodStatus>) -> Self {
+    pub(crate) fn new(status: Arc<PodStatus>) -> Self {
         Self { status, is_sending: false, is_dirty: false, is_deleting: false }
     }
 
     /// Returns the latest status, whether sent or not.
-    pub fn status(&self) -> &PodStatus {
+    pub(crate) fn status(&self) -> &PodStatus {
         &self.status
     }
 
     /// Returns whether this container instance is ready in the latest status.
-    pub fn was_ready(&self, container: &cri::Container) -> bool {
+    pub(crate) fn was_ready(&self, container: &cri::Container) -> bool {
         let mut known = self.status.container_statuses.iter();
         known.any(|status| status.ready && status.container_id == container.url)
     }
 
     /// Forces a resend of the unchanged status, because a new mirror pod needs it.
-    pub fn mark_dirty(&mut self) {
+    pub(crate) fn mark_dirty(&mut self) {
         (self.is_dirty, self.is_sending) = (true, false);
     }
 
     /// Returns whether the status must be sent and no patch is in flight.
-    pub fn is_dirty(&self) -> bool {
+    pub(crate) fn is_dirty(&self) -> bool {
         self.is_dirty && !self.is_sending
     }
 }
@@ -89,7 +89,7 @@ impl PodWorker {
     }
 
     /// Stores a status and sends it if it changed.
-    pub fn set_status(&mut self, status: PodStatus, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn set_status(&mut self, status: PodStatus, host: &mut NodeContext, out: &mut Out) {
         if *self.status_tracker.status() == status {
             return;
         }
@@ -100,7 +100,7 @@ impl PodWorker {
     }
 
     /// Sends the status if it is dirty and no patch is in flight.
-    pub fn send_status(&mut self, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn send_status(&mut self, host: &mut NodeContext, out: &mut Out) {
         if !self.status_tracker.is_dirty() || self.is_removed {
             return;
         }
@@ -118,7 +118,7 @@ impl PodWorker {
     }
 
     /// Handles the response to a status patch, `None` if the connection was lost.
-    pub fn on_status_response(
+    pub(crate) fn on_status_response(
         &mut self,
         response: Option<&Response>,
         host: &mut NodeContext,
@@ -144,7 +144,11 @@ impl PodWorker {
     }
 
     /// Handles the response to the final deletion, `None` if the connection was lost.
-    pub fn on_delete_response(&mut self, response: Option<&Response>, host: &mut NodeContext) {
+    pub(crate) fn on_delete_response(
+        &mut self,
+        response: Option<&Response>,
+        host: &mut NodeContext,
+    ) {
         let is_done = match response.map(|response| &response.result) {
             Some(Ok(_)) => true,
             Some(Err(status)) => status.is_not_found() || status.is_conflict(),
@@ -158,7 +162,7 @@ impl PodWorker {
 
     /// Deletes a pod that is marked for deletion, once it has stopped and its final status is
     /// stored. Models status_manager.go canBeDeleted.
-    pub fn delete_if_terminated(&mut self, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn delete_if_terminated(&mut self, host: &mut NodeContext, out: &mut Out) {
         let is_synced = !self.status_tracker.is_dirty && !self.status_tracker.is_sending;
         let should_delete = self.pod.meta().is_deleting() && !self.is_static && !self.is_removed;
         if self.stage != WorkerStage::Stopped

@@ -16,7 +16,7 @@ use super::worker::{PodWorker, SyncTask, WorkerStage, WorkerStep, grace};
 use orrery_sim::Duration;
 
 /// The runtime's status message while no CNI plugin is configured.
-pub const NETWORK_NOT_READY: &str = "container runtime network not ready: NetworkReady=false \
+pub(crate) const NETWORK_NOT_READY: &str = "container runtime network not ready: NetworkReady=false \
      reason:NetworkPluginNotReady message:Network plugin returns error: cni plugin not initialized";
 /// The retry delay after a failed sync. Models pod_workers.go backOffPeriod.
 const RETRY: Duration = Duration::from_secs(10);

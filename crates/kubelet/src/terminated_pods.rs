@@ -18,17 +18,17 @@ const TERMINATED_MAX: usize = 32;
 
 /// Recently terminated pods, oldest first. Shared copy-on-write with checkpoints.
 #[derive(Clone, Default, Debug)]
-pub struct TerminatedPods(Arc<VecDeque<(Uid, TerminatedPod)>>);
+pub(crate) struct TerminatedPods(Arc<VecDeque<(Uid, TerminatedPod)>>);
 
 #[derive(Clone, Debug)]
-pub struct TerminatedPod {
+pub(crate) struct TerminatedPod {
     status: Arc<PodStatus>,
     backoffs: Vec<Backoff>,
 }
 
 impl TerminatedPods {
     /// Remembers the last status and back-offs of a worker that is being dropped.
-    pub fn insert(&mut self, worker: &PodWorker) {
+    pub(crate) fn insert(&mut self, worker: &PodWorker) {
         let status = Arc::new(worker.status_tracker.status().clone());
         let backoffs = worker.caches.iter().map(|cache| cache.restart_backoff).collect();
         let all = Arc::make_mut(&mut self.0);
@@ -46,7 +46,7 @@ impl TerminatedPods {
 
 impl PodWorker {
     /// Restores the back-offs of a static pod that ran here before, and emits `SandboxChanged`.
-    pub fn restore_backoffs(&mut self, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn restore_backoffs(&mut self, host: &mut NodeContext, out: &mut Out) {
         let Some(terminated) = host.terminated_pods.get(self.uid()).cloned() else { return };
         let message = "Pod sandbox changed, it will be killed and re-created.";
         host.normal(out, &self.reference(), "SandboxChanged", message);
@@ -57,7 +57,11 @@ impl PodWorker {
 
     /// Returns whether the pod already terminated on this node, as after an etcd restore. If so,
     /// keeps it stopped and reports a terminal status.
-    pub fn restore_terminal_status(&mut self, host: &mut NodeContext, out: &mut Out) -> bool {
+    pub(crate) fn restore_terminal_status(
+        &mut self,
+        host: &mut NodeContext,
+        out: &mut Out,
+    ) -> bool {
         let Some(terminated) = host.terminated_pods.get(self.uid()) else { return false };
         let mut status = (*terminated.status).clone();
         if !status::is_terminal(&status.phase) {

@@ -41,7 +41,7 @@ impl MountError {
 
 /// The backing storage of a pod's volume.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct VolumeLocation {
+pub(crate) struct VolumeLocation {
     /// The volume's name in the pod.
     pub volume: Str,
     /// The disk's ID.

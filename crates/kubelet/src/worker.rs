@@ -35,7 +35,7 @@ use orrery_sim::{Causes, Duration, Time};
 
 /// The state of one pod on the node.
 #[derive(Clone, Debug)]
-pub struct PodWorker {
+pub(crate) struct PodWorker {
     /// The pod's identity, shared with its trace records.
     pub about: Arc<About>,
     /// The pod from the API, or a static pod's manifest.
@@ -95,7 +95,7 @@ pub struct PodWorker {
 
 /// The lifecycle stage of a worker. Models pod_workers.go PodWorkerState.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum WorkerStage {
+pub(crate) enum WorkerStage {
     /// The containers should run. Models SyncPod.
     Running,
     /// The containers are being stopped. Models TerminatingPod.
@@ -143,7 +143,7 @@ pub(super) struct PullRequest {
 }
 
 impl PodWorker {
-    pub fn new(node: &Str, pod: Typed<Pod>, is_static: bool) -> Self {
+    pub(crate) fn new(node: &Str, pod: Typed<Pod>, is_static: bool) -> Self {
         let spec = pod.spec.clone();
         let about = Arc::new(About {
             node: node.clone(),
@@ -192,17 +192,17 @@ impl PodWorker {
         }
     }
 
-    pub fn uid(&self) -> Uid {
+    pub(crate) fn uid(&self) -> Uid {
         self.about.uid
     }
 
     /// Returns whether the pod counts against the node's resources.
-    pub fn is_active(&self) -> bool {
+    pub(crate) fn is_active(&self) -> bool {
         self.stage != WorkerStage::Stopped
     }
 
     /// Starts managing an admitted pod.
-    pub fn begin(&mut self, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn begin(&mut self, host: &mut NodeContext, out: &mut Out) {
         let runtime = host.runtime.pod(self.uid());
         let has_leftovers = runtime.is_some_and(|pod| pod.any_running() || pod.has_sandbox());
         if status::is_terminal(&self.pod.status.phase) && !has_leftovers {
@@ -233,7 +233,7 @@ impl PodWorker {
     }
 
     /// Handles an update of the pod from the API.
-    pub fn on_update(&mut self, pod: Typed<Pod>, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn on_update(&mut self, pod: Typed<Pod>, host: &mut NodeContext, out: &mut Out) {
         let pod = self.keep_allocated_resources(pod);
         let before = std::mem::replace(&mut self.pod, pod);
         let (old, new) = (before.meta(), self.pod.meta());
@@ -264,7 +264,7 @@ impl PodWorker {
     }
 
     /// Handles the removal of the pod, graceful or not.
-    pub fn on_removed(&mut self, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn on_removed(&mut self, host: &mut NodeContext, out: &mut Out) {
         self.is_removed = true;
         self.trace(out, PodRecord::Removed);
         let grace = grace(self.pod.spec.termination_grace_period_seconds);
@@ -273,7 +273,7 @@ impl PodWorker {
     }
 
     /// Fails a pod that was not admitted. Models kubelet.go rejectPod.
-    pub fn reject(
+    pub(crate) fn reject(
         &mut self,
         reason: &'static str,
         message: &str,
@@ -291,7 +291,12 @@ impl PodWorker {
     }
 
     /// Handles a change of the mirror pod; `None` means it was deleted.
-    pub fn on_mirror(&mut self, mirror: Option<Typed<Pod>>, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn on_mirror(
+        &mut self,
+        mirror: Option<Typed<Pod>>,
+        host: &mut NodeContext,
+        out: &mut Out,
+    ) {
         let is_new = self.mirror.as_ref().map(Typed::uid) != mirror.as_ref().map(Typed::uid);
         self.mirror = mirror;
         if self.mirror.is_some() && is_new {
@@ -303,19 +308,19 @@ impl PodWorker {
     }
 
     /// Starts the image pull of a pod that has reached the front of the queue.
-    pub fn on_pull_ready(&mut self, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn on_pull_ready(&mut self, host: &mut NodeContext, out: &mut Out) {
         self.step_due = Some(out.now());
         self.on_wake(host, out);
     }
 
     /// Makes all app containers exit with `code`.
-    pub fn exit_app_containers(&mut self, code: i32, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn exit_app_containers(&mut self, code: i32, host: &mut NodeContext, out: &mut Out) {
         let first = self.pod.spec.init_containers.len();
         self.exit_containers(first..first + self.pod.spec.containers.len(), code, host, out);
     }
 
     /// Makes the containers at `indices` exit with `code`.
-    pub fn exit_containers(
+    pub(crate) fn exit_containers(
         &mut self,
         indices: Range<usize>,
         code: i32,
@@ -333,7 +338,7 @@ impl PodWorker {
     }
 
     /// Injects or clears probe failures.
-    pub fn inject_probe_failure(
+    pub(crate) fn inject_probe_failure(
         &mut self,
         has_injected_failure: bool,
         host: &mut NodeContext,
@@ -344,13 +349,13 @@ impl PodWorker {
     }
 
     /// Handles files that were changed from outside the containers' own programs.
-    pub fn on_files_changed(&mut self, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn on_files_changed(&mut self, host: &mut NodeContext, out: &mut Out) {
         host.runtime.with_interpreter(self.uid(), out.now(), |_, _| ());
         self.on_container_activity(host, out);
     }
 
     /// Rechecks hooks and probes after a change inside the containers.
-    pub fn on_container_activity(&mut self, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn on_container_activity(&mut self, host: &mut NodeContext, out: &mut Out) {
         self.poll_hooks(host, out);
         for prober in self.caches.iter_mut().filter_map(|cache| cache.prober.as_mut()) {
             prober.wake(out.now());

@@ -9,9 +9,9 @@ use orrery_pki::der::{self, tag};
 use orrery_sim::{Duration, Rng, Time};
 
 /// The OID of sha256WithRSAEncryption, the signature algorithm of kubeadm's RSA keys.
-pub const SHA256_RSA: [u8; 9] = [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x0b];
+pub(crate) const SHA256_RSA: [u8; 9] = [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x0b];
 /// The OID of rsaEncryption.
-pub const RSA: [u8; 9] = [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x01];
+pub(crate) const RSA: [u8; 9] = [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x01];
 const COMMON_NAME: [u8; 3] = [0x55, 0x04, 0x03];
 const ORGANIZATION: [u8; 3] = [0x55, 0x04, 0x0a];
 const ALTERNATIVE_NAMES: [u8; 3] = [0x55, 0x1d, 0x11];
@@ -96,7 +96,7 @@ impl DistinguishedName {
 }
 
 /// Returns the label that seeds a certificate's key, given kubeadm's name for the certificate.
-pub fn key_label(name: &str, hostname: &str) -> String {
+pub(crate) fn key_label(name: &str, hostname: &str) -> String {
     match name.strip_suffix(".conf") {
         Some(user) => user.to_owned(),
         None => format!("{} of {hostname}", name.replacen("etcd-", "etcd/", 1)),
@@ -116,7 +116,7 @@ fn modulus(rng: &Rng, label: &str) -> Vec<u8> {
 }
 
 /// Returns the private key seeded by `label`, as PEM.
-pub fn private_key_pem(rng: &Rng, label: &str) -> String {
+pub(crate) fn private_key_pem(rng: &Rng, label: &str) -> String {
     let mut stream = rng.split(&format!("{label}, secret"));
     let lengths = [256, 128, 128, 128, 128, 128];
     let mut parts = vec![der::integer(&[]), der::integer(&modulus(rng, label))];
@@ -126,28 +126,28 @@ pub fn private_key_pem(rng: &Rng, label: &str) -> String {
 }
 
 /// Returns the public key seeded by `label`, as PEM.
-pub fn public_key_pem(rng: &Rng, label: &str) -> String {
+pub(crate) fn public_key_pem(rng: &Rng, label: &str) -> String {
     der::to_pem("PUBLIC KEY", &public_key_der(&modulus(rng, label)))
 }
 
 /// Encodes an AlgorithmIdentifier.
-pub fn algorithm(oid: &[u8]) -> Vec<u8> {
+pub(crate) fn algorithm(oid: &[u8]) -> Vec<u8> {
     der::sequence(&[der::value(tag::OID, oid), der::value(tag::NULL, &[])])
 }
 
 /// Encodes the SubjectPublicKeyInfo of the key with this modulus.
-pub fn public_key_der(modulus: &[u8]) -> Vec<u8> {
+pub(crate) fn public_key_der(modulus: &[u8]) -> Vec<u8> {
     let numbers = der::sequence(&[der::integer(modulus), der::integer(&EXPONENT)]);
     der::sequence(&[algorithm(&RSA), der::bits(&numbers)])
 }
 
 /// Encodes the SubjectPublicKeyInfo of the key seeded by `label`.
-pub fn public_key_der_for(rng: &Rng, label: &str) -> Vec<u8> {
+pub(crate) fn public_key_der_for(rng: &Rng, label: &str) -> Vec<u8> {
     public_key_der(&modulus(rng, label))
 }
 
 /// Encodes a UTCTime, `YYMMDDhhmmssZ`.
-pub fn utc_time(time: Time) -> Vec<u8> {
+pub(crate) fn utc_time(time: Time) -> Vec<u8> {
     let text = Timestamp::at(time).to_string();
     let digits: String = text.chars().filter(char::is_ascii_digit).skip(2).collect();
     der::value(tag::UTC_TIME, format!("{digits}Z").as_bytes())

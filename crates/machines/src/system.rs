@@ -10,11 +10,11 @@ const OS_RELEASE: &str = "PRETTY_NAME=\"Debian GNU/Linux 12 (bookworm)\"\nNAME=\
     VERSION_ID=\"12\"\nVERSION=\"12 (bookworm)\"\nVERSION_CODENAME=bookworm\nID=debian\n\
     HOME_URL=\"https://www.debian.org/\"\nSUPPORT_URL=\"https://www.debian.org/support\"\n\
     BUG_REPORT_URL=\"https://bugs.debian.org/\"\n";
-pub const UNIT: &str = "[Unit]\nDescription=kubelet: The Kubernetes Node Agent\n\
+pub(crate) const UNIT: &str = "[Unit]\nDescription=kubelet: The Kubernetes Node Agent\n\
     Documentation=https://kubernetes.io/docs/\nWants=network-online.target\n\
     After=network-online.target\n\n[Service]\nExecStart=/usr/bin/kubelet\nRestart=always\n\
     StartLimitInterval=0\nRestartSec=10\n\n[Install]\nWantedBy=multi-user.target\n";
-pub const DROP_IN: &str = "# Note: This dropin only works with kubeadm and kubelet v1.11+\n[Service]\n\
+pub(crate) const DROP_IN: &str = "# Note: This dropin only works with kubeadm and kubelet v1.11+\n[Service]\n\
     Environment=\"KUBELET_KUBECONFIG_ARGS=--bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \
     --kubeconfig=/etc/kubernetes/kubelet.conf\"\n\
     Environment=\"KUBELET_CONFIG_ARGS=--config=/var/lib/kubelet/config.yaml\"\n\
@@ -36,7 +36,7 @@ const DIRS: &str = "/bin /boot /dev/shm /etc/apt/keyrings /etc/apt/sources.list.
 const SPECIAL_FILES: &str = "/dev/kmsg /dev/net/tun /etc/localtime /etc/machine-id";
 
 /// Writes the files of a freshly installed machine.
-pub fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
+pub(crate) fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
     DIRS.split(' ').for_each(|path| disk.dir(path, 0o755));
     SPECIAL_FILES.split(' ').for_each(|path| disk.text(path, 0o660, ""));
     disk.put(
@@ -78,7 +78,7 @@ pub fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
 }
 
 /// Writes the initial etcd data directory.
-pub fn install_etcd_data(disk: &mut DiskBuilder) {
+pub(crate) fn install_etcd_data(disk: &mut DiskBuilder) {
     disk.dir("/var/lib/etcd", 0o700);
     for (name, entry) in etcd::files(0) {
         disk.put(&format!("/var/lib/etcd/{name}"), entry);

@@ -35,7 +35,7 @@ enum Peer {
 }
 
 impl Policy {
-    pub fn parse(policy: &Object) -> Self {
+    pub(crate) fn parse(policy: &Object) -> Self {
         let spec = policy.part("spec");
         let rules = |way: Way| {
             let rules = spec.at(way.rules_field()).items().iter();
@@ -46,7 +46,7 @@ impl Policy {
     }
 
     /// Returns the rules for a direction, or `None` if the policy does not isolate it.
-    pub fn rules(&self, way: Way) -> Option<&[Rule]> {
+    pub(crate) fn rules(&self, way: Way) -> Option<&[Rule]> {
         self.rules[usize::from(way == Way::OutOf)].as_deref()
     }
 }
@@ -59,7 +59,7 @@ impl Rule {
 
     /// Returns whether the rule matches the destination port; a rule without ports matches all.
     /// Named ports are resolved in the `destination` pod.
-    pub fn matches_port(&self, flow: Flow, destination: Option<&Object>) -> bool {
+    pub(crate) fn matches_port(&self, flow: Flow, destination: Option<&Object>) -> bool {
         let ports = self.ports.items();
         let matches = |port: &Value| {
             let protocol = Protocol::parse(port.at("protocol").text());
@@ -78,7 +78,12 @@ impl Rule {
 
     /// Returns whether the rule, of a policy in `namespace`, matches `remote`; a rule without peers
     /// matches all.
-    pub fn matches_peer(&self, namespace: &str, remote: End, namespaces: &Collection) -> bool {
+    pub(crate) fn matches_peer(
+        &self,
+        namespace: &str,
+        remote: End,
+        namespaces: &Collection,
+    ) -> bool {
         self.peers.is_empty()
             || self.peers.iter().any(|peer| peer.matches(namespace, remote, namespaces))
     }

@@ -22,7 +22,7 @@ const COMMAND_GRACE: Duration = Duration::from_secs(3);
 const FAST_FORWARD_SPEED: Speed = Speed { thousandths: 30_000 };
 
 /// A step whose own actions are being played.
-pub struct Playback {
+pub(crate) struct Playback {
     runner: ScriptRunner,
     /// The indices of the script's steps that have not begun.
     steps: Range<usize>,

@@ -26,7 +26,7 @@ const SLICE_RENDERED: usize = 200;
 
 /// The filtered list of records.
 #[derive(Default)]
-pub struct ActivityLog {
+pub(crate) struct ActivityLog {
     pub query: StreamQuery,
     branch: BranchId,
     next: RecordId,
@@ -38,13 +38,13 @@ pub struct ActivityLog {
 
 impl ActivityLog {
     /// Resets the list for a new session, keeping the query.
-    pub fn reset(&mut self) {
+    pub(crate) fn reset(&mut self) {
         let query = std::mem::take(&mut self.query);
         *self = Self { query, ..Self::default() };
     }
 
     /// Sets the window and filter. A new filter restarts reading.
-    pub fn set_query(&mut self, query: StreamQuery) {
+    pub(crate) fn set_query(&mut self, query: StreamQuery) {
         if query.filter != self.query.filter {
             self.restart();
         }
@@ -52,12 +52,12 @@ impl ActivityLog {
     }
 
     /// Returns whether unread records remain.
-    pub fn is_behind(&self, session: &Session) -> bool {
+    pub(crate) fn is_behind(&self, session: &Session) -> bool {
         session.active() != self.branch || self.next < session.timeline().next_id()
     }
 
     /// Reads one slice of records.
-    pub fn update(&mut self, session: &Session) {
+    pub(crate) fn update(&mut self, session: &Session) {
         let records = session.timeline();
         if session.active() != self.branch {
             self.branch = session.active();
@@ -92,7 +92,7 @@ impl ActivityLog {
     }
 
     /// Returns the rows of the queried window.
-    pub fn window(&self, session: &Session) -> StreamWindow {
+    pub(crate) fn window(&self, session: &Session) -> StreamWindow {
         let records = session.timeline();
         let cluster = session.cluster();
         let total = self.retained.len() + self.rows.len();

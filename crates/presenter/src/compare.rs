@@ -21,7 +21,7 @@ use super::work::Work;
 const SLICE: u64 = 64;
 
 /// An active comparison of the displayed branch with another.
-pub struct BranchComparison {
+pub(crate) struct BranchComparison {
     /// The displayed branch and the compared branch.
     branches: [BranchId; 2],
     /// The session on the compared branch.

@@ -23,7 +23,7 @@ const LINES_PER_FRAME: usize = 50;
 
 /// Tracks how much of the screen has been read and emitted.
 #[derive(Default)]
-pub struct Console {
+pub(crate) struct Console {
     /// The number of the first unread line.
     next: u64,
     /// The last line read.
@@ -44,7 +44,7 @@ pub struct Console {
 
 impl Console {
     /// Returns the changes that start or end an edit. An edit of the past is not offered.
-    pub fn update_editing(&mut self, session: &Session) -> Vec<Change> {
+    pub(crate) fn update_editing(&mut self, session: &Session) -> Vec<Change> {
         let terminal = session.cluster().terminal();
         let name = terminal.editing().filter(|_| session.is_at_head() && !session.is_seeking());
         if name == self.editing.as_ref() {
@@ -59,17 +59,17 @@ impl Console {
     }
 
     /// Hides the screen's lines of the first `count` command lines.
-    pub fn hide(&mut self, count: u64) {
+    pub(crate) fn hide(&mut self, count: u64) {
         self.hidden = count;
     }
 
     /// Makes the next update resend the screen, for a new session.
-    pub fn reset(&mut self) {
+    pub(crate) fn reset(&mut self) {
         (self.last, self.hidden) = (None, 0);
     }
 
     /// Returns the changes to the screen since the last call.
-    pub fn update(&mut self, session: &Session) -> Vec<ConsoleChange> {
+    pub(crate) fn update(&mut self, session: &Session) -> Vec<ConsoleChange> {
         let cluster = session.cluster();
         let screen = cluster.terminal().screen();
         let mut out = Vec::new();
@@ -134,7 +134,7 @@ impl Console {
     }
 
     /// Returns whether lines are waiting to be emitted.
-    pub fn is_behind(&self) -> bool {
+    pub(crate) fn is_behind(&self) -> bool {
         !self.pending.is_empty()
     }
 
@@ -158,7 +158,7 @@ fn prompt_of(line: &terminal::Line, screen: &terminal::Screen) -> Option<Option<
 }
 
 /// Returns the tab completion of a line.
-pub fn complete(cluster: &Cluster, typed: String) -> Change {
+pub(crate) fn complete(cluster: &Cluster, typed: String) -> Change {
     let objects = |resource| {
         let all = cluster.collection(resource).into_iter().flat_map(|all| all.iter());
         all.map(|object| object.key()).collect()
@@ -168,7 +168,7 @@ pub fn complete(cluster: &Cluster, typed: String) -> Change {
 }
 
 /// Returns whether a foreground program is running.
-pub fn is_busy(cluster: &Cluster) -> bool {
+pub(crate) fn is_busy(cluster: &Cluster) -> bool {
     cluster.terminal().busy()
 }
 

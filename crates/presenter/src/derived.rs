@@ -18,7 +18,7 @@ use super::walkthrough::WalkthroughState;
 /// What means nothing in another session. A new session gets a new value, so a field that is added
 /// here cannot outlive its session.
 #[derive(Default)]
-pub struct Derived {
+pub(crate) struct Derived {
     /// The first lines of the session's script, which are slow to write for thousands of nodes.
     pub header: OnceLock<String>,
     pub history: History,
@@ -39,7 +39,7 @@ pub struct Derived {
 
 impl Derived {
     /// Returns the changes that remove this state's views from the page.
-    pub fn removals(self) -> impl Iterator<Item = Change> {
+    pub(crate) fn removals(self) -> impl Iterator<Item = Change> {
         let removals = [
             Some(Change::Inspector(None)),
             self.comparison.map(|_| Change::Comparison(None)),

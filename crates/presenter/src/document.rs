@@ -46,7 +46,7 @@ impl Presenter {
 }
 
 /// Serializes a session with the user's workspace.
-pub fn save(snapshot: Snapshot, workspace: &Workspace, open_at: OpenAt) -> SavedSession {
+pub(crate) fn save(snapshot: Snapshot, workspace: &Workspace, open_at: OpenAt) -> SavedSession {
     let from_start = open_at == OpenAt::Start;
     let pending = if from_start { Vec::new() } else { pending_commands(&snapshot) };
     // A link to the start replays every write, so any written version counts.
@@ -111,7 +111,7 @@ fn pending_commands(snapshot: &Snapshot) -> Vec<Command> {
 
 /// Returns the files written on the displayed branch, as of the current position. A file not yet
 /// written has the text of its first future write.
-pub fn files(session: &Session) -> Vec<FileView> {
+pub(crate) fn files(session: &Session) -> Vec<FileView> {
     let (before, after) = session.commands().split_at(session.done().len());
     let mut files: Vec<FileView> = Vec::new();
     for (issued, is_applied) in
@@ -140,7 +140,7 @@ fn written_file(issued: &IssuedCommand) -> Option<(&str, &str)> {
 }
 
 /// Parses a selection as it is written in a script.
-pub fn parse_subject(text: &str) -> Option<Subject> {
+pub(crate) fn parse_subject(text: &str) -> Option<Subject> {
     let kind = |token: &str| {
         let kinds = Resource::all().map(|resource| resource.info().kind);
         kinds.into_iter().find(|kind| kind.eq_ignore_ascii_case(token)).map(SmolStr::from)

@@ -15,7 +15,7 @@ const TYPED_MAX: usize = 100;
 
 /// The user's consent to downloads in the current session.
 #[derive(Default)]
-pub struct Consent {
+pub(crate) struct Consent {
     /// The latest lines that the user typed.
     typed: Vec<String>,
     /// The hosts that the user has confirmed.
@@ -24,13 +24,13 @@ pub struct Consent {
 
 impl Consent {
     /// Allows a line that the user typed to download.
-    pub fn allow(&mut self, line: &str) {
+    pub(crate) fn allow(&mut self, line: &str) {
         self.typed.drain(..self.typed.len().saturating_sub(TYPED_MAX - 1));
         self.typed.push(line.to_owned());
     }
 
     /// Forbids a line to download, even if the user typed the same line before.
-    pub fn forbid(&mut self, line: &str) {
+    pub(crate) fn forbid(&mut self, line: &str) {
         self.typed.retain(|typed| typed != line);
     }
 }

@@ -15,12 +15,12 @@ const DIAGNOSTICS_MAX: usize = 100;
 /// Returns the diagnostics for `text`. Reusing `diagnoser` between calls is faster.
 ///
 /// Paste artifacts come first, because they cause many of the other problems.
-pub fn check(diagnoser: &mut manifest::Diagnoser, text: &str) -> Vec<Diagnostic> {
+pub(crate) fn check(diagnoser: &mut manifest::Diagnoser, text: &str) -> Vec<Diagnostic> {
     check_against(diagnoser, text, &Collection::default())
 }
 
 /// Returns the diagnostics for `text` in a cluster that has the CRDs `definitions`.
-pub fn check_against(
+pub(crate) fn check_against(
     diagnoser: &mut manifest::Diagnoser,
     text: &str,
     definitions: &Collection,
@@ -55,7 +55,7 @@ fn defines(crd: &Value, kind: &str, api_version: &str) -> bool {
 }
 
 /// Returns the errors of a script or a Markdown lesson; `None` for any other file.
-pub fn check_lesson(file: &str, text: &str) -> Option<Vec<Diagnostic>> {
+pub(crate) fn check_lesson(file: &str, text: &str) -> Option<Vec<Diagnostic>> {
     let script = orrery_view::library::script_of(file, text)?;
     let diagnostic = |error: orrery_scenario::ScriptError| {
         let from = Caret { line: error.line as u32, col: error.column as u32 };
@@ -68,7 +68,7 @@ pub fn check_lesson(file: &str, text: &str) -> Option<Vec<Diagnostic>> {
 }
 
 /// Returns the text with its pasted characters replaced, if it has any.
-pub fn correction(file: &SmolStr, text: &str) -> Option<Correction> {
+pub(crate) fn correction(file: &SmolStr, text: &str) -> Option<Correction> {
     let mut found = artifacts::find(text);
     found.retain(|found| found.replacement.is_some());
     let first = caret(found.first()?.span.from);
@@ -89,7 +89,7 @@ const fn caret(at: manifest::Pos) -> Caret {
 }
 
 /// Returns the completions at a caret position.
-pub fn suggest(text: &str, at: Caret) -> Option<Suggestions> {
+pub(crate) fn suggest(text: &str, at: Caret) -> Option<Suggestions> {
     let found = manifest::complete(text, manifest::Pos { line: at.line, column: at.col })?;
     let items = found.items.iter().map(suggestion).collect();
     Some(Suggestions { column: found.span.from.column, items })

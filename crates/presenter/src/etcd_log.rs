@@ -17,7 +17,7 @@ const RECORDS_MAX: usize = 4000;
 
 /// The latest log lines found so far.
 #[derive(Default)]
-pub struct EtcdLogTail {
+pub(crate) struct EtcdLogTail {
     /// The first unread record.
     next: RecordId,
     latest: Vec<RaftLogLine>,
@@ -26,7 +26,7 @@ pub struct EtcdLogTail {
 impl EtcdLogTail {
     /// Returns the latest log lines, newest first. Time must not have moved back since the last
     /// call.
-    pub fn update(&mut self, cluster: &Cluster, records: &Records) -> Vec<RaftLogLine> {
+    pub(crate) fn update(&mut self, cluster: &Cluster, records: &Records) -> Vec<RaftLogLine> {
         let next = cluster.next_record();
         let mut new = since(self.next, cluster, records);
         new.append(&mut self.latest);

@@ -29,10 +29,10 @@ use super::names::{
 use super::wake_reasons;
 
 /// The timeline of a session.
-pub type Records = Timeline<Record>;
+pub(crate) type Records = Timeline<Record>;
 
 /// A record prepared for display.
-pub struct RecordView {
+pub(crate) struct RecordView {
     pub kind: RecordKind,
     /// The component that reported it; `None` for the user.
     pub location: Option<Location>,
@@ -42,7 +42,7 @@ pub struct RecordView {
 }
 
 /// Prepares `record` for display.
-pub fn describe(
+pub(crate) fn describe(
     record: &timeline::Record<Record>,
     records: &Records,
     cluster: &Cluster,
@@ -60,7 +60,7 @@ pub fn describe(
 }
 
 /// Returns the category of a record.
-pub fn kind(record: &Record) -> RecordKind {
+pub(crate) fn kind(record: &Record) -> RecordKind {
     match record {
         Record::Command(_) => RecordKind::Command,
         Record::Message(_) | Record::Lost(_) | Record::Timer(..) | Record::Broken { .. } => {
@@ -168,7 +168,7 @@ fn event(
 }
 
 /// Returns the actor for a component; `None` stands for the user.
-pub fn actor_at(location: Option<&Location>) -> Actor {
+pub(crate) fn actor_at(location: Option<&Location>) -> Actor {
     match location {
         None => Actor::Person,
         Some(Location::Balancer) => Actor::Balancer,
@@ -185,7 +185,7 @@ pub fn actor_at(location: Option<&Location>) -> Actor {
 }
 
 /// Returns the actor at an address. The stand-ins share one, so their actor names no node.
-pub fn actor_of(address: Address, topology: &Topology) -> Actor {
+pub(crate) fn actor_of(address: Address, topology: &Topology) -> Actor {
     match topology.component(address) {
         Some(Component::StandIns) => Actor::Kubelet(SmolStr::default()),
         _ => actor_at(Some(&address_location(address, topology))),
@@ -193,13 +193,13 @@ pub fn actor_of(address: Address, topology: &Topology) -> Actor {
 }
 
 /// Returns the actor for a controller, named without its `-controller` suffix.
-pub fn controller_actor(name: &str) -> Actor {
+pub(crate) fn controller_actor(name: &str) -> Actor {
     let short = name.strip_suffix("-controller").unwrap_or(name);
     Actor::Controller(short.into())
 }
 
 /// Returns the event for a write to an object.
-pub fn write_event(actor: Actor, id: ObjectId, change: KeyChange) -> ActivityEvent {
+pub(crate) fn write_event(actor: Actor, id: ObjectId, change: KeyChange) -> ActivityEvent {
     match change {
         KeyChange::Created => ActivityEvent::Created(actor, id, None),
         KeyChange::Updated => ActivityEvent::Updated(actor, id),
@@ -208,7 +208,11 @@ pub fn write_event(actor: Actor, id: ObjectId, change: KeyChange) -> ActivityEve
 }
 
 /// Returns the client that requested a write, or the etcd member if none did.
-pub fn writer(record: &timeline::Record<Record>, records: &Records, topology: &Topology) -> Actor {
+pub(crate) fn writer(
+    record: &timeline::Record<Record>,
+    records: &Records,
+    topology: &Topology,
+) -> Actor {
     let revisions = record.payload.written_revision().into_iter();
     let mut writes = revisions.flat_map(|revision| records.writes(revision));
     // A restored store reuses revisions, so the position must match too.
@@ -235,7 +239,7 @@ fn role_event(role: Role, term: u64, leader: &SmolStr, host: SmolStr) -> Activit
 }
 
 /// Returns the event for a scheduling decision.
-pub fn decision_event(decision: &Decision) -> ActivityEvent {
+pub(crate) fn decision_event(decision: &Decision) -> ActivityEvent {
     match &decision.result {
         Decided::Chosen(node) => ActivityEvent::Scheduled(decision.feasible, node.clone()),
         Decided::Unschedulable(message, _) => ActivityEvent::NotScheduled(message.clone()),
@@ -243,7 +247,7 @@ pub fn decision_event(decision: &Decision) -> ActivityEvent {
 }
 
 /// Returns the event for a user command.
-pub fn command_event(command: &Command, topology: &Topology) -> ActivityEvent {
+pub(crate) fn command_event(command: &Command, topology: &Topology) -> ActivityEvent {
     let name = |host: &str| SmolStr::from(host);
     match command {
         Command::Type { line } => match line.strip_prefix("kubectl apply -f ") {
@@ -289,7 +293,7 @@ pub fn command_event(command: &Command, topology: &Topology) -> ActivityEvent {
 }
 
 /// Returns a label of about a dozen characters for a message.
-pub fn label(content: &PayloadSummary) -> SmolStr {
+pub(crate) fn label(content: &PayloadSummary) -> SmolStr {
     let literal = |verb: &'static str| SmolStr::new_static(verb);
     match content {
         PayloadSummary::Raft { kind, index, entries, reject, term } => {

@@ -110,7 +110,7 @@ impl Presenter {
 }
 
 /// Returns the commands of a fault that only names hosts; none for any other fault.
-pub fn host_commands(fault: &Fault) -> Vec<Command> {
+pub(crate) fn host_commands(fault: &Fault) -> Vec<Command> {
     let host = |name: &SmolStr| name.to_string();
     match fault {
         Fault::StopHost(name) => vec![Command::PowerOff { host: host(name) }],

@@ -29,7 +29,7 @@ const RUNNING_MAX: usize = 6;
 const RECORDS_MAX: usize = 400;
 
 /// Returns the messages to draw while paused.
-pub fn while_paused(cluster: &Cluster) -> Vec<Flight> {
+pub(crate) fn while_paused(cluster: &Cluster) -> Vec<Flight> {
     let now = cluster.now();
     let moving = cluster.in_flight().filter(|(_, _, packet)| packet.sent <= now);
     let mut moving: Vec<_> = moving.collect();
@@ -47,7 +47,7 @@ pub fn while_paused(cluster: &Cluster) -> Vec<Flight> {
 }
 
 /// Returns the messages to draw while playing at `speed`: those delivered most recently.
-pub fn while_playing(cluster: &Cluster, records: &Records, speed: Speed) -> Vec<Flight> {
+pub(crate) fn while_playing(cluster: &Cluster, records: &Records, speed: Speed) -> Vec<Flight> {
     // Only the newest message per route is drawn; a count of the others would flicker.
     let mut shown: Vec<Flight> = Vec::new();
     for delivery in latest(cluster, records, speed, 1) {
@@ -73,7 +73,7 @@ fn is_visible(delivery: &Delivery<'_>, speed: Speed) -> bool {
 
 /// A message that was recently delivered or lost.
 #[derive(Clone, Copy, Debug)]
-pub struct Delivery<'a> {
+pub(crate) struct Delivery<'a> {
     pub id: RecordId,
     /// The delivery time.
     pub time: Time,
@@ -84,7 +84,7 @@ pub struct Delivery<'a> {
 }
 
 /// Returns the messages delivered within the last `times` animation durations, newest first.
-pub fn latest<'a>(
+pub(crate) fn latest<'a>(
     cluster: &Cluster,
     records: &'a Records,
     speed: Speed,
@@ -178,13 +178,13 @@ const fn is_probe(content: &PayloadSummary) -> bool {
 }
 
 /// Returns whether a message is a Raft heartbeat or heartbeat response.
-pub const fn is_heartbeat(content: &PayloadSummary) -> bool {
+pub(crate) const fn is_heartbeat(content: &PayloadSummary) -> bool {
     use MessageType::{MsgHeartbeat, MsgHeartbeatResp};
     matches!(content, PayloadSummary::Raft { kind: MsgHeartbeat | MsgHeartbeatResp, .. })
 }
 
 /// Returns the color category of a message.
-pub fn kind(content: &PayloadSummary) -> FlightKind {
+pub(crate) fn kind(content: &PayloadSummary) -> FlightKind {
     use MessageType::{MsgPreVote, MsgPreVoteResp, MsgVote, MsgVoteResp};
     match content {
         PayloadSummary::Raft {
@@ -200,7 +200,7 @@ pub fn kind(content: &PayloadSummary) -> FlightKind {
 }
 
 /// Returns the in-flight, held or stuck message with this number.
-pub fn find(cluster: &Cluster, number: u64) -> Option<&Packet<Payload>> {
+pub(crate) fn find(cluster: &Cluster, number: u64) -> Option<&Packet<Payload>> {
     let mut moving = cluster.in_flight();
     let moving = moving.find(|(_, seq, _)| *seq == number).map(|(_, _, packet)| packet);
     let held = || cluster.held().find(|(held, _)| *held == number).map(|(_, packet)| packet);
@@ -208,6 +208,6 @@ pub fn find(cluster: &Cluster, number: u64) -> Option<&Packet<Payload>> {
 }
 
 /// Returns the scheduled delivery time of a message; `None` if it is held or stuck.
-pub fn arrival(cluster: &Cluster, number: u64) -> Option<Time> {
+pub(crate) fn arrival(cluster: &Cluster, number: u64) -> Option<Time> {
     cluster.in_flight().find(|(_, seq, _)| *seq == number).map(|(at, _, _)| at)
 }

@@ -5,7 +5,7 @@ use orrery_manifest::{BYTES_MAX, Pos};
 use orrery_terminal::{DownloadError, Hint};
 
 /// Translates a hint, with its prefix.
-pub fn korean_hint(hint: &Hint) -> String {
+pub(crate) fn korean_hint(hint: &Hint) -> String {
     let text = match hint {
         Hint::InCommand(_, Artifact::Prompt) => korean_artifact(&Artifact::Prompt),
         Hint::InCommand(column, artifact) => format!("{column}열: {}", korean_artifact(artifact)),
@@ -50,7 +50,7 @@ fn korean_reason(error: DownloadError) -> String {
 }
 
 /// Translates the explanation of an artifact.
-pub fn korean_artifact(artifact: &Artifact) -> String {
+pub(crate) fn korean_artifact(artifact: &Artifact) -> String {
     match artifact {
         Artifact::Lookalike(c, kind) => {
             let (name, advice) = match kind {

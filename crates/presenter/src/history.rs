@@ -27,7 +27,7 @@ use super::picture::{PictureTracker, is_large};
 
 /// The summaries of all branches displayed so far.
 #[derive(Default)]
-pub struct History {
+pub(crate) struct History {
     branches: VecMap<BranchId, BranchSummary>,
 }
 
@@ -53,7 +53,7 @@ const RECENT_MAX: usize = 8;
 
 impl History {
     /// Reads the new records of the active branch.
-    pub fn update(&mut self, session: &Session) {
+    pub(crate) fn update(&mut self, session: &Session) {
         let records = session.timeline();
         let lanes = self.lanes(session);
         for (id, record) in records.retained_from(lanes.next) {
@@ -77,7 +77,7 @@ impl History {
 
     /// Samples the number of ready pods at the head of the active branch. Pods in `kube-system` are
     /// excluded: the lane shows user workloads.
-    pub fn sample_ready_pods(&mut self, session: &Session, pictures: &PictureTracker) {
+    pub(crate) fn sample_ready_pods(&mut self, session: &Session, pictures: &PictureTracker) {
         let at = instant(session.cluster(), session.cluster().now());
         let (ready, wanted) = pictures.ready_and_wanted();
         let point = ReadyPoint { at, ready, wanted };
@@ -92,7 +92,7 @@ impl History {
     }
 
     /// Returns the last scheduling decision for a pod as of the displayed time.
-    pub fn decision(&self, session: &Session, pod: Uid) -> Option<RecordId> {
+    pub(crate) fn decision(&self, session: &Session, pod: Uid) -> Option<RecordId> {
         let decisions = self.branches.get(&session.active())?.decisions.get(&pod)?;
         let end = decisions.partition_point(|id| *id < session.cluster().next_record());
         decisions[..end].last().copied()
@@ -100,7 +100,7 @@ impl History {
 
     /// Returns the latest scheduling decisions or controller actions as of the displayed time,
     /// newest first.
-    pub fn recent_actions(&self, session: &Session, of_scheduler: bool) -> Vec<RecordId> {
+    pub(crate) fn recent_actions(&self, session: &Session, of_scheduler: bool) -> Vec<RecordId> {
         let Some(lanes) = self.branches.get(&session.active()) else { return Vec::new() };
         let all = if of_scheduler { &lanes.all_decisions } else { &lanes.controller_actions };
         let end = all.partition_point(|id| *id < session.cluster().next_record());
@@ -108,7 +108,7 @@ impl History {
     }
 
     /// Returns a component's latest transitions as of the displayed time, oldest first.
-    pub fn transitions(&self, session: &Session, component: Component) -> Vec<RecordId> {
+    pub(crate) fn transitions(&self, session: &Session, component: Component) -> Vec<RecordId> {
         let lanes = self.branches.get(&session.active());
         let transitions = lanes.and_then(|lanes| lanes.transitions.get(&component));
         let transitions = transitions.map_or(&[][..], Vec::as_slice);
@@ -117,7 +117,7 @@ impl History {
     }
 
     /// Returns the lanes of the active branch.
-    pub fn view(&mut self, session: &Session) -> Arc<LanesView> {
+    pub(crate) fn view(&mut self, session: &Session) -> Arc<LanesView> {
         let ghost = session.branches()[session.active()].parent().map(|(parent, from)| {
             let end = session.branches()[parent].head().time;
             (instant(session.cluster(), from.time), instant(session.cluster(), end))
@@ -238,7 +238,7 @@ fn command_kind(command: &Command) -> Option<MarkerKind> {
     }
 }
 
-pub fn branches(session: &Session) -> Vec<BranchView> {
+pub(crate) fn branches(session: &Session) -> Vec<BranchView> {
     let numbered = session.branches().iter().zip(0..);
     let view = |(branch, number): (&orrery_cluster::Branch, u32)| BranchView {
         id: clock::BranchId(number),

@@ -12,14 +12,14 @@ use super::names::instant;
 
 /// The title and steps of a lesson.
 #[derive(Clone, Debug)]
-pub struct Lesson {
+pub(crate) struct Lesson {
     titles: [String; 2],
     steps: Vec<LessonStep>,
 }
 
 impl Lesson {
     /// Returns the lesson of a replayed script; `None` if the script has no lesson steps.
-    pub fn of(script: &Script, runner: &ScriptRunner) -> Option<Self> {
+    pub(crate) fn of(script: &Script, runner: &ScriptRunner) -> Option<Self> {
         let ends = runner.ends(script).into_iter();
         let steps = script.beats.iter().cloned().zip(ends);
         let steps: Vec<LessonStep> =
@@ -28,19 +28,19 @@ impl Lesson {
     }
 
     /// Returns the seek target of the first step.
-    pub fn start(&self) -> Option<SeekTo> {
+    pub(crate) fn start(&self) -> Option<SeekTo> {
         let (branch, at) = self.steps.first()?.at?;
         Some(SeekTo::OnBranch(clock::BranchId(branch as u32), at.position))
     }
 
     /// Copies the lesson into a workspace that is being saved.
-    pub fn write(&self, workspace: &mut scenario::Workspace) {
+    pub(crate) fn write(&self, workspace: &mut scenario::Workspace) {
         workspace.titles.clone_from(&self.titles);
         workspace.beats.clone_from(&self.steps);
     }
 
     /// Returns the lesson as a walkthrough. Some steps may lie on other branches.
-    pub fn view(&self, session: &Session) -> WalkthroughView {
+    pub(crate) fn view(&self, session: &Session) -> WalkthroughView {
         let narrated =
             self.steps.iter().filter_map(|lesson_step| Some((lesson_step, lesson_step.at?)));
         let steps = narrated.enumerate().map(|(number, (lesson_step, (branch, at)))| {

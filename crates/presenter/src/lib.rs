@@ -18,7 +18,8 @@
 //!   connects the lesson player.
 //! - `derived` holds the state that is replaced with the session.
 //!
-//! [`Server`] exposes the presenter to the page's module, and [`replay`] compares builds of the engine.
+//! [`Server`] exposes the presenter to the page's module, and [`replay`] compares builds of the
+//! engine.
 //!
 //! Invariant: the presenter changes the cluster only through commands, and all its state is derived
 //! from the session and can be recomputed.

@@ -9,12 +9,12 @@ use orrery_view::library::{Library, RAFT, SCRIPT};
 use crate::editor::check;
 
 /// Packs `examples/` as the build does.
-pub fn bundle() -> String {
+pub(crate) fn bundle() -> String {
     orrery_bundle::pack_directory(&checkout().join("examples")).unwrap()
 }
 
 /// Reads the library from disk.
-pub fn library() -> Library {
+pub(crate) fn library() -> Library {
     Library::parse(&bundle()).unwrap()
 }
 

@@ -11,7 +11,7 @@ const FIRST_LIMIT: usize = 2560;
 const STEP: usize = 256;
 
 /// Watches the size of the engine's memory, which never shrinks.
-pub struct MemoryGuard {
+pub(crate) struct MemoryGuard {
     limit: usize,
     /// Returns the size in MiB.
     pub size: fn() -> usize,

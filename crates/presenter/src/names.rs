@@ -9,14 +9,14 @@ use orrery_cluster::{Cluster, Component, Hop, Topology};
 use orrery_sim::{Address, Duration, HostId, Time};
 use orrery_view::subject::{Location, ObjectId, Part, Subject};
 
-pub use orrery_diagnosis::resource_of;
+pub(crate) use orrery_diagnosis::resource_of;
 
-pub fn object_id(resource: Resource, key: &Key) -> ObjectId {
+pub(crate) fn object_id(resource: Resource, key: &Key) -> ObjectId {
     ObjectId::new(resource.info().kind, key.namespace(), key.name())
 }
 
 /// Returns the id of the object that `reference` points to.
-pub fn referenced_id(reference: &ObjectReference) -> ObjectId {
+pub(crate) fn referenced_id(reference: &ObjectReference) -> ObjectId {
     // An Event may give a Node's namespace as either empty or `default`.
     let resource = Resource::of_kind(&reference.api_version, &reference.kind);
     let namespaced = resource.is_none_or(|resource| resource.info().namespaced);
@@ -25,14 +25,14 @@ pub fn referenced_id(reference: &ObjectReference) -> ObjectId {
 }
 
 /// Returns the etcd key of an object.
-pub fn store_key(id: &ObjectId) -> Option<SmolStr> {
+pub(crate) fn store_key(id: &ObjectId) -> Option<SmolStr> {
     let resource = resource_of(&id.kind)?;
     let key = Key::new(&id.namespace, &id.name);
     Some(orrery_apiserver::key_of(resource, &key))
 }
 
 /// Returns the id of the object at an etcd key.
-pub fn id_from_store_key(key: &str) -> Option<ObjectId> {
+pub(crate) fn id_from_store_key(key: &str) -> Option<ObjectId> {
     let rest = key.strip_prefix(PREFIX)?;
     Resource::all().find_map(|resource| {
         let name = rest.strip_prefix(resource.info().storage)?.strip_prefix('/')?;
@@ -41,7 +41,7 @@ pub fn id_from_store_key(key: &str) -> Option<ObjectId> {
 }
 
 /// Returns the location of a component on the cluster diagram.
-pub fn component_location(component: Component, topology: &Topology) -> Location {
+pub(crate) fn component_location(component: Component, topology: &Topology) -> Location {
     let part = |host: HostId, part: Part| Location::Part(topology.name(host).clone(), part);
     match component {
         Component::Etcd(at) => part(topology.master(at), Part::Etcd),
@@ -57,7 +57,7 @@ pub fn component_location(component: Component, topology: &Topology) -> Location
 }
 
 /// Returns the location of an address on the cluster diagram.
-pub fn address_location(address: Address, topology: &Topology) -> Location {
+pub(crate) fn address_location(address: Address, topology: &Topology) -> Location {
     match topology.component(address) {
         Some(component) => component_location(component, topology),
         None => Location::Part(topology.name(address.host).clone(), Part::Host),
@@ -65,7 +65,7 @@ pub fn address_location(address: Address, topology: &Topology) -> Location {
 }
 
 /// Returns the location of a hop of a packet that `host` sent: kube-proxy for one of its rules.
-pub fn hop_location(host: HostId, hop: &Hop, topology: &Topology) -> Location {
+pub(crate) fn hop_location(host: HostId, hop: &Hop, topology: &Topology) -> Location {
     match hop {
         _ if host == topology.user_host() => Location::Terminal,
         Hop::Rule(_) => Location::part(topology.name(host), Part::Proxy),
@@ -74,7 +74,7 @@ pub fn hop_location(host: HostId, hop: &Hop, topology: &Topology) -> Location {
 }
 
 /// Returns the component at a location; `None` if it is no process of the simulation.
-pub fn component_at(location: &Location, topology: &Topology) -> Option<Component> {
+pub(crate) fn component_at(location: &Location, topology: &Topology) -> Option<Component> {
     let Location::Part(host, part) = location else { return None };
     let host = topology.host(host)?;
     let master = u8::try_from(host.0).ok().filter(|_| topology.is_master(host));
@@ -90,7 +90,10 @@ pub fn component_at(location: &Location, topology: &Topology) -> Option<Componen
 }
 
 /// Returns the subject that clicking a record selects: its object, or else its reporter.
-pub fn subject(about: Option<(Resource, Key)>, location: Option<&Location>) -> Option<Subject> {
+pub(crate) fn subject(
+    about: Option<(Resource, Key)>,
+    location: Option<&Location>,
+) -> Option<Subject> {
     match about {
         Some((resource, key)) if !key.name().is_empty() => Some(object_id(resource, &key).into()),
         _ => location.cloned().map(Subject::Place),
@@ -98,6 +101,6 @@ pub fn subject(about: Option<(Resource, Key)>, location: Option<&Location>) -> O
 }
 
 /// Converts a time to the duration since the simulation started.
-pub fn instant(cluster: &Cluster, time: Time) -> Duration {
+pub(crate) fn instant(cluster: &Cluster, time: Time) -> Duration {
     time.since(cluster.config().start)
 }

@@ -17,7 +17,7 @@ use orrery_view::subject::{ObjectId, is_system_namespace};
 use super::{nodes, pods};
 
 /// The counts of a whole cluster.
-pub struct NodeLoads {
+pub(crate) struct NodeLoads {
     /// The load of each host, by its ID.
     pub nodes: Vec<NodeLoad>,
     /// The pods of each controller, by host.
@@ -29,7 +29,7 @@ pub struct NodeLoads {
 }
 
 #[derive(Clone, Default)]
-pub struct NodeLoad {
+pub(crate) struct NodeLoad {
     /// The facts of the Node object, if there is one.
     pub node: Option<NodeFacts>,
     /// The requested millicores, bytes and pod slots.
@@ -39,7 +39,7 @@ pub struct NodeLoad {
 }
 
 #[derive(Clone)]
-pub struct NodeFacts {
+pub(crate) struct NodeFacts {
     pub zone: SmolStr,
     pub condition: NodeCondition,
     pub is_cordoned: bool,
@@ -49,7 +49,7 @@ pub struct NodeFacts {
 
 impl NodeLoad {
     /// Returns the largest requested share of a resource, in percent.
-    pub fn fullness(&self) -> u8 {
+    pub(crate) fn fullness(&self) -> u8 {
         let allocatable = self.node.iter().flat_map(|node| node.allocatable);
         let share = |(all, used): (u64, u64)| used.saturating_mul(100).checked_div(all);
         allocatable.zip(self.requested).filter_map(share).max().unwrap_or(0).min(100) as u8
@@ -57,13 +57,13 @@ impl NodeLoad {
 }
 
 impl NodeLoads {
-    pub fn new(topology: &Topology) -> Self {
+    pub(crate) fn new(topology: &Topology) -> Self {
         let nodes = vec![NodeLoad::default(); topology.hosts().count()];
         Self { nodes, controllers: VecMap::new(), pending: VecMap::new(), pods: 0 }
     }
 
     /// Stores the Node called `name`, or its absence.
-    pub fn set_node(&mut self, name: &str, object: Option<&Object>, topology: &Topology) {
+    pub(crate) fn set_node(&mut self, name: &str, object: Option<&Object>, topology: &Topology) {
         let Some(host) = topology.host(name) else { return };
         let facts = |object: &Object| {
             let node: &Node = object.get()?;
@@ -79,7 +79,7 @@ impl NodeLoads {
     }
 
     /// Adds a pod to the counts (`sign` 1) or removes it (-1).
-    pub fn count_pod(&mut self, object: &Object, sign: i32, topology: &Topology) {
+    pub(crate) fn count_pod(&mut self, object: &Object, sign: i32, topology: &Topology) {
         let Some(pod) = object.get::<Pod>() else { return };
         self.pods = self.pods.wrapping_add_signed(sign);
         if !pod.is_assigned() {
@@ -132,7 +132,7 @@ impl NodeLoads {
     }
 
     /// Returns the numbers of ready pods and of all pods, without system pods and completed ones.
-    pub fn ready_and_wanted(&self) -> (u32, u32) {
+    pub(crate) fn ready_and_wanted(&self) -> (u32, u32) {
         let ready = self.nodes.iter().map(|node| node.pods[PodState::Ready as usize]).sum();
         let bound: u32 = self.nodes.iter().flat_map(|node| node.pods).sum();
         (ready, bound + self.pending.values().map(|pods| pods.len() as u32).sum::<u32>())

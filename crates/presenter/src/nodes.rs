@@ -20,7 +20,7 @@ use orrery_view::pod::PodDisplayState;
 use super::picture::Keys;
 
 /// Returns the view of the master with index `at`.
-pub fn master_view(cluster: &Cluster, keys: &Keys, at: u8) -> MasterView {
+pub(crate) fn master_view(cluster: &Cluster, keys: &Keys, at: u8) -> MasterView {
     let host = cluster.topology().master(at);
     let name = cluster.topology().name(host).clone();
     let duty = |leads: bool| if leads { Duty::Active } else { Duty::Standby };
@@ -40,7 +40,7 @@ pub fn master_view(cluster: &Cluster, keys: &Keys, at: u8) -> MasterView {
 }
 
 /// Converts a Raft role to the page's type.
-pub fn role(role: Role) -> RaftRole {
+pub(crate) fn role(role: Role) -> RaftRole {
     match role {
         Role::Follower => RaftRole::Follower,
         Role::PreCandidate => RaftRole::PreCandidate,
@@ -50,7 +50,7 @@ pub fn role(role: Role) -> RaftRole {
 }
 
 /// Returns the view of a worker, with empty resource bars.
-pub fn worker_view(cluster: &Cluster, keys: &Keys, host: HostId) -> WorkerView {
+pub(crate) fn worker_view(cluster: &Cluster, keys: &Keys, host: HostId) -> WorkerView {
     let name = cluster.topology().name(host).clone();
     let empty = Node::default();
     let stored = node_at(keys, &name);
@@ -71,13 +71,13 @@ pub fn worker_view(cluster: &Cluster, keys: &Keys, host: HostId) -> WorkerView {
 }
 
 /// Returns a node's allocatable amount of a resource, in thousandths.
-pub fn allocatable_milli(node: &Node, resource: &str) -> u64 {
+pub(crate) fn allocatable_milli(node: &Node, resource: &str) -> u64 {
     let amount = node.status.allocatable.get(resource);
     amount.map_or(0, |amount| amount.milli_value().max(0).cast_unsigned())
 }
 
 /// Returns the states of a host's kubelet, container runtime and kube-proxy; `None` if it has none.
-pub fn components(cluster: &Cluster, host: HostId) -> Option<NodeComponents> {
+pub(crate) fn components(cluster: &Cluster, host: HostId) -> Option<NodeComponents> {
     use ComponentState::{Failed, Hidden, NoApi, NoCri, NoPod, Running, Starting, Stopped};
     if !cluster.has_kubelet(host) {
         return None;
@@ -112,7 +112,7 @@ pub fn components(cluster: &Cluster, host: HostId) -> Option<NodeComponents> {
 }
 
 /// Returns the icon for the state of a worker's component.
-pub const fn display_state(state: ComponentState) -> PodDisplayState {
+pub(crate) const fn display_state(state: ComponentState) -> PodDisplayState {
     match state {
         ComponentState::Running => PodDisplayState::Ready,
         ComponentState::Starting => PodDisplayState::Waiting,
@@ -125,12 +125,12 @@ pub const fn display_state(state: ComponentState) -> PodDisplayState {
 }
 
 /// Returns the stored Node called `name`.
-pub fn node_at<'a>(keys: &'a Keys, name: &str) -> Option<&'a Node> {
+pub(crate) fn node_at<'a>(keys: &'a Keys, name: &str) -> Option<&'a Node> {
     keys.get(&key_of(Resource::NODES, &Key::new("", name)))?.value.object()?.get()
 }
 
 /// Returns the state of a node's `Ready` condition.
-pub fn condition(node: &Node) -> NodeCondition {
+pub(crate) fn condition(node: &Node) -> NodeCondition {
     match node.condition("Ready").map(|ready| ready.status.as_str()) {
         Some("True") => NodeCondition::Ready,
         Some("Unknown") => NodeCondition::Unreachable,
@@ -138,7 +138,7 @@ pub fn condition(node: &Node) -> NodeCondition {
     }
 }
 
-pub fn balancer_view(cluster: &Cluster) -> BalancerView {
+pub(crate) fn balancer_view(cluster: &Cluster) -> BalancerView {
     let topology = cluster.topology();
     let backends = cluster.balancer().backends();
     BalancerView {
@@ -147,7 +147,7 @@ pub fn balancer_view(cluster: &Cluster) -> BalancerView {
 }
 
 /// Returns the cut links, sorted.
-pub fn cuts(cluster: &Cluster) -> Vec<Cut> {
+pub(crate) fn cuts(cluster: &Cluster) -> Vec<Cut> {
     let topology = cluster.topology();
     let mut cuts = Vec::new();
     for (_, rule) in cluster.network().rules().iter().filter(|(_, r)| r.action == Action::Cut) {

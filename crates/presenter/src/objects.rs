@@ -18,12 +18,12 @@ use super::pods::owner_id;
 
 /// Returns whether a resource gets an `ObjectView`. Pods and nodes have their own views; Leases and
 /// Events are too numerous and appear with the objects they concern.
-pub fn is_shown(resource: Resource) -> bool {
+pub(crate) fn is_shown(resource: Resource) -> bool {
     !matches!(resource, Resource::LEASES | Resource::EVENTS | Resource::PODS | Resource::NODES)
 }
 
 /// Returns the view of an object that is neither a pod nor a node.
-pub fn object_view(object: &Object, owners: &mut Owners) -> ObjectView {
+pub(crate) fn object_view(object: &Object, owners: &mut Owners) -> ObjectView {
     let id = object_id(object.resource(), &object.key());
     let owner = object.meta().controller().map(|owner| owner_id(object, owner));
     let ready = ready(object.body());
@@ -63,7 +63,7 @@ fn note(object: &Object) -> SmolStr {
 
 /// Returns the pods that controllers fail to create, by top-level workload. `owners` are the
 /// objects that have a `FailedCreate` Event.
-pub fn uncreated(
+pub(crate) fn uncreated(
     cluster: &Cluster,
     owners: &mut dyn Iterator<Item = &ObjectId>,
 ) -> VecMap<ObjectId, UncreatedPods> {

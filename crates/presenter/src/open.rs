@@ -38,7 +38,7 @@ const STEPS_MAX: usize = 200_000;
 const ERRORS_MAX: usize = 20;
 
 /// A document being loaded.
-pub struct DocumentLoader {
+pub(crate) struct DocumentLoader {
     stage: LoadStage,
     /// The script text, returned to the user if it has errors.
     text: String,
@@ -66,7 +66,7 @@ enum LoadStage {
 }
 
 /// The user's cluster, kept while a standalone etcd cluster is displayed.
-pub enum StashedCluster {
+pub(crate) enum StashedCluster {
     /// The live session.
     Session(Box<Session>),
     /// A saved script, loaded when the user returns to the cluster.
@@ -82,7 +82,7 @@ enum LoadStatus {
 
 impl DocumentLoader {
     /// Starts loading a script or URL hash. A manifest is applied to a new cluster with `seed`.
-    pub fn new(text: &str, seed: u64, library: &Library) -> Result<Self, OpenError> {
+    pub(crate) fn new(text: &str, seed: u64, library: &Library) -> Result<Self, OpenError> {
         let (mut is_truncated, hash) = (false, text.trim().trim_start_matches('#'));
         let mut id = SmolStr::default();
         let script = if let Some(manifest) = hash.strip_prefix("yaml=") {
@@ -134,7 +134,7 @@ impl DocumentLoader {
     }
 
     /// Returns the progress, in percent.
-    pub fn percent(&self) -> u8 {
+    pub(crate) fn percent(&self) -> u8 {
         let LoadStage::Replaying { runner, length, .. } = &self.stage else { return 0 };
         let cluster = runner.session().cluster();
         let elapsed = cluster.now().since(cluster.config().start).as_micros();
@@ -142,7 +142,7 @@ impl DocumentLoader {
     }
 
     /// Returns whether the document is valid and describes a large cluster to display.
-    pub fn suits_worker(&self) -> bool {
+    pub(crate) fn suits_worker(&self) -> bool {
         let LoadStage::Replaying { runner, .. } = &self.stage else { return false };
         !self.stash_result && is_large(runner.session().cluster())
     }

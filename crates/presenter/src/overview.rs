@@ -31,7 +31,7 @@ const UPDATE_FRAMES: u64 = 6;
 
 /// The state of the large map.
 #[derive(Default)]
-pub struct LargeMap {
+pub(crate) struct LargeMap {
     pub query: OverviewQuery,
     matches: Vec<Match>,
     /// The view that the page has.

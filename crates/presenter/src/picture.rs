@@ -34,7 +34,7 @@ use super::node_loads::NodeLoads;
 use super::{nodes, objects, pods};
 
 /// The key space of the etcd store.
-pub type Keys = Map<mvcc::Key, Arc<KeyValue<Stored>>>;
+pub(crate) type Keys = Map<mvcc::Key, Arc<KeyValue<Stored>>>;
 
 /// Maximum numbers of workers and of pods in the picture of a large cluster.
 const COMPLETE_MAX: (usize, u32) = (100, 2000);
@@ -59,12 +59,12 @@ impl Sample {
 }
 
 /// Returns whether a cluster is shown on the large map.
-pub fn is_large(cluster: &Cluster) -> bool {
+pub(crate) fn is_large(cluster: &Cluster) -> bool {
     cluster.topology().workers().filter(|host| cluster.is_shown(*host)).nth(CARDS_MAX).is_some()
 }
 
 /// Returns the objects of `resource` whose keys, `NAMESPACE/NAME`, start with `prefix`.
-pub fn objects_with_prefix<'a>(
+pub(crate) fn objects_with_prefix<'a>(
     keys: &'a Keys,
     resource: Resource,
     prefix: &str,
@@ -76,7 +76,7 @@ pub fn objects_with_prefix<'a>(
 
 /// The current picture and the store version that it was built from.
 #[derive(Default)]
-pub struct PictureTracker {
+pub(crate) struct PictureTracker {
     current: Picture,
     keys: Keys,
     owners: Owners,
@@ -99,51 +99,51 @@ pub struct PictureTracker {
 
 impl PictureTracker {
     /// Returns an empty tracker with the same workload colors.
-    pub fn empty_with_same_colors(&self) -> Self {
+    pub(crate) fn empty_with_same_colors(&self) -> Self {
         Self { owners: self.owners.clone(), ..Self::default() }
     }
 
     /// Returns the picture as of the last update.
-    pub fn current(&self) -> &Picture {
+    pub(crate) fn current(&self) -> &Picture {
         &self.current
     }
 
     /// Returns the stored object `id` and its etcd entry, which has its revisions.
-    pub fn stored(&self, id: &ObjectId) -> Option<(&Arc<KeyValue<Stored>>, Object)> {
+    pub(crate) fn stored(&self, id: &ObjectId) -> Option<(&Arc<KeyValue<Stored>>, Object)> {
         let kv = self.keys.get(&super::names::store_key(id)?)?;
         Some((kv, kv.value.object()?.at_revision(kv.mod_revision)))
     }
 
-    pub fn keys(&self) -> &Keys {
+    pub(crate) fn keys(&self) -> &Keys {
         &self.keys
     }
 
     /// Returns the counts of the cluster, if it is large.
-    pub fn loads(&self) -> Option<&NodeLoads> {
+    pub(crate) fn loads(&self) -> Option<&NodeLoads> {
         self.loads.as_ref()
     }
 
-    pub fn is_sampled(&self) -> bool {
+    pub(crate) fn is_sampled(&self) -> bool {
         self.sample.is_some()
     }
 
     /// Returns the color of a workload; the first color if it has none yet.
-    pub fn color_of(&self, workload: &ObjectId) -> OwnerSlot {
+    pub(crate) fn color_of(&self, workload: &ObjectId) -> OwnerSlot {
         self.owners.get(workload).unwrap_or(0)
     }
 
     /// Sets the node and the object that the next update must include.
-    pub fn focus(&mut self, node: Option<SmolStr>, selected: Option<ObjectId>) {
+    pub(crate) fn focus(&mut self, node: Option<SmolStr>, selected: Option<ObjectId>) {
         self.focus = (node, selected);
     }
 
     /// Notes that the next update is of another session.
-    pub fn switch_session(&mut self) {
+    pub(crate) fn switch_session(&mut self) {
         self.is_stale = true;
     }
 
     /// Returns the numbers of ready and of unfinished pods outside `kube-system`.
-    pub fn ready_and_wanted(&self) -> (u32, u32) {
+    pub(crate) fn ready_and_wanted(&self) -> (u32, u32) {
         if let Some(loads) = &self.loads {
             return loads.ready_and_wanted();
         }
@@ -154,7 +154,7 @@ impl PictureTracker {
 
     /// Returns the Events that involve an object. In a large cluster, those of pods are found by
     /// their names instead of in the index.
-    pub fn events_of(&self, id: &ObjectId) -> Vec<Object> {
+    pub(crate) fn events_of(&self, id: &ObjectId) -> Vec<Object> {
         if self.loads.is_none() || id.kind != "Pod" {
             return self.events.get(id).into_iter().flat_map(VecMap::values).cloned().collect();
         }
@@ -164,12 +164,12 @@ impl PictureTracker {
     }
 
     /// Returns the number of pods on a node.
-    pub fn pods_on(&self, node: &str) -> usize {
+    pub(crate) fn pods_on(&self, node: &str) -> usize {
         self.pods_by_node.get(node).map_or(0, VecSet::len)
     }
 
     /// Updates the picture from `cluster` and returns the changes.
-    pub fn update(&mut self, cluster: &Cluster) -> Vec<PictureChange> {
+    pub(crate) fn update(&mut self, cluster: &Cluster) -> Vec<PictureChange> {
         let mut out = self.restart(cluster);
         let keys = cluster.store().map(|store| store.keys().clone()).unwrap_or_default();
         let before = std::mem::replace(&mut self.keys, keys.clone());

@@ -13,12 +13,12 @@ use orrery_view::subject::ObjectId;
 use super::picture::Keys;
 
 /// Returns the page's id for a pod: its UID.
-pub fn pod_id(object: &Object) -> PodId {
+pub(crate) fn pod_id(object: &Object) -> PodId {
     PodId(object.uid().to_string().into())
 }
 
 /// Returns the view of a pod, colored after its top-level owner.
-pub fn pod_view(object: &Object, pod: &Pod, keys: &Keys, owners: &mut Owners) -> PodView {
+pub(crate) fn pod_view(object: &Object, pod: &Pod, keys: &Keys, owners: &mut Owners) -> PodView {
     let controller = object.meta().controller();
     let id = ObjectId::pod(object.namespace(), object.name());
     let owner = controller.map_or_else(|| id.clone(), |owner| top_level_owner(object, owner, keys));
@@ -47,7 +47,7 @@ pub fn pod_view(object: &Object, pod: &Pod, keys: &Keys, owners: &mut Owners) ->
 }
 
 /// Returns the display state and the STATUS column of a pod.
-pub fn status(object: &Object, pod: &Pod) -> (PodDisplayState, SmolStr) {
+pub(crate) fn status(object: &Object, pod: &Pod) -> (PodDisplayState, SmolStr) {
     let status = PodRow::of(object).status;
     (PodDisplayState::from_status(&status, pod.is_ready()), status)
 }
@@ -75,7 +75,7 @@ impl PodRow {
 }
 
 /// Returns the id of the owner that one of `object`'s owner references names.
-pub fn owner_id(object: &Object, owner: &OwnerReference) -> ObjectId {
+pub(crate) fn owner_id(object: &Object, owner: &OwnerReference) -> ObjectId {
     let cluster_wide = owner.kind == "Node";
     let namespace = if cluster_wide { "" } else { object.namespace() };
     ObjectId::new(&owner.kind, namespace, &owner.name)
@@ -95,7 +95,7 @@ fn top_level_owner(object: &Object, owner: &OwnerReference, keys: &Keys) -> Obje
 }
 
 /// Returns the summed requests of a pod's containers, in millicores and bytes.
-pub fn requests(pod: &Pod) -> (u64, u64) {
+pub(crate) fn requests(pod: &Pod) -> (u64, u64) {
     let of = |name: &str| {
         let amounts = pod.spec.containers.iter().filter_map(|c| c.resources.requests.get(name));
         let milli: i64 = amounts.map(|amount| amount.milli_value()).sum();

@@ -38,7 +38,7 @@ type CellsKey = ((u64, u64), EntryId, u64);
 
 /// Sandbox state kept between updates.
 #[derive(Default)]
-pub struct RaftSandbox {
+pub(crate) struct RaftSandbox {
     /// True while the Raft view is open.
     pub open: bool,
     /// True if stepping by message skips heartbeats.
@@ -60,7 +60,7 @@ pub struct RaftSandbox {
 
 impl RaftSandbox {
     /// Returns the current view. `running` is the playback speed, or `None` while paused.
-    pub fn update(&mut self, session: &Session, running: Option<Speed>) -> RaftView {
+    pub(crate) fn update(&mut self, session: &Session, running: Option<Speed>) -> RaftView {
         let cluster = session.cluster();
         self.check(session);
         let views = cluster.raft_views();
@@ -93,7 +93,7 @@ impl RaftSandbox {
     }
 
     /// Resets the state for a new session, keeping the view settings.
-    pub fn reset(&mut self) {
+    pub(crate) fn reset(&mut self) {
         *self =
             Self { open: self.open, skips_heartbeats: self.skips_heartbeats, ..Self::default() };
     }
@@ -205,7 +205,7 @@ fn timer_percent(member: &Member<Stored>) -> Option<u8> {
 }
 
 /// Returns a value that changes whenever the view draws a member or its log differently.
-pub fn member_states(cluster: &Cluster) -> Vec<Option<impl PartialEq + use<>>> {
+pub(crate) fn member_states(cluster: &Cluster) -> Vec<Option<impl PartialEq + use<>>> {
     let state = |member: &Member<Stored>| {
         let node = member.node();
         let log =
@@ -400,7 +400,7 @@ fn cuts(cluster: &Cluster) -> Vec<(usize, usize)> {
 }
 
 /// Returns whether the link between two hosts is blocked in either direction.
-pub fn is_cut(cluster: &Cluster, a: HostId, b: HostId) -> bool {
+pub(crate) fn is_cut(cluster: &Cluster, a: HostId, b: HostId) -> bool {
     let network = cluster.network();
     !network.passes(a, b) || !network.passes(b, a)
 }

@@ -7,7 +7,7 @@ use orrery_view::raft::{Cables, MemberAction, MessageAction, RaftAction, Timing}
 
 use super::raft::is_cut;
 
-pub fn commands(action: &RaftAction, cluster: &Cluster) -> Vec<Command> {
+pub(crate) fn commands(action: &RaftAction, cluster: &Cluster) -> Vec<Command> {
     match action {
         RaftAction::Message(number, action) => {
             let action = match action {

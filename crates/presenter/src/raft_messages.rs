@@ -20,7 +20,7 @@ use super::flights::{self, Delivery};
 
 /// The messages currently animated.
 #[derive(Default)]
-pub struct RaftAnimations {
+pub(crate) struct RaftAnimations {
     animations: Vec<Animation>,
 }
 
@@ -37,7 +37,7 @@ struct Animation {
 
 impl RaftAnimations {
     /// Returns the messages to draw while playing at `speed`.
-    pub fn while_playing(
+    pub(crate) fn while_playing(
         &mut self,
         cluster: &Cluster,
         records: &Records,
@@ -67,7 +67,7 @@ impl RaftAnimations {
     }
 
     /// Returns the messages to draw while paused.
-    pub fn while_paused(&mut self, cluster: &Cluster) -> Vec<RaftMessage> {
+    pub(crate) fn while_paused(&mut self, cluster: &Cluster) -> Vec<RaftMessage> {
         self.animations.clear();
         in_flight(cluster)
     }
@@ -129,7 +129,7 @@ const fn is_response(content: &PayloadSummary) -> bool {
 }
 
 /// Returns whether a message goes from one member to another.
-pub const fn is_peer(summary: &Summary) -> bool {
+pub(crate) const fn is_peer(summary: &Summary) -> bool {
     summary.from.port == port::ETCD_PEER && summary.to.port == port::ETCD_PEER
 }
 

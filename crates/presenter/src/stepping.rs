@@ -21,7 +21,7 @@ const SEARCHED_BACK: [u64; 4] = [32, 512, 8192, 65_536];
 
 /// The events that a step by message passes over.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Skip {
+pub(crate) enum Skip {
     /// Timers that fired with no visible effect.
     Timers,
     /// Events that change nothing in the Raft view.
@@ -33,7 +33,7 @@ pub enum Skip {
 impl Skip {
     /// Handles the next event within `time`. Returns whether a step stops after it, or `None` if
     /// there is no such event.
-    pub fn advance(self, session: &mut Session, time: Duration) -> Option<bool> {
+    pub(crate) fn advance(self, session: &mut Session, time: Duration) -> Option<bool> {
         let from = session.cluster().next_record();
         let members = |cluster| (self != Self::Timers).then(|| raft::member_states(cluster));
         let before = members(session.cluster());

@@ -20,7 +20,12 @@ const LATEST_MAX: usize = 200;
 type Entry = timeline::Record<Record>;
 
 /// Summarizes a step of `step_size` whose first record is `from`.
-pub fn step(from: RecordId, step_size: StepSize, records: &Records, cluster: &Cluster) -> StepView {
+pub(crate) fn step(
+    from: RecordId,
+    step_size: StepSize,
+    records: &Records,
+    cluster: &Cluster,
+) -> StepView {
     let emitted = || {
         let emitted = records.from(from).take_while(|(id, _)| *id < cluster.next_record());
         emitted.map(|(_, record)| record)
@@ -90,7 +95,7 @@ fn is_outcome(record: &Record) -> bool {
 }
 
 /// Summarizes the last event.
-pub fn last(records: &Records, cluster: &Cluster) -> StepView {
+pub(crate) fn last(records: &Records, cluster: &Cluster) -> StepView {
     match cluster.moment().position.checked_sub(1) {
         Some(position) => step(records.first_at(position), StepSize::Message, records, cluster),
         None => StepView::default(),
@@ -98,7 +103,7 @@ pub fn last(records: &Records, cluster: &Cluster) -> StepView {
 }
 
 /// Summarizes the latest notable record, for use while playing.
-pub fn latest(records: &Records, cluster: &Cluster) -> StepView {
+pub(crate) fn latest(records: &Records, cluster: &Cluster) -> StepView {
     let last = RecordId(cluster.next_record().0.saturating_sub(1));
     let recent = records.back_from(last).take(LATEST_MAX).map(|(_, record)| record);
     let is_notable = |record: &&Entry| match kind(&record.payload) {

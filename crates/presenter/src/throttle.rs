@@ -28,7 +28,7 @@ enum ChangeKey {
 
 /// A coalescing FIFO queue of picture changes.
 #[derive(Default)]
-pub struct ChangeThrottle {
+pub(crate) struct ChangeThrottle {
     /// The changes, by sequence number.
     changes: VecMap<u64, (ChangeKey, PictureChange)>,
     seq_by_key: VecMap<ChangeKey, u64>,
@@ -37,7 +37,7 @@ pub struct ChangeThrottle {
 
 impl ChangeThrottle {
     /// Queues changes. A change to an already queued item keeps its queue position.
-    pub fn add(&mut self, changes: Vec<PictureChange>) {
+    pub(crate) fn add(&mut self, changes: Vec<PictureChange>) {
         for change in changes {
             let key = ChangeKey::of(&change);
             self.next += 1;
@@ -47,12 +47,12 @@ impl ChangeThrottle {
     }
 
     /// Removes and returns this frame's changes.
-    pub fn take_batch(&mut self) -> Vec<PictureChange> {
+    pub(crate) fn take_batch(&mut self) -> Vec<PictureChange> {
         self.take(BATCH_MIN.max(self.changes.len() / DRAIN_FRAMES))
     }
 
     /// Removes and returns all changes.
-    pub fn take_all(&mut self) -> Vec<PictureChange> {
+    pub(crate) fn take_all(&mut self) -> Vec<PictureChange> {
         self.take(usize::MAX)
     }
 

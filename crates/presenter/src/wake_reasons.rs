@@ -11,7 +11,7 @@ use orrery_scheduler as scheduler;
 use orrery_view::story::WakeReason;
 
 /// Returns the reason that `timer` wakes its component.
-pub fn of(timer: &Timer) -> WakeReason {
+pub(crate) fn of(timer: &Timer) -> WakeReason {
     match timer {
         Timer::Etcd(timer) => match timer {
             etcd::Timer::Tick => WakeReason::Tick,

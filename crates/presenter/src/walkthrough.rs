@@ -23,7 +23,7 @@ const FLIGHTS_MAX: usize = 6;
 
 /// The position and playback state of the walkthrough.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct WalkthroughState {
+pub(crate) struct WalkthroughState {
     /// The step that the user went to.
     chosen: Option<usize>,
     /// The step being waited for.

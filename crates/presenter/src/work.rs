@@ -35,7 +35,7 @@ const BOOT_MAX: Duration = Duration::from_secs(120);
 
 /// The engine's current activity.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Work {
+pub(crate) enum Work {
     /// Paused.
     Idle,
     /// Booting the cluster.
@@ -56,7 +56,7 @@ pub enum Work {
 
 impl Work {
     /// Runs one slice, playing at most `budget` of simulated time. May change the state.
-    pub fn run_slice(&mut self, session: &mut Session, budget: Duration) -> Slice {
+    pub(crate) fn run_slice(&mut self, session: &mut Session, budget: Duration) -> Slice {
         match *self {
             Self::Idle | Self::Missed => Slice::default(),
             Self::Play => play(session, budget),
@@ -111,7 +111,7 @@ impl Work {
     }
 
     /// Returns the state for a step from the current position, passing over `skip` events.
-    pub fn step(step_size: StepSize, skip: Option<Skip>, cluster: &Cluster) -> Self {
+    pub(crate) fn step(step_size: StepSize, skip: Option<Skip>, cluster: &Cluster) -> Self {
         if let Some(kind) = skip {
             return Self::Skipping(kind, cluster.now() + SKIP_MAX);
         }
@@ -120,12 +120,12 @@ impl Work {
     }
 
     /// Returns whether a step is searching for its event.
-    pub const fn is_step(self) -> bool {
+    pub(crate) const fn is_step(self) -> bool {
         matches!(self, Self::Step(..) | Self::Skipping(..))
     }
 
     /// Returns the progress of a seek, in percent.
-    pub fn percent(self, session: &Session) -> Option<u8> {
+    pub(crate) fn percent(self, session: &Session) -> Option<u8> {
         let Self::Seek(from) = self else { return None };
         let (elapsed, remaining) = (session.cluster().now().since(from), session.seek_remaining());
         let total = (elapsed + remaining).as_micros().max(1);
@@ -133,7 +133,7 @@ impl Work {
     }
 
     /// Starts running a typed line, unless the simulation is already playing or booting.
-    pub fn line_typed(&mut self, cluster: &Cluster) {
+    pub(crate) fn line_typed(&mut self, cluster: &Cluster) {
         if !matches!(self, Self::Play | Self::Boot) {
             *self = Self::Line(cluster.now() + LINE_MAX);
         }
@@ -141,7 +141,7 @@ impl Work {
 }
 
 /// Converts the page's step size to the timeline's.
-pub fn timeline_step_size(step_size: StepSize) -> timeline::StepSize {
+pub(crate) fn timeline_step_size(step_size: StepSize) -> timeline::StepSize {
     match step_size {
         StepSize::Message => timeline::StepSize::Message,
         StepSize::Write => timeline::StepSize::Write,
@@ -188,7 +188,7 @@ const fn limit(events: u64) -> Limit {
 
 /// Returns whether boot is complete: all nodes are Ready and schedulable, system pods are ready,
 /// and the scheduler and controller manager have leaders.
-pub fn is_up(cluster: &Cluster) -> bool {
+pub(crate) fn is_up(cluster: &Cluster) -> bool {
     if cluster.config().style == Style::Etcd {
         return members_are_up(cluster);
     }

@@ -10,7 +10,7 @@ const JSON: &str = "application/json";
 
 /// Returns the response on a Service's `healthCheckNodePort`, or `None` if none of `portals` uses
 /// `port`.
-pub fn respond(port: u16, portals: &[Portal]) -> Option<HttpResponse> {
+pub(crate) fn respond(port: u16, portals: &[Portal]) -> Option<HttpResponse> {
     let uses_port = |portal: &&Portal| portal.port.health_check_port == port;
     let service = &portals.iter().find(uses_port)?.port.service;
     let endpoints = portals.iter().filter(uses_port).flat_map(|portal| &portal.endpoints);

@@ -15,7 +15,7 @@ const SERVICE_NAME: &str = "kubernetes.io/service-name";
 
 /// Services by address or node port, and EndpointSlices by Service.
 #[derive(Clone, Default, Debug)]
-pub struct ServiceIndex {
+pub(crate) struct ServiceIndex {
     services: Map<Frontend, Set<Key>>,
     slices: Map<Key, Set<Key>>,
 }
@@ -29,7 +29,7 @@ enum Frontend {
 
 impl ServiceIndex {
     /// Builds the index of the given objects.
-    pub fn of(services: &Collection, slices: &Collection) -> Self {
+    pub(crate) fn of(services: &Collection, slices: &Collection) -> Self {
         let mut index = Self::default();
         for object in services.iter().chain(slices.iter()) {
             index.apply(&Delta { before: None, after: Some(object.clone()) });
@@ -38,7 +38,7 @@ impl ServiceIndex {
     }
 
     /// Applies a change to a Service or EndpointSlice.
-    pub fn apply(&mut self, delta: &Delta) {
+    pub(crate) fn apply(&mut self, delta: &Delta) {
         let key = delta.object().key();
         match delta.object().get::<EndpointSlice>() {
             Some(_) => {
@@ -55,7 +55,7 @@ impl ServiceIndex {
 
     /// Returns the Services at `address` and those at `node_port`, which the caller sets if the
     /// address is the node's.
-    pub fn services_at(&self, address: Ipv4Addr, node_port: Option<u16>) -> Vec<Key> {
+    pub(crate) fn services_at(&self, address: Ipv4Addr, node_port: Option<u16>) -> Vec<Key> {
         let frontends = [Some(Frontend::Address(address)), node_port.map(Frontend::NodePort)];
         let found =
             frontends.into_iter().flatten().filter_map(|frontend| self.services.get(&frontend));
@@ -63,14 +63,14 @@ impl ServiceIndex {
     }
 
     /// Returns the EndpointSlices of `service` in `slices`.
-    pub fn slices_of<'a>(&self, service: &Key, slices: &'a Collection) -> Vec<&'a Object> {
+    pub(crate) fn slices_of<'a>(&self, service: &Key, slices: &'a Collection) -> Vec<&'a Object> {
         let keys = self.slices.get(service).into_iter().flat_map(Set::keys);
         keys.filter_map(|key| slices.get(key)).collect()
     }
 }
 
 /// Returns the Service that an EndpointSlice belongs to, by its service-name label.
-pub fn service_key(slice: &Object) -> Option<Key> {
+pub(crate) fn service_key(slice: &Object) -> Option<Key> {
     let name = slice.meta().labels.get(SERVICE_NAME)?;
     Some(Key::new(slice.namespace(), name))
 }

@@ -5,7 +5,7 @@ use sha2::{Digest, Sha256};
 use super::{Endpoint, ServicePort};
 
 /// Returns the Service port name, such as `default/web:http`, used in rule comments and hashes.
-pub fn port(port: &ServicePort) -> String {
+pub(crate) fn port(port: &ServicePort) -> String {
     match port.name.as_str() {
         "" => port.service.as_str().to_owned(),
         name => format!("{}:{name}", port.service),
@@ -13,14 +13,18 @@ pub fn port(port: &ServicePort) -> String {
 }
 
 /// Returns the hash in the iptables chain names of a port, or of one of its endpoints.
-pub fn iptables_hash(port_name: &str, port: &ServicePort, endpoint: Option<&Endpoint>) -> String {
+pub(crate) fn iptables_hash(
+    port_name: &str,
+    port: &ServicePort,
+    endpoint: Option<&Endpoint>,
+) -> String {
     let endpoint = endpoint.map(Endpoint::to_string).unwrap_or_default();
     hash(&format!("{port_name}{}{endpoint}", port.protocol), 16)
 }
 
 /// Returns the nftables chain name suffix of a port, such as `VTHUR5WX-default/edge/tcp/`, or of
 /// one of its endpoints.
-pub fn nftables_suffix(port: &ServicePort, endpoint: Option<&Endpoint>) -> String {
+pub(crate) fn nftables_suffix(port: &ServicePort, endpoint: Option<&Endpoint>) -> String {
     let mut name = format!("{}/{}/{}", port.service, port.protocol, port.name);
     if let Some(endpoint) = endpoint {
         name.push_str(&format!("__{}/{}", endpoint.ip, endpoint.port));

@@ -13,7 +13,7 @@ use super::quorum::VoteResult;
 impl<D: EntryData> Raft<D> {
     /// Handles a message as a candidate or pre-candidate. The two expect different vote response
     /// types.
-    pub fn step_candidate(&mut self, message: Message<D>) -> Result<(), StepError> {
+    pub(crate) fn step_candidate(&mut self, message: Message<D>) -> Result<(), StepError> {
         use MessageType::*;
         let vote_response_kind = match self.role {
             Role::PreCandidate => MsgPreVoteResp,

@@ -23,7 +23,7 @@ pub(super) enum Campaign {
 
 impl<D: EntryData> Raft<D> {
     /// Advances the election timer of a non-leader by one tick.
-    pub fn tick_election(&mut self) {
+    pub(crate) fn tick_election(&mut self) {
         self.election_elapsed += 1;
         let is_due = self.election_elapsed >= self.randomized_election_timeout;
         if is_due && self.is_promotable() {
@@ -33,12 +33,12 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Handles `MsgHup` by campaigning, starting with PreVote if it is enabled.
-    pub fn on_hup(&mut self) {
+    pub(crate) fn on_hup(&mut self) {
         self.hup(if self.config.pre_vote { Campaign::PreElection } else { Campaign::Election });
     }
 
     /// Starts a campaign if the node is eligible.
-    pub fn hup(&mut self, campaign: Campaign) {
+    pub(crate) fn hup(&mut self, campaign: Campaign) {
         let term = self.term;
         if self.role == Role::Leader {
             self.logger.log(Election::AlreadyLeader);
@@ -59,7 +59,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Requests votes from all voters. The node's own vote counts only once it is persisted.
-    pub fn campaign(&mut self, campaign: Campaign) {
+    pub(crate) fn campaign(&mut self, campaign: Campaign) {
         let (kind, response, term) = if campaign == Campaign::PreElection {
             self.become_pre_candidate();
             // A pre-vote is requested for the next term, without incrementing the current one.
@@ -91,7 +91,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Becomes a follower of `lead`, which is `NONE` if the leader is unknown.
-    pub fn become_follower(&mut self, term: u64, lead: u64) {
+    pub(crate) fn become_follower(&mut self, term: u64, lead: u64) {
         self.reset(term);
         self.lead = lead;
         self.role = Role::Follower;
@@ -115,7 +115,7 @@ impl<D: EntryData> Raft<D> {
         self.logger.log(Election::BecamePreCandidate { term: self.term });
     }
 
-    pub fn become_leader(&mut self) {
+    pub(crate) fn become_leader(&mut self) {
         assert_ne!(self.role, Role::Follower, "a follower must campaign first");
         self.reset(self.term);
         self.lead = self.config.id;
@@ -134,7 +134,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Records one vote and returns the tally.
-    pub fn poll(&mut self, from: u64, kind: MessageType, granted: bool) -> Tally {
+    pub(crate) fn poll(&mut self, from: u64, kind: MessageType, granted: bool) -> Tally {
         self.logger.log(Election::Received { kind, from, term: self.term, granted });
         self.tracker.record_vote(from, granted);
         let tally = self.tracker.tally_votes();
@@ -148,7 +148,7 @@ impl<D: EntryData> Raft<D> {
 
     /// Handles a message from a different term: adopts a higher term, and responds to or drops a
     /// message from a lower one. Returns whether the caller should continue processing the message.
-    pub fn handle_term_mismatch(&mut self, message: &Message<D>) -> bool {
+    pub(crate) fn handle_term_mismatch(&mut self, message: &Message<D>) -> bool {
         if message.term < self.term {
             self.on_lower_term(message);
             return false;
@@ -213,7 +213,7 @@ impl<D: EntryData> Raft<D> {
     ///
     /// Learners vote too: the candidate may know of a promotion that the learner has not seen yet,
     /// and may need its vote.
-    pub fn on_vote_request(&mut self, message: &Message<D>) {
+    pub(crate) fn on_vote_request(&mut self, message: &Message<D>) {
         let is_pre_vote = message.kind == MessageType::MsgPreVote;
         let can_vote = self.vote == message.from
             || (self.vote == NONE && self.lead == NONE)

@@ -12,7 +12,7 @@ use super::message::{Context, Message, MessageType, NONE};
 use super::read_only::{ReadOnlyOption, ReadState};
 
 impl<D: EntryData> Raft<D> {
-    pub fn step_follower(&mut self, message: Message<D>) -> Result<(), StepError> {
+    pub(crate) fn step_follower(&mut self, message: Message<D>) -> Result<(), StepError> {
         use MessageType::*;
         let (term, from, leader) = (self.term, message.from, self.lead);
         match message.kind {
@@ -72,7 +72,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Handles a `MsgApp`, `MsgHeartbeat` or `MsgSnap` from the current leader.
-    pub fn on_leader_message(&mut self, message: &Message<D>) {
+    pub(crate) fn on_leader_message(&mut self, message: &Message<D>) {
         match message.kind {
             MessageType::MsgApp => self.on_append(message),
             MessageType::MsgHeartbeat => self.on_heartbeat(message),
@@ -117,7 +117,7 @@ impl<D: EntryData> Raft<D> {
 
     /// Acknowledges to `to` that the logs match up to `index`. The response is sent after
     /// persisting.
-    pub fn acknowledge(&mut self, to: u64, index: u64) {
+    pub(crate) fn acknowledge(&mut self, to: u64, index: u64) {
         self.send(Message { to, index, ..Message::new(MessageType::MsgAppResp) });
     }
 

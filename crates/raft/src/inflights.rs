@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 
 /// A sliding window of unacknowledged append messages, limited by count and by bytes.
 #[derive(Clone, Debug)]
-pub struct Inflights {
+pub(crate) struct Inflights {
     count_max: u64,
     bytes_max: u64,
     bytes: u64,
@@ -18,19 +18,19 @@ pub struct Inflights {
 impl Inflights {
     /// Creates an empty window that is full at `count_max` messages or once `bytes_max` is reached.
     /// A `bytes_max` of 0 means no byte limit.
-    pub const fn new(count_max: u64, bytes_max: u64) -> Self {
+    pub(crate) const fn new(count_max: u64, bytes_max: u64) -> Self {
         Self { count_max, bytes_max, bytes: 0, sent: VecDeque::new() }
     }
 
     /// Tracks a message whose last entry is at `index`, with `bytes` of payload.
-    pub fn add(&mut self, index: u64, bytes: u64) {
+    pub(crate) fn add(&mut self, index: u64, bytes: u64) {
         assert!(!self.is_full(), "a message was sent beyond the window");
         self.bytes += bytes;
         self.sent.push_back((index, bytes));
     }
 
     /// Frees the messages whose last entry is at or before `index`.
-    pub fn free_to(&mut self, index: u64) {
+    pub(crate) fn free_to(&mut self, index: u64) {
         while let Some(&(last, bytes)) = self.sent.front() {
             if last > index {
                 break;
@@ -40,18 +40,18 @@ impl Inflights {
         }
     }
 
-    pub fn clear(&mut self) {
+    pub(crate) fn clear(&mut self) {
         self.sent.clear();
         self.bytes = 0;
     }
 
-    pub fn is_full(&self) -> bool {
+    pub(crate) fn is_full(&self) -> bool {
         let by_bytes = self.bytes_max != 0 && self.bytes >= self.bytes_max;
         self.count() >= self.count_max || by_bytes
     }
 
     /// Returns the number of messages in flight.
-    pub fn count(&self) -> u64 {
+    pub(crate) fn count(&self) -> u64 {
         self.sent.len() as u64
     }
 }

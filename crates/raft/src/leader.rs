@@ -15,7 +15,7 @@ use super::read_only::{PendingRead, ReadOnlyOption, ReadState};
 
 impl<D: EntryData> Raft<D> {
     /// Advances a leader's heartbeat and election timers by one tick.
-    pub fn tick_heartbeat(&mut self) {
+    pub(crate) fn tick_heartbeat(&mut self) {
         self.heartbeat_elapsed += 1;
         self.election_elapsed += 1;
         if self.election_elapsed >= self.config.election_tick {
@@ -32,7 +32,7 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    pub fn step_leader(&mut self, message: Message<D>) -> Result<(), StepError> {
+    pub(crate) fn step_leader(&mut self, message: Message<D>) -> Result<(), StepError> {
         use MessageType::*;
         match message.kind {
             MsgBeat => self.broadcast_heartbeat(),
@@ -136,7 +136,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Proposes the empty change that leaves a joint configuration.
-    pub fn propose_leave_joint(&mut self) -> Result<(), StepError> {
+    pub(crate) fn propose_leave_joint(&mut self) -> Result<(), StepError> {
         self.step(Message {
             entries: Entry::proposed(Payload::ConfChangeV2(None)).into(),
             ..Message::new(MessageType::MsgProp)
@@ -180,7 +180,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Starts the reads that were waiting for this leader's first commit.
-    pub fn release_pending_reads(&mut self) {
+    pub(crate) fn release_pending_reads(&mut self) {
         for read in std::mem::take(&mut self.pending_reads) {
             self.start_read(PendingRead { index: self.log.committed, ..read });
         }
@@ -250,7 +250,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Sends `MsgTimeoutNow` to `to` if it is the transferee and has caught up.
-    pub fn maybe_finish_transfer(&mut self, to: u64) {
+    pub(crate) fn maybe_finish_transfer(&mut self, to: u64) {
         let matched = self.tracker.progress[&to].matched;
         if to == self.lead_transferee && matched == self.log.last_index() {
             self.logger.log(Request::TimeoutNowCaughtUp { to });

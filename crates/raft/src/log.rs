@@ -22,7 +22,7 @@ pub enum SnapshotSource<D: EntryData> {
 }
 
 #[derive(Clone, Debug)]
-pub struct RaftLog<D: EntryData> {
+pub(crate) struct RaftLog<D: EntryData> {
     /// The persisted entries and snapshot.
     pub storage: Storage<D>,
     /// The entries and snapshot not yet known to be persisted.
@@ -40,7 +40,7 @@ pub struct RaftLog<D: EntryData> {
 
 impl<D: EntryData> RaftLog<D> {
     /// Creates a log from `storage`, with the commit and applied indexes at its compacted index.
-    pub fn new(storage: Storage<D>, applying_size_max: u64) -> Self {
+    pub(crate) fn new(storage: Storage<D>, applying_size_max: u64) -> Self {
         let compacted = storage.first_index() - 1;
         Self {
             unstable: Unstable::starting_at(storage.last_index() + 1),
@@ -56,37 +56,37 @@ impl<D: EntryData> RaftLog<D> {
     }
 
     /// Returns the highest applied index.
-    pub const fn applied(&self) -> u64 {
+    pub(crate) const fn applied(&self) -> u64 {
         self.applied
     }
 
     /// Returns the highest index passed to the application for applying.
-    pub const fn applying(&self) -> u64 {
+    pub(crate) const fn applying(&self) -> u64 {
         self.applying
     }
 
     /// Returns the first readable index.
-    pub fn first_index(&self) -> u64 {
+    pub(crate) fn first_index(&self) -> u64 {
         match self.unstable.snapshot() {
             Some(snapshot) => snapshot.last.index + 1,
             None => self.storage.first_index(),
         }
     }
 
-    pub fn last_index(&self) -> u64 {
+    pub(crate) fn last_index(&self) -> u64 {
         let unstable = self.unstable.last_index();
         unstable.unwrap_or_else(|| self.storage.last_index())
     }
 
     /// Returns the term and index of the last entry.
-    pub fn last_id(&self) -> EntryId {
+    pub(crate) fn last_id(&self) -> EntryId {
         let index = self.last_index();
         let term = self.term(index);
         EntryId { term: term.expect("the term of the last entry is always known"), index }
     }
 
     /// Returns the term of the entry at `index`, which may be `first_index() - 1`.
-    pub fn term(&self, index: u64) -> Result<u64, StorageError> {
+    pub(crate) fn term(&self, index: u64) -> Result<u64, StorageError> {
         if let Some(term) = self.unstable.term(index) {
             return Ok(term);
         }
@@ -100,17 +100,17 @@ impl<D: EntryData> RaftLog<D> {
     }
 
     /// Returns whether the log has an entry with this term and index.
-    pub fn matches(&self, id: EntryId) -> bool {
+    pub(crate) fn matches(&self, id: EntryId) -> bool {
         self.term(id.index) == Ok(id.term)
     }
 
     /// Returns whether a log that ends with `last` is at least as up to date as this one.
-    pub fn is_up_to_date(&self, last: EntryId) -> bool {
+    pub(crate) fn is_up_to_date(&self, last: EntryId) -> bool {
         last >= self.last_id()
     }
 
     /// Returns the entry at `index`, if it is available.
-    pub fn entry(&self, index: u64) -> Option<&Entry<D>> {
+    pub(crate) fn entry(&self, index: u64) -> Option<&Entry<D>> {
         if index < self.first_index() {
             None
         } else if index < self.unstable.offset() {
@@ -121,14 +121,18 @@ impl<D: EntryData> RaftLog<D> {
     }
 
     /// Iterates over the available entries in `from..to`.
-    pub fn range(&self, from: u64, to: u64) -> impl Iterator<Item = &Entry<D>> {
+    pub(crate) fn range(&self, from: u64, to: u64) -> impl Iterator<Item = &Entry<D>> {
         let from = from.max(self.first_index());
         let stored = self.storage.range(from..to.min(self.unstable.offset()));
         stored.chain(self.unstable.range(from..to))
     }
 
     /// Returns the entries starting at `from`, limited to `size_max` bytes.
-    pub fn entries_from(&self, from: u64, size_max: u64) -> Result<Entries<D>, StorageError> {
+    pub(crate) fn entries_from(
+        &self,
+        from: u64,
+        size_max: u64,
+    ) -> Result<Entries<D>, StorageError> {
         let end = self.last_index() + 1;
         if from >= end {
             return Ok(Entries::new());
@@ -144,7 +148,7 @@ impl<D: EntryData> RaftLog<D> {
     }
 
     /// Returns the newest available snapshot, for a follower that needs compacted entries.
-    pub fn snapshot(&self) -> Result<Arc<Snapshot<D>>, StorageError> {
+    pub(crate) fn snapshot(&self) -> Result<Arc<Snapshot<D>>, StorageError> {
         let stored = self.unstable.snapshot().or(self.storage.snapshot());
         let newest = match &self.snapshot_source {
             SnapshotSource::Stored => stored,
@@ -160,7 +164,7 @@ impl<D: EntryData> RaftLog<D> {
 
     /// Appends a leader's entries and advances the commit index if `previous` matches the log.
     /// Returns the last new index, `None` on a mismatch, or a fatal error.
-    pub fn maybe_append(
+    pub(crate) fn maybe_append(
         &mut self,
         previous: EntryId,
         entries: &[Entry<D>],
@@ -184,7 +188,7 @@ impl<D: EntryData> RaftLog<D> {
     }
 
     /// Appends `entries`, first truncating the log at the index of the first one.
-    pub fn append(&mut self, entries: &[Entry<D>], logger: &mut Logger) {
+    pub(crate) fn append(&mut self, entries: &[Entry<D>], logger: &mut Logger) {
         if let Some(first) = entries.first() {
             assert!(first.index > self.committed, "committed entries would change");
             self.unstable.truncate_and_append(entries, logger);
@@ -208,7 +212,7 @@ impl<D: EntryData> RaftLog<D> {
     /// Estimates where this log diverges from one that contains `id`. Returns the greatest index up
     /// to `id.index` whose term is at most `id.term`, with that term, or with 0 if the term is
     /// unknown. This lets the leader and follower skip whole terms instead of probing each index.
-    pub fn find_conflict_by_term(&self, id: EntryId) -> EntryId {
+    pub(crate) fn find_conflict_by_term(&self, id: EntryId) -> EntryId {
         let mut index = id.index;
         while index > 0 {
             match self.term(index) {
@@ -221,13 +225,13 @@ impl<D: EntryData> RaftLog<D> {
     }
 
     /// Returns the entries to persist next.
-    pub fn next_unstable_entries(&self) -> Entries<D> {
+    pub(crate) fn next_unstable_entries(&self) -> Entries<D> {
         self.unstable.next_entries().cloned().collect()
     }
 
     /// Returns the entries to apply next. Unstable entries are included only if `allow_unstable` is
     /// set.
-    pub fn next_committed_entries(&self, allow_unstable: bool) -> Entries<D> {
+    pub(crate) fn next_committed_entries(&self, allow_unstable: bool) -> Entries<D> {
         if !self.has_next_committed_entries(allow_unstable) {
             return Entries::new();
         }
@@ -236,7 +240,7 @@ impl<D: EntryData> RaftLog<D> {
         self.slice(self.applying + 1, to, size_max)
     }
 
-    pub fn has_next_committed_entries(&self, allow_unstable: bool) -> bool {
+    pub(crate) fn has_next_committed_entries(&self, allow_unstable: bool) -> bool {
         // No entries are applied while a snapshot is pending, because it supersedes them.
         !self.applying_paused
             && self.unstable.snapshot().is_none()
@@ -251,7 +255,7 @@ impl<D: EntryData> RaftLog<D> {
     }
 
     /// Records that entries up to `index`, totaling `size` bytes, were passed on for applying.
-    pub fn accept_applying(&mut self, index: u64, size: u64, allow_unstable: bool) {
+    pub(crate) fn accept_applying(&mut self, index: u64, size: u64, allow_unstable: bool) {
         assert!(index <= self.committed, "cannot apply uncommitted entries");
         self.applying = index;
         self.applying_size += size;
@@ -262,7 +266,7 @@ impl<D: EntryData> RaftLog<D> {
     }
 
     /// Records that entries up to `index`, totaling `size` bytes, were applied.
-    pub fn applied_to(&mut self, index: u64, size: u64) {
+    pub(crate) fn applied_to(&mut self, index: u64, size: u64) {
         assert!(
             (self.applied..=self.committed).contains(&index),
             "applied({index}) is out of range [prevApplied({}), committed({})]",
@@ -276,7 +280,7 @@ impl<D: EntryData> RaftLog<D> {
     }
 
     /// Advances the commit index to `commit`. Fails if `commit` is beyond the last index.
-    pub fn commit_to(&mut self, commit: u64) -> Result<(), Store> {
+    pub(crate) fn commit_to(&mut self, commit: u64) -> Result<(), Store> {
         if commit > self.committed {
             let last_index = self.last_index();
             if commit > last_index {
@@ -289,7 +293,7 @@ impl<D: EntryData> RaftLog<D> {
 
     /// Commits up to `id` if it is an uncommitted entry of this log, and returns whether it did. A
     /// leader commits only entries of its own term directly; earlier ones are committed with them.
-    pub fn maybe_commit(&mut self, id: EntryId) -> bool {
+    pub(crate) fn maybe_commit(&mut self, id: EntryId) -> bool {
         let advanced = id.index > self.committed && id.term != 0 && self.matches(id);
         if advanced {
             self.committed = id.index;
@@ -298,14 +302,14 @@ impl<D: EntryData> RaftLog<D> {
     }
 
     /// Replaces the log with a snapshot.
-    pub fn restore(&mut self, snapshot: Arc<Snapshot<D>>, logger: &mut Logger) {
+    pub(crate) fn restore(&mut self, snapshot: Arc<Snapshot<D>>, logger: &mut Logger) {
         logger.log(Store::Restoring { log: Box::new(self.view()), snapshot: snapshot.last });
         self.committed = snapshot.last.index;
         self.unstable.restore(snapshot);
     }
 
     /// Returns the log's indexes and offsets.
-    pub fn view(&self) -> LogView {
+    pub(crate) fn view(&self) -> LogView {
         LogView {
             committed: self.committed,
             applied: self.applied,

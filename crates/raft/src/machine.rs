@@ -77,7 +77,7 @@ pub(super) struct Raft<D: EntryData> {
 
 impl<D: EntryData> Raft<D> {
     /// Starts or restarts a node from `storage`.
-    pub fn new(config: Config, storage: Storage<D>, rng: Rng) -> Result<Self, ConfigError> {
+    pub(crate) fn new(config: Config, storage: Storage<D>, rng: Rng) -> Result<Self, ConfigError> {
         config.check()?;
         let state = storage.hard_state();
         let conf_state = storage.conf_state();
@@ -142,16 +142,16 @@ impl<D: EntryData> Raft<D> {
         Ok(())
     }
 
-    pub const fn soft_state(&self) -> SoftState {
+    pub(crate) const fn soft_state(&self) -> SoftState {
         SoftState { lead: self.lead, role: self.role }
     }
 
-    pub const fn hard_state(&self) -> HardState {
+    pub(crate) const fn hard_state(&self) -> HardState {
         HardState { term: self.term, vote: self.vote, commit: self.log.committed }
     }
 
     /// Handles a message.
-    pub fn step(&mut self, message: Message<D>) -> Result<(), StepError> {
+    pub(crate) fn step(&mut self, message: Message<D>) -> Result<(), StepError> {
         if self.halted.is_some() {
             return Err(StepError::Halted);
         }
@@ -182,7 +182,7 @@ impl<D: EntryData> Raft<D> {
 
     /// Marks the message's snapshot as persisted and applied. This is valid in any term, because a
     /// snapshot contains only committed state.
-    pub fn on_snapshot_stored(&mut self, message: &Message<D>) {
+    pub(crate) fn on_snapshot_stored(&mut self, message: &Message<D>) {
         if let Some(snapshot) = &message.snapshot {
             let index = snapshot.last.index;
             self.log.unstable.stable_snapshot_to(index);
@@ -213,7 +213,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Queues a message. Vote and append responses are held until unstable state is persisted.
-    pub fn send(&mut self, mut message: Message<D>) {
+    pub(crate) fn send(&mut self, mut message: Message<D>) {
         use MessageType::*;
         if message.from == NONE {
             message.from = self.config.id;
@@ -235,7 +235,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Resets the per-role state, and the vote if the term changes.
-    pub fn reset(&mut self, term: u64) {
+    pub(crate) fn reset(&mut self, term: u64) {
         if self.term != term {
             self.term = term;
             self.vote = NONE;
@@ -254,7 +254,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Picks a random election timeout, which holds until the role or term changes.
-    pub fn reset_randomized_election_timeout(&mut self) {
+    pub(crate) fn reset_randomized_election_timeout(&mut self) {
         let width = self.config.election_spread.unwrap_or(self.config.election_tick);
         let spread = self.rng.below(width.max(1));
         self.randomized_election_timeout = self.config.election_tick + spread;
@@ -262,7 +262,7 @@ impl<D: EntryData> Raft<D> {
 
     /// Appends entries to the leader's log and queues a self-acknowledgment for after they are
     /// persisted. Returns false if they would exceed the uncommitted size limit.
-    pub fn append_entries(&mut self, entries: Entries<D>) -> bool {
+    pub(crate) fn append_entries(&mut self, entries: Entries<D>) -> bool {
         let size = payload_len(&entries);
         let total = self.uncommitted_size.saturating_add(size);
         // The first uncommitted proposal may be of any size. Empty entries, which Raft appends
@@ -288,14 +288,14 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Logs a fatal error and halts the node permanently, where etcd would exit.
-    pub fn halt(&mut self, error: impl Into<Sentence>) {
+    pub(crate) fn halt(&mut self, error: impl Into<Sentence>) {
         let line = Line { node: self.config.id, sentence: error.into() };
         self.logger.log(line.sentence.clone());
         self.halted = Some(Box::new(line));
     }
 
     /// Returns whether this node can become leader: it is a voter and has no pending snapshot.
-    pub fn is_promotable(&self) -> bool {
+    pub(crate) fn is_promotable(&self) -> bool {
         let progress = self.tracker.progress.get(&self.config.id);
         progress.is_some_and(|progress| !progress.is_learner)
             && self.log.unstable.snapshot().is_none()

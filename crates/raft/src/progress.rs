@@ -23,7 +23,7 @@ pub enum ProgressState {
 /// A leader's replication state for one member, including itself. Other roles keep it but ignore
 /// it.
 #[derive(Clone, Debug)]
-pub struct Progress {
+pub(crate) struct Progress {
     /// The highest index at which the follower's log is known to match the leader's.
     pub matched: u64,
     /// The next index to send. Entries between `matched` and `next` are in flight.
@@ -64,7 +64,7 @@ pub struct ProgressView {
 
 impl Progress {
     /// Creates a progress that starts probing at `next`.
-    pub const fn new(next: u64, limits: Limits) -> Self {
+    pub(crate) const fn new(next: u64, limits: Limits) -> Self {
         Self {
             matched: 0,
             next,
@@ -79,7 +79,7 @@ impl Progress {
     }
 
     /// Switches to probing after `matched`, or after the pending snapshot if it was delivered.
-    pub fn become_probe(&mut self) {
+    pub(crate) fn become_probe(&mut self) {
         // If the snapshot failed, the caller has already cleared `pending_snapshot`.
         let snapshot_index = match self.state {
             ProgressState::Snapshot => self.pending_snapshot,
@@ -91,13 +91,13 @@ impl Progress {
     }
 
     /// Switches to pipelined replication after `matched`.
-    pub fn become_replicate(&mut self) {
+    pub(crate) fn become_replicate(&mut self) {
         self.reset_state(ProgressState::Replicate);
         self.next = self.matched + 1;
     }
 
     /// Pauses replication until the follower has the snapshot at `index`.
-    pub fn become_snapshot(&mut self, index: u64) {
+    pub(crate) fn become_snapshot(&mut self, index: u64) {
         self.reset_state(ProgressState::Snapshot);
         self.pending_snapshot = index;
         self.next = index + 1;
@@ -112,7 +112,7 @@ impl Progress {
     }
 
     /// Records that a `MsgApp` was sent with `entries` entries and `bytes` of payload.
-    pub fn on_sent_entries(&mut self, entries: u64, bytes: u64) {
+    pub(crate) fn on_sent_entries(&mut self, entries: u64, bytes: u64) {
         match self.state {
             ProgressState::Replicate => {
                 if entries > 0 {
@@ -130,13 +130,13 @@ impl Progress {
     }
 
     /// Returns whether sending `commit` could advance the follower's commit index.
-    pub const fn can_bump_commit(&self, commit: u64) -> bool {
+    pub(crate) const fn can_bump_commit(&self, commit: u64) -> bool {
         commit > self.sent_commit && self.sent_commit < self.next - 1
     }
 
     /// Records that the follower's log matches up to `index`. Returns false if the acknowledgment
     /// is stale.
-    pub fn maybe_update(&mut self, index: u64) -> bool {
+    pub(crate) fn maybe_update(&mut self, index: u64) -> bool {
         if index <= self.matched {
             return false;
         }
@@ -149,7 +149,7 @@ impl Progress {
     /// Lowers `next` after the follower rejected the entries following `rejected` and suggested
     /// `hint`. Returns false if the rejection is stale, since rejections can be delayed, duplicated
     /// or reordered.
-    pub fn maybe_decrease(&mut self, rejected: u64, hint: u64) -> bool {
+    pub(crate) fn maybe_decrease(&mut self, rejected: u64, hint: u64) -> bool {
         match self.state {
             ProgressState::Replicate if rejected <= self.matched => return false,
             ProgressState::Replicate => self.next = self.matched + 1,
@@ -165,11 +165,11 @@ impl Progress {
         true
     }
 
-    pub const fn is_paused(&self) -> bool {
+    pub(crate) const fn is_paused(&self) -> bool {
         self.flow_paused || matches!(self.state, ProgressState::Snapshot)
     }
 
-    pub fn view(&self) -> ProgressView {
+    pub(crate) fn view(&self) -> ProgressView {
         ProgressView {
             state: self.state,
             matched: self.matched,

@@ -50,16 +50,16 @@ pub(super) struct ReadOnly {
 }
 
 impl ReadOnly {
-    pub const fn new(option: ReadOnlyOption) -> Self {
+    pub(crate) const fn new(option: ReadOnlyOption) -> Self {
         Self { option, acks: BTreeMap::new(), unconfirmed: VecDeque::new(), confirmed: 0 }
     }
 
-    pub fn add(&mut self, read: PendingRead) {
+    pub(crate) fn add(&mut self, read: PendingRead) {
         self.unconfirmed.push_back(read);
     }
 
     /// Records that `from` has acknowledged all reads up to the position in `context`.
-    pub fn receive_ack(&mut self, from: u64, context: Context) {
+    pub(crate) fn receive_ack(&mut self, from: u64, context: Context) {
         if let Context::Read(position) = context {
             let ack = self.acks.entry(from).or_default();
             *ack = position.max(*ack);
@@ -67,7 +67,7 @@ impl ReadOnly {
     }
 
     /// Removes and returns the reads that a quorum has confirmed.
-    pub fn advance(&mut self, voters: &JointConfig) -> Vec<PendingRead> {
+    pub(crate) fn advance(&mut self, voters: &JointConfig) -> Vec<PendingRead> {
         let position = voters.committed_index(|id| self.acks.get(&id).copied());
         let count = position.saturating_sub(self.confirmed);
         let count = count.min(self.unconfirmed.len() as u64);
@@ -76,7 +76,7 @@ impl ReadOnly {
     }
 
     /// Returns the heartbeat context that confirms all waiting reads.
-    pub fn heartbeat_context(&self) -> Context {
+    pub(crate) fn heartbeat_context(&self) -> Context {
         match self.unconfirmed.len() as u64 {
             0 => Context::None,
             waiting => Context::Read(self.confirmed + waiting),
@@ -84,7 +84,7 @@ impl ReadOnly {
     }
 
     /// Iterates over the unconfirmed reads.
-    pub fn waiting(&self) -> impl Iterator<Item = &PendingRead> {
+    pub(crate) fn waiting(&self) -> impl Iterator<Item = &PendingRead> {
         self.unconfirmed.iter()
     }
 }

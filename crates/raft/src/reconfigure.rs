@@ -19,7 +19,7 @@ impl<D: EntryData> Raft<D> {
     ///
     /// Does nothing while a snapshot is pending, because the snapshot's newer configuration is
     /// already active. etcd would revert it.
-    pub fn apply_conf_change(
+    pub(crate) fn apply_conf_change(
         &mut self,
         change: &ConfChangeV2<D>,
     ) -> Result<ConfState, ChangeError> {
@@ -44,7 +44,7 @@ impl<D: EntryData> Raft<D> {
 
     /// Activates a configuration. A leader then commits what the new quorum allows and sends new
     /// members their missing entries.
-    pub fn switch_to_config(&mut self, config: Config, progress: ProgressMap) -> ConfState {
+    pub(crate) fn switch_to_config(&mut self, config: Config, progress: ProgressMap) -> ConfState {
         self.tracker.switch_to(self.config.id, config, progress);
         let config = Arc::clone(&self.tracker.config);
         self.logger.log(Store::SwitchedConfig { config: Arc::clone(&config) });
@@ -74,7 +74,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Handles a leader's snapshot and responds with the index to continue from.
-    pub fn on_snapshot(&mut self, message: &Message<D>) {
+    pub(crate) fn on_snapshot(&mut self, message: &Message<D>) {
         let Some(snapshot) = &message.snapshot else {
             return self.acknowledge(message.from, self.log.committed);
         };

@@ -16,13 +16,13 @@ use super::storage::StorageError;
 
 impl<D: EntryData> Raft<D> {
     /// Returns the progress of member `id`. Panics if it is not a member.
-    pub fn progress_mut(&mut self, id: u64) -> &mut Progress {
+    pub(crate) fn progress_mut(&mut self, id: u64) -> &mut Progress {
         let progress = self.tracker.progress.get_mut(&id);
         progress.expect("every member's progress is tracked")
     }
 
     /// Sends each peer its missing entries, or at least the commit index.
-    pub fn broadcast_append(&mut self) {
+    pub(crate) fn broadcast_append(&mut self) {
         let peers = Arc::clone(&self.tracker.peers);
         for &to in peers.iter() {
             self.send_append(to);
@@ -30,7 +30,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Sends each peer its missing entries, skipping peers that are up to date.
-    pub fn broadcast_missing(&mut self) {
+    pub(crate) fn broadcast_missing(&mut self) {
         let peers = Arc::clone(&self.tracker.peers);
         for &to in peers.iter() {
             self.maybe_send_append(to, false);
@@ -38,7 +38,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Sends a heartbeat to each peer.
-    pub fn broadcast_heartbeat(&mut self) {
+    pub(crate) fn broadcast_heartbeat(&mut self) {
         let context = self.read_only.heartbeat_context();
         let peers = Arc::clone(&self.tracker.peers);
         for &to in peers.iter() {
@@ -53,7 +53,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Sends `to` its missing entries, or at least the commit index.
-    pub fn send_append(&mut self, to: u64) {
+    pub(crate) fn send_append(&mut self, to: u64) {
         self.maybe_send_append(to, true);
     }
 
@@ -129,12 +129,12 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Advances the commit index to what a quorum has acknowledged. Returns whether it changed.
-    pub fn maybe_commit(&mut self) -> bool {
+    pub(crate) fn maybe_commit(&mut self) -> bool {
         self.log.maybe_commit(EntryId { term: self.term, index: self.tracker.committed() })
     }
 
     /// Handles a `MsgAppResp` from a follower or from the leader itself.
-    pub fn on_append_response(&mut self, message: &Message<D>) {
+    pub(crate) fn on_append_response(&mut self, message: &Message<D>) {
         self.progress_mut(message.from).recent_active = true;
         if message.reject {
             self.on_append_rejected(message);
@@ -202,7 +202,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Handles the application's report of whether a snapshot was delivered.
-    pub fn on_snapshot_status(&mut self, message: &Message<D>) {
+    pub(crate) fn on_snapshot_status(&mut self, message: &Message<D>) {
         let to = message.from;
         let progress = self.progress_mut(to);
         if progress.state != ProgressState::Snapshot {
@@ -226,7 +226,7 @@ impl<D: EntryData> Raft<D> {
 
     /// Handles a report that `to` is unreachable. In-flight messages are probably lost, so the
     /// leader falls back to probing.
-    pub fn on_unreachable(&mut self, to: u64) {
+    pub(crate) fn on_unreachable(&mut self, to: u64) {
         let progress = self.progress_mut(to);
         if progress.state == ProgressState::Replicate {
             progress.become_probe();

@@ -12,7 +12,7 @@ use super::progress::Progress;
 use super::quorum::{JointConfig, MajorityConfig, VoteResult};
 
 /// Replication progress by node ID.
-pub type ProgressMap = BTreeMap<u64, Progress>;
+pub(crate) type ProgressMap = BTreeMap<u64, Progress>;
 
 /// The voters and learners of a cluster.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -38,7 +38,7 @@ pub struct Limits {
 
 /// The active configuration, with its members' progress and the votes of the current election.
 #[derive(Clone, Debug)]
-pub struct Tracker {
+pub(crate) struct Tracker {
     pub config: Arc<Config>,
     pub progress: ProgressMap,
     /// The sorted IDs of the other members, for iterating while `progress` is mutated.
@@ -50,7 +50,7 @@ pub struct Tracker {
 
 /// The vote counts and the resulting election state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Tally {
+pub(crate) struct Tally {
     pub granted: usize,
     pub rejected: usize,
     pub result: VoteResult,
@@ -78,7 +78,7 @@ impl Config {
 
 impl Tracker {
     /// Creates a tracker with an empty configuration.
-    pub fn new(limits: Limits) -> Self {
+    pub(crate) fn new(limits: Limits) -> Self {
         Self {
             config: Arc::default(),
             progress: ProgressMap::new(),
@@ -89,7 +89,7 @@ impl Tracker {
     }
 
     /// Activates `config` on the node `self_id`.
-    pub fn switch_to(&mut self, self_id: u64, config: Config, progress: ProgressMap) {
+    pub(crate) fn switch_to(&mut self, self_id: u64, config: Config, progress: ProgressMap) {
         self.config = Arc::new(config);
         self.peers = progress.keys().copied().filter(|&id| id != self_id).collect();
         self.progress = progress;
@@ -97,7 +97,7 @@ impl Tracker {
 
     /// Resets every member's progress to probe after `last_index`. Only `self_id` is marked as
     /// matching.
-    pub fn reset_progress(&mut self, self_id: u64, last_index: u64) {
+    pub(crate) fn reset_progress(&mut self, self_id: u64, last_index: u64) {
         for (&id, progress) in &mut self.progress {
             let is_learner = progress.is_learner;
             *progress = Progress::new(last_index + 1, self.limits);
@@ -109,13 +109,13 @@ impl Tracker {
     }
 
     /// Returns the highest index acknowledged by a quorum.
-    pub fn committed(&self) -> u64 {
+    pub(crate) fn committed(&self) -> u64 {
         let acked = |id| self.progress.get(&id).map(|progress| progress.matched);
         self.config.voters.committed_index(acked)
     }
 
     /// Returns whether a quorum of voters is marked as recently active.
-    pub fn is_quorum_active(&self) -> bool {
+    pub(crate) fn is_quorum_active(&self) -> bool {
         let active = |id| {
             let progress = self.progress.get(&id)?;
             (!progress.is_learner).then_some(progress.recent_active)
@@ -124,11 +124,11 @@ impl Tracker {
     }
 
     /// Records the vote of `id`. Only its first vote counts.
-    pub fn record_vote(&mut self, id: u64, granted: bool) {
+    pub(crate) fn record_vote(&mut self, id: u64, granted: bool) {
         self.votes.entry(id).or_insert(granted);
     }
 
-    pub fn tally_votes(&self) -> Tally {
+    pub(crate) fn tally_votes(&self) -> Tally {
         let is_voter = |id| self.progress.get(id).is_some_and(|p| !p.is_learner);
         let count = |yes| {
             let votes = self.votes.iter();

@@ -15,7 +15,7 @@ use orrery_sim::Log;
 /// The unpersisted tail of the log, optionally preceded by a snapshot. Entries before
 /// `offset_in_progress` are being written to storage.
 #[derive(Clone, Debug)]
-pub struct Unstable<D: EntryData> {
+pub(crate) struct Unstable<D: EntryData> {
     snapshot: Option<Arc<Snapshot<D>>>,
     snapshot_in_progress: bool,
     entries: Log<Entry<D>>,
@@ -24,7 +24,7 @@ pub struct Unstable<D: EntryData> {
 
 impl<D: EntryData> Unstable<D> {
     /// Creates an empty unstable log whose first entry will have index `offset`.
-    pub fn starting_at(offset: u64) -> Self {
+    pub(crate) fn starting_at(offset: u64) -> Self {
         Self {
             snapshot: None,
             snapshot_in_progress: false,
@@ -34,32 +34,32 @@ impl<D: EntryData> Unstable<D> {
     }
 
     /// Returns the index of the first unstable entry, or of the next entry if there is none.
-    pub fn offset(&self) -> u64 {
+    pub(crate) fn offset(&self) -> u64 {
         self.entries.start()
     }
 
     /// Returns the first index that is not yet being written to storage.
-    pub const fn offset_in_progress(&self) -> u64 {
+    pub(crate) const fn offset_in_progress(&self) -> u64 {
         self.offset_in_progress
     }
 
     /// Returns the number of entries.
-    pub fn len(&self) -> u64 {
+    pub(crate) fn len(&self) -> u64 {
         self.entries.len() as u64
     }
 
     /// Returns whether there are no entries, ignoring the snapshot.
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
     /// Returns the snapshot, whether or not it is being written.
-    pub const fn snapshot(&self) -> Option<&Arc<Snapshot<D>>> {
+    pub(crate) const fn snapshot(&self) -> Option<&Arc<Snapshot<D>>> {
         self.snapshot.as_ref()
     }
 
     /// Returns the last index, if there is an entry or a snapshot.
-    pub fn last_index(&self) -> Option<u64> {
+    pub(crate) fn last_index(&self) -> Option<u64> {
         if !self.is_empty() {
             return Some(self.entries.end() - 1);
         }
@@ -67,7 +67,7 @@ impl<D: EntryData> Unstable<D> {
     }
 
     /// Returns the term at `index`, if that is an unstable entry or the snapshot's last entry.
-    pub fn term(&self, index: u64) -> Option<u64> {
+    pub(crate) fn term(&self, index: u64) -> Option<u64> {
         if index < self.offset() {
             let snapshot = self.snapshot.as_ref();
             let last = snapshot.map(|snapshot| snapshot.last);
@@ -77,30 +77,30 @@ impl<D: EntryData> Unstable<D> {
     }
 
     /// Iterates over the unstable entries in `range`.
-    pub fn range(&self, range: Range<u64>) -> impl DoubleEndedIterator<Item = &Entry<D>> {
+    pub(crate) fn range(&self, range: Range<u64>) -> impl DoubleEndedIterator<Item = &Entry<D>> {
         self.entries.range(range)
     }
 
-    pub fn entry(&self, index: u64) -> Option<&Entry<D>> {
+    pub(crate) fn entry(&self, index: u64) -> Option<&Entry<D>> {
         self.entries.get(index)
     }
 
     /// Iterates over the entries that are not yet being written.
-    pub fn next_entries(&self) -> impl DoubleEndedIterator<Item = &Entry<D>> {
+    pub(crate) fn next_entries(&self) -> impl DoubleEndedIterator<Item = &Entry<D>> {
         self.entries.range(self.offset_in_progress..self.entries.end())
     }
 
-    pub fn has_next_entries(&self) -> bool {
+    pub(crate) fn has_next_entries(&self) -> bool {
         self.offset_in_progress < self.entries.end()
     }
 
     /// Returns the snapshot, unless it is already being written.
-    pub fn next_snapshot(&self) -> Option<&Arc<Snapshot<D>>> {
+    pub(crate) fn next_snapshot(&self) -> Option<&Arc<Snapshot<D>>> {
         self.snapshot.as_ref().filter(|_| !self.snapshot_in_progress)
     }
 
     /// Marks all entries and the snapshot as being written.
-    pub fn accept_in_progress(&mut self) {
+    pub(crate) fn accept_in_progress(&mut self) {
         if !self.is_empty() {
             self.offset_in_progress = self.entries.end();
         }
@@ -111,7 +111,7 @@ impl<D: EntryData> Unstable<D> {
 
     /// Drops the entries up to `stored`, if it matches an unstable entry. Call this only when no
     /// in-progress write can overwrite them.
-    pub fn stable_to(&mut self, stored: EntryId, logger: &mut Logger) {
+    pub(crate) fn stable_to(&mut self, stored: EntryId, logger: &mut Logger) {
         let index = stored.index;
         match self.term(index) {
             None => logger.log(Store::StoredUnknown { index }),
@@ -127,7 +127,7 @@ impl<D: EntryData> Unstable<D> {
     }
 
     /// Drops the snapshot if its index is `index`.
-    pub fn stable_snapshot_to(&mut self, index: u64) {
+    pub(crate) fn stable_snapshot_to(&mut self, index: u64) {
         let snapshot = self.snapshot.as_ref();
         if snapshot.is_some_and(|snapshot| snapshot.last.index == index) {
             self.snapshot = None;
@@ -136,14 +136,14 @@ impl<D: EntryData> Unstable<D> {
     }
 
     /// Replaces all entries with `snapshot`.
-    pub fn restore(&mut self, snapshot: Arc<Snapshot<D>>) {
+    pub(crate) fn restore(&mut self, snapshot: Arc<Snapshot<D>>) {
         *self = Self::starting_at(snapshot.last.index + 1);
         self.snapshot = Some(snapshot);
     }
 
     /// Appends `entries`, first truncating the log at the index of the first one. They must be
     /// consecutive and non-empty.
-    pub fn truncate_and_append(&mut self, entries: &[Entry<D>], logger: &mut Logger) {
+    pub(crate) fn truncate_and_append(&mut self, entries: &[Entry<D>], logger: &mut Logger) {
         let from = entries[0].index;
         assert!(from <= self.entries.end(), "entries are missing before {from}");
         if from == self.entries.end() {

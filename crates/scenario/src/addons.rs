@@ -44,7 +44,7 @@ const ADDONS: &[(&str, &[(&str, &str)])] = &[
 ];
 
 /// Returns the actions that install an add-on. `is_first` means that no action precedes it.
-pub fn steps(name: Token<'_>, is_first: bool) -> Result<Vec<Action>, ScriptError> {
+pub(crate) fn steps(name: Token<'_>, is_first: bool) -> Result<Vec<Action>, ScriptError> {
     let entry = ADDONS.iter().find(|(entry, _)| *entry == name.text);
     let Some((_, manifests)) = entry else {
         let names: Vec<&str> = ADDONS.iter().map(|(name, _)| *name).collect();
@@ -72,7 +72,7 @@ pub fn steps(name: Token<'_>, is_first: bool) -> Result<Vec<Action>, ScriptError
 }
 
 /// Wraps a generated action in a step that has no source line.
-pub fn step(action: Action) -> Step {
+pub(crate) fn step(action: Action) -> Step {
     Step { line: 0, source: String::new(), action }
 }
 

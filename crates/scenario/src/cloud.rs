@@ -13,7 +13,7 @@ use orrery_cluster::Ground;
 
 /// Parses the arguments of `cloud`. Returns `None` if the line is to be run as a command; otherwise
 /// it is cluster setup, and these actions complete it.
-pub fn parse(
+pub(crate) fn parse(
     tokens: &mut Tokens<'_>,
     setup: &mut Setup,
     has_acted: bool,

@@ -11,7 +11,7 @@ use orrery_cluster::{
 };
 
 /// Parses an action directive for a cluster with this configuration and topology.
-pub fn action(
+pub(crate) fn action(
     config: &Config,
     topology: &Topology,
     name: Token<'_>,
@@ -30,7 +30,7 @@ pub fn action(
 
 /// Parses a user action. A trailing `optional` allows one that has no effect, since a saved session
 /// records what was done whether or not it worked.
-pub fn command(
+pub(crate) fn command(
     config: &Config,
     topology: &Topology,
     name: Token<'_>,
@@ -213,8 +213,8 @@ impl CommandParser<'_> {
         }
     }
 
-    /// Parses `COMPONENT HOST`, or `NODE` alone for its kubelet. A node with a stand-in kubelet has no
-    /// process to stop, so its name is returned as the inner `Err`.
+    /// Parses `COMPONENT HOST`, or `NODE` alone for its kubelet. A node with a stand-in kubelet has
+    /// no process to stop, so its name is returned as the inner `Err`.
     fn component(&self, tokens: &mut Tokens<'_>) -> Result<Result<Component, String>, ScriptError> {
         let first = tokens.require("a component and its host")?;
         let Some(second) = tokens.next() else {
@@ -251,7 +251,7 @@ impl CommandParser<'_> {
 }
 
 /// Components that run on neither a master nor a node.
-pub const STANDALONE_COMPONENTS: [(&str, Component); 4] = [
+pub(crate) const STANDALONE_COMPONENTS: [(&str, Component); 4] = [
     ("kubelets", Component::StandIns),
     ("load-balancer", Component::LoadBalancer),
     ("terminal", Component::Terminal),

@@ -13,7 +13,7 @@ use orrery_cluster::Command;
 
 /// Parses the arguments of `http LINE NUMBER USER METHOD TARGET`. The heredoc that follows holds
 /// the headers, an empty line and the body.
-pub fn request(tokens: &mut Tokens<'_>) -> Result<Command, ScriptError> {
+pub(crate) fn request(tokens: &mut Tokens<'_>) -> Result<Command, ScriptError> {
     let (line, number) = numbers(tokens)?;
     let user = escape::unescape(tokens.require("the name of the user")?.text);
     let method = escape::unescape(tokens.require("a method such as GET")?.text).into();
@@ -33,7 +33,7 @@ pub fn request(tokens: &mut Tokens<'_>) -> Result<Command, ScriptError> {
 }
 
 /// Adds the headers and body from the heredoc `text` to a request.
-pub fn with_text(command: Command, text: &str) -> Command {
+pub(crate) fn with_text(command: Command, text: &str) -> Command {
     let Command::Http { line, number, user, request } = command else { return command };
     let mut request = HttpRequest::clone(&request);
     let mut rest = text;
@@ -48,13 +48,13 @@ pub fn with_text(command: Command, text: &str) -> Command {
 }
 
 /// Parses the arguments of `send LINE NUMBER TEXT`.
-pub fn input(tokens: &mut Tokens<'_>) -> Result<Command, ScriptError> {
+pub(crate) fn input(tokens: &mut Tokens<'_>) -> Result<Command, ScriptError> {
     let (line, number) = numbers(tokens)?;
     Ok(Command::Input { line, number, text: escape::unescape(tokens.take_rest()) })
 }
 
 /// Serializes a request as an `http` directive with its heredoc.
-pub fn serialize((line, number): (u16, u32), user: &str, request: &HttpRequest) -> String {
+pub(crate) fn serialize((line, number): (u16, u32), user: &str, request: &HttpRequest) -> String {
     let HttpRequest { method, path, query, headers, body, clock } = request;
     let (user, method) = (escape::escape_token(user), escape::escape_token(method));
     let mut target = escape::escape_token(path).replace('?', "%3F");

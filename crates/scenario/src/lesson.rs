@@ -110,7 +110,7 @@ impl LessonStep {
 }
 
 /// Serializes lesson steps for a saved session.
-pub fn serialize(titles: &[String; 2], steps: &[LessonStep], start: Time) -> String {
+pub(crate) fn serialize(titles: &[String; 2], steps: &[LessonStep], start: Time) -> String {
     let is_same = titles[0] == titles[1] && steps.iter().all(|it| it.words[0] == it.words[1]);
     let mut out = String::new();
     for LessonStep { words: [english, _], show, at, .. } in steps {

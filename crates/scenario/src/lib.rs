@@ -42,10 +42,10 @@
 //! for 20 s, until every component is ready.
 //!
 //! `undone=2` after a moment excludes the last two commands issued by then, because rewinding to a
-//! moment stops before the commands issued at it. `optional` after a fault means that it may have had
-//! no effect. Special characters in names and half-typed lines are percent-encoded, such as `%20`.
-//! So are those in heredocs that start with `<<EOF %`, where a trailing `%` continues the line.
-//! [`link`] encodes a script as a link.
+//! moment stops before the commands issued at it. `optional` after a fault means that it may have
+//! had no effect. Special characters in names and half-typed lines are percent-encoded, such as
+//! `%20`. So are those in heredocs that start with `<<EOF %`, where a trailing `%` continues the
+//! line. [`link`] encodes a script as a link.
 //!
 //! A [`Script`] is parsed once, with every error reported by line and column; a [`ScriptRunner`]
 //! runs it in its own session. Invariant: a script's result depends only on its text, and whether

@@ -55,14 +55,14 @@ struct SavedBranch {
 }
 
 impl Migration {
-    pub fn new(version: &str) -> Self {
+    pub(crate) fn new(version: &str) -> Self {
         let (has_contexts, branches) = (version != WITHOUT_CONTEXTS, vec![SavedBranch::default()]);
         Self { has_contexts, branches, phase: 0, redraws_drill: false }
     }
 
     /// Advances an `at`, `branch` or `here` step. Returns `Ok(None)` when it is complete, and an
     /// error if the session has too many commands for another branch.
-    pub fn advance(
+    pub(crate) fn advance(
         &mut self,
         session: &mut Session,
         action: &Action,
@@ -139,7 +139,13 @@ impl Migration {
     }
 
     /// Starts a seek to a saved moment, without the last `undone` commands of that moment.
-    pub fn seek(&self, session: &mut Session, branch: BranchId, saved: Moment, undone: usize) {
+    pub(crate) fn seek(
+        &self,
+        session: &mut Session,
+        branch: BranchId,
+        saved: Moment,
+        undone: usize,
+    ) {
         let (Some(old), Some(new)) = (self.branches.get(branch), session.branches().get(branch))
         else {
             return;
@@ -239,7 +245,7 @@ impl Migration {
 
     /// Returns `text` with its stale names replaced, and those names. With a `context`, only the
     /// names that it lists are looked up.
-    pub fn rebind<'a>(
+    pub(crate) fn rebind<'a>(
         &mut self,
         text: &'a str,
         branch: BranchId,

@@ -21,7 +21,7 @@ use orrery_bundle::escape;
 use orrery_cluster::{Command, Context, Topology};
 
 /// Parses a script and returns it with its errors.
-pub fn parse(text: &str) -> (Script, Vec<ScriptError>) {
+pub(crate) fn parse(text: &str) -> (Script, Vec<ScriptError>) {
     let mut reader = Reader::new(text);
     while reader.read(usize::MAX) {}
     reader.end()

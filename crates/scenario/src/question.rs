@@ -20,7 +20,7 @@ const NUMBER_MAX: u32 = 5000;
 const MEMBER_WORDS: [&str; 6] =
     ["leader", "follower", "candidate", "pre-candidate", "true", "false"];
 /// The answer if nothing matches, or a field is not set.
-pub const NONE: &str = "none";
+pub(crate) const NONE: &str = "none";
 
 /// What a lesson step asks the learner to predict.
 #[derive(Clone, PartialEq, Eq, Debug)]

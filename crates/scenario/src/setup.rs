@@ -18,7 +18,7 @@ use orrery_cluster::{
 
 /// The cluster configuration parsed so far.
 #[derive(Clone, Debug)]
-pub struct Setup {
+pub(crate) struct Setup {
     pub config: Config,
     /// Whether the script specifies workers, which replace those of a preset such as
     /// `cluster teaching`.
@@ -34,7 +34,7 @@ pub struct Setup {
 
 impl Setup {
     /// Creates the recordings' default setup: one master, no workers and stand-in kubelets.
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self {
             config: Config::bare(1, 0),
             named_workers: false,
@@ -45,7 +45,7 @@ impl Setup {
     }
 
     /// Makes these the only cloud instances that exist at the start.
-    pub fn provision_only(&mut self, names: Vec<String>) {
+    pub(crate) fn provision_only(&mut self, names: Vec<String>) {
         names.iter().for_each(|name| self.keep_spare(name.clone()));
         for worker in &mut self.config.workers {
             worker.is_spare = !names.iter().any(|name| *name == worker.name);
@@ -54,7 +54,7 @@ impl Setup {
     }
 
     /// Adds a spare instance that the cloud can provision, sized like the first worker.
-    pub fn keep_spare(&mut self, name: String) {
+    pub(crate) fn keep_spare(&mut self, name: String) {
         if self.config.workers.len() < WORKERS_MAX {
             self.config.keep_spare(name.into());
         }
@@ -62,7 +62,7 @@ impl Setup {
 
     /// Adjusts for an add-on: `cluster real` then has two nodes in two zones, unless the script
     /// specifies nodes.
-    pub fn adjust_for_addons(&mut self) {
+    pub(crate) fn adjust_for_addons(&mut self) {
         if self.is_real && !self.named_workers {
             let worker = self.config.workers.first().cloned().unwrap_or_else(|| Machine::new(""));
             self.config.workers = group(2, &worker, 2);
@@ -70,7 +70,7 @@ impl Setup {
     }
 
     /// Parses a setup directive. Returns `None` if `name` is not one.
-    pub fn read(
+    pub(crate) fn read(
         &mut self,
         name: Token<'_>,
         tokens: &mut Tokens<'_>,
@@ -307,7 +307,7 @@ impl Setup {
 const DRILL_AGE: Duration = Duration::from_secs(245);
 
 /// Returns the steps that prepare `cluster drill`. Without a pod network they only wait.
-pub fn drill_steps(config: &Config) -> Vec<Step> {
+pub(crate) fn drill_steps(config: &Config) -> Vec<Step> {
     let line = "kubectl create deployment web --image=busybox:1.37 --replicas=2 -- sleep 100000";
     let step = |action| Step { line: 0, source: String::new(), action };
     if !config.has_network {

@@ -32,7 +32,7 @@ pub struct ExerciseText {
 
 /// The Markdown text of a whole lesson in one language.
 #[derive(Clone, Debug)]
-pub struct Translation {
+pub(crate) struct Translation {
     /// 0 for English, 1 for Korean.
     language: usize,
     /// The source file; empty if the text is inline in the script.
@@ -52,7 +52,7 @@ struct Section<'a> {
 
 impl Translation {
     /// Creates a translation that starts at line `first` of the script, or comes from `file`.
-    pub fn new(
+    pub(crate) fn new(
         language: Token<'_>,
         file: Option<Token<'_>>,
         first: usize,
@@ -70,7 +70,7 @@ impl Translation {
     }
 
     /// Sets the script's title and the text of its lesson steps in this language.
-    pub fn apply(
+    pub(crate) fn apply(
         &self,
         titles: &mut [String; 2],
         steps: &mut [LessonStep],
@@ -182,7 +182,7 @@ impl Translation {
 
 /// Applies the translations and returns their errors. If a lesson has only one, and no headings in
 /// its script, both languages show it.
-pub fn translate(
+pub(crate) fn translate(
     translations: &[Translation],
     titles: &mut [String; 2],
     steps: &mut [LessonStep],

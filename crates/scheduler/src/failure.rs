@@ -18,7 +18,7 @@ const NOTE_MAX: usize = 1024;
 
 /// A failed scheduling attempt.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Failure {
+pub(crate) struct Failure {
     /// The message of the `PodScheduled` condition.
     pub message: Str,
     /// The reason of the `PodScheduled` condition: `Unschedulable` or `SchedulerError`.
@@ -30,7 +30,7 @@ pub struct Failure {
 
 /// The change to a pod's `status.nominatedNodeName`.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum NominationUpdate {
+pub(crate) enum NominationUpdate {
     Keep,
     Clear,
     Set(Str),
@@ -38,7 +38,7 @@ pub enum NominationUpdate {
 
 impl Failure {
     /// Creates a `SchedulerError` failure, which is not caused by the pod.
-    pub fn error(message: Str) -> Self {
+    pub(crate) fn error(message: Str) -> Self {
         Self {
             message,
             reason: "SchedulerError",

@@ -17,7 +17,7 @@ const LATENCY: Duration = Duration::from_millis(1);
 
 /// A fake apiserver and its schedulers.
 #[derive(Clone)]
-pub struct FakeCluster {
+pub(crate) struct FakeCluster {
     pub now: Time,
     pub schedulers: Vec<Scheduler>,
     /// All records, each with its time and the index of its scheduler.
@@ -42,7 +42,7 @@ enum Delivery {
 
 impl FakeCluster {
     /// Creates a cluster and starts `schedulers` schedulers.
-    pub fn new(schedulers: usize) -> Self {
+    pub(crate) fn new(schedulers: usize) -> Self {
         let rng = Rng::new(42);
         let start = |n| {
             let config = Config::on(format!("master-{n}"));
@@ -68,7 +68,7 @@ impl FakeCluster {
     }
 
     /// Advances the simulation by `time`.
-    pub fn run(&mut self, time: Duration) {
+    pub(crate) fn run(&mut self, time: Duration) {
         let until = self.now + time;
         while self.queue.next_time().is_some_and(|at| at <= until) {
             let Some((at, _, delivery)) = self.queue.pop() else { break };
@@ -82,35 +82,35 @@ impl FakeCluster {
     }
 
     /// Drops a scheduler's connection; its in-flight requests may still take effect.
-    pub fn disconnect(&mut self, n: usize) {
+    pub(crate) fn disconnect(&mut self, n: usize) {
         self.watches.retain(|(watcher, ..)| *watcher != n);
         self.queue.push(self.now, Delivery::ToScheduler(n, Input::Disconnected));
     }
 
     /// Creates or replaces an object.
-    pub fn put(&mut self, object: impl Into<Object>) {
+    pub(crate) fn put(&mut self, object: impl Into<Object>) {
         let object = object.into();
         let before = self.get(object.resource(), &object.key());
         self.write(before, Some(object));
     }
 
-    pub fn remove(&mut self, resource: Resource, key: &Key) {
+    pub(crate) fn remove(&mut self, resource: Resource, key: &Key) {
         let before = self.get(resource, key);
         self.write(before, None);
     }
 
     /// Returns the pod `name` in the `default` namespace.
-    pub fn pod(&self, name: &str) -> Option<Typed<Pod>> {
+    pub(crate) fn pod(&self, name: &str) -> Option<Typed<Pod>> {
         self.get(Resource::PODS, &Key::new("default", name))?.typed()
     }
 
     /// Returns the node of the pod `name`; empty if it is unassigned.
-    pub fn node_of(&self, name: &str) -> Str {
+    pub(crate) fn node_of(&self, name: &str) -> Str {
         self.pod(name).map(|pod| pod.spec.node_name.clone()).unwrap_or_default()
     }
 
     /// Returns the reason and message of each event about the pod `name`.
-    pub fn events(&self, name: &str) -> Vec<(Str, Str)> {
+    pub(crate) fn events(&self, name: &str) -> Vec<(Str, Str)> {
         let objects = self.objects.get(&Resource::EVENTS).into_iter().flat_map(|o| o.iter());
         let bodies = objects.filter_map(|object| Some(&object.get::<Event>()?.body));
         let matching = bodies.filter(|event| event.involved_object.name == name);
@@ -118,13 +118,13 @@ impl FakeCluster {
     }
 
     /// Returns the log lines of scheduler `n`.
-    pub fn log(&self, n: usize) -> Vec<String> {
+    pub(crate) fn log(&self, n: usize) -> Vec<String> {
         let records = self.records.iter().filter(|(_, scheduler, _)| *scheduler == n);
         records.map(|(_, _, record)| record.to_string()).collect()
     }
 
     /// Returns the number of messages sent to the apiserver.
-    pub fn request_count(&self) -> usize {
+    pub(crate) fn request_count(&self) -> usize {
         self.request_count
     }
 

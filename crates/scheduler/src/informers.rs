@@ -32,7 +32,7 @@ pub enum Watched {
 
 /// One informer for each [`Watched`] resource.
 #[derive(Clone, Debug)]
-pub struct Informers {
+pub(crate) struct Informers {
     all: [Informer; Watched::ALL.len()],
     /// The PodDisruptionBudgets, parsed for preemption.
     budgets: Vec<Budget>,
@@ -73,23 +73,23 @@ impl Watched {
 
 impl Informers {
     /// Creates empty informers that have not started.
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let all = |watched: Watched| Informer::new(Selection::all(watched.resource()), &[]);
         Self { all: Watched::ALL.map(all), budgets: Vec::new() }
     }
 
     /// Returns whether every informer has completed its initial list.
-    pub fn are_synced(&self) -> bool {
+    pub(crate) fn are_synced(&self) -> bool {
         self.all.iter().all(Informer::is_synced)
     }
 
     /// Returns the cached objects of a resource.
-    pub fn objects(&self, watched: Watched) -> &Collection {
+    pub(crate) fn objects(&self, watched: Watched) -> &Collection {
         self.all[watched as usize].objects()
     }
 
     /// Returns the listers that plugins read.
-    pub fn listers(&self) -> Listers<'_> {
+    pub(crate) fn listers(&self) -> Listers<'_> {
         Listers {
             namespaces: self.objects(Watched::Namespaces),
             services: self.objects(Watched::Services),
@@ -105,12 +105,12 @@ impl Informers {
     }
 
     /// Lists a resource, or resumes its watch from the last resource version.
-    pub fn start(&mut self, watched: Watched, api: &mut Client<Token>, out: &mut Out) {
+    pub(crate) fn start(&mut self, watched: Watched, api: &mut Client<Token>, out: &mut Out) {
         self.informer(watched).start(api, out, Token::Watch(watched));
     }
 
     /// Handles the response to a list or watch request.
-    pub fn on_response(
+    pub(crate) fn on_response(
         &mut self,
         watched: Watched,
         response: &Response,
@@ -131,14 +131,14 @@ impl Informers {
     }
 
     /// Applies watch events and returns the resulting deltas.
-    pub fn on_events(&mut self, watched: Watched, events: &[WatchEvent]) -> Vec<Delta> {
+    pub(crate) fn on_events(&mut self, watched: Watched, events: &[WatchEvent]) -> Vec<Delta> {
         let deltas = self.informer(watched).on_events(events);
         self.refresh_budgets(watched);
         deltas
     }
 
     /// Handles the end of a watch.
-    pub fn on_watch_closed(
+    pub(crate) fn on_watch_closed(
         &mut self,
         watched: Watched,
         status: Option<&Status>,
@@ -148,7 +148,7 @@ impl Informers {
     }
 
     /// Handles a lost connection during a list or watch.
-    pub fn on_failure(&mut self, watched: Watched, rng: &mut Rng) -> Progress {
+    pub(crate) fn on_failure(&mut self, watched: Watched, rng: &mut Rng) -> Progress {
         self.informer(watched).on_failure(None, rng)
     }
 

@@ -91,7 +91,7 @@ pub(crate) struct DomainId(u64);
 
 impl DomainId {
     /// The domain of the empty value.
-    pub const EMPTY: Self = Self(0);
+    pub(crate) const EMPTY: Self = Self(0);
 
     fn of(value: &str) -> Self {
         if value.is_empty() { Self::EMPTY } else { Self(Fingerprint::of_str(value)) }

@@ -7,17 +7,17 @@ use orrery_sim::Set;
 
 /// The keys of the Services that have a selector, by the value of its first label.
 #[derive(Clone, Debug, Default)]
-pub struct ServiceIndex(Set<(Str, Key)>);
+pub(crate) struct ServiceIndex(Set<(Str, Key)>);
 
 impl ServiceIndex {
-    pub fn add(&mut self, service: &Object) {
+    pub(crate) fn add(&mut self, service: &Object) {
         if let Some(entry) = entry(service) {
             self.0.add(entry);
         }
     }
 
     /// Applies the change of a Service.
-    pub fn apply(&mut self, delta: &Delta) {
+    pub(crate) fn apply(&mut self, delta: &Delta) {
         if let Some(entry) = delta.before.as_ref().and_then(entry) {
             self.0.remove(&entry);
         }
@@ -27,7 +27,7 @@ impl ServiceIndex {
     }
 
     /// Returns the keys of the Services that may select a pod. A key may occur more than once.
-    pub fn candidates(&self, pod: &ObjectMeta) -> Vec<&Key> {
+    pub(crate) fn candidates(&self, pod: &ObjectMeta) -> Vec<&Key> {
         let keys = Key::namespace_range(&pod.namespace);
         let mut found = Vec::new();
         for (_, value) in pod.labels.iter() {

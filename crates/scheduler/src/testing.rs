@@ -8,13 +8,13 @@ use orrery_api::{Object, Resource, Typed, Uid, Value};
 use orrery_sim::Fingerprint;
 
 /// Parses YAML into a value.
-pub fn yaml(text: &str) -> Value {
+pub(crate) fn yaml(text: &str) -> Value {
     let document: serde_yaml::Value = serde_yaml::from_str(text).expect("well-formed YAML");
     convert(&document)
 }
 
 /// Parses a pod. The namespace defaults to `default`, and the UID to one derived from the name.
-pub fn pod(text: &str) -> Typed<Pod> {
+pub(crate) fn pod(text: &str) -> Typed<Pod> {
     let object = Object::load(Resource::PODS, &yaml(text)).with_meta(|meta| {
         if meta.namespace.is_empty() {
             meta.namespace = "default".into();
@@ -28,17 +28,17 @@ pub fn pod(text: &str) -> Typed<Pod> {
 }
 
 /// Parses a node.
-pub fn node(text: &str) -> Typed<Node> {
+pub(crate) fn node(text: &str) -> Typed<Node> {
     Object::load(Resource::NODES, &yaml(text)).typed().expect("it was loaded as a node")
 }
 
 /// Parses an object of any resource.
-pub fn object(resource: Resource, text: &str) -> Object {
+pub(crate) fn object(resource: Resource, text: &str) -> Object {
     Object::load(resource, &yaml(text))
 }
 
 /// Builds a node with 4 CPUs, 8 GiB and a limit of 110 pods; `more` holds extra YAML fields.
-pub fn plain_node(name: &str, more: &str) -> Typed<Node> {
+pub(crate) fn plain_node(name: &str, more: &str) -> Typed<Node> {
     node(&format!(
         "{{metadata: {{name: {name}, labels: {{kubernetes.io/hostname: {name}}}}},
            status: {{allocatable: {{cpu: '4', memory: 8Gi, pods: '110'}}}}, {more}}}"
@@ -46,7 +46,7 @@ pub fn plain_node(name: &str, more: &str) -> Typed<Node> {
 }
 
 /// Builds a cache from nodes and assigned pods.
-pub fn cache(nodes: &[Typed<Node>], pods: &[Typed<Pod>]) -> Cache {
+pub(crate) fn cache(nodes: &[Typed<Node>], pods: &[Typed<Pod>]) -> Cache {
     let mut cache = Cache::default();
     nodes.iter().for_each(|node| cache.set_node(node.clone()));
     pods.iter().for_each(|pod| cache.add_pod(pod));
@@ -55,7 +55,7 @@ pub fn cache(nodes: &[Typed<Node>], pods: &[Typed<Pod>]) -> Cache {
 }
 
 /// Calls `run` with a plugin context for `pod` and `cache`, with empty listers.
-pub fn with_ctx<R>(pod: &Typed<Pod>, cache: &Cache, run: impl FnOnce(&Ctx<'_>) -> R) -> R {
+pub(crate) fn with_ctx<R>(pod: &Typed<Pod>, cache: &Cache, run: impl FnOnce(&Ctx<'_>) -> R) -> R {
     let empty = orrery_api::Collection::default();
     let listers = Listers::of(&empty);
     let pod = PodInfo::new(pod.clone());

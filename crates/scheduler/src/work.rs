@@ -45,7 +45,7 @@ pub struct Work {
 }
 
 /// The parts of the scheduler that [`Work`] borrows while handling an input.
-pub struct SchedulerEnv<'a> {
+pub(crate) struct SchedulerEnv<'a> {
     pub(super) api: &'a mut Client<Token>,
     pub(super) events: &'a mut Client<()>,
     pub(super) recorder: &'a mut Recorder,

@@ -20,7 +20,7 @@ pub(crate) struct Zones {
 
 impl Zones {
     /// Adds a node with its pods if `sign` is 1, and removes them if it is -1.
-    pub fn count_node(&mut self, node: &NodeInfo, sign: i64) {
+    pub(crate) fn count_node(&mut self, node: &NodeInfo, sign: i64) {
         if node.node().is_none() {
             return;
         }
@@ -32,20 +32,23 @@ impl Zones {
     }
 
     /// Adds a pod on `node` if `sign` is 1, and removes it if it is -1.
-    pub fn count_pod(&mut self, node: &NodeInfo, pod: &Placed, sign: i64) {
+    pub(crate) fn count_pod(&mut self, node: &NodeInfo, pod: &Placed, sign: i64) {
         if node.node().is_some() && !pod.terminating {
             self.add_staying(node, pod.needs.labels, sign);
         }
     }
 
     /// Returns whether every node has the host name label.
-    pub fn all_have_hostname(&self) -> bool {
+    pub(crate) fn all_have_hostname(&self) -> bool {
         self.without_hostname == 0
     }
 
     /// Iterates over numbers of non-terminating pods that have one of the label sets `labels`.
     /// Every zone occurs at least once, and its numbers add up to its total.
-    pub fn staying(&self, labels: &[LabelSetId]) -> impl Iterator<Item = (Option<DomainId>, i64)> {
+    pub(crate) fn staying(
+        &self,
+        labels: &[LabelSetId],
+    ) -> impl Iterator<Item = (Option<DomainId>, i64)> {
         let pods = labels.iter().filter_map(|labels| self.staying.get(labels)).flatten();
         self.nodes.keys().map(|zone| (*zone, 0)).chain(pods.map(|(zone, pods)| (*zone, *pods)))
     }

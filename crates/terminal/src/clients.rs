@@ -31,7 +31,7 @@ const STARTUP: Duration = Duration::from_millis(100);
 
 /// A client program and the process that waits for it.
 #[derive(Clone, Debug)]
-pub struct Client {
+pub(crate) struct Client {
     /// The process ID.
     pub id: u32,
     /// The environment ID of the machine it runs on.
@@ -43,7 +43,7 @@ pub struct Client {
 
 /// The running clients and their shared state.
 #[derive(Clone, Debug)]
-pub struct Clients {
+pub(crate) struct Clients {
     pub all: Vec<Client>,
     /// The etcd snapshots that files refer to.
     pub snapshots: SnapshotRegistry,
@@ -60,7 +60,7 @@ pub struct Clients {
 
 impl Clients {
     /// Creates an empty set whose clients use this API server and these etcd members.
-    pub fn new((url, server): (&'static str, Address), hosts: Hosts) -> Self {
+    pub(crate) fn new((url, server): (&'static str, Address), hosts: Hosts) -> Self {
         Self {
             all: Vec::new(),
             snapshots: SnapshotRegistry::default(),
@@ -73,17 +73,17 @@ impl Clients {
     }
 
     /// Returns the value for `ETCDCTL_ENDPOINTS`.
-    pub fn endpoints(&self) -> Str {
+    pub(crate) fn endpoints(&self) -> Str {
         self.hosts.endpoints()
     }
 
     /// Returns the client that process `id` waits for.
-    pub fn get(&mut self, id: u32) -> Option<&mut Client> {
+    pub(crate) fn get(&mut self, id: u32) -> Option<&mut Client> {
         self.all.iter_mut().find(|client| client.id == id)
     }
 
     /// Returns the file open in the editor, relative to the home directory if it is below it.
-    pub fn editing(&self) -> Option<&Str> {
+    pub(crate) fn editing(&self) -> Option<&Str> {
         self.all.iter().find_map(|client| match &client.program {
             ClientProgram::Editor(name) => Some(name),
             _ => None,
@@ -91,7 +91,7 @@ impl Clients {
     }
 
     /// Exits the editor, after saving the edited text if there is one.
-    pub fn finish_editing(
+    pub(crate) fn finish_editing(
         &mut self,
         text: Option<Str>,
         machine: &mut Machine,
@@ -108,7 +108,7 @@ impl Clients {
     }
 
     /// Passes an event to every client.
-    pub fn dispatch(
+    pub(crate) fn dispatch(
         &mut self,
         event: &ClientEvent,
         machine: &mut Machine,
@@ -173,7 +173,7 @@ impl Clients {
     }
 
     /// Moves the files that etcd containers have written into their mounts to their machines.
-    pub fn move_mounted_files(&mut self, world: &mut Workstation) {
+    pub(crate) fn move_mounted_files(&mut self, world: &mut Workstation) {
         for host in world.hosts.values_mut() {
             if let Some(own) = self.container_files.get_mut(&host.env.hostname) {
                 etcd_container::move_mounted(own, &mut host.files);
@@ -252,7 +252,7 @@ impl Clients {
 
     /// Starts the requested clients, stops the abandoned ones and collects exited editors. Returns
     /// whether anything changed.
-    pub fn reconcile(
+    pub(crate) fn reconcile(
         &mut self,
         machine: &mut Machine,
         world: &mut Workstation,
@@ -353,9 +353,8 @@ impl Clients {
                 needs_certificates: env_id > 0,
                 inside: None,
             };
-            return ClientProgram::Etcdctl(
-                out.nested(|out| etcdctl::Process::start(start, now, out)),
-            );
+            let process = out.nested(|out| etcdctl::Process::start(start, now, out));
+            return ClientProgram::Etcdctl(process);
         }
         let mut args: Vec<String> = argv[1..].iter().map(Str::to_string).collect();
         let mut curls = None;
@@ -387,9 +386,8 @@ impl Clients {
             ports_in_use: world.served.iter().map(|served| served.port()).collect(),
         };
         if name == "helm" {
-            return ClientProgram::Kubectl(
-                out.nested(|out| orrery_helm::start(start, shell, now, out)),
-            );
+            let process = out.nested(|out| orrery_helm::start(start, shell, now, out));
+            return ClientProgram::Kubectl(process);
         }
         let process = out.nested(|out| kubectl::Process::start(start, now, out));
         process.manifests().iter().for_each(|(name, text)| world.hints.check_manifest(name, text));

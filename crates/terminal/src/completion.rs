@@ -36,7 +36,7 @@ pub struct Completion {
 const OPTIONS_MAX: usize = 200;
 
 /// Completes `line`, with the cursor at its end.
-pub fn complete(line: &str, source: &dyn CompletionSource) -> Completion {
+pub(crate) fn complete(line: &str, source: &dyn CompletionSource) -> Completion {
     // Only the last command of the line is completed.
     let start = line.rfind(['|', ';', '&', '(']).map_or(0, |at| at + 1);
     let tokens: Vec<&str> = line[start..].split_whitespace().collect();

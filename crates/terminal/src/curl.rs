@@ -6,7 +6,7 @@ use orrery_kubectl::step::LocalListener;
 use orrery_userland::net::{ClientEnv, Fetch};
 
 /// A `curl` request translated into a request to the API server.
-pub struct LocalTarget {
+pub(crate) struct LocalTarget {
     /// The request, with the API server path.
     pub fetch: Fetch,
     /// The local port if it belongs to `port-forward`; `None` for `proxy`.
@@ -14,7 +14,7 @@ pub struct LocalTarget {
 }
 
 /// Translates `curl` arguments if their URL names a locally served port.
-pub fn local_target(
+pub(crate) fn local_target(
     args: &[Str],
     served: &[LocalListener],
     env: ClientEnv<'_>,

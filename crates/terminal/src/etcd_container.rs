@@ -33,7 +33,7 @@ fn copy(source: &Files, from: &str, target: &mut Files, to: &str) -> Vec<orrery_
 }
 
 /// Returns the files that a container sees: its own and the mounted ones.
-pub fn view(own: &Files, machine: &Files) -> Files {
+pub(crate) fn view(own: &Files, machine: &Files) -> Files {
     let mut all = own.clone();
     for (inside, outside) in mounts(machine) {
         copy(machine, &outside, &mut all, &inside);
@@ -42,7 +42,7 @@ pub fn view(own: &Files, machine: &Files) -> Files {
 }
 
 /// Moves the files that a container has written into a mount to its machine.
-pub fn move_mounted(own: &mut Files, machine: &mut Files) {
+pub(crate) fn move_mounted(own: &mut Files, machine: &mut Files) {
     for (inside, outside) in mounts(machine) {
         copy(own, &inside, machine, &outside).iter().for_each(|path| own.remove_all(path));
     }

@@ -15,7 +15,7 @@ enum Delivery {
 }
 
 /// A terminal and one etcd member on a lossless network.
-pub struct Fixture {
+pub(crate) struct Fixture {
     terminal: Terminal,
     member: Member<Stored>,
     queue: Queue<Delivery>,
@@ -28,7 +28,7 @@ const TERMINAL: Address = Address::new(HostId(1), 40_000);
 const MEMBER: Address = Address::new(HostId(0), 2379);
 
 impl Fixture {
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let hosts = Hosts {
             own: HostId(1),
             all: [("master".into(), "10.0.0.1".into(), HostId(0))].into(),
@@ -67,7 +67,7 @@ impl Fixture {
         self.advance(Duration::ZERO);
     }
 
-    pub fn advance(&mut self, span: Duration) {
+    pub(crate) fn advance(&mut self, span: Duration) {
         let until = self.now + span;
         while self.queue.next_time().is_some_and(|at| at <= until) {
             self.step();
@@ -140,7 +140,7 @@ impl Fixture {
     }
 
     /// Runs a line to completion and returns its output.
-    pub fn run(&mut self, line: &str) -> String {
+    pub(crate) fn run(&mut self, line: &str) -> String {
         self.queue.push(self.now, Delivery::ToTerminal(Input::Line(line.into())));
         self.step();
         let end = self.now + Duration::from_secs(30);

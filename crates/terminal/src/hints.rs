@@ -35,7 +35,7 @@ pub enum Hint {
 
 /// The hints that wait for their command to end, and those on the screen.
 #[derive(Clone, Debug, Default)]
-pub struct Hints {
+pub(crate) struct Hints {
     pending: Vec<Hint>,
     /// The printed hints, each with the number of its line.
     printed: Log<(u64, Hint)>,
@@ -43,7 +43,7 @@ pub struct Hints {
 
 impl Hints {
     /// Queues a hint, unless a similar one is queued.
-    pub fn add(&mut self, hint: Hint) {
+    pub(crate) fn add(&mut self, hint: Hint) {
         let is_similar = |other: &Hint| match (&hint, other) {
             (Hint::InCommand(_, a), Hint::InCommand(_, b))
             | (Hint::InFile(.., a), Hint::InFile(.., b)) => a.is_like(b),
@@ -55,14 +55,14 @@ impl Hints {
     }
 
     /// Queues hints for the artifacts in a manifest.
-    pub fn check_manifest(&mut self, name: &Str, text: &str) {
+    pub(crate) fn check_manifest(&mut self, name: &Str, text: &str) {
         for found in artifacts::find(text) {
             self.add(Hint::InFile(name.clone(), found.span.from, found.artifact));
         }
     }
 
     /// Queues hints for the artifacts in a command line, up to a comment or a heredoc.
-    pub fn check_command(&mut self, line: &str) {
+    pub(crate) fn check_command(&mut self, line: &str) {
         let heredoc = line.find("<<").and_then(|start| Some(start + line[start..].find('\n')?));
         let line = &line[..heredoc.unwrap_or(line.len())];
         let command = line.trim_start();
@@ -90,7 +90,7 @@ impl Hints {
     }
 
     /// Prints the queued hints.
-    pub fn print(&mut self, screen: &mut Screen) {
+    pub(crate) fn print(&mut self, screen: &mut Screen) {
         for hint in self.pending.drain(..) {
             screen.end_line();
             let number = screen.lines_end();
@@ -101,7 +101,7 @@ impl Hints {
     }
 
     /// Returns the hint on the screen line with this number.
-    pub fn at(&self, line: u64) -> Option<&Hint> {
+    pub(crate) fn at(&self, line: u64) -> Option<&Hint> {
         let found = self.printed.get(self.printed.partition_point(|(number, _)| *number < line));
         found.filter(|(number, _)| *number == line).map(|(_, hint)| hint)
     }

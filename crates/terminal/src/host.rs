@@ -97,7 +97,7 @@ pub enum HostResult {
 
 /// Host requests in progress.
 #[derive(Clone, Default, Debug)]
-pub struct HostRequests {
+pub(crate) struct HostRequests {
     /// Requests that have not been taken yet.
     pub pending: Vec<HostRequest>,
     /// Results, each with its delivery time and process ID.
@@ -115,7 +115,7 @@ pub fn host_at(env_id: u16) -> Option<HostId> {
 }
 
 /// Returns the command that `sshpass` runs, or its error and exit code.
-pub fn sshpass_command(args: &[Str]) -> Result<&[Str], FlagError> {
+pub(crate) fn sshpass_command(args: &[Str]) -> Result<&[Str], FlagError> {
     let tables = [Table::of(include_str!("sshpass.support"), "sshpass")];
     let flags = Flags { stops_at_operand: true, ..Flags::new("sshpass", &tables, Style::Gnu) };
     let count = flags.parse(&args.iter().map(Str::as_str).collect::<Vec<_>>())?.operands.len();
@@ -131,12 +131,12 @@ pub fn sshpass_command(args: &[Str]) -> Result<&[Str], FlagError> {
 }
 
 /// Returns whether a program runs as a [`HostRequest`].
-pub fn is_tool(program: &str) -> bool {
+pub(crate) fn is_tool(program: &str) -> bool {
     HOST_TOOLS.contains(&program)
 }
 
 /// Returns whether `openssl` reads stdin with these arguments.
-pub fn openssl_reads_stdin(args: &[Str]) -> bool {
+pub(crate) fn openssl_reads_stdin(args: &[Str]) -> bool {
     const READERS: [&str; 4] = ["pkey", "req", "rsa", "x509"];
     let has_flag = |flag: &str| args.iter().any(|arg| arg == flag);
     let is_reader = args.first().is_some_and(|name| READERS.contains(&name.as_str()));
@@ -146,7 +146,7 @@ pub fn openssl_reads_stdin(args: &[Str]) -> bool {
 }
 
 /// Returns a root shell, interactive or for one script.
-pub fn shell(hostname: &Str, is_interactive: bool) -> Shell {
+pub(crate) fn shell(hostname: &Str, is_interactive: bool) -> Shell {
     let mut shell = Shell {
         dialect: if is_interactive { Dialect::Interactive } else { Dialect::Bash },
         name: "bash".into(),
@@ -173,7 +173,7 @@ pub fn shell(hostname: &Str, is_interactive: bool) -> Shell {
 
 impl Workstation {
     /// Writes root's kubeconfig on a machine after kubectl has changed it.
-    pub fn write_kubeconfig(&mut self, env_id: u16, config: &KubeConfig) {
+    pub(crate) fn write_kubeconfig(&mut self, env_id: u16, config: &KubeConfig) {
         let text = manifest::to_yaml(&config.to_value(true));
         _ = self.files_at_mut(env_id).put(KUBECONFIG, text.into());
     }

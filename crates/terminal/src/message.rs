@@ -10,7 +10,7 @@ use orrery_etcd::rpc::Request;
 use orrery_etcdctl as etcdctl;
 use orrery_sim::Outbox;
 
-pub type Out = Outbox<Message, Timer, Record>;
+pub(crate) type Out = Outbox<Message, Timer, Record>;
 
 /// A message sent by the terminal.
 #[derive(Clone, Debug)]

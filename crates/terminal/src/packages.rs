@@ -26,7 +26,7 @@ impl RemoteMachine {
 }
 
 /// Returns a stand-in for the repository signing key at `url`, which only names its owner.
-pub fn signing_key(url: &str) -> Option<Str> {
+pub(crate) fn signing_key(url: &str) -> Option<Str> {
     let (host, path) = url.strip_prefix("https://")?.split_once('/')?;
     let is_key = match host {
         "pkgs.k8s.io" => path.ends_with("/Release.key"),

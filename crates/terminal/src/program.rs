@@ -17,7 +17,7 @@ use orrery_sim::Time;
 
 /// A running client program.
 #[derive(Clone, Debug)]
-pub enum ClientProgram {
+pub(crate) enum ClientProgram {
     /// kubectl, or Helm on its client.
     Kubectl(kubectl::process::Process),
     /// etcdctl or etcdutl.
@@ -28,7 +28,7 @@ pub enum ClientProgram {
 
 /// An input to the clients.
 #[derive(Clone, Debug)]
-pub enum ClientEvent {
+pub(crate) enum ClientEvent {
     Kubectl(ProcessEvent),
     Etcd(etcdctl::Event),
     /// The timer with this number fired.
@@ -36,7 +36,7 @@ pub enum ClientEvent {
 }
 
 impl ClientProgram {
-    pub fn handle(&mut self, now: Time, event: ClientEvent, out: &mut Out) -> ProcessStep {
+    pub(crate) fn handle(&mut self, now: Time, event: ClientEvent, out: &mut Out) -> ProcessStep {
         match (self, event) {
             (Self::Kubectl(it), ClientEvent::Kubectl(event)) => {
                 out.nested(|out| it.handle(now, event, out))
@@ -55,12 +55,12 @@ impl ClientProgram {
     }
 
     /// Takes the etcd snapshots that an exited program has written.
-    pub fn take_saved(&mut self) -> Vec<etcdctl::SavedSnapshot> {
+    pub(crate) fn take_saved(&mut self) -> Vec<etcdctl::SavedSnapshot> {
         if let Self::Etcdctl(process) = self { process.take_saved() } else { Vec::new() }
     }
 
     /// Closes the program's connections.
-    pub fn hang_up(&mut self, out: &mut Out) {
+    pub(crate) fn hang_up(&mut self, out: &mut Out) {
         match self {
             Self::Kubectl(process) => out.nested(|out| process.disconnect(out)),
             Self::Etcdctl(process) => out.nested(|out| process.close_connections(out)),
@@ -73,43 +73,43 @@ impl ClientProgram {
     }
 
     /// Returns the program if it is one that runs on kubectl's client.
-    pub fn guest(&mut self) -> Option<&mut dyn Guest> {
+    pub(crate) fn guest(&mut self) -> Option<&mut dyn Guest> {
         if let Self::Kubectl(process) = self { process.guest() } else { None }
     }
 
     /// Returns the kubeconfig if the program changed it.
-    pub fn config(&self) -> Option<&Arc<KubeConfig>> {
+    pub(crate) fn config(&self) -> Option<&Arc<KubeConfig>> {
         self.kubectl()?.config()
     }
 
     /// Returns the local port it serves, if any. Such a program does not exit on its own.
-    pub fn serving(&self) -> Option<&LocalListener> {
+    pub(crate) fn serving(&self) -> Option<&LocalListener> {
         self.kubectl()?.listener()
     }
 
     /// Returns whether the program in a container is waiting for a line, or `None` if it reads no
     /// input.
-    pub fn awaits_input(&self) -> Option<bool> {
+    pub(crate) fn awaits_input(&self) -> Option<bool> {
         self.kubectl()?.awaits_input()
     }
 
     /// Returns the prompt of the program in a container while it waits for a line.
-    pub fn prompt(&self) -> Option<&Str> {
+    pub(crate) fn prompt(&self) -> Option<&Str> {
         self.kubectl()?.prompt()
     }
 
     /// Returns the piped input.
-    pub fn stdin(&self) -> Option<Str> {
+    pub(crate) fn stdin(&self) -> Option<Str> {
         self.kubectl()?.stdin()
     }
 
     /// Returns the host in whose container etcdctl runs, if any.
-    pub fn container_host(&self) -> Option<&Str> {
+    pub(crate) fn container_host(&self) -> Option<&Str> {
         if let Self::Etcdctl(process) = self { process.inside() } else { None }
     }
 
     /// Handles Ctrl+C. Returns whether it was passed on to a shell in a container.
-    pub fn interrupt(&mut self, out: &mut Out) -> bool {
+    pub(crate) fn interrupt(&mut self, out: &mut Out) -> bool {
         if let Self::Kubectl(process) = self {
             out.nested(|out| process.interrupt(out))
         } else {
@@ -118,7 +118,7 @@ impl ClientProgram {
     }
 
     /// Sends a typed line; `None` is Ctrl+D.
-    pub fn type_line(&mut self, line: Option<&str>, out: &mut Out) {
+    pub(crate) fn type_line(&mut self, line: Option<&str>, out: &mut Out) {
         if let Self::Kubectl(process) = self {
             out.nested(|out| process.type_line(line, out));
         }

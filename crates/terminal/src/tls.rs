@@ -25,7 +25,7 @@ impl Terminal {
 }
 
 /// Returns the serving certificates of the machines on which the user may have changed them.
-pub fn certificates(hosts: &VecMap<u16, RemoteMachine>) -> Arc<[(HostId, Str)]> {
+pub(crate) fn certificates(hosts: &VecMap<u16, RemoteMachine>) -> Arc<[(HostId, Str)]> {
     let certificate = |host: &RemoteMachine| Some((host.id, host.files.get(SERVING_CERT)?.clone()));
     hosts.values().filter_map(certificate).collect()
 }

@@ -55,7 +55,7 @@ const CLEAR: [&str; 2] = ["\u{1b}[2J", "\u{1b}[3J"];
 
 /// A client program that is waiting to be started.
 #[derive(Clone, Debug)]
-pub struct ClientLaunch {
+pub(crate) struct ClientLaunch {
     /// The ID of the waiting process.
     pub id: u32,
     /// The environment ID of the machine it runs on.
@@ -69,7 +69,7 @@ pub struct ClientLaunch {
 
 /// A network request that a process is blocked on.
 #[derive(Clone, Debug)]
-pub struct NetCall {
+pub(crate) struct NetCall {
     /// The ID of the waiting process.
     pub id: u32,
     /// The call number.
@@ -83,7 +83,7 @@ pub struct NetCall {
 
 /// The workstation, and the machines that the user has logged in to.
 #[derive(Clone, Debug)]
-pub struct Workstation {
+pub(crate) struct Workstation {
     pub screen: Screen,
     pub hints: Hints,
     /// The workstation's files.
@@ -143,7 +143,7 @@ impl Default for Workstation {
 }
 
 /// Returns the names of all programs and builtins.
-pub fn names() -> impl Iterator<Item = &'static str> {
+pub(crate) fn names() -> impl Iterator<Item = &'static str> {
     let common = userland::names().filter(|name| *name != "[");
     common.chain(userland::shell::names()).chain(PROCESS_UTILS).chain(TERMINAL_PROGRAMS)
 }
@@ -164,17 +164,17 @@ fn reads_stdin(program: &str, args: &[Str]) -> bool {
 
 impl Workstation {
     /// Returns the files of the machine `env_id`.
-    pub fn files_at(&self, env_id: u16) -> &Files {
+    pub(crate) fn files_at(&self, env_id: u16) -> &Files {
         self.hosts.get(&env_id).map_or(&self.files, |host| &host.files)
     }
 
-    pub fn files_at_mut(&mut self, env_id: u16) -> &mut Files {
+    pub(crate) fn files_at_mut(&mut self, env_id: u16) -> &mut Files {
         self.hosts.get_mut(&env_id).map_or(&mut self.files, |host| &mut host.files)
     }
 
     /// Splits a name such as `node-1:/etc/hosts` into environment ID and path. Other names are on
     /// the workstation.
-    pub fn find<'a>(&self, name: &'a str) -> (u16, &'a str) {
+    pub(crate) fn find<'a>(&self, name: &'a str) -> (u16, &'a str) {
         let remote = name.split_once(':').filter(|(_, path)| path.starts_with('/'));
         let known = remote.and_then(|(host, path)| {
             let mut hosts = self.hosts.iter();
@@ -184,7 +184,7 @@ impl Workstation {
     }
 
     /// Saves a file from the page. Empty text deletes it.
-    pub fn save_file(&mut self, name: &str, text: Str) {
+    pub(crate) fn save_file(&mut self, name: &str, text: Str) {
         use userland::Files as _;
         let (env_id, name) = self.find(name);
         let files = self.files_at_mut(env_id);
@@ -196,7 +196,7 @@ impl Workstation {
     }
 
     /// Prints an error of the terminal itself.
-    pub fn print_error(&mut self, text: &str) {
+    pub(crate) fn print_error(&mut self, text: &str) {
         self.screen.print(&OutputChunk { stream: Stream::Err, text: text.into() });
     }
 
@@ -212,7 +212,7 @@ impl Workstation {
 
     /// Blocks a process on a network call. A call to the workstation's localhost is refused at
     /// once, unless its port is the API server's.
-    pub fn call(&mut self, id: u32, mut request: NetRequest) -> ProgramState {
+    pub(crate) fn call(&mut self, id: u32, mut request: NetRequest) -> ProgramState {
         let from = self.hosts.get(&self.current_env_id).map(|host| host.id);
         let is_local = matches!(request.host(), Some("localhost" | "127.0.0.1" | "[::1]"));
         if from.is_none() && is_local && request.port() != Some(SERVER_PORT) {
@@ -418,7 +418,7 @@ impl userland::World for Workstation {
 }
 
 /// Returns the user's interactive shell.
-pub fn shell(variables: impl IntoIterator<Item = (&'static str, Str)>) -> Shell {
+pub(crate) fn shell(variables: impl IntoIterator<Item = (&'static str, Str)>) -> Shell {
     let mut shell = Shell {
         dialect: Dialect::Interactive,
         name: "bash".into(),

@@ -8,7 +8,7 @@ use super::{Payload, Record};
 use orrery_sim::RecordId;
 
 #[derive(Clone, Debug)]
-pub struct Run<P> {
+pub(crate) struct Run<P> {
     segments: VecDeque<Arc<Segment<P>>>,
     /// One past the ID of the last record.
     end: RecordId,
@@ -17,36 +17,36 @@ pub struct Run<P> {
 
 impl<P: Payload> Run<P> {
     /// Creates an empty run whose first record will be `start`.
-    pub fn starting_at(start: RecordId) -> Self {
+    pub(crate) fn starting_at(start: RecordId) -> Self {
         Self { segments: VecDeque::new(), end: start, bytes: 0 }
     }
 
     /// Returns the ID of the first record, or the end if the run is empty.
-    pub fn start(&self) -> RecordId {
+    pub(crate) fn start(&self) -> RecordId {
         self.segments.front().map_or(self.end, |segment| segment.start())
     }
 
     /// Returns one past the ID of the last record.
-    pub fn end(&self) -> RecordId {
+    pub(crate) fn end(&self) -> RecordId {
         self.end
     }
 
     /// Returns the number of segments.
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.segments.len()
     }
 
-    pub fn bytes(&self) -> usize {
+    pub(crate) fn bytes(&self) -> usize {
         self.bytes
     }
 
     /// Returns this run's share of the bytes, dividing each segment equally among its owners.
-    pub fn bytes_shared(&self) -> usize {
+    pub(crate) fn bytes_shared(&self) -> usize {
         let share = |segment: &Arc<Segment<P>>| segment.bytes() / Arc::strong_count(segment);
         self.segments.iter().map(share).sum()
     }
 
-    pub fn push(&mut self, record: Record<P>) {
+    pub(crate) fn push(&mut self, record: Record<P>) {
         if self.segments.back().is_none_or(|segment| segment.is_full()) {
             self.segments.push_back(Arc::new(Segment::starting_at(self.end)));
         }
@@ -57,13 +57,13 @@ impl<P: Payload> Run<P> {
     }
 
     /// Removes and returns the first segment.
-    pub fn pop_front(&mut self) -> Option<Arc<Segment<P>>> {
+    pub(crate) fn pop_front(&mut self) -> Option<Arc<Segment<P>>> {
         let first = self.segments.pop_front()?;
         self.bytes -= first.bytes();
         Some(first)
     }
 
-    pub fn get(&self, id: RecordId) -> Option<&Record<P>> {
+    pub(crate) fn get(&self, id: RecordId) -> Option<&Record<P>> {
         // Most lookups are for recent causes, so the last segment is checked first.
         if let Some(record) = self.segments.back()?.get(id) {
             return Some(record);
@@ -73,32 +73,32 @@ impl<P: Payload> Run<P> {
     }
 
     /// Returns the first record at or after `position`, or the end if there is none.
-    pub fn first_at(&self, position: u64) -> RecordId {
+    pub(crate) fn first_at(&self, position: u64) -> RecordId {
         let at = self.segments.partition_point(|segment| segment.last_position() < position);
         self.segments.get(at).map_or(self.end, |segment| segment.first_at(position))
     }
 
-    pub fn first_position(&self) -> Option<u64> {
+    pub(crate) fn first_position(&self) -> Option<u64> {
         Some(self.get(self.start())?.position)
     }
 
-    pub fn last_position(&self) -> Option<u64> {
+    pub(crate) fn last_position(&self) -> Option<u64> {
         self.segments.back().map(|segment| segment.last_position())
     }
 
-    pub fn from(&self, from: RecordId) -> impl Iterator<Item = (RecordId, &Record<P>)> {
+    pub(crate) fn from(&self, from: RecordId) -> impl Iterator<Item = (RecordId, &Record<P>)> {
         let first = self.segments.partition_point(|segment| segment.end() <= from);
         self.segments.range(first..).flat_map(move |segment| segment.from(from))
     }
 
     /// Iterates backward over the records, starting at `to` (inclusive).
-    pub fn back_from(&self, to: RecordId) -> impl Iterator<Item = (RecordId, &Record<P>)> {
+    pub(crate) fn back_from(&self, to: RecordId) -> impl Iterator<Item = (RecordId, &Record<P>)> {
         let last = self.segments.partition_point(|segment| segment.start() <= to);
         self.segments.range(..last).rev().flat_map(move |segment| segment.back_from(to))
     }
 
     /// Removes record `id` and all after it.
-    pub fn cut(&mut self, id: RecordId) {
+    pub(crate) fn cut(&mut self, id: RecordId) {
         while self.segments.back().is_some_and(|segment| segment.start() >= id) {
             self.segments.pop_back();
         }

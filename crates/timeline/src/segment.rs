@@ -7,65 +7,65 @@ use orrery_sim::RecordId;
 const CAPACITY: usize = 2048;
 
 #[derive(Clone, Debug)]
-pub struct Segment<P> {
+pub(crate) struct Segment<P> {
     start: RecordId,
     records: Vec<Record<P>>,
     bytes: usize,
 }
 
 impl<P: Payload> Segment<P> {
-    pub fn starting_at(start: RecordId) -> Self {
+    pub(crate) fn starting_at(start: RecordId) -> Self {
         Self { start, records: Vec::with_capacity(CAPACITY), bytes: 0 }
     }
 
-    pub fn start(&self) -> RecordId {
+    pub(crate) fn start(&self) -> RecordId {
         self.start
     }
 
     /// Returns one past the ID of the last record.
-    pub fn end(&self) -> RecordId {
+    pub(crate) fn end(&self) -> RecordId {
         RecordId(self.start.0 + self.records.len() as u64)
     }
 
-    pub fn bytes(&self) -> usize {
+    pub(crate) fn bytes(&self) -> usize {
         self.bytes
     }
 
-    pub fn is_full(&self) -> bool {
+    pub(crate) fn is_full(&self) -> bool {
         self.records.len() >= CAPACITY
     }
 
-    pub fn last_position(&self) -> u64 {
+    pub(crate) fn last_position(&self) -> u64 {
         self.records.last().map_or(0, |record| record.position)
     }
 
-    pub fn push(&mut self, record: Record<P>) {
+    pub(crate) fn push(&mut self, record: Record<P>) {
         self.bytes += record.bytes();
         self.records.push(record);
     }
 
-    pub fn get(&self, id: RecordId) -> Option<&Record<P>> {
+    pub(crate) fn get(&self, id: RecordId) -> Option<&Record<P>> {
         self.records.get(id.0.checked_sub(self.start.0)? as usize)
     }
 
     /// Returns the first record at or after `position`, or the end if there is none.
-    pub fn first_at(&self, position: u64) -> RecordId {
+    pub(crate) fn first_at(&self, position: u64) -> RecordId {
         let at = self.records.partition_point(|record| record.position < position);
         RecordId(self.start.0 + at as u64)
     }
 
-    pub fn from(&self, from: RecordId) -> impl Iterator<Item = (RecordId, &Record<P>)> {
+    pub(crate) fn from(&self, from: RecordId) -> impl Iterator<Item = (RecordId, &Record<P>)> {
         let skip = from.0.saturating_sub(self.start.0) as usize;
         self.numbered().skip(skip)
     }
 
-    pub fn back_from(&self, to: RecordId) -> impl Iterator<Item = (RecordId, &Record<P>)> {
+    pub(crate) fn back_from(&self, to: RecordId) -> impl Iterator<Item = (RecordId, &Record<P>)> {
         let keep = (to.0 + 1).saturating_sub(self.start.0) as usize;
         self.numbered().take(keep).rev()
     }
 
     /// Removes record `id` and all after it.
-    pub fn cut(&mut self, id: RecordId) {
+    pub(crate) fn cut(&mut self, id: RecordId) {
         self.records.truncate(id.0.saturating_sub(self.start.0) as usize);
         self.bytes = self.records.iter().map(Record::bytes).sum();
     }

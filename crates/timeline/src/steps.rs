@@ -5,7 +5,7 @@ use orrery_sim::Log;
 /// Positions in ascending order. There may be dozens per pod and none is ever evicted, so each is
 /// stored as a two-byte offset from the start of its bucket.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Steps {
+pub(crate) struct Steps {
     offsets: Log<u16>,
     buckets: Log<Bucket>,
 }
@@ -21,7 +21,7 @@ struct Bucket {
 
 impl Steps {
     /// Appends `position`, unless it equals the last one.
-    pub fn push(&mut self, position: u64) {
+    pub(crate) fn push(&mut self, position: u64) {
         let start = bucket_start(position);
         let offset = (position - start) as u16;
         if self.buckets.last().is_none_or(|last| last.start != start) {
@@ -33,21 +33,21 @@ impl Steps {
     }
 
     /// Returns the first step after `position`.
-    pub fn after(&self, position: u64) -> Option<u64> {
+    pub(crate) fn after(&self, position: u64) -> Option<u64> {
         self.at(self.first_from(position + 1))
     }
 
     /// Returns the last step before `position`.
-    pub fn before(&self, position: u64) -> Option<u64> {
+    pub(crate) fn before(&self, position: u64) -> Option<u64> {
         self.at(self.first_from(position).checked_sub(1)?)
     }
 
-    pub fn contains(&self, position: u64) -> bool {
+    pub(crate) fn contains(&self, position: u64) -> bool {
         self.at(self.first_from(position)) == Some(position)
     }
 
     /// Removes all steps at or after `position`.
-    pub fn cut(&mut self, position: u64) {
+    pub(crate) fn cut(&mut self, position: u64) {
         let end = self.first_from(position);
         self.offsets.cut_back(end);
         self.buckets.cut_back(self.buckets.partition_point(|bucket| bucket.first < end));

@@ -9,7 +9,7 @@ use orrery_sim::Rng;
 
 /// An open device.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Device {
+pub(crate) enum Device {
     Zero,
     /// The seed of the next read.
     Random(u64),
@@ -17,7 +17,7 @@ pub enum Device {
 
 impl Device {
     /// Opens the device at `path`, if it is one. `reader` tells readers at the same time apart.
-    pub fn open(path: &str, world: &dyn World, reader: u32) -> Option<Self> {
+    pub(crate) fn open(path: &str, world: &dyn World, reader: u32) -> Option<Self> {
         if !matches!(path, "/dev/random" | "/dev/urandom") {
             return (path == "/dev/zero").then_some(Self::Zero);
         }
@@ -25,7 +25,7 @@ impl Device {
         Some(Self::Random(rng.nth(&world.process_env().hostname, world.version()).next_u64()))
     }
 
-    pub fn read(&mut self, len: usize) -> String {
+    pub(crate) fn read(&mut self, len: usize) -> String {
         let Self::Random(seed) = self else { return "\0".repeat(len) };
         let mut rng = Rng::new(*seed);
         *seed = rng.next_u64();

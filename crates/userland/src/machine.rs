@@ -16,7 +16,7 @@ use orrery_sim::budget::Budget;
 use orrery_sim::{Duration, Time};
 
 /// Maximum number of processes; `fork` fails beyond it.
-pub const PROCESSES_MAX: usize = 100;
+pub(crate) const PROCESSES_MAX: usize = 100;
 
 /// The environment a process runs in and the channel that receives its output.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]

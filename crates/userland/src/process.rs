@@ -3,7 +3,7 @@
 //! Models the standard streams, blocking and signals of a Linux process. A standalone program is
 //! the only command of a shell that exits with it.
 
-pub mod signal;
+pub(crate) mod signal;
 mod stdin;
 
 use std::collections::BTreeMap;
@@ -25,7 +25,7 @@ use orrery_sim::{Duration, Time};
 const FLOOD_BYTES: usize = 32 << 10;
 
 /// The machine state available to a process during its time slice.
-pub struct Kernel<'a> {
+pub(crate) struct Kernel<'a> {
     pub world: &'a mut dyn World,
     pub pipes: &'a mut Pipes,
     pub exited: &'a mut BTreeMap<u32, ExitStatus>,
@@ -43,14 +43,14 @@ pub struct Kernel<'a> {
 }
 
 /// The result of one step.
-pub enum Flow {
+pub(crate) enum Flow {
     Continue,
     Blocked,
     Exited(ExitStatus),
 }
 
 #[derive(Clone, Debug)]
-pub struct Process {
+pub(crate) struct Process {
     pub id: u32,
     pub attachment: Attachment,
     /// The command line shown by `ps`.
@@ -88,7 +88,7 @@ pub struct Process {
 
 /// A foreground program or wait that can block.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Task {
+pub(crate) enum Task {
     /// A standard utility: its argv, the stdin read so far (`None` until requested), the number of
     /// bytes already printed and the number of bytes of stdin that it has not run on yet.
     Tool(Arc<[Str]>, Option<String>, usize, usize),
@@ -121,7 +121,7 @@ pub enum Task {
 }
 
 impl Process {
-    pub fn new(
+    pub(crate) fn new(
         id: u32,
         attachment: Attachment,
         shell: Shell,
@@ -153,12 +153,12 @@ impl Process {
 
     /// Returns whether the shell has nothing to do after the current program. A real shell would
     /// `exec` that program.
-    pub fn is_last_command(&self) -> bool {
+    pub(crate) fn is_last_command(&self) -> bool {
         self.shell.traps.is_empty() && self.work.iter().all(Work::is_cleanup)
     }
 
     /// Returns whether the process can make progress.
-    pub fn is_ready(
+    pub(crate) fn is_ready(
         &self,
         now: Time,
         pipes: &Pipes,
@@ -200,7 +200,7 @@ impl Process {
     }
 
     /// Returns whether the process computes, as opposed to waiting.
-    pub fn is_computing(&self) -> bool {
+    pub(crate) fn is_computing(&self) -> bool {
         // A utility that has not requested stdin does not block on it.
         matches!(
             self.task,
@@ -209,7 +209,7 @@ impl Process {
     }
 
     /// Returns the time of the next timer of the process.
-    pub fn next_wakeup(&self) -> Option<Time> {
+    pub(crate) fn next_wakeup(&self) -> Option<Time> {
         let timer = match &self.task {
             Some(Task::SleepUntil(time, _) | Task::OomKill(time)) => Some(*time),
             _ => None,
@@ -218,7 +218,7 @@ impl Process {
     }
 
     /// Extends the current sleep.
-    pub fn extend_sleep(&mut self, by: Duration) {
+    pub(crate) fn extend_sleep(&mut self, by: Duration) {
         if let Some(Task::SleepUntil(time, _)) = &mut self.task {
             *time += by;
         }
@@ -233,14 +233,14 @@ impl Process {
     }
 
     /// Ends the foreground task with an exit code.
-    pub fn finish(&mut self, code: i32) {
+    pub(crate) fn finish(&mut self, code: i32) {
         self.task = None;
         self.shell.code = code & 0xff;
     }
 
     /// Returns `Some` if the process is waiting to read `pipe`, with `true` if it is a shell
     /// reading commands.
-    pub fn blocked_on(&self, pipe: u32) -> Option<bool> {
+    pub(crate) fn blocked_on(&self, pipe: u32) -> Option<bool> {
         let waits = match &self.task {
             Some(Task::Tool(_, input, ..)) => input.is_some(),
             Some(Task::Read(_) | Task::ShellInput | Task::ProgramInput) => true,
@@ -253,7 +253,7 @@ impl Process {
 
     /// Handles Ctrl+C. An interactive shell aborts its command and prompts again; any other process
     /// exits.
-    pub fn interrupt(&mut self, kernel: &mut Kernel<'_>) {
+    pub(crate) fn interrupt(&mut self, kernel: &mut Kernel<'_>) {
         self.is_stopped = false;
         if let Some(Task::WaitChildren(ids) | Task::WaitJobs(ids)) = self.task.take() {
             kernel.signals.extend(ids.into_iter().map(|id| (id, Str::new_static("INT"))));
@@ -271,7 +271,7 @@ impl Process {
     }
 
     /// Writes to the current destination of `stream`.
-    pub fn print(&mut self, kernel: &mut Kernel<'_>, stream: Stream, text: &str) {
+    pub(crate) fn print(&mut self, kernel: &mut Kernel<'_>, stream: Stream, text: &str) {
         if text.is_empty() {
             return;
         }
@@ -304,7 +304,7 @@ impl Process {
     }
 
     /// Prints the limit that the shell has exceeded, and aborts its command line or script.
-    pub fn abort(&mut self, limit: &str, kernel: &mut Kernel<'_>) {
+    pub(crate) fn abort(&mut self, limit: &str, kernel: &mut Kernel<'_>) {
         self.print_error(kernel, limit);
         self.task = None;
         self.expanded_bytes.clear();
@@ -315,13 +315,13 @@ impl Process {
     }
 
     /// Prints a shell error (`sh: …`) to stderr.
-    pub fn print_error(&mut self, kernel: &mut Kernel<'_>, text: &str) {
+    pub(crate) fn print_error(&mut self, kernel: &mut Kernel<'_>, text: &str) {
         let line = format!("{}{text}\n", self.shell.error_prefix());
         self.print(kernel, Stream::Err, &line);
     }
 
     /// Runs one step.
-    pub fn step(&mut self, kernel: &mut Kernel<'_>) -> Flow {
+    pub(crate) fn step(&mut self, kernel: &mut Kernel<'_>) -> Flow {
         if let Some(exit_status) = self.exit_status {
             return Flow::Exited(exit_status);
         }

@@ -12,7 +12,7 @@ use orrery_api::Str;
 use orrery_sim::{Duration, Time};
 
 /// A world with an in-memory file system.
-pub struct FakeWorld {
+pub(crate) struct FakeWorld {
     now: Time,
     files: BTreeMap<String, Entry>,
     version: u64,
@@ -21,7 +21,7 @@ pub struct FakeWorld {
 }
 
 impl FakeWorld {
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let dirs = ["/", "/tmp", "/etc", "/data"].map(|path| (path.to_owned(), Entry::dir()));
         let mut files = BTreeMap::from(dirs);
         files.insert("/etc/a.txt".to_owned(), Entry::text("one\ntwo\n"));

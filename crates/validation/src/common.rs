@@ -9,21 +9,21 @@ use orrery_api::{Quantity, Value};
 use orrery_sim::VecSet;
 
 /// Requires the field to be one of `values`.
-pub fn one_of(field: &Field, values: &[&str], errors: &mut Errors) {
+pub(crate) fn one_of(field: &Field, values: &[&str], errors: &mut Errors) {
     if !values.contains(&field.text()) {
         errors.not_supported(field, field.text(), values);
     }
 }
 
 /// Like [`one_of`], but accepts an unset field.
-pub fn one_of_if_set(field: &Field, values: &[&str], errors: &mut Errors) {
+pub(crate) fn one_of_if_set(field: &Field, values: &[&str], errors: &mut Errors) {
     if field.is_set() {
         one_of(field, values, errors);
     }
 }
 
 /// Requires each named field of `parent` to be non-empty.
-pub fn require_fields(parent: &Field, names: &[&str], errors: &mut Errors) {
+pub(crate) fn require_fields(parent: &Field, names: &[&str], errors: &mut Errors) {
     for name in names {
         let field = parent.at(name);
         if field.is_empty() {
@@ -33,7 +33,7 @@ pub fn require_fields(parent: &Field, names: &[&str], errors: &mut Errors) {
 }
 
 /// Requires a non-empty name that is a valid URL path segment. Models IsPathSegmentName.
-pub fn path_segment(field: &Field, errors: &mut Errors) {
+pub(crate) fn path_segment(field: &Field, errors: &mut Errors) {
     if field.is_empty() {
         return errors.required(field, "");
     }
@@ -41,7 +41,7 @@ pub fn path_segment(field: &Field, errors: &mut Errors) {
 }
 
 /// Requires each named field to equal its value in `old`. Models ValidateImmutableField.
-pub fn require_immutable(parent: &Field, old: &Field, names: &[&str], errors: &mut Errors) {
+pub(crate) fn require_immutable(parent: &Field, old: &Field, names: &[&str], errors: &mut Errors) {
     for name in names {
         let (field, before) = (parent.at(name), old.at(name));
         if !super::semantically_equal(field.value, before.value) {
@@ -51,7 +51,7 @@ pub fn require_immutable(parent: &Field, old: &Field, names: &[&str], errors: &m
 }
 
 /// Requires a non-negative integer or a percentage. Models ValidatePositiveIntOrPercent.
-pub fn int_or_percent(field: &Field, errors: &mut Errors) {
+pub(crate) fn int_or_percent(field: &Field, errors: &mut Errors) {
     match field.value {
         Value::Str(percent) => errors.each(field, text::percent(percent)),
         _ => not_negative(field, errors),
@@ -59,14 +59,14 @@ pub fn int_or_percent(field: &Field, errors: &mut Errors) {
 }
 
 /// Models IsNotMoreThan100Percent.
-pub fn at_most_100_percent(field: &Field, errors: &mut Errors) {
+pub(crate) fn at_most_100_percent(field: &Field, errors: &mut Errors) {
     if field.text().ends_with('%') && int_or_percent_value(field.value) > 100 {
         errors.invalid(field, field, "must not be greater than 100%");
     }
 }
 
 /// Returns the integer or percentage, or 0 if it does not parse. Models getIntOrPercentValue.
-pub fn int_or_percent_value(value: &Value) -> i64 {
+pub(crate) fn int_or_percent_value(value: &Value) -> i64 {
     match value {
         Value::Str(percent) => percent.strip_suffix('%').unwrap_or(percent).parse().unwrap_or(0),
         other => other.as_int().unwrap_or(0),
@@ -74,7 +74,7 @@ pub fn int_or_percent_value(value: &Value) -> i64 {
 }
 
 /// Requires a quantity, if set, to be greater than zero. Models ValidatePositiveQuantityValue.
-pub fn positive_quantity(field: &Field, detail: &str, errors: &mut Errors) {
+pub(crate) fn positive_quantity(field: &Field, detail: &str, errors: &mut Errors) {
     let Some(amount) = Quantity::parse(field.text()) else { return };
     if amount.is_zero() || amount.is_negative() {
         errors.invalid(field, amount, detail);
@@ -83,7 +83,7 @@ pub fn positive_quantity(field: &Field, detail: &str, errors: &mut Errors) {
 
 /// Like [`require_immutable`] for one struct field, which the error prints as the Go struct
 /// `go_type`.
-pub fn require_immutable_struct(
+pub(crate) fn require_immutable_struct(
     parent: &Field,
     old: &Field,
     (name, go_type): (&str, &'static go::Struct),
@@ -96,7 +96,7 @@ pub fn require_immutable_struct(
 }
 
 /// Models ValidateCSIDriverName.
-pub fn csi_driver_name(field: &Field, errors: &mut Errors) {
+pub(crate) fn csi_driver_name(field: &Field, errors: &mut Errors) {
     const BYTES_MAX: usize = 63;
     if field.is_empty() {
         errors.required(field, "");
@@ -108,7 +108,7 @@ pub fn csi_driver_name(field: &Field, errors: &mut Errors) {
 }
 
 /// Requires the form `<domain>/<path>`. Models IsDomainPrefixedPath.
-pub fn domain_prefixed_path(field: &Field, errors: &mut Errors) {
+pub(crate) fn domain_prefixed_path(field: &Field, errors: &mut Errors) {
     let text = field.text();
     let (domain, path) = match text.split_once('/') {
         Some((domain, path)) if !domain.is_empty() && !path.is_empty() => (domain, path),
@@ -129,14 +129,14 @@ pub fn domain_prefixed_path(field: &Field, errors: &mut Errors) {
 }
 
 /// Adds the field's string to `seen` and reports a duplicate if it was already there.
-pub fn distinct(field: &Field, seen: &mut VecSet<String>, errors: &mut Errors) {
+pub(crate) fn distinct(field: &Field, seen: &mut VecSet<String>, errors: &mut Errors) {
     if !seen.insert(field.text().to_owned()) {
         errors.duplicate(field, field.text(), "");
     }
 }
 
 /// Requires `*`, if present, to be the only item in `list`. Returns whether it is present.
-pub fn exclusive_wildcard(list: &Field, nouns: &str, errors: &mut Errors) -> bool {
+pub(crate) fn exclusive_wildcard(list: &Field, nouns: &str, errors: &mut Errors) -> bool {
     let has_wildcard = list.value.items().iter().any(|item| item.text() == "*");
     if has_wildcard && list.len() > 1 {
         let detail = format!("if '*' is present, must not specify other {nouns}");

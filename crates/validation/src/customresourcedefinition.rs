@@ -180,7 +180,7 @@ fn selectable_fields(fields: &Field, schema: &Value, errors: &mut Errors) {
 
 /// Returns the type of the property at `path`, or why the path is invalid. Models schema/cel
 /// ValidFieldPath.
-pub fn property_type<'a>(schema: &'a Value, path: &str) -> Result<&'a str, String> {
+pub(crate) fn property_type<'a>(schema: &'a Value, path: &str) -> Result<&'a str, String> {
     let Some(segments) = path.strip_prefix('.') else {
         let start = path.split(['.', '[']).next().unwrap_or_default();
         return Err(format!("expected [ or . but got: {start}"));

@@ -8,7 +8,7 @@ use super::{Errors, Field};
 use orrery_cidr::Prefix;
 
 /// Parses an IP address, allowing leading zeros in IPv4 octets.
-pub fn parse(text: &str) -> Option<IpAddr> {
+pub(crate) fn parse(text: &str) -> Option<IpAddr> {
     if text.contains(':') {
         return text.parse::<Ipv6Addr>().ok().map(IpAddr::V6);
     }
@@ -24,13 +24,13 @@ pub fn parse(text: &str) -> Option<IpAddr> {
     parts.next().is_none().then_some(IpAddr::V4(Ipv4Addr::from(octets)))
 }
 
-pub fn is_v6(text: &str) -> bool {
+pub(crate) fn is_v6(text: &str) -> bool {
     matches!(parse(text), Some(IpAddr::V6(_)))
 }
 
 /// Returns whether `texts` includes both IP families; any string that is not IPv6 counts as IPv4.
 /// Models IsDualStackIPStrings.
-pub fn is_dual_stack<'a>(texts: impl Iterator<Item = &'a str>) -> bool {
+pub(crate) fn is_dual_stack<'a>(texts: impl Iterator<Item = &'a str>) -> bool {
     let (mut v4, mut v6) = (false, false);
     for text in texts {
         if is_v6(text) { v6 = true } else { v4 = true }
@@ -39,7 +39,7 @@ pub fn is_dual_stack<'a>(texts: impl Iterator<Item = &'a str>) -> bool {
 }
 
 /// Requires a valid IP address. Models IsValidIPForLegacyField.
-pub fn check(field: &Field, errors: &mut Errors) {
+pub(crate) fn check(field: &Field, errors: &mut Errors) {
     if let Some(detail) = ip_error(field.text()) {
         errors.invalid(field, field.text(), detail);
     }
@@ -47,7 +47,7 @@ pub fn check(field: &Field, errors: &mut Errors) {
 
 /// Returns an error message unless `text` is a valid IP address in canonical form. Models
 /// IsValidIP.
-pub fn canonical_ip_error(text: &str) -> Option<Cow<'static, str>> {
+pub(crate) fn canonical_ip_error(text: &str) -> Option<Cow<'static, str>> {
     ip_error(text).map(Cow::Borrowed).or_else(|| non_canonical_error(text, parse(text)?))
 }
 
@@ -63,14 +63,14 @@ fn ip_error(text: &str) -> Option<&'static str> {
 }
 
 /// Requires a valid CIDR. Models IsValidCIDRForLegacyField.
-pub fn check_cidr(field: &Field, text: &str, errors: &mut Errors) {
+pub(crate) fn check_cidr(field: &Field, text: &str, errors: &mut Errors) {
     if let Some(detail) = cidr_error(text) {
         errors.invalid(field, text, detail);
     }
 }
 
 /// Requires a valid CIDR in canonical form. Models IsValidCIDR.
-pub fn check_canonical_cidr(field: &Field, errors: &mut Errors) {
+pub(crate) fn check_canonical_cidr(field: &Field, errors: &mut Errors) {
     let text = field.text();
     let canonical = || parse_cidr(text).map(|it| format!("{}/{}", it.address, it.length));
     let error = cidr_error(text).map(Cow::Borrowed);
@@ -115,7 +115,7 @@ fn is_ipv4_mapped(address: IpAddr) -> bool {
 
 /// Rejects unspecified, loopback, link-local and link-local multicast addresses. Models
 /// pkg/apis/core/validation ValidateNonSpecialIP.
-pub fn check_not_special(field: &Field, errors: &mut Errors) {
+pub(crate) fn check_not_special(field: &Field, errors: &mut Errors) {
     let text = field.text();
     let Some(address) = parse(text) else {
         return errors.invalid(field, text, "must be a valid IP address");
@@ -142,13 +142,13 @@ pub fn check_not_special(field: &Field, errors: &mut Errors) {
 }
 
 /// Returns whether `inner` is a strict subset of `outer`, or `None` if either is not a CIDR.
-pub fn is_strictly_within(inner: &str, outer: &str) -> Option<bool> {
+pub(crate) fn is_strictly_within(inner: &str, outer: &str) -> Option<bool> {
     let (inner, outer) = (parse_cidr(inner)?, parse_cidr(outer)?);
     Some(outer.contains(inner.address) && inner.length > outer.length)
 }
 
 /// Parses a CIDR, whose octets may have leading zeros.
-pub fn parse_cidr(text: &str) -> Option<Prefix> {
+pub(crate) fn parse_cidr(text: &str) -> Option<Prefix> {
     Prefix::parse_with(text, parse)
 }
 

@@ -13,13 +13,13 @@ use orrery_sim::VecSet;
 const ANNOTATIONS_BYTES_MAX: usize = 256 * 1024;
 
 /// Error message for a change to an immutable field.
-pub const IMMUTABLE: &str = "field is immutable";
+pub(crate) const IMMUTABLE: &str = "field is immutable";
 
 /// Error message for a negative number.
-pub const NEGATIVE: &str = "must be greater than or equal to 0";
+pub(crate) const NEGATIVE: &str = "must be greater than or equal to 0";
 
 /// Validates metadata on create, after the name has been generated. Models ValidateObjectMeta.
-pub fn create(meta: &Field, namespaced: bool, name_check: NameCheck, errors: &mut Errors) {
+pub(crate) fn create(meta: &Field, namespaced: bool, name_check: NameCheck, errors: &mut Errors) {
     let generate_name = meta.at("generateName");
     if !generate_name.is_empty() {
         errors.each(&generate_name, name_check(generate_name.text(), true));
@@ -48,7 +48,7 @@ pub fn create(meta: &Field, namespaced: bool, name_check: NameCheck, errors: &mu
 
 /// Validates a metadata update. Models ValidateObjectMetaUpdate, except that the storage layer
 /// ensures there is a resource version.
-pub fn update(meta: &Field, old: &Field, errors: &mut Errors) {
+pub(crate) fn update(meta: &Field, old: &Field, errors: &mut Errors) {
     let finalizers = meta.at("finalizers");
     if old.at("deletionTimestamp").is_set() {
         no_new_finalizers(&finalizers, &old.at("finalizers"), errors);
@@ -82,7 +82,7 @@ pub fn update(meta: &Field, old: &Field, errors: &mut Errors) {
 }
 
 /// Validates labels, or any map with the same syntax. Models ValidateLabels.
-pub fn labels(labels: &Field, errors: &mut Errors) {
+pub(crate) fn labels(labels: &Field, errors: &mut Errors) {
     for (key, value) in labels.entries() {
         errors.each_of(labels, key, text::qualified_name(key));
         errors.each_of(labels, value.text(), text::label_value(value.text()));
@@ -90,7 +90,7 @@ pub fn labels(labels: &Field, errors: &mut Errors) {
 }
 
 /// Models ValidateAnnotations. Keys follow the syntax of label keys, ignoring case.
-pub fn annotations(annotations: &Field, errors: &mut Errors) {
+pub(crate) fn annotations(annotations: &Field, errors: &mut Errors) {
     let mut bytes = 0;
     for (key, value) in annotations.entries() {
         let lower = match key.bytes().any(|b| b.is_ascii_uppercase()) {
@@ -106,7 +106,7 @@ pub fn annotations(annotations: &Field, errors: &mut Errors) {
 }
 
 /// Models ValidateNonnegativeField.
-pub fn not_negative(field: &Field, errors: &mut Errors) {
+pub(crate) fn not_negative(field: &Field, errors: &mut Errors) {
     if let Some(number) = field.int().filter(|number| *number < 0) {
         errors.invalid(field, number, NEGATIVE);
     }
@@ -114,7 +114,7 @@ pub fn not_negative(field: &Field, errors: &mut Errors) {
 
 /// Requires a standard Kubernetes finalizer or a fully qualified name. Models
 /// validateFinalizerName.
-pub fn finalizer(field: &Field, name: &str, errors: &mut Errors) {
+pub(crate) fn finalizer(field: &Field, name: &str, errors: &mut Errors) {
     errors.each_of(field, name, text::qualified_name(name));
     standard_finalizer(field, name, errors);
 }

@@ -8,7 +8,7 @@ use orrery_api::Quantity;
 use orrery_api::formats as text;
 
 /// A validator for the resource names allowed in some context.
-pub type ResourceNameCheck = fn(field: &Field, name: &str, errors: &mut Errors);
+pub(crate) type ResourceNameCheck = fn(field: &Field, name: &str, errors: &mut Errors);
 
 /// Standard resource names.
 const STANDARD_RESOURCES: [&str; 20] = [
@@ -48,13 +48,13 @@ const INTEGER_RESOURCES: [&str; 9] = [
 ];
 
 /// Parses the field as a quantity. Returns `None` if it is absent or malformed.
-pub fn parse(field: &Field) -> Option<Quantity> {
+pub(crate) fn parse(field: &Field) -> Option<Quantity> {
     Quantity::parse(field.text())
 }
 
 /// Requires a non-negative quantity, and an integer for countable resources. Models
 /// ValidateResourceQuantityValue.
-pub fn resource_quantity(field: &Field, resource: &str, errors: &mut Errors) {
+pub(crate) fn resource_quantity(field: &Field, resource: &str, errors: &mut Errors) {
     let Some(quantity) = parse(field) else {
         return;
     };
@@ -65,14 +65,14 @@ pub fn resource_quantity(field: &Field, resource: &str, errors: &mut Errors) {
 }
 
 /// Models ValidateNonnegativeQuantity.
-pub fn not_negative(field: &Field, quantity: Quantity, errors: &mut Errors) {
+pub(crate) fn not_negative(field: &Field, quantity: Quantity, errors: &mut Errors) {
     if quantity.is_negative() {
         errors.invalid(field, quantity, NEGATIVE);
     }
 }
 
 /// Models validateContainerResourceName.
-pub fn container_resource_name(field: &Field, name: &str, errors: &mut Errors) {
+pub(crate) fn container_resource_name(field: &Field, name: &str, errors: &mut Errors) {
     resource_name(field, name, errors);
     if !name.contains('/') {
         let standard = matches!(name, "cpu" | "memory" | "ephemeral-storage");
@@ -85,7 +85,7 @@ pub fn container_resource_name(field: &Field, name: &str, errors: &mut Errors) {
 }
 
 /// Models validatePodResourceName.
-pub fn pod_resource_name(field: &Field, name: &str, errors: &mut Errors) {
+pub(crate) fn pod_resource_name(field: &Field, name: &str, errors: &mut Errors) {
     let before = errors.len();
     resource_name(field, name, errors);
     if errors.len() == before && !orrery_api::resources::is_pod_level_resource(name) {
@@ -94,7 +94,7 @@ pub fn pod_resource_name(field: &Field, name: &str, errors: &mut Errors) {
 }
 
 /// Models ValidateResourceQuotaResourceName.
-pub fn quota_resource_name(field: &Field, name: &str, errors: &mut Errors) {
+pub(crate) fn quota_resource_name(field: &Field, name: &str, errors: &mut Errors) {
     resource_name(field, name, errors);
     if !name.contains('/') && !is_standard_quota(name) {
         errors.invalid(field, name, "must be a standard resource for quota");
@@ -102,23 +102,23 @@ pub fn quota_resource_name(field: &Field, name: &str, errors: &mut Errors) {
 }
 
 /// Returns whether a ResourceQuota can limit the resource. Models IsStandardQuotaResourceName.
-pub fn is_standard_quota(name: &str) -> bool {
+pub(crate) fn is_standard_quota(name: &str) -> bool {
     is_standard(name) && name != "storage"
 }
 
 /// Models IsOvercommitAllowed.
-pub fn is_overcommit_allowed(name: &str) -> bool {
+pub(crate) fn is_overcommit_allowed(name: &str) -> bool {
     is_native(name) && !is_huge_page(name)
 }
 
 /// Models IsHugePageResourceName.
-pub fn is_huge_page(name: &str) -> bool {
+pub(crate) fn is_huge_page(name: &str) -> bool {
     name.starts_with("hugepages-")
 }
 
 /// Returns whether `quantity` is a multiple of the page size in `name`. Models
 /// IsHugePageResourceValueDivisible.
-pub fn is_page_size_multiple(name: &str, quantity: Quantity) -> bool {
+pub(crate) fn is_page_size_multiple(name: &str, quantity: Quantity) -> bool {
     let size = name.strip_prefix("hugepages-").and_then(Quantity::parse).map_or(0, Quantity::value);
     size > 0 && quantity.is_whole() && quantity.value() % size == 0
 }

@@ -5,7 +5,7 @@
 const REPEATS_MAX: u32 = 1000;
 
 /// Returns Go's error message if `text` is not a valid regular expression.
-pub fn syntax_error(text: &str) -> Option<String> {
+pub(crate) fn syntax_error(text: &str) -> Option<String> {
     let parser =
         RegexpParser { input: text, rest: text, open_groups: 0, previous: PreviousElement::Empty };
     parser

@@ -13,14 +13,14 @@ use orrery_api::Value;
 use orrery_sim::VecSet;
 
 /// Maximum nesting depth; deeper schemas are not validated.
-pub const DEPTH_MAX: usize = 100;
+pub(crate) const DEPTH_MAX: usize = 100;
 /// Supported values of `type`.
 const TYPES: [&str; 6] = ["array", "boolean", "integer", "number", "object", "string"];
 /// JSON Schema keywords that CRDs do not support.
-pub const UNSUPPORTED_KEYWORDS: [&str; 6] =
+pub(crate) const UNSUPPORTED_KEYWORDS: [&str; 6] =
     ["id", "additionalItems", "patternProperties", "definitions", "dependencies", "$ref"];
 /// Logical junctors that take a list of schemas.
-pub const JUNCTORS: [&str; 3] = ["allOf", "oneOf", "anyOf"];
+pub(crate) const JUNCTORS: [&str; 3] = ["allOf", "oneOf", "anyOf"];
 
 /// The TypeMeta and ObjectMeta fields of a resource.
 const META_FIELDS: [&str; 3] = ["apiVersion", "kind", "metadata"];
@@ -46,7 +46,7 @@ const FORBIDDEN_AT_ROOT: [&str; 15] = [
 
 /// Validates a version's `openAPIV3Schema`. `has_status` is whether the status subresource is
 /// enabled.
-pub fn check(root: &Field, has_status: bool, errors: &mut Errors) {
+pub(crate) fn check(root: &Field, has_status: bool, errors: &mut Errors) {
     if has_status {
         root_with_status(root, errors);
     }

@@ -8,7 +8,7 @@ use orrery_api::labels::Selector;
 use orrery_api::types::LabelSelector;
 
 /// Validates an optional label selector. Models ValidateLabelSelector.
-pub fn label_selector(selector: &Field, errors: &mut Errors) {
+pub(crate) fn label_selector(selector: &Field, errors: &mut Errors) {
     if !selector.is_set() {
         return;
     }
@@ -21,7 +21,7 @@ pub fn label_selector(selector: &Field, errors: &mut Errors) {
 /// Requires a workload's selector to be set, valid and non-empty. Returns `false` only if it is
 /// malformed, in which case callers skip the template. Models the common part of
 /// ValidateDeploymentSpec and ValidateReplicaSetSpec.
-pub fn workload_selector(selector: &Field, errors: &mut Errors) -> bool {
+pub(crate) fn workload_selector(selector: &Field, errors: &mut Errors) -> bool {
     if !selector.is_set() {
         errors.required(selector, "");
         return true;
@@ -37,7 +37,7 @@ pub fn workload_selector(selector: &Field, errors: &mut Errors) -> bool {
 }
 
 /// Requires the selector to match the labels of the pod template.
-pub fn matches_template(selector: &Field, template: &Field, errors: &mut Errors) {
+pub(crate) fn matches_template(selector: &Field, template: &Field, errors: &mut Errors) {
     let metadata = template.at("metadata");
     let labels = metadata.at("labels");
     if does_not_match(selector, &labels) {
@@ -46,7 +46,7 @@ pub fn matches_template(selector: &Field, template: &Field, errors: &mut Errors)
 }
 
 /// Requires a selector, if set, to have at least one requirement.
-pub fn not_empty(selector: &Field, detail: &str, errors: &mut Errors) {
+pub(crate) fn not_empty(selector: &Field, detail: &str, errors: &mut Errors) {
     if selector.is_set() && is_empty(selector) {
         errors.invalid(selector, to_json(selector), detail);
     }
@@ -54,7 +54,7 @@ pub fn not_empty(selector: &Field, detail: &str, errors: &mut Errors) {
 
 /// Returns whether the selector fails to match `labels`. An absent selector matches nothing; an
 /// empty one matches everything and is rejected by [`not_empty`].
-pub fn does_not_match(selector: &Field, labels: &Field) -> bool {
+pub(crate) fn does_not_match(selector: &Field, labels: &Field) -> bool {
     if !selector.is_set() {
         return true;
     }
@@ -63,7 +63,7 @@ pub fn does_not_match(selector: &Field, labels: &Field) -> bool {
 }
 
 /// Formats the selector as it appears in validation errors.
-pub fn to_json(selector: &Field) -> Json {
+pub(crate) fn to_json(selector: &Field) -> Json {
     match selector.value.is_null() {
         true => Json("null".to_owned()),
         false => Json(go::compact(&go::LABEL_SELECTOR, selector.value)),

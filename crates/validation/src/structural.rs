@@ -19,7 +19,7 @@ enum Level {
 }
 
 /// Requires a version's schema to be structural. Models ValidateStructural.
-pub fn check(root: &Field, errors: &mut Errors) {
+pub(crate) fn check(root: &Field, errors: &mut Errors) {
     if !is_convertible(root.value, 0) {
         return;
     }

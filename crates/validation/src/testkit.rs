@@ -8,7 +8,7 @@ use orrery_testkit::{json, resource_of};
 use crate::{defaults, validate_create};
 
 /// Decodes `object` as a `resource`: canonicalizes quantities and drops unknown and null fields.
-pub fn decode(resource: Resource, object: &Value) -> Value {
+pub(crate) fn decode(resource: Resource, object: &Value) -> Value {
     decode_type(resource.ty(), object)
 }
 
@@ -41,7 +41,7 @@ fn decode_value(ty: &Ty, value: &Value) -> Value {
 }
 
 /// Runs the apiserver's create steps that precede validation: decode, default, admit and prepare.
-pub fn prepare_for_create(resource: Resource, object: &Value) -> Value {
+pub(crate) fn prepare_for_create(resource: Resource, object: &Value) -> Value {
     let mut object = decode(resource, object);
     defaults::apply(resource, &mut object);
     // The recordings use these placeholders for values that differ between runs.
@@ -133,7 +133,7 @@ fn mount_token(spec: &mut Value) {
 }
 
 /// Returns the error kubectl prints on creating `object`, or an empty string if it is valid.
-pub fn create_error(object: &Value) -> String {
+pub(crate) fn create_error(object: &Value) -> String {
     let resource = resource_of(object).expect("a known kind");
     let prepared = prepare_for_create(resource, object);
     let causes = validate_create(resource, &prepared);
@@ -141,7 +141,7 @@ pub fn create_error(object: &Value) -> String {
 }
 
 /// Formats an Invalid error as kubectl prints it. Models kubectl/pkg/cmd/util/helpers.go.
-pub fn format_invalid_error(resource: Resource, name: &str, causes: &[Cause]) -> String {
+pub(crate) fn format_invalid_error(resource: Resource, name: &str, causes: &[Cause]) -> String {
     let head = format!("The {} \"{name}\" is invalid: ", resource.info().kind);
     match causes {
         [] => String::new(),

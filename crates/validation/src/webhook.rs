@@ -10,7 +10,7 @@ const VERSIONS: [&str; 2] = ["v1", "v1beta1"];
 const FORMAT_HINT: &str = "; desired format: https://host[/path]";
 
 /// Validates a `clientConfig`, which must have exactly one of `url` and `service`.
-pub fn client(client: &Field, errors: &mut Errors) {
+pub(crate) fn client(client: &Field, errors: &mut Errors) {
     let (url, service) = (client.at("url"), client.at("service"));
     match (url.is_set(), service.is_set()) {
         (true, false) => self::url(&url, errors),
@@ -21,7 +21,7 @@ pub fn client(client: &Field, errors: &mut Errors) {
 
 /// Validates a webhook's review versions, of which the apiserver must support at least one. Models
 /// validateAdmissionReviewVersions and validateConversionReviewVersions.
-pub fn versions(versions: &Field, detail: &str, errors: &mut Errors) {
+pub(crate) fn versions(versions: &Field, detail: &str, errors: &mut Errors) {
     if versions.is_empty() {
         return errors.required(versions, detail);
     }

@@ -10,7 +10,7 @@ use crate::{CommandResult, files_below, locate, read_lesson, read_text};
 const USAGE: &str = "usage: orrery lesson check PATH...";
 
 /// Runs `orrery lesson ARGS...`.
-pub fn lesson(args: &[String]) -> CommandResult {
+pub(crate) fn lesson(args: &[String]) -> CommandResult {
     let [command, paths @ ..] = args else { return Err(USAGE.to_owned()) };
     if command != "check" || paths.is_empty() {
         return Err(USAGE.to_owned());

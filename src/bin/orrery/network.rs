@@ -10,7 +10,7 @@ use orrery::sim::SharedSort;
 use super::CommandResult;
 
 /// Runs `orrery conform-network DIR`.
-pub fn conform(args: &[String]) -> CommandResult {
+pub(crate) fn conform(args: &[String]) -> CommandResult {
     let [dir] = args else { return Err("usage: orrery conform-network DIR".to_owned()) };
     let dir = Path::new(dir);
     let cases = cases(&dir.join("kube-proxy"))?;

@@ -15,7 +15,7 @@ macro_rules! println {
 
 /// Writes to stdout. A broken pipe is ignored, so that a served cluster keeps running and a script
 /// still yields its exit code.
-pub fn print(args: Arguments) {
+pub(crate) fn print(args: Arguments) {
     match stdout().write_fmt(args) {
         Err(error) if error.kind() != ErrorKind::BrokenPipe => {
             eprintln!("cannot write to stdout: {error}");

@@ -25,7 +25,7 @@ as: power off master-1, isolate node-2, stop kube-scheduler master-1. Press Ctrl
 ";
 
 /// Runs `orrery serve [FLAG...] [FILE...]`.
-pub fn serve(args: &[String]) -> Result<bool, String> {
+pub(crate) fn serve(args: &[String]) -> Result<bool, String> {
     if args.iter().any(|arg| arg == "--help" || arg == "-h") {
         print!("{USAGE}");
         return Ok(true);

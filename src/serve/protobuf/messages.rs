@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 /// The fields of a message, by field number.
-pub type MessageFields = BTreeMap<u32, FieldEntry>;
+pub(super) type MessageFields = BTreeMap<u32, FieldEntry>;
 
 /// The meaning of one field number.
 #[derive(Debug)]
-pub enum FieldEntry {
+pub(super) enum FieldEntry {
     /// A field with its JSON name.
     Field(&'static str, FieldType),
     /// A nested message whose fields are inlined in JSON.
@@ -16,7 +16,7 @@ pub enum FieldEntry {
 }
 
 #[derive(Debug)]
-pub struct FieldType {
+pub(super) struct FieldType {
     pub cardinality: Cardinality,
     /// The type of the value, or of each item.
     pub kind: ValueType,
@@ -26,7 +26,7 @@ pub struct FieldType {
 
 /// Whether a field is singular, repeated or a map.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Cardinality {
+pub(super) enum Cardinality {
     One,
     List,
     Map,
@@ -34,7 +34,7 @@ pub enum Cardinality {
 
 /// The type of a single value.
 #[derive(Clone, Copy, Debug)]
-pub enum ValueType {
+pub(super) enum ValueType {
     String,
     Bool,
     Int,
@@ -78,13 +78,13 @@ static MESSAGES: LazyLock<Messages> = LazyLock::new(|| {
 });
 
 /// Returns the message with this name.
-pub fn by_name(name: &str) -> Option<&'static MessageFields> {
+pub(super) fn by_name(name: &str) -> Option<&'static MessageFields> {
     MESSAGES.by_name.get(name)
 }
 
 /// Returns the message for a kind. `DeleteOptions` matches any version, because clients send it
 /// with the version of the deleted object.
-pub fn by_kind(api_version: &str, kind: &str) -> Option<&'static MessageFields> {
+pub(super) fn by_kind(api_version: &str, kind: &str) -> Option<&'static MessageFields> {
     if kind == "DeleteOptions" {
         return by_name("meta.v1.DeleteOptions");
     }
@@ -144,7 +144,7 @@ fn parse_type(ty: &'static str, pointer: bool) -> FieldType {
 
 /// Asserts that every message referenced by a field is in the table.
 #[cfg(test)]
-pub fn check() {
+pub(super) fn check() {
     fn check_fields(fields: &MessageFields) {
         for entry in fields.values() {
             match entry {

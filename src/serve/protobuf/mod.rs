@@ -18,7 +18,7 @@
 //! bounded multiple of its length.
 
 mod messages;
-pub mod swagger;
+pub(super) mod swagger;
 mod wire;
 
 use messages::{Cardinality, FieldEntry, FieldType, MessageFields, ValueType};
@@ -31,10 +31,10 @@ const MAGIC: &[u8] = b"k8s\0";
 const DEPTH_MAX: usize = 64;
 
 /// A decoding error message.
-pub type DecodeError = &'static str;
+pub(super) type DecodeError = &'static str;
 
 /// Decodes a `runtime.Unknown` envelope and the object inside it.
-pub fn decode(bytes: &[u8]) -> Result<Value, DecodeError> {
+pub(super) fn decode(bytes: &[u8]) -> Result<Value, DecodeError> {
     let bytes = bytes.strip_prefix(MAGIC).ok_or("the body is not a protobuf object")?;
     let (mut api_version, mut kind, mut raw) = (String::new(), String::new(), &[][..]);
     for field in Reader::new(bytes) {

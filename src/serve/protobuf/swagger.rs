@@ -12,7 +12,7 @@ const ACCEPT_PROTOBUF: &str = "application/com.github.proto-openapi.spec.v2@v1.0
 const MEDIA_TYPE: &str = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
 
 /// Rewrites a request for the protobuf document into one for JSON. Returns whether it did.
-pub fn rewrite_accept(request: &mut HttpRequest) -> bool {
+pub(crate) fn rewrite_accept(request: &mut HttpRequest) -> bool {
     if request.path != "/openapi/v2" {
         return false;
     }
@@ -22,7 +22,7 @@ pub fn rewrite_accept(request: &mut HttpRequest) -> bool {
 }
 
 /// Encodes a document and returns its media type and bytes.
-pub fn encode(document: &Value) -> (&'static str, Vec<u8>) {
+pub(crate) fn encode(document: &Value) -> (&'static str, Vec<u8>) {
     let mut out = Vec::new();
     text(&mut out, 1, document.at("swagger").text());
     let mut info = Vec::new();

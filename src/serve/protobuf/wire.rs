@@ -6,7 +6,7 @@ use orrery_manifest as manifest;
 
 /// The undecoded value of a field.
 #[derive(Clone, Copy, Debug)]
-pub enum WireValue<'a> {
+pub(super) enum WireValue<'a> {
     /// A varint or fixed-width number.
     Number(u64),
     /// A length-delimited value: a string, bytes or a message.
@@ -14,14 +14,14 @@ pub enum WireValue<'a> {
 }
 
 /// An iterator over the fields of a message. It ends after the first error.
-pub struct Reader<'a> {
+pub(super) struct Reader<'a> {
     rest: &'a [u8],
 }
 
 const TRUNCATED: DecodeError = "the message is truncated";
 
 impl<'a> Reader<'a> {
-    pub fn new(bytes: &'a [u8]) -> Self {
+    pub(super) fn new(bytes: &'a [u8]) -> Self {
         Self { rest: bytes }
     }
 
@@ -81,7 +81,7 @@ impl<'a> Iterator for Reader<'a> {
 
 impl<'a> WireValue<'a> {
     /// Returns the length-delimited value, or an error for a number.
-    pub fn bytes(&self) -> Result<&'a [u8], DecodeError> {
+    pub(super) fn bytes(&self) -> Result<&'a [u8], DecodeError> {
         match self {
             Self::Bytes(bytes) => Ok(bytes),
             Self::Number(_) => Err("expected bytes, found a number"),
@@ -89,7 +89,7 @@ impl<'a> WireValue<'a> {
     }
 
     /// Returns the number as a two's-complement `i64`, or an error for bytes.
-    pub fn number(&self) -> Result<i64, DecodeError> {
+    pub(super) fn number(&self) -> Result<i64, DecodeError> {
         match self {
             Self::Number(number) => Ok(number.cast_signed()),
             Self::Bytes(_) => Err("expected a number, found bytes"),
@@ -98,18 +98,18 @@ impl<'a> WireValue<'a> {
 }
 
 /// Decodes a UTF-8 string.
-pub fn text(bytes: &[u8]) -> Result<String, DecodeError> {
+pub(super) fn text(bytes: &[u8]) -> Result<String, DecodeError> {
     std::str::from_utf8(bytes).map(str::to_owned).map_err(|_| "invalid UTF-8")
 }
 
 /// Decodes a double. Rejects NaN and infinities, which JSON cannot represent.
-pub fn double(content: &WireValue<'_>) -> Result<Value, DecodeError> {
+pub(super) fn double(content: &WireValue<'_>) -> Result<Value, DecodeError> {
     let number = f64::from_bits(content.number()?.cast_unsigned());
     if number.is_finite() { Ok(Value::Float(number)) } else { Err("a number is not finite") }
 }
 
 /// Decodes a `Time` or `MicroTime`. Returns null for the zero time.
-pub fn time(bytes: &[u8], micros: bool) -> Result<Value, DecodeError> {
+pub(super) fn time(bytes: &[u8], micros: bool) -> Result<Value, DecodeError> {
     let (mut secs, mut nanos) = (0_i64, 0_i64);
     for field in Reader::new(bytes) {
         match field? {
@@ -131,7 +131,7 @@ pub fn time(bytes: &[u8], micros: bool) -> Result<Value, DecodeError> {
 }
 
 /// Decodes a `Quantity` to its string form.
-pub fn quantity(bytes: &[u8]) -> Result<Value, DecodeError> {
+pub(super) fn quantity(bytes: &[u8]) -> Result<Value, DecodeError> {
     let mut quantity = String::new();
     for field in Reader::new(bytes) {
         if let (1, WireValue::Bytes(bytes)) = field? {
@@ -142,7 +142,7 @@ pub fn quantity(bytes: &[u8]) -> Result<Value, DecodeError> {
 }
 
 /// Decodes an `IntOrString`.
-pub fn int_or_string(bytes: &[u8]) -> Result<Value, DecodeError> {
+pub(super) fn int_or_string(bytes: &[u8]) -> Result<Value, DecodeError> {
     let (mut is_string, mut number, mut string) = (false, 0_i64, String::new());
     for field in Reader::new(bytes) {
         match field? {
@@ -157,7 +157,7 @@ pub fn int_or_string(bytes: &[u8]) -> Result<Value, DecodeError> {
 }
 
 /// Decodes a message that wraps raw JSON.
-pub fn json(bytes: &[u8]) -> Result<Value, DecodeError> {
+pub(super) fn json(bytes: &[u8]) -> Result<Value, DecodeError> {
     let mut value = Value::Null;
     for field in Reader::new(bytes) {
         if let (1, WireValue::Bytes(bytes)) = field? {
@@ -168,7 +168,7 @@ pub fn json(bytes: &[u8]) -> Result<Value, DecodeError> {
 }
 
 /// Decodes a message that wraps a list of strings.
-pub fn string_list(bytes: &[u8]) -> Result<Value, DecodeError> {
+pub(super) fn string_list(bytes: &[u8]) -> Result<Value, DecodeError> {
     let mut string_list = Vec::new();
     for field in Reader::new(bytes) {
         if let (1, WireValue::Bytes(bytes)) = field? {

@@ -19,7 +19,7 @@ const GOAWAY: u16 = 7;
 
 /// A frame received from the client.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Frame {
+pub(super) enum Frame {
     /// SYN_STREAM: the ID and headers of a new stream.
     Open(u32, Vec<(String, String)>),
     /// A data frame: the stream ID and payload.
@@ -36,7 +36,7 @@ pub enum Frame {
 
 /// An incremental parser of client frames.
 #[derive(Default)]
-pub struct Reader {
+pub(super) struct Reader {
     buffer: Vec<u8>,
     headers: HeaderDecoder,
 }
@@ -47,7 +47,7 @@ fn number(bytes: &[u8]) -> u32 {
 
 impl Reader {
     /// Buffers `bytes` and returns the frames that are now complete, or `None` on a protocol error.
-    pub fn read(&mut self, bytes: &[u8]) -> Option<Vec<Frame>> {
+    pub(super) fn read(&mut self, bytes: &[u8]) -> Option<Vec<Frame>> {
         self.buffer.extend_from_slice(bytes);
         let mut frames = Vec::new();
         while let Some((head, rest)) = self.buffer.split_at_checked(8) {
@@ -98,12 +98,12 @@ fn control(kind: u16, body: &[u8]) -> Vec<u8> {
 }
 
 /// Encodes a data frame. `is_last` sets FLAG_FIN.
-pub fn data(stream: u32, bytes: &[u8], is_last: bool) -> Vec<u8> {
+pub(super) fn data(stream: u32, bytes: &[u8], is_last: bool) -> Vec<u8> {
     encode(stream, u8::from(is_last), bytes)
 }
 
 /// Encodes a SYN_REPLY. `is_first` marks the session's first header block.
-pub fn reply(stream: u32, is_first: bool) -> Vec<u8> {
+pub(super) fn reply(stream: u32, is_first: bool) -> Vec<u8> {
     control(
         SYN_REPLY,
         &[&stream.to_be_bytes()[..], &super::headers::empty_block(is_first)].concat(),
@@ -111,7 +111,7 @@ pub fn reply(stream: u32, is_first: bool) -> Vec<u8> {
 }
 
 /// Encodes the reply to a PING.
-pub fn pong(number: u32) -> Vec<u8> {
+pub(super) fn pong(number: u32) -> Vec<u8> {
     control(PING, &number.to_be_bytes())
 }
 

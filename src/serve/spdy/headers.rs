@@ -40,7 +40,7 @@ fn dictionary() -> Vec<u8> {
 
 /// The header decompressor of one session.
 #[derive(Default)]
-pub struct HeaderDecoder {
+pub(super) struct HeaderDecoder {
     state: DecompressorOxide,
     /// The dictionary followed by the latest output; empty before the first frame.
     window: Vec<u8>,
@@ -48,7 +48,7 @@ pub struct HeaderDecoder {
 
 impl HeaderDecoder {
     /// Decompresses and parses the next header block. Returns `None` if it is invalid.
-    pub fn read(&mut self, mut block: &[u8]) -> Option<Vec<(String, String)>> {
+    pub(super) fn read(&mut self, mut block: &[u8]) -> Option<Vec<(String, String)>> {
         if self.window.is_empty() {
             // The zlib header has two bytes, followed by a four-byte dictionary ID if FDICT is set.
             let has_dictionary = block.get(1)? & 0x20 != 0;
@@ -85,7 +85,7 @@ fn parse_pairs(mut text: &[u8]) -> Option<Vec<(String, String)>> {
 }
 
 /// Encodes an empty header block. `is_first` prepends the zlib header.
-pub fn empty_block(is_first: bool) -> Vec<u8> {
+pub(super) fn empty_block(is_first: bool) -> Vec<u8> {
     let begin: &[u8] = if is_first { &[0x78, 0x01] } else { &[] };
     // A stored block holds the four-byte header count. The empty block after it is a sync flush, so
     // that the reader does not wait for more input.

@@ -26,7 +26,7 @@ use super::listener::Line;
 use orrery_api::HttpRequest;
 
 /// The WebSocket subprotocol of the tunnel.
-pub const PROTOCOL: &str = "SPDY/3.1+portforward.k8s.io";
+pub(super) const PROTOCOL: &str = "SPDY/3.1+portforward.k8s.io";
 /// The time that a connection stays open for a response after the client half-closes it.
 const LINGER: Duration = Duration::from_millis(500);
 /// The maximum number of concurrent connections per tunnel.
@@ -66,12 +66,12 @@ struct Tunnel {
 
 /// Sets a placeholder port on the upgrade request, which only checks access. The client names the
 /// real port with each connection.
-pub fn set_placeholder_port(request: &mut HttpRequest) {
+pub(super) fn set_placeholder_port(request: &mut HttpRequest) {
     request.query = "ports=1".into();
 }
 
 /// Forwards connections to the pod that `request` names until the client disconnects.
-pub async fn run_tunnel(
+pub(super) async fn run_tunnel(
     mut socket: WebSocketStream<TokioIo<Upgraded>>,
     peer: Arc<Peer>,
     request: Arc<HttpRequest>,

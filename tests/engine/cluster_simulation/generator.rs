@@ -10,14 +10,14 @@ const REPLICAS_MAX: u64 = 12;
 const DEPLOYMENTS_MAX: u64 = 3;
 
 #[derive(Default)]
-pub struct CommandGenerator {
+pub(super) struct CommandGenerator {
     /// Number of shell commands generated so far; varies the image tag.
     generated: u64,
 }
 
 impl CommandGenerator {
     /// Returns a random command, or `None` to do nothing this turn.
-    pub fn generate(&mut self, cluster: &Cluster, rng: &mut Rng) -> Option<Command> {
+    pub(super) fn generate(&mut self, cluster: &Cluster, rng: &mut Rng) -> Option<Command> {
         if rng.chance(550_000) {
             return self.generate_line(cluster, rng);
         }
@@ -50,7 +50,7 @@ impl CommandGenerator {
     }
 
     /// Returns the commands that undo every fault that `generate` can inject.
-    pub fn recovery_commands(cluster: &Cluster) -> Vec<Command> {
+    pub(super) fn recovery_commands(cluster: &Cluster) -> Vec<Command> {
         let topology = cluster.topology();
         let hosts = || topology.hosts().filter(|host| *host < topology.balancer());
         let power_on =

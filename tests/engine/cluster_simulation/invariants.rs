@@ -17,7 +17,7 @@ const DEPTH: u64 = 20;
 
 /// Invariant checker. Called after every event; skips the checks whose inputs have not changed.
 #[derive(Default)]
-pub struct Invariants {
+pub(super) struct Invariants {
     history: History,
     /// Each member's (running, term, commit index, last index) at the previous check.
     raft_states: Vec<(bool, u64, u64, u64)>,
@@ -25,7 +25,7 @@ pub struct Invariants {
 }
 
 impl Invariants {
-    pub fn check(&mut self, cluster: &Cluster) -> CheckResult {
+    pub(super) fn check(&mut self, cluster: &Cluster) -> CheckResult {
         self.check_raft(cluster)?;
         let Some(store) = cluster.store().filter(|store| store.revision() > self.revision) else {
             return Ok(());
@@ -101,7 +101,7 @@ fn check_pods(store: &Store<Stored>) -> CheckResult {
 
 /// Describes the first unmet convergence condition. Returns `None` once every node is ready, every
 /// ReplicaSet has its replicas and every Deployment is rolled out.
-pub fn unmet_condition(cluster: &Cluster) -> Option<String> {
+pub(super) fn unmet_condition(cluster: &Cluster) -> Option<String> {
     if cluster.terminal().busy() {
         return Some("a command still runs".to_owned());
     }
@@ -132,7 +132,7 @@ pub fn unmet_condition(cluster: &Cluster) -> Option<String> {
 
 /// Returns whether every apiserver's cache has reached the store's revision. Fails if they all have
 /// but their contents differ from the store.
-pub fn are_caches_equal(cluster: &Cluster) -> Result<bool, String> {
+pub(super) fn are_caches_equal(cluster: &Cluster) -> Result<bool, String> {
     let Some(store) = cluster.store() else { return Ok(false) };
     let servers: Vec<_> =
         (0..cluster.topology().masters()).filter_map(|at| cluster.apiserver(at)).collect();
@@ -163,7 +163,7 @@ fn typed<K: Kind>(store: &Store<Stored>, resource: Resource) -> Vec<Typed<K>> {
 }
 
 /// Reads all objects of a resource directly from the etcd store.
-pub fn objects(store: &Store<Stored>, resource: Resource) -> Vec<Object> {
+pub(super) fn objects(store: &Store<Stored>, resource: Resource) -> Vec<Object> {
     let prefix = format!("{PREFIX}{}/", resource.info().storage);
     let found = store.range(&KeyRange::prefix(&prefix), 0, 0).expect("a readable revision");
     let object = |kv: &std::sync::Arc<orrery::etcd::mvcc::KeyValue<Stored>>| {

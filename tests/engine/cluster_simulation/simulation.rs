@@ -24,7 +24,7 @@ const PROGRESS_DEADLINE: Duration = Duration::from_secs(630);
 /// Maximum number of events to wait for all watch caches to catch up with the store.
 const CATCH_UP_EVENTS_MAX: u32 = 200_000;
 
-pub struct Simulation {
+pub(super) struct Simulation {
     cluster: Cluster,
     rng: Rng,
     generator: CommandGenerator,
@@ -32,10 +32,10 @@ pub struct Simulation {
     history: Vec<(Time, Command)>,
 }
 
-pub type CheckResult = Result<(), String>;
+pub(super) type CheckResult = Result<(), String>;
 
 impl Simulation {
-    pub fn new(style: Style, seed: u64) -> Self {
+    pub(super) fn new(style: Style, seed: u64) -> Self {
         let mut rng = Rng::new(seed).split(&format!("{style:?}"));
         let masters = [1, 3, 3, 3, 5][rng.below(5) as usize];
         let workers = (1..=2 + rng.below(4)).map(|n| Machine::new(format!("node-{n}"))).collect();
@@ -49,7 +49,7 @@ impl Simulation {
         }
     }
 
-    pub fn run(&mut self) -> CheckResult {
+    pub(super) fn run(&mut self) -> CheckResult {
         self.run_fault_phase()?;
         // A short heartbeat interval raises the rate of events by design.
         let mut faulty = self.cluster.clone();

@@ -11,12 +11,12 @@ use super::linearizability::{OPERATIONS_MAX, OpKind, Operation, is_linearizable}
 use super::world::NumericValue;
 
 /// Number of keys that clients use.
-pub const KEYS: usize = 2;
+pub(super) const KEYS: usize = 2;
 /// Client request timeout; longer than the members' own timeout.
-pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(8);
+pub(super) const REQUEST_TIMEOUT: Duration = Duration::from_secs(8);
 
 #[derive(Default)]
-pub struct Client {
+pub(super) struct Client {
     /// The ID of the request in flight. `pending_op` has its key and its index in that key's
     /// operations.
     pub in_flight: Option<u32>,
@@ -28,7 +28,7 @@ pub struct Client {
 
 /// The operations of all clients by key, and the revisions in their responses.
 #[derive(Default)]
-pub struct ClientHistory {
+pub(super) struct ClientHistory {
     operations: [Vec<Operation>; KEYS],
     /// The (request time, response time, revision) of each successful request.
     revisions: Vec<(Time, Time, u64)>,
@@ -38,7 +38,7 @@ pub struct ClientHistory {
 
 impl Client {
     /// Starts a random operation. Returns `None` if the chosen key has reached `OPERATIONS_MAX`.
-    pub fn next_request(
+    pub(super) fn next_request(
         &mut self,
         now: Time,
         history: &mut ClientHistory,
@@ -77,7 +77,7 @@ impl Client {
     }
 
     /// Records a response, unless its request has timed out.
-    pub fn handle_response(
+    pub(super) fn handle_response(
         &mut self,
         now: Time,
         number: u32,
@@ -113,7 +113,7 @@ impl Client {
     }
 
     /// Abandons request `number` if it is still in flight.
-    pub fn time_out(&mut self, number: u32) {
+    pub(super) fn time_out(&mut self, number: u32) {
         if self.in_flight == Some(number) {
             (self.in_flight, self.pending_op) = (None, None);
         }
@@ -122,7 +122,7 @@ impl Client {
 
 impl ClientHistory {
     /// Checks that the history is linearizable and that revisions never go backward.
-    pub fn check(&self) -> Result<(), String> {
+    pub(super) fn check(&self) -> Result<(), String> {
         for (key, operations) in self.operations.iter().enumerate() {
             if !is_linearizable(operations) {
                 return Err(format!("{} is not linearizable: {operations:#?}", name(key)));
@@ -143,6 +143,6 @@ impl ClientHistory {
     }
 }
 
-pub fn name(key: usize) -> String {
+pub(super) fn name(key: usize) -> String {
     format!("k/{key}")
 }

@@ -9,12 +9,12 @@ use orrery::sim::{HostId, Time};
 use super::world::{CheckResult, Event, Input, World};
 
 impl World {
-    pub fn inject_fault(&mut self, at: usize, fault: Fault) {
+    pub(super) fn inject_fault(&mut self, at: usize, fault: Fault) {
         self.log.push(format!("{:?} {at} {fault:?}", self.now));
         self.input_at(self.now, HostId(at as u16), Input::Fault(fault));
     }
 
-    pub fn inject_random_fault(&mut self) {
+    pub(super) fn inject_random_fault(&mut self) {
         let at = self.rng.below(self.hosts.len() as u64) as usize;
         let other = self.rng.below(self.hosts.len() as u64) as usize;
         match self.rng.below(15) {
@@ -50,7 +50,7 @@ impl World {
     }
 
     /// Returns how many copies of a peer message to deliver: 0 (dropped), 1, or 2 (duplicated).
-    pub fn copies(&mut self, from: u16, to: u16) -> u32 {
+    pub(super) fn copies(&mut self, from: u16, to: u16) -> u32 {
         match self.rng.below(100) {
             _ if self.cut.contains(&(from, to)) => 0,
             0 if self.is_faulty => 0,
@@ -59,13 +59,13 @@ impl World {
         }
     }
 
-    pub fn latency(&mut self, may_be_late: bool) -> Duration {
+    pub(super) fn latency(&mut self, may_be_late: bool) -> Duration {
         let is_late = may_be_late && self.is_faulty && self.rng.chance(20_000);
         let micros = if is_late { 400_000 } else { 1_000 };
         Duration::from_micros(200 + self.rng.below(micros))
     }
 
-    pub fn ordered_arrival(&mut self, from: u16, to: u16, sent: Time) -> Time {
+    pub(super) fn ordered_arrival(&mut self, from: u16, to: u16, sent: Time) -> Time {
         let at = sent + self.latency(false);
         let last = self.streams.entry((from, to)).or_default();
         *last = at.max(*last);
@@ -73,7 +73,7 @@ impl World {
     }
 
     /// Checks the Raft invariants if any member's state has changed.
-    pub fn check_raft(&mut self) -> CheckResult {
+    pub(super) fn check_raft(&mut self) -> CheckResult {
         let removed =
             self.removed_disks.iter().map(|disk| View::stopped(disk.id(), disk.storage()));
         let views: Vec<View<'_, _>> = self

@@ -11,7 +11,7 @@ use orrery::sim::Time;
 
 /// An operation on a key, with its result. Values are numbers; 0 means that the key is absent.
 #[derive(Clone, Copy, Debug)]
-pub enum OpKind {
+pub(super) enum OpKind {
     Put(u64),
     Get(u64),
     /// The expected value, the new value, and whether the comparison succeeded.
@@ -20,17 +20,17 @@ pub enum OpKind {
 
 /// An operation with its call and response times; `end` is `None` if no response arrived.
 #[derive(Clone, Copy, Debug)]
-pub struct Operation {
+pub(super) struct Operation {
     pub start: Time,
     pub end: Option<Time>,
     pub kind: OpKind,
 }
 
 /// Maximum number of operations per key; the checker keeps them in a `u128` bit set.
-pub const OPERATIONS_MAX: usize = 128;
+pub(super) const OPERATIONS_MAX: usize = 128;
 
 /// Returns whether some sequential order explains all results.
-pub fn is_linearizable(operations: &[Operation]) -> bool {
+pub(super) fn is_linearizable(operations: &[Operation]) -> bool {
     assert!(operations.len() <= OPERATIONS_MAX);
     let is_completed = |n: usize| operations[n].end.is_some();
     let all: u128 = (0..operations.len()).filter(|&n| is_completed(n)).map(|n| 1 << n).sum();

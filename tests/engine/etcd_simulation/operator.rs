@@ -16,7 +16,7 @@ const LEASED_PREFIX: &str = "l/";
 
 impl World {
     /// Sends a random administrative request to the leader, without waiting for the response.
-    pub fn send_random_admin_request(&mut self) {
+    pub(super) fn send_random_admin_request(&mut self) {
         let Some(leader) = self.leader() else { return };
         let membership = self.hosts[leader].member().expect("a leader").state().membership.clone();
         let members: Vec<_> = membership.iter().cloned().collect();
@@ -50,7 +50,7 @@ impl World {
     }
 
     /// Follows up on a response: attaches a key to a new lease, or frees disks and disarms alarms.
-    pub fn handle_admin_response(&mut self, response: Response<NumericValue>) {
+    pub(super) fn handle_admin_response(&mut self, response: Response<NumericValue>) {
         let request = match response.result {
             Ok(Reply::Granted { id, .. }) => {
                 let key = format!("{LEASED_PREFIX}{id}").into();
@@ -68,19 +68,19 @@ impl World {
     }
 
     /// Clears the full-disk fault on every host.
-    pub fn free_disks(&mut self) {
+    pub(super) fn free_disks(&mut self) {
         (0..self.hosts.len()).for_each(|at| self.inject_fault(at, Fault::FullDisk(false)));
     }
 
     /// Returns whether the member on `host` still has a leased key.
-    pub fn has_leased_keys(&self, host: usize) -> bool {
+    pub(super) fn has_leased_keys(&self, host: usize) -> bool {
         let Some(member) = self.hosts[host].member() else { return false };
         let leased = member.state().store.range(&KeyRange::prefix(LEASED_PREFIX), 0, 1);
         leased.is_ok_and(|found| !found.kvs.is_empty())
     }
 
     /// Wipes the disks of removed members and starts added ones.
-    pub fn reconcile_members(&mut self) {
+    pub(super) fn reconcile_members(&mut self) {
         let states = self.hosts.iter().filter_map(|host| host.member());
         let Some(newest) = states.max_by_key(|member| member.state().applied) else { return };
         let (membership, cluster) = (newest.state().membership.clone(), newest.cluster());
@@ -106,7 +106,7 @@ impl World {
         }
     }
 
-    pub fn leader(&self) -> Option<usize> {
+    pub(super) fn leader(&self) -> Option<usize> {
         let is_leader = |at: &usize| {
             let member = self.hosts[*at].member();
             member.is_some_and(|m| m.node().role() == Role::Leader && !m.is_paused())
@@ -117,16 +117,16 @@ impl World {
 }
 
 /// Returns the peer address of the member on `host`.
-pub fn address(host: usize) -> Address {
+pub(super) fn address(host: usize) -> Address {
     Address::new(HostId(host as u16), PEER_PORT)
 }
 
-pub fn url(host: usize) -> String {
+pub(super) fn url(host: usize) -> String {
     format!("https://10.0.0.{host}:{PEER_PORT}")
 }
 
 /// Returns the initial cluster member for `host`.
-pub fn initial_member(host: usize) -> Arc<MemberInfo> {
+pub(super) fn initial_member(host: usize) -> Arc<MemberInfo> {
     Arc::new(MemberInfo {
         id: host as u64 + 1,
         name: format!("m{host}").into(),

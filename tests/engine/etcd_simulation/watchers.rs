@@ -8,7 +8,7 @@ use orrery::etcd::rpc::{Cancelled, Error, Events, Request, WatchOptions};
 
 use super::world::NumericValue;
 
-pub struct Watcher {
+pub(super) struct Watcher {
     pub range: KeyRange,
     /// The request ID and host of the active watch, if any.
     pub active: Option<(u32, usize)>,
@@ -22,7 +22,7 @@ pub struct Watcher {
 }
 
 impl Watcher {
-    pub fn new(range: KeyRange) -> Self {
+    pub(super) fn new(range: KeyRange) -> Self {
         Self {
             range,
             active: None,
@@ -34,7 +34,7 @@ impl Watcher {
     }
 
     /// Returns a request that resumes the watch on `host` from the next revision.
-    pub fn resume(&mut self, host: usize) -> (u32, Request<NumericValue>) {
+    pub(super) fn resume(&mut self, host: usize) -> (u32, Request<NumericValue>) {
         self.next_number += 1;
         self.active = Some((self.next_number, host));
         let (range, from) = (self.range.clone(), self.next_revision);
@@ -42,7 +42,7 @@ impl Watcher {
     }
 
     /// Handles a batch of events, or the cancellation of the watch.
-    pub fn handle_events(
+    pub(super) fn handle_events(
         &mut self,
         number: u32,
         events: Result<Events<NumericValue>, Cancelled>,
@@ -80,7 +80,10 @@ impl Watcher {
 
     /// Checks that the watcher received exactly the matching events of `history` up to its current
     /// revision, apart from compacted ranges.
-    pub fn check(&self, history: &BTreeMap<u64, EventList<NumericValue>>) -> Result<(), String> {
+    pub(super) fn check(
+        &self,
+        history: &BTreeMap<u64, EventList<NumericValue>>,
+    ) -> Result<(), String> {
         let in_gap = |revision: u64| self.gaps.iter().any(|(a, b)| (*a..=*b).contains(&revision));
         for (revision, events) in history.range(2..self.next_revision) {
             let expected = events.iter().filter(|event| self.range.contains(event.key())).count();

@@ -18,7 +18,7 @@ use super::clients::{Client, ClientHistory, REQUEST_TIMEOUT};
 use super::operator::{address, initial_member};
 use super::watchers::Watcher;
 
-pub const PEER_PORT: u16 = 2380;
+pub(super) const PEER_PORT: u16 = 2380;
 /// The first host IDs of the clients, the membership operator and the watchers.
 const CLIENTS: u16 = 100;
 const OPERATOR: u16 = 200;
@@ -30,7 +30,7 @@ const SETTLE_TIMEOUT: Duration = Duration::from_secs(40);
 
 /// A numeric stored value.
 #[derive(Clone, PartialEq, Debug)]
-pub struct NumericValue(pub u64);
+pub(super) struct NumericValue(pub u64);
 
 impl StoredValue for NumericValue {
     type Derived = ();
@@ -54,16 +54,16 @@ impl StoredValue for NumericValue {
     }
 }
 
-pub type Input = orrery::etcd::Input<NumericValue>;
+pub(super) type Input = orrery::etcd::Input<NumericValue>;
 
 type Running = Member<NumericValue>;
 
-pub struct Host {
+pub(super) struct Host {
     pub state: Result<Running, Box<Disk<NumericValue>>>,
     incarnation: u32,
 }
 
-pub enum Event {
+pub(super) enum Event {
     Input(usize, u32, Input),
     ClientResponse(HostId, u32, Box<Response<NumericValue>>),
     WatchEvents(HostId, u32, Result<Events<NumericValue>, Cancelled>),
@@ -75,7 +75,7 @@ pub enum Event {
     ReconcileMembers,
 }
 
-pub struct World {
+pub(super) struct World {
     pub hosts: Vec<Host>,
     /// The disks of removed members. Members unaware of the removal still count them toward quorum.
     pub removed_disks: Vec<Disk<NumericValue>>,
@@ -101,20 +101,20 @@ pub struct World {
     pub log: Vec<String>,
 }
 
-pub type CheckResult = Result<(), String>;
+pub(super) type CheckResult = Result<(), String>;
 
 impl Host {
-    pub fn member(&self) -> Option<&Running> {
+    pub(super) fn member(&self) -> Option<&Running> {
         self.state.as_ref().ok()
     }
 
-    pub fn disk(&self) -> Option<&Disk<NumericValue>> {
+    pub(super) fn disk(&self) -> Option<&Disk<NumericValue>> {
         self.state.as_ref().err().map(|disk| &**disk)
     }
 }
 
 impl World {
-    pub fn new(seed: u64) -> Self {
+    pub(super) fn new(seed: u64) -> Self {
         let mut rng = Rng::new(seed).split("etcd");
         let initial_members = [1, 3, 3, 3, 5][rng.below(5) as usize];
         let spare = usize::from(initial_members > 1) * 2;
@@ -157,13 +157,13 @@ impl World {
     }
 
     /// Runs the fault injection phase.
-    pub fn run_fault_phase(&mut self) -> CheckResult {
+    pub(super) fn run_fault_phase(&mut self) -> CheckResult {
         self.advance(FAULT_PHASE)
     }
 
     /// Heals all faults, waits for the members to converge, and checks the client and watcher
     /// histories. Returns the number of completed requests.
-    pub fn settle(&mut self) -> Result<u64, String> {
+    pub(super) fn settle(&mut self) -> Result<u64, String> {
         self.is_faulty = false;
         self.cut.clear();
         for at in 0..self.hosts.len() {
@@ -316,13 +316,13 @@ impl World {
         }
     }
 
-    pub fn input_at(&mut self, at: Time, host: HostId, input: Input) {
+    pub(super) fn input_at(&mut self, at: Time, host: HostId, input: Input) {
         if let Some(incarnation) = self.hosts.get(usize::from(host.0)).map(|h| h.incarnation) {
             self.queue.push(at, Event::Input(host.0.into(), incarnation, input));
         }
     }
 
-    pub fn schedule(&mut self, millis: u64, event: Event) {
+    pub(super) fn schedule(&mut self, millis: u64, event: Event) {
         self.queue.push(self.now + Duration::from_millis(millis), event);
     }
 
@@ -341,7 +341,7 @@ impl World {
         self.queue.push(self.now + REQUEST_TIMEOUT, Event::Timeout(n, number));
     }
 
-    pub fn send_admin_request(&mut self, host: usize, request: Arc<Request<NumericValue>>) {
+    pub(super) fn send_admin_request(&mut self, host: usize, request: Arc<Request<NumericValue>>) {
         self.log.push(format!("{:?} {request:?}", self.now));
         let operator = Address::new(HostId(OPERATOR), 1);
         self.next_operation += 1;
@@ -369,7 +369,7 @@ impl World {
         self.input_at(at, HostId(host as u16), input);
     }
 
-    pub fn start(&mut self, at: usize) {
+    pub(super) fn start(&mut self, at: usize) {
         let Err(disk) = &self.hosts[at].state else { return };
         let id = if disk.id() == 0 { at as u64 + 1 } else { disk.id() };
         let client_urls = vec![format!("https://10.0.0.{at}:2379").into()];
@@ -397,7 +397,7 @@ impl World {
         }
     }
 
-    pub fn stop(&mut self, at: usize, loses_unsynced: bool) {
+    pub(super) fn stop(&mut self, at: usize, loses_unsynced: bool) {
         let empty = Err(Box::default());
         match std::mem::replace(&mut self.hosts[at].state, empty) {
             Ok(member) => {

@@ -30,7 +30,7 @@ const ROUNDS: usize = 6;
 
 /// A proposal payload.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Number(pub u64);
+pub(crate) struct Number(pub u64);
 
 impl EntryData for Number {
     type Snapshot = ();
@@ -50,7 +50,7 @@ impl EntryData for Number {
 
 /// The compared part of a member's state.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct MemberState {
+pub(crate) struct MemberState {
     pub term: u64,
     pub vote: u64,
     pub leader: u64,
@@ -67,7 +67,7 @@ pub struct MemberState {
 
 /// A cluster's size and Raft options.
 #[derive(Clone, Copy, Debug)]
-pub struct Setup {
+pub(crate) struct Setup {
     pub count: u64,
     pub pre_vote: bool,
     pub check_quorum: bool,
@@ -75,7 +75,7 @@ pub struct Setup {
 
 /// A recorded action. The first field is the ID of the member that performs it.
 #[derive(Clone, Debug)]
-pub enum RaftAction {
+pub(crate) enum RaftAction {
     Campaign(u64),
     Propose(u64, u64),
     Read(u64, u64),

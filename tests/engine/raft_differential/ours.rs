@@ -10,7 +10,7 @@ use orrery::sim::Rng;
 
 use super::{MemberState, Number, RaftAction, Setup};
 
-pub struct OurCluster {
+pub(super) struct OurCluster {
     setup: Setup,
     members: Vec<OurMember>,
 }
@@ -23,7 +23,7 @@ struct OurMember {
 }
 
 impl OurCluster {
-    pub fn new(setup: Setup) -> Self {
+    pub(super) fn new(setup: Setup) -> Self {
         let conf = ConfState::of_voters(1..=setup.count);
         let bootstrap = Snapshot { last: EntryId::default(), conf_state: conf.clone(), data: () };
         let bootstrap = Arc::new(bootstrap);
@@ -97,7 +97,7 @@ impl OurMember {
 
 impl OurCluster {
     /// Starts an action. Errors are ignored, since a rejection is a valid outcome.
-    pub fn start_action(&mut self, action: &RaftAction) {
+    pub(super) fn start_action(&mut self, action: &RaftAction) {
         let setup = self.setup;
         match action {
             RaftAction::Campaign(id) => _ = self.member(id).node.campaign(),
@@ -127,13 +127,13 @@ impl OurCluster {
     }
 
     /// Ticks every leader, so that it sends heartbeats.
-    pub fn tick_leaders(&mut self) {
+    pub(super) fn tick_leaders(&mut self) {
         let nodes = self.members.iter_mut().map(|member| &mut member.node);
         nodes.filter(|node| node.leader() == node.id()).for_each(RawNode::tick);
     }
 
     /// Delivers messages until none are left, dropping those between the pairs in `cut`.
-    pub fn deliver_all(&mut self, cut: &[(u64, u64)]) {
+    pub(super) fn deliver_all(&mut self, cut: &[(u64, u64)]) {
         let is_cut = |a: u64, b: u64| cut.contains(&(a.min(b), a.max(b)));
         loop {
             let messages: Vec<_> =
@@ -149,7 +149,7 @@ impl OurCluster {
         }
     }
 
-    pub fn states(&self) -> Vec<MemberState> {
+    pub(super) fn states(&self) -> Vec<MemberState> {
         let number = |payload: &Payload<Number>| match payload {
             Payload::Data(number) => Some(number.0),
             _ => None,

@@ -5,7 +5,7 @@ use orrery::etcd::raft::ConfChangeType;
 use super::{MemberState, RaftAction, Setup};
 
 /// One line of the recording.
-pub enum Line {
+pub(super) enum Line {
     /// The start of a new cluster.
     Cluster(Setup),
     /// The pairs of members that are partitioned from now on.
@@ -16,10 +16,10 @@ pub enum Line {
 }
 
 /// A member's state change, as the unparsed tokens of its line.
-pub struct StateChange(Vec<String>);
+pub(super) struct StateChange(Vec<String>);
 
 /// Parses a line. Panics if it is malformed.
-pub fn parse_line(line: &str) -> Line {
+pub(super) fn parse_line(line: &str) -> Line {
     let mut tokens = line.split(' ');
     let first = tokens.next().unwrap_or_default();
     if let Some(member) = first.strip_suffix(':') {
@@ -66,7 +66,7 @@ fn number(text: &str) -> u64 {
 
 impl StateChange {
     /// Applies this change to the member's previous state.
-    pub fn apply(&self, state: &mut MemberState) {
+    pub(super) fn apply(&self, state: &mut MemberState) {
         let ids = |text: &str| text.split(',').filter(|id| !id.is_empty()).map(number).collect();
         state.role.clone_from(&self.0[0]);
         state.conf = Default::default();

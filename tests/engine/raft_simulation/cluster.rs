@@ -44,7 +44,7 @@ const EVENTS: &[(u64, Event)] = &[
     (5, |cluster, at| cluster.snapshot(at)),
 ];
 
-pub struct Cluster {
+pub(super) struct Cluster {
     kind: Kind,
     rng: Rng,
     members: Vec<Member>,
@@ -57,10 +57,10 @@ pub struct Cluster {
     next_number: u64,
 }
 
-pub type CheckResult = Result<(), String>;
+pub(super) type CheckResult = Result<(), String>;
 
 impl Cluster {
-    pub fn new(kind: Kind, mut rng: Rng) -> Self {
+    pub(super) fn new(kind: Kind, mut rng: Rng) -> Self {
         let initial_voters = [1, 2, 3, 3, 5][rng.below(5) as usize];
         let bootstrap = Arc::new(Snapshot {
             last: EntryId { term: 1, index: 1 },
@@ -90,7 +90,7 @@ impl Cluster {
     }
 
     /// Runs one random event and checks all invariants.
-    pub fn random_step(&mut self) -> CheckResult {
+    pub(super) fn random_step(&mut self) -> CheckResult {
         let at = self.rng.below(self.members.len() as u64) as usize;
         let total = EVENTS.iter().map(|(weight, _)| weight).sum();
         let mut roll = self.rng.below(total);
@@ -105,7 +105,7 @@ impl Cluster {
     }
 
     /// Heals all faults and waits for the cluster to commit a new entry.
-    pub fn settle(&mut self) -> CheckResult {
+    pub(super) fn settle(&mut self) -> CheckResult {
         self.heal()?;
         (0..self.members.len()).try_for_each(|at| self.start(at))?;
         for round in 0..ROUNDS_TO_SETTLE {

@@ -13,16 +13,16 @@ use orrery::sim::{Fingerprint, Rng};
 
 /// A proposal payload.
 #[derive(Clone, Copy, Debug)]
-pub struct Command(pub u64);
+pub(super) struct Command(pub u64);
 
 /// The state machine: a hash of all applied commands, and the applied index.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct StateMachine {
+pub(super) struct StateMachine {
     pub hash: u64,
     pub index: u64,
 }
 
-pub type RaftMessage = Message<Command>;
+pub(super) type RaftMessage = Message<Command>;
 
 impl EntryData for Command {
     type Snapshot = StateMachine;
@@ -41,7 +41,7 @@ impl EntryData for Command {
 }
 
 /// A running or stopped member.
-pub struct Member {
+pub(super) struct Member {
     pub id: u64,
     pub config: Config,
     pub state: State,
@@ -51,12 +51,12 @@ pub struct Member {
     synced: Storage<Command>,
 }
 
-pub enum State {
+pub(super) enum State {
     Stopped(Storage<Command>),
     Running(Box<Running>),
 }
 
-pub struct Running {
+pub(super) struct Running {
     pub node: RawNode<Command>,
     phase: Phase,
     append_work: VecDeque<RaftMessage>,
@@ -73,7 +73,7 @@ enum Phase {
 
 /// The messages and read states that one unit of work produces.
 #[derive(Default)]
-pub struct Outcome {
+pub(super) struct Outcome {
     pub messages: Vec<RaftMessage>,
     pub reads: Vec<ReadState>,
     /// False if the member had nothing to do.
@@ -81,7 +81,7 @@ pub struct Outcome {
 }
 
 impl Member {
-    pub fn new(config: Config, storage: Storage<Command>, rng: Rng) -> Self {
+    pub(super) fn new(config: Config, storage: Storage<Command>, rng: Rng) -> Self {
         let mut member = Self {
             id: config.id,
             config,
@@ -94,21 +94,21 @@ impl Member {
         member
     }
 
-    pub fn node(&self) -> Option<&RawNode<Command>> {
+    pub(super) fn node(&self) -> Option<&RawNode<Command>> {
         match &self.state {
             State::Running(running) => Some(&running.node),
             State::Stopped(_) => None,
         }
     }
 
-    pub fn node_mut(&mut self) -> Option<&mut RawNode<Command>> {
+    pub(super) fn node_mut(&mut self) -> Option<&mut RawNode<Command>> {
         match &mut self.state {
             State::Running(running) => Some(&mut running.node),
             State::Stopped(_) => None,
         }
     }
 
-    pub fn storage(&self) -> &Storage<Command> {
+    pub(super) fn storage(&self) -> &Storage<Command> {
         match &self.state {
             State::Running(running) => running.node.storage(),
             State::Stopped(storage) => storage,
@@ -116,7 +116,7 @@ impl Member {
     }
 
     /// Starts a stopped member from its persisted state alone.
-    pub fn start(&mut self, rng: Rng) {
+    pub(super) fn start(&mut self, rng: Rng) {
         let State::Stopped(storage) = &self.state else {
             return;
         };
@@ -135,7 +135,7 @@ impl Member {
     }
 
     /// Crashes the member. With `loses_unsynced`, writes that required no sync are lost.
-    pub fn stop(&mut self, loses_unsynced: bool) {
+    pub(super) fn stop(&mut self, loses_unsynced: bool) {
         let storage = match loses_unsynced {
             true => self.synced.clone(),
             false => self.storage().clone(),
@@ -146,7 +146,7 @@ impl Member {
 
     /// Snapshots the state machine and compacts the log, keeping `keep` entries before the
     /// snapshot.
-    pub fn snapshot(&mut self, keep: u64) {
+    pub(super) fn snapshot(&mut self, keep: u64) {
         let (machine, conf_state) = (self.machine, self.conf_state.clone());
         let Some(node) = self.node_mut() else {
             return;
@@ -163,7 +163,7 @@ impl Member {
     }
 
     /// Performs the next unit of work, if any.
-    pub fn work(&mut self, rng: &mut Rng) -> Result<Outcome, String> {
+    pub(super) fn work(&mut self, rng: &mut Rng) -> Result<Outcome, String> {
         let State::Running(running) = &mut self.state else {
             return Ok(Outcome::default());
         };

@@ -6,7 +6,7 @@ use orrery::sim::Rng;
 use super::Kind;
 
 /// Returns a random configuration, which all members of a cluster share apart from the ID.
-pub fn random_config(kind: Kind, rng: &mut Rng) -> Config {
+pub(super) fn random_config(kind: Kind, rng: &mut Rng) -> Config {
     let check_quorum = rng.chance(500_000);
     let lease_based = check_quorum && rng.chance(200_000);
     let mut one_of = |choices: [u64; 3]| choices[rng.below(3) as usize];

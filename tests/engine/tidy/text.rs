@@ -23,7 +23,7 @@ const COLOR_NAMES: [&str; 20] = [
 /// The header of generated files, which are exempt from the length limit.
 const GENERATED: &str = "//! @generated";
 
-pub fn check(path: &str, text: &str) -> Vec<Finding> {
+pub(super) fn check(path: &str, text: &str) -> Vec<Finding> {
     let mut findings = Vec::new();
     let mut report = |line: usize, advice: String| {
         findings.push(Finding { path: path.to_owned(), line, advice });
@@ -42,7 +42,7 @@ pub fn check(path: &str, text: &str) -> Vec<Finding> {
 }
 
 /// Returns whether `token` is a hex color or starts with a CSS color function.
-pub fn is_color(token: &str) -> bool {
+pub(super) fn is_color(token: &str) -> bool {
     let hex = token.strip_prefix('#').is_some_and(|digits| {
         matches!(digits.len(), 3 | 4 | 6 | 8) && digits.chars().all(|c| c.is_ascii_hexdigit())
     });
@@ -50,7 +50,7 @@ pub fn is_color(token: &str) -> bool {
 }
 
 /// Returns whether `column` exceeds the maximum line width.
-pub fn is_too_wide(column: usize) -> bool {
+pub(super) fn is_too_wide(column: usize) -> bool {
     column > COLUMNS_MAX
 }
 

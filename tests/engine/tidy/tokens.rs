@@ -28,7 +28,7 @@ const BANNED: &[(&str, &str)] = &[
 const EXEMPT_PATHS: [&str; 6] =
     ["page/", "src/bin/", "crates/bench/", "crates/wasm/", "src/serve/", "xtask/"];
 
-pub fn check(path: &str, text: &str) -> Vec<Finding> {
+pub(super) fn check(path: &str, text: &str) -> Vec<Finding> {
     let Ok(tokens) = TokenStream::from_str(text) else {
         return vec![Finding { path: path.to_owned(), line: 1, advice: "not Rust".to_owned() }];
     };

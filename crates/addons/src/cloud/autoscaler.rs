@@ -27,7 +27,7 @@ const DRAIN_INTERVAL: Duration = Duration::from_secs(5);
 const EVENTS_MAX: usize = 20;
 
 #[derive(Clone, Debug)]
-pub struct Autoscaler {
+pub(crate) struct Autoscaler {
     options: Options,
     /// The text of the status ConfigMap; empty before the first scan.
     status: Str,
@@ -47,7 +47,7 @@ pub struct Autoscaler {
 
 impl Autoscaler {
     /// Creates the program for a newly started container.
-    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+    pub(crate) fn begin(ctx: &ProgramContext, _: Rng) -> Self {
         Self {
             options: Options::read(ctx.flags()),
             status: Str::default(),

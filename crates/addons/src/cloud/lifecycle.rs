@@ -18,11 +18,11 @@ use orrery_sim::{Duration, Rng};
 const PERIOD: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Debug)]
-pub struct CloudNodeLifecycleController;
+pub(crate) struct CloudNodeLifecycleController;
 
 impl CloudNodeLifecycleController {
     /// Creates the controller for a newly started container.
-    pub fn begin(_: &ProgramContext, _: Rng) -> Self {
+    pub(crate) fn begin(_: &ProgramContext, _: Rng) -> Self {
         Self
     }
 }

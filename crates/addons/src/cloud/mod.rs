@@ -13,21 +13,21 @@ mod service;
 mod snapshot;
 mod status;
 
-pub use autoscaler::Autoscaler;
-pub use lifecycle::CloudNodeLifecycleController;
-pub use nodes::CloudNodeController;
-pub use routes::RouteController;
-pub use service::ServiceController;
+pub(crate) use autoscaler::Autoscaler;
+pub(crate) use lifecycle::CloudNodeLifecycleController;
+pub(crate) use nodes::CloudNodeController;
+pub(crate) use routes::RouteController;
+pub(crate) use service::ServiceController;
 
 use orrery_api::rpc::{Call, Part, Payload};
 use orrery_api::types::{Node, Taint};
 use orrery_api::{Key, List, Resource, Typed};
 use orrery_cloud::CloudRequest;
 
-pub const AUTOSCALER: &str = orrery_cloud::tool::AUTOSCALER;
-pub const SUPPORT: &str = include_str!("autoscaler.support");
+pub(crate) const AUTOSCALER: &str = orrery_cloud::tool::AUTOSCALER;
+pub(crate) const SUPPORT: &str = include_str!("autoscaler.support");
 /// The prefix of cluster-autoscaler's annotations.
-pub const ANNOTATION_PREFIX: &str = "cluster-autoscaler.kubernetes.io/";
+pub(crate) const ANNOTATION_PREFIX: &str = "cluster-autoscaler.kubernetes.io/";
 /// Taint that keeps pods off a node until the cloud node controller has initialized it.
 const UNINITIALIZED: &str = "node.cloudprovider.kubernetes.io/uninitialized";
 /// Taint that keeps pods off a node whose instance is shut down.

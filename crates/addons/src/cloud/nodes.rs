@@ -22,14 +22,14 @@ const LABELS: [(&str, &str); 3] = [
 ];
 
 #[derive(Clone, Debug)]
-pub struct CloudNodeController {
+pub(crate) struct CloudNodeController {
     /// Nodes for which the initializing update was sent but is not in the cache yet.
     initializing: VecSet<Key>,
 }
 
 impl CloudNodeController {
     /// Creates the controller for a newly started container.
-    pub fn begin(_: &ProgramContext, _: Rng) -> Self {
+    pub(crate) fn begin(_: &ProgramContext, _: Rng) -> Self {
         Self { initializing: VecSet::new() }
     }
 

@@ -8,7 +8,7 @@ use orrery_sim::{Duration, Time};
 
 /// The honored flags.
 #[derive(Clone, Debug)]
-pub struct Options {
+pub(super) struct Options {
     pub scan_interval: Duration,
     /// The minimum and maximum size of the node group, if `--nodes` gives them.
     pub group_size: Option<(usize, usize)>,
@@ -32,12 +32,12 @@ pub struct Options {
 }
 
 /// Returns a cluster-autoscaler annotation; empty if absent.
-pub fn annotation<'a>(object: &'a Object, name: &str) -> &'a str {
+pub(super) fn annotation<'a>(object: &'a Object, name: &str) -> &'a str {
     object.meta().annotation(&format!("{ANNOTATION_PREFIX}{name}")).unwrap_or_default()
 }
 
 impl Options {
-    pub fn read(mut flags: Flags) -> Self {
+    pub(super) fn read(mut flags: Flags) -> Self {
         let name = flags.text("status-config-map-name", "cluster-autoscaler-status");
         let status = Key::new(&flags.text("namespace", "kube-system"), &name);
         let nodes = flags.text("nodes", "");
@@ -64,12 +64,12 @@ impl Options {
     }
 
     /// Returns whether a pod's priority is too low to cause a scale-up or to prevent a scale-down.
-    pub fn is_expendable(&self, pod: &Typed<Pod>) -> bool {
+    pub(super) fn is_expendable(&self, pod: &Typed<Pod>) -> bool {
         pod.spec.priority.is_some_and(|priority| i64::from(priority) < self.priority_cutoff)
     }
 
     /// Returns whether a pod is old enough to cause a scale-up.
-    pub fn is_old_enough(&self, pod: &Typed<Pod>, now: Time) -> bool {
+    pub(super) fn is_old_enough(&self, pod: &Typed<Pod>, now: Time) -> bool {
         let own =
             parse_duration(annotation(pod.object(), "pod-scale-up-delay")).unwrap_or_default();
         let created = pod.meta().creation_timestamp.map(|at| at.time()).unwrap_or_default();
@@ -78,7 +78,7 @@ impl Options {
 
     /// Returns whether a pod is safe to evict. Unless its annotation decides, it must have a
     /// controller, use no local storage, and be outside `kube-system` or have a disruption budget.
-    pub fn is_safe_to_evict(&self, pod: &Typed<Pod>, has_budget: bool) -> bool {
+    pub(super) fn is_safe_to_evict(&self, pod: &Typed<Pod>, has_budget: bool) -> bool {
         if let choice @ ("true" | "false") = annotation(pod.object(), "safe-to-evict") {
             return choice == "true";
         }

@@ -15,7 +15,7 @@ use orrery_sim::{Duration, Rng, Time, VecMap};
 const PERIOD: Duration = Duration::from_secs(10);
 
 #[derive(Clone, Debug)]
-pub struct RouteController {
+pub(crate) struct RouteController {
     /// Whether the flags enable cloud routes.
     is_enabled: bool,
     /// The destination CIDR of each existing route, by target node name.
@@ -26,7 +26,7 @@ pub struct RouteController {
 
 impl RouteController {
     /// Creates the controller for a newly started container.
-    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+    pub(crate) fn begin(ctx: &ProgramContext, _: Rng) -> Self {
         let flag_value = |flag: &str| ctx.flag(flag).unwrap_or_default();
         Self {
             is_enabled: flag_value("--allocate-node-cidrs=") == "true"

@@ -24,7 +24,7 @@ const RETRY: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs
 const NAMES_MAX: usize = 1024;
 
 #[derive(Clone, Debug)]
-pub struct ServiceController {
+pub(crate) struct ServiceController {
     /// The backend nodes of all load balancers: name and provider ID.
     nodes: Vec<(Str, Str)>,
     cached: VecMap<Key, CachedService>,
@@ -65,7 +65,7 @@ struct BalancerInputs {
 
 impl ServiceController {
     /// Creates the controller for a newly started container.
-    pub fn begin(_: &ProgramContext, _: Rng) -> Self {
+    pub(crate) fn begin(_: &ProgramContext, _: Rng) -> Self {
         Self { nodes: Vec::new(), cached: VecMap::new() }
     }
 

@@ -16,7 +16,7 @@ use orrery_scheduler::plugins;
 use orrery_scheduler::pod::PodInfo;
 
 /// The resources that the filter plugins read.
-pub const WATCHED: [Resource; 7] = [
+pub(super) const WATCHED: [Resource; 7] = [
     Resource::NODES,
     Resource::PODS,
     Resource::NAMESPACES,
@@ -32,14 +32,14 @@ const ALLOCATABLE_STORAGE: i64 = 90 << 30;
 
 /// Existing and hypothetical nodes, with their actual and simulated pods.
 #[derive(Clone, Debug)]
-pub struct ClusterSnapshot<'a> {
+pub(super) struct ClusterSnapshot<'a> {
     nodes: Cache,
     caches: &'a Caches,
 }
 
 impl<'a> ClusterSnapshot<'a> {
     /// Builds a snapshot of the ready nodes and their pods.
-    pub fn of(caches: &'a Caches) -> Self {
+    pub(super) fn of(caches: &'a Caches) -> Self {
         let mut nodes = Cache::default();
         let all = caches.all(Resource::NODES).iter().filter_map(|node| node.typed::<Node>());
         all.filter(|node| node.is_ready()).for_each(|node| nodes.set_node(node));
@@ -51,7 +51,7 @@ impl<'a> ClusterSnapshot<'a> {
     }
 
     /// Adds the node that an instance would register as.
-    pub fn add(&mut self, (name, machine): &(Str, InstanceSpec)) {
+    pub(super) fn add(&mut self, (name, machine): &(Str, InstanceSpec)) {
         let labels = StrMap::default()
             .with(HOSTNAME, name.clone())
             .with("kubernetes.io/os", "linux")
@@ -80,7 +80,7 @@ impl<'a> ClusterSnapshot<'a> {
     /// # Errors
     ///
     /// Returns the reason why the first offer does not fit, or that there are no offers.
-    pub fn add_node_for(
+    pub(super) fn add_node_for(
         &mut self,
         pod: &Typed<Pod>,
         offers: &[(Str, InstanceSpec)],
@@ -102,7 +102,7 @@ impl<'a> ClusterSnapshot<'a> {
 
     /// Removes a node whose pods request less than the share `threshold` of both its CPU and its
     /// memory, and returns those pods.
-    pub fn remove_if_underutilized(
+    pub(super) fn remove_if_underutilized(
         &mut self,
         name: &str,
         threshold: f64,
@@ -127,7 +127,7 @@ impl<'a> ClusterSnapshot<'a> {
     /// # Errors
     ///
     /// Returns the scheduler's reason for rejecting the last node.
-    pub fn schedule(&mut self, pod: &Typed<Pod>, only: Option<&str>) -> Result<(), Str> {
+    pub(super) fn schedule(&mut self, pod: &Typed<Pod>, only: Option<&str>) -> Result<(), Str> {
         let pod = PodInfo::new(pod.with(|it| Arc::make_mut(&mut it.spec).node_name = "".into()));
         let node = self.node_for(&pod, only)?;
         self.nodes.put(pod.placed(), node);
@@ -162,6 +162,6 @@ impl<'a> ClusterSnapshot<'a> {
 }
 
 /// Returns whether a pod is a DaemonSet pod or a mirror pod.
-pub fn is_daemon_or_mirror(pod: &Typed<Pod>) -> bool {
+pub(super) fn is_daemon_or_mirror(pod: &Typed<Pod>) -> bool {
     pod.meta().controller().is_some_and(|owner| owner.kind == "DaemonSet" || owner.kind == "Node")
 }

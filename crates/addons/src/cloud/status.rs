@@ -11,7 +11,7 @@ use orrery_cloud::NodeGroup;
 
 /// Renders the status. `scale_up` is the state of scale-ups, and `candidates` the number of
 /// unneeded nodes.
-pub fn render(
+pub(super) fn render(
     group: &NodeGroup,
     scale_up: &str,
     candidates: usize,
@@ -64,7 +64,7 @@ pub fn render(
 }
 
 /// Creates or updates the ConfigMap unless it holds `status`.
-pub fn write(key: &Key, status: &Str, work: &mut ReconcileContext<'_>) {
+pub(super) fn write(key: &Key, status: &Str, work: &mut ReconcileContext<'_>) {
     let (resource, key) = (Resource::CONFIGMAPS, key.clone());
     let body = Payload::Text(Value::map([
         (

@@ -13,7 +13,7 @@ use orrery_sim::Rng;
 const ATTACHMENTS: Resource = Resource::VOLUMEATTACHMENTS;
 
 #[derive(Clone, Debug)]
-pub struct Attacher {
+pub(crate) struct Attacher {
     driver: Str,
     /// Finalizer that holds a VolumeAttachment until the volume is detached.
     finalizer: Str,
@@ -21,7 +21,7 @@ pub struct Attacher {
 
 impl Attacher {
     /// Creates the sidecar for a newly started container.
-    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+    pub(crate) fn begin(ctx: &ProgramContext, _: Rng) -> Self {
         let driver = DriverInfo::from_pod(ctx).name;
         let finalizer = format!("external-attacher/{}", driver.replace('.', "-"));
         Self { driver, finalizer: finalizer.into() }

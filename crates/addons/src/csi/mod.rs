@@ -10,11 +10,11 @@ mod registrar;
 mod resizer;
 mod snapshots;
 
-pub use attacher::Attacher;
-pub use provisioner::{Provisioner, without_finalizer};
-pub use registrar::Registrar;
-pub use resizer::Resizer;
-pub use snapshots::{SnapshotController, Snapshotter};
+pub(crate) use attacher::Attacher;
+pub(crate) use provisioner::{Provisioner, without_finalizer};
+pub(crate) use registrar::Registrar;
+pub(crate) use resizer::Resizer;
+pub(crate) use snapshots::{SnapshotController, Snapshotter};
 
 use super::program::ProgramContext;
 use orrery_api::types::Pod;
@@ -23,7 +23,7 @@ use orrery_sim::Fingerprint;
 
 /// The identity and limits of a CSI driver.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct DriverInfo {
+pub(crate) struct DriverInfo {
     /// The driver name, such as `hostpath.csi.k8s.io`.
     pub name: Str,
     /// The topology key: the node label that determines which nodes can access a disk. `None` if
@@ -46,7 +46,7 @@ const MAX_VOLUME_SIZE: i64 = 1 << 40;
 
 impl DriverInfo {
     /// Reads the configuration of the driver in a sidecar's pod.
-    pub fn from_pod(ctx: &ProgramContext) -> Self {
+    pub(crate) fn from_pod(ctx: &ProgramContext) -> Self {
         let spec = ctx.pod.get::<Pod>().map(|pod| pod.spec.clone()).unwrap_or_default();
         let flag = |names: &[&str]| {
             let args =

@@ -25,7 +25,7 @@ const STORAGE_PROVISIONER: &str = "volume.kubernetes.io/storage-provisioner";
 const RETRY: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(300));
 
 #[derive(Clone, Debug)]
-pub struct Provisioner {
+pub(crate) struct Provisioner {
     driver: DriverInfo,
     source: Str,
     /// Claims whose PersistentVolume is being created.
@@ -38,7 +38,7 @@ pub struct Provisioner {
 
 impl Provisioner {
     /// Creates the sidecar for a newly started container.
-    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+    pub(crate) fn begin(ctx: &ProgramContext, _: Rng) -> Self {
         let driver = DriverInfo::from_pod(ctx);
         let source = format!("{}_{}_{}", driver.name, ctx.pod.name(), derived_uuid(&ctx.pod));
         Self {
@@ -326,7 +326,7 @@ fn snapshot_disk(name: &str, status: &Result<Value, Str>, size: &Quantity) -> Re
 }
 
 /// Returns the patch that removes a finalizer from an object; `None` if it is absent.
-pub fn without_finalizer(object: &Object, finalizer: &str) -> Option<Call> {
+pub(crate) fn without_finalizer(object: &Object, finalizer: &str) -> Option<Call> {
     let meta = object.meta();
     if !meta.finalizers.iter().any(|existing| existing == finalizer) {
         return None;

@@ -10,14 +10,14 @@ use orrery_client::Delta;
 use orrery_sim::Rng;
 
 #[derive(Clone, Debug)]
-pub struct Registrar {
+pub(crate) struct Registrar {
     driver: DriverInfo,
     ctx: ProgramContext,
 }
 
 impl Registrar {
     /// Creates the sidecar for a newly started container.
-    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+    pub(crate) fn begin(ctx: &ProgramContext, _: Rng) -> Self {
         Self { driver: DriverInfo::from_pod(ctx), ctx: ctx.clone() }
     }
 }

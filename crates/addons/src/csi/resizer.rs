@@ -15,13 +15,13 @@ const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;
 
 #[derive(Clone, Debug)]
-pub struct Resizer {
+pub(crate) struct Resizer {
     driver: Str,
 }
 
 impl Resizer {
     /// Creates the sidecar for a newly started container.
-    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+    pub(crate) fn begin(ctx: &ProgramContext, _: Rng) -> Self {
         Self { driver: DriverInfo::from_pod(ctx).name }
     }
 }

@@ -20,7 +20,7 @@ const FINALIZER: &str = "snapshot.storage.kubernetes.io/volumesnapshotcontent-bo
 const RETRY: Duration = Duration::from_secs(10);
 
 /// Returns the VolumeSnapshot resource.
-pub fn snapshots() -> Resource {
+pub(super) fn snapshots() -> Resource {
     Resource::custom(GROUP, ("VolumeSnapshot", "volumesnapshots"), true)
 }
 
@@ -42,11 +42,11 @@ fn is_ready(object: &Object) -> bool {
 }
 
 #[derive(Clone, Debug)]
-pub struct SnapshotController;
+pub(crate) struct SnapshotController;
 
 impl SnapshotController {
     /// Creates the controller for a newly started container.
-    pub fn begin(_: &ProgramContext, _: Rng) -> Self {
+    pub(crate) fn begin(_: &ProgramContext, _: Rng) -> Self {
         Self
     }
 
@@ -198,13 +198,13 @@ impl Addon for SnapshotController {
 
 /// The csi-snapshotter sidecar.
 #[derive(Clone, Debug)]
-pub struct Snapshotter {
+pub(crate) struct Snapshotter {
     driver: Str,
 }
 
 impl Snapshotter {
     /// Creates the sidecar for a newly started container.
-    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+    pub(crate) fn begin(ctx: &ProgramContext, _: Rng) -> Self {
         Self { driver: DriverInfo::from_pod(ctx).name }
     }
 }

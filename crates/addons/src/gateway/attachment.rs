@@ -11,25 +11,25 @@ use orrery_api::types::{LabelSelector, Service};
 use orrery_api::{Codec, Key, Object, Resource, Str, Value, quote};
 
 /// Returns the key that a reference in `from` names.
-pub fn referenced(from: &Object, reference: &Value) -> Key {
+pub(super) fn referenced(from: &Object, reference: &Value) -> Key {
     let namespace = reference.at("namespace").text();
     let namespace = if namespace.is_empty() { from.namespace() } else { namespace };
     Key::new(namespace, reference.at("name").text())
 }
 
 /// Returns the Gateway that a route's parentRef names; `None` for other kinds.
-pub fn parent(route: &Object, reference: &Value) -> Option<Key> {
+pub(super) fn parent(route: &Object, reference: &Value) -> Option<Key> {
     matches!(reference.at("kind").text(), "" | "Gateway").then(|| referenced(route, reference))
 }
 
 /// Returns whether a Gateway asks for addresses, which makes it invalid.
-pub fn has_addresses(gateway: &Object) -> bool {
+pub(super) fn has_addresses(gateway: &Object) -> bool {
     !gateway.part("spec").at("addresses").is_empty()
 }
 
 /// Returns the names of the listeners that a route attaches to through one parentRef, or the
 /// condition that explains why there are none.
-pub fn listeners(
+pub(super) fn listeners(
     route: &Object,
     reference: &Value,
     gateway: &Object,
@@ -79,7 +79,7 @@ pub fn listeners(
 }
 
 /// Returns a route's hostnames; the empty string matches all hosts.
-pub fn hosts(route: &Object) -> Vec<Str> {
+pub(super) fn hosts(route: &Object) -> Vec<Str> {
     match route.part("spec").at("hostnames").items() {
         [] => vec![Str::default()],
         names => names.iter().map(|name| name.text().into()).collect(),
@@ -87,7 +87,7 @@ pub fn hosts(route: &Object) -> Vec<Str> {
 }
 
 /// Returns whether two hostnames, which may be wildcards, match a common name.
-pub fn overlap(a: &str, b: &str) -> bool {
+pub(super) fn overlap(a: &str, b: &str) -> bool {
     let covers = |wildcard: &str, name: &str| {
         wildcard.strip_prefix('*').is_some_and(|rest| name.trim_start_matches('*').ends_with(rest))
     };
@@ -112,7 +112,7 @@ fn allows(listener: &Value, route: &Object, gateway: &Object, caches: &Caches) -
 }
 
 /// Resolves a backendRef to a Service, or returns the failed ResolvedRefs condition.
-pub fn resolve_backend(
+pub(super) fn resolve_backend(
     route: &Object,
     (rule, at): (usize, usize),
     reference: &Value,
@@ -157,7 +157,7 @@ pub fn resolve_backend(
 
 /// Returns whether `source` may refer to an object of a kind: within its namespace, or by a
 /// ReferenceGrant in the object's.
-pub fn is_granted(source: &Object, (kind, key): (&str, &Key), caches: &Caches) -> bool {
+pub(super) fn is_granted(source: &Object, (kind, key): (&str, &Key), caches: &Caches) -> bool {
     let from = |it: &Value| {
         it.at("kind").text() == source.resource().info().kind
             && it.at("namespace").text() == source.namespace()

@@ -7,7 +7,7 @@ use orrery_sim::Time;
 
 /// An entry of `status.conditions`.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Condition {
+pub(super) struct Condition {
     /// The condition's `type`.
     pub kind: &'static str,
     pub is_true: bool,
@@ -16,7 +16,7 @@ pub struct Condition {
 }
 
 /// Creates a condition with a static message.
-pub const fn static_condition(
+pub(super) const fn static_condition(
     kind: &'static str,
     is_true: bool,
     reason: &'static str,
@@ -26,7 +26,7 @@ pub const fn static_condition(
 }
 
 /// Conditions of an accepted GatewayClass.
-pub const CLASS: [Condition; 2] = [
+pub(super) const CLASS: [Condition; 2] = [
     static_condition("Accepted", true, "Accepted", "GatewayClass is accepted"),
     static_condition(
         "SupportedVersion",
@@ -36,37 +36,37 @@ pub const CLASS: [Condition; 2] = [
     ),
 ];
 /// Conditions of the Gateway that is served.
-pub const GATEWAY: [Condition; 2] = [
+pub(super) const GATEWAY: [Condition; 2] = [
     static_condition("Accepted", true, "Accepted", "Gateway is accepted"),
     static_condition("Programmed", true, "Programmed", "Gateway is programmed"),
 ];
 /// Conditions of every other Gateway, since only one is served.
-pub const CONFLICT: [Condition; 2] = [
+pub(super) const CONFLICT: [Condition; 2] = [
     static_condition("Accepted", false, "GatewayConflict", IGNORED),
     static_condition("Programmed", false, "GatewayConflict", IGNORED),
 ];
 const IGNORED: &str = "The resource is ignored due to a conflicting Gateway resource";
 /// Conditions of a Gateway that asks for addresses.
-pub const ADDRESSES: [Condition; 2] = [
+pub(super) const ADDRESSES: [Condition; 2] = [
     static_condition("Accepted", false, "UnsupportedValue", NO_ADDRESSES),
     static_condition("Programmed", false, "UnsupportedValue", NO_ADDRESSES),
 ];
 const NO_ADDRESSES: &str = "spec.addresses: Forbidden: addresses are not supported";
 /// Conditions of a valid listener.
-pub const LISTENER: [Condition; 4] = [
+pub(super) const LISTENER: [Condition; 4] = [
     static_condition("Accepted", true, "Accepted", "Listener is accepted"),
     static_condition("Programmed", true, "Programmed", "Listener is programmed"),
     static_condition("ResolvedRefs", true, "ResolvedRefs", "All references are resolved"),
     static_condition("Conflicted", false, "NoConflicts", "No conflicts"),
 ];
 /// Conditions of an accepted route.
-pub const ROUTE: [Condition; 2] = [
+pub(super) const ROUTE: [Condition; 2] = [
     static_condition("Accepted", true, "Accepted", "The route is accepted"),
     static_condition("ResolvedRefs", true, "ResolvedRefs", "All references are resolved"),
 ];
 
 /// Merges `others` into `all`, replacing conditions of the same type.
-pub fn merged(
+pub(super) fn merged(
     mut all: Vec<Condition>,
     others: impl IntoIterator<Item = Condition>,
 ) -> Vec<Condition> {
@@ -81,7 +81,7 @@ pub fn merged(
 
 /// Serializes conditions for an object's status, keeping `lastTransitionTime` where the status is
 /// unchanged from `before`.
-pub fn to_status(all: &[Condition], object: &Object, before: &Value, now: Time) -> Value {
+pub(super) fn to_status(all: &[Condition], object: &Object, before: &Value, now: Time) -> Value {
     let generation = object.meta().generation;
     let now = Value::from(Timestamp::at(now).to_string());
     let one = |Condition { kind, is_true, reason, message }: &Condition| {

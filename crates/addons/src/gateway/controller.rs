@@ -28,7 +28,7 @@ use orrery_sim::{Map, Rng, Set, SharedSort};
 
 /// The controller together with the nginx in its pod.
 #[derive(Clone, Debug)]
-pub struct GatewayController {
+pub(crate) struct GatewayController {
     pod: Object,
     /// The `controllerName` by which GatewayClasses refer to it.
     controller: Str,
@@ -45,7 +45,7 @@ pub struct GatewayController {
 
 impl GatewayController {
     /// Creates the controller for a newly started container.
-    pub fn begin(ctx: &ProgramContext, rng: Rng) -> Self {
+    pub(crate) fn begin(ctx: &ProgramContext, rng: Rng) -> Self {
         let flags = ctx.flags();
         Self {
             controller: flags

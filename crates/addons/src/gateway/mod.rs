@@ -11,12 +11,12 @@ mod proxy;
 mod route;
 mod validation;
 
-pub use controller::GatewayController;
+pub(crate) use controller::GatewayController;
 
 use orrery_api::Resource;
 
-pub const NAME: &str = "NGINX Gateway Fabric";
-pub const SUPPORT: &str = include_str!("gateway.support");
+pub(crate) const NAME: &str = "NGINX Gateway Fabric";
+pub(crate) const SUPPORT: &str = include_str!("gateway.support");
 const GROUP: (&str, &str) = ("gateway.networking.k8s.io", "v1");
 
 /// Returns the GatewayClass resource.

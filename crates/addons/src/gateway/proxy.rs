@@ -16,19 +16,19 @@ use orrery_sim::{Map, Rng};
 
 /// The state of load balancing.
 #[derive(Clone, Debug)]
-pub struct Proxy {
+pub(super) struct Proxy {
     /// The round-robin counter of each Service.
     round_robin: Map<Key, usize>,
     rng: Rng,
 }
 
 impl Proxy {
-    pub fn new(rng: Rng) -> Self {
+    pub(super) fn new(rng: Rng) -> Self {
         Self { round_robin: Map::new(), rng }
     }
 
     /// Redirects or proxies a request that arrived with `scheme`.
-    pub fn serve(
+    pub(super) fn serve(
         &mut self,
         found: MatchedRule<'_>,
         scheme: &str,

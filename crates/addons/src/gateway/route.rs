@@ -14,7 +14,7 @@ type Rank = (bool, usize, bool, usize, usize);
 
 /// The route rule that a request matched.
 #[derive(Clone, Copy, Debug)]
-pub struct MatchedRule<'a> {
+pub(super) struct MatchedRule<'a> {
     pub route: &'a Object,
     /// The index of the rule.
     pub at: usize,
@@ -25,7 +25,7 @@ pub struct MatchedRule<'a> {
 
 impl<'a> MatchedRule<'a> {
     /// Returns the best matching rule for a request. `routes` must be sorted oldest first.
-    pub fn find(routes: &[&'a Object], request: &HttpRequest) -> Option<Self> {
+    pub(super) fn find(routes: &[&'a Object], request: &HttpRequest) -> Option<Self> {
         let mut best: Option<(Rank, Self)> = None;
         for route in routes {
             for (at, rule) in route.part("spec").at("rules").items().iter().enumerate() {
@@ -44,7 +44,7 @@ impl<'a> MatchedRule<'a> {
     }
 
     /// Returns the route's display name.
-    pub fn name(self) -> Str {
+    pub(super) fn name(self) -> Str {
         format!("HTTPRoute {}", self.route.key()).into()
     }
 
@@ -56,7 +56,7 @@ impl<'a> MatchedRule<'a> {
 
     /// Returns the redirect response if the rule has a RequestRedirect filter. The scheme, host and
     /// port are the request's.
-    pub fn redirect(
+    pub(super) fn redirect(
         self,
         (scheme, host, port): (&str, &str, u16),
         request: &HttpRequest,
@@ -75,7 +75,7 @@ impl<'a> MatchedRule<'a> {
     }
 
     /// Adds the rule's ResponseHeaderModifier filters to `response`.
-    pub fn filter_response(self, response: &mut ResponseFilter) {
+    pub(super) fn filter_response(self, response: &mut ResponseFilter) {
         for filter in self.filters("ResponseHeaderModifier", "responseHeaderModifier") {
             for header in filter.at("set").items() {
                 response.set(header.at("name").text(), header.at("value").text());
@@ -90,7 +90,7 @@ impl<'a> MatchedRule<'a> {
     }
 
     /// Returns the request with URL rewrites and header modifiers applied.
-    pub fn apply_filters(self, request: &HttpRequest) -> HttpRequest {
+    pub(super) fn apply_filters(self, request: &HttpRequest) -> HttpRequest {
         let mut filtered = request.clone();
         for filter in self.filters("URLRewrite", "urlRewrite") {
             filtered.path = self.path(filter.at("path"), &request.path);
@@ -133,7 +133,7 @@ impl<'a> MatchedRule<'a> {
 
     /// Picks a backendRef by weight and returns it with its index. `random_below` draws a number
     /// below the total weight.
-    pub fn backend(
+    pub(super) fn backend(
         self,
         random_below: impl FnOnce(u64) -> u64,
     ) -> Result<(usize, &'a Value), RoutingVerdict> {

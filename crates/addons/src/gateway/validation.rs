@@ -24,7 +24,7 @@ fn unsupported(path: &str, value: &Value, supported: &str) -> Option<String> {
 }
 
 /// Returns the errors in the matches of rule `at`, for which the rule is dropped.
-pub fn match_errors(at: usize, rule: &Value) -> Vec<String> {
+pub(super) fn match_errors(at: usize, rule: &Value) -> Vec<String> {
     let mut errors = Vec::new();
     for (index, one) in rule.at("matches").items().iter().enumerate() {
         let path = format!("spec.rules[{at}].matches[{index}]");
@@ -49,7 +49,7 @@ pub fn match_errors(at: usize, rule: &Value) -> Vec<String> {
 }
 
 /// Returns the errors in the filters of rule `at`, for which the rule responds with 500.
-pub fn filter_errors(at: usize, rule: &Value) -> Vec<String> {
+pub(super) fn filter_errors(at: usize, rule: &Value) -> Vec<String> {
     let mut errors = Vec::new();
     for (index, filter) in rule.at("filters").items().iter().enumerate() {
         let (path, kind) = (format!("spec.rules[{at}].filters[{index}]"), filter.at("type"));
@@ -71,7 +71,7 @@ pub fn filter_errors(at: usize, rule: &Value) -> Vec<String> {
 }
 
 /// Returns the condition of a route that has invalid rules.
-pub fn rules_condition(route: &Object) -> Option<Condition> {
+pub(super) fn rules_condition(route: &Object) -> Option<Condition> {
     let rules = route.part("spec").at("rules").items().iter().enumerate();
     let by_rule: Vec<_> =
         rules.map(|(at, it)| [match_errors(at, it), filter_errors(at, it)].concat()).collect();
@@ -89,12 +89,12 @@ pub fn rules_condition(route: &Object) -> Option<Condition> {
 }
 
 /// Returns the Secret of a listener's certificate.
-pub fn certificate_secret(gateway: &Object, listener: &Value) -> Option<Key> {
+pub(super) fn certificate_secret(gateway: &Object, listener: &Value) -> Option<Key> {
     Some(referenced(gateway, listener.at("tls").at("certificateRefs").items().first()?))
 }
 
 /// Returns the failure conditions of a listener; empty if it is valid.
-pub fn validate_listener(
+pub(super) fn validate_listener(
     gateway: &Object,
     at: usize,
     listener: &Value,

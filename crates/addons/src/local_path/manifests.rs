@@ -8,14 +8,14 @@ use orrery_manifest as manifest;
 use orrery_sim::Duration;
 
 /// The annotation that names the provisioner that created a volume.
-pub const PROVISIONED_BY: &str = "pv.kubernetes.io/provisioned-by";
+pub(super) const PROVISIONED_BY: &str = "pv.kubernetes.io/provisioned-by";
 /// The annotation that names a volume's node.
 const NODE: &str = "local.path.provisioner/selected-node";
 /// The entry of `nodePathMap` for the nodes that have none of their own.
 const OTHER_NODES: &str = "DEFAULT_PATH_FOR_NON_LISTED_NODES";
 
 /// The provisioner's ConfigMap, as it applies to one StorageClass.
-pub struct Config {
+pub(super) struct Config {
     key: Key,
     /// `nodePathMap` and `sharedFileSystemPath`.
     paths: Value,
@@ -26,7 +26,7 @@ pub struct Config {
 }
 
 /// The directory of a volume.
-pub struct Directory {
+pub(super) struct Directory {
     /// The volume's name.
     pub name: Str,
     path: String,
@@ -45,7 +45,7 @@ fn append(parent: &mut Value, field: &str, items: impl IntoIterator<Item = Value
 }
 
 impl Config {
-    pub fn read(caches: &Caches, key: &Key, class: &str) -> Result<Self, String> {
+    pub(super) fn read(caches: &Caches, key: &Key, class: &str) -> Result<Self, String> {
         let map = caches.get(Resource::CONFIGMAPS, key).map(Object::to_value).unwrap_or_default();
         let file = |name: &str| {
             let (documents, error) = manifest::read(map.at_path(&["data", name]).text());
@@ -67,7 +67,7 @@ impl Config {
     }
 
     /// Chooses the directory of the volume `name` for a claim.
-    pub fn directory(
+    pub(super) fn directory(
         &self,
         name: &str,
         claim: &Object,
@@ -110,7 +110,12 @@ impl Config {
     }
 
     /// Returns the key and manifest of the pod that does `action`, `create` or `delete`.
-    pub fn helper_pod(&self, action: &str, directory: &Directory, account: &Str) -> (Key, Value) {
+    pub(super) fn helper_pod(
+        &self,
+        action: &str,
+        directory: &Directory,
+        account: &Str,
+    ) -> (Key, Value) {
         let Directory { name, path, node, size } = directory;
         let (parent, bytes) =
             (path.rsplit_once('/').map_or("", |it| it.0), size.value().to_string());
@@ -169,7 +174,7 @@ fn selected_node(claim: &Object) -> Result<&str, &'static str> {
 
 impl Directory {
     /// Returns the directory of an existing volume.
-    pub fn of_volume(volume: &Object, spec: &Value) -> Self {
+    pub(super) fn of_volume(volume: &Object, spec: &Value) -> Self {
         let path =
             ["hostPath", "local"].map(|source| spec.at_path(&[source, "path"]).text()).concat();
         let size = Quantity::parse(spec.at_path(&["capacity", "storage"]).text());
@@ -178,7 +183,7 @@ impl Directory {
     }
 
     /// Returns the manifest of the PersistentVolume for a claim.
-    pub fn volume(
+    pub(super) fn volume(
         &self,
         provisioner: &str,
         claim: &Object,

@@ -12,7 +12,7 @@ use orrery_sim::Map;
 
 /// The addresses assigned to Services.
 #[derive(Clone, Default, Debug)]
-pub struct Allocations {
+pub(super) struct Allocations {
     by_service: Map<Key, Allocation>,
     by_address: Map<Ipv4Addr, Vec<Key>>,
 }
@@ -26,7 +26,7 @@ struct Allocation {
 
 /// The properties of a Service that determine whether it can share an address.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Requirements {
+pub(super) struct Requirements {
     /// Protocols and ports.
     ports: Vec<(Str, i32)>,
     /// The sharing key (`allow-shared-ip`); empty if the Service does not share.
@@ -36,7 +36,7 @@ pub struct Requirements {
 }
 
 impl Requirements {
-    pub fn of(service: &Typed<Service>) -> Self {
+    pub(super) fn of(service: &Typed<Service>) -> Self {
         let ports = service.spec.ports.iter();
         let local =
             service.spec.other("externalTrafficPolicy").is_some_and(|it| it.text() == "Local");
@@ -77,7 +77,7 @@ impl Requirements {
 impl Allocations {
     /// Assigns a specific address to a Service and returns the pool's name, or the reason why it is
     /// not allowed.
-    pub fn assign(
+    pub(super) fn assign(
         &mut self,
         key: &Key,
         ip: Ipv4Addr,
@@ -101,7 +101,7 @@ impl Allocations {
     }
 
     /// Assigns a Service the first address of a pool that it can use.
-    pub fn assign_any(
+    pub(super) fn assign_any(
         &mut self,
         key: &Key,
         requirements: &Requirements,
@@ -119,7 +119,7 @@ impl Allocations {
     }
 
     /// Releases a Service's address. Returns whether it had one.
-    pub fn release(&mut self, key: &Key) -> bool {
+    pub(super) fn release(&mut self, key: &Key) -> bool {
         let Some(Allocation { ip, .. }) = self.by_service.remove(key) else { return false };
         if let Some(holders) = self.by_address.get_mut(&ip) {
             holders.retain(|holder| holder != key);

@@ -23,7 +23,7 @@ const FROM_POOL: &str = "metallb.io/ip-allocated-from-pool";
 const OLD_PREFIX: &str = "metallb.universe.tf";
 
 #[derive(Clone, Debug)]
-pub struct MetalLbController {
+pub(crate) struct MetalLbController {
     pod: Object,
     /// The `loadBalancerClass` of the Services that it serves.
     class: Str,
@@ -34,14 +34,14 @@ pub struct MetalLbController {
 }
 
 /// Returns a MetalLB annotation of a Service, under the current or the legacy prefix.
-pub fn annotation(service: &Typed<Service>, name: &str) -> Str {
+pub(super) fn annotation(service: &Typed<Service>, name: &str) -> Str {
     let with_prefix = |prefix: &str| service.meta().annotation(&format!("{prefix}/{name}"));
     with_prefix("metallb.io").or_else(|| with_prefix(OLD_PREFIX)).unwrap_or_default().into()
 }
 
 impl MetalLbController {
     /// Creates the controller for a newly started container.
-    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+    pub(crate) fn begin(ctx: &ProgramContext, _: Rng) -> Self {
         Self {
             pod: ctx.pod.clone(),
             class: ctx.flags().text("lb-class", ""),

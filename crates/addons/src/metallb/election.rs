@@ -16,7 +16,7 @@ use orrery_sim::VecSet;
 
 /// An L2Advertisement: the pools to announce, from which nodes and for which Services.
 #[derive(Clone, Debug)]
-pub struct Advertisement {
+pub(super) struct Advertisement {
     pools: Vec<Str>,
     pool_selectors: Vec<Selector>,
     node_selectors: Vec<Selector>,
@@ -25,7 +25,7 @@ pub struct Advertisement {
 
 impl Advertisement {
     /// Parses all cached L2Advertisements.
-    pub fn all(caches: &Caches) -> Vec<Self> {
+    pub(super) fn all(caches: &Caches) -> Vec<Self> {
         caches.all(super::advertisements()).iter().map(Self::read).collect()
     }
 
@@ -87,7 +87,7 @@ fn endpoint_nodes(caches: &Caches, service: &Key) -> Vec<Str> {
 }
 
 /// Returns the node that announces a Service's address, if any.
-pub fn elected(
+pub(super) fn elected(
     (service, ip): (&Typed<Service>, Ipv4Addr),
     (pools, advertisements): (&[Pool], &[Advertisement]),
     (speaker_owner, ignores_exclusion): (Uid, bool),

@@ -10,8 +10,8 @@ mod election;
 mod pools;
 mod speaker;
 
-pub use controller::MetalLbController;
-pub use speaker::Speaker;
+pub(crate) use controller::MetalLbController;
+pub(crate) use speaker::Speaker;
 
 use std::net::Ipv4Addr;
 
@@ -19,8 +19,8 @@ use orrery_api::rpc::Selection;
 use orrery_api::types::Service;
 use orrery_api::{Object, Resource, Value};
 
-pub const NAME: &str = "MetalLB";
-pub const SUPPORT: &str = include_str!("metallb.support");
+pub(crate) const NAME: &str = "MetalLB";
+pub(crate) const SUPPORT: &str = include_str!("metallb.support");
 
 /// Returns the IPAddressPool resource.
 fn pools() -> Resource {

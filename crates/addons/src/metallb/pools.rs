@@ -12,7 +12,7 @@ use orrery_cidr::Cidr;
 
 /// An IPAddressPool.
 #[derive(Clone, Debug)]
-pub struct Pool {
+pub(super) struct Pool {
     pub name: Str,
     pub labels: StrMap,
     /// The first and last address of each range.
@@ -32,18 +32,18 @@ struct ServiceAllocation {
 }
 
 /// Parses a list of label selectors.
-pub fn selectors(value: &Value) -> Vec<Selector> {
+pub(super) fn selectors(value: &Value) -> Vec<Selector> {
     value.items().iter().map(|one| Selector::from(&LabelSelector::load(one))).collect()
 }
 
 impl Pool {
     /// Parses all cached pools, in name order.
-    pub fn all(caches: &Caches) -> Vec<Self> {
+    pub(super) fn all(caches: &Caches) -> Vec<Self> {
         caches.all(super::pools()).iter().map(Self::read).collect()
     }
 
     /// Parses an IPAddressPool object.
-    pub fn read(object: &Object) -> Self {
+    pub(super) fn read(object: &Object) -> Self {
         let value = object.to_value();
         let spec = value.at("spec");
         let ranges = spec.at("addresses").items().iter().filter_map(|it| range(it.text()));
@@ -71,27 +71,27 @@ impl Pool {
     }
 
     /// Returns whether an address belongs to the pool.
-    pub fn contains(&self, ip: Ipv4Addr) -> bool {
+    pub(super) fn contains(&self, ip: Ipv4Addr) -> bool {
         let number = ip.to_bits();
         let is_buggy = self.avoid_buggy_ips && matches!(number & 0xff, 0 | 0xff);
         !is_buggy && self.ranges.iter().any(|(first, last)| (*first..=*last).contains(&number))
     }
 
     /// Returns the pool's addresses in order.
-    pub fn addresses(&self) -> impl Iterator<Item = Ipv4Addr> {
+    pub(super) fn addresses(&self) -> impl Iterator<Item = Ipv4Addr> {
         let all = self.ranges.iter().flat_map(|(first, last)| *first..=*last);
         all.map(Ipv4Addr::from_bits).filter(|ip| self.contains(*ip))
     }
 
     /// Returns the pool's priority for a Service that names no pool, lowest first; `None` if the
     /// Service cannot use it. Reserved pools come before unrestricted ones.
-    pub fn priority_for(&self, service: &Typed<Service>, caches: &Caches) -> Option<i64> {
+    pub(super) fn priority_for(&self, service: &Typed<Service>, caches: &Caches) -> Option<i64> {
         let priority = self.service_allocation.as_ref().map(|it| it.priority.min(i64::MAX - 1));
         (self.auto_assign && self.admits(service, caches)).then_some(priority.unwrap_or(i64::MAX))
     }
 
     /// Returns whether `serviceAllocation` lets a Service use the pool.
-    pub fn admits(&self, service: &Typed<Service>, caches: &Caches) -> bool {
+    pub(super) fn admits(&self, service: &Typed<Service>, caches: &Caches) -> bool {
         let Some(allocation) = &self.service_allocation else { return true };
         let namespace = caches.get(Resource::NAMESPACES, &Key::new("", service.namespace()));
         let is_named = allocation.namespaces.iter().any(|name| name == service.namespace());
@@ -108,7 +108,7 @@ impl Pool {
 }
 
 /// Returns the error for the first invalid IPv4 range of an IPAddressPool.
-pub fn invalid_range(pool: &Object) -> Option<String> {
+pub(super) fn invalid_range(pool: &Object) -> Option<String> {
     let mut all = pool.part("spec").at("addresses").items().iter().map(Value::text);
     let text = all.find(|text| range(text).is_none() && !text.contains(':'))?;
     Some(format!("invalid CIDR \"{text}\" in pool \"{}\"", pool.name()))

@@ -16,7 +16,7 @@ use orrery_client::Delta;
 use orrery_sim::{Map, Rng};
 
 #[derive(Clone, Debug)]
-pub struct Speaker {
+pub(crate) struct Speaker {
     pod: Object,
     node: Str,
     /// The `loadBalancerClass` of the Services that it announces.
@@ -33,7 +33,7 @@ pub struct Speaker {
 
 impl Speaker {
     /// Creates the speaker for a newly started container.
-    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+    pub(crate) fn begin(ctx: &ProgramContext, _: Rng) -> Self {
         let flags = ctx.flags();
         Self {
             class: flags.text("lb-class", ""),

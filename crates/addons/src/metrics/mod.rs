@@ -23,14 +23,14 @@ use orrery_client::Delta;
 use orrery_sim::{Rng, Time, VecMap};
 use orrery_telemetry::klog;
 
-pub const SUPPORT: &str = include_str!("metrics-server.support");
+pub(crate) const SUPPORT: &str = include_str!("metrics-server.support");
 /// Seconds that a container must have run before a single scrape yields a usable rate.
 const MIN_CONTAINER_AGE: f64 = 10.0;
 /// Group and version of the metrics API.
 const GROUP_VERSION: &str = "metrics.k8s.io/v1beta1";
 
 #[derive(Clone, Debug)]
-pub struct MetricsServer {
+pub(crate) struct MetricsServer {
     options: Options,
     /// The last two scrapes of each node, newest first.
     nodes: VecMap<Str, Vec<Arc<Scrape>>>,
@@ -120,7 +120,7 @@ impl Usage {
 
 impl MetricsServer {
     /// Creates the program for a newly started container.
-    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+    pub(crate) fn begin(ctx: &ProgramContext, _: Rng) -> Self {
         Self { options: Options::read(ctx.flags()), nodes: VecMap::new() }
     }
 

@@ -13,7 +13,7 @@ const ADDRESS_TYPES: &str = "Hostname,InternalDNS,InternalIP,ExternalDNS,Externa
 
 /// The honored flags.
 #[derive(Clone, Debug)]
-pub struct Options {
+pub(super) struct Options {
     pub resolution: Duration,
     pub port: u16,
     /// The nodes to scrape.
@@ -24,7 +24,7 @@ pub struct Options {
 }
 
 impl Options {
-    pub fn read(mut flags: Flags) -> Self {
+    pub(super) fn read(mut flags: Flags) -> Self {
         let resolution = flags.duration("metric-resolution", 60);
         if resolution < Duration::from_secs(10) {
             let value = flags.text("metric-resolution", "");
@@ -48,7 +48,7 @@ impl Options {
     }
 
     /// Returns the reason why a node's kubelet cannot be scraped, if there is one.
-    pub fn connection_error(&self, node: &Object) -> Option<String> {
+    pub(super) fn connection_error(&self, node: &Object) -> Option<String> {
         let (addresses, types) = (&node.get::<Node>()?.status.addresses, &self.address_types);
         let found = types.split(',').find_map(|kind| addresses.iter().find(|it| it.kind == kind));
         let Some(found) = found else {

@@ -19,11 +19,11 @@ const BUCKETS_MAX: usize = 4096;
 /// The leaky buckets of rate limits, by rule, annotation and client: the time of the last accepted
 /// request, and the excess in thousandths of a request.
 #[derive(Clone, Default, Debug)]
-pub struct RateLimits(Map<Str, (Time, u64)>);
+pub(super) struct RateLimits(Map<Str, (Time, u64)>);
 
 /// A request to a location.
 #[derive(Clone, Copy)]
-pub struct Access<'a> {
+pub(super) struct Access<'a> {
     pub rule: &'a Str,
     pub settings: Settings<'a>,
     pub request: &'a HttpRequest,
@@ -35,7 +35,7 @@ impl Access<'_> {
     }
 
     /// Refuses a body that is larger than `proxy-body-size`.
-    pub fn check_size(self) -> Option<HttpReply> {
+    pub(super) fn check_size(self) -> Option<HttpReply> {
         let size = self.settings.get("proxy-body-size").to_ascii_lowercase();
         let unit = size.chars().last().and_then(|unit| "kmg".find(unit));
         let digits = &size[..size.len() - usize::from(unit.is_some())];
@@ -46,7 +46,11 @@ impl Access<'_> {
     }
 
     /// Counts the request, and refuses it if its client exceeds `limit-rps` or `limit-rpm`.
-    pub fn check_rate(self, limits: &mut RateLimits, ctx: &ServeContext<'_>) -> Option<HttpReply> {
+    pub(super) fn check_rate(
+        self,
+        limits: &mut RateLimits,
+        ctx: &ServeContext<'_>,
+    ) -> Option<HttpReply> {
         let settings = self.settings;
         let exempt = settings.get_or("limit-allowlist", settings.get("limit-whitelist"));
         if contains(exempt, ctx.client) == Ok(true) {
@@ -78,7 +82,7 @@ impl Access<'_> {
 
     /// Refuses a client that the source ranges or the password file keep out. Invalid settings deny
     /// the whole location.
-    pub fn check_client(self, ctx: &mut ServeContext<'_>) -> Option<HttpReply> {
+    pub(super) fn check_client(self, ctx: &mut ServeContext<'_>) -> Option<HttpReply> {
         self.judge(ctx).unwrap_or_else(|reason| {
             Some(error_page(503, RoutingVerdict::InvalidRule(self.rule.clone(), reason.into())))
         })
@@ -144,7 +148,7 @@ impl Access<'_> {
 }
 
 /// Returns the user name and password of a request; empty if it has none.
-pub fn credentials(request: &HttpRequest) -> (String, String) {
+pub(super) fn credentials(request: &HttpRequest) -> (String, String) {
     let encoded = request.header("authorization").strip_prefix("Basic ").unwrap_or_default();
     let text = String::from_utf8(base64::decode(encoded).unwrap_or_default()).unwrap_or_default();
     let (user, password) = text.split_once(':').unwrap_or_default();

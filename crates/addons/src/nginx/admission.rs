@@ -9,7 +9,10 @@ use crate::{Caches, HttpReply, RoutingVerdict};
 use orrery_api::{HttpRequest, HttpResponse, Object, Resource, Value};
 
 /// Responds to an AdmissionReview with the result of `check` for its Ingress.
-pub fn review(request: &HttpRequest, check: &dyn Fn(&Object) -> Result<(), String>) -> HttpReply {
+pub(super) fn review(
+    request: &HttpRequest,
+    check: &dyn Fn(&Object) -> Result<(), String>,
+) -> HttpReply {
     let review = orrery_manifest::parse_json(&request.body).unwrap_or_default();
     let result = check(&Object::load(Resource::INGRESSES, review.at("request").at("object")));
     let uid = review.at("request").at("uid").clone();
@@ -32,7 +35,7 @@ pub fn review(request: &HttpRequest, check: &dyn Fn(&Object) -> Result<(), Strin
 }
 
 /// Checks an Ingress of the controller's class.
-pub fn check(ingress: &Object, nginx: &Nginx, caches: &Caches) -> Result<(), String> {
+pub(super) fn check(ingress: &Object, nginx: &Nginx, caches: &Caches) -> Result<(), String> {
     let rules = ingress.part("spec").at("rules").items().iter();
     let paths = rules.flat_map(|rule| rule.at("http").at("paths").items());
     let invalid = paths.filter_map(|path| {

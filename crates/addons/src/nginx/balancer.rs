@@ -18,20 +18,20 @@ use orrery_sim::{Duration, Map, Rng};
 type Endpoint = (Ipv4Addr, u16);
 
 #[derive(Clone, Debug)]
-pub struct Balancer {
+pub(super) struct Balancer {
     /// The round-robin counter of each Service.
     round_robin: Map<Key, usize>,
     rng: Rng,
 }
 
 impl Balancer {
-    pub fn new(rng: Rng) -> Self {
+    pub(super) fn new(rng: Rng) -> Self {
         Self { round_robin: Map::new(), rng }
     }
 
     /// Returns whether a canary's annotations select a request. Models
     /// route_to_alternative_balancer.
-    pub fn selects_canary(&mut self, canary: &Object, request: &HttpRequest) -> bool {
+    pub(super) fn selects_canary(&mut self, canary: &Object, request: &HttpRequest) -> bool {
         let get = |name| annotation(canary, name);
         let sent = request.header(&get("canary-by-header").to_ascii_lowercase());
         let by_header = match (get("canary-by-header-value"), get("canary-by-header-pattern")) {
@@ -56,7 +56,7 @@ impl Balancer {
 
     /// Picks one of `endpoints`, which is not empty, and sets the affinity cookie of a new session.
     /// Fails with the name of a variable that is not simulated.
-    pub fn pick(
+    pub(super) fn pick(
         &mut self,
         (location, endpoints): (&Location, &[Endpoint]),
         (request, id): (&HttpRequest, &str),
@@ -96,7 +96,7 @@ impl Balancer {
 }
 
 /// Returns the session key in a request's affinity cookie, if that was set for this backend.
-pub fn session<'a>(
+pub(super) fn session<'a>(
     location: &Location,
     request: &'a HttpRequest,
     settings: Settings<'_>,
@@ -137,7 +137,7 @@ fn session_cookie(
 }
 
 /// Replaces the nginx variables in a text. Fails with the name of one that is not simulated.
-pub fn expand(
+pub(super) fn expand(
     template: &str,
     request: &HttpRequest,
     ctx: &ServeContext<'_>,

@@ -23,7 +23,7 @@ use orrery_sim::{Duration, Map, Rng, Time};
 
 /// The controller together with the nginx in its pod.
 #[derive(Clone, Debug)]
-pub struct IngressController {
+pub(crate) struct IngressController {
     node: Key,
     nginx: Nginx,
     /// The Service whose address is published in Ingresses; `None` publishes the node's address.
@@ -40,7 +40,7 @@ pub struct IngressController {
 
 impl IngressController {
     /// Creates the controller for a newly started container.
-    pub fn begin(ctx: &ProgramContext, rng: Rng) -> Self {
+    pub(crate) fn begin(ctx: &ProgramContext, rng: Rng) -> Self {
         let mut flags = ctx.flags();
         let webhook = flags.get("validating-webhook");
         Self {

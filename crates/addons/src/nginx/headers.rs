@@ -11,13 +11,13 @@ use crate::response::ResponseFilter;
 use orrery_api::HttpRequest;
 
 /// nginx's HTTPS port.
-pub const HTTPS_PORT: u16 = 443;
+pub(super) const HTTPS_PORT: u16 = 443;
 const CORS_METHODS: &str = "GET, PUT, POST, DELETE, PATCH, OPTIONS";
 const CORS_HEADERS: &str = "DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,\
     Cache-Control,Content-Type,Range,Authorization";
 
 /// Returns a header that an outer proxy set, if the ConfigMap trusts those; otherwise `own`.
-pub fn forwarded<'a>(
+pub(super) fn forwarded<'a>(
     name: &str,
     own: &'a str,
     request: &'a HttpRequest,
@@ -28,20 +28,20 @@ pub fn forwarded<'a>(
 }
 
 /// Returns the first address in `X-Forwarded-For`, if the ConfigMap trusts that header.
-pub fn real_ip(request: &HttpRequest, config: &Config) -> Option<Ipv4Addr> {
+pub(super) fn real_ip(request: &HttpRequest, config: &Config) -> Option<Ipv4Addr> {
     let is_trusted =
         config.is_on("use-forwarded-headers", false) || config.is_on("enable-real-ip", false);
     list(request.header("x-forwarded-for")).next()?.parse().ok().filter(|_| is_trusted)
 }
 
 /// Returns the scheme that the client used.
-pub fn scheme<'a>(request: &'a HttpRequest, port: u16, settings: Settings<'_>) -> &'a str {
+pub(super) fn scheme<'a>(request: &'a HttpRequest, port: u16, settings: Settings<'_>) -> &'a str {
     let own = if port == HTTPS_PORT { "https" } else { "http" };
     forwarded("x-forwarded-proto", own, request, settings)
 }
 
 /// Returns the request as the backend receives it, apart from its path.
-pub fn for_backend(
+pub(super) fn for_backend(
     request: &HttpRequest,
     id: &str,
     settings: Settings<'_>,
@@ -81,7 +81,7 @@ pub fn for_backend(
 }
 
 /// Hides the backend's headers and adds HSTS, as the ConfigMap says.
-pub fn filter_response(settings: Settings<'_>, ctx: &mut ServeContext<'_>) {
+pub(super) fn filter_response(settings: Settings<'_>, ctx: &mut ServeContext<'_>) {
     let config = settings.config;
     ctx.filter.removed.extend(list(config.get("hide-headers")).map(Into::into));
     if !config.is_on("allow-backend-server-header", false) {
@@ -100,7 +100,7 @@ pub fn filter_response(settings: Settings<'_>, ctx: &mut ServeContext<'_>) {
 }
 
 /// Adds the CORS headers if the request's origin is allowed, and returns whether it is.
-pub fn allow_origin(
+pub(super) fn allow_origin(
     request: &HttpRequest,
     settings: Settings<'_>,
     filter: &mut ResponseFilter,
@@ -139,7 +139,7 @@ pub fn allow_origin(
 }
 
 /// Returns the value of a cookie; empty if absent.
-pub fn cookie<'a>(request: &'a HttpRequest, name: &str) -> &'a str {
+pub(super) fn cookie<'a>(request: &'a HttpRequest, name: &str) -> &'a str {
     let mut all = request.headers_named("cookie").flat_map(|header| header.split(';'));
     all.find_map(|it| it.trim().strip_prefix(name)?.strip_prefix('=')).unwrap_or_default()
 }

@@ -11,7 +11,7 @@ use orrery_api::{Key, Object, Str, Value};
 
 /// A path of a host, with its backend.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Location {
+pub(super) struct Location {
     /// The Ingress that defines it.
     pub ingress: Key,
     pub path: Str,
@@ -25,7 +25,7 @@ pub struct Location {
 }
 
 /// Returns the hosts in an Ingress's rules; the empty string is the default server.
-pub fn hosts(ingress: &Object) -> Vec<Str> {
+pub(super) fn hosts(ingress: &Object) -> Vec<Str> {
     let rules = ingress.part("spec").at("rules").items();
     match rules {
         [] => vec![Str::default()],
@@ -35,7 +35,7 @@ pub fn hosts(ingress: &Object) -> Vec<Str> {
 
 impl Location {
     /// Returns the locations that an Ingress adds to a host.
-    pub fn of(ingress: &Object, host: &str) -> Vec<Self> {
+    pub(super) fn of(ingress: &Object, host: &str) -> Vec<Self> {
         let spec = ingress.part("spec");
         let target = Str::from(annotation(ingress, "rewrite-target"));
         let is_regex = super::settings::is_on(ingress, "use-regex");
@@ -68,7 +68,7 @@ impl Location {
     }
 
     /// Returns the location that best matches a path.
-    pub fn find(all: Vec<Self>, path: &str) -> Option<Self> {
+    pub(super) fn find(all: Vec<Self>, path: &str) -> Option<Self> {
         let enforce_regex = all.iter().any(|location| location.is_regex);
         let matching = all.into_iter().filter(|location| location.matches(path, enforce_regex));
         // On a tie the first location wins, which belongs to the older Ingress.
@@ -92,7 +92,7 @@ impl Location {
     }
 
     /// Creates the location of a default backend, which no Ingress defines.
-    pub fn default_backend(service: Key) -> Self {
+    pub(super) fn default_backend(service: Key) -> Self {
         let (ingress, kind, target) = Default::default();
         Self {
             ingress,
@@ -106,18 +106,18 @@ impl Location {
     }
 
     /// Returns whether a rule defines the location, rather than `spec.defaultBackend`.
-    pub fn is_rule(&self) -> bool {
+    pub(super) fn is_rule(&self) -> bool {
         self.kind != "Default"
     }
 
     /// Returns whether the path is a regular expression that cannot be compiled here, such as one
     /// with a lookahead.
-    pub fn has_unsimulated_regex(&self) -> bool {
+    pub(super) fn has_unsimulated_regex(&self) -> bool {
         self.is_regex && regex(&self.path).is_none()
     }
 
     /// Returns the path to send to the backend, after `rewrite-target`.
-    pub fn rewritten(&self, path: &str) -> Str {
+    pub(super) fn rewritten(&self, path: &str) -> Str {
         let needs_rewrite = !self.target.is_empty() && self.target != self.path;
         let regex = if needs_rewrite { regex(&self.path) } else { None };
         let Some(found) = regex.as_ref().and_then(|regex| regex.captures(path)) else {
@@ -132,7 +132,7 @@ impl Location {
 
 /// Compiles a case-insensitive regular expression. An invalid one yields `None` and matches
 /// nothing.
-pub fn regex(text: &str) -> Option<Regex> {
+pub(super) fn regex(text: &str) -> Option<Regex> {
     Regex::new(&format!("(?i){text}")).ok()
 }
 

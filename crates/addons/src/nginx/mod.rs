@@ -13,8 +13,8 @@ mod password;
 mod server;
 mod settings;
 
-pub use controller::IngressController;
-pub use settings::{Config, unsimulated_annotations};
+pub(crate) use controller::IngressController;
+pub(crate) use settings::{Config, unsimulated_annotations};
 
-pub const NAME: &str = "ingress-nginx";
-pub const SUPPORT: &str = include_str!("ingress-nginx.support");
+pub(crate) const NAME: &str = "ingress-nginx";
+pub(crate) const SUPPORT: &str = include_str!("ingress-nginx.support");

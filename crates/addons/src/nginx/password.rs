@@ -7,7 +7,7 @@ const ALPHABET: &[u8; 64] = b"./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijkl
 const PASSWORD_BYTES_MAX: usize = 255;
 
 /// Returns whether a password has this hash; `None` if the hash's scheme is not simulated.
-pub fn verify(password: &str, hash: &str) -> Option<bool> {
+pub(super) fn verify(password: &str, hash: &str) -> Option<bool> {
     if let Some(plain) = hash.strip_prefix("{PLAIN}") {
         return Some(plain == password);
     }
@@ -22,7 +22,7 @@ fn md5(parts: &[&[u8]]) -> [u8; 16] {
 }
 
 /// Returns the MD5 sum of a text in hexadecimal.
-pub fn md5_hex(text: &str) -> String {
+pub(super) fn md5_hex(text: &str) -> String {
     format!("{:032x}", u128::from_be_bytes(md5(&[text.as_bytes()])))
 }
 

@@ -21,7 +21,7 @@ use orrery_sim::{Duration, Rng, SharedSort};
 const TRIES: u32 = 3;
 
 #[derive(Clone, Debug)]
-pub struct Nginx {
+pub(super) struct Nginx {
     pub flags: Flags,
     pub config: Config,
     /// The controller's Ingresses by [`server_names`].
@@ -33,7 +33,7 @@ pub struct Nginx {
 
 /// Returns the host names that an Ingress answers for: those of its rules, their aliases, and those
 /// that redirect to them.
-pub fn server_names(ingress: &Object) -> Vec<Str> {
+pub(super) fn server_names(ingress: &Object) -> Vec<Str> {
     let mut names = hosts(ingress);
     if is_on(ingress, "from-to-www-redirect") {
         names.extend(hosts(ingress).iter().map(|host| toggle_www(host)));
@@ -54,14 +54,14 @@ fn rule_name(location: &Location) -> Str {
 }
 
 impl Nginx {
-    pub fn new(flags: Flags, rng: Rng) -> Self {
+    pub(super) fn new(flags: Flags, rng: Rng) -> Self {
         let (config, hosts, limits) = Default::default();
         let request_ids = rng.keyed("request IDs", "");
         Self { flags, config, hosts, limits, request_ids, balancer: Balancer::new(rng) }
     }
 
     /// Returns the controller's Ingresses that answer for a server name, oldest first.
-    pub fn ingresses<'a>(&self, server: &str, caches: &'a Caches) -> Vec<&'a Object> {
+    pub(super) fn ingresses<'a>(&self, server: &str, caches: &'a Caches) -> Vec<&'a Object> {
         let keys = self.hosts.keys(server);
         let mut all: Vec<_> = keys.filter_map(|key| caches.get(Resource::INGRESSES, key)).collect();
         all.shared_sort_by_key(|ingress| (ingress.meta().creation_timestamp, ingress.key()));
@@ -70,7 +70,7 @@ impl Nginx {
 
     /// Returns the host of the rules that serve a host name; empty for the default server. The flag
     /// is true if the name only redirects to that host.
-    pub fn server(&self, host: &str, caches: &Caches) -> (Str, bool) {
+    pub(super) fn server(&self, host: &str, caches: &Caches) -> (Str, bool) {
         let name = self.hosts.matching(host, 1).into_iter().next().unwrap_or_default();
         let ingresses = self.ingresses(&name, caches);
         let has_rule = ingresses.iter().any(|ingress| hosts(ingress).contains(&name));
@@ -81,7 +81,7 @@ impl Nginx {
         }
     }
 
-    pub fn serve(&mut self, request: &HttpRequest, ctx: &mut ServeContext<'_>) -> HttpReply {
+    pub(super) fn serve(&mut self, request: &HttpRequest, ctx: &mut ServeContext<'_>) -> HttpReply {
         let (host, config) = (host_name(request.header("host")), self.config.clone());
         let global = Settings { ingress: None, config: &config };
         ctx.client = headers::real_ip(request, &config).unwrap_or(ctx.peer);

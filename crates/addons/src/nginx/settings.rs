@@ -17,14 +17,14 @@ const DECISIVE: &str = "/auth- global-auth- snippet modsecurity owasp block- ssl
 
 /// The controller's ConfigMap.
 #[derive(Clone, Default, Debug)]
-pub struct Config {
+pub(crate) struct Config {
     honored: Fields,
     /// The keys that are set and not simulated.
     pub unsimulated: Vec<String>,
 }
 
 impl Config {
-    pub fn read(object: &Object) -> Self {
+    pub(crate) fn read(object: &Object) -> Self {
         let table = Table::of(SUPPORT, "ingress-nginx ConfigMap");
         let mut honored = object.to_value().at("data").as_map().cloned().unwrap_or_default();
         let mut unsimulated = Vec::new();
@@ -35,18 +35,18 @@ impl Config {
         Self { honored, unsimulated }
     }
 
-    pub fn get(&self, key: &str) -> &str {
+    pub(crate) fn get(&self, key: &str) -> &str {
         self.honored.at(key).text()
     }
 
-    pub fn is_on(&self, key: &str, default: bool) -> bool {
+    pub(crate) fn is_on(&self, key: &str, default: bool) -> bool {
         parse_bool(self.get(key)).unwrap_or(default)
     }
 }
 
 /// The annotations of an Ingress, each of which defaults to the ConfigMap key of its name.
 #[derive(Clone, Copy)]
-pub struct Settings<'a> {
+pub(super) struct Settings<'a> {
     /// `None` for the default backend.
     pub ingress: Option<&'a Object>,
     pub config: &'a Config,
@@ -54,28 +54,28 @@ pub struct Settings<'a> {
 
 impl<'a> Settings<'a> {
     /// Returns a setting; empty if absent.
-    pub fn get(self, name: &str) -> &'a str {
+    pub(super) fn get(self, name: &str) -> &'a str {
         match self.ingress.map_or("", |ingress| annotation(ingress, name)) {
             "" => self.config.get(name),
             value => value,
         }
     }
 
-    pub fn get_or(self, name: &str, default: &'a str) -> &'a str {
+    pub(super) fn get_or(self, name: &str, default: &'a str) -> &'a str {
         Some(self.get(name)).filter(|value| !value.is_empty()).unwrap_or(default)
     }
 
-    pub fn is_on(self, name: &str, default: bool) -> bool {
+    pub(super) fn is_on(self, name: &str, default: bool) -> bool {
         parse_bool(self.get(name)).unwrap_or(default)
     }
 
-    pub fn number(self, name: &str, default: u32) -> u32 {
+    pub(super) fn number(self, name: &str, default: u32) -> u32 {
         self.get(name).parse().unwrap_or(default)
     }
 
     /// Returns the options in effect that are not simulated: those that would decide the response,
     /// and the others.
-    pub fn unsimulated(self) -> (Vec<String>, Vec<String>) {
+    pub(super) fn unsimulated(self) -> (Vec<String>, Vec<String>) {
         let mut all = self.ingress.map(unsimulated_options).unwrap_or_default();
         all.extend_from_slice(&self.config.unsimulated);
         all.into_iter().partition(|option| DECISIVE.split(' ').any(|part| option.contains(part)))
@@ -83,17 +83,17 @@ impl<'a> Settings<'a> {
 }
 
 /// Returns an ingress-nginx annotation; empty if absent.
-pub fn annotation<'a>(ingress: &'a Object, name: &str) -> &'a str {
+pub(super) fn annotation<'a>(ingress: &'a Object, name: &str) -> &'a str {
     ingress.meta().annotation(&format!("{PREFIX}{name}")).unwrap_or_default().trim()
 }
 
 /// Returns whether a boolean annotation is true.
-pub fn is_on(ingress: &Object, name: &str) -> bool {
+pub(super) fn is_on(ingress: &Object, name: &str) -> bool {
     parse_bool(annotation(ingress, name)) == Ok(true)
 }
 
 /// Splits a comma-separated setting.
-pub fn list(text: &str) -> impl Iterator<Item = &str> {
+pub(super) fn list(text: &str) -> impl Iterator<Item = &str> {
     text.split(',').map(str::trim).filter(|item| !item.is_empty())
 }
 
@@ -111,7 +111,7 @@ fn unsimulated_options(ingress: &Object) -> Vec<String> {
 }
 
 /// Returns the annotations and regular expressions of an Ingress that are not simulated.
-pub fn unsimulated_annotations(ingress: &Object) -> Vec<String> {
+pub(crate) fn unsimulated_annotations(ingress: &Object) -> Vec<String> {
     let mut all = unsimulated_options(ingress);
     let locations = hosts(ingress).into_iter().flat_map(|host| Location::of(ingress, &host));
     all.extend(locations.filter(Location::has_unsimulated_regex).map(|it| path_option(&it)));
@@ -119,6 +119,6 @@ pub fn unsimulated_annotations(ingress: &Object) -> Vec<String> {
 }
 
 /// Names a location's path as an option that is not simulated.
-pub fn path_option(location: &Location) -> String {
+pub(super) fn path_option(location: &Location) -> String {
     format!("path {}", Value::from(location.path.clone()).to_json())
 }

@@ -16,7 +16,7 @@ pub(super) struct Conflict {
 }
 
 impl Conflict {
-    pub fn new(entry: &Entry, fields: &FieldSet) -> Self {
+    pub(super) fn new(entry: &Entry, fields: &FieldSet) -> Self {
         Self {
             identifier: entry.identifier(),
             manager: print_manager(entry),
@@ -25,7 +25,7 @@ impl Conflict {
     }
 
     /// Removes the `allowed` fields. Returns `None` if no conflict remains.
-    pub fn without(mut self, allowed: &VecSet<String>) -> Option<Self> {
+    pub(super) fn without(mut self, allowed: &VecSet<String>) -> Option<Self> {
         self.fields.retain(|field| !allowed.contains(field));
         (!self.fields.is_empty()).then_some(self)
     }

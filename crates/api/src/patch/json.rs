@@ -8,7 +8,7 @@ use super::PatchError;
 use crate::{Str, Value, quote};
 
 /// The maximum number of operations in a patch. Models apiserver maxJSONPatchOperations.
-pub const OPERATIONS_MAX: usize = 10_000;
+pub(super) const OPERATIONS_MAX: usize = 10_000;
 
 /// The maximum total size of a patch's `copy` operations, in bytes of JSON. Models
 /// JSONPatchMaxCopyBytes.

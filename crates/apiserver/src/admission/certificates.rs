@@ -10,7 +10,7 @@ use orrery_api::{Object, Resource, Status, Str, quote};
 use orrery_pki::SigningRequest;
 
 /// Rejects a request for a `system:masters` client certificate.
-pub fn restrict_subject(request: &Object) -> Result<(), PlanError> {
+pub(crate) fn restrict_subject(request: &Object) -> Result<(), PlanError> {
     const SIGNER: &str = "kubernetes.io/kube-apiserver-client";
     let spec = request.part("spec");
     if spec.at("signerName").text() != SIGNER {
@@ -28,7 +28,7 @@ pub fn restrict_subject(request: &Object) -> Result<(), PlanError> {
 }
 
 /// Rejects an approval or an issued certificate if the caller lacks permission on the signer.
-pub fn validate(
+pub(crate) fn validate(
     new: &Object,
     old: &Object,
     part: Part,

@@ -5,7 +5,7 @@ use crate::plan::{PlanError, WriteContext};
 use orrery_api::{Key, Object, Quantity, Resource, Status, Value, volumes};
 
 /// Rejects a larger storage request unless the claim is bound and its class allows expansion.
-pub fn validate(
+pub(super) fn validate(
     claim: &Object,
     value: &Value,
     old: &Value,

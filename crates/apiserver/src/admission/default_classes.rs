@@ -6,7 +6,7 @@ use crate::plan::WriteContext;
 use orrery_api::{Resource, Str, Value, volumes};
 
 /// Sets the default StorageClass, if any, on a claim that specifies no class.
-pub fn admit_claim(claim: &mut Value, ctx: &WriteContext<'_>) {
+pub(super) fn admit_claim(claim: &mut Value, ctx: &WriteContext<'_>) {
     if volumes::has_class(claim) {
         return;
     }
@@ -16,7 +16,7 @@ pub fn admit_claim(claim: &mut Value, ctx: &WriteContext<'_>) {
 }
 
 /// Sets the default IngressClass, if any, on an Ingress that specifies no class.
-pub fn admit_ingress(ingress: &mut Value, ctx: &WriteContext<'_>) {
+pub(super) fn admit_ingress(ingress: &mut Value, ctx: &WriteContext<'_>) {
     const LEGACY_ANNOTATION: [&str; 3] = ["metadata", "annotations", "kubernetes.io/ingress.class"];
     if !ingress.at_path(&["spec", "ingressClassName"]).is_null()
         || !ingress.at_path(&LEGACY_ANNOTATION).is_null()

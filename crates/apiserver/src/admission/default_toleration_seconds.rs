@@ -5,7 +5,7 @@
 use orrery_api::Value;
 
 /// Adds the missing tolerations. `seconds` is `[not-ready, unreachable]`.
-pub fn admit(pod: &mut Value, seconds: [i64; 2]) {
+pub(super) fn admit(pod: &mut Value, seconds: [i64; 2]) {
     let tolerations = pod.entry_path(&["spec", "tolerations"]).make_list();
     for (key, seconds) in
         ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"].into_iter().zip(seconds)

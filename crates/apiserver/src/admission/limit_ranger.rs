@@ -11,7 +11,7 @@ use orrery_sim::VecSet;
 const ANNOTATION: &str = "kubernetes.io/limit-ranger";
 
 /// Applies the default requests and limits to containers that omit them.
-pub fn admit(pod: &mut Value, ctx: &WriteContext<'_>) {
+pub(super) fn admit(pod: &mut Value, ctx: &WriteContext<'_>) {
     let namespace = pod.at_path(&["metadata", "namespace"]).text().to_owned();
     for limits in limits_of(&namespace, ctx) {
         let mut set = Vec::new();
@@ -44,7 +44,7 @@ pub fn admit(pod: &mut Value, ctx: &WriteContext<'_>) {
 }
 
 /// Rejects a pod or claim that violates a LimitRange.
-pub fn validate(object: &Object, ctx: &WriteContext<'_>) -> Result<(), PlanError> {
+pub(super) fn validate(object: &Object, ctx: &WriteContext<'_>) -> Result<(), PlanError> {
     for limits in limits_of(object.namespace(), ctx) {
         let mut errors = Vec::new();
         for item in limits.items() {

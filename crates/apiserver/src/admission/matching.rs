@@ -12,7 +12,7 @@ use orrery_api::{Codec, Key, Resource, Str, StrMap, Value};
 
 /// The admission attributes of a request.
 #[derive(Clone, Copy)]
-pub struct Attributes<'a> {
+pub(crate) struct Attributes<'a> {
     /// `CREATE`, `UPDATE`, `DELETE` or `CONNECT`.
     pub operation: &'static str,
     pub resource: Resource,
@@ -27,12 +27,12 @@ pub struct Attributes<'a> {
 
 impl Attributes<'_> {
     /// Returns the object's name.
-    pub fn name(&self) -> Str {
+    pub(crate) fn name(&self) -> Str {
         self.metadata("name", self.request.call.name())
     }
 
     /// Returns the object's namespace; for a Namespace, its own name.
-    pub fn namespace(&self) -> Str {
+    pub(crate) fn namespace(&self) -> Str {
         match self.resource {
             Resource::NAMESPACES => self.name(),
             resource if !resource.info().namespaced => Str::default(),
@@ -47,14 +47,14 @@ impl Attributes<'_> {
 
     /// Returns whether the request bypasses webhooks and policies, so that a broken one can still
     /// be removed. Models IsExemptAdmissionConfigurationResource.
-    pub fn is_exempt(&self) -> bool {
+    pub(crate) fn is_exempt(&self) -> bool {
         self.resource.info().group == "admissionregistration.k8s.io"
     }
 }
 
 /// Returns the resource as which a request matches the `rules` of a policy or binding, if it does.
 /// Empty rules match everything.
-pub fn match_resources(
+pub(super) fn match_resources(
     rules: &Value,
     a: Attributes<'_>,
     ctx: &WriteContext<'_>,
@@ -72,7 +72,7 @@ pub fn match_resources(
 
 /// Returns the resource as which a request matches one of `rules`. With `matchPolicy: Equivalent`,
 /// this may be another group or version of the requested resource.
-pub fn match_rules(
+pub(super) fn match_rules(
     rules: &[Value],
     policy: &str,
     a: Attributes<'_>,
@@ -137,7 +137,11 @@ fn rule_matches(rule: &Value, a: Attributes<'_>) -> bool {
 }
 
 /// Returns whether the object and its namespace match `objectSelector` and `namespaceSelector`.
-pub fn matches_selectors(selectors: &Value, a: Attributes<'_>, ctx: &WriteContext<'_>) -> bool {
+pub(super) fn matches_selectors(
+    selectors: &Value,
+    a: Attributes<'_>,
+    ctx: &WriteContext<'_>,
+) -> bool {
     let selects = |selector: &Value, labels: &StrMap| {
         Selector::from(&LabelSelector::load(selector)).matches(labels)
     };

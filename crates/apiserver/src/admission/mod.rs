@@ -3,7 +3,7 @@
 //! One plugin per file, run in upstream's order. Models pkg/kubeapiserver/options/plugins.go and
 //! plugin/pkg/admission.
 
-pub mod certificates;
+pub(crate) mod certificates;
 mod claim_resize;
 mod connect;
 mod default_classes;
@@ -11,15 +11,15 @@ mod default_toleration_seconds;
 mod limit_ranger;
 mod matching;
 mod namespace_lifecycle;
-pub mod node_restriction;
+pub(crate) mod node_restriction;
 mod optional;
-pub mod pod_limit;
+pub(crate) mod pod_limit;
 mod pod_resize;
 mod pod_security;
 mod pod_topology_labels;
 mod policy;
 mod priority;
-pub mod resource_quota;
+pub(crate) mod resource_quota;
 mod runtime_class;
 mod service_account;
 mod storage_object_in_use;
@@ -31,10 +31,10 @@ use super::plan::{PlanError, WriteContext};
 use orrery_api::rpc::{Part, Request};
 use orrery_api::{Cause, Object, Resource, Str, Value};
 
-pub use matching::Attributes;
+pub(crate) use matching::Attributes;
 
 /// Runs mutating admission for a create.
-pub fn mutate(
+pub(crate) fn mutate(
     resource: Resource,
     object: &mut Value,
     request: &Request,
@@ -120,7 +120,7 @@ fn run_plugins(
 }
 
 /// Runs mutating admission for an update of `old`.
-pub fn mutate_update(
+pub(crate) fn mutate_update(
     part: Part,
     object: &mut Value,
     old: &Value,
@@ -148,7 +148,7 @@ pub fn mutate_update(
 }
 
 /// Runs the validating policies and webhooks, which come after the built-in plugins.
-pub fn validate_dynamic(
+pub(crate) fn validate_dynamic(
     attributes: Attributes<'_>,
     ctx: &mut WriteContext<'_>,
 ) -> Result<(), PlanError> {
@@ -159,7 +159,7 @@ pub fn validate_dynamic(
 /// Runs webhooks and validating policies for a request that no built-in plugin handles: a delete,
 /// a connection, or a typed write by a component. Patches are discarded. Objects are converted to
 /// values only if a policy or webhook exists.
-pub fn admit_dynamic(
+pub(crate) fn admit_dynamic(
     (operation, subresource): (&'static str, &str),
     object: Option<&dyn Fn() -> Value>,
     old: Option<&Object>,
@@ -216,7 +216,7 @@ const CLAIM_PLUGINS: [Plugin; 2] = [
 ];
 
 /// Runs the built-in validating plugins on a new object that has passed validation.
-pub fn validate(
+pub(crate) fn validate(
     object: &Object,
     value: &Value,
     ctx: &mut WriteContext<'_>,
@@ -242,7 +242,7 @@ pub fn validate(
 }
 
 /// Runs the built-in validating plugins on an update of `old`; they may reject or warn.
-pub fn validate_update(
+pub(crate) fn validate_update(
     object: &Object,
     value: &Value,
     old: &Value,
@@ -267,7 +267,7 @@ pub fn validate_update(
 }
 
 /// Returns the topology labels that a pod gets when it is bound to `node`.
-pub fn labels_of_node<'a>(
+pub(crate) fn labels_of_node<'a>(
     node: &str,
     ctx: &'a WriteContext<'_>,
 ) -> impl Iterator<Item = (&'a Str, &'a Str)> {
@@ -275,7 +275,7 @@ pub fn labels_of_node<'a>(
 }
 
 /// Runs the validating plugins on ephemeral containers added to a running pod.
-pub fn validate_containers(
+pub(crate) fn validate_containers(
     pod: &Object,
     value: &Value,
     ctx: &mut WriteContext<'_>,
@@ -284,7 +284,7 @@ pub fn validate_containers(
 }
 
 /// Runs the validating plugins on an in-place pod resize.
-pub fn validate_resize(
+pub(crate) fn validate_resize(
     pod: &Object,
     old: &Object,
     ctx: &WriteContext<'_>,
@@ -295,7 +295,11 @@ pub fn validate_resize(
 
 /// Validates the CEL expressions in an object to be stored. `others` are its other validation
 /// errors.
-pub fn validate_expressions(resource: Resource, object: &Value, others: &[Cause]) -> Vec<Cause> {
+pub(crate) fn validate_expressions(
+    resource: Resource,
+    object: &Value,
+    others: &[Cause],
+) -> Vec<Cause> {
     match resource {
         Resource::MUTATINGADMISSIONPOLICIES | Resource::VALIDATINGADMISSIONPOLICIES => {
             policy::check_policy_expressions(object)

@@ -5,7 +5,11 @@ use crate::plan::{PlanError, WriteContext};
 use orrery_api::types::Namespace;
 use orrery_api::{Key, Resource, Status, Value};
 
-pub fn admit(resource: Resource, object: &Value, ctx: &WriteContext<'_>) -> Result<(), PlanError> {
+pub(super) fn admit(
+    resource: Resource,
+    object: &Value,
+    ctx: &WriteContext<'_>,
+) -> Result<(), PlanError> {
     if !resource.info().namespaced {
         return Ok(());
     }

@@ -8,7 +8,7 @@ use orrery_api::{Resource, Status, Value};
 
 /// Sets `imagePullPolicy: Always`, so that a pod cannot use an image merely because the node has it
 /// cached (AlwaysPullImages).
-pub fn always_pull(pod: &mut Value, _: &mut WriteContext<'_>) -> Result<(), PlanError> {
+pub(super) fn always_pull(pod: &mut Value, _: &mut WriteContext<'_>) -> Result<(), PlanError> {
     for list in ["initContainers", "containers"] {
         let containers = pod.entry("spec").make_map().get_mut(list);
         for container in containers.into_iter().flat_map(Value::make_list) {
@@ -19,7 +19,7 @@ pub fn always_pull(pod: &mut Value, _: &mut WriteContext<'_>) -> Result<(), Plan
 }
 
 /// Runs AlwaysDeny and DenyServiceExternalIPs. `old` is null for a create.
-pub fn validate(
+pub(super) fn validate(
     resource: Resource,
     new: &Value,
     old: &Value,

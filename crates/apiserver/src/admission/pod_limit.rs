@@ -9,7 +9,7 @@ pub const PODS_MAX: usize = 200_000;
 
 /// Rejects a workload that asks for more than [`PODS_MAX`] pods at once, and a pod that would join
 /// as many. `pods` is the number of existing pods for a create, and 0 for an update.
-pub fn validate(object: &Object, value: &Value, pods: usize) -> Result<(), PlanError> {
+pub(crate) fn validate(object: &Object, value: &Value, pods: usize) -> Result<(), PlanError> {
     let number = |field| value.at("spec").at(field).as_int();
     let desired = match object.resource() {
         Resource::PODS => pods as i64 + 1,

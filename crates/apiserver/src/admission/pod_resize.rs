@@ -7,7 +7,11 @@ use orrery_api::types::{Node, Pod};
 use orrery_api::{Cause, Key, Object, Resource, Status, quote};
 
 /// Rejects the resize of a bound pod if its node is not Linux or is too small.
-pub fn validate(new: &Object, old: &Object, ctx: &WriteContext<'_>) -> Result<(), PlanError> {
+pub(super) fn validate(
+    new: &Object,
+    old: &Object,
+    ctx: &WriteContext<'_>,
+) -> Result<(), PlanError> {
     let Some(pod) = new.get::<Pod>().filter(|pod| pod.is_assigned()) else { return Ok(()) };
     if new.meta().generation == old.meta().generation {
         return Ok(());

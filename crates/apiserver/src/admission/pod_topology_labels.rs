@@ -8,7 +8,7 @@ use orrery_api::{Key, Resource, Str, Value};
 const COPIED: [&str; 2] = ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"];
 
 /// Returns the topology labels of `node`; none if the node does not exist.
-pub fn topology_labels<'a>(
+pub(super) fn topology_labels<'a>(
     node: &str,
     ctx: &'a WriteContext<'_>,
 ) -> impl Iterator<Item = (&'a Str, &'a Str)> {
@@ -18,7 +18,7 @@ pub fn topology_labels<'a>(
 }
 
 /// Labels a pod created with `spec.nodeName`, overwriting its own values for those labels.
-pub fn admit(pod: &mut Value, ctx: &WriteContext<'_>) {
+pub(super) fn admit(pod: &mut Value, ctx: &WriteContext<'_>) {
     let node = pod.at_path(&["spec", "nodeName"]).text().to_owned();
     if node.is_empty() {
         return;

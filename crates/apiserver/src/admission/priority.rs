@@ -15,7 +15,7 @@ struct ResolvedClass {
 }
 
 /// Sets a pod's priority and preemption policy from its class.
-pub fn admit(pod: &mut Value, ctx: &WriteContext<'_>) -> Result<(), PlanError> {
+pub(super) fn admit(pod: &mut Value, ctx: &WriteContext<'_>) -> Result<(), PlanError> {
     let name = super::name_for_error(pod);
     let forbidden =
         |reason: &str| PlanError::from(Status::forbidden(Resource::PODS, &name, reason));
@@ -53,7 +53,7 @@ pub fn admit(pod: &mut Value, ctx: &WriteContext<'_>) -> Result<(), PlanError> {
 }
 
 /// Preserves the priority and preemption policy of `old` when an update omits them.
-pub fn preserve_on_update(pod: &mut Value, old: &Value) {
+pub(super) fn preserve_on_update(pod: &mut Value, old: &Value) {
     for field in ["priority", "preemptionPolicy"] {
         let provided = old.at_path(&["spec", field]);
         if !provided.is_null() && pod.at_path(&["spec", field]).is_null() {
@@ -63,7 +63,7 @@ pub fn preserve_on_update(pod: &mut Value, old: &Value) {
 }
 
 /// Rejects a second PriorityClass with `globalDefault`.
-pub fn validate(class: &Object, ctx: &WriteContext<'_>) -> Result<(), PlanError> {
+pub(super) fn validate(class: &Object, ctx: &WriteContext<'_>) -> Result<(), PlanError> {
     if !is_default(class) {
         return Ok(());
     }

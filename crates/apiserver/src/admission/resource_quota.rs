@@ -19,7 +19,7 @@ const COMPUTE: [&str; 6] =
 
 /// Charges `object` to every matching quota: its full usage on create, and the increase over `old`
 /// on update. `old` is the stored object and the subresource being written. Models CheckRequest.
-pub fn charge(
+pub(crate) fn charge(
     object: &Object,
     old: Option<(&Object, Part)>,
     ctx: &WriteContext<'_>,

@@ -5,7 +5,7 @@ use orrery_api::{Fields, Key, Resource, Status, Value, quote};
 
 /// Applies the overhead, node selector and tolerations of a pod's RuntimeClass, rejecting
 /// conflicts.
-pub fn admit(pod: &mut Value, ctx: &mut WriteContext<'_>) -> Result<(), PlanError> {
+pub(super) fn admit(pod: &mut Value, ctx: &mut WriteContext<'_>) -> Result<(), PlanError> {
     let name = super::name_for_error(pod);
     let forbidden =
         |reason: &str| PlanError::from(Status::forbidden(Resource::PODS, &name, reason));

@@ -15,7 +15,7 @@ const DEFAULT_MODE: i64 = 420;
 /// The projected volume source. It is the same for all pods, so they share one copy.
 static PROJECTION: LazyLock<Value> = LazyLock::new(projection);
 
-pub fn admit(pod: &mut Value, ctx: &mut WriteContext<'_>) -> Result<(), PlanError> {
+pub(super) fn admit(pod: &mut Value, ctx: &mut WriteContext<'_>) -> Result<(), PlanError> {
     let meta = pod.at("metadata");
     if !meta.at_path(&["annotations", "kubernetes.io/config.mirror"]).is_null() {
         // A mirror pod must not gain references that its static pod lacks.

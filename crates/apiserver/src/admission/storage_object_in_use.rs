@@ -3,7 +3,7 @@
 
 use orrery_api::{Resource, Value};
 
-pub fn admit(resource: Resource, object: &mut Value) {
+pub(super) fn admit(resource: Resource, object: &mut Value) {
     let finalizer = match resource {
         Resource::PERSISTENTVOLUMES => "kubernetes.io/pv-protection",
         _ => "kubernetes.io/pvc-protection",

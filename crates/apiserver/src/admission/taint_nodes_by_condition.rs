@@ -3,7 +3,7 @@
 
 use orrery_api::Value;
 
-pub fn admit(node: &mut Value) {
+pub(super) fn admit(node: &mut Value) {
     let taints = node.entry_path(&["spec", "taints"]).make_list();
     let key = "node.kubernetes.io/not-ready";
     let is_not_ready_taint =

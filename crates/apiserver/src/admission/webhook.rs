@@ -21,7 +21,7 @@ const VALIDATING: Resource = Resource::VALIDATINGWEBHOOKCONFIGURATIONS;
 const TIMEOUT_SECS: i64 = 10;
 
 /// A webhook's ID, `resource/configuration/name`, and its entry in the configuration.
-pub type Webhook = (String, Value);
+pub(super) type Webhook = (String, Value);
 
 /// The outcome of a webhook that matches a request.
 enum Outcome {
@@ -32,7 +32,7 @@ enum Outcome {
 }
 
 /// Returns whether any webhook configuration exists.
-pub fn any_configured(ctx: &WriteContext<'_>) -> bool {
+pub(super) fn any_configured(ctx: &WriteContext<'_>) -> bool {
     [MUTATING, VALIDATING]
         .into_iter()
         .any(|all| ctx.cache.collection(all).is_some_and(|all| !all.is_empty()))
@@ -52,7 +52,7 @@ fn webhooks(configurations: Resource, a: Attributes<'_>, ctx: &WriteContext<'_>)
 
 /// Runs the mutating webhooks in order: all of them, or only those in `reinvoke`. `object` is null
 /// for a delete. If the object changed, returns the webhooks that ask to see it again.
-pub fn mutate(
+pub(super) fn mutate(
     object: &mut Value,
     attributes: Attributes<'_>,
     reinvoke: Option<Vec<Webhook>>,
@@ -81,7 +81,10 @@ pub fn mutate(
 }
 
 /// Runs the validating webhooks in parallel, and rejects with the earliest failure.
-pub fn validate(attributes: Attributes<'_>, ctx: &mut WriteContext<'_>) -> Result<(), PlanError> {
+pub(super) fn validate(
+    attributes: Attributes<'_>,
+    ctx: &mut WriteContext<'_>,
+) -> Result<(), PlanError> {
     let (mut calls, mut rejections) = (Vec::new(), Vec::new());
     for webhook in webhooks(VALIDATING, attributes, ctx) {
         match call(&webhook, attributes, ctx) {

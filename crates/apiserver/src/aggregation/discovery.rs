@@ -20,7 +20,7 @@ const NAME_MAX: usize = 63;
 
 /// The discovered resources of each APIService whose server has responded.
 #[derive(Clone, Debug, Default)]
-pub struct AggregatedApis(Vec<(Key, List<Served>)>);
+pub(crate) struct AggregatedApis(Vec<(Key, List<Served>)>);
 
 impl AggregatedApis {
     /// Returns the APIService that serves a resource.

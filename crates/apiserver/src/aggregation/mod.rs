@@ -8,7 +8,7 @@ mod typed_calls;
 
 use std::sync::Arc;
 
-pub use discovery::AggregatedApis;
+pub(crate) use discovery::AggregatedApis;
 
 use super::authorization;
 use super::cache::WatchCache;
@@ -22,7 +22,7 @@ const UNAVAILABLE: &str = "the server is currently unable to handle the request"
 
 /// Builds the proxy request if `http` targets an aggregated API. Fails if the user is not
 /// authorized or the APIService is unavailable.
-pub fn proxy_request(
+pub(crate) fn proxy_request(
     cache: &WatchCache,
     request: &Request,
     http: &HttpRequest,

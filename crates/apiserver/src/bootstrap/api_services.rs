@@ -45,7 +45,7 @@ static ALL: LazyLock<Vec<Object>> = LazyLock::new(|| {
 });
 
 /// Returns the APIServices of the built-in versions.
-pub fn all() -> &'static [Object] {
+pub(super) fn all() -> &'static [Object] {
     &ALL
 }
 

@@ -13,7 +13,7 @@ use orrery_api::{Change, Key, Object, Resource, Timestamp, Value, quote};
 static ALL: LazyLock<Vec<Object>> = LazyLock::new(|| parse_table(include_str!("flow.txt")));
 
 /// Returns the default objects, priority levels before the FlowSchemas that reference them.
-pub fn all() -> &'static [Object] {
+pub(crate) fn all() -> &'static [Object] {
     &ALL
 }
 

@@ -14,14 +14,14 @@ const LEASE_DURATION_SECS: i32 = 3600;
 
 /// The Lease name and holder identity of one apiserver process.
 #[derive(Clone, Debug)]
-pub struct ServerIdentity {
+pub(crate) struct ServerIdentity {
     name: Str,
     holder: Str,
 }
 
 impl ServerIdentity {
     /// Creates the identity of a new process on `host`.
-    pub fn new(host: &str, rng: &Rng) -> Self {
+    pub(crate) fn new(host: &str, rng: &Rng) -> Self {
         let mut uid_rng = rng.split("identity");
         let name = format!("apiserver-{}", base32(host));
         let uid = Uid::random(uid_rng.next_u64(), uid_rng.next_u64());

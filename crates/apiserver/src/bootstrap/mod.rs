@@ -6,13 +6,13 @@
 //! they are idempotent.
 
 mod api_services;
-pub mod flow;
+pub(crate) mod flow;
 mod identity;
 mod kubernetes_service;
 mod roles;
 
-pub use identity::ServerIdentity;
-pub use roles::node_rules;
+pub(crate) use identity::ServerIdentity;
+pub(crate) use roles::node_rules;
 
 use super::{Apiserver, Out, Timer};
 use orrery_api::rpc::{Call, Payload};

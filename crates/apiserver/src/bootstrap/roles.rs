@@ -16,12 +16,12 @@ const GROUP: &str = "rbac.authorization.k8s.io";
 static ALL: LazyLock<Vec<Object>> = LazyLock::new(|| parse_table(include_str!("roles.txt")));
 
 /// Returns the default objects, roles before the bindings that reference them.
-pub fn all() -> &'static [Object] {
+pub(super) fn all() -> &'static [Object] {
     &ALL
 }
 
 /// Returns the rules that apply to every kubelet. Models NodeRules.
-pub fn node_rules() -> &'static [Value] {
+pub(crate) fn node_rules() -> &'static [Value] {
     static RULES: LazyLock<&[Value]> = LazyLock::new(|| {
         let role = ALL.iter().find(|role| role.name() == "system:node");
         role.map(|role| role.part("rules").items()).unwrap_or_default()

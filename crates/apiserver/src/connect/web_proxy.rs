@@ -6,11 +6,11 @@
 use orrery_api::{HttpRequest, HttpResponse};
 
 /// The header with the path that the client requested.
-pub const FORWARDED_URI: &str = "x-forwarded-uri";
+pub(crate) const FORWARDED_URI: &str = "x-forwarded-uri";
 
 /// Returns the redirect for a request whose path ends with `proxy`. A client without a
 /// `User-Agent` is the simulated kubectl, which would follow it.
-pub fn redirect(request: &HttpRequest) -> Option<HttpResponse> {
+pub(crate) fn redirect(request: &HttpRequest) -> Option<HttpResponse> {
     let uri = request.header(FORWARDED_URI);
     let is_read = matches!(request.method.as_str(), "GET" | "HEAD");
     let is_bare = request.path == "/" && uri.ends_with("/proxy");
@@ -22,7 +22,7 @@ pub fn redirect(request: &HttpRequest) -> Option<HttpResponse> {
 }
 
 /// Prefixes the absolute paths of a response with the proxy's path. Returns `None` if it has none.
-pub fn rewrite(request: &HttpRequest, response: &HttpResponse) -> Option<HttpResponse> {
+pub(crate) fn rewrite(request: &HttpRequest, response: &HttpResponse) -> Option<HttpResponse> {
     let uri = request.header(FORWARDED_URI);
     let prefix = uri.strip_suffix(request.path.as_str()).unwrap_or(uri);
     let mut rewritten = response.clone();

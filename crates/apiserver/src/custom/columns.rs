@@ -10,7 +10,7 @@ use orrery_sim::Time;
 
 impl Definition {
     /// Renders `objects` as a table at `now`.
-    pub fn table<'a>(
+    pub(crate) fn table<'a>(
         &self,
         resource: orrery_api::Resource,
         objects: impl IntoIterator<Item = &'a Object>,

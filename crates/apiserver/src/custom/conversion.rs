@@ -15,7 +15,7 @@ use orrery_api::{Change, Collection, Key, Object, Reason, Resource, Status, Valu
 const TIMEOUT_SECS: u64 = 30;
 
 /// Converts the objects of one custom resource for a request.
-pub struct Converter<'a> {
+pub(crate) struct Converter<'a> {
     definition: Value,
     cache: &'a WatchCache,
     /// The results of the webhook calls that the request has made.
@@ -23,14 +23,14 @@ pub struct Converter<'a> {
 }
 
 /// Returns whether two resources are the same, or versions of one custom resource.
-pub fn is_version_of(one: Resource, other: Resource) -> bool {
+pub(crate) fn is_version_of(one: Resource, other: Resource) -> bool {
     one == other
         || one.is_custom() && other.is_custom() && one.info().storage == other.info().storage
 }
 
 impl<'a> Converter<'a> {
     /// Returns the converter of `resource`; `None` unless a CRD defines it.
-    pub fn of(
+    pub(crate) fn of(
         resource: Resource,
         cache: &'a WatchCache,
         results: &'a [WebhookResult],
@@ -45,7 +45,7 @@ impl<'a> Converter<'a> {
     }
 
     /// Returns the resource at the storage version.
-    pub fn storage(&self) -> Option<Resource> {
+    pub(crate) fn storage(&self) -> Option<Resource> {
         let version = self.versions().find(|it| it.at("storage").as_bool() == Some(true))?;
         Some(Resource::defined(&self.definition, version.at("name").text()))
     }
@@ -56,7 +56,7 @@ impl<'a> Converter<'a> {
     }
 
     /// Applies the defaults of an object's own version, then converts it to the version `to`.
-    pub fn convert(&self, object: &Object, to: Resource) -> Result<Object, PlanError> {
+    pub(crate) fn convert(&self, object: &Object, to: Resource) -> Result<Object, PlanError> {
         let stored = object.to_value();
         let mut value = stored.clone();
         schema::default(self.schema(object.resource()), &mut value);
@@ -73,7 +73,11 @@ impl<'a> Converter<'a> {
     }
 
     /// Converts several objects, requesting all the webhook calls at once.
-    pub fn convert_all(&self, objects: &Collection, to: Resource) -> Result<Collection, PlanError> {
+    pub(crate) fn convert_all(
+        &self,
+        objects: &Collection,
+        to: Resource,
+    ) -> Result<Collection, PlanError> {
         let (mut converted, mut calls) = (Collection::default(), Vec::new());
         for object in objects.iter() {
             match self.convert(object, to) {
@@ -86,7 +90,11 @@ impl<'a> Converter<'a> {
     }
 
     /// Converts both sides of a change.
-    pub fn convert_change(&self, change: &Change, to: Resource) -> Result<Arc<Change>, PlanError> {
+    pub(crate) fn convert_change(
+        &self,
+        change: &Change,
+        to: Resource,
+    ) -> Result<Arc<Change>, PlanError> {
         let side = |it: &Option<Object>| it.as_ref().map(|it| self.convert(it, to)).transpose();
         Ok(Change::new(change.revision, side(&change.before)?, side(&change.after)?))
     }

@@ -18,7 +18,7 @@ const NAMED_MAX: usize = 4;
 
 /// The accumulated rule costs of one schema.
 #[derive(Default)]
-pub struct RuleCosts {
+pub(super) struct RuleCosts {
     total: u64,
     /// The most expensive rules, as (cost, field path).
     expensive: Vec<(u64, String)>,
@@ -28,7 +28,7 @@ pub struct RuleCosts {
 
 impl RuleCosts {
     /// Moves to a schema node that matches at most `count` values; `None` means unbounded.
-    pub fn enter(&mut self, schema: &Value, is_root: bool, count: Option<u64>) {
+    pub(super) fn enter(&mut self, schema: &Value, is_root: bool, count: Option<u64>) {
         let is_object =
             is_root || schema.at("x-kubernetes-embedded-resource").as_bool() == Some(true);
         let bounds = Bounds::of(schema, is_object);
@@ -37,7 +37,7 @@ impl RuleCosts {
     }
 
     /// Adds an expression's cost, and reports an error if it alone exceeds the limit.
-    pub fn add(&mut self, expression: &Field, label: &str, errors: &mut Errors) {
+    pub(super) fn add(&mut self, expression: &Field, label: &str, errors: &mut Errors) {
         let Some((bounds, count)) = &self.bounds else { return };
         let cost = estimate_max_cost(expression.text(), bounds).saturating_mul(*count);
         if cost > RULE_MAX {
@@ -50,7 +50,7 @@ impl RuleCosts {
     }
 
     /// Returns the errors if the total cost of `schema` exceeds the limit.
-    pub fn into_errors(mut self, schema: &Field) -> Vec<Cause> {
+    pub(super) fn into_errors(mut self, schema: &Field) -> Vec<Cause> {
         if self.total <= SCHEMA_MAX {
             return Vec::new();
         }
@@ -88,7 +88,7 @@ fn cost_error_message(label: &str, cost: u64, max: u64) -> String {
 
 /// Returns the maximum cardinality of a schema's children, given its own `count`; `None` means
 /// unbounded. Models extractMaxElements.
-pub fn child_cardinality(schema: &Value, count: Option<u64>) -> Option<u64> {
+pub(super) fn child_cardinality(schema: &Value, count: Option<u64>) -> Option<u64> {
     let is_map = !schema.at("additionalProperties").is_null();
     let max = match schema.at("type").text() {
         "object" if is_map => schema.at("maxProperties").as_int(),

@@ -46,7 +46,7 @@ const UNITS: [&[&str]; 9] = [
 
 /// Returns a schema's format if it is supported for the schema's type, and otherwise an empty
 /// string.
-pub fn supported_format(schema: &Value) -> &str {
+pub(super) fn supported_format(schema: &Value) -> &str {
     let format = schema.at("format").text();
     let is_int_or_string = schema.at("x-kubernetes-int-or-string").as_bool() == Some(true);
     let kind = if is_int_or_string { "" } else { schema.at("type").text() };
@@ -60,12 +60,12 @@ pub fn supported_format(schema: &Value) -> &str {
 }
 
 /// Returns whether `format` is a supported string format.
-pub fn is_string_format(format: &str) -> bool {
+pub(super) fn is_string_format(format: &str) -> bool {
     STRING_FORMATS.contains(&format.replace('-', "").as_str())
 }
 
 /// Returns whether `text` is valid for `format`.
-pub fn is_valid(format: &str, text: &str) -> bool {
+pub(super) fn is_valid(format: &str, text: &str) -> bool {
     match format.replace('-', "").as_str() {
         "datetime" => parse_rfc3339(text).is_some(),
         "date" => parse_rfc3339(&format!("{text}T00:00:00Z")).is_some(),

@@ -14,7 +14,7 @@ use orrery_api::{Change, Object, Resource, Timestamp, Value};
 use orrery_sim::Time;
 
 /// The finalizer that keeps a CRD until its objects are deleted.
-pub const CLEANUP_FINALIZER: &str = "customresourcecleanup.apiextensions.k8s.io";
+pub(crate) const CLEANUP_FINALIZER: &str = "customresourcecleanup.apiextensions.k8s.io";
 
 impl Apiserver {
     /// Reconciles the CRDs that changed, and those whose objects were deleted.
@@ -103,7 +103,7 @@ impl Apiserver {
 
 /// Sets the `Terminating` condition on a deleted CRD. Models customresourcedefinition/etcd.go
 /// Delete.
-pub fn mark_deleted(definition: &mut Value, now: Time) {
+pub(crate) fn mark_deleted(definition: &mut Value, now: Time) {
     let message =
         "CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon";
     set_condition(definition, "Terminating", (true, "InstanceDeletionPending", message), now);

@@ -8,15 +8,15 @@ mod columns;
 mod conversion;
 mod costs;
 mod formats;
-pub mod lifecycle;
-pub mod rules;
+pub(crate) mod lifecycle;
+pub(crate) mod rules;
 mod scale;
 mod schema;
 mod validate;
 mod watch;
 
-pub use conversion::{Converter, is_version_of};
-pub use scale::ScalePaths;
+pub(crate) use conversion::{Converter, is_version_of};
+pub(crate) use scale::ScalePaths;
 
 use super::cache::WatchCache;
 use orrery_api::decode::{self, Decoded};
@@ -40,7 +40,7 @@ const DEFINITIONS: Resource = Resource::CUSTOMRESOURCEDEFINITIONS;
 
 /// A CustomResourceDefinition, viewed at one served version.
 #[derive(Clone, Debug)]
-pub struct Definition {
+pub(crate) struct Definition {
     /// The whole CRD.
     value: Value,
     /// The requested entry of `spec.versions`.
@@ -48,7 +48,7 @@ pub struct Definition {
 }
 
 /// Returns all served custom resources, in discovery order.
-pub fn served(cache: &WatchCache) -> List<Served> {
+pub(crate) fn served(cache: &WatchCache) -> List<Served> {
     let all = cache.collection(DEFINITIONS).into_iter().flat_map(|all| all.iter());
     let established = all.map(Object::to_value).filter(is_established);
     let mut served: Vec<Served> = established.flat_map(|value| versions(&value)).collect();
@@ -60,7 +60,7 @@ pub fn served(cache: &WatchCache) -> List<Served> {
 }
 
 /// Returns every served custom resource with its schema.
-pub fn schemas(cache: &WatchCache) -> Vec<(Resource, Value)> {
+pub(crate) fn schemas(cache: &WatchCache) -> Vec<(Resource, Value)> {
     let schema = |served: &Served| {
         let definition = Definition::of(cache, served.resource)?;
         Some((served.resource, definition.schema().clone()))
@@ -70,7 +70,7 @@ pub fn schemas(cache: &WatchCache) -> Vec<(Resource, Value)> {
 
 /// Returns the error for a call to an unserved custom resource or subresource, or for a create
 /// while the CRD is terminating. Returns `None` otherwise.
-pub fn check_served(cache: &WatchCache, call: &Call) -> Option<Status> {
+pub(crate) fn check_served(cache: &WatchCache, call: &Call) -> Option<Status> {
     let resource = call.resource();
     if !resource.is_custom() {
         return None;
@@ -144,7 +144,7 @@ fn versions(definition: &Value) -> Vec<Served> {
 
 impl Definition {
     /// Returns the CRD of `resource`, if it is established and serves that version.
-    pub fn of(cache: &WatchCache, resource: Resource) -> Option<Self> {
+    pub(crate) fn of(cache: &WatchCache, resource: Resource) -> Option<Self> {
         if !resource.is_custom() {
             return None;
         }
@@ -160,7 +160,7 @@ impl Definition {
     }
 
     /// Returns the whole CRD.
-    pub fn value(&self) -> &Value {
+    pub(crate) fn value(&self) -> &Value {
         &self.value
     }
 
@@ -173,7 +173,7 @@ impl Definition {
     }
 
     /// Returns whether `path` is one of the `selectableFields`.
-    pub fn is_selectable(&self, path: &str) -> bool {
+    pub(crate) fn is_selectable(&self, path: &str) -> bool {
         let fields = self.version.at("selectableFields").items().iter();
         fields
             .map(|field| field.at("jsonPath").text())
@@ -181,12 +181,12 @@ impl Definition {
     }
 
     /// Returns whether the `status` subresource is enabled.
-    pub fn has_status(&self) -> bool {
+    pub(crate) fn has_status(&self) -> bool {
         !self.version.at_path(&["subresources", "status"]).is_null()
     }
 
     /// Returns the field paths of the `scale` subresource, if it is enabled.
-    pub fn scale(&self) -> Option<ScalePaths> {
+    pub(crate) fn scale(&self) -> Option<ScalePaths> {
         let scale = self.version.at_path(&["subresources", "scale"]);
         let path = |key: &str| -> Vec<Str> {
             let path = scale.at(key).text().trim_start_matches('.');
@@ -204,7 +204,7 @@ impl Definition {
     /// # Errors
     ///
     /// Fails if the kind or version does not match, or if metadata fields have the wrong types.
-    pub fn decode(&self, resource: Resource, value: &Value) -> Result<Decoded, Status> {
+    pub(crate) fn decode(&self, resource: Resource, value: &Value) -> Result<Decoded, Status> {
         let (actual, expected) = (value.at("apiVersion").text(), resource.api_version());
         if actual != expected {
             return Err(Status::bad_request(format!(
@@ -227,7 +227,7 @@ impl Definition {
     /// Validates `part` of an object, against `old` for an update. CEL rules run only if there are
     /// no blocking errors. Models Validate, ValidateUpdate and ValidateStatusUpdate of
     /// registry/customresource/strategy.go.
-    pub fn validate(
+    pub(crate) fn validate(
         &self,
         object: &Value,
         old: Option<&Value>,
@@ -263,7 +263,7 @@ impl Definition {
     }
 
     /// Prepares an object for creation. Models customResourceStrategy PrepareForCreate.
-    pub fn prepare_create(&self, object: &mut Value) {
+    pub(crate) fn prepare_create(&self, object: &mut Value) {
         *object.entry_path(&["metadata", "generation"]) = 1.into();
         if self.has_status() {
             object.make_map().remove("status");
@@ -273,7 +273,7 @@ impl Definition {
     }
 
     /// Prepares an object for an update of `old`. Models PrepareForUpdate.
-    pub fn prepare_update(&self, object: &mut Value, old: &Value) {
+    pub(crate) fn prepare_update(&self, object: &mut Value, old: &Value) {
         let counted = |value: &Value| -> Value {
             let fields = value.as_map().into_iter().flat_map(Fields::iter);
             let is_counted =
@@ -294,7 +294,7 @@ impl Definition {
     }
 
     /// Prepares an object for a status update of `old`. Models statusStrategy.
-    pub fn prepare_status_update(object: &mut Value, old: &Value) {
+    pub(crate) fn prepare_status_update(object: &mut Value, old: &Value) {
         let status = object.at("status").clone();
         *object = old.clone();
         match status {

@@ -15,7 +15,7 @@ const VARIABLES: [&str; 2] = ["self", "oldSelf"];
 
 /// Evaluates a schema's rules against `object`, which replaces `old` on update. Failures on
 /// unchanged values are ratcheted: they go to `warnings` instead.
-pub fn evaluate_rules(
+pub(crate) fn evaluate_rules(
     schema: &Value,
     object: &Value,
     old: Option<&Value>,
@@ -27,7 +27,7 @@ pub fn evaluate_rules(
 }
 
 /// Returns whether a schema at nesting level `depth`, or any schema below it, has rules.
-pub fn has_rules(schema: &Value, depth: usize) -> bool {
+pub(crate) fn has_rules(schema: &Value, depth: usize) -> bool {
     let mut parts = schema.at("properties").as_map().into_iter().flat_map(Fields::iter);
     depth <= DEPTH_MAX
         && (!schema.at(RULES).items().is_empty()
@@ -183,7 +183,7 @@ fn report_failure(
 }
 
 /// Validates the defaults and rules of a CRD before it is stored.
-pub fn validate_definition(definition: &Value) -> Vec<Cause> {
+pub(crate) fn validate_definition(definition: &Value) -> Vec<Cause> {
     let mut causes = Vec::new();
     let root = Field::root(definition);
     schemas(&root.at("spec"), &mut |schema| {

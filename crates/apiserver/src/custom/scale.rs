@@ -6,7 +6,7 @@ use orrery_validation::{Errors, Field};
 
 /// The field paths that back a custom resource's `scale` subresource.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct ScalePaths {
+pub(crate) struct ScalePaths {
     /// `specReplicasPath`: the desired replica count.
     pub spec_replicas: Vec<Str>,
     /// `statusReplicasPath`: the observed replica count.
@@ -17,7 +17,7 @@ pub struct ScalePaths {
 
 /// Validates the replica counts and selector in a write to `part` of an object. Models
 /// ValidateScaleSpec and ValidateScaleStatus of registry/customresource/validator.go.
-pub fn validate(paths: &ScalePaths, object: &Value, part: Part) -> Vec<Cause> {
+pub(super) fn validate(paths: &ScalePaths, object: &Value, part: Part) -> Vec<Cause> {
     let mut errors = Errors::default();
     if part != Part::Status {
         validate_replicas(&paths.spec_replicas, object, &mut errors);

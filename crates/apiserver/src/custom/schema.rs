@@ -8,10 +8,10 @@ use orrery_api::{Fields, Path, Resource, Step, Value, decode};
 /// Fields that every object has, whatever its schema declares.
 const META_FIELDS: [&str; 3] = ["apiVersion", "kind", "metadata"];
 /// Maximum nesting depth to which lists and maps are traversed.
-pub const DEPTH_MAX: usize = 64;
+pub(super) const DEPTH_MAX: usize = 64;
 
 /// Removes the fields that an object's schema does not declare, and returns their paths.
-pub fn prune(schema: &Value, object: &mut Value) -> Vec<Path> {
+pub(super) fn prune(schema: &Value, object: &mut Value) -> Vec<Path> {
     let mut unknown = Vec::new();
     prune_value(schema, object, true, &mut Path::default(), &mut unknown);
     unknown
@@ -88,7 +88,7 @@ fn metadata(value: &Value, path: &Path, unknown: &mut Vec<Path>) -> Value {
 
 /// Removes null fields that are not nullable. Runs after defaulting, which replaces those that have
 /// a default. Models PruneNonNullableNullsWithoutDefaults.
-pub fn drop_nulls(schema: &Value, value: &mut Value) {
+pub(super) fn drop_nulls(schema: &Value, value: &mut Value) {
     drop_nulls_below(schema, value, 0);
 }
 
@@ -122,7 +122,7 @@ fn drop_nulls_below(schema: &Value, value: &mut Value, depth: usize) {
 }
 
 /// Applies the schema's defaults to missing fields.
-pub fn default(schema: &Value, value: &mut Value) {
+pub(super) fn default(schema: &Value, value: &mut Value) {
     default_below(schema, value, 0);
 }
 

@@ -10,7 +10,7 @@ use orrery_api::{Cause, Fields, Value, quote};
 use orrery_validation::{Errors, Field, Json, embedded};
 
 /// Validates `object`, which replaces `old` on update. Metadata is validated separately.
-pub fn validate(schema: &Value, object: &Value, old: Option<&Value>) -> Vec<Cause> {
+pub(super) fn validate(schema: &Value, object: &Value, old: Option<&Value>) -> Vec<Cause> {
     if schema.is_null() {
         return Vec::new();
     }
@@ -19,7 +19,7 @@ pub fn validate(schema: &Value, object: &Value, old: Option<&Value>) -> Vec<Caus
 
 /// Validates the embedded resources and list types in `object`, which replaces `old` on update.
 /// List type errors are ignored if `old` already had any.
-pub fn validate_embedded_and_lists(
+pub(super) fn validate_embedded_and_lists(
     schema: &Value,
     object: &Value,
     old: Option<&Value>,
@@ -54,7 +54,7 @@ fn check_embedded(schema: &Value, field: &Field, depth: usize, errors: &mut Erro
 }
 
 /// Validates a value below the root of an object, such as a default.
-pub fn validate_value(schema: &Value, part: &Value) -> Vec<Cause> {
+pub(super) fn validate_value(schema: &Value, part: &Value) -> Vec<Cause> {
     let mut found = check(schema, &Field::root(part), None, 1).errors;
     found.append(validate_list_types(schema, part));
     found.into_causes()
@@ -323,7 +323,7 @@ fn check_items(
 }
 
 /// Returns the old list item that correlates with `item`. Only map lists correlate, by their keys.
-pub fn old_item<'a>(schema: &Value, old: &'a Value, item: &Value) -> Option<&'a Value> {
+pub(super) fn old_item<'a>(schema: &Value, old: &'a Value, item: &Value) -> Option<&'a Value> {
     let keys = schema.at("x-kubernetes-list-map-keys").items();
     if schema.at("x-kubernetes-list-type").text() != "map" || keys.is_empty() {
         return None;

@@ -9,7 +9,7 @@ const RETRY_AFTER_MAX: u64 = 32;
 
 /// Recent rejections at one priority level.
 #[derive(Clone, Debug)]
-pub struct DroppedRequestsTracker {
+pub(super) struct DroppedRequestsTracker {
     /// The current `Retry-After`, in seconds.
     secs: u64,
     /// The second in which `secs` was last doubled.
@@ -26,7 +26,7 @@ impl Default for DroppedRequestsTracker {
 
 impl DroppedRequestsTracker {
     /// Records a rejection in second `now` and returns its `Retry-After` in seconds.
-    pub fn record(&mut self, now: u64) -> u32 {
+    pub(super) fn record(&mut self, now: u64) -> u32 {
         match self.history.back_mut() {
             Some((second, count)) if *second == now => *count += 1,
             _ => {

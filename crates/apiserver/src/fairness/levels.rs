@@ -14,7 +14,7 @@ use orrery_sim::VecMap;
 
 /// A priority level and its queues.
 #[derive(Clone, Debug)]
-pub struct PriorityLevel<T> {
+pub(super) struct PriorityLevel<T> {
     pub name: Str,
     /// Maximum number of in-flight requests; `None` if the level is exempt.
     pub limit: Option<u32>,
@@ -53,7 +53,7 @@ struct Queue<T> {
 }
 
 /// Builds the priority levels from the cache, for a server concurrency limit of `total`.
-pub fn from_cache<T>(cache: &WatchCache, total: u32) -> Vec<PriorityLevel<T>> {
+pub(super) fn from_cache<T>(cache: &WatchCache, total: u32) -> Vec<PriorityLevel<T>> {
     let all = cache.collection(Resource::PRIORITYLEVELCONFIGURATIONS);
     let all: Vec<&Object> = all.into_iter().flat_map(|all| all.iter()).collect();
     let spec_of = |object: &Object| {
@@ -112,7 +112,7 @@ fn saturate_u32(number: u64) -> u32 {
 /// Redistributes seats by each level's demand since the last adjustment: every level gets the same
 /// proportion of its demand, within its bounds. Models updateBorrowingLocked and
 /// computeConcurrencyAllocation.
-pub fn adjust<T>(levels: &mut [PriorityLevel<T>]) {
+pub(super) fn adjust<T>(levels: &mut [PriorityLevel<T>]) {
     /// Proportions are in millionths.
     const SCALE: u64 = 1_000_000;
     let total: u64 = levels.iter().map(|level| u64::from(level.bounds.nominal)).sum();
@@ -141,13 +141,13 @@ pub fn adjust<T>(levels: &mut [PriorityLevel<T>]) {
 
 impl<T> PriorityLevel<T> {
     /// Returns the number of queued requests.
-    pub fn waiting(&self) -> usize {
+    pub(super) fn waiting(&self) -> usize {
         self.queues.values().map(|queue| queue.waiting.len()).sum()
     }
 
     /// Queues `request` in the shortest queue of the hand dealt to `hash`. Returns it as the error
     /// if that queue is full or the level does not queue.
-    pub fn enqueue(&mut self, hash: u64, ticket: u32, request: T) -> Result<(), T> {
+    pub(super) fn enqueue(&mut self, hash: u64, ticket: u32, request: T) -> Result<(), T> {
         let Some(queuing) = self.queuing else { return Err(request) };
         let hand = queuing.deal(hash);
         let length = |index: u32| self.queues.get(&index).map_or(0, |queue| queue.waiting.len());
@@ -167,7 +167,7 @@ impl<T> PriorityLevel<T> {
     }
 
     /// Dequeues the head of the queue with the lowest virtual time.
-    pub fn dequeue(&mut self) -> Option<T> {
+    pub(super) fn dequeue(&mut self) -> Option<T> {
         let next = |queue: &Queue<T>| (queue.virtual_time, queue.waiting.front().map(|(n, _)| *n));
         let index = *self.queues.iter().min_by_key(|(_, queue)| next(queue))?.0;
         let queue = self.queues.get_mut(&index)?;
@@ -179,7 +179,7 @@ impl<T> PriorityLevel<T> {
     }
 
     /// Removes and returns the queued requests that match `predicate`.
-    pub fn remove_queued(&mut self, predicate: impl Fn(u32, &T) -> bool) -> Vec<T> {
+    pub(super) fn remove_queued(&mut self, predicate: impl Fn(u32, &T) -> bool) -> Vec<T> {
         let mut removed = Vec::new();
         for queue in self.queues.values_mut() {
             for (ticket, request) in std::mem::take(&mut queue.waiting) {

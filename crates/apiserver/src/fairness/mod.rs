@@ -34,7 +34,7 @@ const REJECTION_MESSAGE: &str =
 
 /// The state of API Priority and Fairness.
 #[derive(Clone, Debug, Default)]
-pub struct Fairness {
+pub(crate) struct Fairness {
     /// Built from the watch cache on the first request; reset when the configuration changes.
     control: Option<Box<FlowControl>>,
     /// Whether any request may be queued.
@@ -67,7 +67,7 @@ impl Fairness {
     }
 
     /// Drops the matching queued requests, when a client cancels or disconnects.
-    pub fn cancel_queued(&mut self, predicate: impl Fn(&RequestJob) -> bool) {
+    pub(crate) fn cancel_queued(&mut self, predicate: impl Fn(&RequestJob) -> bool) {
         self.remove_queued(|_, job| predicate(job));
     }
 }

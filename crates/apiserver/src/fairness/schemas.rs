@@ -11,11 +11,11 @@ use orrery_api::{Object, Str, Value};
 use orrery_sim::SharedSort;
 
 /// The priority level of requests that match no FlowSchema.
-pub const CATCH_ALL: &str = "catch-all";
+pub(super) const CATCH_ALL: &str = "catch-all";
 
 /// All FlowSchemas, in matching order.
 #[derive(Clone, Debug, Default)]
-pub struct FlowSchemas(Vec<FlowSchema>);
+pub(super) struct FlowSchemas(Vec<FlowSchema>);
 
 #[derive(Clone, Debug)]
 struct FlowSchema {
@@ -26,7 +26,7 @@ struct FlowSchema {
 
 /// The classification of a request.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Flow {
+pub(super) struct Flow {
     /// The name of the priority level.
     pub level: Str,
     /// The hash of the FlowSchema name and flow distinguisher, used for shuffle sharding.
@@ -35,7 +35,7 @@ pub struct Flow {
 
 impl FlowSchemas {
     /// Loads the FlowSchemas from the cache, skipping those whose priority level does not exist.
-    pub fn from_cache(cache: &WatchCache, level_exists: impl Fn(&str) -> bool) -> Self {
+    pub(super) fn from_cache(cache: &WatchCache, level_exists: impl Fn(&str) -> bool) -> Self {
         let all = cache.collection(Resource::FLOWSCHEMAS);
         let schema = |object: &Object| {
             let spec = object.part("spec").clone();
@@ -49,7 +49,7 @@ impl FlowSchemas {
     }
 
     /// Classifies a request by the first matching FlowSchema.
-    pub fn classify(&self, requester: &Subject, access: &Access) -> Flow {
+    pub(super) fn classify(&self, requester: &Subject, access: &Access) -> Flow {
         let Some(schema) = self.0.iter().find(|schema| schema.matches(requester, access)) else {
             return Flow { level: Str::new_static(CATCH_ALL), hash: 0 };
         };

@@ -9,7 +9,7 @@ use orrery_api::{Fields, HttpRequest, Reason, Status, Value};
 use orrery_manifest as manifest;
 
 /// Decodes a request body according to its `Content-Type`.
-pub fn decode(http: &HttpRequest) -> Result<Value, Status> {
+pub(super) fn decode(http: &HttpRequest) -> Result<Value, Status> {
     decode_as(negotiation::from_content_type(http.header("content-type"))?, &http.body)
 }
 
@@ -21,7 +21,7 @@ fn decode_as(media: MediaType, text: &str) -> Result<Value, Status> {
 }
 
 /// Decodes the object in a request body, defaulting `apiVersion` and `kind` from the path.
-pub fn object(http: &HttpRequest, info: &RequestInfo) -> Result<Value, Status> {
+pub(super) fn object(http: &HttpRequest, info: &RequestInfo) -> Result<Value, Status> {
     let kind = match info.subresource.as_str() {
         "scale" => "Scale",
         "eviction" => "Eviction",
@@ -81,7 +81,7 @@ fn patch_type(http: &HttpRequest) -> &str {
 }
 
 /// Returns whether the patch is a server-side apply. Fails on an unknown patch type.
-pub fn is_apply(http: &HttpRequest) -> Result<bool, Status> {
+pub(super) fn is_apply(http: &HttpRequest) -> Result<bool, Status> {
     const PATCHES: [&str; 4] = [JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH, APPLY_PATCH];
     match patch_type(http) {
         known if PATCHES.contains(&known) => Ok(known == APPLY_PATCH),
@@ -94,7 +94,7 @@ pub fn is_apply(http: &HttpRequest) -> Result<bool, Status> {
 }
 
 /// Decodes the patch in a request body. The caller has already checked its media type.
-pub fn patch(http: &HttpRequest, force: bool) -> Result<Patch, Status> {
+pub(super) fn patch(http: &HttpRequest, force: bool) -> Result<Patch, Status> {
     const DECODING: &str = "error decoding patch: ";
     let patch = || {
         let with_context =

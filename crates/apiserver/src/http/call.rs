@@ -16,7 +16,7 @@ use orrery_api::{HttpRequest, Reason, Resource, Status, Str, Value, quote};
 type Incoming<'a> = (&'a Request, &'a HttpRequest, &'a Parameters);
 
 /// Builds the typed request for the resource in `info`, and records in `format` how to respond.
-pub fn build_request(
+pub(super) fn build_request(
     info: &RequestInfo,
     incoming: Incoming<'_>,
     format: &mut ResponseFormat,
@@ -62,7 +62,7 @@ pub fn build_request(
 }
 
 /// Returns the 405 status for a method that the path does not support.
-pub fn not_allowed() -> Status {
+pub(crate) fn not_allowed() -> Status {
     const TEXT: &str = "the server does not allow this method on the requested resource";
     Status::new(405, Reason::MethodNotAllowed, TEXT)
 }

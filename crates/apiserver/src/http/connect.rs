@@ -19,7 +19,7 @@ use orrery_api::{
 const PORTS_MAX: usize = 127;
 
 /// Builds the call for a request that is proxied to a node.
-pub fn build_call(
+pub(super) fn build_call(
     info: &RequestInfo,
     http: &HttpRequest,
     parameters: &Parameters,
@@ -125,7 +125,7 @@ fn require_upgrade(http: &HttpRequest) -> Result<(), Status> {
 
 /// Returns the requested upgrade protocol if it is unsupported. Clients fall back to SPDY when a
 /// WebSocket is rejected and report only that second error, so this check must come last.
-pub fn unsupported_protocol(http: &HttpRequest) -> Option<Str> {
+pub(super) fn unsupported_protocol(http: &HttpRequest) -> Option<Str> {
     let protocol = http.header("upgrade").to_ascii_lowercase();
     (!matches!(protocol.as_str(), "" | "websocket")).then(|| protocol.into())
 }

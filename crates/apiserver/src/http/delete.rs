@@ -13,7 +13,7 @@ use orrery_validation::{Errors, Field};
 const KIND: &str = "DeleteOptions";
 
 /// Returns a request's delete options and whether it is a dry run.
-pub fn options(
+pub(super) fn options(
     http: &HttpRequest,
     parameters: &Parameters,
 ) -> Result<(DeleteOptions, bool), Status> {
@@ -39,7 +39,7 @@ pub fn options(
 }
 
 /// Parses a DeleteOptions object. Also returns whether it requests a dry run.
-pub fn from_value(value: &Value) -> Result<(DeleteOptions, bool), Status> {
+pub(super) fn from_value(value: &Value) -> Result<(DeleteOptions, bool), Status> {
     let policy = value.at("propagationPolicy").text();
     let orphans = value.at("orphanDependents").as_bool();
     let dry = value.at("dryRun").items().iter().map(Value::text);
@@ -88,7 +88,7 @@ fn validate<'a>(
 }
 
 /// Parses an Eviction into a deletion that respects PodDisruptionBudgets.
-pub fn eviction(value: &Value, name: &Str) -> Result<(DeleteOptions, bool), Status> {
+pub(super) fn eviction(value: &Value, name: &Str) -> Result<(DeleteOptions, bool), Status> {
     let body_name = value.at_path(&["metadata", "name"]).text();
     if !body_name.is_empty() && body_name != name {
         let text = "name in URL does not match name in Eviction object";

@@ -27,7 +27,7 @@ struct ApiResource {
 /// Returns the JSON document at a path such as `/apis/apps/v1`, if any. `custom` resources are
 /// listed with the built-in ones. `stale` group versions are listed although their aggregated
 /// servers do not respond.
-pub fn document(
+pub(super) fn document(
     segments: &[&str],
     shape: Representation,
     address: &str,
@@ -68,7 +68,7 @@ pub fn document(
 }
 
 /// Returns every built-in group version, such as `apps/v1`, or `v1` for the core group.
-pub fn group_versions() -> Vec<String> {
+pub(super) fn group_versions() -> Vec<String> {
     let mut found: Vec<String> = discovery::all().iter().map(Entry::group_version).collect();
     found.shared_sort();
     found.dedup();
@@ -77,7 +77,7 @@ pub fn group_versions() -> Vec<String> {
 
 /// Returns whether a group is built in. Models the prefixes by which
 /// apiserver/pkg/server/handler.go picks a handler.
-pub fn has_group(group: &str) -> bool {
+pub(super) fn has_group(group: &str) -> bool {
     discovery::all().iter().any(|entry| entry.group == group)
 }
 
@@ -325,7 +325,7 @@ impl From<&Served> for ApiResource {
 }
 
 /// Returns a content hash of a document, for client caches.
-pub fn hash(document: &str) -> String {
+pub(super) fn hash(document: &str) -> String {
     let mut hash = Fingerprint::new();
     hash.str(document);
     format!("{:016X}", hash.finish())

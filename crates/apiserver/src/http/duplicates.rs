@@ -10,7 +10,7 @@ use orrery_manifest::{self as manifest, Document, Duplicate};
 const DUPLICATES_MAX: usize = 100;
 
 /// Returns the warnings for the duplicate fields in a body, or rejects them if it is strict.
-pub fn check(
+pub(super) fn check(
     resource: Resource,
     http: &HttpRequest,
     validation: FieldValidation,

@@ -7,10 +7,14 @@ use super::parameters::{self, Parameters};
 use orrery_api::HttpResponse;
 
 /// The name of each check and whether it passes.
-pub type Checks = [(&'static str, bool)];
+pub(super) type Checks = [(&'static str, bool)];
 
 /// Serves a health path such as `readyz` or `livez/ping`. Returns `None` for any other path.
-pub fn serve(segments: &[&str], checks: &Checks, parameters: &Parameters) -> Option<HttpResponse> {
+pub(super) fn serve(
+    segments: &[&str],
+    checks: &Checks,
+    parameters: &Parameters,
+) -> Option<HttpResponse> {
     let (name, rest) = segments.split_first()?;
     if !matches!(*name, "healthz" | "livez" | "readyz") {
         return None;

@@ -16,7 +16,7 @@ const DURATION_BUCKETS: [f64; 23] = [
 
 /// Request counters and latency histograms.
 #[derive(Clone, Debug, Default)]
-pub struct RequestMetrics {
+pub(crate) struct RequestMetrics {
     /// Resource requests by resource, verb, subresource and status code.
     requests: Map<(RequestKey, u16), u64>,
     /// Latency of resource requests, across all status codes.
@@ -27,7 +27,7 @@ pub struct RequestMetrics {
 
 /// The server's current gauge values.
 #[derive(Clone, Copy, Debug)]
-pub struct Gauges {
+pub(crate) struct Gauges {
     /// The number of open watches.
     pub watches: usize,
     /// The number of in-flight requests: read-only, then mutating.
@@ -63,7 +63,7 @@ fn labels((resource, _, subresource): RequestKey, verb: &str) -> [(&str, &str); 
 
 impl RequestMetrics {
     /// Records a completed request and its duration.
-    pub fn record(&mut self, request: &RequestInfo, code: u16, duration: Duration) {
+    pub(crate) fn record(&mut self, request: &RequestInfo, code: u16, duration: Duration) {
         if request.path.is_some() {
             *self.non_resource_requests.entry_or((request.verb, code), || 0) += 1;
             return;
@@ -75,7 +75,11 @@ impl RequestMetrics {
     }
 
     /// Renders the metrics, including the object count of each resource.
-    pub fn render(&self, gauges: Gauges, objects: impl Iterator<Item = (Resource, usize)>) -> Page {
+    pub(crate) fn render(
+        &self,
+        gauges: Gauges,
+        objects: impl Iterator<Item = (Resource, usize)>,
+    ) -> Page {
         let mut page = Page::default();
         let help = "In-flight requests, by request kind.";
         let mut inflight = page.gauge("apiserver_current_inflight_requests", help);

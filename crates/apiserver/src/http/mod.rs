@@ -36,15 +36,15 @@ use super::Apiserver;
 use orrery_api::rpc::Request;
 use orrery_api::{HttpRequest, List, Served, Status};
 
-pub use call::not_allowed;
-pub use metrics::RequestMetrics;
-pub use parameters::{convert_field_selector, validate_field_selector};
-pub use response::ResponseFormat;
-pub use status::failure;
+pub(crate) use call::not_allowed;
+pub(crate) use metrics::RequestMetrics;
+pub(crate) use parameters::{convert_field_selector, validate_field_selector};
+pub(crate) use response::ResponseFormat;
+pub(crate) use status::failure;
 
 /// The destination of an HTTP request.
 #[derive(Clone, Debug)]
-pub enum Route {
+pub(crate) enum Route {
     /// A resource request.
     Call(Arc<Request>),
     /// A non-resource URL, such as `/healthz`.
@@ -53,7 +53,7 @@ pub enum Route {
 
 /// Parses `http`, which arrived in `request`, into its route and response format. `custom` lists
 /// the resources that CRDs serve.
-pub fn parse(
+pub(crate) fn parse(
     request: &Request,
     http: &HttpRequest,
     custom: impl Fn() -> List<Served>,

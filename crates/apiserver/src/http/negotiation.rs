@@ -8,7 +8,7 @@ use orrery_sim::SharedSort;
 
 /// A supported serialization.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum MediaType {
+pub(crate) enum MediaType {
     #[default]
     Json,
     Yaml,
@@ -16,7 +16,7 @@ pub enum MediaType {
 
 /// The representation requested with the `as=` media type parameter.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Representation {
+pub(crate) enum Representation {
     /// The full object.
     #[default]
     Full,
@@ -39,7 +39,7 @@ const BODY_TYPES: [(&str, MediaType); 4] = [
 ];
 
 /// Picks the best supported match for an `Accept` header. Watches support only JSON.
-pub fn negotiate(
+pub(super) fn negotiate(
     accept: &str,
     is_list: bool,
     is_watch: bool,
@@ -72,7 +72,7 @@ pub fn negotiate(
 }
 
 /// Returns a body's serialization from its `Content-Type` header.
-pub fn from_content_type(content_type: &str) -> Result<MediaType, Status> {
+pub(super) fn from_content_type(content_type: &str) -> Result<MediaType, Status> {
     let name = content_type.split(';').next().unwrap_or_default().trim();
     if name.is_empty() {
         return Ok(MediaType::Json);
@@ -86,7 +86,7 @@ pub fn from_content_type(content_type: &str) -> Result<MediaType, Status> {
 }
 
 /// Returns the 415 status for a body whose type is not in `accepted`.
-pub fn unsupported(accepted: &str) -> Status {
+pub(super) fn unsupported(accepted: &str) -> Status {
     let text = format!(
         "the body of the request was in an unknown format - accepted media types include: {accepted}"
     );

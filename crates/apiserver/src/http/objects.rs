@@ -9,7 +9,7 @@ use orrery_api::{Fields, Object, Resource, Value, convert};
 
 /// The `includeObject` parameter: what each table row includes besides its cells.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum IncludeObject {
+pub(crate) enum IncludeObject {
     /// Nothing (`includeObject=None`).
     Bare,
     /// The object's metadata.
@@ -23,23 +23,23 @@ pub enum IncludeObject {
 const LEADING_FIELDS: [&str; 3] = ["kind", "apiVersion", "metadata"];
 
 /// Converts a stored object to the requested resource's version.
-pub fn to_version(requested: Resource, object: &Object) -> Value {
+pub(super) fn to_version(requested: Resource, object: &Object) -> Value {
     let value = object.to_value();
     if requested == object.resource() { value } else { convert::from_stored(requested, value) }
 }
 
 /// Serializes a top-level object.
-pub fn value(value: &Value) -> String {
+pub(super) fn value(value: &Value) -> String {
     fields(value, &[])
 }
 
 /// Serializes a list item, omitting `kind` and `apiVersion`, which the list implies.
-pub fn item(value: &Value) -> String {
+pub(super) fn item(value: &Value) -> String {
     fields(value, &LEADING_FIELDS[..2])
 }
 
 /// Serializes an object as PartialObjectMetadata.
-pub fn metadata(value: &Value) -> String {
+pub(super) fn metadata(value: &Value) -> String {
     let metadata = value.at("metadata").clone();
     let kind = ("kind", Value::from("PartialObjectMetadata"));
     fields(
@@ -49,7 +49,7 @@ pub fn metadata(value: &Value) -> String {
 }
 
 /// Builds a list from already serialized items.
-pub fn list(kind: &str, version: &str, meta: &ListMeta, items: &[String]) -> String {
+pub(super) fn list(kind: &str, version: &str, meta: &ListMeta, items: &[String]) -> String {
     format!(
         "{{\"kind\":\"{kind}\",\"apiVersion\":\"{version}\",\"metadata\":{},\"items\":[{}]}}",
         list_metadata(meta),
@@ -69,7 +69,7 @@ fn list_metadata(meta: &ListMeta) -> String {
 }
 
 /// Serializes a Table, converting embedded objects to `requested`.
-pub fn table(requested: Resource, table: &Table, rows: IncludeObject) -> String {
+pub(super) fn table(requested: Resource, table: &Table, rows: IncludeObject) -> String {
     let resource = table.resource;
     let definitions: Vec<String> =
         table.columns.iter().map(|column| column_definition(resource, column)).collect();

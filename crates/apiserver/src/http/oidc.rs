@@ -8,7 +8,7 @@ use orrery_api::{HttpResponse, base64};
 use orrery_sim::Rng;
 
 /// Returns `/.well-known/openid-configuration` of the server at `address`.
-pub fn configuration(address: &str) -> HttpResponse {
+pub(super) fn configuration(address: &str) -> HttpResponse {
     let body = format!(
         "{{\"issuer\":\"{ISSUER}\",\"jwks_uri\":\"https://{address}/openid/v1/jwks\",\
          \"response_types_supported\":[\"id_token\"],\"subject_types_supported\":[\"public\"],\
@@ -18,7 +18,7 @@ pub fn configuration(address: &str) -> HttpResponse {
 }
 
 /// Returns `/openid/v1/jwks`.
-pub fn key_set() -> HttpResponse {
+pub(super) fn key_set() -> HttpResponse {
     let mut rng = Rng::new(0).split(ISSUER);
     // A modulus is odd, and its highest bit is set.
     let modulus: Vec<u8> = (0..256).map(|_| rng.next_u64() as u8 | 0x81).collect();

@@ -18,7 +18,7 @@ const NOT_OLDER_THAN: &str = "NotOlderThan";
 
 /// The starting point of a watch.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum WatchStart {
+pub(crate) enum WatchStart {
     /// Initial events for all objects that exist at this version.
     InitialEvents(Version),
     /// Only changes after this revision; `None` means the latest.
@@ -26,14 +26,14 @@ pub enum WatchStart {
 }
 
 /// The options common to all writes.
-pub struct WriteOptions {
+pub(super) struct WriteOptions {
     pub dry_run: bool,
     /// The handling of unknown fields.
     pub field_validation: FieldValidation,
 }
 
 /// Rejects a `timeout` parameter that is not a duration. Models WithRequestDeadline.
-pub fn validate_timeout(parameters: &Parameters) -> Result<(), Status> {
+pub(super) fn validate_timeout(parameters: &Parameters) -> Result<(), Status> {
     let timeout = text(parameters, "timeout");
     if timeout.is_empty() || parse_duration(timeout).is_ok() {
         return Ok(());
@@ -43,7 +43,7 @@ pub fn validate_timeout(parameters: &Parameters) -> Result<(), Status> {
 }
 
 /// Returns the version at which to serve a list of at most `limit` objects (0 for no limit).
-pub fn list(parameters: &Parameters, limit: u64) -> Result<Version, Status> {
+pub(super) fn list(parameters: &Parameters, limit: u64) -> Result<Version, Status> {
     let [version, matching, continuation] =
         ["resourceVersion", "resourceVersionMatch", "continue"].map(|name| text(parameters, name));
     check_list(parameters)?;
@@ -63,7 +63,7 @@ pub fn list(parameters: &Parameters, limit: u64) -> Result<Version, Status> {
 }
 
 /// Validates the watch options and returns the starting point.
-pub fn watch(parameters: &Parameters) -> Result<WatchStart, Status> {
+pub(super) fn watch(parameters: &Parameters) -> Result<WatchStart, Status> {
     check_watch(parameters)?;
     let version = text(parameters, "resourceVersion");
     // Upstream does not wrap this error in a `Status`, so clients see a plain 500.
@@ -83,14 +83,14 @@ pub fn watch(parameters: &Parameters) -> Result<WatchStart, Status> {
 }
 
 /// Parses and validates write options. Errors name `kind`, such as `CreateOptions`.
-pub fn write(parameters: &Parameters, kind: &str) -> Result<WriteOptions, Status> {
+pub(super) fn write(parameters: &Parameters, kind: &str) -> Result<WriteOptions, Status> {
     let mut errors = Errors::default();
     let parsed = check_write(parameters, &mut errors);
     reject_invalid(kind, errors).map(|()| parsed)
 }
 
 /// Parses and validates PatchOptions. `is_apply` comes from the patch's media type.
-pub fn patch(parameters: &Parameters, is_apply: bool) -> Result<WriteOptions, Status> {
+pub(super) fn patch(parameters: &Parameters, is_apply: bool) -> Result<WriteOptions, Status> {
     let mut errors = Errors::default();
     let options = Field::root(&Value::Null);
     if is_apply && text(parameters, "fieldManager").is_empty() {
@@ -104,7 +104,7 @@ pub fn patch(parameters: &Parameters, is_apply: bool) -> Result<WriteOptions, St
 }
 
 /// Validates the `dryRun` values and returns whether there are any.
-pub fn dry_run<'a>(values: impl Iterator<Item = &'a str>, errors: &mut Errors) -> bool {
+pub(super) fn dry_run<'a>(values: impl Iterator<Item = &'a str>, errors: &mut Errors) -> bool {
     let values: Vec<&str> = values.collect();
     if values.iter().any(|value| *value != "All") {
         let bad_value: Value = values.iter().map(|value| Value::from(*value)).collect();
@@ -114,7 +114,7 @@ pub fn dry_run<'a>(values: impl Iterator<Item = &'a str>, errors: &mut Errors) -
 }
 
 /// Returns an Invalid status for options of `kind` if there are any errors.
-pub fn reject_invalid(kind: &str, errors: Errors) -> Result<(), Status> {
+pub(super) fn reject_invalid(kind: &str, errors: Errors) -> Result<(), Status> {
     match errors.is_empty() {
         true => Ok(()),
         false => Err(Status::invalid_options(kind, errors.into_causes().into())),

@@ -11,26 +11,26 @@ use orrery_api::rpc::{Call, Selection, Version};
 use orrery_api::{Object, Resource, Status, Str, Value, quote};
 
 /// Query parameters, in request order.
-pub type Parameters = [(String, String)];
+pub(super) type Parameters = [(String, String)];
 
 /// Returns a parameter's first value, or the empty string if it is absent.
-pub fn text<'a>(parameters: &'a Parameters, name: &str) -> &'a str {
+pub(super) fn text<'a>(parameters: &'a Parameters, name: &str) -> &'a str {
     parameters.iter().find(|(key, _)| key == name).map_or("", |(_, value)| value)
 }
 
 /// Returns whether a parameter is present, with any value.
-pub fn is_present(parameters: &Parameters, name: &str) -> bool {
+pub(super) fn is_present(parameters: &Parameters, name: &str) -> bool {
     parameters.iter().any(|(key, _)| key == name)
 }
 
 /// Parses a boolean parameter. Models Convert_Slice_string_To_bool.
-pub fn is_true(parameters: &Parameters, name: &str) -> bool {
+pub(super) fn is_true(parameters: &Parameters, name: &str) -> bool {
     let found = parameters.iter().find(|(key, _)| key == name);
     found.is_some_and(|(_, value)| value != "0" && !value.eq_ignore_ascii_case("false"))
 }
 
 /// Parses an integer parameter; `None` if it is absent.
-pub fn number(parameters: &Parameters, name: &str) -> Result<Option<i64>, Status> {
+pub(super) fn number(parameters: &Parameters, name: &str) -> Result<Option<i64>, Status> {
     if !is_present(parameters, name) {
         return Ok(None);
     }
@@ -40,7 +40,7 @@ pub fn number(parameters: &Parameters, name: &str) -> Result<Option<i64>, Status
 }
 
 /// Formats an integer parse error as Go's strconv does.
-pub fn strconv_error(function: &str, text: &str, error: &ParseIntError) -> String {
+pub(super) fn strconv_error(function: &str, text: &str, error: &ParseIntError) -> String {
     let reason = match error.kind() {
         IntErrorKind::PosOverflow | IntErrorKind::NegOverflow => "value out of range",
         _ => "invalid syntax",
@@ -49,7 +49,7 @@ pub fn strconv_error(function: &str, text: &str, error: &ParseIntError) -> Strin
 }
 
 /// Parses the selectors and pagination options into a selection at the latest version.
-pub fn selection(
+pub(super) fn selection(
     resource: Resource,
     namespace: &Str,
     parameters: &Parameters,
@@ -68,7 +68,7 @@ pub fn selection(
 }
 
 /// Rejects a call whose field selector uses a field that its resource does not support.
-pub fn validate_field_selector(cache: &WatchCache, call: &Call) -> Result<(), Status> {
+pub(crate) fn validate_field_selector(cache: &WatchCache, call: &Call) -> Result<(), Status> {
     let (Call::List(selection)
     | Call::Watch { selection, .. }
     | Call::DeleteCollection { selection, .. }) = call
@@ -140,7 +140,7 @@ fn core_event_field(path: &str) -> Option<Str> {
 }
 
 /// Converts the field selector of `call`, the `requested` call on the storage version.
-pub fn convert_field_selector(requested: &Call, call: &mut Call) {
+pub(crate) fn convert_field_selector(requested: &Call, call: &mut Call) {
     if requested.resource() == Resource::EVENTS_EVENTS
         && let Call::List(selection)
         | Call::Watch { selection, .. }
@@ -153,7 +153,7 @@ pub fn convert_field_selector(requested: &Call, call: &mut Call) {
 
 /// Returns the field manager: the `fieldManager` parameter, or else the user agent's program name.
 /// Models managerOrUserAgent.
-pub fn field_manager(parameters: &Parameters, agent: &str) -> Str {
+pub(super) fn field_manager(parameters: &Parameters, agent: &str) -> Str {
     let program = agent.split('/').next().unwrap_or_default();
     let named = text(parameters, "fieldManager");
     let name = if named.is_empty() { program } else { named };

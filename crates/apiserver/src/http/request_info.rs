@@ -7,7 +7,10 @@ use orrery_api::{Key, List, Resource, Served, Str};
 
 /// Rewrites a deprecated watch path into query parameters: `/api/v1/watch/pods` becomes a watch,
 /// and `/api/v1/watch/namespaces/default/pods/a` a watch on that one pod.
-pub fn rewrite_watch_path(segments: &mut Vec<String>, parameters: &mut Vec<(String, String)>) {
+pub(super) fn rewrite_watch_path(
+    segments: &mut Vec<String>,
+    parameters: &mut Vec<(String, String)>,
+) {
     let at = if segments.first().is_some_and(|first| first == "apis") { 3 } else { 2 };
     if segments.get(at).is_none_or(|segment| segment != "watch") || segments.len() == at + 1 {
         return;
@@ -24,7 +27,7 @@ pub fn rewrite_watch_path(segments: &mut Vec<String>, parameters: &mut Vec<(Stri
 
 /// The resource, object or subresource that a path names.
 #[derive(Clone, Debug)]
-pub struct RequestInfo {
+pub(crate) struct RequestInfo {
     /// `None` for resources that are never stored, such as reviews.
     pub resource: Option<Resource>,
     /// The `apiVersion`, such as `apps/v1`.
@@ -48,7 +51,7 @@ impl RequestInfo {
     /// Parses a path such as `/api/v1/namespaces/default/pods/a/status`; `None` if it names no
     /// resource. `custom` lists the resources that CRDs serve, and is called only if no built-in
     /// resource matches.
-    pub fn parse(segments: &[String], custom: impl Fn() -> List<Served>) -> Option<Self> {
+    pub(crate) fn parse(segments: &[String], custom: impl Fn() -> List<Served>) -> Option<Self> {
         let segments: Vec<&str> = segments.iter().map(String::as_str).collect();
         let (group, version, rest) = match segments[..] {
             ["api", version, ref rest @ ..] => ("", version, rest),
@@ -132,7 +135,7 @@ impl RequestInfo {
         )
     }
 
-    pub fn key(&self) -> Key {
+    pub(crate) fn key(&self) -> Key {
         Key::new(&self.namespace, &self.name)
     }
 }

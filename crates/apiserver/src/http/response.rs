@@ -16,7 +16,7 @@ use orrery_sim::Duration;
 
 /// The negotiated encoding of a response.
 #[derive(Clone, Debug, Default)]
-pub struct ResponseFormat {
+pub(crate) struct ResponseFormat {
     /// The serialization.
     pub media: MediaType,
     /// The representation requested with `as=` in the `Accept` header.
@@ -38,7 +38,7 @@ pub struct ResponseFormat {
 
 /// The operation, where it affects the response's status code or body.
 #[derive(Clone, Debug, Default)]
-pub enum Operation {
+pub(crate) enum Operation {
     /// A get, list, update or patch.
     #[default]
     Plain,
@@ -65,7 +65,7 @@ pub enum Operation {
 
 impl ResponseFormat {
     /// Negotiates the format from a request's headers and parameters.
-    pub fn negotiate(
+    pub(crate) fn negotiate(
         info: Option<&RequestInfo>,
         http: &HttpRequest,
         parameters: &Parameters,
@@ -97,7 +97,7 @@ impl ResponseFormat {
     }
 
     /// Returns the format for a request that created its object, as server-side apply can.
-    pub fn for_created(&self) -> Self {
+    pub(crate) fn for_created(&self) -> Self {
         match self.operation {
             Operation::Plain => Self { operation: Operation::Create, ..self.clone() },
             _ => self.clone(),
@@ -105,13 +105,13 @@ impl ResponseFormat {
     }
 
     /// Records the requested resource.
-    pub fn set_resource(&mut self, info: &RequestInfo) {
+    pub(crate) fn set_resource(&mut self, info: &RequestInfo) {
         self.resource = info.resource;
         self.list_kind = info.list_kind.clone();
     }
 
     /// Records that the request is a watch, with its timeout in seconds and its starting point.
-    pub fn set_watch(&mut self, secs: Option<i64>, start: WatchStart, bookmarks: bool) {
+    pub(crate) fn set_watch(&mut self, secs: Option<i64>, start: WatchStart, bookmarks: bool) {
         // The timeout is capped at a day. A negative timeout ends the watch at once.
         let timeout = secs.filter(|secs| *secs != 0).map(|secs| secs.clamp(0, 24 * 3600));
         let to_duration = |secs: i64| self.clock.lasting(Duration::from_secs(secs.unsigned_abs()));
@@ -125,7 +125,7 @@ impl ResponseFormat {
     }
 
     /// Returns the watch timeout, if the client set one.
-    pub fn watch_timeout(&self) -> Option<Duration> {
+    pub(crate) fn watch_timeout(&self) -> Option<Duration> {
         match &self.operation {
             Operation::Watch { timeout, .. } => *timeout,
             _ => None,
@@ -133,29 +133,29 @@ impl ResponseFormat {
     }
 
     /// Returns whether the watch times out immediately.
-    pub fn has_zero_timeout(&self) -> bool {
+    pub(crate) fn has_zero_timeout(&self) -> bool {
         self.watch_timeout() == Some(Duration::ZERO)
     }
 
     /// Returns the error for an upgrade to an unsupported protocol, if one was requested.
-    pub fn upgrade_error(&self) -> Option<Status> {
+    pub(crate) fn upgrade_error(&self) -> Option<Status> {
         let Operation::UnsupportedUpgrade(protocol) = &self.operation else { return None };
         let text = format!("unable to upgrade: {protocol} is not supported, use WebSockets");
         Some(Status::bad_request(text))
     }
 
     /// Returns whether the watch starts with events for all existing objects.
-    pub fn sends_initial_events(&self) -> bool {
+    pub(crate) fn sends_initial_events(&self) -> bool {
         matches!(self.operation, Operation::Watch { initial_events: true, .. })
     }
 
     /// Returns whether the watch sends a bookmark after its initial events.
-    pub fn sends_initial_bookmark(&self) -> bool {
+    pub(crate) fn sends_initial_bookmark(&self) -> bool {
         matches!(self.operation, Operation::Watch { initial_bookmark: true, .. })
     }
 
     /// Encodes a response in this format.
-    pub fn encode(&self, response: Response) -> HttpResponse {
+    pub(crate) fn encode(&self, response: Response) -> HttpResponse {
         let Response { result, warnings } = response;
         let encoded = match result {
             Ok(ResponseBody::Http(response)) => (*response).clone(),
@@ -174,7 +174,7 @@ impl ResponseFormat {
     }
 
     /// Builds a response in this format from a JSON document.
-    pub fn encode_json(&self, code: u16, json: String) -> HttpResponse {
+    pub(crate) fn encode_json(&self, code: u16, json: String) -> HttpResponse {
         let body = match (self.media, self.pretty) {
             (MediaType::Yaml, _) => write::yaml(&json),
             (MediaType::Json, true) => write::indented(&json),
@@ -184,7 +184,7 @@ impl ResponseFormat {
     }
 
     /// Encodes a failure `Status` in this format.
-    pub fn encode_failure(&self, mut status: Status) -> HttpResponse {
+    pub(crate) fn encode_failure(&self, mut status: Status) -> HttpResponse {
         if let (Operation::Bind(part), true) = (&self.operation, status.is_conflict()) {
             // A binding conflict names the subresource: `pods/binding "a"`.
             status.message =
@@ -196,7 +196,7 @@ impl ResponseFormat {
     }
 
     /// Encodes a watch event as one newline-terminated line. Uses `table` for the object, if given.
-    pub fn watch_event(&self, name: &str, object: &Object, table: Option<Table>) -> String {
+    pub(crate) fn watch_event(&self, name: &str, object: &Object, table: Option<Table>) -> String {
         let requested = self.resource.unwrap_or(object.resource());
         let object = match table {
             Some(table) => {
@@ -209,12 +209,12 @@ impl ResponseFormat {
     }
 
     /// Returns whether the client requested a Table.
-    pub fn is_table(&self) -> bool {
+    pub(crate) fn is_table(&self) -> bool {
         self.representation == Representation::Table
     }
 
     /// Encodes the `ERROR` event that ends a watch.
-    pub fn watch_error(&self, status: &Status) -> String {
+    pub(crate) fn watch_error(&self, status: &Status) -> String {
         format!("{{\"type\":\"ERROR\",\"object\":{}}}\n", status::failure(status))
     }
 

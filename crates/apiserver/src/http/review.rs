@@ -7,7 +7,11 @@ use orrery_api::rpc::{Access, Review, Subject};
 use orrery_api::{Status, Str, Value};
 
 /// Parses a review of `kind` submitted by `requester`; `None` if `kind` is not a review.
-pub fn parse(kind: &str, body: &Value, requester: &Subject) -> Option<Result<Review, Status>> {
+pub(super) fn parse(
+    kind: &str,
+    body: &Value,
+    requester: &Subject,
+) -> Option<Result<Review, Status>> {
     let spec = body.at("spec");
     Some(match kind {
         "SelfSubjectAccessReview" => {
@@ -32,7 +36,7 @@ pub fn parse(kind: &str, body: &Value, requester: &Subject) -> Option<Result<Rev
 }
 
 /// Returns the submitted review with its status filled in from `result`.
-pub fn with_status(kind: &str, body: &Value, result: Value) -> Value {
+pub(super) fn with_status(kind: &str, body: &Value, result: Value) -> Value {
     let status = match kind {
         "SelfSubjectReview" => Value::map([("userInfo", result)]),
         "SelfSubjectRulesReview" => {

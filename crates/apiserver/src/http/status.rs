@@ -6,7 +6,7 @@
 use orrery_api::{Cause, Object, Reason, Resource, Status, Value};
 
 /// Serializes a failure `Status`.
-pub fn failure(status: &Status) -> String {
+pub(crate) fn failure(status: &Status) -> String {
     let metadata = json_object(string_fields([("continue", &status.continuation)]));
     let mut out = format!(
         "{{\"kind\":\"Status\",\"apiVersion\":\"v1\",\"metadata\":{metadata},\
@@ -31,7 +31,7 @@ pub fn failure(status: &Status) -> String {
 }
 
 /// Serializes a success `Status`, with the details of the deleted object, if any.
-pub fn success(code: u16, deleted: Option<&Object>) -> String {
+pub(super) fn success(code: u16, deleted: Option<&Object>) -> String {
     let details = deleted.map(|object| {
         let info = object.resource().info();
         let uid = object.uid().to_string();

@@ -28,7 +28,7 @@ const METADATA: [&str; 16] = [
 
 /// Writes `fields` as a JSON object, starting with those in `first` and omitting those in
 /// `without`.
-pub fn ordered(fields: &Fields, first: &[&str], without: &[&str], out: &mut String) {
+pub(super) fn ordered(fields: &Fields, first: &[&str], without: &[&str], out: &mut String) {
     out.push('{');
     let start = out.len();
     let mut put = |key: &str, value: &Value| {
@@ -55,7 +55,7 @@ pub fn ordered(fields: &Fields, first: &[&str], without: &[&str], out: &mut Stri
 }
 
 /// Indents JSON by two spaces per level, as Go's encoder does.
-pub fn indented(json: &str) -> String {
+pub(super) fn indented(json: &str) -> String {
     let mut out = String::with_capacity(json.len() * 2);
     let (mut depth, mut in_string, mut escaped) = (0, false, false);
     let mut chars = json.chars().peekable();
@@ -101,7 +101,7 @@ pub fn indented(json: &str) -> String {
 }
 
 /// Converts JSON to YAML.
-pub fn yaml(json: &str) -> String {
+pub(super) fn yaml(json: &str) -> String {
     match manifest::parse_json(json) {
         Ok(value) => manifest::to_yaml(&value),
         // The document is nested too deeply to parse, but JSON is valid YAML.

@@ -10,42 +10,42 @@ use orrery_api::{Object, Str, StrMap, age};
 use orrery_sim::Time;
 
 /// The placeholder for an empty cell.
-pub const NONE: Str = Str::new_static("<none>");
+pub(super) const NONE: Str = Str::new_static("<none>");
 
 /// Returns a column that is always shown.
-pub const fn column(name: &'static str) -> Column {
+pub(super) const fn column(name: &'static str) -> Column {
     Column { name: Str::new_static(name), priority: 0 }
 }
 
 /// Returns a column that is shown only with `-o wide`.
-pub const fn wide(name: &'static str) -> Column {
+pub(super) const fn wide(name: &'static str) -> Column {
     Column { name: Str::new_static(name), priority: 1 }
 }
 
-pub fn age(object: &Object, now: Time) -> Str {
+pub(super) fn age(object: &Object, now: Time) -> Str {
     age::since(object.meta().creation_timestamp, now)
 }
 
-pub fn name(object: &Object) -> Str {
+pub(super) fn name(object: &Object) -> Str {
     object.meta().name.clone()
 }
 
-pub fn number(number: impl Into<i64>) -> Str {
+pub(super) fn number(number: impl Into<i64>) -> Str {
     number.into().to_string().into()
 }
 
 /// Formats a fraction such as `2/3`.
-pub fn fraction(part: i32, total: i32) -> Str {
+pub(super) fn fraction(part: i32, total: i32) -> Str {
     format!("{part}/{total}").into()
 }
 
 /// Returns `text`, or `<none>` if it is empty.
-pub fn or_none(text: &Str) -> Str {
+pub(super) fn or_none(text: &Str) -> Str {
     if text.is_empty() { NONE } else { text.clone() }
 }
 
 /// Joins strings with commas.
-pub fn joined<'a>(texts: impl IntoIterator<Item = &'a Str>) -> Str {
+pub(super) fn joined<'a>(texts: impl IntoIterator<Item = &'a Str>) -> Str {
     let mut texts = texts.into_iter();
     let Some(first) = texts.next() else {
         return Str::default();
@@ -62,18 +62,18 @@ pub fn joined<'a>(texts: impl IntoIterator<Item = &'a Str>) -> Str {
 }
 
 /// Returns the container names cell and the images cell. Models layoutContainerCells.
-pub fn containers(containers: &[Container]) -> [Str; 2] {
+pub(super) fn containers(containers: &[Container]) -> [Str; 2] {
     let names = joined(containers.iter().map(|container| &container.name));
     [names, joined(containers.iter().map(|container| &container.image))]
 }
 
 /// Formats labels as `a=1,b=2`. Models labels.FormatLabels.
-pub fn labels(labels: &StrMap) -> Str {
+pub(super) fn labels(labels: &StrMap) -> Str {
     if labels.is_empty() { NONE } else { Selector::from_map(labels).to_string().into() }
 }
 
 /// Formats a selector in kubectl's syntax. Models metav1.FormatLabelSelector.
-pub fn selector(selector: &LabelSelector) -> Str {
+pub(super) fn selector(selector: &LabelSelector) -> Str {
     let selector = Selector::from(selector);
     if selector.is_everything() { NONE } else { selector.to_string().into() }
 }

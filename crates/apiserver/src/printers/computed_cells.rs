@@ -12,12 +12,12 @@ use orrery_sim::Time;
 const SHOWN_MAX: usize = 3;
 
 /// Returns the value at a dot-separated path.
-pub fn at<'a>(value: &'a Value, path: &str) -> &'a Value {
+pub(super) fn at<'a>(value: &'a Value, path: &str) -> &'a Value {
     path.split('.').fold(value, |value, step| value.at(step))
 }
 
 /// Formats a scalar; null, lists and maps give the empty string.
-pub fn text(value: &Value) -> String {
+pub(super) fn text(value: &Value) -> String {
     match value {
         Value::Str(text) => text.to_string(),
         Value::Null | Value::List(_) | Value::Map(_) => String::new(),
@@ -49,12 +49,12 @@ fn list_with_more(all: &[String], fallback: &str) -> String {
 }
 
 /// Joins one field of every container in a pod template.
-pub fn containers(value: &Value, template: &str, field: &str) -> String {
+pub(super) fn containers(value: &Value, template: &str, field: &str) -> String {
     joined(at(value, template).at_path(&["spec", "containers"]), ",", |c| text(c.at(field)))
 }
 
 /// Formats a selector in kubectl's syntax.
-pub fn selector(value: &Value) -> String {
+pub(super) fn selector(value: &Value) -> String {
     match value {
         Value::Null => cells::NONE.to_string(),
         value => cells::selector(&LabelSelector::load(value)).to_string(),
@@ -62,12 +62,12 @@ pub fn selector(value: &Value) -> String {
 }
 
 /// Formats labels as `a=1,b=2`.
-pub fn labels(value: &Value) -> String {
+pub(super) fn labels(value: &Value) -> String {
     cells::labels(&StrMap::load(value)).to_string()
 }
 
 /// Returns the status of a condition, or `fallback` if it is absent.
-pub fn condition(value: &Value, kind: &str, fallback: &str) -> String {
+pub(super) fn condition(value: &Value, kind: &str, fallback: &str) -> String {
     let found = find_condition(value, kind);
     found.map_or_else(|| fallback.to_owned(), |found| found.at("status").text().to_owned())
 }
@@ -82,14 +82,14 @@ fn is_true(value: &Value, kind: &str) -> bool {
 }
 
 /// Returns a field of a ComponentStatus's `Healthy` condition.
-pub fn health_field(component: &Value, field: &str) -> String {
+pub(super) fn health_field(component: &Value, field: &str) -> String {
     let conditions = component.at("conditions").items();
     let found = conditions.iter().find(|condition| condition.at("type").text() == "Healthy");
     found.map(|condition| text(condition.at(field))).unwrap_or_default()
 }
 
 /// Models printComponentStatus.
-pub fn health(component: &Value, _: Time) -> String {
+pub(super) fn health(component: &Value, _: Time) -> String {
     match health_field(component, "status").as_str() {
         "" => "Unknown",
         "True" => "Healthy",
@@ -99,7 +99,7 @@ pub fn health(component: &Value, _: Time) -> String {
 }
 
 /// Models printJob.
-pub fn job_status(job: &Value, _: Time) -> String {
+pub(super) fn job_status(job: &Value, _: Time) -> String {
     let deleting = !at(job, "metadata.deletionTimestamp").is_null();
     let status = match () {
         () if is_true(job, "Complete") => "Complete",
@@ -114,7 +114,7 @@ pub fn job_status(job: &Value, _: Time) -> String {
 }
 
 /// Formats a Job's succeeded and required completions.
-pub fn completions(job: &Value, _: Time) -> String {
+pub(super) fn completions(job: &Value, _: Time) -> String {
     let succeeded = number(job, "status.succeeded");
     match (at(job, "spec.completions").as_int(), number(job, "spec.parallelism")) {
         (Some(desired), _) => format!("{succeeded}/{desired}"),
@@ -124,7 +124,7 @@ pub fn completions(job: &Value, _: Time) -> String {
 }
 
 /// Formats a Job's total or elapsed run time.
-pub fn job_duration(job: &Value, now: Time) -> String {
+pub(super) fn job_duration(job: &Value, now: Time) -> String {
     let (start, end) = (at(job, "status.startTime"), at(job, "status.completionTime"));
     if start.is_null() {
         return String::new();
@@ -134,13 +134,13 @@ pub fn job_duration(job: &Value, now: Time) -> String {
 }
 
 /// Formats a CronJob's `suspend` as `True` or `False`.
-pub fn suspended(cron_job: &Value, _: Time) -> String {
+pub(super) fn suspended(cron_job: &Value, _: Time) -> String {
     let suspended = at(cron_job, "spec.suspend").as_bool() == Some(true);
     if suspended { "True" } else { "False" }.to_owned()
 }
 
 /// Formats the time since a CronJob was last scheduled.
-pub fn last_schedule(cron_job: &Value, now: Time) -> String {
+pub(super) fn last_schedule(cron_job: &Value, now: Time) -> String {
     match at(cron_job, "status.lastScheduleTime") {
         Value::Null => cells::NONE.to_string(),
         last => age::since(Some(Timestamp::load(last)), now).to_string(),
@@ -148,12 +148,12 @@ pub fn last_schedule(cron_job: &Value, now: Time) -> String {
 }
 
 /// Formats ready and desired replicas.
-pub fn ready(set: &Value, _: Time) -> String {
+pub(super) fn ready(set: &Value, _: Time) -> String {
     format!("{}/{}", number(set, "status.readyReplicas"), number(set, "spec.replicas"))
 }
 
 /// Models formatEndpoints.
-pub fn endpoints(object: &Value, _: Time) -> String {
+pub(super) fn endpoints(object: &Value, _: Time) -> String {
     let mut all = Vec::new();
     for subset in object.at("subsets").items() {
         let addresses =
@@ -171,7 +171,7 @@ pub fn endpoints(object: &Value, _: Time) -> String {
 }
 
 /// Formats a binding's `roleRef` as `Kind/name`.
-pub fn role(binding: &Value, _: Time) -> String {
+pub(super) fn role(binding: &Value, _: Time) -> String {
     let role = binding.at("roleRef");
     format!("{}/{}", role.at("kind").text(), role.at("name").text())
 }
@@ -186,28 +186,28 @@ fn subjects(binding: &Value, kind: &str) -> String {
 }
 
 /// Lists a binding's User subjects.
-pub fn users(binding: &Value, _: Time) -> String {
+pub(super) fn users(binding: &Value, _: Time) -> String {
     subjects(binding, "User")
 }
 
 /// Lists a binding's Group subjects.
-pub fn groups(binding: &Value, _: Time) -> String {
+pub(super) fn groups(binding: &Value, _: Time) -> String {
     subjects(binding, "Group")
 }
 
 /// Lists a binding's ServiceAccount subjects.
-pub fn service_accounts(binding: &Value, _: Time) -> String {
+pub(super) fn service_accounts(binding: &Value, _: Time) -> String {
     subjects(binding, "ServiceAccount")
 }
 
 /// Formats an HPA's `scaleTargetRef`.
-pub fn reference(scaler: &Value, _: Time) -> String {
+pub(super) fn reference(scaler: &Value, _: Time) -> String {
     let target = at(scaler, "spec.scaleTargetRef");
     format!("{}/{}", target.at("kind").text(), target.at("name").text())
 }
 
 /// Models formatHPAMetrics.
-pub fn targets(scaler: &Value, _: Time) -> String {
+pub(super) fn targets(scaler: &Value, _: Time) -> String {
     let specs = at(scaler, "spec.metrics").items();
     let statuses = at(scaler, "status.currentMetrics").items();
     let one = |(at, spec): (usize, &Value)| metric(spec, statuses.get(at).unwrap_or(&Value::Null));
@@ -249,14 +249,14 @@ fn metric(spec: &Value, status: &Value) -> String {
 }
 
 /// Models formatHosts.
-pub fn hosts(ingress: &Value, _: Time) -> String {
+pub(super) fn hosts(ingress: &Value, _: Time) -> String {
     let hosts = at(ingress, "spec.rules").items().iter().map(|rule| rule.at("host").text());
     let hosts: Vec<String> = hosts.filter(|host| !host.is_empty()).map(str::to_owned).collect();
     list_with_more(&hosts, "*")
 }
 
 /// Lists an Ingress's load balancer addresses.
-pub fn ingress_address(ingress: &Value, _: Time) -> String {
+pub(super) fn ingress_address(ingress: &Value, _: Time) -> String {
     joined(at(ingress, "status.loadBalancer.ingress"), ",", |entry| match entry.at("ip").text() {
         "" => entry.at("hostname").text().to_owned(),
         ip => ip.to_owned(),
@@ -264,13 +264,13 @@ pub fn ingress_address(ingress: &Value, _: Time) -> String {
 }
 
 /// Models formatPorts.
-pub fn ingress_ports(ingress: &Value, _: Time) -> String {
+pub(super) fn ingress_ports(ingress: &Value, _: Time) -> String {
     let encrypted = !at(ingress, "spec.tls").items().is_empty();
     if encrypted { "80, 443" } else { "80" }.to_owned()
 }
 
 /// Formats an IngressClass's `parameters` reference.
-pub fn parameters(class: &Value, _: Time) -> String {
+pub(super) fn parameters(class: &Value, _: Time) -> String {
     let parameters = at(class, "spec.parameters");
     if parameters.is_null() {
         return cells::NONE.to_string();
@@ -281,12 +281,12 @@ pub fn parameters(class: &Value, _: Time) -> String {
 }
 
 /// Formats a CSR's requested certificate duration.
-pub fn duration(request: &Value, _: Time) -> String {
+pub(super) fn duration(request: &Value, _: Time) -> String {
     at(request, "spec.expirationSeconds").as_int().map_or("<none>".to_owned(), age::human)
 }
 
 /// Formats an IPAddress's `parentRef`.
-pub fn parent(address: &Value, _: Time) -> String {
+pub(super) fn parent(address: &Value, _: Time) -> String {
     let parent = at(address, "spec.parentRef");
     let group = parent.at("group").text();
     let dot = if group.is_empty() { "" } else { "." };
@@ -295,7 +295,7 @@ pub fn parent(address: &Value, _: Time) -> String {
 }
 
 /// Lists the audiences of a CSIDriver's `tokenRequests`.
-pub fn audiences(driver: &Value, _: Time) -> String {
+pub(super) fn audiences(driver: &Value, _: Time) -> String {
     let requests = at(driver, "spec.tokenRequests");
     if requests.is_null() {
         return "<unset>".to_owned();
@@ -306,7 +306,7 @@ pub fn audiences(driver: &Value, _: Time) -> String {
 }
 
 /// Formats an admission policy's `paramKind`.
-pub fn param_kind(policy: &Value, _: Time) -> String {
+pub(super) fn param_kind(policy: &Value, _: Time) -> String {
     let kind = at(policy, "spec.paramKind");
     if kind.is_null() {
         return "<unset>".to_owned();
@@ -315,7 +315,7 @@ pub fn param_kind(policy: &Value, _: Time) -> String {
 }
 
 /// Formats an admission policy binding's `paramRef`.
-pub fn param_ref(binding: &Value, _: Time) -> String {
+pub(super) fn param_ref(binding: &Value, _: Time) -> String {
     let param = at(binding, "spec.paramRef");
     match (param.at("namespace").text(), param.at("name").text()) {
         ("", "") => "<unset>".to_owned(),
@@ -331,16 +331,16 @@ fn phase(object: &Value) -> String {
     }
 }
 
-pub fn claim_phase(claim: &Value, _: Time) -> String {
+pub(super) fn claim_phase(claim: &Value, _: Time) -> String {
     phase(claim)
 }
 
-pub fn volume_phase(volume: &Value, _: Time) -> String {
+pub(super) fn volume_phase(volume: &Value, _: Time) -> String {
     phase(volume)
 }
 
 /// Formats a PVC's capacity: empty without a volume, and 0 if it names one but is not yet bound.
-pub fn claim_capacity(claim: &Value, _: Time) -> String {
+pub(super) fn claim_capacity(claim: &Value, _: Time) -> String {
     match (at(claim, "spec.volumeName").text(), at(claim, "status.capacity.storage")) {
         ("", _) => String::new(),
         (_, Value::Null) => "0".to_owned(),
@@ -349,7 +349,7 @@ pub fn claim_capacity(claim: &Value, _: Time) -> String {
 }
 
 /// Formats the access modes in a PVC's status.
-pub fn claim_modes(claim: &Value, _: Time) -> String {
+pub(super) fn claim_modes(claim: &Value, _: Time) -> String {
     match at(claim, "spec.volumeName").text() {
         "" => String::new(),
         _ => short_modes(at(claim, "status.accessModes")),
@@ -357,7 +357,7 @@ pub fn claim_modes(claim: &Value, _: Time) -> String {
 }
 
 /// Formats a PersistentVolume's `claimRef`.
-pub fn claim(volume: &Value, _: Time) -> String {
+pub(super) fn claim(volume: &Value, _: Time) -> String {
     let claim = at(volume, "spec.claimRef");
     match claim.at("name").text() {
         "" => String::new(),
@@ -366,7 +366,7 @@ pub fn claim(volume: &Value, _: Time) -> String {
 }
 
 /// Formats a ResourceClaim's allocation state.
-pub fn claim_state(claim: &Value, _: Time) -> String {
+pub(super) fn claim_state(claim: &Value, _: Time) -> String {
     let mut states = Vec::new();
     if !at(claim, "metadata.deletionTimestamp").is_null() {
         states.push("deleted");
@@ -383,7 +383,7 @@ pub fn claim_state(claim: &Value, _: Time) -> String {
 }
 
 /// Formats a StorageClass's name, marking the default class.
-pub fn storage_class(class: &Value, _: Time) -> String {
+pub(super) fn storage_class(class: &Value, _: Time) -> String {
     let name = at(class, "metadata.name").text();
     let annotations = at(class, "metadata.annotations");
     let keys = [
@@ -397,7 +397,7 @@ pub fn storage_class(class: &Value, _: Time) -> String {
 }
 
 /// Formats an APIService's backing Service, or `Local`.
-pub fn api_service(service: &Value, _: Time) -> String {
+pub(super) fn api_service(service: &Value, _: Time) -> String {
     let backend = at(service, "spec.service");
     match backend.at("name").text() {
         "" => "Local".to_owned(),
@@ -406,7 +406,7 @@ pub fn api_service(service: &Value, _: Time) -> String {
 }
 
 /// Formats an APIService's `Available` condition.
-pub fn available(service: &Value, _: Time) -> String {
+pub(super) fn available(service: &Value, _: Time) -> String {
     match find_condition(service, "Available") {
         None => "Unknown".to_owned(),
         Some(found) if found.at("status").text() == "True" => "True".to_owned(),
@@ -415,7 +415,7 @@ pub fn available(service: &Value, _: Time) -> String {
 }
 
 /// Formats a CSR's approval and issuance state.
-pub fn csr_condition(request: &Value, _: Time) -> String {
+pub(super) fn csr_condition(request: &Value, _: Time) -> String {
     let has = |kind: &str| !condition(request, kind, "").is_empty();
     let mut states: Vec<&str> = Vec::new();
     for (kind, state) in [("Approved", "Approved"), ("Denied", "Denied"), ("Failed", "Failed")] {
@@ -433,7 +433,7 @@ pub fn csr_condition(request: &Value, _: Time) -> String {
 }
 
 /// Formats a ControllerRevision's controller owner reference.
-pub fn controller(revision: &Value, _: Time) -> String {
+pub(super) fn controller(revision: &Value, _: Time) -> String {
     let owners = at(revision, "metadata.ownerReferences").items();
     let owner = owners.iter().find(|owner| owner.at("controller").as_bool() == Some(true));
     let named = owner.map(|owner| {

@@ -8,9 +8,9 @@ use orrery_api::types::ConfigMap;
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-pub const COLUMNS: &[Column] = &[column("Name"), column("Data"), column("Age")];
+pub(super) const COLUMNS: &[Column] = &[column("Name"), column("Data"), column("Age")];
 
-pub fn cells(object: &Object, now: Time) -> Vec<Str> {
+pub(super) fn cells(object: &Object, now: Time) -> Vec<Str> {
     let entries = object
         .get::<ConfigMap>()
         .map_or(0, |ConfigMap { body }| body.data.len() + body.binary_data.len());

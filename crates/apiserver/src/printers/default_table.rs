@@ -7,7 +7,8 @@ use super::cells::{column, name};
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-pub const PRINTER: Printer = Printer { columns: &[column("Name"), column("Created At")], cells };
+pub(super) const PRINTER: Printer =
+    Printer { columns: &[column("Name"), column("Created At")], cells };
 
 fn cells(object: &Object, _now: Time) -> Vec<Str> {
     let created = object.meta().creation_timestamp.unwrap_or_default();

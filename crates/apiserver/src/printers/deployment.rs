@@ -9,7 +9,7 @@ use orrery_api::types::Deployment;
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-pub const COLUMNS: &[Column] = &[
+pub(super) const COLUMNS: &[Column] = &[
     column("Name"),
     column("Ready"),
     column("Up-to-date"),
@@ -20,7 +20,7 @@ pub const COLUMNS: &[Column] = &[
     wide("Selector"),
 ];
 
-pub fn cells(object: &Object, now: Time) -> Vec<Str> {
+pub(super) fn cells(object: &Object, now: Time) -> Vec<Str> {
     let Deployment { spec, status } = object.get().cloned().unwrap_or_default();
     let [containers, images] = containers(&spec.template.spec.containers);
     vec![

@@ -8,13 +8,13 @@ use orrery_api::types::{EndpointPort, EndpointSlice};
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-pub const COLUMNS: &[Column] =
+pub(super) const COLUMNS: &[Column] =
     &[column("Name"), column("AddressType"), column("Ports"), column("Endpoints"), column("Age")];
 
 /// Maximum number of ports or addresses listed in a cell.
 const SHOWN_MAX: usize = 3;
 
-pub fn cells(object: &Object, now: Time) -> Vec<Str> {
+pub(super) fn cells(object: &Object, now: Time) -> Vec<Str> {
     let EndpointSlice { body } = object.get().cloned().unwrap_or_default();
     let ports: Vec<Str> = body.ports.iter().map(port).collect();
     let addresses = body.endpoints.iter().flat_map(|endpoint| endpoint.addresses.iter());

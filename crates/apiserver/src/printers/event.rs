@@ -8,7 +8,7 @@ use orrery_api::types::{Event, EventBody, ObjectReference};
 use orrery_api::{Object, Str, age};
 use orrery_sim::Time;
 
-pub const COLUMNS: &[Column] = &[
+pub(super) const COLUMNS: &[Column] = &[
     column("Last Seen"),
     column("Type"),
     column("Reason"),
@@ -21,7 +21,7 @@ pub const COLUMNS: &[Column] = &[
     wide("Name"),
 ];
 
-pub fn cells(object: &Object, now: Time) -> Vec<Str> {
+pub(super) fn cells(object: &Object, now: Time) -> Vec<Str> {
     let Event { body } = object.get().cloned().unwrap_or_default();
     let first_seen = match body.first_timestamp {
         None => age::since_micro(body.event_time, now),

@@ -12,7 +12,7 @@ use orrery_api::{Object, Resource, Str, Value};
 use orrery_sim::Time;
 
 /// The table layout of a resource.
-pub struct TableLayout {
+pub(super) struct TableLayout {
     pub resource: Resource,
     pub columns: &'static [Column],
     /// The source of each column's cells.
@@ -40,12 +40,12 @@ enum CellSource {
 use CellSource::{Age, Computed, Count, Name, Or, OrNone, Text, Texts};
 
 /// Returns the layout of a resource, if it has one.
-pub fn of(resource: Resource) -> Option<&'static TableLayout> {
+pub(super) fn of(resource: Resource) -> Option<&'static TableLayout> {
     LAYOUTS.iter().find(|layout| layout.resource == resource)
 }
 
 /// Returns the cells of an object whose resource has a layout.
-pub fn cells(object: &Object, now: Time) -> Vec<Str> {
+pub(super) fn cells(object: &Object, now: Time) -> Vec<Str> {
     let value = object.to_value();
     let layout = of(object.resource()).map_or(&[][..], |layout| layout.of);
     layout.iter().map(|of| of.cell(object, &value, now)).collect()
@@ -81,7 +81,7 @@ impl CellSource {
 /// Defines the layouts. Columns after a semicolon are shown only with `-o wide`.
 macro_rules! layouts {
     ($($resource:ident { $($title:literal $of:expr),* $(; $wide:literal $wide_of:expr)* })*) => {
-        pub static LAYOUTS: &[TableLayout] = &[$(TableLayout {
+        pub(super) static LAYOUTS: &[TableLayout] = &[$(TableLayout {
             resource: Resource::$resource,
             columns: &[$(column($title),)* $(wide($wide),)*],
             of: &[$($of,)* $($wide_of,)*],

@@ -8,9 +8,9 @@ use orrery_api::types::Lease;
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-pub const COLUMNS: &[Column] = &[column("Name"), column("Holder"), column("Age")];
+pub(super) const COLUMNS: &[Column] = &[column("Name"), column("Holder"), column("Age")];
 
-pub fn cells(object: &Object, now: Time) -> Vec<Str> {
+pub(super) fn cells(object: &Object, now: Time) -> Vec<Str> {
     let holder = object.get::<Lease>().and_then(|lease| lease.spec.holder_identity.clone());
     vec![name(object), holder.unwrap_or_default(), age(object, now)]
 }

@@ -8,9 +8,9 @@ use orrery_api::types::Namespace;
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-pub const COLUMNS: &[Column] = &[column("Name"), column("Status"), column("Age")];
+pub(super) const COLUMNS: &[Column] = &[column("Name"), column("Status"), column("Age")];
 
-pub fn cells(object: &Object, now: Time) -> Vec<Str> {
+pub(super) fn cells(object: &Object, now: Time) -> Vec<Str> {
     let phase = object.get::<Namespace>().map(|namespace| namespace.status.phase.clone());
     vec![name(object), phase.unwrap_or_default(), age(object, now)]
 }

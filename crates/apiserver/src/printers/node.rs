@@ -8,7 +8,7 @@ use orrery_api::types::{Node, NodeSystemInfo, ObjectMeta};
 use orrery_api::{Object, Str};
 use orrery_sim::{SharedSort, Time};
 
-pub const COLUMNS: &[Column] = &[
+pub(super) const COLUMNS: &[Column] = &[
     column("Name"),
     column("Status"),
     column("Roles"),
@@ -26,7 +26,7 @@ const ROLE_PREFIX: &str = "node-role.kubernetes.io/";
 /// The legacy label whose value is a node role.
 const ROLE_LABEL: &str = "kubernetes.io/role";
 
-pub fn cells(object: &Object, now: Time) -> Vec<Str> {
+pub(super) fn cells(object: &Object, now: Time) -> Vec<Str> {
     let node: Node = object.get().cloned().unwrap_or_default();
     let info = node.status.node_info.clone().unwrap_or_default();
     vec![

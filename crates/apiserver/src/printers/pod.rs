@@ -13,7 +13,7 @@ use orrery_api::types::{
 use orrery_api::{Object, Str, Timestamp, age};
 use orrery_sim::Time;
 
-pub const COLUMNS: &[Column] = &[
+pub(super) const COLUMNS: &[Column] = &[
     column("Name"),
     column("Ready"),
     column("Status"),
@@ -30,7 +30,7 @@ const NODE_LOST: &str = "NodeLost";
 /// The condition reason of a pod blocked by scheduling gates.
 const SCHEDULING_GATED: &str = "SchedulingGated";
 
-pub fn cells(object: &Object, now: Time) -> Vec<Str> {
+pub(super) fn cells(object: &Object, now: Time) -> Vec<Str> {
     let Pod { spec, status } = object.get().cloned().unwrap_or_default();
     let summary = PodSummary::of(&spec, &status);
     let deleting = object.meta().is_deleting();

@@ -8,7 +8,7 @@ use orrery_api::types::ReplicaSet;
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-pub const COLUMNS: &[Column] = &[
+pub(super) const COLUMNS: &[Column] = &[
     column("Name"),
     column("Desired"),
     column("Current"),
@@ -19,7 +19,7 @@ pub const COLUMNS: &[Column] = &[
     wide("Selector"),
 ];
 
-pub fn cells(object: &Object, now: Time) -> Vec<Str> {
+pub(super) fn cells(object: &Object, now: Time) -> Vec<Str> {
     let ReplicaSet { spec, status } = object.get().cloned().unwrap_or_default();
     let [containers, images] = containers(&spec.template.spec.containers);
     vec![

@@ -8,9 +8,9 @@ use orrery_api::types::ReplicationController;
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-pub const COLUMNS: &[Column] = super::replicaset::COLUMNS;
+pub(super) const COLUMNS: &[Column] = super::replicaset::COLUMNS;
 
-pub fn cells(object: &Object, now: Time) -> Vec<Str> {
+pub(super) fn cells(object: &Object, now: Time) -> Vec<Str> {
     let ReplicationController { spec, status } = object.get().cloned().unwrap_or_default();
     let template = spec.template.as_ref();
     let [containers, images] = containers(template.map_or(&[], |it| &it.spec.containers));

@@ -8,9 +8,10 @@ use orrery_api::types::ResourceQuota;
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-pub const COLUMNS: &[Column] = &[column("Name"), column("Request"), column("Limit"), column("Age")];
+pub(super) const COLUMNS: &[Column] =
+    &[column("Name"), column("Request"), column("Limit"), column("Age")];
 
-pub fn cells(object: &Object, now: Time) -> Vec<Str> {
+pub(super) fn cells(object: &Object, now: Time) -> Vec<Str> {
     let ResourceQuota { status, .. } = object.get().cloned().unwrap_or_default();
     let (mut requests, mut limits) = (Vec::new(), Vec::new());
     for (resource, hard) in status.hard.iter() {

@@ -9,7 +9,7 @@ use orrery_api::types::{Service, ServicePort, ServiceStatus};
 use orrery_api::{Object, Str, Value};
 use orrery_sim::{SharedSort, Time};
 
-pub const COLUMNS: &[Column] = &[
+pub(super) const COLUMNS: &[Column] = &[
     column("Name"),
     column("Type"),
     column("Cluster-IP"),
@@ -19,7 +19,7 @@ pub const COLUMNS: &[Column] = &[
     wide("Selector"),
 ];
 
-pub fn cells(object: &Object, now: Time) -> Vec<Str> {
+pub(super) fn cells(object: &Object, now: Time) -> Vec<Str> {
     let service = object.get().cloned().unwrap_or_default();
     let external = external_address(&service);
     let Service { spec, .. } = service;

@@ -7,8 +7,8 @@ use orrery_api::rpc::Column;
 use orrery_api::{Object, Str};
 use orrery_sim::Time;
 
-pub const COLUMNS: &[Column] = &[column("Name"), column("Age")];
+pub(super) const COLUMNS: &[Column] = &[column("Name"), column("Age")];
 
-pub fn cells(object: &Object, now: Time) -> Vec<Str> {
+pub(super) fn cells(object: &Object, now: Time) -> Vec<Str> {
     vec![name(object), age(object, now)]
 }

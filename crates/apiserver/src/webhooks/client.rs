@@ -12,14 +12,14 @@ const NAMESERVER: &str = "192.168.1.1:53";
 
 /// A webhook's endpoint.
 #[derive(Clone, Copy)]
-pub struct Client<'a> {
+pub(crate) struct Client<'a> {
     /// The `clientConfig`.
     pub config: &'a Value,
     pub timeout_secs: u64,
 }
 
 /// The state of a call.
-pub enum CallState<'a> {
+pub(crate) enum CallState<'a> {
     Needed(WebhookCall),
     /// The position in the order of results (0 if no call was made), and the response or the error.
     Done(usize, Result<&'a Value, String>),
@@ -27,7 +27,7 @@ pub enum CallState<'a> {
 
 impl Client<'_> {
     /// Returns the result of the call `id`, or else the call, with the body that `review` builds.
-    pub fn call<'r>(
+    pub(crate) fn call<'r>(
         self,
         id: Str,
         review: &dyn Fn() -> Value,

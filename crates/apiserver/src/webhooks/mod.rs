@@ -6,7 +6,7 @@
 
 mod client;
 
-pub use client::{CallState, Client};
+pub(crate) use client::{CallState, Client};
 
 use crate::connect::{DIAL_TIMEOUT, ProxyTarget, pod_port_target};
 use crate::inflight::{JobState, RequestJob};
@@ -27,7 +27,7 @@ const UNTRUSTED: &str =
 
 /// The step that a request repeats once its webhooks have responded.
 #[derive(Clone, Debug)]
-pub enum Resume {
+pub(crate) enum Resume {
     /// Plan the write against this object.
     Write(Option<Object>),
     Get(Object),
@@ -40,7 +40,7 @@ pub enum Resume {
 
 /// An outstanding webhook call.
 #[derive(Clone, Debug)]
-pub struct PendingWebhookCall {
+pub(crate) struct PendingWebhookCall {
     /// The ID of the waiting request.
     job: u32,
     webhook: Str,

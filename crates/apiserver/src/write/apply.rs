@@ -25,7 +25,7 @@ const BEFORE_FIRST_APPLY: &str = "before-first-apply";
 /// Maximum total size of an object's annotations, in bytes.
 const ANNOTATIONS_MAX: usize = 256 * 1024;
 
-pub fn plan(
+pub(super) fn plan(
     (resource, key, part): (Resource, &Key, Part),
     (config, force): (&Value, bool),
     current: Option<&Object>,
@@ -116,7 +116,7 @@ fn update_last_applied(value: &mut Value, config: &Value) {
 
 /// Checks that an applied configuration has the right kind, fits its schema and sets no
 /// `managedFields`.
-pub fn check_config(versions: Versions<'_>, config: &Value) -> Result<(), Status> {
+pub(super) fn check_config(versions: Versions<'_>, config: &Value) -> Result<(), Status> {
     let (version, kind) = (config.at("apiVersion").text(), config.at("kind").text());
     let format_gvk = |version: &str, kind: &str| {
         let slash = if version.contains('/') { "" } else { "/" };

@@ -7,7 +7,7 @@ use orrery_api::rpc::Request;
 use orrery_api::types::{Pod, PodCondition, Uid};
 use orrery_api::{Object, Status, Str, Timestamp, Value, quote};
 
-pub fn plan(
+pub(super) fn plan(
     current: &Object,
     uid: Uid,
     node: &Str,

@@ -16,7 +16,7 @@ use orrery_validation as validation;
 use orrery_validation::defaults;
 use orrery_validation::warnings;
 
-pub fn plan(
+pub(super) fn plan(
     requested: Resource,
     namespace: &str,
     body: &Payload,
@@ -46,7 +46,7 @@ fn record_requester(value: &mut Value, request: &Request) {
 
 /// Plans creating `value`, running admission and validation. `applied` holds the field managers of
 /// a server-side apply.
-pub fn untyped(
+pub(super) fn untyped(
     resource: Resource,
     namespace: &str,
     mut value: Value,
@@ -172,7 +172,7 @@ fn name_of(value: &Value) -> Str {
 }
 
 /// Returns the error for an object whose name differs from the URL's.
-pub fn name_mismatch(object: &str, url: &str) -> Status {
+pub(super) fn name_mismatch(object: &str, url: &str) -> Status {
     Status::bad_request(match object {
         "" => format!(
             "the name of the object ({url} based on URL) was undeterminable: name must be provided"
@@ -184,7 +184,7 @@ pub fn name_mismatch(object: &str, url: &str) -> Status {
 }
 
 /// Returns the error for an object whose namespace differs from the URL's.
-pub fn namespace_mismatch() -> Status {
+pub(super) fn namespace_mismatch() -> Status {
     const TEXT: &str = "the namespace of the provided object does not match the namespace sent on \
                         the request";
     Status::bad_request(TEXT)

@@ -19,7 +19,7 @@ const IMMORTAL: [&str; 3] = ["default", "kube-system", "kube-public"];
 const ORPHAN: &str = "orphan";
 const FOREGROUND: &str = "foregroundDeletion";
 
-pub fn plan(
+pub(super) fn plan(
     current: &Object,
     options: &DeleteOptions,
     request: &Request,

@@ -48,7 +48,12 @@ const OTHER_FIELDS: [(Resource, GatedFields); 3] = [
 ];
 
 /// Drops the disabled fields of `new`. `old` is the stored object, or `Null` on create.
-pub fn drop_disabled_fields(resource: Resource, new: &mut Value, old: &Value, gates: &Gates) {
+pub(super) fn drop_disabled_fields(
+    resource: Resource,
+    new: &mut Value,
+    old: &Value,
+    gates: &Gates,
+) {
     let pod = match resource {
         Resource::PODS => Some("spec"),
         Resource::PODTEMPLATES => Some("template.spec"),

@@ -16,7 +16,7 @@ const BUDGETS: Resource = Resource::PODDISRUPTIONBUDGETS;
 const VIOLATION: &str = "Cannot evict pod as it would violate the pod's disruption budget.";
 
 /// Checks and decrements the pod's PodDisruptionBudget, if it has one.
-pub fn check_and_decrement(
+pub(super) fn check_and_decrement(
     pod: &Object,
     ctx: &WriteContext<'_>,
     extra: &mut TxnExtras,
@@ -79,7 +79,7 @@ pub fn check_and_decrement(
 }
 
 /// Adds the `DisruptionTarget` condition to a pod. Models addConditionAndDeletePod.
-pub fn add_disruption_target(object: &Object, now: Time) -> Object {
+pub(super) fn add_disruption_target(object: &Object, now: Time) -> Object {
     let Some(pod) = object.typed::<Pod>() else { return object.clone() };
     let condition = PodCondition {
         kind: Str::new_static("DisruptionTarget"),

@@ -12,7 +12,7 @@ use orrery_api::rpc::{Part, Request};
 use orrery_api::{Fields, Object, Resource, Value, decode};
 
 /// Returns the field manager for a write to `part`; `None` if the write is not tracked.
-pub fn manager(request: &Request, part: Part, is_tracked: bool) -> Option<Manager> {
+pub(super) fn manager(request: &Request, part: Part, is_tracked: bool) -> Option<Manager> {
     let name = match request.manager.as_str() {
         "" if is_tracked => request.agent.clone(),
         "" => return None,
@@ -23,7 +23,7 @@ pub fn manager(request: &Request, part: Part, is_tracked: bool) -> Option<Manage
 
 /// Removes `managedFields` from `value`, which replaces `old`, and returns the updated entries. A
 /// client may also set or reset the entries itself. Models FieldManager Update.
-pub fn update_entries(
+pub(super) fn update_entries(
     value: &mut Value,
     old: Option<&Value>,
     (request, part): (&Request, Part),
@@ -61,14 +61,14 @@ fn is_reset(list: &Value) -> bool {
 }
 
 /// Preserves a reset requested with `[]`, which decoding drops, by turning it into `[{}]`.
-pub fn keep_reset(submitted: &Value, decoded: &mut Value) {
+pub(super) fn keep_reset(submitted: &Value, decoded: &mut Value) {
     if matches!(entries_of(submitted), Value::List(list) if list.is_empty()) {
         put(decoded, vec![Fields::new().into()].into());
     }
 }
 
 /// Returns the empty object that a create is compared with.
-pub fn empty_object(resource: Resource) -> Value {
+pub(super) fn empty_object(resource: Resource) -> Value {
     let kind = Value::map([
         ("apiVersion", Value::from(resource.api_version())),
         ("kind", resource.info().kind.into()),
@@ -77,7 +77,7 @@ pub fn empty_object(resource: Resource) -> Value {
 }
 
 /// Sets `managedFields`, or removes it if `entries` is empty.
-pub fn put(value: &mut Value, entries: Value) {
+pub(super) fn put(value: &mut Value, entries: Value) {
     take(value);
     if !entries.is_empty() {
         *value.entry_path(&["metadata", FIELD]) = entries;
@@ -85,7 +85,7 @@ pub fn put(value: &mut Value, entries: Value) {
 }
 
 /// Removes and returns `managedFields`.
-pub fn take(value: &mut Value) -> Value {
+pub(super) fn take(value: &mut Value) -> Value {
     if entries_of(value).is_null() {
         return Value::Null;
     }
@@ -94,7 +94,7 @@ pub fn take(value: &mut Value) -> Value {
 
 /// Returns `value` with `entries` as its `managedFields`, as an object and as a value. A change to
 /// their timestamps alone is a no-op. Models IgnoreManagedFieldsTimestampsTransformer.
-pub fn with_entries(
+pub(super) fn with_entries(
     current: &Object,
     mut value: Value,
     old: &Value,
@@ -125,7 +125,7 @@ fn without_timestamps(list: &Value) -> Value {
 }
 
 /// Returns whether an object has `managedFields`.
-pub fn has_entries(value: &Value) -> bool {
+pub(super) fn has_entries(value: &Value) -> bool {
     !entries_of(value).is_null()
 }
 

@@ -51,7 +51,7 @@ impl WriteContext<'_> {
 }
 
 /// Plans the effect of `call` on `current`, the stored object if there is one.
-pub fn plan(
+pub(crate) fn plan(
     call: &Call,
     request: &Request,
     current: Option<&Object>,

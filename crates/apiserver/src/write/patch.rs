@@ -14,7 +14,7 @@ use orrery_api::{
 };
 use orrery_validation::defaults;
 
-pub fn plan(
+pub(super) fn plan(
     current: &Object,
     part: Part,
     patch: &Patch,

@@ -13,7 +13,7 @@ use orrery_api::{Cause, Object, Status, Str, Value};
 
 /// Plans setting the replicas of `current` from `scale`. `applied` holds the field managers of a
 /// server-side apply.
-pub fn plan(
+pub(super) fn plan(
     current: &Object,
     scale: &Value,
     (request, applied): (&Request, Option<Managers>),
@@ -87,13 +87,13 @@ fn managers_after_scale(
 }
 
 /// Decodes a Scale, collecting any errors.
-pub fn decode_scale(scale: &Value) -> Decoded {
+pub(super) fn decode_scale(scale: &Value) -> Decoded {
     decode::examine(named("Scale").expect("the API has a Scale"), scale)
 }
 
 /// Plans a server-side apply to a Scale, whose one field is managed as the workload's replicas
 /// field.
-pub fn apply(
+pub(super) fn apply(
     current: &Object,
     manager: &Manager,
     (config, force): (&Value, bool),

@@ -17,7 +17,7 @@ use orrery_api::{
 use orrery_sim::Time;
 use orrery_validation::{self as validation, defaults, warnings};
 
-pub fn plan(
+pub(super) fn plan(
     current: &Object,
     part: Part,
     body: &Payload,
@@ -85,7 +85,7 @@ fn populate_condition_timestamps(value: &mut Value, old: &Object, now: Time) {
 }
 
 /// Parses `resourceVersion` from an object's metadata; 0 if it is unset.
-pub fn revision(meta: &Value) -> Result<u64, Status> {
+pub(super) fn revision(meta: &Value) -> Result<u64, Status> {
     let text = meta.at("resourceVersion").text();
     let reason = || format!("strconv.ParseUint: parsing {}: invalid syntax", quote(text));
     match text {
@@ -96,7 +96,7 @@ pub fn revision(meta: &Value) -> Result<u64, Status> {
 
 /// Checks that an object's name and namespace match the request's. Models checkName and
 /// EnsureObjectNamespaceMatchesRequestNamespace.
-pub fn check_name(current: &Object, meta: &Value) -> Result<(), Status> {
+pub(super) fn check_name(current: &Object, meta: &Value) -> Result<(), Status> {
     let (name, namespace) = (meta.at("name").text(), meta.at("namespace").text());
     if name != current.name() {
         return Err(super::create::name_mismatch(name, current.name()));
@@ -140,7 +140,7 @@ fn missing_resource_version(current: &Object) -> Status {
 
 /// Plans replacing `current` with `value`, running admission and validation. `applied` holds the
 /// field managers of a server-side apply.
-pub fn untyped(
+pub(super) fn untyped(
     current: &Object,
     part: Part,
     mut value: Value,
@@ -283,7 +283,7 @@ fn skips_validation(resource: Resource) -> bool {
 }
 
 /// Returns `current` with the status of `object`.
-pub fn with_status(current: &Object, object: &Object) -> Object {
+pub(super) fn with_status(current: &Object, object: &Object) -> Object {
     current.with_body(current.body().with_status(object.body()))
 }
 
@@ -296,7 +296,7 @@ fn copy_writable_metadata(meta: &mut ObjectMeta, from: &ObjectMeta) {
 }
 
 /// Rejects a write based on a stale resource version, or on another object of the same name.
-pub fn check_preconditions(current: &Object, revision: u64, uid: Uid) -> Result<(), Status> {
+pub(super) fn check_preconditions(current: &Object, revision: u64, uid: Uid) -> Result<(), Status> {
     let (resource, name) = (current.resource(), current.name());
     if !uid.is_none() && uid != current.uid() {
         // Upstream's storage layer raises this error, so it has the etcd key, not the name.

@@ -12,7 +12,7 @@ use orrery_machines::{self as machines, MachineInfo};
 use orrery_manifest as manifest;
 
 /// Returns the manifests of the objects that kubeadm created on the first master.
-pub fn all(master: &MachineInfo) -> List<Value> {
+pub(crate) fn all(master: &MachineInfo) -> List<Value> {
     let (documents, _) = manifest::read(&machines::objects(master));
     documents.into_iter().map(|document| document.value).collect()
 }

@@ -16,7 +16,7 @@ use orrery_sim::{HostId, RecordId};
 const CONFIG: (&str, &str) = ("kube-proxy", "config.conf");
 
 /// Returns whether an image is kube-proxy, from any registry.
-pub fn is_proxy(image: &str) -> bool {
+pub(super) fn is_proxy(image: &str) -> bool {
     let name = image.rsplit('/').next().unwrap_or_default();
     name.split([':', '@']).next() == Some("kube-proxy")
 }

@@ -43,7 +43,7 @@ const SPECS: &[(&str, &[&str])] = &[
 ];
 
 /// Returns the object as a user would write it.
-pub fn clean(resource: Resource, object: &Value) -> Value {
+pub(super) fn clean(resource: Resource, object: &Value) -> Value {
     let mut value = object.clone();
     strip(resource, &mut value);
     let full = defaulted(resource, &value);
@@ -212,7 +212,7 @@ fn drop_items(value: &mut Value, list: &str, should_drop: impl Fn(&Value) -> boo
 }
 
 /// Classifies an object by its creator.
-pub fn creator(resource: Resource, object: &Value) -> Creator {
+pub(super) fn creator(resource: Resource, object: &Value) -> Creator {
     /// Kinds whose objects the cluster creates.
     const KINDS: [&str; 14] = [
         "APIService",
@@ -258,7 +258,7 @@ pub fn creator(resource: Resource, object: &Value) -> Creator {
 
 /// The creator of an object.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Creator {
+pub(super) enum Creator {
     /// Created by a user.
     User,
     /// Created by a controller for an owner, and recreated automatically.

@@ -31,7 +31,7 @@ const RESUME_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The kubectl processes in pods.
 #[derive(Clone, Default, Debug)]
-pub struct PodClients {
+pub(crate) struct PodClients {
     /// The running processes, by the local address of their connections.
     running: Map<Address, Arc<PodClient>>,
     /// The number of processes started so far.

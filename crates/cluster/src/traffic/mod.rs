@@ -14,6 +14,7 @@ mod hop;
 mod kubectl;
 mod repeats;
 mod routing;
+mod state;
 mod tls;
 
 use std::collections::BTreeMap;
@@ -22,8 +23,8 @@ use std::sync::Arc;
 
 pub use error::CallError;
 pub use hop::Hop;
+pub(crate) use state::Traffic;
 
-use self::kubectl::PodClients;
 use self::routing::{Destination, PacketSource};
 use super::event::{Event, Payload, Process};
 use super::record::Record;
@@ -36,7 +37,7 @@ use orrery_api::{Connect, HttpRequest, HttpResponse, Key, ProxyOptions, Str};
 use orrery_dns::{Resolver, tools};
 use orrery_kubelet::{self as kubelet, Call};
 use orrery_network::{Packet, Protocol, Transport};
-use orrery_sim::{Address, Causes, Duration, HostId, RecordId, VecMap};
+use orrery_sim::{Address, Causes, Duration, HostId, RecordId};
 use orrery_terminal as terminal;
 use orrery_userland::net::{CertificateError, Fetch, NetRequest, NetResult, lookup_hosts_file};
 
@@ -50,21 +51,9 @@ fn is_cluster_internal(ip: Ipv4Addr) -> bool {
     ip.octets()[0] == 10
 }
 
-/// The state of the traffic between pods.
-#[derive(Clone, Default, Debug)]
-pub struct Traffic {
-    /// Node-network IPs that add-ons announce, and from which hosts. Several hosts may briefly
-    /// announce the same IP; the latest wins.
-    pub announced_ips: VecMap<Ipv4Addr, Vec<HostId>>,
-    pub pending_requests: PendingRequests,
-    pub pod_clients: PodClients,
-    /// The NetworkPolicies as of the last packet that was checked.
-    policies: Arc<orrery_network_policy::Policies>,
-}
-
 /// Requests that await a response.
 #[derive(Clone, Default, Debug)]
-pub struct PendingRequests {
+pub(crate) struct PendingRequests {
     /// The requests by the caller's host and request ID.
     all: BTreeMap<(HostId, u32), PendingRequest>,
     load: repeats::LoopLoad,
@@ -72,7 +61,7 @@ pub struct PendingRequests {
 
 /// A request that was sent and awaits a response.
 #[derive(Clone, Debug)]
-pub struct PendingRequest {
+pub(crate) struct PendingRequest {
     /// The address that the caller dialed.
     ip: Ipv4Addr,
     /// The host that the request was routed to.

@@ -20,7 +20,7 @@ const REPEATS: u32 = 1000;
 
 /// The number of requests that the cluster's repeating loops make per second.
 #[derive(Clone, Default, Debug)]
-pub struct LoopLoad {
+pub(super) struct LoopLoad {
     second: u64,
     /// The requests so far in `second`.
     current: u32,

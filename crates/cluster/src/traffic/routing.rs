@@ -16,7 +16,7 @@ use orrery_sim::{HostId, Time};
 use orrery_userland::net::NetResult;
 
 /// The sender of a packet.
-pub struct PacketSource {
+pub(super) struct PacketSource {
     pub host: HostId,
     /// The sending pod; `None` for the user's machine or a node itself.
     pub pod: Option<Object>,
@@ -26,7 +26,7 @@ pub struct PacketSource {
 }
 
 /// The result of routing a packet.
-pub enum Destination {
+pub(super) enum Destination {
     /// A pod, with its host and port.
     Pod(HostId, Key, u16),
     /// The apiserver on this master.
@@ -41,7 +41,7 @@ pub enum Destination {
 
 impl PacketSource {
     /// Returns the source for a pod with address `ip` on `host`, if the pod exists.
-    pub fn of(cluster: &Cluster, host: HostId, key: &Key, ip: Ipv4Addr) -> Option<Self> {
+    pub(super) fn of(cluster: &Cluster, host: HostId, key: &Key, ip: Ipv4Addr) -> Option<Self> {
         let kubelet = cluster.kubelet(host)?;
         let pod = kubelet.pod(key)?.clone();
         let resolver = kubelet.resolver(pod.uid())?;
@@ -50,7 +50,7 @@ impl PacketSource {
 
     /// Returns the source for the user's machine sending to `to`. The rules of the node that owns
     /// that address apply, if there is one.
-    pub fn user_host(cluster: &Cluster, to: Ipv4Addr) -> Self {
+    pub(super) fn user_host(cluster: &Cluster, to: Ipv4Addr) -> Self {
         let (topology, announcer, to) =
             (&cluster.topology, cluster.host_for_virtual_ip(to), to.to_string());
         let mut nodes = topology.hosts().filter(|host| cluster.has_kubelet(*host));
@@ -61,7 +61,7 @@ impl PacketSource {
     }
 
     /// Returns the source for a cluster machine itself.
-    pub fn node(cluster: &Cluster, host: HostId) -> Self {
+    pub(super) fn node(cluster: &Cluster, host: HostId) -> Self {
         let ip = cluster.topology.ip(host).parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
         Self { host, pod: None, ip, resolver: Resolver::parse("").into() }
     }

@@ -17,7 +17,7 @@ const DOWNSCALE_STABILIZATION_SECS: i64 = 300;
 
 /// One HPA's recent recommendations and scale events.
 #[derive(Clone, Default, Debug)]
-pub struct ScaleHistory {
+pub(super) struct ScaleHistory {
     /// Timestamped replica recommendations.
     recommendations: Vec<(Time, i64)>,
     /// Timestamped replica changes; negative for a scale-down.
@@ -26,7 +26,7 @@ pub struct ScaleHistory {
 
 /// A replica count after stabilization and rate limiting, with the resulting conditions.
 #[derive(Clone, PartialEq, Debug)]
-pub struct NormalizedReplicas {
+pub(super) struct NormalizedReplicas {
     pub replicas: i64,
     /// The `AbleToScale` reason and message, if stabilization changed the recommendation.
     pub stabilized: Option<(&'static str, &'static str)>,
@@ -40,20 +40,20 @@ fn seconds(value: &Value, default: i64) -> Duration {
 
 impl ScaleHistory {
     /// Records the current replica count as the first recommendation, if there is none yet.
-    pub fn record_initial(&mut self, current: i64, now: Time) {
+    pub(super) fn record_initial(&mut self, current: i64, now: Time) {
         if self.recommendations.is_empty() {
             self.recommendations.push((now, current));
         }
     }
 
     /// Records a scale event.
-    pub fn record_scale_event(&mut self, change: i64, now: Time) {
+    pub(super) fn record_scale_event(&mut self, change: i64, now: Time) {
         self.scale_events.retain(|(at, _)| *at + Duration::from_secs(1800) > now);
         self.scale_events.push((now, change));
     }
 
     /// Records the recommendation `desired`, then applies stabilization and limits to it.
-    pub fn normalize(
+    pub(super) fn normalize(
         &mut self,
         spec: &Value,
         (desired, current): (i64, i64),

@@ -8,7 +8,7 @@ use orrery_api::{Codec, Object, Quantity, Str, Timestamp, Value};
 use orrery_sim::{Duration, Time, VecMap};
 
 /// Default tolerance: no scaling happens while the usage ratio is within this distance of 1.
-pub const TOLERANCE: f64 = 0.1;
+pub(super) const TOLERANCE: f64 = 0.1;
 /// Time after pod start during which CPU samples may reflect startup.
 const CPU_INITIALIZATION_PERIOD: Duration = Duration::from_secs(300);
 /// A pod that became unready within this time after its start is treated as never ready.
@@ -16,7 +16,7 @@ const INITIAL_READINESS_DELAY: Duration = Duration::from_secs(30);
 
 /// The target value of a resource metric.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum MetricTarget {
+pub(super) enum MetricTarget {
     /// A percentage of the pods' requests.
     Utilization(i64),
     /// An average value per pod, in milli-units.
@@ -25,7 +25,7 @@ pub enum MetricTarget {
 
 /// A resource metric with its target and tolerances.
 #[derive(Clone, Copy, Debug)]
-pub struct ResourceMetric<'a> {
+pub(super) struct ResourceMetric<'a> {
     /// The resource name, such as `cpu`.
     pub resource: &'a str,
     /// The container to measure; empty for the whole pod.
@@ -37,7 +37,7 @@ pub struct ResourceMetric<'a> {
 
 /// A pod's usage of a resource in milli-units, with the sample's timestamp and window.
 #[derive(Clone, Copy, Debug)]
-pub struct PodMetric {
+pub(super) struct PodMetric {
     value: i64,
     at: Time,
     window: Duration,
@@ -45,7 +45,7 @@ pub struct PodMetric {
 
 /// The result of a replica calculation.
 #[derive(Clone, PartialEq, Debug)]
-pub struct ReplicaCalculation {
+pub(super) struct ReplicaCalculation {
     pub replicas: i64,
     /// Usage as a percentage of requests; `None` unless the target is a utilization.
     pub utilization: Option<i64>,
@@ -54,7 +54,10 @@ pub struct ReplicaCalculation {
 }
 
 /// Extracts each pod's usage from a metrics.k8s.io list, by pod name. Models resourceMetricsClient.
-pub fn parse_pod_metrics(list: &Value, metric: &ResourceMetric<'_>) -> VecMap<Str, PodMetric> {
+pub(super) fn parse_pod_metrics(
+    list: &Value,
+    metric: &ResourceMetric<'_>,
+) -> VecMap<Str, PodMetric> {
     let ResourceMetric { resource, container, .. } = *metric;
     let mut all = VecMap::new();
     for item in list.at("items").items() {
@@ -172,7 +175,7 @@ impl PodGroups {
 }
 
 /// Computes the desired replica count. Fails if metrics, pods or requests are missing.
-pub fn replicas(
+pub(super) fn replicas(
     pods: &[Object],
     metric: &ResourceMetric<'_>,
     usage: &VecMap<Str, PodMetric>,

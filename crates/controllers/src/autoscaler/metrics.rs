@@ -7,7 +7,7 @@ use orrery_api::{Format, Object, Quantity, Value};
 use orrery_sim::Time;
 
 /// A metric that could not be computed.
-pub struct MetricError {
+pub(super) struct MetricError {
     /// The event reason.
     pub reason: &'static str,
     /// The underlying error, used in the event and the `ScalingActive` condition.
@@ -17,7 +17,7 @@ pub struct MetricError {
 }
 
 /// The replica count that one metric proposes.
-pub struct Proposal {
+pub(super) struct Proposal {
     pub replicas: i64,
     /// The metric's description, as used in events and conditions.
     pub name: String,
@@ -26,7 +26,7 @@ pub struct Proposal {
 }
 
 /// Computes the proposal for one metric. Models computeReplicasForMetric.
-pub fn propose(
+pub(super) fn propose(
     hpa: &Object,
     metric: &Value,
     pod_metrics: &Result<Value, String>,

@@ -28,7 +28,7 @@ use orrery_sim::{Duration, Map, Rng};
 
 /// The HorizontalPodAutoscaler controller.
 #[derive(Clone, Debug)]
-pub struct Autoscalers {
+pub(crate) struct Autoscalers {
     /// State per HPA.
     states: Map<Key, HpaState>,
 }
@@ -42,7 +42,7 @@ struct HpaState {
 
 /// The request in flight.
 #[derive(Clone, Debug)]
-pub enum Progress {
+pub(crate) enum Progress {
     /// Fetching pod metrics for the target.
     FetchingMetrics(Box<MetricsFetch>),
     /// Updating the target's scale; the status update follows.
@@ -53,7 +53,7 @@ pub enum Progress {
 
 /// The state of a sync that is waiting for metrics.
 #[derive(Clone, Debug)]
-pub struct MetricsFetch {
+pub(crate) struct MetricsFetch {
     hpa: Object,
     status: Value,
     workload: Object,
@@ -62,7 +62,7 @@ pub struct MetricsFetch {
 
 /// The state of a sync that is waiting for a scale update.
 #[derive(Clone, Debug)]
-pub struct Rescale {
+pub(crate) struct Rescale {
     hpa: Object,
     status: Value,
     from: i64,

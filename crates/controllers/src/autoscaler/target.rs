@@ -23,7 +23,7 @@ fn unsimulated_kind(target: &Value) -> Option<String> {
 }
 
 /// Returns the resource of a `scaleTargetRef`, or the error message. Models RESTMappings.
-pub fn resource_of(target: &Value) -> Result<Resource, String> {
+pub(super) fn resource_of(target: &Value) -> Result<Resource, String> {
     let (group, kind) = group_kind(target);
     let is_named = |it: &Resource| (it.info().group, it.info().kind) == (group, kind);
     WORKLOADS.into_iter().find(is_named).ok_or_else(|| match unsimulated_kind(target) {

@@ -34,11 +34,11 @@ const DAY: Duration = Duration::from_secs(24 * 3600);
 
 /// The combined approver, signer and cleaner (stateless).
 #[derive(Clone, Debug)]
-pub struct Certificates;
+pub(crate) struct Certificates;
 
 /// The requests in flight.
 #[derive(Clone, Copy, Debug)]
-pub enum Progress {
+pub(crate) enum Progress {
     /// One SubjectAccessReview per matching recognizer.
     Reviews,
     /// Updating or deleting the CSR.

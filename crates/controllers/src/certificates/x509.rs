@@ -45,7 +45,7 @@ const EXT_KEY_USAGES: [(&str, u8); 9] = [
 
 /// Issues a PEM certificate for a request. Models CertificateAuthority Sign and
 /// PermissiveSigningPolicy.
-pub fn sign(
+pub(super) fn sign(
     request: &SigningRequest,
     serial: u64,
     usages: &[&str],

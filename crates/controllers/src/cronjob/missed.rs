@@ -6,7 +6,7 @@ use orrery_cron::Schedule;
 
 /// The runs that were scheduled between two times.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct MissedRuns {
+pub(super) struct MissedRuns {
     /// The most recent run; `None` if none was found.
     pub latest: Option<i64>,
     /// The number of runs, estimated from the interval between the first two; 0 if fewer than two.
@@ -15,7 +15,11 @@ pub struct MissedRuns {
 
 /// Finds the runs after `since` up to `now`. Fails if the schedule never fires. Models
 /// mostRecentScheduleTime.
-pub fn missed(schedule: &Schedule, since: i64, now: i64) -> Result<MissedRuns, &'static str> {
+pub(super) fn missed(
+    schedule: &Schedule,
+    since: i64,
+    now: i64,
+) -> Result<MissedRuns, &'static str> {
     const NEVER: &str = "time difference between two schedules is less than 1 second";
     let first = schedule.next(since).ok_or(NEVER)?;
     if now < first {
@@ -39,7 +43,7 @@ pub fn missed(schedule: &Schedule, since: i64, now: i64) -> Result<MissedRuns, &
 
 /// Returns the first run after those that are due between `since` and `now`. Models
 /// nextScheduleTimeDuration.
-pub fn next(schedule: &Schedule, since: i64, now: i64) -> Option<i64> {
+pub(super) fn next(schedule: &Schedule, since: i64, now: i64) -> Option<i64> {
     let after = match missed(schedule, since, now) {
         Ok(MissedRuns { latest: Some(latest), .. }) => latest,
         Ok(MissedRuns { count: 0, .. }) => since,

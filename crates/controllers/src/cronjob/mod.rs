@@ -18,11 +18,11 @@ use orrery_sim::{Duration, Rng, SharedSort, Time};
 
 /// The CronJob controller (stateless).
 #[derive(Clone, Debug)]
-pub struct CronJobs;
+pub(crate) struct CronJobs;
 
 /// The requests in flight.
 #[derive(Clone, Debug)]
-pub enum Progress {
+pub(crate) enum Progress {
     /// The requests of one sync step.
     Syncing(Box<CronJobSync>, SyncStep),
     /// The status update, with the result to return afterwards.
@@ -31,7 +31,7 @@ pub enum Progress {
 
 /// The steps of a sync that send requests, in order.
 #[derive(Clone, Debug)]
-pub enum SyncStep {
+pub(crate) enum SyncStep {
     /// Deleting finished Jobs beyond the history limits.
     Cleaning(Vec<JobRef>),
     /// Getting the live CronJob if there are unexpected running Jobs (first list), and the active
@@ -52,7 +52,7 @@ type JobRef = (Uid, Str);
 
 /// The state of one CronJob sync.
 #[derive(Clone, Debug)]
-pub struct CronJobSync {
+pub(crate) struct CronJobSync {
     cron_job: Object,
     /// The CronJob with its pending status changes.
     value: Value,

@@ -14,7 +14,7 @@ mod sync;
 #[cfg(test)]
 mod tests;
 
-pub use self::sync::Progress;
+pub(crate) use self::sync::Progress;
 
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
@@ -25,7 +25,7 @@ use orrery_sim::Rng;
 
 /// The Deployment controller (stateless).
 #[derive(Clone, Debug)]
-pub struct Deployments;
+pub(crate) struct Deployments;
 
 impl Controller for Deployments {
     type Key = Key;

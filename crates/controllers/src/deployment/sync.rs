@@ -22,7 +22,7 @@ use orrery_sim::Duration;
 
 /// The state of a sync in progress.
 #[derive(Clone, Debug)]
-pub struct Progress {
+pub(crate) struct Progress {
     rollout: Rollout,
     waiting: Waiting,
 }

@@ -34,7 +34,7 @@ const MIN_SYNC_DELAY: Duration = Duration::from_secs(1);
 
 /// The EndpointSlice controller.
 #[derive(Clone, Debug)]
-pub struct EndpointSlices {
+pub(crate) struct EndpointSlices {
     tracker: Tracker,
     trigger_times: TriggerTimes,
     topology: TopologyCache,
@@ -42,7 +42,7 @@ pub struct EndpointSlices {
 
 /// The state of a sync that is waiting for the responses to its writes.
 #[derive(Clone, Debug)]
-pub struct PendingSliceWrites {
+pub(crate) struct PendingSliceWrites {
     service: Typed<Service>,
     /// The slices being deleted; their requests come last.
     deleted: Vec<Object>,

@@ -32,7 +32,7 @@ const ORPHAN: &str = "orphan";
 
 /// The garbage collector.
 #[derive(Clone, Debug)]
-pub struct GarbageCollector {
+pub(crate) struct GarbageCollector {
     absent: AbsentOwnerCache,
     /// Whether the caches have synced. Until then, an owner missing from them may not have been
     /// listed yet.
@@ -41,7 +41,7 @@ pub struct GarbageCollector {
 
 /// A work queue item.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Item {
+pub(crate) enum Item {
     /// An object to attempt to delete, or whose foreground deletion may be complete.
     Delete(Node),
     /// An owner whose dependents are to be orphaned.
@@ -50,7 +50,7 @@ pub enum Item {
 
 /// A node of the ownership graph.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct Node {
+pub(crate) struct Node {
     resource: Resource,
     key: Key,
     uid: Uid,
@@ -58,7 +58,7 @@ pub struct Node {
 
 /// The API response that a worker is waiting for.
 #[derive(Clone, Debug)]
-pub enum Progress {
+pub(crate) enum Progress {
     /// The uncached read of the object.
     Fetching,
     /// The uncached reads of the object's owners that are not known to be absent.

@@ -40,7 +40,7 @@ const MAX_ATTEMPTS: u8 = 5;
 
 /// The node lifecycle controller.
 #[derive(Clone, Debug)]
-pub struct NodeLifecycle {
+pub(crate) struct NodeLifecycle {
     /// The time of the first monitor tick; later ticks follow every `period`.
     start: Time,
     period: Duration,
@@ -52,7 +52,7 @@ pub struct NodeLifecycle {
 
 /// A work queue item.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Item {
+pub(crate) enum Item {
     /// A monitor pass over all nodes.
     Monitor,
     /// A node whose health to check.
@@ -69,7 +69,7 @@ pub enum Item {
 
 /// The API response that a worker is waiting for. Each `u8` is the attempt number.
 #[derive(Clone, Debug)]
-pub enum Progress {
+pub(crate) enum Progress {
     /// The status update that sets the node's conditions to Unknown.
     MarkingUnknown(Object, u8),
     /// The uncached read of the node before retrying that status update.

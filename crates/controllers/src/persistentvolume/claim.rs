@@ -11,7 +11,7 @@ use orrery_api::volumes::{self, BIND_COMPLETED, BOUND_BY_CONTROLLER, SELECTED_NO
 use orrery_api::{Key, Object, Resource, Value};
 
 /// Reconciles a claim.
-pub fn sync(ctx: &mut Ctx<'_, Work>, key: &Key) -> Next<PendingBinderWrite> {
+pub(super) fn sync(ctx: &mut Ctx<'_, Work>, key: &Key) -> Next<PendingBinderWrite> {
     let Some(claim) = ctx.caches.of(CLAIMS).get(key).cloned() else { return Next::Done };
     let value = claim.to_value();
     let name = value.at_path(&["spec", "volumeName"]).text();

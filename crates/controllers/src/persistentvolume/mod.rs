@@ -29,18 +29,18 @@ const SYNC_PERIOD: Duration = Duration::from_secs(15);
 
 /// The PersistentVolume controller, which is stateless.
 #[derive(Clone, Debug)]
-pub struct VolumeBinder;
+pub(crate) struct VolumeBinder;
 
 /// A work queue item.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Work {
+pub(crate) enum Work {
     Volume(Key),
     Claim(Key),
 }
 
 /// The state of a sync that is waiting for the response to its write.
 #[derive(Clone, Copy, Debug)]
-pub struct PendingBinderWrite;
+pub(crate) struct PendingBinderWrite;
 
 impl Controller for VolumeBinder {
     type Key = Work;

@@ -13,18 +13,18 @@ const SCRIPT: &str =
     r#"test -e /scrub && find /scrub -mindepth 1 -delete && test -z "$(ls -A /scrub)" || exit 1"#;
 
 /// Returns the key of a volume's recycler pod.
-pub fn pod_of(volume: &str) -> Key {
+pub(super) fn pod_of(volume: &str) -> Key {
     Key::new(NAMESPACE, &format!("{NAME_PREFIX}{volume}"))
 }
 
 /// Returns the key of the volume that a pod recycles, if it is a recycler pod.
-pub fn volume_of(pod: &Object) -> Option<Key> {
+pub(super) fn volume_of(pod: &Object) -> Option<Key> {
     let name = pod.name().strip_prefix(NAME_PREFIX).filter(|_| pod.namespace() == NAMESPACE)?;
     Some(Key::new("", name))
 }
 
 /// Creates the recycler pod of a volume, whose source is the field `source` of `spec`.
-pub fn create(volume: &str, spec: &Value, source: &str) -> Next<PendingBinderWrite> {
+pub(super) fn create(volume: &str, spec: &Value, source: &str) -> Next<PendingBinderWrite> {
     let list = |item: Value| Value::from(vec![item]);
     let container = Value::map([
         ("name", "pv-recycler".into()),
@@ -51,7 +51,7 @@ pub fn create(volume: &str, spec: &Value, source: &str) -> Next<PendingBinderWri
     )
 }
 
-pub fn delete(pod: &Object) -> Next<PendingBinderWrite> {
+pub(super) fn delete(pod: &Object) -> Next<PendingBinderWrite> {
     let (resource, key, options) = (Resource::PODS, pod.key(), DeleteOptions::default());
     Next::Call(vec![Call::Delete { resource, key, options }], PendingBinderWrite)
 }

@@ -13,7 +13,7 @@ use orrery_api::{Key, Object, Value};
 const PROVISIONED_BY: &str = "pv.kubernetes.io/provisioned-by";
 
 /// Reconciles a volume.
-pub fn sync(ctx: &mut Ctx<'_, Work>, key: &Key) -> Next<PendingBinderWrite> {
+pub(super) fn sync(ctx: &mut Ctx<'_, Work>, key: &Key) -> Next<PendingBinderWrite> {
     let Some(volume) = ctx.caches.of(VOLUMES).get(key).cloned() else { return Next::Done };
     let value = volume.to_value();
     let uid = value.at_path(&["spec", "claimRef", "uid"]).text();

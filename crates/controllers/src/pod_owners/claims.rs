@@ -35,20 +35,20 @@ fn existing<'a>(view: &OwnerView<'a>, pod: &str) -> impl Iterator<Item = &'a Obj
 }
 
 /// Returns the name of a terminating claim of the pod, which blocks the pod's creation.
-pub fn terminating<'a>(view: &OwnerView<'a>, pod: &str) -> Option<&'a str> {
+pub(super) fn terminating<'a>(view: &OwnerView<'a>, pod: &str) -> Option<&'a str> {
     existing(view, pod).find(|claim| claim.meta().is_deleting()).map(Object::name)
 }
 
 /// Returns whether a deleted pod still has claims that are due to be deleted with it. Models
 /// PodClaimIsStale.
-pub fn are_stale(view: &OwnerView<'_>, pod: &str) -> bool {
+pub(super) fn are_stale(view: &OwnerView<'_>, pod: &str) -> bool {
     let is_pod = |owner: &OwnerReference| owner.kind == "Pod" && owner.name == pod;
     are_deleted(view, "whenScaled")
         && existing(view, pod).any(|claim| claim.meta().owner_references.iter().any(is_pod))
 }
 
 /// Builds the claims of a pod that do not exist yet.
-pub fn missing(view: &OwnerView<'_>, pod: &str) -> Vec<Object> {
+pub(super) fn missing(view: &OwnerView<'_>, pod: &str) -> Vec<Object> {
     let namespace = view.owner.namespace();
     let exists = |name: &Str| view.caches.of(CLAIMS).get(&Key::new(namespace, name)).is_some();
     let named = templates(view).iter().map(|template| (template, names(template, pod).1));
@@ -71,7 +71,7 @@ pub fn missing(view: &OwnerView<'_>, pod: &str) -> Vec<Object> {
 }
 
 /// Returns the pod with a volume for each of its claims.
-pub fn with_claim_volumes(view: &OwnerView<'_>, pod: Object) -> Object {
+pub(super) fn with_claim_volumes(view: &OwnerView<'_>, pod: Object) -> Object {
     if templates(view).is_empty() {
         return pod;
     }
@@ -92,7 +92,11 @@ pub fn with_claim_volumes(view: &OwnerView<'_>, pod: Object) -> Object {
 /// Returns the updates that make a pod's claims owned by the pod, the set or neither, according to
 /// the retention policy. `is_condemned` means that a scale-down removes the pod. Models
 /// updateClaimOwnerRefForSetAndPod.
-pub fn owner_ref_updates(view: &OwnerView<'_>, pod: &Object, is_condemned: bool) -> Vec<Call> {
+pub(super) fn owner_ref_updates(
+    view: &OwnerView<'_>,
+    pod: &Object,
+    is_condemned: bool,
+) -> Vec<Call> {
     let owner = if is_condemned && are_deleted(view, "whenScaled") {
         Some(pod)
     } else if are_deleted(view, "whenDeleted") {

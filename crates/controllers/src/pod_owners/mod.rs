@@ -20,10 +20,10 @@ mod tests;
 
 use std::ops::Range;
 
-pub use daemon_set::DaemonSetKind;
-pub use job::JobKind;
-pub use plan::{Action, Owner, OwnerView, Plan};
-pub use stateful_set::StatefulSetKind;
+pub(crate) use daemon_set::DaemonSetKind;
+pub(crate) use job::JobKind;
+pub(crate) use plan::{Action, Owner, OwnerView, Plan};
+pub(crate) use stateful_set::StatefulSetKind;
 
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::ownership::{self, Claims};
@@ -37,15 +37,15 @@ use orrery_client::{Delta, Expectations};
 use orrery_sim::{Duration, Map, Rng, Time};
 
 /// The DaemonSet controller.
-pub type DaemonSets = PodOwners<DaemonSetKind>;
+pub(crate) type DaemonSets = PodOwners<DaemonSetKind>;
 /// The StatefulSet controller.
-pub type StatefulSets = PodOwners<StatefulSetKind>;
+pub(crate) type StatefulSets = PodOwners<StatefulSetKind>;
 /// The Job controller.
-pub type Jobs = PodOwners<JobKind>;
+pub(crate) type Jobs = PodOwners<JobKind>;
 
 /// The controller for objects of kind `A`.
 #[derive(Clone, Debug)]
-pub struct PodOwners<A: Owner> {
+pub(crate) struct PodOwners<A: Owner> {
     expectations: Expectations,
     memory: Map<Key, A::Memory>,
     /// Pods that may have been orphaned and need cleanup, by the key of their former owner.
@@ -54,7 +54,7 @@ pub struct PodOwners<A: Owner> {
 
 /// The API response that a worker is waiting for.
 #[derive(Clone, Debug)]
-pub enum Progress {
+pub(crate) enum Progress {
     /// The uncached read of the owner that precedes adoption.
     Rechecking(Object),
     /// The patches that adopt and release pods.

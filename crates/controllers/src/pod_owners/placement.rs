@@ -26,7 +26,7 @@ const HOST_NETWORK_TOLERATED: (&str, &str) =
 const NAME_FIELD: &str = "metadata.name";
 
 /// Returns the spec with the default DaemonSet tolerations. Models AddOrUpdateDaemonPodTolerations.
-pub fn with_daemon_tolerations(spec: &PodSpec) -> PodSpec {
+pub(super) fn with_daemon_tolerations(spec: &PodSpec) -> PodSpec {
     let mut all: Vec<Toleration> = spec.tolerations.iter().cloned().collect();
     for (key, effect) in
         TOLERATED.into_iter().chain(spec.host_network.then_some(HOST_NETWORK_TOLERATED))
@@ -57,7 +57,7 @@ pub fn with_daemon_tolerations(spec: &PodSpec) -> PodSpec {
 
 /// Returns whether a pod should run on a node, and whether an existing pod may keep running there.
 /// `spec` must include the default tolerations.
-pub fn should_run_on(spec: &PodSpec, object: &Object) -> (bool, bool) {
+pub(super) fn should_run_on(spec: &PodSpec, object: &Object) -> (bool, bool) {
     let Some(node) = object.get::<Node>() else { return (false, false) };
     let is_named = spec.node_name.is_empty() || spec.node_name == *object.name();
     if !is_named || !spec.selects_node(object.name(), &object.meta().labels) {
@@ -77,7 +77,7 @@ pub fn should_run_on(spec: &PodSpec, object: &Object) -> (bool, bool) {
 
 /// Replaces the required node affinity with one that matches only `node`. Models
 /// ReplaceDaemonSetPodNodeNameNodeAffinity.
-pub fn pinned(affinity: Option<&Affinity>, node: &str) -> Affinity {
+pub(super) fn pinned(affinity: Option<&Affinity>, node: &str) -> Affinity {
     let field = NodeSelectorRequirement {
         key: Str::new_static(NAME_FIELD),
         operator: "In".into(),
@@ -92,7 +92,7 @@ pub fn pinned(affinity: Option<&Affinity>, node: &str) -> Affinity {
 }
 
 /// Returns the node that a pod is bound or pinned to. Models GetTargetNodeName.
-pub fn target_node_name(spec: &PodSpec) -> Option<Str> {
+pub(super) fn target_node_name(spec: &PodSpec) -> Option<Str> {
     if !spec.node_name.is_empty() {
         return Some(spec.node_name.clone());
     }

@@ -11,7 +11,7 @@ use orrery_api::{Key, Object, Resource, Str, Value};
 use orrery_sim::{Duration, Time};
 
 /// A kind of object that owns pods.
-pub trait Owner: Clone + Debug {
+pub(crate) trait Owner: Clone + Debug {
     /// The in-memory state kept for each object.
     type Memory: Clone + Debug + Default;
 
@@ -67,7 +67,7 @@ pub trait Owner: Clone + Debug {
 
 /// The read-only input of one sync.
 #[derive(Debug)]
-pub struct OwnerView<'a> {
+pub(crate) struct OwnerView<'a> {
     pub now: Time,
     pub caches: &'a Caches,
     pub owner: &'a Object,
@@ -81,19 +81,19 @@ pub struct OwnerView<'a> {
 
 impl OwnerView<'_> {
     /// Returns the owner's `spec.minReadySeconds`.
-    pub fn min_ready_seconds(&self) -> i32 {
+    pub(crate) fn min_ready_seconds(&self) -> i32 {
         self.value.at_path(&["spec", "minReadySeconds"]).as_int().unwrap_or(0) as i32
     }
 
     /// Returns the time until the next ready pod becomes available, which no watch event signals.
-    pub fn next_available(&self) -> Option<Duration> {
+    pub(crate) fn next_available(&self) -> Option<Duration> {
         next_availability_check(self.pods, self.min_ready_seconds(), self.now)
     }
 }
 
 /// The result of planning one sync.
 #[derive(Clone, Debug, Default)]
-pub struct Plan {
+pub(crate) struct Plan {
     /// A request that is sent instead of the rest of the plan; the owner is then synced again.
     pub prerequisite: Option<Call>,
     /// The creations and deletions of pods, and the creations of their claims.
@@ -114,14 +114,14 @@ pub struct Plan {
 
 /// An operation on a pod or on an object that a pod needs.
 #[derive(Clone, Debug)]
-pub enum Action {
+pub(crate) enum Action {
     Create(Object),
     Delete(Object),
 }
 
 impl Action {
     /// Returns whether this creates a pod rather than another object.
-    pub fn creates_pod(&self) -> bool {
+    pub(crate) fn creates_pod(&self) -> bool {
         matches!(self, Self::Create(object) if object.resource() == Resource::PODS)
     }
 }

@@ -14,10 +14,10 @@ use super::{OwnerView, selector};
 use orrery_sim::SharedSort;
 
 /// The label that identifies a pod's revision.
-pub const HASH_LABEL: &str = "controller-revision-hash";
+pub(super) const HASH_LABEL: &str = "controller-revision-hash";
 
 /// The revisions of an owner, oldest first.
-pub struct Revisions {
+pub(super) struct Revisions {
     all: Vec<(i64, Object, Value)>,
     /// An orphaned revision that matches the owner's selector.
     orphan: Option<Object>,
@@ -25,7 +25,7 @@ pub struct Revisions {
 
 impl Revisions {
     /// Reads the owner's revisions from the cache.
-    pub fn of(view: &OwnerView<'_>) -> Self {
+    pub(super) fn of(view: &OwnerView<'_>) -> Self {
         let owned = view.caches.controlled_by(Resource::CONTROLLERREVISIONS, view.owner.uid());
         let entry = |object: &Object| {
             let value = object.to_value();
@@ -45,13 +45,13 @@ impl Revisions {
     }
 
     /// Returns whether the owner has a revision with this name.
-    pub fn has(&self, name: &str) -> bool {
+    pub(super) fn has(&self, name: &str) -> bool {
         self.all.iter().any(|(_, object, _)| object.name() == name)
     }
 
     /// Returns the newest revision if it holds the current template; otherwise the request that
     /// must be sent first.
-    pub fn newest<'a>(&'a self, view: &OwnerView<'a>) -> Result<&'a Object, Box<Call>> {
+    pub(super) fn newest<'a>(&'a self, view: &OwnerView<'a>) -> Result<&'a Object, Box<Call>> {
         if let Some(orphan) = &self.orphan {
             return Err(Box::new(adopt_patch(view.owner, orphan)));
         }
@@ -76,7 +76,7 @@ impl Revisions {
     }
 
     /// Returns a revision's template, or the current template if the revision is unknown.
-    pub fn template<'a>(&'a self, name: &str, view: &OwnerView<'a>) -> &'a Value {
+    pub(super) fn template<'a>(&'a self, name: &str, view: &OwnerView<'a>) -> &'a Value {
         let found = self.all.iter().find(|(_, object, _)| object.name() == name);
         match found {
             Some((_, _, value)) => value.at_path(&["data", "spec", "template"]),
@@ -87,7 +87,7 @@ impl Revisions {
     /// Returns deletions for the unused revisions beyond `revisionHistoryLimit`. For DaemonSets,
     /// old revisions still in use count toward the limit. Models truncateHistory and
     /// cleanupHistory.
-    pub fn truncate_history(&self, view: &OwnerView<'_>, kept: &[&str]) -> Vec<Call> {
+    pub(super) fn truncate_history(&self, view: &OwnerView<'_>, kept: &[&str]) -> Vec<Call> {
         let limit = view.value.at_path(&["spec", "revisionHistoryLimit"]).as_int().unwrap_or(10);
         let is_used = |object: &Object| {
             kept.contains(&object.name())
@@ -167,13 +167,13 @@ fn revision(view: &OwnerView<'_>, data: Value, number: i64) -> Object {
 }
 
 /// Returns a revision's hash, the last segment of its name. DaemonSet pods are labeled with it.
-pub fn hash_of(revision: &Object) -> &str {
+pub(super) fn hash_of(revision: &Object) -> &str {
     revision.name().rsplit('-').next().unwrap_or_default()
 }
 
 /// Returns the hash of a pod's revision. The label holds the hash for DaemonSets and the full
 /// revision name for StatefulSets.
-pub fn revision_of(pod: &Object) -> &str {
+pub(super) fn revision_of(pod: &Object) -> &str {
     let label = pod.meta().label(HASH_LABEL).unwrap_or_default();
     label.rsplit('-').next().unwrap_or_default()
 }

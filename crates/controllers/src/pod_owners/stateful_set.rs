@@ -13,7 +13,7 @@ use orrery_sim::{SharedSort, VecMap};
 
 /// The [`Owner`] implementation for StatefulSets.
 #[derive(Clone, Debug)]
-pub enum StatefulSetKind {}
+pub(crate) enum StatefulSetKind {}
 
 impl Owner for StatefulSetKind {
     type Memory = ();

@@ -12,7 +12,7 @@ use orrery_api::types::{PodTemplateSpec, ReplicaSet, ReplicaSetStatus, Replicati
 use orrery_api::{Kind, Object, Resource};
 
 /// A kind of object that maintains a number of identical pods.
-pub trait Replicated: Clone + Debug {
+pub(crate) trait Replicated: Clone + Debug {
     /// The controller's static configuration.
     const PROFILE: Profile;
     const RESOURCE: Resource;
@@ -28,7 +28,7 @@ pub trait Replicated: Clone + Debug {
 
 /// The fields common to a ReplicaSet and a ReplicationController.
 #[derive(Debug)]
-pub struct ReplicaSetView<'a> {
+pub(crate) struct ReplicaSetView<'a> {
     pub object: &'a Object,
     /// The desired number of pods.
     pub replicas: i32,
@@ -40,11 +40,11 @@ pub struct ReplicaSetView<'a> {
 
 /// The [`Replicated`] implementation for ReplicaSets.
 #[derive(Clone, Debug)]
-pub enum ReplicaSetKind {}
+pub(crate) enum ReplicaSetKind {}
 
 /// The [`Replicated`] implementation for ReplicationControllers.
 #[derive(Clone, Debug)]
-pub enum ReplicationControllerKind {}
+pub(crate) enum ReplicationControllerKind {}
 
 impl Replicated for ReplicaSetKind {
     const PROFILE: Profile = Profile {

@@ -35,17 +35,17 @@ use orrery_client::{Delta, Expectations};
 use orrery_sim::{Duration, Rng};
 
 /// The ReplicaSet controller.
-pub type ReplicaSets = Replicas<ReplicaSetKind>;
+pub(crate) type ReplicaSets = Replicas<ReplicaSetKind>;
 
 /// The ReplicationController controller.
-pub type ReplicationControllers = Replicas<ReplicationControllerKind>;
+pub(crate) type ReplicationControllers = Replicas<ReplicationControllerKind>;
 
 /// Maximum number of pods created or deleted per sync. Models BurstReplicas.
 const BURST_REPLICAS: usize = 500;
 
 /// The controller for objects of kind `A`.
 #[derive(Clone, Debug)]
-pub struct Replicas<A> {
+pub(crate) struct Replicas<A> {
     expectations: Expectations,
     counts: PodCounts,
     kind: PhantomData<A>,
@@ -53,7 +53,7 @@ pub struct Replicas<A> {
 
 /// The API response that a worker is waiting for.
 #[derive(Clone, Debug)]
-pub enum Progress {
+pub(crate) enum Progress {
     /// The uncached read of the set that precedes adoption.
     Rechecking(Object),
     /// The patches that adopt and release pods.
@@ -70,7 +70,7 @@ pub enum Progress {
 
 /// A set's pods before any were created or deleted, and the first error from those requests.
 #[derive(Clone, Debug)]
-pub struct Attempt {
+pub(crate) struct Attempt {
     set: Object,
     counts: Counts,
     /// The active pods; may be empty unless the set has `minReadySeconds` or pods to delete.
@@ -80,7 +80,7 @@ pub struct Attempt {
 
 /// The result of a sync: the status to write and how to requeue.
 #[derive(Clone, Debug)]
-pub struct ReplicaSyncResult {
+pub(crate) struct ReplicaSyncResult {
     set: Object,
     status: ReplicaSetStatus,
     error: Option<Str>,
@@ -90,7 +90,7 @@ pub struct ReplicaSyncResult {
 
 /// A slow-start batch; the size doubles after each batch that succeeds.
 #[derive(Clone, Debug)]
-pub struct Batch {
+pub(crate) struct Batch {
     pod: Object,
     size: usize,
     left: usize,
@@ -98,7 +98,7 @@ pub struct Batch {
 
 /// The attempt at writing a status.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum StatusAttempt {
+pub(crate) enum StatusAttempt {
     /// Uses the cached resource version.
     First,
     /// Uses the freshly read resource version.

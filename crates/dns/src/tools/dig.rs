@@ -7,7 +7,7 @@ use super::options::Options;
 use super::{Call, Printed, QueryFn};
 use crate::message::{DnsResponse, Kind, Question, Record};
 
-pub const VERSION: &str = "9.18.25";
+pub(super) const VERSION: &str = "9.18.25";
 
 /// Appends a field at a column, which it reaches by tabs, or else after one space.
 fn push_field(line: &mut String, used: &mut usize, column: usize, text: &str) {

@@ -11,7 +11,7 @@ use crate::mvcc::{KeyHash, StoredValue};
 use crate::rpc::{Reply, Request, Response};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum HashCheckKind {
+pub(super) enum HashCheckKind {
     /// The check at member startup.
     Initial,
     /// The leader's periodic check.

@@ -11,7 +11,7 @@ use orrery_raft::{ConfState, EntryId, HardState, Snapshot, Storage};
 use orrery_sim::Fingerprint;
 
 /// The size of an empty database.
-pub const DB_BYTES_MIN: u64 = 20 * 1024;
+pub(super) const DB_BYTES_MIN: u64 = 20 * 1024;
 
 /// A member's data directory.
 #[derive(Clone, Debug)]
@@ -123,7 +123,7 @@ impl<V: StoredValue> Member<V> {
 }
 
 /// Derives a cluster ID from the initial members.
-pub fn derive_cluster_id(initial_members: &[Arc<MemberInfo>]) -> u64 {
+pub(super) fn derive_cluster_id(initial_members: &[Arc<MemberInfo>]) -> u64 {
     let mut hash = Fingerprint::new();
     hash.str("etcd-cluster");
     Membership::of(initial_members).fingerprint(&mut hash);

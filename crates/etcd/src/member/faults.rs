@@ -37,7 +37,7 @@ pub enum Fault {
 
 /// The faults currently affecting a member's disk.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct DiskFaults {
+pub(super) struct DiskFaults {
     pub extra_fsync_latency: Duration,
     pub is_full: bool,
 }
@@ -72,7 +72,7 @@ impl<V: StoredValue> Member<V> {
 
 /// Queues an input for a paused process. Ticks are coalesced, network input beyond `BACKLOG_MAX` is
 /// dropped, and a second pause is ignored.
-pub fn defer<V: StoredValue>(backlog: &mut VecDeque<Input<V>>, input: Input<V>) {
+pub(super) fn defer<V: StoredValue>(backlog: &mut VecDeque<Input<V>>, input: Input<V>) {
     let is_tick = |input: &Input<V>| matches!(input, Input::Timer(Timer::Tick));
     let is_local = matches!(input, Input::Timer(_) | Input::Fault(_));
     let is_redundant = is_tick(&input) && backlog.iter().any(is_tick);

@@ -22,7 +22,7 @@ const REVOKES_MAX: usize = 500;
 
 /// State for acting as the leader or forwarding requests to it.
 #[derive(Clone, Debug)]
-pub struct LeaderState<V: StoredValue> {
+pub(super) struct LeaderState<V: StoredValue> {
     /// Each lease's expiry time and next revoke attempt. Authoritative only on the leader.
     expiries: VecMap<i64, (Time, Time)>,
     /// Each peer's start of uninterrupted contact and time of last contact.
@@ -70,7 +70,7 @@ impl<V: StoredValue> LeaderState<V> {
     }
 
     /// Allocates a number for a request to a peer.
-    pub fn request_number(&mut self) -> u32 {
+    pub(super) fn request_number(&mut self) -> u32 {
         let request_number = self.next_number;
         self.next_number = request_number.wrapping_add(1);
         request_number

@@ -229,7 +229,7 @@ pub enum Message<V: StoredValue> {
 }
 
 /// A member's outbox.
-pub type Out<V> = Outbox<Message<V>, Timer, Record>;
+pub(crate) type Out<V> = Outbox<Message<V>, Timer, Record>;
 
 /// One member of the cluster.
 #[derive(Clone, Debug)]

@@ -16,7 +16,7 @@ const READ_INDEX_RETRY: Duration = Duration::from_millis(500);
 
 /// A pending linearizable read.
 #[derive(Clone, Debug)]
-pub struct PendingRead<V: StoredValue> {
+pub(super) struct PendingRead<V: StoredValue> {
     client: (Address, u32),
     pub since: Time,
     request: Arc<Request<V>>,

@@ -19,12 +19,12 @@ const HEALTH_INTERVAL: Duration = Duration::from_secs(5);
 /// The time a removed member keeps running, so that its peers can catch up from it.
 const REMOVAL_GRACE_PERIOD: Duration = Duration::from_secs(1);
 /// The request number of an unsolicited response.
-pub const UNSOLICITED: u32 = 0;
+pub(super) const UNSOLICITED: u32 = 0;
 /// The percentage of the leader's log a learner needs for promotion. Models readyPercentThreshold.
 const READY_PERCENT: u64 = 90;
 
 /// Bootstraps a cluster: each initial member starts with a log that adds all of them.
-pub fn bootstrap<V: StoredValue>(
+pub(super) fn bootstrap<V: StoredValue>(
     node: &mut RawNode<Proposal<V>>,
     state: &mut State<V>,
     initial_members: &[Arc<MemberInfo>],
@@ -40,7 +40,7 @@ pub fn bootstrap<V: StoredValue>(
 
 /// Replays the conf changes between the snapshot and `applied`. The snapshot covers earlier ones,
 /// and Raft does not deliver applied entries again.
-pub fn restore_configuration<V: StoredValue>(node: &mut RawNode<Proposal<V>>, applied: u64) {
+pub(super) fn restore_configuration<V: StoredValue>(node: &mut RawNode<Proposal<V>>, applied: u64) {
     let snapshot = node.storage().snapshot().map_or(0, |snapshot| snapshot.last.index);
     let entries = node.storage().range(snapshot + 1..applied + 1);
     let changes: Vec<_> = entries.filter_map(|entry| entry.payload.conf_change()).collect();

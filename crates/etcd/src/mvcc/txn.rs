@@ -217,7 +217,7 @@ impl<V: StoredValue> Txn<V> {
 }
 
 /// A transaction's result and its events, which are empty if it wrote nothing.
-pub type TxnOutcome<V> = (TxnResult<V>, EventList<V>);
+pub(super) type TxnOutcome<V> = (TxnResult<V>, EventList<V>);
 
 impl<V: StoredValue> Store<V> {
     /// Executes a transaction. All its writes share one revision.

@@ -35,7 +35,7 @@ fn contains(
 }
 
 /// Calls a function that tests, chooses or copies values of any type.
-pub fn choose(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
+pub(super) fn choose(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
     Ok(Some(match name {
         "default" => args.get(1).filter(|given| run.is_true(given)).unwrap_or(&args[0]).clone(),
         "empty" => data(!run.is_true(&args[0])),
@@ -101,7 +101,7 @@ fn items(
     }
 }
 
-pub fn list(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
+pub(super) fn list(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
     let mut all = Vec::new();
     match name {
         "list" | "tuple" => all = args.to_vec(),
@@ -165,7 +165,7 @@ pub fn list(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
     Ok(Some(run.new_list(all)?))
 }
 
-pub fn dict(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
+pub(super) fn dict(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
     Ok(Some(match name {
         "dict" => {
             let pair =

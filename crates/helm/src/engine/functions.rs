@@ -51,7 +51,7 @@ const TABLE: &str = "include:sa tpl:sa required:sa fail:s lookup:ssss getHostByN
 
 type Args<'a> = &'a [TemplateValue];
 /// The result of a module that may not have the function.
-pub type Found = Result<Option<TemplateValue>, Failure>;
+pub(super) type Found = Result<Option<TemplateValue>, Failure>;
 
 impl Library for Functions<'_> {
     fn functions(&self) -> &'static str {

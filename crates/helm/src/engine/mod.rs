@@ -17,10 +17,10 @@ use orrery_sim::budget::Exceeded;
 use orrery_sim::{Rng, SharedSort, Time, VecMap};
 
 /// Reads an object, or a list if the name is empty: API version, kind, namespace and name.
-pub type Lookup<'a> = dyn FnMut([&str; 4]) -> Result<Value, String> + 'a;
+pub(crate) type Lookup<'a> = dyn FnMut([&str; 4]) -> Result<Value, String> + 'a;
 
 /// What templates know besides the chart and its values.
-pub struct Context<'a> {
+pub(crate) struct Context<'a> {
     /// `.Release`.
     pub release: Value,
     /// The Kubernetes version, such as `v1.36.0`.
@@ -76,7 +76,7 @@ fn data(value: impl Into<Value>) -> TemplateValue {
 
 /// Renders every template that is not a partial. Returns the texts by path, and appends what the
 /// functions logged to `log`.
-pub fn render(
+pub(crate) fn render(
     chart: &Chart,
     values: &Value,
     context: Context<'_>,

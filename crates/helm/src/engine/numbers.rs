@@ -6,7 +6,7 @@ use orrery_api::Value;
 use orrery_cli_runtime::printers::go_template::{Runtime, TemplateValue, go_printed};
 
 /// Converts any value to an integer. Models cast.ToInt64.
-pub fn int(value: &TemplateValue) -> i64 {
+pub(super) fn int(value: &TemplateValue) -> i64 {
     match value.value() {
         Value::Int(number) => number,
         Value::Float(number) => number as i64,
@@ -16,7 +16,7 @@ pub fn int(value: &TemplateValue) -> i64 {
 }
 
 /// Converts an integer to a length.
-pub fn size(number: i64) -> usize {
+pub(super) fn size(number: i64) -> usize {
     usize::try_from(number.max(0)).unwrap_or(usize::MAX)
 }
 
@@ -28,7 +28,7 @@ fn float(value: &TemplateValue) -> f64 {
     }
 }
 
-pub fn call(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
+pub(super) fn call(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
     let ints = |fold: fn(i64, i64) -> i64| data(args.iter().map(int).reduce(fold).unwrap_or(0));
     let floats = |fold: fn(f64, f64) -> f64| args.iter().map(float).reduce(fold).unwrap_or(0.0);
     // Sprig computes in decimals, so 0.1 + 0.2 is 0.3.

@@ -10,16 +10,16 @@ use regex_lite::Regex;
 use sha2::{Digest, Sha256};
 
 /// Returns the last element of a path.
-pub fn base(path: &str) -> &str {
+pub(super) fn base(path: &str) -> &str {
     path.trim_end_matches('/').rsplit('/').next().unwrap_or_default()
 }
 
 /// Returns a value as `%v` prints it. Models strval.
-pub fn printed(run: &mut Runtime, value: &TemplateValue) -> Result<String, Failure> {
+pub(super) fn printed(run: &mut Runtime, value: &TemplateValue) -> Result<String, Failure> {
     Ok(go_printed(&run.freeze(value)?))
 }
 
-pub fn list<'a>(run: &mut Runtime, items: impl Iterator<Item = &'a str>) -> Returned {
+pub(super) fn list<'a>(run: &mut Runtime, items: impl Iterator<Item = &'a str>) -> Returned {
     let mut all = Vec::new();
     for item in items {
         run.budget.allocate(8 + item.len())?;
@@ -29,7 +29,7 @@ pub fn list<'a>(run: &mut Runtime, items: impl Iterator<Item = &'a str>) -> Retu
 }
 
 /// Calls a function whose last argument is the string that it works on.
-pub fn transform(_: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
+pub(super) fn transform(_: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
     let (Some(first), Some(last)) = (args.first(), args.last()) else { return Ok(None) };
     let (text, other, number) = (last.text(), first.text(), numbers::int(first));
     let count = numbers::size(number);
@@ -115,7 +115,7 @@ fn recase(name: &str, text: &str) -> String {
 }
 
 /// Calls a function that turns values into strings, or a string into several.
-pub fn convert(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
+pub(super) fn convert(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
     Ok(Some(match name {
         "toString" => data(printed(run, &args[0])?),
         "quote" | "squote" | "cat" => {
@@ -171,14 +171,14 @@ fn strings(run: &mut Runtime, values: &[TemplateValue]) -> Result<Vec<String>, F
 }
 
 /// Compiles a regular expression, and charges for one search of `text`.
-pub fn compile(run: &mut Runtime, pattern: &str, text: &str) -> Result<Regex, Failure> {
+pub(super) fn compile(run: &mut Runtime, pattern: &str, text: &str) -> Result<Regex, Failure> {
     run.budget.step((100 + pattern.len() as u64) * (8 + text.len() as u64) / 32)?;
     let compiled = regex_lite::RegexBuilder::new(pattern).size_limit(1 << 16).build();
     Ok(compiled.map_err(|error| format!("error parsing regexp: {error}: `{pattern}`"))?)
 }
 
 /// Calls a function whose arguments are a regular expression and a string.
-pub fn regex(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
+pub(super) fn regex(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
     let Some(verb) = name.strip_prefix("regex") else { return Ok(None) };
     let (pattern, text) = (args[0].text(), args[1].text());
     let regex = match compile(run, pattern, text) {

@@ -18,7 +18,7 @@ const ENTRIES_MAX: usize = 1000;
 const REPLICAS: &str = "";
 
 /// Stores a value in the memory of the container's server, unless that is full.
-pub fn store(view: &mut View<'_>, key: Str, value: Str) -> bool {
+pub(super) fn store(view: &mut View<'_>, key: Str, value: Str) -> bool {
     let state = &mut view.container_mut().server_state;
     let fits = state.len() < ENTRIES_MAX && key.len() + value.len() < 16 << 10;
     if fits {
@@ -32,7 +32,7 @@ fn backend_port(flags: &Args<'_>) -> u16 {
 }
 
 /// Registers a replica with its primary.
-pub fn register(view: &mut View<'_>, flags: &Args<'_>) {
+pub(super) fn register(view: &mut View<'_>, flags: &Args<'_>) {
     let Some(primary) = flags.value("replicaof") else { return };
     let path = format!("/register?host={}", view.container().config.place.address);
     let request = relay::fetch(primary, backend_port(flags), HttpRequest::get(&path));
@@ -46,7 +46,7 @@ pub fn register(view: &mut View<'_>, flags: &Args<'_>) {
     });
 }
 
-pub fn respond(view: &mut View<'_>, request: &HttpRequest) -> Reply {
+pub(super) fn respond(view: &mut View<'_>, request: &HttpRequest) -> Reply {
     let args = view.container().server_args.clone();
     let port = backend_port(&parse(&args).unwrap_or_default());
     let (get, state) = (|name| parameter(request, name), &view.container().server_state);

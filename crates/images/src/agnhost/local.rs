@@ -37,20 +37,20 @@ while sleep $1; do
 done"#;
 
 /// Runs a script with these arguments as the rest of a subcommand.
-pub fn run_script(script: &str, args: &[&str]) -> ProgramState {
+pub(crate) fn run_script(script: &str, args: &[&str]) -> ProgramState {
     let script = [PRELUDE, script].concat();
     let shell = ["sh", "-c", &script, "agnhost"];
     ProgramState::Exec(shell.iter().chain(args).copied().map(Str::from).collect())
 }
 
 /// Returns the value of an integer flag, or pflag's error.
-pub fn integer(args: &Args<'_>, name: &str, default: i64) -> Result<i64, String> {
+pub(crate) fn integer(args: &Args<'_>, name: &str, default: i64) -> Result<i64, String> {
     let invalid = |text| format!("invalid argument \"{text}\" for \"--{name}\" flag");
     args.value(name).map_or(Ok(default), |text| text.parse().map_err(|_| invalid(text)))
 }
 
 /// Starts `agnhost SUBCOMMAND`. Returns `None` if the subcommand is not one of these.
-pub fn start(view: &mut View<'_>, argv: &[Str]) -> Option<ProgramState> {
+pub(crate) fn start(view: &mut View<'_>, argv: &[Str]) -> Option<ProgramState> {
     let program = format!("agnhost {}", argv.get(1)?);
     let tables = [Table::find(SUPPORT, &program)?, Table::of(SUPPORT, "agnhost etc-hosts")];
     let words: Vec<&str> = argv[2..].iter().map(Str::as_str).collect();
@@ -105,7 +105,7 @@ fn generate_logs(args: &Args<'_>) -> Result<ProgramState, String> {
 
 /// Prints the effective UID. That of a setuid program is root's, unless the container forbids
 /// privilege escalation.
-pub fn effective_uid(view: &View<'_>, is_setuid: bool) -> ProgramState {
+pub(crate) fn effective_uid(view: &View<'_>, is_setuid: bool) -> ProgramState {
     let status = view.entry("/proc/self/status").and_then(|entry| entry.kind.read());
     let escalates = is_setuid && status.is_ok_and(|text| text.contains("NoNewPrivs:\t0"));
     let uid = if escalates { 0 } else { view.container().config.place.uid };

@@ -3,13 +3,13 @@
 //! Models the subcommands of test/images/agnhost. This file starts those that serve requests.
 
 mod guestbook;
-pub mod local;
+pub(crate) mod local;
 mod mounttest;
 mod netexec;
 mod relay;
 mod webhook;
 
-pub use relay::Relay;
+pub(crate) use relay::Relay;
 
 use super::http::{Reply, plain, serve_file};
 use super::launch::{done, failed, not_simulated, runs};
@@ -51,7 +51,7 @@ const PORTER_PREFIXES: [(&str, Protocol); 4] = [
 ];
 
 /// Starts `agnhost SUBCOMMAND`.
-pub fn start(view: &mut View<'_>, args: &[Str]) -> ProgramState {
+pub(crate) fn start(view: &mut View<'_>, args: &[Str]) -> ProgramState {
     let name = args.first().map_or("", Str::as_str);
     let Some(server) = SERVERS.iter().find(|(command, ..)| *command == name) else {
         return match name {
@@ -159,7 +159,7 @@ fn parameter(request: &HttpRequest, name: &str) -> String {
 }
 
 /// Responds to a request on a subcommand's listener.
-pub fn respond(
+pub(crate) fn respond(
     view: &mut View<'_>,
     (command, listener): (&str, &Listener),
     request: &HttpRequest,

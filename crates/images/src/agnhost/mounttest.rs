@@ -31,7 +31,7 @@ done
 exit $((code | $2))"#;
 
 /// Runs the steps that the flags ask for. Fails with pflag's message.
-pub fn run(view: &mut View<'_>, args: &Args<'_>) -> Result<ProgramState, String> {
+pub(super) fn run(view: &mut View<'_>, args: &Args<'_>) -> Result<ProgramState, String> {
     let rounds = integer(args, "retry_time", 180)?.saturating_add(1) / 2;
     let given = |flag| args.value(flag).filter(|path| !path.is_empty());
     let (mut out, mut code) = (String::new(), 0);

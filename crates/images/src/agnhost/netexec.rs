@@ -11,7 +11,12 @@ use orrery_userland::net::{DATAGRAM, NetResult};
 const TRIES_MAX: usize = 1000;
 
 /// Responds to an HTTP request or a datagram.
-pub fn respond(view: &mut View<'_>, port: u16, request: &HttpRequest, client: &str) -> Reply {
+pub(super) fn respond(
+    view: &mut View<'_>,
+    port: u16,
+    request: &HttpRequest,
+    client: &str,
+) -> Reply {
     let host = view.container().config.place.hostname.clone();
     let (get, peer) = (|name| parameter(request, name), format!("{client}:41234"));
     if request.method == DATAGRAM {

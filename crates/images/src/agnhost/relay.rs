@@ -16,7 +16,7 @@ type Finish = fn(&mut View<'_>, &[NetResult]) -> HttpResponse;
 
 /// A response that waits for calls.
 #[derive(Clone, Debug)]
-pub struct Relay {
+pub(crate) struct Relay {
     /// The calls not made yet.
     requests: Vec<NetRequest>,
     results: Vec<NetResult>,
@@ -25,14 +25,14 @@ pub struct Relay {
 
 impl Relay {
     /// Makes `requests`, from the last to the first.
-    pub fn start(view: &mut View<'_>, requests: Vec<NetRequest>, finish: Finish) -> Reply {
+    pub(crate) fn start(view: &mut View<'_>, requests: Vec<NetRequest>, finish: Finish) -> Reply {
         let reply = view.calls.servers.next_reply();
         let relay = Self { requests, results: Vec::new(), finish };
         relay.resume(view, reply, None).map_or(Reply::Pending(reply), Reply::Ready)
     }
 
     /// Takes the result of the last call, and makes the next. Returns the response after the last.
-    pub fn resume(
+    pub(crate) fn resume(
         mut self,
         view: &mut View<'_>,
         reply: u32,
@@ -49,14 +49,14 @@ impl Relay {
 }
 
 /// Builds a call to `host`.
-pub fn fetch(host: &str, port: u16, request: HttpRequest) -> NetRequest {
+pub(super) fn fetch(host: &str, port: u16, request: HttpRequest) -> NetRequest {
     let mut fetch = Fetch::proxied(Ipv4Addr::UNSPECIFIED, port, request);
     (fetch.host, fetch.timeout) = (host.into(), Some(TIMEOUT));
     NetRequest::Http(fetch.into())
 }
 
 /// Returns the body of a response, or Go's error.
-pub fn body(result: &NetResult) -> Result<&str, String> {
+pub(super) fn body(result: &NetResult) -> Result<&str, String> {
     match result {
         NetResult::Response(_, response) => Ok(&response.body),
         NetResult::Refused(ip) => Err(format!("dial {ip}: connect: connection refused")),

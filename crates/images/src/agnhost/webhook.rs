@@ -23,7 +23,7 @@ const DISALLOW: &str = "webhook-disallow";
 type Verdict = Result<Option<Value>, Value>;
 
 /// Starts the server of the subcommand `command`.
-pub fn start(view: &mut View<'_>, command: &'static str, args: &[Str]) -> ProgramState {
+pub(super) fn start(view: &mut View<'_>, command: &'static str, args: &[Str]) -> ProgramState {
     let program = format!("agnhost {command}");
     let tables = [Table::of(include_str!("webhook.support"), &program)];
     let words: Vec<&str> = args.iter().map(Str::as_str).collect();
@@ -49,7 +49,7 @@ fn read(view: &View<'_>, path: &str) -> Option<Str> {
 }
 
 /// Responds to a review, or to the readiness probe.
-pub fn respond(view: &mut View<'_>, command: &str, http: &HttpRequest) -> Reply {
+pub(super) fn respond(view: &mut View<'_>, command: &str, http: &HttpRequest) -> Reply {
     let mut review = parse_json(&http.body).unwrap_or_default();
     let request = review.make_map().remove("request").unwrap_or_default();
     let sidecar = option(&view.container().server_args, "--sidecar-image");

@@ -19,7 +19,7 @@ use orrery_userland::{ProgramState, Stream, World};
 const INIT_DIR: &str = "/docker-entrypoint-initdb.d";
 const SCRIPT: &str = "/usr/local/bin/docker-entrypoint.sh";
 /// The variable that is exported to init scripts, whose clients reach the temporary server.
-pub const INITIALIZING: &str = "DATABASE_INITIALIZING";
+pub(crate) const INITIALIZING: &str = "DATABASE_INITIALIZING";
 const NO_POSTGRES_PASSWORD: &str = "\
 Error: Database is uninitialized and superuser password is not specified.
        You must specify POSTGRES_PASSWORD to a non-empty value for the
@@ -36,7 +36,7 @@ struct Entrypoint<'a, 'v> {
 
 /// Runs the entrypoint if `argv` starts the server of a database image. Returns `None` if the
 /// program can start now.
-pub fn run(view: &mut View<'_>, argv: &[Str], shell: &Shell) -> Option<ProgramState> {
+pub(crate) fn run(view: &mut View<'_>, argv: &[Str], shell: &Shell) -> Option<ProgramState> {
     let config = &view.container().config;
     let image = config.image.known().filter(|image| image.is_own_program(base_name(&argv[0])))?;
     // The server fails before this if it cannot switch from root to its own user.

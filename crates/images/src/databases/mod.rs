@@ -55,7 +55,7 @@ enum ConnectError {
 
 /// A running database client.
 #[derive(Clone, Debug)]
-pub struct DatabaseClient {
+pub(crate) struct DatabaseClient {
     product: &'static Database,
     /// The server's host; empty for the local server.
     host: String,
@@ -78,7 +78,12 @@ pub struct DatabaseClient {
 
 impl DatabaseClient {
     /// Creates the client for `program`, or returns `None` if that is not a database client.
-    pub fn product(view: &View<'_>, program: &str, args: &[&str], shell: &Shell) -> Option<Self> {
+    pub(crate) fn product(
+        view: &View<'_>,
+        program: &str,
+        args: &[&str],
+        shell: &Shell,
+    ) -> Option<Self> {
         let product = database(program)?;
         let can_prompt = view.process_env().has_terminal;
         let format = can_prompt.then_some(TTY_OUTPUT).into_iter().collect();
@@ -101,7 +106,12 @@ impl DatabaseClient {
     }
 
     /// Starts the client as process `id`, with its piped input.
-    pub fn start(mut self, view: &mut View<'_>, id: u32, input: Option<&str>) -> ProgramState {
+    pub(crate) fn start(
+        mut self,
+        view: &mut View<'_>,
+        id: u32,
+        input: Option<&str>,
+    ) -> ProgramState {
         if let Some(path) = &self.script {
             let Ok(FileKind::Text(text)) = view.entry(path).map(|entry| entry.kind) else {
                 let text = format!("psql: error: {path}: No such file or directory\n");
@@ -116,13 +126,18 @@ impl DatabaseClient {
     }
 
     /// Starts the client in interactive mode.
-    pub fn start_interactive(mut self, view: &mut View<'_>, id: u32) -> ProgramState {
+    pub(crate) fn start_interactive(mut self, view: &mut View<'_>, id: u32) -> ProgramState {
         self.query.format.push(INTERACTIVE);
         self.send_query(view, id)
     }
 
     /// Handles an input line; `None` is EOF.
-    pub fn read_line(mut self, view: &mut View<'_>, id: u32, line: Option<&str>) -> ProgramState {
+    pub(crate) fn read_line(
+        mut self,
+        view: &mut View<'_>,
+        id: u32,
+        line: Option<&str>,
+    ) -> ProgramState {
         let Some(line) = line.map(str::trim) else { return done(Stream::Out, "\n".to_owned(), 0) };
         if self.wants_password {
             (self.query.password, self.wants_password, self.can_prompt) =
@@ -145,7 +160,12 @@ impl DatabaseClient {
     }
 
     /// Handles the network result of the query.
-    pub fn handle_result(self, view: &mut View<'_>, id: u32, result: &NetResult) -> ProgramState {
+    pub(crate) fn handle_result(
+        self,
+        view: &mut View<'_>,
+        id: u32,
+        result: &NetResult,
+    ) -> ProgramState {
         let outcome = match result {
             NetResult::Response(ip, response) => match Reply::decode(response) {
                 Some(Reply { database: None, error, .. }) => Err(ConnectError::Denied(*ip, error)),
@@ -270,7 +290,7 @@ fn database(program: &str) -> Option<&'static Database> {
 
 /// Serves a request in the current container, or returns `None` if it is not a database query.
 /// `from` is the client's address, or `None` within the pod.
-pub fn serve(
+pub(crate) fn serve(
     view: &mut View<'_>,
     request: &HttpRequest,
     from: Option<&str>,

@@ -12,7 +12,7 @@ use orrery_userland::getopt::{Args, Style, Syntax};
 use orrery_userland::shell::Shell;
 use orrery_userland::{Stream, World};
 
-pub const DATABASE: Database = Database {
+pub(super) const DATABASE: Database = Database {
     programs: &["mongo", "mongosh"],
     port: 27017,
     configure,

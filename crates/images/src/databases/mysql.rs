@@ -7,7 +7,7 @@ use orrery_userland::Stream;
 use orrery_userland::getopt::{Args, Style, Syntax};
 use orrery_userland::shell::Shell;
 
-pub const DATABASE: Database = Database {
+pub(super) const DATABASE: Database = Database {
     programs: &["mariadb", "mariadb-admin", "mysql", "mysqladmin"],
     port: 3306,
     configure,

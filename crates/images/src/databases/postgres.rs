@@ -11,7 +11,7 @@ use orrery_userland::files::{Files, absolute_path};
 use orrery_userland::getopt::{Args, Style, Syntax};
 use orrery_userland::shell::Shell;
 
-pub const DATABASE: Database = Database {
+pub(super) const DATABASE: Database = Database {
     programs: &[PG_ISREADY, "psql"],
     port: 5432,
     configure,
@@ -22,7 +22,7 @@ pub const DATABASE: Database = Database {
 };
 
 /// The login error after which a client on a TTY prompts for a password.
-pub const NO_PASSWORD: &str = "fe_sendauth: no password supplied";
+pub(super) const NO_PASSWORD: &str = "fe_sendauth: no password supplied";
 const PG_ISREADY: &str = "pg_isready";
 /// The directory of the server's Unix socket.
 const SOCKET_DIR: &str = "/var/run/postgresql";

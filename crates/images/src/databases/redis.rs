@@ -13,7 +13,7 @@ use orrery_userland::Stream;
 use orrery_userland::files::{FileKind, Files, absolute_path};
 use orrery_userland::shell::Shell;
 
-pub const DATABASE: Database = Database {
+pub(super) const DATABASE: Database = Database {
     programs: &["redis-cli"],
     port: 6379,
     configure,

@@ -7,21 +7,21 @@ mod accounts;
 mod skipped;
 mod tokens;
 
-pub use self::accounts::Accounts;
+pub(crate) use self::accounts::Accounts;
 use self::tokens::{Token, parenthesized, split_commas, statements};
 use orrery_sim::SharedSort;
 use orrery_userland::files::{FileKind, Files};
 
 /// The product whose messages and system databases are used.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Dialect {
+pub(crate) enum Dialect {
     MySql,
     Postgres,
 }
 
 /// The result of a statement.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum StatementResult {
+pub(crate) enum StatementResult {
     /// Column names and rows.
     Rows(Vec<String>, Vec<Vec<String>>),
     /// Success, with a PostgreSQL-style command tag.
@@ -31,7 +31,7 @@ pub enum StatementResult {
 }
 
 /// A client session.
-pub struct Session<'a> {
+pub(crate) struct Session<'a> {
     pub files: &'a mut dyn Files,
     /// The directory that holds the databases.
     pub root: &'a str,
@@ -50,7 +50,7 @@ struct Table {
 impl Session<'_> {
     /// Executes the statements in `text` up to the first failure. Returns their results, and the
     /// line and error message of the failure.
-    pub fn run(&mut self, text: &str) -> (Vec<StatementResult>, Option<(usize, String)>) {
+    pub(crate) fn run(&mut self, text: &str) -> (Vec<StatementResult>, Option<(usize, String)>) {
         let mut results = Vec::new();
         for (line, statement) in statements(text, self.dialect) {
             match self.execute(&statement) {

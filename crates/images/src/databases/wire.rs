@@ -12,7 +12,7 @@ const REPLY: &str = "application/x-reply";
 
 /// A client's request.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Query {
+pub(super) struct Query {
     /// The name of the client program.
     pub program: String,
     pub user: String,
@@ -26,15 +26,15 @@ pub struct Query {
 }
 
 /// The user types the statements at a prompt.
-pub const INTERACTIVE: char = 'i';
+pub(super) const INTERACTIVE: char = 'i';
 /// The results go to a terminal.
-pub const TTY_OUTPUT: char = 't';
+pub(super) const TTY_OUTPUT: char = 't';
 /// Column names are omitted.
-pub const NO_HEADERS: char = 'n';
+pub(super) const NO_HEADERS: char = 'n';
 
 /// A server's response.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Reply {
+pub(super) struct Reply {
     /// The client's current database; `None` if the login was rejected.
     pub database: Option<String>,
     /// The error message without a trailing newline; empty on success.
@@ -45,14 +45,14 @@ pub struct Reply {
 }
 
 impl Query {
-    pub fn request(&self) -> HttpRequest {
+    pub(super) fn request(&self) -> HttpRequest {
         let Self { program, user, password, database, format, text } = self;
         let body = format!("{program}\0{user}\0{password}\0{database}\0{format}\0{text}");
         HttpRequest { method: METHOD.into(), body: body.into(), ..HttpRequest::get("/") }
     }
 
     /// Decodes the query in a request, if it holds one.
-    pub fn decode(request: &HttpRequest) -> Option<Self> {
+    pub(super) fn decode(request: &HttpRequest) -> Option<Self> {
         let mut parts = request.body.splitn(6, '\0').filter(|_| request.method == METHOD);
         let mut next = || parts.next().map(str::to_owned);
         let (program, user, password) = (next()?, next()?, next()?);
@@ -62,12 +62,12 @@ impl Query {
 
 impl Reply {
     /// Returns a reply that rejects the login.
-    pub fn login_failed(error: String) -> Self {
+    pub(super) fn login_failed(error: String) -> Self {
         Self { error, ..Self::default() }
     }
 
     /// Encodes the reply. The status code is 0, since this is not HTTP.
-    pub fn response(&self) -> HttpResponse {
+    pub(super) fn response(&self) -> HttpResponse {
         let database = self.database.as_ref().map(|name| format!("/{name}")).unwrap_or_default();
         HttpResponse::new(
             0,
@@ -77,7 +77,7 @@ impl Reply {
     }
 
     /// Decodes the reply in a response, if it holds one.
-    pub fn decode(response: &HttpResponse) -> Option<Self> {
+    pub(super) fn decode(response: &HttpResponse) -> Option<Self> {
         let mut parts = response.body.splitn(4, '\0').filter(|_| response.media_type == REPLY);
         let database = parts.next()?.strip_prefix('/').map(str::to_owned);
         let line = parts.next()?.parse().ok()?;

@@ -85,7 +85,7 @@ fn parse(text: &'static str) -> Vec<Record> {
 }
 
 /// Returns the last component of a path.
-pub fn base_name(path: &str) -> &str {
+pub(crate) fn base_name(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 

@@ -6,7 +6,7 @@ use super::{Image, ImageBase};
 use orrery_userland::Flavour;
 
 /// The content of a compiled program.
-pub const BINARY: &str = "\u{7f}ELF";
+pub(crate) const BINARY: &str = "\u{7f}ELF";
 
 const NGINX: &[(&str, &str)] = &[
     (
@@ -61,7 +61,7 @@ const UNPRIVILEGED_NGINX: &[(&str, &str)] = &[
 ];
 
 /// Returns an image's commonly inspected files, by absolute path.
-pub fn files(image: Image) -> &'static [(&'static str, &'static str)] {
+pub(super) fn files(image: Image) -> &'static [(&'static str, &'static str)] {
     match image.name {
         "nginx" => NGINX,
         "nginxinc/nginx-unprivileged" => UNPRIVILEGED_NGINX,
@@ -82,7 +82,7 @@ pub fn files(image: Image) -> &'static [(&'static str, &'static str)] {
 }
 
 /// Returns an image's directories other than the parents of its files.
-pub fn dirs(image: Image) -> &'static [&'static str] {
+pub(super) fn dirs(image: Image) -> &'static [&'static str] {
     match image.like() {
         "nginx" => &["/var/cache/nginx", "/var/log/nginx"],
         "httpd" => &["/usr/local/apache2/logs"],
@@ -91,7 +91,7 @@ pub fn dirs(image: Image) -> &'static [&'static str] {
 }
 
 /// Returns `/etc/os-release` for a base layer, which is `None` if it is unknown.
-pub fn os_release(base: Option<ImageBase>) -> Option<&'static str> {
+pub(super) fn os_release(base: Option<ImageBase>) -> Option<&'static str> {
     Some(match base {
         Some(ImageBase::Scratch | ImageBase::Busybox) => return None,
         Some(ImageBase::Alpine) => {
@@ -111,7 +111,7 @@ pub fn os_release(base: Option<ImageBase>) -> Option<&'static str> {
 }
 
 /// Returns `/etc/passwd` and `/etc/group` for a userland.
-pub fn account_files(flavour: Flavour) -> [(&'static str, &'static str); 2] {
+pub(crate) fn account_files(flavour: Flavour) -> [(&'static str, &'static str); 2] {
     match flavour {
         Flavour::Busybox => [
             (

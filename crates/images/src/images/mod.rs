@@ -5,8 +5,9 @@
 mod catalog;
 mod files;
 
-pub use self::catalog::{Image, ImageBase, ServerTiming, base_name, server_images};
-pub use self::files::{BINARY, account_files};
+pub use self::catalog::{Image, server_images};
+pub(crate) use self::catalog::{ImageBase, ServerTiming, base_name};
+pub(crate) use self::files::{BINARY, account_files};
 use super::Reference;
 use orrery_api::Str;
 use orrery_sim::Duration;
@@ -78,7 +79,7 @@ fn base_has(base: ImageBase, name: &str) -> bool {
 }
 
 /// Returns whether any base layer or well-known image has a tool of this name.
-pub fn is_tool(name: &str) -> bool {
+pub(crate) fn is_tool(name: &str) -> bool {
     base_has(ImageBase::Rhel, name)
         || base_has(ImageBase::Alpine, name)
         || Image::all().any(|image| image.list("tools").contains(&name))

@@ -9,10 +9,10 @@ mod syntax;
 
 use std::net::Ipv4Addr;
 
-pub use self::proxy::{NO_PROCESS, ServerCalls, complete_call, send_relayed};
-pub use self::request::respond;
+pub(crate) use self::proxy::{NO_PROCESS, ServerCalls, complete_call, send_relayed};
+pub(crate) use self::request::respond;
 use self::settings::ACCESS_LOG;
-pub use self::settings::AccessLog;
+pub(crate) use self::settings::AccessLog;
 use self::syntax::Directive;
 use super::capabilities::SETGID_SETUID;
 use super::images::{ResolvedImage, base_name};
@@ -61,7 +61,7 @@ fn listen_port(listen: &Directive) -> Option<u16> {
 }
 
 /// Returns the nginx version in an image.
-pub fn version(image: &ResolvedImage) -> String {
+pub(crate) fn version(image: &ResolvedImage) -> String {
     let version = image.tag.split('-').next().unwrap_or_default();
     let is_match = |release: &&&str| {
         release.strip_prefix(version).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
@@ -75,7 +75,7 @@ pub fn version(image: &ResolvedImage) -> String {
 }
 
 /// Runs `nginx [-c FILE] [-g DIRECTIVES] [-s SIGNAL] [-t] [-v]`.
-pub fn start(view: &mut View<'_>, args: &[Str]) -> ProgramState {
+pub(crate) fn start(view: &mut View<'_>, args: &[Str]) -> ProgramState {
     let has = |flag: &str| args.iter().any(|arg| arg == flag);
     if has("-v") || has("-V") {
         let version = version(&view.container().config.image);
@@ -122,7 +122,7 @@ pub fn start(view: &mut View<'_>, args: &[Str]) -> ProgramState {
 }
 
 /// Returns the name and version that nginx gives in its `Server` header and its error pages.
-pub fn server_name(view: &View<'_>) -> String {
+pub(crate) fn server_name(view: &View<'_>) -> String {
     format!("nginx/{}", version(&view.container().config.image))
 }
 

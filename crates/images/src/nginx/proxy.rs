@@ -18,7 +18,7 @@ use orrery_sim::{Duration, Time, VecMap};
 use orrery_userland::net::{Fetch, NetRequest, NetResult};
 
 /// The process ID of a call that a server makes while no process waits for it.
-pub const NO_PROCESS: u32 = 0;
+pub(crate) const NO_PROCESS: u32 = 0;
 const PENDING_MAX: usize = 256;
 /// The maximum number of `proxy_pass` directives whose hosts are resolved; the rest give 502.
 const HOSTS_MAX: usize = 500;
@@ -29,7 +29,7 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The calls of a pod's servers.
 #[derive(Clone, Default, Debug)]
-pub struct ServerCalls {
+pub(crate) struct ServerCalls {
     /// The calls in flight by number, each with the attempt of the container that made it.
     calls: VecMap<u64, (u32, ServerCall)>,
     /// The responses that their clients have not taken yet, by reply ID, each with the time
@@ -53,7 +53,7 @@ enum ServerCall {
 
 impl ServerCalls {
     /// Returns an unused reply ID.
-    pub fn next_reply(&mut self) -> u32 {
+    pub(crate) fn next_reply(&mut self) -> u32 {
         self.last_reply = self.last_reply.wrapping_add(1);
         self.last_reply
     }
@@ -70,7 +70,7 @@ impl ServerCalls {
     }
 
     /// Keeps a response for its client to take, from `due` on.
-    pub fn keep(&mut self, reply: u32, due: Time, response: HttpResponse) {
+    pub(crate) fn keep(&mut self, reply: u32, due: Time, response: HttpResponse) {
         self.replies.insert(reply, (due, response));
         if self.replies.len() > PENDING_MAX {
             self.replies.pop_first();
@@ -78,13 +78,13 @@ impl ServerCalls {
     }
 
     /// Takes a response that has arrived.
-    pub fn take_reply(&mut self, id: u32, now: Time) -> Option<HttpResponse> {
+    pub(crate) fn take_reply(&mut self, id: u32, now: Time) -> Option<HttpResponse> {
         self.replies.get(&id).filter(|(due, _)| *due <= now)?;
         self.replies.remove(&id).map(|(_, response)| response)
     }
 
     /// Records that a process of this pod waits for a reply.
-    pub fn wait_for(&mut self, id: u32, call: Call) {
+    pub(crate) fn wait_for(&mut self, id: u32, call: Call) {
         self.waiting.insert(id, call);
         if self.waiting.len() > PENDING_MAX {
             self.waiting.pop_first();
@@ -154,7 +154,7 @@ fn send(view: &mut View<'_>, request: NetRequest, ip: Option<Ipv4Addr>, call: Se
 }
 
 /// Makes a call for one of agnhost's servers.
-pub fn send_relayed(
+pub(crate) fn send_relayed(
     view: &mut View<'_>,
     request: NetRequest,
     ip: Option<Ipv4Addr>,
@@ -164,7 +164,7 @@ pub fn send_relayed(
 }
 
 /// Resolves the upstream hosts one after another, then opens the configuration's ports.
-pub fn resolve_upstreams(view: &mut View<'_>, mut site: Site) {
+pub(super) fn resolve_upstreams(view: &mut View<'_>, mut site: Site) {
     while let Some((host, _)) = site.unresolved.last().cloned() {
         let Some(ip) = view.resolve_locally(&host) else {
             let argv = ["getent", "hosts", &host].map(Str::from);
@@ -177,7 +177,7 @@ pub fn resolve_upstreams(view: &mut View<'_>, mut site: Site) {
 }
 
 /// Forwards a request to the next backend of a `proxy_pass`.
-pub fn forward(view: &mut View<'_>, ctx: &Context<'_>, proxy_pass: &Directive) -> Reply {
+pub(super) fn forward(view: &mut View<'_>, ctx: &Context<'_>, proxy_pass: &Directive) -> Reply {
     if proxy_pass.arg(1).contains('$') {
         return Reply::Ready(plain(501, "nginx: variables in proxy_pass are not simulated\n"));
     }
@@ -229,7 +229,7 @@ fn response_to(view: &mut View<'_>, result: &NetResult) -> HttpResponse {
 
 /// Handles the result of a server's call. Returns the call of a process in this pod that waited for
 /// it, with that call's result.
-pub fn complete_call(
+pub(crate) fn complete_call(
     view: &mut View<'_>,
     number: u64,
     result: &NetResult,

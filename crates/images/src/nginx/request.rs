@@ -19,7 +19,7 @@ const REDIRECTS_MAX: u32 = 10;
 const TEXT_MAX: usize = 1 << 20;
 
 /// A request, and the blocks that it has matched.
-pub struct Context<'a> {
+pub(super) struct Context<'a> {
     pub site: &'a Site,
     pub request: &'a HttpRequest,
     pub client: &'a str,
@@ -31,7 +31,7 @@ pub struct Context<'a> {
 }
 
 /// Returns a request in the blocks that its path selects.
-pub fn matched<'a>(
+pub(super) fn matched<'a>(
     (site, port): (&'a Site, u16),
     request: &'a HttpRequest,
     client: &'a str,
@@ -43,7 +43,7 @@ pub fn matched<'a>(
 }
 
 /// Responds to a request on a port, and logs the response unless it is pending.
-pub fn respond(
+pub(crate) fn respond(
     view: &mut View<'_>,
     (site, port): (&Site, u16),
     request: &HttpRequest,
@@ -59,7 +59,7 @@ pub fn respond(
 }
 
 /// Puts the server's name on a response, and logs it.
-pub fn finish(
+pub(super) fn finish(
     view: &mut View<'_>,
     (request, client): (&HttpRequest, &str),
     response: &mut HttpResponse,
@@ -75,7 +75,7 @@ pub fn finish(
 }
 
 /// Returns nginx's page for a status code.
-pub fn page(view: &View<'_>, code: u16) -> HttpResponse {
+pub(super) fn page(view: &View<'_>, code: u16) -> HttpResponse {
     error_page(code, &super::server_name(view))
 }
 
@@ -116,7 +116,7 @@ fn regex(modifier: &str, pattern: &str) -> Option<Regex> {
 }
 
 /// Returns whether a directive has its real effect on responses.
-pub fn is_simulated(directive: &Directive) -> bool {
+pub(super) fn is_simulated(directive: &Directive) -> bool {
     let has_capture = |arg: &String| {
         arg.split('$').skip(1).any(|rest| rest.starts_with(|c: char| c.is_ascii_digit()))
     };
@@ -168,18 +168,18 @@ impl<'a> Context<'a> {
     }
 
     /// Returns the directives of this name in the innermost block that has any.
-    pub fn inherited(&self, name: &'a str) -> Vec<&'a Directive> {
+    pub(super) fn inherited(&self, name: &'a str) -> Vec<&'a Directive> {
         let mut levels = self.blocks.iter().rev().map(|block| block.all(name).collect::<Vec<_>>());
         levels.find(|found| !found.is_empty()).unwrap_or_default()
     }
 
     /// Returns a directive of the innermost block.
-    pub fn own(&self, name: &'a str) -> Option<&'a Directive> {
+    pub(super) fn own(&self, name: &'a str) -> Option<&'a Directive> {
         self.blocks.last()?.all(name).next()
     }
 
     /// Returns the prefix of the matched location.
-    pub fn prefix(&self) -> &str {
+    pub(super) fn prefix(&self) -> &str {
         self.blocks.last().and_then(|it| it.args.last()).map_or("", String::as_str)
     }
 
@@ -276,7 +276,7 @@ impl<'a> Context<'a> {
     }
 
     /// Expands the variables in a text. Those that are not simulated stay as they are.
-    pub fn expand(&self, view: &View<'_>, text: &str) -> String {
+    pub(super) fn expand(&self, view: &View<'_>, text: &str) -> String {
         let (request, place) = (self.request, &view.container().config.place);
         let mut pieces = text.split('$');
         let mut out = pieces.next().unwrap_or_default().to_owned();

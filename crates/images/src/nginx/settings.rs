@@ -9,7 +9,7 @@ use orrery_api::HttpRequest;
 use orrery_userland::files::absolute_path;
 
 /// The image's log file, a symlink to stdout unless a volume hides it.
-pub const ACCESS_LOG: &str = "/var/log/nginx/access.log";
+pub(super) const ACCESS_LOG: &str = "/var/log/nginx/access.log";
 /// The common entries of mime.types, with their extensions. nginx has the first three built in.
 const MEDIA_TYPES: [(&str, &str); 12] = [
     ("text/html", "html htm"),
@@ -27,13 +27,13 @@ const MEDIA_TYPES: [(&str, &str); 12] = [
 ];
 
 /// Returns a media type if responses can have it.
-pub fn known_type(name: &str) -> Option<&'static str> {
+pub(super) fn known_type(name: &str) -> Option<&'static str> {
     MEDIA_TYPES.iter().map(|(known, _)| *known).find(|known| *known == name)
 }
 
 /// Where nginx logs a request.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum AccessLog {
+pub(crate) enum AccessLog {
     Off,
     Stdout,
     File(String),
@@ -45,7 +45,7 @@ impl Context<'_> {
     }
 
     /// Returns the `Content-Type` for a path.
-    pub fn media_type(&self, path: &str) -> &'static str {
+    pub(super) fn media_type(&self, path: &str) -> &'static str {
         let has_all = self.inherited("include").iter().any(|it| it.arg(1).ends_with("mime.types"));
         let extension = path.rsplit_once('.').map_or("", |(_, extension)| extension);
         let mut types = MEDIA_TYPES.iter().take(if has_all { MEDIA_TYPES.len() } else { 3 });
@@ -55,14 +55,14 @@ impl Context<'_> {
     }
 
     /// Returns the name in the `Server` header and on error pages.
-    pub fn server_name(&self, view: &View<'_>) -> String {
+    pub(super) fn server_name(&self, view: &View<'_>) -> String {
         match self.setting("server_tokens") {
             Some("off") => "nginx".to_owned(),
             _ => super::server_name(view),
         }
     }
 
-    pub fn access_log(&self, view: &View<'_>) -> AccessLog {
+    pub(super) fn access_log(&self, view: &View<'_>) -> AccessLog {
         match self.setting("access_log").unwrap_or(ACCESS_LOG) {
             "off" | "/dev/null" => AccessLog::Off,
             "/dev/stdout" | "/dev/stderr" => AccessLog::Stdout,

@@ -7,7 +7,7 @@ use orrery_userland::glob;
 
 /// A directive: its name and arguments, and its block.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Directive {
+pub(super) struct Directive {
     pub args: Vec<String>,
     /// Where it ends, as `in FILE:LINE`.
     pub position: String,
@@ -20,43 +20,43 @@ const DEPTH_MAX: u32 = 20;
 const DIRECTIVES_MAX: u32 = 20_000;
 
 /// Returns what the simulation does with a directive; `None` if nginx does not know it.
-pub fn support(name: &str) -> Option<Support> {
+pub(super) fn support(name: &str) -> Option<Support> {
     Table::of(include_str!("nginx.support"), "nginx").support(name)
 }
 
 /// Returns whether a list of names contains `name`.
-pub fn lists(names: &str, name: &str) -> bool {
+pub(super) fn lists(names: &str, name: &str) -> bool {
     names.split(' ').any(|known| known == name)
 }
 
 impl Directive {
-    pub fn name(&self) -> &str {
+    pub(super) fn name(&self) -> &str {
         self.arg(0)
     }
 
     /// Returns an argument, counting the name as the first; empty if there is none.
-    pub fn arg(&self, at: usize) -> &str {
+    pub(super) fn arg(&self, at: usize) -> &str {
         self.args.get(at).map_or("", String::as_str)
     }
 
     /// Returns the directives of its block.
-    pub fn block(&self) -> &[Self] {
+    pub(super) fn block(&self) -> &[Self] {
         self.inner.as_deref().unwrap_or_default()
     }
 
     /// Returns the directives of its block that have this name.
-    pub fn all<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a Self> {
+    pub(super) fn all<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a Self> {
         self.block().iter().filter(move |directive| directive.name() == name)
     }
 
     /// Returns all directives below it, in file order.
-    pub fn descendants(&self) -> Vec<&Self> {
+    pub(super) fn descendants(&self) -> Vec<&Self> {
         self.block().iter().flat_map(|it| [it].into_iter().chain(it.descendants())).collect()
     }
 }
 
 /// Loads a configuration as the block of a directive without a name. Fails with nginx's message.
-pub fn load(files: &dyn Files, path: &str) -> Result<Directive, String> {
+pub(super) fn load(files: &dyn Files, path: &str) -> Result<Directive, String> {
     let inner = expand(read(files, path)?, "", files, (0, &mut { DIRECTIVES_MAX }))?;
     let main = Directive { args: Vec::new(), position: String::new(), inner: Some(inner) };
     let has_events = main.all("events").next().is_some();

@@ -35,14 +35,14 @@ const DEFAULT_ALLOWLIST: [(&str, &str); 16] = [
 
 /// The resources and label selector that limit pruning.
 #[derive(Clone, Debug)]
-pub struct Pruner {
+pub(super) struct Pruner {
     resources: Vec<Resource>,
     labels: Selector,
 }
 
 impl Pruner {
     /// Parses the prune flags.
-    pub fn of(flags: &Flags) -> Result<Self, Error> {
+    pub(super) fn of(flags: &Flags) -> Result<Self, Error> {
         let labels = flags.text("selector");
         if labels.is_empty() && !flags.is_on("all") {
             return Err(Error::plain(
@@ -81,7 +81,7 @@ impl Pruner {
     }
 
     /// Deletes stale objects. `applied_uids` identifies the objects to keep.
-    pub fn run(
+    pub(super) fn run(
         &self,
         ctx: &mut Ctx<'_>,
         applied_uids: &[Str],

@@ -9,14 +9,14 @@ use orrery_api::{HttpRequest, Resource, discovery};
 use orrery_manifest::parse_json;
 
 /// Returns the resource of such a kind.
-pub fn resource_of(api_version: &str, kind: &str) -> Option<Resource> {
+pub(crate) fn resource_of(api_version: &str, kind: &str) -> Option<Resource> {
     let is_match = |it: &discovery::Entry| it.kind == kind && it.group_version() == api_version;
     let entry = discovery::all().into_iter().find(|it| it.verbs == ["create"] && is_match(it))?;
     Some(Resource::custom((entry.group, entry.version), (kind, entry.plural), entry.namespaced))
 }
 
 /// Returns the HTTP call that stands for `call`, if that creates such a kind.
-pub fn post(call: &Call, dry_run: bool) -> Option<Call> {
+pub(crate) fn post(call: &Call, dry_run: bool) -> Option<Call> {
     let Call::Create { resource, namespace, body: Payload::Text(value) } = call else {
         return None;
     };
@@ -26,7 +26,7 @@ pub fn post(call: &Call, dry_run: bool) -> Option<Call> {
 }
 
 /// Decodes the response to [`post`].
-pub fn decode(response: ResponseBody) -> Result<ResponseBody, Error> {
+pub(crate) fn decode(response: ResponseBody) -> Result<ResponseBody, Error> {
     match response {
         ResponseBody::Http(http) if http.code >= 400 => Err(status_error(&http)),
         ResponseBody::Http(http) => {

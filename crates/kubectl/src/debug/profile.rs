@@ -8,7 +8,7 @@ use orrery_api::{Fields, Object, Value};
 
 /// A debugging profile: a preset of privileges.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Profile {
+pub(super) enum Profile {
     /// The behavior that predates profiles.
     Legacy,
     /// Adds `SYS_PTRACE`; on a node, gives access to the host's namespaces and root filesystem
@@ -26,7 +26,7 @@ pub enum Profile {
 
 /// The way the debug container is deployed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum DebugStyle {
+pub(super) enum DebugStyle {
     /// As an ephemeral container in a running pod.
     Ephemeral,
     /// In a copy of a pod (`--copy-to`).
@@ -37,14 +37,14 @@ pub enum DebugStyle {
 
 /// The `--keep-*` flags: the parts of the original pod that a copy retains.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct KeepFlags {
+pub(super) struct KeepFlags {
     metadata: [(&'static str, bool); 2],
     probes: [(&'static str, bool); 3],
     init_containers: bool,
 }
 
 impl KeepFlags {
-    pub fn from_flags(flags: &Flags) -> Self {
+    pub(super) fn from_flags(flags: &Flags) -> Self {
         Self {
             metadata: [
                 ("annotations", flags.is_on("keep-annotations")),
@@ -76,7 +76,7 @@ impl KeepFlags {
 
 impl Profile {
     /// Parses a profile name. Models NewProfileApplier.
-    pub fn from_name(name: &str) -> Result<Self, Error> {
+    pub(super) fn from_name(name: &str) -> Result<Self, Error> {
         Ok(match name {
             "legacy" => Self::Legacy,
             "general" | "auto" => Self::General,
@@ -90,7 +90,7 @@ impl Profile {
 
     /// Sets the security context of the container `name`, and the pod fields that the profile
     /// needs.
-    pub fn apply(self, pod: &mut Value, name: &str, style: DebugStyle) {
+    pub(super) fn apply(self, pod: &mut Value, name: &str, style: DebugStyle) {
         if let DebugStyle::PodCopy(kept) = style
             && self != Self::Legacy
         {
@@ -143,7 +143,7 @@ impl Profile {
 }
 
 /// Overwrites fields of `value` with the booleans and non-empty fields of `new`.
-pub fn overlay(value: &mut Value, new: &Value) {
+pub(super) fn overlay(value: &mut Value, new: &Value) {
     for (name, field) in new.as_map().into_iter().flat_map(Fields::iter) {
         if !field.is_empty() || field.as_bool().is_some() {
             *value.entry(name) = field.clone();
@@ -152,7 +152,7 @@ pub fn overlay(value: &mut Value, new: &Value) {
 }
 
 /// Generates a pod bound to `node` that tolerates every taint. Models generateNodeDebugPod.
-pub fn node_debug_pod(node: &str, name: &str, container: Value) -> Value {
+pub(super) fn node_debug_pod(node: &str, name: &str, container: Value) -> Value {
     let labels = Value::map([("app.kubernetes.io/managed-by", "kubectl-debug".into())]);
     Value::map([
         ("apiVersion", "v1".into()),
@@ -171,7 +171,7 @@ pub fn node_debug_pod(node: &str, name: &str, container: Value) -> Value {
 }
 
 /// Generates a copy of `pod`, ready to be created. Models generatePodCopyWithDebugContainer.
-pub fn pod_copy(pod: &Object, flags: &Flags) -> Value {
+pub(super) fn pod_copy(pod: &Object, flags: &Flags) -> Value {
     let value = pod.to_value();
     let mut spec = value.at("spec").clone();
     spec.make_map().remove("ephemeralContainers");

@@ -8,7 +8,7 @@ use orrery_api::{Object, Value};
 
 const UNKNOWN: &str = "<unknown>";
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
     let target = spec.at("scaleTargetRef");

@@ -8,7 +8,7 @@ use orrery_sim::SharedSort;
 
 /// Describes containers. `running` holds their statuses and their pod, and is `None` for a
 /// template. `space` is a template's extra indentation.
-pub fn describe(
+pub(super) fn describe(
     label: &str,
     containers: &[Value],
     running: Option<(&[Value], &Value)>,
@@ -67,7 +67,7 @@ fn describe_basic_info(container: &Value, status: Option<&Value>, writer: &mut P
 }
 
 /// Writes the seccomp profile from the security context of a pod spec or container.
-pub fn seccomp(spec: &Value, level: usize, writer: &mut PrefixWriter) {
+pub(super) fn seccomp(spec: &Value, level: usize, writer: &mut PrefixWriter) {
     let profile = spec.at_path(&["securityContext", "seccompProfile"]);
     if !profile.is_null() {
         writer.field(level, "SeccompProfile", profile.at("type").text());
@@ -118,7 +118,7 @@ fn state(title: &str, state: &Value, writer: &mut PrefixWriter) {
 }
 
 /// Writes resource limits and requests.
-pub fn resources(resources: &Value, level: usize, writer: &mut PrefixWriter) {
+pub(super) fn resources(resources: &Value, level: usize, writer: &mut PrefixWriter) {
     for (title, field) in [("Limits", "limits"), ("Requests", "requests")] {
         if let Some(map) = resources.at(field).as_map().filter(|map| !map.is_empty()) {
             writer.line(level, format!("{title}:"));
@@ -229,7 +229,7 @@ fn env_value_lines(variable: &Value, container: &Value, pod: Option<&Value>) -> 
 
 /// Resolves a `resourceFieldRef`: the container's request or limit, divided by the divisor and
 /// rounded up. Models ExtractContainerResourceValue.
-pub fn amount(reference: &Value, container: &Value) -> String {
+pub(super) fn amount(reference: &Value, container: &Value) -> String {
     let path: Vec<&str> = reference.at("resource").text().splitn(2, '.').collect();
     let [part, name] = path[..] else { return String::new() };
     let read = |value: &Value| Quantity::parse(&scalar(value));

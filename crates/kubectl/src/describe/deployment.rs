@@ -6,7 +6,7 @@ use crate::revisions;
 use crate::step::{Ctx, Flow};
 use orrery_api::{Object, Value};
 
-pub fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
     writer.heading(&value);

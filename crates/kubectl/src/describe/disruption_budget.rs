@@ -7,7 +7,7 @@ use super::template;
 use crate::step::{Ctx, Flow};
 use orrery_api::Object;
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
     writer.heading(&value);

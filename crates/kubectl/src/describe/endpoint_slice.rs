@@ -6,7 +6,7 @@ use orrery_api::{Object, Value};
 
 const UNSET: &str = "<unset>";
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     writer.heading(&value);
     writer.labels_and_annotations(&value);

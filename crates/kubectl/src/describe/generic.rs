@@ -7,7 +7,7 @@ use super::prefix_writer::{PrefixWriter, scalar};
 use crate::step::{Ctx, Flow};
 use orrery_api::{Object, Value};
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let mut value = object.to_value();
     writer.field(0, "Name", object.name());
     writer.field(0, "Namespace", object.namespace());

@@ -7,7 +7,7 @@ use super::service::endpoints_of_port;
 use crate::step::{Ctx, Flow};
 use orrery_api::{Key, Object, Resource, Value};
 
-pub fn describe_ingress_class(
+pub(super) fn describe_ingress_class(
     _: &mut Ctx<'_>,
     object: &Object,
     writer: &mut PrefixWriter,
@@ -28,7 +28,7 @@ pub fn describe_ingress_class(
     Ok(())
 }
 
-pub fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     let spec = value.at("spec");
     let namespace = object.namespace();

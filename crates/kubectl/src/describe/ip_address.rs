@@ -6,7 +6,7 @@ use super::prefix_writer::{PrefixWriter, format_time, joined};
 use crate::step::{Ctx, Flow};
 use orrery_api::Object;
 
-pub fn describe_service_cidr(
+pub(super) fn describe_service_cidr(
     _: &mut Ctx<'_>,
     object: &Object,
     writer: &mut PrefixWriter,
@@ -31,7 +31,7 @@ pub fn describe_service_cidr(
 }
 
 /// Describes an IPAddress and its parent reference.
-pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     writer.field(0, "Name", object.name());
     writer.labels_and_annotations(&value);

@@ -13,7 +13,7 @@ fn or_unset(value: &Value) -> String {
     if value.is_null() { UNSET.to_owned() } else { scalar(value) }
 }
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
     writer.heading(&value);
@@ -57,7 +57,11 @@ pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> 
     Ok(())
 }
 
-pub fn describe_cron_job(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe_cron_job(
+    _: &mut Ctx<'_>,
+    object: &Object,
+    writer: &mut PrefixWriter,
+) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
     let job = spec.at_path(&["jobTemplate", "spec"]);

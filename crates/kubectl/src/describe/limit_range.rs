@@ -15,7 +15,7 @@ const HEADER: &str =
 const UNDERLINE: &str = "----\t--------\t---\t---\t---------------\t-------------\t\
                      -----------------------";
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     writer.heading(&value);
     table(&[value], "", writer);
@@ -23,7 +23,7 @@ pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> 
 }
 
 /// Writes the limits of all `ranges` as one table, indented by `space`.
-pub fn table(ranges: &[Value], space: &str, writer: &mut PrefixWriter) {
+pub(super) fn table(ranges: &[Value], space: &str, writer: &mut PrefixWriter) {
     writer.line(0, format!("{space}{HEADER}"));
     writer.line(0, format!("{space}{UNDERLINE}"));
     let limits = ranges.iter().flat_map(|range| range.at_path(&["spec", "limits"]).items());

@@ -8,7 +8,7 @@ use crate::step::{Ctx, Flow};
 use orrery_api::rpc::Selection;
 use orrery_api::{Object, Resource, Value};
 
-pub fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     writer.field(0, "Name", object.name());
     writer.labels_and_annotations(&value);

@@ -5,7 +5,7 @@ use super::template;
 use crate::step::{Ctx, Flow};
 use orrery_api::{Codec, Object, Timestamp, Value};
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     let spec = value.at("spec");
     writer.heading(&value);

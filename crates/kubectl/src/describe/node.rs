@@ -14,7 +14,7 @@ use orrery_sim::SharedSort;
 const ROLE_LABEL_PREFIX: &str = "node-role.kubernetes.io/";
 const NODE_LEASE_NAMESPACE: &str = "kube-node-lease";
 
-pub fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let node = object.to_value();
     let (spec, status) = (node.at("spec"), node.at("status"));
     writer.field(0, "Name", object.name());

@@ -7,7 +7,7 @@ use orrery_api::qos::QosClass;
 use orrery_api::{Object, Value};
 use orrery_sim::Time;
 
-pub fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let pod = object.to_value();
     let (spec, status) = (pod.at("spec"), pod.at("status"));
     writer.heading(&pod);

@@ -13,7 +13,7 @@ fn count(status: &Value, field: &str) -> i64 {
     status.at(field).as_int().unwrap_or(0)
 }
 
-pub fn describe_daemon_set(
+pub(super) fn describe_daemon_set(
     ctx: &mut Ctx<'_>,
     object: &Object,
     writer: &mut PrefixWriter,
@@ -41,7 +41,7 @@ pub fn describe_daemon_set(
     Ok(())
 }
 
-pub fn describe_stateful_set(
+pub(super) fn describe_stateful_set(
     ctx: &mut Ctx<'_>,
     object: &Object,
     writer: &mut PrefixWriter,

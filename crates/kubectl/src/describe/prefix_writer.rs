@@ -126,29 +126,29 @@ fn shorten(line: &str) -> String {
 }
 
 /// Formats a timestamp in RFC 1123 format.
-pub fn format_time(value: &Value) -> String {
+pub(crate) fn format_time(value: &Value) -> String {
     Timestamp::load(value).rfc1123()
 }
 
 /// Returns `Terminating (lasts <age>)` if the object has a deletion timestamp.
-pub fn terminating(object: &Value, now: Time) -> Option<String> {
+pub(crate) fn terminating(object: &Value, now: Time) -> Option<String> {
     let deleted = object.at_path(&["metadata", "deletionTimestamp"]);
     let since = (!deleted.is_null()).then(|| age::since(Some(Timestamp::load(deleted)), now))?;
     Some(format!("Terminating (lasts {since})"))
 }
 
 /// Returns `text`, or `<none>` if it is empty.
-pub fn or_none(text: &str) -> &str {
+pub(crate) fn or_none(text: &str) -> &str {
     if text.is_empty() { "<none>" } else { text }
 }
 
 /// Returns a boolean field's value, defaulting to `false` as in Go.
-pub fn is_true(value: &Value) -> bool {
+pub(crate) fn is_true(value: &Value) -> bool {
     value.as_bool().unwrap_or(false)
 }
 
 /// Formats a scalar without quotes; null becomes the empty string.
-pub fn scalar(value: &Value) -> String {
+pub(crate) fn scalar(value: &Value) -> String {
     match value {
         Value::Str(text) => text.to_string(),
         Value::Null => String::new(),
@@ -157,12 +157,12 @@ pub fn scalar(value: &Value) -> String {
 }
 
 /// Joins a list of strings with `separator`.
-pub fn joined(list: &Value, separator: &str) -> String {
+pub(crate) fn joined(list: &Value, separator: &str) -> String {
     list.items().iter().map(Value::text).collect::<Vec<_>>().join(separator)
 }
 
 /// Writes the `Kind/name` of the object's controller owner reference, if any.
-pub fn controlled_by(writer: &mut PrefixWriter, object: &Value) {
+pub(crate) fn controlled_by(writer: &mut PrefixWriter, object: &Value) {
     let owners = object.at_path(&["metadata", "ownerReferences"]).items();
     if let Some(owner) = owners.iter().find(|owner| is_true(owner.at("controller"))) {
         let (kind, name) = (owner.at("kind").text(), owner.at("name").text());
@@ -171,7 +171,7 @@ pub fn controlled_by(writer: &mut PrefixWriter, object: &Value) {
 }
 
 /// Formats a map as Go formats labels, `a=b,c=d`, or as `<none>` if it is empty.
-pub fn format_labels(map: &Value) -> String {
+pub(crate) fn format_labels(map: &Value) -> String {
     let pairs = map.as_map().into_iter().flat_map(|fields| fields.iter());
     let pairs: Vec<String> = pairs.map(|(key, value)| format!("{key}={}", value.text())).collect();
     or_none(&pairs.join(",")).to_owned()

@@ -4,7 +4,7 @@ use super::prefix_writer::{PrefixWriter, is_true, or_none, scalar};
 use crate::step::{Ctx, Flow};
 use orrery_api::Object;
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     writer.field(0, "Name", object.name());
     writer.field(0, "Value", scalar(value.at("value")));

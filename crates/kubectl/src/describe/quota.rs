@@ -5,7 +5,7 @@ use crate::step::{Ctx, Flow};
 use orrery_api::{Object, Value};
 use orrery_sim::SharedSort;
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     writer.heading(&value);
     scopes(&value, 0, writer);
@@ -18,7 +18,7 @@ pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> 
 }
 
 /// Returns the name, used amount and hard limit of each resource.
-pub fn usage(quota: &Value) -> Vec<(String, String, String)> {
+pub(super) fn usage(quota: &Value) -> Vec<(String, String, String)> {
     let (hard, used) = (quota.at_path(&["status", "hard"]), quota.at_path(&["status", "used"]));
     let all = hard.as_map().into_iter().flat_map(|map| map.iter());
     all.map(|(name, amount)| {
@@ -30,7 +30,7 @@ pub fn usage(quota: &Value) -> Vec<(String, String, String)> {
 }
 
 /// Writes the quota's scopes, with their help texts.
-pub fn scopes(quota: &Value, level: usize, writer: &mut PrefixWriter) {
+pub(super) fn scopes(quota: &Value, level: usize, writer: &mut PrefixWriter) {
     let mut scopes: Vec<&str> =
         quota.at_path(&["spec", "scopes"]).items().iter().map(Value::text).collect();
     if scopes.is_empty() {

@@ -10,7 +10,7 @@ use orrery_api::rpc::Selection;
 use orrery_api::types::{LabelSelector, Pod};
 use orrery_api::{Codec, Object, Resource, StrMap};
 
-pub fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
     let is_replica_set = object.resource() == Resource::REPLICASETS;
@@ -38,7 +38,7 @@ pub fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -
 
 /// Formats the number of pods that `owner` controls in each phase. Models
 /// getPodStatusForController.
-pub fn pods(ctx: &mut Ctx<'_>, owner: &Object, labels: Selector) -> Flow<String> {
+pub(super) fn pods(ctx: &mut Ctx<'_>, owner: &Object, labels: Selector) -> Flow<String> {
     let namespace = owner.namespace().into();
     let selection = Selection { namespace, labels, ..Selection::all(Resource::PODS) };
     let pods = match ctx.list(selection)? {
@@ -57,7 +57,7 @@ pub fn pods(ctx: &mut Ctx<'_>, owner: &Object, labels: Selector) -> Flow<String>
 }
 
 /// Writes a table of conditions: type, status and reason.
-pub fn conditions(conditions: &[orrery_api::Value], writer: &mut PrefixWriter) {
+pub(super) fn conditions(conditions: &[orrery_api::Value], writer: &mut PrefixWriter) {
     if conditions.is_empty() {
         return;
     }

@@ -7,7 +7,7 @@ use crate::rules;
 use crate::step::{Ctx, Flow};
 use orrery_api::Object;
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     writer.field(0, "Name", object.name());
     writer.labels_and_annotations(&value);
@@ -19,7 +19,11 @@ pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> 
     Ok(())
 }
 
-pub fn describe_binding(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe_binding(
+    _: &mut Ctx<'_>,
+    object: &Object,
+    writer: &mut PrefixWriter,
+) -> Flow<()> {
     let value = object.to_value();
     writer.field(0, "Name", object.name());
     writer.labels_and_annotations(&value);

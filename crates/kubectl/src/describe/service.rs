@@ -9,7 +9,7 @@ use orrery_api::{Object, Resource, Str, StrMap, Value};
 /// Maximum number of endpoints listed per port.
 const MAX_ENDPOINTS_SHOWN: usize = 3;
 
-pub fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     let spec = value.at("spec");
     writer.heading(&value);
@@ -83,7 +83,7 @@ fn slices(ctx: &mut Ctx<'_>, service: &Object) -> Flow<Option<Vec<Value>>> {
 }
 
 /// Fetches a Service's EndpointSlices and formats the endpoints of the named port.
-pub fn endpoints_of_port(ctx: &mut Ctx<'_>, service: &Object, port: &str) -> Flow<String> {
+pub(super) fn endpoints_of_port(ctx: &mut Ctx<'_>, service: &Object, port: &str) -> Flow<String> {
     Ok(format_endpoints(&slices(ctx, service)?.unwrap_or_default(), port))
 }
 

@@ -4,7 +4,7 @@ use super::prefix_writer::{PrefixWriter, or_none};
 use crate::step::{Ctx, Flow};
 use orrery_api::Object;
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     writer.heading(&value);
     writer.labels_and_annotations(&value);

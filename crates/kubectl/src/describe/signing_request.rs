@@ -24,7 +24,7 @@ const SUBJECT_ATTRIBUTES: [(&str, u8); 7] = [
 const SAN_KINDS: [(&str, u8); 4] =
     [("DNS Names", 2), ("Email Addresses", 1), ("URIs", 6), ("IP Addresses", 7)];
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     let (meta, spec) = (value.at("metadata"), value.at("spec"));
     let Some(request) = SigningRequest::of_field(spec.at("request").text()) else {

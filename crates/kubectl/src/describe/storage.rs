@@ -21,7 +21,11 @@ fn finalizers(object: &Value) -> String {
 }
 
 /// Describes a PersistentVolumeClaim, including the pods that use it.
-pub fn describe_claim(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe_claim(
+    ctx: &mut Ctx<'_>,
+    object: &Object,
+    writer: &mut PrefixWriter,
+) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
     writer.heading(&value);
@@ -57,7 +61,11 @@ pub fn describe_claim(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWri
 }
 
 /// Describes a PersistentVolume.
-pub fn describe_volume(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe_volume(
+    ctx: &mut Ctx<'_>,
+    object: &Object,
+    writer: &mut PrefixWriter,
+) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
     writer.field(0, "Name", object.name());
@@ -118,7 +126,7 @@ fn node_affinity(affinity: &Value, writer: &mut PrefixWriter) {
     }
 }
 
-pub fn describe_storage_class(
+pub(super) fn describe_storage_class(
     _: &mut Ctx<'_>,
     object: &Object,
     writer: &mut PrefixWriter,
@@ -172,7 +180,11 @@ fn topologies(terms: &Value, writer: &mut PrefixWriter) {
 }
 
 /// Describes a CSINode and its drivers. Models describeCSINode.
-pub fn describe_csi_node(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
+pub(super) fn describe_csi_node(
+    _: &mut Ctx<'_>,
+    object: &Object,
+    writer: &mut PrefixWriter,
+) -> Flow<()> {
     let value = object.to_value();
     writer.field(0, "Name", object.name());
     writer.labels_and_annotations(&value);
@@ -201,7 +213,7 @@ pub fn describe_csi_node(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWr
 }
 
 /// Describes a VolumeAttributesClass. Models describeVolumeAttributesClass.
-pub fn describe_volume_attributes_class(
+pub(super) fn describe_volume_attributes_class(
     _: &mut Ctx<'_>,
     object: &Object,
     writer: &mut PrefixWriter,

@@ -6,7 +6,7 @@ use super::prefix_writer::{PrefixWriter, is_true, or_none, scalar};
 use orrery_api::{Fields, Value};
 
 /// Describes volumes. `space` is a template's extra indentation.
-pub fn describe(volumes: &[Value], space: &str, writer: &mut PrefixWriter) {
+pub(super) fn describe(volumes: &[Value], space: &str, writer: &mut PrefixWriter) {
     if volumes.is_empty() {
         return writer.line(0, format!("{space}Volumes:\t<none>"));
     }
@@ -20,7 +20,7 @@ pub fn describe(volumes: &[Value], space: &str, writer: &mut PrefixWriter) {
 
 /// Describes a volume's source.
 // long: one match arm per volume type.
-pub fn source(volume: &Value, writer: &mut PrefixWriter) {
+pub(super) fn source(volume: &Value, writer: &mut PrefixWriter) {
     let mut write_source = |kind: &str, summary: &str, fields: &[(&str, String)]| {
         writer.field(2, "Type", format!("{kind} ({summary})"));
         for (name, value) in fields {

@@ -11,7 +11,7 @@ use orrery_sim::SharedSort;
 
 /// The schema of a resource or field.
 #[derive(Clone, Debug)]
-pub enum Schema {
+pub(super) enum Schema {
     /// A built-in type from the field table.
     Type(&'static Type),
     /// A field of a built-in type.
@@ -23,7 +23,7 @@ pub enum Schema {
 }
 
 /// A named field of a schema.
-pub struct SchemaField {
+pub(super) struct SchemaField {
     pub name: String,
     pub required: bool,
     pub schema: Schema,
@@ -31,7 +31,7 @@ pub struct SchemaField {
 
 impl Schema {
     /// Returns the type as `explain` prints it: `[]Container`, `map[string]string`.
-    pub fn type_name(&self) -> String {
+    pub(super) fn type_name(&self) -> String {
         match self {
             Self::Type(ty) => ty.name.to_owned(),
             Self::Field(_, field) => builtin_type_name(&field.ty, field.go_type),
@@ -40,7 +40,7 @@ impl Schema {
     }
 
     /// Returns the allowed values; empty if the schema is not an enum.
-    pub fn enum_values(&self) -> Vec<String> {
+    pub(super) fn enum_values(&self) -> Vec<String> {
         let enum_values: Vec<String> = match self {
             Self::Type(_) => Vec::new(),
             Self::Field(_, field) => field.values.iter().map(|&value| value.to_owned()).collect(),
@@ -53,7 +53,7 @@ impl Schema {
     }
 
     /// Returns the description of this type or field alone.
-    pub fn description(&self) -> String {
+    pub(super) fn description(&self) -> String {
         match self {
             Self::Type(ty) => descriptions::of_type(ty),
             Self::Field(ty, field) => descriptions::of_field(ty, field.name),
@@ -62,7 +62,7 @@ impl Schema {
     }
 
     /// Returns this schema's description followed by that of its type or elements, one per line.
-    pub fn descriptions(&self) -> String {
+    pub(super) fn descriptions(&self) -> String {
         let inner = match self {
             Self::Type(_) => String::new(),
             Self::Field(_, field) => match innermost(field.ty) {
@@ -80,7 +80,7 @@ impl Schema {
 
     /// Returns the built-in object type, unwrapping lists and maps. `None` for scalars and CRD
     /// schemas.
-    pub fn ty(&self) -> Option<&'static Type> {
+    pub(super) fn ty(&self) -> Option<&'static Type> {
         match self {
             Self::Type(ty) => Some(ty),
             Self::Field(_, field) => match innermost(field.ty) {
@@ -92,7 +92,7 @@ impl Schema {
     }
 
     /// Returns the fields (of the elements, for a list or map), sorted by name.
-    pub fn fields(&self) -> Vec<SchemaField> {
+    pub(super) fn fields(&self) -> Vec<SchemaField> {
         let builtin_fields = |ty: &'static Type| {
             let to_field = |field: &'static Field| SchemaField {
                 name: field.name.to_owned(),

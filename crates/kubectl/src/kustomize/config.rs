@@ -176,7 +176,7 @@ const SCALE_TARGET_REFS: FieldSpecTable = "spec/scaleTargetRef/name:HorizontalPo
 
 /// The field specs of all transformers.
 #[derive(Clone, PartialEq, Debug)]
-pub struct TransformerConfig {
+pub(super) struct TransformerConfig {
     sections: [Vec<FieldSpec>; SECTIONS.len()],
     /// Each kind, with the fields that refer to it by name.
     pub references: Vec<(Gvk, Vec<FieldSpec>)>,
@@ -235,13 +235,13 @@ fn pod_spec_path(kind: &str) -> &'static str {
 
 impl TransformerConfig {
     /// Returns the field specs of a section. Panics if it is not in `SECTIONS`.
-    pub fn section(&self, section: &str) -> &[FieldSpec] {
+    pub(super) fn section(&self, section: &str) -> &[FieldSpec] {
         let at = SECTIONS.iter().position(|(name, _)| *name == section);
         &self.sections[at.expect("the section is listed in SECTIONS")]
     }
 
     /// Merges another configuration into this one.
-    pub fn merge(&mut self, other: &Self) -> Result<(), String> {
+    pub(super) fn merge(&mut self, other: &Self) -> Result<(), String> {
         let pairs = self.sections.iter_mut().zip(&other.sections);
         for ((existing, other), (name, _)) in pairs.zip(SECTIONS) {
             merge(existing, other).map_err(|error| {
@@ -260,7 +260,7 @@ impl TransformerConfig {
     }
 
     /// Parses a `configurations` file and merges it in.
-    pub fn merge_file(&mut self, text: &str) -> Result<(), String> {
+    pub(super) fn merge_file(&mut self, text: &str) -> Result<(), String> {
         let (documents, error) = manifest::read(text);
         if let Some(error) = error {
             return Err(resource::yaml_error_message(&error).to_owned());
@@ -281,7 +281,7 @@ impl TransformerConfig {
 
 /// Appends the specs of `other` that `existing` lacks; fails if they disagree on `create`. Models
 /// FsSlice.MergeAll.
-pub fn merge(existing: &mut Vec<FieldSpec>, other: &[FieldSpec]) -> Result<(), String> {
+pub(super) fn merge(existing: &mut Vec<FieldSpec>, other: &[FieldSpec]) -> Result<(), String> {
     for spec in other {
         let is_same_field = |existing: &&FieldSpec| {
             existing.path == spec.path && existing.gvk.is_selected_by(&spec.gvk)

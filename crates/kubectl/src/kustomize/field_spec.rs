@@ -9,7 +9,7 @@ use orrery_manifest as manifest;
 
 /// A field that a transformer changes.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct FieldSpec {
+pub(super) struct FieldSpec {
     /// The kinds it applies to.
     pub gvk: Gvk,
     /// The slash-separated field path.
@@ -20,7 +20,7 @@ pub struct FieldSpec {
 
 /// The kind of node to create for a missing field.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum CreateKind {
+pub(super) enum CreateKind {
     /// The field stays missing.
     Nothing,
     /// An empty map.
@@ -30,11 +30,11 @@ pub enum CreateKind {
 }
 
 /// A callback for each matched value.
-pub type FieldVisitor<'a> = &'a mut dyn FnMut(&mut Value) -> Result<(), String>;
+pub(super) type FieldVisitor<'a> = &'a mut dyn FnMut(&mut Value) -> Result<(), String>;
 
 impl FieldSpec {
     /// Parses a field spec from a configuration entry.
-    pub fn read(value: &Value) -> Self {
+    pub(super) fn read(value: &Value) -> Self {
         Self {
             gvk: Gvk::from_fields(value),
             path: value.at("path").text().into(),
@@ -43,7 +43,7 @@ impl FieldSpec {
     }
 
     /// Calls `change` on each value at this path in `object`, if the object's kind matches.
-    pub fn visit(
+    pub(super) fn visit(
         &self,
         object: &mut Value,
         create_kind: CreateKind,
@@ -61,7 +61,7 @@ impl FieldSpec {
 }
 
 /// Splits a path at each `delimiter` that is not escaped with a backslash. Models PathSplitter.
-pub fn parts(path: &str, delimiter: char) -> Vec<String> {
+pub(super) fn parts(path: &str, delimiter: char) -> Vec<String> {
     let mut parts: Vec<String> = Vec::new();
     for part in path.strip_prefix(delimiter).unwrap_or(path).split(delimiter) {
         match parts.last_mut().filter(|last| last.ends_with('\\')) {
@@ -115,12 +115,12 @@ fn walk(
 }
 
 /// Returns whether a map has the field, even if it is `null`.
-pub fn has_field(value: &Value, name: &str) -> bool {
+pub(super) fn has_field(value: &Value, name: &str) -> bool {
     value.as_map().is_some_and(|fields| fields.contains_key(name))
 }
 
 /// Formats the error for a node of an unexpected kind. Models InvalidNodeKindError.
-pub fn wrong_kind(wanted: &str, value: &Value) -> String {
+pub(super) fn wrong_kind(wanted: &str, value: &Value) -> String {
     let found = match value {
         Value::Map(_) => "MappingNode",
         Value::List(_) => "SequenceNode",
@@ -131,7 +131,7 @@ pub fn wrong_kind(wanted: &str, value: &Value) -> String {
 }
 
 /// Inserts an entry into a map; `null` counts as an empty map.
-pub fn set_entry(map: &mut Value, key: &str, value: &Value) -> Result<(), String> {
+pub(super) fn set_entry(map: &mut Value, key: &str, value: &Value) -> Result<(), String> {
     match map {
         Value::Map(_) | Value::Null => {
             *map.entry(key) = value.clone();
@@ -142,7 +142,7 @@ pub fn set_entry(map: &mut Value, key: &str, value: &Value) -> Result<(), String
 }
 
 /// Overwrites a scalar; fails on a map or list.
-pub fn set_scalar(scalar: &mut Value, value: Value) -> Result<(), String> {
+pub(super) fn set_scalar(scalar: &mut Value, value: Value) -> Result<(), String> {
     match scalar {
         Value::Map(_) | Value::List(_) => Err(wrong_kind("ScalarNode", scalar)),
         _ => {

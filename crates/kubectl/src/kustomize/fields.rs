@@ -73,7 +73,7 @@ const GENERATOR_ARGS: &str = "GeneratorArgs.namespace:s GeneratorArgs.name:s Gen
                          type:s";
 
 /// Unmarshals `value` as the struct `name`.
-pub fn read(name: &str, value: &Value) -> Result<Value, String> {
+pub(super) fn read(name: &str, value: &Value) -> Result<Value, String> {
     if !matches!(value, Value::Map(_) | Value::Null) {
         let kind = value.go_kind();
         return Err(format!("json: cannot unmarshal {kind} into Go value of type types.{name}"));

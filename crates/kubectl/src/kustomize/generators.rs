@@ -10,7 +10,7 @@ use orrery_api::{Fields, Str, Value, base64, quote};
 const BASE64_LINE_LEN: usize = 70;
 
 /// Runs a kustomization's generators, ConfigMaps first.
-pub fn run(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Resource>, String> {
+pub(super) fn run(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Resource>, String> {
     let lists = [("configMapGenerator", "ConfigMap"), ("secretGenerator", "Secret")];
     let all = lists.iter().flat_map(|(list, kind)| {
         kustomization.at(list).items().iter().map(move |args| (*kind, args))

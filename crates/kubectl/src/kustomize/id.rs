@@ -8,7 +8,7 @@ use orrery_api::{Resource, Str, Value};
 
 /// A group, version and kind. In a selector, an empty part matches anything.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Gvk {
+pub(super) struct Gvk {
     /// The API group; empty for the core group.
     pub group: Str,
     pub version: Str,
@@ -17,7 +17,7 @@ pub struct Gvk {
 
 /// The identity of an object.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct ResId {
+pub(super) struct ResId {
     pub gvk: Gvk,
     pub name: Str,
     /// The namespace as written; may be empty.
@@ -31,7 +31,7 @@ const NON_NAMESPACEABLE: &str = "_non_namespaceable_";
 
 impl Gvk {
     /// Reads an object's `apiVersion` and `kind`.
-    pub fn of(value: &Value) -> Self {
+    pub(super) fn of(value: &Value) -> Self {
         Self::new(value.at("apiVersion").text(), value.at("kind").text())
     }
 
@@ -41,19 +41,19 @@ impl Gvk {
     }
 
     /// Reads the `group`, `version` and `kind` fields of a selector or field spec.
-    pub fn from_fields(value: &Value) -> Self {
+    pub(super) fn from_fields(value: &Value) -> Self {
         let [group, version, kind] =
             ["group", "version", "kind"].map(|name| value.at(name).text().into());
         Self { group, version, kind }
     }
 
-    pub fn api_version(&self) -> String {
+    pub(super) fn api_version(&self) -> String {
         let slash = if self.group.is_empty() { "" } else { "/" };
         format!("{}{slash}{}", self.group, self.version)
     }
 
     /// Returns whether `selector` matches this GVK.
-    pub fn is_selected_by(&self, selector: &Self) -> bool {
+    pub(super) fn is_selected_by(&self, selector: &Self) -> bool {
         let part_matches = |wanted: &Str, actual: &Str| wanted.is_empty() || wanted == actual;
         part_matches(&selector.group, &self.group)
             && part_matches(&selector.version, &self.version)
@@ -73,7 +73,7 @@ impl fmt::Display for Gvk {
 
 impl ResId {
     /// Returns the ID of an object.
-    pub fn of(value: &Value) -> Self {
+    pub(super) fn of(value: &Value) -> Self {
         let (gvk, meta) = (Gvk::of(value), value.at("metadata"));
         let builtin = Resource::of_kind(&gvk.api_version(), &gvk.kind);
         Self {
@@ -85,7 +85,7 @@ impl ResId {
     }
 
     /// Returns the namespace, with `default` for an empty one and a placeholder if cluster-scoped.
-    pub fn effective_namespace(&self) -> &str {
+    pub(super) fn effective_namespace(&self) -> &str {
         match self.namespace.as_str() {
             _ if self.is_cluster_scoped => NON_NAMESPACEABLE,
             "" => "default",
@@ -94,14 +94,14 @@ impl ResId {
     }
 
     /// Returns whether both IDs identify the same object.
-    pub fn is_same(&self, other: &Self) -> bool {
+    pub(super) fn is_same(&self, other: &Self) -> bool {
         self.name == other.name
             && self.effective_namespace() == other.effective_namespace()
             && self.gvk == other.gvk
     }
 
     /// Formats the ID in Go struct syntax, as some upstream errors do.
-    pub fn to_go_syntax(&self) -> String {
+    pub(super) fn to_go_syntax(&self) -> String {
         let Gvk { group, version, kind } = &self.gvk;
         format!(
             "resid.ResId{{Gvk:resid.Gvk{{Group:{group:?}, Version:{version:?}, Kind:{kind:?}, \

@@ -10,7 +10,7 @@ use super::resource::scalar;
 use orrery_api::Value;
 
 /// Applies the kustomization's `images` overrides.
-pub fn replace(
+pub(super) fn replace(
     resources: &mut ResMap,
     config: &TransformerConfig,
     kustomization: &Value,
@@ -110,7 +110,7 @@ fn split(image: &str) -> (&str, &str, &str) {
 }
 
 /// Applies the kustomization's `replicas` overrides.
-pub fn scale(
+pub(super) fn scale(
     resources: &mut ResMap,
     config: &TransformerConfig,
     kustomization: &Value,

@@ -9,7 +9,7 @@ use super::resmap::ResMap;
 use orrery_api::{Fields, Str, Value};
 
 /// Adds the kustomization's labels and annotations to all resources.
-pub fn add(
+pub(super) fn add(
     resources: &mut ResMap,
     config: &TransformerConfig,
     kustomization: &Value,

@@ -8,7 +8,7 @@ use orrery_cli_runtime::files::Files;
 
 /// A file loader rooted at a kustomization's directory.
 #[derive(Clone, Debug)]
-pub struct Loader<'a> {
+pub(super) struct Loader<'a> {
     files: &'a Files,
     /// The absolute path of the directory.
     pub root: String,
@@ -20,7 +20,11 @@ pub struct Loader<'a> {
 
 impl<'a> Loader<'a> {
     /// Creates the loader for the directory given on the command line.
-    pub fn open(files: &'a Files, name: &str, is_unrestricted: bool) -> Result<Self, String> {
+    pub(super) fn open(
+        files: &'a Files,
+        name: &str,
+        is_unrestricted: bool,
+    ) -> Result<Self, String> {
         if is_remote(name) {
             return Err(remote_error(name));
         }
@@ -29,7 +33,7 @@ impl<'a> Loader<'a> {
     }
 
     /// Reads a file, enforcing the load restrictions.
-    pub fn read(&self, name: &str) -> Result<Str, String> {
+    pub(super) fn read(&self, name: &str) -> Result<Str, String> {
         if is_remote(name) {
             return Err(remote_error(name));
         }
@@ -50,7 +54,7 @@ impl<'a> Loader<'a> {
     }
 
     /// Creates the loader for a referenced directory, rejecting cycles.
-    pub fn enter(&self, name: &str) -> Result<Self, String> {
+    pub(super) fn enter(&self, name: &str) -> Result<Self, String> {
         if name.is_empty() {
             return Err("new root cannot be empty".to_owned());
         }
@@ -72,7 +76,7 @@ impl<'a> Loader<'a> {
     }
 
     /// Returns the nesting depth; 0 at the top level.
-    pub fn depth(&self) -> usize {
+    pub(super) fn depth(&self) -> usize {
         self.ancestors.len()
     }
 
@@ -117,7 +121,7 @@ fn is_within(path: &str, dir: &str) -> bool {
 }
 
 /// Returns whether `name` is a URL or a Git repository.
-pub fn is_remote(name: &str) -> bool {
+pub(super) fn is_remote(name: &str) -> bool {
     name.contains("://")
         || ["git@", "github.com/", "github.com:"].iter().any(|s| name.starts_with(s))
 }

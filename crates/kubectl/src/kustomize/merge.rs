@@ -16,7 +16,7 @@ const DIRECTIVE: &str = "$patch";
 const MAX_LIST_ITEMS: usize = 1000;
 
 /// Applies `patch` to `object`. Returns `None` if the patch deletes the object.
-pub fn apply(object: &Value, patch: &Value) -> Result<Option<Value>, String> {
+pub(super) fn apply(object: &Value, patch: &Value) -> Result<Option<Value>, String> {
     let text = |field: &str| object.at(field).text();
     let builtin = Resource::of_kind(text("apiVersion"), text("kind"));
     let shape = builtin.map_or(Shape::Unknown, |resource| Shape::Struct(resource.ty()));

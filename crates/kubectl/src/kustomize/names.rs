@@ -18,13 +18,13 @@ const SKIPPED_KINDS: [(&str, &str); 3] =
 
 /// The end of a name that is extended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum AffixKind {
+pub(super) enum AffixKind {
     Prefix,
     Suffix,
 }
 
 /// Adds a prefix or suffix to the names of all resources.
-pub fn affix(
+pub(super) fn affix(
     resources: &mut ResMap,
     config: &TransformerConfig,
     affix_kind: AffixKind,
@@ -60,7 +60,7 @@ pub fn affix(
 }
 
 /// Moves all resources to the namespace `name`.
-pub fn namespace(
+pub(super) fn namespace(
     resources: &mut ResMap,
     config: &TransformerConfig,
     name: &str,
@@ -120,7 +120,7 @@ fn set_subject_namespaces(binding: &mut Value, namespace: &str) -> Result<(), St
 }
 
 /// Appends a content hash to the name of each resource that needs one.
-pub fn add_hashes(resources: &mut ResMap) {
+pub(super) fn add_hashes(resources: &mut ResMap) {
     for resource in resources.0.iter_mut().filter(|resource| resource.needs_hash_suffix) {
         let name = format!("{}-{}", resource.id().name, digest(resource));
         resource.store_previous_id();

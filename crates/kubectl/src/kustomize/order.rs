@@ -34,7 +34,7 @@ const ORDER_FIRST: [&str; 22] = [
 const ORDER_LAST: [&str; 2] = ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"];
 
 /// Sorts the resources according to `sortOptions`.
-pub fn sort(resources: &mut ResMap, options: &Value) -> Result<(), String> {
+pub(super) fn sort(resources: &mut ResMap, options: &Value) -> Result<(), String> {
     let lists = options.at("legacySortOptions");
     match options.at("order").text() {
         _ if options.is_null() => {}

@@ -13,7 +13,7 @@ use orrery_manifest as manifest;
 
 /// A parsed patch entry.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Patch {
+pub(super) struct Patch {
     body: PatchBody,
     /// The target selector. If `None`, each patch applies to the object that it names.
     target: Option<Value>,
@@ -32,7 +32,7 @@ enum PatchBody {
 }
 
 /// Loads `patchesStrategicMerge`.
-pub fn read_strategic_merge(
+pub(super) fn read_strategic_merge(
     kustomization: &Value,
     loader: &Loader<'_>,
 ) -> Result<Vec<Patch>, String> {
@@ -70,7 +70,7 @@ pub fn read_strategic_merge(
 }
 
 /// Adds the file name to a malformed YAML error. Models kusterr.Handler.
-pub fn with_file_name(error: &str, file: &str) -> String {
+pub(super) fn with_file_name(error: &str, file: &str) -> String {
     match error.contains("MalformedYAMLError") {
         true => format!("{error} in File: {file}"),
         false => error.to_owned(),
@@ -78,7 +78,7 @@ pub fn with_file_name(error: &str, file: &str) -> String {
 }
 
 /// Loads `patches`.
-pub fn read(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Patch>, String> {
+pub(super) fn read(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Patch>, String> {
     let read = |item: &Value| {
         read_one(item, loader)
             .map_err(|error| plugin_config_error("PatchTransformer", item, &error))
@@ -141,7 +141,7 @@ fn operations(text: &str) -> Result<Value, String> {
 }
 
 /// Loads `patchesJson6902`.
-pub fn read_json(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Patch>, String> {
+pub(super) fn read_json(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Patch>, String> {
     let read = |item: &Value| {
         let config = [("jsonOp", "patch"), ("path", "path"), ("target", "target")];
         let present = config.into_iter().filter(|(_, field)| !item.at(field).is_empty());
@@ -183,7 +183,7 @@ fn read_one_json(item: &Value, loader: &Loader<'_>) -> Result<Patch, String> {
 
 impl Patch {
     /// Applies the patch to its targets.
-    pub fn apply(&self, resources: &mut ResMap) -> Result<(), String> {
+    pub(super) fn apply(&self, resources: &mut ResMap) -> Result<(), String> {
         match (&self.body, &self.target) {
             (PatchBody::Json(_), None) => {
                 Err(format!("must specify a target for JSON patch {}", self.source))

@@ -46,7 +46,7 @@ impl ResourceNames {
 }
 
 /// Rewrites every reference to a renamed resource.
-pub fn fix_name_references(
+pub(super) fn fix_name_references(
     resources: &mut ResMap,
     config: &TransformerConfig,
 ) -> Result<(), String> {

@@ -14,7 +14,7 @@ use orrery_api::{Value, quote};
 use orrery_manifest as manifest;
 
 /// Loads a kustomization's replacements, both inline and from files.
-pub fn read(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Value>, String> {
+pub(super) fn read(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Value>, String> {
     let all = kustomization.at("replacements");
     let config = || Value::map([("Replacements", all.clone())]);
     let read = all.items().iter().map(|item| read_one(item, loader));
@@ -47,7 +47,7 @@ fn read_one(item: &Value, loader: &Loader<'_>) -> Result<Vec<Value>, String> {
 }
 
 /// Applies the replacements in order.
-pub fn apply(resources: &mut ResMap, replacements: &[Value]) -> Result<(), String> {
+pub(super) fn apply(resources: &mut ResMap, replacements: &[Value]) -> Result<(), String> {
     for replacement in replacements {
         let (source, targets) = (replacement.at("source"), replacement.at("targets"));
         let literal = replacement.at("sourceValue");
@@ -225,7 +225,7 @@ fn parts(path: &str) -> Vec<String> {
 }
 
 /// Returns the single value at a path such as `spec.containers.0.name`.
-pub fn lookup<'a>(object: &'a Value, path: &str) -> Option<&'a Value> {
+pub(super) fn lookup<'a>(object: &'a Value, path: &str) -> Option<&'a Value> {
     let path = path.replace('[', ".[").replace("..", ".");
     parts(&path).iter().try_fold(object, |value, part| match value {
         Value::Map(fields) => fields.get(part),

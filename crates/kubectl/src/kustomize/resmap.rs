@@ -11,11 +11,11 @@ const MAX_RESOURCES: usize = 1000;
 
 /// The resources of a kustomization, in order.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct ResMap(pub Vec<Resource>);
+pub(super) struct ResMap(pub Vec<Resource>);
 
 impl ResMap {
     /// Appends a resource; fails if its ID is taken or the list is full.
-    pub fn append(&mut self, resource: Resource) -> Result<(), String> {
+    pub(super) fn append(&mut self, resource: Resource) -> Result<(), String> {
         let id = resource.id();
         let has_name = |other: &&Resource| {
             other.value.at_path(&["metadata", "name"])
@@ -31,13 +31,13 @@ impl ResMap {
         Ok(())
     }
 
-    pub fn append_all(&mut self, resources: Vec<Resource>) -> Result<(), String> {
+    pub(super) fn append_all(&mut self, resources: Vec<Resource>) -> Result<(), String> {
         resources.into_iter().try_for_each(|resource| self.append(resource))
     }
 
     /// Adds a generated resource, or replaces or merges with an existing one according to its
     /// `behavior`. Models appendReplaceOrMerge.
-    pub fn absorb(&mut self, mut resource: Resource) -> Result<(), String> {
+    pub(super) fn absorb(&mut self, mut resource: Resource) -> Result<(), String> {
         let id = resource.id();
         let behavior = resource.behavior.clone().unwrap_or_default();
         let replaces = matches!(behavior.as_str(), "merge" | "replace");
@@ -72,20 +72,20 @@ impl ResMap {
     }
 
     /// Formats the resources at `indexes` for an error message.
-    pub fn format_json(&self, indexes: &[usize]) -> String {
+    pub(super) fn format_json(&self, indexes: &[usize]) -> String {
         let all: Vec<String> = indexes.iter().map(|at| self.0[*at].value.to_json()).collect();
         format!("[{}]", all.join(" "))
     }
 
     /// Returns the indexes of the resources with a current or previous ID that satisfies
     /// `predicate`.
-    pub fn matching(&self, predicate: impl Fn(&ResId) -> bool) -> Vec<usize> {
+    pub(super) fn matching(&self, predicate: impl Fn(&ResId) -> bool) -> Vec<usize> {
         let is_match = |at: &usize| self.0[*at].ids().any(|id| predicate(&id));
         (0..self.0.len()).filter(is_match).collect()
     }
 
     /// Returns the index of the only resource whose current or previous ID is `id`.
-    pub fn find(&self, id: &ResId) -> Result<usize, String> {
+    pub(super) fn find(&self, id: &ResId) -> Result<usize, String> {
         let reason = match self.matching(|other| other.is_same(id))[..] {
             [at] => return Ok(at),
             [] => "no matches",
@@ -95,7 +95,7 @@ impl ResMap {
     }
 
     /// Returns the indexes of the resources that a patch's `target` selects.
-    pub fn select(&self, selector: &Value) -> Result<Vec<usize>, String> {
+    pub(super) fn select(&self, selector: &Value) -> Result<Vec<usize>, String> {
         let compiled = SelectorRegex::compile(selector)?;
         let is_selected = |at: &usize| {
             let resource = &self.0[*at];
@@ -112,7 +112,7 @@ impl ResMap {
 
 /// A compiled selector. Each pattern is a regex that must match the whole value. Models
 /// SelectorRegex.
-pub struct SelectorRegex {
+pub(super) struct SelectorRegex {
     /// The patterns for group, version, kind, name and namespace; `None` matches anything.
     patterns: [Option<regex_lite::Regex>; 5],
     labels: Selector,
@@ -120,7 +120,7 @@ pub struct SelectorRegex {
 }
 
 impl SelectorRegex {
-    pub fn compile(selector: &Value) -> Result<Self, String> {
+    pub(super) fn compile(selector: &Value) -> Result<Self, String> {
         let pattern = |name: &str| match selector.at(name).text() {
             "" => Ok(None),
             text => regex_lite::Regex::new(&format!("^(?:{text})$"))
@@ -147,33 +147,33 @@ impl SelectorRegex {
         self.patterns[at].as_ref().is_none_or(|pattern| pattern.is_match(text))
     }
 
-    pub fn matches_gvk(&self, gvk: &Gvk) -> bool {
+    pub(super) fn matches_gvk(&self, gvk: &Gvk) -> bool {
         self.matches_pattern(0, &gvk.group)
             && self.matches_pattern(1, &gvk.version)
             && self.matches_pattern(2, &gvk.kind)
     }
 
-    pub fn matches_name(&self, name: &str) -> bool {
+    pub(super) fn matches_name(&self, name: &str) -> bool {
         self.matches_pattern(3, name)
     }
 
-    pub fn matches_namespace(&self, namespace: &str) -> bool {
+    pub(super) fn matches_namespace(&self, namespace: &str) -> bool {
         self.matches_pattern(4, namespace)
     }
 
     /// Returns whether an object satisfies both the label and the annotation selector.
-    pub fn matches_labels(&self, value: &Value) -> bool {
+    pub(super) fn matches_labels(&self, value: &Value) -> bool {
         let map = |field: &str| StrMap::load(value.at_path(&["metadata", field]));
         self.labels.matches(&map("labels")) && self.annotations.matches(&map("annotations"))
     }
 
     /// Returns whether a label or annotation selector is set.
-    pub fn has_label_selector(&self) -> bool {
+    pub(super) fn has_label_selector(&self) -> bool {
         !(self.labels.is_everything() && self.annotations.is_everything())
     }
 
     /// Returns whether no GVK, name or namespace pattern is set.
-    pub fn has_no_id_patterns(&self) -> bool {
+    pub(super) fn has_no_id_patterns(&self) -> bool {
         self.patterns.iter().all(Option::is_none)
     }
 }

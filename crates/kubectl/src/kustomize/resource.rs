@@ -9,7 +9,7 @@ use orrery_manifest as manifest;
 
 /// An object and its build metadata.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Resource {
+pub(super) struct Resource {
     /// The manifest.
     pub value: Value,
     /// Its previous IDs, oldest first.
@@ -36,12 +36,12 @@ impl From<Value> for Resource {
 
 impl Resource {
     /// Returns the current ID.
-    pub fn id(&self) -> ResId {
+    pub(super) fn id(&self) -> ResId {
         ResId::of(&self.value)
     }
 
     /// Returns the previous IDs, oldest first, with the current group and version.
-    pub fn previous(&self) -> impl Iterator<Item = ResId> {
+    pub(super) fn previous(&self) -> impl Iterator<Item = ResId> {
         let current = self.id().gvk;
         self.previous.iter().cloned().map(move |mut id| {
             (id.gvk.group, id.gvk.version) = (current.group.clone(), current.version.clone());
@@ -50,34 +50,34 @@ impl Resource {
     }
 
     /// Returns the ID from before any transformation.
-    pub fn original(&self) -> ResId {
+    pub(super) fn original(&self) -> ResId {
         self.previous().next().unwrap_or_else(|| self.id())
     }
 
     /// Returns the previous IDs and the current one.
-    pub fn ids(&self) -> impl Iterator<Item = ResId> {
+    pub(super) fn ids(&self) -> impl Iterator<Item = ResId> {
         self.previous().chain([self.id()])
     }
 
     /// Records the current ID; call this before changing it.
-    pub fn store_previous_id(&mut self) {
+    pub(super) fn store_previous_id(&mut self) {
         let id = self.id();
         let namespace = id.effective_namespace().into();
         self.previous.push(ResId { namespace, is_cluster_scoped: false, ..id });
     }
 
     /// Returns whether there is build metadata, in which case upstream's object has annotations.
-    pub fn has_build_metadata(&self) -> bool {
+    pub(super) fn has_build_metadata(&self) -> bool {
         !self.previous.is_empty() || self.behavior.is_some()
     }
 
-    pub fn rename(&mut self, name: impl Into<Str>) {
+    pub(super) fn rename(&mut self, name: impl Into<Str>) {
         *self.value.entry_path(&["metadata", "name"]) = Value::Str(name.into());
     }
 
     /// Prepares to replace `old`: takes its name, namespace and build metadata, and the labels and
     /// annotations not set here. Models CopyMergeMetaDataFieldsFrom.
-    pub fn merge_metadata_from(&mut self, old: &Self) {
+    pub(super) fn merge_metadata_from(&mut self, old: &Self) {
         for field in ["labels", "annotations"] {
             let path = ["metadata", field];
             let merged = merged(old.value.at_path(&path), self.value.at_path(&path));
@@ -93,7 +93,7 @@ impl Resource {
     }
 
     /// Adds the `data` and `binaryData` entries of `old` that are not set here.
-    pub fn merge_data(&mut self, old: &Self) {
+    pub(super) fn merge_data(&mut self, old: &Self) {
         for field in ["data", "binaryData"] {
             let merged = merged(old.value.at(field), self.value.at(field));
             self.set(&[field], merged);
@@ -110,7 +110,7 @@ impl Resource {
     }
 
     /// Returns the object for output, with annotation values converted to strings.
-    pub fn into_value(mut self) -> Value {
+    pub(super) fn into_value(mut self) -> Value {
         let annotations = self.value.at_path(&["metadata", "annotations"]);
         let text = |(key, value): (&Str, &Value)| (key.clone(), Value::from(scalar(value)));
         let annotations: Fields =
@@ -121,7 +121,7 @@ impl Resource {
 }
 
 /// Returns a scalar as a string; empty for null, lists and maps.
-pub fn scalar(value: &Value) -> Str {
+pub(super) fn scalar(value: &Value) -> Str {
     match value {
         Value::Str(text) => text.clone(),
         Value::Null | Value::List(_) | Value::Map(_) => Str::default(),
@@ -137,7 +137,7 @@ fn merged(old: &Value, new: &Value) -> Value {
 
 /// Parses the objects in `text`. Items of Lists come after all other objects. Models
 /// SliceFromBytes.
-pub fn read(text: &str) -> Result<Vec<Resource>, String> {
+pub(super) fn read(text: &str) -> Result<Vec<Resource>, String> {
     let (documents, error) = manifest::read_with_strict_booleans(text);
     if let Some(error) = error {
         return Err(format!("MalformedYAMLError: {}", yaml_error_message(&error)));
@@ -168,7 +168,7 @@ pub fn read(text: &str) -> Result<Vec<Resource>, String> {
 }
 
 /// Returns a syntax error's message without kubectl's prefix.
-pub fn yaml_error_message(error: &manifest::SyntaxError) -> &str {
+pub(super) fn yaml_error_message(error: &manifest::SyntaxError) -> &str {
     error.message.strip_prefix("error converting YAML to JSON: ").unwrap_or(&error.message)
 }
 

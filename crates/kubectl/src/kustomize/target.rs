@@ -46,12 +46,12 @@ const DEPRECATED_FIELDS: [(&str, &str, &str); 6] = [
 
 /// Builds the kustomization at the loader's root. Deprecated fields and unused vars are reported in
 /// `warnings`.
-pub fn build(loader: &Loader<'_>, warnings: &mut Vec<String>) -> Result<Vec<Value>, String> {
+pub(super) fn build(loader: &Loader<'_>, warnings: &mut Vec<String>) -> Result<Vec<Value>, String> {
     KustomizeBuilder { warnings, dirs_loaded: 0 }.build(loader)
 }
 
 /// Formats the error for an invalid built-in plugin configuration. Models configureBuiltinPlugin.
-pub fn plugin_config_error(plugin: &str, config: &Value, error: &str) -> String {
+pub(super) fn plugin_config_error(plugin: &str, config: &Value, error: &str) -> String {
     let config = manifest::to_yaml(config);
     format!("trouble configuring builtin {plugin} with config: `\n{config}`: {error}")
 }

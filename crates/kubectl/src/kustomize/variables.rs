@@ -13,7 +13,7 @@ use orrery_sim::SharedSort;
 
 /// An entry of `vars`.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Variable {
+pub(super) struct Variable {
     name: Str,
     /// The source object (`objref`).
     object: ResId,
@@ -52,7 +52,7 @@ impl Variable {
 }
 
 /// Adds a kustomization's vars and marks the resource that each one refers to.
-pub fn add(
+pub(super) fn add(
     variables: &mut Vec<Variable>,
     resources: &mut ResMap,
     kustomization: &Value,
@@ -82,7 +82,7 @@ pub fn add(
 }
 
 /// Appends `new` to `variables`; fails on a duplicate name.
-pub fn merge(variables: &mut Vec<Variable>, new: Vec<Variable>) -> Result<(), String> {
+pub(super) fn merge(variables: &mut Vec<Variable>, new: Vec<Variable>) -> Result<(), String> {
     for variable in new {
         if variables.iter().any(|other| other.name == variable.name) {
             return Err(format!("var '{}' already encountered", variable.name));
@@ -93,7 +93,7 @@ pub fn merge(variables: &mut Vec<Variable>, new: Vec<Variable>) -> Result<(), St
 }
 
 /// Substitutes all variables. Returns a warning if some were never used.
-pub fn resolve(
+pub(super) fn resolve(
     resources: &mut ResMap,
     config: &TransformerConfig,
     variables: &[Variable],

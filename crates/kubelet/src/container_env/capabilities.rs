@@ -36,7 +36,7 @@ const DEFAULT: u64 = 0xa804_25fb;
 const ALL: u64 = 0x01ff_ffff_ffff;
 
 /// Returns the bounding set of a container with these settings.
-pub fn bounding_set(capabilities: &Value, is_privileged: bool) -> u64 {
+pub(super) fn bounding_set(capabilities: &Value, is_privileged: bool) -> u64 {
     let bits = |list: &str| {
         let names = capabilities.at(list).items().iter().map(|name| name.text());
         let bit = |name: &str| {
@@ -50,7 +50,7 @@ pub fn bounding_set(capabilities: &Value, is_privileged: bool) -> u64 {
 }
 
 /// Returns the contents of `/proc/1/status` for a container with this bounding set.
-pub fn proc_status(bounding: u64, identity: &ProcessEnv) -> Str {
+pub(super) fn proc_status(bounding: u64, identity: &ProcessEnv) -> Str {
     // Non-root processes start with no effective capabilities.
     let active = if identity.uid == 0 { bounding } else { 0 };
     let ProcessEnv { uid: user, gid: group, groups, .. } = identity;

@@ -9,7 +9,12 @@ use orrery_sim::Time;
 use orrery_userland::ProcessEnv;
 
 /// Returns the file of a pod. On the host's network, that is a copy of the node's.
-pub fn hosts_file(pod: &PodSpec, identity: &ProcessEnv, disks: &mut Disks, now: Time) -> String {
+pub(super) fn hosts_file(
+    pod: &PodSpec,
+    identity: &ProcessEnv,
+    disks: &mut Disks,
+    now: Time,
+) -> String {
     let ProcessEnv { hostname, fqdn, address, .. } = identity;
     let mut text = if pod.host_network {
         let of_node = disks.machine_file("/etc/hosts", now);

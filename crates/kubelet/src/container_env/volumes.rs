@@ -15,7 +15,7 @@ use orrery_userland::files::Entry;
 
 /// Rewrites the pod's volumes whose sources have changed, skipping those not created yet. Returns
 /// whether any changed.
-pub fn refresh(worker: &PodWorker, host: &mut NodeContext, now: Time) -> bool {
+pub(crate) fn refresh(worker: &PodWorker, host: &mut NodeContext, now: Time) -> bool {
     let (pod, config) = (&worker.pod, host.config.clone());
     let services = Default::default();
     let inputs = ContainerInputs {
@@ -50,7 +50,7 @@ pub fn refresh(worker: &PodWorker, host: &mut NodeContext, now: Time) -> bool {
 
 /// Returns an error message if a mount's `subPathExpr` does not expand to a path inside its volume.
 /// Models makeMounts.
-pub fn verify_sub_path(mount: &Value, env: &[(Str, Str)]) -> Option<String> {
+pub(super) fn verify_sub_path(mount: &Value, env: &[(Str, Str)]) -> Option<String> {
     let expression = mount.at("subPathExpr").text();
     let names = expression.split("$(").skip(1).filter_map(|rest| Some(rest.split_once(')')?.0));
     let is_set = |name: &str| env.iter().any(|(known, value)| known == name && !value.is_empty());

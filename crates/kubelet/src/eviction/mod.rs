@@ -2,5 +2,5 @@
 //!
 //! Models pkg/kubelet/eviction.
 
-pub mod local_storage;
-pub mod node_pressure;
+pub(crate) mod local_storage;
+pub(crate) mod node_pressure;

@@ -12,7 +12,7 @@ use orrery_sim::Duration;
 
 /// The action of a probe.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Handler {
+pub(crate) enum Handler {
     Http {
         endpoint: Endpoint,
         is_tls: bool,
@@ -27,7 +27,7 @@ pub enum Handler {
 
 /// The address that a probe connects to.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Endpoint {
+pub(crate) struct Endpoint {
     /// The probe's `host`; empty for the pod's IP address.
     pub host: Str,
     pub port: u16,
@@ -35,7 +35,7 @@ pub struct Endpoint {
 
 /// The result of one attempt.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum ProbeResponse {
+pub(crate) enum ProbeResponse {
     Success,
     /// An HTTP status code.
     Status(u16),
@@ -56,14 +56,14 @@ pub enum ProbeResponse {
 
 impl ProbeResponse {
     /// Converts a command's exit code and output.
-    pub fn from_exit(code: i32, text: &str) -> Self {
+    pub(crate) fn from_exit(code: i32, text: &str) -> Self {
         if code == 0 { Self::Success } else { Self::Failed(text.trim_end().to_owned()) }
     }
 }
 
 impl Handler {
     /// Reads the handler of a probe.
-    pub fn load(spec: &Value, container: &Container) -> Option<Self> {
+    pub(crate) fn load(spec: &Value, container: &Container) -> Option<Self> {
         let exec = spec.at_path(&["exec", "command"]);
         if !exec.is_null() {
             return Some(Self::Exec(images::listed(exec)));
@@ -102,7 +102,7 @@ impl Handler {
 
     /// Returns the result of connecting to a server of this protocol, or `None` if the server's
     /// HTTP response decides it.
-    pub fn handshake(&self, server: Protocol) -> Option<ProbeResponse> {
+    pub(crate) fn handshake(&self, server: Protocol) -> Option<ProbeResponse> {
         match (self, server) {
             (Self::Http { .. }, Protocol::Any)
             | (Self::Http { is_tls: false, .. }, Protocol::Http)
@@ -116,7 +116,12 @@ impl Handler {
     }
 
     /// Returns Go's error message for a failed connection or a timeout.
-    pub fn describe(&self, error: &ProbeResponse, pod_ip: &str, timeout: Duration) -> String {
+    pub(crate) fn describe(
+        &self,
+        error: &ProbeResponse,
+        pod_ip: &str,
+        timeout: Duration,
+    ) -> String {
         let secs = timeout.as_secs();
         let Endpoint { host, port } = match self {
             Self::Http { endpoint, .. } | Self::Tcp(endpoint) | Self::Grpc(endpoint) => endpoint,

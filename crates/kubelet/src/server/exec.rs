@@ -24,7 +24,7 @@ const KILLED: i32 = 137;
 
 /// An exec or attach session.
 #[derive(Clone, Debug)]
-pub struct ExecSession {
+pub(super) struct ExecSession {
     /// The process's channel in the interpreter, once started. Channel 0 is the main process.
     channel: Option<u32>,
     /// Stdin that has not been passed to the process yet.
@@ -53,7 +53,7 @@ type OutputChunk = (Channel, Str);
 
 impl ExecSession {
     /// Returns whether there is input or output to handle, now or before `next_poll`.
-    pub fn needs_poll(&self, inside: Option<&PodProcesses>, next_poll: Time) -> bool {
+    pub(super) fn needs_poll(&self, inside: Option<&PodProcesses>, next_poll: Time) -> bool {
         let (Some(inside), Some(channel @ 1..)) = (inside, self.channel) else { return true };
         let is_pressed = self.is_interrupted || self.has_eof || self.has_overflowed;
         let is_quiet = self.input.is_empty() && !self.is_stdin_closed && !is_pressed;
@@ -65,7 +65,7 @@ impl ExecSession {
     }
 
     /// Creates a session whose process has not been started or attached yet.
-    pub fn new(options: &ExecOptions) -> Self {
+    pub(super) fn new(options: &ExecOptions) -> Self {
         Self {
             channel: None,
             input: options.input.as_ref().map(Str::to_string).unwrap_or_default(),
@@ -82,7 +82,7 @@ impl ExecSession {
     }
 
     /// Handles a message from the client, whose first character is the channel.
-    pub fn on_client_message(&mut self, text: &str) {
+    pub(super) fn on_client_message(&mut self, text: &str) {
         let mut chars = text.chars();
         match chars.next() {
             Some(STDIN) if self.input.len() + text.len() <= INPUT_MAX => {
@@ -127,7 +127,7 @@ impl ExecSession {
 }
 
 /// Encodes an exit code as the session's final message.
-pub fn exit_message(code: i32) -> String {
+pub(super) fn exit_message(code: i32) -> String {
     if code == 0 {
         return format!("{ERROR}{{\"metadata\":{{}},\"status\":\"Success\"}}");
     }

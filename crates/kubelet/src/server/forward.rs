@@ -21,7 +21,7 @@ const HEADERS_END: &str = "\r\n\r\n";
 
 /// The forwarded connections of one client.
 #[derive(Clone, Debug)]
-pub struct PortForwardSession {
+pub(super) struct PortForwardSession {
     connections: Vec<ForwardedConnection>,
     has_begun: bool,
 }
@@ -49,7 +49,7 @@ enum ParsedRequest {
 
 impl PortForwardSession {
     /// Creates a session with one connection per port.
-    pub fn new(ports: &[u16]) -> Self {
+    pub(super) fn new(ports: &[u16]) -> Self {
         let conn = |port: &u16| ForwardedConnection {
             port: *port,
             buffer: String::new(),
@@ -60,7 +60,7 @@ impl PortForwardSession {
     }
 
     /// Buffers a message from the client, whose first character is the channel.
-    pub fn on_client_message(&mut self, text: &str) {
+    pub(super) fn on_client_message(&mut self, text: &str) {
         let mut chars = text.chars();
         let channel = chars.next().map_or(0, |channel| channel as usize);
         let conn = self.connections.get_mut(channel / 2).filter(|_| channel.is_multiple_of(2));

@@ -23,7 +23,7 @@ use orrery_userland::{Input, Stream as Channel};
 
 /// The progress of a log request.
 #[derive(Clone, Default, Debug)]
-pub struct LogCursor {
+pub(super) struct LogCursor {
     /// The time up to which lines have been sent; `None` before the first poll.
     sent_until: Option<Time>,
     /// The number of bytes sent.
@@ -41,7 +41,7 @@ pub struct LogLine {
 
 /// Selects the container instance whose log is requested, or fails with an HTTP status code and
 /// message.
-pub fn select_instance<'a>(
+pub(super) fn select_instance<'a>(
     worker: &PodWorker,
     runtime: Option<&'a PodRuntime>,
     name: &str,

@@ -14,7 +14,7 @@ mod log;
 mod port;
 pub(super) mod stats;
 
-pub use log::LogLine;
+pub(crate) use log::LogLine;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -37,14 +37,14 @@ const SERVICES_TIMEOUT: Duration = Duration::from_secs(1);
 /// The longest interval between polls of an open stream.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The error for a container runtime that is not running.
-pub const UNAVAILABLE: &str = "rpc error: code = Unavailable desc = connection error: desc = \"transport: \
+pub(crate) const UNAVAILABLE: &str = "rpc error: code = Unavailable desc = connection error: desc = \"transport: \
      Error while dialing: dial unix /var/run/containerd/containerd.sock: connect: no such file or \
      directory\"";
 const TEXT_PLAIN: &str = "text/plain";
 
 /// The kubelet server's open requests.
 #[derive(Clone, Default, Debug)]
-pub struct Server {
+pub(crate) struct Server {
     streams: BTreeMap<u32, Stream>,
     next: u32,
 }

@@ -1,5 +1,5 @@
-//! Stand-in kubelets for a bare cluster: a pod is running and ready half a second after it is bound, a
-//! deleted pod is removed immediately, and Leases are renewed. Nothing else happens.
+//! Stand-in kubelets for a bare cluster: a pod is running and ready half a second after it is
+//! bound, a deleted pod is removed immediately, and Leases are renewed. Nothing else happens.
 //!
 //! Like kwok, one component acts for all nodes with a single pod cache; each request is sent as the
 //! user of its node. Models no code of Kubernetes; the recordings of bare clusters were made with

@@ -17,7 +17,7 @@ use orrery_sim::{Address, Duration, Effect, Outbox, Queue, RecordId, Rng, Shared
 use orrery_testkit::FakeServer;
 
 /// Returns the configuration of a node with 4 CPUs and 8 GiB.
-pub fn config(name: &str) -> Config {
+pub(crate) fn config(name: &str) -> Config {
     let amounts =
         [("cpu", "4"), ("ephemeral-storage", "100Gi"), ("memory", "8Gi"), ("pods", "110")];
     let quantity = |(name, text): (&str, &str)| (Str::from(name), Quantity::parse(text).unwrap());

@@ -11,7 +11,7 @@ use orrery_api::Timestamp;
 
 impl PodWorker {
     /// Runs everything that is due and rearms the timer.
-    pub fn on_wake(&mut self, host: &mut NodeContext, out: &mut Out) {
+    pub(crate) fn on_wake(&mut self, host: &mut NodeContext, out: &mut Out) {
         let now = out.now();
         if self.armed.is_some_and(|armed| armed <= now) {
             self.armed = None;

@@ -20,7 +20,7 @@ const ETCD_SERVER_CERT: &str = "/etc/kubernetes/pki/etcd/server.crt";
 const ETCD_CA: &str = "/etc/kubernetes/pki/etcd/ca.crt";
 
 /// Returns the failure of an API server with these flags that cannot connect to etcd.
-pub fn connection_failure(
+pub(super) fn connection_failure(
     name: &str,
     flags: &[Flag],
     fs: &ContainerFs<'_>,

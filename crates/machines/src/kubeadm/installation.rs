@@ -16,7 +16,7 @@ use orrery_manifest::{self as manifest, to_yaml};
 use orrery_sim::{Duration, Rng, SharedSort};
 
 /// The default image repository.
-pub const REPOSITORY: &str = "registry.k8s.io";
+pub(crate) const REPOSITORY: &str = "registry.k8s.io";
 /// The controller manager's flags that kubeadm sets only if there is a pod subnet.
 const POD_SUBNET_FLAGS: [&str; 3] =
     ["allocate-node-cidrs", "cluster-cidr", "service-cluster-ip-range"];
@@ -47,18 +47,18 @@ pub struct Installation {
 }
 
 /// Parses an IPv4 CIDR into its network address and prefix length.
-pub fn parse_cidr(text: &str) -> Option<(Ipv4Addr, u8)> {
+pub(crate) fn parse_cidr(text: &str) -> Option<(Ipv4Addr, u8)> {
     let range = Prefix::parse(text)?.to_ipv4()?;
     Some((range.address(), range.prefix_len()))
 }
 
 /// Parses the first document of a YAML text.
-pub fn document(text: &str) -> Value {
+pub(crate) fn document(text: &str) -> Value {
     manifest::read(text).0.into_iter().next().map(|it| it.value).unwrap_or_default()
 }
 
 /// Applies a merge patch, which may be absent.
-pub fn merged(base: Value, patch: &Value) -> Value {
+pub(crate) fn merged(base: Value, patch: &Value) -> Value {
     if patch.is_null() { base } else { apply_merge(&base, patch) }
 }
 

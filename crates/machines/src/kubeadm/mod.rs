@@ -16,9 +16,11 @@ use orrery_api::{Str, Value, base64};
 use orrery_sim::{Duration, SharedSort, Time};
 use orrery_userland::files::{Entry, FileKind};
 
-pub use installation::{Installation, REPOSITORY, document, merged, parse_cidr};
-pub use objects::{
-    PhaseObjects, config_map, configuration, default_token_options, initial_token, objects,
+pub use installation::Installation;
+pub(crate) use installation::{REPOSITORY, document, merged, parse_cidr};
+pub use objects::objects;
+pub(crate) use objects::{
+    PhaseObjects, config_map, configuration, default_token_options, initial_token,
 };
 
 /// The static pod directory.
@@ -40,7 +42,7 @@ const DEPENDENCY_TAGS: [(&str, [&str; 3]); 3] = [
 ];
 
 /// Returns the image tags of etcd, CoreDNS and pause for a Kubernetes version.
-pub fn dependency_tags(version: &str) -> [&'static str; 3] {
+pub(crate) fn dependency_tags(version: &str) -> [&'static str; 3] {
     let matches_minor = |minor: &str| {
         version.strip_prefix(minor).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
     };
@@ -62,7 +64,7 @@ pub fn images(version: &str, repository: &str) -> Vec<String> {
 }
 
 /// Renders a manifest template with the cluster's API server URL and versions.
-pub fn render_template(template: &str, info: &MachineInfo) -> String {
+pub(crate) fn render_template(template: &str, info: &MachineInfo) -> String {
     let mut text = template.replace("$SERVER", &info.server_url);
     let repository = info.setting("imageRepository", REPOSITORY);
     if repository != REPOSITORY {
@@ -72,7 +74,7 @@ pub fn render_template(template: &str, info: &MachineInfo) -> String {
 }
 
 /// Rewrites a manifest's image tags from one Kubernetes version to another.
-pub fn retag_images(manifest: &str, from: &str, to: &str) -> String {
+pub(crate) fn retag_images(manifest: &str, from: &str, to: &str) -> String {
     let text = manifest.replace(&format!(":v{from}"), &format!(":v{to}"));
     let tags = dependency_tags(from).into_iter().zip(dependency_tags(to));
     let retag = |text: String, (from, to): (&str, &str)| {
@@ -102,7 +104,7 @@ pub fn manifests(info: &MachineInfo) -> Vec<(&'static str, String)> {
 }
 
 /// Writes the files of `kubeadm init` or `kubeadm join`.
-pub fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
+pub(crate) fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
     if !info.has_joined {
         return;
     }
@@ -158,7 +160,7 @@ fn kubeconfig_with_cert(info: &MachineInfo, label: &str, certificate: Certificat
 }
 
 /// Returns a kubeconfig for an additional user, with a certificate valid from `now` for `validity`.
-pub fn kubeconfig_for_user(
+pub(crate) fn kubeconfig_for_user(
     info: &MachineInfo,
     (user, group): (&str, &str),
     now: Time,
@@ -170,12 +172,12 @@ pub fn kubeconfig_for_user(
 }
 
 /// Returns a kubeconfig for an additional user who authenticates with a token.
-pub fn kubeconfig_with_token(info: &MachineInfo, user: &str, token: &str) -> String {
+pub(crate) fn kubeconfig_with_token(info: &MachineInfo, user: &str, token: &str) -> String {
     kubeconfig(info, &Authority::of_cluster(info), user, &format!("    token: {token}\n"))
 }
 
 /// Returns the files that kubeadm writes at `now` when it sets up a master.
-pub fn master_files(info: &MachineInfo, now: Time) -> Vec<(Str, Entry)> {
+pub(crate) fn master_files(info: &MachineInfo, now: Time) -> Vec<(Str, Entry)> {
     let mut disk = DiskBuilder::new(now);
     install(info, &mut disk);
     super::system::install_etcd_data(&mut disk);
@@ -184,7 +186,7 @@ pub fn master_files(info: &MachineInfo, now: Time) -> Vec<(Str, Entry)> {
 }
 
 /// Returns the files that `kubeadm join` and the kubelet write at `now`.
-pub fn worker_files(info: &MachineInfo, now: Time) -> Vec<(Str, Entry)> {
+pub(crate) fn worker_files(info: &MachineInfo, now: Time) -> Vec<(Str, Entry)> {
     let (mut disk, authority) = (DiskBuilder::new(now), Authority::of_cluster(info));
     disk.text(&format!("{PKI}/ca.crt"), 0o644, authority.own());
     install_kubelet(&MachineInfo { has_joined: true, ..info.clone() }, &mut disk);
@@ -200,7 +202,7 @@ fn kubelet_config(info: &MachineInfo) -> String {
 }
 
 /// Returns the KubeletConfiguration with the machine's CRI socket.
-pub fn kubelet_config_of(info: &MachineInfo) -> String {
+pub(crate) fn kubelet_config_of(info: &MachineInfo) -> String {
     kubelet_config(info).replace(super::Engine::Containerd.socket(), info.runtime.socket())
 }
 

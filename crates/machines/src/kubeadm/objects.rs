@@ -68,7 +68,7 @@ const READERS: [(&str, &str, &str, &[RbacSubject]); 3] = [
 ];
 
 /// Returns the default expiry, usages and groups of a token created at `now`.
-pub fn default_token_options(now: Time) -> Terms {
+pub(crate) fn default_token_options(now: Time) -> Terms {
     Terms {
         description: String::new(),
         expires: Some(now + TOKEN_TTL),
@@ -78,7 +78,7 @@ pub fn default_token_options(now: Time) -> Terms {
 }
 
 /// Returns the ClusterConfiguration as kubeadm stores it.
-pub fn configuration(info: &MachineInfo) -> String {
+pub(crate) fn configuration(info: &MachineInfo) -> String {
     if let Some(installation) = &info.installation {
         return orrery_manifest::to_yaml(&installation.cluster);
     }
@@ -114,13 +114,13 @@ fn binding(kind: &str, meta: &str, role: (&str, &str), grantees: &[(&str, &str)]
 }
 
 /// Returns the cluster's initial bootstrap token.
-pub fn initial_token(info: &MachineInfo) -> Token {
+pub(crate) fn initial_token(info: &MachineInfo) -> Token {
     Token::random(&mut info.rng.split("the first bootstrap token"))
 }
 
 /// A set of API objects that one kubeadm phase creates.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum PhaseObjects {
+pub(crate) enum PhaseObjects {
     /// CoreDNS and its Service.
     Dns,
     /// The kube-proxy DaemonSet.
@@ -138,7 +138,7 @@ impl PhaseObjects {
         [Self::Dns, Self::Proxy, Self::Discovery, Self::KubeletConfig, Self::ClusterConfig];
 
     /// Returns the objects as YAML.
-    pub fn manifests(self, master: &MachineInfo) -> String {
+    pub(crate) fn manifests(self, master: &MachineInfo) -> String {
         match self {
             Self::Dns => render_template(DNS, master).replace("10.96.0.10", &master.service_ip(10)),
             Self::Proxy => {
@@ -161,7 +161,7 @@ impl PhaseObjects {
 }
 
 /// Returns the manifest of a ConfigMap with one key.
-pub fn config_map(namespace: &str, name: &str, key: &str, text: &str) -> String {
+pub(crate) fn config_map(namespace: &str, name: &str, key: &str, text: &str) -> String {
     format!(
         "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {name}\n  namespace: \
          {namespace}\ndata:\n  {key}: |\n{}",

@@ -20,7 +20,7 @@ const ALLOWED_LABELS: &str = "beta.kubernetes.io/arch, beta.kubernetes.io/instan
     topology.kubernetes.io/zone";
 
 /// Returns what the simulation does with a flag; `None` if the kubelet does not know it.
-pub fn flag_support(name: &str) -> Option<Support> {
+pub(super) fn flag_support(name: &str) -> Option<Support> {
     Table::of(SUPPORT, "kubelet").support(name)
 }
 
@@ -60,7 +60,7 @@ impl Ignored {
 }
 
 /// Writes the flags that have a configuration key into `config`, since flags take precedence.
-pub fn apply_flags(flags: &[Flag], config: &mut Value) -> Result<(), String> {
+pub(super) fn apply_flags(flags: &[Flag], config: &mut Value) -> Result<(), String> {
     for Flag { name, value } in flags {
         let invalid = |reason: String| {
             format!("invalid argument {} for \"--{name}\" flag: {reason}", quote(value))
@@ -116,7 +116,7 @@ fn parse_taint(text: &str) -> Value {
 }
 
 /// Returns the taints of `registerWithTaints`.
-pub fn taints(config: &Value) -> Result<Vec<Taint>, String> {
+pub(super) fn taints(config: &Value) -> Result<Vec<Taint>, String> {
     let taint = |it: &Value| {
         let [key, value, effect] = ["key", "value", "effect"].map(|at| Str::from(it.at(at).text()));
         if !["NoSchedule", "PreferNoSchedule", "NoExecute"].contains(&effect.as_str()) {
@@ -128,7 +128,7 @@ pub fn taints(config: &Value) -> Result<Vec<Taint>, String> {
 }
 
 /// Parses `--node-labels`. Models ValidateKubeletFlags.
-pub fn labels(flag: &str) -> Result<Vec<(Str, Str)>, String> {
+pub(super) fn labels(flag: &str) -> Result<Vec<(Str, Str)>, String> {
     let labels: Vec<_> = flag.split(',').filter_map(|it| it.split_once('=')).collect();
     let is_forbidden = |key: &&str| {
         let domain = format!(".{}", key.split_once('/').unwrap_or_default().0);
@@ -151,7 +151,7 @@ pub fn labels(flag: &str) -> Result<Vec<(Str, Str)>, String> {
 }
 
 /// Reads the settings for resources and DNS, or returns the kubelet's error.
-pub fn read(config: &Value, ignored: &mut Ignored) -> Result<Options, String> {
+pub(super) fn read(config: &Value, ignored: &mut Ignored) -> Result<Options, String> {
     let servers: Vec<&str> = config.at("clusterDNS").items().iter().map(Value::text).collect();
     let mut options = Options {
         cluster_dns: servers.join(",").into(),

@@ -12,12 +12,12 @@ use orrery_sim::{Duration, Fingerprint, Time};
 /// Maximum number of unmanaged containers per machine.
 const UNMANAGED_MAX: usize = 50;
 /// The time limit for attached runs and exec, and the grace period for stop.
-pub const TIMEOUT: Duration = Duration::from_secs(10);
+pub(super) const TIMEOUT: Duration = Duration::from_secs(10);
 const PAUSE: &str = "registry.k8s.io/pause:3.10.2";
 
 /// A container as runtime clients list it.
 #[derive(Clone, Debug, Default)]
-pub struct ContainerSummary {
+pub(super) struct ContainerSummary {
     /// The containerd namespace.
     pub namespace: String,
     pub id: String,
@@ -34,7 +34,7 @@ pub struct ContainerSummary {
 }
 
 /// Lists the unmanaged containers of all namespaces.
-pub fn list_unmanaged(ctx: &MachineContext<'_>) -> Vec<ContainerSummary> {
+pub(super) fn list_unmanaged(ctx: &MachineContext<'_>) -> Vec<ContainerSummary> {
     let summarize = |it: &UnmanagedContainer| ContainerSummary {
         namespace: it.namespace.clone(),
         id: it.id.clone(),
@@ -50,7 +50,10 @@ pub fn list_unmanaged(ctx: &MachineContext<'_>) -> Vec<ContainerSummary> {
 }
 
 /// Lists the pod containers and unmanaged containers of a namespace.
-pub fn list_in_namespace(namespace: &str, ctx: &MachineContext<'_>) -> Vec<ContainerSummary> {
+pub(super) fn list_in_namespace(
+    namespace: &str,
+    ctx: &MachineContext<'_>,
+) -> Vec<ContainerSummary> {
     let kubelet = ctx.kubelet.filter(|_| namespace == ctr::namespace_of_pods(ctx));
     let pods = kubelet
         .into_iter()
@@ -90,7 +93,7 @@ fn list_for_pod(record: &Seen<'_>, ctx: &MachineContext<'_>) -> Vec<ContainerSum
 }
 
 /// Finds a container by name or ID prefix.
-pub fn find_container(
+pub(super) fn find_container(
     namespace: &str,
     name_or_id: &str,
     ctx: &MachineContext<'_>,
@@ -102,7 +105,7 @@ pub fn find_container(
 }
 
 /// Returns an image's fully qualified name and digest, or the registry's error.
-pub fn resolve_image(image: &str) -> Result<(Str, String), String> {
+pub(super) fn resolve_image(image: &str) -> Result<(Str, String), String> {
     let reference = Reference::parse(image)?;
     let found = resolve(&reference).map_err(|error| error.0.to_string())?;
     let digest = digest_text(found.digest);
@@ -110,7 +113,7 @@ pub fn resolve_image(image: &str) -> Result<(Str, String), String> {
 }
 
 /// Creates and starts a container. An empty name is derived from the image and the ID.
-pub fn create(
+pub(super) fn create(
     (namespace, name): (&str, &str),
     (image, args): (&str, &[&str]),
     variables: &[&str],
@@ -138,7 +141,7 @@ pub fn create(
 
 /// Waits for a new container to exit, for at most `TIMEOUT`, and removes it on exit if
 /// `auto_remove`.
-pub fn run_attached(
+pub(super) fn run_attached(
     mut container: UnmanagedContainer,
     auto_remove: bool,
     ctx: &MachineContext<'_>,
@@ -159,7 +162,7 @@ pub fn run_attached(
 
 impl ContainerSummary {
     /// Stops the container, killing it after `grace`.
-    pub fn stop(self, grace: Duration, ctx: &MachineContext<'_>, result: &mut ToolResult) {
+    pub(super) fn stop(self, grace: Duration, ctx: &MachineContext<'_>, result: &mut ToolResult) {
         result.effects.extend(self.pod.map(|(pod, name)| Effect::StopContainer(pod, name)));
         if let Some(mut container) = self.unmanaged {
             result.duration = result.duration.max(container.stop(ctx.now, grace));
@@ -169,7 +172,7 @@ impl ContainerSummary {
 
     /// Returns the effect that removes the container. A pod container is only stopped, because the
     /// kubelet removes it.
-    pub fn remove(self, is_forced: bool) -> Result<Effect, String> {
+    pub(super) fn remove(self, is_forced: bool) -> Result<Effect, String> {
         match self.pod {
             _ if self.ended.is_none() && !is_forced => {
                 Err(format!("cannot remove container {}: container is running", quote(&self.name)))

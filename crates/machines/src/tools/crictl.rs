@@ -29,7 +29,7 @@ fn parse<'a>(program: &str, args: &[&'a str]) -> Result<Args<'a>, FlagError> {
 }
 
 /// Runs `crictl COMMAND`.
-pub fn crictl(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, ToolResult> {
+pub(super) fn crictl(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, ToolResult> {
     let global = parse("crictl", args)?;
     let (typed, rest) = match global.operands.split_first() {
         _ if global.has("v") => return Ok(ToolResult::stdout("crictl version v1.36.0\n")),
@@ -87,7 +87,7 @@ pub fn crictl(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, Too
 }
 
 /// Prints objects in the format of `--output`.
-pub fn print(args: &Args<'_>, objects: &[Value]) -> ToolResult {
+pub(super) fn print(args: &Args<'_>, objects: &[Value]) -> ToolResult {
     let text = |it: &Value| match args.value("o") {
         Some("yaml") => manifest::to_yaml(it),
         _ => it.to_json_pretty_from(&[]) + "\n",
@@ -96,7 +96,7 @@ pub fn print(args: &Args<'_>, objects: &[Value]) -> ToolResult {
 }
 
 /// Returns the containers whose ID starts with `id`, except the removed ones.
-pub fn containers<'a>(
+pub(super) fn containers<'a>(
     id: &'a str,
     kubelet: &'a Kubelet,
     ctx: &MachineContext<'_>,
@@ -113,7 +113,7 @@ fn has_labels(args: &Args<'_>, labels: &Value) -> bool {
 }
 
 /// Returns the labels that the kubelet puts on a pod's sandbox and containers.
-pub fn pod_labels(record: &Seen<'_>) -> Value {
+pub(super) fn pod_labels(record: &Seen<'_>) -> Value {
     Value::map([
         ("io.kubernetes.pod.name", record.key().name().into()),
         ("io.kubernetes.pod.namespace", record.key().namespace().into()),
@@ -140,7 +140,7 @@ const HELP: &str = "NAME:\n   crictl - client for CRI\n\nUSAGE:\n   crictl [glob
     information\n";
 
 /// Returns a failure with an error line in crictl's log format.
-pub fn error_result(text: &str, now: Time) -> ToolResult {
+pub(super) fn error_result(text: &str, now: Time) -> ToolResult {
     let time = Timestamp::at(now);
     let text = Value::from(text).to_json();
     ToolResult::failed(1, format!("time=\"{time}\" level=error msg={text}\n"))
@@ -156,12 +156,12 @@ fn container_not_found(id: &str, now: Time) -> ToolResult {
 }
 
 /// Truncates an ID for display.
-pub fn short_id(id: impl ToString) -> String {
+pub(super) fn short_id(id: impl ToString) -> String {
     id.to_string().chars().take(SHORT_ID_LEN).collect()
 }
 
 /// Returns the CRI state name of a container.
-pub fn state(run: &Container) -> &'static str {
+pub(super) fn state(run: &Container) -> &'static str {
     match (run.is_running(), run.exited()) {
         (true, _) => "Running",
         (_, Some(_)) => "Exited",
@@ -181,7 +181,7 @@ fn created_at(record: &Seen<'_>, run: &Container) -> Time {
 }
 
 /// Strips everything up to `sha256:` from an image reference.
-pub fn digest(image: &str) -> &str {
+pub(super) fn digest(image: &str) -> &str {
     image.rsplit_once("sha256:").map_or(image, |(_, digest)| digest)
 }
 
@@ -358,7 +358,7 @@ fn logs(
 }
 
 /// Returns the containers that the operands name.
-pub fn named<'a>(
+pub(super) fn named<'a>(
     args: &Args<'a>,
     kubelet: &'a Kubelet,
     ctx: &MachineContext<'_>,

@@ -12,7 +12,7 @@ use orrery_userland::Stream;
 use orrery_userland::getopt::Args;
 
 /// Runs `crictl inspectp ID...`, which prints the simulated subset of a sandbox's status.
-pub fn sandbox(args: &Args<'_>, kubelet: &Kubelet, ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn sandbox(args: &Args<'_>, kubelet: &Kubelet, ctx: &MachineContext<'_>) -> ToolResult {
     let mut objects = Vec::new();
     for id in &args.operands {
         let has_id = |it: &orrery_kubelet::Seen<'_>| {
@@ -52,7 +52,7 @@ pub fn sandbox(args: &Args<'_>, kubelet: &Kubelet, ctx: &MachineContext<'_>) -> 
 }
 
 /// Runs `crictl inspecti IMAGE...`.
-pub fn inspect_image(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResult {
+pub(super) fn inspect_image(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResult {
     let all = kubelet.runtime().images.list();
     let mut objects = Vec::new();
     for &wanted in &args.operands {
@@ -76,7 +76,7 @@ pub fn inspect_image(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResul
 
 /// Runs `crictl stats [ID]`. Departure: CPU usage is the mean since the container started, and the
 /// disk figures are invented.
-pub fn stats(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResult {
+pub(super) fn stats(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResult {
     let used = kubelet.clone().used(now);
     let id = args.operands.first().copied().unwrap_or_default();
     let mut rows: Vec<Vec<String>> = Vec::new();
@@ -104,7 +104,7 @@ pub fn stats(args: &Args<'_>, kubelet: &Kubelet, now: Time) -> ToolResult {
 }
 
 /// Runs `crictl rm`.
-pub fn remove(
+pub(super) fn remove(
     args: &Args<'_>,
     kubelet: &Kubelet,
     ctx: &MachineContext<'_>,
@@ -137,7 +137,7 @@ fn is_called(image: &ContainerImage, wanted: &str) -> bool {
 }
 
 /// Runs `crictl rmi`. `--prune` spares the images of containers, and the pinned sandbox image.
-pub fn remove_images(
+pub(super) fn remove_images(
     args: &Args<'_>,
     kubelet: &Kubelet,
     now: Time,

@@ -27,17 +27,17 @@ fn columns(rows: &[Vec<String>], gap: usize) -> String {
 }
 
 /// Returns the containerd namespace that holds pod containers.
-pub fn namespace_of_pods(ctx: &MachineContext<'_>) -> &'static str {
+pub(super) fn namespace_of_pods(ctx: &MachineContext<'_>) -> &'static str {
     if ctx.info.runtime == Engine::Docker { "moby" } else { "k8s.io" }
 }
 
 /// Converts cells to an owned table row.
-pub fn table_row<const N: usize>(names: [&str; N]) -> Vec<String> {
+pub(super) fn table_row<const N: usize>(names: [&str; N]) -> Vec<String> {
     names.map(str::to_owned).to_vec()
 }
 
 /// Removes global flags from `args`, and returns the namespace and the remaining arguments.
-pub fn argv<'a>(args: &[&'a str], default: &'a str) -> (&'a str, Vec<&'a str>) {
+pub(super) fn argv<'a>(args: &[&'a str], default: &'a str) -> (&'a str, Vec<&'a str>) {
     let (mut namespace, mut command_args, mut rest) = (default, Vec::new(), args.iter());
     while let Some(arg) = rest.next() {
         match arg.split_once('=') {
@@ -53,7 +53,7 @@ pub fn argv<'a>(args: &[&'a str], default: &'a str) -> (&'a str, Vec<&'a str>) {
 }
 
 /// Runs `ctr [-n NAMESPACE] COMMAND`.
-pub fn ctr(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn ctr(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let (namespace, argv) = argv(args, "default");
     let socket = "/run/containerd/containerd.sock";
     if ctx.is_stopped(super::Unit::CONTAINERD) {

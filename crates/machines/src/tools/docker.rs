@@ -17,7 +17,7 @@ const SYNTAX: Syntax<'static> = Syntax {
 };
 
 /// Returns whether the machine's runtime ships with this client.
-pub fn is_installed(client: &str, ctx: &MachineContext<'_>) -> bool {
+pub(super) fn is_installed(client: &str, ctx: &MachineContext<'_>) -> bool {
     matches!(
         (ctx.info.runtime, client),
         (Engine::Containerd, "ctr" | "nerdctl") | (Engine::Docker, "ctr" | "docker")
@@ -25,7 +25,7 @@ pub fn is_installed(client: &str, ctx: &MachineContext<'_>) -> bool {
 }
 
 /// Runs `docker COMMAND`.
-pub fn docker(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn docker(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     const DAEMON_DOWN: &str = "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the \
                         docker daemon running?\n";
     match args {
@@ -40,7 +40,7 @@ pub fn docker(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
 }
 
 /// Runs `nerdctl [-n NAMESPACE] COMMAND`.
-pub fn nerdctl(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn nerdctl(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let ((namespace, argv), socket) = (ctr::argv(args, "default"), Engine::Containerd.socket());
     let result = match ctx.is_stopped(Unit::CONTAINERD) {
         true => {

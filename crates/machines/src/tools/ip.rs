@@ -42,7 +42,7 @@ fn complete(table: &str, typed: &str, unknown: ToolResult) -> Result<&'static st
 }
 
 /// Runs `ip [OPTIONS] OBJECT [show|get] [SELECTOR]...`.
-pub fn ip(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, ToolResult> {
+pub(super) fn ip(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, ToolResult> {
     let (flags, args) = args.split_at(args.iter().take_while(|it| it.starts_with('-')).count());
     let mut options = Options(Vec::new());
     for flag in flags {

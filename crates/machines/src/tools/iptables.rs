@@ -39,7 +39,7 @@ fn flag_value<'a>(args: &[&'a str], short: &str, long: &str) -> Option<&'a str> 
 }
 
 /// Runs `iptables-save [-t TABLE]`.
-pub fn save(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn save(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let (wanted, date) = (flag_value(args, "-t", "--table"), date(ctx));
     let selected = tables(ctx).into_iter().filter(|table| wanted.is_none_or(|it| it == table.name));
     let text = |table: Table| {
@@ -51,7 +51,7 @@ pub fn save(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
 }
 
 /// Runs `iptables [-t TABLE] (-L|-S) [CHAIN] [-n]`.
-pub fn iptables(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn iptables(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let name = flag_value(args, "-t", "--table").unwrap_or("filter");
     let Some(table) = tables(ctx).into_iter().find(|table| table.name == name) else {
         let text = format!(
@@ -89,7 +89,7 @@ pub fn iptables(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
 }
 
 /// Runs `nft list (tables|ruleset|table FAMILY NAME)`.
-pub fn nft(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn nft(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let table = match ctx.proxy.map(Agent::rules) {
         Some(Rules::Nftables(table)) => Some(table),
         _ => None,

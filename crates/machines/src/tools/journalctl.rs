@@ -16,7 +16,10 @@ const PRIORITIES: [&str; 8] =
 const DAY: u64 = 86_400;
 
 /// Runs `journalctl`.
-pub fn journalctl(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, ToolResult> {
+pub(super) fn journalctl(
+    args: &[&str],
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, ToolResult> {
     let args = attach_optional_values(args);
     let args: Vec<&str> = args.iter().map(String::as_str).collect();
     let args = super::parse_flags(SUPPORT, "journalctl", Style::Gnu, &args)?;

@@ -8,11 +8,11 @@ use orrery_sim::support::Table;
 use orrery_userland::Stream;
 use orrery_userland::getopt::{Args, Flags, Style};
 
-pub const NAMES: [&str; 5] = ["lsmod", "modprobe", "swapoff", "swapon", "sysctl"];
+pub(super) const NAMES: [&str; 5] = ["lsmod", "modprobe", "swapoff", "swapon", "sysctl"];
 const SUPPORT: &str = include_str!("kernel.support");
 
 /// Runs the tool `name`.
-pub fn run(name: &str, args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn run(name: &str, args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let args = match Flags::new(name, &[Table::of(SUPPORT, name)], Style::Gnu).parse(args) {
         Ok(args) => args,
         Err(error) => return ToolResult::failed(error.code, error.message + "\n"),

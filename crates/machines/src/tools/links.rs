@@ -13,7 +13,7 @@ const UP: &str = "BROADCAST,MULTICAST,UP,LOWER_UP";
 
 /// A network device.
 #[derive(Default)]
-pub struct Link {
+pub(super) struct Link {
     pub index: u16,
     pub name: String,
     /// The type that `ip link show type` selects.
@@ -38,12 +38,12 @@ impl Link {
         Self { index, name, kind, mac, flags: UP, state: "UP", mtu: 1500, ..Self::default() }
     }
 
-    pub fn scope(&self) -> &'static str {
+    pub(super) fn scope(&self) -> &'static str {
         if self.name == "lo" { "host" } else { "global" }
     }
 }
 
-pub struct Route {
+pub(super) struct Route {
     to: Ipv4Addr,
     /// The prefix length of the destination.
     pub length: u8,
@@ -54,7 +54,7 @@ pub struct Route {
 }
 
 impl Route {
-    pub fn destination(&self) -> String {
+    pub(super) fn destination(&self) -> String {
         match self.length {
             0 => "default".to_owned(),
             32 => self.to.to_string(),
@@ -62,18 +62,18 @@ impl Route {
         }
     }
 
-    pub fn via_text(&self) -> String {
+    pub(super) fn via_text(&self) -> String {
         self.via.map(|via| format!("via {via} ")).unwrap_or_default()
     }
 
-    pub fn contains(&self, ip: Ipv4Addr) -> bool {
+    pub(super) fn contains(&self, ip: Ipv4Addr) -> bool {
         (ip.to_bits() ^ self.to.to_bits()).leading_zeros() >= self.length.into()
     }
 }
 
 /// A machine's view of the network.
 #[derive(Default)]
-pub struct Links {
+pub(super) struct Links {
     pub devices: Vec<Link>,
     /// The routes by destination, starting with the default route.
     pub routes: Vec<Route>,
@@ -100,7 +100,7 @@ fn host([a, b, c]: [u8; 3], last: u8) -> Ipv4Addr {
 }
 
 impl Links {
-    pub fn of(ctx: &MachineContext<'_>) -> Self {
+    pub(super) fn of(ctx: &MachineContext<'_>) -> Self {
         let ip: Ipv4Addr = ctx.ip.parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
         let [a, b, c, _] = ip.octets();
         let loopback = Link {

@@ -10,7 +10,7 @@ use orrery_sim::SharedSort;
 use orrery_userland::getopt::Style;
 use orrery_userland::split_args;
 
-pub const SUPPORT: &str = include_str!("network.support");
+pub(super) const SUPPORT: &str = include_str!("network.support");
 
 /// The sockets that no simulated setting moves: program, address and port.
 const LISTENERS: [(&str, &str, u16); 9] = [
@@ -46,7 +46,7 @@ fn listeners(ctx: &MachineContext<'_>) -> Vec<(&'static str, u32, String, u16)> 
 }
 
 /// Runs `ss`.
-pub fn ss(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, ToolResult> {
+pub(super) fn ss(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, ToolResult> {
     let args = super::parse_flags(SUPPORT, "ss", Style::Gnu, args)?;
     if !args.operands.is_empty() {
         return Err(ToolResult::not_simulated("ss: a filter"));

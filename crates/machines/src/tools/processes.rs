@@ -12,7 +12,7 @@ use orrery_sim::{Duration, SharedSort, Time};
 
 /// An entry in the process list.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Process {
+pub(super) struct Process {
     pub pid: u32,
     /// The parent's PID.
     pub parent: u32,
@@ -22,12 +22,12 @@ pub struct Process {
 }
 
 /// Returns a container's command line.
-pub fn command(record: &Seen<'_>, run: &Container) -> String {
+pub(super) fn command(record: &Seen<'_>, run: &Container) -> String {
     argv(record, run).join(" ")
 }
 
 /// Returns a container's program and arguments.
-pub fn argv(record: &Seen<'_>, run: &Container) -> Vec<orrery_api::Str> {
+pub(super) fn argv(record: &Seen<'_>, run: &Container) -> Vec<orrery_api::Str> {
     let spec = &record.pod().spec;
     let all = spec.init_containers.iter().chain(spec.containers.iter());
     let args = all.filter(|container| container.name == run.name).map(|it| images::argv(it, &[]));
@@ -35,7 +35,7 @@ pub fn argv(record: &Seen<'_>, run: &Container) -> Vec<orrery_api::Str> {
 }
 
 /// Returns all processes of a machine, sorted by PID.
-pub fn all(ctx: &MachineContext<'_>) -> Vec<Process> {
+pub(super) fn all(ctx: &MachineContext<'_>) -> Vec<Process> {
     let spawn = |name: &str, parent, started_at, command: String| Process {
         pid: cri::pid(name, started_at),
         parent,
@@ -77,7 +77,7 @@ pub fn all(ctx: &MachineContext<'_>) -> Vec<Process> {
 }
 
 /// Runs `ps [aux|ax|-ef|axo pid,ppid,args]`.
-pub fn ps(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn ps(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let letters: String = args.iter().map(|arg| arg.trim_start_matches('-')).collect();
     let columns = args.iter().position(|arg| arg.trim_start_matches('-').ends_with('o'));
     let columns = columns.and_then(|at| args.get(at + 1).copied());
@@ -126,13 +126,13 @@ pub fn ps(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
 }
 
 /// Returns the executable's base name from a command line.
-pub fn program_name(command: &str) -> &str {
+pub(super) fn program_name(command: &str) -> &str {
     let program = command.split(' ').next().unwrap_or_default();
     program.rsplit('/').next().unwrap_or_default().trim_end_matches(':')
 }
 
 /// Runs `free [-h|-m]`. Used memory is estimated from the number of processes.
-pub fn free(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn free(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let total = ctx.memory >> 10;
     let used = (900_000 + 20_000 * all(ctx).len() as u64).min(total);
     let cache = (total / 4).min(total - used);
@@ -163,7 +163,7 @@ pub fn free(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
 }
 
 /// Runs `uptime`.
-pub fn uptime(ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn uptime(ctx: &MachineContext<'_>) -> ToolResult {
     let up: Duration = ctx.now.since(ctx.installed_at);
     let minutes = up.as_secs() / 60;
     let up = match minutes {

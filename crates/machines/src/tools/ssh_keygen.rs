@@ -20,7 +20,10 @@ const KINDS: [(&str, &str, u16, u16); 3] = [
 ];
 
 /// Runs `ssh-keygen`.
-pub fn ssh_keygen(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, ToolResult> {
+pub(super) fn ssh_keygen(
+    args: &[&str],
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, ToolResult> {
     let args = super::parse_flags(SUPPORT, "ssh-keygen", Style::Gnu, args)?;
     if !args.operands.is_empty() {
         return Err(ToolResult::failed(1, "Too many arguments.\n"));

@@ -10,18 +10,18 @@ use orrery_userland::Stream;
 use orrery_userland::files::read_link;
 use orrery_userland::getopt::{Args, Style};
 
-pub const SUPPORT: &str = include_str!("systemd.support");
+pub(super) const SUPPORT: &str = include_str!("systemd.support");
 /// The services of Debian that a real machine has besides the simulated ones.
 const SYSTEM_UNITS: [&str; 6] = ["cron", "dbus", "networking", "ssh", "sshd", "systemd-"];
 
 /// Returns whether a unit has this name, which may end in `*`.
-pub fn matches_unit(name: &str, unit: Unit) -> bool {
+pub(super) fn matches_unit(name: &str, unit: Unit) -> bool {
     let name = name.trim_end_matches(".service");
     name.strip_suffix('*').map_or(unit.name() == name, |start| unit.name().starts_with(start))
 }
 
 /// Runs `systemctl [COMMAND] [UNIT]...`.
-pub fn systemctl(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, ToolResult> {
+pub(super) fn systemctl(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, ToolResult> {
     let args = super::parse_flags(SUPPORT, "systemctl", Style::Gnu, args)?;
     if args.has("version") {
         return Ok(ToolResult::stdout("systemd 252 (252.38-1~deb12u1)\n"));

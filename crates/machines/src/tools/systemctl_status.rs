@@ -18,7 +18,7 @@ fn paths(unit: Unit, ctx: &MachineContext<'_>) -> (String, Vec<String>) {
 }
 
 /// Returns the value of a property, if it is simulated.
-pub fn property(name: &str, service: &Service, ctx: &MachineContext<'_>) -> Option<String> {
+pub(super) fn property(name: &str, service: &Service, ctx: &MachineContext<'_>) -> Option<String> {
     let (unit, is_running) = (service.unit, service.stopped.is_none());
     Some(match name {
         "Id" => format!("{}.service", unit.name()),
@@ -79,7 +79,7 @@ fn containerd_cgroup(main_pid: Option<u32>, ctx: &MachineContext<'_>) -> String 
 }
 
 /// Formats a service's status with its last `count` journal lines.
-pub fn status(service: &Service, count: usize, ctx: &MachineContext<'_>) -> String {
+pub(super) fn status(service: &Service, count: usize, ctx: &MachineContext<'_>) -> String {
     let Service { unit, started, stopped, ref failure } = *service;
     let ((description, docs), name, command) =
         (unit.description_and_docs(), unit.name(), unit.exec_start(ctx));

@@ -6,7 +6,7 @@ use super::{Effect, MachineContext, ToolResult};
 use orrery_userland::files::lookup_id;
 
 /// Runs `useradd [FLAG...] NAME`.
-pub fn useradd(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn useradd(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let is_name = |name: &&&str| {
         name.starts_with(char::is_alphabetic)
             && name.chars().all(|c| c.is_alphanumeric() || c == '-')

@@ -22,7 +22,7 @@ use orrery_view::walkthrough::Step;
 use super::InspectContext;
 use super::periodic::Earlier;
 
-pub type Entry = timeline::Record<Record>;
+pub(super) type Entry = timeline::Record<Record>;
 
 /// Maximum number of cause links followed.
 const HOPS_MAX: usize = 600;
@@ -34,7 +34,7 @@ const CAUSES_MAX: usize = 16;
 const LINE_MAX: usize = 160;
 
 /// Returns the causes that led to `end`, oldest first.
-pub fn chain(ctx: InspectContext<'_>, end: RecordId) -> Vec<Step> {
+pub(super) fn chain(ctx: InspectContext<'_>, end: RecordId) -> Vec<Step> {
     let records = ctx.session.timeline();
     let mut causes = Vec::new();
     let mut at = end;
@@ -61,7 +61,7 @@ pub fn chain(ctx: InspectContext<'_>, end: RecordId) -> Vec<Step> {
 }
 
 /// Returns the user action that starts a chain, if there is one.
-pub fn user_action(causes: &[Step]) -> Option<&ActivityEvent> {
+pub(super) fn user_action(causes: &[Step]) -> Option<&ActivityEvent> {
     let first = causes.first().and_then(Step::event);
     first.filter(|event| {
         matches!(event, ActivityEvent::Applied(_) | ActivityEvent::Ran(_) | ActivityEvent::Fault(_))
@@ -106,7 +106,7 @@ fn find_last(
 }
 
 /// Returns the last write of an object before record `id`.
-pub fn last_write(
+pub(super) fn last_write(
     id: RecordId,
     resource: Resource,
     key: &Key,
@@ -118,7 +118,7 @@ pub fn last_write(
 }
 
 /// Returns the record of an object's write at `revision`.
-pub fn write_at(revision: u64, id: &ObjectId, ctx: InspectContext<'_>) -> Option<RecordId> {
+pub(super) fn write_at(revision: u64, id: &ObjectId, ctx: InspectContext<'_>) -> Option<RecordId> {
     let (records, key) = (ctx.session.timeline(), store_key(id)?);
     let is_match = |id: &RecordId| records.get(*id).is_some_and(|record| is_write_of(record, &key));
     records.writes(revision).map(|write| write.record).find(is_match)
@@ -175,7 +175,7 @@ fn status_write_cause(
 }
 
 /// Returns whether `command` can stop the heartbeats of `node`.
-pub fn disconnects_node(command: &Command, node: &str, cluster: &Cluster) -> bool {
+pub(super) fn disconnects_node(command: &Command, node: &str, cluster: &Cluster) -> bool {
     let topology = cluster.topology();
     match command {
         Command::PowerOff { host } | Command::Isolate { host } => {

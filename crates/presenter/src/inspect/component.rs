@@ -18,15 +18,15 @@ use orrery_view::walkthrough::Step;
 use super::{InspectContext, empty_view, field, link, object, queues, summary, text};
 
 /// The state of a host that the views of its components depend on.
-pub type HostKey = (Option<MasterView>, Option<NodeComponents>);
+pub(super) type HostKey = (Option<MasterView>, Option<NodeComponents>);
 
-pub fn host_key(ctx: InspectContext<'_>, host: &str) -> HostKey {
+pub(super) fn host_key(ctx: InspectContext<'_>, host: &str) -> HostKey {
     let cluster = ctx.session.cluster();
     let components = cluster.topology().host(host).and_then(|it| nodes::components(cluster, it));
     (ctx.pictures.current().masters.get(host).cloned(), components)
 }
 
-pub fn view(ctx: InspectContext<'_>, location: &Location) -> InspectorView {
+pub(super) fn view(ctx: InspectContext<'_>, location: &Location) -> InspectorView {
     match location {
         Location::Part(host, Part::Host) => InspectorView {
             subject: location.clone().into(),
@@ -89,7 +89,7 @@ const fn status(state: ComponentState) -> &'static str {
 }
 
 /// Returns the object that has a component's Events: its pod, or the Node for a systemd service.
-pub fn object_of(pictures: &PictureTracker, host: &str, part: Part) -> ObjectId {
+pub(super) fn object_of(pictures: &PictureTracker, host: &str, part: Part) -> ObjectId {
     let is_proxy = |pod: &&PodView| {
         pod.is_system() && pod.owner.id.name == "kube-proxy" && pod.node.as_deref() == Some(host)
     };

@@ -9,7 +9,7 @@ use orrery_view::inspector::{Decision, NodeScore, NodeVerdict};
 use orrery_view::story::{Deciding, Explanation};
 
 /// Returns a decision as a table, with the plugins selected by `is_relevant`.
-pub fn table(decision: &explain::Decision) -> Decision {
+pub(super) fn table(decision: &explain::Decision) -> Decision {
     let chosen = match &decision.result {
         Decided::Chosen(node) => Some(node),
         Decided::Unschedulable(..) => None,
@@ -45,7 +45,7 @@ pub fn table(decision: &explain::Decision) -> Decision {
 }
 
 /// Returns the one-sentence explanation of a decision.
-pub fn explanation(decision: &explain::Decision) -> Explanation {
+pub(super) fn explanation(decision: &explain::Decision) -> Explanation {
     match &decision.result {
         Decided::Chosen(node) => {
             Explanation::Placed(node.clone(), decision.feasible, deciding_factor(decision, node))

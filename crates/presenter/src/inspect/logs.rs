@@ -9,7 +9,7 @@ use orrery_view::subject::{Location, Subject};
 const TAIL: i64 = 200;
 
 /// Returns the tail of a pod's logs, with a header per container if there are several.
-pub fn of(pictures: &PictureTracker, cluster: &Cluster, subject: &Subject) -> String {
+pub(crate) fn of(pictures: &PictureTracker, cluster: &Cluster, subject: &Subject) -> String {
     let id = match subject {
         Subject::Object(id) => id.clone(),
         Subject::Place(Location::Part(host, part)) => {

@@ -15,7 +15,7 @@ use orrery_view::subject::{Location, MessageId, Subject};
 
 use super::{InspectContext, causes, empty_view, field, summary, text};
 
-pub fn view(ctx: InspectContext<'_>, id: MessageId) -> InspectorView {
+pub(super) fn view(ctx: InspectContext<'_>, id: MessageId) -> InspectorView {
     let found = match id {
         MessageId::UnderWay(number) => in_flight(ctx, number),
         MessageId::Arrived(record) => delivered(ctx, RecordId(record)),

@@ -4,13 +4,13 @@
 mod causes;
 mod component;
 mod decision;
-pub mod logs;
+pub(crate) mod logs;
 mod message;
 mod object;
 mod periodic;
 mod queues;
 mod summary;
-pub mod trace;
+pub(crate) mod trace;
 mod write;
 
 use std::sync::Arc;
@@ -34,14 +34,14 @@ use super::picture::PictureTracker;
 use trace::CommandTrace;
 
 /// Replaces the reason of a failed request during a challenge, in English and Korean.
-pub const HIDDEN_REASON: [SmolStr; 2] = [
+pub(crate) const HIDDEN_REASON: [SmolStr; 2] = [
     SmolStr::new_static("the reason is hidden during a challenge"),
     SmolStr::new_static("챌린지 중에는 원인을 표시하지 않습니다"),
 ];
 
 /// The selection and the cached state behind its view.
 #[derive(Default)]
-pub struct Inspector {
+pub(crate) struct Inspector {
     subject: Option<Subject>,
     key: Option<ViewKey>,
     /// The trace of the selected command.
@@ -83,7 +83,7 @@ enum ViewKey {
 
 /// The data that inspector views are built from.
 #[derive(Clone, Copy)]
-pub struct InspectContext<'a> {
+pub(crate) struct InspectContext<'a> {
     pub session: &'a Session,
     pub pictures: &'a PictureTracker,
     pub history: &'a History,
@@ -91,28 +91,28 @@ pub struct InspectContext<'a> {
 
 impl Inspector {
     /// Changes the selection and invalidates the cached views.
-    pub fn select(&mut self, subject: Option<Subject>) {
+    pub(crate) fn select(&mut self, subject: Option<Subject>) {
         self.subject = subject;
         self.key = None;
         self.walkthrough = None;
     }
 
-    pub fn selected(&self) -> Option<&Subject> {
+    pub(crate) fn selected(&self) -> Option<&Subject> {
         self.subject.as_ref()
     }
 
     /// Returns whether a lesson is open.
-    pub fn is_in_lesson(&self) -> bool {
+    pub(crate) fn is_in_lesson(&self) -> bool {
         self.lesson.is_some() && self.subject.is_some()
     }
 
     /// Returns whether something other than the open lesson is selected.
-    pub fn is_away_from_lesson(&self) -> bool {
+    pub(crate) fn is_away_from_lesson(&self) -> bool {
         self.is_in_lesson() && self.subject != Some(Subject::Script)
     }
 
     /// Returns the view if it has changed since the last call; `Some(None)` if nothing is selected.
-    pub fn update(
+    pub(crate) fn update(
         &mut self,
         session: &Session,
         pictures: &PictureTracker,
@@ -146,7 +146,7 @@ impl Inspector {
     }
 
     /// Returns the selected object's summary if its ages have changed since it was last returned.
-    pub fn update_summary(
+    pub(crate) fn update_summary(
         &mut self,
         cluster: &Cluster,
         pictures: &PictureTracker,
@@ -189,13 +189,13 @@ impl Inspector {
     }
 
     /// Returns the network calls, reading any new records first.
-    pub fn calls(&mut self, session: &Session) -> &Calls {
+    pub(crate) fn calls(&mut self, session: &Session) -> &Calls {
         self.calls.update(session);
         &self.calls
     }
 
     /// Returns the first record of the selected request.
-    pub fn request(&self) -> Option<RecordId> {
+    pub(crate) fn request(&self) -> Option<RecordId> {
         match self.subject {
             Some(Subject::Request(number)) => Some(RecordId(number)),
             _ => None,
@@ -220,7 +220,7 @@ impl Inspector {
 
     /// Returns the walkthrough of the selected command, request or lesson, rebuilding it only when
     /// it has grown.
-    pub fn walkthrough(&mut self, session: &Session) -> Option<Arc<WalkthroughView>> {
+    pub(crate) fn walkthrough(&mut self, session: &Session) -> Option<Arc<WalkthroughView>> {
         self.update_trace(session);
         let key = self.walkthrough_key(session)?;
         if self.walkthrough.as_ref().is_none_or(|(cached_key, _)| *cached_key != key) {

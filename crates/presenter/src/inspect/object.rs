@@ -20,7 +20,7 @@ use orrery_view::walkthrough::Step;
 
 use super::{InspectContext, causes, decision, empty_view, summary, write};
 
-pub fn view(ctx: InspectContext<'_>, id: &ObjectId) -> InspectorView {
+pub(super) fn view(ctx: InspectContext<'_>, id: &ObjectId) -> InspectorView {
     let cluster = ctx.session.cluster();
     let Some((kv, object)) = ctx.pictures.stored(id) else { return absent_view(ctx, id) };
     let explained = match object.body() {
@@ -43,7 +43,7 @@ pub fn view(ctx: InspectContext<'_>, id: &ObjectId) -> InspectorView {
 }
 
 /// Returns the object's YAML as kubectl prints it, without `managedFields`.
-pub fn yaml(object: &Object) -> String {
+pub(super) fn yaml(object: &Object) -> String {
     let mut value = object.to_value();
     value.entry("metadata").make_map().remove("managedFields");
     manifest::to_yaml(&value)
@@ -142,7 +142,7 @@ fn explain_by_cause(causes: &[Step]) -> Option<Explanation> {
 }
 
 /// Returns the Events that involve an object, newest first.
-pub fn events(ctx: InspectContext<'_>, id: &ObjectId) -> Vec<EventView> {
+pub(super) fn events(ctx: InspectContext<'_>, id: &ObjectId) -> Vec<EventView> {
     let start = ctx.session.cluster().config().start;
     let since = |time: Time| time.since(start);
     let mut events: Vec<(u64, EventView)> = ctx

@@ -13,7 +13,7 @@ use orrery_view::subject::{Location, Part};
 use super::{InspectContext, link};
 
 /// Returns the queues and recent activity of a component; `None` unless it is the leader.
-pub fn of(ctx: InspectContext<'_>, host: &SmolStr, part: Part) -> Option<ComponentActivity> {
+pub(super) fn of(ctx: InspectContext<'_>, host: &SmolStr, part: Part) -> Option<ComponentActivity> {
     let cluster = ctx.session.cluster();
     match component_at(&Location::Part(host.clone(), part), cluster.topology())? {
         Component::Scheduler(at) => {

@@ -13,12 +13,12 @@ use orrery_view::subject::{ObjectId, Subject};
 
 use super::{field, link, text};
 
-pub fn section(title: &str, fields: Vec<Field>) -> Section {
+pub(super) fn section(title: &str, fields: Vec<Field>) -> Section {
     Section { title: title.into(), fields }
 }
 
 /// Returns the non-empty sections for an object.
-pub fn sections(object: &Object, now: Time) -> Vec<Section> {
+pub(super) fn sections(object: &Object, now: Time) -> Vec<Section> {
     let mut sections = vec![section("", general(object, now))];
     match object.body() {
         Body::Pod(pod) => {
@@ -132,6 +132,6 @@ fn conditions_of<'a>(
 }
 
 /// Returns a field that links to a host.
-pub fn host_field(name: &str) -> Field {
+pub(super) fn host_field(name: &str) -> Field {
     field("Host", Value::Link(name.into(), Subject::node(name)))
 }

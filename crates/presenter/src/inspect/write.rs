@@ -15,7 +15,7 @@ use super::InspectContext;
 const SEARCH_MAX: u64 = 2_000;
 
 /// Returns the request that created `object`, if the timeline still has its records.
-pub fn of(
+pub(super) fn of(
     ctx: InspectContext<'_>,
     kv: &Arc<KeyValue<Stored>>,
     object: &Object,

@@ -22,7 +22,7 @@ const SUFFIX: &str = ".svc.cluster.local";
 
 /// The destination of a call.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct CallTarget {
+pub(crate) struct CallTarget {
     /// The name as the caller would write it.
     pub name: SmolStr,
     /// The Service, if the target is one.
@@ -36,12 +36,12 @@ impl Call {
     }
 
     /// Returns the calling pod's name; empty for the user's machine.
-    pub fn caller_name(&self) -> SmolStr {
+    pub(crate) fn caller_name(&self) -> SmolStr {
         self.caller.as_ref().map(|pod| pod.name().into()).unwrap_or_default()
     }
 
     /// Returns the target given by the first hop that names one.
-    pub fn target(&self, cluster: &Cluster) -> CallTarget {
+    pub(crate) fn target(&self, cluster: &Cluster) -> CallTarget {
         let hops = self.hops.iter().map(|timed| &*timed.hop);
         let found = hops.filter_map(|hop| match hop {
             Hop::Found(name, _) => {
@@ -110,7 +110,7 @@ impl Call {
         }
     }
 
-    pub fn outcome(&self) -> RequestOutcome {
+    pub(crate) fn outcome(&self) -> RequestOutcome {
         let (Some(first), Some(last)) = (self.hops.first(), self.hops.last()) else {
             return RequestOutcome::InFlight;
         };
@@ -126,7 +126,7 @@ impl Call {
     }
 
     /// Returns the call as a walkthrough: one step per hop, with consecutive rules merged.
-    pub fn walkthrough(&self, cluster: &Cluster) -> WalkthroughView {
+    pub(crate) fn walkthrough(&self, cluster: &Cluster) -> WalkthroughView {
         let (topology, target) = (cluster.topology(), self.target(cluster));
         let host = topology.name(self.host);
         let mut steps: Vec<Step> = Vec::new();

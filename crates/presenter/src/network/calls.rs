@@ -25,7 +25,7 @@ const CALLS_MAX: usize = 2000;
 
 /// The calls on one branch.
 #[derive(Debug, Default)]
-pub struct Calls {
+pub(crate) struct Calls {
     branch: BranchId,
     /// The first unread record.
     next: RecordId,
@@ -41,7 +41,7 @@ pub struct Calls {
 
 /// A network call and its hops.
 #[derive(Clone, Debug)]
-pub struct Call {
+pub(crate) struct Call {
     /// The source host.
     pub host: HostId,
     /// The calling pod; `None` for the user's machine.
@@ -55,7 +55,7 @@ pub struct Call {
 
 /// A hop with its place on the timeline.
 #[derive(Clone, Debug)]
-pub struct TimedHop {
+pub(crate) struct TimedHop {
     /// Time since the simulation started.
     pub at: Duration,
     /// The first timeline position at which the hop is visible.
@@ -73,7 +73,7 @@ enum HopCause {
 
 impl Call {
     /// Returns whether the call has received a response or failed.
-    pub fn is_finished(&self) -> bool {
+    pub(crate) fn is_finished(&self) -> bool {
         let last = self.hops.last().map(|timed| &*timed.hop);
         matches!(last, Some(Hop::Answered(..) | Hop::Failed(_)))
     }
@@ -81,7 +81,7 @@ impl Call {
 
 impl Calls {
     /// Reads the new records.
-    pub fn update(&mut self, session: &Session) {
+    pub(crate) fn update(&mut self, session: &Session) {
         let records = session.timeline();
         if self.branch != session.active() || self.next > records.next_id() {
             *self = Self { branch: session.active(), ..Self::default() };
@@ -109,12 +109,12 @@ impl Calls {
     }
 
     /// Returns all calls, oldest first.
-    pub fn all(&self) -> impl DoubleEndedIterator<Item = (RecordId, &Call)> {
+    pub(crate) fn all(&self) -> impl DoubleEndedIterator<Item = (RecordId, &Call)> {
         self.all.iter().map(|(id, call)| (*id, call))
     }
 
     /// Returns the call whose first hop is record `id`.
-    pub fn get(&self, id: RecordId) -> Option<&Call> {
+    pub(crate) fn get(&self, id: RecordId) -> Option<&Call> {
         self.all.get(&id)
     }
 

@@ -32,7 +32,7 @@ const RULE_SERVICES_MAX: usize = 12;
 
 /// The inputs of the Network view.
 #[derive(Clone, Copy)]
-pub struct GridBuilder<'a> {
+pub(super) struct GridBuilder<'a> {
     pub session: &'a Session,
     pub picture: &'a Picture,
     pub calls: &'a Calls,
@@ -49,7 +49,7 @@ struct Burst<'a> {
 
 impl<'a> GridBuilder<'a> {
     /// Builds the view, including the rules of the node `rules_of`.
-    pub fn view(self, rules_of: Option<&SmolStr>) -> NetworkView {
+    pub(super) fn view(self, rules_of: Option<&SmolStr>) -> NetworkView {
         let bursts = self.bursts();
         let callers = self.callers(&bursts);
         let columns = self.columns(&callers);

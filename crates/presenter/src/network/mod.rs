@@ -7,7 +7,7 @@
 //! Invariant: it costs nothing while the view is closed.
 
 mod call_view;
-pub mod calls;
+pub(crate) mod calls;
 mod grid;
 mod rules;
 mod services;
@@ -35,7 +35,7 @@ const WRITES_MAX: usize = 2000;
 
 /// Network view state kept between updates.
 #[derive(Default)]
-pub struct NetworkState {
+pub(crate) struct NetworkState {
     /// True while the Network view is open.
     pub open: bool,
     /// The node whose rules are displayed.
@@ -47,12 +47,12 @@ pub struct NetworkState {
 
 impl NetworkState {
     /// Returns fresh state for a view that has just been opened or closed.
-    pub fn new(open: bool) -> Self {
+    pub(crate) fn new(open: bool) -> Self {
         Self { open, ..Self::default() }
     }
 
     /// Returns the current view, with the path of the call whose first record is `selected`.
-    pub fn update(
+    pub(crate) fn update(
         &mut self,
         session: &Session,
         picture: &Picture,

@@ -18,7 +18,7 @@ const SERVICES: &str = "KUBE-SERVICES";
 
 /// The rules that the selected request matched on a node.
 #[derive(Clone, Copy, Default)]
-pub struct MatchedRules<'a> {
+pub(super) struct MatchedRules<'a> {
     /// The rules, in printed form.
     pub rules: &'a [SmolStr],
     /// The IP of the endpoint that they selected.
@@ -26,7 +26,11 @@ pub struct MatchedRules<'a> {
 }
 
 /// Summarizes a node's rules for `services`.
-pub fn summarize(agent: &Agent, services: &[&ObjectId], matched: MatchedRules<'_>) -> NodeRules {
+pub(super) fn summarize(
+    agent: &Agent,
+    services: &[&ObjectId],
+    matched: MatchedRules<'_>,
+) -> NodeRules {
     let keys = services.iter().map(|id| Key::new(&id.namespace, &id.name));
     let mut chains = match agent.rules_of(&keys.collect::<Vec<_>>()) {
         Rules::Iptables(tables) => from_iptables(&tables.nat, matched),

@@ -16,7 +16,7 @@ use orrery_view::subject::ObjectId;
 
 /// A Service with its backends.
 #[derive(Clone, Debug)]
-pub struct ServiceBackends {
+pub(super) struct ServiceBackends {
     pub id: ObjectId,
     /// The cluster IP (the string "None" for a headless Service), or the external name.
     pub ip: SmolStr,
@@ -31,10 +31,10 @@ pub struct ServiceBackends {
 }
 
 /// A pod and its IP.
-pub type PodWithIp = (PodView, SmolStr);
+pub(super) type PodWithIp = (PodView, SmolStr);
 
 /// The versions of the `INPUT_RESOURCES` collections.
-pub type InputVersions = [u64; 5];
+pub(super) type InputVersions = [u64; 5];
 
 const INPUT_RESOURCES: [Resource; 5] = [
     Resource::SERVICES,
@@ -45,12 +45,12 @@ const INPUT_RESOURCES: [Resource; 5] = [
 ];
 
 /// Returns a value that changes whenever the result of `all` may change.
-pub fn input_versions(cluster: &Cluster) -> InputVersions {
+pub(super) fn input_versions(cluster: &Cluster) -> InputVersions {
     INPUT_RESOURCES.map(|resource| cluster.collection(resource).map_or(0, Collection::version))
 }
 
 /// Returns all Services except `default/kubernetes` and those in `kube-system`.
-pub fn all(cluster: &Cluster, picture: &Picture) -> Vec<ServiceBackends> {
+pub(super) fn all(cluster: &Cluster, picture: &Picture) -> Vec<ServiceBackends> {
     let none = Collection::default();
     let of = |resource| cluster.collection(resource).unwrap_or(&none);
     let mut slices: VecMap<Key, Vec<&Object>> = VecMap::new();
@@ -98,7 +98,7 @@ pub fn all(cluster: &Cluster, picture: &Picture) -> Vec<ServiceBackends> {
 }
 
 /// Returns the ready user pods that back no Service and have busybox's programs, including `wget`.
-pub fn idle_clients(
+pub(super) fn idle_clients(
     cluster: &Cluster,
     picture: &Picture,
     backends: &[ServiceBackends],

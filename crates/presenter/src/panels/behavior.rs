@@ -86,7 +86,7 @@ fn find<'a>(cluster: &'a Cluster, id: &ObjectId) -> Option<(&'a Object, Template
 }
 
 /// Returns the panel of a subject, or `None` if its programs cannot be changed.
-pub fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Vec<Block>> {
+pub(crate) fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Vec<Block>> {
     let Subject::Object(id) = subject else { return None };
     let (_, template) = find(cluster, id).filter(|_| cluster.config().style != Style::Bare)?;
     let Template { path, spec, meta } = &template;
@@ -165,7 +165,7 @@ fn assumption(
 }
 
 /// Returns the command that sets annotations by key. An empty value removes one.
-pub fn command(cluster: &Cluster, id: &ObjectId, values: &[(&str, &str)]) -> Option<String> {
+pub(crate) fn command(cluster: &Cluster, id: &ObjectId, values: &[(&str, &str)]) -> Option<String> {
     let (object, Template { path, .. }) = find(cluster, id)?;
     let named = values.iter().map(|(key, value)| ([overrides::PREFIX, key].concat(), *value));
     if path.is_empty() {

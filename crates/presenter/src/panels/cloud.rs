@@ -13,7 +13,7 @@ use orrery_widgets::panel::{Block, ButtonAction, Cell, Headline, run_button};
 const ROWS_MAX: usize = 100;
 
 /// Returns the blocks of the cloud panel.
-pub fn blocks(cluster: &Cluster, lang: Lang) -> Vec<Block> {
+pub(super) fn blocks(cluster: &Cluster, lang: Lang) -> Vec<Block> {
     let Some(cloud) = cluster.cloud() else {
         let begin = Intent::CreateCluster(NewCluster {
             machines: Provisioning::Cloud,

@@ -25,7 +25,7 @@ const COLLECTOR: &str = include_str!("../../../../examples/logging.yaml");
 type LogMatch = (Time, SeekTo, Cell, String);
 
 /// Returns the panel with the lines that match `filter`.
-pub fn panel(session: &Session, filter: &Filter, lang: Lang) -> Panel {
+pub(super) fn panel(session: &Session, filter: &Filter, lang: Lang) -> Panel {
     let (cluster, [source, minutes]) = (session.cluster(), &filter.selected);
     let period =
         minutes.parse::<u8>().map_or(Duration::MAX, |it| Duration::from_secs(u64::from(it) * 60));
@@ -82,7 +82,7 @@ pub fn panel(session: &Session, filter: &Filter, lang: Lang) -> Panel {
 }
 
 /// Returns a note on why `subject` has no log lines.
-pub fn reason_for_none(cluster: &Cluster, subject: &Subject, lang: Lang) -> Block {
+pub(super) fn reason_for_none(cluster: &Cluster, subject: &Subject, lang: Lang) -> Block {
     let pod = match subject {
         Subject::Place(_) => return Block::Note(lang.logs_of_component().into()),
         Subject::Object(id) if id.kind == "Pod" => {

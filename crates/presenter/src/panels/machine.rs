@@ -19,7 +19,7 @@ const CONTAINERS_MAX: usize = 30;
 const JOURNAL_LINES: usize = 4;
 
 /// Returns the status of the current drill.
-pub fn drill(cluster: &Cluster, lang: Lang) -> Option<Vec<Block>> {
+pub(super) fn drill(cluster: &Cluster, lang: Lang) -> Option<Vec<Block>> {
     let current_drill = cluster.exercise()?;
     let host = current_drill.host;
     let button = |label: &str, action: &str| {
@@ -66,7 +66,7 @@ pub fn drill(cluster: &Cluster, lang: Lang) -> Option<Vec<Block>> {
 
 /// Returns the fault on the host of a node, component or pod. A drill's fault stays hidden until
 /// the user reveals it.
-pub fn host_fault(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Vec<Block>> {
+pub(super) fn host_fault(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Vec<Block>> {
     let (node, program) = match subject {
         Subject::Place(Location::Part(host, part)) => (host.clone(), Some(part.program())),
         Subject::Object(id) if id.kind == "Node" => (id.name.clone(), None),
@@ -100,7 +100,7 @@ fn finding_head(cluster: &Cluster, host: HostId, finding: &Finding, lang: Lang) 
 }
 
 /// Returns the blocks for the host that the user is logged in to.
-pub fn logged_in_host(cluster: &Cluster, lang: Lang) -> Option<Vec<Block>> {
+pub(super) fn logged_in_host(cluster: &Cluster, lang: Lang) -> Option<Vec<Block>> {
     let host = cluster.terminal().logged_in()?;
     let name = cluster.topology().name(host);
     let mut head = Headline { title: lang.machine_logged_in(name), ..Headline::default() };
@@ -175,7 +175,7 @@ fn services(ctx: &MachineContext<'_>, lang: Lang) -> Vec<Block> {
 
 /// Returns the call chain from kubelet to container, highlighted as far as the current CRI call
 /// goes.
-pub fn runtime(kubelet: &Kubelet, lang: Lang) -> Vec<Block> {
+pub(super) fn runtime(kubelet: &Kubelet, lang: Lang) -> Vec<Block> {
     let (engine, call) = (kubelet.runtime().engine, kubelet.runtime_call());
     let all: Vec<&str> = ["kubelet", "CRI"].iter().chain(engine.chain()).copied().collect();
     let highlighted = match call {

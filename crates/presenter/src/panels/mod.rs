@@ -1,6 +1,6 @@
 //! Dashboard panels, built on request, with one module per topic.
 
-pub mod behavior;
+pub(crate) mod behavior;
 mod cloud;
 mod logs;
 mod machine;
@@ -24,7 +24,7 @@ const CACHED_MAX: usize = 16;
 
 /// The panel cache.
 #[derive(Default)]
-pub struct Panels {
+pub(crate) struct Panels {
     cache: Vec<CachedPanel>,
     samples: usage::Samples,
     manifests: applied::Manifests,
@@ -41,7 +41,7 @@ struct CachedPanel {
 
 impl Panels {
     /// Returns the panel for a topic. `running` is the frame number, or `None` while paused.
-    pub fn get(
+    pub(crate) fn get(
         &mut self,
         session: &Session,
         topic: &Topic,

@@ -11,7 +11,7 @@ use orrery_widgets::panel::{Block, Cell, Dropdown, Filter, Panel, run_button};
 const ROWS_MAX: usize = 100;
 
 /// Returns the table for the selected resource and namespace.
-pub fn panel(cluster: &Cluster, filter: &Filter, lang: Lang) -> Panel {
+pub(super) fn panel(cluster: &Cluster, filter: &Filter, lang: Lang) -> Panel {
     let Some(server) = cluster.furthest_apiserver() else {
         return Panel {
             blocks: vec![Block::Note(lang.dashboard_no_api().into())],

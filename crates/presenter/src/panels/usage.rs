@@ -26,7 +26,7 @@ type Amounts = [i64; 2];
 
 /// Cached container usage at checkpoints, by record hash and host.
 #[derive(Default)]
-pub struct Samples(VecMap<(u64, HostId), Vec<Used>>);
+pub(super) struct Samples(VecMap<(u64, HostId), Vec<Used>>);
 
 fn amounts(list: &ResourceList) -> Amounts {
     [
@@ -51,7 +51,12 @@ fn pods(cluster: &Cluster) -> impl Iterator<Item = Typed<Pod>> {
 
 impl Samples {
     /// Returns a card per node, workers first.
-    pub fn of_nodes(&mut self, session: &Session, filter: &Filter, lang: Lang) -> Vec<Block> {
+    pub(super) fn of_nodes(
+        &mut self,
+        session: &Session,
+        filter: &Filter,
+        lang: Lang,
+    ) -> Vec<Block> {
         let (cluster, mut search) = (session.cluster(), Search::new(&filter.search));
         let (topology, Some(nodes)) = (cluster.topology(), cluster.collection(Resource::NODES))
         else {
@@ -73,7 +78,7 @@ impl Samples {
     }
 
     /// Returns the usage of one node, with its runtime chain, or of one pod.
-    pub fn of_subject(
+    pub(super) fn of_subject(
         &mut self,
         session: &Session,
         subject: &Subject,

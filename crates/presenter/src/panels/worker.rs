@@ -83,7 +83,7 @@ const JOURNAL: Texts = [
 ];
 
 /// Returns a pointer to the journal of a kubelet or container runtime; `None` for other subjects.
-pub fn journal(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Block> {
+pub(super) fn journal(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Block> {
     let Subject::Place(Location::Part(name, part @ (Part::Kubelet | Part::Runtime))) = subject
     else {
         return None;
@@ -98,7 +98,7 @@ pub fn journal(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Block
 }
 
 /// Returns the blocks for a kubelet, container runtime or kube-proxy; `None` for other subjects.
-pub fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Vec<Block>> {
+pub(super) fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Vec<Block>> {
     let Subject::Place(Location::Part(name, part)) = subject else { return None };
     let description = match part {
         Part::Kubelet => KUBELET,

@@ -22,7 +22,7 @@ use orrery_widgets::intent::Intent;
 const IN_FLIGHT_MAX: usize = 2;
 
 /// An engine in a worker.
-pub struct Client {
+pub(super) struct Client {
     port: Box<dyn Port>,
     /// The intents that wait for the next batch.
     outbox: Vec<Intent>,
@@ -40,7 +40,7 @@ pub struct Client {
 
 impl Client {
     /// Wraps a port whose worker has been sent its start-up requests.
-    pub fn new(port: Box<dyn Port>, intents: Vec<Intent>) -> Self {
+    pub(super) fn new(port: Box<dyn Port>, intents: Vec<Intent>) -> Self {
         Self {
             port,
             outbox: intents,
@@ -54,12 +54,12 @@ impl Client {
         }
     }
 
-    pub fn has_failed(&self) -> bool {
+    pub(super) fn has_failed(&self) -> bool {
         self.port.has_failed()
     }
 
     /// Queues an intent. Typing and dragging send many, of which only the last matters.
-    pub fn send(&mut self, intent: Intent) {
+    pub(super) fn send(&mut self, intent: Intent) {
         self.outbox.pop_if(|last| match (&*last, &intent) {
             (Intent::Check { file: before, .. }, Intent::Check { file, .. }) => before == file,
             (Intent::Seek(SeekTo::Time(_)), Intent::Seek(SeekTo::Time(_)))
@@ -78,7 +78,7 @@ impl Client {
     }
 
     /// Lets the worker simulate, and returns what it has done since the last call.
-    pub fn run(&mut self) -> Slice {
+    pub(super) fn run(&mut self) -> Slice {
         self.receive();
         let has_work = self.slice.has_more_work() || self.speed.is_some();
         self.post(has_work);
@@ -91,25 +91,25 @@ impl Client {
     }
 
     /// Sends the queued intents and queries, and returns the changes that have arrived.
-    pub fn changes(&mut self) -> Vec<Change> {
+    pub(super) fn changes(&mut self) -> Vec<Change> {
         self.receive();
         self.post(false);
         take(&mut self.changes)
     }
 
     /// Returns the cached response to a request that only reads, or the default without one.
-    pub fn query<T: DeserializeOwned + Default>(&self, request: &Request) -> T {
+    pub(super) fn query<T: DeserializeOwned + Default>(&self, request: &Request) -> T {
         self.queries().read(encode(request)).map(decode).unwrap_or_default()
     }
 
     /// Returns the last snapshot, with the intents that it does not reflect yet.
-    pub fn snapshot(&self) -> Snapshot {
+    pub(super) fn snapshot(&self) -> Snapshot {
         let mut snapshot = self.snapshot.clone();
         snapshot.pending.extend(self.unconfirmed().cloned());
         snapshot
     }
 
-    pub fn status(&self) -> WorkerStatus {
+    pub(super) fn status(&self) -> WorkerStatus {
         let queries = self.queries();
         let has_pending = self.unconfirmed().next().is_some()
             || !self.snapshot.pending.is_empty()

@@ -16,7 +16,7 @@ struct Entry {
 
 /// The cached responses, least recently read first.
 #[derive(Default)]
-pub struct Queries {
+pub(super) struct Queries {
     entries: Vec<Entry>,
     /// The requests to send with the next batch.
     pub outbox: Vec<Vec<u8>>,
@@ -26,7 +26,7 @@ pub struct Queries {
 
 impl Queries {
     /// Returns the cached response to `request`, and queues the request if that is stale.
-    pub fn read(&mut self, request: Vec<u8>) -> Option<&[u8]> {
+    pub(super) fn read(&mut self, request: Vec<u8>) -> Option<&[u8]> {
         let mut entry = match self.entries.iter().position(|entry| entry.request == request) {
             Some(at) => self.entries.remove(at),
             None => Entry { request, response: None, is_stale: true },
@@ -43,7 +43,7 @@ impl Queries {
     }
 
     /// Stores the response to `request`.
-    pub fn store(&mut self, request: &[u8], response: Vec<u8>) {
+    pub(super) fn store(&mut self, request: &[u8], response: Vec<u8>) {
         if let Some(entry) = self.entries.iter_mut().find(|entry| entry.request == request)
             && entry.response.as_ref() != Some(&response)
         {
@@ -53,7 +53,7 @@ impl Queries {
     }
 
     /// Marks every response as stale.
-    pub fn invalidate(&mut self) {
+    pub(super) fn invalidate(&mut self) {
         self.entries.iter_mut().for_each(|entry| entry.is_stale = true);
     }
 }

@@ -44,7 +44,7 @@ impl std::error::Error for ChangeError {}
 
 /// A configuration to change, with its members' progress.
 #[derive(Clone, Debug)]
-pub struct Changer {
+pub(crate) struct Changer {
     pub config: Config,
     pub progress: ProgressMap,
     /// The in-flight limits for new members.
@@ -58,7 +58,7 @@ type ChangeResult = Result<(Config, ProgressMap), ChangeError>;
 
 impl Changer {
     /// Applies changes that add or remove at most one voter.
-    pub fn simple(mut self, changes: &[ConfChangeSingle]) -> ChangeResult {
+    pub(crate) fn simple(mut self, changes: &[ConfChangeSingle]) -> ChangeResult {
         if self.config.voters.is_joint() {
             return Err(ChangeError::SimpleInJoint);
         }
@@ -73,7 +73,11 @@ impl Changer {
 
     /// Applies arbitrary changes by entering a joint configuration, which requires majorities of
     /// both the incoming and the outgoing voters.
-    pub fn enter_joint(mut self, auto_leave: bool, changes: &[ConfChangeSingle]) -> ChangeResult {
+    pub(crate) fn enter_joint(
+        mut self,
+        auto_leave: bool,
+        changes: &[ConfChangeSingle],
+    ) -> ChangeResult {
         if self.config.voters.is_joint() {
             return Err(ChangeError::AlreadyJoint);
         }
@@ -87,7 +91,7 @@ impl Changer {
     }
 
     /// Leaves a joint configuration, keeping only the incoming voters.
-    pub fn leave_joint(mut self) -> ChangeResult {
+    pub(crate) fn leave_joint(mut self) -> ChangeResult {
         if !self.config.voters.is_joint() {
             return Err(ChangeError::NotJoint);
         }

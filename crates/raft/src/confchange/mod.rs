@@ -13,7 +13,8 @@ use std::str::FromStr;
 use super::entry::{EntryData, bytes_len, uint_len};
 use orrery_sim::{Fingerprint, SharedSort};
 
-pub use changer::{ChangeError, Changer};
+pub use changer::ChangeError;
+pub(crate) use changer::Changer;
 pub(super) use restore::restore;
 
 /// The operation applied to a member.

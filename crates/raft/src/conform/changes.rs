@@ -11,7 +11,7 @@ use crate::confchange::{Changer, ConfChangeSingle};
 use crate::tracker::{Config, Limits, ProgressMap};
 
 /// The runner for confchange scripts. The configuration carries over between commands.
-pub struct ConfChangeRunner {
+pub(super) struct ConfChangeRunner {
     changer: Changer,
 }
 

@@ -8,7 +8,7 @@ use crate::{Level, Line};
 
 /// The output of one command.
 #[derive(Debug)]
-pub struct RedirectLogger {
+pub(super) struct RedirectLogger {
     text: String,
     /// The minimum level of log lines to print. `Level::None` suppresses all output.
     pub level: Level,
@@ -22,34 +22,34 @@ impl Default for RedirectLogger {
 
 impl RedirectLogger {
     /// Returns whether all output is suppressed.
-    pub fn is_quiet(&self) -> bool {
+    pub(super) fn is_quiet(&self) -> bool {
         self.level == Level::None
     }
 
-    pub fn print(&mut self, text: impl fmt::Display) {
+    pub(super) fn print(&mut self, text: impl fmt::Display) {
         if !self.is_quiet() {
             self.text += &text.to_string();
         }
     }
 
-    pub fn println(&mut self, text: impl fmt::Display) {
+    pub(super) fn println(&mut self, text: impl fmt::Display) {
         self.print(format_args!("{text}\n"));
     }
 
     /// Prints a node's log line if its level is enabled.
-    pub fn line(&mut self, line: &Line) {
+    pub(super) fn line(&mut self, line: &Line) {
         if line.level() >= self.level {
             self.println(format_args!("{} {line}", line.level()));
         }
     }
 
     /// Returns the current byte offset, for [`RedirectLogger::indent_from`].
-    pub const fn position(&self) -> usize {
+    pub(super) const fn position(&self) -> usize {
         self.text.len()
     }
 
     /// Indents every line from `position` on.
-    pub fn indent_from(&mut self, position: usize) {
+    pub(super) fn indent_from(&mut self, position: usize) {
         let tail = self.text.split_off(position);
         for line in tail.lines() {
             self.text += "  ";
@@ -59,7 +59,7 @@ impl RedirectLogger {
     }
 
     /// Returns the output and clears the buffer.
-    pub fn take(&mut self) -> String {
+    pub(super) fn take(&mut self) -> String {
         std::mem::take(&mut self.text)
     }
 }

@@ -12,7 +12,7 @@ use super::script::{Arg, Directive};
 use crate::{JointConfig, MajorityConfig};
 
 /// The stateless runner for quorum scripts.
-pub struct QuorumRunner;
+pub(super) struct QuorumRunner;
 
 /// A committed index that prints `u64::MAX` as `∞`.
 struct Index(u64);

@@ -6,7 +6,7 @@
 //! with `#` before a command are comments.
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Directive {
+pub(super) struct Directive {
     /// The 1-based line number.
     pub line: usize,
     /// The full command line.
@@ -20,7 +20,7 @@ pub struct Directive {
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Arg {
+pub(super) struct Arg {
     /// The key, or the whole argument if it has no values.
     pub key: String,
     pub values: Vec<String>,
@@ -31,7 +31,7 @@ type Lines<'a> = std::iter::Peekable<std::iter::Enumerate<std::str::Lines<'a>>>;
 const SEPARATOR: &str = "----";
 
 /// Parses the commands in `text`.
-pub fn parse(text: &str) -> impl Iterator<Item = Directive> {
+pub(super) fn parse(text: &str) -> impl Iterator<Item = Directive> {
     let mut lines = text.lines().enumerate().peekable();
     std::iter::from_fn(move || next_command(&mut lines))
 }

@@ -66,15 +66,15 @@ pub(super) struct Logger {
 }
 
 impl Logger {
-    pub const fn new(node: u64, level: Level) -> Self {
+    pub(crate) const fn new(node: u64, level: Level) -> Self {
         Self { node, level, buffer: VecDeque::new() }
     }
 
-    pub fn set_level(&mut self, level: Level) {
+    pub(crate) fn set_level(&mut self, level: Level) {
         self.level = level;
     }
 
-    pub fn log(&mut self, message: impl Into<Sentence>) {
+    pub(crate) fn log(&mut self, message: impl Into<Sentence>) {
         let line = Line { node: self.node, sentence: message.into() };
         if line.level() < self.level {
             return;
@@ -85,7 +85,7 @@ impl Logger {
         self.buffer.push_back(line);
     }
 
-    pub fn drain(&mut self) -> std::collections::vec_deque::Drain<'_, Line> {
+    pub(crate) fn drain(&mut self) -> std::collections::vec_deque::Drain<'_, Line> {
         self.buffer.drain(..)
     }
 }

@@ -32,7 +32,7 @@ const ENTRIES_MAX: u64 = 200;
 
 /// A filter on etcd members.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct MemberFilter {
+pub(super) struct MemberFilter {
     /// The 0-based index of the master; `None` matches any.
     master: Option<u8>,
     condition: Option<MemberCondition>,
@@ -70,7 +70,7 @@ enum EntryCondition {
 
 impl MemberFilter {
     /// Parses `etcd/MASTER FIELD is VALUE`, whose first token is `token`.
-    pub fn parse(
+    pub(super) fn parse(
         token: Token<'_>,
         tokens: &mut Tokens<'_>,
         topology: &Topology,
@@ -85,7 +85,7 @@ impl MemberFilter {
     }
 
     /// Counts the running members that match.
-    pub fn count(&self, cluster: &Cluster) -> usize {
+    pub(super) fn count(&self, cluster: &Cluster) -> usize {
         let masters = match self.master {
             Some(master) => master..master + 1,
             None => 0..cluster.topology().masters(),

@@ -20,7 +20,7 @@ use members::MemberFilter;
 use objects::ObjectFilter;
 use orrery_cluster::{Cluster, Topology};
 
-pub use objects::resource;
+pub(crate) use objects::resource;
 
 const OBJECT: &str = "an object, such as pod/default/web,";
 

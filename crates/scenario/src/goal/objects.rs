@@ -8,7 +8,7 @@ use orrery_cluster::Cluster;
 
 /// A filter on objects.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct ObjectFilter {
+pub(super) struct ObjectFilter {
     kind: Kind,
     /// What follows the kind: the namespace and the name, or the name of a cluster-scoped object.
     /// An empty part matches any.
@@ -26,7 +26,10 @@ enum Kind {
 
 impl ObjectFilter {
     /// Parses `KIND/NAMESPACE/NAME`.
-    pub fn of(token: Token<'_>, is_custom: &dyn Fn(&str) -> bool) -> Result<Self, ScriptError> {
+    pub(super) fn of(
+        token: Token<'_>,
+        is_custom: &dyn Fn(&str) -> bool,
+    ) -> Result<Self, ScriptError> {
         let mut parts = token.text.splitn(3, '/').map(str::to_owned);
         let mut next = || parts.next().unwrap_or_default();
         let name = next();
@@ -38,7 +41,7 @@ impl ObjectFilter {
     }
 
     /// Parses `KIND/NAMESPACE/NAME FIELD is VALUE`, whose first token is `token`.
-    pub fn parse(
+    pub(super) fn parse(
         token: Token<'_>,
         tokens: &mut Tokens<'_>,
         is_custom: &dyn Fn(&str) -> bool,
@@ -52,7 +55,7 @@ impl ObjectFilter {
     }
 
     /// Returns whether the filter reads a field of one named object.
-    pub fn is_one_field(&self) -> bool {
+    pub(super) fn is_one_field(&self) -> bool {
         let is_global = matches!(self.kind, Kind::BuiltIn(resource) if !resource.info().namespaced);
         self.field.is_some() && !if is_global { &self.path.0 } else { &self.path.1 }.is_empty()
     }
@@ -74,7 +77,7 @@ impl ObjectFilter {
     }
 
     /// Counts the matching objects; `None` if no API server is running.
-    pub fn count(&self, cluster: &Cluster) -> Option<usize> {
+    pub(super) fn count(&self, cluster: &Cluster) -> Option<usize> {
         // An API server that has just started has not listed anything yet.
         cluster.collection(Resource::NAMESPACES)?;
         let field_matches = |object: &&Object| match &self.field {
@@ -85,13 +88,13 @@ impl ObjectFilter {
     }
 
     /// Returns the field's value in the first object; `None` if there is no object.
-    pub fn value(&self, cluster: &Cluster) -> Option<String> {
+    pub(super) fn value(&self, cluster: &Cluster) -> Option<String> {
         Some(text(find(&self.named(cluster).first()?.to_value(), &self.field.as_ref()?.0)))
     }
 }
 
 /// Returns the resource for a kind, ignoring case.
-pub fn resource(token: Token<'_>, kind: &str) -> Result<Resource, ScriptError> {
+pub(crate) fn resource(token: Token<'_>, kind: &str) -> Result<Resource, ScriptError> {
     let found = Resource::all().find(|resource| resource.info().kind.eq_ignore_ascii_case(kind));
     found.ok_or_else(|| {
         let kinds: Vec<String> = Resource::all().map(|it| it.info().kind.to_lowercase()).collect();

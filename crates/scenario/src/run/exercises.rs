@@ -13,7 +13,7 @@ const RETRY: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs
 
 /// The state of the lesson step that is being played.
 #[derive(Clone, Debug, Default)]
-pub struct Exercise {
+pub(super) struct Exercise {
     /// The step's task, with the values that it must keep.
     task: Option<Task>,
     question: Option<Question>,

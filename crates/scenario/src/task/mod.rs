@@ -25,7 +25,7 @@ use orrery_cluster::Cluster;
 
 pub use draft::task_draft;
 pub use evaluation::{CheckResult, Evaluation};
-pub use probe::Probe;
+pub(crate) use probe::Probe;
 
 /// How long the checks of a task must hold together, unless it has a `hold` line.
 const HOLD: Duration = Duration::from_secs(5);

@@ -9,7 +9,7 @@ const COMMAND_MAX: Duration = Duration::from_secs(120);
 
 /// A command that runs on a copy of a session.
 #[derive(Clone, Debug)]
-pub struct Probe {
+pub(crate) struct Probe {
     session: Session,
     /// The command's number on the terminal's screen.
     number: u64,
@@ -18,7 +18,7 @@ pub struct Probe {
 
 impl Probe {
     /// Starts `line` at the present moment of `session`.
-    pub fn start(session: &Session, line: &str) -> Self {
+    pub(crate) fn start(session: &Session, line: &str) -> Self {
         let mut session = session.scratch_copy();
         let number = session.cluster().terminal().screen().commands_end();
         let until = session.cluster().now() + COMMAND_MAX;
@@ -28,7 +28,7 @@ impl Probe {
 
     /// Handles at most `events_max` events. Once the command has ended, returns whether it
     /// succeeded, and its output.
-    pub fn go_on(&mut self, events_max: u64) -> Option<(bool, String)> {
+    pub(crate) fn go_on(&mut self, events_max: u64) -> Option<(bool, String)> {
         for _ in 0..events_max {
             let cluster = self.session.cluster();
             let limit = Limit { events: 1, time: self.until.since(cluster.now()) };

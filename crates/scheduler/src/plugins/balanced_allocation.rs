@@ -8,7 +8,7 @@ use crate::framework::{Ctx, Plugin, PreScore, SCORE_MAX, Score};
 use crate::node_info::NodeInfo;
 use crate::resources::{CpuMemory, Resources};
 
-pub struct BalancedAllocation;
+pub(super) struct BalancedAllocation;
 
 struct BalanceScorer(CpuMemory);
 

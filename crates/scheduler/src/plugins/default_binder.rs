@@ -7,7 +7,7 @@ use crate::pod::PodInfo;
 use orrery_api::Str;
 use orrery_api::rpc::Call;
 
-pub struct DefaultBinder;
+pub(super) struct DefaultBinder;
 
 impl Plugin for DefaultBinder {
     fn name(&self) -> &'static str {

@@ -26,7 +26,7 @@ const CANDIDATES_PERCENTAGE: usize = 10;
 
 const NO_VICTIMS: Str = Str::new_static("No preemption victims found for incoming pod");
 
-pub struct DefaultPreemption;
+pub(super) struct DefaultPreemption;
 
 /// A node and the victims to preempt on it.
 struct Candidate {

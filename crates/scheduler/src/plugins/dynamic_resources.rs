@@ -7,7 +7,7 @@ use crate::framework::{Ctx, Plugin, PostFilter, PostFilterContext, PostFiltered,
 use crate::node_info::NodeInfo;
 use orrery_api::Str;
 
-pub struct DynamicResources;
+pub(super) struct DynamicResources;
 
 struct NoPreference;
 

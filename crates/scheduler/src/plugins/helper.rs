@@ -8,20 +8,20 @@ use orrery_api::types::{Node, Taint, Toleration};
 
 /// Returns whether `tolerations` leave a NoSchedule or NoExecute taint untolerated. Models
 /// component-helpers/scheduling/corev1/helpers.go FindMatchingUntoleratedTaint.
-pub fn has_untolerated_taint(taints: &[Taint], tolerations: &[Toleration]) -> bool {
+pub(super) fn has_untolerated_taint(taints: &[Taint], tolerations: &[Toleration]) -> bool {
     let mut hard_taints =
         taints.iter().filter(|t| t.effect == "NoSchedule" || t.effect == "NoExecute");
     hard_taints.any(|taint| !tolerations.iter().any(|toleration| toleration.tolerates(taint)))
 }
 
 /// Returns whether a node update changed the label `key`.
-pub fn label_changed(before: &Typed<Node>, after: &Typed<Node>, key: &str) -> bool {
+pub(super) fn label_changed(before: &Typed<Node>, after: &Typed<Node>, key: &str) -> bool {
     before.meta().labels.get(key) != after.meta().labels.get(key)
 }
 
 /// Scales scores to 0..=100. The highest becomes 100, or 0 with `reverse`. Models
 /// pkg/scheduler/framework/plugins/helper/normalize_score.go DefaultNormalizeScore.
-pub fn normalize(scores: &mut [i64], reverse: bool) {
+pub(super) fn normalize(scores: &mut [i64], reverse: bool) {
     let max = scores.iter().copied().max().unwrap_or(0);
     for score in scores {
         let scaled = if max == 0 { 0 } else { SCORE_MAX * *score / max };

@@ -13,7 +13,7 @@ const MIN_THRESHOLD: i64 = 23 << 20;
 /// The scaled size per container, in bytes, at which the score saturates.
 const MAX_CONTAINER_THRESHOLD: i64 = 1000 << 20;
 
-pub struct ImageLocality;
+pub(super) struct ImageLocality;
 
 /// The pod's images that some node has, with their scaled sizes, and the total at which the score
 /// saturates.

@@ -19,11 +19,11 @@ use orrery_api::types::{
     Node, NodeAffinity as Affinity, NodeSelector, PodSpec, PreferredSchedulingTerm,
 };
 
-pub struct NodeAffinity;
+pub(super) struct NodeAffinity;
 
 /// A pod's `nodeSelector` and required node affinity. Models nodeaffinity.go RequiredNodeAffinity.
 #[derive(Clone, Copy)]
-pub struct RequiredNodeAffinity<'a> {
+pub(super) struct RequiredNodeAffinity<'a> {
     spec: &'a PodSpec,
     affinity: Option<&'a NodeSelector>,
 }
@@ -103,23 +103,23 @@ impl Score for PreferredTerms<'_> {
 }
 
 impl<'a> RequiredNodeAffinity<'a> {
-    pub fn of(spec: &'a PodSpec) -> Self {
+    pub(super) fn of(spec: &'a PodSpec) -> Self {
         let affinity = affinity_of(spec).and_then(|affinity| affinity.required.as_ref());
         Self { spec, affinity }
     }
 
     /// Returns whether the pod may run on `node`.
-    pub fn matches_node(&self, node: &NodeInfo) -> bool {
+    pub(super) fn matches_node(&self, node: &NodeInfo) -> bool {
         self.is_empty() || node.labels().is_some_and(|labels| self.matches(&node.name, labels))
     }
 
     /// Returns whether the pod may run on a node with this name and these labels.
-    pub fn matches(&self, name: &str, labels: &StrMap) -> bool {
+    pub(super) fn matches(&self, name: &str, labels: &StrMap) -> bool {
         self.spec.selects_node(name, labels)
     }
 
     /// Returns whether the pod may run on every node.
-    pub fn is_empty(&self) -> bool {
+    pub(super) fn is_empty(&self) -> bool {
         self.spec.node_selector.is_empty() && self.affinity.is_none()
     }
 

@@ -10,7 +10,7 @@ use crate::node_info::NodeInfo;
 use crate::pod::PodInfo;
 use orrery_api::Str;
 
-pub struct NodeName;
+pub(super) struct NodeName;
 
 struct NameFilter<'a>(&'a Str);
 

@@ -9,7 +9,7 @@ use crate::node_info::NodeInfo;
 use crate::pod::{HostPort, Needs, PodInfo};
 use orrery_api::Str;
 
-pub struct NodePorts;
+pub(super) struct NodePorts;
 
 struct PortFilter<'a>(&'a [HostPort]);
 

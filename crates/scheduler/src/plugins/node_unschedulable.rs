@@ -10,7 +10,7 @@ use crate::pod::PodInfo;
 use orrery_api::Str;
 use orrery_api::types::Taint;
 
-pub struct NodeUnschedulable;
+pub(super) struct NodeUnschedulable;
 
 struct CordonFilter;
 

@@ -12,7 +12,7 @@ use orrery_api::types::Pod;
 use orrery_api::{Key, Object, Resource, Str, Value, volumes};
 use orrery_sim::{VecMap, VecSet};
 
-pub struct NodeVolumeLimits;
+pub(super) struct NodeVolumeLimits;
 
 /// Volume handles, by CSI driver.
 type Disks = VecMap<Str, VecSet<Str>>;

@@ -6,7 +6,7 @@ use crate::framework::{Plugin, QueueSort};
 use crate::pod::PodInfo;
 use orrery_sim::Time;
 
-pub struct PrioritySort;
+pub(super) struct PrioritySort;
 
 impl Plugin for PrioritySort {
     fn name(&self) -> &'static str {

@@ -6,7 +6,7 @@
 use crate::framework::{Event, EventKind, Hint, Plugin, PreEnqueue, Status};
 use crate::pod::PodInfo;
 
-pub struct SchedulingGates;
+pub(super) struct SchedulingGates;
 
 impl Plugin for SchedulingGates {
     fn name(&self) -> &'static str {

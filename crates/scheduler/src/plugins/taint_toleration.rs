@@ -12,7 +12,7 @@ use crate::pod::PodInfo;
 use orrery_api::Str;
 use orrery_api::types::{Node, Toleration};
 
-pub struct TaintToleration;
+pub(super) struct TaintToleration;
 
 struct TaintFilter<'a>(&'a [Toleration]);
 

@@ -8,21 +8,21 @@ use orrery_api::Typed;
 use orrery_api::types::{Node, Pod};
 
 /// The expected raw and normalized scores; `None` if the plugin is skipped.
-pub type ExpectedScores<'a> = Option<(&'a [i64], &'a [i64])>;
+pub(crate) type ExpectedScores<'a> = Option<(&'a [i64], &'a [i64])>;
 
 /// Builds a pod assigned to `node`, with extra `spec` fields.
-pub fn bound(name: &str, node: &str, spec: &str) -> Typed<Pod> {
+pub(crate) fn bound(name: &str, node: &str, spec: &str) -> Typed<Pod> {
     pod(&format!("{{metadata: {{name: {name}}}, spec: {{nodeName: {node}, {spec}}}}}"))
 }
 
 /// Checks the filter result on one node `n`. `pod` and `node` are spec fields.
-pub fn filter(plugin: &dyn Plugin, pod: &str, node: &str, expected: Option<&str>) {
+pub(crate) fn filter(plugin: &dyn Plugin, pod: &str, node: &str, expected: Option<&str>) {
     let cache = cache(&[spec_node("n", node)], &[]);
     check_filter(plugin, &pending(pod), &cache, &[expected]);
 }
 
 /// Checks the filter results on plain nodes that run `pods`. `pod` is spec fields.
-pub fn filter_among(
+pub(crate) fn filter_among(
     plugin: &dyn Plugin,
     pod: &str,
     nodes: &[&str],
@@ -34,7 +34,7 @@ pub fn filter_among(
 }
 
 /// Checks the filter results for `pod` on the nodes of `cache`, in order.
-pub fn check_filter(
+pub(crate) fn check_filter(
     plugin: &dyn Plugin,
     pod: &Typed<Pod>,
     cache: &Cache,
@@ -55,14 +55,14 @@ pub fn check_filter(
 }
 
 /// Checks the scores on nodes `n0`, `n1` and so on. `pod` and `nodes` are spec fields.
-pub fn score(plugin: &dyn Plugin, pod: &str, nodes: &[&str], expected: ExpectedScores<'_>) {
+pub(crate) fn score(plugin: &dyn Plugin, pod: &str, nodes: &[&str], expected: ExpectedScores<'_>) {
     let named = nodes.iter().enumerate();
     let nodes: Vec<_> = named.map(|(at, node)| spec_node(&format!("n{at}"), node)).collect();
     check_score(plugin, &pending(pod), &cache(&nodes, &[]), expected);
 }
 
 /// Checks the scores on plain nodes that run `pods`. `pod` is spec fields.
-pub fn score_among(
+pub(crate) fn score_among(
     plugin: &dyn Plugin,
     pod: &str,
     nodes: &[&str],
@@ -74,7 +74,7 @@ pub fn score_among(
 }
 
 /// Checks the scores for `pod` on the nodes of `cache`, in order.
-pub fn check_score(
+pub(crate) fn check_score(
     plugin: &dyn Plugin,
     pod: &Typed<Pod>,
     cache: &Cache,

@@ -14,7 +14,7 @@ use orrery_api::volumes::{self, BIND_COMPLETED, SELECTED_NODE};
 use orrery_api::{Key, Object, Resource, Str, StrMap, Value};
 use orrery_sim::SharedSort;
 
-pub struct VolumeBinding;
+pub(super) struct VolumeBinding;
 
 /// The PVCs of a pod, split into bound and delayed-binding ones.
 struct PodClaims<'a> {

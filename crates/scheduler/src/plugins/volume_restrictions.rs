@@ -12,7 +12,7 @@ use crate::pod::PodInfo;
 use orrery_api::types::Pod;
 use orrery_api::{Key, Object, Resource, Str, Value, volumes};
 
-pub struct VolumeRestrictions;
+pub(super) struct VolumeRestrictions;
 
 impl Plugin for VolumeRestrictions {
     fn name(&self) -> &'static str {

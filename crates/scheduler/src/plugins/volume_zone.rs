@@ -19,7 +19,7 @@ const LABELS: [(&str, &str); 4] = [
 const ZONE: &str = "topology.kubernetes.io/zone";
 const REGION: &str = "topology.kubernetes.io/region";
 
-pub struct VolumeZone;
+pub(super) struct VolumeZone;
 
 /// The topology labels of a pod's volumes, each with its values separated by `__`.
 struct VolumeTopologies(Vec<((&'static str, &'static str), Str)>);

@@ -19,7 +19,7 @@ use std::cmp::Ordering;
 use std::fmt;
 use std::ops::{Bound, Index, RangeBounds};
 
-pub use iter::Iter;
+pub(crate) use iter::Iter;
 pub use set::VecSet;
 
 /// A chunk with more entries than this is split in half.

@@ -10,7 +10,7 @@ const LOCAL_DOMAINS: [&str; 4] = ["localhost", "local", "internal", "svc"];
 
 /// A manifest of the library that stands in for an add-on's release manifest.
 #[derive(PartialEq, Eq, Debug)]
-pub struct LibraryManifest {
+pub(super) struct LibraryManifest {
     /// The name in the Examples menu.
     pub file: &'static str,
     /// The GitHub repositories that publish it.
@@ -55,7 +55,7 @@ static LIBRARY: [LibraryManifest; 5] = [
 
 impl LibraryManifest {
     /// Returns the manifest that stands in for `url`.
-    pub fn at(url: &str) -> Option<&'static Self> {
+    pub(super) fn at(url: &str) -> Option<&'static Self> {
         let (host, path) = split(url)?;
         let path = path.split('?').next()?;
         let is_github = matches!(host.as_str(), "github.com" | "raw.githubusercontent.com");
@@ -65,7 +65,7 @@ impl LibraryManifest {
         })
     }
 
-    pub fn text(&self) -> Str {
+    pub(super) fn text(&self) -> Str {
         // The library's Gateway API also installs an implementation, which the release does not.
         let implementation = self.text.find("---\napiVersion: v1\nkind: Namespace");
         let end = implementation.filter(|_| self.file == "gateway-api.yaml");
@@ -128,7 +128,7 @@ impl Source {
 }
 
 /// Returns whether `url` is GitHub's HTML page of a file, which a real kubectl cannot read.
-pub fn is_github_page(url: &str) -> bool {
+pub(super) fn is_github_page(url: &str) -> bool {
     split(url).is_some_and(|(host, path)| {
         host == "github.com" && path.split('/').nth(2) == Some("blob") && !path.contains("raw=")
     })

@@ -117,7 +117,7 @@ struct Waiting {
 
 /// The files downloaded so far, and the programs that wait for one.
 #[derive(Clone, Debug, Default)]
-pub struct Downloads {
+pub(crate) struct Downloads {
     files: Map<Str, Str>,
     waiting: Vec<Waiting>,
 }

@@ -29,7 +29,10 @@ const CERTIFICATE_HELP: &str = "More details here: https://curl.se/docs/sslcerts
 type Failure = (i32, String);
 
 /// Derives the request from the flags, and reads the files that they name.
-pub fn configure(command: &mut FetchArgs, env: Option<ClientEnv<'_>>) -> Result<(), ProgramState> {
+pub(super) fn configure(
+    command: &mut FetchArgs,
+    env: Option<ClientEnv<'_>>,
+) -> Result<(), ProgramState> {
     if command.has("V|version") {
         let text = "curl 7.88.1 (x86_64-pc-linux-gnu) libcurl/7.88.1\nProtocols: http https\n";
         return Err(ProgramState::Exited { output: vec![(Stream::Out, text.into())], code: 0 });
@@ -222,7 +225,7 @@ fn error_text(command: &FetchArgs, (code, message): &Failure) -> String {
 }
 
 /// Returns the message and exit code for a URL that is missing or invalid.
-pub fn url_error(url: Option<&Str>) -> (String, i32) {
+pub(super) fn url_error(url: Option<&Str>) -> (String, i32) {
     match url.map(|url| url.split_once("://")) {
         None => (format!("curl: (2) no URL specified\n{TRY_HELP}"), 2),
         Some(Some((scheme, _))) if !matches!(scheme, "http" | "https") => {
@@ -241,7 +244,7 @@ struct Report<'a> {
 }
 
 /// Prints the result of a request, and returns what curl does next.
-pub fn report(
+pub(super) fn report(
     fetch: &Fetch,
     result: &NetResult,
     now: Time,

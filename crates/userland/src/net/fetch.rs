@@ -16,7 +16,7 @@ use orrery_api::{HttpRequest, HttpResponse, Str, base64};
 use orrery_sim::{Duration, Time};
 
 /// Maximum number of redirects that one transfer follows, which is curl's default.
-pub const REDIRECTS_MAX: u32 = 50;
+pub(super) const REDIRECTS_MAX: u32 = 50;
 
 /// The program that makes a request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -86,34 +86,34 @@ pub struct Fetch {
 }
 
 impl FetchArgs {
-    pub fn has(&self, names: &str) -> bool {
+    pub(super) fn has(&self, names: &str) -> bool {
         self.value(names).is_some()
     }
 
     /// Returns the value of the last occurrence of a flag.
-    pub fn value(&self, names: &str) -> Option<&str> {
+    pub(super) fn value(&self, names: &str) -> Option<&str> {
         self.flags(names).pop().map(|(_, value)| value)
     }
 
-    pub fn number(&self, names: &str) -> Option<u32> {
+    pub(super) fn number(&self, names: &str) -> Option<u32> {
         self.value(names)?.parse().ok()
     }
 
     /// Returns the name and value of each occurrence of the flags.
-    pub fn flags(&self, names: &str) -> Vec<(&str, &str)> {
+    pub(super) fn flags(&self, names: &str) -> Vec<(&str, &str)> {
         let all = self.flags.iter().map(|(name, value)| (name.as_str(), value.as_str()));
         all.filter(|(name, _)| Names::matches(names, name)).collect()
     }
 
     /// Sets the timeout to the shortest that these flags give.
-    pub fn set_timeout(&mut self, names: &str) {
+    pub(super) fn set_timeout(&mut self, names: &str) {
         let seconds = self.flags(names).into_iter().filter_map(|(_, it)| it.parse::<f64>().ok());
         let valid = seconds.filter(|it| *it > 0.0 && *it < 86_400.0);
         self.timeout = valid.map(Duration::from_secs_f64).min();
     }
 
     /// Sets the headers: the defaults that have a value, replaced by the values of these flags.
-    pub fn set_headers(&mut self, defaults: &[(&'static str, &str)], names: &str) {
+    pub(super) fn set_headers(&mut self, defaults: &[(&'static str, &str)], names: &str) {
         let given = self.flags(names).into_iter().filter_map(|(_, header)| header.split_once(':'));
         let given: Vec<(Str, Str)> = given
             .map(|(name, value)| (name.trim().to_ascii_lowercase().into(), value.trim().into()))
@@ -126,7 +126,12 @@ impl FetchArgs {
     }
 
     /// Writes a download to a file.
-    pub fn save(&self, name: &str, text: &str, files: &mut dyn Files) -> Result<(), FsError> {
+    pub(super) fn save(
+        &self,
+        name: &str,
+        text: &str,
+        files: &mut dyn Files,
+    ) -> Result<(), FsError> {
         match name {
             "/dev/null" => Ok(()),
             _ => files.write(&absolute_path(&self.cwd, name), FileKind::Text(text.into())),

@@ -41,7 +41,7 @@ fn capitalized(name: &str) -> String {
 }
 
 /// Returns the request line and the headers of a request for `target`.
-pub fn request_lines(request: &HttpRequest, target: &str, is_http2: bool) -> Vec<String> {
+pub(super) fn request_lines(request: &HttpRequest, target: &str, is_http2: bool) -> Vec<String> {
     let version = if is_http2 { "2" } else { "1.1" };
     let mut lines = vec![format!("{} {target} HTTP/{version}", request.method)];
     for (name, value) in &request.headers {
@@ -53,7 +53,7 @@ pub fn request_lines(request: &HttpRequest, target: &str, is_http2: bool) -> Vec
 
 /// Returns the status line and the headers of a response that was sent at `now`. `keeps_alive` is
 /// false if the client asked to close the connection.
-pub fn response_lines(
+pub(super) fn response_lines(
     response: &HttpResponse,
     now: Time,
     (is_http2, keeps_alive): (bool, bool),
@@ -90,6 +90,6 @@ pub fn response_lines(
 }
 
 /// Joins lines, each between a prefix and a line ending.
-pub fn joined(prefix: &str, lines: &[String], ending: &str) -> String {
+pub(super) fn joined(prefix: &str, lines: &[String], ending: &str) -> String {
     lines.iter().flat_map(|line| [prefix, line, ending]).collect()
 }

@@ -28,7 +28,7 @@ fn range(text: &str) -> Option<Vec<String>> {
 }
 
 /// Expands each `{a,b}` and `[1-3]` of the URLs. An error is curl's message.
-pub fn expand(urls: &[Str]) -> Result<Vec<Str>, String> {
+pub(super) fn expand(urls: &[Str]) -> Result<Vec<Str>, String> {
     let mut all = Vec::new();
     for url in urls {
         all.extend(expand_one(url, URLS_MAX - all.len())?);

@@ -16,7 +16,10 @@ use orrery_sim::{Duration, Time};
 const REDIRECTS: (u32, u32) = (16, 20);
 
 /// Derives the request from the flags, and reads the files that they name.
-pub fn configure(command: &mut FetchArgs, env: Option<ClientEnv<'_>>) -> Result<(), ProgramState> {
+pub(super) fn configure(
+    command: &mut FetchArgs,
+    env: Option<ClientEnv<'_>>,
+) -> Result<(), ProgramState> {
     let is_gnu = command.client == Client::GnuWget;
     if let Some((_, rest)) = command.flags("n").iter().find(|it| is_gnu && !"vcdHp".contains(it.1))
     {
@@ -57,7 +60,7 @@ pub fn configure(command: &mut FetchArgs, env: Option<ClientEnv<'_>>) -> Result<
 }
 
 /// Returns the message and exit code for a URL that is missing or invalid.
-pub fn url_error(url: Option<&Str>) -> (String, i32) {
+pub(super) fn url_error(url: Option<&Str>) -> (String, i32) {
     (url.map_or("wget: missing URL\n".to_owned(), |url| format!("wget: bad address '{url}'\n")), 1)
 }
 
@@ -70,7 +73,7 @@ struct Report<'a> {
 }
 
 /// Prints the result of a request, and returns what wget does next.
-pub fn report(
+pub(super) fn report(
     fetch: &Fetch,
     result: &NetResult,
     now: Time,

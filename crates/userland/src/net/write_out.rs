@@ -17,7 +17,7 @@ const NOT_SIMULATED: &str = "certs filename_effective ftp_entry_path header_json
     local_ip local_port num_certs onerror proxy_ssl_verify_result size_request ssl_verify_result";
 
 /// Prints the format, if the command has one.
-pub fn write_out(fetch: &Fetch, outcome: Outcome, now: Time, output: &mut ProgramOutput) {
+pub(super) fn write_out(fetch: &Fetch, outcome: Outcome, now: Time, output: &mut ProgramOutput) {
     let Some(format) = fetch.command.value("w") else { return };
     let is_http2 = fetch.tls.0 && !fetch.command.has("http1.1");
     let head =

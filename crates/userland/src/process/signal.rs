@@ -7,16 +7,16 @@ use crate::machine::ExitStatus;
 use crate::shell::work::Work;
 
 /// The names of the signals, by number. `trap` calls 0 `EXIT`.
-pub const SIGNALS: &str = "EXIT HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM \
+pub(crate) const SIGNALS: &str = "EXIT HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM \
     TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS";
 
 /// Returns the number of a signal name, defaulting to that of `TERM`.
-pub fn signal_number(signal: &str) -> i32 {
+pub(crate) fn signal_number(signal: &str) -> i32 {
     SIGNALS.split(' ').position(|name| name == signal).unwrap_or(15) as i32
 }
 
 /// Returns the name of a signal given as `9`, `KILL` or `sigkill`.
-pub fn signal_name(text: &str) -> Option<&'static str> {
+pub(crate) fn signal_name(text: &str) -> Option<&'static str> {
     let (mut names, text) = (SIGNALS.split(' '), text.to_uppercase());
     match text.parse() {
         Ok(number) => names.nth(number),
@@ -25,14 +25,14 @@ pub fn signal_name(text: &str) -> Option<&'static str> {
 }
 
 /// Returns whether a signal stops a process that has no handler for it.
-pub fn stops(signal: &str) -> bool {
+pub(crate) fn stops(signal: &str) -> bool {
     matches!(signal, "STOP" | "TSTP" | "TTIN" | "TTOU")
 }
 
 impl Process {
     /// Delivers a signal such as `TERM`. PID 1 of a container ignores signals for which it has no
     /// handler, except `KILL`.
-    pub fn handle_signal(&mut self, signal: &str, is_pid1: bool) {
+    pub(crate) fn handle_signal(&mut self, signal: &str, is_pid1: bool) {
         let killed = ExitStatus { code: 128 + signal_number(signal), is_oom_killed: false };
         if signal == "KILL" {
             self.exit_status = Some(killed);
@@ -59,7 +59,7 @@ impl Process {
     }
 
     /// Returns the foreground children if the process has been killed.
-    pub fn children_to_signal(&self) -> Vec<u32> {
+    pub(crate) fn children_to_signal(&self) -> Vec<u32> {
         match (&self.exit_status, &self.task) {
             (Some(_), Some(Task::WaitChildren(ids))) => ids.clone(),
             _ => Vec::new(),

@@ -4,10 +4,10 @@
 //! `(?=…)` only narrow the reported match, so they become the context of a group.
 
 /// The name of the group that is reported as the match.
-pub const REPORTED: &str = "reported";
+pub(super) const REPORTED: &str = "reported";
 
 /// Translates a pattern. Returns `None` if it has lookaround of another kind.
-pub fn translate(pattern: &str) -> Option<String> {
+pub(super) fn translate(pattern: &str) -> Option<String> {
     let (mut before, mut from, mut to, mut after) = ("", 0, pattern.len(), "");
     let (mut depth, mut opened, mut has_branches) = (0_usize, 0, false);
     let (mut chars, mut in_brackets) = (pattern.char_indices(), false);

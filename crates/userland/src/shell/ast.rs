@@ -12,7 +12,7 @@ use orrery_api::Str;
 pub type Script = Arc<Node>;
 
 /// A word before expansion.
-pub type Word = Vec<Part>;
+pub(super) type Word = Vec<Part>;
 
 /// A node of the syntax tree.
 #[derive(Clone, PartialEq, Debug)]

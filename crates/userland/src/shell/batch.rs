@@ -29,7 +29,7 @@ pub struct Batch {
 
 impl Process {
     /// Runs the commands that a tool has left, and then restores its exit code.
-    pub fn start_batch(&mut self, commands: Vec<Vec<Str>>) {
+    pub(crate) fn start_batch(&mut self, commands: Vec<Vec<Str>>) {
         if !commands.is_empty() {
             let (commands, code) = (commands.into(), self.shell.code);
             self.work.push(Work::Batch(Batch { commands, code, ..Batch::default() }.into()));
@@ -52,7 +52,7 @@ impl Process {
     }
 
     /// Implements `xargs [OPTION]... COMMAND`, with `text` as its stdin.
-    pub fn run_xargs(&mut self, args: &[Str], text: &str, kernel: &mut Kernel<'_>) {
+    pub(crate) fn run_xargs(&mut self, args: &[Str], text: &str, kernel: &mut Kernel<'_>) {
         let args = options::parse("xargs", args, false).unwrap_or_default();
         let commands = commands(&args, text);
         self.shell.code = i32::from(commands.is_err());

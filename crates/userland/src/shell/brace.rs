@@ -8,7 +8,7 @@ use crate::tools::printf::pad;
 use orrery_sim::budget::{Budget, Exceeded};
 
 /// Expands the braces in the unquoted parts of a word.
-pub fn expand_word(word: &Word, budget: &mut Budget) -> Result<Vec<Word>, Exceeded> {
+pub(super) fn expand_word(word: &Word, budget: &mut Budget) -> Result<Vec<Word>, Exceeded> {
     let mut all = vec![Word::new()];
     let mut size = 0;
     for part in word {

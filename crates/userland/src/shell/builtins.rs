@@ -33,7 +33,12 @@ fn is_loop(work: &Work) -> bool {
 impl Process {
     /// Runs a builtin. Returns `false` if `name` is not one.
     // long: one arm for each builtin.
-    pub fn run_builtin(&mut self, name: &str, args: &[Str], kernel: &mut Kernel<'_>) -> bool {
+    pub(crate) fn run_builtin(
+        &mut self,
+        name: &str,
+        args: &[Str],
+        kernel: &mut Kernel<'_>,
+    ) -> bool {
         let options = match options::parse(name, args, self.shell.dialect) {
             Ok(options) => options,
             Err(message) => {

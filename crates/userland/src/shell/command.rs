@@ -30,7 +30,7 @@ const BIN_DIRS: [&str; 6] =
 const SPECIAL: &str = " \t\n!\"#$&'()*,;<>?[\\]^`{|}~";
 
 /// The result of expanding the words of a node.
-pub enum Expansion {
+pub(crate) enum Expansion {
     Command(ExpandedCommand),
     /// The values of a `for` loop.
     Values(Arc<[Str]>),
@@ -42,7 +42,7 @@ pub enum Expansion {
 impl Process {
     /// Expands the words of a node. `results` holds the output of the command substitutions run so
     /// far.
-    pub fn expand_node(
+    pub(crate) fn expand_node(
         &mut self,
         script: &Script,
         results: &[Str],
@@ -92,7 +92,7 @@ impl Process {
 
     /// Starts executing an expanded node. `before` is the shell state before expansion, and
     /// `has_substituted` is whether a command substitution ran.
-    pub fn execute(
+    pub(crate) fn execute(
         &mut self,
         script: &Script,
         expansion: Expansion,
@@ -159,7 +159,7 @@ impl Process {
     }
 
     /// Runs `argv`: expands aliases, then tries functions, builtins and programs.
-    pub fn run_argv(&mut self, argv: &[Str], kernel: &mut Kernel<'_>) {
+    pub(crate) fn run_argv(&mut self, argv: &[Str], kernel: &mut Kernel<'_>) {
         let (mut argv, mut aliases) = (argv.to_vec(), self.shell.aliases.clone());
         // An alias is not expanded again within its own replacement.
         while let Some(replacement) = argv.first().and_then(|name| aliases.remove(name)) {
@@ -185,12 +185,12 @@ impl Process {
     }
 
     /// Runs an installed program or an executable script.
-    pub fn run_program(&mut self, argv: &[Str], kernel: &mut Kernel<'_>) {
+    pub(crate) fn run_program(&mut self, argv: &[Str], kernel: &mut Kernel<'_>) {
         self.nested(argv, kernel, Self::search_and_run);
     }
 
     /// Calls `run`, unless `argv` is empty or too many commands have started one another.
-    pub fn nested(
+    pub(crate) fn nested(
         &mut self,
         argv: &[Str],
         kernel: &mut Kernel<'_>,
@@ -255,7 +255,7 @@ impl Process {
     }
 
     /// Starts a program that the world implements.
-    pub fn state(&mut self, argv: &[Str], input: Option<&str>, kernel: &mut Kernel<'_>) {
+    pub(crate) fn state(&mut self, argv: &[Str], input: Option<&str>, kernel: &mut Kernel<'_>) {
         let mut start = kernel.world.start(self.id, argv, input, &self.shell);
         if start == ProgramState::NeedsStdin
             && self.io.input.is_some_and(|id| kernel.pipes.is_interactive(id))
@@ -284,7 +284,7 @@ impl Process {
     }
 
     /// Sends the next line of stdin to a program that has prompted for one.
-    pub fn send_next_line(&mut self, kernel: &mut Kernel<'_>) {
+    pub(crate) fn send_next_line(&mut self, kernel: &mut Kernel<'_>) {
         let line = self.io.input.and_then(|id| kernel.pipes.take_line(id));
         kernel.pipes.consume_eof(self.io.input.filter(|_| line.is_none()));
         let state = kernel.world.send_line(self.id, line.as_deref());
@@ -411,7 +411,7 @@ impl Process {
 }
 
 /// Splits `NAME=VALUE` if `word` is an assignment.
-pub fn split_assignment(word: &str) -> Option<(&str, &str)> {
+pub(super) fn split_assignment(word: &str) -> Option<(&str, &str)> {
     word.split_once('=').filter(|(name, _)| is_name(name))
 }
 

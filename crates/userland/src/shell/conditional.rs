@@ -17,7 +17,7 @@ use orrery_api::Str;
 use orrery_sim::budget::Budget;
 
 /// Returns the text of a word that has neither quotes nor expansions, or else an empty string.
-pub fn literal(word: &Word) -> &str {
+pub(super) fn literal(word: &Word) -> &str {
     if let [Part::Plain(text)] = &word[..] { text } else { "" }
 }
 

@@ -26,7 +26,7 @@ use orrery_sim::budget::{Budget, Exceeded, check_size};
 const IFS_MAX: usize = 32;
 
 /// The reason an expansion did not complete.
-pub enum ExpandError {
+pub(crate) enum ExpandError {
     /// This command substitution must run first.
     NeedsOutput(Script),
     /// The expansion failed with this message.
@@ -44,7 +44,7 @@ type Result<T> = std::result::Result<T, ExpandError>;
 
 /// A simple command after expansion.
 #[derive(Default)]
-pub struct ExpandedCommand {
+pub(crate) struct ExpandedCommand {
     /// The leading variable assignments.
     pub assignments: Vec<(Str, Var)>,
     pub argv: Vec<Str>,
@@ -54,7 +54,7 @@ pub struct ExpandedCommand {
 
 /// A redirection after expansion.
 #[derive(Clone, PartialEq, Debug)]
-pub enum RedirectTarget {
+pub(crate) enum RedirectTarget {
     To(u8, String, bool),
     Duplicate(u8, u8),
     Both(String, bool),
@@ -65,7 +65,7 @@ pub enum RedirectTarget {
 }
 
 /// The state of one expansion pass.
-pub struct Expander<'a> {
+pub(super) struct Expander<'a> {
     pub shell: &'a mut Shell,
     pub files: &'a dyn Files,
     /// The output of the command substitutions run so far, in order.
@@ -119,7 +119,11 @@ impl Expander<'_> {
     }
 
     /// Expands a simple command.
-    pub fn simple(&mut self, words: &[Word], redirects: &[Redirect]) -> Result<ExpandedCommand> {
+    pub(super) fn simple(
+        &mut self,
+        words: &[Word],
+        redirects: &[Redirect],
+    ) -> Result<ExpandedCommand> {
         let mut command = ExpandedCommand::default();
         let mut at = 0;
         while let Some((name, value)) = self.assigned(words.get(at))? {
@@ -140,7 +144,7 @@ impl Expander<'_> {
     }
 
     /// Expands redirections.
-    pub fn targets(&mut self, redirects: &[Redirect]) -> Result<Vec<RedirectTarget>> {
+    pub(super) fn targets(&mut self, redirects: &[Redirect]) -> Result<Vec<RedirectTarget>> {
         let mut targets = Vec::new();
         for redirect in redirects {
             let target = match redirect {
@@ -181,7 +185,7 @@ impl Expander<'_> {
     }
 
     /// Expands words into program arguments.
-    pub fn words(&mut self, words: &[Word]) -> Result<Vec<Str>> {
+    pub(super) fn words(&mut self, words: &[Word]) -> Result<Vec<Str>> {
         let (mut all, mut budget): (Vec<Str>, _) = (Vec::new(), Budget::default());
         for word in words {
             if is_declaration(&words[0]) && assignment(word).is_some() {
@@ -286,7 +290,7 @@ impl Expander<'_> {
     }
 
     /// Expands a word to a single string, without field splitting or globbing.
-    pub fn expand_single(&mut self, word: &Word) -> Result<String> {
+    pub(super) fn expand_single(&mut self, word: &Word) -> Result<String> {
         let mut all = String::new();
         for (at, part) in word.iter().enumerate() {
             match part {
@@ -302,12 +306,12 @@ impl Expander<'_> {
     }
 
     /// Expands a word to a glob pattern, escaping its quoted parts.
-    pub fn pattern(&mut self, word: &Word) -> Result<String> {
+    pub(super) fn pattern(&mut self, word: &Word) -> Result<String> {
         self.escaped(word, escape_glob)
     }
 
     /// Expands a word to a single string, and applies `escape` to its quoted parts.
-    pub fn escaped(&mut self, word: &Word, escape: fn(&str) -> String) -> Result<String> {
+    pub(super) fn escaped(&mut self, word: &Word, escape: fn(&str) -> String) -> Result<String> {
         let mut all = String::new();
         for part in word {
             match part {
@@ -326,7 +330,7 @@ impl Expander<'_> {
     }
 
     /// Expands and evaluates an arithmetic expression.
-    pub fn arithmetic(&mut self, word: &Word) -> Result<i64> {
+    pub(super) fn arithmetic(&mut self, word: &Word) -> Result<i64> {
         let text = self.expand_single(word)?;
         let mut names = text.split(|c: char| !c.is_alphanumeric() && c != '_');
         names.try_for_each(|name| self.check_variable(name))?;
@@ -405,12 +409,12 @@ impl Expander<'_> {
 }
 
 /// Returns whether `word` names a builtin whose assignment arguments are not field-split.
-pub fn is_declaration(word: &Word) -> bool {
+pub(super) fn is_declaration(word: &Word) -> bool {
     matches!(literal(word), "alias" | "declare" | "export" | "local" | "readonly" | "typeset")
 }
 
 /// Splits an assignment word into the name, whether it appends (`+=`), and the value.
-pub fn assignment(word: &Word) -> Option<(Str, bool, Word)> {
+pub(super) fn assignment(word: &Word) -> Option<(Str, bool, Word)> {
     let (first, rest) = word.split_first()?;
     let Part::Plain(text) = first else { return None };
     let (name, value) = text.split_once('=')?;

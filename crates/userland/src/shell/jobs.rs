@@ -27,7 +27,7 @@ pub struct BackgroundJob {
 
 impl Process {
     /// Adds a background job and returns its job number.
-    pub fn add_job(&mut self, id: u32, text: Str, kernel: &Kernel<'_>) -> u32 {
+    pub(crate) fn add_job(&mut self, id: u32, text: Str, kernel: &Kernel<'_>) -> u32 {
         let number = self.background_jobs.last().map_or(1, |last| last.number + 1);
         self.background_jobs.push(BackgroundJob { number, id, text, is_stopped: false });
         if self.background_jobs.len() > JOBS_MAX {
@@ -39,7 +39,7 @@ impl Process {
     }
 
     /// Prints and removes finished jobs. With `all`, also prints running jobs.
-    pub fn report_jobs(&mut self, all: bool, kernel: &mut Kernel<'_>) {
+    pub(crate) fn report_jobs(&mut self, all: bool, kernel: &mut Kernel<'_>) {
         let (count, mut output) = (self.background_jobs.len(), String::new());
         for (at, job) in std::mem::take(&mut self.background_jobs).into_iter().enumerate() {
             let mark = match count - at {
@@ -68,7 +68,7 @@ impl Process {
 
     /// Moves the foreground command to the background, like Ctrl+Z and `bg`. Returns a new process
     /// with PID `id`, unless the command already has its own process.
-    pub fn detach_foreground(
+    pub(crate) fn detach_foreground(
         &mut self,
         id: u32,
         text: Str,
@@ -96,7 +96,7 @@ impl Process {
     }
 
     /// Brings a background job to the foreground. Returns its command line.
-    pub fn resume_job(&mut self, id: u32) -> Option<Str> {
+    pub(crate) fn resume_job(&mut self, id: u32) -> Option<Str> {
         let at = self.background_jobs.iter().position(|job| job.id == id)?;
         self.task = Some(Task::WaitChildren(vec![id]));
         Some(self.background_jobs.remove(at).text)
@@ -111,7 +111,7 @@ impl Process {
     }
 
     /// Implements `wait [JOB]...`.
-    pub fn wait_for_jobs(&mut self, args: &[&str]) {
+    pub(crate) fn wait_for_jobs(&mut self, args: &[&str]) {
         let ids: Vec<u32> = match args.is_empty() {
             true => self.background_jobs.iter().map(|job| job.id).collect(),
             false => args.iter().filter_map(|arg| self.resolve_job_spec(arg)).collect(),
@@ -121,7 +121,7 @@ impl Process {
     }
 
     /// Implements `fg [JOB]`.
-    pub fn fg(&mut self, name: Option<&str>, kernel: &mut Kernel<'_>) {
+    pub(crate) fn fg(&mut self, name: Option<&str>, kernel: &mut Kernel<'_>) {
         self.bg(name, kernel);
         let name = name.unwrap_or("%+");
         match self.resolve_job_spec(name).and_then(|id| self.resume_job(id)) {
@@ -135,14 +135,14 @@ impl Process {
     }
 
     /// Implements `bg [JOB]`.
-    pub fn bg(&mut self, name: Option<&str>, kernel: &mut Kernel<'_>) {
+    pub(crate) fn bg(&mut self, name: Option<&str>, kernel: &mut Kernel<'_>) {
         if let Some(id) = self.resolve_job_spec(name.unwrap_or("%+")) {
             self.send_signal(id, "CONT", kernel);
         }
     }
 
     /// Implements `jobs -p`.
-    pub fn print_job_pids(&mut self, kernel: &mut Kernel<'_>) {
+    pub(crate) fn print_job_pids(&mut self, kernel: &mut Kernel<'_>) {
         let text: String = self.background_jobs.iter().map(|job| format!("{}\n", job.id)).collect();
         self.print(kernel, Stream::Out, &text);
     }
@@ -155,7 +155,7 @@ impl Process {
     }
 
     /// Implements `kill [-SIGNAL] JOB...` and `kill -l`.
-    pub fn kill(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> i32 {
+    pub(crate) fn kill(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> i32 {
         let (given, targets) = match args {
             [flag, rest @ ..] if flag == "-l" => return self.list_signals(rest.first(), kernel),
             [flag, name, rest @ ..] if flag == "-s" || flag == "-n" => (name.as_str(), rest),

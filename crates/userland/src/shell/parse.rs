@@ -18,7 +18,7 @@ const CLOSING: [&str; 9] = ["do", "done", "then", "else", "elif", "fi", "}", "es
 const OPERATORS: [&str; 9] = ["&&", "||", ";;", "&", "|", ";", "\n", "(", ")"];
 
 /// Parses a complete script.
-pub fn parse(text: &str, dialect: Dialect) -> Result<Script, SyntaxError> {
+pub(super) fn parse(text: &str, dialect: Dialect) -> Result<Script, SyntaxError> {
     ShellParser::new(text, dialect, Budget::default()).script()
 }
 
@@ -35,11 +35,11 @@ pub fn parse_interactive(text: &str, dialect: Dialect) -> Result<Script, SyntaxE
 }
 
 /// A byte offset in a script and its line number.
-pub type SourcePos = (usize, u32);
+pub(super) type SourcePos = (usize, u32);
 
 /// Parses the line at `from`, including any lines that continue it. Returns it with the position of
 /// the next line, or `None` at the end of input.
-pub fn next_line(
+pub(super) fn next_line(
     text: &str,
     from: SourcePos,
     dialect: Dialect,

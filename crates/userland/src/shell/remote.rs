@@ -12,7 +12,7 @@ use orrery_api::Str;
 impl Process {
     /// Continues the process as a shell on another host, which runs `text` or, if `None`, reads
     /// commands from stdin. When that shell exits, the process returns and prints `close_message`.
-    pub fn enter_remote(
+    pub(crate) fn enter_remote(
         &mut self,
         env_id: u16,
         shell: Shell,
@@ -34,7 +34,7 @@ impl Process {
 
     /// Aborts the remote session because its host is gone, with `reason` as the close message.
     /// Returns `false` if the process has no session to return from.
-    pub fn disconnect(&mut self, reason: &str, kernel: &mut Kernel<'_>) -> bool {
+    pub(crate) fn disconnect(&mut self, reason: &str, kernel: &mut Kernel<'_>) -> bool {
         self.task = None;
         let has_returned = self.unwind(|work| matches!(work, Work::LeaveRemote(..)), kernel);
         if let Some(Work::LeaveRemote(_, close_message)) = self.work.last_mut() {

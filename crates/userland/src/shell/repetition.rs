@@ -36,7 +36,7 @@ pub struct Repetition {
 
 impl Process {
     /// Counts a network call. Returns the duration of an iteration if a repeating loop makes it.
-    pub fn count_call(&mut self) -> Option<Duration> {
+    pub(crate) fn count_call(&mut self) -> Option<Duration> {
         let repetition = self.repetition.get_or_insert_default();
         repetition.calls = repetition.calls.saturating_add(1);
         (repetition.calls == 1 && repetition.identical >= IDENTICAL_ITERATIONS)
@@ -44,19 +44,19 @@ impl Process {
     }
 
     /// Lets the current iteration stand for `repeats` further ones.
-    pub fn set_repeats(&mut self, repeats: u32) {
+    pub(crate) fn set_repeats(&mut self, repeats: u32) {
         if let Some(repetition) = &mut self.repetition {
             repetition.repeats = repeats;
         }
     }
 
     /// Returns whether the process is in a repeating loop.
-    pub fn is_repeating(&self) -> bool {
+    pub(crate) fn is_repeating(&self) -> bool {
         self.repetition.as_ref().is_some_and(|it| it.identical >= IDENTICAL_ITERATIONS)
     }
 
     /// Writes to the attached channel, and remembers the write in case the iteration is repeated.
-    pub fn print_to_channel(&mut self, stream: Stream, text: &str, kernel: &mut Kernel<'_>) {
+    pub(crate) fn print_to_channel(&mut self, stream: Stream, text: &str, kernel: &mut Kernel<'_>) {
         kernel.world.print(stream, text);
         match &mut self.repetition {
             Some(it) if it.output.len() < OUTPUT.0 && text.len() <= OUTPUT.1 => {
@@ -89,7 +89,7 @@ impl Process {
     }
 
     /// Returns whether the process is in a loop, and each enclosing loop has a way to end.
-    pub fn is_in_finite_loop(&self) -> bool {
+    pub(crate) fn is_in_finite_loop(&self) -> bool {
         let loops = self.work.iter().filter_map(|work| match work {
             Work::ForEach(script, ..)
             | Work::LoopTest(script, _)

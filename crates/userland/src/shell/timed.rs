@@ -25,7 +25,7 @@ fn is_endless_copy(args: &[Str]) -> bool {
 
 impl Process {
     /// Runs a blocking or wrapper program. Returns `false` if the command is neither.
-    pub fn run_blocking(
+    pub(crate) fn run_blocking(
         &mut self,
         name: &str,
         args: &[Str],

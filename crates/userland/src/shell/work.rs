@@ -134,7 +134,7 @@ impl Work {
 
 impl Process {
     /// Starts executing a script.
-    pub fn begin(&mut self, script: &Script, kernel: &mut Kernel<'_>) {
+    pub(crate) fn begin(&mut self, script: &Script, kernel: &mut Kernel<'_>) {
         if self.work.len() > WORK_MAX {
             let limit = format!("simulation limit exceeded: more than {WORK_MAX} pending commands");
             return self.abort(&format!("maximum recursion depth exceeded ({limit})"), kernel);
@@ -188,7 +188,7 @@ impl Process {
     }
 
     /// Schedules the check of `set -e` after the current command.
-    pub fn check_errexit(&mut self) {
+    pub(crate) fn check_errexit(&mut self) {
         if self.shell.options.errexit && !self.work.iter().any(Work::is_test) {
             self.work.push(Work::CheckErrexit);
         }
@@ -196,7 +196,7 @@ impl Process {
 
     /// Executes one work item.
     // long: one arm for each kind of work.
-    pub fn perform(&mut self, work: Work, kernel: &mut Kernel<'_>) {
+    pub(crate) fn perform(&mut self, work: Work, kernel: &mut Kernel<'_>) {
         match work {
             Work::Run(script) => self.begin(&script, kernel),
             Work::Source(text, from, name) => self.run_next_line(text, from, name, kernel),
@@ -311,7 +311,7 @@ impl Process {
     }
 
     /// Runs the cleanup of a work item, on normal completion or during unwinding.
-    pub fn clean_up(&mut self, work: Work, kernel: &mut Kernel<'_>) {
+    pub(crate) fn clean_up(&mut self, work: Work, kernel: &mut Kernel<'_>) {
         match work {
             Work::RestoreIo(io) => {
                 let old = std::mem::replace(&mut self.io, io);
@@ -352,7 +352,11 @@ impl Process {
 
     /// Unwinds the stack down to, but excluding, the topmost item that matches `is_target`. Returns
     /// `false` and changes nothing if there is none.
-    pub fn unwind(&mut self, is_target: impl Fn(&Work) -> bool, kernel: &mut Kernel<'_>) -> bool {
+    pub(crate) fn unwind(
+        &mut self,
+        is_target: impl Fn(&Work) -> bool,
+        kernel: &mut Kernel<'_>,
+    ) -> bool {
         if !self.work.iter().any(&is_target) {
             return false;
         }
@@ -367,7 +371,7 @@ impl Process {
     }
 
     /// Unwinds past the outermost expired deadline and sets its exit code.
-    pub fn expire_deadline(&mut self, kernel: &mut Kernel<'_>) {
+    pub(crate) fn expire_deadline(&mut self, kernel: &mut Kernel<'_>) {
         let now = kernel.world.now();
         let is_expired = |work: &Work| matches!(work, Work::Deadline(time, _) if *time <= now);
         if let Some(at) = self.work.iter().position(is_expired) {
@@ -386,7 +390,7 @@ impl Process {
     }
 
     /// Exits the innermost shell.
-    pub fn exit(&mut self, code: i32) {
+    pub(crate) fn exit(&mut self, code: i32) {
         self.shell.code = code & 0xff;
         match self.work.iter().rposition(|work| matches!(work, Work::RestoreShell(_))) {
             Some(at) => self.work.truncate(at + 1),

@@ -15,7 +15,7 @@ use orrery_sim::support::Support;
 const STORED_RANDOM_BYTES: u64 = 1 << 20;
 
 /// Implements `base64 [-di] [-w N] [FILE]`.
-pub fn base64(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn base64(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let given = args.value('w').unwrap_or("76");
     let Ok(width) = given.parse::<usize>() else {
@@ -65,7 +65,7 @@ fn decode(call: &mut Call<'_>, mut text: &str) -> ToolResult {
 }
 
 /// Implements `sha256sum [-c] [FILE]...` and `md5sum`.
-pub fn checksum(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn checksum(call: &mut Call<'_>) -> ToolResult {
     use sha2::Digest;
     let (args, is_md5) = (call.options, call.name == "md5sum");
     let digest = |text: &str| -> String {
@@ -102,7 +102,7 @@ pub fn checksum(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `od [-A RADIX] [-N BYTES] [-t TYPE] [FILE]...`.
-pub fn od(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn od(call: &mut Call<'_>) -> ToolResult {
     const TYPES: [(&str, &str); 5] =
         [("b", "o1"), ("c", "c"), ("d", "u2"), ("o", "o2"), ("x", "x2")];
     let args = call.options;
@@ -166,7 +166,7 @@ pub fn od(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `gzip [-cdfk] [FILE]...`, `gunzip` and `zcat`.
-pub fn gzip(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn gzip(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let (texts, all_read) = call.file_contents(&args.operands, false)?;
     let decompresses = args.has('d') || call.name != "gzip";
@@ -228,7 +228,7 @@ fn check_operands(args: &[orrery_api::Str]) -> Result<(), String> {
 }
 
 /// Implements `dd if=FILE of=FILE bs=N count=N skip=N`.
-pub fn dd(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn dd(call: &mut Call<'_>) -> ToolResult {
     let args = call.args;
     if let Err(reason) = check_operands(args) {
         return call.fail(1, &reason);

@@ -6,7 +6,7 @@ use super::{Call, ToolResult};
 use crate::files::lookup_id;
 
 /// Implements `chown [-R] [USER][:GROUP] FILE...`.
-pub fn chown(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn chown(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let Some((spec, names)) = args.operands.split_first().filter(|(_, names)| !names.is_empty())
     else {

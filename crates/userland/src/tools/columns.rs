@@ -7,7 +7,7 @@ use super::{Call, ToolResult, lines};
 use orrery_sim::budget::check_size;
 
 /// Implements `cut -d C -f LIST` and `cut -c LIST`.
-pub fn cut(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn cut(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let Some(list) = args.value("f|c|b") else {
         return call.fail_usage("you must specify a list of bytes, characters, or fields");
@@ -47,7 +47,7 @@ pub fn cut(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `paste [-s] [-d LIST] [FILE]...`. Each `-` takes the next line of stdin.
-pub fn paste(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn paste(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let (texts, all_read) = call.file_contents(&args.operands, false)?;
     if !all_read {
@@ -82,7 +82,7 @@ pub fn paste(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `column -t [-s SEPARATORS] [-o GAP] [FILE]...`.
-pub fn column(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn column(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     if !args.has('t') {
         return call.fail(2, "filling columns without -t is not simulated");
@@ -118,7 +118,7 @@ pub fn column(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `fold [-w WIDTH] [FILE]...`.
-pub fn fold(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn fold(call: &mut Call<'_>) -> ToolResult {
     let given = call.options.value('w').unwrap_or("80");
     let Ok(width @ 1..) = given.parse::<usize>() else {
         return call.fail(1, &format!("invalid number of columns: '{given}'"));

@@ -8,7 +8,7 @@ use crate::Stream;
 use crate::files::{Entry, FileKind, FsError, lookup_id, parent_dir};
 
 /// Implements `cp [OPTION]... FROM... TO`, `mv` and `install`.
-pub fn copy(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn copy(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let (from, to) = match (args.value('t'), &args.operands[..]) {
         (_, []) => return call.fail_missing("file operand"),

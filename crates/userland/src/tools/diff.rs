@@ -11,7 +11,7 @@ use orrery_diff::{Block, blocks, unified_with_context};
 const UNTERMINATED: char = '\u{ffff}';
 
 /// Implements `diff [-qsu] FILE FILE`. Exits with 1 if the files differ.
-pub fn diff(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn diff(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let [first, second] = args.operands[..] else {
         return call.fail(2, "missing operand");

@@ -8,7 +8,7 @@ use orrery_api::Str;
 use orrery_api::bytes::{from_text, to_text};
 
 /// Implements `echo [-neE] [TEXT]...`.
-pub fn echo(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn echo(call: &mut Call<'_>) -> ToolResult {
     // dash accepts only `-n` and always interprets backslash escapes.
     let is_dash = call.shell.dialect == crate::shell::Dialect::Dash;
     let letters = if is_dash { "n" } else { "neE" };
@@ -29,7 +29,7 @@ pub fn echo(call: &mut Call<'_>) -> ToolResult {
 
 /// Interprets backslash escapes. In a format, an octal number needs no leading 0. The flag is
 /// `false` if `\c` suppresses further output.
-pub fn unescape(text: &str, is_format: bool) -> (String, bool) {
+pub(crate) fn unescape(text: &str, is_format: bool) -> (String, bool) {
     let (mut out, mut rest) = (Vec::new(), text);
     while let Some((before, after)) = rest.split_once('\\') {
         out.extend_from_slice(&from_text(before));
@@ -63,7 +63,7 @@ pub fn unescape(text: &str, is_format: bool) -> (String, bool) {
 }
 
 /// Implements `seq [-w] [-f FORMAT] [-s SEPARATOR] [FIRST [STEP]] LAST`.
-pub fn seq(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn seq(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let separator = args.value('s').unwrap_or("\n");
     if args.operands.iter().any(|arg| arg.contains('.')) {

@@ -14,7 +14,7 @@ pub fn variable_reference(text: &str) -> Option<(&str, &str)> {
 }
 
 /// Implements `envsubst [-v] [FORMAT]`. With a format, it replaces only the variables named there.
-pub fn envsubst(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn envsubst(call: &mut Call<'_>) -> ToolResult {
     let mut vars = call.shell.vars.clone();
     let format = match call.options.operands[..] {
         [format] if call.options.has('v') => {

@@ -8,13 +8,13 @@ use crate::files::{FILES_MAX, FileKind, FsError, read_link, walk};
 use orrery_api::Str;
 
 /// Prints `cannot ACTION 'NAME': ERROR`, in GNU or BusyBox wording.
-pub fn print_cannot(call: &mut Call<'_>, action: &str, name: &str, error: FsError) {
+pub(crate) fn print_cannot(call: &mut Call<'_>, action: &str, name: &str, error: FsError) {
     let cannot = if call.is_busybox() { "can't" } else { "cannot" };
     call.print_error(&format!("{cannot} {action} '{name}': {}", error.message()));
 }
 
 /// Implements `basename PATH [SUFFIX]` and `basename -a [-s SUFFIX] PATH...`.
-pub fn basename(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn basename(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let (paths, suffix) = match &args.operands[..] {
         [] => return call.fail_missing("operand"),
@@ -31,7 +31,7 @@ pub fn basename(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `dirname PATH...`.
-pub fn dirname(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn dirname(call: &mut Call<'_>) -> ToolResult {
     for path in &call.options.operands {
         let dir = match path.trim_end_matches('/').rsplit_once('/') {
             Some((dir, _)) if !dir.is_empty() => dir,
@@ -44,7 +44,7 @@ pub fn dirname(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `touch FILE...`.
-pub fn touch(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn touch(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let mut code = 0;
     for name in &args.operands {
@@ -72,7 +72,7 @@ pub fn touch(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `mkdir [-p] [-m MODE] DIR...`.
-pub fn mkdir(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn mkdir(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     if args.operands.is_empty() {
         return call.fail_missing("operand");
@@ -97,7 +97,7 @@ pub fn mkdir(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Creates a directory and its missing parents.
-pub fn create_dir_all(call: &mut Call<'_>, path: &str) -> Result<(), FsError> {
+pub(crate) fn create_dir_all(call: &mut Call<'_>, path: &str) -> Result<(), FsError> {
     for (end, _) in path.match_indices('/').skip(1).chain([(path.len(), "")]) {
         match call.world.entry(&path[..end]) {
             Ok(entry) if entry.is_dir() => {}
@@ -109,7 +109,7 @@ pub fn create_dir_all(call: &mut Call<'_>, path: &str) -> Result<(), FsError> {
 }
 
 /// Implements `rmdir DIR...`.
-pub fn rmdir(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn rmdir(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     if args.operands.is_empty() {
         return call.fail_missing("operand");
@@ -136,7 +136,7 @@ pub fn rmdir(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `rm [-rf] FILE...`.
-pub fn rm(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn rm(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let (forced, recursive) = (args.has('f'), args.has('r'));
     if args.operands.is_empty() && !forced {
@@ -167,7 +167,7 @@ pub fn rm(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Removes a file, a symlink or a directory tree.
-pub fn remove_all(call: &mut Call<'_>, path: &str) -> Result<(), FsError> {
+pub(crate) fn remove_all(call: &mut Call<'_>, path: &str) -> Result<(), FsError> {
     let is_dir = call.world.entry(path).is_ok_and(|entry| entry.is_dir());
     if is_dir && read_link(&*call.world, path).is_none() {
         for (inner, _) in walk(&*call.world, path).into_iter().rev() {
@@ -178,7 +178,7 @@ pub fn remove_all(call: &mut Call<'_>, path: &str) -> Result<(), FsError> {
 }
 
 /// Implements `ln -s TARGET NAME`.
-pub fn ln(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn ln(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let (target, name) = match args.operands[..] {
         [] => return call.fail_missing("file operand"),
@@ -224,7 +224,7 @@ pub fn ln(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `chmod [-R] MODE FILE...` with an octal or symbolic mode.
-pub fn chmod(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn chmod(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let [mode, names @ ..] = &args.operands[..] else { return call.fail_missing("operand") };
     if parse_mode(mode, 0).is_none() {
@@ -252,7 +252,7 @@ pub fn chmod(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Parses an octal mode, or applies a symbolic one such as `u+x,go=r` to `current`.
-pub fn parse_mode(text: &str, current: u16) -> Option<u16> {
+pub(crate) fn parse_mode(text: &str, current: u16) -> Option<u16> {
     if let Ok(mode @ ..0o10000) = u16::from_str_radix(text, 8) {
         return Some(mode);
     }
@@ -275,7 +275,7 @@ pub fn parse_mode(text: &str, current: u16) -> Option<u16> {
 }
 
 /// Implements `mktemp [-dtu] [-p DIR] [TEMPLATE]`.
-pub fn mktemp(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn mktemp(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let template = args.operands.first().copied().unwrap_or("tmp.XXXXXX");
     let Some(end) = template.rfind(&"X".repeat(3)).map(|at| at + 3) else {

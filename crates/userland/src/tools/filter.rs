@@ -12,7 +12,7 @@ use orrery_api::bytes::{from_text, to_text};
 use orrery_sim::budget::{Budget, Exceeded, check_size};
 
 /// Implements `cat [-AbnsETv] [FILE]...`.
-pub fn cat(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn cat(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let is_plain = call.name != "cat" || args.flags.is_empty();
     let (mut code, mut number, mut was_blank) = (0, 0, false);
@@ -60,7 +60,7 @@ fn visible(text: &str) -> String {
 }
 
 /// Implements `head [-n [-]N] [-c [-]N] [FILE]...` and `tail [-n [+]N] [-c [+]N] [FILE]...`.
-pub fn head_or_tail(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn head_or_tail(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let (by_bytes, is_head) = (args.has('c'), call.name == "head");
     let amount = args.value(if by_bytes { 'c' } else { 'n' }).unwrap_or("10");
@@ -91,7 +91,7 @@ fn parse_count(amount: &str) -> Option<usize> {
 }
 
 /// Returns the bytes that `head` or `tail` prints.
-pub fn part<'a>(bytes: &'a [u8], is_head: bool, amount: &str, by_bytes: bool) -> &'a [u8] {
+pub(crate) fn part<'a>(bytes: &'a [u8], is_head: bool, amount: &str, by_bytes: bool) -> &'a [u8] {
     let count = parse_count(amount).unwrap_or(0);
     let items = || bytes.split_inclusive(|byte| *byte == b'\n');
     let len = if by_bytes { bytes.len() } else { items().count() };
@@ -105,7 +105,7 @@ pub fn part<'a>(bytes: &'a [u8], is_head: bool, amount: &str, by_bytes: bool) ->
 }
 
 /// Implements `tr [-dsc] SET1 [SET2]`.
-pub fn tr(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn tr(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let (complements, deletes, squeezes) = (args.has('c'), args.has('d'), args.has('s'));
     let (from, to) = match args.operands[..] {
@@ -182,7 +182,7 @@ fn expand_set(text: &str) -> Result<Vec<char>, Exceeded> {
 }
 
 /// Implements `wc [-lwcm] [FILE]...`.
-pub fn wc(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn wc(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let (texts, all_read) = call.file_contents(&args.operands, false)?;
     let wanted = |letter: char| match args.flags.is_empty() {
@@ -223,7 +223,7 @@ pub fn wc(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `tee [-a] FILE...`.
-pub fn tee(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn tee(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let text = call.stdin_so_far()?;
     let mut code = 0;
@@ -253,7 +253,7 @@ pub fn tee(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `rev [FILE]...`.
-pub fn rev(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn rev(call: &mut Call<'_>) -> ToolResult {
     let (texts, all_read) = call.file_contents(&call.options.operands, true)?;
     for line in texts.iter().flat_map(|(_, text)| text.split_inclusive('\n')) {
         let text = line.trim_end_matches('\n');
@@ -263,7 +263,7 @@ pub fn rev(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `nl [-b a|t] [-s SEPARATOR] [-v FIRST] [-w WIDTH] [FILE]...`.
-pub fn nl(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn nl(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let number = |letter: char, default: &str| args.value(letter).unwrap_or(default).parse::<u16>();
     let (Ok(first), Ok(width), style @ ("a" | "t")) =
@@ -285,7 +285,7 @@ pub fn nl(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `tac [FILE]...`.
-pub fn tac(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn tac(call: &mut Call<'_>) -> ToolResult {
     let (texts, all_read) = call.file_contents(&call.options.operands, false)?;
     for (_, text) in texts {
         call.print(text.split_inclusive('\n').rev().collect::<String>());

@@ -12,7 +12,7 @@ use orrery_sim::budget::{Budget, Exceeded};
 use orrery_sim::support::{Arity, Support};
 
 /// Implements `find [PATH]... [EXPRESSION]`.
-pub fn find(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn find(call: &mut Call<'_>) -> ToolResult {
     let args: Vec<&str> = call.args.iter().map(Str::as_str).collect();
     let end = args.iter().position(|arg| arg.starts_with(['-', '!', '('])).unwrap_or(args.len());
     let (starts, rest) = args.split_at(end);

@@ -10,7 +10,7 @@ use crate::glob;
 use crate::regex::{Regex, Syntax};
 
 /// Implements `grep [OPTION]... PATTERNS [FILE]...`.
-pub fn grep(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn grep(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let mut operands = args.operands.clone();
     let matcher = match Matcher::new(call, &mut operands) {

@@ -22,7 +22,7 @@ struct ListOptions {
 }
 
 /// Implements `ls [OPTION]... [FILE]...`.
-pub fn ls(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn ls(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let mut names = if args.operands.is_empty() { vec!["."] } else { args.operands.clone() };
     names.shared_sort();
@@ -187,7 +187,7 @@ fn id_name(file: &str, id: u32) -> String {
 }
 
 /// Formats a size such as `4.0K`. GNU rounds up, and omits the decimal from 10.
-pub fn human_size(bytes: u64, is_busybox: bool) -> String {
+pub(super) fn human_size(bytes: u64, is_busybox: bool) -> String {
     let Some(power) = (1..5).rfind(|power| bytes >> (10 * power) > 0) else {
         return bytes.to_string();
     };
@@ -230,7 +230,7 @@ fn format_mtime(entry: &Entry) -> String {
 }
 
 /// Implements `stat FILE...`.
-pub fn stat(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn stat(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let mut code = 0;
     for name in &args.operands {
@@ -287,7 +287,7 @@ fn stat_field(call: &Call<'_>, letter: char, name: &str, entry: &Entry) -> Optio
 }
 
 /// Implements `du [-achms] [-d DEPTH] [FILE]...`.
-pub fn du(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn du(call: &mut Call<'_>) -> ToolResult {
     let (args, is_busybox) = (call.options, call.is_busybox());
     let depth_max = args.value('d').and_then(|depth| depth.parse().ok()).unwrap_or(usize::MAX);
     let depth_max = if args.has('s') { 0 } else { depth_max };
@@ -327,7 +327,7 @@ pub fn du(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `readlink [-efm] FILE...` and `realpath`.
-pub fn readlink(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn readlink(call: &mut Call<'_>) -> ToolResult {
     let (args, is_realpath) = (call.options, call.name == "realpath");
     let mut code = i32::from(args.operands.is_empty());
     for name in &args.operands {
@@ -351,7 +351,7 @@ pub fn readlink(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `fallocate -l SIZE FILE`: creates a file that has a size but no stored content.
-pub fn fallocate(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn fallocate(call: &mut Call<'_>) -> ToolResult {
     let (size, name) = match (call.options.value('l'), &call.options.operands[..]) {
         (Some(size), [name]) => (crate::parse_size(size), name),
         _ => return call.fail(1, "no length argument specified"),

@@ -10,16 +10,16 @@ mod chown;
 mod columns;
 mod copy;
 mod diff;
-pub mod echo;
-pub mod envsubst;
-pub mod file;
-pub mod filter;
+pub(crate) mod echo;
+pub(crate) mod envsubst;
+pub(crate) mod file;
+pub(crate) mod filter;
 mod find;
 mod grep;
 mod jq;
 mod metadata;
-pub mod options;
-pub mod printf;
+pub(crate) mod options;
+pub(crate) mod printf;
 mod ps;
 mod sed;
 mod sort;
@@ -41,16 +41,16 @@ const TOO_MANY_LINES: FsError =
     FsError::Limit("simulation limit exceeded: more than 2000000 lines");
 
 /// The error that a utility returns when it needs more stdin before it can print.
-pub struct NeedsInput;
+pub(crate) struct NeedsInput;
 
 /// The exit code of a utility, or a request for more stdin.
-pub type ToolResult = Result<i32, NeedsInput>;
+pub(crate) type ToolResult = Result<i32, NeedsInput>;
 
 /// The entry point of a utility.
-pub type Tool = fn(&mut Call<'_>) -> ToolResult;
+pub(crate) type Tool = fn(&mut Call<'_>) -> ToolResult;
 
 /// One invocation of a utility.
-pub struct Call<'a> {
+pub(crate) struct Call<'a> {
     /// The program name, without its directory.
     pub name: &'a str,
     /// The arguments, without the program name.
@@ -158,7 +158,7 @@ const TOOLS: &[(&str, Tool)] = &[
     ("zcat", binary::gzip),
 ];
 
-pub fn find_tool(name: &str) -> Option<Tool> {
+pub(crate) fn find_tool(name: &str) -> Option<Tool> {
     TOOLS.binary_search_by(|(known, _)| known.cmp(&name)).ok().map(|at| TOOLS[at].1)
 }
 
@@ -168,7 +168,7 @@ pub fn names() -> impl Iterator<Item = &'static str> {
 }
 
 /// Checks the number of lines in an input of the utility `name`.
-pub fn check_lines(name: &str, text: &str) -> Result<(), FsError> {
+pub(crate) fn check_lines(name: &str, text: &str) -> Result<(), FsError> {
     const UNLIMITED: [&str; 10] =
         ["base64", "cat", "dd", "head", "md5sum", "sha256sum", "tail", "tee", "tr", "wc"];
     let is_limited = text.len() > LINES_MAX && !UNLIMITED.contains(&name);
@@ -192,7 +192,7 @@ pub fn split_args(text: impl AsRef<str>) -> Vec<Str> {
 
 impl<'a> Call<'a> {
     /// Prints to stdout.
-    pub fn print(&mut self, text: impl Into<String>) {
+    pub(crate) fn print(&mut self, text: impl Into<String>) {
         let text = text.into();
         if text.is_empty() || self.is_output_full() {
             return;
@@ -207,51 +207,51 @@ impl<'a> Call<'a> {
     }
 
     /// Runs a command after the utility. The utility's later output follows that of the command.
-    pub fn run_after(&mut self, argv: &[&str]) {
+    pub(crate) fn run_after(&mut self, argv: &[&str]) {
         self.commands.push(argv.iter().map(|arg| Str::from(*arg)).collect());
     }
 
     /// Returns whether the output exceeds [`BYTES_MAX`], which makes the utility fail.
-    pub fn is_output_full(&self) -> bool {
+    pub(crate) fn is_output_full(&self) -> bool {
         self.output.iter().map(|(_, text)| text.len()).sum::<usize>() > BYTES_MAX
     }
 
     /// Prints a line to stderr, prefixed with the program name.
-    pub fn print_error(&mut self, text: &str) {
+    pub(crate) fn print_error(&mut self, text: &str) {
         self.output.push((Stream::Err, format!("{}: {text}\n", self.name)));
     }
 
     /// Prints `PATH: ERROR` to stderr, prefixed with the program name.
-    pub fn print_fs_error(&mut self, path: &str, error: FsError) {
+    pub(crate) fn print_fs_error(&mut self, path: &str, error: FsError) {
         self.print_error(&format!("{path}: {}", error.message()));
     }
 
     /// Prints an error and returns the exit code.
-    pub fn fail(&mut self, code: i32, text: &str) -> ToolResult {
+    pub(crate) fn fail(&mut self, code: i32, text: &str) -> ToolResult {
         self.print_error(text);
         Ok(code)
     }
 
     /// Prints an error in the arguments, with a pointer to `--help`.
-    pub fn fail_usage(&mut self, text: &str) -> ToolResult {
+    pub(crate) fn fail_usage(&mut self, text: &str) -> ToolResult {
         self.fail(1, &format!("{text}\nTry '{} --help' for more information.", self.name))
     }
 
-    pub fn fail_missing(&mut self, what: &str) -> ToolResult {
+    pub(crate) fn fail_missing(&mut self, what: &str) -> ToolResult {
         self.fail_usage(&format!("missing {what}"))
     }
 
-    pub fn is_busybox(&self) -> bool {
+    pub(crate) fn is_busybox(&self) -> bool {
         self.world.process_env().flavour == Flavour::Busybox
     }
 
     /// Resolves `name` against the working directory.
-    pub fn path(&self, name: &str) -> String {
+    pub(crate) fn path(&self, name: &str) -> String {
         absolute_path(&self.shell.cwd, name)
     }
 
     /// Returns the entry of a file. Unless it `follows` symlinks, that may be a symlink.
-    pub fn entry(&self, name: &str, follows: bool) -> Result<Entry, FsError> {
+    pub(crate) fn entry(&self, name: &str, follows: bool) -> Result<Entry, FsError> {
         let path = self.path(name);
         let found = self.world.entry(&path);
         let Some(target) = (!follows).then(|| read_link(self.world, &path)).flatten() else {
@@ -261,7 +261,7 @@ impl<'a> Call<'a> {
     }
 
     /// Returns the path of a file, after those below it if `recursive`. Symlinks are left out.
-    pub fn tree(&self, name: &str, recursive: bool) -> Vec<String> {
+    pub(crate) fn tree(&self, name: &str, recursive: bool) -> Vec<String> {
         let path = self.path(name);
         let mut below = if recursive { walk(self.world, &path) } else { Vec::new() };
         below.retain(|(_, entry)| !matches!(entry.kind, FileKind::Link(_)));
@@ -269,7 +269,7 @@ impl<'a> Call<'a> {
     }
 
     /// Reads a file.
-    pub fn read(&self, name: &str) -> Result<Str, FsError> {
+    pub(crate) fn read(&self, name: &str) -> Result<Str, FsError> {
         let text = match self.shell.read_fd_file(name) {
             Some(text) => text.clone(),
             None if name == "/dev/null" => Str::default(),
@@ -290,19 +290,19 @@ impl<'a> Call<'a> {
     }
 
     /// Returns the stdin read so far.
-    pub fn stdin_so_far(&self) -> Result<&'a str, NeedsInput> {
+    pub(crate) fn stdin_so_far(&self) -> Result<&'a str, NeedsInput> {
         self.input.map(|(text, _)| text).ok_or(NeedsInput)
     }
 
     /// Returns all of stdin once it has reached EOF.
-    pub fn stdin_to_eof(&self) -> Result<&'a str, NeedsInput> {
+    pub(crate) fn stdin_to_eof(&self) -> Result<&'a str, NeedsInput> {
         self.input.filter(|(_, is_eof)| *is_eof).map(|(text, _)| text).ok_or(NeedsInput)
     }
 
     /// Reads the named files, or stdin if there are none, and prints an error for each unreadable
     /// file. With `streaming`, does not wait for EOF on stdin. Returns the names and contents, and
     /// whether every file was read.
-    pub fn file_contents(
+    pub(crate) fn file_contents(
         &mut self,
         names: &[&str],
         streaming: bool,

@@ -32,7 +32,7 @@ const NOT_IN_BUSYBOX: [(&str, &str); 8] = [
 ];
 
 /// Returns the table of a tool.
-pub fn table(name: &str) -> Table {
+pub(crate) fn table(name: &str) -> Table {
     find_table(name).unwrap_or_default()
 }
 
@@ -45,7 +45,7 @@ fn find_table(name: &str) -> Option<Table> {
 }
 
 /// Rewrites the traditional forms of flags, such as `head -5` and `tar xf`, in getopt's syntax.
-pub fn normalize(name: &str, args: &[Str]) -> Option<Vec<Str>> {
+pub(crate) fn normalize(name: &str, args: &[Str]) -> Option<Vec<Str>> {
     let is_number = |arg: &str, sign| {
         arg.strip_prefix(sign).is_some_and(|it| it.starts_with(|c: char| c.is_ascii_digit()))
     };
@@ -94,7 +94,11 @@ pub fn normalize(name: &str, args: &[Str]) -> Option<Vec<Str>> {
 }
 
 /// Parses the [normalized](normalize) arguments of a tool. A program without a table gets no flags.
-pub fn parse<'a>(name: &str, args: &'a [Str], is_busybox: bool) -> Result<Args<'a>, FlagError> {
+pub(crate) fn parse<'a>(
+    name: &str,
+    args: &'a [Str],
+    is_busybox: bool,
+) -> Result<Args<'a>, FlagError> {
     if OWN_SYNTAX.contains(&name) {
         return Ok(Args::default());
     }

@@ -12,7 +12,7 @@ use orrery_sim::budget::check_size;
 const EXACT_PLACES: usize = 1074;
 
 /// The value for one conversion.
-pub struct Argument {
+pub(crate) struct Argument {
     pub text: String,
     /// `None` if a numeric conversion must refuse the value.
     pub number: Option<f64>,
@@ -32,7 +32,7 @@ impl From<&str> for Argument {
 }
 
 /// Implements `printf FORMAT [VALUE]...`.
-pub fn printf(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn printf(call: &mut Call<'_>) -> ToolResult {
     let start = usize::from(call.args.first().is_some_and(|first| *first == "--"));
     let Some((format, values)) = call.args[start..].split_first() else {
         return call.fail(2, "usage: printf format [arguments]");
@@ -47,7 +47,7 @@ pub fn printf(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Formats values like `printf`, repeating the format until all are consumed.
-pub fn sprintf(format: &str, values: &[Str]) -> Result<String, String> {
+pub(crate) fn sprintf(format: &str, values: &[Str]) -> Result<String, String> {
     let (format, _) = unescape(format, true);
     let (mut out, mut left) = (String::new(), values.iter().map(|it| Argument::from(it.as_str())));
     loop {
@@ -62,7 +62,7 @@ pub fn sprintf(format: &str, values: &[Str]) -> Result<String, String> {
 }
 
 /// Replaces each conversion in `format` with the next value.
-pub fn format_once(
+pub(crate) fn format_once(
     format: &str,
     values: &mut dyn Iterator<Item = Argument>,
 ) -> Result<String, String> {
@@ -84,12 +84,12 @@ pub fn format_once(
     Ok(out + rest)
 }
 
-pub fn check_len(len: usize) -> Result<usize, String> {
+pub(crate) fn check_len(len: usize) -> Result<usize, String> {
     check_size(len).map(|()| len).map_err(|limit| limit.to_string())
 }
 
 /// Pads `text` on the left to `width` characters. `format!` panics on widths beyond 65,535.
-pub fn pad(text: &str, width: usize, fill: &str) -> String {
+pub(crate) fn pad(text: &str, width: usize, fill: &str) -> String {
     let (sign, digits) = text.split_at(usize::from(fill == "0" && text.starts_with(['-', '+'])));
     [sign, &fill.repeat(width.saturating_sub(text.chars().count())), digits].concat()
 }
@@ -102,7 +102,7 @@ fn scientific(number: f64, places: usize) -> (String, i32) {
 }
 
 /// Formats a number like `%g`.
-pub fn general(number: f64, precision: usize) -> String {
+pub(crate) fn general(number: f64, precision: usize) -> String {
     let precision = precision.clamp(1, EXACT_PLACES);
     let trim = |text: &str| match text.contains('.') {
         true => text.trim_end_matches('0').trim_end_matches('.').to_owned(),

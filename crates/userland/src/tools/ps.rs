@@ -30,7 +30,7 @@ const COLUMNS: [(&str, &str, i8, i8); 17] = [
 ];
 
 /// Implements `ps [aux] [-ef] [-p PID] [-o COLUMN[=HEADER],...]`.
-pub fn ps(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn ps(call: &mut Call<'_>) -> ToolResult {
     let (args, is_busybox) = (call.options, call.is_busybox());
     let format = match args.values('o').join(",") {
         format if !format.is_empty() => format,

@@ -13,7 +13,7 @@ const ORDERINGS: &str = "bfghnrV";
 const BLANKS: [char; 2] = [' ', '\t'];
 
 /// Implements `sort [OPTION]... [FILE]...`.
-pub fn sort(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn sort(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let global: String = ORDERINGS.chars().filter(|letter| args.has(*letter)).collect();
     let mut keys = Vec::new();
@@ -158,7 +158,7 @@ fn version_parts(mut text: &str) -> Vec<u64> {
 }
 
 /// Implements `uniq [-cdui] [FILE]`.
-pub fn uniq(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn uniq(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     if args.operands.len() > 1 {
         return call.fail(2, "an output file is not simulated");
@@ -180,7 +180,7 @@ pub fn uniq(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `comm [-123] FILE FILE`.
-pub fn comm(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn comm(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     if args.operands.len() != 2 {
         return call.fail_missing("operand");

@@ -13,7 +13,7 @@ use orrery_sim::SharedSort;
 const KERNEL: &str = "6.1.0";
 
 /// Implements `hostname [-f] [-i] [-s]`.
-pub fn hostname(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn hostname(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     if !args.operands.is_empty() {
         return call.fail(2, "setting the hostname is not simulated");
@@ -31,18 +31,18 @@ pub fn hostname(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Looks up the name of a UID in `/etc/passwd`.
-pub fn user_name(call: &Call<'_>, number: u32) -> Option<String> {
+pub(super) fn user_name(call: &Call<'_>, number: u32) -> Option<String> {
     let text = call.read("/etc/passwd").unwrap_or_default();
     lookup_name(&text, number).or((number == 0).then(|| "root".to_owned()))
 }
 
-pub fn group_name(call: &Call<'_>, number: u32) -> Option<String> {
+pub(super) fn group_name(call: &Call<'_>, number: u32) -> Option<String> {
     let text = call.read("/etc/group").unwrap_or_default();
     lookup_name(&text, number).or((number == 0).then(|| "root".to_owned()))
 }
 
 /// Looks up the name of an ID in text formatted like `/etc/passwd`.
-pub fn lookup_name(text: &str, number: u32) -> Option<String> {
+pub(super) fn lookup_name(text: &str, number: u32) -> Option<String> {
     text.lines().find_map(|line| {
         let mut parts = line.split(':');
         let name = parts.next()?;
@@ -50,7 +50,7 @@ pub fn lookup_name(text: &str, number: u32) -> Option<String> {
     })
 }
 
-pub fn whoami(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn whoami(call: &mut Call<'_>) -> ToolResult {
     let number = call.world.process_env().uid;
     match user_name(call, number) {
         Some(name) => {
@@ -63,7 +63,7 @@ pub fn whoami(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `id [-u] [-g] [-G] [-n]`.
-pub fn id(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn id(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let ProcessEnv { uid: user, gid: group, groups, .. } = call.world.process_env().clone();
     if args.operands.iter().any(|name| user_name(call, user).as_deref() != Some(name)) {
@@ -104,7 +104,7 @@ pub fn id(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `env` without a command.
-pub fn env(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn env(call: &mut Call<'_>) -> ToolResult {
     // The order is that of a container's environment: `PATH` first, `HOME` last.
     let rank = |name: &str| match name {
         "PATH" => 0,
@@ -120,7 +120,7 @@ pub fn env(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `printenv [NAME]...`.
-pub fn printenv(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn printenv(call: &mut Call<'_>) -> ToolResult {
     if call.options.operands.is_empty() {
         return env(call);
     }
@@ -135,7 +135,7 @@ pub fn printenv(call: &mut Call<'_>) -> ToolResult {
     Ok(code)
 }
 
-pub fn pwd(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn pwd(call: &mut Call<'_>) -> ToolResult {
     let (cwd, link) = (&call.shell.cwd, |path: &str| read_link(&*call.world, path));
     let resolved = call.options.has('P').then(|| resolve_symlinks(cwd, link).ok()).flatten();
     call.print(format!("{}\n", resolved.as_deref().unwrap_or(cwd)));
@@ -143,12 +143,12 @@ pub fn pwd(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `clear`: prints the escape sequences that clear a terminal.
-pub fn clear(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn clear(call: &mut Call<'_>) -> ToolResult {
     call.print("\u{1b}[H\u{1b}[2J\u{1b}[3J");
     Ok(0)
 }
 
-pub fn tty(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn tty(call: &mut Call<'_>) -> ToolResult {
     let has_terminal = call.world.process_env().has_terminal;
     if !call.options.has('s') {
         call.print(if has_terminal { "/dev/pts/0\n" } else { "not a tty\n" });
@@ -156,18 +156,18 @@ pub fn tty(call: &mut Call<'_>) -> ToolResult {
     Ok(i32::from(!has_terminal))
 }
 
-pub fn nproc(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn nproc(call: &mut Call<'_>) -> ToolResult {
     call.print("2\n");
     Ok(0)
 }
 
-pub fn arch(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn arch(call: &mut Call<'_>) -> ToolResult {
     call.print("x86_64\n");
     Ok(0)
 }
 
 /// Implements `uname [-amnrs]`.
-pub fn uname(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn uname(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let hostname = call.world.process_env().hostname.clone();
     let parts = [
@@ -189,7 +189,7 @@ pub fn uname(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `which PROGRAM...`.
-pub fn which(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn which(call: &mut Call<'_>) -> ToolResult {
     let mut code = 0;
     for name in &call.options.operands {
         match call.world.has_program(name) {
@@ -201,7 +201,7 @@ pub fn which(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `df [-h] [PATH]...`.
-pub fn df(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn df(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let names = if args.operands.is_empty() { vec!["/"] } else { args.operands.clone() };
     let is_busybox = call.is_busybox();
@@ -229,7 +229,7 @@ pub fn df(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `free` with fixed figures.
-pub fn free(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn free(call: &mut Call<'_>) -> ToolResult {
     const MEMORY: [u64; 6] = [4_018_880, 912_344, 1_853_320, 1284, 1_253_216, 2_869_112];
     let args = call.options;
     let cell = |kibibytes: &u64| match () {
@@ -247,7 +247,7 @@ pub fn free(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Implements `getent DATABASE NAME` from the files in `/etc` only.
-pub fn getent(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn getent(call: &mut Call<'_>) -> ToolResult {
     let [database, names @ ..] = &call.options.operands[..] else { return Ok(1) };
     let file = format!("/etc/{database}");
     let text = call.read(&file).unwrap_or_default();

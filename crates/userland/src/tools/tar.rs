@@ -14,7 +14,7 @@ use orrery_sim::budget::check_size;
 const BLOCK: usize = 512;
 
 /// Implements `tar c|x|t [-f ARCHIVE] [-C DIR] [NAME...]`.
-pub fn tar(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn tar(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let cwd = call.path(args.value('C').unwrap_or("."));
     let archive = args.value('f').filter(|name| *name != "-").map(|name| call.path(name));

@@ -9,7 +9,7 @@ use crate::regex::Regex;
 use orrery_api::Str;
 
 /// Implements `test EXPRESSION`, `[ EXPRESSION ]` and `[[ EXPRESSION ]]`.
-pub fn test(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn test(call: &mut Call<'_>) -> ToolResult {
     let args: Vec<&str> = call.args.iter().map(Str::as_str).collect();
     let closing = match call.name {
         "[" => Some("]"),
@@ -135,7 +135,7 @@ fn eval_binary(call: &Call<'_>, left: &str, operator: &str, right: &str) -> Resu
 }
 
 /// Implements `expr`: `length`, `substr`, `:` and arithmetic with the usual precedence.
-pub fn expr(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn expr(call: &mut Call<'_>) -> ToolResult {
     let args: Vec<&str> = call.args.iter().map(Str::as_str).collect();
     let value = match &args[..] {
         ["length", text] => text.chars().count().to_string(),

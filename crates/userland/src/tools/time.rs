@@ -11,7 +11,7 @@ const MONTHS: &str =
     "January February March April May June July August September October November December";
 
 /// Implements `date [-u] [-d TIME] [+FORMAT]`.
-pub fn date(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn date(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let now = Timestamp::at(call.world.now());
     let time = match args.value('d') {
@@ -155,14 +155,14 @@ fn strftime(format: &str, time: Timestamp, nanos: u64) -> Result<String, char> {
     Ok(out + rest)
 }
 
-pub fn uptime(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn uptime(call: &mut Call<'_>) -> ToolResult {
     let clock = strftime("%T", Timestamp::at(call.world.now()), 0).unwrap_or_default();
     call.print(format!(" {clock} up 1 day,  0 users,  load average: 0.00, 0.00, 0.00\n"));
     Ok(0)
 }
 
 /// Formats the time of a file as `stat` and `diff` print it.
-pub fn long_time(time: Time) -> String {
+pub(super) fn long_time(time: Time) -> String {
     let nanos = time.as_micros() % 1_000_000 * 1000;
     strftime("%F %T.%N %z", Timestamp::at(time), nanos).unwrap_or_default()
 }

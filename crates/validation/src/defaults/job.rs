@@ -45,7 +45,7 @@ pub(super) fn cron(cron: &mut Value) {
 
 /// Labels that a Job adds to its pods, each with the metadata field that supplies the value. The
 /// generated selector uses the first.
-pub const LABELS: [(&str, &str); 4] = [
+pub(crate) const LABELS: [(&str, &str); 4] = [
     ("batch.kubernetes.io/controller-uid", "uid"),
     ("controller-uid", "uid"),
     ("batch.kubernetes.io/job-name", "name"),

@@ -9,14 +9,14 @@ use super::{Part, Struct, structs};
 
 structs! {
     /// `flowcontrol.FlowSchemaSpec`.
-    pub FLOW_SCHEMA {
+    pub(crate) FLOW_SCHEMA {
         PriorityLevelConfiguration priorityLevelConfiguration Of(&NAMED),
         MatchingPrecedence matchingPrecedence N,
         DistinguisherMethod distinguisherMethod Maybe(&DISTINGUISHER), Rules rules Many(&FLOW_RULE),
     }
     NAMED { Name name T }
     /// `flowcontrol.FlowDistinguisherMethod`.
-    pub DISTINGUISHER { Type "type" T }
+    pub(crate) DISTINGUISHER { Type "type" T }
     FLOW_RULE {
         Subjects subjects Many(&FLOW_SUBJECT), ResourceRules resourceRules Many(&RESOURCE_RULE),
         NonResourceRules nonResourceRules Many(&PATH_RULE),
@@ -32,7 +32,7 @@ structs! {
     }
     PATH_RULE { Verbs verbs P, NonResourceURLs nonResourceURLs P }
     /// `flowcontrol.PriorityLevelConfigurationSpec`.
-    pub PRIORITY_LEVEL {
+    pub(crate) PRIORITY_LEVEL {
         Type "type" T, Limited limited Maybe(&LIMITED_LEVEL), Exempt exempt Maybe(&EXEMPT_LEVEL),
     }
     LIMITED_LEVEL {
@@ -46,7 +46,7 @@ structs! {
         NominalConcurrencyShares nominalConcurrencyShares P, LendablePercent lendablePercent P,
     }
     /// `apiextensions.CustomResourceDefinitionVersion`.
-    pub RESOURCE_VERSION {
+    pub(crate) RESOURCE_VERSION {
         Name name T, Served served B, Storage storage B, Deprecated deprecated B,
         DeprecationWarning deprecationWarning P, Schema schema Maybe(&RESOURCE_SCHEMA),
         Subresources subresources Maybe(&SUBRESOURCES),
@@ -65,7 +65,7 @@ structs! {
     }
     SELECTABLE { JSONPath jsonPath T }
     /// `apiextensions.JSONSchemaProps`.
-    pub JSON_SCHEMA {
+    pub(crate) JSON_SCHEMA {
         ID id T, Schema "$schema" T, Ref "$ref" P, Description description T, Type "type" T,
         Nullable nullable B, Format format T, Title title T, Default default P, Maximum maximum P,
         ExclusiveMaximum exclusiveMaximum B, Minimum minimum P, ExclusiveMinimum exclusiveMinimum B,
@@ -89,7 +89,7 @@ structs! {
     SCHEMA_OR_NOT { Allows _ NotFalse, Schema _ IfMap(&JSON_SCHEMA) }
     EXTERNAL_DOCS { Description description T, URL url T }
     /// `apiextensions.ValidationRule`.
-    pub VALIDATION_RULE {
+    pub(crate) VALIDATION_RULE {
         Rule rule T, Message message T, MessageExpression messageExpression T, Reason reason P,
         FieldPath fieldPath T, OptionalOldSelf optionalOldSelf P,
     }

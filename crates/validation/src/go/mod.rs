@@ -14,18 +14,20 @@ mod cluster;
 mod pod;
 mod storage;
 
-pub use cluster::{
+pub(crate) use cluster::{
     DISTINGUISHER, FLOW_SCHEMA, JSON_SCHEMA, PRIORITY_LEVEL, RESOURCE_VERSION, VALIDATION_RULE,
 };
-pub use pod::{
+pub(crate) use pod::{
     CLUSTER_TRUST_BUNDLE, NODE_SELECTOR, NODE_SELECTOR_TERM, POD_RESOURCE_CLAIM, SECCOMP_PROFILE,
     SECURITY_CONTEXT, TOLERATION,
 };
 use pod::{EPHEMERAL_CONTAINER, POD_SPEC};
-pub use storage::{ATTACHMENT_SPEC, CLAIM_SPEC, NODE_DRIVER, VOLUME_NODE_AFFINITY, VOLUME_SOURCE};
+pub(crate) use storage::{
+    ATTACHMENT_SPEC, CLAIM_SPEC, NODE_DRIVER, VOLUME_NODE_AFFINITY, VOLUME_SOURCE,
+};
 
 /// The fields of a Go struct, in declaration order.
-pub struct Struct(&'static [Part]);
+pub(crate) struct Struct(&'static [Part]);
 
 /// A struct field: Go name, wire name and type.
 struct Part(&'static str, &'static str, FieldType);
@@ -70,43 +72,43 @@ use FieldType::{
 };
 
 /// Renders a struct on one line.
-pub fn compact(layout: &'static Struct, value: &Value) -> String {
+pub(crate) fn compact(layout: &'static Struct, value: &Value) -> String {
     let mut out = String::new();
     write(&mut out, &struct_node(layout, value), None);
     out
 }
 
 /// Renders a slice of structs on one line.
-pub fn list(layout: &'static Struct, value: &Value) -> String {
+pub(crate) fn list(layout: &'static Struct, value: &Value) -> String {
     let mut out = String::new();
     write(&mut out, &slice_node(layout, value), None);
     out
 }
 
 /// Renders a struct on multiple lines, indented by one space per level.
-pub fn indented(layout: &'static Struct, value: &Value) -> String {
+pub(crate) fn indented(layout: &'static Struct, value: &Value) -> String {
     let mut out = String::new();
     write(&mut out, &struct_node(layout, value), Some(0));
     out
 }
 
 /// Renders a pod spec on multiple lines.
-pub fn indented_pod_spec(spec: &Value) -> String {
+pub(crate) fn indented_pod_spec(spec: &Value) -> String {
     indented(&POD_SPEC, &internal_pod_spec(spec))
 }
 
 /// Renders an ephemeral container on multiple lines.
-pub fn indented_ephemeral_container(container: &Value) -> String {
+pub(crate) fn indented_ephemeral_container(container: &Value) -> String {
     indented(&EPHEMERAL_CONTAINER, container)
 }
 
 /// Renders a pod spec on one line.
-pub fn compact_pod_spec(spec: &Value) -> String {
+pub(crate) fn compact_pod_spec(spec: &Value) -> String {
     compact(&POD_SPEC, &internal_pod_spec(spec))
 }
 
 /// Renders a pod template on one line.
-pub fn compact_template(template: &Value) -> String {
+pub(crate) fn compact_template(template: &Value) -> String {
     let mut template = template.clone();
     let spec = internal_pod_spec(template.at("spec"));
     *template.entry("spec") = spec;
@@ -247,29 +249,29 @@ use structs;
 
 structs! {
     /// `metav1.LabelSelector`.
-    pub LABEL_SELECTOR {
+    pub(crate) LABEL_SELECTOR {
         matchLabels matchLabels O,
         matchExpressions matchExpressions OmitMany(&SELECTOR_REQUIREMENT),
     }
     SELECTOR_REQUIREMENT { key key T, operator operator T, values values O }
     /// `metav1.OwnerReference`.
-    pub OWNER_REFERENCE {
+    pub(crate) OWNER_REFERENCE {
         apiVersion apiVersion T, kind kind T, name name T, uid uid T, controller controller O,
         blockOwnerDeletion blockOwnerDeletion O,
     }
     /// `apps.DeploymentStrategy`.
-    pub DEPLOYMENT_STRATEGY { Type "type" T, RollingUpdate rollingUpdate Maybe(&ROLLING_UPDATE) }
+    pub(crate) DEPLOYMENT_STRATEGY { Type "type" T, RollingUpdate rollingUpdate Maybe(&ROLLING_UPDATE) }
     ROLLING_UPDATE { MaxUnavailable maxUnavailable N, MaxSurge maxSurge N }
     /// `apps.DaemonSetUpdateStrategy`.
-    pub DAEMON_SET_STRATEGY { Type "type" T, RollingUpdate rollingUpdate Maybe(&ROLLING_UPDATE) }
+    pub(crate) DAEMON_SET_STRATEGY { Type "type" T, RollingUpdate rollingUpdate Maybe(&ROLLING_UPDATE) }
     /// `apps.StatefulSetUpdateStrategy`.
-    pub STATEFUL_SET_STRATEGY {
+    pub(crate) STATEFUL_SET_STRATEGY {
         Type "type" T, RollingUpdate rollingUpdate Maybe(&ROLLING_STATEFUL_SET),
     }
     /// `apps.RollingUpdateStatefulSetStrategy`.
-    pub ROLLING_STATEFUL_SET { Partition partition N, MaxUnavailable maxUnavailable P }
+    pub(crate) ROLLING_STATEFUL_SET { Partition partition N, MaxUnavailable maxUnavailable P }
     /// `batch.PodFailurePolicy`.
-    pub POD_FAILURE_POLICY { Rules rules Many(&FAILURE_RULE) }
+    pub(crate) POD_FAILURE_POLICY { Rules rules Many(&FAILURE_RULE) }
     FAILURE_RULE {
         Action action T, OnExitCodes onExitCodes Maybe(&EXIT_CODES),
         OnPodConditions onPodConditions Many(&POD_CONDITION_PATTERN),
@@ -277,19 +279,21 @@ structs! {
     EXIT_CODES { ContainerName containerName P, Operator operator T, Values values P }
     POD_CONDITION_PATTERN { Type "type" T, Status status T }
     /// `batch.SuccessPolicy`.
-    pub SUCCESS_POLICY { Rules rules Many(&SUCCESS_RULE) }
+    pub(crate) SUCCESS_POLICY { Rules rules Many(&SUCCESS_RULE) }
     SUCCESS_RULE { SucceededIndexes succeededIndexes P, SucceededCount succeededCount P }
     /// `policy.PodDisruptionBudgetSpec`.
-    pub DISRUPTION_BUDGET {
+    pub(crate) DISRUPTION_BUDGET {
         MinAvailable minAvailable P, Selector selector Maybe(&LABEL_SELECTOR),
         MaxUnavailable maxUnavailable P, UnhealthyPodEvictionPolicy unhealthyPodEvictionPolicy P,
     }
     /// `networking.ParentReference`.
-    pub PARENT_REFERENCE { Group group T, Resource resource T, Namespace namespace T, Name name T }
+    pub(crate) PARENT_REFERENCE {
+        Group group T, Resource resource T, Namespace namespace T, Name name T
+    }
     /// `rbac.RoleRef`.
-    pub ROLE_REF { APIGroup apiGroup T, Kind kind T, Name name T }
+    pub(crate) ROLE_REF { APIGroup apiGroup T, Kind kind T, Name name T }
     /// `core.TypedLocalObjectReference`.
-    pub TYPED_REFERENCE { APIGroup apiGroup P, Kind kind T, Name name T }
+    pub(crate) TYPED_REFERENCE { APIGroup apiGroup P, Kind kind T, Name name T }
     /// `core.PodTemplateSpec`.
     POD_TEMPLATE { ObjectMeta metadata Open(&TEMPLATE_META), Spec spec Of(&POD_SPEC) }
     TEMPLATE_META {
@@ -297,18 +301,18 @@ structs! {
         annotations annotations O, finalizers finalizers O,
     }
     /// `core.ServicePort`.
-    pub SERVICE_PORT {
+    pub(crate) SERVICE_PORT {
         Name name T, Protocol protocol T, AppProtocol appProtocol P, Port port N,
         TargetPort targetPort N, NodePort nodePort N,
     }
     /// `core.Taint`.
-    pub TAINT { Key key T, Value value T, Effect effect T, TimeAdded timeAdded P }
+    pub(crate) TAINT { Key key T, Value value T, Effect effect T, TimeAdded timeAdded P }
     /// `core.NodeAddress`.
-    pub NODE_ADDRESS { Type "type" T, Address address T }
+    pub(crate) NODE_ADDRESS { Type "type" T, Address address T }
     /// `core.PodIP` and `core.HostIP`.
-    pub IP { IP ip T }
+    pub(crate) IP { IP ip T }
     /// `core.ScopeSelector`.
-    pub SCOPE_SELECTOR { MatchExpressions matchExpressions Many(&SCOPE_REQUIREMENT) }
+    pub(crate) SCOPE_SELECTOR { MatchExpressions matchExpressions Many(&SCOPE_REQUIREMENT) }
     SCOPE_REQUIREMENT { ScopeName scopeName T, Operator operator T, Values values P }
 }
 

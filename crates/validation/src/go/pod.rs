@@ -7,7 +7,7 @@ use super::{LABEL_SELECTOR, Part, Struct, structs};
 
 structs! {
     /// `core.PodSpec`.
-    pub POD_SPEC {
+    pub(super) POD_SPEC {
         Volumes volumes Many(&VOLUME), InitContainers initContainers Many(&CONTAINER),
         Containers containers Many(&CONTAINER),
         EphemeralContainers ephemeralContainers Many(&EPHEMERAL_CONTAINER),
@@ -45,7 +45,7 @@ structs! {
         SELinuxChangePolicy seLinuxChangePolicy P,
     }
     /// `core.SecurityContext`.
-    pub SECURITY_CONTEXT {
+    pub(crate) SECURITY_CONTEXT {
         Capabilities capabilities Maybe(&CAPABILITIES), Privileged privileged P,
         SELinuxOptions seLinuxOptions Maybe(&SELINUX_OPTIONS),
         WindowsOptions windowsOptions Maybe(&WINDOWS_OPTIONS), RunAsUser runAsUser P,
@@ -62,7 +62,7 @@ structs! {
         RunAsUserName runAsUserName P, HostProcess hostProcess P,
     }
     /// `core.SeccompProfile`; `core.AppArmorProfile` has the same fields.
-    pub SECCOMP_PROFILE { Type "type" T, LocalhostProfile localhostProfile P }
+    pub(crate) SECCOMP_PROFILE { Type "type" T, LocalhostProfile localhostProfile P }
     SYSCTL { Name name T, Value value T }
     NAMED { Name name T }
     OS { Name name T }
@@ -74,7 +74,7 @@ structs! {
     DNS_OPTION { Name name T, Value value P }
     READINESS_GATE { ConditionType conditionType T }
     /// `core.Toleration`.
-    pub TOLERATION {
+    pub(crate) TOLERATION {
         Key key T, Operator operator T, Value value T, Effect effect T,
         TolerationSeconds tolerationSeconds P,
     }
@@ -85,7 +85,7 @@ structs! {
         MatchLabelKeys matchLabelKeys P,
     }
     /// `core.PodResourceClaim`.
-    pub POD_RESOURCE_CLAIM {
+    pub(crate) POD_RESOURCE_CLAIM {
         Name name T, ResourceClaimName resourceClaimName P,
         ResourceClaimTemplateName resourceClaimTemplateName P,
     }
@@ -108,7 +108,9 @@ structs! {
         StdinOnce stdinOnce B, TTY tty B,
     }
     /// `core.EphemeralContainer`.
-    pub EPHEMERAL_CONTAINER { Common _ Open(&CONTAINER), TargetContainerName targetContainerName T }
+    pub(super) EPHEMERAL_CONTAINER {
+        Common _ Open(&CONTAINER), TargetContainerName targetContainerName T
+    }
     CONTAINER_PORT {
         Name name T, HostPort hostPort N, ContainerPort containerPort N, Protocol protocol T,
         HostIP hostIP T,
@@ -179,9 +181,9 @@ structs! {
             preferredDuringSchedulingIgnoredDuringExecution Many(&PREFERRED_SCHEDULING_TERM),
     }
     /// `core.NodeSelector`.
-    pub NODE_SELECTOR { NodeSelectorTerms nodeSelectorTerms Many(&NODE_SELECTOR_TERM) }
+    pub(crate) NODE_SELECTOR { NodeSelectorTerms nodeSelectorTerms Many(&NODE_SELECTOR_TERM) }
     /// `core.NodeSelectorTerm`.
-    pub NODE_SELECTOR_TERM {
+    pub(crate) NODE_SELECTOR_TERM {
         MatchExpressions matchExpressions Many(&NODE_SELECTOR_REQUIREMENT),
         MatchFields matchFields Many(&NODE_SELECTOR_REQUIREMENT),
     }
@@ -298,7 +300,7 @@ structs! {
     PROJECTED_FIELDS { Items items Many(&DOWNWARD_API_FILE) }
     PROJECTED_TOKEN { Audience audience T, ExpirationSeconds expirationSeconds N, Path path T }
     /// `core.ClusterTrustBundleProjection`.
-    pub CLUSTER_TRUST_BUNDLE {
+    pub(crate) CLUSTER_TRUST_BUNDLE {
         Name name P, SignerName signerName P, LabelSelector labelSelector Maybe(&LABEL_SELECTOR),
         Optional optional P, Path path T,
     }

@@ -9,7 +9,7 @@ use super::{LABEL_SELECTOR, NODE_SELECTOR, Part, Struct, TYPED_REFERENCE, struct
 
 structs! {
     /// `core.PersistentVolumeClaimSpec`.
-    pub CLAIM_SPEC {
+    pub(crate) CLAIM_SPEC {
         AccessModes accessModes P, Selector selector Maybe(&LABEL_SELECTOR),
         Resources resources Of(&VOLUME_RESOURCES), VolumeName volumeName T,
         StorageClassName storageClassName P, VolumeMode volumeMode P,
@@ -18,11 +18,13 @@ structs! {
         VolumeAttributesClassName volumeAttributesClassName P,
     }
     /// `core.VolumeNodeAffinity`.
-    pub VOLUME_NODE_AFFINITY { Required required Maybe(&NODE_SELECTOR) }
+    pub(crate) VOLUME_NODE_AFFINITY { Required required Maybe(&NODE_SELECTOR) }
     VOLUME_RESOURCES { Limits limits P, Requests requests P }
     TYPED_OBJECT_REFERENCE { APIGroup apiGroup P, Kind kind T, Name name T, Namespace namespace P }
     /// `storage.VolumeAttachmentSpec`.
-    pub ATTACHMENT_SPEC { Attacher attacher T, Source source Of(&ATTACHMENT), NodeName nodeName T }
+    pub(crate) ATTACHMENT_SPEC {
+        Attacher attacher T, Source source Of(&ATTACHMENT), NodeName nodeName T
+    }
     ATTACHMENT {
         PersistentVolumeName persistentVolumeName P,
         InlineVolumeSpec inlineVolumeSpec Maybe(&VOLUME_SPEC),
@@ -35,13 +37,13 @@ structs! {
         NodeAffinity nodeAffinity P, VolumeAttributesClassName volumeAttributesClassName P,
     }
     /// `storage.CSINodeDriver`.
-    pub NODE_DRIVER {
+    pub(crate) NODE_DRIVER {
         Name name T, NodeID nodeID T, TopologyKeys topologyKeys P,
         Allocatable allocatable Maybe(&NODE_RESOURCES),
     }
     NODE_RESOURCES { Count count P }
     /// `core.PersistentVolumeSource`.
-    pub VOLUME_SOURCE {
+    pub(crate) VOLUME_SOURCE {
         GCEPersistentDisk gcePersistentDisk Maybe(&GCE_DISK),
         AWSElasticBlockStore awsElasticBlockStore Maybe(&AWS_DISK),
         HostPath hostPath Maybe(&HOST_PATH), Glusterfs glusterfs Maybe(&GLUSTERFS),

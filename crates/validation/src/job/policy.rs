@@ -17,7 +17,7 @@ const EXIT_CODES_MAX: usize = 255;
 const INDEXES_BYTES_MAX: usize = 64 * 1024;
 
 /// Validates `podFailurePolicy`.
-pub fn failure(spec: &Field, errors: &mut Errors) {
+pub(super) fn failure(spec: &Field, errors: &mut Errors) {
     let policy = spec.at("podFailurePolicy");
     let rules = policy.at("rules");
     if rules.len() > RULES_MAX {
@@ -100,7 +100,7 @@ fn exit_codes(codes: &Field, spec: &Field, errors: &mut Errors) {
 }
 
 /// Validates `successPolicy`.
-pub fn success(spec: &Field, errors: &mut Errors) {
+pub(super) fn success(spec: &Field, errors: &mut Errors) {
     let policy = spec.at("successPolicy");
     if !policy.is_set() {
         return;

@@ -11,7 +11,7 @@ const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED: &str = "preferredDuringSchedulingIgnoredDuringExecution";
 
 /// Validates `spec.affinity`.
-pub fn validate(affinity: &Field, errors: &mut Errors) {
+pub(super) fn validate(affinity: &Field, errors: &mut Errors) {
     if affinity.is_empty() {
         return;
     }
@@ -47,7 +47,7 @@ fn label_keys(term: &Field, errors: &mut Errors) {
 
 /// Rejects `matchLabelKeys` entries that the user's selector also names. The strategy has already
 /// added one expression per key, so a second occurrence is the user's.
-pub fn keys_repeated_in_selector(
+pub(super) fn keys_repeated_in_selector(
     keys: &Field,
     selector: &Value,
     path: &Field,
@@ -83,7 +83,7 @@ fn node_affinity(affinity: &Field, errors: &mut Errors) {
 }
 
 /// Validates a node selector, whose terms are ORed. Models ValidateNodeSelector.
-pub fn node_selector(selector: &Field, errors: &mut Errors) {
+pub(crate) fn node_selector(selector: &Field, errors: &mut Errors) {
     let terms = selector.at("nodeSelectorTerms");
     if terms.is_empty() {
         errors.required(&terms, "must have at least one node selector term");

@@ -10,7 +10,7 @@ use orrery_sim::VecSet;
 const PROTOCOLS: [&str; 3] = ["SCTP", "TCP", "UDP"];
 
 /// Validates the fields common to regular, init and ephemeral containers.
-pub fn common(container: &Field, context: &PodContext, errors: &mut Errors) {
+pub(super) fn common(container: &Field, context: &PodContext, errors: &mut Errors) {
     let name = container.at("name");
     if name.is_empty() {
         errors.required(&name, "");
@@ -39,7 +39,7 @@ pub fn common(container: &Field, context: &PodContext, errors: &mut Errors) {
 }
 
 /// Validates an image pull policy. Models validatePullPolicy.
-pub fn pull_policy(policy: &Field, errors: &mut Errors) {
+pub(super) fn pull_policy(policy: &Field, errors: &mut Errors) {
     match policy.text() {
         "Always" | "IfNotPresent" | "Never" => {}
         "" => errors.required(policy, ""),
@@ -48,7 +48,7 @@ pub fn pull_policy(policy: &Field, errors: &mut Errors) {
 }
 
 /// Requires SCTP, TCP or UDP.
-pub fn protocol(protocol: &Field, errors: &mut Errors) {
+pub(crate) fn protocol(protocol: &Field, errors: &mut Errors) {
     if protocol.is_empty() {
         errors.required(protocol, "");
     } else if !PROTOCOLS.contains(&protocol.text()) {
@@ -58,7 +58,7 @@ pub fn protocol(protocol: &Field, errors: &mut Errors) {
 
 /// Rejects duplicate host ports across `containers`, or within the container at index `only`.
 /// Models AccumulateUniqueHostPorts.
-pub fn host_ports(containers: &Field, only: Option<usize>, errors: &mut Errors) {
+pub(super) fn host_ports(containers: &Field, only: Option<usize>, errors: &mut Errors) {
     let mut taken = VecSet::new();
     let items = containers.value.items();
     for index in only.map_or(0..items.len(), |only| only..only + 1) {
@@ -81,7 +81,7 @@ pub fn host_ports(containers: &Field, only: Option<usize>, errors: &mut Errors) 
 }
 
 /// Validates a container's restart policy and restart rules. Models validateContainerRestartPolicy.
-pub fn restart_policy(container: &Field, errors: &mut Errors) {
+pub(super) fn restart_policy(container: &Field, errors: &mut Errors) {
     let (policy, rules) = (container.at("restartPolicy"), container.at("restartPolicyRules"));
     const POLICIES: [&str; 3] = ["Always", "Never", "OnFailure"];
     if policy.is_set() && !POLICIES.contains(&policy.text()) {

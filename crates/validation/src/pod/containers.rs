@@ -5,7 +5,7 @@ use super::{Errors, Field, PodContext, container, probe};
 use orrery_sim::VecSet;
 
 /// Models validateContainers.
-pub fn regular(spec: &Field, context: &PodContext, errors: &mut Errors) {
+pub(super) fn regular(spec: &Field, context: &PodContext, errors: &mut Errors) {
     let containers = spec.at("containers");
     if containers.is_empty() {
         return errors.required(&containers, "");
@@ -25,7 +25,7 @@ pub fn regular(spec: &Field, context: &PodContext, errors: &mut Errors) {
 }
 
 /// Models validateInitContainers.
-pub fn init(spec: &Field, context: &PodContext, errors: &mut Errors) {
+pub(super) fn init(spec: &Field, context: &PodContext, errors: &mut Errors) {
     let containers = spec.at("initContainers");
     if containers.is_empty() {
         return;
@@ -64,7 +64,7 @@ pub fn init(spec: &Field, context: &PodContext, errors: &mut Errors) {
 }
 
 /// Models validateEphemeralContainers.
-pub fn ephemeral(spec: &Field, context: &PodContext, errors: &mut Errors) {
+pub(super) fn ephemeral(spec: &Field, context: &PodContext, errors: &mut Errors) {
     const NOT_ALLOWED: [&str; 9] = [
         "ports",
         "resources",
@@ -110,6 +110,6 @@ pub fn ephemeral(spec: &Field, context: &PodContext, errors: &mut Errors) {
 }
 
 /// Returns the names of the containers in `list`.
-pub fn names_of<'a>(spec: &Field<'a>, list: &str) -> VecSet<&'a str> {
+pub(super) fn names_of<'a>(spec: &Field<'a>, list: &str) -> VecSet<&'a str> {
     spec.value.at(list).items().iter().map(|container| container.at("name").text()).collect()
 }

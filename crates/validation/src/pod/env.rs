@@ -52,7 +52,7 @@ const BYTE_DIVISORS: [&str; 13] =
     ["1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei"];
 
 /// Validates `env`.
-pub fn variables(variables: &Field, errors: &mut Errors) {
+pub(super) fn variables(variables: &Field, errors: &mut Errors) {
     for variable in variables.items() {
         let name = variable.at("name");
         if name.is_empty() {
@@ -68,7 +68,7 @@ pub fn variables(variables: &Field, errors: &mut Errors) {
 }
 
 /// Validates `envFrom`.
-pub fn sources(sources: &Field, errors: &mut Errors) {
+pub(super) fn sources(sources: &Field, errors: &mut Errors) {
     for source in sources.items() {
         let prefix = source.at("prefix");
         if !prefix.is_empty() {
@@ -98,7 +98,7 @@ pub fn sources(sources: &Field, errors: &mut Errors) {
 }
 
 /// Validates a `fieldRef`. Models validateObjectFieldSelector.
-pub fn field_ref(reference: &Field, allowed: &[&str], errors: &mut Errors) {
+pub(super) fn field_ref(reference: &Field, allowed: &[&str], errors: &mut Errors) {
     let (version, path) = (reference.at("apiVersion"), reference.at("fieldPath"));
     for needed in [&version, &path] {
         if needed.is_empty() {
@@ -130,7 +130,7 @@ pub fn field_ref(reference: &Field, allowed: &[&str], errors: &mut Errors) {
 }
 
 /// Validates a `resourceFieldRef`. Models validateContainerResourceFieldSelector.
-pub fn resource_ref(reference: &Field, in_volume: bool, errors: &mut Errors) {
+pub(super) fn resource_ref(reference: &Field, in_volume: bool, errors: &mut Errors) {
     let (container, resource) = (reference.at("containerName"), reference.at("resource"));
     let name = resource.text();
     let is_huge_pages =

@@ -20,14 +20,14 @@ mod volume;
 mod volume_source;
 mod windows;
 
-pub use affinity::node_selector;
-pub use container::protocol;
-pub use probe::port_number_or_name;
-pub use resize::resize;
-pub use resources::overhead;
-pub use scheduling::{taint_effect, tolerations};
-pub use update::ephemeral as ephemeral_update;
-pub use volume_source::check as volume_source;
+pub(crate) use affinity::node_selector;
+pub(crate) use container::protocol;
+pub(crate) use probe::port_number_or_name;
+pub(crate) use resize::resize;
+pub(crate) use resources::overhead;
+pub(crate) use scheduling::{taint_effect, tolerations};
+pub(crate) use update::ephemeral as ephemeral_update;
+pub(crate) use volume_source::check as volume_source;
 
 use super::{Errors, Field, Rules, meta};
 use orrery_api::Value;
@@ -90,7 +90,7 @@ fn metadata_and_spec(pod: &Field, errors: &mut Errors) {
 }
 
 /// Validates a pod template. Models ValidatePodTemplateSpec.
-pub fn template(template: &Field, errors: &mut Errors) {
+pub(crate) fn template(template: &Field, errors: &mut Errors) {
     template_metadata(template, errors);
     let spec = template.at("spec");
     pod_spec(&spec, None, false, errors);
@@ -101,7 +101,7 @@ pub fn template(template: &Field, errors: &mut Errors) {
 }
 
 /// Validates the labels and annotations of a pod template.
-pub fn template_metadata(template: &Field, errors: &mut Errors) {
+pub(crate) fn template_metadata(template: &Field, errors: &mut Errors) {
     let metadata = template.value.at("metadata");
     let labels = template.called("labels", metadata.at("labels"));
     meta::labels(&labels, errors);

@@ -7,7 +7,7 @@ use orrery_api::Value;
 use orrery_api::formats as text;
 
 /// Validates the lifecycle hooks and the three probes of a regular or sidecar container.
-pub fn validate(container: &Field, context: &PodContext, errors: &mut Errors) {
+pub(super) fn validate(container: &Field, context: &PodContext, errors: &mut Errors) {
     let lifecycle = container.at("lifecycle");
     for hook_name in ["postStart", "preStop"] {
         let hook = lifecycle.at(hook_name);
@@ -38,7 +38,7 @@ pub fn validate(container: &Field, context: &PodContext, errors: &mut Errors) {
 }
 
 /// Validates a port number or name. Models ValidatePortNumOrName.
-pub fn port_number_or_name(port: &Field, errors: &mut Errors) {
+pub(crate) fn port_number_or_name(port: &Field, errors: &mut Errors) {
     match port.value {
         Value::Str(name) => errors.each(port, text::port_name(name)),
         number => {

@@ -12,7 +12,7 @@ const RESIZABLE: [&str; 2] = ["cpu", "memory"];
 
 /// Validates an update of the `resize` subresource, which may change only container resources,
 /// pod-level resources and resize policies.
-pub fn resize(pod: &Field, old: &Field, errors: &mut Errors) {
+pub(crate) fn resize(pod: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&pod.at("metadata"), &old.at("metadata"), errors);
     super::metadata_and_spec(pod, errors);
     if let Some(reason) = unresizable_reason(old.value) {

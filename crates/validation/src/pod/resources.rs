@@ -10,14 +10,14 @@ use orrery_api::{Quantity, Value};
 use orrery_sim::VecSet;
 
 /// Validates a container's requests and limits. Models ValidateContainerResourceRequirements.
-pub fn requirements(resources: &Field, context: &PodContext, errors: &mut Errors) {
+pub(super) fn requirements(resources: &Field, context: &PodContext, errors: &mut Errors) {
     if !resources.is_empty() {
         check(resources, container_resource_name, context, errors);
     }
 }
 
 /// Validates pod overhead like the limits of a container. Models validateOverhead.
-pub fn overhead(overhead: &Field, errors: &mut Errors) {
+pub(crate) fn overhead(overhead: &Field, errors: &mut Errors) {
     let limits = overhead.called("limits", overhead.value);
     for (name, field) in limits.entries() {
         limit(&field, name, container_resource_name, errors);
@@ -25,7 +25,7 @@ pub fn overhead(overhead: &Field, errors: &mut Errors) {
 }
 
 /// Validates pod-level resources. Models validatePodResources.
-pub fn pod_level(spec: &Field, context: &PodContext, errors: &mut Errors) {
+pub(super) fn pod_level(spec: &Field, context: &PodContext, errors: &mut Errors) {
     let resources = spec.at("resources");
     if !resources.is_set() {
         return;

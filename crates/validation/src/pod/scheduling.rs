@@ -12,14 +12,14 @@ use orrery_sim::{VecMap, VecSet};
 const NOT_POSITIVE: &str = "must be greater than zero";
 
 /// Validates a list of tolerations.
-pub fn tolerations(tolerations: &Field, errors: &mut Errors) {
+pub(crate) fn tolerations(tolerations: &Field, errors: &mut Errors) {
     for toleration in tolerations.items() {
         self::toleration(&toleration, errors);
     }
 }
 
 /// Validates a taint effect. Models validateTaintEffect.
-pub fn taint_effect(effect: &Field, errors: &mut Errors) {
+pub(crate) fn taint_effect(effect: &Field, errors: &mut Errors) {
     const EFFECTS: [&str; 3] = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
     if !EFFECTS.contains(&effect.text()) {
         errors.not_supported(effect, effect.text(), &EFFECTS);
@@ -27,7 +27,7 @@ pub fn taint_effect(effect: &Field, errors: &mut Errors) {
 }
 
 /// Validates `topologySpreadConstraints`.
-pub fn topology_spread(constraints: &Field, errors: &mut Errors) {
+pub(super) fn topology_spread(constraints: &Field, errors: &mut Errors) {
     fn pair(constraint: &Value) -> (&str, &str) {
         (constraint.at("topologyKey").text(), constraint.at("whenUnsatisfiable").text())
     }
@@ -55,7 +55,7 @@ pub fn topology_spread(constraints: &Field, errors: &mut Errors) {
 }
 
 /// Validates `schedulingGates`.
-pub fn gates(gates: &Field, errors: &mut Errors) {
+pub(super) fn gates(gates: &Field, errors: &mut Errors) {
     let mut seen = VecSet::new();
     for gate in gates.value.items().iter().enumerate() {
         let (field, name) = (gates.index(gate.0), gate.1.at("name").text());

@@ -8,7 +8,7 @@ use orrery_api::formats as text;
 use orrery_sim::VecSet;
 
 /// Validates a pod's security context.
-pub fn pod_context(context: &Field, spec: &Field, errors: &mut Errors) {
+pub(super) fn pod_context(context: &Field, spec: &Field, errors: &mut Errors) {
     for name in ["fsGroup", "runAsUser", "runAsGroup"] {
         id(&context.at(name), errors);
     }
@@ -31,7 +31,7 @@ pub fn pod_context(context: &Field, spec: &Field, errors: &mut Errors) {
 }
 
 /// Validates a container's security context.
-pub fn container_context(context: &Field, host_users: bool, errors: &mut Errors) {
+pub(super) fn container_context(context: &Field, host_users: bool, errors: &mut Errors) {
     if context.is_empty() {
         return;
     }

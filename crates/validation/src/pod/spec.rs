@@ -9,7 +9,7 @@ use orrery_sim::VecSet;
 
 /// Validates the fields checked in the second half of ValidatePodSpec: names, deadline,
 /// tolerations, host aliases, preemption policy and overhead.
-pub fn remaining_fields(spec: &Field, errors: &mut Errors) {
+pub(super) fn remaining_fields(spec: &Field, errors: &mut Errors) {
     for name in ["serviceAccountName", "nodeName"] {
         let field = spec.at(name);
         if !field.is_empty() {
@@ -58,7 +58,7 @@ pub fn remaining_fields(spec: &Field, errors: &mut Errors) {
 }
 
 /// Models validatePodResourceClaims.
-pub fn resource_claims(claims: &Field, errors: &mut Errors) {
+pub(super) fn resource_claims(claims: &Field, errors: &mut Errors) {
     let mut remaining_fields = VecSet::new();
     for (index, value) in claims.value.items().iter().enumerate() {
         let claim = claims.index(index);
@@ -93,7 +93,7 @@ pub fn resource_claims(claims: &Field, errors: &mut Errors) {
 }
 
 /// Models validatePodHostNetworkDeps.
-pub fn host_network_ports(spec: &Field, is_pod: bool, errors: &mut Errors) {
+pub(super) fn host_network_ports(spec: &Field, is_pod: bool, errors: &mut Errors) {
     if !spec.at("hostNetwork").is_true() {
         return;
     }
@@ -110,7 +110,7 @@ pub fn host_network_ports(spec: &Field, is_pod: bool, errors: &mut Errors) {
 }
 
 /// Models validateRestartPolicy and validateDNSPolicy.
-pub fn policies(spec: &Field, errors: &mut Errors) {
+pub(super) fn policies(spec: &Field, errors: &mut Errors) {
     const RESTART: [&str; 3] = ["Always", "OnFailure", "Never"];
     const DNS: [&str; 4] = ["ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"];
     for (name, values) in [("restartPolicy", &RESTART[..]), ("dnsPolicy", &DNS[..])] {
@@ -124,7 +124,7 @@ pub fn policies(spec: &Field, errors: &mut Errors) {
 }
 
 /// Models validatePodDNSConfig.
-pub fn dns_config(spec: &Field, errors: &mut Errors) {
+pub(super) fn dns_config(spec: &Field, errors: &mut Errors) {
     let config = spec.at("dnsConfig");
     let servers = config.at("nameservers");
     if spec.at("dnsPolicy").text() == "None" {
@@ -165,7 +165,7 @@ pub fn dns_config(spec: &Field, errors: &mut Errors) {
 }
 
 /// Forbids host namespaces in a pod that has its own user namespace. Models validateHostUsers.
-pub fn host_users(spec: &Field, context: &PodContext, errors: &mut Errors) {
+pub(super) fn host_users(spec: &Field, context: &PodContext, errors: &mut Errors) {
     if context.host_users {
         return;
     }

@@ -6,19 +6,19 @@ use super::{Errors, Field, dns_label};
 use orrery_api::formats as text;
 
 /// Validates a `gcePersistentDisk` source.
-pub fn gce_disk(source: &Field, errors: &mut Errors) {
+pub(super) fn gce_disk(source: &Field, errors: &mut Errors) {
     require_fields(source, &["pdName"], errors);
     byte_range(&source.at("partition"), 1, errors);
 }
 
 /// Validates an `awsElasticBlockStore` source.
-pub fn aws_disk(source: &Field, errors: &mut Errors) {
+pub(super) fn aws_disk(source: &Field, errors: &mut Errors) {
     require_fields(source, &["volumeID"], errors);
     byte_range(&source.at("partition"), 1, errors);
 }
 
 /// Validates an `iscsi` source.
-pub fn iscsi(source: &Field, errors: &mut Errors) {
+pub(super) fn iscsi(source: &Field, errors: &mut Errors) {
     require_fields(source, &["targetPortal"], errors);
     let iqn = source.at("iqn");
     if iqn.is_empty() {
@@ -79,12 +79,12 @@ fn is_iqn(text: &str) -> bool {
 }
 
 /// Validates a `glusterfs` source.
-pub fn glusterfs(source: &Field, errors: &mut Errors) {
+pub(super) fn glusterfs(source: &Field, errors: &mut Errors) {
     require_fields(source, &["endpoints", "path"], errors);
 }
 
 /// Validates a `flocker` source.
-pub fn flocker(source: &Field, errors: &mut Errors) {
+pub(super) fn flocker(source: &Field, errors: &mut Errors) {
     let (name, uuid) = (source.at("datasetName"), source.at("datasetUUID"));
     match (name.is_empty(), uuid.is_empty()) {
         (true, true) => errors.required(source, "one of datasetName and datasetUUID is required"),
@@ -100,7 +100,7 @@ pub fn flocker(source: &Field, errors: &mut Errors) {
 }
 
 /// Validates a `cinder` (OpenStack) source.
-pub fn cinder(source: &Field, errors: &mut Errors) {
+pub(super) fn cinder(source: &Field, errors: &mut Errors) {
     require_fields(source, &["volumeID"], errors);
     let secret = source.at("secretRef");
     if secret.is_set() {
@@ -109,7 +109,7 @@ pub fn cinder(source: &Field, errors: &mut Errors) {
 }
 
 /// Validates a `quobyte` source.
-pub fn quobyte(source: &Field, errors: &mut Errors) {
+pub(super) fn quobyte(source: &Field, errors: &mut Errors) {
     const PAIRS: &str = "must be a host:port pair or multiple pairs separated by commas";
     let (registry, tenant) = (source.at("registry"), source.at("tenant"));
     if registry.is_empty() {
@@ -127,7 +127,7 @@ pub fn quobyte(source: &Field, errors: &mut Errors) {
 }
 
 /// Validates an `fc` source.
-pub fn fibre_channel(source: &Field, errors: &mut Errors) {
+pub(super) fn fibre_channel(source: &Field, errors: &mut Errors) {
     let (names, ids, lun) = (source.at("targetWWNs"), source.at("wwids"), source.at("lun"));
     match (names.is_empty(), ids.is_empty()) {
         (true, true) => {
@@ -150,7 +150,7 @@ pub fn fibre_channel(source: &Field, errors: &mut Errors) {
 }
 
 /// Validates a `flexVolume` source, the predecessor of CSI.
-pub fn flex(source: &Field, errors: &mut Errors) {
+pub(super) fn flex(source: &Field, errors: &mut Errors) {
     require_fields(source, &["driver"], errors);
     for (key, option) in source.at("options").entries() {
         let namespace = key.split_once('/').map_or(key.as_str(), |(namespace, _)| namespace);
@@ -163,7 +163,7 @@ pub fn flex(source: &Field, errors: &mut Errors) {
 }
 
 /// Validates an `azureDisk` source.
-pub fn azure_disk(source: &Field, errors: &mut Errors) {
+pub(super) fn azure_disk(source: &Field, errors: &mut Errors) {
     const MANAGED: &str = "/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/\
                            microsoft.compute/disks/{disk-id}";
     const BLOB: &str =
@@ -191,7 +191,7 @@ pub fn azure_disk(source: &Field, errors: &mut Errors) {
 }
 
 /// Validates a `storageos` source.
-pub fn storage_os(source: &Field, errors: &mut Errors) {
+pub(super) fn storage_os(source: &Field, errors: &mut Errors) {
     require_fields(source, &["volumeName"], errors);
     for name in ["volumeName", "volumeNamespace"] {
         let field = source.at(name);
@@ -206,7 +206,7 @@ pub fn storage_os(source: &Field, errors: &mut Errors) {
 }
 
 /// Validates an inline `csi` source.
-pub fn csi(source: &Field, errors: &mut Errors) {
+pub(super) fn csi(source: &Field, errors: &mut Errors) {
     csi_driver_name(&source.at("driver"), errors);
     let secret = source.at("nodePublishSecretRef");
     if secret.is_set() {

@@ -10,7 +10,7 @@ use orrery_diff as diff;
 use orrery_sim::{VecMap, VecSet};
 
 /// Annotation that marks the mirror pod of a static pod.
-pub const MIRROR_ANNOTATION: &str = "kubernetes.io/config.mirror";
+pub(super) const MIRROR_ANNOTATION: &str = "kubernetes.io/config.mirror";
 
 /// Error detail for a forbidden spec change; the diff follows it.
 const FORBIDDEN_UPDATE: &str = "pod updates may not change fields other than \
@@ -47,7 +47,7 @@ pub(super) fn update(pod: &Field, old: &Field, errors: &mut Errors) {
 
 /// Validates an update of the `ephemeralcontainers` subresource: containers may be added, but not
 /// changed or removed. Models ValidatePodEphemeralContainersUpdate.
-pub fn ephemeral(pod: &Field, old: &Field, errors: &mut Errors) {
+pub(crate) fn ephemeral(pod: &Field, old: &Field, errors: &mut Errors) {
     let (metadata, old_metadata) = (pod.at("metadata"), old.at("metadata"));
     meta::update(&metadata, &old_metadata, errors);
     super::metadata_and_spec(pod, errors);

@@ -10,7 +10,7 @@ use orrery_sim::{VecMap, VecSet};
 const INVALID_MODE: &str = "must be a number between 0 and 0777 (octal), both inclusive";
 
 /// Validates a pod's volumes and returns the valid ones by name.
-pub fn validate<'a>(
+pub(super) fn validate<'a>(
     volumes: &'a Field,
     pod_name: Option<&str>,
     errors: &mut Errors,
@@ -42,7 +42,7 @@ pub fn validate<'a>(
 }
 
 /// Requires a descending path that does not start with `..`. Models ValidateLocalNonReservedPath.
-pub fn local_path(path: &Field, errors: &mut Errors) {
+pub(super) fn local_path(path: &Field, errors: &mut Errors) {
     let text = path.text();
     descending_path(path, text, errors);
     if text.starts_with("..") && !text.starts_with("../") {
@@ -51,7 +51,7 @@ pub fn local_path(path: &Field, errors: &mut Errors) {
 }
 
 /// Requires a relative path without `..` components. Models validateLocalDescendingPath.
-pub fn descending_path(field: &Field, path: &str, errors: &mut Errors) {
+pub(super) fn descending_path(field: &Field, path: &str, errors: &mut Errors) {
     if path.starts_with('/') {
         errors.invalid(field, path, "must be a relative path");
     }
@@ -59,19 +59,19 @@ pub fn descending_path(field: &Field, path: &str, errors: &mut Errors) {
 }
 
 /// Rejects a path with a `..` component. Models validatePathNoBacksteps.
-pub fn no_backsteps(field: &Field, path: &str, errors: &mut Errors) {
+pub(super) fn no_backsteps(field: &Field, path: &str, errors: &mut Errors) {
     if has_backsteps(path) {
         errors.invalid(field, path, "must not contain '..'");
     }
 }
 
 /// Returns whether a path has a `..` component.
-pub fn has_backsteps(path: &str) -> bool {
+pub(super) fn has_backsteps(path: &str) -> bool {
     path.split('/').any(|part| part == "..")
 }
 
 /// Validates a file mode, if set.
-pub fn mode(field: &Field, errors: &mut Errors) {
+pub(super) fn mode(field: &Field, errors: &mut Errors) {
     if let Some(mode) = field.int().filter(|mode| !(0..=0o777).contains(mode)) {
         errors.invalid(field, mode, INVALID_MODE);
     }

@@ -12,7 +12,7 @@ use orrery_api::formats as text;
 use orrery_sim::VecSet;
 
 /// A volume source type, with its validation function and its names in error paths.
-pub struct VolumeSourceType {
+pub(super) struct VolumeSourceType {
     /// The field name in the volume.
     pub name: &'static str,
     /// The path segment in the "more than 1 volume type" error.
@@ -27,7 +27,7 @@ const fn source(name: &'static str, check: fn(&Field, &mut Errors)) -> VolumeSou
 }
 
 /// All volume source types, in the order in which upstream checks them.
-pub static SOURCES: [VolumeSourceType; 30] = [
+pub(super) static SOURCES: [VolumeSourceType; 30] = [
     source("emptyDir", empty_dir),
     source("hostPath", host_path),
     source("gitRepo", git_repo),
@@ -69,14 +69,14 @@ pub static SOURCES: [VolumeSourceType; 30] = [
 ];
 
 /// Validates `source` as the pod volume source type `name`. Unknown types are ignored.
-pub fn check(name: &str, source: &Field, errors: &mut Errors) {
+pub(crate) fn check(name: &str, source: &Field, errors: &mut Errors) {
     if let Some(source_type) = SOURCES.iter().find(|source_type| source_type.name == name) {
         (source_type.check)(source, errors);
     }
 }
 
 /// Limits the length of `<volume name>:<targetPortal>` when an iSCSI initiator name is set.
-pub fn iscsi_name(volume: &Field, errors: &mut Errors) {
+pub(super) fn iscsi_name(volume: &Field, errors: &mut Errors) {
     let iscsi = volume.value.at("iscsi");
     let name = volume.at("name");
     let total_length = name.text().len() + 1 + iscsi.at("targetPortal").text().len();
@@ -88,7 +88,7 @@ pub fn iscsi_name(volume: &Field, errors: &mut Errors) {
 }
 
 /// Validates the name of an ephemeral volume's claim, `<pod name>-<volume name>`.
-pub fn ephemeral_name(volume: &Field, pod_name: Option<&str>, errors: &mut Errors) {
+pub(super) fn ephemeral_name(volume: &Field, pod_name: Option<&str>, errors: &mut Errors) {
     let name = volume.at("name");
     let Some(pod) = pod_name.filter(|_| !name.is_empty()) else {
         return;

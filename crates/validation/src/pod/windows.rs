@@ -38,7 +38,7 @@ const LINUX_ONLY_CONTAINER_FIELDS: [&str; 10] = [
 ];
 
 /// Validates `spec.os` and forbids the fields of the other operating system.
-pub fn operating_system(spec: &Field, errors: &mut Errors) {
+pub(super) fn operating_system(spec: &Field, errors: &mut Errors) {
     let os = spec.at("os");
     let name = os.at("name");
     match name.text() {
@@ -51,7 +51,7 @@ pub fn operating_system(spec: &Field, errors: &mut Errors) {
 }
 
 /// Validates `windowsOptions`. Models validateWindowsSecurityContextOptions.
-pub fn options(options: &Field, errors: &mut Errors) {
+pub(super) fn options(options: &Field, errors: &mut Errors) {
     if !options.is_set() {
         return;
     }
@@ -72,7 +72,7 @@ pub fn options(options: &Field, errors: &mut Errors) {
 }
 
 /// Validates HostProcess containers. Models validateWindowsHostProcessPod.
-pub fn host_processes(spec: &Field, errors: &mut Errors) {
+pub(super) fn host_processes(spec: &Field, errors: &mut Errors) {
     const PATH: [&str; 3] = ["securityContext", "windowsOptions", "hostProcess"];
     let pod_value = spec.value.at_path(&PATH).as_bool();
     let (mut containers, mut processes) = (0, 0);

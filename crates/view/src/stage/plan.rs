@@ -37,7 +37,7 @@ impl Plan {
     }
 
     /// Returns the loosest plan that shows every worker without scrolling.
-    pub fn choose(input: &StageInput, grid: &Grid) -> Self {
+    pub(super) fn choose(input: &StageInput, grid: &Grid) -> Self {
         let plans = [
             Self::new(Density::Roomy, true, true),
             Self::new(Density::Medium, true, true),
@@ -60,7 +60,7 @@ impl Plan {
     }
 
     /// Returns the size of each worker: as high as the viewport allows, or as its pods need.
-    pub fn card(self, input: &StageInput, grid: &Grid) -> Card {
+    pub(super) fn card(self, input: &StageInput, grid: &Grid) -> Card {
         let mut contents = self.contents(input, grid);
         let (room, w) = (self.room(input, grid), contents.pods.w);
         let tile = match TileSize::fitting(input.pods_most, w, room.max(0.0)) {

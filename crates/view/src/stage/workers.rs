@@ -42,7 +42,7 @@ pub(super) struct Grid {
 
 impl Grid {
     /// Fits as many columns into `width` as leave every name whole.
-    pub fn new(input: &StageInput, width: f64) -> Self {
+    pub(super) fn new(input: &StageInput, width: f64) -> Self {
         let named = input.name_letters as f64 * LETTER_PX + NAME_MARGIN;
         let (form, min_w, gap, row_gap) = if input.workers <= WORKERS_AS_CARDS_MAX {
             (WorkerForm::Card, named.max(96.0), card_gap(width), 14.0)
@@ -63,12 +63,12 @@ impl Grid {
     }
 
     /// Returns the height of a worker if the grid is `height` high.
-    pub fn row_height(&self, height: f64) -> f64 {
+    pub(super) fn row_height(&self, height: f64) -> f64 {
         (height + self.row_gap) / self.rows - self.row_gap
     }
 
     /// Returns the bounds of `count` workers as high as `row`, from `row` down.
-    pub fn rects(&self, count: usize, row: Rect) -> Vec<Rect> {
+    pub(super) fn rects(&self, count: usize, row: Rect) -> Vec<Rect> {
         let start = row.x + (row.w + self.gap - self.columns as f64 * (self.w + self.gap)) / 2.0;
         let rect = |index: usize| {
             let (column, line) = ((index % self.columns) as f64, (index / self.columns) as f64);

@@ -29,7 +29,7 @@ use super::{DrawStyle, SIZE, escape, finish};
 const RADIUS: f64 = 7.0;
 
 /// The context for drawing one map.
-pub struct Canvas<'a> {
+pub(super) struct Canvas<'a> {
     pub layout: StageLayout,
     pub style: &'a DrawStyle<'a>,
     /// The difference markers to draw.
@@ -65,7 +65,7 @@ fn draw(picture: &Picture, canvas: &Canvas<'_>) -> String {
 }
 
 /// Computes a layout of this size that fits each of `pictures`.
-pub fn layout<'a>(
+pub(super) fn layout<'a>(
     pictures: impl Iterator<Item = &'a Picture>,
     (width, height): (f64, f64),
 ) -> StageLayout {
@@ -88,7 +88,7 @@ pub fn layout<'a>(
 
 /// Returns a picture's shapes, back to front. An element that is unchanged between two pictures
 /// yields the same string.
-pub fn shapes(picture: &Picture, canvas: &Canvas<'_>) -> Vec<String> {
+pub(super) fn shapes(picture: &Picture, canvas: &Canvas<'_>) -> Vec<String> {
     let Canvas { layout, style, .. } = canvas;
     let mut out = vec![wires(layout)];
     let title = |at: Rect, content| text(at.x, at.y + 13.0, "opacity=\".75\"", content);

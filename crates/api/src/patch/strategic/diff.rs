@@ -12,7 +12,7 @@ use orrery_sim::SharedSort;
 
 /// The kinds of difference to include in the patch.
 #[derive(Clone, Copy)]
-pub struct DiffOptions {
+pub(super) struct DiffOptions {
     /// Whether to include additions and changes.
     pub additions: bool,
     /// Whether to include deletions.
@@ -23,11 +23,11 @@ pub struct DiffOptions {
 
 impl DiffOptions {
     /// The options that include everything.
-    pub const ALL: Self = Self { additions: true, deletions: true, order: true };
+    pub(super) const ALL: Self = Self { additions: true, deletions: true, order: true };
 }
 
 /// Returns the patch that turns `original` into `modified`.
-pub fn maps(
+pub(super) fn maps(
     original: &Fields,
     modified: &Fields,
     schema: PatchSchema,
@@ -38,7 +38,7 @@ pub fn maps(
 
 /// Returns whether two patches set the same field to different values. Models
 /// MergingMapsHaveConflicts.
-pub fn has_conflicts(left: &Fields, right: &Fields, schema: PatchSchema) -> bool {
+pub(super) fn has_conflicts(left: &Fields, right: &Fields, schema: PatchSchema) -> bool {
     left.iter().any(|(key, left)| {
         let directive = key == PATCH || key == RETAIN_KEYS;
         let right = right.get(key).filter(|_| !directive);

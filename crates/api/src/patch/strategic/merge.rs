@@ -12,7 +12,7 @@ use crate::{Fields, Str, Value};
 
 /// The kind of document that a patch is merged into.
 #[derive(Clone, Copy, PartialEq)]
-pub enum MergeTarget {
+pub(super) enum MergeTarget {
     /// An object: directives are executed, and deleting a missing field is a no-op.
     Object,
     /// Another patch: directives and deletions are preserved.
@@ -20,7 +20,7 @@ pub enum MergeTarget {
 }
 
 /// Merges `patch` into `original`.
-pub fn maps(
+pub(super) fn maps(
     mut original: Fields,
     mut patch: Fields,
     schema: PatchSchema,

@@ -7,11 +7,11 @@ use crate::Value;
 use orrery_sim::{SharedSort, VecMap};
 
 /// The positions of list items, by merge key value.
-pub struct ItemPositions(VecMap<String, usize>);
+pub(super) struct ItemPositions(VecMap<String, usize>);
 
 impl ItemPositions {
     /// Indexes `items`. The first of several duplicates wins.
-    pub fn of(items: &[Value], key: &str) -> Result<Self, PatchError> {
+    pub(super) fn of(items: &[Value], key: &str) -> Result<Self, PatchError> {
         let mut positions = VecMap::new();
         for (at, item) in items.iter().enumerate() {
             positions.entry(super::super::printed(merge_key_value(item, key)?)).or_insert(at);
@@ -20,13 +20,13 @@ impl ItemPositions {
     }
 
     /// Returns the position of the item that has the same merge key value as `item`.
-    pub fn get(&self, item: &Value, key: &str) -> Option<usize> {
+    pub(super) fn get(&self, item: &Value, key: &str) -> Option<usize> {
         let id = merge_key_value(item, key).ok()?;
         self.0.get(&super::super::printed(id)).copied()
     }
 
     /// Records the position of `item`, unless its merge key value is already indexed.
-    pub fn add(&mut self, item: &Value, key: &str, at: usize) {
+    pub(super) fn add(&mut self, item: &Value, key: &str, at: usize) {
         if let Ok(id) = merge_key_value(item, key) {
             self.0.entry(super::super::printed(id)).or_insert(at);
         }
@@ -34,7 +34,11 @@ impl ItemPositions {
 }
 
 /// Sorts `items` by their position in `order`, with delete directives last.
-pub fn sorted(items: Vec<Value>, order: &[Value], key: &str) -> Result<Vec<Value>, PatchError> {
+pub(super) fn sorted(
+    items: Vec<Value>,
+    order: &[Value],
+    key: &str,
+) -> Result<Vec<Value>, PatchError> {
     let positions = ItemPositions::of(order, key)?;
     let (mut deleted, mut kept) = (Vec::new(), Vec::new());
     for item in items {
@@ -50,7 +54,7 @@ pub fn sorted(items: Vec<Value>, order: &[Value], key: &str) -> Result<Vec<Value
 
 /// Merges two sorted lists, inserting `server_only` items among `patch_items` according to their
 /// order in `on_server`.
-pub fn interleaved(
+pub(super) fn interleaved(
     server_only: Vec<Value>,
     patch_items: Vec<Value>,
     on_server: &[Value],
@@ -73,7 +77,7 @@ pub fn interleaved(
 }
 
 /// Splits `items` into those that are in `among` and the rest.
-pub fn partition(
+pub(super) fn partition(
     items: Vec<Value>,
     among: &[Value],
     key: &str,

@@ -45,7 +45,7 @@ const SELINUX_TYPES: [&str; 5] =
 
 /// Returns the baseline violations of a pod spec, skipping checks that the restricted level
 /// overrides.
-pub fn violations(spec: &Value, level: &LevelVersion) -> Vec<Violation> {
+pub(super) fn violations(spec: &Value, level: &LevelVersion) -> Vec<Violation> {
     let is_restricted = level.is_restricted();
     let mut found = Vec::new();
     let mut add = |reason, detail: Option<String>| {
@@ -126,7 +126,7 @@ fn collect_forbidden(
 }
 
 /// Describes the containers that add capabilities outside `allowed`.
-pub fn added_capabilities(spec: &Value, allowed: &[&str]) -> Option<String> {
+pub(super) fn added_capabilities(spec: &Value, allowed: &[&str]) -> Option<String> {
     let added = |container: &Value| -> Vec<String> {
         let added = security_context(container, &["capabilities", "add"]).items().iter();
         let added = added.map(|capability| capability.text().to_owned());
@@ -226,7 +226,7 @@ fn selinux(spec: &Value) -> Option<String> {
 }
 
 /// Describes the pod or containers that set a forbidden seccomp profile type.
-pub fn unconfined(spec: &Value) -> Option<String> {
+pub(super) fn unconfined(spec: &Value) -> Option<String> {
     let is_bad = |item: &Value| {
         !matches!(
             security_context(item, &["seccompProfile", "type"]).text(),

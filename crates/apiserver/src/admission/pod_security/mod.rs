@@ -22,7 +22,7 @@ struct LevelVersion {
 }
 
 /// A failed check.
-pub struct Violation {
+pub(super) struct Violation {
     /// The short name of the failure.
     reason: &'static str,
     /// The offending containers, volumes or values.
@@ -31,7 +31,7 @@ pub struct Violation {
 
 /// Rejects a pod that violates the `enforce` level, and warns about pods and templates that violate
 /// the `warn` level.
-pub fn validate(
+pub(super) fn validate(
     object: &Object,
     value: &Value,
     ctx: &mut WriteContext<'_>,
@@ -54,7 +54,7 @@ pub fn validate(
 
 /// Validates an update of `old`. A pod is rechecked only if its images change. Models
 /// isSignificantPodUpdate.
-pub fn validate_update(
+pub(super) fn validate_update(
     object: &Object,
     value: &Value,
     old: &Value,
@@ -84,7 +84,7 @@ fn warn(spec: &Value, labels: &StrMap, ctx: &mut WriteContext<'_>) {
 
 /// Rejects invalid Pod Security labels on a namespace, and warns about existing pods that violate a
 /// new level. Models ValidateNamespace.
-pub fn validate_namespace(
+pub(super) fn validate_namespace(
     namespace: &Value,
     old: Option<&Value>,
     ctx: &mut WriteContext<'_>,

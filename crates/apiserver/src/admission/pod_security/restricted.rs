@@ -23,7 +23,7 @@ const VOLUMES: [&str; 9] = [
 ];
 
 /// Returns the restricted violations of a pod spec.
-pub fn violations(spec: &Value, level: &LevelVersion) -> Vec<Violation> {
+pub(super) fn violations(spec: &Value, level: &LevelVersion) -> Vec<Violation> {
     let is_windows = spec.at_path(&["os", "name"]).text() == "windows" && level.is_at_least(25);
     // Root in a user namespace is unprivileged on the host.
     let has_user_namespace = spec.at("hostUsers").as_bool() == Some(false);

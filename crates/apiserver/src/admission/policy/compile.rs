@@ -7,7 +7,7 @@ use orrery_cel::{Type, Variables, type_check};
 use orrery_validation::{Errors, Field};
 
 /// Returns the errors in a policy's expressions.
-pub fn check_policy_expressions(policy: &Value) -> Vec<Cause> {
+pub(crate) fn check_policy_expressions(policy: &Value) -> Vec<Cause> {
     let mut errors = Errors::default();
     let root = Field::root(policy);
     let spec = root.at("spec");
@@ -46,7 +46,7 @@ pub fn check_policy_expressions(policy: &Value) -> Vec<Cause> {
 }
 
 /// Returns the errors in a webhook configuration's `matchConditions`.
-pub fn check_webhook_expressions(configuration: &Value) -> Vec<Cause> {
+pub(crate) fn check_webhook_expressions(configuration: &Value) -> Vec<Cause> {
     let mut errors = Errors::default();
     let mut declared = variables();
     declared.push(("authorizer", Type::Unknown));

@@ -7,9 +7,9 @@ mod compile;
 mod mutating;
 mod validating;
 
-pub use compile::{check_policy_expressions, check_webhook_expressions};
-pub use mutating::mutate;
-pub use validating::validate;
+pub(super) use compile::{check_policy_expressions, check_webhook_expressions};
+pub(super) use mutating::mutate;
+pub(super) use validating::validate;
 
 use super::matching::{Attributes, match_resources};
 use crate::custom;
@@ -38,7 +38,7 @@ struct BoundPolicy {
 }
 
 /// Returns whether any admission policy exists.
-pub fn any_configured(ctx: &WriteContext<'_>) -> bool {
+pub(super) fn any_configured(ctx: &WriteContext<'_>) -> bool {
     [Resource::MUTATINGADMISSIONPOLICIES, Resource::VALIDATINGADMISSIONPOLICIES]
         .into_iter()
         .any(|all| ctx.cache.collection(all).is_some_and(|all| !all.is_empty()))
@@ -91,7 +91,7 @@ fn run(expression: &str, scope: &mut Scope<'_>) -> Result<Val, String> {
 
 /// Returns whether all `matchConditions` hold. A false condition takes precedence over errors in
 /// the others. Models plugin/webhook/matchconditions.
-pub fn match_conditions(conditions: &Value, scope: &mut Scope<'_>) -> Result<bool, String> {
+pub(super) fn match_conditions(conditions: &Value, scope: &mut Scope<'_>) -> Result<bool, String> {
     let mut errors = Vec::new();
     for condition in conditions.items() {
         match evaluate(condition.at("expression").text(), scope) {
@@ -123,7 +123,7 @@ fn evaluate_variables(variables: &Value, scope: &mut Scope<'_>) {
 }
 
 /// Builds the CEL scope for a request, with the objects converted to `resource`.
-pub fn scope<'a>(
+pub(super) fn scope<'a>(
     attributes: Attributes<'_>,
     resource: Resource,
     params: Val,
@@ -147,7 +147,7 @@ pub fn scope<'a>(
 }
 
 /// Converts an object to the API version of `resource`.
-pub fn convert_to(resource: Resource, object: &Value) -> Value {
+pub(super) fn convert_to(resource: Resource, object: &Value) -> Value {
     let version = resource.api_version();
     if object.at("apiVersion").text() == version || object.at("apiVersion").is_null() {
         return object.clone();
@@ -158,7 +158,7 @@ pub fn convert_to(resource: Resource, object: &Value) -> Value {
 }
 
 /// Builds the `request` variable. Models admission/v1 AdmissionRequest.
-pub fn request_of(attributes: Attributes<'_>, matched: Resource) -> Value {
+pub(super) fn request_of(attributes: Attributes<'_>, matched: Resource) -> Value {
     let request = attributes.request;
     let identifier = |resource: Resource, key: &'static str| {
         let info = resource.info();

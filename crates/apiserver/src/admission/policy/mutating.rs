@@ -19,7 +19,7 @@ const KINDS: (Resource, Resource) =
     (Resource::MUTATINGADMISSIONPOLICIES, Resource::MUTATINGADMISSIONPOLICYBINDINGS);
 
 /// One run of a policy: (policy name, binding name, parameter index).
-pub type Invocation = (Str, Str, usize);
+pub(super) type Invocation = (Str, Str, usize);
 
 /// The error from applying a mutation.
 enum MutationError {
@@ -38,7 +38,7 @@ impl From<String> for MutationError {
 /// Applies all matching policies to `object`; `attributes` describe the rest of the request. If
 /// `reinvoke` is set, only those invocations run. Returns the invocations that request
 /// reinvocation, or `None` if no mutation was applied.
-pub fn mutate(
+pub(crate) fn mutate(
     object: &mut Value,
     attributes: Attributes<'_>,
     reinvoke: Option<&[Invocation]>,

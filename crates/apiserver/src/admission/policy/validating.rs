@@ -23,7 +23,10 @@ struct Denial {
 }
 
 /// Evaluates all matching policies, which may reject the request or add warnings.
-pub fn validate(attributes: Attributes<'_>, ctx: &mut WriteContext<'_>) -> Result<(), PlanError> {
+pub(crate) fn validate(
+    attributes: Attributes<'_>,
+    ctx: &mut WriteContext<'_>,
+) -> Result<(), PlanError> {
     let mut rejection = None;
     for bound in matching_policies(KINDS, attributes, ctx) {
         let fails_closed = bound.spec.at("failurePolicy").text() != "Ignore";

@@ -16,7 +16,7 @@ use orrery_sim::{SharedSort, VecMap};
 use schemas::OpenApiVersion;
 
 /// A custom resource with its schema.
-pub type CustomSchema = (Resource, Value);
+pub(super) type CustomSchema = (Resource, Value);
 
 /// The built-in v3 documents, by path: `api/v1`, `apis/apps/v1`.
 static V3_DOCUMENTS: LazyLock<VecMap<String, String>> = LazyLock::new(|| {
@@ -39,7 +39,7 @@ static V2_MEMBERS: LazyLock<(String, Vec<String>)> = LazyLock::new(|| {
 const INFO: &str = "\"info\":{\"title\":\"Kubernetes\",\"version\":\"v1.36.2\"}";
 
 /// Returns the v2 document, which covers all groups.
-pub fn v2(custom: &[CustomSchema]) -> String {
+pub(super) fn v2(custom: &[CustomSchema]) -> String {
     let entries: Vec<_> = custom.iter().map(|(it, _)| (Entry::of(*it), Some(*it))).collect();
     let mut paths = paths::build(&entries, OpenApiVersion::V2);
     paths.insert(0, V2_MEMBERS.0.clone());
@@ -55,7 +55,7 @@ pub fn v2(custom: &[CustomSchema]) -> String {
 }
 
 /// Returns the `/openapi/v3` index of documents.
-pub fn index(custom: &[CustomSchema]) -> String {
+pub(super) fn index(custom: &[CustomSchema]) -> String {
     let mut custom_documents = VecMap::new();
     for (resource, _) in custom {
         let version = resource.api_version();
@@ -72,7 +72,7 @@ pub fn index(custom: &[CustomSchema]) -> String {
 }
 
 /// Returns the v3 document of a group version by its path, such as `apis/apps/v1`.
-pub fn v3(path: &str, custom: &[CustomSchema]) -> Option<String> {
+pub(super) fn v3(path: &str, custom: &[CustomSchema]) -> Option<String> {
     if let Some(document) = V3_DOCUMENTS.get(path) {
         return Some(document.clone());
     }

@@ -20,7 +20,7 @@ const VERBS: [(&str, &str, &str, bool); 7] = [
 ];
 
 /// Returns the collection and object path items of each entry.
-pub fn build(entries: &[(Entry, Option<Resource>)], spec: OpenApiVersion) -> Vec<String> {
+pub(super) fn build(entries: &[(Entry, Option<Resource>)], spec: OpenApiVersion) -> Vec<String> {
     let both = |served| [false, true].map(|named| path(served, named, spec));
     entries.iter().flat_map(both).collect()
 }

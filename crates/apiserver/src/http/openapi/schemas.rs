@@ -10,7 +10,7 @@ use orrery_manifest::parse_json;
 use orrery_sim::{SharedSort, VecSet};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum OpenApiVersion {
+pub(super) enum OpenApiVersion {
     /// Swagger 2.0.
     V2,
     /// OpenAPI 3.0.
@@ -73,7 +73,7 @@ const PRIMITIVES: [(&str, &str, &str); 11] = [
 
 /// Returns `"name":schema` entries for the kinds in `group_versions`, the types they reference, and
 /// everything in `custom`.
-pub fn build<'a>(
+pub(super) fn build<'a>(
     group_versions: impl Iterator<Item = &'a str>,
     custom: &[CustomSchema],
     spec: OpenApiVersion,
@@ -107,7 +107,7 @@ pub fn build<'a>(
 }
 
 /// Returns the `$ref` member for a type, without braces, so that callers can add siblings.
-pub fn reference(name: &str, spec: OpenApiVersion) -> String {
+pub(super) fn reference(name: &str, spec: OpenApiVersion) -> String {
     match spec {
         OpenApiVersion::V2 => format!("\"$ref\":\"#/definitions/{name}\""),
         OpenApiVersion::V3 => format!("\"$ref\":\"#/components/schemas/{name}\""),
@@ -115,7 +115,7 @@ pub fn reference(name: &str, spec: OpenApiVersion) -> String {
 }
 
 /// Returns the schema name of a resource's kind.
-pub fn name_of(resource: Resource) -> String {
+pub(super) fn name_of(resource: Resource) -> String {
     if !resource.is_custom() {
         return name(resource.ty());
     }
@@ -125,7 +125,7 @@ pub fn name_of(resource: Resource) -> String {
 }
 
 /// Returns one group-version-kind: `{"group":"apps","kind":"Deployment","version":"v1"}`.
-pub fn kind(group: &str, version: &str, kind: &str) -> String {
+pub(super) fn kind(group: &str, version: &str, kind: &str) -> String {
     format!("{{\"group\":\"{group}\",\"kind\":\"{kind}\",\"version\":\"{version}\"}}")
 }
 

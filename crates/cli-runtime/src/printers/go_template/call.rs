@@ -13,7 +13,7 @@ type Result<T> = std::result::Result<T, String>;
 
 impl<'a> ExecState<'a> {
     /// Calls the function `name`. A method's receiver is passed as its first argument.
-    pub fn eval_call(
+    pub(super) fn eval_call(
         &mut self,
         (name, receiver): (&str, Option<TemplateValue>),
         arg_nodes: &'a [Arg],

@@ -19,7 +19,7 @@ enum Flow {
 }
 
 /// Executes the template `name`. Returns the output even if execution fails partway.
-pub fn run(
+pub(super) fn run(
     (name, template): (&str, &Named),
     runtime: &mut Runtime,
     library: &mut dyn Library,
@@ -32,7 +32,7 @@ pub fn run(
     (run.out, result.map(drop))
 }
 
-pub struct ExecState<'a> {
+pub(super) struct ExecState<'a> {
     template: &'a Named,
     name: &'a str,
     pub runtime: &'a mut Runtime,
@@ -44,7 +44,7 @@ pub struct ExecState<'a> {
 }
 
 impl<'a> ExecState<'a> {
-    pub fn fail<T>(&self, reason: impl Display) -> Result<T> {
+    pub(super) fn fail<T>(&self, reason: impl Display) -> Result<T> {
         let (at, context) = self.location;
         let before = &self.template.source[..at];
         let line = 1 + before.matches('\n').count();
@@ -53,11 +53,11 @@ impl<'a> ExecState<'a> {
         Err(format!("template: {file}:{line}:{byte}: executing {name} at <{context}>: {reason}"))
     }
 
-    pub fn spend_steps(&mut self, amount: usize) -> Result<()> {
+    pub(super) fn spend_steps(&mut self, amount: usize) -> Result<()> {
         self.runtime.budget.step(amount as u64).or_else(|limit| self.fail(limit))
     }
 
-    pub fn allocate(&mut self, bytes: usize) -> Result<()> {
+    pub(super) fn allocate(&mut self, bytes: usize) -> Result<()> {
         self.runtime.budget.allocate(bytes).or_else(|limit| self.fail(limit))
     }
 
@@ -68,7 +68,7 @@ impl<'a> ExecState<'a> {
     }
 
     /// Returns `value` with its maps and lists copied out of the runtime.
-    pub fn frozen(&mut self, value: &TemplateValue) -> Result<TemplateValue> {
+    pub(super) fn frozen(&mut self, value: &TemplateValue) -> Result<TemplateValue> {
         self.runtime.frozen(value).or_else(|limit| self.fail(limit))
     }
 
@@ -287,7 +287,7 @@ impl<'a> ExecState<'a> {
     }
 
     /// Evaluates an operand, without the last `skipped` fields of its chain.
-    pub fn eval_operand(
+    pub(super) fn eval_operand(
         &mut self,
         arg: &'a Arg,
         dot: &TemplateValue,

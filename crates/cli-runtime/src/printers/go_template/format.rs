@@ -10,7 +10,7 @@ use orrery_sim::budget::check_size;
 const WIDTH_MAX: usize = 1000;
 
 /// Formats a value as the output of an action.
-pub fn printable(item: &TemplateValue) -> String {
+pub(super) fn printable(item: &TemplateValue) -> String {
     match item {
         TemplateValue::Missing => "<no value>".to_owned(),
         other => printed(&other.value()),
@@ -23,7 +23,7 @@ pub fn printed(value: &Value) -> String {
 }
 
 /// Concatenates the values, with a space between two that are both non-strings.
-pub fn sprint(items: &[TemplateValue]) -> String {
+pub(super) fn sprint(items: &[TemplateValue]) -> String {
     let mut out = String::new();
     let mut after_string = true;
     for item in items {
@@ -39,7 +39,7 @@ pub fn sprint(items: &[TemplateValue]) -> String {
 }
 
 /// Joins the values with spaces and appends a newline.
-pub fn sprintln(items: &[TemplateValue]) -> String {
+pub(super) fn sprintln(items: &[TemplateValue]) -> String {
     let all: Vec<String> = items.iter().map(|item| printed(&item.value())).collect();
     all.join(" ") + "\n"
 }
@@ -58,7 +58,7 @@ struct Verb {
 }
 
 /// Formats the values according to `format`.
-pub fn sprintf(format: &str, items: &[TemplateValue]) -> Result<String, String> {
+pub(super) fn sprintf(format: &str, items: &[TemplateValue]) -> Result<String, String> {
     let mut out = String::new();
     let mut next = 0;
     let mut rest = format;

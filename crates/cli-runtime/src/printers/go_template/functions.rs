@@ -4,18 +4,18 @@ use super::{TemplateValue, format};
 use orrery_api::{Value, base64};
 
 /// The functions of text/template, in the format of [`Library::functions`](super::Library).
-pub const BUILTINS: &str = "and:aa* eq:aa* ge:aa gt:aa html:a* index:aa* js:a* le:aa len:a lt:aa \
+pub(super) const BUILTINS: &str = "and:aa* eq:aa* ge:aa gt:aa html:a* index:aa* js:a* le:aa len:a lt:aa \
     ne:aa not:a or:aa* print:a* printf:sa* println:a* slice:aa* urlquery:a*";
 
 type Result<T> = std::result::Result<T, String>;
 
 /// Returns whether the function builds a string from its arguments.
-pub fn builds_string(name: &str) -> bool {
+pub(super) fn builds_string(name: &str) -> bool {
     matches!(name, "printf" | "print" | "println" | "html" | "js" | "urlquery")
 }
 
 /// Calls a function. The caller has checked the argument count.
-pub fn call(name: &str, args: &[TemplateValue]) -> Result<TemplateValue> {
+pub(super) fn call(name: &str, args: &[TemplateValue]) -> Result<TemplateValue> {
     let boolean = |boolean: bool| Ok(TemplateValue::Data(boolean.into()));
     let text = |text: String| Ok(TemplateValue::Data(text.into()));
     let Some((first, rest)) = args.split_first() else {
@@ -117,7 +117,7 @@ fn length(item: &TemplateValue) -> Result<TemplateValue> {
 }
 
 /// Validates an index against `length`. Models indexArg.
-pub fn index_arg(index: &TemplateValue, length: usize) -> Result<usize> {
+pub(super) fn index_arg(index: &TemplateValue, length: usize) -> Result<usize> {
     match index.value() {
         Value::Int(at) => usize::try_from(at)
             .ok()

@@ -4,7 +4,7 @@ use crate::printers::code_point;
 use orrery_api::quote;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum TokenKind {
+pub(super) enum TokenKind {
     /// A lexing error; ends the token stream.
     Error,
     /// End of input.
@@ -46,7 +46,7 @@ pub enum TokenKind {
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Token<'a> {
+pub(super) struct Token<'a> {
     pub kind: TokenKind,
     /// The start offset, in bytes.
     pub at: usize,
@@ -76,7 +76,7 @@ const KEYWORDS: [&str; 12] = [
 
 /// Tokenizes `source`. The last token is `Eof` or `Error`; the string is the error message, or
 /// empty.
-pub fn tokens(source: &str) -> (Vec<Token<'_>>, String) {
+pub(super) fn tokens(source: &str) -> (Vec<Token<'_>>, String) {
     let mut lexer = Lexer { source, at: 0, paren_depth: 0, tokens: Vec::new() };
     let Err(error) = lexer.run() else { return (lexer.tokens, String::new()) };
     lexer.push(TokenKind::Error, 0);

@@ -11,7 +11,7 @@ type Result<T> = std::result::Result<T, String>;
 type Defined = VecMap<String, Vec<Node>>;
 
 /// Parses a template and the templates it defines. Errors include the line number.
-pub fn template(source: &str, runtime: &Runtime) -> Result<(Vec<Node>, Defined)> {
+pub(super) fn template(source: &str, runtime: &Runtime) -> Result<(Vec<Node>, Defined)> {
     let (tokens, lex_error) = lex::tokens(source);
     let mut parser = Parser {
         runtime,
@@ -380,7 +380,7 @@ impl<'a> Parser<'a> {
 }
 
 /// Returns whether a template holds only whitespace. Such a one replaces no other definition.
-pub fn is_blank(nodes: &[Node]) -> bool {
+pub(super) fn is_blank(nodes: &[Node]) -> bool {
     nodes.iter().all(|node| matches!(node, Node::Text(text) if text.trim().is_empty()))
 }
 

@@ -33,7 +33,7 @@ pub trait Library {
 
 /// A template and the file that defines it.
 #[derive(PartialEq, Debug)]
-pub struct Named {
+pub(super) struct Named {
     pub file: Str,
     pub source: Str,
     pub nodes: Vec<Node>,

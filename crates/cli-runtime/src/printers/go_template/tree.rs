@@ -7,7 +7,7 @@ use orrery_api::{Value, quote};
 
 /// A node of the syntax tree.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Node {
+pub(super) enum Node {
     /// Literal text.
     Text(String),
     /// An action that prints the value of a pipeline.
@@ -26,7 +26,7 @@ pub enum Node {
 
 /// An invocation of a named template.
 #[derive(Clone, PartialEq, Debug)]
-pub struct TemplateCall {
+pub(super) struct TemplateCall {
     /// The byte offset in the source.
     pub at: usize,
     pub name: String,
@@ -36,7 +36,7 @@ pub struct TemplateCall {
 
 /// A sequence of commands; each receives the previous result as its last argument.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Pipeline {
+pub(super) struct Pipeline {
     /// The byte offset in the source.
     pub at: usize,
     /// The variables that receive the value; in a `range`, the key and the item.
@@ -48,7 +48,7 @@ pub struct Pipeline {
 
 /// A function call or a single value.
 #[derive(Clone, PartialEq, Debug)]
-pub struct CommandNode {
+pub(super) struct CommandNode {
     /// The byte offset in the source.
     pub at: usize,
     /// The function or value, then the arguments; never empty.
@@ -57,7 +57,7 @@ pub struct CommandNode {
 
 /// An operand with its position.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Arg {
+pub(super) struct Arg {
     /// The byte offset in the source; for a field chain, that of the second element, as in Go.
     pub at: usize,
     pub operand: Operand,
@@ -65,7 +65,7 @@ pub struct Arg {
 
 /// An operand of a command.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Operand {
+pub(super) enum Operand {
     /// `.`.
     Dot,
     /// `nil`.

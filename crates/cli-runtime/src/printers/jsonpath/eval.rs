@@ -10,7 +10,7 @@ type Values = Vec<Value>;
 
 /// Evaluates `nodes` against `value` and returns one group of results per evaluated node. A missing
 /// key yields no result, or an error if `is_strict`.
-pub fn find(nodes: &[Node], value: &Value, is_strict: bool) -> Result<Vec<Values>> {
+pub(super) fn find(nodes: &[Node], value: &Value, is_strict: bool) -> Result<Vec<Values>> {
     let mut evaluator = Evaluator {
         nodes,
         is_strict,

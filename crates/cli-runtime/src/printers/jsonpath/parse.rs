@@ -8,7 +8,7 @@ use orrery_sim::budget::check_depth;
 type Result<T> = std::result::Result<T, String>;
 
 /// Parses a template.
-pub fn template(text: &str, depth: usize) -> Result<Vec<Node>> {
+pub(super) fn template(text: &str, depth: usize) -> Result<Vec<Node>> {
     check_depth(depth).map_err(|limit| limit.to_string())?;
     let mut nodes = Vec::new();
     let mut rest = text;

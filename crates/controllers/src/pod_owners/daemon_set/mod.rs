@@ -17,7 +17,7 @@ use orrery_sim::{Duration, Map, SharedSort, Time, VecMap};
 
 /// The [`Owner`] implementation for DaemonSets.
 #[derive(Clone, Debug)]
-pub enum DaemonSetKind {}
+pub(crate) enum DaemonSetKind {}
 
 /// The annotation that holds the template generation.
 const GENERATION: &str = "deprecated.daemonset.template.generation";
@@ -32,7 +32,7 @@ const BACKOFF_RANGE: [Duration; 2] = [Duration::from_secs(1), Duration::from_sec
 /// The backoff for deleting failed pods on a node, whose kubelet may reject every pod. Models
 /// client-go/util/flowcontrol Backoff.
 #[derive(Clone, Copy, Debug)]
-pub struct FailedPodBackoff {
+pub(crate) struct FailedPodBackoff {
     /// The DaemonSet's observed generation at the last deletion.
     generation: i64,
     at: Time,

@@ -12,7 +12,7 @@ const BACK_OFF_MAX: i64 = 600;
 
 /// A Job's consecutive pod failures. Models backoffRecord.
 #[derive(Clone, Debug, Default)]
-pub struct BackOff {
+pub(super) struct BackOff {
     /// The number of failures since the last success, including ignored ones.
     failures: i64,
     last_failure: Option<Timestamp>,
@@ -22,7 +22,7 @@ pub struct BackOff {
 
 impl BackOff {
     /// Records the pods that finished since the last call. Models newBackoffRecord.
-    pub fn record(&mut self, tally: &Tally<'_>) {
+    pub(super) fn record(&mut self, tally: &Tally<'_>) {
         let unrecorded = |ended: &[(Uid, Timestamp)]| -> Vec<Timestamp> {
             ended
                 .iter()
@@ -42,14 +42,14 @@ impl BackOff {
     }
 
     /// Returns the seconds until the next pod may be created; not positive if there is no wait.
-    pub fn remaining_seconds(&self, view: &OwnerView<'_>) -> i64 {
+    pub(super) fn remaining_seconds(&self, view: &OwnerView<'_>) -> i64 {
         let Some(last) = self.last_failure.filter(|_| self.failures > 0) else { return 0 };
         last.0 + backoff_seconds(self.failures) - Timestamp::at(view.now).0
     }
 }
 
 /// Returns the backoff in seconds after `failures` consecutive failures.
-pub fn backoff_seconds(failures: i64) -> i64 {
+pub(super) fn backoff_seconds(failures: i64) -> i64 {
     (BACK_OFF << (failures - 1).clamp(0, 10)).min(BACK_OFF_MAX)
 }
 

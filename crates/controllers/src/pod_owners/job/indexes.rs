@@ -6,11 +6,11 @@ use std::fmt::{self, Display};
 
 /// A set of indexes as sorted, non-adjacent, inclusive ranges.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Indexes(Vec<(i64, i64)>);
+pub(super) struct Indexes(Vec<(i64, i64)>);
 
 impl Indexes {
     /// Parses the indexes below `end`, stopping at the first malformed entry.
-    pub fn parse(text: &str, end: i64) -> Self {
+    pub(super) fn parse(text: &str, end: i64) -> Self {
         let mut all = Self::default();
         for part in text.split(',').filter(|part| !part.is_empty()) {
             let (first, last) = part.split_once('-').unwrap_or((part, part));
@@ -30,7 +30,7 @@ impl Indexes {
         }
     }
 
-    pub fn insert(&mut self, index: i64) {
+    pub(super) fn insert(&mut self, index: i64) {
         if self.contains(index) {
             return;
         }
@@ -40,18 +40,18 @@ impl Indexes {
         all.into_iter().for_each(|range| self.push(range));
     }
 
-    pub fn contains(&self, index: i64) -> bool {
+    pub(super) fn contains(&self, index: i64) -> bool {
         let at = self.0.partition_point(|(first, _)| *first <= index);
         at > 0 && index <= self.0[at - 1].1
     }
 
     /// Returns the number of indexes.
-    pub fn total(&self) -> i64 {
+    pub(super) fn total(&self) -> i64 {
         self.0.iter().map(|(first, last)| last - first + 1).sum()
     }
 
     /// Returns the size of the intersection with `other`.
-    pub fn intersection_len(&self, other: &Self) -> i64 {
+    pub(super) fn intersection_len(&self, other: &Self) -> i64 {
         let overlap = |(a, b): &(i64, i64), (c, d): &(i64, i64)| (b.min(d) - a.max(c) + 1).max(0);
         self.0.iter().map(|one| other.0.iter().map(|two| overlap(one, two)).sum::<i64>()).sum()
     }

@@ -20,7 +20,7 @@ use orrery_sim::{Duration, VecSet};
 
 /// The [`Owner`] implementation for Jobs.
 #[derive(Clone, Debug)]
-pub enum JobKind {}
+pub(crate) enum JobKind {}
 
 /// Maximum number of pods created or deleted per sync. Models MaxPodCreateDeletePerSync.
 const BURST_MAX: usize = 500;
@@ -39,7 +39,7 @@ const REASONS: [&str; 8] = [
 
 /// The in-memory state of a Job.
 #[derive(Clone, Debug, Default)]
-pub struct Memory {
+pub(crate) struct Memory {
     back_off: BackOff,
     /// Pods whose finalizer was removed, until the cache reflects that. Models
     /// uidTrackingExpectations.

@@ -155,7 +155,7 @@ fn tracked(pod: Object) -> Object {
 }
 
 /// Adds the tracking finalizer, which keeps a pod until it is counted.
-pub fn add_tracking_finalizer(meta: &mut ObjectMeta) {
+pub(super) fn add_tracking_finalizer(meta: &mut ObjectMeta) {
     let others = meta.finalizers.iter().filter(|finalizer| **finalizer != TRACKING_FINALIZER);
     meta.finalizers = others.cloned().chain([Str::new_static(TRACKING_FINALIZER)]).collect();
 }

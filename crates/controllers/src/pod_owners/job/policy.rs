@@ -7,7 +7,7 @@ use orrery_api::{Object, Value};
 
 /// The action that the pod failure policy selects for a failed pod.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum FailurePolicyAction {
+pub(super) enum FailurePolicyAction {
     /// The failure counts toward the backoff limit.
     Count,
     /// The failure does not count toward the backoff limit.
@@ -19,7 +19,7 @@ pub enum FailurePolicyAction {
 }
 
 /// Returns the action of the first rule that matches the pod.
-pub fn match_failure_policy(spec: &Value, pod: &Object) -> FailurePolicyAction {
+pub(super) fn match_failure_policy(spec: &Value, pod: &Object) -> FailurePolicyAction {
     let rules = spec.at_path(&["podFailurePolicy", "rules"]).items();
     if rules.is_empty() {
         return FailurePolicyAction::Count;
@@ -68,7 +68,7 @@ fn matched(rule: &Value, status: &Value, pod: &Object) -> Option<String> {
 }
 
 /// Returns a message naming the first success policy rule that is met.
-pub fn match_success_policy(spec: &Value, succeeded: &Indexes) -> Option<String> {
+pub(super) fn match_success_policy(spec: &Value, succeeded: &Indexes) -> Option<String> {
     let rules = spec.at_path(&["successPolicy", "rules"]).items();
     let end = spec.at("completions").as_int().unwrap_or(0);
     let holds = |rule: &Value| {

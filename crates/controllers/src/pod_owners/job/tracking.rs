@@ -11,19 +11,19 @@ use orrery_api::types::PodCondition;
 use orrery_api::{Codec, Object, Timestamp, Uid, Value};
 
 /// The finalizer on pods that have not been counted.
-pub const TRACKING_FINALIZER: &str = "batch.kubernetes.io/job-tracking";
+pub(super) const TRACKING_FINALIZER: &str = "batch.kubernetes.io/job-tracking";
 /// The label and annotation that hold a pod's completion index.
-pub const INDEX: &str = "batch.kubernetes.io/job-completion-index";
+pub(super) const INDEX: &str = "batch.kubernetes.io/job-completion-index";
 /// The annotations that hold an index's counted and ignored failures at the time the pod was
 /// created.
-pub const FAILURES: [&str; 2] = [
+pub(super) const FAILURES: [&str; 2] = [
     "batch.kubernetes.io/job-index-failure-count",
     "batch.kubernetes.io/job-index-ignored-failure-count",
 ];
 
 /// The accounting of a Job's finished pods for one sync. Each pair is `[succeeded, failed]`.
 #[derive(Clone, Debug, Default)]
-pub struct Tally<'a> {
+pub(super) struct Tally<'a> {
     /// The totals of succeeded and failed pods, including uncounted ones.
     pub succeeded: i64,
     pub failed: i64,
@@ -48,17 +48,17 @@ pub struct Tally<'a> {
 }
 
 /// Returns whether a pod has the tracking finalizer.
-pub fn is_tracked(pod: &Object) -> bool {
+pub(super) fn is_tracked(pod: &Object) -> bool {
     pod.meta().finalizers.iter().any(|finalizer| *finalizer == TRACKING_FINALIZER)
 }
 
 /// Returns a pod's completion index.
-pub fn index_of(pod: &Object) -> Option<i64> {
+pub(super) fn index_of(pod: &Object) -> Option<i64> {
     pod.meta().annotation(INDEX)?.parse().ok().filter(|index| *index >= 0)
 }
 
 /// Reads a pod's [`FAILURES`] annotations: the counted and ignored failures of its index before it.
-pub fn failures_before(pod: &Object) -> [i64; 2] {
+pub(super) fn failures_before(pod: &Object) -> [i64; 2] {
     FAILURES.map(|key| {
         let count = pod.meta().annotation(key).and_then(|count| count.parse::<i32>().ok());
         count.map_or(0, |count| i64::from(count.max(0)))
@@ -66,12 +66,12 @@ pub fn failures_before(pod: &Object) -> [i64; 2] {
 }
 
 /// Returns whether the Job replaces a terminating pod only after it has failed.
-pub fn replaces_failed_only(spec: &Value) -> bool {
+pub(super) fn replaces_failed_only(spec: &Value) -> bool {
     !spec.at("podFailurePolicy").is_null() || spec.at("podReplacementPolicy").text() == "Failed"
 }
 
 /// Returns whether a pod has failed, or counts as failed because it is terminating.
-pub fn has_failed(pod: &Object, spec: &Value) -> bool {
+pub(super) fn has_failed(pod: &Object, spec: &Value) -> bool {
     match body(pod).status.phase.as_str() {
         "Failed" => true,
         "Succeeded" => false,
@@ -81,7 +81,7 @@ pub fn has_failed(pod: &Object, spec: &Value) -> bool {
 
 impl<'a> Tally<'a> {
     /// Counts a Job's pods. `is_active` returns whether an index has an active pod.
-    pub fn of(
+    pub(super) fn of(
         view: &OwnerView<'a>,
         finalizer_removals: &'a [Uid],
         is_active: impl Fn(i64) -> bool,
@@ -189,7 +189,7 @@ impl<'a> Tally<'a> {
 }
 
 /// Estimates when a pod finished. Models getFinishedTime.
-pub fn finished_at(pod: &Object) -> Option<Timestamp> {
+pub(super) fn finished_at(pod: &Object) -> Option<Timestamp> {
     let value = pod.to_value();
     let containers = value.at_path(&["status", "containerStatuses"]).items().iter();
     let ends = containers.map(|status| status.at_path(&["state", "terminated", "finishedAt"]));

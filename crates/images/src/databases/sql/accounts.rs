@@ -8,7 +8,7 @@ use orrery_userland::files::{FileKind, Files};
 
 /// The name and password of each user. An empty password accepts any.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Accounts(Vec<(String, String)>);
+pub(crate) struct Accounts(Vec<(String, String)>);
 
 fn path(root: &str, dialect: Dialect) -> String {
     format!("{root}/{}", if dialect == Dialect::MySql { "mysql.ibd" } else { "pg_authid" })
@@ -16,7 +16,7 @@ fn path(root: &str, dialect: Dialect) -> String {
 
 impl Accounts {
     /// Reads the accounts from the directory that holds the databases, if that is set up.
-    pub fn load(files: &dyn Files, root: &str, dialect: Dialect) -> Option<Self> {
+    pub(crate) fn load(files: &dyn Files, root: &str, dialect: Dialect) -> Option<Self> {
         let FileKind::Text(text) = files.entry(&path(root, dialect)).ok()?.kind else {
             return None;
         };
@@ -24,19 +24,19 @@ impl Accounts {
         Some(Self(all.map(|(user, password)| (user.to_owned(), password.to_owned())).collect()))
     }
 
-    pub fn store(&self, files: &mut dyn Files, root: &str, dialect: Dialect) {
+    pub(crate) fn store(&self, files: &mut dyn Files, root: &str, dialect: Dialect) {
         let text: String = self.0.iter().flat_map(|(user, it)| [user, "\t", it, "\0"]).collect();
         // Data that does not fit is lost, as on a full disk.
         _ = files.write(&path(root, dialect), FileKind::Text(text.into()));
     }
 
     /// Returns a user's password, or `None` if there is no such user.
-    pub fn password(&self, user: &str) -> Option<&str> {
+    pub(crate) fn password(&self, user: &str) -> Option<&str> {
         self.0.iter().find(|(name, _)| name == user).map(|(_, password)| password.as_str())
     }
 
     /// Adds a user or changes its password.
-    pub fn set(&mut self, user: &str, password: &str) {
+    pub(crate) fn set(&mut self, user: &str, password: &str) {
         self.0.retain(|(name, _)| name != user);
         self.0.push((user.to_owned(), password.to_owned()));
     }

@@ -49,7 +49,7 @@ const NOT_SIMULATED: [&str; 19] = [
 ];
 
 /// Returns the result of a statement with these lowercase words, or `None` if it is not SQL.
-pub fn result(keys: &[&str]) -> Option<StatementResult> {
+pub(super) fn result(keys: &[&str]) -> Option<StatementResult> {
     let is_index = matches!(keys, ["create", "index" | "unique" | "extension" | "sequence", ..]);
     let has_no_effect = WITHOUT_EFFECT.contains(&keys[0]) || is_index || keys.contains(&"owner");
     match has_no_effect {
@@ -62,7 +62,7 @@ pub fn result(keys: &[&str]) -> Option<StatementResult> {
 }
 
 /// Returns whether a query or a change of rows has a subquery or a join, or reads a catalog.
-pub fn is_complex(keys: &[&str], database: &str) -> bool {
+pub(super) fn is_complex(keys: &[&str], database: &str) -> bool {
     let is_catalog = |name: &str| {
         ["pg_", "mysql.", "information_schema."].iter().any(|prefix| name.starts_with(prefix))
             || (database, name) == ("mysql", "user")
@@ -75,7 +75,7 @@ pub fn is_complex(keys: &[&str], database: &str) -> bool {
 }
 
 /// Returns the notice that a statement was not executed.
-pub fn notice(keys: &[&str]) -> StatementResult {
+pub(super) fn notice(keys: &[&str]) -> StatementResult {
     let verb = keys[0].to_uppercase();
     StatementResult::Skipped(format!(
         "Warning: this {verb} statement is not simulated and was skipped\n"

@@ -3,7 +3,7 @@
 use super::Dialect;
 
 #[derive(Clone, PartialEq, Debug)]
-pub enum Token {
+pub(super) enum Token {
     /// An identifier, a keyword or a number.
     Word(String),
     /// A string literal.
@@ -14,7 +14,7 @@ pub enum Token {
 
 impl Token {
     /// Returns the text without quotes; empty for punctuation.
-    pub fn text(&self) -> &str {
+    pub(super) fn text(&self) -> &str {
         match self {
             Self::Word(text) | Self::Text(text) => text,
             Self::Punct(_) => "",
@@ -27,13 +27,13 @@ impl Token {
     }
 
     /// Returns whether this is the keyword, ignoring case.
-    pub fn is(&self, keyword: &str) -> bool {
+    pub(super) fn is(&self, keyword: &str) -> bool {
         matches!(self, Self::Word(word) if word.eq_ignore_ascii_case(keyword))
     }
 }
 
 /// Splits a text into statements. Returns the line on which each starts, and its tokens.
-pub fn statements(text: &str, dialect: Dialect) -> Vec<(usize, Vec<Token>)> {
+pub(super) fn statements(text: &str, dialect: Dialect) -> Vec<(usize, Vec<Token>)> {
     let (mut all, mut current) = (Vec::new(), Vec::<Token>::new());
     let (mut rest, mut delimiter, mut line, mut first_line) = (text, ";", 1, 1);
     while let Some(c) = rest.chars().next() {
@@ -123,7 +123,7 @@ fn quoted(text: &str, mark: char, dialect: Dialect) -> (usize, String) {
 }
 
 /// Splits tokens at the commas outside of parentheses.
-pub fn split_commas(tokens: &[Token]) -> Vec<&[Token]> {
+pub(super) fn split_commas(tokens: &[Token]) -> Vec<&[Token]> {
     let (mut depth, mut from, mut all) = (0, 0, Vec::new());
     for (at, token) in tokens.iter().enumerate() {
         match token {
@@ -142,7 +142,7 @@ pub fn split_commas(tokens: &[Token]) -> Vec<&[Token]> {
 }
 
 /// Returns the tokens inside the leading parentheses, and those that follow.
-pub fn parenthesized(tokens: &[Token]) -> Option<(&[Token], &[Token])> {
+pub(super) fn parenthesized(tokens: &[Token]) -> Option<(&[Token], &[Token])> {
     let mut depth = 0;
     for (at, token) in tokens.iter().enumerate() {
         match token {

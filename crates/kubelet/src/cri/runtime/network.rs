@@ -4,7 +4,7 @@
 
 /// A machine's pod IP range, `a.b.c.2` to `a.b.c.254`, allocated in sequence.
 #[derive(Clone, Debug)]
-pub struct PodIpAllocator {
+pub(super) struct PodIpAllocator {
     pub prefix: [u8; 3],
     last: u8,
     used: [u64; 4],
@@ -12,18 +12,18 @@ pub struct PodIpAllocator {
 
 impl PodIpAllocator {
     /// Creates an empty range whose addresses begin with `prefix`.
-    pub fn new(prefix: [u8; 3]) -> Self {
+    pub(super) fn new(prefix: [u8; 3]) -> Self {
         // The first address belongs to the bridge.
         Self { prefix, last: 1, used: [0; 4] }
     }
 
     /// Returns whether no address is allocated.
-    pub fn is_unused(&self) -> bool {
+    pub(super) fn is_unused(&self) -> bool {
         self.used == [0; 4]
     }
 
     /// Allocates the next free address after the last one, round-robin like host-local.
-    pub fn allocate(&mut self) -> Option<u8> {
+    pub(super) fn allocate(&mut self) -> Option<u8> {
         const FIRST: u8 = 2;
         const LAST: u8 = 254;
         let from = if self.last >= LAST { FIRST } else { self.last + 1 };
@@ -33,7 +33,7 @@ impl PodIpAllocator {
         Some(octet)
     }
 
-    pub fn release(&mut self, octet: u8) {
+    pub(super) fn release(&mut self, octet: u8) {
         self.used[usize::from(octet / 64)] &= !(1 << (octet % 64));
     }
 
@@ -42,7 +42,7 @@ impl PodIpAllocator {
     }
 
     /// Returns the CNI plugin's error for an exhausted range.
-    pub fn exhausted_error(&self) -> String {
+    pub(super) fn exhausted_error(&self) -> String {
         let [a, b, c] = self.prefix;
         format!(
             "type=\"bridge\" failed (add): failed to allocate for range 0: no IP addresses \

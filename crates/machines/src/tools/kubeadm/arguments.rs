@@ -22,7 +22,7 @@ const MIXABLE: &str = "config ignore-preflight-errors dry-run upload-certs print
 
 /// Parsed arguments.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct KubeadmArgs<'a> {
+pub(super) struct KubeadmArgs<'a> {
     /// The subcommands and their operands.
     pub words: Vec<&'a str>,
     /// The long names and values of the flags on the command line.
@@ -38,7 +38,7 @@ pub struct KubeadmArgs<'a> {
 }
 
 /// Returns whether `value` is the default of the flag or key `name`.
-pub fn is_default(name: &str, value: &str) -> bool {
+pub(super) fn is_default(name: &str, value: &str) -> bool {
     DEFAULTS.split(' ').any(|it| it.split_once('=') == Some((name, value)))
 }
 
@@ -61,7 +61,7 @@ impl<'a> KubeadmArgs<'a> {
     /// # Errors
     ///
     /// Fails if a flag or key is unknown, invalid or not simulated.
-    pub fn read(args: &[&'a str], ctx: &MachineContext<'_>) -> Result<Self, String> {
+    pub(super) fn read(args: &[&'a str], ctx: &MachineContext<'_>) -> Result<Self, String> {
         let mut read = Self::default();
         let args = read.without_defaults(args, ctx);
         read.tables = tables_of(&args);
@@ -103,7 +103,7 @@ impl<'a> KubeadmArgs<'a> {
     }
 
     /// Warns about a node name other than the hostname. The rest of a guide works without it.
-    pub fn check_node_name(&mut self, name: &str, ctx: &MachineContext<'_>) {
+    pub(super) fn check_node_name(&mut self, name: &str, ctx: &MachineContext<'_>) {
         if !name.eq_ignore_ascii_case(ctx.hostname) {
             self.warnings += &format!(
                 "kubeadm: the node name \"{name}\" is not simulated; the node is named after its \
@@ -120,39 +120,39 @@ impl<'a> KubeadmArgs<'a> {
     }
 
     /// Returns the last value of a flag.
-    pub fn value(&self, name: &str) -> Option<&str> {
+    pub(super) fn value(&self, name: &str) -> Option<&str> {
         self.all(name).pop()
     }
 
     /// Returns all values of a repeatable, comma-separated flag.
-    pub fn values(&self, name: &str) -> Vec<&str> {
+    pub(super) fn values(&self, name: &str) -> Vec<&str> {
         let all = self.all(name).into_iter().flat_map(|value| value.split(','));
         all.filter(|value| !value.is_empty()).collect()
     }
 
     /// Returns whether a boolean flag is set.
-    pub fn has(&self, name: &str) -> bool {
+    pub(super) fn has(&self, name: &str) -> bool {
         self.value(name).is_some() && !self.is_off(name)
     }
 
     /// Returns whether a boolean flag is set to false.
-    pub fn is_off(&self, name: &str) -> bool {
+    pub(super) fn is_off(&self, name: &str) -> bool {
         matches!(self.value(name), Some("false" | "False" | "FALSE" | "f" | "F" | "0"))
     }
 
     /// Returns the configuration document of a kind, or null.
-    pub fn document(&self, kind: &str) -> &Value {
+    pub(super) fn document(&self, kind: &str) -> &Value {
         self.documents.iter().find(|it| it.at("kind").text() == kind).unwrap_or(Value::null())
     }
 
     /// Returns whether a phase such as `addon/coredns` is skipped, itself or with its parent.
-    pub fn skips(&self, phase: &str) -> bool {
+    pub(super) fn skips(&self, phase: &str) -> bool {
         let parent = phase.split('/').next().unwrap_or_default();
         self.values("skip-phases").iter().any(|it| [phase, parent].contains(it))
     }
 
     /// Checks `--skip-phases` against the phases that can be skipped and the other top-level ones.
-    pub fn check_skipped(&self, skippable: &str, others: &str) -> Result<(), String> {
+    pub(super) fn check_skipped(&self, skippable: &str, others: &str) -> Result<(), String> {
         let lists = |all: &str, name: &str| all.split(' ').any(|it| it == name);
         match self.values("skip-phases").into_iter().find(|name| !lists(skippable, name)) {
             None => Ok(()),
@@ -164,12 +164,12 @@ impl<'a> KubeadmArgs<'a> {
     }
 
     /// Returns the flags of the command line, for passing them on to a phase.
-    pub fn typed_flags(&self) -> impl Iterator<Item = String> {
+    pub(super) fn typed_flags(&self) -> impl Iterator<Item = String> {
         self.typed.iter().map(|(name, value)| format!("--{name}={value}"))
     }
 
     /// Returns the usage text, with the flags that can be used.
-    pub fn usage(&self) -> String {
+    pub(super) fn usage(&self) -> String {
         let mut out = format!("Usage:\n  kubeadm {} [flags]\n\nFlags:\n", self.words.join(" "));
         for entry in self.tables.iter().flat_map(|table| table.entries()) {
             let short = entry.names.split_once('|').map(|(_, short)| format!("-{short},"));

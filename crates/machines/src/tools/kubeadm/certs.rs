@@ -76,7 +76,7 @@ const AUTHORITIES: [(&str, &str); 3] = [
 const EMBEDDED: &str = "client-certificate-data: ";
 
 /// Runs `kubeadm certs COMMAND`.
-pub fn run(
+pub(super) fn run(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
@@ -101,7 +101,7 @@ pub fn run(
 }
 
 /// Generates a `--certificate-key`, and returns it with the RNG for further use.
-pub fn random_key(ctx: &MachineContext<'_>) -> (String, Rng) {
+pub(super) fn random_key(ctx: &MachineContext<'_>) -> (String, Rng) {
     let mut rng = ctx.rng.split(&format!("certificate key of {}", ctx.now.as_micros()));
     let key = (0..4).map(|_| format!("{:016x}", rng.next_u64())).collect();
     (key, rng)
@@ -202,7 +202,11 @@ fn renew(wanted: Option<&CertSpec>, info: &MachineInfo, ctx: &MachineContext<'_>
 }
 
 /// Returns the write that renews the named certificate, or `None` if it is missing.
-pub fn renewal_effect(name: &str, info: &MachineInfo, ctx: &MachineContext<'_>) -> Option<Effect> {
+pub(super) fn renewal_effect(
+    name: &str,
+    info: &MachineInfo,
+    ctx: &MachineContext<'_>,
+) -> Option<Effect> {
     let (_, file, ..) = CERTIFICATES.iter().find(|(cert_name, ..)| *cert_name == name)?;
     let (text, old) = read_cert(file, ctx)?;
     let new = Certificate {

@@ -20,7 +20,7 @@ const UPGRADE_STEP: &str = "  certificateRenewal: true\n  etcdUpgrade: true\n  i
     IfNotPresent\n  imagePullSerial: true\n";
 
 /// Runs `kubeadm config COMMAND`.
-pub fn run(
+pub(super) fn run(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
@@ -82,7 +82,7 @@ fn migrate(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolRes
 }
 
 /// Returns the warnings printed when a version label cannot be resolved without internet access.
-pub fn offline_warnings(label: &str, ctx: &MachineContext<'_>) -> String {
+pub(super) fn offline_warnings(label: &str, ctx: &MachineContext<'_>) -> String {
     let url = format!("https://dl.k8s.io/release/{label}.txt");
     let text = format!(
         "could not fetch a Kubernetes version from the internet: unable to get URL \"{url}\": Get \

@@ -33,7 +33,7 @@ const FLAGS: &str = "advertiseAddress=apiserver-advertise-address apiServerEndpo
     unsafeSkipCAVerification=discovery-token-unsafe-skip-ca-verification";
 
 /// Reads the documents of a configuration file, and converts v1beta3 to v1beta4.
-pub fn read(
+pub(super) fn read(
     path: &str,
     warnings: &mut String,
     ctx: &MachineContext<'_>,
@@ -91,7 +91,7 @@ fn convert(value: &mut Value) {
 }
 
 /// Adds the documents that the command uses, and the flags that they imply, to `parsed`.
-pub fn load(
+pub(super) fn load(
     path: &str,
     parsed: &mut KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,

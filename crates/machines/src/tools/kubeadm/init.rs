@@ -62,7 +62,7 @@ const CRASHED_OUTPUT: &str = "[control-plane-check] kube-apiserver is not health
     logs with:\n\t- 'crictl logs CONTAINERID'\n\n";
 
 /// Runs `kubeadm init`.
-pub fn run(
+pub(super) fn run(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,

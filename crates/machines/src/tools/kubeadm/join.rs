@@ -34,7 +34,7 @@ const SUCCESS_OUTPUT: &str = "\nThis node has joined the cluster:\n* Certificate
     connection details.\n\nRun 'kubectl get nodes' on the control-plane to see this node join the \
     cluster.\n\n";
 /// The line printed while kubeadm waits for the kubelet.
-pub const WAITING_FOR_KUBELET: &str = "[kubelet-check] Waiting for a healthy kubelet at \
+pub(super) const WAITING_FOR_KUBELET: &str = "[kubelet-check] Waiting for a healthy kubelet at \
                       http://127.0.0.1:10248/healthz. This can take up to 4m0s\n";
 const UNHEALTHY: &str = "\nUnfortunately, an error has occurred, likely caused by:\n\t- The kubelet \
     is not running\n\t- The kubelet is unhealthy due to a misconfiguration of the node in some way \
@@ -50,7 +50,7 @@ struct Discovery<'a> {
 }
 
 /// Runs `kubeadm join ENDPOINT --token TOKEN --discovery-token-ca-cert-hash HASH`.
-pub fn run(
+pub(super) fn run(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
@@ -319,7 +319,7 @@ fn signing_request(ctx: &MachineContext<'_>) -> String {
 }
 
 /// Appends a wait for the kubelet if it is not running, which fails `phase` after four minutes.
-pub fn wait_until_healthy(script: Script, phase: &str, ctx: &MachineContext<'_>) -> Script {
+pub(super) fn wait_until_healthy(script: Script, phase: &str, ctx: &MachineContext<'_>) -> Script {
     if ctx.service(Unit::Kubelet).is_some_and(|service| service.stopped.is_none()) {
         return script;
     }

@@ -62,7 +62,7 @@ fn ciphertext_prefix(key: &str, ctx: &MachineContext<'_>) -> String {
 }
 
 /// Runs `kubeadm init phase upload-certs --upload-certs`.
-pub fn upload(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn upload(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let script = Script::default();
     if !parsed.has("upload-certs") {
         return script.print("[upload-certs] Skipping phase. Please see --upload-certs\n").finish();
@@ -104,7 +104,10 @@ pub fn upload(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> ToolResult 
 ///
 /// Fails if the cluster has no `controlPlaneEndpoint`, `--certificate-key` is missing, or the
 /// machine was never a master.
-pub fn check(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+pub(super) fn check(
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, String> {
     let failed = |reason: &str| format!("error execution phase preflight: {reason}");
     let not_ready = |reason: &str| failed(&NOT_READY.replace("$WHY", reason));
     if !cluster_configuration(ctx).contains("controlPlaneEndpoint: ") {
@@ -180,7 +183,7 @@ fn render_output(text: &str, info: &MachineInfo) -> String {
 }
 
 /// Writes the certificates and other files, and adds the etcd member.
-pub fn prepare(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn prepare(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let info = &settings::of_cluster(parsed, ctx);
     let others = ctx.info.masters.iter().filter(|(_, ip)| ip != ctx.ip);
     let others: Vec<String> = others.map(|(_, ip)| format!("https://{ip}:2379")).collect();
@@ -201,7 +204,7 @@ pub fn prepare(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> ToolResult
 }
 
 /// Writes the manifests and restarts the kubelet, which starts the control plane.
-pub fn start(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn start(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let info = &settings::of_cluster(parsed, ctx);
     let mut effects = files(info, true, ctx);
     effects.extend([Effect::Stop(Unit::Kubelet), Effect::Start(Unit::Kubelet)]);

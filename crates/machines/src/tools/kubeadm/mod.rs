@@ -31,7 +31,7 @@ use orrery_sim::Duration;
 use orrery_telemetry::klog;
 use orrery_userland::Stream;
 use script::Script;
-pub use script::shell_quote;
+pub(super) use script::shell_quote;
 
 /// The usage text.
 const HELP: &str = include_str!("help.txt");
@@ -50,7 +50,7 @@ const PORTS: [(&str, &str); 6] = [
 ];
 
 /// Runs `kubeadm COMMAND`.
-pub fn kubeadm(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn kubeadm(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let failed = |reason: String| ToolResult::failed(1, format_error(&reason));
     let parsed = match KubeadmArgs::read(args, ctx) {
         Ok(parsed) => parsed,

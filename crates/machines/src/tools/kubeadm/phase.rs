@@ -46,7 +46,7 @@ const CLUSTER_INFO_OUTPUT: &str = "[bootstrap-token] Creating the \"cluster-info
 
 /// The state of a phase that writes files: freshly generated master files, and the effects and
 /// output so far.
-pub struct PhaseRunner<'a, 'b> {
+pub(super) struct PhaseRunner<'a, 'b> {
     ctx: &'a MachineContext<'b>,
     info: &'a MachineInfo,
     /// The directory that a dry run writes to instead.
@@ -59,7 +59,7 @@ pub struct PhaseRunner<'a, 'b> {
 }
 
 /// Runs `kubeadm init phase PHASE [PART]`.
-pub fn run(
+pub(super) fn run(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
@@ -107,7 +107,7 @@ pub fn run(
 }
 
 /// Returns the line that lists the names in the API server's certificate.
-pub fn server_names(info: &MachineInfo) -> String {
+pub(super) fn server_names(info: &MachineInfo) -> String {
     let server = Authority::of_cluster(info).for_apiserver(info.installed_at);
     let addresses = server.addresses.iter().map(|it| std::net::Ipv4Addr::from(*it).to_string());
     format!(
@@ -118,7 +118,7 @@ pub fn server_names(info: &MachineInfo) -> String {
 }
 
 impl<'a, 'b> PhaseRunner<'a, 'b> {
-    pub fn new(
+    pub(super) fn new(
         info: &'a MachineInfo,
         parsed: &KubeadmArgs<'_>,
         ctx: &'a MachineContext<'b>,
@@ -137,7 +137,7 @@ impl<'a, 'b> PhaseRunner<'a, 'b> {
     }
 
     /// Runs all phases that write files.
-    pub fn write_all(mut self) -> Result<Self, String> {
+    pub(super) fn write_all(mut self) -> Result<Self, String> {
         // The kubelet and etcd would write these themselves.
         let state = self.files.iter().filter(|(path, _)| path.starts_with("/var/"));
         let state = state.filter(|_| self.dry_run_dir.is_none());
@@ -151,7 +151,7 @@ impl<'a, 'b> PhaseRunner<'a, 'b> {
     }
 
     /// Returns the effects, and `script` with the output appended.
-    pub fn finish(mut self, script: Script) -> ToolResult {
+    pub(super) fn finish(mut self, script: Script) -> ToolResult {
         if let Some(dir) = &self.dry_run_dir {
             self.output += &format!(
                 "[dryrun] Please examine the \"{dir}\" directory for details about what would be \

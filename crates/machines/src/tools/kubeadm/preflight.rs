@@ -9,7 +9,7 @@ use crate::tools::Unit;
 use crate::{kernel, runtime, systemd};
 
 /// Returns kubeadm's error if the container runtime is unavailable at `--cri-socket`.
-pub fn runtime_error(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Option<String> {
+pub(super) fn runtime_error(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Option<String> {
     let own = format!("/var{}", ctx.info.runtime.socket());
     let socket = parsed.value("cri-socket").map_or(&*own, |it| it.trim_start_matches("unix://"));
     let is_own = socket.trim_start_matches("/var") == ctx.info.runtime.socket();
@@ -27,14 +27,14 @@ const ADVICE: &str = "[preflight] If you know what you are doing, you can make a
                       `--ignore-preflight-errors=...`\n";
 
 /// The final error when a check has failed.
-pub const FAILED: &str = "error execution phase preflight: preflight checks failed";
+pub(super) const FAILED: &str = "error execution phase preflight: preflight checks failed";
 
 /// A failed check: its name and message.
-pub type CheckFailure = (String, String);
+pub(super) type CheckFailure = (String, String);
 
 /// A preflight check.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Check {
+pub(super) enum Check {
     /// The file must not exist.
     FileAvailable(&'static str),
     /// The directory must be empty or absent.
@@ -54,7 +54,7 @@ pub enum Check {
 }
 
 /// The checks of `kubeadm join`.
-pub const JOIN: [Check; 9] = [
+pub(super) const JOIN: [Check; 9] = [
     Check::FileAvailable("/etc/kubernetes/kubelet.conf"),
     Check::FileAvailable("/etc/kubernetes/bootstrap-kubelet.conf"),
     Check::Runtime,
@@ -67,7 +67,7 @@ pub const JOIN: [Check; 9] = [
 ];
 
 /// Returns the lines that a phase prints before it pulls images.
-pub fn pulling_images_notice(phase: &str) -> String {
+pub(super) fn pulling_images_notice(phase: &str) -> String {
     format!(
         "[{phase}] Pulling images required for setting up a Kubernetes cluster\n[{phase}] This might \
          take a minute or two, depending on the speed of your internet connection\n[{phase}] You can \
@@ -148,7 +148,7 @@ fn kubelet_error(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Option<S
 /// # Errors
 ///
 /// Returns the full report if a check that is not ignored fails.
-pub fn run(
+pub(super) fn run(
     checks: &[Check],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
@@ -162,7 +162,7 @@ pub fn run(
 /// # Errors
 ///
 /// Returns the full report if a failure is not ignored.
-pub fn report(
+pub(super) fn report(
     failures: impl Iterator<Item = CheckFailure>,
     ignored: &[&str],
 ) -> Result<String, String> {

@@ -32,7 +32,7 @@ const CLOSING_OUTPUT: &str = "\nThe reset process does not perform cleanup of CN
     https://k8s.io/docs/reference/setup-tools/kubeadm/kubeadm-reset/\n\n";
 
 /// Runs `kubeadm reset [-f]`.
-pub fn run(
+pub(super) fn run(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
@@ -72,7 +72,7 @@ fn config_notice(ctx: &MachineContext<'_>) -> String {
 }
 
 /// Appends a confirmation prompt for `action`; the script fails unless the user enters yes.
-pub fn prompt(script: Script, action: &str) -> Script {
+pub(super) fn prompt(script: Script, action: &str) -> Script {
     let reason = "error execution phase preflight: won't proceed; the user didn't answer (Y|y) in order to \
                continue";
     let prompted = script.print(&format!("[{action}] Are you sure you want to proceed? [y/N]: "));

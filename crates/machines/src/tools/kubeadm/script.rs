@@ -8,26 +8,26 @@ use super::{KubeadmArgs, ToolResult};
 use orrery_sim::Duration;
 
 /// The kubeconfig that kubeadm uses on a master.
-pub const ADMIN_CONF: &str = "/etc/kubernetes/admin.conf";
+pub(super) const ADMIN_CONF: &str = "/etc/kubernetes/admin.conf";
 
 /// A shell script builder.
 #[derive(Clone, Default, Debug)]
-pub struct Script(String);
+pub(super) struct Script(String);
 
 /// Quotes `text` as a single shell word.
-pub fn shell_quote(text: &str) -> String {
+pub(crate) fn shell_quote(text: &str) -> String {
     format!("'{}'", text.replace('\'', "'\\''"))
 }
 
 /// Returns the command line of a phase with the flags of the current command.
-pub fn phase_command(words: &[&str], parsed: &KubeadmArgs<'_>) -> String {
+pub(super) fn phase_command(words: &[&str], parsed: &KubeadmArgs<'_>) -> String {
     let args = words.iter().map(|it| (*it).to_owned()).chain(parsed.typed_flags());
     args.fold("kubeadm".to_owned(), |line, arg| format!("{line} {}", shell_quote(&arg)))
 }
 
 impl Script {
     /// Prints `text` verbatim to stdout.
-    pub fn print(mut self, text: &str) -> Self {
+    pub(super) fn print(mut self, text: &str) -> Self {
         if !text.is_empty() {
             self.0 += &format!("printf %s {}\n", shell_quote(text));
         }
@@ -35,7 +35,7 @@ impl Script {
     }
 
     /// Prints `text` verbatim to stderr.
-    pub fn eprint(mut self, text: &str) -> Self {
+    pub(super) fn eprint(mut self, text: &str) -> Self {
         if !text.is_empty() {
             self.0 += &format!("printf %s {} >&2\n", shell_quote(text));
         }
@@ -48,7 +48,7 @@ impl Script {
     ///
     /// If a check failed, returns the finished script, which prints the report and fails with
     /// `reason`.
-    pub fn after_checks(
+    pub(super) fn after_checks(
         self,
         found: Result<String, String>,
         reason: &str,
@@ -59,31 +59,36 @@ impl Script {
         }
     }
 
-    pub fn sleep(mut self, time: Duration) -> Self {
+    pub(super) fn sleep(mut self, time: Duration) -> Self {
         self.0 += &format!("sleep {}.{:03}\n", time.as_secs(), time.as_millis() % 1000);
         self
     }
 
     /// Appends a line of shell code.
-    pub fn run(mut self, line: &str) -> Self {
+    pub(super) fn run(mut self, line: &str) -> Self {
         self.0 += line;
         self.0.push('\n');
         self
     }
 
     /// Runs a kubeadm subcommand, and exits if it fails.
-    pub fn kubeadm(self, args: &[&str]) -> Self {
+    pub(super) fn kubeadm(self, args: &[&str]) -> Self {
         let args: Vec<String> = args.iter().map(|arg| shell_quote(arg)).collect();
         self.run(&format!("kubeadm {} || exit $?", args.join(" ")))
     }
 
     /// Runs a phase with the flags of the current command, and exits if it fails.
-    pub fn phase(self, words: &[&str], parsed: &KubeadmArgs<'_>) -> Self {
+    pub(super) fn phase(self, words: &[&str], parsed: &KubeadmArgs<'_>) -> Self {
         self.run(&format!("{} || exit $?", phase_command(words, parsed)))
     }
 
     /// Runs `command` every `pause` seconds until it succeeds, or `failure` after `count` runs.
-    pub fn wait_for(self, command: &str, (pause, count): (&str, u32), failure: Self) -> Self {
+    pub(super) fn wait_for(
+        self,
+        command: &str,
+        (pause, count): (&str, u32),
+        failure: Self,
+    ) -> Self {
         self.run(&format!(
             "n=0\nuntil {command}; do\nn=$((n+1))\nif [ $n -ge {count} ]; then\n{}fi\nsleep {pause}\ndone",
             failure.0
@@ -91,7 +96,7 @@ impl Script {
     }
 
     /// Pipes a manifest to `kubectl VERB -f -`, discarding stdout, and exits if it fails.
-    pub fn manifest(self, config: &str, verb: &str, manifest: &str) -> Self {
+    pub(super) fn manifest(self, config: &str, verb: &str, manifest: &str) -> Self {
         let manifest = shell_quote(manifest);
         self.run(&format!(
             "printf %s {manifest} | kubectl --kubeconfig={config} {verb} -f - >/dev/null || exit 1"
@@ -99,12 +104,12 @@ impl Script {
     }
 
     /// Prints a fatal error in kubeadm's format and exits with 1.
-    pub fn fail(self, reason: &str) -> Self {
+    pub(super) fn fail(self, reason: &str) -> Self {
         self.eprint(&super::format_error(reason)).run("exit 1")
     }
 
     /// Returns a tool result that runs this script.
-    pub fn finish(self) -> ToolResult {
+    pub(super) fn finish(self) -> ToolResult {
         ToolResult { script: Some(self.0.into()), ..ToolResult::default() }
     }
 }

@@ -14,7 +14,7 @@ use orrery_api::bootstrap::{Terms, Token};
 use orrery_api::{Resource, Str, Value, parse_duration, quote};
 use orrery_sim::{Duration, Rng};
 
-pub const INIT_DEFAULTS: &str = include_str!("init-defaults.yaml");
+pub(super) const INIT_DEFAULTS: &str = include_str!("init-defaults.yaml");
 /// Flags, and the keys of the ClusterConfiguration that they set.
 const KEYS: [(&str, &[&str]); 4] = [
     ("control-plane-endpoint", &["controlPlaneEndpoint"]),
@@ -32,7 +32,7 @@ fn invalid(field: &str, value: &str, reason: &str) -> String {
 }
 
 /// Returns the address of a host, from /etc/hosts unless it is an address already.
-pub fn resolve(host: &str, ctx: &MachineContext<'_>) -> Option<Str> {
+pub(super) fn resolve(host: &str, ctx: &MachineContext<'_>) -> Option<Str> {
     if host.parse::<Ipv4Addr>().is_ok() {
         return Some(host.into());
     }
@@ -47,7 +47,7 @@ pub fn resolve(host: &str, ctx: &MachineContext<'_>) -> Option<Str> {
 }
 
 /// Returns the machine with the settings that the cluster stores, and those of a JoinConfiguration.
-pub fn of_cluster(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> MachineInfo {
+pub(super) fn of_cluster(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> MachineInfo {
     let kubelet = get_object(Resource::CONFIGMAPS, "kube-system", "kubelet-config", ctx);
     let kubelet = kubelet.map(|it| document(it.at("data").at("kubelet").text()));
     let installation = Installation {
@@ -65,7 +65,7 @@ pub fn of_cluster(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Machine
 }
 
 /// Returns the machine with the settings of the `--config` file, or else those of the cluster.
-pub fn of_file_or_cluster(
+pub(super) fn of_file_or_cluster(
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
 ) -> Result<MachineInfo, String> {
@@ -76,7 +76,7 @@ pub fn of_file_or_cluster(
 }
 
 /// Returns the machine as a master with the settings of the command line and the file.
-pub fn of_arguments(
+pub(super) fn of_arguments(
     parsed: &KubeadmArgs<'_>,
     keys: Rng,
     ctx: &MachineContext<'_>,
@@ -108,7 +108,7 @@ pub fn of_arguments(
 }
 
 /// Refuses valid settings with which the simulation cannot run a cluster.
-pub fn check_simulated(info: &MachineInfo, ctx: &MachineContext<'_>) -> Result<(), String> {
+pub(super) fn check_simulated(info: &MachineInfo, ctx: &MachineContext<'_>) -> Result<(), String> {
     let Some(it) = &info.installation else { return Ok(()) };
     let (mode, balancer) = (it.proxy.at("mode").text(), &info.balancer_ip);
     let own_ca = Authority::of_cluster(ctx.info).own();

@@ -20,7 +20,7 @@ const PATTERN: &str = "\\\\A([a-z0-9]{6})\\\\.([a-z0-9]{16})\\\\z";
 const ID_PATTERN: &str = "\\\\A([a-z0-9]{6})\\\\z";
 
 /// Runs `kubeadm token COMMAND`.
-pub fn run(
+pub(super) fn run(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
@@ -35,7 +35,7 @@ pub fn run(
 }
 
 /// Parses a token that the user chose.
-pub fn parse_token(text: &str) -> Result<Token, String> {
+pub(super) fn parse_token(text: &str) -> Result<Token, String> {
     Token::parse(text).ok_or_else(|| {
         format!("the bootstrap token {} was not of the form \"{PATTERN}\"", quote(text))
     })
@@ -60,7 +60,7 @@ fn client_error(ctx: &MachineContext<'_>) -> Option<String> {
 }
 
 /// Parses a duration such as `24h0m0s`. As a TTL, zero means that the token never expires.
-pub fn parse_duration_flag(text: &str, flag: &str) -> Result<Duration, String> {
+pub(super) fn parse_duration_flag(text: &str, flag: &str) -> Result<Duration, String> {
     let invalid = || {
         format!(
             "invalid argument {} for \"--{flag}\" flag: time: invalid duration {0}",
@@ -162,7 +162,7 @@ fn join_command(token: &Token, ctx: &MachineContext<'_>) -> String {
 }
 
 /// Returns the `--discovery-token-ca-cert-hash`: the SHA-256 of the cluster CA's public key.
-pub fn ca_cert_hash(info: &crate::MachineInfo) -> String {
+pub(super) fn ca_cert_hash(info: &crate::MachineInfo) -> String {
     let ca_pem = Authority::of_cluster(info).own();
     let key = || {
         let bytes = der::from_pem("CERTIFICATE", &ca_pem)?;

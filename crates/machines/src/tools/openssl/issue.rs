@@ -19,7 +19,7 @@ const EXTENSION_REQUEST: [u8; 9] = [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x
 
 /// A parsed PKCS #10 certificate request.
 #[derive(Clone, Debug, Default)]
-pub struct CertRequest {
+pub(super) struct CertRequest {
     pub subject: Subject,
     /// The DER-encoded public key.
     key: Vec<u8>,
@@ -29,7 +29,7 @@ pub struct CertRequest {
 
 impl CertRequest {
     /// Parses a PEM request.
-    pub fn from_pem(text: &str) -> Option<Self> {
+    pub(super) fn from_pem(text: &str) -> Option<Self> {
         let bytes = der::from_pem(REQUEST, text)?;
         let (_, outer, _) = der::split(&bytes)?;
         let (_, tbs, _) = der::split(outer)?;
@@ -102,7 +102,7 @@ fn config_value(text: &str, key: &str) -> Option<String> {
 }
 
 /// Runs `openssl req`, which prints or creates a request, or creates a self-signed certificate.
-pub fn req(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn req(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     if !args.has("new") && !args.has("x509") && args.value("newkey").is_none() {
         return show(args, ctx);
     }
@@ -250,7 +250,7 @@ impl CertTemplate {
 }
 
 /// Extracts the RSA modulus from a DER-encoded public key.
-pub fn modulus_of(public: &[u8]) -> Option<Vec<u8>> {
+pub(super) fn modulus_of(public: &[u8]) -> Option<Vec<u8>> {
     let (_, parts, _) = der::split(public)?;
     let bits = der::all(parts).get(1)?.1.get(1..)?;
     let (_, numbers, _) = der::split(bits)?;
@@ -258,7 +258,7 @@ pub fn modulus_of(public: &[u8]) -> Option<Vec<u8>> {
 }
 
 /// Extracts the signature from a PEM certificate or request.
-pub fn signature_of(kind: &str, text: &str) -> Option<Vec<u8>> {
+pub(super) fn signature_of(kind: &str, text: &str) -> Option<Vec<u8>> {
     let bytes = der::from_pem(kind, text)?;
     let (_, outer, _) = der::split(&bytes)?;
     der::all(outer).get(2)?.1.get(1..).map(<[u8]>::to_vec)
@@ -266,7 +266,7 @@ pub fn signature_of(kind: &str, text: &str) -> Option<Vec<u8>> {
 
 /// Returns the bytes that identify a CA's key in simulated signatures: empty for the cluster's own
 /// CAs, and otherwise the public key.
-pub fn signer_id(key: &[u8], ctx: &MachineContext<'_>) -> Vec<u8> {
+pub(super) fn signer_id(key: &[u8], ctx: &MachineContext<'_>) -> Vec<u8> {
     let labels = ["ca", "etcd/ca", "front-proxy-ca"];
     let is_cluster_ca =
         labels.iter().any(|label| certificate::public_key_der_for(ctx.rng, label) == key);
@@ -274,7 +274,7 @@ pub fn signer_id(key: &[u8], ctx: &MachineContext<'_>) -> Vec<u8> {
 }
 
 /// Runs `openssl x509 -req` or `openssl ca`, which sign a request with a CA key.
-pub fn sign(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn sign(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let is_ca = args.has("keyfile");
     let (ca, ca_key) = if is_ca { ("cert", "keyfile") } else { ("CA", "CAkey") };
     let (file, text) = super::read_input(args, ctx);
@@ -339,7 +339,7 @@ pub fn sign(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
 
 /// Returns the TBSCertificate field at index `at`: 5 is the subject, 6 the public key, and 7 the
 /// extensions, if any.
-pub fn tbs_field(text: &str, at: usize) -> Option<Vec<u8>> {
+pub(super) fn tbs_field(text: &str, at: usize) -> Option<Vec<u8>> {
     let bytes = der::from_pem("CERTIFICATE", text)?;
     let (_, outer, _) = der::split(&bytes)?;
     let (_, tbs, _) = der::split(outer)?;
@@ -347,22 +347,22 @@ pub fn tbs_field(text: &str, at: usize) -> Option<Vec<u8>> {
 }
 
 /// Returns a certificate's serial number.
-pub fn serial_of(text: &str) -> Option<Vec<u8>> {
+pub(super) fn serial_of(text: &str) -> Option<Vec<u8>> {
     tbs_field(text, 1).and_then(|number| Some(der::split(&number)?.1.to_vec()))
 }
 
 /// Returns a certificate's subject.
-pub fn subject_of(text: &str) -> Option<Subject> {
+pub(super) fn subject_of(text: &str) -> Option<Subject> {
     tbs_field(text, 5).and_then(|name| Some(Subject::from_der(der::split(&name)?.1)))
 }
 
 /// Returns a certificate's issuer.
-pub fn issuer_of(text: &str) -> Option<Subject> {
+pub(super) fn issuer_of(text: &str) -> Option<Subject> {
     tbs_field(text, 3).and_then(|name| Some(Subject::from_der(der::split(&name)?.1)))
 }
 
 /// Returns a certificate's DER-encoded public key.
-pub fn public_key_of(text: &str) -> Option<Vec<u8>> {
+pub(super) fn public_key_of(text: &str) -> Option<Vec<u8>> {
     tbs_field(text, 6)
 }
 
@@ -376,7 +376,7 @@ const BAD_SIGNATURE: [&str; 4] = [
 ];
 
 /// Runs `openssl verify -CAfile AUTHORITY CERTIFICATE...`.
-pub fn verify(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn verify(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let authority = args.value("CAfile").and_then(|name| ctx.read(name)).unwrap_or_default();
     let (name, key) = (subject_of(&authority), public_key_of(&authority).unwrap_or_default());
     let mut result = ToolResult::default();

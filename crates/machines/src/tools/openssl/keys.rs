@@ -10,7 +10,7 @@ const PKCS8_LABEL: &str = "PRIVATE KEY";
 const PKCS1_LABEL: &str = "RSA PRIVATE KEY";
 
 /// Extracts the modulus from a PEM private key in PKCS #1 or PKCS #8 form.
-pub fn modulus(text: &str) -> Option<Vec<u8>> {
+pub(super) fn modulus(text: &str) -> Option<Vec<u8>> {
     let inner = match der::from_pem(PKCS1_LABEL, text) {
         Some(bytes) => bytes,
         None => {
@@ -24,7 +24,7 @@ pub fn modulus(text: &str) -> Option<Vec<u8>> {
 }
 
 /// Generates a PKCS #8 private key, as OpenSSL 3 does, seeded by file name, host and time.
-pub fn generate(ctx: &MachineContext<'_>, name: &str) -> String {
+pub(super) fn generate(ctx: &MachineContext<'_>, name: &str) -> String {
     let label = format!("{name} on {} at {}", ctx.hostname, ctx.now.as_micros());
     let inner = der::from_pem(PKCS1_LABEL, &certificate::private_key_pem(ctx.rng, &label))
         .unwrap_or_default();
@@ -37,13 +37,13 @@ pub fn generate(ctx: &MachineContext<'_>, name: &str) -> String {
 }
 
 /// Returns the DER-encoded public key of a PEM private key.
-pub fn public_key(text: &str) -> Option<Vec<u8>> {
+pub(super) fn public_key(text: &str) -> Option<Vec<u8>> {
     let number = modulus(text)?;
     Some(certificate::public_key_der(&number))
 }
 
 /// Runs `openssl genrsa [-out FILE] [BITS]` or `openssl genpkey -algorithm RSA`.
-pub fn genrsa(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn genrsa(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let name = args.value("out");
     let text = generate(ctx, name.unwrap_or_default());
     match name {
@@ -53,7 +53,7 @@ pub fn genrsa(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
 }
 
 /// Runs `openssl rand -hex|-base64 COUNT`.
-pub fn rand(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn rand(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let Some(count) = args.value("hex|base64").and_then(|count| count.parse::<u16>().ok()) else {
         return ToolResult::not_simulated("openssl rand without -hex COUNT or -base64 COUNT");
     };
@@ -67,7 +67,7 @@ pub fn rand(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
 }
 
 /// Runs `openssl rsa` or `openssl pkey`, which print a key.
-pub fn show(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn show(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let (file, text) = super::read_input(args, ctx);
     let Some(text) = text else {
         return ToolResult::failed(1, format!("Could not read private key from {file}\n"));

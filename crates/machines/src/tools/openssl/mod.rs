@@ -69,7 +69,7 @@ fn date(time: Time) -> String {
 }
 
 /// Runs `openssl COMMAND`.
-pub fn openssl(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn openssl(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let Some((command, args)) = args.split_first() else {
         return ToolResult::failed(1, "openssl: name a command, such as x509\n");
     };

@@ -16,7 +16,7 @@ const ATTRIBUTES: [(&str, u8); 8] = [
 
 /// The subject or issuer of a certificate.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Subject(Vec<(u8, String)>);
+pub(super) struct Subject(Vec<(u8, String)>);
 
 impl Subject {
     /// Parses a name such as `/CN=ellie/O=dev`.
@@ -24,7 +24,7 @@ impl Subject {
     /// # Errors
     ///
     /// Returns openssl's message for a malformed name or an unknown attribute.
-    pub fn parse(text: &str) -> Result<Self, String> {
+    pub(super) fn parse(text: &str) -> Result<Self, String> {
         let Some(text) = text.strip_prefix('/') else {
             let hint = "name is expected to be in the format /type0=value0/type1=value1/type2=... \
                         where characters may be escaped by \\. This name is not in that format:";
@@ -52,7 +52,7 @@ impl Subject {
     }
 
     /// Decodes a name from the contents of its DER SEQUENCE.
-    pub fn from_der(bytes: &[u8]) -> Self {
+    pub(super) fn from_der(bytes: &[u8]) -> Self {
         let pair = |set: (u8, &[u8])| {
             let (_, pair, _) = der::split(set.1)?;
             match der::all(pair)[..] {
@@ -66,7 +66,7 @@ impl Subject {
     }
 
     /// Encodes the name as a DER SEQUENCE.
-    pub fn to_der(&self) -> Vec<u8> {
+    pub(super) fn to_der(&self) -> Vec<u8> {
         let part = |(number, text): &(u8, String)| {
             let pair = [
                 der::value(tag::OID, &[0x55, 0x04, *number]),

@@ -109,7 +109,7 @@ fn purposes(value: &[u8]) -> String {
 
 /// Returns the `-ext` output for the comma-separated names in `wanted`, or `None` if the
 /// certificate has no extensions.
-pub fn format_extensions(text: &str, wanted: &str) -> Option<String> {
+pub(super) fn format_extensions(text: &str, wanted: &str) -> Option<String> {
     let all = extensions(text);
     let is_wanted = |one: &&Extension| wanted.split(',').any(|name| name == one.short);
     let line = |one: &Extension| format!("{}\n    {}\n", one.title, one.body);
@@ -117,7 +117,7 @@ pub fn format_extensions(text: &str, wanted: &str) -> Option<String> {
 }
 
 /// Returns the `-text` output for a certificate.
-pub fn format_certificate(text: &str, certificate: &Certificate) -> String {
+pub(super) fn format_certificate(text: &str, certificate: &Certificate) -> String {
     let serial = issue::serial_of(text).unwrap_or_default();
     let number = serial.iter().fold(0_u128, |number, byte| number << 8 | u128::from(*byte));
     let serial = match u64::try_from(number) {
@@ -151,7 +151,7 @@ pub fn format_certificate(text: &str, certificate: &Certificate) -> String {
 }
 
 /// Returns the `openssl req -text` output: subject, public key, requested extensions and signature.
-pub fn format_request(
+pub(super) fn format_request(
     subject: &Subject,
     modulus: &[u8],
     wanted: &[Vec<u8>],

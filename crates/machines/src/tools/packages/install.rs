@@ -54,7 +54,7 @@ fn section(heading: &str, names: &[&str]) -> String {
 }
 
 /// Runs `apt-get upgrade`, which installs the newest version of every package that is not held.
-pub fn upgrade(specs: &[&str], args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn upgrade(specs: &[&str], args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let all = installed(ctx.files);
     let has_update = |it: &&Package| {
         let newest = available(&it.name, ctx.files).first().map(|it| parse_version(&it.0));
@@ -65,7 +65,7 @@ pub fn upgrade(specs: &[&str], args: &Args<'_>, ctx: &MachineContext<'_>) -> Too
 }
 
 /// Runs `apt-get install`.
-pub fn install(specs: &[&str], args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn install(specs: &[&str], args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let packages = installed(ctx.files);
     let current = |name: &str| packages.iter().find(|it| it.name == name);
     let is_named = |name: &str| specs.iter().any(|it| it.split('=').next() == Some(name));
@@ -184,7 +184,7 @@ fn unpack(
 }
 
 /// Runs `apt-get remove`, which stops a package's service. Its configuration files remain.
-pub fn remove(patterns: &[&str], args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn remove(patterns: &[&str], args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let is_named = |it: &Package| patterns.iter().any(|pattern| glob::matches(pattern, &it.name));
     let (removed, kept): (Vec<Package>, Vec<Package>) =
         installed(ctx.files).into_iter().partition(is_named);

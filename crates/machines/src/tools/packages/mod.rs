@@ -15,7 +15,7 @@ use orrery_sim::support::Table;
 use orrery_userland::getopt::{Args, Flags, Style};
 use orrery_userland::glob;
 
-pub const NAMES: [&str; 10] = [
+pub(super) const NAMES: [&str; 10] = [
     "add-apt-repository",
     "apt",
     "apt-cache",
@@ -30,7 +30,7 @@ pub const NAMES: [&str; 10] = [
 const SUPPORT: &str = include_str!("packages.support");
 
 /// Runs the tool `name`.
-pub fn run(name: &str, args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn run(name: &str, args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
     let Some(table) = Table::find(SUPPORT, name) else { return run_fixed(name, args, ctx) };
     let args = match Flags::new(name, &[table], Style::Gnu).parse(args) {
         Ok(args) => args,

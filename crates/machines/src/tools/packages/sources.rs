@@ -104,7 +104,7 @@ fn fetch_error(source: &Source, ctx: &MachineContext<'_>) -> Option<String> {
 }
 
 /// Runs `apt-get update`.
-pub fn update(ctx: &MachineContext<'_>) -> ToolResult {
+pub(super) fn update(ctx: &MachineContext<'_>) -> ToolResult {
     let sources = match read(ctx) {
         Ok(sources) => sources,
         Err(error) => return ToolResult::failed(100, error),
@@ -135,7 +135,7 @@ fn script(text: String) -> ToolResult {
 }
 
 /// Runs `add-apt-repository LINE`.
-pub fn add(args: &Args<'_>, line: &str) -> ToolResult {
+pub(super) fn add(args: &Args<'_>, line: &str) -> ToolResult {
     let Some(source) = parse_line(line) else {
         return super::not_simulated("add-apt-repository", &[line]);
     };
@@ -156,7 +156,7 @@ fn read_key(file: &str) -> String {
 }
 
 /// Runs `gpg --dearmor [-o FILE] [FILE]`.
-pub fn dearmor(args: &Args<'_>, operands: &[&str]) -> ToolResult {
+pub(super) fn dearmor(args: &Args<'_>, operands: &[&str]) -> ToolResult {
     if !args.has("dearmor") {
         return super::not_simulated("gpg", operands);
     }
@@ -167,7 +167,7 @@ pub fn dearmor(args: &Args<'_>, operands: &[&str]) -> ToolResult {
 }
 
 /// Runs `apt-key add FILE`.
-pub fn add_key(file: &str) -> ToolResult {
+pub(super) fn add_key(file: &str) -> ToolResult {
     script(format!(
         "echo 'Warning: apt-key is deprecated. Manage keyring files in trusted.gpg.d instead (see \
          apt-key(8)).' >&2\n{} >> {TRUSTED_DIR}/trusted.gpg && echo OK",

@@ -34,14 +34,14 @@ const TRIGGERS_MAX: usize = 40;
 
 /// The records before the one whose cause is sought.
 #[derive(Clone, Copy)]
-pub struct Earlier<'a> {
+pub(super) struct Earlier<'a> {
     pub ctx: InspectContext<'a>,
     pub before: RecordId,
 }
 
 impl Earlier<'_> {
     /// Returns the cause of a write of `object`, whose triggers lead back to `after`.
-    pub fn write_cause(self, write: &Entry, object: &ObjectId, after: RecordId) -> RecordId {
+    pub(super) fn write_cause(self, write: &Entry, object: &ObjectId, after: RecordId) -> RecordId {
         let cause = self.ctx.session.timeline().get(after);
         let about = cause.and_then(|cause| cause.payload.subject());
         let about = about.map(|(resource, key)| object_id(resource, &key));
@@ -83,7 +83,7 @@ impl Earlier<'_> {
     }
 
     /// Returns the change that let a retried pod be scheduled; `None` if the pod is its own cause.
-    pub fn decision_cause(self, record: &Entry, decision: &Decision) -> Option<RecordId> {
+    pub(super) fn decision_cause(self, record: &Entry, decision: &Decision) -> Option<RecordId> {
         if decision.attempt == 1 || !matches!(decision.result, Decided::Chosen(_)) {
             return None;
         }

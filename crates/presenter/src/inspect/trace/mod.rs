@@ -32,7 +32,7 @@ use orrery_view::subject::{Location, Part};
 use orrery_view::walkthrough::{Step, TraceStep};
 
 use steps::{DeliveredMessage, TraceSteps};
-pub use traffic::hop_step;
+pub(crate) use traffic::hop_step;
 
 type Entry = timeline::Record<Record>;
 
@@ -42,7 +42,7 @@ const NEAR_MAX: usize = 24;
 
 /// The trace of one command.
 #[derive(Debug)]
-pub struct CommandTrace {
+pub(crate) struct CommandTrace {
     branch: BranchId,
     number: usize,
     /// The first unread record.
@@ -83,7 +83,7 @@ enum LineState {
 
 impl CommandTrace {
     /// Starts tracing command `number`.
-    pub fn new(session: &Session, number: usize) -> Option<Self> {
+    pub(crate) fn new(session: &Session, number: usize) -> Option<Self> {
         let issued = session.commands().get(number)?;
         let records = session.timeline();
         let is_match = |(_, record): &(RecordId, &Entry)| match &record.payload {
@@ -124,13 +124,13 @@ impl CommandTrace {
     }
 
     /// Returns whether this trace is valid for command `number` on the displayed branch.
-    pub fn is_valid_for(&self, session: &Session, number: usize) -> bool {
+    pub(crate) fn is_valid_for(&self, session: &Session, number: usize) -> bool {
         (self.branch, self.number) == (session.active(), number)
             && self.next <= session.timeline().next_id()
     }
 
     /// Reads the new records.
-    pub fn update(&mut self, session: &Session) {
+    pub(crate) fn update(&mut self, session: &Session) {
         let records = session.timeline();
         for (id, record) in records.from(self.next) {
             self.read(id, record, session);
@@ -139,12 +139,12 @@ impl CommandTrace {
     }
 
     /// Returns the trace so far.
-    pub fn view(&self) -> WalkthroughView {
+    pub(crate) fn view(&self) -> WalkthroughView {
         self.steps.view()
     }
 
     /// Returns a counter that changes whenever the trace grows.
-    pub const fn version(&self) -> u64 {
+    pub(crate) const fn version(&self) -> u64 {
         self.steps.additions
     }
 

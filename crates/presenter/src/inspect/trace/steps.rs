@@ -20,7 +20,7 @@ const REQUESTS_MAX: usize = 12;
 
 /// The steps in insertion order, and the objects that they created.
 #[derive(Debug, Default)]
-pub struct TraceSteps {
+pub(super) struct TraceSteps {
     pub all: Vec<Step>,
     pub created: Vec<CreatedObjects>,
     /// The (actor, verb, object) triples already counted.
@@ -31,7 +31,7 @@ pub struct TraceSteps {
 
 /// A delivered message and its record.
 #[derive(Clone, Copy, Debug)]
-pub struct DeliveredMessage<'a> {
+pub(super) struct DeliveredMessage<'a> {
     pub id: RecordId,
     pub record: &'a timeline::Record<Record>,
     pub message: &'a Summary,
@@ -39,7 +39,7 @@ pub struct DeliveredMessage<'a> {
 
 impl<'a> DeliveredMessage<'a> {
     /// Returns the message of a `Record::Message`.
-    pub fn of((id, record): (RecordId, &'a timeline::Record<Record>)) -> Option<Self> {
+    pub(super) fn of((id, record): (RecordId, &'a timeline::Record<Record>)) -> Option<Self> {
         match &record.payload {
             Record::Message(message) => Some(Self { id, record, message }),
             _ => None,
@@ -50,7 +50,7 @@ impl<'a> DeliveredMessage<'a> {
 impl TraceSteps {
     /// Merges `content` into a matching step, or adds a step visible from `position`. Returns the
     /// step's index.
-    pub fn add_step(
+    pub(super) fn add_step(
         &mut self,
         record: &timeline::Record<Record>,
         position: u64,
@@ -73,26 +73,31 @@ impl TraceSteps {
     }
 
     /// Adds a component that takes part in a step.
-    pub fn add_location(&mut self, step: usize, location: Option<Location>) {
+    pub(super) fn add_location(&mut self, step: usize, location: Option<Location>) {
         let locations = &mut self.all[step].locations;
         locations.extend(location.filter(|location| !locations.contains(location)));
     }
 
     /// Returns the work item for an action on an object; a repeated action has a count of zero.
-    pub fn work(&mut self, actor: &Actor, verb: Verb, object: &ObjectId) -> ObjectWrites {
+    pub(super) fn work(&mut self, actor: &Actor, verb: Verb, object: &ObjectId) -> ObjectWrites {
         let is_new = self.counted.insert((actor.clone(), verb, object.clone()));
         ObjectWrites { verb, count: is_new.into(), first: object.clone() }
     }
 
     /// Returns the index of the first step that satisfies `predicate`.
-    pub fn find(&self, predicate: impl Fn(&TraceStep) -> bool) -> Option<usize> {
+    pub(super) fn find(&self, predicate: impl Fn(&TraceStep) -> bool) -> Option<usize> {
         self.all.iter().position(|step| match &step.content {
             StepContent::Trace(content) => predicate(content),
             StepContent::Event(_) | StepContent::Lesson(_) => false,
         })
     }
 
-    pub fn add_request(&mut self, step: usize, delivered: DeliveredMessage<'_>, session: &Session) {
+    pub(super) fn add_request(
+        &mut self,
+        step: usize,
+        delivered: DeliveredMessage<'_>,
+        session: &Session,
+    ) {
         let DeliveredMessage { id, record, message } = delivered;
         self.additions += 1;
         let step = &mut self.all[step];
@@ -113,7 +118,7 @@ impl TraceSteps {
     }
 
     /// Records an object that a step created.
-    pub fn add_created(&mut self, step: usize, object: ObjectId) {
+    pub(super) fn add_created(&mut self, step: usize, object: ObjectId) {
         let same = |created: &&mut CreatedObjects| {
             (created.step, &created.first.kind) == (step, &object.kind)
         };
@@ -124,7 +129,7 @@ impl TraceSteps {
     }
 
     /// Returns the walkthrough, with steps ordered by position.
-    pub fn view(&self) -> WalkthroughView {
+    pub(super) fn view(&self) -> WalkthroughView {
         // A mutating command also reads, and those responses are noise.
         let is_mutating = self.find(|content| matches!(content, TraceStep::Admitted(..))).is_some();
         let is_shown = |number: &usize| {

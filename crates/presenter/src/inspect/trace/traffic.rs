@@ -127,7 +127,7 @@ fn korean_verdict(verdict: &RoutingVerdict) -> SmolStr {
 }
 
 /// Returns the step content for a hop of a packet sent by `host`.
-pub fn hop_step(host: &SmolStr, hop: &Hop) -> TraceStep {
+pub(crate) fn hop_step(host: &SmolStr, hop: &Hop) -> TraceStep {
     match hop {
         Hop::Found(name, ip) => TraceStep::Resolved(name.as_str().into(), ip.to_smolstr()),
         Hop::Rule(rule) => TraceStep::Forwarded(host.clone(), vec![rule.as_str().into()]),

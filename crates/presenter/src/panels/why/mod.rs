@@ -19,7 +19,7 @@ use crate::names::{object_id, resource_of};
 
 /// Returns the blocks that lead the Why tab: the subject's fault, and notes on its options that are
 /// not simulated.
-pub fn blocks(ctx: Context<'_>, subject: &Subject) -> Vec<Block> {
+pub(super) fn blocks(ctx: Context<'_>, subject: &Subject) -> Vec<Block> {
     let object = match subject {
         Subject::Object(id) => {
             resource_of(&id.kind).and_then(|kind| ctx.get(kind, &id.namespace, &id.name))
@@ -41,7 +41,7 @@ pub fn blocks(ctx: Context<'_>, subject: &Subject) -> Vec<Block> {
 }
 
 /// Returns the blocks for the outcome of an apply; none if all is well.
-pub fn outcome(ctx: Context<'_>, outcome: Option<Outcome>) -> Vec<Block> {
+pub(super) fn outcome(ctx: Context<'_>, outcome: Option<Outcome>) -> Vec<Block> {
     match outcome {
         Some(Outcome::Fault(object, found)) => brief(ctx, Some(id_of(&object)), found),
         Some(Outcome::Missing(found)) => brief(ctx, None, found),
@@ -51,13 +51,13 @@ pub fn outcome(ctx: Context<'_>, outcome: Option<Outcome>) -> Vec<Block> {
 }
 
 /// Returns the tables that compare a Service's selector with the pods that nearly match it.
-pub fn near_matches(ctx: Context<'_>, service: &ObjectId) -> Vec<Block> {
+pub(super) fn near_matches(ctx: Context<'_>, service: &ObjectId) -> Vec<Block> {
     let all = diagnosis::near_matches(ctx, &service.namespace, &service.name);
     all.into_iter().map(|comparison| table(ctx, comparison)).collect()
 }
 
 /// Returns the icon for a fault.
-pub const fn icon(severity: Severity) -> PodDisplayState {
+pub(super) const fn icon(severity: Severity) -> PodDisplayState {
     match severity {
         Severity::Failed => PodDisplayState::Failed,
         Severity::NotReady => PodDisplayState::NotReady,
@@ -68,7 +68,7 @@ pub const fn icon(severity: Severity) -> PodDisplayState {
 }
 
 /// Returns the button for a labeled remedy.
-pub fn button((label, remedy): (String, Remedy)) -> (String, ButtonAction) {
+pub(super) fn button((label, remedy): (String, Remedy)) -> (String, ButtonAction) {
     let repair = |fault: Fault| ButtonAction::Send(Intent::Fault(fault));
     let action = match remedy {
         Remedy::Run(line) => ButtonAction::Send(Intent::Run(line)),

@@ -19,7 +19,7 @@ use crate::{
 
 /// The nodes of a script and the messages in flight between them.
 #[derive(Default)]
-pub struct InteractionEnv {
+pub(super) struct InteractionEnv {
     members: Vec<Member>,
     messages: Vec<Message<Bytes>>,
     output: RedirectLogger,

@@ -10,7 +10,7 @@ use orrery_api::Str;
 use orrery_sim::VecMap;
 
 /// The PreFilter state: counts of matching pods by topology domain.
-pub struct AffinityFilter<'a> {
+pub(super) struct AffinityFilter<'a> {
     incoming: Option<&'a Affinities>,
     /// Pods that match all of the incoming pod's affinity terms.
     affinity_counts: TopologyCounts<'a>,
@@ -27,7 +27,7 @@ type TopologyCounts<'a> = VecMap<(&'a str, &'a str), i64>;
 
 impl<'a> AffinityFilter<'a> {
     /// Counts matching pods over all nodes; `None` if no required term involves the pod.
-    pub fn new(ctx: &Ctx<'a>) -> Option<Self> {
+    pub(super) fn new(ctx: &Ctx<'a>) -> Option<Self> {
         let incoming = ctx.pod.needs.affinity.as_deref();
         let has_required = |incoming: &Affinities| {
             !incoming.required.is_empty() || !incoming.required_anti.is_empty()

@@ -18,7 +18,7 @@ use orrery_api::types::{Node, Pod};
 use orrery_api::{Key, Typed};
 use orrery_sim::SharedSort;
 
-pub struct InterPodAffinity;
+pub(super) struct InterPodAffinity;
 
 impl Plugin for InterPodAffinity {
     fn name(&self) -> &'static str {

@@ -13,7 +13,7 @@ use orrery_sim::VecMap;
 const REQUIRED_WEIGHT: i64 = 1;
 
 /// The score of each topology domain, by topology key and then value.
-pub struct AffinityScorer<'a>(VecMap<&'a str, VecMap<&'a str, i64>>);
+pub(super) struct AffinityScorer<'a>(VecMap<&'a str, VecMap<&'a str, i64>>);
 
 /// A preferred term of the incoming pod, with the label sets that it matches.
 struct WeightedTerm<'a> {
@@ -24,7 +24,7 @@ struct WeightedTerm<'a> {
 
 impl<'a> AffinityScorer<'a> {
     /// Sums the weights over all nodes; `None` if no term matches.
-    pub fn new(ctx: &Ctx<'a>) -> Option<Self> {
+    pub(super) fn new(ctx: &Ctx<'a>) -> Option<Self> {
         let incoming = incoming_terms(ctx);
         let (any_affinity, _) = ctx.cache.has_affinity();
         if incoming.is_empty() && !any_affinity {

@@ -16,7 +16,7 @@ use orrery_api::{Str, Typed};
 
 /// The `whenUnsatisfiable` action of a constraint.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum WhenUnsatisfiable {
+pub(super) enum WhenUnsatisfiable {
     /// A hard constraint: the pod stays pending.
     DoNotSchedule,
     /// A soft constraint: nodes that reduce the skew are preferred.
@@ -24,7 +24,7 @@ pub enum WhenUnsatisfiable {
 }
 
 /// The constraints of a pod that have one `whenUnsatisfiable` action.
-pub struct Constraints<'a> {
+pub(super) struct Constraints<'a> {
     pub list: Vec<Constraint>,
     /// Whether only nodes with all topology keys count. False for the system defaults, so that pods
     /// still spread over nodes without zones.
@@ -34,7 +34,7 @@ pub struct Constraints<'a> {
 }
 
 /// One resolved constraint.
-pub struct Constraint {
+pub(super) struct Constraint {
     pub key: TopologyKey,
     /// The maximum difference in matching pods between a domain and the global minimum.
     pub max_skew: i64,
@@ -50,7 +50,7 @@ pub struct Constraint {
 
 impl<'a> Constraints<'a> {
     /// Resolves the constraints of `ctx.pod` that have the action `when`.
-    pub fn of(ctx: &Ctx<'a>, when: WhenUnsatisfiable) -> Self {
+    pub(super) fn of(ctx: &Ctx<'a>, when: WhenUnsatisfiable) -> Self {
         let declared = &ctx.pod.spec().topology_spread_constraints;
         let list = if declared.is_empty() {
             system_defaults(ctx, when)
@@ -66,19 +66,19 @@ impl<'a> Constraints<'a> {
         }
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(super) fn is_empty(&self) -> bool {
         self.list.is_empty()
     }
 
     /// Returns whether `node` takes no part, because it lacks a required topology key.
     #[inline]
-    pub fn ignores(&self, node: &NodeInfo) -> bool {
+    pub(super) fn ignores(&self, node: &NodeInfo) -> bool {
         self.require_all_topologies && self.list.iter().any(|it| it.key.domain(node).is_none())
     }
 
     /// Calls `add` with numbers of pods that count for `constraint`, at least once for each domain
     /// that has an included node. The domain is `None` for nodes without the label.
-    pub fn count(
+    pub(super) fn count(
         &self,
         cache: &Cache,
         constraint: &Constraint,
@@ -145,13 +145,13 @@ impl WhenUnsatisfiable {
 }
 
 /// Returns the DoNotSchedule constraints of `pod`.
-pub fn hard_constraints(pod: &PodInfo) -> impl Iterator<Item = &TopologySpreadConstraint> {
+pub(super) fn hard_constraints(pod: &PodInfo) -> impl Iterator<Item = &TopologySpreadConstraint> {
     let declared = pod.spec().topology_spread_constraints.iter();
     declared.filter(|constraint| WhenUnsatisfiable::DoNotSchedule.applies_to(constraint))
 }
 
 /// Returns whether `other`, in the same namespace, matches a DoNotSchedule constraint of `pod`.
-pub fn is_counted(pod: &PodInfo, other: &Typed<Pod>) -> bool {
+pub(super) fn is_counted(pod: &PodInfo, other: &Typed<Pod>) -> bool {
     let labels = &other.meta().labels;
     hard_constraints(pod)
         .any(|constraint| selectors(pod, constraint).iter().all(|s| s.matches(labels)))

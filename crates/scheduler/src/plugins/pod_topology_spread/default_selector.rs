@@ -9,7 +9,7 @@ use orrery_api::types::{ReplicaSet, ReplicationController, Service};
 use orrery_api::{Collection, Key, Kind};
 
 /// Returns the selectors of the Services and the controller of `ctx.pod`; empty if it has none.
-pub fn selectors(ctx: &Ctx<'_>) -> Vec<Selector> {
+pub(super) fn selectors(ctx: &Ctx<'_>) -> Vec<Selector> {
     let meta = ctx.pod.meta();
     let all = ctx.listers.services;
     let services: Vec<_> = match &ctx.cache.services {

@@ -9,7 +9,7 @@ use orrery_api::Str;
 use orrery_sim::VecMap;
 
 /// The hard constraints, each with its per-domain counts.
-pub struct SpreadFilter(Vec<(Constraint, DomainCounts)>);
+pub(super) struct SpreadFilter(Vec<(Constraint, DomainCounts)>);
 
 /// The number of matching pods in each domain.
 struct DomainCounts {
@@ -20,7 +20,7 @@ struct DomainCounts {
 
 impl SpreadFilter {
     /// Counts matching pods by domain.
-    pub fn new(ctx: &Ctx<'_>, constraints: Constraints<'_>) -> Self {
+    pub(super) fn new(ctx: &Ctx<'_>, constraints: Constraints<'_>) -> Self {
         let count = |constraint: &Constraint| {
             let mut pods = VecMap::new();
             let mut add = |domain, more| *pods.entry(domain).or_insert(0) += more;

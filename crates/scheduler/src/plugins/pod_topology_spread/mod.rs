@@ -20,7 +20,7 @@ use constraint::{Constraint, Constraints, WhenUnsatisfiable};
 use orrery_api::Typed;
 use orrery_api::types::{Node, Pod, TopologySpreadConstraint};
 
-pub struct PodTopologySpread;
+pub(super) struct PodTopologySpread;
 
 impl Plugin for PodTopologySpread {
     fn name(&self) -> &'static str {

@@ -9,7 +9,7 @@ use crate::node_info::{DomainId, NodeInfo, TopologyKey};
 use orrery_sim::VecMap;
 
 /// The soft constraints, each with the domains of the feasible nodes.
-pub struct SpreadScorer<'a> {
+pub(super) struct SpreadScorer<'a> {
     constraints: Constraints<'a>,
     domains: Vec<DomainScores>,
 }
@@ -27,7 +27,7 @@ struct DomainScores {
 impl<'a> SpreadScorer<'a> {
     /// Counts the matching pods in the domains of the feasible `nodes`. The pods on the other nodes
     /// of those domains count too.
-    pub fn new(ctx: &Ctx<'a>, constraints: Constraints<'a>, nodes: &[&'a NodeInfo]) -> Self {
+    pub(super) fn new(ctx: &Ctx<'a>, constraints: Constraints<'a>, nodes: &[&'a NodeInfo]) -> Self {
         let scored = || nodes.iter().filter(|node| !constraints.ignores(node));
         let count = |constraint: &Constraint| {
             let mut pods = VecMap::new();

@@ -8,7 +8,7 @@ const LN_2: f64 = std::f64::consts::LN_2;
 
 /// Returns the weight of one pod when there are `domains` domains. Models
 /// pkg/scheduler/framework/plugins/podtopologyspread/scoring.go topologyNormalizingWeight.
-pub fn topology_weight(domains: usize) -> f64 {
+pub(super) fn topology_weight(domains: usize) -> f64 {
     ln(domains as u64 + 2)
 }
 

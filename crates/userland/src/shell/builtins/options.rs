@@ -17,7 +17,7 @@ fn invalid(flag: &str, dialect: Dialect) -> String {
 }
 
 /// Parses the arguments of a builtin. One without a table gets only operands.
-pub fn parse<'a>(name: &str, args: &'a [Str], dialect: Dialect) -> Result<Args<'a>, String> {
+pub(super) fn parse<'a>(name: &str, args: &'a [Str], dialect: Dialect) -> Result<Args<'a>, String> {
     let operands: Vec<&str> = args.iter().map(Str::as_str).collect();
     let has_flags = name != "set" && args.first().is_some_and(|first| first.starts_with('-'));
     let Some(table) = has_flags.then(|| Table::find(SUPPORT, name)).flatten() else {

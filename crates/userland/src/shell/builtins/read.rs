@@ -53,7 +53,7 @@ impl Process {
     }
 
     /// Reads one record, and assigns the input if it is then complete.
-    pub fn resume_read(&mut self, mut read: Box<Read>, kernel: &mut Kernel<'_>) -> Flow {
+    pub(crate) fn resume_read(&mut self, mut read: Box<Read>, kernel: &mut Kernel<'_>) -> Flow {
         let input = self.io.input;
         let record = input.and_then(|id| kernel.pipes.take_record(id, read.end));
         if record.is_none() && input.is_some_and(|id| !kernel.pipes.is_closed(id)) {

@@ -66,7 +66,7 @@ impl Var {
 }
 
 /// The parts of `NAME[INDEX]=VALUE`. In an array literal, the name is empty.
-pub struct ElementAssignment {
+pub(super) struct ElementAssignment {
     pub name: Str,
     index: Word,
     appends: bool,
@@ -74,7 +74,7 @@ pub struct ElementAssignment {
 }
 
 impl ElementAssignment {
-    pub fn parse(word: &Word) -> Option<Self> {
+    pub(super) fn parse(word: &Word) -> Option<Self> {
         let Part::Plain(first) = word.first()? else { return None };
         let (name, start) =
             first.split_once('[').filter(|(name, _)| name.is_empty() || is_name(name))?;

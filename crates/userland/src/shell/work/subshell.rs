@@ -32,7 +32,7 @@ impl Process {
     }
 
     /// Runs a command substitution.
-    pub fn run_substitution(&mut self, script: &Script, kernel: &mut Kernel<'_>) {
+    pub(crate) fn run_substitution(&mut self, script: &Script, kernel: &mut Kernel<'_>) {
         let pipe = kernel.pipes.open_with_text(String::new(), self.id);
         self.work.push(Work::CollectOutput(pipe));
         let io = Io { out: Sink::Pipe(pipe), ..self.io.clone() };

@@ -4,7 +4,7 @@ use crate::regex::Regex;
 
 /// A parsed awk program.
 #[derive(Default)]
-pub struct AwkProgram {
+pub(super) struct AwkProgram {
     pub begin: Vec<Statement>,
     /// The pattern-action rules applied to each line.
     pub rules: Vec<(Pattern, Vec<Statement>)>,
@@ -16,14 +16,14 @@ pub struct AwkProgram {
 }
 
 /// The pattern of a rule.
-pub enum Pattern {
+pub(super) enum Pattern {
     Always,
     If(Expr),
     /// A range pattern.
     Range(Expr, Expr),
 }
 
-pub enum Statement {
+pub(super) enum Statement {
     /// `print`, or `printf` if `true`, with the operator and target of its redirection.
     Print(bool, Vec<Expr>, Option<(&'static str, Expr)>),
     Expression(Expr),
@@ -40,7 +40,7 @@ pub enum Statement {
     Continue,
 }
 
-pub enum Expr {
+pub(super) enum Expr {
     Number(f64),
     Text(String),
     Regex(Regex),
@@ -62,7 +62,7 @@ pub enum Expr {
 }
 
 impl Expr {
-    pub fn then(self, operator: &'static str, right: Self) -> Self {
+    pub(super) fn then(self, operator: &'static str, right: Self) -> Self {
         let (first, mut links) = match self {
             Self::Chain(first, links) => (first, links),
             first => (first.into(), Vec::new()),

@@ -3,13 +3,13 @@
 //! Models the tokens of POSIX awk.
 
 /// Returns the identifier at the start of `text`, or an empty string.
-pub fn identifier(text: &str) -> &str {
+pub(super) fn identifier(text: &str) -> &str {
     let end = text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(text.len());
     if text.starts_with(|c: char| c.is_ascii_digit()) { "" } else { &text[..end] }
 }
 
 /// Parses the string literal at the start of `text`. Returns its value and its length with quotes.
-pub fn string_literal(text: &str, quote: char) -> Option<(String, usize)> {
+pub(super) fn string_literal(text: &str, quote: char) -> Option<(String, usize)> {
     let (mut out, mut chars) = (String::new(), text.char_indices().skip(1));
     while let Some((at, c)) = chars.next() {
         match c {
@@ -38,7 +38,7 @@ pub fn string_literal(text: &str, quote: char) -> Option<(String, usize)> {
 }
 
 /// Returns the length of the regex literal at the start of `text`, with its slashes.
-pub fn regex_literal_len(text: &str) -> Option<usize> {
+pub(super) fn regex_literal_len(text: &str) -> Option<usize> {
     let (mut chars, mut in_brackets) = (text.char_indices().skip(1), false);
     while let Some((at, c)) = chars.next() {
         match c {
@@ -52,12 +52,12 @@ pub fn regex_literal_len(text: &str) -> Option<usize> {
 }
 
 /// Interprets the escapes in a value from the command line.
-pub fn unescape(text: &str) -> String {
+pub(super) fn unescape(text: &str) -> String {
     string_literal(&format!("\0{text}\0"), '\0').map_or_else(|| text.to_owned(), |(text, _)| text)
 }
 
 /// Returns the length of the number at the start of `text`, such as `-1.5e3`, or else 0.
-pub fn number_len(text: &str) -> usize {
+pub(super) fn number_len(text: &str) -> usize {
     let digits_from = |from: usize| {
         let from = from + usize::from(text[from..].starts_with(['+', '-']));
         (from, from + text[from..].bytes().take_while(u8::is_ascii_digit).count())

@@ -16,7 +16,7 @@ use crate::files::FileKind;
 use crate::shell::lex::is_name;
 
 /// Implements `awk [-F SEPARATOR] [-v NAME=VALUE] PROGRAM [FILE | NAME=VALUE]...`.
-pub fn awk(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn awk(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let (mut operands, mut source) = (args.operands.clone(), String::new());
     for name in args.values('f') {

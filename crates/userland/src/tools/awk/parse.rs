@@ -29,7 +29,7 @@ const CONCATENATION: usize = 4;
 type ParseResult<T> = Result<T, String>;
 
 /// Parses a program.
-pub fn parse(text: &str) -> ParseResult<AwkProgram> {
+pub(super) fn parse(text: &str) -> ParseResult<AwkProgram> {
     let mut parser = Parser { text, ..Parser::default() };
     let mut program = AwkProgram::default();
     loop {

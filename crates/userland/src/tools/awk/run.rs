@@ -9,7 +9,7 @@ mod tests;
 
 use std::borrow::Cow;
 
-pub use self::io::{Input, Output};
+pub(super) use self::io::{Input, Output};
 use super::ast::{AwkProgram, Expr, Pattern, Statement};
 use super::value::Val;
 use crate::regex::{Regex, Syntax};
@@ -21,7 +21,7 @@ const BYTES_PER_STEP: usize = 256;
 /// The bytes charged for a field, variable or array element, besides its text.
 const ITEM_BYTES: usize = 32;
 
-pub struct AwkInterpreter<'a> {
+pub(super) struct AwkInterpreter<'a> {
     program: &'a AwkProgram,
     vars: VecMap<String, Val>,
     arrays: VecMap<String, VecMap<String, Val>>,
@@ -58,7 +58,7 @@ enum Stop {
 type Flow = Result<(), Stop>;
 
 impl<'a> AwkInterpreter<'a> {
-    pub fn new(program: &'a AwkProgram) -> Self {
+    pub(super) fn new(program: &'a AwkProgram) -> Self {
         let text = |text: &str| Val::Text(text.to_owned());
         let vars = [("FS", " "), ("OFS", " "), ("ORS", "\n"), ("RS", "\n"), ("SUBSEP", "\u{1c}")];
         let vars = vars.map(|(name, value)| (name, text(value))).into_iter();
@@ -83,12 +83,12 @@ impl<'a> AwkInterpreter<'a> {
     }
 
     /// Sets a variable from the command line.
-    pub fn set(&mut self, name: &str, value: &str) {
+    pub(super) fn set(&mut self, name: &str, value: &str) {
         self.vars.insert(name.to_owned(), Val::StrNum(super::lex::unescape(value)));
     }
 
     /// Adds a variable to `ENVIRON`.
-    pub fn set_environment(&mut self, name: &str, value: &str) {
+    pub(super) fn set_environment(&mut self, name: &str, value: &str) {
         self.store(Some(&"ENVIRON".to_owned()), name.to_owned(), Val::StrNum(value.to_owned()));
     }
 
@@ -97,7 +97,7 @@ impl<'a> AwkInterpreter<'a> {
     }
 
     /// Runs the program on the inputs and returns its exit code.
-    pub fn run(&mut self, mut inputs: Vec<Input<'a>>) -> i32 {
+    pub(super) fn run(&mut self, mut inputs: Vec<Input<'a>>) -> i32 {
         inputs.reverse();
         self.inputs = inputs;
         let flow = self.run_rules();

@@ -6,7 +6,7 @@ use super::lex::number_len;
 use crate::tools::printf::general;
 
 #[derive(Clone, PartialEq, Debug)]
-pub enum Val {
+pub(super) enum Val {
     /// The value of a variable that was never assigned: both 0 and the empty string.
     Unset,
     Num(f64),
@@ -16,7 +16,7 @@ pub enum Val {
 }
 
 impl Val {
-    pub fn number(&self) -> f64 {
+    pub(super) fn number(&self) -> f64 {
         match self {
             Self::Unset => 0.0,
             Self::Num(number) => *number,
@@ -24,7 +24,7 @@ impl Val {
         }
     }
 
-    pub fn text(&self) -> String {
+    pub(super) fn text(&self) -> String {
         match self {
             Self::Unset => String::new(),
             Self::Num(number) => format_number(*number),
@@ -33,14 +33,14 @@ impl Val {
     }
 
     /// Returns the string length in bytes, or 0 for a number.
-    pub fn size(&self) -> usize {
+    pub(super) fn size(&self) -> usize {
         match self {
             Self::Unset | Self::Num(_) => 0,
             Self::Text(text) | Self::StrNum(text) => text.len(),
         }
     }
 
-    pub fn is_true(&self) -> bool {
+    pub(super) fn is_true(&self) -> bool {
         match self {
             Self::Unset => false,
             Self::Num(number) => *number != 0.0,
@@ -50,7 +50,7 @@ impl Val {
         }
     }
 
-    pub fn is_number(&self) -> bool {
+    pub(super) fn is_number(&self) -> bool {
         match self {
             Self::Unset | Self::Num(_) => true,
             Self::Text(_) => false,
@@ -58,7 +58,7 @@ impl Val {
         }
     }
 
-    pub fn compare(&self, other: &Self) -> Ordering {
+    pub(super) fn compare(&self, other: &Self) -> Ordering {
         match self.is_number() && other.is_number() {
             true => (self.number() + 0.0).total_cmp(&(other.number() + 0.0)),
             false => self.text().cmp(&other.text()),

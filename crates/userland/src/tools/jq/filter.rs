@@ -5,13 +5,13 @@ use orrery_api::Str;
 
 /// The language of a filter.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Dialect {
+pub(super) enum Dialect {
     Jq,
     Yq,
 }
 
 /// A filter with the functions that it uses from the library.
-pub struct JqProgram {
+pub(super) struct JqProgram {
     pub main: Filter,
     pub library: Vec<Function>,
     pub dialect: Dialect,
@@ -20,7 +20,7 @@ pub struct JqProgram {
 }
 
 /// A filter, which maps one input to zero or more outputs.
-pub enum Filter {
+pub(super) enum Filter {
     Identity,
     Literal(Json),
     /// A filter and the operations that are applied to its outputs, from left to right.
@@ -44,24 +44,24 @@ pub enum Filter {
     Builtin(Str, Vec<Filter>),
 }
 
-pub struct Function {
+pub(super) struct Function {
     pub name: Str,
     pub parameters: Vec<Str>,
     pub body: Filter,
 }
 
 /// The variables of a destructuring pattern, each with the filter that selects its value.
-pub type Pattern = Vec<(Str, Filter)>;
+pub(super) type Pattern = Vec<(Str, Filter)>;
 
 /// An operation on the outputs of the filter to its left.
-pub enum Link {
+pub(super) enum Link {
     /// An index, or `None` for all items. The flag is set by a following `?`.
     Index(Option<Filter>, bool),
     Binary(&'static str, Filter),
 }
 
 impl Filter {
-    pub fn then(self, link: Link) -> Self {
+    pub(super) fn then(self, link: Link) -> Self {
         let (first, mut links) = match self {
             Self::Chain(first, links) => (first, links),
             first => (first.into(), Vec::new()),
@@ -70,25 +70,25 @@ impl Filter {
         Self::Chain(first, links)
     }
 
-    pub fn binary(self, operator: &'static str, right: Self) -> Self {
+    pub(super) fn binary(self, operator: &'static str, right: Self) -> Self {
         self.then(Link::Binary(operator, right))
     }
 
-    pub fn index(self, key: Self) -> Self {
+    pub(super) fn index(self, key: Self) -> Self {
         self.then(Link::Index(Some(key), false))
     }
 
-    pub fn text(text: &str) -> Self {
+    pub(super) fn text(text: &str) -> Self {
         Self::Literal(text.into())
     }
 
     /// Returns a variable, a parameter or a function without arguments.
-    pub fn named(name: Str) -> Self {
+    pub(super) fn named(name: Str) -> Self {
         Self::Call(name, Vec::new())
     }
 
     /// Returns a builtin without arguments.
-    pub fn builtin(name: &str) -> Self {
+    pub(super) fn builtin(name: &str) -> Self {
         Self::Builtin(name.into(), Vec::new())
     }
 }

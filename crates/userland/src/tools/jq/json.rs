@@ -10,7 +10,7 @@ const UNFINISHED: &str = "Unfinished JSON term";
 
 /// How values are printed.
 #[derive(Clone, Default)]
-pub struct Layout {
+pub(super) struct Layout {
     /// One level of indentation; empty for a single line.
     pub indent: String,
     pub sorts_keys: bool,
@@ -18,18 +18,18 @@ pub struct Layout {
 }
 
 impl Json {
-    pub fn to_json(&self) -> String {
+    pub(super) fn to_json(&self) -> String {
         Layout::default().format(self)
     }
 
     /// Returns a string unquoted, and any other value as JSON.
-    pub fn to_text(&self) -> String {
+    pub(super) fn to_text(&self) -> String {
         self.as_str().map_or_else(|| self.to_json(), str::to_owned)
     }
 }
 
 impl Layout {
-    pub fn format(&self, value: &Json) -> String {
+    pub(super) fn format(&self, value: &Json) -> String {
         let mut out = String::new();
         self.write(value, 0, &mut out);
         out
@@ -108,7 +108,7 @@ fn format_number(number: f64) -> String {
 }
 
 /// Decodes the escape that follows a backslash, and returns the text after it.
-pub fn unescape(text: &str) -> Option<(char, &str)> {
+pub(super) fn unescape(text: &str) -> Option<(char, &str)> {
     let Some(digits) = text.strip_prefix('u') else {
         return ESCAPES.iter().find_map(|(letter, c)| Some((*c, text.strip_prefix(*letter)?)));
     };
@@ -120,7 +120,7 @@ pub fn unescape(text: &str) -> Option<(char, &str)> {
 }
 
 /// A reader of the values in a text.
-pub struct Reader<'a> {
+pub(super) struct Reader<'a> {
     text: &'a str,
     pub rest: &'a str,
     /// The number of values read, at any depth.
@@ -128,19 +128,19 @@ pub struct Reader<'a> {
 }
 
 /// Parses a text that holds exactly one value.
-pub fn parse(text: &str) -> Result<Json, String> {
+pub(super) fn parse(text: &str) -> Result<Json, String> {
     let mut reader = Reader::new(text);
     let value = reader.read().unwrap_or_else(|| Err("Expected JSON value".to_owned()))?;
     reader.read().map_or(Ok(value), |_| Err("Unexpected extra JSON values".to_owned()))
 }
 
 impl<'a> Reader<'a> {
-    pub fn new(text: &'a str) -> Self {
+    pub(super) fn new(text: &'a str) -> Self {
         Self { text, rest: text.trim_start_matches('\u{feff}'), count: 0 }
     }
 
     /// Reads the next value; `None` at the end.
-    pub fn read(&mut self) -> Option<Result<Json, String>> {
+    pub(super) fn read(&mut self) -> Option<Result<Json, String>> {
         self.rest = Some(self.rest.trim_ascii_start()).filter(|rest| !rest.is_empty())?;
         Some(self.value(0))
     }

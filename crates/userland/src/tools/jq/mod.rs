@@ -15,7 +15,7 @@ mod value;
 mod yaml;
 mod yq;
 
-pub use yq::yq;
+pub(super) use yq::yq;
 
 use self::filter::Dialect;
 use self::json::{Layout, Reader};
@@ -132,7 +132,7 @@ fn read_inputs(
 }
 
 /// Implements `jq [FLAG]... FILTER [FILE]...`.
-pub fn jq(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn jq(call: &mut Call<'_>) -> ToolResult {
     let mut given: Vec<&str> = call.args.iter().map(Str::as_str).collect();
     let named = match named_arguments(call, &mut given) {
         Ok(named) => named,

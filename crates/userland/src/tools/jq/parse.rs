@@ -20,7 +20,11 @@ const YQ_PRECEDENCE: [&str; 9] =
 type ParseResult<T = Filter> = Result<T, String>;
 
 /// Parses a filter that may use the given variables.
-pub fn parse(text: &str, dialect: Dialect, variables: &[(Str, Json)]) -> ParseResult<JqProgram> {
+pub(super) fn parse(
+    text: &str,
+    dialect: Dialect,
+    variables: &[(Str, Json)],
+) -> ParseResult<JqProgram> {
     let mut parser = Parser {
         rest: text,
         dialect,

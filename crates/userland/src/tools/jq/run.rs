@@ -21,13 +21,13 @@ use super::value::{ITEM_BYTES, Json};
 use orrery_api::Str;
 use orrery_sim::budget::{Budget, Exceeded, check_depth, check_size};
 
-pub use builtins::BUILTINS;
+pub(super) use builtins::BUILTINS;
 
 /// The bytes of a value that cost one step to read or copy.
 const BYTES_PER_STEP: usize = 16;
 
 /// The reason a filter ends early.
-pub enum Stop {
+pub(super) enum Stop {
     /// An error that `try` catches.
     Error(Json),
     Break(Str),
@@ -48,11 +48,11 @@ impl From<String> for Stop {
     }
 }
 
-pub type Outcome<T = ()> = Result<T, Stop>;
+pub(super) type Outcome<T = ()> = Result<T, Stop>;
 
 /// A value, with its path from the root while paths are tracked.
 #[derive(Clone)]
-pub struct Item {
+pub(super) struct Item {
     pub value: Json,
     pub path: Option<Rc<Vec<Json>>>,
 }
@@ -65,7 +65,7 @@ impl From<Json> for Item {
 
 impl Item {
     /// Starts tracking paths at `value`.
-    pub fn root(value: Json) -> Self {
+    pub(super) fn root(value: Json) -> Self {
         Self { value, path: Some(Rc::default()) }
     }
 
@@ -91,7 +91,7 @@ impl<'p> Scope<'p> {
     }
 }
 
-pub struct Evaluator<'p> {
+pub(super) struct Evaluator<'p> {
     program: &'p JqProgram,
     /// The variables of the command line, and `$ENV`.
     globals: &'p [(Str, Json)],
@@ -111,19 +111,19 @@ fn for_each((items, end): (Vec<Item>, Outcome), each: &mut dyn FnMut(Item) -> Ou
 }
 
 impl<'p> Evaluator<'p> {
-    pub fn new(program: &'p JqProgram, globals: &'p [(Str, Json)]) -> Self {
+    pub(super) fn new(program: &'p JqProgram, globals: &'p [(Str, Json)]) -> Self {
         let (budget, inputs, position, stderr, now) = Default::default();
         Self { program, globals, budget, inputs, position, stderr, now }
     }
 
-    pub fn next_input(&mut self) -> Option<Json> {
+    pub(super) fn next_input(&mut self) -> Option<Json> {
         let (value, file, number) = self.inputs.pop_front()?;
         self.position = Some((file, number));
         Some(value)
     }
 
     /// Returns the program's outputs for one input, and how they ended.
-    pub fn run(&mut self, input: &Item) -> (Vec<Item>, Outcome) {
+    pub(super) fn run(&mut self, input: &Item) -> (Vec<Item>, Outcome) {
         self.outputs(&self.program.main, input, &Scope::default())
     }
 
@@ -136,7 +136,7 @@ impl<'p> Evaluator<'p> {
     }
 
     /// Charges for a pass over a whole value, and returns the steps.
-    pub fn read(&mut self, value: &Json) -> Outcome<usize> {
+    pub(super) fn read(&mut self, value: &Json) -> Outcome<usize> {
         let steps = 1 + value.size() / BYTES_PER_STEP;
         self.step(steps).map(|()| steps)
     }

@@ -10,10 +10,10 @@ use orrery_api::Str;
 use orrery_sim::SharedSort;
 
 /// The bytes charged for one item or entry. They are the same on every platform.
-pub const ITEM_BYTES: usize = 24;
+pub(super) const ITEM_BYTES: usize = 24;
 
 #[derive(Clone, Default)]
-pub enum Json {
+pub(super) enum Json {
     #[default]
     Null,
     Bool(bool),
@@ -25,7 +25,7 @@ pub enum Json {
 
 /// The items of an array, or the keys and values of an object.
 #[derive(Clone, Default)]
-pub struct Node {
+pub(super) struct Node {
     pub keys: Vec<Str>,
     pub items: Vec<Json>,
     size: usize,
@@ -33,12 +33,12 @@ pub struct Node {
 }
 
 impl Node {
-    pub fn position(&self, key: &str) -> Option<usize> {
+    pub(super) fn position(&self, key: &str) -> Option<usize> {
         self.keys.iter().position(|known| known == key)
     }
 
     /// Appends an item, with its key if this is an object.
-    pub fn push(&mut self, key: Option<Str>, item: Json) {
+    pub(super) fn push(&mut self, key: Option<Str>, item: Json) {
         self.size = self.size.saturating_add(key.as_ref().map_or(0, Str::len));
         self.keys.extend(key);
         self.items.push(Json::Null);
@@ -46,12 +46,12 @@ impl Node {
     }
 
     /// Takes an item out, to be put back.
-    pub fn take(&mut self, at: usize) -> Json {
+    pub(super) fn take(&mut self, at: usize) -> Json {
         self.size -= self.items[at].size();
         std::mem::take(&mut self.items[at])
     }
 
-    pub fn put(&mut self, at: usize, item: Json) {
+    pub(super) fn put(&mut self, at: usize, item: Json) {
         self.size = self.size.saturating_add(item.size());
         self.depth = self.depth.max(item.depth() + 1);
         self.items[at] = item;
@@ -83,14 +83,14 @@ impl From<String> for Json {
 }
 
 impl Json {
-    pub fn array(items: Vec<Self>) -> Self {
+    pub(super) fn array(items: Vec<Self>) -> Self {
         let mut node = Node::default();
         items.into_iter().for_each(|item| node.push(None, item));
         Self::Array(node.into())
     }
 
     /// Builds an object. A repeated key keeps its first place and gets its last value.
-    pub fn object(entries: Vec<(Str, Self)>) -> Self {
+    pub(super) fn object(entries: Vec<(Str, Self)>) -> Self {
         let mut order: Vec<usize> = (0..entries.len()).collect();
         order.shared_sort_by(|a, b| entries[*a].0.cmp(&entries[*b].0));
         let mut sources = vec![None; entries.len()];
@@ -105,61 +105,61 @@ impl Json {
     }
 
     /// Builds an object from keys that are separated by spaces, and their values.
-    pub fn record(keys: &str, values: Vec<Self>) -> Self {
+    pub(super) fn record(keys: &str, values: Vec<Self>) -> Self {
         Self::object(keys.split(' ').map(Str::from).zip(values).collect())
     }
 
-    pub fn node(&self) -> Option<&Node> {
+    pub(super) fn node(&self) -> Option<&Node> {
         if let Self::Array(node) | Self::Object(node) = self { Some(node) } else { None }
     }
 
     /// Returns the items of an array or the values of an object.
-    pub fn items(&self) -> &[Self] {
+    pub(super) fn items(&self) -> &[Self] {
         self.node().map_or(&[], |node| &node.items)
     }
 
-    pub fn entries(&self) -> Vec<(Str, Self)> {
+    pub(super) fn entries(&self) -> Vec<(Str, Self)> {
         let keys = self.node().into_iter().flat_map(|node| &node.keys);
         keys.cloned().zip(self.items().iter().cloned()).collect()
     }
 
-    pub fn sorted_entries(&self) -> Vec<(Str, Self)> {
+    pub(super) fn sorted_entries(&self) -> Vec<(Str, Self)> {
         let mut entries = self.entries();
         entries.shared_sort_by(|a, b| a.0.cmp(&b.0));
         entries
     }
 
     /// Returns the key or index of the item at `at`.
-    pub fn key(&self, at: usize) -> Self {
+    pub(super) fn key(&self, at: usize) -> Self {
         let key = self.node().and_then(|node| node.keys.get(at));
         key.map_or(at.into(), |key| Self::Text(key.clone()))
     }
 
-    pub fn get(&self, key: &str) -> Option<&Self> {
+    pub(super) fn get(&self, key: &str) -> Option<&Self> {
         self.items().get(self.node()?.position(key)?)
     }
 
-    pub fn as_str(&self) -> Option<&str> {
+    pub(super) fn as_str(&self) -> Option<&str> {
         if let Self::Text(text) = self { Some(text) } else { None }
     }
 
-    pub fn as_number(&self) -> Option<f64> {
+    pub(super) fn as_number(&self) -> Option<f64> {
         if let Self::Number(number) = self { Some(*number) } else { None }
     }
 
-    pub fn is_true(&self) -> bool {
+    pub(super) fn is_true(&self) -> bool {
         !matches!(self, Self::Null | Self::Bool(false))
     }
 
     /// Returns the bytes that it would take without sharing.
-    pub fn size(&self) -> usize {
+    pub(super) fn size(&self) -> usize {
         match self.node() {
             Some(node) => node.size.saturating_add(node.items.len() * ITEM_BYTES),
             None => self.as_str().map_or(0, str::len),
         }
     }
 
-    pub fn depth(&self) -> usize {
+    pub(super) fn depth(&self) -> usize {
         self.node().map_or(0, |node| node.depth)
     }
 
@@ -174,12 +174,12 @@ impl Json {
         }
     }
 
-    pub fn type_name(&self) -> &'static str {
+    pub(super) fn type_name(&self) -> &'static str {
         ["null", "boolean", "number", "string", "array", "object"][self.rank()]
     }
 
     /// Returns the value or, if it is large, only its start.
-    pub fn abbreviated(&self) -> Self {
+    pub(super) fn abbreviated(&self) -> Self {
         let start = |text: &str| Str::from(&text[..text.floor_char_boundary(32)]);
         match self {
             Self::Text(text) => Self::Text(start(text)),
@@ -199,7 +199,7 @@ impl Json {
     }
 
     /// Returns the type and the start of the value, as error messages show them.
-    pub fn describe(&self) -> String {
+    pub(super) fn describe(&self) -> String {
         let text = self.abbreviated().to_json();
         match text.len() {
             ..15 => format!("{} ({text})", self.type_name()),
@@ -207,7 +207,7 @@ impl Json {
         }
     }
 
-    pub fn compare(&self, other: &Self) -> Ordering {
+    pub(super) fn compare(&self, other: &Self) -> Ordering {
         match (self, other) {
             (Self::Bool(a), Self::Bool(b)) => a.cmp(b),
             (Self::Number(a), Self::Number(b)) => (a + 0.0).total_cmp(&(b + 0.0)),

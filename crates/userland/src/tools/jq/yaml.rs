@@ -10,7 +10,7 @@ use orrery_sim::budget::BYTES_MAX;
 
 /// The documents that have been read, as far as they affect the output.
 #[derive(Default)]
-pub struct Yaml {
+pub(super) struct Yaml {
     /// The source text of each value that fits on one line, by its key and its JSON.
     spellings: BTreeMap<String, String>,
     /// The number of `#` in the sources that are not part of a string.
@@ -38,7 +38,7 @@ fn source<'a>(lines: &[&'a str], Span { from, to }: Span) -> Option<&'a str> {
 
 impl Yaml {
     /// Parses the documents of a text.
-    pub fn read(&mut self, text: &str) -> Result<Vec<Json>, String> {
+    pub(super) fn read(&mut self, text: &str) -> Result<Vec<Json>, String> {
         let (documents, error) = manifest::read_with_strict_booleans(text);
         if let Some(error) = error {
             return Err(format!("yaml: line {}: {}", error.at.from.line, error.problem));
@@ -105,7 +105,7 @@ impl Yaml {
     }
 
     /// Returns what the output loses of the sources, if anything.
-    pub fn losses(&self) -> Option<&'static str> {
+    pub(super) fn losses(&self) -> Option<&'static str> {
         match (self.comment_marks > 0, self.has_anchors) {
             (true, true) => Some("comments and anchors"),
             (true, false) => Some("comments"),
@@ -115,7 +115,7 @@ impl Yaml {
     }
 
     /// Formats a document that was found under `key`.
-    pub fn format(&self, value: &Json, key: &str) -> String {
+    pub(super) fn format(&self, value: &Json, key: &str) -> String {
         let mut out = String::new();
         self.write(value, key, 0, &mut out);
         out

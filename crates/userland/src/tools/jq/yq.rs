@@ -16,7 +16,7 @@ use orrery_api::Str;
 use orrery_sim::support::Table;
 
 /// Implements `yq [eval] [FLAG]... [EXPRESSION] [FILE]...`.
-pub fn yq(call: &mut Call<'_>) -> ToolResult {
+pub(crate) fn yq(call: &mut Call<'_>) -> ToolResult {
     let given: Vec<&str> = call.args.iter().map(Str::as_str).collect();
     let (message, code) =
         match Flags::new("yq", &[Table::of(SUPPORT, "yq")], Style::Pflag).parse(&given) {

@@ -11,7 +11,7 @@ use super::{Call, ToolResult};
 use crate::files::{FileKind, FsError};
 
 /// Implements `sed [OPTION]... SCRIPT [FILE]...`.
-pub fn sed(call: &mut Call<'_>) -> ToolResult {
+pub(super) fn sed(call: &mut Call<'_>) -> ToolResult {
     let args = call.options;
     let (mut operands, mut parts) = (args.operands.clone(), Vec::new());
     for (flag, value) in &args.flags {

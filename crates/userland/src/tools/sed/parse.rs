@@ -10,14 +10,14 @@ use orrery_sim::budget::Budget;
 /// The bytes charged for a command, besides its text.
 const COMMAND_BYTES: usize = 1024;
 
-pub struct SedCommand {
+pub(super) struct SedCommand {
     pub from: Option<Address>,
     pub to: Option<Address>,
     pub is_negated: bool,
     pub action: Action,
 }
 
-pub enum Address {
+pub(super) enum Address {
     Line(usize),
     Last,
     Matching(Regex),
@@ -27,7 +27,7 @@ pub enum Address {
     Following(usize),
 }
 
-pub enum Action {
+pub(super) enum Action {
     /// A command without an argument, by its letter.
     Plain(char),
     /// `{`, with the index of the command after its block.
@@ -44,7 +44,7 @@ pub enum Action {
 
 impl SedCommand {
     /// Returns whether the command depends on the existence of another line of input.
-    pub fn looks_ahead(&self) -> bool {
+    pub(super) fn looks_ahead(&self) -> bool {
         matches!(self.action, Action::Plain('n' | 'N'))
             || [&self.from, &self.to].iter().any(|it| matches!(it, Some(Address::Last)))
     }
@@ -53,7 +53,7 @@ impl SedCommand {
 type Read<'a> = &'a dyn Fn(&str) -> Result<Str, FsError>;
 
 /// Parses a script. An error has the number of characters read and the reason.
-pub fn parse(
+pub(super) fn parse(
     text: &str,
     extended: bool,
     read: Read<'_>,

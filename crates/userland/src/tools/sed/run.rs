@@ -17,7 +17,7 @@ enum End {
 }
 
 #[derive(Default)]
-pub struct Editor<'a> {
+pub(super) struct Editor<'a> {
     script: &'a [SedCommand],
     is_quiet: bool,
     terminator: char,
@@ -42,12 +42,12 @@ pub struct Editor<'a> {
 }
 
 impl<'a> Editor<'a> {
-    pub fn new(script: &'a [SedCommand], is_quiet: bool, terminator: char) -> Self {
+    pub(super) fn new(script: &'a [SedCommand], is_quiet: bool, terminator: char) -> Self {
         Self { script, is_quiet, terminator, ..Self::default() }
     }
 
     /// Edits `texts` as one input, and returns the output.
-    pub fn edit(&mut self, texts: &[&'a str]) -> Result<String, Exceeded> {
+    pub(super) fn edit(&mut self, texts: &[&'a str]) -> Result<String, Exceeded> {
         let lines = texts.iter().flat_map(|text| text.split_inclusive(self.terminator));
         (self.lines, self.number) = (lines.rev().collect(), 0);
         let starts_at_zero =

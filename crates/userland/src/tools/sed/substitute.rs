@@ -3,7 +3,7 @@
 use crate::regex::{Groups, Regex};
 use orrery_sim::budget::{Budget, Exceeded, check_size};
 
-pub struct Substitution {
+pub(super) struct Substitution {
     pub regex: Regex,
     /// The replacement, with its references and case conversions.
     pub with: String,
@@ -15,7 +15,11 @@ pub struct Substitution {
 
 impl Substitution {
     /// Returns the new line, or `None` if nothing is replaced.
-    pub fn apply(&self, line: &str, budget: &mut Budget) -> Result<Option<String>, Exceeded> {
+    pub(super) fn apply(
+        &self,
+        line: &str,
+        budget: &mut Budget,
+    ) -> Result<Option<String>, Exceeded> {
         budget.step(self.regex.steps(line))?;
         let (mut out, mut copied) = (String::new(), None);
         let count = if self.is_global { usize::MAX } else { 1 };

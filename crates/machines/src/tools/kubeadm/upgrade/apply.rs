@@ -29,7 +29,7 @@ const RBAC_OUTPUT: &str = "[upgrade/bootstrap-token] Configuring bootstrap token
 const DRY_RUN_END: &str = "[upgrade/successful] Finished dryrunning successfully!\n";
 
 /// Runs a phase of `kubeadm upgrade apply` or `kubeadm upgrade node`.
-pub fn run_phase(
+pub(super) fn run_phase(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,
@@ -70,7 +70,7 @@ pub fn run_phase(
 }
 
 /// Appends a phase of the current command, unless it is skipped.
-pub fn step(script: Script, words: &[&str], parsed: &KubeadmArgs<'_>) -> Script {
+pub(super) fn step(script: Script, words: &[&str], parsed: &KubeadmArgs<'_>) -> Script {
     match words {
         [name, ..] if parsed.skips(name) => script,
         _ => script.phase(&[&["upgrade", parsed.words[1], "phase"], words].concat(), parsed),
@@ -78,7 +78,7 @@ pub fn step(script: Script, words: &[&str], parsed: &KubeadmArgs<'_>) -> Script 
 }
 
 /// Appends the upgrade of each control plane component, under a heading.
-pub fn control_plane(
+pub(super) fn control_plane(
     mut script: Script,
     (heading, version): (&str, &str),
     parsed: &KubeadmArgs<'_>,
@@ -102,7 +102,7 @@ pub fn control_plane(
 }
 
 /// Ends a dry run, which would upgrade the control plane to `version` if there is one.
-pub fn finish_dry_run(script: Script, version: Option<&str>) -> ToolResult {
+pub(super) fn finish_dry_run(script: Script, version: Option<&str>) -> ToolResult {
     let line = version.map(|it| {
         format!(
             "[dryrun] Would upgrade your static Pod-hosted control plane to version \"v{it}\"\n"
@@ -112,7 +112,7 @@ pub fn finish_dry_run(script: Script, version: Option<&str>) -> ToolResult {
 }
 
 /// Runs `kubeadm upgrade apply VERSION`.
-pub fn run(
+pub(super) fn run(
     version: &str,
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,

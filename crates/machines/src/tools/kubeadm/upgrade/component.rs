@@ -14,7 +14,7 @@ use orrery_api::{Resource, quote};
 use orrery_userland::files::Entry;
 
 /// The components in upgrade order, each with its certificates.
-pub const ALL: [(&str, &[&str]); 4] = [
+pub(super) const ALL: [(&str, &[&str]); 4] = [
     ("etcd", &["etcd-server", "etcd-peer", "etcd-healthcheck-client"]),
     (
         "kube-apiserver",
@@ -30,7 +30,7 @@ fn image_tag(name: &str, version: &str) -> String {
 }
 
 /// Returns a component's current manifest and its manifest for `version`.
-pub fn manifests(
+pub(super) fn manifests(
     name: &str,
     version: &str,
     info: &MachineInfo,
@@ -42,7 +42,7 @@ pub fn manifests(
 }
 
 /// Replaces a component's manifest, and waits until its pod runs the new image.
-pub fn upgrade(
+pub(super) fn upgrade(
     name: &str,
     (version, stamp): (&str, &str),
     parsed: &KubeadmArgs<'_>,
@@ -98,7 +98,7 @@ pub fn upgrade(
 }
 
 /// Appends a wait of up to five minutes until a component runs the image for `version`.
-pub fn wait_for_component(script: Script, name: &str, version: &str) -> Script {
+pub(crate) fn wait_for_component(script: Script, name: &str, version: &str) -> Script {
     let failure = Script::default().fail(&format!(
         "error execution phase control-plane: {name} did not start within 5m0s; the rollback to the \
          old manifest is not simulated"
@@ -121,7 +121,7 @@ fn backup_etcd(stamp: &str) -> [Effect; 3] {
 }
 
 /// Returns whether a component's pod is running with the image for `version`.
-pub fn is_ready(name: &str, version: &str, ctx: &MachineContext<'_>) -> bool {
+pub(super) fn is_ready(name: &str, version: &str, ctx: &MachineContext<'_>) -> bool {
     let pod = get_object(Resource::PODS, "kube-system", &format!("{name}-{}", ctx.hostname), ctx);
     let Some(pod) = pod else { return false };
     let containers = pod.at_path(&["spec", "containers"]).items();

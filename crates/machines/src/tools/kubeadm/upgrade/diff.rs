@@ -9,7 +9,7 @@ use crate::tools::kubeadm::{
 };
 
 /// Runs `kubeadm upgrade diff VERSION`.
-pub fn run(
+pub(super) fn run(
     version: &str,
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,

@@ -10,8 +10,8 @@ mod node;
 mod plan;
 mod state;
 
-pub use component::wait_for_component;
-pub use state::resolve_version;
+pub(super) use component::wait_for_component;
+pub(super) use state::resolve_version;
 
 use super::{
     Effect, KubeadmArgs, MachineContext, Script, ToolResult, connection_refused,
@@ -28,7 +28,7 @@ const TMP_DIR: &str = "/etc/kubernetes/tmp";
 const KUBELET_CONFIG: &str = "/var/lib/kubelet/config.yaml";
 
 /// Runs `kubeadm upgrade COMMAND`.
-pub fn run(
+pub(super) fn run(
     words: &[&str],
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,

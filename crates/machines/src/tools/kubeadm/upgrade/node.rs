@@ -12,7 +12,10 @@ use orrery_api::quote;
 use orrery_sim::Duration;
 
 /// Runs `kubeadm upgrade node`.
-pub fn run(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+pub(super) fn run(
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, String> {
     if ctx.files.entry("/etc/kubernetes/kubelet.conf").is_err() {
         return Err("couldn't create a Kubernetes client from file \"/etc/kubernetes/kubelet.conf\": \
                     failed to load admin kubeconfig: open /etc/kubernetes/kubelet.conf: no such file or \

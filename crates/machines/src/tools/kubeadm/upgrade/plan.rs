@@ -23,7 +23,7 @@ const STATES: &str = "\nThe table below shows the current state of component con
     kubelet.config.k8s.io     v1beta1           v1beta1             no\n";
 
 /// Runs `kubeadm upgrade plan [VERSION]`.
-pub fn run(
+pub(super) fn run(
     wanted: Option<&str>,
     parsed: &KubeadmArgs<'_>,
     ctx: &MachineContext<'_>,

@@ -16,12 +16,12 @@ const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";
 const MANIFESTS: [&str; 3] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 
 /// Returns the tag of an image reference.
-pub fn tag(image: &str) -> &str {
+pub(super) fn tag(image: &str) -> &str {
     image.rsplit_once(':').map_or("", |(_, tag)| tag)
 }
 
 /// Returns the node name and image tag of each pod of a control plane component.
-pub fn components(name: &str, ctx: &MachineContext<'_>) -> Vec<(String, String)> {
+pub(super) fn components(name: &str, ctx: &MachineContext<'_>) -> Vec<(String, String)> {
     let pods = (ctx.objects)(Resource::PODS).into_iter().flat_map(|all| all.iter());
     let is_component_pod = |pod: &Value| {
         pod.at_path(&["metadata", "labels", "component"]).text() == name
@@ -40,7 +40,7 @@ pub fn components(name: &str, ctx: &MachineContext<'_>) -> Vec<(String, String)>
 }
 
 /// Returns the name and kubelet version of each node.
-pub fn kubelets(ctx: &MachineContext<'_>) -> Vec<(String, String)> {
+pub(super) fn kubelets(ctx: &MachineContext<'_>) -> Vec<(String, String)> {
     let nodes = (ctx.objects)(Resource::NODES).into_iter().flat_map(|all| all.iter());
     let version = |node: Value| {
         let version = node.at_path(&["status", "nodeInfo", "kubeletVersion"]).text().to_owned();
@@ -52,7 +52,7 @@ pub fn kubelets(ctx: &MachineContext<'_>) -> Vec<(String, String)> {
 }
 
 /// Returns the CoreDNS image tag.
-pub fn dns_version(ctx: &MachineContext<'_>) -> String {
+pub(super) fn dns_version(ctx: &MachineContext<'_>) -> String {
     let deployment = get_object(Resource::DEPLOYMENTS, "kube-system", "coredns", ctx);
     let deployment = deployment.unwrap_or_default();
     let containers = deployment.at_path(&["spec", "template", "spec", "containers"]);
@@ -61,7 +61,7 @@ pub fn dns_version(ctx: &MachineContext<'_>) -> String {
 }
 
 /// Returns the version in the ClusterConfiguration, such as `1.36.2`.
-pub fn cluster_version(ctx: &MachineContext<'_>) -> String {
+pub(super) fn cluster_version(ctx: &MachineContext<'_>) -> String {
     configured_version(&cluster_configuration(ctx))
 }
 
@@ -112,7 +112,10 @@ fn failures(ctx: &MachineContext<'_>) -> Vec<CheckFailure> {
 /// # Errors
 ///
 /// The inner result is the full report if a check that is not ignored fails.
-pub fn check_health(ignored: &[&str], ctx: &MachineContext<'_>) -> (u64, Result<String, String>) {
+pub(super) fn check_health(
+    ignored: &[&str],
+    ctx: &MachineContext<'_>,
+) -> (u64, Result<String, String>) {
     let failures = failures(ctx);
     let is_stuck = failures.iter().any(|(name, _)| name == "CreateJob");
     (if is_stuck { 60 } else { 3 }, preflight::report(failures.into_iter(), ignored))
@@ -123,7 +126,7 @@ pub fn check_health(ignored: &[&str], ctx: &MachineContext<'_>) -> (u64, Result<
 /// # Errors
 ///
 /// Fails if the version is malformed or too old for this kubeadm.
-pub fn resolve_version(text: &str, ctx: &MachineContext<'_>) -> Result<String, String> {
+pub(crate) fn resolve_version(text: &str, ctx: &MachineContext<'_>) -> Result<String, String> {
     let local_version = kubeadm_version(ctx);
     let plain = text.strip_prefix('v').unwrap_or(text);
     let parts = plain.split(['-', '+']).next().unwrap_or_default();
@@ -155,7 +158,7 @@ pub fn resolve_version(text: &str, ctx: &MachineContext<'_>) -> Result<String, S
 /// # Errors
 ///
 /// Lists the violated version skew rules.
-pub fn enforce_version_policies(
+pub(super) fn enforce_version_policies(
     target: &str,
     cluster: &str,
     local_version: &str,

@@ -3,7 +3,7 @@
 use super::{AwkInterpreter, Expr, ITEM_BYTES, Val};
 
 /// An operand of `awk`.
-pub enum Input<'a> {
+pub(crate) enum Input<'a> {
     /// The name and text of a file.
     File(&'a str, &'a str),
     /// `NAME=VALUE`, which takes effect when the files before it have been read.
@@ -12,7 +12,7 @@ pub enum Input<'a> {
 
 /// The destination of a text.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Output {
+pub(crate) enum Output {
     Stdout,
     Stderr,
     /// A file, and whether the text is appended to it.

@@ -6,7 +6,7 @@ use super::{Evaluator, Outcome, Stop};
 use orrery_sim::SharedSort;
 
 /// The builtins that are written in Rust, with their numbers of arguments.
-pub const BUILTINS: &str = "empty/0 inputs/0 path/1 limit/2 recurse/1 walk/1 range/3 getpath/1 \
+pub(crate) const BUILTINS: &str = "empty/0 inputs/0 path/1 limit/2 recurse/1 walk/1 range/3 getpath/1 \
     type/0 length/0 keys_unsorted/0 has/1 error/0 add/0 setpath/2 delpaths/1 _group/1 _indices/1 \
     contains/1 floor/0 ceil/0 round/0 trunc/0 sqrt/0 pow/2 $ENV/0 now/0 input/0 input_filename/0 \
     filename/0 di/0 debug/0 stderr/0 halt_error/1 tonumber/0 fromjson/0 utf8bytelength/0 \

@@ -9,7 +9,7 @@ use super::{BYTES_PER_STEP, Evaluator, Item, Outcome, Scope, Stop, for_each};
 use orrery_sim::SharedSort;
 use orrery_sim::budget::{check_depth, check_size};
 
-pub fn is_assignment(operator: &str) -> bool {
+pub(super) fn is_assignment(operator: &str) -> bool {
     operator.ends_with('=') && !matches!(operator, "==" | "!=" | "<=" | ">=")
 }
 
@@ -35,13 +35,13 @@ fn cannot_index(target: &Json, key: &Json) -> Stop {
     format!("Cannot index {} with {key}", target.type_name()).into()
 }
 
-pub fn items_of(value: &Json) -> Outcome<&[Json]> {
+pub(super) fn items_of(value: &Json) -> Outcome<&[Json]> {
     let node = value.node().ok_or_else(|| format!("Cannot iterate over {}", value.describe()))?;
     Ok(&node.items)
 }
 
 /// Returns the path of an item, which fails for a computed value.
-pub fn path_of(item: &Item) -> Outcome<&[Json]> {
+pub(super) fn path_of(item: &Item) -> Outcome<&[Json]> {
     let invalid =
         || format!("Invalid path expression with result {}", item.value.abbreviated().to_json());
     Ok(item.path.as_ref().ok_or_else(invalid)?)
