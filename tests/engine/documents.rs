@@ -93,3 +93,24 @@ fn new_keywords_mean_the_same_as_the_old_ones() {
         assert_eq!(parse(&script.replace(old, new)), parse(script), "{new}");
     }
 }
+
+#[test]
+fn sessions_are_written_with_the_current_keywords() {
+    let old = "nodes 2\nnode extra rented=no\nbegan 1767603000s\n\
+               worsen node-1 node-2 loss=10%\nwait 1s\n\
+               mend node-1 node-2\nmend node-1 nowhere anyway\nmend all\nwait 1s\n";
+    let session = super::helpers::run_script(old);
+    let (script, _) =
+        orrery::scenario::Script::parse("told 0 6s First\naside <<EOF\nwait 1s\nEOF\n");
+    let workspace = orrery::scenario::Workspace { beats: script.beats, ..script.desk };
+    let saved = orrery::scenario::write(&session, &workspace, orrery::scenario::OpenPosition::Here);
+    let words: Vec<&str> = saved.split([' ', '\n', '=']).collect();
+    for new in ["provisioned", "started", "degrade", "heal", "optional", "beat-at", "stash"] {
+        assert!(words.contains(&new), "{new} is not in\n{saved}");
+    }
+    for old in ["rented", "began", "worsen", "mend", "anyway", "told", "aside"] {
+        assert!(!words.contains(&old), "{old} is in\n{saved}");
+    }
+    let opened = super::helpers::run_script(&saved);
+    assert_eq!(opened.cluster().record_hash(), session.cluster().record_hash());
+}

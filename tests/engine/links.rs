@@ -11,6 +11,7 @@ use orrery::sim::Duration;
 use orrery_testkit::checkout;
 
 use super::helpers::{advance, run, run_script};
+use super::record_hashes::{Hashes, assert_unchanged};
 
 /// Returns the name, script and checks of each stored link.
 fn stored_links() -> Vec<(String, String, String)> {
@@ -60,6 +61,7 @@ fn screen(session: &Session) -> String {
 
 #[test]
 fn stored_links_open_to_their_state() {
+    let mut hashes = Hashes::new();
     for (name, script, checks) in stored_links() {
         assert_plays(&name, &format!("{script}{checks}"));
         // This also asserts that the page's way of opening a link gives the same record.
@@ -67,7 +69,9 @@ fn stored_links_open_to_their_state() {
         crate::wasm_cases::write(&format!("link-{name}"), &session, &link::write(&script));
         // A migrated session saves and opens as an ordinary one.
         assert_plays(&name, &format!("{}{checks}", save(&session)));
+        hashes.insert(name, session.cluster().record_hash());
     }
+    assert_unchanged("links", &hashes);
 }
 
 #[test]

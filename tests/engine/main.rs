@@ -27,6 +27,7 @@ mod options;
 mod raft_conform;
 mod raft_differential;
 mod raft_simulation;
+mod record_hashes;
 mod replay;
 mod scenarios;
 mod scheduler_conform;
