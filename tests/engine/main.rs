@@ -1,6 +1,7 @@
 //! Native integration tests of the whole engine, through its public API.
 
 mod applications;
+mod architecture;
 mod bootstrap;
 mod cloud_simulation;
 mod cluster_simulation;

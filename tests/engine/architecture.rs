@@ -1,0 +1,201 @@
+//! Holds `ARCHITECTURE.md` and `docs/library.md` against the crates and the library's source.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+
+use orrery_testkit::checkout;
+
+use super::tidy::walk;
+
+type Names = BTreeSet<String>;
+
+/// Dependencies that no source names: they only unify features.
+const FEATURES_ONLY: &str = "workspace-hack";
+/// Crates that only tests use, which the diagram leaves out.
+const FOR_TESTS: [&str; 2] = ["testkit", FEATURES_ONLY];
+
+fn read(path: &str) -> String {
+    fs::read_to_string(checkout().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
+}
+
+fn crates() -> Names {
+    let entries = fs::read_dir(checkout().join("crates")).unwrap();
+    entries.map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect()
+}
+
+/// Returns the keys of those tables of a package's manifest whose names are wanted.
+fn dependencies(dir: &str, is_wanted: impl Fn(&str) -> bool) -> Names {
+    let manifest = read(&format!("{dir}/Cargo.toml"));
+    let tables = manifest.split("\n[").filter_map(|table| table.split_once("]\n"));
+    let lines = tables.filter(|(name, _)| is_wanted(name)).flat_map(|(_, body)| body.lines());
+    let keys = lines.filter(|line| line.starts_with(char::is_lowercase));
+    keys.map(|line| line.split(['.', ' ']).next().unwrap().to_owned()).collect()
+}
+
+/// Returns the Rust source below some directories.
+fn source(dirs: &[&str]) -> String {
+    let mut all = String::new();
+    for dir in dirs {
+        walk(&checkout().join(dir), dir, &mut |path, text| {
+            all += if path.ends_with(".rs") { text } else { "" };
+        });
+    }
+    all
+}
+
+/// Returns the crates that each crate uses, and those that the page uses.
+fn graph() -> BTreeMap<String, Names> {
+    let shown = crates().into_iter().filter(|name| !FOR_TESTS.contains(&name.as_str()));
+    let dirs = shown.map(|name| (format!("crates/{name}"), name));
+    let edges = dirs.chain([("page".into(), "page".into())]).map(|(dir, name)| {
+        let all =
+            dependencies(&dir, |table| table.ends_with("dependencies") && !table.contains("dev-"));
+        (name, all.iter().filter_map(|it| it.strip_prefix("orrery-")).map(Into::into).collect())
+    });
+    edges.collect()
+}
+
+fn reaches(graph: &BTreeMap<String, Names>, from: &str, to: &str) -> bool {
+    let (mut seen, mut open) = (Names::new(), vec![from]);
+    while let Some(name) = open.pop() {
+        let used = graph.get(name).into_iter().flatten();
+        open.extend(used.filter(|it| seen.insert((*it).clone())).map(String::as_str));
+    }
+    seen.contains(to)
+}
+
+#[test]
+fn the_diagram_shows_the_dependencies_of_the_crates() {
+    let (graph, mut diagram) = (graph(), String::from("flowchart TD\n"));
+    for (name, used) in &graph {
+        let direct = used.iter().filter(|to| !used.iter().any(|via| reaches(&graph, via, to)));
+        let direct: Vec<&str> = direct.map(String::as_str).collect();
+        if !direct.is_empty() {
+            diagram += &format!("  {name} --> {}\n", direct.join(" & "));
+        }
+    }
+    let page = read("ARCHITECTURE.md");
+    let (before, rest) = page.split_once("```mermaid\n").expect("a diagram");
+    let (shown, after) = rest.split_once("```").unwrap();
+    if std::env::var_os("ORRERY_REWRITE").is_some() {
+        let page = format!("{before}```mermaid\n{diagram}```{after}");
+        return fs::write(checkout().join("ARCHITECTURE.md"), page).unwrap();
+    }
+    assert_eq!(shown, diagram, "rewrite it with ORRERY_REWRITE=1 cargo test architecture");
+}
+
+#[test]
+fn no_crate_uses_what_it_must_not_know() {
+    let graph = graph();
+    for (from, to) in [
+        ("kubectl", "raft"),
+        ("presenter", "bench"),
+        ("diagnosis", "widgets"),
+        ("player", "widgets"),
+        ("cluster", "view"),
+        ("page", "cluster"),
+    ] {
+        assert!(!reaches(&graph, from, to), "{from} depends on {to}");
+    }
+    assert!(!graph["diagnosis"].contains("view"));
+}
+
+#[test]
+fn each_crate_is_marked_as_boundary_or_internal() {
+    let page = read("ARCHITECTURE.md");
+    for name in crates() {
+        let heading = format!("#### `{name}`\n\n");
+        let (_, text) = page.split_once(&heading).unwrap_or_else(|| panic!("{name} is missing"));
+        let is_marked = text.starts_with("**API boundary.**") || text.starts_with("**Internal.**");
+        assert!(is_marked, "{name} is not marked");
+    }
+}
+
+#[test]
+fn every_dependency_is_used() {
+    let of_crates = crates().into_iter().filter(|name| name != FEATURES_ONLY);
+    let mut packages: Vec<_> = of_crates.map(|name| format!("crates/{name}")).collect();
+    packages.extend([".".into(), "page".into()]);
+    let mut unused = Vec::new();
+    for dir in packages {
+        let source = match dir.as_str() {
+            "." => source(&["src", "tests/engine", "tests/released"]) + &read("build.rs"),
+            "page" => source(&["page/src", "tests/web"]),
+            // Its tests include a file of `testkit`.
+            "crates/api" => source(&["crates/api", "crates/testkit"]),
+            dir => source(&[dir]),
+        };
+        let words: BTreeSet<&str> =
+            source.split(|c: char| !c.is_alphanumeric() && c != '_').collect();
+        let is_table =
+            |name: &str| name.ends_with("dependencies") && !name.starts_with("workspace");
+        for name in dependencies(&dir, is_table) {
+            let in_code = name.replace("md-5", "md5").replace('-', "_");
+            if !name.ends_with(FEATURES_ONLY) && !words.contains(in_code.as_str()) {
+                unused.push(format!("{dir}: {name}"));
+            }
+        }
+    }
+    assert!(unused.is_empty(), "unused dependencies:\n{}", unused.join("\n"));
+}
+
+/// Returns the names in the last cell of a row of `docs/library.md`.
+fn listed(row: &str) -> Names {
+    let page = read("docs/library.md");
+    let line = page.lines().rfind(|line| line.starts_with(&format!("| `{row}` |"))).unwrap();
+    let cell = line.trim_end_matches('|').rsplit('|').next().unwrap();
+    cell.split('`').skip(1).step_by(2).map(Into::into).collect()
+}
+
+/// Returns the lines that declare a public item and are not `#[doc(hidden)]`, each with the rest of
+/// the source.
+fn documented(source: &str, indent: &str) -> Vec<String> {
+    let lines: Vec<&str> = source.lines().collect();
+    let is_hidden = |at: usize| {
+        let attributes = lines[..at].iter().rev().take_while(|it| it.trim().starts_with("#["));
+        attributes.into_iter().any(|it| it.contains("doc(hidden)"))
+    };
+    let public = (0..lines.len()).filter(|at| lines[*at].starts_with(&format!("{indent}pub ")));
+    public.filter(|at| !is_hidden(*at)).map(|at| lines[at..].join(" ").trim().to_owned()).collect()
+}
+
+/// Returns the names that an item declares or re-exports.
+fn names(item: &str) -> Vec<String> {
+    match item.strip_prefix("pub use ") {
+        Some(tree) => {
+            let leaves = tree.split(';').next().unwrap().rsplit("::").next().unwrap();
+            let names = leaves.split(['{', '}', ',', ' ']).filter(|name| !name.is_empty());
+            names.map(Into::into).collect()
+        }
+        None if item.starts_with("pub mod ") => Vec::new(),
+        None => {
+            let head = item.split(['(', '<', '{']).next().unwrap();
+            vec![head.split_whitespace().last().unwrap().to_owned()]
+        }
+    }
+}
+
+#[test]
+fn the_library_documents_only_what_the_manual_lists() {
+    for (module, file, indent) in [
+        ("api", "api", ""),
+        ("cluster", "cluster", ""),
+        ("etcd::raft", "etcd", "    "),
+        ("manifest", "manifest", ""),
+        ("scenario", "scenario", ""),
+        ("scenario::link", "scenario", "    "),
+        ("serve", "serve/mod", ""),
+        ("sim", "sim", ""),
+        ("timeline", "timeline", ""),
+    ] {
+        let items = documented(&read(&format!("src/{file}.rs")), indent);
+        assert_eq!(items.iter().flat_map(|it| names(it)).collect::<Names>(), listed(module));
+    }
+    let cluster = source(&["crates/cluster/src"]);
+    for name in ["Cluster", "Session"] {
+        let header = format!("\nimpl {name} {{\n");
+        let blocks = cluster.split(&header).skip(1).map(|it| it.split("\n}\n").next().unwrap());
+        let methods = blocks.flat_map(|block| documented(block, "    "));
+        assert_eq!(methods.flat_map(|it| names(&it)).collect::<Names>(), listed(name));
+    }
+}
