@@ -450,20 +450,20 @@ mod tests {
         let small = Machine { cpu: "2".into(), memory: "4Gi".into(), ..Machine::new("") };
         config.workers = group(500, &small, 3);
         let text = "cluster kubeadm\nmasters 5\nnodes 500 cpu=2 memory=4Gi zones=3\n\
-                    began 1800000000.5s\nseed 1\n";
+                    started 1800000000.5s\nseed 1\n";
         check(&config, text);
         config.workers.truncate(1);
         let mut other = Config { version: "1.35.4".into(), has_network: false, ..config.clone() };
         other.workers[0].has_joined = false;
         let text = "cluster kubeadm version=1.35.4 cni=no\nmasters 5\nnodes 1 cpu=2 memory=4Gi joined=no \
-                    zones=1\nbegan 1800000000.5s\nseed 1\n";
+                    zones=1\nstarted 1800000000.5s\nseed 1\n";
         check(&other, text);
         (config.masters, config.named) = (2, vec!["cp-a".into(), "cp b".into()]);
         config.workers[0].labels = vec![("a/b".into(), "".into()), ("odd".into(), "x =y".into())];
         config.workers[0].taints = vec![("gpu".into(), "".into(), "NoSchedule".into())];
         config.workers[0].pods = 20;
         let text = "cluster kubeadm\nmaster cp-a\nmaster cp%20b\nnode node-1 cpu=2 memory=4Gi pods=20 label:a/b=% \
-                    label:odd=x%20=y taint:gpu=%:NoSchedule\nbegan 1800000000.5s\nseed 1\n";
+                    label:odd=x%20=y taint:gpu=%:NoSchedule\nstarted 1800000000.5s\nseed 1\n";
         check(&config, text);
     }
 }
