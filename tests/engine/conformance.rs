@@ -11,7 +11,7 @@ use orrery::scenario::{self, Action, Script, Transcript, normalise};
 use super::helpers::{run, run_script};
 use super::known_failures::{self, Differences};
 use orrery::sim::SharedSort;
-use orrery_testkit::recordings;
+use orrery_testkit::{checkout, recordings};
 
 #[test]
 fn kubectl_output_matches_the_recordings() {
@@ -49,6 +49,40 @@ fn machines_follow_installation_guides() {
 #[test]
 fn add_ons_honor_or_report_their_options() {
     compare("found/cluster");
+}
+
+/// The expectations are model-labelled, from the tools' and upstream's documentation.
+#[test]
+fn requests_take_time_and_use_connections() {
+    compare("found/load");
+}
+
+/// Plays each script that has a line `# accept LOW HIGH` with five seeds. The median of the number
+/// that it prints last must be in that range. Where a real cluster lost nothing, no seed may.
+#[test]
+fn disruptions_fail_as_many_requests_as_on_a_real_cluster() {
+    let scenarios = fs::read_dir(checkout().join("tests/scenarios")).unwrap();
+    let (mut played, mut found) = (Vec::new(), Differences::new());
+    for file in files("traffic").into_iter().chain(scenarios.map(|it| it.unwrap().path())) {
+        let text = fs::read_to_string(&file).unwrap();
+        let Some(range) = text.lines().find_map(|it| it.strip_prefix("# accept ")) else {
+            continue;
+        };
+        let range: Vec<u32> = range.split(' ').map(|it| it.parse().unwrap()).collect();
+        let mut failed = [1, 2, 3, 4, 5].map(|seed| {
+            let session = run_script(&text.replace("\nseed 1\n", &format!("\nseed {seed}\n")));
+            let screen = session.cluster().terminal().screen();
+            screen.output(screen.commands_end() - 1).trim().parse::<u32>().unwrap()
+        });
+        failed.shared_sort();
+        let name = format!("traffic/{}", file.file_stem().unwrap().display());
+        if failed[2] < range[0] || failed[if range[1] == 0 { 4 } else { 2 }] > range[1] {
+            found.insert(format!("{name} failed"), format!("-{range:?}\n+{failed:?}"));
+        }
+        played.push(name);
+    }
+    assert!(played.len() >= 33, "{played:?}");
+    known_failures::check(|case| played.iter().any(|it| it == case), found);
 }
 
 #[test]

@@ -9,7 +9,7 @@ use orrery_api::rpc::Selection;
 use orrery_api::types::{EndpointSlice, ServicePort};
 use orrery_api::{Collection, Key, Kind, Object, Reason, Resource, Status, Typed, Value, base64};
 use orrery_client::{Client, Delta, Inbound, IndexBy, Informer, Progress};
-use orrery_sim::{Duration, Rng, SharedSort};
+use orrery_sim::{Duration, Rng, SharedSort, Time, VecMap};
 
 /// Relist interval for a resource that the program may not watch. Models the maximum backoff of
 /// reflector.go.
@@ -20,6 +20,29 @@ const RELIST_INTERVAL: Duration = Duration::from_secs(30);
 pub struct Caches {
     informers: Vec<Informer>,
     empty: Collection,
+    /// The EndpointSlices that changed in the second `changed_in`, as they were before it.
+    earlier_slices: VecMap<Key, Option<Object>>,
+    changed_in: u64,
+}
+
+/// Returns the ready endpoints of a Service port in these slices, sorted by address.
+fn ready_endpoints<'a>(
+    slices: impl Iterator<Item = &'a EndpointSlice>,
+    port: &ServicePort,
+) -> Vec<(Ipv4Addr, u16)> {
+    let mut found = Vec::new();
+    for slice in slices {
+        let is_match = |name: Option<&str>| name.unwrap_or_default() == port.name;
+        let slice_port =
+            slice.body.ports.iter().find(|slice_port| is_match(slice_port.name.as_deref()));
+        let number = slice_port.and_then(|slice_port| u16::try_from(slice_port.port?).ok());
+        let ready = slice.body.endpoints.iter().filter(|it| it.conditions.ready != Some(false));
+        let addresses = ready.filter_map(|endpoint| endpoint.addresses.first()?.parse().ok());
+        found.extend(addresses.filter_map(|ip| Some((ip, number?))));
+    }
+    found.shared_sort();
+    found.dedup();
+    found
 }
 
 /// The result of passing a message to an informer.
@@ -41,6 +64,8 @@ impl Caches {
         Self {
             informers: selections.into_iter().map(informer).collect(),
             empty: Collection::default(),
+            earlier_slices: VecMap::new(),
+            changed_in: 0,
         }
     }
 
@@ -75,19 +100,39 @@ impl Caches {
 
     /// Returns the ready endpoints of a Service port, sorted by address.
     pub fn endpoints(&self, service: &Key, port: &ServicePort) -> Vec<(Ipv4Addr, u16)> {
-        let mut found = Vec::new();
-        for slice in self.slices(service) {
-            let is_match = |name: Option<&str>| name.unwrap_or_default() == port.name;
-            let slice_port =
-                slice.body.ports.iter().find(|slice_port| is_match(slice_port.name.as_deref()));
-            let number = slice_port.and_then(|slice_port| u16::try_from(slice_port.port?).ok());
-            let ready = slice.body.endpoints.iter().filter(|it| it.conditions.ready != Some(false));
-            let addresses = ready.filter_map(|endpoint| endpoint.addresses.first()?.parse().ok());
-            found.extend(addresses.filter_map(|ip| Some((ip, number?))));
+        ready_endpoints(self.slices(service), port)
+    }
+
+    /// Returns [`Self::endpoints`] as they were at the start of the current second.
+    pub(super) fn polled_endpoints(
+        &self,
+        service: &Key,
+        port: &ServicePort,
+        now: Time,
+    ) -> Vec<(Ipv4Addr, u16)> {
+        if self.changed_in != now.as_secs() {
+            return self.endpoints(service, port);
         }
-        found.shared_sort();
-        found.dedup();
-        found
+        let informer = self.informers.iter().find(|it| it.resource() == Resource::ENDPOINTSLICES);
+        let current = informer.into_iter().flat_map(|informer| informer.of_service(service));
+        let unchanged = current.filter(|slice| !self.earlier_slices.contains_key(&slice.key()));
+        let earlier = self.earlier_slices.values().flatten().filter(|slice| {
+            let name = slice.meta().labels.get("kubernetes.io/service-name");
+            slice.namespace() == service.namespace() && name.is_some_and(|it| it == service.name())
+        });
+        ready_endpoints(unchanged.chain(earlier).filter_map(Object::get), port)
+    }
+
+    /// Keeps the state of the EndpointSlices from before the changes of the current second.
+    pub(super) fn remember(&mut self, deltas: &[Delta], now: Time) {
+        for delta in deltas.iter().filter(|it| it.object().resource() == Resource::ENDPOINTSLICES) {
+            if std::mem::replace(&mut self.changed_in, now.as_secs()) != now.as_secs() {
+                self.earlier_slices = VecMap::new();
+            }
+            if !self.earlier_slices.contains_key(&delta.object().key()) {
+                self.earlier_slices.insert(delta.object().key(), delta.before.clone());
+            }
+        }
     }
 
     /// Returns whether every informer has completed its initial list.

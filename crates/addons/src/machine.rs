@@ -16,7 +16,7 @@ use orrery_api::types::Uid;
 use orrery_api::{Connect, HttpRequest, HttpResponse, Key, ProxyOptions, Str, volumes};
 use orrery_client::Client;
 use orrery_cloud::{CloudReply, CloudRequest};
-use orrery_sim::{Address, Outbox, RecordId, Rng, Time, VecMap};
+use orrery_sim::{Address, Outbox, RecordId, Rng, VecMap};
 use orrery_userland::net::NetResult;
 
 /// The component's outbox.
@@ -46,8 +46,6 @@ pub enum Timer {
     Wake(u8, Wake),
     /// The proxied request with this number has completed.
     ProxyResponse(u32),
-    /// A timeout of the proxied request with this number has expired.
-    ProxyTimeout(u32),
     /// The cloud response with this number is due.
     CloudResponse(u32),
 }
@@ -91,8 +89,10 @@ struct Exchange {
     client: (Address, u32),
     ctx: Arc<ProgramContext>,
     filter: ResponseFilter,
-    /// The backend's address and the time at which its response is overdue, if it is proxied.
-    backend: Option<(String, Time)>,
+    /// The backend and its request, if it is proxied.
+    backend: Option<(Upstream, HttpRequest)>,
+    /// The addresses of the backends that were tried.
+    tried: Vec<String>,
     /// The backend's result once known.
     result: Option<NetResult>,
 }
@@ -203,7 +203,6 @@ impl Addons {
                 self.run(id, |runner| runner.wake(wake, out));
             }
             Input::Timer(Timer::ProxyResponse(number)) => self.on_proxy_response(number, out),
-            Input::Timer(Timer::ProxyTimeout(number)) => self.on_proxy_timeout(number, out),
             Input::Timer(Timer::CloudResponse(number)) => {
                 if let Some((program, item, result)) = self.cloud_results.remove(&number) {
                     self.run(program, |runner| runner.on_cloud_result(item, result, out));
@@ -265,52 +264,61 @@ impl Addons {
         let from = options.from.parse().unwrap_or(Ipv4Addr::LOCALHOST);
         let (reply, filter) = runner.serve((from, port), &options.request, out);
         let ctx = runner.ctx.clone();
-        let mut exchange = Exchange { client, ctx, filter, backend: None, result: None };
+        let exchange =
+            Exchange { client, ctx, filter, backend: None, tried: Vec::new(), result: None };
         match reply {
             HttpReply::Respond(response, _) => self.respond(exchange, response, out),
-            HttpReply::Proxy(to, request, _) => {
-                let number = FIRST_PROXY_REQUEST | self.next_fetch;
-                self.next_fetch = (self.next_fetch + 1) % FIRST_PROXY_REQUEST;
-                let (connect, read) = to.timeouts;
-                exchange.backend = Some((to.address(), out.now() + read));
-                self.proxied.insert(number, exchange);
-                out.timer(connect.min(read), Timer::ProxyTimeout(number));
-                let fetch = AddonEffect::Fetch(number, pod.clone(), to, request, out.current());
-                self.effects.push(fetch);
-            }
+            HttpReply::Proxy(to, request, _) => self.forward(exchange, to, request, out),
         }
         out.resume(before);
     }
 
-    /// Gives up on a backend that is unreachable or overdue, or else waits until it is overdue.
-    fn on_proxy_timeout(&mut self, number: u32, out: &mut Out) {
-        let Some(Exchange { backend: Some((_, due)), result, .. }) = self.proxied.get(&number)
-        else {
-            return;
+    fn forward(
+        &mut self,
+        mut exchange: Exchange,
+        to: Upstream,
+        request: HttpRequest,
+        out: &mut Out,
+    ) {
+        let (number, pod) = (FIRST_PROXY_REQUEST | self.next_fetch, exchange.ctx.pod.key());
+        self.next_fetch = (self.next_fetch + 1) % FIRST_PROXY_REQUEST;
+        exchange.tried.push(to.address());
+        exchange.backend = Some((to.clone(), request.clone()));
+        self.proxied.insert(number, exchange);
+        self.effects.push(AddonEffect::Fetch(number, pod, to, request, out.current()));
+    }
+
+    /// Relays the backend's response to the client, or tries the next backend. Without one, the
+    /// response is 504 after a timeout and 502 after any other failure.
+    fn on_proxy_response(&mut self, number: u32, out: &mut Out) {
+        let Some(mut exchange) = self.proxied.remove(&number) else { return };
+        let (code, was_sent) = match exchange.result.take() {
+            Some(NetResult::Response(_, response)) => {
+                return self.respond(exchange, Arc::unwrap_or_clone(response), out);
+            }
+            Some(NetResult::TimedOut(..)) => (504, false),
+            Some(NetResult::NoResponse(..)) => (504, true),
+            result => (502, matches!(result, Some(NetResult::Closed(_)))),
         };
-        match out.now() < *due && !matches!(result, Some(NetResult::TimedOut(..))) {
-            true => out.timer(due.since(out.now()), Timer::ProxyTimeout(number)),
-            false => self.on_proxy_response(number, out),
+        let can_retry = |(to, request): &(Upstream, HttpRequest)| {
+            let is_idempotent = !matches!(request.method.as_str(), "POST" | "LOCK" | "PATCH");
+            !to.fallbacks.is_empty() && (is_idempotent || !was_sent)
+        };
+        match exchange.backend.take().filter(can_retry) {
+            Some((mut to, request)) => {
+                (to.host, to.port) = to.fallbacks.remove(0);
+                self.forward(exchange, to, request, out);
+            }
+            None => self.respond(exchange, super::http::page(code), out),
         }
     }
 
-    /// Relays the backend's response to the client: 504 if the backend timed out, 502 on any other
-    /// failure.
-    fn on_proxy_response(&mut self, number: u32, out: &mut Out) {
-        let Some(mut exchange) = self.proxied.remove(&number) else { return };
-        let response = match exchange.result.take() {
-            Some(NetResult::Response(_, response)) => Arc::unwrap_or_clone(response),
-            Some(NetResult::TimedOut(..)) | None => super::http::page(504),
-            Some(_) => super::http::page(502),
-        };
-        self.respond(exchange, response, out);
-    }
-
     fn respond(&mut self, exchange: Exchange, mut response: HttpResponse, out: &mut Out) {
-        let Exchange { client: (to, number), mut ctx, filter, backend, .. } = exchange;
+        let Exchange { client: (to, number), mut ctx, filter, tried, .. } = exchange;
         filter.apply(&mut response);
         if let Some(log) = filter.log {
-            let line = log.line(&response, backend.as_ref().map(|it| it.0.as_str()), out.now());
+            let backends = (!tried.is_empty()).then(|| tried.join(", "));
+            let line = log.line(&response, backends.as_deref(), out.now());
             if let Some(container) = log.container {
                 Arc::make_mut(&mut ctx).container = container;
             }

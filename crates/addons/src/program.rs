@@ -121,14 +121,22 @@ pub struct Upstream {
     pub is_tls: bool,
     /// The times after which a backend that does not accept the connection, or does not respond,
     /// causes a 504.
-    pub(super) timeouts: (Duration, Duration),
+    pub timeouts: (Duration, Duration),
+    /// The addresses to try in turn after an error or a timeout. Models `proxy_next_upstream`.
+    pub(super) fallbacks: Vec<(Str, u16)>,
 }
 
 impl Upstream {
     /// Creates a plain HTTP backend with nginx's default timeouts.
     pub(super) fn new(host: impl Into<Str>, port: u16) -> Self {
         let timeout = Duration::from_secs(60);
-        Self { host: host.into(), port, is_tls: false, timeouts: (timeout, timeout) }
+        Self {
+            host: host.into(),
+            port,
+            is_tls: false,
+            timeouts: (timeout, timeout),
+            fallbacks: Vec::new(),
+        }
     }
 
     /// Returns `host:port`.

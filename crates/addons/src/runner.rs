@@ -249,6 +249,7 @@ impl ProgramRunner {
 
     fn on_changes(&mut self, deltas: &[Delta], out: &mut Out) {
         if self.has_synced {
+            self.caches.remember(deltas, out.now());
             let program = self.program.program_mut();
             let mut tasks = Enqueuer::new(&mut self.tasks, out.current());
             for delta in deltas {

@@ -35,6 +35,8 @@ impl Cluster {
                     self.break_stream(now, broken, RecordId::NONE);
                 }
             }
+            Event::Request(id) => self.on_request_due(id, sink),
+            Event::SteadyTraffic(id) => self.send_steady_request(id, sink),
             Event::Start(component) => self.start_service(component, RecordId::NONE, sink),
             Event::RestartService(host, unit, cause) => {
                 self.restart_failed_service(host, unit, cause, sink)

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use super::balancer;
 use super::topology::Component;
+use super::traffic::RequestId;
 use orrery_addons as addons;
 use orrery_api::rpc::{FromNode, ToClient, ToNode, ToServer};
 use orrery_apiserver::{self as apiserver, Stored};
@@ -34,6 +35,10 @@ pub(crate) enum Event {
     Start(Component),
     /// systemd restarts a failed service, if it should still run.
     RestartService(HostId, Unit, RecordId),
+    /// The next step of a request to a pod is due.
+    Request(RequestId),
+    /// The next request of the steady traffic with this ID is due.
+    SteadyTraffic(u32),
 }
 
 /// One run of a component, from start to stop. Timers from an earlier run are ignored.

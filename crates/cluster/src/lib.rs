@@ -87,6 +87,8 @@ pub use session::{
 };
 pub use summary::{PayloadSummary, StoreVerb, Summary};
 pub use topology::{Component, Topology, port};
+#[doc(hidden)]
+pub use traffic::steady;
 pub use traffic::{CallError, Hop};
 pub use zones::ZONE_LABEL;
 

@@ -68,7 +68,8 @@ impl Cluster {
             Component::Proxy(host) => {
                 let node = bootstrap::proxy_node(&self.topology, host);
                 let mode = self.proxy_mode();
-                let proxy = proxy::Agent::new(mode, node, self.balancer_address, rng);
+                let mut proxy = proxy::Agent::new(mode, node, self.balancer_address, rng);
+                proxy.set_min_sync_period(self.min_sync_period(mode));
                 self.hosts[host].proxy.start(proxy);
                 self.run_proxy(host, proxy::Input::Start, record, sink);
             }
@@ -227,6 +228,7 @@ impl Cluster {
         // The host goes down first, so its processes cannot close their connections cleanly.
         self.network.set_up(host, false);
         self.set_instance_power(host, false);
+        self.lose_requests(host);
         let in_pods = [Component::Proxy(host), Component::Addons(host)];
         for component in self.processes_on(host).into_iter().chain(in_pods) {
             self.stop(component, record, sink);

@@ -52,6 +52,7 @@ impl Cluster {
                 let name = args.first().and_then(|path| path.rsplit('/').next());
                 let (result, duration) = match name.unwrap_or_default() {
                     "cloud" => self.run_cloud_command(&args[1..], record, sink),
+                    "traffic" => (self.run_traffic_command(&args[1..]), Duration::from_millis(1)),
                     name @ ("scp" | "ssh" | "ssh-copy-id") => {
                         let args: Vec<&str> = args[1..].iter().map(Str::as_str).collect();
                         let result = self.run_ssh_program((name, &args), &cwd, from);

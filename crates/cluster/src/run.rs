@@ -279,6 +279,7 @@ impl Cluster {
     ) {
         self.run_kubelet_at(host, input, record, sink);
         self.route_pod_calls(host, record, sink);
+        self.relay_forwarded_replies(host, record, sink);
         self.sync_addons(host, record, sink);
         self.sync_control_plane(host, record, sink);
         self.sync_files_from_pods(host, record, sink);

@@ -1,15 +1,16 @@
 //! `ab`, Apache's load generator: sends concurrent requests and reports their latency.
 //!
-//! Based on ApacheBench 2.3. This module does no networking: it consumes results and returns how
-//! many requests to send next.
+//! Based on ApacheBench 2.3.
 
 use std::fmt::Write;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::launch::failed;
+use super::load::NextAction;
+use orrery_api::HttpResponse;
 use orrery_sim::{Duration, Log, SharedSort, Time, VecMap};
-use orrery_userland::net::{Fetch, NetResult, ProgramOutput, reason_phrase};
+use orrery_userland::net::{ConnectionId, Fetch, NetRequest, NetResult, reason_phrase};
 use orrery_userland::{ProgramState, Stream};
 
 /// Maximum number of requests, and (below) maximum concurrency.
@@ -37,8 +38,15 @@ pub struct ApacheBench {
     time_limit: Option<Duration>,
     is_quiet: bool,
     started: Time,
-    /// Send times of the requests in flight, by call number.
-    inflight: VecMap<u64, Time>,
+    /// True with `-k`.
+    keeps_alive: bool,
+    /// True with `-r`, which counts socket errors instead of exiting.
+    survives_errors: bool,
+    socket_errors: u32,
+    /// The send time and the connection of each request in flight, by call number.
+    inflight: VecMap<u64, (Time, u32)>,
+    /// The connections without a request.
+    idle: Vec<u32>,
     sent_count: u32,
     /// Latency of each response in microseconds.
     latencies: Log<u32>,
@@ -49,22 +57,31 @@ pub struct ApacheBench {
     bytes: (usize, usize),
 }
 
-/// The next step of `ab` after a result.
-pub enum NextAction {
-    /// Print this output and send this many more requests.
-    Send(ProgramOutput, u32),
-    /// Print this output and exit with this code.
-    Exit(ProgramOutput, i32),
+fn usage_error(reason: &str) -> ProgramState {
+    let usage = "Usage: ab [options] [http[s]://]hostname[:port]/path\n";
+    failed(22, format!("ab: {reason}\n{usage}"))
+}
+
+/// Checks the numbers of `-n` and `-c`.
+fn check_counts(requests: u32, concurrency: u32) -> Result<(), ProgramState> {
+    if requests > REQUESTS_MAX {
+        return Err(failed(22, format!("ab: at most {REQUESTS_MAX} requests are simulated\n")));
+    }
+    if concurrency > CONCURRENCY_MAX {
+        return Err(usage_error(&format!("Invalid Concurrency [Range 0..{CONCURRENCY_MAX}]")));
+    }
+    if concurrency > requests {
+        let reason = "Cannot use concurrency level greater than total number of requests";
+        return Err(usage_error(reason));
+    }
+    Ok(())
 }
 
 impl ApacheBench {
     /// Parses the arguments. The error is the program's immediate exit.
     pub fn parse(args: &[&str], now: Time) -> Result<Self, ProgramState> {
-        let usage_error = |reason: &str| {
-            let usage = "Usage: ab [options] [http[s]://]hostname[:port]/path\n";
-            failed(22, format!("ab: {reason}\n{usage}"))
-        };
-        let (mut url, mut is_quiet, mut args) = (None, false, args.iter());
+        let (mut url, mut switches, mut args) = (None, String::new(), args.iter());
+        let mut options = vec!["-T", TIMEOUT_SECS];
         let (mut requests, mut concurrency, mut time_limit) = (1, 1, None);
         while let Some(arg) = args.next() {
             let Some(flag) = arg.strip_prefix('-') else {
@@ -80,7 +97,12 @@ impl ApacheBench {
             };
             let number = value.parse::<u32>().ok().filter(|number| *number > 0);
             match (name, number) {
-                ("q", _) => is_quiet = true,
+                ("q" | "k" | "r", _) => switches += name,
+                ("s", Some(_)) => options[1] = value,
+                ("H", _) => options.extend(["--header", value]),
+                ("m" | "p" | "T" | "C" | "i" | "w", _) => {
+                    return Err(failed(22, format!("ab: -{name} is not simulated\n")));
+                }
                 ("n", Some(number)) => requests = number,
                 ("n", None) => return Err(usage_error("Invalid number of requests")),
                 ("c", Some(number)) => concurrency = number,
@@ -95,30 +117,24 @@ impl ApacheBench {
                         code: 0,
                     });
                 }
-                _ if is_switch || matches!(name, "s" | "H" | "m" | "p" | "T" | "C" | "v") => {}
+                _ if is_switch || matches!(name, "s" | "v") => {}
                 _ => return Err(usage_error(&format!("invalid option -- '{name}'"))),
             }
         }
-        let fetch = url.and_then(|url| Fetch::parse("wget", &["-T", TIMEOUT_SECS, url]).ok());
+        let fetch = url.and_then(|url| Fetch::parse("wget", &[&options[..], &[url]].concat()).ok());
         let Some(fetch) = fetch else { return Err(usage_error("wrong number of arguments")) };
-        if requests > REQUESTS_MAX {
-            return Err(failed(22, format!("ab: at most {REQUESTS_MAX} requests are simulated\n")));
-        }
-        if concurrency > CONCURRENCY_MAX {
-            return Err(usage_error(&format!("Invalid Concurrency [Range 0..{CONCURRENCY_MAX}]")));
-        }
-        if concurrency > requests {
-            return Err(usage_error(
-                "Cannot use concurrency level greater than total number of requests",
-            ));
-        }
+        check_counts(requests, concurrency)?;
         Ok(Self {
             fetch: fetch.into(),
             ip: None,
             requests,
             concurrency,
             time_limit,
-            is_quiet,
+            is_quiet: switches.contains('q'),
+            keeps_alive: switches.contains('k'),
+            survives_errors: switches.contains('r'),
+            socket_errors: 0,
+            idle: (0..concurrency).collect(),
             started: now,
             inflight: VecMap::new(),
             sent_count: 0,
@@ -130,10 +146,20 @@ impl ApacheBench {
         })
     }
 
+    /// Returns the next request, on the connection that has been idle for the shortest time.
+    pub(crate) fn next_request(&self) -> NetRequest {
+        let Some(index) = self.idle.last().copied().filter(|_| self.keeps_alive) else {
+            return NetRequest::Http(self.fetch.clone());
+        };
+        let mut fetch = Fetch::clone(&self.fetch);
+        fetch.connection = Some(ConnectionId { program_started: self.started, index });
+        NetRequest::Http(fetch.into())
+    }
+
     /// Records that the request with this call number was sent.
     pub fn record_sent(&mut self, number: u64, now: Time) {
         self.sent_count += 1;
-        self.inflight.insert(number, now);
+        self.inflight.insert(number, (now, self.idle.pop().unwrap_or(0)));
     }
 
     /// Handles the result of a request.
@@ -144,27 +170,29 @@ impl ApacheBench {
             let host = &self.fetch.host;
             output.push((Stream::Out, format!("{BANNER}Benchmarking {host} (be patient){end}")));
         }
-        let Some(sent_at) = self.inflight.remove(&number) else {
+        let Some((sent_at, connection)) = self.inflight.remove(&number) else {
             return NextAction::Send(Vec::new(), 0);
         };
-        let response = match result {
+        self.idle.push(connection);
+        match result {
             NetResult::Response(ip, response) => {
                 self.ip = Some(*ip);
-                response
+                self.count_response(response);
+            }
+            // An empty response is one of the wrong length.
+            NetResult::Closed(_) => self.length_mismatches += 1,
+            NetResult::Refused(_) | NetResult::NoRoute(..)
+                if self.survives_errors && self.ip.is_some() =>
+            {
+                self.socket_errors += 1
             }
             other => {
                 let (reason, code) = self.failure_message(other);
                 output.push((Stream::Err, reason));
                 return NextAction::Exit(output, code);
             }
-        };
+        }
         self.latencies.push(u32::try_from(now.since(sent_at).as_micros()).unwrap_or(u32::MAX));
-        let body = response.body.len();
-        let head =
-            format!("HTTP/1.1 {} {}", response.code, reason_phrase(response.code)).len() + 200;
-        self.bytes = (self.bytes.0 + head + body, self.bytes.1 + body);
-        self.length_mismatches += u32::from(*self.length.get_or_insert(body) != body);
-        self.non_2xx += u32::from(!(200..300).contains(&response.code));
         let done = self.latencies.len() as u32;
         let shows_progress = self.requests > 150 && !self.is_quiet;
         if shows_progress && done.is_multiple_of((self.requests / 10).max(100)) {
@@ -189,6 +217,15 @@ impl ApacheBench {
         NextAction::Send(output, more)
     }
 
+    fn count_response(&mut self, response: &HttpResponse) {
+        let body = response.body.len();
+        let head =
+            format!("HTTP/1.1 {} {}", response.code, reason_phrase(response.code)).len() + 200;
+        self.bytes = (self.bytes.0 + head + body, self.bytes.1 + body);
+        self.length_mismatches += u32::from(*self.length.get_or_insert(body) != body);
+        self.non_2xx += u32::from(!(200..300).contains(&response.code));
+    }
+
     /// Returns the error message and exit code for a request that got no response.
     fn failure_message(&self, result: &NetResult) -> (String, i32) {
         let (mut text, code) = match result {
@@ -199,9 +236,10 @@ impl ApacheBench {
                 ),
                 1,
             ),
-            NetResult::TimedOut(..) => {
+            NetResult::TimedOut(..) | NetResult::NoResponse(..) => {
                 ("apr_pollset_poll: The timeout specified has expired (70007)\n".to_owned(), 1)
             }
+            NetResult::NoRoute(..) => ("apr_socket_recv: No route to host (113)\n".to_owned(), 113),
             _ => ("apr_socket_recv: Connection refused (111)\n".to_owned(), 111),
         };
         if !self.latencies.is_empty() {
@@ -236,13 +274,13 @@ impl ApacheBench {
             self.fetch.port,
             self.length.unwrap_or_default(),
             self.concurrency,
-            self.length_mismatches,
+            self.length_mismatches + self.socket_errors,
         );
-        if self.length_mismatches > 0 {
-            let length_mismatches = self.length_mismatches;
+        if self.length_mismatches + self.socket_errors > 0 {
+            let (receive, length) = (self.socket_errors, self.length_mismatches);
             _ = writeln!(
                 text,
-                "   (Connect: 0, Receive: 0, Length: {length_mismatches}, Exceptions: 0)"
+                "   (Connect: 0, Receive: {receive}, Length: {length}, Exceptions: 0)"
             );
         }
         if self.non_2xx > 0 {
@@ -286,7 +324,6 @@ impl ApacheBench {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use orrery_api::HttpResponse;
 
     fn read(line: &str) -> Result<ApacheBench, ProgramState> {
         ApacheBench::parse(&line.split(' ').collect::<Vec<_>>(), Time::default())

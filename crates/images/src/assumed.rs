@@ -20,6 +20,7 @@ use orrery_userland::files::{Entry, FileKind, Files, absolute_path};
 pub const TIMING: ServerTiming = ServerTiming {
     ready_after: Duration::from_millis(500),
     on_term: (Duration::from_millis(150), 128 + 15),
+    on_sigterm: None,
 };
 /// The run time of an unknown program in a Job or an init container.
 pub const RUN_TIME: Duration = Duration::from_secs(3);

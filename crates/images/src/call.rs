@@ -8,8 +8,9 @@ use std::sync::Arc;
 
 use super::apache_bench::ApacheBench;
 use super::databases::DatabaseClient;
-use super::http::{self, Reply};
+use super::http::Reply;
 use super::listeners::LOOPBACK;
+use super::load::Load;
 use super::nginx::ServerCalls;
 use super::view::View;
 use orrery_sim::Duration;
@@ -59,7 +60,7 @@ pub(crate) struct OutboundCalls {
     /// The number of calls ever queued.
     pub count: u64,
     /// Running load generators, by process ID.
-    pub loads: BTreeMap<u32, ApacheBench>,
+    pub loads: BTreeMap<u32, Load>,
     /// Database clients waiting for a response or an input line, by process ID.
     pub clients: BTreeMap<u32, DatabaseClient>,
     /// The calls that nginx makes to resolve and reach its upstream servers.
@@ -105,7 +106,12 @@ impl View<'_> {
         // On the host's network, another pod or the machine itself may listen on the port.
         let is_shared = self.container().config.host_ports.is_some()
             && request.port().is_some_and(|port| self.listener(port).is_none());
-        if let Some(here) = ip.filter(|ip| (ip.is_loopback() || *ip == from) && !is_shared) {
+        // The cluster network keeps the time of a request that takes any.
+        let is_slow =
+            matches!(&request, NetRequest::Http(it) if self.is_slow(it.port, &it.request));
+        if let Some(here) =
+            ip.filter(|ip| (ip.is_loopback() || *ip == from) && !is_shared && !is_slow)
+        {
             let result = match self.serve_locally(&request, here) {
                 Ok(result) => result,
                 Err(reply) => {
@@ -155,26 +161,29 @@ impl View<'_> {
         *self.version
     }
 
-    /// Starts a load generator and sends its first request.
+    /// Starts `ab` and sends its first request.
     pub fn start_load(&mut self, process: u32, load: ApacheBench) -> ProgramState {
+        self.begin_load(process, Load::ApacheBench(load))
+    }
+
+    /// Starts a load generator and sends its first request.
+    pub(super) fn begin_load(&mut self, process: u32, load: Load) -> ProgramState {
         self.calls.clients.remove(&process);
         self.calls.loads.insert(process, load);
         self.send_load_requests(process, 1);
         ProgramState::External
     }
 
-    /// Sends `count` more requests for a load generator.
+    /// Makes `count` more calls for a load generator.
     pub fn send_load_requests(&mut self, process: u32, count: u32) {
         let pod_ip = self.container().config.place.address.parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
-        let Some(load) = self.calls.loads.get(&process) else { return };
-        let (fetch, cached_ip) = (load.fetch.clone(), load.ip);
-        let ip = cached_ip.or_else(|| self.resolve_locally(fetch.connect_host()));
+        let Some(mut load) = self.calls.loads.remove(&process) else { return };
         for _ in 0..count {
-            let number = self.queue_call(process, NetRequest::Http(fetch.clone()), ip, pod_ip);
-            if let Some(load) = self.calls.loads.get_mut(&process) {
-                load.record_sent(number, self.now);
-            }
+            let request = load.next_request(self.now);
+            let ip = load.ip().or_else(|| self.resolve_locally(request.host()?));
+            load.record_sent(self.queue_call(process, request, ip, pod_ip), self.now);
         }
+        self.calls.loads.insert(process, load);
     }
 
     #[doc(hidden)]
@@ -201,7 +210,7 @@ impl View<'_> {
         if fetch.tls.0 && self.speaks_plain_http(port) {
             return Ok(NetResult::BadCertificate(ip, CertificateError::NoTls));
         }
-        match http::serve(self, port, &fetch.request, &client) {
+        match self.accept(port, (&fetch.request, &client)).ok().and_then(|it| it.reply) {
             Some(Reply::Ready(response)) => Ok(NetResult::Response(ip, response.into())),
             Some(Reply::Pending(reply)) => Err(reply),
             None => Ok(NetResult::Refused(ip)),

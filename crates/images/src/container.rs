@@ -9,6 +9,8 @@ use super::container_config::ContainerConfig;
 use super::listeners::Listener;
 use super::overrides::Overrides;
 use super::probe_log::HttpProbe;
+use super::requests::Requests;
+use super::shutdown::Drain;
 use super::usage::{Meter, memory_of};
 use orrery_api::Str;
 use orrery_sim::{Log, Map, Time};
@@ -68,6 +70,12 @@ pub struct ContainerInstance {
     /// The probes whose requests are still to be logged.
     pub(super) probes: Vec<HttpProbe>,
     pub meter: Meter,
+    /// The millicores that its node can give it besides the other containers, once known.
+    pub(super) cpu_share: Option<u64>,
+    /// The `stress` processes, each with its ID and its number of busy workers.
+    pub(super) stress: Vec<(u32, u32)>,
+    pub(super) requests: Requests,
+    pub(super) drain: Option<Drain>,
     /// The channels that have a TTY.
     pub tty_channels: Vec<u32>,
     /// The keys and values that its server holds in memory.
@@ -100,6 +108,10 @@ impl ContainerInstance {
             server_args: Vec::new(),
             probes: config.probes.clone(),
             meter: Meter::default(),
+            cpu_share: None,
+            stress: Vec::new(),
+            requests: Requests::default(),
+            drain: None,
             tty_channels: if config.place.has_terminal { vec![0] } else { Vec::new() },
             server_state: Map::new(),
             log: Log::default(),
@@ -138,7 +150,24 @@ impl ContainerInstance {
         let oom = self.config.memory.and_then(|limit| new.time_to_exceed(idle, limit));
         let oom = oom.map(|after| (since + after, ExitStatus { code: 137, is_oom_killed: true }));
         self.exit = exit.into_iter().chain(oom).min_by_key(|(at, _)| *at);
+        if old.hang_after != new.hang_after && !self.requests.is_hung(now) {
+            self.requests.hangs_at = new.hang_after.map(|after| now + after);
+            self.changes_at = self.changes_at.into_iter().chain(self.requests.hangs_at).min();
+        }
         self.overrides = (new, since);
+    }
+
+    /// Returns the millicores that it can use; `None` if nothing limits them.
+    pub(super) fn cpu_rate(&self) -> Option<u64> {
+        self.config.cpu.filter(|limit| *limit > 0).into_iter().chain(self.cpu_share).min()
+    }
+
+    /// Stops listening.
+    pub(super) fn close_ports(&mut self) {
+        let ports: Vec<u16> = self.all_listeners().map(|listener| listener.port).collect();
+        self.requests.closed_ports.extend(ports);
+        self.listeners.clear();
+        (self.overridden_listeners, self.follows_services) = (None, false);
     }
 
     /// Returns the end of the start-up time that an override sets.
@@ -158,15 +187,17 @@ impl ContainerInstance {
 
     /// Returns the time of its next scheduled exit or change.
     pub(super) fn next_timer(&self) -> Option<Time> {
-        self.exit.map(|(at, _)| at).into_iter().chain(self.changes_at).min()
+        [self.exit.map(|(at, _)| at), self.changes_at, self.next_drain_step()]
+            .into_iter()
+            .flatten()
+            .min()
     }
 
     /// Closes its sockets and cancels its timers, because its processes have ended.
     pub(super) fn shut_down(&mut self) {
-        self.listeners.clear();
+        self.close_ports();
         self.probes.clear();
-        (self.overridden_listeners, self.exit, self.changes_at) = (None, None, None);
-        (self.assumed_ready_at, self.follows_services) = (None, false);
+        (self.exit, self.changes_at, self.drain, self.assumed_ready_at) = (None, None, None, None);
     }
 
     /// Appends to the log and drops the oldest entries beyond `LOG_MAX`.

@@ -6,7 +6,7 @@ use super::listeners::{Handler, Listener, Protocol};
 use super::nginx::AccessLog;
 use super::servers::option;
 use super::view::View;
-use super::{agnhost, databases, nginx};
+use super::{agnhost, databases, nginx, test_servers};
 use orrery_api::{HttpRequest, HttpResponse, Str, Timestamp};
 use orrery_userland::Stream;
 use orrery_userland::files::{FileKind, Files, absolute_path};
@@ -16,7 +16,7 @@ use orrery_userland::net::{DATAGRAM, STREAM, reason_phrase};
 const DEFAULT_BODY: &str = "Simulated response from {host} to {method} {path}\\n";
 
 /// The ID of a reply that never arrives.
-const NO_REPLY: u32 = 0;
+pub const NO_REPLY: u32 = 0;
 
 /// A server's reply to a request.
 #[derive(Clone, PartialEq, Debug)]
@@ -41,7 +41,8 @@ pub fn visit(
 }
 
 /// Serves an HTTP request on a port of the pod, or returns `None` if nothing listens for this
-/// client. Web servers write an access log line unless `client` is empty.
+/// client. Web servers write an access log line unless `client` is empty. It takes no time, unlike
+/// [`View::accept`].
 pub fn serve(view: &mut View<'_>, port: u16, request: &HttpRequest, client: &str) -> Option<Reply> {
     let found = match request.method == DATAGRAM {
         true => view.udp_socket(port),
@@ -68,7 +69,6 @@ pub fn serve(view: &mut View<'_>, port: u16, request: &HttpRequest, client: &str
             log_access(view, request, response, (client, is_nginx), &AccessLog::Stdout);
         }
     }
-    charge_requests(view, 1);
     view.attachment = attachment;
     Some(reply)
 }
@@ -94,22 +94,19 @@ pub fn serve_repeats(
         return false;
     }
     let (now, log_end) = (view.now, view.container().log.end());
+    let container = view.container_mut();
+    let (cpu_time, rate) = (container.request_cpu() * count, container.cpu_rate());
+    if container.requests.is_hung(now) || !container.meter.absorb(cpu_time, rate, now) {
+        return false;
+    }
     serve(view, port, request, client);
     let others = count.saturating_sub(1);
-    charge_requests(view, others);
     let container = view.container_mut();
     let line = container.log.get(log_end).map(|entry| (entry.stream, entry.text.clone()));
     for (stream, text) in (0..others).filter_map(|_| line.as_ref()) {
         container.log(now, *stream, text);
     }
     true
-}
-
-/// Charges the current container the CPU time of `count` requests.
-fn charge_requests(view: &mut View<'_>, count: u32) {
-    let (now, container) = (view.now, view.container_mut());
-    let config = &container.config;
-    container.meter.serve_within(config.image.request * count, config.cpu, now);
 }
 
 /// Returns a listener's response to data that is not HTTP, unless its handler takes such data.
@@ -158,7 +155,10 @@ fn respond(view: &mut View<'_>, listener: &Listener, request: &HttpRequest, clie
         Handler::StaticFiles(dir, server) => serve_file(view, dir, &request.path, server),
         Handler::Other("coredns") => super::coredns::respond(request),
         Handler::Other(name) => {
-            databases::serve(view, request, Some(client)).unwrap_or_else(|| {
+            let chosen = test_servers::respond(&view.container().config.image, request);
+            let chosen = chosen.or_else(|| databases::serve(view, request, Some(client)));
+            let is_http = listener.protocol != Protocol::Tcp;
+            chosen.or_else(|| refuse_stream(listener).filter(|_| !is_http)).unwrap_or_else(|| {
                 let image = view.container().config.image.known().filter(|it| it.like() == *name);
                 let template = image.and_then(|image| image.text("body")).unwrap_or(DEFAULT_BODY);
                 let code = image.and_then(|image| image.text("status")?.parse().ok());

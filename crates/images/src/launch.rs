@@ -7,6 +7,8 @@ use super::capabilities::NET_RAW;
 use super::databases::{DatabaseClient, entrypoint};
 use super::images::{self, ImageBase, base_name};
 use super::listeners::Handler;
+use super::load::Load;
+use super::load_test::LoadTest;
 use super::servers::{self, option, serve};
 use super::view::View;
 use super::{
@@ -95,7 +97,8 @@ pub(crate) fn start_interactive(
 
 /// Returns whether a program is run as itself in any image, rather than as an unknown program.
 pub(crate) fn is_implemented(name: &str) -> bool {
-    const IN_NO_BASE: &str = "agnhost dumb-init flanneld http-echo kube-proxy mongo php tini";
+    const IN_NO_BASE: &str = "agnhost dumb-init flanneld fortio hey http-echo k6 kube-proxy locust \
+        mongo php siege tini vegeta wrk";
     images::is_tool(name) || IN_NO_BASE.split(' ').any(|known| known == name)
 }
 
@@ -164,7 +167,15 @@ pub(crate) fn start(
             start(view, id, &[Str::new_static("httpd-foreground")], input, shell)
         }
         "httpd" if config.image.base().is_some() => busybox_httpd(view, rest),
-        "stress" => stress(view, &args),
+        "hey" | "fortio" if name == "hey" || args.first() == Some(&"load") => {
+            match LoadTest::parse(name, &args, view.now) {
+                Ok(test) => view.begin_load(id, Load::Test(test)),
+                Err(start) => start,
+            }
+        }
+        "fortio" if args.first() != Some(&"server") => not_simulated(&argv.join(" ")),
+        "k6" | "locust" | "siege" | "vegeta" | "wrk" => not_simulated(name),
+        "stress" => stress(view, id, &args),
         "ip" => interfaces::ip(view, &args),
         "ifconfig" => interfaces::ifconfig(view, &args),
         "route" => interfaces::route(view, &args),
@@ -249,9 +260,10 @@ fn busybox_httpd(view: &mut View<'_>, args: &[Str]) -> ProgramState {
 }
 
 /// Runs `stress --vm N --vm-bytes SIZE`.
-fn stress(view: &View<'_>, args: &[&str]) -> ProgramState {
+fn stress(view: &mut View<'_>, id: u32, args: &[&str]) -> ProgramState {
     let value = |flag| flag_value(args, flag);
-    let requested = super::usage::Stress::read(args).bytes;
+    let super::usage::Stress { busy, bytes: requested } = super::usage::Stress::read(args);
+    view.container_mut().stress.push((id, busy));
     let ends = value("--timeout").or(value("-t"));
     let ends = ends.and_then(orrery_userland::shell::parse_duration).map(|after| (after, 0));
     match view.container().config.memory {

@@ -124,6 +124,12 @@ impl View<'_> {
         matches!(handler, Some(Handler::Netcat(Some(answer))) if !answer.is_http())
     }
 
+    /// Returns whether the listener on `port` is known to speak something other than HTTP.
+    pub fn speaks_other_protocol(&self, port: u16) -> bool {
+        let protocol = self.listener(port).map(|(_, listener)| listener.protocol);
+        matches!(protocol, Some(Protocol::Tcp | Protocol::Grpc))
+    }
+
     /// Returns whether the listener on `port` is known to speak HTTP without TLS.
     pub fn speaks_plain_http(&self, port: u16) -> bool {
         self.listener(port).is_some_and(|(_, listener)| listener.protocol == Protocol::Http)

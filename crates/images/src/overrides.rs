@@ -1,8 +1,9 @@
-//! Behavior overrides: pod annotations that make a program slow, crash or leak.
+//! Behavior overrides: pod annotations that make a program slow, hang, crash or leak.
 //!
 //! They exist only in the simulation. `orrery.sim/KEY` applies to the pod's regular containers, and
 //! `orrery.sim/KEY.CONTAINER` to one container of any type.
 
+use super::shutdown::OnSigterm;
 use orrery_api::types::{Container, ObjectMeta, PodSpec};
 use orrery_api::{Quantity, Str, quote};
 use orrery_sim::Duration;
@@ -11,7 +12,7 @@ use orrery_userland::shell::parse_duration;
 /// The prefix of the annotations.
 pub const PREFIX: &str = "orrery.sim/";
 /// Each key with an example of its value.
-pub const KEYS: [(&str, &str); 9] = [
+pub const KEYS: [(&str, &str); 13] = [
     ("ports", "8080,9090"),
     ("startup", "30s"),
     ("exit-code", "1"),
@@ -21,12 +22,18 @@ pub const KEYS: [(&str, &str); 9] = [
     ("log", "starting"),
     ("status", "503"),
     ("response", "hello"),
+    ("request-time", "500ms"),
+    ("request-cpu", "20ms"),
+    ("on-sigterm", "drain"),
+    ("hang-after", "20s"),
 ];
 
 /// The run time of a program that has an exit code but no `exit-after`.
 const DEFAULT_EXIT_AFTER: Duration = Duration::from_secs(2);
 /// The largest amount of memory that an annotation can set.
 const BYTES_MAX: u64 = 1 << 40;
+/// The longest time, and the most CPU time, of one request.
+const REQUEST_TIME_MAX: Duration = Duration::from_secs(600);
 /// The maximum number of ports.
 const PORTS_MAX: usize = 100;
 
@@ -49,6 +56,13 @@ pub struct Overrides {
     pub status: Option<u16>,
     /// The body of every HTTP response.
     pub response: Option<Str>,
+    /// The time that a request takes besides its CPU time.
+    pub(crate) request_time: Duration,
+    /// The CPU time of a request.
+    pub(crate) request_cpu: Option<Duration>,
+    pub(crate) on_sigterm: Option<OnSigterm>,
+    /// The time after which it stops answering, until it is restarted.
+    pub(crate) hang_after: Option<Duration>,
 }
 
 /// Returns a pod's annotations as key, container name (empty for all) and value.
@@ -85,6 +99,16 @@ pub fn errors(pod: &PodSpec, meta: &ObjectMeta) -> Vec<String> {
     annotations(meta).filter_map(error).collect()
 }
 
+/// Parses a duration as Go or `sleep` writes it.
+pub(crate) fn duration(text: &str) -> Option<Duration> {
+    let in_go = || orrery_api::parse_duration(text).ok().filter(|_| !text.starts_with('-'));
+    parse_duration(text).or_else(in_go)
+}
+
+fn request_duration(text: &str) -> Option<Duration> {
+    duration(text).filter(|duration| *duration <= REQUEST_TIME_MAX)
+}
+
 fn bytes(text: &str) -> Option<u64> {
     u64::try_from(Quantity::parse(text)?.value()).ok().filter(|bytes| *bytes <= BYTES_MAX)
 }
@@ -111,9 +135,9 @@ impl Overrides {
                 let ports: Vec<u16> = ports.collect::<Option<_>>()?;
                 self.ports = Some((ports.len() <= PORTS_MAX).then_some(ports)?);
             }
-            "startup" => self.startup = parse_duration(value)?,
+            "startup" => self.startup = duration(value)?,
             "exit-code" => self.exit_code = Some(value.parse().ok()?),
-            "exit-after" => self.exit_after = Some(parse_duration(value)?),
+            "exit-after" => self.exit_after = Some(duration(value)?),
             "memory" => self.memory = Some(bytes(value)?),
             "memory-leak" => {
                 self.leak = match value.split_once('/')? {
@@ -127,6 +151,10 @@ impl Overrides {
                 self.status = Some(value.parse().ok().filter(|it| (200..600).contains(it))?)
             }
             "response" => self.response = Some(value.into()),
+            "request-time" => self.request_time = request_duration(value)?,
+            "request-cpu" => self.request_cpu = Some(request_duration(value)?),
+            "on-sigterm" => self.on_sigterm = Some(OnSigterm::parse(value)?),
+            "hang-after" => self.hang_after = Some(duration(value)?),
             _ => return None,
         }
         Some(())

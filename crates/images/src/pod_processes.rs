@@ -11,6 +11,7 @@
 mod behavior;
 mod calls;
 mod channels;
+mod cpu;
 
 pub use channels::{Foreseen, Outcome};
 
@@ -68,6 +69,8 @@ pub struct PodProcesses {
     /// Calls in flight, as process ID and call number.
     inflight: Vec<(u32, u64)>,
     ended: Vec<Ended>,
+    /// True if a container has started, or its number of busy processes has changed.
+    has_new_demand: bool,
 }
 
 impl PodProcesses {
@@ -109,6 +112,7 @@ impl PodProcesses {
             self.containers.push(None);
         }
         self.machine.clear(at as u16);
+        self.has_new_demand = true;
         let (shell, is_unknown) =
             (ContainerInstance::shell(&config), config.image.base().is_none());
         self.containers[at] =
@@ -212,15 +216,7 @@ impl PodProcesses {
         machine.run(&mut view);
         super::coredns::reload(&mut view);
         self.seen_version = self.files_version(disks);
-        for (at, container) in self.containers.iter_mut().enumerate() {
-            if let Some(container) = container {
-                container.meter.note(
-                    self.machine.busy_count(at as u16),
-                    container.config.cpu,
-                    self.now,
-                );
-            }
-        }
+        self.count_busy_processes();
         let channels = &self.channels;
         self.output.retain(|chunk| channels.iter().any(|(known, _)| *known == chunk.channel));
         for at in 0..self.containers.len() {
@@ -283,6 +279,12 @@ impl PodProcesses {
         for container in self.containers.iter_mut().flatten() {
             if let Some((_, status)) = container.exit.take_if(|(at, _)| *at <= now) {
                 self.machine.terminate(container.main_pid, status);
+            }
+            self.version += u64::from(container.next_drain_step().is_some_and(|at| at <= now));
+            if let Some((process, code)) =
+                container.step_drain(now, self.calls.servers.is_waiting())
+            {
+                self.machine.terminate(process, ExitStatus { code, is_oom_killed: false });
             }
             self.version += u64::from(container.changes_at.take_if(|at| *at <= now).is_some());
         }
@@ -399,7 +401,7 @@ impl PodProcesses {
             (usage::memory_of(&container.config.image), &container.overrides);
         let memory = usage::memory(container, disks) - idle
             + overrides.memory_after(idle, self.now.since(*since));
-        Some((container.meter.spent(container.config.cpu, self.now), memory))
+        Some((container.meter.spent(container.cpu_rate(), self.now), memory))
     }
 
     /// Returns the bytes in a container's writable layer and log.

@@ -5,6 +5,7 @@
 
 use super::assumed::{self, Expectations};
 use super::images::{self, Image, ResolvedImage, base_name};
+use super::shutdown::OnSigterm;
 use super::{argv, is_sidecar, launch, overrides, proxies, servers};
 use orrery_api::types::{Container, ObjectMeta, PodSpec};
 use orrery_api::{Str, Value};
@@ -116,6 +117,7 @@ impl Program {
             // another script.
             false => {
                 image.like() != "coredns"
+                    && image.like() != "fortio"
                     && image.text("status").is_none()
                     && !argv.iter().any(|arg| image.like() == "redis" && arg.ends_with(".conf"))
                     && !proxies::is_unusual(argv)
@@ -125,7 +127,7 @@ impl Program {
         let listen = if has_pages { Serves::Pages } else { Serves::Ports };
         (is_plain && is_alone && has_default_address && has_default_ports).then(|| Self {
             ready_after: timing.ready_after,
-            on_term: Some(timing.on_term),
+            on_term: (timing.on_sigterm != Some(OnSigterm::Ignore)).then_some(timing.on_term),
             serves: listen(image.ports()),
             ..Self::unknown()
         })

@@ -35,7 +35,7 @@ pub(crate) fn catch_up(view: &mut View<'_>, until: Time) {
         let due = u32::try_from(due).unwrap_or(u32::MAX);
         probe.next += probe.period.saturating_mul(due.saturating_sub(BACKLOG_MAX));
     }
-    let ([a, b, c], meter) = (view.container().config.pods, view.container().meter.clone());
+    let [a, b, c] = view.container().config.pods;
     let bridge = format!("{a}.{b}.{c}.1");
     while let Some(at) = (0..probes.len()).min_by_key(|at| probes[*at].next)
         && probes[at].next <= until
@@ -54,8 +54,7 @@ pub(crate) fn catch_up(view: &mut View<'_>, until: Time) {
             probe.next += probe.period;
         }
     }
-    let container = view.container_mut();
-    (container.probes, container.meter) = (probes, meter);
+    view.container_mut().probes = probes;
 }
 
 /// Returns whether the current container answers a probe by itself, and logs it to stdout.

@@ -1,16 +1,16 @@
 //! CPU and memory usage of containers.
 //!
-//! Models cgroup accounting. A busy process uses one CPU, capped by the container's limit; a server
-//! uses a little per request; everything else is idle. Idle memory and CPU per request are rounded
-//! public measurements for each image.
+//! Models cgroup accounting. A busy process uses one CPU, and a server some time per request, both
+//! capped by the container's limit and its share of the node; everything else is idle. Idle memory
+//! and CPU per request are rounded public measurements for each image.
 
 use super::Disks;
 use super::container::ContainerInstance;
 use super::images::{ResolvedImage, base_name};
 use orrery_sim::{Duration, Time};
 
-/// The longest that requests can keep a throttled server busy in advance.
-const BACKLOG: Duration = Duration::from_secs(1);
+/// The period of the CFS quota. A container can use the quota of one period at full speed.
+const CFS_PERIOD: Duration = Duration::from_millis(100);
 
 /// A container's cumulative CPU time.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -19,11 +19,21 @@ pub struct Meter {
     /// The number of busy processes, unchanged since `since`.
     busy: u32,
     since: Time,
-    /// The time until which the requests so far use up the CPU limit.
+    /// The time until which the requests so far use up the container's CPU.
     throttled_until: Time,
+    /// The millicores with which `throttled_until` was computed.
+    rate: u64,
+    /// The CPU time that requests asked for in the second `second`, and in the one before it.
+    requested: [Duration; 2],
+    second: u64,
 }
 
 impl Meter {
+    /// Returns the number of busy processes.
+    pub(super) fn busy(&self) -> u32 {
+        self.busy
+    }
+
     /// Sets the number of busy processes from `now` on. `limit` is the CPU limit in millicores.
     pub fn note(&mut self, busy: u32, limit: Option<u64>, now: Time) {
         if busy != self.busy {
@@ -34,7 +44,7 @@ impl Meter {
 
     /// Adds up the CPU time until `now`, because the load or the limit changes.
     pub(super) fn settle(&mut self, limit: Option<u64>, now: Time) {
-        (self.spent, self.since) = (self.spent(limit, now), now);
+        (self.spent, self.since) = (self.charged(limit, now), now);
     }
 
     /// Adds the CPU time of one request.
@@ -42,23 +52,80 @@ impl Meter {
         self.spent += cpu_time;
     }
 
-    /// Adds the CPU time of requests at `now`, as far as a limit in millicores allows.
-    pub(super) fn serve_within(&mut self, cpu_time: Duration, limit: Option<u64>, now: Time) {
-        let Some(limit) = limit.filter(|limit| *limit > 0) else { return self.serve(cpu_time) };
-        let start = self.throttled_until.max(now);
-        let free = (now + BACKLOG).since(start).as_micros() as u64;
-        let micros = (cpu_time.as_micros() as u64).min(free.saturating_mul(limit) / 1000);
-        self.throttled_until = start + Duration::from_micros(micros.saturating_mul(1000) / limit);
-        self.serve(Duration::from_micros(micros));
+    /// Returns the CPU time that requests asked for in the current second and in the one before.
+    fn requested(&self, now: Time) -> [Duration; 2] {
+        match now.as_secs().saturating_sub(self.second) {
+            0 => self.requested,
+            1 => [Duration::ZERO, self.requested[0]],
+            _ => Default::default(),
+        }
+    }
+
+    fn request(&mut self, cpu_time: Duration, now: Time) {
+        (self.requested, self.second) = (self.requested(now), now.as_secs());
+        self.requested[0] += cpu_time;
+        self.serve(cpu_time);
+    }
+
+    /// Queues the CPU time of a request behind the others, for a container that gets `rate`
+    /// millicores. Returns the time until it is done.
+    pub(super) fn enqueue(&mut self, cpu_time: Duration, rate: Option<u64>, now: Time) -> Duration {
+        self.request(cpu_time, now);
+        let Some(rate) = rate.filter(|rate| *rate > 0) else { return cpu_time };
+        let at_rate =
+            |time: Duration| Duration::from_micros(micros(time).saturating_mul(1000) / rate);
+        if rate != self.rate && self.throttled_until > now {
+            self.throttled_until = now + at_rate(self.backlog(now));
+        }
+        self.throttled_until = self.throttled_until.max(now - CFS_PERIOD) + at_rate(cpu_time);
+        self.rate = rate;
+        self.wait(now).max(cpu_time)
+    }
+
+    /// Adds the CPU time of requests that are spread over a second. Returns `false` and does
+    /// nothing if they might have to wait for the CPU.
+    pub(super) fn absorb(&mut self, cpu_time: Duration, rate: Option<u64>, now: Time) -> bool {
+        let [current, previous] = self.requested(now);
+        let millicores = micros(current.max(previous) + cpu_time) / 1000;
+        let fits = self.throttled_until <= now && rate.is_none_or(|rate| millicores < rate);
+        if fits {
+            self.request(cpu_time, now);
+        }
+        fits
+    }
+
+    /// Returns the time until the requests so far have had their CPU time.
+    pub(super) fn wait(&self, now: Time) -> Duration {
+        self.throttled_until.since(now)
+    }
+
+    /// Returns the CPU time that the requests so far still need.
+    pub(super) fn backlog(&self, now: Time) -> Duration {
+        Duration::from_micros(micros(self.wait(now)).saturating_mul(self.rate) / 1000)
+    }
+
+    /// Returns the millicores that the container would use without any limit.
+    pub(super) fn demand(&self, now: Time) -> u64 {
+        let requests = self.requested(now)[1] + self.backlog(now);
+        u64::from(self.busy) * 1000 + micros(requests) / 1000
     }
 
     /// Returns the CPU time used up to `now`.
     pub fn spent(&self, limit: Option<u64>, now: Time) -> Duration {
+        self.charged(limit, now).saturating_sub(self.backlog(now))
+    }
+
+    /// Returns the CPU time used up to `now`, and that of the requests that wait.
+    fn charged(&self, limit: Option<u64>, now: Time) -> Duration {
         let demand = u64::from(self.busy) * 1000;
         let milli = limit.map_or(demand, |limit| limit.min(demand));
-        let micros = now.since(self.since).as_micros() as u64;
-        self.spent + Duration::from_micros(micros.saturating_mul(milli) / 1000)
+        let elapsed = micros(now.since(self.since));
+        self.spent + Duration::from_micros(elapsed.saturating_mul(milli) / 1000)
     }
+}
+
+fn micros(duration: Duration) -> u64 {
+    duration.as_micros() as u64
 }
 
 /// The resources that `stress` is configured to use.
@@ -133,15 +200,16 @@ mod tests {
     }
 
     #[test]
-    fn requests_use_cpu_up_to_the_limit() {
-        let spent = |millis| {
-            let mut meter = Meter::default();
+    fn requests_beyond_the_limit_wait_for_the_cpu() {
+        let run = |millis| {
+            let (mut meter, start) = (Meter::default(), Time::from_secs(1));
+            let mut last = Duration::ZERO;
             for n in 0..1000 {
-                let now = Time::default() + Duration::from_millis(10) * n;
-                meter.serve_within(Duration::from_millis(millis), Some(500), now);
+                let now = start + Duration::from_millis(10) * n;
+                last = meter.enqueue(Duration::from_millis(millis), Some(500), now);
             }
-            meter.spent.as_millis()
+            (meter.spent(None, Time::from_secs(11)).as_millis(), last.as_millis())
         };
-        assert_eq!((spent(4), spent(60)), (4000, 5495));
+        assert_eq!((run(4), run(10)), ((4000, 4), (5050, 9910)));
     }
 }

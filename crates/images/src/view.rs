@@ -8,9 +8,9 @@ use super::container::{ContainerInstance, ExecOutput};
 use super::container_config::Mount;
 use super::disk::{Disks, check_capacity};
 use super::images;
-use super::{launch, mounts};
+use super::{launch, mounts, shutdown};
 use orrery_api::Str;
-use orrery_sim::{SharedSort, Time};
+use orrery_sim::{Duration, SharedSort, Time};
 use orrery_userland::files::{
     Entry, FileKind, Files, FsError, absolute_path, parent_dir, resolve_symlinks,
 };
@@ -439,7 +439,19 @@ impl World for View<'_> {
     }
 
     fn start(&mut self, id: u32, argv: &[Str], input: Option<&str>, shell: &Shell) -> ProgramState {
-        launch::start(self, id, argv, input, shell)
+        match launch::start(self, id, argv, input, shell) {
+            // The annotation stands for a handler that the program would otherwise lack.
+            ProgramState::Running { end, on_term: None }
+                if self.container().overrides.0.on_sigterm.is_some() =>
+            {
+                ProgramState::Running { end, on_term: Some((Duration::ZERO, 0)) }
+            }
+            state => state,
+        }
+    }
+
+    fn on_termination(&mut self, id: u32, after: Duration, code: i32) -> Option<Duration> {
+        shutdown::begin(self, id, (after, code))
     }
 
     fn start_interactive(&mut self, id: u32, argv: &[Str], shell: &Shell) -> ProgramState {

@@ -23,6 +23,8 @@ pub enum Input {
     Asked(Address, ToNode),
     /// An apiserver closed its connection to the kubelet's server.
     HungUp(Address),
+    /// A request is about to reach a pod, whose programs need the Services in their environment.
+    WatchServices,
     /// A timer fired.
     Timer(Timer),
     /// The external process of a static pod started or stopped.

@@ -56,6 +56,11 @@ impl Calls {
         }
     }
 
+    /// Returns whether a call waits to be routed.
+    pub fn has_queued(&self) -> bool {
+        !self.queued.is_empty()
+    }
+
     /// Requeues every outstanding call, like a retransmission.
     pub fn repeat(&mut self) {
         self.queued = self.pending.keys().copied().collect();

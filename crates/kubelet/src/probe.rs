@@ -223,6 +223,11 @@ impl Prober {
     /// Runs the probes that are due at `now`.
     pub(crate) fn run_due(&mut self, now: Time, target: &mut dyn ProbeTarget) -> ProbeRound {
         let mut round = ProbeRound::default();
+        // An attempt that took a whole period is followed by the next at once, as with Go's ticker.
+        let is_late =
+            |it: &Probe| it.timeout >= it.period && it.pending.is_some_and(|it| it.1 <= now);
+        let late: Vec<usize> =
+            (0..self.probes.len()).filter(|at| is_late(&self.probes[*at])).collect();
         for probe in &mut self.probes {
             if probe.next.is_none_or(|next| next > now) {
                 continue;
@@ -246,7 +251,10 @@ impl Prober {
         for at in 0..self.probes.len() {
             let is_due = self.probes[at].next.is_some_and(|next| next <= now);
             if is_due || !was_started {
-                self.probes[at].next = self.next_run(at, now, Some(&*target));
+                let next = self.next_run(at, now, Some(&*target));
+                let at_once = now + Duration::from_micros(1);
+                self.probes[at].next =
+                    if late.contains(&at) { next.and(Some(at_once)) } else { next };
             }
         }
         round

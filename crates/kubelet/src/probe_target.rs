@@ -100,6 +100,9 @@ impl ProbedContainer<'_> {
             if request.is_some() && view.is_slower_than(port, timeout) {
                 return Some(ProbeResponse::TimedOut);
             }
+            if !matches!(handler, Handler::Tcp(_)) && view.is_unresponsive(port, timeout) {
+                return Some(ProbeResponse::Pending(images::NO_REPLY));
+            }
             let protocol = if view.answers_without_http(port) { Protocol::Tcp } else { protocol };
             handler.handshake(protocol).or_else(|| {
                 Some(match images::serve(&mut view, port, request?, client)? {

@@ -89,6 +89,7 @@ impl Kubelet {
             Input::Disconnected => self.on_disconnected(out),
             Input::Asked(from, message) => self.on_node_message(from, message, out),
             Input::HungUp(peer) => self.on_node_disconnected(peer, out),
+            Input::WatchServices => self.host.watch_services(out),
             Input::Timer(timer) => self.on_timer(timer, out),
             Input::Process { name, running } => self.on_process(&name, running, out),
             Input::Finish { prefix, code } => {
@@ -115,6 +116,9 @@ impl Kubelet {
             self.update_worker(uid, out, PodWorker::on_pull_ready);
         }
         self.notify_shared_disk_writes(out);
+        if self.host.runtime.cpu_shares_expire == Time::default() {
+            self.share_cpu(now);
+        }
         if std::mem::take(&mut self.host.volumes_in_use_changed) {
             self.update_volumes_in_use();
             self.agent.update_status(&mut self.host, out);

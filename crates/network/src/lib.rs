@@ -242,6 +242,17 @@ impl<P> Network<P> {
         !self.rules.iter().any(|(_, rule)| rule.action == Action::Cut && rule.ends.covers(from, to))
     }
 
+    /// Samples the time of a TCP segment from one host to another and of its answer. Returns `None`
+    /// if either way is cut.
+    pub fn round_trip(&mut self, now: Time, from: HostId, to: HostId) -> Option<Duration> {
+        let mut one_way = |from, to| {
+            let is_reachable = self.is_reachable(from, None, to);
+            let resent = self.base_latency(from, to) + self.costs.retransmission;
+            is_reachable.then(|| self.hop(now, from, to).unwrap_or(resent))
+        };
+        Some(one_way(from, to)? + one_way(to, from)?)
+    }
+
     /// Decides the outcome of sending `packet` at `depart`.
     pub fn send(&mut self, depart: Time, packet: &Packet<P>) -> Verdict {
         let (from, to, through) = (packet.from, packet.to, packet.through);

@@ -55,9 +55,9 @@ pub(crate) fn of(timer: &Timer) -> WakeReason {
         Timer::Proxy(proxy::Timer::Informer(_)) => WakeReason::WatchAgain,
         Timer::Proxy(proxy::Timer::Write) => WakeReason::SyncProxyRules,
         Timer::Addons(timer) => match timer {
-            addons::Timer::ProxyResponse(_)
-            | addons::Timer::ProxyTimeout(_)
-            | addons::Timer::CloudResponse(_) => WakeReason::DeliverResponse,
+            addons::Timer::ProxyResponse(_) | addons::Timer::CloudResponse(_) => {
+                WakeReason::DeliverResponse
+            }
             addons::Timer::Wake(_, addons::Wake::Cache(_)) => WakeReason::WatchAgain,
             addons::Timer::Wake(_, addons::Wake::Tasks) => WakeReason::TakeDue,
         },

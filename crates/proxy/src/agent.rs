@@ -6,10 +6,11 @@
 //! no traffic therefore generates none.
 
 use std::fmt;
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::index::{ServiceIndex, service_key};
-use super::{Kernel, Mode, Node, Passage, Portal, Rules, health};
+use super::{Kernel, Mode, Node, Passage, Portal, Reachable, Rules, health};
 use orrery_api::labels::FieldSelector;
 use orrery_api::rpc::{Selection, ToClient, ToServer};
 use orrery_api::{Collection, HttpResponse, Key, Object, Resource, Str};
@@ -19,7 +20,7 @@ use orrery_sim::{Address, Duration, Outbox, Rng, SharedSort, Time};
 
 /// The time that a rule sync takes.
 const SYNC_DURATION: Duration = Duration::from_millis(30);
-/// The minimum interval between syncs. Models iptables.minSyncPeriod.
+/// The default of `minSyncPeriod`.
 const MIN_SYNC_PERIOD: Duration = Duration::from_secs(1);
 /// The maximum number of destinations whose rules are cached.
 const RULE_CACHE_MAX: usize = 16;
@@ -45,7 +46,7 @@ pub enum Input {
 pub enum Timer {
     /// A retry of the list or watch of a resource.
     Informer(Resource),
-    /// The next rule sync.
+    /// The end of a rule sync, or of the wait before the next.
     Write,
 }
 
@@ -77,10 +78,22 @@ pub struct Agent {
     informers: [Informer; 3],
     /// The changes since the last sync.
     pending_changes: Vec<Delta>,
+    /// The end of the last sync.
     last_sync: Option<Time>,
+    /// The least time from the end of one sync to the start of the next.
+    min_sync_period: Duration,
     is_sync_scheduled: bool,
+    sync_in_progress: Option<RuleSync>,
     synced: SyncedState,
     kernel: Kernel,
+}
+
+/// The state that a sync read when it started. Later changes wait for the next sync.
+#[derive(Clone, Debug)]
+struct RuleSync {
+    services: Collection,
+    slices: Collection,
+    changes: Vec<Delta>,
 }
 
 /// The snapshot of Services and EndpointSlices taken at the last sync.
@@ -118,9 +131,16 @@ impl Agent {
             informers,
             pending_changes: Vec::new(),
             last_sync: None,
+            min_sync_period: MIN_SYNC_PERIOD,
             is_sync_scheduled: false,
+            sync_in_progress: None,
             synced: SyncedState::default(),
         }
+    }
+
+    /// Sets `minSyncPeriod`. Zero selects the default.
+    pub fn set_min_sync_period(&mut self, period: Duration) {
+        self.min_sync_period = if period.is_zero() { MIN_SYNC_PERIOD } else { period };
     }
 
     /// Returns kube-proxy's view of its node.
@@ -188,6 +208,14 @@ impl Agent {
         rules.pass(flow, &self.node, self.kernel.at(now))
     }
 
+    /// Evaluates the rules like [`Self::pass`], without listing those that matched.
+    pub fn pass_untraced(&mut self, now: Time, flow: Flow) -> Passage {
+        self.kernel.is_tracing = false;
+        let passage = self.pass(now, flow);
+        self.kernel.is_tracing = true;
+        passage
+    }
+
     /// Handles one input.
     pub fn handle(&mut self, input: Input, out: &mut Out) {
         match input {
@@ -208,7 +236,10 @@ impl Agent {
                 let (informer, client, _) = self.informer(resource);
                 informer.start(client, out, resource);
             }
-            Input::Timer(Timer::Write) => self.sync_proxy_rules(out),
+            Input::Timer(Timer::Write) => match self.sync_in_progress.take() {
+                Some(sync) => self.finish_sync(sync, out),
+                None => self.start_sync(out),
+            },
         }
     }
 
@@ -244,7 +275,8 @@ impl Agent {
         match progress {
             Progress::Changed(deltas) if resource == Resource::NODES => self.on_node(&deltas, out),
             Progress::Changed(deltas) => {
-                let has_changed = !deltas.is_empty() || self.last_sync.is_none();
+                let is_first = self.last_sync.is_none() && self.sync_in_progress.is_none();
+                let has_changed = !deltas.is_empty() || is_first;
                 self.pending_changes.extend(deltas);
                 if has_changed {
                     self.schedule_sync(out);
@@ -266,32 +298,49 @@ impl Agent {
         }
     }
 
-    /// Schedules a sync, at most once per second and only after the Service and EndpointSlice
-    /// informers have synced.
+    /// Asks for a sync, once the Service and EndpointSlice informers have synced. Models
+    /// BoundedFrequencyRunner.Run.
     fn schedule_sync(&mut self, out: &mut Out) {
         let informers_synced = self.informers[..2].iter().all(Informer::is_synced);
-        if !self.is_sync_scheduled && informers_synced {
-            self.is_sync_scheduled = true;
-            let earliest = self.last_sync.map_or(Time::default(), |at| at + MIN_SYNC_PERIOD);
-            out.timer_at(earliest.max(out.now() + SYNC_DURATION), Timer::Write);
+        if self.is_sync_scheduled || !informers_synced {
+            return;
+        }
+        self.is_sync_scheduled = true;
+        match self.last_sync.map(|end| end + self.min_sync_period) {
+            _ if self.sync_in_progress.is_some() => {}
+            Some(earliest) if earliest > out.now() => out.timer_at(earliest, Timer::Write),
+            _ => self.start_sync(out),
         }
     }
 
-    fn sync_proxy_rules(&mut self, out: &mut Out) {
-        (self.is_sync_scheduled, self.last_sync) = (false, Some(out.now()));
-        let pending_changes = std::mem::take(&mut self.pending_changes);
+    fn start_sync(&mut self, out: &mut Out) {
         let [services, slices, _] = &self.informers;
-        self.synced.services = services.objects().clone();
-        self.synced.slices = slices.objects().clone();
+        self.is_sync_scheduled = false;
+        self.sync_in_progress = Some(RuleSync {
+            services: services.objects().clone(),
+            slices: slices.objects().clone(),
+            changes: std::mem::take(&mut self.pending_changes),
+        });
+        out.timer(SYNC_DURATION, Timer::Write);
+    }
+
+    /// Puts the rules of a sync into effect.
+    fn finish_sync(&mut self, sync: RuleSync, out: &mut Out) {
+        let RuleSync { services, slices, changes } = sync;
+        self.last_sync = Some(out.now());
+        if self.is_sync_scheduled {
+            out.timer(self.min_sync_period, Timer::Write);
+        }
+        (self.synced.services, self.synced.slices) = (services, slices);
         self.synced.rule_cache.clear();
         if let Some(index) = &mut self.synced.index {
-            pending_changes.iter().for_each(|delta| index.apply(delta));
+            changes.iter().for_each(|delta| index.apply(delta));
         }
         let service = |delta: &Delta| match delta.object().resource() {
             Resource::SERVICES => Some(delta.object().key()),
             _ => service_key(delta.object()),
         };
-        let mut services: Vec<Key> = pending_changes.iter().filter_map(service).collect();
+        let mut services: Vec<Key> = changes.iter().filter_map(service).collect();
         services.shared_sort();
         services.dedup();
         out.record(Record::Wrote(services));
@@ -335,6 +384,26 @@ impl SyncedState {
 /// Read-only queries for observers: a node's rules for given Services, and whether they are
 /// current.
 impl Agent {
+    /// Returns the endpoints to which the rules send a connection to a port of a cluster IP, or
+    /// would after a sync of other `slices`.
+    pub fn endpoints_of(
+        &self,
+        key: &Key,
+        port: u16,
+        slices: Option<&Collection>,
+    ) -> Vec<(Ipv4Addr, u16)> {
+        let Some(service) = self.synced.services.get(key) else { return Vec::new() };
+        let slices = slices.unwrap_or(&self.synced.slices).in_namespace(key.namespace());
+        let slices: Vec<&Object> =
+            slices.filter(|it| service_key(it).as_ref() == Some(key)).collect();
+        let portals = Portal::all_of(service, &slices, &self.node);
+        let usable = portals.iter().filter(|it| it.port.port == port).take(1).flat_map(|it| {
+            let reachable = Reachable::of(&it.endpoints, &it.port, &self.node);
+            if it.port.internal_local { reachable.local } else { reachable.cluster }
+        });
+        usable.map(|endpoint| (endpoint.ip, endpoint.port)).collect()
+    }
+
     /// Returns the rules of `services` as of the last sync.
     pub fn rules_of(&self, services: &[Key]) -> Rules {
         let SyncedState { services: all, slices, index, .. } = &self.synced;

@@ -21,12 +21,14 @@ pub struct Kernel {
     clients: Map<(Str, Ipv4Addr), Time>,
     rng: Rng,
     now: Time,
+    /// False while the rules that match a packet are not listed.
+    pub(super) is_tracing: bool,
 }
 
 impl Kernel {
     /// Creates a kernel without affinity entries.
     pub fn new(rng: Rng) -> Self {
-        Self { clients: Map::new(), rng, now: Time::default() }
+        Self { clients: Map::new(), rng, now: Time::default(), is_tracing: true }
     }
 
     /// Sets the current time.

@@ -565,6 +565,6 @@ impl Terminal {
 /// workstation even while a container shell is open, as if typed in another terminal. The page
 /// types such lines too, including `clear`.
 fn is_workstation_command(line: &str) -> bool {
-    const PROGRAMS: [&str; 6] = ["kubectl", "k", "helm", "etcdctl", "etcdutl", "clear"];
+    const PROGRAMS: [&str; 7] = ["kubectl", "k", "helm", "etcdctl", "etcdutl", "clear", "traffic"];
     line.split_whitespace().next().is_some_and(|program| PROGRAMS.contains(&program))
 }

@@ -22,7 +22,7 @@ use orrery_userland::shell::{Dialect, Shell};
 use orrery_userland::{self as userland, Attachment, Flavour, ProcessEnv, ProgramState};
 
 /// The programs that the terminal implements itself.
-const TERMINAL_PROGRAMS: [&str; 21] = [
+const TERMINAL_PROGRAMS: [&str; 22] = [
     "cloud",
     "curl",
     "etcdctl",
@@ -41,6 +41,7 @@ const TERMINAL_PROGRAMS: [&str; 21] = [
     "ssh-keygen",
     "sshpass",
     "telnet",
+    "traffic",
     "vi",
     "vim",
     "wget",
@@ -377,7 +378,7 @@ impl userland::World for Workstation {
             "openssl" if input.is_none() && host::openssl_reads_stdin(args) => {
                 return ProgramState::NeedsStdin;
             }
-            "cloud" | "openssl" | "scp" | "ssh" | "ssh-copy-id" | "ssh-keygen" => {
+            "cloud" | "openssl" | "scp" | "ssh" | "ssh-copy-id" | "ssh-keygen" | "traffic" => {
                 return self.request_from_host(id, argv, input);
             }
             _ if self.current_env_id > 0 && host::is_tool(name) => {

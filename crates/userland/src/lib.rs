@@ -148,6 +148,12 @@ pub trait World: Files {
         ProgramState::NotFound
     }
 
+    /// Notifies the world that process `id` handles a signal, after which its program normally
+    /// exits with `code`. Returns the time until it does, or `None` if it keeps running.
+    fn on_termination(&mut self, _id: u32, after: Duration, _code: i32) -> Option<Duration> {
+        Some(after)
+    }
+
     /// Returns how much of [`Files::version`] is due to network calls instead of changed files.
     fn call_count(&self) -> u64 {
         0

@@ -18,7 +18,7 @@ use orrery_api::{HttpRequest, HttpResponse, Key, Object, Resource, Str, Typed, V
 use orrery_sim::{Duration, Rng, SharedSort};
 
 /// The number of connection attempts for a request. Models `proxy-next-upstream-tries`.
-const TRIES: u32 = 3;
+const TRIES: usize = 3;
 
 #[derive(Clone, Debug)]
 pub(super) struct Nginx {
@@ -221,7 +221,7 @@ impl Nginx {
         };
         let seconds = |name, default| Duration::from_secs(settings.number(name, default).into());
         upstream.timeouts =
-            (seconds("proxy-connect-timeout", 5) * TRIES, seconds("proxy-read-timeout", 60));
+            (seconds("proxy-connect-timeout", 5), seconds("proxy-read-timeout", 60));
         upstream.is_tls = match settings.get("backend-protocol").to_ascii_lowercase().as_str() {
             "auto_http" => ctx.port == headers::HTTPS_PORT,
             protocol => protocol == "https",
@@ -259,14 +259,19 @@ impl Nginx {
         if settings.is_on("service-upstream", false) && service.spec.cluster_ip != "None" {
             return Ok(Upstream::new(service.spec.cluster_ip.clone(), number));
         }
-        let endpoints = port.map(|port| ctx.caches.endpoints(key, port)).unwrap_or_default();
+        // The Lua balancer reads the endpoints once a second.
+        let endpoints =
+            port.map(|port| ctx.caches.polled_endpoints(key, port, ctx.now)).unwrap_or_default();
         if endpoints.is_empty() {
             return Err(RoutingVerdict::NoEndpoints(rule, key.clone()));
         }
         let picked = self.balancer.pick((location, &endpoints), request, settings, ctx);
         let (ip, port) =
             picked.map_err(|option| RoutingVerdict::NotSimulated(rule, option.into()))?;
-        Ok(Upstream::new(ip.to_string(), port))
+        let next = endpoints.iter().cycle().skip_while(|it| **it != (ip, port)).skip(1);
+        let fallbacks =
+            next.take(TRIES - 1).map(|(ip, port)| (ip.to_string().into(), *port)).collect();
+        Ok(Upstream { fallbacks, ..Upstream::new(ip.to_string(), port) })
     }
 }
 

@@ -31,6 +31,7 @@ impl Cluster {
                     }
                 }
                 ContainerEvent::Exited(pod, container) => {
+                    self.cut_requests(host, (pod, &container), sink);
                     self.on_proxy_exited(host, pod, record, sink);
                     if self.hosts[host].addons.get().is_some() {
                         self.run_addons(

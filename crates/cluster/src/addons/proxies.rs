@@ -7,10 +7,10 @@
 use super::super::topology::Component;
 use super::super::{Cluster, Sink};
 use orrery_api::types::Uid;
-use orrery_api::{Key, Object, Resource};
+use orrery_api::{Key, Object, Resource, parse_duration};
 use orrery_images::proxies::mode_in;
 use orrery_proxy::Mode;
-use orrery_sim::{HostId, RecordId};
+use orrery_sim::{Duration, HostId, RecordId};
 
 /// The ConfigMap name and key of the kube-proxy configuration.
 const CONFIG: (&str, &str) = ("kube-proxy", "config.conf");
@@ -57,13 +57,28 @@ impl Cluster {
         pod().is_some_and(|pod| pod.any_running())
     }
 
-    /// Returns the proxy mode for a kube-proxy that starts now.
-    pub(crate) fn proxy_mode(&self) -> Mode {
+    /// Returns the configuration file of a kube-proxy that starts now.
+    fn proxy_config(&self) -> String {
         let (name, file) = CONFIG;
         let all = self.collection(Resource::CONFIGMAPS);
         let config = all.and_then(|all| all.get(&Key::new("kube-system", name)));
-        let config = config.map(Object::to_value).unwrap_or_default();
-        match mode_in(config.at_path(&["data", file]).text()) {
+        config.map(Object::to_value).unwrap_or_default().at_path(&["data", file]).text().to_owned()
+    }
+
+    /// Returns the `minSyncPeriod` of a kube-proxy that starts now; zero if it is not set.
+    pub(crate) fn min_sync_period(&self, mode: Mode) -> Duration {
+        let section = if mode == Mode::Nftables { "nftables:" } else { "iptables:" };
+        let config = self.proxy_config();
+        let lines = config.lines().skip_while(|line| line.trim_end() != section).skip(1);
+        let mut lines = lines.take_while(|line| line.starts_with(' '));
+        let value = lines.find_map(|line| line.trim().strip_prefix("minSyncPeriod:"));
+        let value = value.unwrap_or_default().trim().trim_matches(['"', '\'']);
+        parse_duration(value).unwrap_or_default()
+    }
+
+    /// Returns the proxy mode for a kube-proxy that starts now.
+    pub(crate) fn proxy_mode(&self) -> Mode {
+        match mode_in(&self.proxy_config()) {
             "nftables" => Mode::Nftables,
             _ => Mode::Iptables,
         }

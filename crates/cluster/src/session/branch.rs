@@ -189,7 +189,12 @@ impl Branch {
 impl super::Session {
     /// Returns the checkpoints before the current moment, latest first.
     pub fn past(&self) -> impl Iterator<Item = &Cluster> {
-        let all = self.branches[self.active].checkpoints.iter().rev().map(|it| &*it.cluster);
-        all.filter(|then| then.now() < self.cluster.now())
+        self.checkpoints().filter(|then| then.now() < self.cluster.now())
+    }
+
+    /// Returns the checkpoints of the active branch, latest first.
+    #[doc(hidden)]
+    pub fn checkpoints(&self) -> impl Iterator<Item = &Cluster> {
+        self.branches[self.active].checkpoints.iter().rev().map(|it| &*it.cluster)
     }
 }

@@ -39,7 +39,7 @@ impl Cluster {
     }
 
     /// Diagnoses a Service that has no ready pods; `None` if it has one.
-    fn diagnose_no_ready_pods(&self, service: &Object) -> Option<CallError> {
+    pub(super) fn diagnose_no_ready_pods(&self, service: &Object) -> Option<CallError> {
         let name = Str::from(service.name());
         let selector = service.get::<Service>().map(|it| it.spec.selector.clone());
         let selector = selector.unwrap_or_default();

@@ -60,19 +60,20 @@ impl Cluster {
         let dropped = |error| (ForwardError::TimedOut, Some(error));
         let protocol = if query.is_tcp { Protocol::Tcp } else { Protocol::Udp };
         let flow = source.flow(*query.to.ip(), protocol, query.to.port());
-        let (ip, port) = match self.apply_rules(source.host, flow) {
-            Some((Fate::Passed(ip, port), _)) if ip.is_loopback() => (source.ip, port),
-            Some((Fate::Passed(ip, port), _)) => (ip, port),
-            Some((Fate::Refused, _)) => {
-                return Err((ForwardError::Refused, Some(CallError::NoDns)));
-            }
-            Some((Fate::Dropped, _)) => return Err(dropped(CallError::NoDns)),
-            None if !is_cluster_internal(flow.to) => (flow.to, flow.port),
-            None => {
-                let node = self.topology.name(source.host).clone();
-                return Err(dropped(CallError::Lagging(node, "kube-dns".into())));
-            }
-        };
+        let (ip, port) =
+            match self.apply_rules(source.host, flow, false).map(|passage| passage.fate) {
+                Some(Fate::Passed(ip, port)) if ip.is_loopback() => (source.ip, port),
+                Some(Fate::Passed(ip, port)) => (ip, port),
+                Some(Fate::Refused) => {
+                    return Err((ForwardError::Refused, Some(CallError::NoDns)));
+                }
+                Some(Fate::Dropped) => return Err(dropped(CallError::NoDns)),
+                None if !is_cluster_internal(flow.to) => (flow.to, flow.port),
+                None => {
+                    let node = self.topology.name(source.host).clone();
+                    return Err(dropped(CallError::Lagging(node, "kube-dns".into())));
+                }
+            };
         let found = self.pod_at(ip);
         if !self.has_route(source, found.as_ref(), trace, sink) {
             return Err((ForwardError::TimedOut, None));
@@ -90,6 +91,10 @@ impl Cluster {
                 self.serve_query(server, flow, query, trace, sink)
             }
             None if dns::is_outside_resolver(ip) => Ok(dns::outside(query.question)),
+            None if is_cluster_internal(ip) => {
+                let node = self.dead_node_at(ip);
+                Err(dropped(node.map_or(CallError::NoPodAt(ip), CallError::Silent)))
+            }
             _ => Err((ForwardError::TimedOut, None)),
         }
     }
@@ -104,8 +109,7 @@ impl Cluster {
         sink: &mut impl Sink,
     ) -> Result<DnsResponse, Failure> {
         let (now, port) = (self.now, flow.port);
-        let server =
-            self.hosts[host].kubelet.get_mut().and_then(|it| it.name_server(pod.uid(), now));
+        let server = self.last_kubelet_mut(host).and_then(|it| it.name_server(pod.uid(), now));
         let server = server.filter(|server| server.zones().any(|(_, own)| *own == port));
         let closed = || (ForwardError::Refused, Some(CallError::Closed(port, pod.name().into())));
         let server = server.ok_or_else(closed)?;
@@ -135,9 +139,10 @@ impl Cluster {
     /// Returns busybox's error message if its DNS packets are rejected.
     pub(super) fn dns_refused_message(&mut self, source: &PacketSource) -> Option<String> {
         let server = *source.resolver.servers.first()?;
-        let (verdict, _) = self.apply_rules(source.host, source.flow(server, Protocol::Udp, 53))?;
+        let passage =
+            self.apply_rules(source.host, source.flow(server, Protocol::Udp, 53), false)?;
         let text = || format!("nslookup: write to '{server}': Connection refused\n");
-        (verdict == Fate::Refused).then(text)
+        (passage.fate == Fate::Refused).then(text)
     }
 }
 

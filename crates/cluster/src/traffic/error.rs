@@ -54,9 +54,26 @@ pub enum CallError {
     Silent(Str),
     /// The cloud has no route to this node's pods.
     NoRoute(Str),
+    /// The server in this pod has started and has not opened this port yet.
+    Starting(u16, Str),
+    /// This pod is being deleted, and its server has closed this port.
+    Terminating(u16, Str),
+    /// The server in this pod has exited or is being restarted.
+    ContainerDown(Str),
+    /// The process in this pod ended before it had responded.
+    Cut(Str),
+    /// The server in this pod accepts connections and answers nothing.
+    Hung(Str),
+    /// The server in this pod lacks the CPU for its requests.
+    Overloaded(Str),
+    /// The response of this pod took longer than the client waits.
+    Slow(Str),
+    /// The server in this pod has another protocol than HTTP on this port.
+    NotHttp(u16, Str),
 }
 
 impl fmt::Display for CallError {
+    // long: one message per kind of error.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::NoService(name, namespace) => {
@@ -107,6 +124,18 @@ impl fmt::Display for CallError {
             Self::Inside(ip) => write!(f, "{ip} can be reached only from within the cluster"),
             Self::NoRoute(node) => write!(f, "the cloud has no route to the pods of {node}"),
             Self::Silent(node) => write!(f, "{node} is not responding"),
+            Self::Starting(port, pod) => write!(f, "{pod} has not opened port {port} yet"),
+            Self::Terminating(port, pod) => {
+                write!(f, "{pod} is terminating and has closed port {port}")
+            }
+            Self::ContainerDown(pod) => write!(f, "the server in {pod} has stopped"),
+            Self::Cut(pod) => write!(f, "the process in {pod} ended before it responded"),
+            Self::Hung(pod) => write!(f, "{pod} accepted the connection and hangs"),
+            Self::Overloaded(pod) => write!(f, "{pod} lacks the CPU to respond in time"),
+            Self::NotHttp(port, pod) => {
+                write!(f, "{pod} does not speak HTTP on {port}, and other traffic is not simulated")
+            }
+            Self::Slow(pod) => write!(f, "{pod} did not respond in time"),
         }
     }
 }

@@ -165,7 +165,7 @@ impl Cluster {
             return self.close_pod_client(address, record);
         }
         let mut client = Arc::unwrap_or_clone(client);
-        let mut trace = CallTrace { host: address.host, last: record, elapsed: Duration::ZERO };
+        let mut trace = CallTrace::new(address.host, record, Duration::ZERO);
         match &event {
             ProcessEvent::Message(ToClient::Response(_, response)) if !client.has_response => {
                 let code = response.result.as_ref().map_or_else(|status| status.code, |_| 200);
@@ -190,7 +190,7 @@ impl Cluster {
         out: &mut Out,
         sink: &mut impl Sink,
     ) {
-        let mut trace = CallTrace { host: from.host, last: out.current(), elapsed: Duration::ZERO };
+        let mut trace = CallTrace::new(from.host, out.current(), Duration::ZERO);
         for effect in out.drain() {
             match effect {
                 Effect::Timer { at, token, cause } => {

@@ -7,39 +7,44 @@
 //! Invariant: this module makes no decisions: CoreDNS resolves names, the rules pick endpoints, and
 //! the policies give verdicts. A pod that makes no calls costs nothing.
 
+mod connections;
+mod delivery;
 mod diagnosis;
 mod dns;
 mod error;
 mod hop;
 mod kubectl;
 mod repeats;
+mod request;
 mod routing;
 mod state;
+pub mod steady;
 mod tls;
 
-use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 pub use error::CallError;
 pub use hop::Hop;
+pub(crate) use request::RequestId;
 pub(crate) use state::Traffic;
 
-use self::routing::{Destination, PacketSource};
+use self::request::Request;
+use self::routing::{Destination, PacketSource, Translation};
 use super::event::{Event, Payload, Process};
 use super::record::Record;
 use super::topology::{Component, port};
 use super::{Cluster, Sink, Timer};
 use orrery_addons as addons;
-use orrery_api::rpc::{FromNode, NodeRequest, ResponseBody, ToClient, ToNode, ToServer};
+use orrery_api::rpc::{ResponseBody, ToClient, ToServer};
 use orrery_api::types::Pod;
-use orrery_api::{Connect, HttpRequest, HttpResponse, Key, ProxyOptions, Str};
+use orrery_api::{HttpRequest, Key, Str};
 use orrery_dns::{Resolver, tools};
 use orrery_kubelet::{self as kubelet, Call};
-use orrery_network::{Packet, Protocol, Transport};
+use orrery_network::{Packet, Transport};
 use orrery_sim::{Address, Causes, Duration, HostId, RecordId};
 use orrery_terminal as terminal;
-use orrery_userland::net::{CertificateError, Fetch, NetRequest, NetResult, lookup_hosts_file};
+use orrery_userland::net::{Fetch, NetRequest, NetResult, lookup_hosts_file};
 
 /// The duration of a DNS query.
 const LOOKUP_DURATION: Duration = Duration::from_micros(600);
@@ -51,38 +56,34 @@ fn is_cluster_internal(ip: Ipv4Addr) -> bool {
     ip.octets()[0] == 10
 }
 
-/// Requests that await a response.
-#[derive(Clone, Default, Debug)]
-pub(crate) struct PendingRequests {
-    /// The requests by the caller's host and request ID.
-    all: BTreeMap<(HostId, u32), PendingRequest>,
-    load: repeats::LoopLoad,
-}
-
-/// A request that was sent and awaits a response.
-#[derive(Clone, Debug)]
-pub(crate) struct PendingRequest {
-    /// The address that the caller dialed.
-    ip: Ipv4Addr,
-    /// The host that the request was routed to.
-    to: HostId,
-    pod: Str,
-    port: u16,
-    /// The request, if it went to a pod.
-    request: Option<Arc<NodeRequest>>,
-}
-
 /// The hops of a call in progress; each is caused by the previous one.
+#[derive(Clone, Debug)]
 struct CallTrace {
     host: HostId,
     last: RecordId,
+    /// The time that the hops so far take beyond the present.
     elapsed: Duration,
+    /// False if the hops leave no records.
+    is_recorded: bool,
+    /// The latest failure.
+    error: Option<CallError>,
+    /// The destination that the rules gave the connection, which its later packets keep.
+    translation: Option<Translation>,
 }
 
 impl CallTrace {
+    fn new(host: HostId, last: RecordId, elapsed: Duration) -> Self {
+        Self { host, last, elapsed, is_recorded: true, error: None, translation: None }
+    }
+
     fn record_hop(&mut self, hop: Hop, cluster: &mut Cluster, sink: &mut impl Sink) {
-        let record = Record::Hop(self.host, Arc::new(hop));
-        self.last = cluster.record(Causes::one(self.last), record, sink);
+        if let Hop::Failed(error) = &hop {
+            self.error = Some(error.clone());
+        }
+        if self.is_recorded {
+            let record = Record::Hop(self.host, Arc::new(hop));
+            self.last = cluster.record(Causes::one(self.last), record, sink);
+        }
     }
 
     /// Times out a call that gets no response, after the program's own timeout or the default.
@@ -98,7 +99,7 @@ impl Cluster {
     pub(super) fn route_pod_calls(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
         let Some(kubelet) = self.hosts[host].kubelet.get_mut() else { return };
         for call in kubelet.take_calls() {
-            let mut trace = CallTrace { host, last: record, elapsed: call.call.want.pause() };
+            let mut trace = CallTrace::new(host, record, call.call.want.pause());
             let result = self.start_call(&call, &mut trace, sink);
             if let Some(result) = result {
                 self.complete_call(host, call.number, result, &trace);
@@ -114,12 +115,12 @@ impl Cluster {
         }
         let host = self.topology.user_host();
         for (number, from, intent) in Arc::make_mut(&mut self.terminal).take_calls() {
-            let mut trace = CallTrace { host, last: record, elapsed: intent.pause() };
+            let mut trace = CallTrace::new(host, record, intent.pause());
             let ip = intent.host().and_then(|name| self.resolve_on_machine(from, name));
             let result = match (ip, from) {
                 (Some(ip), Some(node)) => {
                     let source = PacketSource::node(self, node);
-                    self.route_call((number, &intent), ip, &source, &mut trace, sink)
+                    self.route_call((number, 0, &intent), ip, source, &mut trace, sink)
                 }
                 (Some(ip), None) if is_cluster_internal(ip) => {
                     trace.record_hop(Hop::Failed(CallError::Inside(ip)), self, sink);
@@ -127,7 +128,7 @@ impl Cluster {
                 }
                 (Some(ip), None) => {
                     let source = PacketSource::user_host(self, ip);
-                    self.route_call((number, &intent), ip, &source, &mut trace, sink)
+                    self.route_call((number, 0, &intent), ip, source, &mut trace, sink)
                 }
                 // Cluster DNS names resolve only inside the cluster, and other names not at all.
                 (None, _) => Some(NetResult::UnknownHost),
@@ -161,7 +162,7 @@ impl Cluster {
         record: RecordId,
         sink: &mut impl Sink,
     ) {
-        let mut trace = CallTrace { host, last: record, elapsed: Duration::ZERO };
+        let mut trace = CallTrace::new(host, record, Duration::ZERO);
         let pod_ip = self.kubelet(host).and_then(|kubelet| kubelet.pod(pod)?.get::<Pod>());
         let pod_ip = pod_ip.and_then(|pod| pod.status.pod_ip.parse().ok());
         let Some(source) = pod_ip.and_then(|pod_ip| PacketSource::of(self, host, pod, pod_ip))
@@ -176,8 +177,9 @@ impl Cluster {
         };
         let mut fetch = Fetch::proxied(ip, to.port, request);
         fetch.tls.0 = to.is_tls;
+        (fetch.timeout, fetch.response_timeout) = (Some(to.timeouts.0), Some(to.timeouts.1));
         let intent = NetRequest::Http(fetch.into());
-        if let Some(result) = self.route_call((number, &intent), ip, &source, &mut trace, sink) {
+        if let Some(result) = self.route_call((number, 0, &intent), ip, source, &mut trace, sink) {
             self.complete_call(host, number, result, &trace);
         }
     }
@@ -208,96 +210,32 @@ impl Cluster {
         let Some(ip) = resolved.or_else(|| self.resolve_name(&source, name, trace, sink)) else {
             return Some(NetResult::UnknownHost);
         };
-        self.route_call((call.number, intent), ip, &source, trace, sink)
+        self.route_call((call.number, call.call.process, intent), ip, source, trace, sink)
     }
 
-    /// Routes a call to an address. Returns `None` if the response will arrive later.
+    /// Routes the call with a number, of a process, to an address. Returns `None` if the result
+    /// will come later.
     fn route_call(
         &mut self,
-        (number, intent): (u32, &NetRequest),
+        (number, process, intent): (u32, u32, &NetRequest),
         ip: Ipv4Addr,
-        source: &PacketSource,
+        source: PacketSource,
         trace: &mut CallTrace,
         sink: &mut impl Sink,
     ) -> Option<NetResult> {
-        let destination = match intent.port() {
-            Some(port) => {
-                let protocol = if intent.is_udp() { Protocol::Udp } else { Protocol::Tcp };
-                self.route_packet(source, ip, (protocol, port), trace, sink)
-            }
-            None => self.route_ping(source, ip, trace, sink),
-        };
-        match (destination, intent) {
-            (Destination::Refused, _) => Some(NetResult::Refused(ip)),
-            (Destination::Dropped, _) => Some(trace.time_out(intent, ip)),
-            (Destination::Immediate(http), _) => Some(NetResult::Response(ip, http.into())),
-            (Destination::Pod(to, pod, port), NetRequest::Reach(_)) => match intent.fetch(ip) {
-                Some(fetch) => {
-                    self.send_to_pod((number, &fetch), (to, pod, port), (source, ip), trace, sink);
-                    None
+        if intent.port().is_none() {
+            return Some(match self.route_ping(&source, ip, trace, sink) {
+                Destination::Dropped => trace.time_out(intent, ip),
+                _ => {
+                    trace.elapsed += LOOKUP_DURATION;
+                    NetResult::Reached(ip)
                 }
-                None if intent.is_udp() => Some(NetResult::Reached(ip)),
-                None => Some(self.probe_port((to, &pod, port), ip, trace, sink)),
-            },
-            (Destination::Pod(to, pod, port), NetRequest::Http(fetch)) => {
-                if let Some(result) = self.addon_handshake_failure((to, &pod, port), fetch, ip) {
-                    return Some(result);
-                }
-                if fetch.tls.0
-                    && !self.is_addon(to, &pod, port)
-                    && let Some(kubelet) = self.hosts[to].kubelet.get_mut()
-                    && kubelet.speaks_plain_http(&pod, port, self.now)
-                {
-                    return Some(NetResult::BadCertificate(ip, CertificateError::NoTls));
-                }
-                self.send_to_pod((number, fetch), (to, pod, port), (source, ip), trace, sink);
-                None
-            }
-            (Destination::Apiserver(_), NetRequest::Reach(_)) => Some(NetResult::Reached(ip)),
-            (Destination::Apiserver(_), NetRequest::Http(fetch)) if !fetch.tls.0 => {
-                let text = "Client sent an HTTP request to an HTTPS server.\n";
-                Some(NetResult::Response(ip, HttpResponse::new(400, "text/plain", text).into()))
-            }
-            (Destination::Apiserver(at), NetRequest::Http(fetch)) => {
-                let is_tunneled = source.host == self.topology.user_host();
-                if let Some(error) = self.certificate_error(fetch, at, is_tunneled) {
-                    return Some(NetResult::BadCertificate(ip, error));
-                }
-                self.send_to_apiserver((number, fetch), at, ip, trace, sink);
-                None
-            }
-            (Destination::Pod(..) | Destination::Apiserver(_), _) => None,
+            });
         }
-    }
-
-    /// Sends a request to a pod.
-    fn send_to_pod(
-        &mut self,
-        (number, fetch): (u32, &Fetch),
-        (to, pod, port): (HostId, Key, u16),
-        (source, ip): (&PacketSource, Ipv4Addr),
-        trace: &CallTrace,
-        sink: &mut impl Sink,
-    ) {
-        // A pod on the host's network shares the machine's loopback interface.
-        let target = self.kubelet(to).and_then(|kubelet| kubelet.pod(&pod)?.get::<Pod>());
-        let is_local = ip.is_loopback() && target.is_some_and(|pod| pod.spec.host_network);
-        let options = ProxyOptions {
-            port: port.to_string().into(),
-            from: if is_local { Ipv4Addr::LOCALHOST } else { source.ip }.to_string().into(),
-            request: Arc::new(fetch.request.clone()),
-        };
-        let name = Str::from(pod.name());
-        let how = Arc::new(Connect::Proxy(options));
-        let request = Arc::new(NodeRequest { pod, container: Str::default(), how });
-        let payload = Payload::ToNode(ToNode::Ask(number, request.clone()));
-        let pending = PendingRequest { ip, to, pod: name, port, request: Some(request) };
-        self.traffic.pending_requests.all.insert((trace.host, number), pending);
-        let from = self.response_address(trace.host);
-        let to = Address::new(to, port::KUBELET_API);
-        let (via, sent, cause) = (Transport::Stream, self.now + trace.elapsed, trace.last);
-        let packet = Packet { from, to, via, through: None, sent, cause, payload };
-        self.transmit(sent, packet, sink);
+        let mut request = Request::new(intent.clone(), source.into(), ip, trace.clone(), self.now);
+        request.use_program_connection(process, &mut self.traffic.connections, self.now);
+        self.start_request((trace.host, number), request, sink);
+        None
     }
 
     /// Opens and returns the address where a host's programs receive responses.
@@ -320,9 +258,7 @@ impl Cluster {
     ) {
         let request = self.authenticated_request(fetch);
         let to = self.topology.address(Component::Apiserver(at));
-        let pod = "kube-apiserver".into();
-        let pending = PendingRequest { ip, to: to.host, pod, port: fetch.port, request: None };
-        self.traffic.pending_requests.all.insert((trace.host, number), pending);
+        self.traffic.api_requests.insert((trace.host, number), (ip, to.host));
         let payload = Payload::ToServer(ToServer::Request(number, Arc::new(request)));
         let from = self.response_address(trace.host);
         let (via, sent, cause) = (Transport::Stream, self.now + trace.elapsed, trace.last);
@@ -339,17 +275,17 @@ impl Cluster {
         sink: &mut impl Sink,
     ) {
         let ToClient::Response(number, response) = message else { return };
-        let Some(pending) = self.traffic.pending_requests.all.remove(&(host, *number)) else {
+        let Some((ip, server)) = self.traffic.api_requests.remove(&(host, *number)) else {
             return;
         };
-        let mut trace = CallTrace { host, last: record, elapsed: Duration::ZERO };
+        let mut trace = CallTrace::new(host, record, Duration::ZERO);
         let result = match &response.result {
             Ok(ResponseBody::Http(http)) => {
-                trace.record_hop(Hop::Answered(pending.pod.clone(), http.code), self, sink);
+                trace.record_hop(Hop::Answered("kube-apiserver".into(), http.code), self, sink);
                 if http.streams {
                     // The client reads only the first part of a streaming response.
                     let (from, to) =
-                        (self.response_address(host), Address::new(pending.to, port::APISERVER));
+                        (self.response_address(host), Address::new(server, port::APISERVER));
                     let (via, sent, cause) = (Transport::Stream, self.now, trace.last);
                     let payload = Payload::ToServer(ToServer::Cancel(*number));
                     self.transmit(
@@ -358,10 +294,10 @@ impl Cluster {
                         sink,
                     );
                 }
-                NetResult::Response(pending.ip, http.clone())
+                NetResult::Response(ip, http.clone())
             }
             // Anything else is not a valid HTTP response.
-            _ => NetResult::Refused(pending.ip),
+            _ => NetResult::Refused(ip),
         };
         self.complete_call(host, *number, result, &trace);
     }
@@ -411,35 +347,6 @@ impl Cluster {
         NetResult::Text(text, code)
     }
 
-    /// Handles a node's response to a pod's request.
-    pub(super) fn on_node_response(
-        &mut self,
-        host: HostId,
-        message: FromNode,
-        record: RecordId,
-        sink: &mut impl Sink,
-    ) {
-        let (FromNode::Answer(number, _) | FromNode::Refused(number)) = &message else { return };
-        let number = *number;
-        let Some(pending) = self.traffic.pending_requests.all.remove(&(host, number)) else {
-            return;
-        };
-        let mut trace = CallTrace { host, last: record, elapsed: Duration::ZERO };
-        let result = match message {
-            FromNode::Answer(_, http) if http.code != 404 || http.body != NO_POD => {
-                trace.record_hop(Hop::Answered(pending.pod.clone(), http.code), self, sink);
-                self.repeat_call(host, number, &pending);
-                NetResult::Response(pending.ip, http)
-            }
-            _ => {
-                let error = CallError::Closed(pending.port, pending.pod);
-                trace.record_hop(Hop::Failed(error), self, sink);
-                NetResult::Refused(pending.ip)
-            }
-        };
-        self.complete_call(host, number, result, &trace);
-    }
-
     /// Fails the pending requests on a broken connection between two nodes.
     pub(super) fn on_calls_broken(
         &mut self,
@@ -448,21 +355,15 @@ impl Cluster {
         record: RecordId,
         sink: &mut impl Sink,
     ) {
-        let broken = self
-            .traffic
-            .pending_requests
-            .all
-            .extract_if(.., |(from, _), it| *from == host && it.to == peer);
-        for ((_, number), pending) in broken.collect::<Vec<_>>() {
-            let mut trace = CallTrace { host, last: record, elapsed: Duration::ZERO };
+        self.lose_addon_requests(host, peer, sink);
+        let pending = self.traffic.api_requests.iter();
+        let broken = pending.filter(|((from, _), (_, to))| (*from, *to) == (host, peer));
+        for (id, ip) in broken.map(|(id, (ip, _))| (*id, *ip)).collect::<Vec<_>>() {
+            self.traffic.api_requests.remove(&id);
+            let mut trace = CallTrace::new(host, record, Duration::ZERO);
             let node = self.topology.name(peer).clone();
             trace.record_hop(Hop::Failed(CallError::Silent(node)), self, sink);
-            self.complete_call(
-                host,
-                number,
-                NetResult::TimedOut(pending.ip, CONNECT_TIMEOUT),
-                &trace,
-            );
+            self.complete_call(host, id.1, NetResult::TimedOut(ip, CONNECT_TIMEOUT), &trace);
         }
     }
 
@@ -490,6 +391,3 @@ impl Cluster {
         self.queue.push(at, Event::Timer(process, timer, trace.last));
     }
 }
-
-/// The kubelet's response body for a pod that no longer exists.
-const NO_POD: &str = "pod does not exist";

@@ -6,7 +6,7 @@
 //! Invariant: the server counts and logs every request whose response the loop prints.
 
 use super::super::Cluster;
-use super::PendingRequest;
+use orrery_api::rpc::NodeRequest;
 use orrery_sim::{Duration, HostId, Time};
 
 /// The requests per second of all repeating loops up to which each is routed.
@@ -50,17 +50,19 @@ impl LoopLoad {
 
 impl Cluster {
     /// Repeats an answered request at its server, if a repeating loop on `host` has made it.
-    pub(super) fn repeat_call(&mut self, host: HostId, number: u32, pending: &PendingRequest) {
+    pub(super) fn repeat_call(
+        &mut self,
+        (host, number): (HostId, u32),
+        to: HostId,
+        request: &NodeRequest,
+    ) {
         let period = self.kubelet(host).and_then(|kubelet| kubelet.loop_period(number));
-        let Some((period, request)) = period.zip(pending.request.as_ref()) else { return };
-        if self.is_addon(pending.to, &request.pod, pending.port) {
-            return;
-        }
-        let load = &mut self.traffic.pending_requests.load;
+        let Some(period) = period else { return };
+        let load = &mut self.traffic.loop_load;
         load.advance(self.now);
         let repeats = load.repeats(period);
         let is_repeated = repeats > 0
-            && self.hosts[pending.to]
+            && self.hosts[to]
                 .kubelet
                 .get_mut()
                 .is_some_and(|server| server.repeat_request(request, repeats, self.now));

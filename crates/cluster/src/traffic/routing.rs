@@ -6,16 +6,16 @@ use std::sync::Arc;
 use super::super::topology::Component;
 use super::super::{Cluster, Sink};
 use super::hop::Hop;
-use super::{CallError, CallTrace, LOOKUP_DURATION, is_cluster_internal};
+use super::{CallError, CallTrace, is_cluster_internal};
 use orrery_api::{Collection, HttpResponse, Key, Object, Resource, Str};
 use orrery_dns::{LookupResult, Question, Resolver};
 use orrery_network::{Flow, Protocol};
 use orrery_network_policy::{End, Policies};
-use orrery_proxy::{Agent, Fate};
+use orrery_proxy::{Agent, Fate, Passage};
 use orrery_sim::{HostId, Time};
-use orrery_userland::net::NetResult;
 
 /// The sender of a packet.
+#[derive(Clone, Debug)]
 pub(super) struct PacketSource {
     pub host: HostId,
     /// The sending pod; `None` for the user's machine or a node itself.
@@ -25,16 +25,28 @@ pub(super) struct PacketSource {
     pub resolver: Arc<Resolver>,
 }
 
+/// The conntrack entry of a connection.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Translation {
+    /// The node whose rules decided.
+    pub node: HostId,
+    pub ip: Ipv4Addr,
+    pub port: u16,
+    pub is_masqueraded: bool,
+}
+
 /// The result of routing a packet.
 pub(super) enum Destination {
     /// A pod, with its host and port.
-    Pod(HostId, Key, u16),
+    Pod(HostId, Object, u16),
     /// The apiserver on this master.
     Apiserver(u8),
     /// An immediate response, from a node process or from outside the cluster.
     Immediate(HttpResponse),
     /// The connection is refused.
     Refused,
+    /// A rule rejects the packet with an ICMP error.
+    Rejected,
     /// The packet is dropped, and the sender times out.
     Dropped,
 }
@@ -103,6 +115,8 @@ impl Cluster {
                 }
                 Some(ip)
             }
+            // A query that got no answer says nothing about the name.
+            LookupResult::Nothing if trace.error.is_some() => None,
             LookupResult::Nothing => {
                 let error = self.diagnose_unknown_name(name, source.namespace());
                 trace.record_hop(Hop::Failed(error), self, sink);
@@ -123,23 +137,13 @@ impl Cluster {
         sink: &mut impl Sink,
     ) -> Destination {
         let flow = source.flow(to, protocol, port);
-        // A packet to a loopback address comes from one. A host without rules sends it unchanged.
-        let from = if to.is_loopback() { to } else { flow.from };
-        let (host, verdict, rules) = self.pass_nodes(source.host, Flow { from, ..flow });
-        for rule in rules {
-            trace.record_hop(Hop::Rule(rule), self, sink);
-        }
-        let (ip, port) = match verdict {
-            Fate::Passed(ip, port) => (ip, port),
-            Fate::Refused | Fate::Dropped => {
-                let error = self.diagnose_no_endpoints(flow, host);
-                trace.record_hop(Hop::Failed(error), self, sink);
-                return if verdict == Fate::Refused {
-                    Destination::Refused
-                } else {
-                    Destination::Dropped
-                };
-            }
+        let Translation { ip, port, .. } = match trace.translation {
+            Some(known) => known,
+            None => match self.translate(source.host, flow, trace, sink) {
+                Ok(new) => *trace.translation.insert(new),
+                Err(Fate::Refused) => return Destination::Rejected,
+                Err(_) => return Destination::Dropped,
+            },
         };
         // A loopback address that no rule rewrote means the sender itself.
         let ip = if ip.is_loopback() { source.ip } else { ip };
@@ -166,7 +170,9 @@ impl Cluster {
             if let Some(response) = self.node_health_response(ip, port) {
                 return Destination::Immediate(response);
             }
-            if let Some((host, pod, port)) = self.pod_on_machine(flow, to.is_loopback()) {
+            if let Some((host, pod, port)) = self.pod_on_machine(flow, to.is_loopback())
+                && let Some(pod) = self.kubelet(host).and_then(|it| it.pod(&pod)).cloned()
+            {
                 trace.record_hop(Hop::Reached(pod.name().into(), port), self, sink);
                 return Destination::Pod(host, pod, port);
             }
@@ -177,18 +183,41 @@ impl Cluster {
             return if is_refused { Destination::Refused } else { Destination::Dropped };
         };
         trace.record_hop(Hop::Reached(pod.name().into(), port), self, sink);
-        Destination::Pod(host, pod.key(), port)
+        Destination::Pod(host, pod, port)
     }
 
-    /// Applies the sender's rules to a packet, and then those of the node that it is addressed to,
-    /// which has the node ports. Returns the last of these hosts, its verdict and its rules.
-    fn pass_nodes(&mut self, from: HostId, flow: Flow) -> (HostId, Fate, Vec<Str>) {
+    /// Applies the sender's rules to the first packet of a connection, and then those of the node
+    /// that it is addressed to, which has the node ports. Fails if a rule stops the packet.
+    fn translate(
+        &mut self,
+        from: HostId,
+        flow: Flow,
+        trace: &mut CallTrace,
+        sink: &mut impl Sink,
+    ) -> Result<Translation, Fate> {
+        // A packet to a loopback address comes from one. A host without rules sends it unchanged.
+        let sent = Flow { from: if flow.to.is_loopback() { flow.to } else { flow.from }, ..flow };
         let unchanged = Fate::Passed(flow.to, flow.port);
-        let (verdict, rules) = self.apply_rules(from, flow).unwrap_or((unchanged, Vec::new()));
-        let is_remote = verdict == unchanged && !is_cluster_internal(flow.to);
+        let own = self.apply_rules(from, sent, trace.is_recorded);
+        let own =
+            own.unwrap_or(Passage { fate: unchanged, is_masqueraded: false, hits: Vec::new() });
+        let is_remote = own.fate == unchanged && !is_cluster_internal(flow.to);
         let to = is_remote.then(|| self.machine_at(flow.to)).flatten().filter(|to| *to != from);
-        let passed = to.and_then(|to| Some((to, self.apply_rules(to, flow)?)));
-        passed.map_or((from, verdict, rules), |(to, (verdict, rules))| (to, verdict, rules))
+        let remote = to.and_then(|to| Some((to, self.apply_rules(to, sent, trace.is_recorded)?)));
+        let (node, Passage { fate, is_masqueraded, hits }) = remote.unwrap_or((from, own));
+        for hit in hits.into_iter().filter(|hit| hit.table != "filter") {
+            trace.record_hop(Hop::Rule(hit.rule), self, sink);
+        }
+        if let Fate::Passed(ip, port) = fate {
+            return Ok(Translation { node, ip, port, is_masqueraded });
+        }
+        let error = match (self.diagnose_no_endpoints(flow, node), &trace.error) {
+            // A packet that is sent again still suffers from what stopped the first.
+            (CallError::Lagging(..), Some(first)) => first.clone(),
+            (error, _) => error,
+        };
+        trace.record_hop(Hop::Failed(error), self, sink);
+        Err(fate)
     }
 
     /// Routes an ICMP echo request. Service IPs never respond to one.
@@ -211,7 +240,7 @@ impl Cluster {
             return Destination::Dropped;
         }
         match found {
-            Some((host, pod)) => Destination::Pod(host, pod.key(), 0),
+            Some((host, pod)) => Destination::Pod(host, pod, 0),
             None if is_cluster_internal(ip) => {
                 let error = match ip.octets() {
                     [10, 96..112, ..] => CallError::NoEcho(ip),
@@ -228,26 +257,6 @@ impl Cluster {
                 None => Destination::Immediate(external_response(ip)),
             },
         }
-    }
-
-    /// Tests whether a port is open in a pod; port 0 tests the pod itself.
-    pub(super) fn probe_port(
-        &mut self,
-        (host, key, port): (HostId, &Key, u16),
-        ip: Ipv4Addr,
-        trace: &mut CallTrace,
-        sink: &mut impl Sink,
-    ) -> NetResult {
-        let kubelet = self.hosts[host].kubelet.get_mut();
-        let is_open =
-            port == 0 || kubelet.is_some_and(|kubelet| kubelet.is_open(key, port, self.now));
-        trace.elapsed += LOOKUP_DURATION;
-        if is_open || self.is_addon(host, key, port) {
-            return NetResult::Reached(ip);
-        }
-        let error = CallError::Closed(port, key.name().into());
-        trace.record_hop(Hop::Failed(error), self, sink);
-        NetResult::Refused(ip)
     }
 
     /// Returns whether the cloud has routes to and from a pod on another machine. Records the
@@ -270,13 +279,17 @@ impl Cluster {
         false
     }
 
-    /// Returns the verdict of a node's rules for a packet, and the rules that matched; `None` if
-    /// the node has no rules.
-    pub(super) fn apply_rules(&mut self, host: HostId, flow: Flow) -> Option<(Fate, Vec<Str>)> {
+    /// Returns the verdict of a node's rules for a packet and, if `is_traced`, the rules that
+    /// matched; `None` if the node has no rules.
+    pub(super) fn apply_rules(
+        &mut self,
+        host: HostId,
+        flow: Flow,
+        is_traced: bool,
+    ) -> Option<Passage> {
         let now: Time = self.now;
-        let passage = self.rules_on(host)?.pass(now, flow);
-        let rules = passage.hits.into_iter().filter(|hit| hit.table != "filter");
-        Some((passage.fate, rules.map(|hit| hit.rule).collect()))
+        let rules = self.rules_on(host)?;
+        Some(if is_traced { rules.pass(now, flow) } else { rules.pass_untraced(now, flow) })
     }
 
     /// Returns the rules in force on a node: its kube-proxy's, or those left by the previous one.
@@ -289,11 +302,18 @@ impl Cluster {
 
     /// Returns the pod with an address, found through each node's pod CIDR.
     pub(super) fn pod_at(&self, ip: Ipv4Addr) -> Option<(HostId, Object)> {
+        let host = self.node_of_pod_ip(ip).filter(|host| self.network.is_up(*host))?;
+        Some((host, self.last_kubelet(host)?.pod_at(&ip.to_string())?.clone()))
+    }
+
+    /// Returns the node whose pod CIDR has an address, preferring one that is powered on.
+    pub(super) fn node_of_pod_ip(&self, ip: Ipv4Addr) -> Option<HostId> {
         let [a, b, c, _] = ip.octets();
-        let mut running =
-            self.topology.hosts().filter_map(|host| Some((host, self.kubelet(host)?)));
-        let (host, kubelet) = running.find(|(_, it)| it.runtime().prefix() == [a, b, c])?;
-        Some((host, kubelet.pod_at(&ip.to_string())?.clone()))
+        let has_ip = |host: &HostId| {
+            self.last_kubelet(*host).is_some_and(|it| it.runtime().prefix() == [a, b, c])
+        };
+        let running = self.topology.hosts().filter(has_ip).find(|it| self.kubelet(*it).is_some());
+        running.or_else(|| self.topology.hosts().find(has_ip))
     }
 
     /// Returns the machine with an address.
@@ -315,9 +335,9 @@ impl Cluster {
         Some((host, pod, port))
     }
 
-    /// Returns the name of the machine with this address, if it is powered off.
-    fn dead_node_at(&self, ip: Ipv4Addr) -> Option<Str> {
-        let host = self.machine_at(ip)?;
+    /// Returns the name of the machine with this address or pod address, if it is powered off.
+    pub(super) fn dead_node_at(&self, ip: Ipv4Addr) -> Option<Str> {
+        let host = self.machine_at(ip).or_else(|| self.node_of_pod_ip(ip))?;
         (!self.network.is_up(host)).then(|| self.topology.name(host).clone())
     }
 

@@ -3,8 +3,12 @@
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-use super::PendingRequests;
+use super::RequestId;
+use super::connections::Connections;
 use super::kubectl::PodClients;
+use super::repeats::LoopLoad;
+use super::request::Requests;
+use super::steady::SteadyTraffic;
 use orrery_sim::{HostId, VecMap};
 
 /// The state of the traffic between pods.
@@ -13,7 +17,13 @@ pub(crate) struct Traffic {
     /// Node-network IPs that add-ons announce, and from which hosts. Several hosts may briefly
     /// announce the same IP; the latest wins.
     pub announced_ips: VecMap<Ipv4Addr, Vec<HostId>>,
-    pub pending_requests: PendingRequests,
+    pub(super) requests: Requests,
+    pub(super) connections: Connections,
+    pub(super) steady: SteadyTraffic,
+    /// The requests to apiservers that await a response, each with the address that was dialed and
+    /// the apiserver's host.
+    pub(super) api_requests: VecMap<RequestId, (Ipv4Addr, HostId)>,
+    pub(super) loop_load: LoopLoad,
     pub pod_clients: PodClients,
     /// The NetworkPolicies as of the last packet that was checked.
     pub(super) policies: Arc<orrery_network_policy::Policies>,

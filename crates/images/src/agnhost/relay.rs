@@ -60,7 +60,10 @@ pub(super) fn body(result: &NetResult) -> Result<&str, String> {
     match result {
         NetResult::Response(_, response) => Ok(&response.body),
         NetResult::Refused(ip) => Err(format!("dial {ip}: connect: connection refused")),
+        NetResult::NoRoute(ip, _) => Err(format!("dial {ip}: connect: no route to host")),
         NetResult::TimedOut(ip, _) => Err(format!("dial {ip}: i/o timeout")),
+        NetResult::Closed(_) => Err("EOF".to_owned()),
+        NetResult::NoResponse(ip, _) => Err(format!("read {ip}: i/o timeout")),
         _ => Err("no such host".to_owned()),
     }
 }

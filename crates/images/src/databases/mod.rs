@@ -171,8 +171,10 @@ impl DatabaseClient {
                 Some(Reply { database: None, error, .. }) => Err(ConnectError::Denied(*ip, error)),
                 reply => reply.ok_or(ConnectError::Refused(*ip)),
             },
-            NetResult::Refused(ip) => Err(ConnectError::Refused(*ip)),
-            NetResult::TimedOut(ip, _) => Err(ConnectError::TimedOut(*ip)),
+            NetResult::Refused(ip) | NetResult::Closed(ip) => Err(ConnectError::Refused(*ip)),
+            NetResult::TimedOut(ip, _)
+            | NetResult::NoResponse(ip, _)
+            | NetResult::NoRoute(ip, _) => Err(ConnectError::TimedOut(*ip)),
             _ => Err(ConnectError::UnknownHost),
         };
         self.print_result(view, id, outcome)

@@ -4,6 +4,7 @@ use std::sync::LazyLock;
 
 use crate::Reference;
 use crate::listeners::Protocol;
+use crate::shutdown::OnSigterm;
 use orrery_sim::{Duration, VecMap};
 
 /// An image's base layer.
@@ -43,6 +44,8 @@ pub struct ServerTiming {
     pub ready_after: Duration,
     /// The time from SIGTERM to its exit, and the exit code.
     pub on_term: (Duration, i32),
+    /// Its reaction to SIGTERM, unless it serves until it exits.
+    pub(crate) on_sigterm: Option<OnSigterm>,
 }
 
 static RECORDS: LazyLock<Vec<Record>> = LazyLock::new(|| parse(include_str!("catalog.txt")));
@@ -159,7 +162,8 @@ impl Image {
         let [ready, term, code] = self.list("server") else { return None };
         let millis = |text: &str| text.parse().ok().map(Duration::from_millis);
         let on_term = (millis(term)?, code.parse().ok()?);
-        Some(ServerTiming { ready_after: millis(ready)?, on_term })
+        let on_sigterm = self.text("on-sigterm").and_then(OnSigterm::parse);
+        Some(ServerTiming { ready_after: millis(ready)?, on_term, on_sigterm })
     }
 
     /// Returns the server's default ports.

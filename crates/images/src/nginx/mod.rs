@@ -2,6 +2,7 @@
 //!
 //! A directive that would change a response and is not simulated is reported in the container log.
 
+mod last_response;
 mod proxy;
 mod request;
 mod settings;
@@ -9,6 +10,7 @@ mod syntax;
 
 use std::net::Ipv4Addr;
 
+pub(crate) use self::last_response::LastResponse;
 pub(crate) use self::proxy::{NO_PROCESS, ServerCalls, complete_call, send_relayed};
 pub(crate) use self::request::respond;
 use self::settings::ACCESS_LOG;

@@ -24,7 +24,7 @@ const PENDING_MAX: usize = 256;
 const HOSTS_MAX: usize = 500;
 /// The maximum number of times that one request is forwarded within a pod.
 const LOCAL_HOPS_MAX: u32 = 4;
-/// The default of `proxy_connect_timeout`.
+/// The default of `proxy_connect_timeout` and `proxy_read_timeout`.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The calls of a pod's servers.
@@ -52,6 +52,11 @@ enum ServerCall {
 }
 
 impl ServerCalls {
+    /// Returns whether a server waits for the response to a call.
+    pub(crate) fn is_waiting(&self) -> bool {
+        !self.calls.is_empty()
+    }
+
     /// Returns an unused reply ID.
     pub(crate) fn next_reply(&mut self) -> u32 {
         self.last_reply = self.last_reply.wrapping_add(1);
@@ -75,6 +80,10 @@ impl ServerCalls {
         if self.replies.len() > PENDING_MAX {
             self.replies.pop_first();
         }
+    }
+
+    pub(crate) fn reply_due(&self, id: u32) -> Option<Time> {
+        self.replies.get(&id).map(|(due, _)| *due)
     }
 
     /// Takes a response that has arrived.
@@ -201,7 +210,7 @@ pub(super) fn forward(view: &mut View<'_>, ctx: &Context<'_>, proxy_pass: &Direc
         request.headers.extend((!value.is_empty()).then(|| (name.into(), value.into())));
     }
     let mut fetch = Fetch::proxied(ip, port.unwrap_or(default_port), request);
-    fetch.timeout = Some(TIMEOUT);
+    (fetch.timeout, fetch.response_timeout) = (Some(TIMEOUT), Some(TIMEOUT));
     let fetch = NetRequest::Http(fetch.into());
     if view.is_own(&ip.to_string()) {
         view.calls.servers.local_hops += 1;
@@ -220,10 +229,18 @@ pub(super) fn forward(view: &mut View<'_>, ctx: &Context<'_>, proxy_pass: &Direc
 fn response_to(view: &mut View<'_>, result: &NetResult) -> HttpResponse {
     let (code, reason) = match result {
         NetResult::Response(_, response) => return HttpResponse::clone(response),
-        NetResult::TimedOut(..) => (504, "upstream timed out (110: Connection timed out)"),
+        NetResult::TimedOut(..) | NetResult::NoResponse(..) => {
+            (504, "upstream timed out (110: Connection timed out)")
+        }
+        NetResult::NoRoute(..) => (502, "connect() failed (113: No route to host)"),
+        NetResult::Closed(_) => (502, "upstream prematurely closed connection"),
         _ => (502, "connect() failed (111: Connection refused)"),
     };
-    log(view, "error", &format!("{reason} while connecting to upstream"));
+    let step = match result {
+        NetResult::Closed(_) | NetResult::NoResponse(..) => "reading response header from",
+        _ => "connecting to",
+    };
+    log(view, "error", &format!("{reason} while {step} upstream"));
     page(view, code)
 }
 

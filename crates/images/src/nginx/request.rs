@@ -2,9 +2,12 @@
 //!
 //! Models ngx_http_core_module, with `return`, `try_files`, `index` and `autoindex`.
 
+use std::cell::Cell;
+use std::sync::Arc;
+
 use super::settings::{AccessLog, known_type};
 use super::syntax::{self, Directive};
-use super::{Site, listen_port, proxy};
+use super::{Site, last_response, listen_port, proxy};
 use crate::http::{Reply, error_page, file_path, listing, log_access, plain};
 use crate::view::View;
 use orrery_api::{HttpRequest, HttpResponse};
@@ -28,6 +31,8 @@ pub(super) struct Context<'a> {
     pub uri: String,
     /// The `http`, `server` and `location` blocks, outermost first.
     blocks: Vec<&'a Directive>,
+    /// Whether a text with a variable has been expanded.
+    has_variables: Cell<bool>,
 }
 
 /// Returns a request in the blocks that its path selects.
@@ -37,7 +42,15 @@ pub(super) fn matched<'a>(
     client: &'a str,
 ) -> Context<'a> {
     let blocks = site.http().take(1).chain(select_server(site, port, request)).collect();
-    let mut ctx = Context { site, request, client, port, uri: String::new(), blocks };
+    let mut ctx = Context {
+        site,
+        request,
+        client,
+        port,
+        uri: String::new(),
+        blocks,
+        has_variables: Cell::new(false),
+    };
     ctx.enter(&request.path);
     ctx
 }
@@ -45,15 +58,23 @@ pub(super) fn matched<'a>(
 /// Responds to a request on a port, and logs the response unless it is pending.
 pub(crate) fn respond(
     view: &mut View<'_>,
-    (site, port): (&Site, u16),
+    (site, port): (&Arc<Site>, u16),
     request: &HttpRequest,
     client: &str,
 ) -> Reply {
+    if let Some(last) = last_response::find(view, (site, port), request) {
+        log_access(view, request, &last.response, (client, true), &last.log);
+        return Reply::Ready(last.response.clone());
+    }
     let mut ctx = matched((site, port), request, client);
     let reply = (0..REDIRECTS_MAX).find_map(|_| ctx.handle(view).map_err(|it| ctx.enter(&it)).ok());
     let mut reply = reply.unwrap_or_else(|| Reply::Ready(page(view, 500)));
     if let Reply::Ready(response) = &mut reply {
-        finish(view, (request, client), response, (&ctx.server_name(view), &ctx.access_log(view)));
+        let log = ctx.access_log(view);
+        finish(view, (request, client), response, (&ctx.server_name(view), &log));
+        if !ctx.has_variables.get() && ctx.own("proxy_pass").is_none() {
+            last_response::keep(view, (site, port), request, (response.clone(), log));
+        }
     }
     reply
 }
@@ -277,6 +298,7 @@ impl<'a> Context<'a> {
 
     /// Expands the variables in a text. Those that are not simulated stay as they are.
     pub(super) fn expand(&self, view: &View<'_>, text: &str) -> String {
+        self.has_variables.set(self.has_variables.get() || text.contains('$'));
         let (request, place) = (self.request, &view.container().config.place);
         let mut pieces = text.split('$');
         let mut out = pieces.next().unwrap_or_default().to_owned();

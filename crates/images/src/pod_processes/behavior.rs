@@ -23,12 +23,13 @@ impl PodProcesses {
         let Some(container) = self.at(name).and_then(|at| self.containers[at].as_mut()) else {
             return;
         };
+        container.meter.settle(container.cpu_rate(), self.now);
         let config = Arc::make_mut(&mut container.config);
-        container.meter.settle(config.cpu, self.now);
         [config.cpu, config.memory] = limits;
         config.files.retain(|(path, _)| files.iter().all(|(new, _)| new != path));
         config.files.extend(files);
         self.version += 1;
+        self.has_new_demand = true;
     }
 
     /// Writes the access log lines of the probes that are due by `until`.
@@ -46,7 +47,8 @@ impl PodProcesses {
     pub fn assumed_health(&self, name: &str) -> Option<bool> {
         let container = self.containers[self.at(name)?].as_ref()?;
         let ready_at = container.assumed_ready_at?.max(container.started_up_at());
-        Some(ready_at <= self.now && container.overrides.0.status.is_none_or(|code| code < 400))
+        let is_up = ready_at <= self.now && !container.requests.is_hung(self.now);
+        Some(is_up && container.overrides.0.status.is_none_or(|code| code < 400))
     }
 
     /// Returns the ports on which the pod's programs listen, or are about to.

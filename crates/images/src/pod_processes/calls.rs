@@ -1,9 +1,10 @@
 //! Network calls of a pod's processes: hands them to the caller and delivers their results.
 
 use super::PodProcesses;
-use crate::apache_bench::NextAction;
+use crate::load::NextAction;
 use crate::{Call, Disks, nginx};
 use orrery_api::HttpResponse;
+use orrery_sim::Time;
 use orrery_userland::ProgramState;
 use orrery_userland::net::NetResult;
 
@@ -34,6 +35,18 @@ impl PodProcesses {
     /// Takes the response to a request for which [`crate::serve`] returned a pending reply.
     pub fn take_reply(&mut self, id: u32) -> Option<HttpResponse> {
         self.calls.servers.take_reply(id, self.now)
+    }
+
+    /// Holds a response back until `due`, and returns the ID with which it can then be taken.
+    pub fn delay_reply(&mut self, due: Time, response: HttpResponse) -> u32 {
+        let id = self.calls.servers.next_reply();
+        self.calls.servers.keep(id, due, response);
+        id
+    }
+
+    /// Returns the time from which a reply that is held back can be taken.
+    pub fn reply_due(&self, id: u32) -> Option<Time> {
+        self.calls.servers.reply_due(id)
     }
 
     /// Delivers the result of a call, if its process is still waiting for it.

@@ -61,6 +61,8 @@ pub struct Runtime {
     pub short_until: [Option<Time>; 2],
     /// The outbound network calls of the pods' programs.
     pub calls: Calls,
+    /// The time until which the containers' shares of the CPU hold; zero once a demand has changed.
+    pub(crate) cpu_shares_expire: Time,
     /// Container start and exit events that have not been taken yet.
     pub turns: Vec<ContainerEvent<Uid>>,
 }
@@ -180,6 +182,7 @@ impl Runtime {
             short_until: [None; 2],
             engine: super::Engine::default(),
             calls: Calls::default(),
+            cpu_shares_expire: Time::default(),
             turns: Vec::new(),
         }
     }

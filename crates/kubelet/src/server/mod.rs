@@ -47,6 +47,8 @@ const TEXT_PLAIN: &str = "text/plain";
 pub(crate) struct Server {
     streams: BTreeMap<u32, Stream>,
     next: u32,
+    /// The time of the reply that the stream being polled waits for, if that is known.
+    next_reply: Option<Time>,
 }
 
 /// An open request.
@@ -227,7 +229,9 @@ impl Kubelet {
             StreamKind::Port(_) => self.serve_proxy(&mut stream, out),
             StreamKind::PortForward(_) => self.poll_port_forward(&mut stream, out),
         };
+        let next_reply = self.server.next_reply.take();
         if let StreamPoll::Until(time) = flow {
+            let time = next_reply.map_or(time, |due| due.min(time));
             let time =
                 time.min(out.now() + POLL_INTERVAL).max(out.now() + Duration::from_millis(1));
             out.timer_at(time, Timer::Stream(number));

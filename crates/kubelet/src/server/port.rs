@@ -1,7 +1,7 @@
-//! Pod ports: delivers requests to the programs that listen in a pod.
+//! Pod ports: delivers the requests of apiservers and forwarded ports to the programs that listen
+//! in a pod.
 //!
-//! Models no part of the kubelet, which pod traffic bypasses. The code is here because the kubelet
-//! knows what runs on its machine; while it is stopped, no pod responds.
+//! Departure: an apiserver reaches a pod through its kubelet, so not while that is stopped.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use orrery_api::rpc::{FromNode, NodeRequest};
 use orrery_api::types::{ObjectMeta, Service, Uid};
 use orrery_api::{Codec, Connect, HttpRequest, Key, Object};
 use orrery_dns as dns;
-use orrery_images::{self as images, Reply};
+use orrery_images::{self as images, Accepted, Reply};
 use orrery_sim::{Duration, Time};
 
 /// The source address of requests from apiservers.
@@ -57,13 +57,20 @@ impl Kubelet {
         (request, from): (&HttpRequest, &str),
         out: &Out,
     ) -> Option<Reply> {
-        if !self.listens(pod, (port, from), out.now()) && request.method != images::DATAGRAM {
-            return None;
+        let Accepted { reply, duration, .. } =
+            self.accept((pod, port), (request, from), out.now()).ok()?;
+        match reply {
+            Some(Reply::Ready(response)) if duration >= Duration::from_millis(1) => {
+                let (now, due) = (out.now(), out.now() + duration);
+                self.server.next_reply = Some(due);
+                let id = self
+                    .host
+                    .runtime
+                    .with_interpreter(pod, now, |inside, _| inside.delay_reply(due, response));
+                id.map(Reply::Pending)
+            }
+            reply => Some(reply.unwrap_or(Reply::Pending(images::NO_REPLY))),
         }
-        let reply = self.host.runtime.with_interpreter(pod, out.now(), |inside, disks| {
-            images::serve(&mut inside.any_view(disks)?, port, request, from)
-        });
-        reply.flatten()
     }
 
     /// Accounts for `count` repeats of a request to a pod's port. Returns whether its server can.
@@ -80,8 +87,11 @@ impl Kubelet {
 
     /// Checks on a request that a pod's server has forwarded. Returns `None` if the pod is gone.
     pub(super) fn poll_reply(&mut self, pod: Uid, id: u32, now: Time) -> Option<Reply> {
-        let response =
-            self.host.runtime.with_interpreter(pod, now, |inside, _| inside.take_reply(id))?;
+        let poll = |inside: &mut images::PodProcesses, _: &mut images::Disks| {
+            (inside.take_reply(id), inside.reply_due(id))
+        };
+        let response;
+        (response, self.server.next_reply) = self.host.runtime.with_interpreter(pod, now, poll)?;
         Some(response.map_or(Reply::Pending(id), Reply::Ready))
     }
 
@@ -127,7 +137,7 @@ impl Kubelet {
     }
 
     /// Returns whether a pod accepts connections to a port from the address `client`.
-    pub(super) fn listens(&mut self, pod: Uid, (port, client): (u16, &str), now: Time) -> bool {
+    pub(crate) fn listens(&mut self, pod: Uid, (port, client): (u16, &str), now: Time) -> bool {
         let Some(worker) = self.workers.get(&pod).filter(|worker| !worker.has_injected_failure)
         else {
             return false;

@@ -11,7 +11,7 @@ use orrery_sim::{Duration, SharedSort, Time, VecMap};
 use orrery_telemetry::prometheus::Page;
 
 /// The machine's usage outside of pods: millicores and bytes.
-const SYSTEM_USAGE: (u32, u64) = (45, 620 << 20);
+pub(crate) const SYSTEM_USAGE: (u32, u64) = (45, 620 << 20);
 
 /// A container's resource usage.
 #[derive(Clone, Debug)]
@@ -54,6 +54,7 @@ fn sum<'a>(all: impl IntoIterator<Item = &'a Used>) -> UsageTotals {
 impl Kubelet {
     /// Returns the usage of the running containers, sorted by container name and pod.
     pub fn used(&mut self, now: Time) -> Vec<Used> {
+        self.share_cpu(now);
         let mut all = Vec::new();
         for worker in self.workers.values().cloned().collect::<Vec<_>>() {
             let pod: &Pod = &worker.pod;
@@ -68,20 +69,9 @@ impl Kubelet {
             });
             let inside = inside.unwrap_or_else(|| vec![None; running.len()]);
             for ((name, started, container), inside) in running.into_iter().zip(inside) {
-                let (mut cpu, mut memory) =
+                let (cpu, mut memory) =
                     inside.unwrap_or((Duration::ZERO, usage::memory_of(&container.image)));
-                if let Some(stress) = usage::Stress::of(container) {
-                    let limit = container.resources.limits.get("cpu").or(self
-                        .host
-                        .config
-                        .capacity
-                        .get("cpu"));
-                    let (limit, mut meter) =
-                        (limit.map(|it| it.milli_value().unsigned_abs()), usage::Meter::default());
-                    meter.note(stress.busy, limit, started);
-                    cpu += meter.spent(limit, now);
-                    memory += stress.bytes;
-                }
+                memory += usage::Stress::of(container).map_or(0, |stress| stress.bytes);
                 let (pod, container) = (worker.about.pod.clone(), name.to_string());
                 all.push(Used { pod, container, started, cpu, memory });
             }

@@ -91,7 +91,15 @@ impl Call {
             | CallError::Lagging(_, name)
             | CallError::Unannounced(name, _)
             | CallError::NoPort(name, ..) => Some(self.service(name, self.namespace())),
-            CallError::Closed(port, pod) => {
+            CallError::ContainerDown(pod)
+            | CallError::Cut(pod)
+            | CallError::Hung(pod)
+            | CallError::Overloaded(pod)
+            | CallError::Slow(pod) => Some(CallTarget { name: pod.clone(), service: None }),
+            CallError::Closed(port, pod)
+            | CallError::NotHttp(port, pod)
+            | CallError::Starting(port, pod)
+            | CallError::Terminating(port, pod) => {
                 Some(CallTarget { name: format_smolstr!("{pod}:{port}"), service: None })
             }
             CallError::Policy(refusal) => {

@@ -41,7 +41,7 @@ const OF_TEMPLATE: Texts = [
 const RESET: Texts = ["Reset", "초기화"];
 const SAVE: Texts = ["Save", "저장"];
 /// The label of each of `overrides::KEYS`.
-const LABELS: [Texts; 9] = [
+const LABELS: [Texts; 13] = [
     ["Ports", "포트"],
     ["Start-up time", "기동 시간"],
     ["Exit code", "종료 코드"],
@@ -51,6 +51,10 @@ const LABELS: [Texts; 9] = [
     ["Log line", "로그"],
     ["HTTP status", "HTTP 상태 코드"],
     ["Response", "응답 본문"],
+    ["Request time", "요청 처리 시간"],
+    ["CPU per request", "요청당 CPU 시간"],
+    ["On SIGTERM", "SIGTERM 처리"],
+    ["Hang after", "응답 중단까지 시간"],
 ];
 /// The buttons, each with the annotations that it sets. A running pod has already started, so the
 /// first is only for templates.

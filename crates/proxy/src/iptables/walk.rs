@@ -64,7 +64,7 @@ impl Traversal<'_> {
             if !self.rule_matches(rule) {
                 continue;
             }
-            if !matches!(rule.target, Target::None | Target::Return) {
+            if self.kernel.is_tracing && !matches!(rule.target, Target::None | Target::Return) {
                 let (table, rule) = (table.name, rule.line(chain));
                 self.hits.push(Hit { table, chain: chain.into(), rule });
             }

@@ -119,7 +119,8 @@ impl Traversal<'_> {
                     None => continue,
                 },
             };
-            if self.hits.len() > hits_before || !matches!(rule, Rule::Jump(..)) {
+            let has_effect = self.hits.len() > hits_before || !matches!(rule, Rule::Jump(..));
+            if has_effect && self.kernel.is_tracing {
                 let rule = rule.to_string().into();
                 let hit = Hit { table: "kube-proxy", chain: chain.into(), rule };
                 self.hits.insert(hits_before, hit);

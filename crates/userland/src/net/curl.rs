@@ -77,7 +77,8 @@ pub(super) fn configure(
         ("content-type", media_type),
     ];
     command.set_headers(&defaults, "H|header");
-    command.set_timeout("m|max-time|connect-timeout");
+    command.timeout = command.shortest_timeout("m|max-time|connect-timeout");
+    command.response_timeout = command.shortest_timeout("m|max-time");
     command.is_insecure = command.has("k|insecure");
     if let Some(env) = env {
         command.tls_files.authorities = env.read(&authorities_file(command, env));
@@ -303,7 +304,10 @@ impl Report<'_> {
     ) -> Result<(Ipv4Addr, &'r HttpResponse), Failure> {
         let Fetch { host, port, request, target, tls, timeout, .. } = self.fetch;
         let (NetResult::Refused(ip)
+        | NetResult::NoRoute(ip, _)
         | NetResult::TimedOut(ip, _)
+        | NetResult::Closed(ip)
+        | NetResult::NoResponse(ip, _)
         | NetResult::BadCertificate(ip, _)
         | NetResult::Response(ip, _)) = result
         else {
@@ -320,6 +324,10 @@ impl Report<'_> {
                 timeout.map(|_| format!("Connection timed out after {millis} milliseconds"));
             return Err((28, timed_out.unwrap_or_else(|| cannot_connect(millis))));
         }
+        if let NetResult::NoRoute(_, waited) = result {
+            self.trace(&format!("* connect to {ip} port {port} failed: No route to host\n"));
+            return Err((7, cannot_connect(waited.as_millis())));
+        }
         if let NetResult::Refused(_) = result {
             self.trace(&format!("* connect to {ip} port {port} failed: Connection refused\n"));
             return Err((7, cannot_connect(0)));
@@ -328,6 +336,14 @@ impl Report<'_> {
         let problem = |reason| (60, format!("SSL certificate problem: {reason}"));
         let response = match result {
             NetResult::Response(_, response) => response,
+            NetResult::Closed(_) => return Err((52, "Empty reply from server".to_owned())),
+            NetResult::NoResponse(_, waited) => {
+                let waited = format!("{} milliseconds", waited.as_millis() + 1);
+                return Err((
+                    28,
+                    format!("Operation timed out after {waited} with 0 bytes received"),
+                ));
+            }
             NetResult::BadCertificate(_, CertificateError::Expired) => {
                 return Err(problem("certificate has expired"));
             }

@@ -36,6 +36,14 @@ pub struct TlsFiles {
     pub certificate: Option<Str>,
 }
 
+/// Identifies a keep-alive connection among those of one process to one address.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct ConnectionId {
+    /// The start of the program, since a shell runs one program after another in its process.
+    pub program_started: Time,
+    pub index: u32,
+}
+
 /// A command line, with the files that it names.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(super) struct FetchArgs {
@@ -52,6 +60,9 @@ pub(super) struct FetchArgs {
     pub headers: Vec<(Str, Str)>,
     pub body: Str,
     pub timeout: Option<Duration>,
+    pub response_timeout: Option<Duration>,
+    /// The connection that the program keeps open between its requests, if it does.
+    pub connection: Option<ConnectionId>,
     pub is_insecure: bool,
     pub tls_files: TlsFiles,
     /// The cookies at the start; `None` if curl's cookie engine is off.
@@ -64,8 +75,12 @@ pub struct Fetch {
     /// The host in the URL.
     pub host: Str,
     pub port: u16,
-    /// The client's timeout, or `None` for the system default.
+    /// The client's timeout for the connection, or `None` for the system default.
     pub timeout: Option<Duration>,
+    /// The client's timeout for the whole request, if it has one.
+    pub response_timeout: Option<Duration>,
+    /// The connection to reuse and keep open; `None` opens one for this request alone.
+    pub connection: Option<ConnectionId>,
     pub request: HttpRequest,
     /// Whether the request uses TLS, and whether any server certificate is accepted.
     pub tls: (bool, bool),
@@ -105,11 +120,11 @@ impl FetchArgs {
         all.filter(|(name, _)| Names::matches(names, name)).collect()
     }
 
-    /// Sets the timeout to the shortest that these flags give.
-    pub(super) fn set_timeout(&mut self, names: &str) {
+    /// Returns the shortest timeout that these flags give.
+    pub(super) fn shortest_timeout(&self, names: &str) -> Option<Duration> {
         let seconds = self.flags(names).into_iter().filter_map(|(_, it)| it.parse::<f64>().ok());
         let valid = seconds.filter(|it| *it > 0.0 && *it < 86_400.0);
-        self.timeout = valid.map(Duration::from_secs_f64).min();
+        valid.map(Duration::from_secs_f64).min()
     }
 
     /// Sets the headers: the defaults that have a value, replaced by the values of these flags.
@@ -179,6 +194,11 @@ impl Fetch {
             _ => wget::configure(&mut command, env)?,
         }
         let now = env.map_or(Time::default(), |env| env.now);
+        let has_more = command.urls.len() > 1 || command.has("L|location");
+        let closes = |(name, value): &(Str, Str)| name == "connection" && value == "close";
+        if client != Client::BusyboxWget && has_more && !command.headers.iter().any(closes) {
+            command.connection = Some(ConnectionId { program_started: now, index: 0 });
+        }
         let jar = command.jar.take();
         Self::of_url(&command.into(), 0, jar, now).map_err(|(text, code)| failed(text, code))
     }
@@ -199,6 +219,8 @@ impl Fetch {
         let FetchArgs { method, body, query, timeout, is_insecure, .. } = &**command;
         let mut fetch = Self {
             timeout: *timeout,
+            response_timeout: command.response_timeout,
+            connection: command.connection,
             request: HttpRequest {
                 method: method.clone(),
                 body: body.clone(),

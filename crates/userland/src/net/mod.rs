@@ -21,7 +21,7 @@ use std::net::Ipv4Addr;
 use std::sync::{Arc, LazyLock};
 
 pub use exchange::{DATAGRAM, STREAM};
-pub use fetch::{Fetch, TlsFiles};
+pub use fetch::{ConnectionId, Fetch, TlsFiles};
 pub use headers::reason_phrase;
 pub use kubectl::{KubectlCommand, KubectlOutput, LocalPort};
 pub use reach::Reach;
@@ -57,8 +57,14 @@ pub enum NetResult {
     UnknownHost,
     /// The connection to this address was refused.
     Refused(Ipv4Addr),
+    /// A router reported that nothing has this address, after this time.
+    NoRoute(Ipv4Addr, Duration),
     /// This address did not respond within this time.
     TimedOut(Ipv4Addr, Duration),
+    /// The server at this address accepted the connection and closed it without a response.
+    Closed(Ipv4Addr),
+    /// The server at this address accepted the connection and did not respond within this time.
+    NoResponse(Ipv4Addr, Duration),
     /// The server at this address presented a certificate that the client rejects.
     BadCertificate(Ipv4Addr, CertificateError),
     /// This address is reachable.

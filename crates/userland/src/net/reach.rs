@@ -81,13 +81,14 @@ impl Reach {
             (NetResult::Reached(ip) | NetResult::Response(ip, _), _) => {
                 (vec![(Stream::Err, format!("{host} ({ip}:{port}) open\n"))], 0)
             }
-            (NetResult::Refused(ip), "telnet") => {
-                let message =
-                    format!("telnet: can't connect to remote host ({ip}): Connection refused");
-                (vec![(Stream::Err, message + "\n")], 1)
-            }
-            (NetResult::Refused(ip), _) => {
-                let message = format!("nc: {host} ({ip}:{port}): Connection refused\n");
+            (NetResult::Closed(_) | NetResult::NoResponse(..), _) => (vec![], 0),
+            (NetResult::Refused(ip) | NetResult::NoRoute(ip, _), _) => {
+                let is_refused = matches!(result, NetResult::Refused(_));
+                let reason = if is_refused { "Connection refused" } else { "No route to host" };
+                let message = match program.as_str() {
+                    "telnet" => format!("telnet: can't connect to remote host ({ip}): {reason}\n"),
+                    _ => format!("nc: {host} ({ip}:{port}): {reason}\n"),
+                };
                 (vec![(Stream::Err, message)], 1)
             }
             _ => (vec![(Stream::Err, format!("{program}: timed out\n"))], 1),

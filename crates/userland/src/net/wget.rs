@@ -53,7 +53,9 @@ pub(super) fn configure(
     ];
     command.set_headers(&defaults, "header");
     command.body = data.unwrap_or_default();
-    command.set_timeout("T|timeout|connect-timeout");
+    command.timeout = command.shortest_timeout("T|timeout|connect-timeout");
+    command.response_timeout =
+        command.shortest_timeout("T|timeout").or(Some(Duration::from_secs(900)));
     // BusyBox does not verify certificates.
     command.is_insecure = !is_gnu || command.has("no-check-certificate");
     Ok(())
@@ -136,8 +138,12 @@ impl Report<'_> {
     /// Prints a result as BusyBox does. `Err` holds its error message.
     fn busybox(&mut self, result: &NetResult, files: &mut dyn Files) -> Result<Next, String> {
         let fetch = self.fetch;
-        let (NetResult::Refused(ip) | NetResult::TimedOut(ip, _) | NetResult::Response(ip, _)) =
-            result
+        let (NetResult::Refused(ip)
+        | NetResult::NoRoute(ip, _)
+        | NetResult::TimedOut(ip, _)
+        | NetResult::Closed(ip)
+        | NetResult::NoResponse(ip, _)
+        | NetResult::Response(ip, _)) = result
         else {
             return Err(format!("bad address '{}'", fetch.authority()));
         };
@@ -146,6 +152,9 @@ impl Report<'_> {
         let response = match result {
             NetResult::Response(_, response) => response,
             NetResult::Refused(_) => return Err(cannot_connect("Connection refused")),
+            NetResult::NoRoute(..) => return Err(cannot_connect("No route to host")),
+            NetResult::Closed(_) => return Err("error getting response".to_owned()),
+            NetResult::NoResponse(..) => return Err("download timed out".to_owned()),
             _ if fetch.timeout.is_some() => return Err("download timed out".to_owned()),
             _ => return Err(cannot_connect("Connection timed out")),
         };
@@ -194,7 +203,10 @@ impl Report<'_> {
         }
         self.detail(format!("--{}--  {}\n", gnu_time(fetch.started), fetch.url()));
         let (NetResult::Refused(ip)
+        | NetResult::NoRoute(ip, _)
         | NetResult::TimedOut(ip, _)
+        | NetResult::Closed(ip)
+        | NetResult::NoResponse(ip, _)
         | NetResult::BadCertificate(ip, _)
         | NetResult::Response(ip, _)) = result
         else {
@@ -228,9 +240,17 @@ impl Report<'_> {
                 });
                 Next::Exit(5)
             }
+            NetResult::Closed(_) => self.gnu_unanswered("No data received."),
+            NetResult::NoResponse(..) => {
+                self.gnu_unanswered("Read error (Connection timed out) in headers.")
+            }
             NetResult::Refused(_) => {
                 self.log("failed: Connection refused.\n".to_owned());
-                self.gnu_retry()
+                if self.command.has("retry-connrefused") { self.gnu_retry() } else { Next::Exit(4) }
+            }
+            NetResult::NoRoute(..) => {
+                self.log("failed: No route to host.\n".to_owned());
+                Next::Exit(4)
             }
             _ => {
                 self.log("failed: Connection timed out.\nGiving up.\n\n".to_owned());
@@ -239,10 +259,17 @@ impl Report<'_> {
         }
     }
 
-    /// Retries after a refused connection, if `--retry-connrefused` is given and tries are left.
+    /// Reports a request that got no response, and retries it.
+    fn gnu_unanswered(&mut self, error: &str) -> Next {
+        self.detail("connected.\nHTTP request sent, awaiting response... ".to_owned());
+        self.log(format!("{error}\n"));
+        self.gnu_retry()
+    }
+
+    /// Retries the request if tries are left.
     fn gnu_retry(&mut self) -> Next {
         let (tried, tries) = (self.fetch.retries + 1, self.command.number("t|tries").unwrap_or(20));
-        if !self.command.has("retry-connrefused") || tries != 0 && tried >= tries {
+        if tries != 0 && tried >= tries {
             return Next::Exit(4);
         }
         self.detail("Retrying.\n\n".to_owned());

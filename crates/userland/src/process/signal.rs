@@ -2,9 +2,10 @@
 //!
 //! Models signal(7) on x86-64.
 
-use super::{Process, Task};
+use super::{Kernel, Process, Task};
 use crate::machine::ExitStatus;
 use crate::shell::work::Work;
+use orrery_sim::Duration;
 
 /// The names of the signals, by number. `trap` calls 0 `EXIT`.
 pub(crate) const SIGNALS: &str = "EXIT HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM \
@@ -56,6 +57,17 @@ impl Process {
             _ if is_pid1 => {}
             _ => self.exit_status = Some(killed),
         }
+    }
+
+    /// Runs a program's handler for a signal that normally ends it.
+    pub(crate) fn exit_after(&mut self, after: Duration, code: i32, kernel: &mut Kernel<'_>) {
+        self.task = Some(match kernel.world.on_termination(self.id, after, code) {
+            Some(after) => {
+                self.work.clear();
+                Task::SleepUntil(kernel.world.now() + after, code)
+            }
+            None => Task::Forever(Some((after, code))),
+        });
     }
 
     /// Returns the foreground children if the process has been killed.

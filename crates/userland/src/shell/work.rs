@@ -261,10 +261,7 @@ impl Process {
             Work::ReadLines { text, has_prompted } => self.read_lines(text, has_prompted, kernel),
             Work::AwaitScript => self.await_script(kernel),
             Work::CheckErrexit if self.shell.code != 0 => self.exit(self.shell.code),
-            Work::ExitAfter(after, code) => {
-                self.work.clear();
-                self.task = Some(Task::SleepUntil(kernel.world.now() + after, code));
-            }
+            Work::ExitAfter(after, code) => self.exit_after(after, code, kernel),
             other => self.clean_up(other, kernel),
         }
     }

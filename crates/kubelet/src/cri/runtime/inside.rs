@@ -93,6 +93,9 @@ impl Runtime {
         let runtime = Arc::make_mut(pods.get_mut(&pod)?);
         let result = runtime.with_interpreter(now, shares, disks, act);
         calls.add(pod, runtime.take_calls());
+        if runtime.inside.as_mut().is_some_and(|inside| Arc::make_mut(inside).take_new_demand()) {
+            self.cpu_shares_expire = Time::default();
+        }
         result
     }
 

@@ -32,7 +32,7 @@ use orrery_view::subject::{Location, Part};
 use orrery_view::walkthrough::{Step, TraceStep};
 
 use steps::{DeliveredMessage, TraceSteps};
-pub(crate) use traffic::hop_step;
+pub(crate) use traffic::{error_texts, hop_step};
 
 type Entry = timeline::Record<Record>;
 

@@ -133,8 +133,13 @@ pub(crate) fn hop_step(host: &SmolStr, hop: &Hop) -> TraceStep {
         Hop::Rule(rule) => TraceStep::Forwarded(host.clone(), vec![rule.as_str().into()]),
         Hop::Reached(pod, port) => TraceStep::Delivered(pod.as_str().into(), *port),
         Hop::Answered(server, code) => TraceStep::Responded(server.as_str().into(), *code),
-        Hop::Failed(error) => TraceStep::NoResponse([error.to_smolstr(), korean(error)]),
+        Hop::Failed(error) => TraceStep::NoResponse(error_texts(error)),
     }
+}
+
+/// Returns why a call failed, in English and Korean.
+pub(crate) fn error_texts(error: &CallError) -> [SmolStr; 2] {
+    [error.to_smolstr(), korean(error)]
 }
 
 /// Returns why a call failed, in Korean.
@@ -203,6 +208,24 @@ fn korean(error: &CallError) -> SmolStr {
             format_smolstr!("클라우드에 {node}의 파드로 가는 라우트가 없습니다")
         }
         CallError::Silent(node) => format_smolstr!("{} 응답하지 않습니다", subject(node)),
+        CallError::Starting(port, pod) => {
+            format_smolstr!("{} 아직 {port}번 포트를 열지 않았습니다", subject(pod))
+        }
+        CallError::Terminating(port, pod) => {
+            format_smolstr!("종료 중인 {} {port}번 포트를 닫았습니다", subject(pod))
+        }
+        CallError::ContainerDown(pod) => format_smolstr!("{pod}의 서버가 중지되었습니다"),
+        CallError::Cut(pod) => format_smolstr!("{pod}의 프로세스가 응답하기 전에 종료되었습니다"),
+        CallError::Hung(pod) => format_smolstr!("{} 연결을 받은 뒤 멈춰 있습니다", subject(pod)),
+        CallError::Overloaded(pod) => {
+            format_smolstr!("{pod}의 CPU가 부족해 제때 응답하지 못했습니다")
+        }
+        CallError::NotHttp(port, pod) => {
+            format_smolstr!(
+                "{pod}의 {port}번 포트는 HTTP가 아니며, 다른 트래픽은 시뮬레이션하지 않습니다"
+            )
+        }
+        CallError::Slow(pod) => format_smolstr!("{} 제때 응답하지 않았습니다", subject(pod)),
     }
 }
 

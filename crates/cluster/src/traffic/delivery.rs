@@ -1,0 +1,428 @@
+//! The server's side of a request: a pod accepts or refuses it, responds, or ends before it has.
+//!
+//! Departure: the server gets a request when it is sent, and the response takes the whole round
+//! trip. Add-ons run outside their containers and exchange real packets.
+
+use std::net::Ipv4Addr;
+use std::sync::Arc;
+
+use super::super::event::{Event, Payload, Process};
+use super::super::record::Record;
+use super::super::summary::{PayloadSummary, Summary};
+use super::super::topology::{Component, port};
+use super::super::{Cluster, Sink, Timer};
+use super::connections::Connection;
+use super::request::{Next, Phase, RETRANSMISSION, Request, RequestId};
+use super::{CallError, Hop};
+use orrery_api::rpc::{FromNode, NodeRequest, ToNode};
+use orrery_api::types::{Pod, Uid};
+use orrery_api::{Connect, HttpResponse, Object, ProxyOptions, Str};
+use orrery_kubelet::{self as kubelet, Accepted, Refusal, Reply};
+use orrery_network::{Packet, Transport};
+use orrery_sim::{Address, Causes, Duration, HostId, RecordId, Time};
+use orrery_userland::net::{CertificateError, Fetch, NetResult};
+
+/// The longest wait for a kubelet to list the Services, and the interval at which it is checked.
+const SERVICES_TIMEOUT: Duration = Duration::from_secs(1);
+const SERVICES_POLL_INTERVAL: Duration = Duration::from_millis(5);
+/// The longest time that a server takes to send a reply that it holds back.
+const REPLY_POLL_INTERVAL: Duration = Duration::from_secs(1);
+
+impl Connection {
+    fn pod_name(&self) -> Str {
+        self.pod.name().into()
+    }
+
+    /// Returns a request on this connection as a message to the pod's node.
+    fn message(&self, fetch: &Fetch) -> Arc<NodeRequest> {
+        let options = ProxyOptions {
+            port: self.port.to_string().into(),
+            from: self.client.to_string().into(),
+            request: Arc::new(fetch.request.clone()),
+        };
+        let how = Arc::new(Connect::Proxy(options));
+        Arc::new(NodeRequest { pod: self.pod.key(), container: Str::default(), how })
+    }
+}
+
+impl Request {
+    /// Starts waiting for the reply of the server that has accepted it. Returns when that is sent.
+    fn await_reply(&mut self, mut connection: Connection, accepted: Accepted, now: Time) -> Time {
+        let Accepted { server, reply, duration, lacks_cpu, .. } = accepted;
+        let pod = connection.pod_name();
+        self.delay = Some(match reply {
+            None => CallError::Hung(pod),
+            Some(Reply::Ready(_)) if lacks_cpu => CallError::Overloaded(pod),
+            Some(_) => CallError::Slow(pod),
+        });
+        self.phase = match reply {
+            None => Phase::Unanswered,
+            Some(Reply::Pending(reply)) => Phase::Forwarded(reply),
+            Some(Reply::Ready(response)) => Phase::Serving(now + duration, response.into()),
+        };
+        connection.server = Some(server);
+        self.connection = Some(connection);
+        now + self.trace.elapsed + duration
+    }
+}
+
+impl Cluster {
+    /// Returns the connection that a request opens to a pod, with the source address after SNAT.
+    pub(super) fn new_connection(
+        &self,
+        request: &Request,
+        (host, pod, port): (HostId, Object, u16),
+    ) -> Connection {
+        let translation = request.trace.translation;
+        let via = translation.map_or(request.source.host, |it| it.node);
+        let is_on_host = pod.get::<Pod>().is_some_and(|pod| pod.spec.host_network);
+        let is_own = request.source.pod.as_ref().is_some_and(|own| own.uid() == pod.uid());
+        let node_ip = || self.topology.ip(via).parse().ok();
+        // Masquerading uses the address of the outgoing interface, which may be the pods' bridge.
+        let bridge = || {
+            self.last_kubelet(via)
+                .map(|it| it.runtime().prefix())
+                .map(|[a, b, c]| [a, b, c, 1].into())
+        };
+        let client = match translation.is_some_and(|it| it.is_masqueraded) {
+            _ if request.ip.is_loopback() && (is_on_host || is_own) => Some(Ipv4Addr::LOCALHOST),
+            true if via == host && !is_on_host => bridge(),
+            true => node_ip(),
+            false => None,
+        };
+        Connection {
+            host,
+            pod,
+            port,
+            via,
+            client: client.unwrap_or(request.source.ip),
+            server: None,
+        }
+    }
+
+    /// Samples the round trip on a connection. Fails with the first node that cannot be reached.
+    fn round_trip(&mut self, from: HostId, connection: &Connection) -> Result<Duration, CallError> {
+        let Connection { via, host, .. } = *connection;
+        let mut between = |from, to| {
+            let silent = || CallError::Silent(self.topology.name(to).clone());
+            self.network.round_trip(self.now, from, to).ok_or_else(silent)
+        };
+        Ok(if via == from { Duration::ZERO } else { between(from, via)? } + between(via, host)?)
+    }
+
+    /// Returns whether a client takes an idle connection for open: the server has not closed it, or
+    /// the client cannot have learned that.
+    pub(super) fn seems_open(&mut self, connection: &Connection, from: HostId) -> bool {
+        let (Connection { host, pod, port, server, .. }, now) = (connection, self.now);
+        self.round_trip(from, connection).is_err()
+            || match server {
+                Some(_) => {
+                    self.last_kubelet_mut(*host).and_then(|it| it.server_at(pod.uid(), *port, now))
+                        == *server
+                }
+                None => self.is_addon(*host, &pod.key(), *port),
+            }
+    }
+
+    /// Hands a request to the server at the other end of a connection, which `is_new` or reused.
+    pub(super) fn deliver(
+        &mut self,
+        id: RequestId,
+        request: &mut Request,
+        (connection, is_new): (Connection, bool),
+        sink: &mut impl Sink,
+    ) -> Next {
+        let (ip, now, host) = (request.ip, self.now, connection.host);
+        let round_trip = match self.round_trip(request.source.host, &connection) {
+            Ok(round_trip) => round_trip,
+            Err(error) if is_new => return self.drop_first_packet(request, error, sink),
+            Err(error) => {
+                (request.phase, request.delay) = (Phase::Unanswered, Some(error));
+                return Next::Wait;
+            }
+        };
+        if self.kubelet(host).is_some_and(|it| !it.has_services())
+            && now < request.sent + SERVICES_TIMEOUT
+        {
+            self.run_kubelet_at(host, kubelet::Input::WatchServices, request.trace.last, sink);
+            return Next::At(now + SERVICES_POLL_INTERVAL);
+        }
+        request.trace.elapsed += round_trip * u32::from(is_new);
+        let (key, port) = (connection.pod.key(), connection.port);
+        let (fetch, is_addon) = (request.intent.fetch(ip), self.is_addon(host, &key, port));
+        let Some(server) = self.last_kubelet_mut(host) else { return request.retransmit(now) };
+        let Some(fetch) = fetch else {
+            if is_addon || request.intent.is_udp() || server.is_open(&key, port, now) {
+                return Next::Done(NetResult::Reached(ip));
+            }
+            let refusal = server.refusal(connection.pod.uid(), port, now);
+            return self.refuse(request, &connection, refusal, sink);
+        };
+        if is_addon {
+            return self.send_to_addon(id, request, (connection, &fetch), sink);
+        }
+        if fetch.tls.0 && server.speaks_plain_http(&key, port, now) {
+            return Next::Done(NetResult::BadCertificate(ip, CertificateError::NoTls));
+        }
+        let pod = connection.pod.uid();
+        let next_end = server.runtime().next_end(pod);
+        let accepted =
+            server.accept((pod, port), (&fetch.request, &connection.client.to_string()), now);
+        let has_work = server.runtime().calls.has_queued()
+            || server.runtime().next_end(pod) != next_end
+            || accepted.as_ref().is_ok_and(|it| it.delays_probes);
+        let is_unsimulated =
+            |it: &Accepted| matches!(&it.reply, Some(Reply::Ready(it)) if it.code == 501);
+        if request.steady.is_some()
+            && accepted.as_ref().is_ok_and(is_unsimulated)
+            && server.speaks_other_protocol(pod, port, now)
+        {
+            request.trace.error = Some(CallError::NotHttp(port, connection.pod_name()));
+            return Next::Done(NetResult::Closed(ip));
+        }
+        if request.trace.is_recorded {
+            let payload = Payload::ToNode(ToNode::Ask(id.1, connection.message(&fetch)));
+            request.trace.last =
+                self.record_message((id.0, host), &payload, request.trace.last, sink);
+        }
+        if has_work {
+            self.wake_pod((host, pod), round_trip, request.trace.last);
+        }
+        match accepted {
+            Ok(accepted) => Next::At(request.await_reply(connection, accepted, now) + round_trip),
+            Err(refusal) => self.refuse(request, &connection, refusal, sink),
+        }
+    }
+
+    /// Records the arrival of a message between the pods of two hosts.
+    fn record_message(
+        &mut self,
+        (from, to): (HostId, HostId),
+        payload: &Payload,
+        cause: RecordId,
+        sink: &mut impl Sink,
+    ) -> RecordId {
+        let [from, to] = [from, to].map(|host| Address::new(host, port::KUBELET_API));
+        let summary = Summary { from, to, said: PayloadSummary::of(payload) };
+        self.record(Causes::one(cause), Record::Message(summary), sink)
+    }
+
+    /// Lets a pod's kubelet act on what a request has caused in it.
+    fn wake_pod(&mut self, (host, pod): (HostId, Uid), after: Duration, cause: RecordId) {
+        let component = Component::Kubelet(host);
+        let process = Process { component, incarnation: self.incarnation(component) };
+        let timer = Timer::Kubelet(kubelet::Timer::Pod(pod));
+        self.queue.push(self.now + after, Event::Timer(process, timer, cause));
+    }
+
+    fn drop_first_packet(
+        &mut self,
+        request: &mut Request,
+        error: CallError,
+        sink: &mut impl Sink,
+    ) -> Next {
+        if request.trace.error.as_ref() != Some(&error) {
+            request.trace.record_hop(Hop::Failed(error), self, sink);
+        }
+        request.retransmit(self.now)
+    }
+
+    fn refuse(
+        &mut self,
+        request: &mut Request,
+        to: &Connection,
+        refusal: Refusal,
+        sink: &mut impl Sink,
+    ) -> Next {
+        let (port, pod) = (to.port, to.pod_name());
+        let error = match refusal {
+            Refusal::Backlog => {
+                return self.drop_first_packet(request, CallError::Overloaded(pod), sink);
+            }
+            Refusal::Starting => CallError::Starting(port, pod),
+            Refusal::Stopped if to.pod.meta().deletion_timestamp.is_some() => {
+                CallError::Terminating(port, pod)
+            }
+            Refusal::Stopped => CallError::ContainerDown(pod),
+            Refusal::NoListener => CallError::Closed(port, pod),
+        };
+        request.trace.record_hop(Hop::Failed(error), self, sink);
+        Next::Done(NetResult::Refused(request.ip))
+    }
+
+    /// Gives the client the response of a pod's server, if there is one and it can arrive.
+    pub(super) fn receive_response(
+        &mut self,
+        id: RequestId,
+        request: &mut Request,
+        sink: &mut impl Sink,
+    ) -> Next {
+        let (Some(connection), now) = (request.connection.clone(), self.now) else {
+            return Next::Wait;
+        };
+        let is_direct = matches!(request.phase, Phase::Serving(..));
+        if let Phase::Forwarded(reply) = request.phase {
+            let server = self.last_kubelet_mut(connection.host);
+            match server.and_then(|server| server.take_reply(connection.pod.uid(), reply, now)) {
+                Some(response) => request.phase = Phase::Serving(now, response.into()),
+                None => return Next::At(now + REPLY_POLL_INTERVAL),
+            }
+        }
+        if let Err(error) = self.round_trip(request.source.host, &connection) {
+            request.delay = Some(error);
+            return Next::At(now + RETRANSMISSION);
+        }
+        let Phase::Serving(_, response) = request.phase.clone() else { return Next::Wait };
+        if request.trace.is_recorded {
+            let payload = Payload::FromNode(FromNode::Answer(id.1, response.clone()));
+            request.trace.last =
+                self.record_message((connection.host, id.0), &payload, request.trace.last, sink);
+            if let Some(fetch) = request.intent.fetch(request.ip).filter(|_| is_direct) {
+                self.repeat_call(id, connection.host, &connection.message(&fetch));
+            }
+        }
+        self.answered(request, response, sink)
+    }
+
+    fn answered(
+        &mut self,
+        request: &mut Request,
+        response: Arc<HttpResponse>,
+        sink: &mut impl Sink,
+    ) -> Next {
+        let pod = request.connection.as_ref().map(Connection::pod_name).unwrap_or_default();
+        request.trace.record_hop(Hop::Answered(pod, response.code), self, sink);
+        (request.trace.error, request.delay) = (None, None);
+        Next::Done(NetResult::Response(request.ip, response))
+    }
+
+    /// Sends the responses that have arrived for the requests that a host's servers forwarded.
+    pub(crate) fn relay_forwarded_replies(
+        &mut self,
+        host: HostId,
+        record: RecordId,
+        sink: &mut impl Sink,
+    ) {
+        let range = (host, (HostId(0), 0))..=(host, (HostId(u16::MAX), u32::MAX));
+        let waiting: Vec<RequestId> =
+            self.traffic.requests.forwarded.range(range).map(|(key, _)| key.1).collect();
+        for id in waiting {
+            let Some(request) = self.traffic.requests.all.get(&id) else { continue };
+            let (Phase::Forwarded(reply), Some(connection)) = (&request.phase, &request.connection)
+            else {
+                continue;
+            };
+            let (pod, reply, now) = (connection.pod.uid(), *reply, self.now);
+            if let Some(response) =
+                self.last_kubelet_mut(host).and_then(|it| it.take_reply(pod, reply, now))
+                && let Some(mut request) = self.take_request(id)
+            {
+                let (number, response) = (id.1, Arc::new(response));
+                if request.trace.is_recorded {
+                    let payload = Payload::FromNode(FromNode::Answer(number, response.clone()));
+                    request.trace.last = self.record_message((host, id.0), &payload, record, sink);
+                }
+                let next = self.answered(&mut request, response, sink);
+                self.proceed(id, request, next, sink);
+            }
+        }
+    }
+
+    /// Returns the requests that wait for a server that matches.
+    fn requests_at(&self, is_match: impl Fn(&Connection, &Request) -> bool) -> Vec<RequestId> {
+        let all = self.traffic.requests.all.iter();
+        let found = all.filter(|(_, it)| it.connection.as_ref().is_some_and(|to| is_match(to, it)));
+        found.map(|(id, _)| *id).collect()
+    }
+
+    /// Closes the connections of the requests that a container had not answered when it exited.
+    pub(crate) fn cut_requests(
+        &mut self,
+        host: HostId,
+        (pod, container): (Uid, &Str),
+        sink: &mut impl Sink,
+    ) {
+        let is_cut = |to: &Connection, request: &Request| {
+            to.pod.uid() == pod
+                && to.server.as_ref().is_none_or(|server| server.container == *container)
+                && !matches!(request.phase, Phase::Serving(sent, _) if sent <= self.now)
+                && self.network.is_reachable(host, None, request.source.host)
+        };
+        for id in self.requests_at(is_cut) {
+            let Some(mut request) = self.take_request(id) else { continue };
+            let pod = request.connection.as_ref().map(Connection::pod_name).unwrap_or_default();
+            request.trace.record_hop(Hop::Failed(CallError::Cut(pod)), self, sink);
+            let next = Next::Done(NetResult::Closed(request.ip));
+            self.proceed(id, request, next, sink);
+        }
+    }
+
+    /// Leaves the requests to a host without a response, because it has lost power.
+    pub(crate) fn lose_requests(&mut self, host: HostId) {
+        for id in self.requests_at(|to, _| to.host == host) {
+            self.traffic.requests.forwarded.remove(&(host, id));
+            if let Some(request) = self.traffic.requests.all.get_mut(&id).map(Arc::make_mut) {
+                let error = CallError::Silent(self.topology.name(host).clone());
+                (request.phase, request.delay) = (Phase::Unanswered, Some(error));
+            }
+        }
+    }
+
+    fn send_to_addon(
+        &mut self,
+        id: RequestId,
+        request: &mut Request,
+        (to, fetch): (Connection, &Fetch),
+        sink: &mut impl Sink,
+    ) -> Next {
+        if let Some(result) =
+            self.addon_handshake_failure((to.host, &to.pod.key(), to.port), fetch, request.ip)
+        {
+            return Next::Done(result);
+        }
+        let payload = Payload::ToNode(ToNode::Ask(id.1, to.message(fetch)));
+        let (from, address) =
+            (self.response_address(id.0), Address::new(to.host, port::KUBELET_API));
+        let (via, sent, cause) =
+            (Transport::Stream, self.now + request.trace.elapsed, request.trace.last);
+        self.transmit(
+            sent,
+            Packet { from, to: address, via, through: None, sent, cause, payload },
+            sink,
+        );
+        (request.phase, request.delay) = (Phase::AtAddon, Some(CallError::Slow(to.pod_name())));
+        request.connection = Some(to);
+        Next::Wait
+    }
+
+    /// Handles an add-on's response to a request from a host.
+    pub(crate) fn on_node_response(
+        &mut self,
+        host: HostId,
+        message: FromNode,
+        record: RecordId,
+        sink: &mut impl Sink,
+    ) {
+        let (FromNode::Answer(number, _) | FromNode::Refused(number)) = message else { return };
+        let Some(mut request) = self.take_request((host, number)) else { return };
+        request.trace.last = record;
+        let next = match (message, request.connection.clone()) {
+            (FromNode::Answer(_, response), _) => self.answered(&mut request, response, sink),
+            (_, Some(to)) => self.refuse(&mut request, &to, Refusal::Stopped, sink),
+            (_, None) => Next::Wait,
+        };
+        self.proceed((host, number), request, next, sink);
+    }
+
+    /// Fails a host's requests to the add-ons of a node, because the stream between them broke.
+    pub(super) fn lose_addon_requests(&mut self, host: HostId, node: HostId, sink: &mut impl Sink) {
+        let lost = self.requests_at(|to, it| to.host == node && matches!(it.phase, Phase::AtAddon));
+        for id in lost.into_iter().filter(|id| id.0 == host) {
+            let Some(mut request) = self.take_request(id) else { continue };
+            let error = CallError::Silent(self.topology.name(node).clone());
+            request.trace.record_hop(Hop::Failed(error), self, sink);
+            let next = Next::Done(NetResult::NoResponse(request.ip, self.now.since(request.sent)));
+            self.proceed(id, request, next, sink);
+        }
+    }
+}

@@ -1,0 +1,284 @@
+//! Requests in flight, from the first packet to the result, for every client.
+//!
+//! A request is connected (here), handed to a server (`delivery`), and waits for the response, the
+//! end of the server's process or its own timeout.
+//!
+//! Invariant: every request has one event in the queue, so each ends at its timeout at the latest.
+
+use std::net::Ipv4Addr;
+use std::sync::Arc;
+
+use super::super::event::Event;
+use super::super::{Cluster, Sink};
+use super::connections::{Connection, ConnectionKey, Connections};
+use super::routing::{Destination, PacketSource};
+use super::steady::SteadyRequest;
+use super::{CONNECT_TIMEOUT, CallError, CallTrace, Hop};
+use orrery_api::HttpResponse;
+use orrery_network::Protocol;
+use orrery_sim::{Duration, HostId, Map, Set, Time};
+use orrery_userland::net::{NetRequest, NetResult};
+
+/// The time after which a client without a timeout gives up on a response.
+const RESPONSE_TIMEOUT_MAX: Duration = Duration::from_secs(3600);
+/// The time until TCP first sends a segment again. It doubles with each attempt.
+pub(super) const RETRANSMISSION: Duration = Duration::from_secs(1);
+/// The time after which a node reports that an address on its bridge does not answer ARP.
+const ARP_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// The client's host and its number for a request.
+pub(crate) type RequestId = (HostId, u32);
+
+/// The requests in flight.
+#[derive(Clone, Default, Debug)]
+pub(super) struct Requests {
+    pub all: Map<RequestId, Arc<Request>>,
+    /// The requests that a server has forwarded, by the server's host.
+    pub forwarded: Set<(HostId, RequestId)>,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Request {
+    pub intent: NetRequest,
+    pub source: Arc<PacketSource>,
+    /// The address that the client dialed.
+    pub ip: Ipv4Addr,
+    pub trace: CallTrace,
+    pub sent: Time,
+    pub phase: Phase,
+    /// The time of its event.
+    due: Time,
+    pub connection: Option<Connection>,
+    /// The name under which a program keeps the connection.
+    key: Option<ConnectionKey>,
+    pub steady: Option<SteadyRequest>,
+    /// The reason that the response is missing if the client gives up now.
+    pub delay: Option<CallError>,
+}
+
+#[derive(Clone, Debug)]
+pub(super) enum Phase {
+    /// The first packet has been sent this many times without an answer.
+    Connecting(u32),
+    /// The server sends this response at this time.
+    Serving(Time, Arc<HttpResponse>),
+    /// The server has forwarded the request, and has this ID for its reply.
+    Forwarded(u32),
+    /// An add-on has the request.
+    AtAddon,
+    /// No response will come.
+    Unanswered,
+}
+
+/// What follows a step of a request.
+pub(super) enum Next {
+    /// Another step at this time, or at the timeout if that is earlier.
+    At(Time),
+    /// A wait until the timeout, unless something else ends it.
+    Wait,
+    Done(NetResult),
+    /// The request has gone to an apiserver, whose response ends the call.
+    HandedOver,
+}
+
+impl Request {
+    pub(super) fn new(
+        intent: NetRequest,
+        source: Arc<PacketSource>,
+        ip: Ipv4Addr,
+        trace: CallTrace,
+        now: Time,
+    ) -> Self {
+        let (connection, key, steady, delay) = (None, None, None, None);
+        let (sent, due, phase) = (now, now, Phase::Connecting(0));
+        Self { intent, source, ip, trace, sent, phase, due, connection, key, steady, delay }
+    }
+
+    /// Takes the connection that the program has open to the server, if it keeps one.
+    pub(super) fn use_program_connection(
+        &mut self,
+        process: u32,
+        open: &mut Connections,
+        now: Time,
+    ) {
+        let NetRequest::Http(fetch) = &self.intent else { return };
+        let (from, to, port) = (self.source.ip, self.ip, fetch.port);
+        self.key = fetch.connection.map(|id| ConnectionKey { id, process, from, to, port });
+        self.connection = self.key.and_then(|key| open.take(&key, now));
+    }
+
+    /// Returns the time after which the client gives up in the current phase.
+    fn timeout(&self) -> Duration {
+        match (&self.phase, &self.intent) {
+            (Phase::Connecting(_), _) => self.intent.timeout().unwrap_or(CONNECT_TIMEOUT),
+            (_, NetRequest::Http(fetch)) => fetch.response_timeout.unwrap_or(RESPONSE_TIMEOUT_MAX),
+            _ => self.intent.timeout().unwrap_or(RESPONSE_TIMEOUT_MAX),
+        }
+    }
+
+    /// Notes that the first packet got no answer, and returns when it is sent again.
+    pub(super) fn retransmit(&mut self, now: Time) -> Next {
+        let attempts = if let Phase::Connecting(attempts) = self.phase { attempts } else { 0 };
+        (self.phase, self.connection) = (Phase::Connecting(attempts + 1), None);
+        if self.intent.is_udp() {
+            Next::Wait
+        } else {
+            Next::At(now + RETRANSMISSION * (1 << attempts.min(6)))
+        }
+    }
+}
+
+impl Cluster {
+    /// Sends a request, over its connection if it has one that is still open.
+    pub(super) fn start_request(
+        &mut self,
+        id: RequestId,
+        mut request: Request,
+        sink: &mut impl Sink,
+    ) {
+        let next =
+            match request.connection.take().filter(|it| self.seems_open(it, request.source.host)) {
+                Some(connection) => {
+                    let hop = Hop::Reached(connection.pod.name().into(), connection.port);
+                    request.trace.record_hop(hop, self, sink);
+                    self.deliver(id, &mut request, (connection, false), sink)
+                }
+                None => self.open_connection(id, &mut request, sink),
+            };
+        self.proceed(id, request, next, sink);
+    }
+
+    pub(super) fn take_request(&mut self, id: RequestId) -> Option<Request> {
+        let request = Arc::unwrap_or_clone(self.traffic.requests.all.remove(&id)?);
+        if let (Phase::Forwarded(_), Some(connection)) = (&request.phase, &request.connection) {
+            self.traffic.requests.forwarded.remove(&(connection.host, id));
+        }
+        Some(request)
+    }
+
+    /// Runs the step of a request that is due.
+    pub(crate) fn on_request_due(&mut self, id: RequestId, sink: &mut impl Sink) {
+        let is_due = self.traffic.requests.all.get(&id).is_some_and(|it| it.due == self.now);
+        let Some(mut request) = is_due.then(|| self.take_request(id)).flatten() else { return };
+        let timeout = request.timeout();
+        let next = match request.phase {
+            Phase::Connecting(_) if self.now >= request.sent + timeout => {
+                Next::Done(NetResult::TimedOut(request.ip, timeout))
+            }
+            _ if self.now >= request.sent + timeout => {
+                if let Some(error) = request.delay.take() {
+                    request.trace.record_hop(Hop::Failed(error), self, sink);
+                }
+                Next::Done(NetResult::NoResponse(request.ip, timeout))
+            }
+            Phase::Connecting(_) => self.open_connection(id, &mut request, sink),
+            Phase::Serving(..) | Phase::Forwarded(_) => {
+                self.receive_response(id, &mut request, sink)
+            }
+            Phase::AtAddon | Phase::Unanswered => Next::Wait,
+        };
+        self.proceed(id, request, next, sink);
+    }
+
+    /// Schedules the next step of a request, or gives its client the result.
+    pub(super) fn proceed(
+        &mut self,
+        id: RequestId,
+        mut request: Request,
+        next: Next,
+        sink: &mut impl Sink,
+    ) {
+        self.note_upstream(&request, &next);
+        let deadline = request.sent + request.timeout();
+        request.due = match next {
+            Next::At(time) => time.min(deadline).max(self.now),
+            Next::Wait => deadline.max(self.now),
+            Next::HandedOver => return,
+            Next::Done(result) => {
+                let is_answered = matches!(result, NetResult::Response(..));
+                if request.steady.is_some() {
+                    return self.on_steady_result(request, &result, sink);
+                }
+                if let Some((key, connection)) =
+                    request.key.zip(request.connection).filter(|_| is_answered)
+                {
+                    self.traffic.connections.keep(key, connection, self.now);
+                }
+                return self.complete_call(id.0, id.1, result, &request.trace);
+            }
+        };
+        if let (Phase::Forwarded(_), Some(connection)) = (&request.phase, &request.connection) {
+            self.traffic.requests.forwarded.add((connection.host, id));
+        }
+        request.trace.elapsed = Duration::ZERO;
+        self.queue.push(request.due, Event::Request(id));
+        self.traffic.requests.all.insert(id, request.into());
+    }
+
+    /// Sends the first packet of a new connection. Only the first attempt records its hops.
+    fn open_connection(
+        &mut self,
+        id: RequestId,
+        request: &mut Request,
+        sink: &mut impl Sink,
+    ) -> Next {
+        let Request { intent, source, ip, trace, phase, .. } = request;
+        let (ip, is_recorded) = (*ip, trace.is_recorded);
+        let protocol = if intent.is_udp() { Protocol::Udp } else { Protocol::Tcp };
+        let (port, is_first) = (intent.port().unwrap_or(0), matches!(phase, Phase::Connecting(0)));
+        trace.is_recorded &= is_first && trace.translation.is_none();
+        let destination = self.route_packet(source, ip, (protocol, port), trace, sink);
+        trace.is_recorded = is_recorded;
+        // A node's own processes get their errors over the loopback interface, without a limit.
+        let is_limited = request.steady.is_some() || source.pod.is_some();
+        match destination {
+            Destination::Rejected
+                if is_limited
+                    && !self.traffic.connections.allows_icmp(source.host, source.ip, self.now) =>
+            {
+                request.retransmit(self.now)
+            }
+            Destination::Refused | Destination::Rejected => Next::Done(NetResult::Refused(ip)),
+            Destination::Dropped => match (&request.trace.error, self.now.since(request.sent)) {
+                (Some(CallError::NoPodAt(to)), waited)
+                    if waited >= ARP_TIMEOUT && self.node_of_pod_ip(*to).is_some() =>
+                {
+                    Next::Done(NetResult::NoRoute(ip, waited))
+                }
+                _ => request.retransmit(self.now),
+            },
+            Destination::Immediate(http) => Next::Done(NetResult::Response(ip, http.into())),
+            Destination::Apiserver(at) => self.call_apiserver(id, request, at, sink),
+            Destination::Pod(host, pod, port) => {
+                let connection = self.new_connection(request, (host, pod, port));
+                self.deliver(id, request, (connection, true), sink)
+            }
+        }
+    }
+
+    fn call_apiserver(
+        &mut self,
+        id: RequestId,
+        request: &Request,
+        at: u8,
+        sink: &mut impl Sink,
+    ) -> Next {
+        let ip = request.ip;
+        let NetRequest::Http(fetch) = &request.intent else {
+            return Next::Done(NetResult::Reached(ip));
+        };
+        if !fetch.tls.0 {
+            let text = "Client sent an HTTP request to an HTTPS server.\n";
+            return Next::Done(NetResult::Response(
+                ip,
+                HttpResponse::new(400, "text/plain", text).into(),
+            ));
+        }
+        let is_tunneled = request.source.host == self.topology.user_host();
+        if let Some(error) = self.certificate_error(fetch, at, is_tunneled) {
+            return Next::Done(NetResult::BadCertificate(ip, error));
+        }
+        self.send_to_apiserver((id.1, fetch), at, ip, &request.trace, sink);
+        Next::HandedOver
+    }
+}

@@ -1,0 +1,82 @@
+//! The three parties that must agree for a request to succeed: the pod, its EndpointSlice and the
+//! rules of the client's node. These queries are for observers, and change nothing.
+
+use std::net::Ipv4Addr;
+
+use super::super::super::Cluster;
+use super::super::CallError;
+use super::{Backend, Plan};
+use orrery_api::types::EndpointSlice;
+use orrery_api::{Key, Object, Resource};
+use orrery_sim::HostId;
+
+const SERVICE_LABEL: &str = "kubernetes.io/service-name";
+
+impl Cluster {
+    /// Returns the ready endpoints of a Service.
+    #[doc(hidden)]
+    pub fn ready_endpoints(&self, service: &Key) -> Vec<Ipv4Addr> {
+        let is_own = |it: &&Object| it.meta().label(SERVICE_LABEL) == Some(service.name());
+        let all = self.collection(Resource::ENDPOINTSLICES).into_iter();
+        let all = all.flat_map(|it| it.in_namespace(service.namespace()));
+        let slices = all.filter(is_own).filter_map(Object::get::<EndpointSlice>);
+        let endpoints = slices.flat_map(|slice| slice.body.endpoints.iter());
+        let ready = endpoints.filter(|it| it.conditions.ready != Some(false));
+        ready.filter_map(|it| it.addresses.first()?.parse().ok()).collect()
+    }
+
+    /// Returns the endpoints to which the rules of a node send the requests of `plan`; `None` if an
+    /// ingress controller chooses them.
+    #[doc(hidden)]
+    pub fn endpoints_in_rules(&self, plan: &Plan, node: HostId) -> Option<Vec<Ipv4Addr>> {
+        let rules = self.rules_in_force(node).filter(|_| !plan.is_ingress)?;
+        Some(
+            rules
+                .endpoints_of(&plan.service, plan.fetch.port, None)
+                .into_iter()
+                .map(|it| it.0)
+                .collect(),
+        )
+    }
+
+    /// Returns whether the rules of a node send the requests of `plan` elsewhere than they will
+    /// after a sync.
+    #[doc(hidden)]
+    pub fn has_stale_endpoints(&self, plan: &Plan, node: HostId) -> bool {
+        let (rules, slices) =
+            (self.rules_in_force(node), self.collection(Resource::ENDPOINTSLICES));
+        rules.zip(slices).is_some_and(|(rules, slices)| {
+            let (service, port) = (&plan.service, plan.fetch.port);
+            rules.endpoints_of(service, port, None)
+                != rules.endpoints_of(service, port, Some(slices))
+        })
+    }
+
+    /// Returns the addresses without a pod that steady requests are waiting to connect to.
+    #[doc(hidden)]
+    pub fn missing_backends(&self) -> impl Iterator<Item = Ipv4Addr> {
+        self.traffic.requests.all.iter().filter_map(|(_, request)| match request.trace.error {
+            Some(CallError::NoPodAt(ip)) => Some(ip),
+            _ => None,
+        })
+    }
+
+    /// Returns the pod with an address.
+    #[doc(hidden)]
+    pub fn backend_pod(&self, ip: Ipv4Addr) -> Option<Object> {
+        self.pod_at(ip).map(|(_, pod)| pod)
+    }
+
+    /// Returns whether a pod would answer a request of `plan` from a node in time.
+    #[doc(hidden)]
+    pub fn is_serving(&self, backend: &Backend, plan: &Plan, from: HostId) -> bool {
+        let Some((host, pod)) = self.pod_at(backend.ip) else { return false };
+        let responds = |kubelet: &orrery_kubelet::Kubelet| {
+            // Asking a pod's programs runs them up to the present.
+            kubelet.clone().responds((pod.uid(), backend.port), plan.timeout, self.now)
+        };
+        self.network.is_reachable(from, None, host)
+            && (self.is_addon(host, &pod.key(), backend.port)
+                || self.last_kubelet(host).is_some_and(responds))
+    }
+}
