@@ -68,6 +68,30 @@ fn the_last_hop_explains_a_failure() {
 }
 
 #[test]
+fn a_lookup_that_is_lost_to_a_dead_coredns_pod_does_not_blame_the_service() {
+    let trace = hops(
+        "$ kubectl delete pods -n kube-system -l k8s-app=kube-dns --now --wait=false; \
+         kubectl exec box -- sh -c 'for n in $(seq 60); do wget -T 1 -qO- web; sleep 0.05; done'\n",
+    );
+    assert!(
+        trace.iter().any(|hop| hop.contains("CoreDNS") || hop.contains("no pod has")),
+        "{trace:#?}"
+    );
+    assert!(!trace.iter().any(|hop| hop.contains("no cluster IP")), "{trace:#?}");
+}
+
+#[test]
+fn the_lesson_in_the_manual_sets_goals_on_traffic() {
+    let page = std::fs::read_to_string(orrery_testkit::checkout().join("docs/lessons.md")).unwrap();
+    let start = page.find("# No request fails during an update").unwrap();
+    let file = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("traffic-goals.case");
+    std::fs::write(&file, page[start..].split("```").next().unwrap()).unwrap();
+    let mut orrery = std::process::Command::new(env!("CARGO_BIN_EXE_orrery"));
+    let output = orrery.args(["lesson", "check"]).arg(file).output().unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stdout));
+}
+
+#[test]
 fn a_proxy_that_routes_to_itself_fails_after_a_bounded_number_of_hops() {
     const INGRESS: &str = "{apiVersion: networking.k8s.io/v1, kind: Ingress, \
         metadata: {name: loop, namespace: ingress-nginx}, spec: {ingressClassName: nginx, \

@@ -6,19 +6,23 @@
 //! goal 3 pod/default status.phase is Running                 exactly three match
 //! goal node/node-2 status.conditions[type=Ready].status is Unknown
 //! goal etcd/master-2 role is leader                          an etcd member
+//! goal traffic failed is 0                                   a figure of steady traffic
 //! ```
 //!
-//! `objects` handles Kubernetes objects and `members` etcd members. Invariant: whether a goal is
-//! met depends only on the cluster state, never on the commands typed.
+//! `objects` handles Kubernetes objects, `members` etcd members and `traffic` requests.
+//!
+//! Invariant: whether a goal is met depends only on the cluster state, never on the commands typed.
 
 mod members;
 mod objects;
+mod traffic;
 
 use super::tokens::Tokens;
 use super::{Reading, ScriptError};
 use members::MemberFilter;
 use objects::ObjectFilter;
 use orrery_cluster::{Cluster, Topology};
+use traffic::TrafficFilter;
 
 pub(crate) use objects::resource;
 
@@ -37,6 +41,7 @@ pub struct Goal {
 enum GoalTarget {
     Objects(ObjectFilter),
     Members(MemberFilter),
+    Traffic(TrafficFilter),
     /// The machine of a drill, once it has recovered or the drill has ended.
     Drill,
 }
@@ -75,6 +80,7 @@ impl Goal {
         }
         let target = match token.text == "etcd" || token.text.starts_with("etcd/") {
             _ if token.text == "drill" => GoalTarget::Drill,
+            _ if token.text == "traffic" => GoalTarget::Traffic(TrafficFilter::parse(tokens)?),
             true => GoalTarget::Members(MemberFilter::parse(token, tokens, topology)?),
             false => GoalTarget::Objects(ObjectFilter::parse(token, tokens, is_custom)?),
         };
@@ -91,16 +97,20 @@ impl Goal {
         match &self.target {
             GoalTarget::Objects(objects) => objects.count(cluster),
             GoalTarget::Members(members) => Some(members.count(cluster)),
+            GoalTarget::Traffic(traffic) => Some(traffic.holds(cluster).into()),
             GoalTarget::Drill => {
                 Some(cluster.exercise().is_none_or(|drill| cluster.is_well(drill.host)).into())
             }
         }
     }
 
-    /// Returns the value of the goal's field in the first of its objects.
+    /// Returns the value of the goal's figure, or of its field in the first of its objects.
     pub(crate) fn value(&self, cluster: &Cluster) -> Option<String> {
-        let GoalTarget::Objects(objects) = &self.target else { return None };
-        objects.value(cluster)
+        match &self.target {
+            GoalTarget::Objects(objects) => objects.value(cluster),
+            GoalTarget::Traffic(traffic) => traffic.value(cluster).map(|it| it.to_string()),
+            GoalTarget::Members(_) | GoalTarget::Drill => None,
+        }
     }
 
     /// Sets the value that the goal's field must have.
@@ -115,6 +125,9 @@ impl Goal {
     pub fn reading(&self, cluster: &Cluster) -> Reading {
         match (&self.target, self.matches(cluster)) {
             (_, None) => Reading::Unavailable,
+            (GoalTarget::Traffic(_), _) => {
+                self.value(cluster).map_or(Reading::Missing, Reading::Value)
+            }
             (GoalTarget::Drill, _) => Reading::Output(String::new()),
             (GoalTarget::Objects(objects), _) if objects.is_one_field() => {
                 objects.value(cluster).map_or(Reading::Missing, Reading::Value)
@@ -163,6 +176,10 @@ mod tests {
         check("etcd log[key=a].stored is yes", "1:27: \"yes\": expected true or false");
         check("etcd log[name=a].stored is true", "select an entry by key=,");
         check("etcd log[key=a].gone is true", "expected stored,");
+        check("traffic lost is 0", "1:9: \"lost\": use requests, answered,");
+        check("traffic causes.luck is 0", "or causes.NAME");
+        check("traffic failed = 0", "followed by is, below or above");
+        check("traffic failed is few", "not a number");
         check("etcd term is x", "not a number");
         check("etcd sends is MsgSnapp", "members send MsgPreVote,");
     }
