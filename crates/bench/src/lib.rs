@@ -25,7 +25,7 @@ pub use editor::{TYPED, keystrokes};
 pub use orrery_sim::percentile;
 
 /// The names of all benchmarks, in the best order to run them.
-pub const NAMES: [&str; 23] = [
+pub const NAMES: [&str; 24] = [
     "deploy-1000",
     "idle-100-nodes",
     "events-per-second",
@@ -43,6 +43,7 @@ pub const NAMES: [&str; 23] = [
     "http-create",
     "requests-per-second",
     "dns-lookups",
+    "steady-traffic",
     "scheduling-basic-5000",
     "endpoint-change-5000",
     "install-3-machines",
@@ -140,6 +141,7 @@ impl Suite {
             "idle-5-members" => (members::idle(meter, 5), "x"),
             "requests-per-second" => (self.traffic().requests_per_second(meter), "1/s"),
             "dns-lookups" => (self.traffic().lookups_per_second(meter), "1/s"),
+            "steady-traffic" => (self.traffic().steady_cost(meter), "x"),
             "scheduling-basic-5000" => (scheduling::pods_per_second(meter), "1/s"),
             "endpoint-change-5000" => (services::change_ms(meter), "ms"),
             "install-3-machines" => (machines::install_seconds(meter), "s"),

@@ -46,6 +46,26 @@ impl TrafficBench {
         self.run(meter, &format!("box -- sh -c '{script}'"))
     }
 
+    /// Returns the cost of ten minutes at 25 requests a second, as a multiple of ten idle minutes:
+    /// the median of five pairs of runs.
+    pub(crate) fn steady_cost(&self, meter: Meter) -> f64 {
+        let seconds = |line: &str| {
+            let mut session = self.0.clone();
+            session.execute(Command::Type { line: line.to_owned() });
+            let ((), seconds) = meter.time(|| play(&mut session, Duration::from_secs(600)));
+            (seconds, session.cluster().steady_traffic().streams.first().map(|it| it.counts()))
+        };
+        let ratio = |_| {
+            let ((idle, _), (busy, counts)) = (seconds("true"), seconds("traffic start web"));
+            assert!(
+                matches!(counts, Some([14_999..=15_001, 0])),
+                "answered and failed: {counts:?}"
+            );
+            busy / idle
+        };
+        orrery_sim::percentile(&mut [0; 5].map(ratio), 50)
+    }
+
     /// Runs `kubectl exec` of a program that makes [`REQUESTS`] requests; returns requests per
     /// second.
     fn run(&mut self, meter: Meter, exec_args: &str) -> f64 {
