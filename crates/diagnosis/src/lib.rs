@@ -18,6 +18,7 @@ mod placeholders;
 mod pod;
 mod probe;
 mod references;
+pub mod request;
 mod scheduling;
 mod service;
 pub mod shell;

@@ -5,6 +5,7 @@
 
 mod node;
 mod pod;
+pub mod request;
 mod scheduling;
 mod service;
 mod workload;

@@ -1,0 +1,92 @@
+//! Why a request of steady traffic failed, what that rests on, and the fix.
+//!
+//! The arguments of the causes are the pod, the sender, the port, the timeout and a detail.
+
+use super::labels;
+
+labels! {
+    REFUSED = "Connection refused", "연결 거부";
+    NO_ROUTE = "No route to host", "호스트에 도달할 수 없음";
+    CONNECT_TIMEOUT = "Connect timeout", "연결 타임아웃";
+    READ_TIMEOUT = "Read timeout", "응답 타임아웃";
+    CLOSED = "Connection closed", "연결 끊김";
+
+    PORT_CLOSED_AT_TERMINATION = "`{0}` was terminating and had closed its port, but `{1}` was still sending it requests.",
+        "`{0}` 파드는 종료 중이라 포트를 닫았는데, `{1}`{은} 아직 이 파드로 요청을 보내고 있었습니다.";
+    POD_GONE = "`{0}` was gone, but `{1}` was still sending requests to its address.",
+        "`{0}` 파드는 이미 사라졌는데, `{1}`{은} 아직 그 주소로 요청을 보내고 있었습니다.";
+    CUT = "The process in `{0}` ended while it was handling this request.",
+        "`{0}` 파드의 프로세스가 이 요청을 처리하는 도중에 종료됐습니다.";
+    NOT_LISTENING = "`{1}` was sending requests to `{0}`, which had not opened port {2} yet.",
+        "`{0}` 파드가 아직 {2}번 포트를 열지 않았는데, `{1}`{이} 이 파드로 요청을 보냈습니다.";
+    CONTAINER_DOWN = "The server in `{0}` had stopped, but `{1}` was still sending it requests.",
+        "`{0}` 파드의 서버가 멈췄는데, `{1}`{은} 아직 이 파드로 요청을 보내고 있었습니다.";
+    HUNG = "`{0}` accepted the connection and never responded.",
+        "`{0}` 파드가 연결만 받고 응답하지 않았습니다.";
+    CPU_STARVED = "`{0}` lacked the CPU for its requests, so this one waited longer than the timeout of {3}.",
+        "`{0}` 파드의 CPU가 부족해, 이 요청이 타임아웃({3})보다 오래 기다렸습니다.";
+    SLOW = "`{0}` took longer to respond than the timeout of {3}.",
+        "`{0}`의 응답이 타임아웃({3})보다 오래 걸렸습니다.";
+    NODE_LOST = "`{4}` did not respond, and `{1}` was still sending requests to a pod there.",
+        "`{4}` 노드가 응답하지 않는데, `{1}`{은} 아직 그 노드의 파드로 요청을 보내고 있었습니다.";
+    ERROR_STATUS = "`{0}` responded with the status {4}.", "`{0}`{이} 상태 코드 {4}{으로} 응답했습니다.";
+    TLS = "The TLS handshake with `{0}` failed.", "`{0}`{과}의 TLS 핸드셰이크에 실패했습니다.";
+    NO_FREE_CONNECTION = "Every keep-alive connection was busy, and the wait for one used up the timeout of {3}.",
+        "모든 keep-alive 연결이 사용 중이어서, 차례를 기다리다 타임아웃({3})을 넘겼습니다.";
+    CLIENT_DOWN = "`{4}`, which sends the requests, was powered off.",
+        "요청을 보내는 `{4}` 노드의 전원이 꺼져 있었습니다.";
+
+    ASSUMES_EXIT = "Assumes that the application exits right after SIGTERM.",
+        "애플리케이션이 SIGTERM을 받으면 곧 종료된다고 가정했습니다.";
+    ASSUMES_STARTUP = "Assumes how long the application takes to open its port.",
+        "애플리케이션이 포트를 열기까지 걸리는 시간은 가정한 값입니다.";
+    ASSUMES_REQUEST = "Assumes how much time and CPU a request takes.",
+        "요청 하나에 드는 시간과 CPU는 가정한 값입니다.";
+    ASSUMES_ANNOTATIONS = "Annotations set how this pod behaves: `{0}`.",
+        "이 파드의 동작은 어노테이션으로 정했습니다: `{0}`.";
+    ASSUMES_IMAGE = "Assumes the default behavior of `{0}`.", "`{0}` 이미지의 기본 동작을 가정했습니다.";
+    ASSUMES_CLIENT = "Assumes a client that waits {3} and does not retry.",
+        "클라이언트가 {3} 동안 기다리고 재시도하지 않는다고 가정했습니다.";
+
+    FIX_SLEEP = "A `preStop` sleep holds SIGTERM back, so the pod keeps serving until nothing sends to it.",
+        "`preStop` sleep으로 SIGTERM을 늦추면, 요청이 더 오지 않을 때까지 파드가 응답합니다.";
+    FIX_LONGER_SLEEP = "The pod must keep serving until nothing sends to it. Its `preStop` hook and its grace period must both last that long.",
+        "요청이 더 오지 않을 때까지 파드가 응답해야 합니다. `preStop` 훅과 유예 기간이 모두 그보다 길어야 합니다.";
+    FIX_DRAIN = "The application must finish its requests and close its connections at SIGTERM, within the grace period.",
+        "애플리케이션이 SIGTERM을 받으면 유예 기간 안에 처리 중인 요청을 끝내고 연결을 닫아야 합니다.";
+    FIX_PROBE = "A readiness probe keeps the pod out of the endpoints until its port is open.",
+        "readiness 프로브를 넣으면 포트가 열릴 때까지 파드가 엔드포인트에서 빠집니다.";
+    FIX_PROBE_PORT = "The readiness probe must check the port that serves requests. Just after a restart, the rules can lag behind it.",
+        "readiness 프로브는 요청을 받는 포트를 검사해야 합니다. 재시작 직후에는 규칙이 프로브보다 늦을 수 있습니다.";
+    FIX_CRASH = "Find out why the container stopped. Until the rules follow, only a retry by the client saves a request.",
+        "컨테이너가 멈춘 원인을 찾으세요. 규칙이 바뀌기 전의 요청은 클라이언트가 재시도해야만 살릴 수 있습니다.";
+    FIX_HUNG = "A frequent HTTP readiness probe takes a hung pod out of the endpoints sooner, and a liveness probe restarts it.",
+        "HTTP readiness 프로브를 자주 실행하면 멈춘 파드가 엔드포인트에서 더 빨리 빠지고, liveness 프로브가 있으면 재시작됩니다.";
+    FIX_CPU = "Add replicas, or give the container more CPU.", "레플리카를 늘리거나 컨테이너에 CPU를 더 주세요.";
+    FIX_SLOW = "Make the application faster, or let the client wait longer with `--timeout`.",
+        "애플리케이션을 더 빠르게 하거나, `--timeout`으로 클라이언트가 더 오래 기다리게 하세요.";
+    FIX_NODE = "No manifest prevents this: a node's pods stay endpoints until it is marked not ready. Spread replicas over nodes, and let clients retry.",
+        "매니페스트로는 막을 수 없습니다. 노드가 NotReady로 바뀔 때까지 그 파드는 엔드포인트에 남습니다. 레플리카를 여러 노드에 분산하고 클라이언트가 재시도하게 하세요.";
+    FIX_ROLLING = "`Recreate` stops all pods before it starts new ones. A rolling update keeps some running.",
+        "`Recreate`는 파드를 모두 멈춘 뒤에 새 파드를 시작합니다. 롤링 업데이트는 일부를 계속 실행합니다.";
+    FIX_ENDPOINTS = "At least one pod that the Service selects must be ready at all times. Run several replicas, with a PodDisruptionBudget for drains.",
+        "서비스가 선택하는 파드 중 하나 이상이 항상 준비되어 있어야 합니다. 레플리카를 여러 개 두고, 드레인에 대비해 PodDisruptionBudget을 만드세요.";
+    FIX_POLICY = "Allow the sender's address and the port in a NetworkPolicy.",
+        "네트워크 폴리시에서 보내는 쪽 주소와 포트를 허용하세요.";
+    FIX_TARGET_PORT = "Set the Service's `targetPort` to the port that the application listens on.",
+        "서비스의 `targetPort`를 애플리케이션이 여는 포트로 맞추세요.";
+    FIX_SERVICE = "Restore the Service. If it has a new address or port, start the traffic again.",
+        "서비스를 복구하세요. 주소나 포트가 바뀌었다면 트래픽을 다시 시작하세요.";
+    FIX_STATUS = "The logs of the server may say why. A readiness probe on the same path takes such a pod out of the endpoints.",
+        "서버의 로그에서 원인을 찾아보세요. 같은 경로에 readiness 프로브를 두면 이런 파드는 엔드포인트에서 빠집니다.";
+    FIX_TLS = "Traffic to port 443 uses TLS, so the server must speak it.",
+        "443번 포트로 가는 트래픽은 TLS를 쓰므로, 서버도 TLS로 응답해야 합니다.";
+    FIX_CONNECTIONS = "Open more connections with `--keep-alive`, or lower the rate.",
+        "`--keep-alive`로 연결을 늘리거나 요청 빈도를 낮추세요.";
+    FIX_CLIENT = "Power the node on, or start the traffic without `--from`.",
+        "노드의 전원을 켜거나, `--from` 없이 트래픽을 시작하세요.";
+
+    ADD_SLEEP = "Add the sleep and replay", "sleep을 넣고 다시 재생";
+    ADD_PROBE = "Add the probe and replay", "프로브를 넣고 다시 재생";
+    USE_ROLLING = "Change the strategy and replay", "전략을 바꾸고 다시 재생";
+}
