@@ -26,6 +26,7 @@ mod share;
 mod stage;
 mod story;
 mod time;
+mod traffic;
 mod workspace;
 
 use serde::{Deserialize, Serialize};

@@ -1,0 +1,106 @@
+//! Messages for steady traffic and for rollouts. `diagnosis::request` explains failures.
+
+use orrery_view::traffic::failure::{Party, seconds};
+
+use super::{Lang, counted, messages, phrases};
+
+messages! {
+    users = "Users", "사용자";
+    users_hint = "Send steady requests, and see which of them fail",
+        "요청을 계속 보내면서 어떤 요청이 실패하는지 봅니다";
+    users_target = "Send requests to", "요청 대상";
+    users_need_service = "Create a Service and send requests to", "서비스를 만들고 요청 보내기";
+    users_rate = "Request rate", "요청 빈도";
+    users_connections = "Connections", "연결 방식";
+    new_connections = "New connections", "매번 새 연결";
+    keep_alive = "Keep-alive", "Keep-alive";
+    answered = "answered", "성공";
+    failed = "failed", "실패";
+    show_last_failure = "Show the latest failure", "마지막 실패 보기";
+    previous_failure = "Previous failure", "이전 실패";
+    next_failure = "Next failure", "다음 실패";
+    traffic_picture = "Requests and the pods that answer them", "요청과 응답하는 파드";
+    plane_expand = "Expand", "펼치기";
+    plane_fold = "Show requests", "요청 보기";
+    no_etcd_leader = "no leader", "리더 없음";
+    rules_in_sync = "in sync", "반영됨";
+    rules_differ = "stale", "반영 전";
+    in_endpoints = "In endpoints", "엔드포인트 포함";
+    out_of_endpoints = "Out of endpoints", "엔드포인트 제외";
+    revision_old = "old", "이전";
+    revision_new = "new", "신규";
+    lane_requests = "Requests", "요청";
+    lane_failures = "Failures", "실패";
+    failure_pending = "Replaying the moments around this request.",
+        "이 요청의 앞뒤를 다시 재생하는 중입니다.";
+    failure_fix = "The fix", "해결 방법";
+    change_assumption = "Change", "바꾸기";
+    pod_deleted_at_zero = "0 s is the deletion of the pod.", "0초는 파드를 삭제한 시점입니다.";
+    replay_note = "The replay has the change from the start and keeps the seed. This run stays as a branch.",
+        "처음부터 이 변경을 넣고 같은 시드로 다시 재생합니다. 지금의 실행은 브랜치로 남습니다.";
+}
+
+phrases! {
+    requests_per_second(rate: u32) =
+        format!("{}/s", counted(rate.into(), "request")), format!("초당 {rate}건");
+    ready_endpoints(count: usize) =
+        counted(count as u64, "ready endpoint"), format!("준비된 엔드포인트 {count}개");
+    rules_on(node: &str) = format!("Rules on {node}"), format!("{node}의 규칙");
+    masters_up(up: usize, all: usize) =
+        format!("{up} of {} up", counted(all as u64, "master")),
+        format!("마스터 {all}대 중 {up}대 가동");
+    etcd_leader_is(name: &str, term: u64) =
+        format!("leader {name}, term {term}"), format!("리더 {name}, 임기 {term}");
+    pods_without_node(count: usize) =
+        format!("{} without a node", counted(count as u64, "pod")),
+        format!("노드가 없는 파드 {count}개");
+    pod_answered(count: &str) = format!("{count} answered"), format!("{count}건 응답");
+    revision_number(number: u64) = format!("revision {number}"), format!("리비전 {number}");
+    rollout_progress(name: &str, ready: u32, wanted: u32) =
+        format!("Rollout of {name}: {ready} of {} ready", counted(wanted.into(), "new pod")),
+        format!("{name} 롤아웃: 새 파드 {wanted}개 중 {ready}개 준비됨");
+    request_number(number: u64) = format!("Request {number}"), format!("요청 {number}");
+    failure_of(number: u64, all: u64) =
+        format!("Failure {number} of {all}"), format!("실패 {all}건 중 {number}번째");
+    /// A time in a diagram.
+    offset(millis: i32) =
+        format!("{}{} s", if millis > 0 { "+" } else { "" }, seconds(millis)),
+        format!("{}{}초", if millis > 0 { "+" } else { "" }, seconds(millis));
+    this_request(at: &str) = format!("this request, {at}"), format!("이 요청, {at}");
+    failing_for(millis: i32) =
+        format!("For {} s, the rules led to a pod that could not answer.", seconds(millis)),
+        format!("{}초 동안 응답할 수 없는 파드로 요청이 갔습니다.", seconds(millis));
+    no_endpoints_for(millis: i32) =
+        format!("For {} s, the rules had no pod to send to.", seconds(millis)),
+        format!("{}초 동안 규칙에 요청을 보낼 파드가 없었습니다.", seconds(millis));
+    replayed(before: u64, after: u64) =
+        format!("Replayed with the change on a new branch. Failed requests: {after}, and {before} without it."),
+        format!("변경을 넣고 새 브랜치에서 다시 재생했습니다. 실패한 요청은 {after}건이며, 변경 전에는 {before}건이었습니다.");
+}
+
+impl Lang {
+    /// Returns the title of a lane in a failure's diagram.
+    pub fn party(self, party: &Party) -> String {
+        match party {
+            Party::Pod => (*self.pick(&["Pod", "파드"])).to_owned(),
+            Party::EndpointSlice => "EndpointSlice".to_owned(),
+            Party::Rules(node) => self.rules_on(node),
+        }
+    }
+
+    /// Returns the state of a lane in a failure's diagram, which is about one pod or about any.
+    pub fn party_state(self, party: &Party, is_on: bool, has_pod: bool) -> &'static str {
+        let texts = match (party, is_on, has_pod) {
+            (Party::Pod, true, _) => ["serving", "응답"],
+            (Party::Pod, false, _) => ["not serving", "응답 불가"],
+            (Party::EndpointSlice, true, _) => ["ready", "준비됨"],
+            (Party::EndpointSlice, false, true) => ["not ready", "준비 안 됨"],
+            (Party::EndpointSlice, false, false) => ["no pod ready", "준비된 파드 없음"],
+            (Party::Rules(_), true, true) => ["send to this pod", "이 파드로 전달"],
+            (Party::Rules(_), true, false) => ["send", "전달"],
+            (Party::Rules(_), false, true) => ["left out", "제외"],
+            (Party::Rules(_), false, false) => ["no pod", "파드 없음"],
+        };
+        texts[self as usize]
+    }
+}

@@ -1,0 +1,102 @@
+//! One failed request: its cause, its time diagram and its fix. Texts are in English and Korean,
+//! and backticks enclose names.
+
+use serde::{Deserialize, Serialize};
+
+use crate::pod::PodId;
+use crate::subject::ObjectId;
+
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct FailureView {
+    /// Its number among the failures of the branch, from 1.
+    pub number: u64,
+    /// The request's number in its stream, from 1.
+    pub request: u64,
+    /// What the client saw.
+    pub symptom: [String; 2],
+    pub pod: Option<PodId>,
+    pub cause: [String; 2],
+    pub diagram: Option<Diagram>,
+    /// May be empty.
+    pub assumption: [String; 2],
+    /// The object whose behavior form changes the assumption.
+    pub assumed_of: Option<ObjectId>,
+    /// May be empty.
+    pub fix: [String; 2],
+    pub change: Option<ManifestChange>,
+}
+
+/// A change to a manifest with which the session can be replayed.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct ManifestChange {
+    pub workload: ObjectId,
+    /// The YAML lines that it sets.
+    pub lines: Vec<String>,
+    /// The label of its button.
+    pub action: [String; 2],
+}
+
+/// What the parties to a request did, on one clock in milliseconds.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Diagram {
+    pub from: i32,
+    pub to: i32,
+    /// Whether zero is the deletion of the pod. Otherwise it is the first change, or the request.
+    pub starts_at_deletion: bool,
+    pub sent: i32,
+    pub lanes: Vec<DiagramLane>,
+    /// The time around the request in which the rules led to no server.
+    pub gap: Option<[i32; 2]>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct DiagramLane {
+    pub party: Party,
+    pub starts_on: bool,
+    /// The times at which it switches between on and off.
+    pub changes: Vec<i32>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Party {
+    /// On while the pod responds.
+    Pod,
+    /// On while the pod is a ready endpoint. For a request without a pod, while any pod is.
+    EndpointSlice,
+    /// On while the rules of this node send to the pod, or to any pod.
+    Rules(String),
+}
+
+/// A stretch of a lane.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Stretch {
+    pub from: i32,
+    pub to: i32,
+    pub is_on: bool,
+}
+
+impl Diagram {
+    /// Returns the position of a time, in percent of the width.
+    pub fn percent(&self, millis: i32) -> f64 {
+        f64::from(millis - self.from) * 100.0 / f64::from((self.to - self.from).max(1))
+    }
+
+    pub fn stretches(&self, lane: &DiagramLane) -> Vec<Stretch> {
+        let edges: Vec<i32> = [&[self.from], &lane.changes[..], &[self.to]].concat();
+        let stretch = |(at, pair): (usize, &[i32])| Stretch {
+            from: pair[0],
+            to: pair[1],
+            is_on: lane.starts_on == at.is_multiple_of(2),
+        };
+        edges.windows(2).enumerate().map(stretch).collect()
+    }
+}
+
+/// Formats milliseconds as seconds, without a unit: `0.03`, `48.2`.
+pub fn seconds(millis: i32) -> String {
+    match millis.abs() {
+        0 => "0".to_owned(),
+        1..9_995 => format!("{:.2}", f64::from(millis) / 1000.0),
+        _ => format!("{:.1}", f64::from(millis) / 1000.0),
+    }
+}
