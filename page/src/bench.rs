@@ -2,7 +2,8 @@
 //!
 //! Each result is a line in the `#bench-output` element; the last line is `done`. In addition to
 //! the `orrery-bench` benchmarks there are frame-time benchmarks, for which the page plays its own
-//! cluster: `frame-p95` on the map and `raft-frame-p95-N` in the Raft sandbox with N members.
+//! cluster: `frame-p95` on the map, `traffic-frame-p95` at 1,000 requests a second, and
+//! `raft-frame-p95-N` in the Raft sandbox with N members.
 //!
 //! Invariant: nothing here runs without that query parameter.
 
@@ -19,12 +20,14 @@ use super::page::{Centre, Page};
 use super::{dom, keystrokes};
 
 /// Frame-time benchmarks, each with its number of standalone etcd members (`None`: a full cluster).
-const FRAME_NAMES: [(&str, Option<u8>); 4] = [
+const FRAME_NAMES: [(&str, Option<u8>); 5] = [
     ("frame-p95", None),
+    (TRAFFIC_FRAMES, None),
     ("raft-frame-p95-5", Some(5)),
     ("raft-frame-p95-7", Some(7)),
     ("raft-frame-p95-9", Some(9)),
 ];
+const TRAFFIC_FRAMES: &str = "traffic-frame-p95";
 /// The one `orrery-bench` benchmark that the page measures itself, because it needs the editor.
 const KEYSTROKE: &str = "keystroke-5000-lines";
 /// Number of unmeasured frames, during which the page starts and the workload is submitted.
@@ -35,6 +38,10 @@ const STARTUP_FRAMES: usize = 90;
 const FRAMES: usize = 600;
 /// The workload for a full cluster.
 const WORKLOAD: &str = "kubectl create deployment web --image=nginx:1.28 --replicas=30";
+/// The workload of `TRAFFIC_FRAMES`, and the rollout that is measured once traffic flows.
+const TRAFFIC: &str = "kubectl create deployment shop --image=nginx:1.28 --replicas=6 \
+    && kubectl expose deployment shop --port=80 && sleep 15 && traffic start shop --rate 1000";
+const ROLLOUT: &str = "sleep 2; kubectl rollout restart deployment shop";
 /// The workload for standalone members, run every `PUT_FRAMES` frames.
 const PUT: &str = "etcdctl put bench frames --endpoints=https://192.168.1.11:2379";
 const PUT_FRAMES: usize = 20;
@@ -152,12 +159,20 @@ fn watch_frames(frames: StoredValue<FrameSamples, LocalStorage>) {
 
 fn on_frame(frames: StoredValue<FrameSamples, LocalStorage>, spent_ms: f64) {
     let counted = frames.try_update_value(|frames| {
+        let has_traffic = frames.name == TRAFFIC_FRAMES;
+        let is_waiting = has_traffic && !frames.page.store.traffic.is_on.get_untracked();
+        frames.spent_ms.truncate(if is_waiting { 1 } else { usize::MAX });
         frames.spent_ms.push(spent_ms);
-        (frames.page, frames.members, frames.spent_ms.len())
+        (frames.page, frames.members, has_traffic, frames.spent_ms.len())
     });
-    let Some((page, members, count)) = counted else { return };
+    let Some((page, members, has_traffic, count)) = counted else { return };
     let run = |line: &str| page.send(Intent::Run(line.to_owned()));
     match (members, count) {
+        (None, 1) if has_traffic => {
+            run(TRAFFIC);
+            page.send(Intent::Play);
+        }
+        (None, WARMUP_FRAMES) if has_traffic => run(ROLLOUT),
         (None, 1) | (Some(_), STARTUP_FRAMES) => page.send(Intent::Play),
         (None, WARMUP_FRAMES) => run(WORKLOAD),
         (_, count) if count == WARMUP_FRAMES + FRAMES => {

@@ -51,6 +51,7 @@ mod stage;
 mod store;
 mod text;
 mod timebar;
+mod traffic;
 mod url;
 mod walkthrough;
 mod widgets;

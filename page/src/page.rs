@@ -396,7 +396,13 @@ impl Page {
                 Some(Change::Open(file))
                     if self.store.editing.with_untracked(|it| it.as_ref() == Some(&file)) => {}
                 Some(Change::Open(file)) => self.files.open(file.name, file.text),
-                Some(Change::Notice(notice)) => self.notify(notice),
+                Some(Change::Edited(file)) => self.files.put(file.name, file.text),
+                Some(Change::Notice(notice)) => {
+                    if matches!(notice, Notice::Replayed(..)) {
+                        self.change_count.update(|count| *count += 1);
+                    }
+                    self.notify(notice);
+                }
                 Some(Change::Opened(opened)) => self.opened.set(Some(opened)),
                 _ => {}
             }
@@ -426,10 +432,10 @@ impl Page {
         super::frame::wake(self, self.frame);
     }
 
-    /// Shows a short-lived toast.
+    /// Shows a toast. One with a result stays longer.
     pub fn notify(self, notice: Notice) {
-        const TIMEOUT: Duration = Duration::from_secs(6);
-        self.toast(notice, None, TIMEOUT);
+        let seconds = if matches!(notice, Notice::Replayed(..)) { 20 } else { 6 };
+        self.toast(notice, None, Duration::from_secs(seconds));
     }
 
     /// Shows a longer-lived toast, with an optional action button.

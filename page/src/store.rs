@@ -4,6 +4,7 @@
 //! or removed, so a pod that starts running updates only its own element.
 
 mod keyed;
+mod traffic;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -28,12 +29,14 @@ use orrery_view::picture::{Cut, Picture, PictureChange};
 use orrery_view::player::PlayerView;
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::raft::{RaftView, SandboxMembers};
+use orrery_view::rollout::Rollouts;
 use orrery_view::story::ActivityEvent;
 use orrery_view::stream::StreamWindow;
 use orrery_view::subject::ObjectId;
 use orrery_widgets::console::{Completion, ConsoleChange, LINES_MAX, Line};
 
 pub use keyed::Keyed;
+pub use traffic::TrafficStore;
 
 /// A pool of slots for in-flight messages. A message holds a slot until it arrives, then the slot
 /// is reused, so that DOM elements are not created for every message.
@@ -182,6 +185,9 @@ pub struct ViewStore {
     pub raft: RwSignal<Arc<RaftView>>,
     /// The Network view; updated only while visible.
     pub network: RwSignal<Arc<NetworkView>>,
+    pub traffic: TrafficStore,
+    /// The revisions of pods, and the rollouts in progress.
+    pub rollouts: RwSignal<Arc<Rollouts>>,
     /// The elapsed percentage of each member's election timer, which changes every frame.
     pub timers: RwSignal<Vec<Option<u8>>>,
     /// The visible rows of the activity log.
@@ -271,6 +277,8 @@ impl ViewStore {
             summary: RwSignal::default(),
             raft: RwSignal::new(Arc::default()),
             network: RwSignal::new(Arc::default()),
+            traffic: TrafficStore::default(),
+            rollouts: RwSignal::default(),
             timers: RwSignal::new(Vec::new()),
             stream: RwSignal::new(StreamWindow::default()),
             lines: RwSignal::new(Vec::new()),
@@ -343,6 +351,10 @@ impl ViewStore {
                 set_if_changed(self.raft, raft.into());
             }
             Change::Network(network) => set_if_changed(self.network, network),
+            Change::Rollouts(rollouts) => self.rollouts.set(rollouts),
+            Change::Traffic(view) => self.traffic.set_view(view),
+            Change::Requests(requests) => self.traffic.set_requests(requests),
+            Change::Failure(failure) => self.traffic.failure.set(failure),
             Change::Stream(window) => set_if_changed(self.stream, window),
             Change::Console(change) => self.apply_console(change),
             Change::Diagnostics(file, found) => self.diagnostics.update(|all| {
@@ -359,7 +371,10 @@ impl ViewStore {
             }
             Change::Loading(percent) => self.loading.set(percent),
             Change::Seed(seed) => self.seed.set(seed),
-            other @ (Change::Open(_) | Change::Opened(_) | Change::Notice(_)) => {
+            other @ (Change::Open(_)
+            | Change::Edited(_)
+            | Change::Opened(_)
+            | Change::Notice(_)) => {
                 return Some(other);
             }
         }

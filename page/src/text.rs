@@ -19,6 +19,12 @@ pub fn t(
     move || message(lang.get())
 }
 
+/// Returns `message` in the page's current language, for a widget's label.
+pub fn label(message: Message) -> Signal<String> {
+    let text = t(message);
+    Signal::derive(move || text().to_string())
+}
+
 /// A sentence in which the names of selectable subjects are buttons.
 #[component]
 pub fn RichText(

@@ -197,6 +197,16 @@ crates/apiserver/src/audit.rs LINES_MAX requests
     Audit log of the running API server | The oldest are dropped";
 
 const PODS: &str = "\
+crates/cluster/src/traffic/steady/command.rs RATE_MAX count
+    Requests a second of all steady traffic | `traffic start` fails
+crates/cluster/src/traffic/steady/command.rs STREAMS_MAX count
+    Streams of steady traffic | `traffic start` fails
+crates/cluster/src/traffic/steady/command.rs CONNECTIONS_MAX count
+    Keep-alive connections of one stream | `traffic start` fails
+crates/cluster/src/traffic/connections.rs IDLE_MAX count
+    Idle connections of programs in pods | The oldest are closed
+crates/images/src/requests.rs BACKLOG_MAX count
+    Requests that wait for one container's CPU | New connections get no answer
 crates/dns/src/corefile.rs TOKENS_MAX count
     Tokens in a Corefile, with its imports | Error
 crates/cluster/src/traffic/dns.rs SERVERS_MAX count
@@ -259,6 +269,8 @@ src/serve/line_discipline.rs LINE_MAX bytes
     Line typed in `exec -it` | Further keys are ignored";
 
 const VIEWS: &str = "\
+crates/presenter/src/traffic/targets.rs OBJECTS_MAX count
+    Objects of one kind that the **Users** switch offers | Type `traffic start`
 crates/diagnosis/src/placeholders.rs OBJECTS_MAX count
     Placeholders that one click creates | Click again
 crates/diagnosis/src/applied.rs OBJECTS_MAX count

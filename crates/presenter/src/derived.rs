@@ -13,6 +13,7 @@ use super::downloads::Consent;
 use super::history::History;
 use super::inspect::Inspector;
 use super::presenter::Presenter;
+use super::traffic::{Replay, SelectedFailure};
 use super::walkthrough::WalkthroughState;
 
 /// What means nothing in another session. A new session gets a new value, so a field that is added
@@ -35,6 +36,9 @@ pub(crate) struct Derived {
     pub comparison: Option<Box<BranchComparison>>,
     /// The intents that wait for the end of the lesson's step.
     pub deferred: Vec<Intent>,
+    pub failure: Option<Box<SelectedFailure>>,
+    /// The replay with a fix that is under way.
+    pub replay: Option<Box<Replay>>,
 }
 
 impl Derived {
@@ -43,6 +47,7 @@ impl Derived {
         let removals = [
             Some(Change::Inspector(None)),
             self.comparison.map(|_| Change::Comparison(None)),
+            self.failure.map(|_| Change::Failure(None)),
             self.player.map(|_| Change::Player(None)),
         ];
         removals.into_iter().flatten()
@@ -58,6 +63,7 @@ impl Presenter {
         self.activity.reset();
         self.console.reset();
         self.sandbox.reset();
+        self.traffic.reset();
         self.select(None);
         (self.dirty, self.needs_full_update) = (true, true);
     }

@@ -54,6 +54,7 @@ impl Presenter {
         }
         self.emit_sandbox();
         self.emit_network();
+        self.emit_traffic();
         self.inspect();
     }
 

@@ -62,13 +62,15 @@ pub(crate) fn while_playing(cluster: &Cluster, records: &Records, speed: Speed) 
 }
 
 /// Returns whether to draw a delivered message. Probes and same-host messages are hidden, and
-/// routine Raft traffic is drawn only when lost or at very low speeds.
+/// routine ones are drawn only when lost or in slow motion.
 fn is_visible(delivery: &Delivery<'_>, speed: Speed) -> bool {
     let Summary { from, to, said: content, .. } = delivery.summary;
-    let is_raft = kind(content) == FlightKind::Raft;
-    from.host != to.host
-        && !is_probe(content)
-        && (!is_raft || delivery.lost || speed <= RAFT_SPEED_MAX)
+    let is_slow_enough = match kind(content) {
+        FlightKind::Raft => speed <= RAFT_SPEED_MAX,
+        FlightKind::Request | FlightKind::Response => speed < Speed::REAL,
+        FlightKind::Vote => true,
+    };
+    from.host != to.host && !is_probe(content) && (is_slow_enough || delivery.lost)
 }
 
 /// A message that was recently delivered or lost.

@@ -40,6 +40,8 @@ impl Presenter {
         ];
         let mut changes: Vec<Change> = self.derived.removals().collect();
         changes.extend([Change::Download(None), Change::Overview(None)]);
+        changes.extend([Change::Traffic(Default::default()), Change::Rollouts(Default::default())]);
+        changes.push(Change::Requests(Default::default()));
         changes.extend(removals.into_iter().map(Change::Picture));
         changes.extend(console.map(Change::Console));
         let mut settings = vec![

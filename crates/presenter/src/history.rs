@@ -8,7 +8,7 @@ use std::sync::Arc;
 use smol_str::SmolStr;
 
 use orrery_api::Uid;
-use orrery_cluster::{BranchId, Command, Component, Record, Session};
+use orrery_cluster::{BranchId, Command, Component, Record, Session, steady};
 use orrery_controllers as controllers;
 use orrery_etcd as etcd;
 use orrery_etcd::raft::Role;
@@ -44,6 +44,8 @@ struct BranchSummary {
     controller_actions: Vec<RecordId>,
     /// Each component's starts, stops, role changes and leadership changes.
     transitions: VecMap<Component, Vec<RecordId>>,
+    /// The results of steady traffic, at the furthest event position that was displayed.
+    requests: (u64, Arc<steady::History>),
 }
 
 /// Minimum time between two entries in the lane of a large cluster.
@@ -73,6 +75,10 @@ impl History {
         // An evicted branch produces its records again when the user returns to it.
         lanes.next = lanes.next.max(records.next_id());
         lanes.view.end = instant(session.cluster(), session.head().time);
+        let position = session.cluster().moment().position;
+        if position >= lanes.requests.0 || session.is_at_head() {
+            lanes.requests = (position, session.cluster().steady_traffic().history.clone());
+        }
     }
 
     /// Samples the number of ready pods at the head of the active branch. Pods in `kube-system` are
@@ -122,7 +128,9 @@ impl History {
             let end = session.branches()[parent].head().time;
             (instant(session.cluster(), from.time), instant(session.cluster(), end))
         });
-        Arc::new(LanesView { ghost, ..self.lanes(session).view.clone() })
+        let lanes = self.lanes(session);
+        let requests = super::traffic::lane(session.cluster(), &lanes.requests.1);
+        Arc::new(LanesView { ghost, requests, ..lanes.view.clone() })
     }
 
     /// Returns the summary of the active branch. A new one inherits its parent's ready-pod samples.

@@ -10,6 +10,7 @@
 //!   (`activity`).
 //! - Views: `inspect` (details of the selection), `network` (requests between pods), `console`
 //!   (terminal output) and `editor` (manifest diagnostics and completion).
+//! - `traffic` shows steady traffic and its failures, and `rollouts` the revisions of pods.
 //! - Raft sandbox: `raft` (its view), `sandbox` (its members) and `raft_actions` (user actions).
 //! - In-flight messages: `flights` and `raft_messages`.
 //! - Saving and loading a session: `document` and `open`; `handover` leaves a large one to a
@@ -60,11 +61,13 @@ mod raft;
 mod raft_actions;
 mod raft_messages;
 mod replay;
+mod rollouts;
 mod sandbox;
 mod server;
 mod stepping;
 mod steps;
 mod throttle;
+mod traffic;
 mod wake_reasons;
 mod walkthrough;
 mod work;

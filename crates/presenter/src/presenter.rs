@@ -28,6 +28,7 @@ use super::panels::Panels;
 use super::picture::PictureTracker;
 use super::raft::RaftSandbox;
 use super::throttle::ChangeThrottle;
+use super::traffic::TrafficState;
 use super::work::Work;
 use super::{document, editor, inspect, raft_actions};
 use orrery_manifest::Diagnoser;
@@ -62,6 +63,7 @@ pub struct Presenter {
     pub(super) download: Option<DownloadRequest>,
     pub(super) sandbox: RaftSandbox,
     pub(super) network: NetworkState,
+    pub(super) traffic: TrafficState,
     panels: Panels,
     /// The user's cluster, while a standalone etcd cluster is displayed.
     pub(super) stashed: Option<StashedCluster>,
@@ -105,6 +107,7 @@ impl Presenter {
             download: None,
             sandbox: RaftSandbox::default(),
             network: NetworkState::default(),
+            traffic: TrafficState::default(),
             panels: Panels::default(),
             stashed: None,
             loader: None,
@@ -132,6 +135,11 @@ impl Presenter {
                 self.session.switch(branch as usize);
                 self.session.seek_event(position);
             }
+            SeekTo::Failure(number) => {
+                orrery_diagnosis::request::seek_before_failure(&mut self.session, number);
+                (self.work, self.derived.step_from) = (Work::Failure(number), None);
+                return;
+            }
             SeekTo::Step(step) => return self.go_to_step(step),
         }
         self.start_seek();
@@ -157,9 +165,10 @@ impl Presenter {
             speed: self.speed,
             grain: self.step_size,
             branch: clock::BranchId(self.session.active() as u32),
-            seeking_percent: match &self.loader {
-                Some(loader) => Some(loader.percent()),
-                None => self.work.percent(&self.session),
+            seeking_percent: match (&self.loader, &self.derived.replay) {
+                (Some(loader), _) => Some(loader.percent()),
+                (_, Some(replay)) => Some(replay.percent(here.time)),
+                _ => self.work.percent(&self.session),
             },
             booting: self.work == Work::Boot,
         }
@@ -223,6 +232,8 @@ impl Host for Presenter {
         self.dirty |= intent.concerns_cluster();
         self.needs_full_update |= intent.concerns_cluster();
         self.interrupt_autoplay(&intent);
+        let moves = matches!(intent, Intent::Seek(_) | Intent::Step { .. } | Intent::Branch(_));
+        self.derived.replay.take_if(|_| moves || intent.is_command());
         let Some(intent) = self.interrupt_playback(intent) else { return };
         match intent {
             Intent::Play if self.start_autoplay() => {}
@@ -273,6 +284,7 @@ impl Host for Presenter {
                 self.out.push(Change::Open(FileView { name: "lesson.md".into(), text }));
             }
             Intent::Overview(query) => self.set_overview_query(query),
+            Intent::ReplayWithFix(drafts) => self.replay_with_fix(drafts),
             Intent::Player(action) => self.act_in_player(action),
             Intent::Raft(action) => {
                 let commands = raft_actions::commands(&action, self.session.cluster());
@@ -291,6 +303,9 @@ impl Host for Presenter {
         if let Some(loader) = self.loader.take() {
             return self.run_load_slice(loader);
         }
+        if self.continue_replay() {
+            return Slice { busy: true, ..Slice::default() };
+        }
         if self.wanted_download().is_some() {
             return Slice { simulated: budget, ..Slice::default() };
         }
@@ -300,6 +315,7 @@ impl Host for Presenter {
         let seeks = self.send_deferred()
             | self.stop_at_awaited_step()
             | self.catch_up()
+            | self.examine_failure()
             | self.evaluate_task();
         let worked = before != (self.work, self.session.cluster().moment());
         self.dirty |= worked;

@@ -6,6 +6,7 @@ mod large;
 mod network;
 mod player;
 mod posters;
+mod traffic;
 mod walkthrough;
 mod workers;
 
@@ -14,7 +15,7 @@ use orrery_cluster::Config;
 use orrery_protocol::host::{Change, Host, Notice};
 use orrery_sim::Duration;
 use orrery_view::clock::SeekTo;
-use orrery_view::clock::{BranchId, ClockView, StepSize};
+use orrery_view::clock::{BranchId, ClockView, Speed, StepSize};
 use orrery_view::compare::{Comparison, SubjectState};
 use orrery_view::flight::{Flight, StepView};
 use orrery_view::inspector::InspectorView;
@@ -45,6 +46,7 @@ struct Page {
     overview: Option<std::sync::Arc<orrery_view::overview::Overview>>,
     /// Number of "simulation is paused" notices received.
     paused_notices: usize,
+    traffic: traffic::Shown,
 }
 
 impl Page {
@@ -64,6 +66,7 @@ impl Page {
             player: None,
             overview: None,
             paused_notices: 0,
+            traffic: traffic::Shown::default(),
         };
         page.work();
         page
@@ -114,7 +117,7 @@ impl Page {
                 Change::Console(ConsoleChange::InContainer(prompt)) => {
                     self.in_container = prompt.is_some();
                 }
-                _ => {}
+                other => self.traffic.apply(other),
             }
         }
     }
@@ -279,10 +282,16 @@ fn seeking_back_restores_the_picture() {
 fn delivered_and_in_flight_messages_can_be_inspected() {
     let mut page = Page::new();
     page.send(Intent::Play);
-    while page.flights.is_empty() {
-        page.host.run(Duration::from_millis(16));
-        page.drain();
-    }
+    let mut play_until_a_message_shows = |speed| {
+        page.send(Intent::SetSpeed(speed));
+        (0..1000).any(|_| {
+            page.host.run(Duration::from_millis(16));
+            page.drain();
+            !page.flights.is_empty()
+        })
+    };
+    assert!(!play_until_a_message_shows(Speed::REAL), "routine messages would cover the map");
+    assert!(play_until_a_message_shows(Speed { thousandths: 500 }));
     let delivered = page.flights[0].clone();
     page.send(Intent::Select(Some(Subject::Message(delivered.id))));
     page.send(Intent::Pause);

@@ -52,6 +52,8 @@ pub(crate) enum Work {
     Skipping(Skip, Time),
     /// Seeking, starting from this time.
     Seek(Time),
+    /// Seeking to the failed request with this number.
+    Failure(u64),
 }
 
 impl Work {
@@ -100,6 +102,16 @@ impl Work {
                     break;
                 }
                 working(self.is_step())
+            }
+            Self::Failure(number) => {
+                if orrery_diagnosis::request::approach_failure(session, number) {
+                    let cluster = session.cluster();
+                    let failure = cluster.steady_traffic().history.failure(number);
+                    let earlier = failure.map(|it| it.moment()).filter(|at| *at < cluster.now());
+                    earlier.into_iter().for_each(|at| session.seek(at));
+                    *self = earlier.map_or(Self::Idle, Self::Seek);
+                }
+                working(*self != Self::Idle)
             }
             Self::Seek(_) => {
                 if session.seek_on(SLICE) {

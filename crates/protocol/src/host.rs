@@ -25,8 +25,11 @@ use orrery_view::overview::Overview;
 use orrery_view::picture::PictureChange;
 use orrery_view::player::PlayerView;
 use orrery_view::raft::RaftView;
+use orrery_view::rollout::Rollouts;
 use orrery_view::stream::StreamWindow;
 use orrery_view::subject::Subject;
+use orrery_view::traffic::failure::FailureView;
+use orrery_view::traffic::{RequestsView, TrafficView};
 use orrery_widgets::console::ConsoleChange;
 use orrery_widgets::intent::Intent;
 use orrery_widgets::panel::{Panel, Topic};
@@ -147,6 +150,16 @@ pub enum Change {
     Overview(Option<Arc<Overview>>),
     /// The progress of opening a document, in percent, or `None` when that ends.
     Loading(Option<u8>),
+    /// The revisions of pods and the progress of rollouts.
+    Rollouts(Arc<Rollouts>),
+    /// The controls and the picture of steady traffic.
+    Traffic(Arc<TrafficView>),
+    /// The counts and the moving requests of that picture.
+    Requests(RequestsView),
+    /// The selected failure; `None` until it has been examined.
+    Failure(Option<Arc<FailureView>>),
+    /// The new text of a file in the editor.
+    Edited(FileView),
 }
 
 /// The content of a toast.
@@ -166,4 +179,6 @@ pub enum Notice {
     Text(SmolStr),
     /// The engine has paused, because its memory is nearly used up.
     MemoryIsLow,
+    /// A replay with a fix has ended. Holds the failed requests without the fix and with it.
+    Replayed(u64, u64),
 }

@@ -190,6 +190,8 @@ pub enum SeekTo {
     OnBranch(BranchId, u64),
     /// This step of the current walkthrough, counted from 0.
     Step(usize),
+    /// The moment at which the request with this failure number went wrong.
+    Failure(u64),
 }
 
 #[cfg(test)]

@@ -9,6 +9,7 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::traffic::lane::RequestsLane;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
@@ -87,6 +88,8 @@ pub struct LanesView {
     pub markers: Vec<Marker>,
     /// The start and end of the future that was abandoned when this branch forked.
     pub ghost: Option<(Duration, Duration)>,
+    /// The results of steady traffic.
+    pub requests: RequestsLane,
 }
 
 impl LanesView {

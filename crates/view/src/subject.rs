@@ -170,6 +170,8 @@ pub enum Subject {
     Request(u64),
     /// The lesson in the session's script.
     Script,
+    /// A failed request of steady traffic, by its number among the failures of the branch.
+    Failure(u64),
 }
 
 impl Subject {
@@ -204,6 +206,7 @@ impl Subject {
             Self::Message(MessageId::Arrived(number)) => format!("record {number}"),
             Self::Command(number) => format!("command {number}"),
             Self::Request(number) => format!("request {number}"),
+            Self::Failure(number) => format!("failure {number}"),
             Self::Script => "script".to_owned(),
         }
     }
@@ -223,6 +226,7 @@ impl Subject {
             ("record", ..) => Some(Self::Message(MessageId::Arrived(second.parse().ok()?))),
             ("script", ..) => Some(Self::Script),
             ("command", ..) => Some(Self::Command(second.parse().ok()?)),
+            ("failure", ..) => Some(Self::Failure(second.parse().ok()?)),
             ("request", ..) => Some(Self::Request(second.parse().ok()?)),
             (_, Some(lowercase_kind), Some(name), None) => {
                 Some(ObjectId::new(&kind(lowercase_kind)?, "", name).into())
@@ -290,6 +294,7 @@ mod tests {
         check(Subject::Message(MessageId::UnderWay(7)), "message 7");
         check(Subject::Command(3), "command 3");
         check(Subject::Request(914), "request 914");
+        check(Subject::Failure(4), "failure 4");
         check(Subject::Script, "script");
         for invalid in ["", "pod", "no/such/kind", "message x", "/"] {
             assert_eq!(

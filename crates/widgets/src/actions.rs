@@ -92,6 +92,7 @@ pub fn actions_for(picture: &Picture, subject: &Subject, lang: Lang) -> Vec<Menu
         | Subject::Message(_)
         | Subject::Command(_)
         | Subject::Request(_)
+        | Subject::Failure(_)
         | Subject::Script => None,
     };
     let groups = groups.unwrap_or_default();

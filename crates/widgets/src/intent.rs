@@ -11,6 +11,7 @@ use orrery_view::clock::SeekTo;
 use orrery_view::clock::{BranchId, Speed, StepSize};
 use orrery_view::document::NewCluster;
 use orrery_view::download::DownloadFailure;
+use orrery_view::editor::FileView;
 use orrery_view::overview::OverviewQuery;
 use orrery_view::player::PlayerAction;
 use orrery_view::raft::{RaftAction, SandboxMembers};
@@ -110,6 +111,9 @@ pub enum Intent {
     MakeLesson(Lang),
     /// Changes the settings of the large map.
     Overview(OverviewQuery),
+    /// Replays the branch with the fix of the selected failure, as a new branch. The editor's
+    /// files get the fix too.
+    ReplayWithFix(Vec<FileView>),
 }
 
 impl Intent {
@@ -130,6 +134,7 @@ impl Intent {
                 | Self::Fault(_)
                 | Self::Raft(_)
                 | Self::Drill(_)
+                | Self::ReplayWithFix(_)
         )
     }
 

@@ -1,4 +1,4 @@
-//! The caption above the stage: the latest event and the playback state.
+//! The caption above the stage: a rollout or the latest event, and the playback state.
 
 use leptos::prelude::*;
 
@@ -8,6 +8,7 @@ use crate::text::{RichText, t};
 use crate::widgets::{Button, ButtonKind};
 use orrery_i18n::Lang;
 use orrery_view::clock::SeekTo;
+use orrery_view::rollout::Rollout;
 use orrery_view::story::TextSpan;
 use orrery_view::subject::Subject;
 use orrery_widgets::intent::Intent;
@@ -15,6 +16,12 @@ use orrery_widgets::intent::Intent;
 #[component]
 pub fn Caption() -> impl IntoView {
     let page = page();
+    // Someone who steps wants the step's event instead.
+    let rollout = distinct(move || {
+        let is_watched = page.store.playing.get() || page.store.traffic.is_on.get();
+        let first = page.store.rollouts.with(|it| it.in_progress.first().cloned());
+        first.filter(|_| is_watched && page.centre.get() == Centre::Placement)
+    });
     let sentence = move || {
         let lang = page.lang.get();
         // During a walkthrough the map shows nothing else, so its title is the caption. The Raft
@@ -26,7 +33,11 @@ pub fn Caption() -> impl IntoView {
             let is_prose = view.subject == Subject::Script;
             Some(vec![if is_prose { TextSpan::Strong(title) } else { TextSpan::Mono(title) }])
         });
-        walkthrough_title.or_else(|| {
+        let progress = || {
+            let Rollout { workload, ready, wanted } = rollout.get()?;
+            Some(vec![TextSpan::Text(lang.rollout_progress(&workload.name, ready, wanted).into())])
+        };
+        walkthrough_title.or_else(progress).or_else(|| {
             page.store.last_event.with(|event| event.as_ref().map(|event| lang.event(event)))
         })
     };

@@ -17,6 +17,7 @@ use super::panel::Dashboard;
 use super::raft::RaftSandbox;
 use super::stage::Stage;
 use super::text::t;
+use super::traffic::UsersSwitch;
 use super::walkthrough::CreatedSoFar;
 use super::widgets::Segmented;
 use super::widgets::segmented::Choice;
@@ -29,6 +30,9 @@ pub fn CentrePanel() -> impl IntoView {
     let is_comparing = distinct(move || page.store.comparison.with(Option::is_some));
     let placement = move || page.centre.get() == Centre::Placement && !is_comparing.get();
     let is_sampled = distinct(move || page.store.overview.get().is_some_and(|it| it.is_sampled));
+    let traffic = page.store.traffic;
+    let offers_traffic =
+        distinct(move || !traffic.is_on.get() && traffic.targets.with(|all| !all.is_empty()));
     let is_incomplete =
         move || is_sampled.get() && !placement() && page.centre.get() != Centre::Raft;
     view! {
@@ -38,6 +42,9 @@ pub fn CentrePanel() -> impl IntoView {
                     <caption::Caption/>
                     <branches::Branches/>
                     <caption::Rewound/>
+                    <Show when=move || placement() && offers_traffic.get()>
+                        <UsersSwitch is_on=false/>
+                    </Show>
                     <Show when=placement>
                         <MapTableToggle/>
                     </Show>

@@ -43,6 +43,10 @@ pub fn Editor() -> impl IntoView {
     }
 }
 
+/// The commands that send traffic to the first example, once its pods are in the rules.
+const EXAMPLE_TRAFFIC: &str = "kubectl expose deployment/httpd-frontend --port=80 \
+    && kubectl rollout status deployment/httpd-frontend && sleep 2 && traffic start httpd-frontend";
+
 /// Opens the Deployment example (or else the first one), applies it and starts playback.
 pub fn run_first_example(page: super::page::Page) {
     let example = page.store.examples.with_untracked(|groups| {
@@ -53,6 +57,7 @@ pub fn run_first_example(page: super::page::Page) {
     if let Some(example) = example {
         page.files.open(example.file.clone(), example.text.clone());
         page.send(Intent::Apply { file: example.file, text: example.text });
+        page.send(Intent::Run(EXAMPLE_TRAFFIC.to_owned()));
         page.send(Intent::Play);
         // The button that had the focus is about to disappear.
         super::dom::focus("stage");

@@ -18,6 +18,7 @@ use super::icons::Icon;
 use super::page::{Centre, page};
 use super::raft::RaftNotes;
 use super::text::{StateIcon, t};
+use super::traffic::FailureDetails;
 use super::walkthrough::Walkthrough;
 use super::widgets::tabs::{panel_id, tab_id};
 use super::widgets::{Empty, IconButton, Tab, Tabs};
@@ -34,6 +35,14 @@ const NAME: &str = "inspect";
 
 #[component]
 pub fn Inspector() -> impl IntoView {
+    let page = page();
+    let is_failure = memo(move || page.selected_failure().is_some());
+    move || if is_failure.get() { FailureDetails().into_any() } else { Details().into_any() }
+}
+
+/// The details of anything but a failure.
+#[component]
+fn Details() -> impl IntoView {
     let page = page();
     let inspected = page.store.inspector;
     let chosen = RwSignal::new("why");

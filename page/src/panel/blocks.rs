@@ -53,7 +53,7 @@ fn block(page: Page, block: Block) -> AnyView {
 }
 
 /// Renders text in which backticks enclose names and commands.
-fn prose(text: &str) -> AnyView {
+pub fn prose(text: &str) -> AnyView {
     let part = |(at, part): (usize, &str)| match (at % 2, part.to_owned()) {
         (0, part) => part.into_any(),
         (_, part) => view! { <code>{part}</code> }.into_any(),

@@ -6,7 +6,8 @@ use web_sys::{MouseEvent, PointerEvent};
 use crate::derived::memo;
 use crate::page::page;
 use crate::text::StateIcon;
-use orrery_view::pod::{PodId, PodView};
+use orrery_view::pod::{PodDisplayState, PodId, PodView};
+use orrery_view::rollout::Revision;
 use orrery_view::stage::label::pod_name;
 use orrery_view::stage::roving::MapKey;
 use orrery_view::subject::Subject;
@@ -28,7 +29,11 @@ pub fn Pod(
     let name = cell.with_untracked(|pod| pod.name.clone());
     let selected = is_selected(page, subject.clone());
     let is_changed = changed(page, subject.clone());
-    let key = MapKey::Pod(id);
+    let key = MapKey::Pod(id.clone());
+    let is_old =
+        memo(move || page.store.rollouts.with(|it| it.revision(&id)).filter(|it| it.is_old));
+    let is_new_on_node = |pod: &PodView| pod.node.is_some() && pod.look == PodDisplayState::Waiting;
+    let arrives = cell.with_untracked(is_new_on_node) && page.store.playing.get_untracked();
     let focus = key.clone();
     let slot = cell.with_untracked(|pod| pod.owner.slot);
     let shown = {
@@ -38,13 +43,7 @@ pub fn Pod(
             cell.with_untracked(|pod| pod_name(pod, letters))
         }
     };
-    let label = {
-        let cell = cell.clone();
-        let describe = move |pod: &PodView| {
-            page.lang.get().pod_name(&pod.name, &pod.status, &pod.owner.id.slash())
-        };
-        memo(move || cell.with(describe))
-    };
+    let label = label(cell.clone(), is_old);
     let context = {
         let (subject, name) = (subject.clone(), name.clone());
         move |event: MouseEvent| page.open_context_menu(&event, &subject, &name)
@@ -56,6 +55,8 @@ pub fn Pod(
             class="pod"
             class:pod--selected=selected
             class:pod--changed=is_changed
+            class:pod--old=move || is_old.get().is_some()
+            class:pod--arriving=arrives
             style=format!("--owner:var(--owner-{slot})")
             on:pointerenter=move |event| mark_hovered(&event, hovered)
             on:contextmenu=context
@@ -77,6 +78,21 @@ pub fn Pod(
         </div>
     }
     .into_any()
+}
+
+/// Returns a memo of a pod's accessible name, which names its revision if that is `old`.
+fn label(pod: ArcRwSignal<PodView>, old: Memo<Option<Revision>>) -> Memo<String> {
+    let lang = page().lang;
+    memo(move || {
+        let lang = lang.get();
+        let name = pod.with(|it| lang.pod_name(&it.name, &it.status, &it.owner.id.slash()));
+        match old.get() {
+            Some(it) => {
+                format!("{name}, {} {}", lang.revision_old(), lang.revision_number(it.number))
+            }
+            None => name,
+        }
+    })
 }
 
 /// Renders the action button only after the first hover, since there are many tiles and few are

@@ -25,8 +25,13 @@ pub fn Pods(
     let list = memo(move || scene.pods(page, &listed));
     let counts = memo(move || area.get().1 == TileSize::Count);
     let letters = memo(move || area.with(|(rect, tile)| tile.letters(rect.w)));
+    let card = scene.card_rect(name.clone());
     let style = move || {
-        area.with(|(rect, tile)| format!("{};--columns:{}", rect.style(), tile.columns(rect.w)))
+        let (rect, tile) = area.get();
+        let (lane, here) = (scene.layout.with(|it| it.lane.rect), rect.within(&card.get()));
+        // A new pod comes from the lane.
+        let (x, y) = (lane.centre().x - here.centre().x, lane.y - here.y);
+        format!("{};--columns:{};--from:{x:.0}px {y:.0}px", rect.style(), tile.columns(rect.w))
     };
     view! {
         <div class=move || format!("pods pods--{}", area.get().1.slug()) style=style>

@@ -1,5 +1,6 @@
 //! The timeline's lanes: Raft terms, writes, scheduling decisions, ready pods and user actions on
-//! one axis. During a walkthrough its steps replace the terms and define the axis.
+//! one axis. During a walkthrough its steps replace the terms and define the axis. Steady traffic
+//! replaces the writes and the decisions.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,7 +11,8 @@ use leptos::prelude::*;
 use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::page::{Centre, Page, page};
-use crate::text::t;
+use crate::text::{Message, label, t};
+use crate::traffic::FailureSteps;
 use crate::walkthrough::now;
 use crate::widgets::IconButton;
 use orrery_i18n::Lang;
@@ -22,7 +24,7 @@ use orrery_widgets::intent::Intent;
 use super::scrubber::Scrubber;
 
 /// The height of a lane.
-const LANE_PX: f64 = 18.0;
+pub const LANE_PX: f64 = 18.0;
 /// The distance below which markers are merged. It exceeds the width of the widest marker.
 const MARKER_GAP_PX: f64 = 22.0;
 
@@ -78,36 +80,43 @@ pub fn Lanes() -> impl IntoView {
     let context = LaneContext { lanes, scale, head };
     provide_context(context);
     let is_sandbox = move || page.centre.get() == Centre::Raft;
-    let name =
-        |text: fn(Lang) -> &'static str| view! { <span class="lanes__name">{t(text)}</span> };
+    let has_requests =
+        memo(move || !is_sandbox() && lanes.with(|it| !it.requests.counts.is_empty()));
+    let name = |text: Message| view! { <span class="lanes__name">{t(text)}</span> };
     view! {
-        <div class="lanes">
+        <div class="lanes" class:lanes--requests=has_requests>
             <div class="lanes__names" aria-hidden="true">
-                {move || name(if by_steps.get() { Lang::lane_steps } else { Lang::lane_term })}
-                {name(Lang::lane_writes)}
-                {move || match is_sandbox() {
-                    true => [name(Lang::lane_elections), name(Lang::lane_upheavals)],
-                    false => [name(Lang::lane_scheduler), name(Lang::lane_ready)],
-                }}
-                {name(Lang::lane_events)}
+                {move || lane_names(by_steps.get(), is_sandbox(), has_requests.get()).map(name)}
             </div>
             <div class="lanes__field" node_ref=node>
                 {move || match by_steps.get() {
                     true => view! { <super::Steps/> }.into_any(),
                     false => view! { <Terms/> }.into_any(),
                 }}
-                <TicksLane select=|lanes| lanes.writes.clone() class="lanes__ticks lanes__ticks--writes"/>
-                <Show when=is_sandbox fallback=|| view! { <ClusterLanes/> }>
-                    <SandboxLanes/>
-                </Show>
+                {move || match (has_requests.get(), is_sandbox()) {
+                    (true, _) => view! { <super::requests::RequestLanes/><ReadyLane/> }.into_any(),
+                    (_, true) => SandboxLanes().into_any(),
+                    _ => ClusterLanes().into_any(),
+                }}
                 <Markers/>
                 <Axis/>
                 <PreviousBranch/>
                 <Scrubber/>
             </div>
             <ZoomButtons/>
+            <Show when=move || has_requests.get()><FailureSteps/></Show>
         </div>
     }
+}
+
+fn lane_names(by_steps: bool, is_sandbox: bool, has_requests: bool) -> [Message; 5] {
+    let first = if by_steps { Lang::lane_steps } else { Lang::lane_term };
+    let [second, third, fourth]: [Message; 3] = match (is_sandbox, has_requests) {
+        (true, _) => [Lang::lane_writes, Lang::lane_elections, Lang::lane_upheavals],
+        (_, true) => [Lang::lane_requests, Lang::lane_failures, Lang::lane_ready],
+        _ => [Lang::lane_writes, Lang::lane_scheduler, Lang::lane_ready],
+    };
+    [first, second, third, fourth, Lang::lane_events]
 }
 
 /// Returns the time of each walkthrough step. A step that rewinds to branch off gets the previous
@@ -124,19 +133,21 @@ fn step_times(page: Page) -> Vec<Duration> {
     })
 }
 
-/// The lanes for a cluster: scheduling decisions and ready pods.
+/// The lanes for a cluster: writes, scheduling decisions and ready pods.
 #[component]
 fn ClusterLanes() -> impl IntoView {
     view! {
+        <TicksLane select=|lanes| lanes.writes.clone() class="lanes__ticks lanes__ticks--writes"/>
         <TicksLane select=|lanes| lanes.decisions.clone() class="lanes__ticks lanes__ticks--decisions"/>
         <ReadyLane/>
     }
 }
 
-/// The lanes for the Raft sandbox: elections, and member exits and snapshot installs.
+/// The lanes for the Raft sandbox: writes, elections, and member exits and snapshot installs.
 #[component]
 fn SandboxLanes() -> impl IntoView {
     view! {
+        <TicksLane select=|lanes| lanes.writes.clone() class="lanes__ticks lanes__ticks--writes"/>
         <TicksLane select=|lanes| lanes.elections.clone() class="lanes__ticks lanes__ticks--elections"/>
         <TicksLane select=|lanes| lanes.upheavals.clone() class="lanes__ticks lanes__ticks--upheavals"/>
     }
@@ -294,10 +305,6 @@ fn PreviousBranch() -> impl IntoView {
 #[component]
 fn ZoomButtons() -> impl IntoView {
     let page = page();
-    let text = |text: fn(Lang) -> &'static str| {
-        let text = t(text);
-        Signal::derive(move || text().to_string())
-    };
     let zoom = move |zoom_in: bool| {
         let extent = page.store.lanes.with_untracked(|lanes| lanes.extent());
         let now = page.store.clock.with_untracked(|clock| clock.time);
@@ -311,19 +318,19 @@ fn ZoomButtons() -> impl IntoView {
         <div class="lanes__zoom">
             <Show when=move || !by_steps.get()>
                 <IconButton icon="zoom-in" key="W" class="icon-button--small"
-                    label=text(Lang::zoom_in) on_click=move |_| zoom(true)/>
+                    label=label(Lang::zoom_in) on_click=move |_| zoom(true)/>
                 <IconButton icon="zoom-out" key="S" class="icon-button--small"
-                    label=text(Lang::zoom_out) disabled=shows_all on_click=move |_| zoom(false)/>
-                <IconButton icon="fit" class="icon-button--small" label=text(Lang::zoom_fit)
+                    label=label(Lang::zoom_out) disabled=shows_all on_click=move |_| zoom(false)/>
+                <IconButton icon="fit" class="icon-button--small" label=label(Lang::zoom_fit)
                     disabled=shows_all on_click=move |_| page.window.set(Window::All)/>
             </Show>
             {move || match (by_steps.get(), has_walkthrough.get()) {
                 (true, _) => Some(view! {
-                    <IconButton icon="fit" class="icon-button--small" label=text(Lang::scale_by_time)
+                    <IconButton icon="fit" class="icon-button--small" label=label(Lang::scale_by_time)
                         on_click=move |_| set_step_size(StepSize::default())/>
                 }),
                 (false, true) => Some(view! {
-                    <IconButton icon="steps" class="icon-button--small" label=text(Lang::scale_by_step)
+                    <IconButton icon="steps" class="icon-button--small" label=label(Lang::scale_by_step)
                         on_click=move |_| set_step_size(StepSize::Walkthrough)/>
                 }),
                 (false, false) => None,

@@ -4,6 +4,7 @@
 
 mod lanes;
 mod preview;
+mod requests;
 mod scrubber;
 mod steps;
 mod transport;

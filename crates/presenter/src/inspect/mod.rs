@@ -79,6 +79,8 @@ enum ViewKey {
     Request(u64, BranchId, usize),
     /// The lesson, on this branch.
     Script(BranchId),
+    /// A failed request, whose details `traffic` sends.
+    Failure(u64),
 }
 
 /// The data that inspector views are built from.
@@ -130,6 +132,7 @@ impl Inspector {
             Subject::Object(id) => object::view(ctx, id),
             Subject::Place(location) => component::view(ctx, location),
             Subject::Message(id) => message::view(ctx, *id),
+            Subject::Failure(_) => empty_view(subject, "", "", ""),
             Subject::Command(_) | Subject::Request(_) | Subject::Script => {
                 self.walkthrough_view(subject, session)
             }
@@ -281,6 +284,7 @@ impl Inspector {
     fn view_key(&self, ctx: InspectContext<'_>) -> ViewKey {
         match &self.subject {
             None => ViewKey::Nothing,
+            Some(Subject::Failure(number)) => ViewKey::Failure(*number),
             Some(Subject::Object(id)) => {
                 let revision = ctx.pictures.stored(id).map_or(0, |(kv, _)| kv.mod_revision);
                 ViewKey::Object(id.clone(), revision, ctx.pictures.events_of(id).len())

@@ -1,0 +1,88 @@
+//! The revision of each pod on the map, and the progress of rollouts.
+
+use orrery_api::{Key, Object, Resource};
+use orrery_cluster::Cluster;
+use orrery_sim::{SharedSort, VecMap};
+use orrery_view::picture::Picture;
+use orrery_view::pod::{PodDisplayState, PodView};
+use orrery_view::rollout::{Revision, Rollout, Rollouts};
+use orrery_view::subject::ObjectId;
+
+use super::names::resource_of;
+
+/// The resources whose changes can change the view.
+pub(crate) const INPUTS: [Resource; 3] =
+    [Resource::PODS, Resource::REPLICASETS, Resource::CONTROLLERREVISIONS];
+
+/// The revisions of one workload.
+struct Revisions {
+    /// Each number by the name of its ReplicaSet or ControllerRevision.
+    numbers: Vec<(String, u64)>,
+    rollout: Rollout,
+    has_old_pods: bool,
+}
+
+fn revisions_of(cluster: &Cluster, id: &ObjectId) -> Option<Revisions> {
+    let kept_in = match id.kind.as_str() {
+        "Deployment" => Resource::REPLICASETS,
+        "StatefulSet" | "DaemonSet" => Resource::CONTROLLERREVISIONS,
+        _ => return None,
+    };
+    let workload =
+        cluster.collection(resource_of(&id.kind)?)?.get(&Key::new(&id.namespace, &id.name))?;
+    let number = |object: &Object| {
+        object.meta().controller().filter(|it| it.kind == id.kind && it.name == id.name)?;
+        let number = match object.meta().annotation("deployment.kubernetes.io/revision") {
+            Some(text) => text.parse().ok()?,
+            None => object.to_value().at("revision").as_int()?.try_into().ok()?,
+        };
+        Some((object.name().to_owned(), number))
+    };
+    let numbers = cluster.collection(kept_in)?.in_namespace(&id.namespace).filter_map(number);
+    let value = workload.to_value();
+    let wanted = value.at_path(&["spec", "replicas"]).as_int();
+    let wanted = wanted.or(value.at_path(&["status", "desiredNumberScheduled"]).as_int());
+    let rollout = Rollout { workload: id.clone(), ready: 0, wanted: wanted?.try_into().ok()? };
+    Some(Revisions { numbers: numbers.collect(), rollout, has_old_pods: false })
+}
+
+impl Revisions {
+    fn of(&self, pod: &Object) -> Option<Revision> {
+        let label = |name| pod.meta().label(name);
+        let hash = label("pod-template-hash").or(label("controller-revision-hash"))?;
+        let number = self.numbers.iter().find(|(name, _)| name.ends_with(hash))?.1;
+        Some(Revision { number, is_old: self.numbers.iter().any(|(_, other)| *other > number) })
+    }
+
+    /// Counts a pod of the workload, and returns its revision.
+    fn add(&mut self, cluster: &Cluster, pod: &PodView) -> Option<Revision> {
+        let object =
+            cluster.collection(Resource::PODS)?.get(&Key::new(&pod.namespace, &pod.name))?;
+        let Revision { number, is_old } = self.of(object)?;
+        self.has_old_pods |= is_old && pod.look != PodDisplayState::Failed;
+        self.rollout.ready += u32::from(!is_old && pod.look == PodDisplayState::Ready);
+        Some(Revision { number, is_old })
+    }
+}
+
+/// Returns the revision of a workload that a pod runs, or ran.
+pub(crate) fn revision(cluster: &Cluster, workload: &ObjectId, pod: &Object) -> Option<Revision> {
+    revisions_of(cluster, workload)?.of(pod)
+}
+
+/// Returns the revisions of the user's pods in `picture`.
+pub(crate) fn view(cluster: &Cluster, picture: &Picture) -> Rollouts {
+    let mut workloads: VecMap<&ObjectId, Option<Revisions>> = VecMap::new();
+    let mut pods = Vec::new();
+    for pod in picture.pods.values().filter(|pod| !pod.is_system()) {
+        if !workloads.contains_key(&&pod.owner.id) {
+            workloads.insert(&pod.owner.id, revisions_of(cluster, &pod.owner.id));
+        }
+        let revisions = workloads.get_mut(&&pod.owner.id).and_then(Option::as_mut);
+        pods.extend(revisions.and_then(|it| it.add(cluster, pod)).map(|it| (pod.id.clone(), it)));
+    }
+    pods.shared_sort_by(|a, b| a.0.cmp(&b.0));
+    let in_progress =
+        workloads.into_values().flatten().filter(|it| it.has_old_pods).map(|it| it.rollout);
+    Rollouts { pods, in_progress: in_progress.collect() }
+}

@@ -1,0 +1,96 @@
+//! Steady traffic on the page: its controls and picture (`targets`, `picture`), the selected
+//! failure (`failure`), and the replay with its fix (`replay`).
+//!
+//! Invariant: without a running stream, a frame costs only the comparison of a few versions.
+
+mod failure;
+mod picture;
+mod replay;
+mod targets;
+
+use std::sync::Arc;
+
+use orrery_api::{Collection, Resource};
+use orrery_cluster::Cluster;
+use orrery_protocol::host::Change;
+use orrery_view::clock::Speed;
+use orrery_view::rollout::Rollouts;
+use orrery_view::traffic::{RequestsView, TrafficView};
+
+pub(crate) use failure::SelectedFailure;
+pub(crate) use picture::lane;
+pub(crate) use replay::Replay;
+
+use super::presenter::Presenter;
+use super::rollouts;
+use super::work::Work;
+
+/// The frames between two updates of the backends and the revisions while playing.
+const UPDATE_FRAMES: u64 = 6;
+/// The fastest speed at which requests are drawn.
+const DOTS_SPEED_MAX: Speed = Speed { thousandths: 2000 };
+
+/// What the page shows of traffic and rollouts.
+#[derive(Default)]
+pub(crate) struct TrafficState {
+    traffic: Arc<TrafficView>,
+    requests: RequestsView,
+    rollouts: Arc<Rollouts>,
+    /// The versions of the collections from which the targets and the rollouts were built.
+    target_inputs: Vec<Option<u64>>,
+    rollout_inputs: Vec<Option<u64>>,
+}
+
+/// Stores the versions of some collections. Returns whether they have changed.
+fn have_changed(known: &mut Vec<Option<u64>>, cluster: &Cluster, resources: &[Resource]) -> bool {
+    let version = |resource: &Resource| cluster.collection(*resource).map(Collection::version);
+    let versions: Vec<_> = resources.iter().map(version).collect();
+    // While no apiserver is running, the last known state stays.
+    versions.iter().any(Option::is_some) && std::mem::replace(known, versions) != *known
+}
+
+impl TrafficState {
+    /// Makes the next update read everything again, because the session is another.
+    pub(crate) fn reset(&mut self) {
+        (self.target_inputs, self.rollout_inputs) = Default::default();
+    }
+}
+
+impl Presenter {
+    /// Emits what has changed of traffic and rollouts.
+    pub(super) fn emit_traffic(&mut self) {
+        let is_due = self.is_full_update() || self.frame % UPDATE_FRAMES == 2;
+        let (cluster, state) = (self.session.cluster(), &mut self.traffic);
+        let pictures = Some(&self.pictures).filter(|it| it.loads().is_none());
+        let stream = cluster.steady_traffic().streams.iter().rfind(|stream| stream.is_running);
+        // A deleted backend must reach the page together with the removal of its pod.
+        let has_changed = (is_due || stream.is_some())
+            && have_changed(&mut state.rollout_inputs, cluster, &rollouts::INPUTS);
+        if has_changed {
+            let view = pictures.map(|it| rollouts::view(cluster, it.current())).unwrap_or_default();
+            if view != *state.rollouts {
+                state.rollouts = view.into();
+                self.out.push(Change::Rollouts(state.rollouts.clone()));
+            }
+        }
+        if is_due || has_changed {
+            let targets = match have_changed(&mut state.target_inputs, cluster, &targets::INPUTS) {
+                true => targets::all(cluster),
+                false => state.traffic.targets.clone(),
+            };
+            let stream = stream.map(|stream| picture::stream(cluster, stream, pictures));
+            let view = TrafficView { targets, stream };
+            if view != *state.traffic {
+                state.traffic = view.into();
+                self.out.push(Change::Traffic(state.traffic.clone()));
+            }
+        }
+        let has_dots =
+            pictures.is_some() && (self.work != Work::Play || self.speed <= DOTS_SPEED_MAX);
+        let requests = picture::requests(cluster, stream, has_dots);
+        if requests != state.requests {
+            state.requests.clone_from(&requests);
+            self.out.push(Change::Requests(requests));
+        }
+    }
+}

@@ -1,0 +1,132 @@
+//! Replays the active branch with a change to a manifest, as a new branch.
+//!
+//! Each command is issued again at its time. The change gives pods other names, so generated names
+//! in command lines are replaced by their counterparts.
+
+use std::collections::VecDeque;
+
+use orrery_api::Str;
+use orrery_cluster::{Cluster, Command, IssuedCommand, Session, split_names};
+use orrery_diagnosis::request::Change as Fix;
+use orrery_protocol::host::{Change, Notice};
+use orrery_sim::{Duration, Time};
+use orrery_view::editor::FileView;
+
+use crate::presenter::Presenter;
+use crate::work::Work;
+
+/// The most events that one slice handles.
+const SLICE: u64 = 128;
+
+pub(crate) struct Replay {
+    commands: VecDeque<IssuedCommand>,
+    from: Time,
+    /// The head of the old branch.
+    until: Time,
+    /// A copy that seeks to that head, for its count of failures.
+    old: Session,
+    /// The generated names that have been replaced, each with its counterpart.
+    names: Vec<(Str, Str)>,
+}
+
+fn line_of(issued: &IssuedCommand) -> Option<&str> {
+    if let Command::Type { line } = &*issued.command { Some(line) } else { None }
+}
+
+/// Returns the index of the first command that the fix changes, and the commands from there on.
+fn with_fix(commands: &[IssuedCommand], fix: &Fix) -> Option<(usize, Vec<IssuedCommand>)> {
+    // Creation times are whole seconds.
+    let created = fix.workload.meta().creation_timestamp?.time() + Duration::from_secs(1);
+    let before = &commands[..commands.partition_point(|it| it.at.time <= created)];
+    let (mut all, mut first) = (commands.to_vec(), None);
+    for (at, issued) in all.iter_mut().enumerate() {
+        if let Command::Write { name, text } = &*issued.command.clone()
+            && let Some(text) = fix.edit(text)
+        {
+            let mut lines = before.iter().skip(at).filter_map(line_of);
+            first = first.or(lines.any(|line| line.contains(name.as_str())).then_some(at));
+            issued.command = Command::Write { name: name.clone(), text }.into();
+        }
+    }
+    if first.is_none() {
+        // No manifest created the workload, so a patch follows the last line that can have.
+        first = before.iter().rposition(|it| line_of(it).is_some());
+        let command = Command::Type { line: fix.command() }.into();
+        all.insert(first? + 1, IssuedCommand { command, context: None, at: all[first?].at });
+    }
+    Some((first?, all.split_off(first?)))
+}
+
+impl Replay {
+    /// Returns the progress in percent.
+    pub(crate) fn percent(&self, now: Time) -> u8 {
+        let done = now.clamp(self.from, self.until).since(self.from).as_micros();
+        (done * 100 / self.until.since(self.from).as_micros().max(1)) as u8
+    }
+
+    /// Works for one slice. Returns whether the replay has reached the old head.
+    fn go_on(&mut self, session: &mut Session) -> bool {
+        if !self.old.seek_on(SLICE) || !session.seek_on(SLICE) {
+            return false;
+        }
+        let next = self.commands.front().map_or(self.until, |issued| issued.at.time);
+        let is_first = session.active() == self.old.active();
+        if !is_first && session.play(next, SLICE) == SLICE {
+            return false;
+        }
+        let Some(issued) = self.commands.pop_front() else { return true };
+        let command = match &*issued.command {
+            Command::Type { line } => {
+                Command::Type { line: self.rename(line, &issued, session.cluster()) }
+            }
+            other => other.clone(),
+        };
+        session.execute(command);
+        false
+    }
+
+    fn rename(&mut self, line: &str, issued: &IssuedCommand, cluster: &Cluster) -> String {
+        for old in issued.context.iter().flat_map(|context| &context.objects) {
+            if self.names.iter().all(|(known, _)| *known != old.name) {
+                let taken: Vec<&str> = self.names.iter().map(|(_, new)| new.as_str()).collect();
+                let new = cluster.counterpart(&old.name, Some(old), &taken);
+                self.names.extend(new.map(|new| (old.name.clone(), new)));
+            }
+        }
+        let new =
+            |part: &str| self.names.iter().find(|(old, _)| old == part).map(|it| it.1.clone());
+        split_names(line).map(|part| new(part).unwrap_or_else(|| part.into()).to_string()).collect()
+    }
+}
+
+impl Presenter {
+    /// Starts replaying the branch with the fix of the selected failure, which `drafts` get too.
+    pub(crate) fn replay_with_fix(&mut self, drafts: Vec<FileView>) {
+        let Some(fix) = self.derived.failure.as_ref().and_then(|it| it.fix.clone()) else { return };
+        let Some((first, commands)) = with_fix(self.session.commands(), &fix) else { return };
+        let edit = |draft: FileView| Some(FileView { text: fix.edit(&draft.text)?, ..draft });
+        self.out.extend(drafts.into_iter().filter_map(edit).map(Change::Edited));
+        let (mut old, start) = (self.session.clone(), commands[0].at);
+        let (branch, until) = (old.active(), old.head().time);
+        old.seek_head();
+        let undone = old.branches()[branch].issued_by(start).saturating_sub(first);
+        self.session.seek_exact(branch, start, undone);
+        let (commands, names) = (commands.into(), Vec::new());
+        self.derived.replay = Some(Replay { commands, from: start.time, until, old, names }.into());
+        self.work = Work::Idle;
+        self.select(None);
+    }
+
+    /// Replays for one slice. Returns whether a replay was under way.
+    pub(crate) fn continue_replay(&mut self) -> bool {
+        let Some(replay) = &mut self.derived.replay else { return false };
+        if replay.go_on(&mut self.session) {
+            let failed = |it: &Session| it.cluster().steady_traffic().history.failed;
+            self.out
+                .push(Change::Notice(Notice::Replayed(failed(&replay.old), failed(&self.session))));
+            self.derived.replay = None;
+        }
+        self.dirty = true;
+        true
+    }
+}

@@ -1,0 +1,70 @@
+//! The wires of the traffic picture, and the requests on them. Each kind is one SVG path, so a
+//! frame sets three attributes however many requests there are.
+
+use std::fmt::Write as _;
+
+use leptos::prelude::*;
+
+use super::Picture;
+use crate::derived::memo;
+use crate::dom;
+use crate::page::Page;
+use orrery_view::pod::PodId;
+use orrery_view::stage::Point;
+use orrery_view::traffic::Dot;
+
+pub fn all(page: Page, picture: Picture) -> AnyView {
+    let traffic = page.store.traffic;
+    let entry = memo(move || picture.layout.with(|it| it.entry()));
+    let wire = move |pod: &PodId| {
+        picture.place(pod).map(|(node, at)| picture.layout.with(|it| it.wire(node, at)))
+    };
+    let in_rules = memo(move || {
+        let backends =
+            traffic.stream.with(|it| it.as_ref().map(|it| it.backends.clone())).unwrap_or_default();
+        let in_rules = backends.into_iter().filter(|it| it.is_in_rules);
+        in_rules.map(|it| (it.pod, it.is_endpoint)).collect::<Vec<_>>()
+    });
+    let wires = move |is_endpoint: bool| {
+        let pods = in_rules.get().into_iter().filter(|it| it.1 == is_endpoint);
+        let paths = pods.filter_map(|it| wire(&it.0)).chain(is_endpoint.then(|| entry.get()));
+        paths.map(|path| path.svg(8.0)).collect::<String>()
+    };
+    let is_still = dom::prefers_reduced_motion();
+    let dots = memo(move || {
+        let mut paths = [String::new(), String::new(), String::new()];
+        let playing = page.store.playing.get();
+        let moving = if is_still && playing { Vec::new() } else { traffic.dots.get() };
+        let selected =
+            traffic.failure.get().filter(|_| !playing && page.selected_failure().is_some());
+        let selected =
+            selected.map(|it| Dot { pod: it.pod.clone(), progress: 0.0, has_failed: true });
+        for dot in moving.into_iter().chain(selected) {
+            let along = if dot.has_failed { 1.0 - dot.progress } else { dot.progress };
+            let route = match dot.pod.as_ref().and_then(wire) {
+                Some(wire) => entry.get().then(&wire),
+                None if dot.has_failed => entry.get(),
+                None => continue,
+            };
+            let Point { x, y } = route.at(along);
+            _ = write!(paths[usize::from(dot.has_failed)], "M{x:.1} {y:.1}h0");
+            if dot.has_failed {
+                _ = write!(paths[2], "M{x:.1} {y:.1}m-3 -3l6 6m0 -6l-6 6");
+            }
+        }
+        paths
+    });
+    let of = move |kind: usize| move || dots.with(|paths| paths[kind].clone());
+    view! {
+        <svg class="flow__wires" aria-hidden="true">
+            <path class="flow__stale" d=move || wires(false)/>
+            <path d=move || wires(true)/>
+        </svg>
+        <svg class="flow__wires flow__wires--requests" aria-hidden="true">
+            <path class="flow__answers" d=of(0)/>
+            <path class="flow__failures" d=of(1)/>
+            <path class="flow__crosses" d=of(2)/>
+        </svg>
+    }
+    .into_any()
+}

@@ -1,0 +1,73 @@
+//! Steady traffic: the *Users* controls and the details of a failure. Its picture is part of
+//! `stage`, and its lane part of `timebar`.
+
+mod diagram;
+mod failure;
+mod users;
+
+use leptos::prelude::*;
+
+pub use failure::FailureDetails;
+pub use users::{UsersBar, UsersSwitch};
+
+use crate::derived::memo;
+use crate::page::{Page, page};
+use crate::text::{Message, label};
+use crate::widgets::IconButton;
+use orrery_i18n::Lang;
+use orrery_view::clock::SeekTo;
+use orrery_view::subject::Subject;
+use orrery_widgets::intent::Intent;
+
+impl Page {
+    /// Selects a failure, and pauses at its moment.
+    pub fn show_failure(self, number: u64) {
+        self.select(Subject::Failure(number));
+        self.send(Intent::Seek(SeekTo::Failure(number)));
+    }
+
+    /// Returns the number of the selected failure.
+    pub fn selected_failure(self) -> Option<u64> {
+        self.selected.with(|selected| match selected {
+            Some(Subject::Failure(number)) => Some(*number),
+            _ => None,
+        })
+    }
+
+    /// Returns the number of failures on the branch, as far as it has been played.
+    pub fn failures(self) -> u64 {
+        let in_lane = self.store.lanes.with(|lanes| lanes.requests.failed());
+        in_lane.max(self.store.traffic.last_failure.get())
+    }
+}
+
+/// The buttons that go to the previous and to the next failure.
+#[component]
+pub fn FailureSteps() -> impl IntoView {
+    let page = page();
+    let last = page.store.traffic.last_failure;
+    let previous =
+        memo(move || page.selected_failure().map_or(last.get(), |it| it.saturating_sub(1)));
+    let next = memo(move || page.selected_failure().unwrap_or(last.get()) + 1);
+    let button = move |icon: &'static str, text: Message, to: Memo<u64>| {
+        // A disabled button would lose the focus at the end of the list.
+        let exists = memo(move || (1..=page.failures()).contains(&to.get()));
+        view! {
+            <IconButton
+                icon=icon
+                class="icon-button--small"
+                label=label(text)
+                attr:aria-disabled=move || (!exists.get()).then_some("true")
+                on_click=move |_| if exists.get_untracked() {
+                    page.show_failure(to.get_untracked());
+                }
+            />
+        }
+    };
+    view! {
+        <span class="failure-steps">
+            {button("left", Lang::previous_failure, previous)}
+            {button("right", Lang::next_failure, next)}
+        </span>
+    }
+}
