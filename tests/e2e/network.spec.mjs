@@ -89,7 +89,9 @@ for (const variant of variants) {
 
       // Fix the selector to match the pods' label.
       await apply(page, ui, "caller");
-      await playUntil(page, ui, cards(page).nth(2));
+      // The rules follow the endpoints by up to a second.
+      const synced = page.locator(".network:not(:has(.net__rules--old))");
+      await playUntil(page, ui, synced.locator(cards(page)).nth(2));
       await page.getByRole("button", { name: ui.send }).click();
       await requests(page).filter({ hasText: ui.succeeded }).click();
       await idle(page);
