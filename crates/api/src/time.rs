@@ -44,7 +44,16 @@ impl Timestamp {
         let Civil { year, month, day, second_of_day: s, .. } = Civil::from_unix(self.0);
         let (month, hour, minute) = (MONTHS[month as usize - 1], s / 3600, s / 60 % 60);
         fmt::from_fn(move |f| {
-            write!(f, "{day:02}/{month}/{year:04}:{hour:02}:{minute:02}:{:02} +0000", s % 60)
+            // Servers log every request, and padding through `write!` is slow.
+            let mut text = *b"dd/Mmm/yyyy:hh:mm:ss +0000";
+            text[3..6].copy_from_slice(month.as_bytes());
+            let date = [(0, day), (7, year / 100), (9, year)];
+            let time = [(12, hour), (15, minute), (18, s % 60)];
+            for (at, number) in date.into_iter().chain(time) {
+                let number = number.rem_euclid(100) as u8;
+                text[at..at + 2].copy_from_slice(&[b'0' + number / 10, b'0' + number % 10]);
+            }
+            f.write_str(str::from_utf8(&text).map_err(|_| fmt::Error)?)
         })
     }
 }

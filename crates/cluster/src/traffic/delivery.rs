@@ -13,6 +13,7 @@ use super::super::topology::{Component, port};
 use super::super::{Cluster, Sink, Timer};
 use super::connections::Connection;
 use super::request::{Next, Phase, RETRANSMISSION, Request, RequestId};
+use super::routing::dotted;
 use super::{CallError, Hop};
 use orrery_api::rpc::{FromNode, NodeRequest, ToNode};
 use orrery_api::types::{Pod, Uid};
@@ -167,7 +168,7 @@ impl Cluster {
         let pod = connection.pod.uid();
         let next_end = server.runtime().next_end(pod);
         let accepted =
-            server.accept((pod, port), (&fetch.request, &connection.client.to_string()), now);
+            server.accept((pod, port), (&fetch.request, &dotted(connection.client)), now);
         let has_work = server.runtime().calls.has_queued()
             || server.runtime().next_end(pod) != next_end
             || accepted.as_ref().is_ok_and(|it| it.delays_probes);

@@ -303,7 +303,7 @@ impl Cluster {
     /// Returns the pod with an address, found through each node's pod CIDR.
     pub(super) fn pod_at(&self, ip: Ipv4Addr) -> Option<(HostId, Object)> {
         let host = self.node_of_pod_ip(ip).filter(|host| self.network.is_up(*host))?;
-        Some((host, self.last_kubelet(host)?.pod_at(&ip.to_string())?.clone()))
+        Some((host, self.last_kubelet(host)?.pod_at(&dotted(ip))?.clone()))
     }
 
     /// Returns the node whose pod CIDR has an address, preferring one that is powered on.
@@ -382,5 +382,29 @@ impl Cluster {
         let is_from_local_node = is_node && node.as_ref() == Some(self.topology.name(source.host));
         let ends = (from, End { ip: flow.to, pod: to });
         self.traffic.policies.evaluate(namespaces, flow, ends, is_from_local_node)
+    }
+}
+
+/// Formats an address as `Display` does, which is too slow to run for every request.
+pub(super) fn dotted(ip: Ipv4Addr) -> String {
+    let mut text = String::with_capacity(16);
+    for octet in ip.octets() {
+        for place in [100, 10, 1].into_iter().filter(|place| octet.max(1) >= *place) {
+            text.push(char::from(b'0' + octet / place % 10));
+        }
+        text.push('.');
+    }
+    text.pop();
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn addresses_are_formatted_as_display_does() {
+        for octet in 0..=255 {
+            let ip = std::net::Ipv4Addr::new(octet, 0, 255 - octet, 10);
+            assert_eq!(super::dotted(ip), ip.to_string());
+        }
     }
 }

@@ -7,14 +7,15 @@ mod node;
 mod print;
 mod rule;
 mod service;
+mod table;
 mod walk;
 
 pub use rule::{Listed, Match, Rule, Side, Target};
+pub use table::Table;
 
 use super::{Endpoint, Node, Portal};
 use orrery_api::Str;
 use orrery_cidr::Cidr;
-use orrery_sim::VecMap;
 
 /// The total number of endpoints above which per-endpoint rules have no comments.
 const COMMENTED_MAX: usize = 1000;
@@ -35,35 +36,6 @@ pub struct Tables {
     pub nat: Table,
     /// The `filter` table, which accepts, rejects or drops them.
     pub filter: Table,
-}
-
-/// An iptables table.
-#[derive(Clone, PartialEq, Debug)]
-pub struct Table {
-    pub name: &'static str,
-    /// The names of the built-in chains.
-    built_in: &'static [&'static str],
-    /// All chains, including the built-in ones.
-    chains: VecMap<Str, Vec<Rule>>,
-}
-
-impl Table {
-    fn new(
-        name: &'static str,
-        built_in: &'static [&'static str],
-        user_chains: &[&'static str],
-    ) -> Self {
-        let chains =
-            built_in.iter().chain(user_chains).map(|name| (Str::new_static(name), Vec::new()));
-        Self { name, built_in, chains: chains.collect() }
-    }
-
-    fn add(&mut self, chain: &str, rule: Rule) {
-        match self.chains.get_mut(chain) {
-            Some(rules) => rules.push(rule),
-            None => _ = self.chains.insert(chain.into(), vec![rule]),
-        }
-    }
 }
 
 impl Tables {

@@ -4,7 +4,6 @@
 //! tables were flushed, and a hint chain for programs that detect the iptables backend.
 
 use super::{LOCALNET, Table, Tables, Target};
-use orrery_api::Str;
 use orrery_sim::SharedSort;
 
 /// The kubelet's canary chain.
@@ -18,12 +17,12 @@ impl Tables {
         let mut mangle = Table::new("mangle", built_in, user_chains);
         // The kubelet prepends its jump to KUBE-FIREWALL.
         for chain in ["INPUT", "OUTPUT"] {
-            if let Some(rules) = self.filter.chains.get_mut(chain) {
-                rules.shared_sort_by_key(|rule| rule.target != Target::Chain(LOCALNET.into()));
-            }
+            let mut rules = self.filter.flush(chain);
+            rules.shared_sort_by_key(|rule| rule.target != Target::Chain(LOCALNET.into()));
+            rules.into_iter().for_each(|rule| self.filter.add(chain, rule));
         }
         for table in [&mut mangle, &mut self.filter, &mut self.nat] {
-            table.chains.insert(Str::new_static(KUBELET_CANARY), Vec::new());
+            table.ensure_chain(KUBELET_CANARY);
         }
         [mangle, self.filter, self.nat]
     }

@@ -5,22 +5,6 @@ use std::fmt::{self, Write as _};
 use super::{Listed, Rule, Table, Target};
 
 impl Table {
-    /// Returns all chains in output order: built-in chains first, then the others by name.
-    pub fn chains(&self) -> impl Iterator<Item = (&str, &[Rule])> {
-        let user_chains = self.chains.iter().filter(|(name, _)| !self.is_built_in(name));
-        let user_chains = user_chains.map(|(name, rules)| (name.as_str(), rules.as_slice()));
-        self.built_in.iter().map(|name| (*name, self.rules(name))).chain(user_chains)
-    }
-
-    /// Returns the rules of a chain.
-    pub fn rules(&self, chain: &str) -> &[Rule] {
-        self.chains.get(chain).map_or(&[], Vec::as_slice)
-    }
-
-    fn is_built_in(&self, chain: &str) -> bool {
-        self.built_in.contains(&chain)
-    }
-
     /// Returns the output of `iptables -t TABLE -L [CHAIN] -n`, or `None` if the chain does not
     /// exist.
     pub fn list(&self, chain: Option<&str>) -> Option<String> {
@@ -61,7 +45,7 @@ impl Table {
     fn references(&self, chain: &str) -> usize {
         let jumps_to_chain =
             |rule: &&Rule| matches!(&rule.target, Target::Chain(name) if name == chain);
-        self.chains.values().flatten().filter(jumps_to_chain).count()
+        self.chains().flat_map(|(_, rules)| rules).filter(jumps_to_chain).count()
     }
 }
 

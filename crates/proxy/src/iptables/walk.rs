@@ -7,11 +7,13 @@
 use super::{Match, Rule, Side, Table, Tables, Target};
 use crate::kernel::Packet;
 use crate::{Fate, Hit, Kernel, Node, Passage};
-use orrery_api::Str;
 use orrery_network::Flow;
 
 /// The maximum depth of chain jumps. The generated chains are four deep.
 const DEPTH_MAX: usize = 16;
+
+/// The name of a chain, and its position in its table.
+type ChainAt<'a> = (&'a str, Option<usize>);
 
 /// The result of traversing a chain.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -44,23 +46,27 @@ impl Tables {
 impl Traversal<'_> {
     fn run(&mut self, tables: &Tables) -> Fate {
         let is_local_source = self.node.owns(self.packet.flow.from);
-        self.chain(&tables.nat, if is_local_source { "OUTPUT" } else { "PREROUTING" }, 0);
+        self.hook(&tables.nat, if is_local_source { "OUTPUT" } else { "PREROUTING" });
         let hook = match (is_local_source, self.node.owns(self.packet.flow.to)) {
             (true, _) => "OUTPUT",
             (false, true) => "INPUT",
             (false, false) => "FORWARD",
         };
-        match self.chain(&tables.filter, hook, 0) {
+        match self.hook(&tables.filter, hook) {
             Verdict::Rejected => return Fate::Refused,
             Verdict::Dropped => return Fate::Dropped,
             Verdict::Continue | Verdict::Accepted => {}
         }
-        self.chain(&tables.nat, "POSTROUTING", 0);
+        self.hook(&tables.nat, "POSTROUTING");
         Fate::Passed(self.packet.flow.to, self.packet.flow.port)
     }
 
-    fn chain(&mut self, table: &Table, chain: &str, depth: usize) -> Verdict {
-        for rule in table.rules(chain) {
+    fn hook(&mut self, table: &Table, name: &str) -> Verdict {
+        self.chain(table, (name, table.hook(name)), 0)
+    }
+
+    fn chain(&mut self, table: &Table, (chain, at): ChainAt<'_>, depth: usize) -> Verdict {
+        for (rule, jump) in table.rules_at(at) {
             if !self.rule_matches(rule) {
                 continue;
             }
@@ -85,7 +91,7 @@ impl Traversal<'_> {
                     return Verdict::Accepted;
                 }
                 Target::Chain(next) => {
-                    let verdict = self.jump(table, next, depth);
+                    let verdict = self.jump(table, (next, jump), depth);
                     if verdict != Verdict::Continue {
                         return verdict;
                     }
@@ -95,7 +101,7 @@ impl Traversal<'_> {
         Verdict::Continue
     }
 
-    fn jump(&mut self, table: &Table, chain: &Str, depth: usize) -> Verdict {
+    fn jump(&mut self, table: &Table, chain: ChainAt<'_>, depth: usize) -> Verdict {
         let hits_before = self.hits.len();
         if depth == DEPTH_MAX {
             return Verdict::Dropped;
