@@ -975,7 +975,7 @@ Object.assign(globalThis, {
       ],
       steps: 5,
       view: "placement",
-      map: "3.1.0.1.1.1",
+      map: "3.1.0.1.1.1-2",
     },
     "bare-metal": {
       title: [
@@ -1035,6 +1035,32 @@ Object.assign(globalThis, {
         "노드 1,000대 중 200대의 전원을 끄고, 그 파드가 교체되지 않는 이유를 알아봅니다.",
       ],
       steps: 4,
+    },
+    "one-heartbeat": {
+      title: [
+        "One heartbeat",
+        "하트비트 한 번",
+      ],
+      about: [
+        "The leader keeps its role by sending a small message ten times a second.",
+        "리더는 1초에 열 번 작은 메시지를 보내 리더 자리를 지킵니다.",
+      ],
+      steps: 5,
+      view: "raft",
+      map: "3.3.0",
+    },
+    "one-write": {
+      title: [
+        "One write",
+        "쓰기 한 번",
+      ],
+      about: [
+        "A write succeeds only once it is on the disks of a majority.",
+        "쓰기는 과반의 디스크에 기록된 뒤에야 성공합니다.",
+      ],
+      steps: 7,
+      view: "raft",
+      map: "3.3.0",
     },
     "first-election": {
       title: [
@@ -1210,42 +1236,49 @@ Object.assign(globalThis, {
         "Deployment with three replicas",
         "파드 3개짜리 디플로이먼트",
       ],
+      map: "3.3.0.1.1.1",
     },
     "crowded": {
       title: [
         "More pods than the nodes can fit",
         "노드에 다 들어가지 않는 파드",
       ],
+      map: "3.3.1.2.2.2",
     },
     "pod": {
       title: [
         "One pod",
         "파드 1개",
       ],
+      map: "3.3.0.0.0.1",
     },
     "two-containers": {
       title: [
         "Pod with two containers",
         "컨테이너가 2개인 파드",
       ],
+      map: "3.3.0.0.0.1",
     },
     "picky": {
       title: [
         "Pod that fits on no node",
         "배치 가능한 노드가 없는 파드",
       ],
+      map: "3.3.1.0.0.0",
     },
     "rc": {
       title: [
         "ReplicationController",
         "레플리케이션컨트롤러",
       ],
+      map: "3.3.0.1.1.1",
     },
     "rs": {
       title: [
         "ReplicaSet",
         "레플리카셋",
       ],
+      map: "3.3.0.1.1.1",
     },
     "nodeport": {
       title: [
@@ -1264,6 +1297,7 @@ Object.assign(globalThis, {
         "Service with a client pod",
         "서비스와 클라이언트 파드",
       ],
+      map: "3.3.0.1.1.2",
     },
     "loadbalancer": {
       title: [
@@ -1282,6 +1316,7 @@ Object.assign(globalThis, {
         "Pod in dev (create the namespace first)",
         "dev의 파드(네임스페이스를 먼저 생성)",
       ],
+      map: "3.3.0.0.0.0",
     },
     "quota": {
       title: [
@@ -1294,24 +1329,28 @@ Object.assign(globalThis, {
         "Typos: namepsace, port",
         "오타: namepsace, port",
       ],
+      map: "3.3.0.0.0.0",
     },
     "rc-template": {
       title: [
         "Template without spec",
         "spec이 없는 템플릿",
       ],
+      map: "3.3.0.0.0.0",
     },
     "rc-selector": {
       title: [
         "Selector that matches nothing",
         "일치하는 파드가 없는 셀렉터",
       ],
+      map: "3.3.0.0.0.0",
     },
     "rs-template": {
       title: [
         "ReplicaSet without labels",
         "레이블이 없는 레플리카셋",
       ],
+      map: "3.3.0.0.0.0",
     },
     "rs-version": {
       title: [
@@ -1324,12 +1363,14 @@ Object.assign(globalThis, {
         "ReplicaSet without selector",
         "셀렉터가 없는 레플리카셋",
       ],
+      map: "3.3.0.0.0.0",
     },
     "service-selector": {
       title: [
         "Service with no endpoints",
         "엔드포인트가 없는 서비스",
       ],
+      map: "3.3.0.1.1.2",
     },
     "service-label": {
       title: [
@@ -1354,12 +1395,14 @@ Object.assign(globalThis, {
         "flannel: CNI for a cluster with no pod network",
         "flannel: 파드 네트워크가 없는 클러스터에 설치",
       ],
+      map: "3.3.0.0.0.0",
     },
     "metallb": {
       title: [
         "MetalLB: external IPs for LoadBalancer Services",
         "MetalLB: LoadBalancer 서비스에 외부 IP 할당",
       ],
+      map: "3.3.0.1.1.2",
     },
     "metallb-pool": {
       title: [
@@ -1372,30 +1415,35 @@ Object.assign(globalThis, {
         "metrics-server: node and pod resource usage",
         "metrics-server: 노드와 파드의 사용량",
       ],
+      map: "3.3.0.0.0.0",
     },
     "csi-hostpath": {
       title: [
         "CSI hostpath driver: dynamic provisioning",
         "CSI hostpath 드라이버: 동적 프로비저닝",
       ],
+      map: "3.3.0.0.0.0",
     },
     "disk": {
       title: [
         "Workload with a PVC (install the driver first)",
         "PVC를 쓰는 워크로드(위의 드라이버를 먼저 설치)",
       ],
+      map: "3.3.1.0.0.0",
     },
     "csi-snapshots": {
       title: [
         "Volume snapshots (install the driver first)",
         "볼륨 스냅샷(위의 드라이버를 먼저 설치)",
       ],
+      map: "3.3.0.0.0.0",
     },
     "csi-disk": {
       title: [
         "CSI driver with zonal disks",
         "디스크가 가용 영역에 속하는 CSI 드라이버",
       ],
+      map: "3.3.0.0.0.0",
     },
     "class": {
       title: [
@@ -1408,30 +1456,35 @@ Object.assign(globalThis, {
         "Fluent Bit and Loki: centralized logging",
         "Fluent Bit과 Loki: 중앙 로그 수집",
       ],
+      map: "3.3.0.1.1.2",
     },
     "ingress-nginx": {
       title: [
         "ingress-nginx: Ingress controller",
         "ingress-nginx: 인그레스 컨트롤러",
       ],
+      map: "3.3.0.0.0.1",
     },
     "ingress": {
       title: [
         "Ingress with two paths",
         "경로가 2개인 인그레스",
       ],
+      map: "3.3.0.1.1.1",
     },
     "gateway-api": {
       title: [
         "Gateway API with NGINX Gateway Fabric",
         "Gateway API와 NGINX Gateway Fabric",
       ],
+      map: "3.3.0.0.0.1",
     },
     "gateway": {
       title: [
         "Gateway that splits traffic (install Gateway API first)",
         "트래픽을 나누는 게이트웨이(위의 예제를 먼저 설치)",
       ],
+      map: "3.3.0.1.1.1",
     },
   },
 });

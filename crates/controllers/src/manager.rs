@@ -93,6 +93,11 @@ impl Manager {
         self.elector.is_leading()
     }
 
+    /// Returns the settings that its flags give it.
+    pub fn config(&self) -> &Config {
+        &self.config
+    }
+
     /// Returns the last observed leader.
     pub fn leader(&self) -> Option<&Str> {
         self.elector.leader()

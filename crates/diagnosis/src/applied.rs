@@ -39,13 +39,18 @@ impl Manifests {
         }
         let documents = self.read(text);
         let live: Vec<&Object> = documents.iter().filter_map(|it| stored(ctx, it)).collect();
+        let known = documents.iter().filter_map(|it| resource(ctx, it)).count();
         let missing = needs(ctx, documents);
         let mut then: Vec<String> =
             live.iter().filter_map(|it| creation::retry_command(ctx, it)).collect();
-        if let Some(found) = missing.refusal().filter(|_| code != 0 && live.len() < documents.len())
-        {
+        if let Some(found) = missing.refusal().filter(|_| code != 0 && live.len() < known) {
             then.insert(0, apply);
             return Some(Outcome::Missing(missing.offer(found, &then)));
+        }
+        if let Some(found) =
+            documents.iter().find_map(|it| super::needs::gateway_api(ctx, it, &apply))
+        {
+            return Some(Outcome::Missing(found));
         }
         // A Service usually only repeats the fault of its workload, so Services come last.
         let of_kind = |is_service: bool| {
@@ -53,11 +58,19 @@ impl Manifests {
                 is_diagnosed(it) && (it.resource() == Resource::SERVICES) == is_service
             })
         };
-        let fault = of_kind(false).chain(of_kind(true)).take(OBJECTS_MAX).find_map(|it| {
+        let faults = of_kind(false).chain(of_kind(true)).take(OBJECTS_MAX).filter_map(|it| {
             Some((ObjectRef::of(it), super::diagnose(ctx, it).filter(Diagnosis::is_fault)?))
         });
+        // A fault that stops pods comes before a missing add-on, wherever it is in the file.
+        let fault = faults.min_by_key(|(object, _)| !has_pods(object.resource));
         if let Some((object, found)) = fault {
-            return Some(Outcome::Fault(object, missing.offer(found, &then)));
+            let found = missing.offer(found, &then);
+            // A custom resource has no Why tab to refer to.
+            return Some(if object.resource.is_custom() {
+                Outcome::Missing(found)
+            } else {
+                Outcome::Fault(object, found)
+            });
         }
         if let Some(found) = missing.warning().filter(|_| !live.is_empty()) {
             return Some(Outcome::Missing(missing.offer(found, &then)));
@@ -73,7 +86,7 @@ impl Manifests {
                 [] => vec![document.value.clone()],
                 items => items.to_vec(),
             });
-            self.documents = objects.filter(|it| resource(it).is_some()).collect();
+            self.documents = objects.collect();
             self.text = text.clone();
         }
         &self.documents
@@ -119,29 +132,40 @@ fn failed_creation(screen: &Screen) -> Option<(&str, String)> {
 /// Returns what the documents need and lack, their Namespaces first.
 fn needs<'a>(ctx: Context<'a>, documents: &'a [Value]) -> Placeholders<'a> {
     let mut missing = Placeholders::new(ctx, documents);
-    let namespaced = || documents.iter().filter_map(|it| Some((it, namespace(it)?)));
+    let namespaced = || documents.iter().filter_map(|it| Some((it, namespace(ctx, it)?)));
     namespaced().for_each(|(_, name)| missing.add_empty(Resource::NAMESPACES, "", name));
     namespaced().for_each(|(document, name)| missing.add_needs_of(document, name));
     missing
 }
 
-fn is_diagnosed(object: &Object) -> bool {
-    use Resource as R;
-    let others = [R::PODS, R::CRONJOBS, R::SERVICES, R::PERSISTENTVOLUMECLAIMS];
-    super::workload::KINDS.iter().chain(&others).any(|kind| *kind == object.resource())
+fn has_pods(resource: Resource) -> bool {
+    super::workload::KINDS.contains(&resource)
+        || [Resource::PODS, Resource::CRONJOBS].contains(&resource)
 }
 
-fn resource(document: &Value) -> Option<Resource> {
-    Resource::of_kind(document.at("apiVersion").text(), document.at("kind").text())
+fn is_diagnosed(object: &Object) -> bool {
+    let others = [
+        "Service",
+        "PersistentVolumeClaim",
+        "Ingress",
+        "HorizontalPodAutoscaler",
+        "Gateway",
+        "HTTPRoute",
+    ];
+    has_pods(object.resource()) || others.contains(&object.resource().info().kind)
+}
+
+fn resource(ctx: Context<'_>, document: &Value) -> Option<Resource> {
+    ctx.resource(document.at("apiVersion").text(), document.at("kind").text())
 }
 
 /// Returns the namespace that a document goes into; `None` for a cluster-scoped kind.
-fn namespace(document: &Value) -> Option<&str> {
+fn namespace<'a>(ctx: Context<'_>, document: &'a Value) -> Option<&'a str> {
     let named = document.at("metadata").at("namespace").as_str().filter(|it| !it.is_empty());
-    resource(document)?.info().namespaced.then(|| named.unwrap_or("default"))
+    resource(ctx, document)?.info().namespaced.then(|| named.unwrap_or("default"))
 }
 
 fn stored<'a>(ctx: Context<'a>, document: &Value) -> Option<&'a Object> {
     let name = document.at("metadata").at("name").text();
-    ctx.get(resource(document)?, namespace(document).unwrap_or_default(), name)
+    ctx.get(resource(ctx, document)?, namespace(ctx, document).unwrap_or_default(), name)
 }

@@ -5,7 +5,7 @@ use orrery_api::{Object, Resource};
 use orrery_images::overrides::{self, Overrides};
 use orrery_kubelet::cri::Reference;
 
-use super::{Context, Diagnosis, probe, references, shell, texts};
+use super::{Context, Diagnosis, Remedy, probe, references, shell, texts};
 
 /// Seconds that a restarted container must outlive its previous run to count as recovered.
 const RECOVERY_SECONDS: i64 = 20;
@@ -131,7 +131,11 @@ fn pull_error(ctx: Context<'_>, it: PodContainer<'_>, message: &str) -> Diagnosi
         let found = ctx.diagnosis(&texts::IMAGE_REGISTRY, &[&reference.domain, &stand_in]);
         let owner = ctx.top_owner(it.object);
         let change = shell::word(&format!("{}={stand_in}", it.spec.name));
-        let button = ctx.run(texts::USE_STAND_IN, shell::kubectl("set image", owner, &change));
+        let line = shell::kubectl("set image", owner, &change);
+        let button = ctx.offer(
+            texts::USE_STAND_IN,
+            Remedy::ReplaceImage { line, old: image.to_owned(), new: stand_in },
+        );
         // A Job's template is immutable.
         return found.remedy(button.filter(|_| owner.resource() != Resource::JOBS));
     }

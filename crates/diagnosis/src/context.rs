@@ -36,6 +36,20 @@ impl<'a> Context<'a> {
         self.cluster.store()?.keys().get(&key)?.value.object()
     }
 
+    /// Returns the resource of a kind that is built in or that one of the cluster's CRDs defines.
+    pub(super) fn resource(self, api_version: &str, kind: &str) -> Option<Resource> {
+        Resource::of_kind(api_version, kind).or_else(|| {
+            let (group, version) = api_version.split_once('/')?;
+            let definition = self.list(Resource::CUSTOMRESOURCEDEFINITIONS, "").find(|it| {
+                let spec = it.part("spec");
+                spec.at("group").text() == group
+                    && spec.at("names").at("kind").text() == kind
+                    && spec.at("versions").items().iter().any(|it| it.at("name").text() == version)
+            })?;
+            Some(Resource::defined(&definition.to_value(), version))
+        })
+    }
+
     /// Returns the objects in a namespace whose names start with `prefix`, with their revisions.
     fn scan(
         self,

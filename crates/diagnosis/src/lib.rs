@@ -1,8 +1,8 @@
 //! Diagnosis of an object's present fault: its cause, the evidence, and what would fix it.
 //!
 //! There is one module per kind of object. `placeholders` creates the objects that a manifest
-//! lacks, and `applied` reports on what the user applied. `orrery_i18n::diagnosis` holds every
-//! sentence.
+//! lacks, `needs` and `zones` its add-ons and zones, and `applied` reports on what the user
+//! applied. `outlook` counts down for a silent node. `orrery_i18n::diagnosis` holds every sentence.
 //!
 //! Invariant: a diagnosis is data, derived from the state at one moment. It changes nothing, and
 //! names no panel, button or other part of the page.
@@ -13,7 +13,9 @@ mod container;
 mod context;
 pub mod creation;
 pub mod machine;
+mod needs;
 mod node;
+pub mod outlook;
 mod placeholders;
 mod pod;
 mod probe;
@@ -24,6 +26,7 @@ mod service;
 pub mod shell;
 mod unsimulated;
 mod workload;
+mod zones;
 
 use orrery_api::{Key, Object, Resource, Str};
 use orrery_cluster::Cluster;
@@ -36,6 +39,7 @@ pub use orrery_i18n::diagnosis::Severity;
 pub use scheduling::{Shortage, taint};
 pub use service::{LabelComparison, LabelRow, near_matches};
 pub use unsimulated::notes;
+pub use zones::ZONE;
 
 /// The address of an object.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -59,6 +63,10 @@ impl ObjectRef {
 pub enum Remedy {
     /// Runs a command line in the terminal.
     Run(String),
+    /// Runs a command line that applies these manifests of the example library.
+    Install { examples: &'static [&'static str], line: String },
+    /// Runs a command line that changes an image, and makes the same change in the user's files.
+    ReplaceImage { line: String, old: String, new: String },
     /// Powers a machine on.
     StartHost(Str),
     /// Starts the kubelet of a machine.
@@ -130,7 +138,7 @@ pub fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
         Resource::NODES => node::diagnose(ctx, object),
         Resource::SERVICES => service::diagnose(ctx, object),
         Resource::PERSISTENTVOLUMECLAIMS => claim::diagnose(ctx, object),
-        _ => workload::diagnose(ctx, object),
+        _ => workload::diagnose(ctx, object).or_else(|| needs::diagnose(ctx, object)),
     }?;
     found.origin.get_or_insert_with(|| ObjectRef::of(object));
     Some(found)

@@ -44,7 +44,7 @@ pub(crate) fn outage(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
     };
     let is_silent = |it: &Finding| !is_one_program(it) && it.kind != ProblemKind::NoNetwork;
     let found = if !cluster.network().is_up(host) {
-        let start = ctx.offer(texts::START_NODE, Remedy::StartHost(name.into()));
+        let start = Some((ctx.format(texts::START_NODE, &[name]), Remedy::StartHost(name.into())));
         ctx.diagnosis(&texts::POWERED_OFF, &[name]).remedy(start)
     } else if is_cut_off(ctx, host) {
         ctx.diagnosis(&texts::CUT_OFF, &[name]).remedy(ctx.offer(texts::HEAL, Remedy::HealAll))
@@ -98,7 +98,7 @@ pub(crate) fn control_plane(ctx: Context<'_>, component: fn(u8) -> Component) ->
 }
 
 /// Returns whether cut links leave a worker without a route to any master and back.
-fn is_cut_off(ctx: Context<'_>, host: HostId) -> bool {
+pub(crate) fn is_cut_off(ctx: Context<'_>, host: HostId) -> bool {
     let (topology, network) = (ctx.cluster.topology(), ctx.cluster.network());
     let connects = |a, b| network.passes(a, b) && network.passes(b, a);
     let mut masters = (0..topology.masters()).map(|at| topology.master(at));

@@ -14,6 +14,9 @@ const STARTUP: Probe = ("startupProbe", "Startup probe");
 const LIVENESS: Probe = ("livenessProbe", "Liveness probe");
 const READINESS: Probe = ("readinessProbe", "Readiness probe");
 
+/// Seconds after its probe's initial delay in which a new container may fail to respond.
+const STARTUP_SECONDS: i64 = 15;
+
 /// Returns whether an Event of a pod concerns this container.
 pub(crate) fn is_about(event: &EventBody, it: PodContainer<'_>) -> bool {
     event.involved_object.field_path.ends_with(&format!("{{{}}}", it.spec.name))
@@ -24,6 +27,10 @@ pub(crate) fn failing(ctx: Context<'_>, it: PodContainer<'_>) -> Option<Diagnosi
     let started = it.status.state.running.as_ref()?.started_at;
     let spec = |probe: Probe| it.spec.other(probe.0);
     let period = spec(LIVENESS).and_then(|probe| probe.at("periodSeconds").as_int()).unwrap_or(0);
+    let judge = |probe: Probe, event: &EventBody| match is_warming_up(ctx, it, probe, event) {
+        true => ctx.diagnosis(&texts::STARTING, &[probe.0, &it.spec.name]),
+        false => of_failure(ctx, it, probe, event),
+    };
     let is_current = |event: &&EventBody| {
         // An error in a probe's address repeats forever, but its Events are rate-limited.
         event.last_timestamp >= started
@@ -32,7 +39,7 @@ pub(crate) fn failing(ctx: Context<'_>, it: PodContainer<'_>) -> Option<Diagnosi
     };
     if let Some(event) = spec(LIVENESS).and_then(|_| failure(ctx, it, LIVENESS)).filter(is_current)
     {
-        return Some(of_failure(ctx, it, LIVENESS, event));
+        return Some(judge(LIVENESS, event));
     }
     if it.status.ready {
         return None;
@@ -41,9 +48,20 @@ pub(crate) fn failing(ctx: Context<'_>, it: PodContainer<'_>) -> Option<Diagnosi
     let probe = if is_starting { STARTUP } else { READINESS };
     let delay = spec(probe)?.at("initialDelaySeconds").as_int().unwrap_or(0);
     Some(match failure(ctx, it, probe) {
-        Some(event) => of_failure(ctx, it, probe, event),
+        Some(event) => judge(probe, event),
         None => ctx.diagnosis(&texts::PROBE_PENDING, &[probe.0, &it.spec.name, &delay.to_string()]),
     })
+}
+
+/// Returns whether a probe's failure is one that a healthy program causes while it starts.
+fn is_warming_up(ctx: Context<'_>, it: PodContainer<'_>, probe: Probe, event: &EventBody) -> bool {
+    let field =
+        |name: &str| it.spec.other(probe.0).and_then(|it| it.at(name).as_int()).unwrap_or(0);
+    let uptime = ctx.seconds_since(it.status.state.running.as_ref().and_then(|it| it.started_at));
+    // The result of the last attempt stands for a whole period.
+    let allowed = field("initialDelaySeconds") + STARTUP_SECONDS + field("periodSeconds");
+    let is_final = is_error(event) || event.message.contains("statuscode: 4");
+    it.status.restart_count == 0 && !is_final && uptime < allowed
 }
 
 /// Diagnoses a container that the kubelet killed because a probe failed.
@@ -82,7 +100,7 @@ fn of_failure(
     let response = event.message.split_once(": ").map_or("", |(_, response)| response).trim();
     let spec = it.spec.other(probe.0).unwrap_or(Value::null());
     let (text, detail) = classify(ctx, it, spec, response);
-    let found = ctx.diagnosis(text, &[probe.0, &it.spec.name, &detail, &action(spec)]);
+    let found = ctx.diagnosis(text, &[probe.0, &it.spec.name, &detail, &action(it, spec)]);
     let overrides = it.overrides();
     let blame = |key, found| with_override(ctx, it.object, Some(&it.spec.name), key, found);
     let uptime = ctx.seconds_since(it.status.state.running.as_ref().and_then(|it| it.started_at));
@@ -147,9 +165,7 @@ fn connection<'a>(probe: &'a Value, field: &str) -> &'a Value {
 
 /// Diagnoses a probe of a port that the program has bound to the loopback address.
 fn loopback(ctx: Context<'_>, it: PodContainer<'_>, probe: &Value) -> Option<Diagnosis> {
-    let port = connection(probe, "port");
-    let named = || it.spec.ports.iter().find(|named| named.name == port.text());
-    let port = port.as_int().or_else(|| Some(named()?.container_port.into()))?;
+    let port = port_number(it, connection(probe, "port"))?;
     let host = ctx.cluster.topology().host(&it.pod.spec.node_name)?;
     // Looking for a listener starts the pod's interpreter, so it is done on a copy.
     let mut kubelet = ctx.cluster.kubelet(host)?.clone();
@@ -159,10 +175,12 @@ fn loopback(ctx: Context<'_>, it: PodContainer<'_>, probe: &Value) -> Option<Dia
 }
 
 /// Describes what a probe does: `GET :80/healthz`, `:5432` or its command.
-fn action(probe: &Value) -> String {
+fn action(it: PodContainer<'_>, probe: &Value) -> String {
     let port = |handler: &str| match probe.at(handler).at("port") {
         Value::Null => None,
-        port => Some(port.as_int().map_or_else(|| port.text().to_owned(), |it| it.to_string())),
+        port => {
+            Some(port_number(it, port).map_or_else(|| port.text().to_owned(), |it| it.to_string()))
+        }
     };
     if let Some(port) = port("httpGet") {
         return format!("GET :{port}{}", probe.at("httpGet").at("path").text());
@@ -173,4 +191,10 @@ fn action(probe: &Value) -> String {
     };
     let tcp = port("tcpSocket").map(|port| format!("TCP :{port}"));
     tcp.or_else(|| port("grpc").map(|port| format!("gRPC :{port}"))).unwrap_or_else(command)
+}
+
+/// Resolves a probe's port, which may be the name of one of the container's.
+fn port_number(it: PodContainer<'_>, port: &Value) -> Option<i64> {
+    let named = || it.spec.ports.iter().find(|named| named.name == port.text());
+    port.as_int().or_else(|| Some(named()?.container_port.into()))
 }

@@ -46,10 +46,23 @@ pub(crate) fn diagnose(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<D
     }
     let message = condition.message.split(" preemption:").next().unwrap_or_default();
     let message = message.trim_end_matches(" no new claims to deallocate,");
+    if let Some(found) = super::zones::required(ctx, object) {
+        return Some(found.evidence(message));
+    }
     let found = match REASONS.iter().find(|(part, _)| message.contains(part)) {
         Some(("Insufficient ", _)) => insufficient(ctx, object, message),
         Some(("PersistentVolume's node affinity", text)) => {
             ctx.diagnosis(text, &[]).fix(ctx.lang.advice_other_zone())
+        }
+        Some(("missing required label", text)) => {
+            let keys =
+                pod.spec.topology_spread_constraints.iter().map(|it| it.topology_key.as_str());
+            let labeled = |key: &&str| {
+                ctx.list(Resource::NODES, "")
+                    .filter(|it| it.meta().labels.contains_key(key))
+                    .count()
+            };
+            ctx.diagnosis(text, &[keys.min_by_key(labeled).unwrap_or_default()])
         }
         Some((_, text)) => ctx.diagnosis(text, &[]),
         None if message.contains("unbound immediate") => {

@@ -224,6 +224,6 @@ fn balancer(ctx: Context<'_>, object: &Object, service: &Service) -> Option<Diag
         None if ctx.last_event(object, &["EnsuringLoadBalancer"]).is_some() => {
             ctx.diagnosis(&texts::BALANCER_PENDING, &[])
         }
-        None => ctx.diagnosis(&texts::NO_BALANCER, &[]),
+        None => ctx.diagnosis(&texts::NO_BALANCER, &[]).remedy(super::needs::install_metallb(ctx)),
     })
 }

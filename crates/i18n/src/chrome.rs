@@ -6,6 +6,7 @@ use orrery_view::document::Imported;
 messages! {
     open_full = "Open full", "전체 보기";
     app_name = "Orrery", "Orrery";
+    show_workloads = "See your pods on the map", "맵에서 파드 보기";
     skip_to_map = "Skip to the cluster", "클러스터로 바로 가기";
     views = "Views", "보기";
     view_placement = "Placement", "파드 배치";
@@ -95,8 +96,15 @@ messages! {
         "예정된 이벤트가 없어 시간이 진행되지 않았습니다";
     keys_title = "Keyboard", "키보드 단축키";
     keys_switch = "Single-key shortcuts", "한 글자 단축키 사용";
-    keys_scope = "They work while the cluster or the timeline has focus.",
-        "클러스터나 타임라인에 포커스가 있을 때 동작합니다.";
+    keys_scope = "Stepping, K and ? work anywhere outside a text field. The others need the cluster or the timeline to have focus.",
+        "단계 이동과 K, ?는 입력란 밖이면 어디서나 동작합니다. 나머지는 클러스터나 타임라인에 포커스가 있어야 합니다.";
+    key_apply = "Apply the file, from the editor", "편집기에서 파일 적용";
+    skip_to_start = "Skip to the ways to start", "시작 방법으로 건너뛰기";
+    more_menu = "More", "더 보기";
+    menu_search = "Search", "검색";
+    compare_branches = "Compare", "비교";
+    copy_denied = "The browser blocked copying. Select the text and press Ctrl+C.",
+        "브라우저가 복사를 막았습니다. 텍스트를 선택하고 Ctrl+C를 누르세요.";
     key_play = "Play or pause", "재생, 일시 중지";
     key_step = "Step back or forward", "한 단계 뒤로, 앞으로";
     key_seek = "On the timeline: 1 s back or forward (Shift: 10 s)",

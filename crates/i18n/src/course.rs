@@ -21,7 +21,8 @@ messages! {
     learn_challenges_about = "A broken cluster and its symptom. The cause is yours to find.",
         "고장 난 클러스터와 증상만 주어집니다. 원인을 직접 찾아보세요.";
     learn_further = "Further reading", "더 읽을거리";
-    progress_note = "Progress stays in this browser.", "진도는 이 브라우저에만 저장됩니다.";
+    progress_note = "Progress stays in this browser, and Safari may delete it after a week without a visit. Save it to a file to keep it.",
+        "진도는 이 브라우저에만 저장되며, Safari는 일주일 동안 방문하지 않으면 지울 수 있습니다. 파일로 저장해 두세요.";
     progress_damaged = "The stored progress was damaged. It was set aside, and nothing is lost by \
          going on.",
         "저장된 진도가 손상되어 따로 보관했습니다. 계속 진행해도 덮어쓰지 않습니다.";
@@ -32,7 +33,7 @@ messages! {
     exam = "Timed exam", "모의 시험";
     exam_rules = "12 challenges in 60 minutes, in any order, without hints. The result names the \
          lessons to take again.",
-        "챌린지 12개를 힌트 없이 60분 안에 원하는 순서로 풉니다. 결과에 다시 볼 레슨이 나옵니다.";
+        "챌린지 12개를 힌트 없이 60분 안에 원하는 순서로 풉니다. 결과 화면에서 복습할 레슨을 알려 줍니다.";
     exam_start = "Start the exam", "시험 시작";
     exam_finish = "Finish the exam", "시험 종료";
     exam_review = "Take these lessons again:", "다시 볼 레슨:";
@@ -56,7 +57,12 @@ messages! {
         "레슨은 예시 풀이에서 이어집니다. 직접 푼 내용은 분기로 남아 있습니다.";
     player_next_challenge = "Next challenge", "다음 챌린지";
     player_next_lesson = "Next lesson", "다음 레슨";
-    player_keep = "Keep playing with this cluster", "이 클러스터로 계속 실험하기";
+    player_keep = "Keep playing", "계속 실험하기";
+    player_output = "Show the terminal", "터미널 보기";
+    player_end = "End of the lesson", "레슨 끝";
+    player_more = "More lessons", "다른 레슨 보기";
+    player_moving = "Replaying the cluster…", "클러스터를 재현하는 중…";
+    player_clock = "The cluster’s time", "클러스터 시간";
     player_failed = "This lesson has an error in line", "레슨에 오류가 있습니다. 줄";
     player_run = "Run in the terminal", "터미널에서 실행";
     make_lesson = "Make a lesson from this", "이 작업으로 레슨 만들기";

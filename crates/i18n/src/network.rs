@@ -32,6 +32,12 @@ messages! {
 }
 
 phrases! {
+    /// An Ingress and its address, which may be empty.
+    ingress_at(name: &str, address: &str) =
+        format!("Ingress {name}: {}", if address.is_empty() { "no address" } else { address }),
+        format!("인그레스 {name}: {}", if address.is_empty() { "주소 없음" } else { address });
+    /// The age of a request.
+    seconds_ago(seconds: u64) = format!("{seconds} s ago"), format!("{seconds}초 전");
     /// The button that sends test requests to a Service.
     send_requests(count: u32) = format!("Send {count} requests"), format!("요청 {count}개 보내기");
     /// The number of requests that a pod received.

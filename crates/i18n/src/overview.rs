@@ -20,6 +20,8 @@ messages! {
     no_match = "No node or pod has that name.", "일치하는 노드나 파드가 없습니다.";
     more_matches = "There are more. Type more of the name.", "결과가 더 있습니다. 이름을 더 입력하세요.";
     more_workloads = "More workloads are not listed", "목록에 없는 워크로드가 더 있습니다";
+    cell_height_hint = "Each cell is a node, filled by its number of pods",
+        "칸 하나가 노드 한 대이고, 파드 수만큼 채워집니다";
     pods_pending = "Pending", "Pending";
     in_scheduling_queue = "not tried yet", "스케줄링 시도 전";
     nodes_evicted = "NotReady, pods evicted", "NotReady, 파드 축출됨";
@@ -46,6 +48,9 @@ messages! {
 }
 
 phrases! {
+    nodes_in_state(nodes: u32, state: &str) =
+        format!("{} {} {state}", grouped(nodes), if nodes == 1 { "node" } else { "nodes" }),
+        format!("노드 {}대 {state}", grouped(nodes));
     nodes_and_pods(nodes: u32, pods: u32) =
         format!("{} nodes · {}", grouped(nodes), pods_en(pods)),
         format!("노드 {}대 · 파드 {}개", grouped(nodes), grouped(pods));

@@ -10,7 +10,7 @@ messages! {
     editor_label = "Manifest", "매니페스트";
     apply = "Apply", "적용";
     not_checked_yet = "Not checked yet", "검사 대기 중";
-    no_problems = "No errors", "오류 없음";
+    no_problems = "The YAML is valid", "YAML 형식이 올바릅니다";
     problems = "Errors and warnings", "오류와 경고";
     severity_error = "error", "오류";
     severity_warning = "warning", "경고";
@@ -20,7 +20,8 @@ messages! {
     terminal_output = "Terminal output", "터미널 출력";
     terminal_input = "Command", "명령";
     terminal_hint_etcd = "Try etcdctl member list", "예: etcdctl member list";
-    terminal_hint = "Try kubectl get pods -o wide", "예: kubectl get pods -o wide";
+    terminal_hint = "Try kubectl get pods", "예: kubectl get pods";
+    editor_placeholder = "Paste your YAML here, then press Apply.", "여기에 YAML을 붙여 넣고 ‘적용’을 누르세요.";
     terminal_logged_in = "type exit to log out", "로그아웃하려면 exit";
     terminal_in_container = "container shell; type exit to leave", "컨테이너 셸, 종료하려면 exit";
     terminal_reads = "Ctrl+D ends the input", "입력을 끝내려면 Ctrl+D";
@@ -62,7 +63,7 @@ messages! {
     queues_empty = "All queues are empty", "대기 중인 항목 없음";
     recent_activity = "Recent activity", "최근 작업";
     led_to_this = "What led to this", "이렇게 된 과정";
-    how_it_came_in = "From request to storage", "요청이 저장되기까지";
+    how_it_came_in = "The request that created it", "생성 요청이 저장되기까지";
     passed_unchanged = "passed", "통과";
     stage_authentication = "Authentication", "인증";
     stage_audit = "Audit", "감사";
@@ -146,5 +147,19 @@ impl Lang {
             other => return other,
         };
         texts[self as usize]
+    }
+}
+
+impl super::Lang {
+    /// Translates the status of a process.
+    pub fn process_status(self, status: &str) -> &str {
+        match (self, status) {
+            (Self::Ko, "Running") => "실행 중",
+            (Self::Ko, "Starting") => "시작 중",
+            (Self::Ko, "Stopped") => "중지됨",
+            (Self::Ko, "Failed") => "실패",
+            (Self::Ko, "Unknown") => "알 수 없음",
+            _ => status,
+        }
     }
 }

@@ -2,14 +2,26 @@
 
 use super::{counted, messages, phrases};
 use orrery_view::raft::{MemberAction, MessageAction, SafetyInvariant, StabilityWarning};
+use orrery_view::story::WriteStage;
 
 messages! {
     view_raft = "Raft", "Raft";
     raft_ring = "Members and their messages", "멤버와 메시지";
     raft_logs = "Logs", "로그";
-    raft_logs_hint = "dashed: in memory; blue: on disk; plain: applied; green edge: commit index",
-        "점선: 메모리에만 있음, 파란 테두리: 디스크에 저장됨, 일반 테두리: 적용됨, 초록 선: 커밋 \
-         인덱스";
+    raft_logs_hint = "fill: term; border: dashed in memory, blue on disk, plain applied; thick bar: commit index",
+        "색: 임기, 점선: 메모리에만 있음, 파란 테두리: 디스크에 저장됨, 일반 테두리: 적용됨, 굵은 선: 여기까지 커밋됨";
+    raft_write = "Write a value", "값 쓰기";
+    raft_crash_leader = "Crash the leader", "리더 크래시";
+    raft_split_hint = "Splits the network, with the leader on the smaller side. Five members split 2 against 3.",
+        "리더가 소수 쪽에 남도록 네트워크를 나눕니다. 멤버가 5개이면 2 대 3으로 나뉩니다.";
+    raft_split_label = "Split the network", "네트워크 분할";
+    raft_next = "Next step", "다음 단계";
+    raft_members = "Members", "멤버";
+    raft_stages = "Stages of a write", "쓰기 단계";
+    raft_guide = "Press Next step to follow the messages one by one. Write a value or break something, then step on.",
+        "‘다음 단계’를 눌러 메시지를 하나씩 따라가세요. 값을 쓰거나 장애를 일으킨 뒤에도 한 단계씩 볼 수 있습니다.";
+    raft_only_heartbeats = "Only heartbeats follow. Write a value, or turn off Skip heartbeats.",
+        "앞으로는 하트비트뿐입니다. 값을 쓰거나 ‘하트비트 건너뛰기’를 끄세요.";
     raft_lessons = "Lessons", "레슨";
     raft_always = "Safety invariants", "안전성 불변 조건";
     raft_never = "Violated: this is a bug in Orrery", "위반되었습니다. Orrery의 버그입니다.";
@@ -19,7 +31,7 @@ messages! {
     raft_leader_knows_hint =
         "The leader’s view of this member: last replicated index / next index to send",
         "리더가 파악한 이 멤버의 상태(복제된 마지막 인덱스 / 다음에 보낼 인덱스)";
-    raft_stopped = "stopped", "중지됨";
+    raft_stopped = "down", "다운";
     raft_storing = "persisting", "저장 중";
     raft_applying = "applying", "적용 중";
     raft_timers = "Timers", "타이머";
@@ -47,7 +59,7 @@ messages! {
     raft_groups = "Can reach", "통신할 수 있는 멤버";
     raft_apart = "No other members", "다른 멤버 없음";
     raft_isolate = "No members or clients", "멤버와 클라이언트 모두 없음";
-    raft_one_way = "Block one direction", "한 방향만 차단";
+    raft_one_way = "Single links", "개별 링크";
     raft_message = "Fields", "필드";
     raft_deliver = "Deliver now", "즉시 전달";
     raft_hold = "Hold", "보류";
@@ -70,12 +82,15 @@ messages! {
     raft_wipe = "Wipe its data directory", "데이터 디렉터리 삭제";
     raft_learner = "learner", "러너";
     raft_actions = "Actions", "작업";
-    raft_pick = "Pause, then click a message or a member to see its actions.",
-        "시간을 멈춘 뒤 메시지나 멤버를 누르면 할 수 있는 작업이 나옵니다.";
-    raft_heal = "Clear all faults", "모두 복구";
+    raft_pick = "Select a member or a paused message for more actions.",
+        "멤버나 멈춰 있는 메시지를 선택하면 다른 작업이 나옵니다.";
+    raft_heal = "Repair everything", "모두 복구";
 }
 
 phrases! {
+    /// The button that unfolds the entries up to index `last`.
+    raft_startup(last: u64) =
+        format!("Start-up entries 1–{last}"), format!("시작할 때 생긴 항목 1–{last}");
     /// The member count and quorum size.
     raft_summary(members: usize, quorum: usize) =
         format!("{}, quorum {quorum}", counted(members as u64, "member")),
@@ -138,6 +153,45 @@ phrases! {
 }
 
 impl super::Lang {
+    /// Returns the name of a stage of a write.
+    pub const fn write_stage(self, stage: WriteStage) -> &'static str {
+        let texts = match stage {
+            WriteStage::Proposal => ["Proposal", "제안"],
+            WriteStage::Append => ["Append", "복제"],
+            WriteStage::Disk => ["Disk", "디스크"],
+            WriteStage::Majority => ["Majority", "과반"],
+            WriteStage::Commit => ["Commit", "커밋"],
+            WriteStage::Apply => ["Apply", "적용"],
+            WriteStage::Response => ["Response", "응답"],
+        };
+        texts[self as usize]
+    }
+
+    /// Translates the short label of a Raft message. A number that remains is a log index.
+    pub fn raft_label(self, label: &str) -> String {
+        let (name, rest) = label.split_once(' ').unwrap_or((label, ""));
+        let texts = match (name, rest) {
+            ("heartbeat", "") => ["heartbeat", "하트비트"],
+            ("heartbeat", _) => ["heartbeat ok", "하트비트 응답"],
+            ("pre-vote?", _) => ["PreVote?", "PreVote 요청"],
+            ("pre-yes", _) => ["PreVote: yes", "PreVote 찬성"],
+            ("pre-no", _) => ["PreVote: no", "PreVote 반대"],
+            ("vote?", _) => ["vote?", "투표 요청"],
+            ("yes", _) => ["vote: yes", "찬성"],
+            ("no", _) => ["vote: no", "반대"],
+            ("append", _) => ["append #$", "복제 #$"],
+            ("commit", _) => ["commit index", "커밋 알림"],
+            ("ok", _) => ["has #$", "#$ 저장됨"],
+            ("reject", _) => ["lacks #$", "#$ 없음"],
+            ("propose", _) => ["proposal", "제안"],
+            ("snapshot", _) => ["snapshot", "스냅샷"],
+            ("read", "index?") => ["read index?", "읽기 확인"],
+            ("read", _) => ["read #$", "읽기 #$"],
+            _ => return label.to_owned(),
+        };
+        texts[self as usize].replace('$', rest)
+    }
+
     /// Returns the statement of a safety invariant.
     pub const fn invariant(self, invariant: SafetyInvariant) -> &'static str {
         let texts = match invariant {

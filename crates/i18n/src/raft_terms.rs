@@ -133,6 +133,24 @@ pub const fn meaning(meaning: Meaning) -> Texts {
     }
 }
 
+/// Returns the explanation of a log line about a PreVote, which etcd words like a vote.
+pub const fn pre_vote_meaning(category: Meaning) -> Texts {
+    match category {
+        Meaning::Asked => ["It sent a PreVote request.", "PreVote 요청을 보냈습니다."],
+        Meaning::GotVote => ["The PreVote was granted.", "PreVote 찬성을 받았습니다."],
+        Meaning::WasRefused => ["The PreVote was rejected.", "PreVote가 거절되었습니다."],
+        Meaning::Counted => [
+            "It tallies the PreVote; a majority lets it campaign.",
+            "PreVote를 집계합니다. 과반이면 후보가 됩니다.",
+        ],
+        Meaning::GaveVote => [
+            "It granted the PreVote, which is not a vote yet.",
+            "PreVote에 찬성했습니다. 아직 실제 투표는 아닙니다.",
+        ],
+        other => meaning(other),
+    }
+}
+
 /// Returns the explanation of a message field.
 pub const fn message_field(field: MessageField) -> Texts {
     match field {

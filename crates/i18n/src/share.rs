@@ -44,14 +44,14 @@ phrases! {
             count(files, "file")
         ),
         format!(
-            "{letters}자입니다. 여기서 한 일이 모두 들어 있습니다(명령 {}, 파일 {}).",
+            "링크 길이는 {letters}자입니다. 여기서 한 일이 모두 들어 있습니다(명령 {}, 파일 {}).",
             korean_count(commands),
             korean_count(files)
         );
     /// The warning that the link may be truncated.
     share_long(letters: usize) =
         format!("{letters} characters: chat apps may truncate it."),
-        format!("{letters}자입니다. 메신저에서 잘릴 수 있습니다.");
+        format!("링크 길이는 {letters}자입니다. 메신저에서 잘릴 수 있습니다.");
 }
 
 fn count(number: usize, noun: &str) -> String {

@@ -64,6 +64,9 @@ messages! {
 }
 
 phrases! {
+    /// The caption while nothing happens.
+    ready_pods(ready: u32, all: u32) =
+        format!("Ready pods: {ready} of {all}"), format!("파드 {all}개 중 {ready}개 준비됨");
     /// The accessible name of a pod.
     pod_name(name: &str, status: &str, owner: &str) =
         format!("Pod {name}, {status}, owned by {owner}"),

@@ -1,6 +1,5 @@
 //! Messages for the time bar: playback controls, lanes, branches and speed.
 
-use super::josa::Josa;
 use super::{counted, messages, phrases};
 
 messages! {
@@ -21,8 +20,8 @@ messages! {
     step_tick = "tick", "틱";
     step_tick_hint = "One Raft tick of an etcd member", "etcd 멤버의 Raft 틱 1회";
     step_phase = "phase", "페이즈";
-    step_phase_hint = "One phase of a member (persist, send, apply), without heartbeats",
-        "멤버의 처리 페이즈 1개(저장, 전송, 적용), 하트비트 제외";
+    step_phase_hint = "One change of a member’s log or role: append, persist, commit or apply",
+        "멤버의 로그나 역할 변화 1개(추가, 저장, 커밋, 적용)";
     step_term = "term", "임기";
     step_term_hint = "The next change of a member's role or term", "멤버의 역할이나 임기가 바뀔 때까지";
     step_message_hint = "One message delivered, or one timer", "메시지 전달 1회 또는 타이머 만료 1회";
@@ -46,7 +45,7 @@ messages! {
         "로그 항목 1개가 커밋되고 적용될 때까지";
     lane_events = "Events", "이벤트";
     timeline = "Timeline", "타임라인";
-    electing = "electing", "리더 선출 중";
+    electing = "no leader", "리더 없음";
     old_future = "previous branch", "이전 브랜치";
     branch = "Branch", "브랜치";
     branch_main = "Original history", "원래 이력";
@@ -86,13 +85,13 @@ phrases! {
         format!("{} before now", counted(events, "event")),
         format!("현재보다 이벤트 {events}개 전");
     /// The speed actually reached.
-    speed_reached(speed: &str) = format!("actual {speed}"), format!("실제 {speed}");
+    speed_reached(speed: &str) = format!("this device reaches {speed}"), format!("이 기기에서는 {speed}");
     /// The progress of a long seek.
     seeking(percent: u8) = format!("Seeking, {percent} %"), format!("이동 중, {percent} %");
     /// A term and its leader.
     term_of(term: u64, leader: &str) =
-        format!("term {term}, leader {leader}"),
-        format!("임기 {term}, 리더 {leader}");
+        format!("etcd term {term}, leader {leader}"),
+        format!("etcd 임기 {term}, 리더 {leader}");
     /// The ready and desired pod counts.
     ready_of(ready: u32, wanted: u32) =
         format!("{ready} of {} ready", counted(wanted.into(), "pod")),
@@ -100,6 +99,6 @@ phrases! {
     branch_number(number: u32) = format!("Branch {number}"), format!("브랜치 {number}");
     /// The toast for a new branch.
     branch_started(name: &str) =
-        format!("You changed the past, so {name} starts here. The old history is kept."),
-        format!("과거를 변경해 {} 시작되었습니다. 기존 이력은 그대로 남습니다.", Josa::Subject.join(name));
+        format!("You changed the past, so branch “{name}” starts here. The old history is kept."),
+        format!("과거를 변경해 ‘{name}’ 브랜치가 시작되었습니다. 기존 이력은 그대로 남습니다.");
 }

@@ -1,7 +1,8 @@
 //! Builds what the page shows of the player.
 
 use super::Player;
-use orrery_scenario::{ANSWER, CheckResult, Condition, Reading};
+use orrery_cluster::Command;
+use orrery_scenario::{ANSWER, Action, CheckResult, Condition, Reading};
 use orrery_view::flight::StepView;
 use orrery_view::player::{CheckView, Phase, PlayerStep, PlayerView, Prediction, StepTexts};
 use orrery_view::subject::Subject;
@@ -65,12 +66,23 @@ impl Player {
             phase,
             texts: [0, 1].map(|language| self.texts(language)),
             shows: shows.filter(|show| !show.contains('/')).map(Into::into).collect(),
+            has_commands: self.has_commands(),
             prediction,
             checks: checks.collect(),
             hints_left: step.words[0].exercise.hints.len().saturating_sub(record.hints),
             outcome: record.outcome,
             error: record.error.clone(),
         }
+    }
+
+    /// Returns whether the step, or the one that its question follows, uses the terminal.
+    fn has_commands(&self) -> bool {
+        let first = self.current.saturating_sub((self.phase() == Phase::Predicting).into());
+        let line = |at: usize| self.script.beats.get(at).map_or(usize::MAX, |it| it.line);
+        let lines = line(first)..line(first + 1);
+        let mut actions = self.script.steps.iter().filter(|it| lines.contains(&it.line));
+        actions.any(|it| matches!(it.action, Action::Run { .. } | Action::Do(Command::Type { .. })))
+            || self.step().show.iter().any(|it| it == "terminal")
     }
 
     fn texts(&self, language: usize) -> StepTexts {

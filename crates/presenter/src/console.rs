@@ -20,6 +20,15 @@ use super::names::object_id;
 
 /// Maximum lines emitted per frame: a full screen at once would block the page for half a second.
 const LINES_PER_FRAME: usize = 50;
+/// The beginnings of the lines that kubectl writes to standard error while it succeeds.
+const NOT_ERRORS: [&str; 6] = [
+    "evicting pod",
+    "Warning: ",
+    "No resources found",
+    "Defaulted container",
+    "If you don't see",
+    "All commands and output",
+];
 
 /// Tracks how much of the screen has been read and emitted.
 #[derive(Default)]
@@ -192,6 +201,9 @@ fn line_view<'a>(
         // Input to another shell or program keeps that program's prompt.
         Stream::Typed => LineKind::Output,
         Stream::Out => LineKind::Output,
+        Stream::Err if NOT_ERRORS.iter().any(|it| line.text.as_str().starts_with(it)) => {
+            LineKind::Output
+        }
         Stream::Err => LineKind::Error,
     };
     let text = line.text.as_str();

@@ -29,6 +29,8 @@ pub(crate) struct Derived {
     pub speculative: Option<Box<Session>>,
     /// The first record of the displayed step; `None` if no step is displayed.
     pub step_from: Option<RecordId>,
+    /// Whether the user went to this very event, so that the caption describes even a routine one.
+    pub is_at_event: bool,
     pub branches: usize,
     pub walkthrough: WalkthroughState,
     /// The lesson with predictions or tasks that is being taken.

@@ -1,12 +1,15 @@
 //! The view changes of one frame: which views are updated, and in which order.
 
 use orrery_protocol::host::Change;
-use orrery_view::clock::{Speed, StepSize};
+use orrery_view::clock::{SeekTo, Speed, StepSize};
 use orrery_view::flight::StepView;
+use orrery_view::picture::PictureChange;
+use orrery_widgets::intent::Intent;
 
 use super::presenter::{Presenter, UpdateSlot};
+use super::raft_steps::{self, RaftStep};
 use super::work::Work;
-use super::{flights, history, steps};
+use super::{branches, flights, steps};
 
 /// Number of frames between updates of message positions, on frames that no `UpdateSlot` uses. The
 /// page animates messages in between.
@@ -50,7 +53,7 @@ impl Presenter {
         }
         if self.derived.branches != self.session.branches().len() {
             self.derived.branches = self.session.branches().len();
-            self.out.push(Change::Branches(history::branches(&self.session)));
+            self.out.push(Change::Branches(branches::all(&self.session)));
         }
         self.emit_sandbox();
         self.emit_network();
@@ -71,6 +74,11 @@ impl Presenter {
             true => self.throttle.take_all(),
             false => self.throttle.take_batch(),
         };
+        let is_status =
+            |it: &PictureChange| matches!(it, PictureChange::Object(_) | PictureChange::Worker(_));
+        if self.pictures.loads().is_none() && update.iter().any(is_status) {
+            self.panels.forget_diagnoses();
+        }
         self.out.extend(update.into_iter().map(Change::Picture));
     }
 
@@ -81,7 +89,35 @@ impl Presenter {
         }
     }
 
+    /// Notes whether an intent goes to one event, or merely lets time pass.
+    pub(super) fn follow_caption(&mut self, intent: &Intent) {
+        match intent {
+            Intent::Step { .. } | Intent::Seek(SeekTo::Position(_)) => {
+                self.derived.is_at_event = true
+            }
+            Intent::Play | Intent::Seek(_) | Intent::SkipAhead(_) => {
+                self.derived.is_at_event = false
+            }
+            _ => self.derived.is_at_event &= !intent.is_command(),
+        }
+    }
+
     fn step_view(&self) -> StepView {
+        let mut step = self.last_step();
+        if !self.sandbox.open || self.work == Work::Boot {
+            return step;
+        }
+        // Explaining an event replays it, which takes a large cluster too long.
+        let explained = match self.work {
+            Work::Idle if step.deed.is_some() && self.pictures.loads().is_some() => None,
+            Work::Idle if step != StepView::default() => raft_steps::explain_last(&self.session),
+            _ => Some(raft_steps::leadership(self.session.cluster())),
+        };
+        step.deed = explained.map(RaftStep::into_event).or(step.deed);
+        step
+    }
+
+    fn last_step(&self) -> StepView {
         let (session, records) = (&self.session, self.session.timeline());
         match (self.derived.step_from, self.work) {
             (None, Work::Idle) if self.derived.player.is_some() && !self.sandbox.open => self
@@ -98,6 +134,9 @@ impl Presenter {
             // The last boot event is not a step that the user took.
             (None, Work::Idle) if session.is_at_head() && session.commands().is_empty() => {
                 StepView::default()
+            }
+            (None, _) if !self.derived.is_at_event && !self.sandbox.open => {
+                steps::latest(records, session.cluster())
             }
             (None, _) => steps::last(records, session.cluster()),
         }

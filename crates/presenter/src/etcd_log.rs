@@ -47,7 +47,10 @@ fn since(from: RecordId, cluster: &Cluster, records: &Records) -> Vec<RaftLogLin
     let line_view = |(at, line): (u8, &std::sync::Arc<etcd::raft::Line>)| RaftLogLine {
         who: cluster.topology().name(cluster.topology().master(at)).clone(),
         line: line.to_smolstr(),
-        meaning: meaning(&line.sentence).map(raft_terms::meaning),
+        meaning: meaning(&line.sentence).map(|it| match line.to_smolstr().contains("MsgPreVote") {
+            true => raft_terms::pre_vote_meaning(it),
+            false => raft_terms::meaning(it),
+        }),
     };
     lines.take(LINES_MAX).map(line_view).collect()
 }

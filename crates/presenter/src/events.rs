@@ -6,8 +6,7 @@
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
 use orrery_cluster::{
-    Cluster, Command, Component, MemberAction, Origin, PayloadSummary, Record, StoreVerb, Topology,
-    Writer,
+    Cluster, Component, Origin, PayloadSummary, Record, StoreVerb, Topology, Writer,
 };
 use orrery_controllers as controllers;
 use orrery_etcd as etcd;
@@ -19,10 +18,11 @@ use orrery_scheduler as scheduler;
 use orrery_scheduler::explain::{Decided, Decision};
 use orrery_sim::Address;
 use orrery_timeline::{self as timeline, Payload, Timeline};
-use orrery_view::story::{ActivityEvent, Actor, Fault};
+use orrery_view::story::{ActivityEvent, Actor};
 use orrery_view::stream::RecordKind;
 use orrery_view::subject::{Location, ObjectId, Part, Subject};
 
+use super::command_events::command_event;
 use super::names::{
     address_location, component_location, hop_location, id_from_store_key, object_id, subject,
 };
@@ -246,52 +246,6 @@ pub(crate) fn decision_event(decision: &Decision) -> ActivityEvent {
     }
 }
 
-/// Returns the event for a user command.
-pub(crate) fn command_event(command: &Command, topology: &Topology) -> ActivityEvent {
-    let name = |host: &str| SmolStr::from(host);
-    match command {
-        Command::Type { line } => match line.strip_prefix("kubectl apply -f ") {
-            Some(file) if !file.contains(' ') => ActivityEvent::Applied(file.into()),
-            _ => ActivityEvent::Ran(line.into()),
-        },
-        Command::Write { name, .. } => ActivityEvent::Wrote(name.into()),
-        Command::Interrupt => ActivityEvent::Ran("^C".into()),
-        Command::PowerOff { host } => ActivityEvent::Fault(Fault::StopHost(name(host))),
-        Command::PowerOn { host } => ActivityEvent::Fault(Fault::StartHost(name(host))),
-        Command::Stop { component } => {
-            ActivityEvent::Fault(Fault::StopPart(component_location(*component, topology)))
-        }
-        Command::Start { component } => {
-            ActivityEvent::Fault(Fault::StartPart(component_location(*component, topology)))
-        }
-        Command::Cut { a, b } => ActivityEvent::Fault(Fault::CutLink(name(a), name(b))),
-        Command::Mend { a, b } => ActivityEvent::Fault(Fault::HealLink(name(a), name(b))),
-        Command::Isolate { host } => ActivityEvent::Fault(Fault::Isolate(name(host))),
-        Command::MendAll => ActivityEvent::Fault(Fault::HealAll),
-        Command::Member { host, deed: MemberAction::CrashStop } => {
-            ActivityEvent::Fault(Fault::StopPart(Location::part(host, Part::Etcd)))
-        }
-        // The name of a drill would give a challenge's fault away.
-        Command::Drill { deed: orrery_cluster::DrillAction::Named(_) } => {
-            ActivityEvent::Ran("drill".into())
-        }
-        Command::Finish { .. }
-        | Command::Drill { .. }
-        | Command::CutOneWay { .. }
-        | Command::Worsen { .. }
-        | Command::Partition { .. }
-        | Command::Member { .. }
-        | Command::Timers { .. }
-        | Command::Tune { .. }
-        | Command::Restore { .. }
-        | Command::Message { .. }
-        | Command::Http { .. }
-        | Command::Input { .. }
-        | Command::Download { .. }
-        | Command::HangUp { .. } => ActivityEvent::Ran(command.to_smolstr()),
-    }
-}
-
 /// Returns a label of about a dozen characters for a message.
 pub(crate) fn label(content: &PayloadSummary) -> SmolStr {
     let literal = |verb: &'static str| SmolStr::new_static(verb);
@@ -373,7 +327,7 @@ fn raft_label(kind: MessageType, index: u64, entries: u32, reject: bool, term: u
         MsgVote => format_smolstr!("vote? {term}"),
         MsgVoteResp => format_smolstr!("{verdict} {term}"),
         MsgPreVote => format_smolstr!("pre-vote? {term}"),
-        MsgPreVoteResp => format_smolstr!("{verdict} {term}"),
+        MsgPreVoteResp => format_smolstr!("pre-{verdict} {term}"),
         MsgProp => "propose".into(),
         MsgReadIndex => "read index?".into(),
         MsgReadIndexResp => format_smolstr!("read {index}"),

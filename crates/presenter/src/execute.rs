@@ -7,6 +7,7 @@ use orrery_protocol::host::{Change, Notice};
 use orrery_view::clock;
 
 use super::presenter::Presenter;
+use super::raft_steps::is_write;
 use super::work::Work;
 
 impl Presenter {
@@ -37,7 +38,15 @@ impl Presenter {
     }
 
     pub(super) fn send_to_terminal(&mut self, command: Command) {
+        // The Raft view is where a write is stepped through, so it stays paused at the proposal.
+        let is_stepped = self.sandbox.open
+            && self.derived.player.is_none()
+            && matches!(&command, Command::Type { line } if is_write(line));
         self.execute(command);
         self.work.line_typed(self.session.cluster());
+        self.derived.step_from = None;
+        if let (true, Work::Line(until)) = (is_stepped, self.work) {
+            self.work = Work::Proposal(until);
+        }
     }
 }

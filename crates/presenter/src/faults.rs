@@ -2,7 +2,7 @@
 
 use smol_str::SmolStr;
 
-use orrery_cluster::{self as cluster, Command, DrillAction, Machine};
+use orrery_cluster::{self as cluster, Command, Component, DrillAction, Machine};
 use orrery_sim::{HostId, VecSet};
 use orrery_view::node::ComponentState;
 use orrery_view::story::Fault;
@@ -96,7 +96,13 @@ impl Presenter {
         }
         targets.extend(off.iter().map(|host| topology.name(*host).to_string()));
         let on = targets.into_iter().map(|host| Command::PowerOn { host });
-        let stopped = cluster.stopped().map(|component| Command::Start { component });
+        // A spare machine's etcd has never been a member.
+        let slots = super::raft::member_slots(cluster);
+        let is_spare = |it: &Component| matches!(it, Component::Etcd(at) if *at >= slots);
+        let stopped = cluster
+            .stopped()
+            .filter(|it| !is_spare(it))
+            .map(|component| Command::Start { component });
         let held = cluster
             .held()
             .map(|(number, _)| Command::Message { number, deed: cluster::MessageAction::Deliver });

@@ -44,6 +44,17 @@ impl Presenter {
         self.notify_if_paused();
     }
 
+    /// Runs a command line that reads these manifests of the library.
+    pub(super) fn install(&mut self, examples: &[SmolStr], line: String) {
+        for name in examples {
+            if let Some(file) = self.library.named(name) {
+                self.save_file(file.name, file.text);
+            }
+        }
+        self.run_line(line);
+        self.notify_if_paused();
+    }
+
     /// Writes a file for the terminal, unless it is unchanged or needs an explicit save.
     pub(super) fn save_file(&mut self, file: SmolStr, text: String) {
         let commands = self.session.done().iter().rev();

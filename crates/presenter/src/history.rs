@@ -5,8 +5,6 @@
 
 use std::sync::Arc;
 
-use smol_str::SmolStr;
-
 use orrery_api::Uid;
 use orrery_cluster::{BranchId, Command, Component, Record, Session, steady};
 use orrery_controllers as controllers;
@@ -17,10 +15,10 @@ use orrery_scheduler as scheduler;
 use orrery_scheduler::explain::Decided;
 use orrery_sim::{Duration, RecordId, VecMap};
 use orrery_timeline as timeline;
-use orrery_view::clock::{self, BranchView};
 use orrery_view::lanes::{LanesView, Marker, MarkerKind, ReadyPoint, TermBand};
 use orrery_view::story::ActivityEvent;
 
+use super::command_events::command_event;
 use super::events;
 use super::names::instant;
 use super::picture::{PictureTracker, is_large};
@@ -42,6 +40,8 @@ struct BranchSummary {
     /// All scheduling decisions (and, in `controller_actions`, controller log lines), oldest first.
     all_decisions: Vec<RecordId>,
     controller_actions: Vec<RecordId>,
+    /// The user's commands, oldest first.
+    commands: Vec<RecordId>,
     /// Each component's starts, stops, role changes and leadership changes.
     transitions: VecMap<Component, Vec<RecordId>>,
     /// The results of steady traffic, at the furthest event position that was displayed.
@@ -67,6 +67,9 @@ impl History {
             }
             if let Record::Controllers(_, controllers::Record::Line(_)) = &record.payload {
                 lanes.controller_actions.push(id);
+            }
+            if let Record::Command(_) = &record.payload {
+                lanes.commands.push(id);
             }
             if let Some(component) = transitioned_component(&record.payload) {
                 lanes.transitions.entry(component).or_default().push(id);
@@ -122,6 +125,11 @@ impl History {
         transitions[end.saturating_sub(RECENT_MAX)..end].to_vec()
     }
 
+    /// Returns the records of the active branch's commands, oldest first.
+    pub(crate) fn commands(&self, session: &Session) -> &[RecordId] {
+        self.branches.get(&session.active()).map_or(&[], |lanes| &lanes.commands)
+    }
+
     /// Returns the lanes of the active branch.
     pub(crate) fn view(&mut self, session: &Session) -> Arc<LanesView> {
         let ghost = session.branches()[session.active()].parent().map(|(parent, from)| {
@@ -160,6 +168,13 @@ fn is_crowded(session: &Session, last: Duration, at: Duration) -> bool {
     at.saturating_sub(last) < (at / 1500).max(LANE_GAP_MIN) && is_large(session.cluster())
 }
 
+/// Ends the last band of the terms, if it names `host` as the leader.
+fn end_leadership(lanes: &mut LanesView, host: &str, at: Duration) {
+    if let Some(band) = lanes.terms.last().filter(|band| band.leader.as_deref() == Some(host)) {
+        lanes.terms.push(TermBand { from: at, term: band.term, leader: None });
+    }
+}
+
 /// Adds one record to the lanes.
 fn add_record(
     lanes: &mut LanesView,
@@ -176,13 +191,19 @@ fn add_record(
     match &record.payload {
         Record::Command(command) => {
             if let Some(kind) = command_kind(command) {
-                mark(kind, events::command_event(command, topology));
+                mark(kind, command_event(command, topology));
             }
         }
         Record::Etcd(_, etcd::Record::Role { role: Role::PreCandidate, .. }) => {
             lanes.elections.push(at);
         }
-        Record::Stopped(Component::Etcd(_)) => lanes.upheavals.push(at),
+        Record::Stopped(Component::Etcd(member)) => {
+            lanes.upheavals.push(at);
+            end_leadership(lanes, topology.name(topology.master(*member)), at);
+        }
+        Record::Etcd(member, etcd::Record::Role { role: Role::Follower, .. }) => {
+            end_leadership(lanes, topology.name(topology.master(*member)), at);
+        }
         Record::Etcd(_, etcd::Record::Said(line))
             if matches!(line.sentence, Sentence::Store(Store::Restored { .. })) =>
         {
@@ -244,23 +265,4 @@ fn command_kind(command: &Command) -> Option<MarkerKind> {
         Command::Type { .. } => Some(MarkerKind::Command),
         _ => Some(MarkerKind::Fault),
     }
-}
-
-pub(crate) fn branches(session: &Session) -> Vec<BranchView> {
-    let numbered = session.branches().iter().zip(0..);
-    let view = |(branch, number): (&orrery_cluster::Branch, u32)| BranchView {
-        id: clock::BranchId(number),
-        name: branch_name(branch),
-        from: branch
-            .parent()
-            .map_or(Duration::ZERO, |(_, from)| instant(session.cluster(), from.time)),
-    };
-    numbered.map(view).collect()
-}
-
-/// Names a branch after its first own command, ignoring file writes.
-fn branch_name(branch: &orrery_cluster::Branch) -> SmolStr {
-    let commands = branch.own_commands().iter();
-    let mut named = commands.filter(|issued| !matches!(*issued.command, Command::Write { .. }));
-    named.next().map_or_else(SmolStr::default, |issued| issued.command.to_string().into())
 }

@@ -1,6 +1,6 @@
 //! Lessons: the narrated steps of a script, each tied to a moment in the session.
 
-use orrery_cluster::{Branch, BranchId, Session, Style};
+use orrery_cluster::{Branch, BranchId, Command, Session, Style};
 use orrery_scenario::{self as scenario, LessonStep, Script, ScriptRunner};
 use orrery_view::clock;
 use orrery_view::clock::SeekTo;
@@ -44,7 +44,12 @@ impl Lesson {
         let narrated =
             self.steps.iter().filter_map(|lesson_step| Some((lesson_step, lesson_step.at?)));
         let steps = narrated.enumerate().map(|(number, (lesson_step, (branch, at)))| {
-            let mut text = narration(lesson_step);
+            let issued = session.branches().get(branch).map_or(&[][..], Branch::commands);
+            // The output of a command may arrive several steps later.
+            let has_commands = issued.iter().any(|it| {
+                it.at.position < at.position && matches!(*it.command, Command::Type { .. })
+            });
+            let mut text = narration(lesson_step, has_commands);
             if number == 0 && text.view.is_empty() {
                 text.view = default_view(session).into();
             }
@@ -69,10 +74,11 @@ fn is_on_active_branch(session: &Session, branch: BranchId, position: u64) -> bo
         .any(|(on, until)| on == branch && position <= until.position)
 }
 
-fn narration(lesson_step: &LessonStep) -> LessonText {
+fn narration(lesson_step: &LessonStep, has_commands: bool) -> LessonText {
     let [en, ko] = &lesson_step.words;
     let is_view = |show: &&String| !show.contains('/');
     LessonText {
+        has_commands: has_commands || lesson_step.show.iter().any(|it| it == "terminal"),
         heading: [en.heading.as_str().into(), ko.heading.as_str().into()],
         text: [en.text.as_str().into(), ko.text.as_str().into()],
         view: lesson_step

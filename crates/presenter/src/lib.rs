@@ -11,7 +11,8 @@
 //! - Views: `inspect` (details of the selection), `network` (requests between pods), `console`
 //!   (terminal output) and `editor` (manifest diagnostics and completion).
 //! - `traffic` shows steady traffic and its failures, and `rollouts` the revisions of pods.
-//! - Raft sandbox: `raft` (its view), `sandbox` (its members) and `raft_actions` (user actions).
+//! - Raft sandbox: `raft` (its view), `raft_log` (its entries), `raft_steps` (its captions),
+//!   `sandbox` (its members) and `raft_actions` (user actions).
 //! - In-flight messages: `flights` and `raft_messages`.
 //! - Saving and loading a session: `document` and `open`; `handover` leaves a large one to a
 //!   worker.
@@ -26,6 +27,8 @@
 //! from the session and can be recomputed.
 
 mod activity;
+mod branches;
+mod command_events;
 mod compare;
 mod console;
 mod derived;
@@ -59,7 +62,9 @@ mod pods;
 mod presenter;
 mod raft;
 mod raft_actions;
+mod raft_log;
 mod raft_messages;
+mod raft_steps;
 mod replay;
 mod rollouts;
 mod sandbox;

@@ -61,6 +61,7 @@ pub(crate) fn worker_view(cluster: &Cluster, keys: &Keys, host: HostId) -> Worke
         power: power(cluster, host),
         condition: stored.map_or(NodeCondition::NotReady, condition),
         cordoned: node.spec.unschedulable,
+        zone: zone(keys, &name).unwrap_or_default(),
         taints: node.spec.taints.iter().map(orrery_diagnosis::taint).collect(),
         cpu: bar(allocatable("cpu")),
         memory: bar(allocatable("memory") / 1000),
@@ -122,6 +123,11 @@ pub(crate) const fn display_state(state: ComponentState) -> PodDisplayState {
         }
         ComponentState::Hidden => PodDisplayState::Unknown,
     }
+}
+
+fn zone(keys: &Keys, name: &str) -> Option<SmolStr> {
+    let node = keys.get(&key_of(Resource::NODES, &Key::new("", name)))?.value.object()?;
+    node.meta().labels.get(orrery_diagnosis::ZONE).cloned()
 }
 
 /// Returns the stored Node called `name`.

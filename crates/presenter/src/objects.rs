@@ -2,7 +2,7 @@
 
 use smol_str::{SmolStr, format_smolstr};
 
-use orrery_api::{Body, Object, Resource};
+use orrery_api::{Body, Object, Resource, Value};
 use orrery_apiserver::printers;
 use orrery_cluster::Cluster;
 use orrery_diagnosis::creation::{self, Uncreated};
@@ -26,19 +26,65 @@ pub(crate) fn is_shown(resource: Resource) -> bool {
 pub(crate) fn object_view(object: &Object, owners: &mut Owners) -> ObjectView {
     let id = object_id(object.resource(), &object.key());
     let owner = object.meta().controller().map(|owner| owner_id(object, owner));
-    let ready = ready(object.body());
+    let ready = ready(object);
     // System workloads have no color of their own.
     let has_color = ready.is_some() && owner.is_none() && !id.is_system();
     let slot = has_color.then(|| owners.slot(&id));
-    ObjectView { id, owner, ready, slot, note: note(object), uncreated: None }
+    ObjectView {
+        id,
+        owner,
+        ready,
+        slot,
+        note: note(object),
+        uncreated: None,
+        containers: containers(object),
+        targets: targets(object),
+    }
+}
+
+fn containers(object: &Object) -> Vec<(SmolStr, SmolStr)> {
+    if !matches!(
+        object.resource(),
+        Resource::DEPLOYMENTS | Resource::STATEFULSETS | Resource::DAEMONSETS
+    ) {
+        return Vec::new();
+    }
+    let value = object.to_value();
+    let all = value.at_path(&["spec", "template", "spec", "containers"]).items();
+    all.iter().map(|it| (it.at("name").text().into(), it.at("image").text().into())).collect()
+}
+
+fn targets(object: &Object) -> Vec<ObjectId> {
+    let id = |kind: &str, it: &Value| ObjectId::new(kind, object.namespace(), it.at("name").text());
+    match object.resource() {
+        Resource::HORIZONTALPODAUTOSCALERS => {
+            let target = object.part("spec").at("scaleTargetRef");
+            vec![id(target.at("kind").text(), target)]
+        }
+        Resource::INGRESSES => {
+            let spec = object.part("spec");
+            let paths =
+                spec.at("rules").items().iter().flat_map(|it| it.at("http").at("paths").items());
+            let backends = paths.map(|it| it.at("backend")).chain([spec.at("defaultBackend")]);
+            backends.filter(|it| !it.is_null()).map(|it| id("Service", it.at("service"))).collect()
+        }
+        _ => Vec::new(),
+    }
 }
 
 /// Returns the ready and desired replica counts of a workload.
-fn ready(body: &Body) -> Option<(u32, u32)> {
-    let (ready, desired) = match body {
+fn ready(object: &Object) -> Option<(u32, u32)> {
+    let field = |part: &str, name: &str| object.part(part).at(name).as_int().unwrap_or(0) as i32;
+    let (ready, desired) = match object.body() {
         Body::Deployment(it) => (it.status.ready_replicas, it.spec.replicas),
         Body::ReplicaSet(it) => (it.status.ready_replicas, it.spec.replicas),
         Body::ReplicationController(it) => (it.status.ready_replicas, it.spec.replicas),
+        _ if object.resource() == Resource::STATEFULSETS => {
+            (field("status", "readyReplicas"), Some(field("spec", "replicas")))
+        }
+        _ if object.resource() == Resource::DAEMONSETS => {
+            (field("status", "numberReady"), Some(field("status", "desiredNumberScheduled")))
+        }
         _ => return None,
     };
     let count = |number: i32| u32::try_from(number).unwrap_or(0);
@@ -55,7 +101,8 @@ fn note(object: &Object) -> SmolStr {
             "1" => "1 key".into(),
             keys => format_smolstr!("{keys} keys"),
         },
-        Resource::ENDPOINTSLICES => cell(3).into(),
+        Resource::ENDPOINTSLICES | Resource::INGRESSES => cell(3).into(),
+        Resource::HORIZONTALPODAUTOSCALERS => format_smolstr!("{}–{}", cell(3), cell(4)),
         Resource::NAMESPACES => cell(1).into(),
         _ => SmolStr::default(),
     }

@@ -30,7 +30,7 @@ use super::raft::RaftSandbox;
 use super::throttle::ChangeThrottle;
 use super::traffic::TrafficState;
 use super::work::Work;
-use super::{document, editor, inspect, raft_actions};
+use super::{document, editor, inspect};
 use orrery_manifest::Diagnoser;
 
 /// Number of frames between updates of the text-heavy views while playing.
@@ -64,7 +64,7 @@ pub struct Presenter {
     pub(super) sandbox: RaftSandbox,
     pub(super) network: NetworkState,
     pub(super) traffic: TrafficState,
-    panels: Panels,
+    pub(super) panels: Panels,
     /// The user's cluster, while a standalone etcd cluster is displayed.
     pub(super) stashed: Option<StashedCluster>,
     /// The document being loaded.
@@ -143,6 +143,14 @@ impl Presenter {
             SeekTo::Step(step) => return self.go_to_step(step),
         }
         self.start_seek();
+    }
+
+    fn skip_ahead(&mut self, time: Duration) {
+        if matches!(self.work, Work::Idle | Work::Play) {
+            let (from, was_playing) = (self.session.cluster().now(), self.work == Work::Play);
+            self.work = Work::SkipAhead { from, until: from + time, was_playing };
+            self.derived.step_from = None;
+        }
     }
 
     /// Tracks the seek that the session has started, and runs its first slice immediately.
@@ -233,6 +241,7 @@ impl Host for Presenter {
         self.needs_full_update |= intent.concerns_cluster();
         self.interrupt_autoplay(&intent);
         let moves = matches!(intent, Intent::Seek(_) | Intent::Step { .. } | Intent::Branch(_));
+        self.follow_caption(&intent);
         self.derived.replay.take_if(|_| moves || intent.is_command());
         let Some(intent) = self.interrupt_playback(intent) else { return };
         match intent {
@@ -255,6 +264,8 @@ impl Host for Presenter {
             Intent::Drill(name) => self.drill(&name),
             Intent::Save { file, text } => self.save_file(file, text),
             Intent::Run(line) => self.run_line(line),
+            Intent::Install(examples, line) => self.install(&examples, line),
+            Intent::SkipAhead(time) => self.skip_ahead(time),
             Intent::Override(id, values) => self.set_overrides(&id, &values),
             Intent::Type(line) => self.type_line(line),
             Intent::Downloaded { url, result } => self.finish_download(url, result),
@@ -286,10 +297,7 @@ impl Host for Presenter {
             Intent::Overview(query) => self.set_overview_query(query),
             Intent::ReplayWithFix(drafts) => self.replay_with_fix(drafts),
             Intent::Player(action) => self.act_in_player(action),
-            Intent::Raft(action) => {
-                let commands = raft_actions::commands(&action, self.session.cluster());
-                commands.into_iter().for_each(|command| self.execute(command));
-            }
+            Intent::Raft(action) => self.act_in_sandbox(&action),
         }
     }
 

@@ -5,16 +5,15 @@
 
 use std::sync::Arc;
 
-use smol_str::{SmolStr, ToSmolStr, format_smolstr};
+use smol_str::{SmolStr, format_smolstr};
 
 use orrery_apiserver::Stored;
 use orrery_cluster::{BranchId, Cluster, Command, IssuedCommand, Session, Style, Tuning};
-use orrery_etcd::mvcc::Op;
 use orrery_etcd::raft::invariants::{self, History, Rule, Scope, View};
-use orrery_etcd::raft::{Entry, EntryId, Payload as EntryPayload, Role};
-use orrery_etcd::{self as etcd, Disk, Member, Proposal};
+use orrery_etcd::raft::{EntryId, Role};
+use orrery_etcd::{Disk, Member, Proposal};
 use orrery_network::Action;
-use orrery_sim::{HostId, VecMap, VecSet};
+use orrery_sim::{Duration, HostId, VecMap, VecSet};
 use orrery_timeline::Moment;
 use orrery_view::clock::Speed;
 use orrery_view::raft::{
@@ -23,14 +22,16 @@ use orrery_view::raft::{
 };
 
 use super::etcd_log::EtcdLogTail;
-use super::names::{id_from_store_key, resource_of};
 use super::nodes;
+use super::raft_log::{cell, startup_end};
 use super::raft_messages::RaftAnimations;
 
 /// Number of log entries shown.
 const WINDOW: u64 = 12;
 /// Number of trailing log entries compared in each invariant check.
 const DEPTH: u64 = 64;
+/// The time after which the start-up entries are folded.
+const STARTUP: Duration = Duration::from_secs(4);
 
 /// Cache key for a member's log cells: the window, the last entry (which identifies all earlier
 /// ones) and the applied index.
@@ -79,6 +80,12 @@ impl RaftSandbox {
             voters: voters(cluster, leader),
             members,
             window,
+            // Whoever watches the start-up itself needs its entries.
+            startup: if cluster.now().since(cluster.config().start) < STARTUP {
+                0
+            } else {
+                startup_end(cluster)
+            },
             cuts: cuts(cluster),
             cables: worst_link_quality(cluster),
             troupe: match cluster.config().style {
@@ -155,7 +162,7 @@ impl RaftSandbox {
         };
         let cell = |entry| cell(entry, member.revision_of(entry.index));
         let read = || node.entries(window.0, window.1 + 1).map(cell).collect();
-        let cells = self.cells_of(at, (window, last, node.applied_index()), read);
+        let cells = self.cells_of(at, (window, last, member.state().applied), read);
         RaftMember {
             name,
             runs: true,
@@ -172,7 +179,7 @@ impl RaftSandbox {
                 last: node.last_index(),
                 durable: node.stable_index(),
                 committed: node.commit_index(),
-                applied: node.applied_index(),
+                applied: member.state().applied,
             },
             known: peer_progress,
             cells,
@@ -204,15 +211,28 @@ fn timer_percent(member: &Member<Stored>) -> Option<u8> {
     (node.role() != Role::Leader).then_some(percent.min(100) as u8)
 }
 
-/// Returns a value that changes whenever the view draws a member or its log differently.
-pub(crate) fn member_states(cluster: &Cluster) -> Vec<Option<impl PartialEq + use<>>> {
+/// What the view draws of a running member.
+#[derive(PartialEq)]
+pub(crate) struct MemberState {
+    /// The role, the term, and the last, durable, committed and applied index.
+    pub progress: (Role, u64, [u64; 4]),
+    /// Whether it persists or applies, and whether it is paused.
+    pub activity: ((bool, bool), bool),
+    pub timer: Option<u8>,
+}
+
+pub(crate) fn member_states(cluster: &Cluster) -> Vec<MemberState> {
     let state = |member: &Member<Stored>| {
         let node = member.node();
         let log =
-            [node.last_index(), node.stable_index(), node.commit_index(), node.applied_index()];
-        (node.role(), node.term(), log, member.phases(), member.is_paused(), timer_percent(member))
+            [node.last_index(), node.stable_index(), node.commit_index(), member.state().applied];
+        MemberState {
+            progress: (node.role(), node.term(), log),
+            activity: (member.phases(), member.is_paused()),
+            timer: timer_percent(member),
+        }
     };
-    (0..cluster.topology().masters()).map(|at| cluster.etcd(at).map(state)).collect()
+    (0..cluster.topology().masters()).filter_map(|at| cluster.etcd(at).map(state)).collect()
 }
 
 /// Returns a fingerprint of the member state that the invariants depend on.
@@ -252,14 +272,14 @@ const fn indicator_of(rule: Rule) -> SafetyInvariant {
 }
 
 /// Returns the number of member slots: up to the last master that has or had an etcd member.
-fn member_slots(cluster: &Cluster) -> u8 {
+pub(crate) fn member_slots(cluster: &Cluster) -> u8 {
     let is_used = |at: &u8| cluster.etcd(*at).is_some() || cluster.etcd_disk(*at).is_some();
     let last = (0..cluster.topology().masters()).rev().find(is_used).map_or(0, |at| at + 1);
     last.max(cluster.config().founders())
 }
 
 /// Returns the number of voters according to the leader, or else to any running member.
-fn voters(cluster: &Cluster, leader: Option<&Member<Stored>>) -> usize {
+pub(crate) fn voters(cluster: &Cluster, leader: Option<&Member<Stored>>) -> usize {
     let running = || (0..cluster.topology().masters()).find_map(|at| cluster.etcd(at));
     match leader.or_else(running) {
         Some(member) => member.state().membership.voters().count(),
@@ -273,14 +293,14 @@ fn timing(cluster: &Cluster) -> Timing {
 }
 
 /// Returns the leader; if several members claim the role, the one with the highest term.
-fn leader(cluster: &Cluster) -> Option<&Member<Stored>> {
+pub(crate) fn leader(cluster: &Cluster) -> Option<&Member<Stored>> {
     let members = (0..cluster.topology().masters()).filter_map(|at| cluster.etcd(at));
     let leaders = members.filter(|member| member.node().role() == Role::Leader);
     leaders.max_by_key(|member| member.node().term())
 }
 
 /// Returns the host name of the member with `id`, or the id in hex.
-fn name_of(cluster: &Cluster, id: u64) -> SmolStr {
+pub(crate) fn name_of(cluster: &Cluster, id: u64) -> SmolStr {
     let has_id = |at: &u8| match cluster.etcd(*at) {
         Some(member) => member.node().id() == id,
         None => cluster.etcd_disk(*at).is_some_and(|disk| disk.id() == id),
@@ -323,70 +343,6 @@ fn stopped_member(
         log: LogEdges { last, durable: last, committed: commit, applied: commit },
         known: None,
         cells: entries.map(|entry| cell(entry, None)).collect(),
-    }
-}
-
-/// Returns the view of a log entry. `revision` is the revision it produced, if known.
-fn cell(entry: &Entry<Proposal<Stored>>, revision: Option<u64>) -> LogCell {
-    let (label, description) = match &entry.payload {
-        EntryPayload::Empty => ("no-op".into(), "the first entry of a term".into()),
-        EntryPayload::Data(proposal) => describe_command(proposal.command()),
-        EntryPayload::ConfChange(_) | EntryPayload::ConfChangeV2(_) => {
-            ("conf".into(), "membership change".into())
-        }
-    };
-    let description = match revision {
-        Some(revision) => format_smolstr!("{description} rv {revision}"),
-        None => description,
-    };
-    LogCell { index: entry.index, term: entry.term, label, tells: description }
-}
-
-/// Returns a short label and a one-line description of an etcd command.
-fn describe_command(command: &etcd::Command<Stored>) -> (SmolStr, SmolStr) {
-    let key_op =
-        |verb: &str, key: &str| (truncate_label(&kind_label(key)), format_smolstr!("{verb} {key}"));
-    match command {
-        etcd::Command::Txn(txn) => match txn.success.first() {
-            Some(Op::Put { key, .. }) => key_op("put", key),
-            Some(Op::Delete { range, .. }) => key_op("delete", &range.start),
-            _ => ("txn".into(), "a transaction that writes nothing".into()),
-        },
-        etcd::Command::Compact(revision) => {
-            ("compact".into(), format_smolstr!("compact up to revision {revision}"))
-        }
-        etcd::Command::LeaseGrant { ttl_secs, .. } => {
-            ("grant".into(), format_smolstr!("grant a lease of {ttl_secs} s"))
-        }
-        etcd::Command::LeaseRevoke { .. } => ("revoke".into(), "revoke a lease".into()),
-        etcd::Command::Alarm(_) => ("alarm".into(), "raise an alarm".into()),
-        etcd::Command::Disarm(_) => ("disarm".into(), "disarm alarms".into()),
-        etcd::Command::Publish { name, .. } => {
-            ("name".into(), format_smolstr!("member {name} publishes its attributes"))
-        }
-        etcd::Command::Member(_) => ("conf".into(), "membership change".into()),
-    }
-}
-
-/// Truncates a label to fit a log cell.
-fn truncate_label(label: &str) -> SmolStr {
-    const CHARS_MAX: usize = 6;
-    match label.char_indices().nth(CHARS_MAX) {
-        None => label.into(),
-        Some(_) => label.chars().take(CHARS_MAX - 1).chain(['…']).collect(),
-    }
-}
-
-/// Returns a short name for the kind of object at `key`.
-fn kind_label(key: &str) -> SmolStr {
-    const CHARS_MAX: usize = 6;
-    let Some(id) = id_from_store_key(key) else {
-        return key.rsplit('/').next().unwrap_or_default().to_smolstr();
-    };
-    let short = resource_of(&id.kind).and_then(|r| r.info().short_names.first().copied());
-    match (id.kind.len() <= CHARS_MAX, short) {
-        (false, Some(short)) => short.into(),
-        _ => id.kind.to_ascii_lowercase().into(),
     }
 }
 

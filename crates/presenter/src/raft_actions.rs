@@ -2,13 +2,44 @@
 
 use smol_str::SmolStr;
 
-use orrery_cluster::{self as cluster, Cluster, Command, Component, Tuning};
+use orrery_cluster::{self as cluster, Cluster, Command, Component, Session, Tuning};
 use orrery_view::raft::{Cables, MemberAction, MessageAction, RaftAction, Timing};
 
-use super::raft::is_cut;
+use super::presenter::Presenter;
+use super::raft::{is_cut, leader, name_of};
+use super::raft_steps::{is_last_line_a_write, is_write};
 
-pub(crate) fn commands(action: &RaftAction, cluster: &Cluster) -> Vec<Command> {
+impl Presenter {
+    pub(super) fn act_in_sandbox(&mut self, action: &RaftAction) {
+        for command in commands(action, &self.session) {
+            match command {
+                Command::Type { line } => self.run_line(line),
+                command => self.execute(command),
+            }
+        }
+    }
+}
+
+/// Returns the commands that write the next number. An earlier write that still waits for its
+/// response is interrupted, because the terminal would queue this one behind it.
+fn write(session: &Session) -> Vec<Command> {
+    let cluster = session.cluster();
+    let earlier = session
+        .done()
+        .iter()
+        .filter(|it| matches!(&*it.command, Command::Type { line } if is_write(line)));
+    let mut line = format!("etcdctl put x {}", earlier.count() + 1);
+    if let Some(leader) = leader(cluster) {
+        line += &format!(" --endpoints={}:2379", name_of(cluster, leader.node().id()));
+    }
+    let is_waiting = cluster.terminal().busy() && is_last_line_a_write(cluster);
+    is_waiting.then_some(Command::Interrupt).into_iter().chain([Command::Type { line }]).collect()
+}
+
+fn commands(action: &RaftAction, session: &Session) -> Vec<Command> {
+    let cluster = session.cluster();
     match action {
+        RaftAction::Write => write(session),
         RaftAction::Message(number, action) => {
             let action = match action {
                 MessageAction::Deliver => cluster::MessageAction::Deliver,

@@ -169,6 +169,7 @@ fn message(id: MessageId, summary: &Summary, pose: Pose, lost: bool) -> Option<R
         to,
         label: label(&summary.said),
         kind: flights::kind(&summary.said),
+        is_response: is_response(&summary.said),
         pose,
         lost,
         held: false,

@@ -143,7 +143,7 @@ fn every_step_by_message_changes_the_view_and_can_be_taken_back() {
         assert!(!stop.1.contains("Raft clock") && !stop.1.contains("kube-proxy"), "{stop:?}");
         stops.push(stop);
     }
-    for text in ["sends heartbeats", ": heartbeat response", "election timer", "append"] {
+    for text in ["sends heartbeats", "heartbeat response", "election timer", "append"] {
         assert!(stops.iter().any(|(_, caption)| caption.contains(text)), "{text}: {stops:?}");
     }
     for stop in stops.iter().rev().skip(1).take(60) {
@@ -180,7 +180,7 @@ fn crashed_member_stays_down_until_it_is_started() {
     };
     let old = leader(&page).expect("a leader was elected");
     page.send(Intent::Raft(RaftAction::Member(old.clone(), MemberAction::Crash)));
-    assert_eq!(page.caption, format!("You stopped {old}/etcd"));
+    assert_eq!(page.caption, format!("You crashed etcd on {old}"));
     let until = page.clock.time + Duration::from_secs(30);
     while page.clock.time < until {
         page.step(StepSize::Commit, false);

@@ -14,12 +14,15 @@ use orrery_view::clock::StepSize;
 use super::presenter::Presenter;
 use super::raft_messages::is_peer;
 use super::work::{Work, timeline_step_size};
-use super::{flights, raft};
+use super::{flights, raft, raft_steps};
 
 /// The numbers of events that a step back searches, in turn, for the previous stop.
 const SEARCHED_BACK: [u64; 4] = [32, 512, 8192, 65_536];
+/// Maximum number of events, and the time for each, in which a further tick is looked for.
+const LOOKAHEAD_MAX: usize = 256;
+const TICK_MAX: Duration = Duration::from_secs(10);
 
-/// The events that a step by message passes over.
+/// The events that a step by message or by phase passes over.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Skip {
     /// Timers that fired with no visible effect.
@@ -28,34 +31,70 @@ pub(crate) enum Skip {
     OutsideRaft,
     /// Those, and also heartbeats, their responses and Raft ticks.
     Heartbeats,
+    /// Events that change no member's log or role.
+    Messages,
+}
+
+/// How much of an event the view shows.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Visibility {
+    Hidden,
+    /// An election timer has advanced, and nothing else has happened.
+    TimerOnly,
+    Shown,
 }
 
 impl Skip {
     /// Handles the next event within `time`. Returns whether a step stops after it, or `None` if
     /// there is no such event.
     pub(crate) fn advance(self, session: &mut Session, time: Duration) -> Option<bool> {
+        Some(match self.handle_event(session, time)? {
+            // Ticks in a row are one step, which ends with the last of them.
+            Visibility::TimerOnly => {
+                let mut ahead = session.clone();
+                let events = std::iter::from_fn(|| self.handle_event(&mut ahead, TICK_MAX));
+                events.take(LOOKAHEAD_MAX).find(|it| *it != Visibility::Hidden)
+                    != Some(Visibility::TimerOnly)
+            }
+            visibility => visibility == Visibility::Shown,
+        })
+    }
+
+    fn handle_event(self, session: &mut Session, time: Duration) -> Option<Visibility> {
         let from = session.cluster().next_record();
-        let members = |cluster| (self != Self::Timers).then(|| raft::member_states(cluster));
+        let members =
+            |cluster: &Cluster| (self != Self::Timers).then(|| raft::member_states(cluster));
         let before = members(session.cluster());
         if session.step(timeline::StepSize::Message, Limit { events: 1, time }) == Stepped::Nothing
         {
             return None;
         }
         let cluster = session.cluster();
-        let emitted = || {
+        let records = || {
             let records = session.timeline().from(from);
-            records.take_while(|(id, _)| *id < cluster.next_record()).map(|(_, it)| &it.payload)
+            records.take_while(|(id, _)| *id < cluster.next_record()).map(|(_, it)| it)
         };
-        let changes_raft_view = |before| {
-            emitted().any(is_drawn)
-                || before != raft::member_states(cluster)
-                || emitted().any(wakes_member) && has_sent(cluster, from)
+        let emitted = || records().map(|it| &it.payload);
+        let shown_if = |is_shown| if is_shown { Visibility::Shown } else { Visibility::Hidden };
+        let Some((before, after)) = before.zip(members(cluster)) else {
+            return Some(shown_if(!emitted().all(|record| matches!(record, Record::Timer(..)))));
         };
-        Some(match before {
-            None => !emitted().all(|record| matches!(record, Record::Timer(..))),
-            Some(_) if self == Self::Heartbeats && emitted().all(is_routine) => false,
-            Some(before) => changes_raft_view(before),
-        })
+        let has_progress =
+            before.iter().map(|it| it.progress).ne(after.iter().map(|it| it.progress))
+                || records().any(|record| raft_steps::client_outcome(record, session).is_some());
+        if has_progress
+            || self == Self::Messages
+            || self == Self::Heartbeats && emitted().all(is_routine)
+        {
+            return Some(shown_if(has_progress));
+        }
+        let is_shown = emitted().any(is_drawn)
+            || before
+                .iter()
+                .zip(&after)
+                .any(|(old, new)| old.activity != new.activity || old.timer > new.timer)
+            || emitted().any(wakes_member) && has_sent(cluster, from);
+        Some(if is_shown || before == after { shown_if(is_shown) } else { Visibility::TimerOnly })
     }
 
     /// Seeks to the last position before the current one at which a step stops.
@@ -184,6 +223,9 @@ impl Presenter {
 
     /// Returns the events that a step of `step_size` passes over.
     fn skipped_events(&self, step_size: StepSize) -> Option<Skip> {
+        if step_size == StepSize::Phase {
+            return Some(Skip::Messages);
+        }
         (step_size == StepSize::Message).then_some(match &self.sandbox {
             sandbox if !sandbox.open => Skip::Timers,
             sandbox if sandbox.skips_heartbeats => Skip::Heartbeats,

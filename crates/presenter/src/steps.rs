@@ -1,17 +1,16 @@
 //! Summarizes the last step: its caption, the components involved and the objects changed.
 
-use orrery_cluster::{Cluster, Component, Record};
+use orrery_cluster::{Cluster, Command, Component, Record};
 use orrery_etcd as etcd;
 use orrery_etcd::raft::Role;
 use orrery_sim::RecordId;
 use orrery_timeline as timeline;
 use orrery_view::clock::StepSize;
 use orrery_view::flight::StepView;
-use orrery_view::story::{ActivityEvent, WakeReason};
-use orrery_view::stream::RecordKind;
+use orrery_view::story::{ActivityEvent, Actor, WakeReason};
 use orrery_view::subject::{Location, Subject};
 
-use super::events::{Records, describe, kind};
+use super::events::{RecordView, Records, describe};
 use super::names::id_from_store_key;
 
 /// Maximum number of records searched for a caption while playing.
@@ -32,7 +31,10 @@ pub(crate) fn step(
     };
     // A step by message is one event; a longer step is summarized by its last event.
     let last = emitted().last().map(|record| record.position);
-    let event = || emitted().filter(|record| Some(record.position) == last);
+    // Commands share the position of the event after them, and only the last of them all counts.
+    let at_last = || emitted().filter(|record| Some(record.position) == last);
+    let start = latest_input(at_last());
+    let event = || at_last().skip(start);
     let is_timer = event().next().is_some_and(|record| matches!(record.payload, Record::Timer(..)));
     let wanted = |record: &&Entry| match step_size {
         // A timer's effect is more informative than its firing.
@@ -66,6 +68,23 @@ pub(crate) fn step(
     }
     step.changed = event().filter_map(|record| changed(record, records, cluster)).collect();
     step
+}
+
+/// Returns the index of the last command or event among `records`. Clearing all faults takes
+/// several commands, and counts as its first.
+fn latest_input<'a>(records: impl Iterator<Item = &'a Entry>) -> usize {
+    let (mut latest, mut is_repair) = (0, false);
+    for (at, record) in records.enumerate() {
+        match &record.payload {
+            Record::Command(it)
+                if is_repair && matches!(**it, Command::Start { .. } | Command::PowerOn { .. }) => {
+            }
+            Record::Command(it) => (latest, is_repair) = (at, matches!(**it, Command::MendAll)),
+            Record::Message(_) | Record::Timer(..) => return at,
+            _ => {}
+        }
+    }
+    latest
 }
 
 /// Returns what the Raft tick in `record` has just done, which depends on the member's role.
@@ -106,13 +125,31 @@ pub(crate) fn last(records: &Records, cluster: &Cluster) -> StepView {
 pub(crate) fn latest(records: &Records, cluster: &Cluster) -> StepView {
     let last = RecordId(cluster.next_record().0.saturating_sub(1));
     let recent = records.back_from(last).take(LATEST_MAX).map(|(_, record)| record);
-    let is_notable = |record: &&Entry| match kind(&record.payload) {
-        RecordKind::Command | RecordKind::Action => record.payload.is_action(),
-        RecordKind::Write => changed(record, records, cluster).is_some(),
-        RecordKind::Raft | RecordKind::Message => false,
-    };
-    let event = { recent }.find(is_notable).map(|record| describe(record, records, cluster).event);
+    let described =
+        recent.filter(|it| it.payload.is_of_story()).map(|it| describe(it, records, cluster));
+    let is_system =
+        |it: &RecordView| matches!(&it.subject, Some(Subject::Object(id)) if id.is_system());
+    let event = described.filter(|it| !is_system(it)).map(|it| it.event).find(is_notable);
     StepView { deed: event, ..StepView::default() }
+}
+
+/// Returns whether an event is the user's own, or changes what the map shows.
+fn is_notable(event: &ActivityEvent) -> bool {
+    use ActivityEvent as E;
+    match event {
+        E::Created(actor, id, _) | E::Deleted(actor, id) => {
+            matches!(actor, Actor::Client(_))
+                || matches!(id.kind.as_str(), "Pod" | "ReplicaSet" | "Job")
+        }
+        E::Applied(_)
+        | E::Fault(_)
+        | E::Did(_)
+        | E::Scheduled(..)
+        | E::Pulling(..)
+        | E::Started(..)
+        | E::BecameLeader(..) => true,
+        _ => false,
+    }
 }
 
 /// Returns the object or etcd member that a record visibly changes.

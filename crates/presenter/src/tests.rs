@@ -2,16 +2,19 @@
 
 mod diagnosis;
 mod editing;
+mod first_visit;
 mod large;
 mod network;
 mod player;
 mod posters;
 mod traffic;
+mod truth;
 mod walkthrough;
 mod workers;
 
 use super::Presenter;
 use orrery_cluster::Config;
+use orrery_i18n::Lang;
 use orrery_protocol::host::{Change, Host, Notice};
 use orrery_sim::Duration;
 use orrery_view::clock::SeekTo;
@@ -22,12 +25,13 @@ use orrery_view::inspector::InspectorView;
 use orrery_view::network::NetworkView;
 use orrery_view::picture::{Picture, diff};
 use orrery_view::pod::PodDisplayState;
-use orrery_view::story::{ActivityEvent, Explanation, Fault};
+use orrery_view::story::{ActivityEvent, Explanation, Fault, plain};
 use orrery_view::stream::{StreamQuery, StreamWindow};
 use orrery_view::subject::{Location, ObjectId, Part, Subject};
 use orrery_view::walkthrough::Step;
 use orrery_widgets::console::ConsoleChange;
 use orrery_widgets::intent::Intent;
+use orrery_widgets::panel::{Block, Headline, Topic};
 
 /// A fake page that stores the changes it receives.
 struct Page {
@@ -37,6 +41,7 @@ struct Page {
     inspector: Option<InspectorView>,
     comparison: Option<Comparison>,
     network: NetworkView,
+    raft: std::sync::Arc<orrery_view::raft::RaftView>,
     stream: StreamWindow,
     output: Vec<String>,
     in_container: bool,
@@ -51,13 +56,18 @@ struct Page {
 
 impl Page {
     fn new() -> Self {
+        Self::of(Config::teaching(7))
+    }
+
+    fn of(config: Config) -> Self {
         let mut page = Self {
-            host: Presenter::with_library(Config::teaching(7), crate::library_tests::library()),
+            host: Presenter::with_library(config, crate::library_tests::library()),
             picture: Picture::default(),
             clock: ClockView::default(),
             inspector: None,
             comparison: None,
             network: NetworkView::default(),
+            raft: Default::default(),
             stream: StreamWindow::default(),
             output: Vec::new(),
             in_container: false,
@@ -105,6 +115,7 @@ impl Page {
                 }
                 Change::Inspector(view) => self.inspector = view.map(|view| (*view).clone()),
                 Change::Network(view) => self.network = (*view).clone(),
+                Change::Raft(raft) => self.raft = raft,
                 Change::Stream(window) => self.stream = window,
                 Change::Flights(flights) => self.flights = flights,
                 Change::Player(player) => self.player = player,
@@ -126,6 +137,30 @@ impl Page {
         let text = std::fs::read_to_string(format!("../../examples/{name}.yaml")).unwrap();
         self.send(Intent::Apply { file: format!("{name}.yaml").into(), text });
         self.work();
+    }
+
+    fn run(&mut self, line: &str) {
+        self.send(Intent::Run(line.into()));
+        self.work();
+    }
+
+    /// Returns the caption in English.
+    fn caption(&self) -> String {
+        self.step.deed.as_ref().map(|it| plain(&Lang::En.event(it))).unwrap_or_default()
+    }
+
+    /// Steps by message, and returns the caption.
+    fn next_step(&mut self) -> String {
+        self.send(Intent::Step { grain: StepSize::Message, back: false });
+        self.work();
+        self.caption()
+    }
+
+    fn headline(&mut self, topic: &Topic) -> Option<Headline> {
+        match self.host.panel(topic, Lang::En).blocks.into_iter().next()? {
+            Block::Headline(head) => Some(head),
+            _ => None,
+        }
     }
 
     fn ready(&self, owner: &str) -> usize {

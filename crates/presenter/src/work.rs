@@ -13,6 +13,7 @@ use orrery_timeline as timeline;
 use orrery_view::clock::StepSize;
 
 use super::picture::{Keys, objects_with_prefix};
+use super::raft_steps::requested_key;
 use super::stepping::Skip;
 use super::{console, nodes};
 
@@ -44,6 +45,10 @@ pub(crate) enum Work {
     Play,
     /// Running a line typed while paused, until this deadline.
     Line(Time),
+    /// Running a write of etcdctl until it reaches a member, or until this deadline.
+    Proposal(Time),
+    /// Simulating as fast as possible up to `until`.
+    SkipAhead { from: Time, until: Time, was_playing: bool },
     /// Stepping, until this deadline.
     Step(StepSize, Time),
     /// A step found nothing before its deadline. The caller keeps its original position.
@@ -72,16 +77,18 @@ impl Work {
                 }
                 working(*self == Self::Boot)
             }
-            Self::Line(until) => {
-                let next = session.cluster().next_event();
-                let ended = !console::is_busy(session.cluster());
-                if ended || next.is_none_or(|next| next > until) {
+            Self::Line(until) | Self::Proposal(until) => {
+                if !continue_line(session, until, *self == Self::Proposal(until)) {
                     *self = Self::Idle;
-                } else {
-                    // One event at a time, so the clock stops exactly where the line ends.
-                    session.step(timeline::StepSize::Message, limit(1));
                 }
                 working(*self != Self::Idle)
+            }
+            Self::SkipAhead { until, was_playing, .. } => {
+                let is_done = session.play(until, SLICE) < SLICE;
+                if is_done {
+                    *self = if was_playing { Self::Play } else { Self::Idle };
+                }
+                working(!is_done)
             }
             Self::Step(step_size, until) => {
                 let limit = Limit { events: SLICE, time: until.since(session.cluster().now()) };
@@ -138,15 +145,19 @@ impl Work {
 
     /// Returns the progress of a seek, in percent.
     pub(crate) fn percent(self, session: &Session) -> Option<u8> {
-        let Self::Seek(from) = self else { return None };
-        let (elapsed, remaining) = (session.cluster().now().since(from), session.seek_remaining());
+        let now = session.cluster().now();
+        let (elapsed, remaining) = match self {
+            Self::Seek(from) => (now.since(from), session.seek_remaining()),
+            Self::SkipAhead { from, until, .. } => (now.since(from), until.since(now)),
+            _ => return None,
+        };
         let total = (elapsed + remaining).as_micros().max(1);
         Some((elapsed.as_micros() * 100 / total) as u8)
     }
 
     /// Starts running a typed line, unless the simulation is already playing or booting.
     pub(crate) fn line_typed(&mut self, cluster: &Cluster) {
-        if !matches!(self, Self::Play | Self::Boot) {
+        if !matches!(self, Self::Play | Self::Boot | Self::SkipAhead { .. }) {
             *self = Self::Line(cluster.now() + LINE_MAX);
         }
     }
@@ -163,6 +174,20 @@ pub(crate) fn timeline_step_size(step_size: StepSize) -> timeline::StepSize {
         StepSize::Commit => timeline::StepSize::Commit,
         StepSize::Term => timeline::StepSize::Term,
     }
+}
+
+/// Handles one event of a typed line, so that the clock stops exactly where the line ends. Returns
+/// whether the line runs on.
+fn continue_line(session: &mut Session, until: Time, stops_at_write: bool) -> bool {
+    let cluster = session.cluster();
+    if !console::is_busy(cluster) || cluster.next_event().is_none_or(|next| next > until) {
+        return false;
+    }
+    let first = cluster.next_record();
+    session.step(timeline::StepSize::Message, limit(1));
+    let mut records = session.timeline().from(first);
+    !(stops_at_write
+        && records.any(|(_, it)| requested_key(&it.payload, session.cluster()).is_some()))
 }
 
 /// Returns a slice result that reports no played time.

@@ -91,7 +91,7 @@ pub enum StepSize {
     Action,
     /// One Raft tick of an etcd member.
     Tick,
-    /// One phase of an etcd member: persist, send or apply.
+    /// One change of an etcd member's log, disk or role.
     Phase,
     /// One Raft log entry, committed and applied.
     Commit,
@@ -132,8 +132,10 @@ pub struct BranchId(pub u32);
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct BranchView {
     pub id: BranchId,
-    /// Empty for the first branch.
+    /// The first command of its own, if it has one.
     pub name: SmolStr,
+    /// What that command changed, in a few words of English and Korean.
+    pub change: [SmolStr; 2],
     /// The time at which the branch forked from its parent.
     pub from: Duration,
 }

@@ -153,6 +153,16 @@ pub fn is_on_machine(file: &str) -> bool {
     file.contains(":/")
 }
 
+/// Replaces the image `old` wherever it is a whole value of a manifest, and keeps all other text.
+pub fn replace_image(manifest: &str, old: &str, new: &str) -> String {
+    let is_delimiter = |c: char| c.is_whitespace() || "\"',}".contains(c);
+    let replace = |token: &str| match token.trim_end_matches(is_delimiter) == old {
+        true => token.replacen(old, new, 1),
+        false => token.to_owned(),
+    };
+    manifest.split_inclusive(is_delimiter).map(replace).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

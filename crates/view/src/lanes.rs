@@ -21,7 +21,7 @@ use super::story::ActivityEvent;
 pub struct TermBand {
     pub from: Duration,
     pub term: u64,
-    /// `None` during the election.
+    /// `None` during the election, and after the leader has stopped or stepped down.
     pub leader: Option<SmolStr>,
 }
 

@@ -170,6 +170,8 @@ pub struct WorkerView {
     pub condition: NodeCondition,
     /// Whether `spec.unschedulable` is set.
     pub cordoned: bool,
+    /// The zone that its label names; empty if it has none.
+    pub zone: SmolStr,
     /// The taints as `kubectl describe` prints them: `key=value:Effect`.
     pub taints: Vec<SmolStr>,
     /// CPU requests in millicores.

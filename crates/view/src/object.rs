@@ -25,6 +25,10 @@ pub struct ObjectView {
     pub note: SmolStr,
     /// The pods that cannot be created; only for a top-level workload.
     pub uncreated: Option<UncreatedPods>,
+    /// The name and image of each container; only for a workload that has rollouts.
+    pub containers: Vec<(SmolStr, SmolStr)>,
+    /// The workload that an autoscaler scales, or the Services that an Ingress routes to.
+    pub targets: Vec<ObjectId>,
 }
 
 /// Pods that a controller wants, but the apiserver refuses.

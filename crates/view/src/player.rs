@@ -6,6 +6,9 @@
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
+use crate::inspector::WalkthroughView;
+use crate::walkthrough::StepContent;
+
 /// Maximum number of characters in a prediction.
 pub const GUESS_MAX: usize = 100;
 
@@ -29,6 +32,40 @@ pub struct PlayerView {
     pub hides_causes: bool,
 }
 
+impl PlayerView {
+    /// Returns the view of a narrated lesson at step `current`. It has nothing to hide, so every
+    /// step counts as reached.
+    pub fn narrated(lesson: &WalkthroughView, current: usize) -> Option<Self> {
+        let steps = lesson.steps.iter().filter_map(|step| match &step.content {
+            StepContent::Lesson(text) => Some(text),
+            _ => None,
+        });
+        let owned = |texts: &[SmolStr; 2]| texts.each_ref().map(SmolStr::to_string);
+        let shown = steps.clone().nth(current)?;
+        let step = PlayerStep {
+            phase: Phase::Done,
+            texts: owned(&shown.text).map(|text| StepTexts { text, ..StepTexts::default() }),
+            shows: steps.clone().take(current + 1).map(|it| it.view.clone()).collect(),
+            has_commands: shown.has_commands,
+            prediction: None,
+            checks: Vec::new(),
+            hints_left: 0,
+            outcome: None,
+            error: None,
+        };
+        Some(Self {
+            id: SmolStr::default(),
+            title: owned(&lesson.title),
+            headings: steps.map(|it| owned(&it.heading)).collect(),
+            total: lesson.steps.len(),
+            current,
+            step,
+            outcome: None,
+            hides_causes: false,
+        })
+    }
+}
+
 /// The step that the player shows.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct PlayerStep {
@@ -37,6 +74,8 @@ pub struct PlayerStep {
     pub texts: [StepTexts; 2],
     /// The views and panels that the step asks for, by their names in scripts.
     pub shows: Vec<SmolStr>,
+    /// Whether the step has something to show in the terminal.
+    pub has_commands: bool,
     /// The prediction and the answer, once the step has played.
     pub prediction: Option<Prediction>,
     /// The state of each check of a task; `None` until it has been evaluated.

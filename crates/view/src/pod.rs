@@ -133,21 +133,13 @@ impl PodView {
         self.object().into()
     }
 
-    /// Returns the status shortened to about a dozen characters, for a tile. The accessible name
-    /// and the tooltip keep the full status.
+    /// Returns the status for a tile: the STATUS column, and the READY column of a running pod
+    /// whose containers are not all ready.
     pub fn short_status(&self) -> SmolStr {
-        if self.look == PodDisplayState::NotReady {
-            return "Not ready".into();
-        }
-        match self.status.as_str() {
-            "ContainerCreating" => "Creating".into(),
-            "PodInitializing" => "Initializing".into(),
-            "CrashLoopBackOff" => "CrashLoop".into(),
-            "ImagePullBackOff" => "ImagePull".into(),
-            "InvalidImageName" => "BadImage".into(),
-            "ErrImagePull" => "ErrImage".into(),
-            "CreateContainerConfigError" => "ConfigError".into(),
-            "SchedulingGated" => "Gated".into(),
+        match self.ready {
+            (ready, all) if self.look == PodDisplayState::NotReady && ready < all => {
+                smol_str::format_smolstr!("{} {ready}/{all}", self.status)
+            }
             _ => self.status.clone(),
         }
     }

@@ -45,6 +45,7 @@ fn worker(picture: &mut Picture, name: &str, cpu_milli: u64, memory_gi: u64) {
         name: name.into(),
         power: Power::On,
         condition: NodeCondition::Ready,
+        zone: Default::default(),
         cordoned: false,
         taints: Vec::new(),
         cpu: bar(cpu_milli),
@@ -127,6 +128,8 @@ fn workload(picture: &mut Picture, id: &ObjectId, set: Option<&str>, desired: u3
     let slot = owned_pods().next().map(|pod| pod.owner.slot);
     let view = |id: ObjectId, owner, slot| ObjectView {
         uncreated: None,
+        containers: Vec::new(),
+        targets: Vec::new(),
         id,
         owner,
         ready: Some((ready, desired)),

@@ -85,6 +85,41 @@ pub enum ActivityEvent {
     Powered(SmolStr, bool),
     /// A component's own message, verbatim.
     Said(Actor, SmolStr),
+    /// A user's action that the engine has worded, in English and Korean.
+    Did([SmolStr; 2]),
+    /// What a step or a state means, in English and Korean, and the stage of a write that it is.
+    Explained(Option<WriteStage>, [SmolStr; 2]),
+}
+
+/// A stage of a write to etcd, in the order in which they are first reached.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum WriteStage {
+    /// A member receives the write, and the leader adds it to its log.
+    Proposal,
+    /// A follower adds the entry to its log.
+    Append,
+    /// A member writes the entry to its disk.
+    Disk,
+    /// The entry reaches the disks of a majority.
+    Majority,
+    /// A member finds or learns that the entry is committed.
+    Commit,
+    /// A member applies the entry to its store.
+    Apply,
+    /// The client gets its response.
+    Response,
+}
+
+impl WriteStage {
+    pub const ALL: [Self; 7] = [
+        Self::Proposal,
+        Self::Append,
+        Self::Disk,
+        Self::Majority,
+        Self::Commit,
+        Self::Apply,
+        Self::Response,
+    ];
 }
 
 /// The purpose of a component's timer. The less obvious variants:
@@ -189,7 +224,7 @@ pub enum Explanation {
     Because(Box<ActivityEvent>),
     /// A workload's ready and desired pod counts.
     Progress(u32, u32),
-    /// An etcd member is the leader: term, votes and member count.
+    /// An etcd member is the leader: its term, the quorum and the number of voters.
     Leads(u64, u8, u8),
     /// An etcd member is a follower: leader and term.
     Follows(SmolStr, u64),
@@ -199,6 +234,8 @@ pub enum Explanation {
     WaitsForLease(SmolStr),
     /// A host is healthy; holds its pod count.
     Serving(u32),
+    /// A host is healthy; holds the number of the user's pods, and that of system pods.
+    ServingWithSystem(u32, u32),
     /// The user stopped the host.
     StoppedByYou,
 }

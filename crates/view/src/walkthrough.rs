@@ -54,6 +54,8 @@ pub struct LessonText {
     pub view: SmolStr,
     /// The subjects to highlight.
     pub highlighted: Vec<Subject>,
+    /// Whether the step types anything in the terminal.
+    pub has_commands: bool,
 }
 
 /// One component's part in a command trace, which may merge several actions.

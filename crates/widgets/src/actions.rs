@@ -6,6 +6,7 @@
 use smol_str::{SmolStr, format_smolstr};
 
 use crate::intent::Intent;
+use crate::operations;
 use orrery_i18n::Lang;
 use orrery_view::document::NewCluster;
 use orrery_view::node::{ComponentState, NodeComponents, Power, WorkerView};
@@ -23,6 +24,8 @@ pub enum MenuAction {
     Send(Intent),
     /// Prompts for the object's new replica count; holds the current one.
     AskReplicas(ObjectId, u32),
+    /// Prompts for the images of the workload's containers; holds their names and present images.
+    AskImages(ObjectId, Vec<(SmolStr, SmolStr)>),
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -45,7 +48,7 @@ pub struct MenuGroup {
 }
 
 impl MenuItem {
-    fn run(label: impl Into<String>, command: String) -> Self {
+    pub(crate) fn run(label: impl Into<String>, command: String) -> Self {
         Self {
             label: label.into(),
             act: MenuAction::Send(Intent::Run(command.clone())),
@@ -75,7 +78,11 @@ pub fn actions_for(picture: &Picture, subject: &Subject, lang: Lang) -> Vec<Menu
         Subject::Object(id) if id.kind == "Pod" => {
             let pods = picture.pods.values();
             let mut found = pods.filter(|pod| pod.name == id.name && pod.namespace == id.namespace);
-            found.next().map(|pod| vec![pod_actions(pod, lang)])
+            found.next().map(|pod| {
+                let owner = picture.objects.get(&pod.owner.id).into_iter();
+                let hands = owner.flat_map(|owner| operations::of_workload(owner, lang)).collect();
+                vec![pod_actions(pod, lang), MenuGroup { title: pod.owner.id.slash(), hands }]
+            })
         }
         Subject::Object(id) if id.kind == "Node" => Some(node_actions(picture, &id.name, lang)),
         Subject::Place(Location::Part(host, Part::Host)) => Some(node_actions(picture, host, lang)),
@@ -107,7 +114,7 @@ pub fn break_menu(picture: &Picture, lang: Lang) -> Vec<MenuGroup> {
     fault_groups(nodes, picture, !picture.workers.is_empty(), is_broken(picture), lang)
 }
 
-fn power_item(name: &SmolStr, power: Power, is_leader: bool, lang: Lang) -> MenuItem {
+pub(crate) fn power_item(name: &SmolStr, power: Power, is_leader: bool, lang: Lang) -> MenuItem {
     match power {
         Power::Off => start(name, lang),
         _ if is_leader => stop(lang.action_stop_leader(name), name),
@@ -197,16 +204,7 @@ fn pod_actions(pod: &PodView, lang: Lang) -> MenuGroup {
 
 fn object_actions(object: &ObjectView, lang: Lang) -> MenuGroup {
     let id = &object.id;
-    let mut items = Vec::new();
-    if object.can_scale() {
-        let current = object.ready.map_or(0, |(_, desired)| desired);
-        items.push(MenuItem {
-            label: lang.action_scale().to_string(),
-            command: format!("kubectl scale {id} --replicas=…{}", id.namespace_flag()),
-            harmful: false,
-            act: MenuAction::AskReplicas(id.clone(), current),
-        });
-    }
+    let mut items = operations::of_workload(object, lang);
     let command = format!("kubectl delete {id}{}", id.namespace_flag());
     items.push(MenuItem::run(lang.action_delete(), command).harmful());
     MenuGroup { title: String::new(), hands: items }
@@ -218,6 +216,9 @@ fn node_actions(picture: &Picture, name: &SmolStr, lang: Lang) -> Vec<MenuGroup>
     let action = |part| worker_action(picture.workers.get(name)?, part, lang);
     let hands = Part::WORKER.into_iter().filter_map(action).collect();
     groups.insert(groups.len().min(1), MenuGroup { title: lang.menu_components().into(), hands });
+    let hands =
+        picture.workers.get(name).map(|it| operations::of_node(it, lang)).unwrap_or_default();
+    groups.insert(0, MenuGroup { title: String::new(), hands });
     groups
 }
 
@@ -269,9 +270,13 @@ fn host_actions(picture: &Picture, name: &SmolStr, lang: Lang) -> Vec<MenuGroup>
             ]
         }
     };
-    // A stand-in kubelet has no shell, and only a link to the load balancer.
+    // A stand-in kubelet has no shell.
     let is_stand_in = picture.workers.get(name).is_some_and(|worker| worker.components.is_none());
-    let links = picture.masters.keys().filter(|other| *other != name && !is_stand_in);
+    // A worker talks to the load balancer, so its links to single masters are only ever repaired.
+    let is_offered =
+        |other: &&SmolStr| worker.is_none() || picture.cuts.contains(&Cut::between(name, other));
+    let links =
+        picture.masters.keys().filter(|other| *other != name && !is_stand_in).filter(is_offered);
     let links = links.map(|other| link(picture, name, other, lang));
     let isolate = MenuItem::fault(
         lang.action_isolate(name),
@@ -377,7 +382,8 @@ mod tests {
         );
         assert_eq!(groups[0].hands[0].act, MenuAction::AskReplicas(web, 6));
         let node = actions_for(&picture, &Subject::node("node-1"), Lang::Ko);
-        assert_eq!(commands(&node)[1], "ssh node-1 sudo poweroff");
+        assert_eq!(commands(&node)[0], "kubectl cordon node-1");
+        assert_eq!(commands(&node)[3], "ssh node-1 sudo poweroff");
         assert!(actions_for(&picture, &Subject::node("nope"), Lang::En).is_empty());
     }
 

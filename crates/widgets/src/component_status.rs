@@ -85,7 +85,7 @@ impl PartStatus {
             _ if at.h >= STACKED_H => true,
             Tone::Running => false,
             Tone::Active | Tone::Standby => at.w >= WORDS_MIN,
-            _ => at.w >= text_width(&self.name) + text_width(self.state) + crown + 16.0,
+            _ => at.w >= text_width(&self.name) + text_width(self.state) + crown + 22.0,
         }
     }
 }

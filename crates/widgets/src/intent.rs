@@ -4,6 +4,8 @@
 //! changes, so the engine could also run remotely (in a worker, behind an embed).
 
 use serde::{Deserialize, Serialize};
+use std::time::Duration;
+
 use smol_str::SmolStr;
 
 use orrery_i18n::Lang;
@@ -114,6 +116,10 @@ pub enum Intent {
     /// Replays the branch with the fix of the selected failure, as a new branch. The editor's
     /// files get the fix too.
     ReplayWithFix(Vec<FileView>),
+    /// Writes these manifests of the example library for the terminal, and runs a command line.
+    Install(Vec<SmolStr>, String),
+    /// Simulates this much time as fast as possible.
+    SkipAhead(Duration),
 }
 
 impl Intent {
@@ -128,6 +134,7 @@ impl Intent {
             self,
             Self::Apply { .. }
                 | Self::Run(_)
+                | Self::Install(..)
                 | Self::Type(_)
                 | Self::Override(..)
                 | Self::Downloaded { .. }

@@ -17,6 +17,7 @@ pub mod console;
 pub mod drawing;
 pub mod intent;
 pub mod keys;
+pub mod operations;
 pub mod overview_paint;
 pub mod overview_table;
 pub mod panel;

@@ -6,7 +6,6 @@
 use std::fmt::Write as _;
 
 use orrery_i18n::Lang;
-use orrery_view::format::grouped;
 use orrery_view::overview::grid::{Grid, Placement};
 use orrery_view::overview::{Cell, Overview, PodState, Zone};
 use orrery_view::pod::OwnerSlot;
@@ -76,7 +75,7 @@ pub struct ZoneDrawing {
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct LegendEntry {
-    /// `square`, `hollow`, `slash`, `diamond` or `hollow-diamond`.
+    /// `square`, `hollow`, `slash`, `diamond` or `hollow-diamond`; `none` for a count alone.
     pub shape: &'static str,
     /// The name of a color variable.
     pub color: String,
@@ -126,7 +125,9 @@ pub fn legend(overview: &Overview, lang: Lang) -> Vec<LegendEntry> {
     let (mut entries, has_old) = (Vec::new(), totals.count(PodState::Old) > 0);
     let mut add =
         |shape, (color, opacity), text| entries.push(LegendEntry { shape, color, opacity, text });
-    let counted = |label: &str, count| format!("{label} {}", grouped(count));
+    // A node that is off or NotReady is drawn as a shape, without its pods.
+    let cells = || overview.zones.iter().flat_map(|zone| &zone.cells);
+    let is_drawn = |state| cells().any(|it| it.is_ready() && !it.is_off && it.count(state) > 0);
     for (state, from) in PodState::ALL.into_iter().zip(FULLNESS_STEPS) {
         if palette.slot.is_none() {
             add(
@@ -139,9 +140,13 @@ pub fn legend(overview: &Overview, lang: Lang) -> Vec<LegendEntry> {
     for state in PodState::ALL.into_iter().filter(|state| totals.count(*state) > 0) {
         if palette.slot.is_some() || state == PodState::Failing {
             add(
-                "square",
+                if is_drawn(state) { "square" } else { "none" },
                 palette.color(state),
-                counted(lang.pod_state(state, has_old), totals.count(state)),
+                format!(
+                    "{} {}",
+                    lang.pods_grouped(totals.count(state)),
+                    lang.pod_state(state, has_old)
+                ),
             );
         }
     }
@@ -152,7 +157,7 @@ pub fn legend(overview: &Overview, lang: Lang) -> Vec<LegendEntry> {
         ("hollow-diamond", "--lost", lang.nodes_evicted(), totals.evicted),
     ];
     for (shape, color, label, count) in nodes.into_iter().filter(|entry| entry.3 > 0) {
-        add(shape, (color.to_owned(), 1.0), counted(label, count));
+        add(shape, (color.to_owned(), 1.0), lang.nodes_in_state(count, label));
     }
     entries
 }

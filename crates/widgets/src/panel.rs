@@ -47,6 +47,8 @@ pub enum Topic {
     Behavior(Subject),
     /// The reason that a subject's Logs tab is empty.
     NoLogs(Subject),
+    /// The countdown for a silent node, or an autoscaler's last change.
+    Outlook,
 }
 
 impl Topic {
@@ -168,6 +170,8 @@ pub enum ButtonAction {
     Send(Intent),
     /// Opens a file at a line, counted from 1.
     Open(FileView, usize),
+    /// Runs a command line that changes an image, and makes the same change in the editor's files.
+    ReplaceImage { line: String, old: String, new: String },
 }
 
 /// CPU or memory usage, current and over time.
@@ -181,6 +185,17 @@ pub struct Gauge {
     pub line: String,
     /// The labels for the line's start time, peak and end time.
     pub axis: [String; 3],
+}
+
+impl ButtonAction {
+    /// Returns the command line that the button runs in the terminal.
+    pub fn command(&self) -> Option<&str> {
+        match self {
+            Self::Send(Intent::Run(line) | Intent::Install(_, line))
+            | Self::ReplaceImage { line, .. } => Some(line),
+            _ => None,
+        }
+    }
 }
 
 impl Cell {

@@ -8,6 +8,7 @@ use smol_str::SmolStr;
 
 use orrery_i18n::Lang;
 use orrery_view::embed::Pane;
+use orrery_view::node::Power;
 use orrery_view::order::{natural, sort_by};
 use orrery_view::picture::Picture;
 
@@ -25,6 +26,8 @@ pub struct DisplayOptions {
     pub panes: Vec<Pane>,
     /// The placeholder that an embed draws until it is started; see [`placeholder`].
     pub placeholder: String,
+    /// The percent-encoded title and the step count of the open lesson, for the poster.
+    pub lesson: Option<(String, usize)>,
     /// The parameter that chooses a tab of the view, such as `tab=usage`; may be empty.
     pub tab: String,
 }
@@ -37,12 +40,17 @@ pub fn placeholder(picture: &Picture) -> String {
     let leader = masters.iter().position(|master| master.leads()).map_or(0, |index| index + 1);
     let mut workers: Vec<_> = picture.workers.keys().collect();
     sort_by(&mut workers, |a, b| natural(a, b));
+    let worker_powers = workers.iter().take(10).map(|name| picture.workers[*name].power);
+    let powers: Vec<Power> = masters.iter().map(|it| it.power).chain(worker_powers).collect();
     let pods_on = |node: Option<&SmolStr>| {
         picture.pods.values().filter(|pod| !pod.is_system() && pod.node.as_ref() == node).count()
     };
     let numbers = [masters.len(), leader, pods_on(None)].into_iter();
     let numbers = numbers.chain(workers.into_iter().take(10).map(|name| pods_on(Some(name))));
-    numbers.map(|number| number.to_string()).collect::<Vec<_>>().join(".")
+    let numbers = numbers.map(|number| number.to_string()).collect::<Vec<_>>().join(".");
+    // The positions of the hosts that are off follow, masters first.
+    let off = powers.iter().enumerate().filter(|(_, power)| **power == Power::Off);
+    numbers + &off.map(|(at, _)| format!("-{at}")).collect::<String>()
 }
 
 /// A platform that a cluster can be embedded in.
@@ -103,7 +111,8 @@ impl EmbedTarget {
         let src = embed.replace('&', "&amp;");
         let frame = |size: &str, style: &str| {
             format!(
-                "<iframe src=\"{src}\" title=\"{title}\" {size} loading=\"lazy\" {style}></iframe>"
+                "<iframe src=\"{src}\" title=\"{title}\" {size} loading=\"lazy\" \
+                 allow=\"clipboard-write\" {style}></iframe>"
             )
         };
         let wide = "width=\"100%\" height=\"420\"";
@@ -132,7 +141,10 @@ impl DisplayOptions {
     pub fn embed(&self, page: &str, document: &str) -> String {
         let dir = page.rsplit_once('/').map_or("", |(dir, _)| dir);
         let panes: Vec<&str> = self.panes.iter().map(|pane| pane.slug()).collect();
-        let view_params = format!("view={}&map={}", panes.join(","), self.placeholder);
+        let mut view_params = format!("view={}&map={}", panes.join(","), self.placeholder);
+        if let Some((title, steps)) = &self.lesson {
+            view_params += &format!("&title={title}&steps={steps}");
+        }
         url(&format!("{dir}/embed/"), &self.query(view_params), document)
     }
 
@@ -159,6 +171,7 @@ mod tests {
 
     fn options(panes: &[Pane]) -> DisplayOptions {
         DisplayOptions {
+            lesson: None,
             lang: None,
             dark: None,
             panes: panes.to_vec(),

@@ -3,6 +3,7 @@
 //! In a template, `{0}` is an argument, `{이}` is a Korean particle in the form that fits the
 //! preceding word, and backticks enclose a name or a command.
 
+mod needs;
 mod node;
 mod pod;
 pub mod request;
@@ -15,6 +16,7 @@ use crate::josa::Josa;
 use orrery_view::node::{bytes, cores};
 use smol_str::{SmolStr, ToSmolStr};
 
+pub use needs::*;
 pub use node::*;
 pub use pod::*;
 pub use scheduling::*;
@@ -62,14 +64,15 @@ macro_rules! labels {
     };
 }
 
-use {fault_texts, labels};
+use fault_texts;
+pub(crate) use labels;
 
 labels! {
     OPEN = "Open the {0}", "{0} 보기";
     SHOW_WHY = "Show why", "원인 보기";
     CREATE_PLACEHOLDERS = "Create placeholders", "임시 오브젝트 만들기";
     PLACEHOLDERS = "The button creates placeholders for:", "버튼을 누르면 다음 오브젝트를 임시로 만듭니다:";
-    MORE_PLACEHOLDERS = "It also creates the other missing objects ({0}).", "빠진 오브젝트 {0}개도 함께 만듭니다.";
+    ALSO_MISSING = "Also missing:", "그 밖에 없는 오브젝트:";
     TERMINAL_BUSY = "The terminal is in use. Press Ctrl+C there, or type `exit`, before you use a button.",
         "터미널이 사용 중입니다. 버튼을 누르기 전에 터미널에서 Ctrl+C를 누르거나 `exit`를 입력하세요.";
     DRILL = "A drill is in progress. Causes are hidden until you fix the fault or show the answer.",
@@ -82,7 +85,14 @@ labels! {
 
 /// Returns every kind of fault with its name.
 pub fn faults() -> impl Iterator<Item = (&'static str, &'static Text)> {
-    let all = [node::FAULTS, pod::FAULTS, scheduling::FAULTS, service::FAULTS, workload::FAULTS];
+    let all = [
+        needs::FAULTS,
+        node::FAULTS,
+        pod::FAULTS,
+        scheduling::FAULTS,
+        service::FAULTS,
+        workload::FAULTS,
+    ];
     all.into_iter().flatten().copied()
 }
 
@@ -94,6 +104,13 @@ pub fn amount(resource: &str, amount: i64) -> SmolStr {
         "memory" | "ephemeral-storage" => bytes(amount).into(),
         _ => amount.to_smolstr(),
     }
+}
+
+/// Fills in a template in both languages.
+pub fn format_both(templates: Texts, args: &[&dyn std::fmt::Display]) -> [SmolStr; 2] {
+    let args: Vec<String> = args.iter().map(ToString::to_string).collect();
+    let args: Vec<&str> = args.iter().map(String::as_str).collect();
+    templates.map(|template| format(template, &args).into())
 }
 
 /// Fills in a template. Arguments are inserted as they are, never read as templates.

@@ -23,7 +23,7 @@ super::labels! {
     OVERRIDDEN = "The annotation `{0}` overrides the program’s behavior. Remove it to restore the default.",
         "어노테이션 `{0}`{이} 프로그램의 동작을 바꾸고 있습니다. 지우면 원래대로 돌아갑니다.";
     USE_STAND_IN = "Use a stand-in image", "대체 이미지 사용";
-    FORCE = "Force delete", "강제 삭제";
+    FORCE = "Force delete the pod", "파드 강제 삭제";
     REMOVE_FINALIZERS = "Remove finalizers", "파이널라이저 제거";
 }
 
@@ -106,6 +106,9 @@ super::fault_texts! {
     PROBE_PENDING: Waiting, "The `{0}` of `{1}` has not succeeded yet", "`{1}`의 `{0}`{이} 아직 성공하지 않았습니다",
         "The kubelet starts to probe {2} s after the container starts.",
         "kubelet은 컨테이너가 시작되고 {2}초 뒤부터 프로브를 실행합니다.";
+    STARTING: Waiting, "`{1}` has just started, and does not pass its `{0}` yet", "`{1}`{이} 방금 시작되어 아직 `{0}`{을} 통과하지 못했습니다",
+        "A program needs some time before it responds. The kubelet keeps probing.",
+        "프로그램이 응답하기까지는 시간이 걸립니다. kubelet이 계속 확인합니다.";
     PROBE_STATUS: NotReady, "The `{0}` of `{1}` fails: {2}", "`{1}`의 `{0}`{이} 실패합니다: {2}",
         "`{3}` must return a status from 200 to 399. Point the probe at a path that the program serves.",
         "`{3}`의 응답 코드는 200~399여야 합니다. 프로그램이 실제로 제공하는 경로를 프로브에 지정하세요.";

@@ -40,10 +40,10 @@ super::fault_texts! {
     SPREAD: Failed, "Every eligible node would exceed `maxSkew`", "어느 노드에 배치해도 `maxSkew`를 넘습니다",
         "Set `whenUnsatisfiable: ScheduleAnyway`, or `nodeTaintsPolicy: Honor` so that tainted nodes do not count.",
         "`whenUnsatisfiable: ScheduleAnyway`로 바꾸거나, 테인트가 있는 노드를 세지 않도록 `nodeTaintsPolicy: Honor`를 지정하세요.";
-    SPREAD_LABEL: Failed, "The nodes lack the `topologyKey` label of `topologySpreadConstraints`",
-        "노드에 `topologySpreadConstraints`의 `topologyKey` 레이블이 없습니다",
-        "Label the nodes, create a cluster with zones, or set `whenUnsatisfiable: ScheduleAnyway`.",
-        "노드에 레이블을 붙이거나, 가용 영역이 있는 클러스터를 만들거나, `whenUnsatisfiable: ScheduleAnyway`로 바꾸세요.";
+    SPREAD_LABEL: Failed, "The nodes lack the label `{0}` of `topologySpreadConstraints`",
+        "노드에 `topologySpreadConstraints`가 요구하는 `{0}` 레이블이 없습니다",
+        "Run `kubectl label node NAME {0}=VALUE` for each node, or set `whenUnsatisfiable: ScheduleAnyway`.",
+        "노드마다 `kubectl label node NAME {0}=VALUE`를 실행하거나 `whenUnsatisfiable: ScheduleAnyway`로 바꾸세요.";
     NODE_SELECTOR: Failed, "No node has the labels `{0}`", "`{0}` 레이블이 있는 노드가 없습니다",
         "Label a node with `kubectl label node`, or correct `nodeSelector`.",
         "`kubectl label node`로 노드에 레이블을 붙이거나 `nodeSelector`를 고치세요.";

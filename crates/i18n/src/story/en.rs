@@ -91,6 +91,8 @@ pub(super) fn event(event: &ActivityEvent) -> SentenceBuilder {
         ActivityEvent::Ended(location) => line.location(location).text(" stopped"),
         ActivityEvent::Powered(host, true) => line.node(host).text(" powered on"),
         ActivityEvent::Powered(host, false) => line.node(host).text(" powered off"),
+        ActivityEvent::Did([text, _]) => line.text(text),
+        ActivityEvent::Explained(stage, [text, _]) => line.explained(Lang::En, *stage, text),
         ActivityEvent::Said(actor, text) => by(actor, ": ").text(text),
     }
 }
@@ -142,12 +144,12 @@ pub(super) fn explanation(explanation: &Explanation) -> SentenceBuilder {
         Explanation::Progress(ready, desired) => line
             .strong(&format!("{ready} of {desired}"))
             .text(" pods are ready; controllers are working on the rest."),
-        Explanation::Leads(term, votes, members) => line
+        Explanation::Leads(term, quorum, members) => line
             .text("It is the ")
             .strong("leader")
-            .text(&format!(" of term {term}: {votes} of "))
+            .text(&format!(" of term {term}. An election or a commit needs {quorum} of "))
             .text(&counted((*members).into(), "member"))
-            .text(" voted for it."),
+            .text("."),
         Explanation::Follows(leader, term) => line
             .text("It ")
             .strong("follows")
@@ -169,6 +171,10 @@ pub(super) fn explanation(explanation: &Explanation) -> SentenceBuilder {
         Explanation::Serving(pods) => {
             line.text("It runs ").strong(&Lang::En.pods_count(*pods as usize)).text(".")
         }
+        Explanation::ServingWithSystem(own, system) => line
+            .text("It has ")
+            .strong(&counted((*own).into(), "pod"))
+            .text(&format!(" of yours and {}.", counted((*system).into(), "system pod"))),
         Explanation::StoppedByYou => {
             line.text("It is ").strong("off").text(" because you stopped it.")
         }

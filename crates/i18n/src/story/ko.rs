@@ -104,6 +104,8 @@ pub(super) fn event(event: &ActivityEvent) -> SentenceBuilder {
         }
         ActivityEvent::Powered(host, true) => line.node(host).text("의 전원이 켜졌습니다"),
         ActivityEvent::Powered(host, false) => line.node(host).text("의 전원이 꺼졌습니다"),
+        ActivityEvent::Did([_, text]) => line.text(text),
+        ActivityEvent::Explained(stage, [_, text]) => line.explained(Lang::Ko, *stage, text),
         ActivityEvent::Said(actor, text) => {
             line.text(&format!("{}: ", Lang::Ko.actor(actor))).text(text)
         }
@@ -155,10 +157,10 @@ pub(super) fn explanation(explanation: &Explanation) -> SentenceBuilder {
             .text(&format!("파드 {desired}개 중 "))
             .strong(&format!("{ready}개"))
             .text("가 준비되었고, 컨트롤러가 나머지를 처리하고 있습니다."),
-        Explanation::Leads(term, votes, members) => line
-            .text(&format!("멤버 {members}개 중 {votes}개의 표를 얻어 임기 {term}의 "))
+        Explanation::Leads(term, quorum, members) => line
+            .text(&format!("임기 {term}의 "))
             .strong("리더")
-            .text("가 되었습니다."),
+            .text(&format!("입니다. 선출과 커밋에는 멤버 {members}개 중 {quorum}개가 필요합니다.")),
         Explanation::Follows(leader, term) => line
             .text(&format!("임기 {term}의 리더 "))
             .node(leader)
@@ -183,6 +185,9 @@ pub(super) fn explanation(explanation: &Explanation) -> SentenceBuilder {
             .strong(&Lang::Ko.pods_count(*pods as usize))
             .josa(Josa::Object)
             .text(" 실행하고 있습니다."),
+        Explanation::ServingWithSystem(own, system) => line
+            .strong(&format!("사용자 파드 {own}개"))
+            .text(&format!("와 시스템 파드 {system}개가 있습니다.")),
         Explanation::StoppedByYou => {
             line.text("사용자가 중지해 ").strong("꺼진").text(" 상태입니다.")
         }

@@ -5,7 +5,7 @@ mod ko;
 mod steps;
 mod timers;
 
-use orrery_view::story::{ActivityEvent, Actor, Explanation, Sentence, TextSpan};
+use orrery_view::story::{ActivityEvent, Actor, Explanation, Sentence, TextSpan, WriteStage};
 use orrery_view::subject::{Location, ObjectId, Part};
 
 use super::Lang;
@@ -58,10 +58,23 @@ impl SentenceBuilder {
         self.text(&amount.to_string())
     }
 
+    /// Appends a sentence of the engine's, after the name of its stage.
+    fn explained(self, lang: Lang, stage: Option<WriteStage>, text: &str) -> Self {
+        match stage {
+            Some(stage) => self.strong(lang.write_stage(stage)).text(": ").text(text),
+            None => self.text(text),
+        }
+    }
+
     /// Appends `from → to: message`, spelling out the short labels of Raft messages.
     fn message(self, lang: Lang, from: &Location, to: &Location, label: &str) -> Self {
-        let line = self.location(from).text(" → ").location(to).text(": ");
         let is_etcd = |location: &Location| matches!(location, Location::Part(_, Part::Etcd));
+        // The terminal's only client of etcd is etcdctl.
+        let end = |line: Self, location: &Location| match location {
+            Location::Terminal if is_etcd(from) || is_etcd(to) => line.mono("etcdctl"),
+            _ => line.location(location),
+        };
+        let line = end(end(self, from).text(" → "), to).text(": ");
         if !is_etcd(from) || !is_etcd(to) {
             return line.mono(label);
         }
@@ -71,6 +84,8 @@ impl SentenceBuilder {
             ("heartbeat", _) => ["heartbeat response", "하트비트 응답"],
             ("pre-vote?", _) => ["PreVote request (term $)", "PreVote 요청 (임기 $)"],
             ("vote?", _) => ["vote request (term $)", "투표 요청 (임기 $)"],
+            ("pre-yes", _) => ["PreVote granted (term $)", "PreVote 찬성 (임기 $)"],
+            ("pre-no", _) => ["PreVote rejected (term $)", "PreVote 반대 (임기 $)"],
             ("yes", _) => ["vote granted (term $)", "찬성 (임기 $)"],
             ("no", _) => ["vote rejected (term $)", "반대 (임기 $)"],
             ("append", _) => ["append (index $)", "복제 요청 (인덱스 $)"],

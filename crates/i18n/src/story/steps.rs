@@ -4,7 +4,7 @@ use smol_str::SmolStr;
 
 use crate::josa::Josa;
 use crate::{Lang, Texts};
-use orrery_view::story::{Actor, Sentence, plain};
+use orrery_view::story::{ActivityEvent, Actor, Sentence, plain};
 use orrery_view::walkthrough::{ObjectWrites, StepContent, TraceStep, Verb};
 
 use super::SentenceBuilder;
@@ -25,6 +25,9 @@ impl Lang {
     /// Returns a step's label of a word or two, for tight spaces.
     pub fn step_short(self, content: &StepContent) -> String {
         match content {
+            StepContent::Event(ActivityEvent::Explained(Some(stage), _)) => {
+                self.write_stage(*stage).to_string()
+            }
             StepContent::Event(event) => plain(&self.event(event)),
             StepContent::Lesson(lesson) => lesson.heading[self as usize].to_string(),
             StepContent::Trace(TraceStep::Reconciled(Actor::Controller(name), _)) => match self {
@@ -397,8 +400,8 @@ fn notes(trace: &TraceStep) -> [String; 2] {
             "응답은 같은 경로로 돌아가며, 출발지 주소는 서비스 IP로 되돌려집니다.",
         ],
         TraceStep::NoResponse(_) => [
-            "The previous steps show how far the packet got.",
-            "앞 장면에서 패킷이 어디까지 갔는지 볼 수 있습니다.",
+            "The request ends here, without a response.",
+            "요청은 응답을 받지 못하고 여기서 끝납니다.",
         ],
         TraceStep::ApiRequest(_) => [
             "It turns the command into API requests. The cluster sees only those.",

@@ -13,10 +13,10 @@ use orrery_cluster::{Cluster, Command, Component, Record, led_to};
 use orrery_etcd as etcd;
 use orrery_kubelet::{self as kubelet, PodRecord};
 use orrery_scheduler as scheduler;
-use orrery_sim::RecordId;
-use orrery_timeline as timeline;
+use orrery_sim::{RecordId, SharedSort};
+use orrery_timeline::{self as timeline, Payload};
 use orrery_view::story::{ActivityEvent, Actor};
-use orrery_view::subject::ObjectId;
+use orrery_view::subject::{Location, ObjectId};
 use orrery_view::walkthrough::Step;
 
 use super::InspectContext;
@@ -38,6 +38,7 @@ pub(super) fn chain(ctx: InspectContext<'_>, end: RecordId) -> Vec<Step> {
     let records = ctx.session.timeline();
     let mut causes = Vec::new();
     let mut at = end;
+
     for _ in 0..HOPS_MAX {
         let Some(record) = records.get(at) else { break };
         if let Some(event) = notable_event(record, ctx) {
@@ -60,11 +61,102 @@ pub(super) fn chain(ctx: InspectContext<'_>, end: RecordId) -> Vec<Step> {
     causes
 }
 
+/// Returns the causes of an object's creation, and of the latest changes that the user or an
+/// autoscaler has made to it.
+pub(super) fn history(ctx: InspectContext<'_>, id: &ObjectId, creation: RecordId) -> Vec<Step> {
+    const CHANGES_MAX: usize = 5;
+    let (records, cluster) = (ctx.session.timeline(), ctx.session.cluster());
+    let key = store_key(id).unwrap_or_default();
+    let by_autoscaler = |record: &Entry| {
+        let writer = events::writer(record, records, cluster.topology());
+        id.kind != "HorizontalPodAutoscaler"
+            && matches!(writer, Actor::Controller(name) if name.starts_with("horizontal"))
+    };
+    let writes = records.writes_before(cluster.next_record()).take(SEARCH_MAX);
+    let changes = writes.take_while(|write| write.record > creation).filter_map(|write| {
+        let record = records.get(write.record).filter(|it| is_write_of(it, &key))?;
+        match is_by_terminal(record, ctx) {
+            true => Some(chain(ctx, write.record)),
+            // An autoscaler acts on its timer, whatever came before.
+            false => by_autoscaler(record).then(|| Vec::from_iter(chain(ctx, write.record).pop())),
+        }
+    });
+    let changes: Vec<Vec<Step>> = changes.take(CHANGES_MAX).collect();
+    let mut steps = chain(ctx, creation);
+    for step in changes.into_iter().rev().flatten() {
+        if !steps.contains(&step) && steps.last().is_none_or(|last| last.content != step.content) {
+            steps.push(step);
+        }
+    }
+    steps.shared_sort_by_key(|step| step.position);
+    steps
+}
+
+/// Returns the command that typed the line which was running at the time of a write.
+fn typed_line(id: RecordId, write: &Entry, ctx: InspectContext<'_>) -> Option<RecordId> {
+    let screen = ctx.session.cluster().terminal().screen();
+    let mut lines = (0..screen.commands_end()).rev().map_while(|number| screen.command(number));
+    let running = lines
+        .find(|it| it.started < write.time)
+        .filter(|it| it.ended.is_none_or(|(end, _)| end >= write.time));
+    match running.and_then(|it| it.typed.lines().next()) {
+        Some(typed) => last_command(
+            ctx,
+            id,
+            &|it| matches!(it, Command::Type { line } if line.contains(typed)),
+        ),
+        // A background job has no line on the screen, so its triggers are followed.
+        None => {
+            let records = ctx.session.timeline();
+            let earlier = |at: &RecordId| {
+                let record = records.get(*at)?;
+                let mut writes =
+                    record.payload.written_revision().into_iter().flat_map(|it| records.writes(it));
+                Some(
+                    writes
+                        .find(|it| it.record == *at)
+                        .map_or(record.causes.trigger, |it| it.origin.after),
+                )
+            };
+            let is_command = |at: &RecordId| {
+                records.get(*at).is_some_and(|it| matches!(it.payload, Record::Command(_)))
+            };
+            std::iter::successors(Some(id), earlier).take(HOPS_MAX).find(is_command)
+        }
+    }
+}
+
+/// Returns the record of the last command before record `id` that satisfies `predicate`.
+pub(super) fn last_command(
+    ctx: InspectContext<'_>,
+    id: RecordId,
+    predicate: &dyn Fn(&Command) -> bool,
+) -> Option<RecordId> {
+    let records = ctx.session.timeline();
+    let is_match = |at: &RecordId| {
+        let record = records.get(*at).map(|it| &it.payload);
+        matches!(record, Some(Record::Command(it)) if predicate(it))
+    };
+    ctx.history.commands(ctx.session).iter().rev().copied().filter(|at| *at < id).find(is_match)
+}
+
+fn is_by_terminal(record: &Entry, ctx: InspectContext<'_>) -> bool {
+    matches!(record.payload, Record::Etcd(_, etcd::Record::Written { .. }))
+        && events::writer(record, ctx.session.timeline(), ctx.session.cluster().topology())
+            == events::actor_at(Some(&Location::Terminal))
+}
+
 /// Returns the user action that starts a chain, if there is one.
 pub(super) fn user_action(causes: &[Step]) -> Option<&ActivityEvent> {
     let first = causes.first().and_then(Step::event);
     first.filter(|event| {
-        matches!(event, ActivityEvent::Applied(_) | ActivityEvent::Ran(_) | ActivityEvent::Fault(_))
+        matches!(
+            event,
+            ActivityEvent::Applied(_)
+                | ActivityEvent::Ran(_)
+                | ActivityEvent::Fault(_)
+                | ActivityEvent::Did(_)
+        )
     })
 }
 
@@ -72,6 +164,10 @@ pub(super) fn user_action(causes: &[Step]) -> Option<&ActivityEvent> {
 fn cause_of(id: RecordId, record: &Entry, ctx: InspectContext<'_>) -> RecordId {
     let (records, earlier) = (ctx.session.timeline(), Earlier { ctx, before: id });
     let trigger = records.get(record.causes.trigger);
+    // Neither the terminal's previous write nor the line that this one waited for is its cause.
+    if is_by_terminal(record, ctx) {
+        return typed_line(id, record, ctx).unwrap_or(RecordId::NONE);
+    }
     let found = match &record.payload {
         Record::Etcd(_, etcd::Record::Written { key, revision, .. }) => {
             status_write_cause(id, record, key, ctx).or_else(|| {

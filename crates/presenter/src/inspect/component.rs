@@ -162,33 +162,23 @@ fn explanation(ctx: InspectContext<'_>, master: &MasterView, part: Part) -> Opti
     match part {
         Part::Etcd => {
             let etcd = master.etcd.as_ref()?;
-            let all = masters().count() as u8;
+            let cluster = ctx.session.cluster();
+            let member = cluster.etcd(cluster.topology().host(&master.name)?.0 as u8)?;
             if etcd.role == RaftRole::Leader {
-                return Some(Explanation::Leads(
-                    etcd.term,
-                    votes(ctx, master).max(all / 2 + 1),
-                    all,
-                ));
+                let voters = member.state().membership.voters().count() as u8;
+                return Some(Explanation::Leads(etcd.term, voters / 2 + 1, voters));
             }
             // A candidate follows no one, and a member of an older term not the present leader.
             let is_same_term =
                 |it: &&MasterView| it.etcd.as_ref().is_some_and(|it| it.term == etcd.term);
             let leader = masters().filter(is_same_term).find(|other| other.leads())?;
-            (etcd.role == RaftRole::Follower)
+            (member.node().leader() != 0)
                 .then(|| Explanation::Follows(leader.name.clone(), etcd.term))
         }
         Part::Scheduler => holder(|master| master.scheduler, "kube-scheduler"),
         Part::Controllers => holder(|master| master.controllers, "kube-controller-manager"),
         _ => None,
     }
-}
-
-/// Returns the number of votes that the etcd member on `master` was granted.
-fn votes(ctx: InspectContext<'_>, master: &MasterView) -> u8 {
-    let cluster = ctx.session.cluster();
-    let at = cluster.topology().host(&master.name).and_then(|host| u8::try_from(host.0).ok());
-    let member = at.and_then(|at| cluster.etcd(at));
-    member.map_or(0, |member| member.node().votes().filter(|(_, granted)| *granted).count() as u8)
 }
 
 fn fields(ctx: InspectContext<'_>, host: &str, component: Option<Component>) -> Section {

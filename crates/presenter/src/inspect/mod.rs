@@ -67,8 +67,8 @@ pub(crate) struct Inspector {
 enum ViewKey {
     /// Nothing is selected.
     Nothing,
-    /// An object, its mod revision and its number of Events.
-    Object(ObjectId, u64, usize),
+    /// An object, its mod revision, its number of Events and, for a Node that is on, of pods.
+    Object(ObjectId, u64, usize, Option<usize>),
     /// A component, its host's state, its mirror pod's revision and Event count, and its queues.
     Component(Location, component::HostKey, u64, usize, Option<ComponentActivity>),
     /// A message, and whether it can still be found.
@@ -287,7 +287,9 @@ impl Inspector {
             Some(Subject::Failure(number)) => ViewKey::Failure(*number),
             Some(Subject::Object(id)) => {
                 let revision = ctx.pictures.stored(id).map_or(0, |(kv, _)| kv.mod_revision);
-                ViewKey::Object(id.clone(), revision, ctx.pictures.events_of(id).len())
+                let pods = (id.kind == "Node" && !object::is_off(ctx, id))
+                    .then(|| ctx.pictures.pods_on(&id.name));
+                ViewKey::Object(id.clone(), revision, ctx.pictures.events_of(id).len(), pods)
             }
             Some(Subject::Place(location)) => {
                 let Location::Part(host, part) = location else {

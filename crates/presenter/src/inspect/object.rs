@@ -13,7 +13,6 @@ use orrery_manifest as manifest;
 use orrery_scheduler::{self as scheduler, explain};
 use orrery_sim::{Duration, RecordId, SharedSort, Time};
 use orrery_view::inspector::{EventView, InspectorView};
-use orrery_view::node::Power;
 use orrery_view::story::{ActivityEvent, Actor, Explanation};
 use orrery_view::subject::ObjectId;
 use orrery_view::walkthrough::Step;
@@ -27,7 +26,7 @@ pub(super) fn view(ctx: InspectContext<'_>, id: &ObjectId) -> InspectorView {
         Body::Pod(_) => scheduling_decision(ctx, &object),
         _ => None,
     };
-    let causes = causes::chain(ctx, chain_end(ctx, id, kv, &object));
+    let causes = causes_of(ctx, id, kv, &object);
     let view = empty_view(id.clone().into(), &id.name, &id.kind, &id.namespace);
     InspectorView {
         state: state(ctx, id, &object),
@@ -59,18 +58,34 @@ fn absent_view(ctx: InspectContext<'_>, id: &ObjectId) -> InspectorView {
     InspectorView { gone: true, causes, events: events(ctx, id), ..view }
 }
 
-/// Returns the write that the cause chain ends with: the latest for pods and NotReady nodes, whose
-/// current state matters, and the creation for other objects.
-fn chain_end(
+/// Returns the causes of the latest write for pods and NotReady nodes, whose current state matters,
+/// and of the creation and the changes for other objects.
+fn causes_of(
     ctx: InspectContext<'_>,
     id: &ObjectId,
     kv: &Arc<KeyValue<Stored>>,
     object: &Object,
-) -> RecordId {
+) -> Vec<Step> {
     let lost = matches!(object.body(), Body::Node(node) if !node.is_ready());
+    let cluster = ctx.session.cluster();
+    if !lost && is_off(ctx, id) {
+        // The Node has not changed yet, so no write leads to the fault.
+        let fault = causes::last_command(ctx, cluster.next_record(), &|it| {
+            causes::disconnects_node(it, &id.name, cluster)
+        });
+        return causes::chain(ctx, fault.unwrap_or(RecordId::NONE));
+    }
     let latest = matches!(object.body(), Body::Pod(_)) || lost;
     let revision = if latest { kv.mod_revision } else { kv.create_revision };
-    causes::write_at(revision, id, ctx).unwrap_or(RecordId::NONE)
+    let write = causes::write_at(revision, id, ctx).unwrap_or(RecordId::NONE);
+    if latest { causes::chain(ctx, write) } else { causes::history(ctx, id, write) }
+}
+
+/// Returns whether `id` is a Node whose machine is off.
+pub(super) fn is_off(ctx: InspectContext<'_>, id: &ObjectId) -> bool {
+    let cluster = ctx.session.cluster();
+    id.kind == "Node"
+        && cluster.topology().host(&id.name).is_some_and(|host| !cluster.is_powered(host))
 }
 
 /// Returns the last scheduling decision for a pod as of the displayed time.
@@ -116,13 +131,14 @@ fn explanation(
         (Body::Pod(pod), None) if pod.is_assigned() => {
             Some(Explanation::Named(pod.spec.node_name.clone()))
         }
+        (Body::Node(_), _) if is_off(ctx, id) => Some(Explanation::StoppedByYou),
         (Body::Node(_), _) => {
-            let worker = picture.workers.get(&id.name).map(|worker| worker.power);
-            let master = picture.masters.get(&id.name).map(|master| master.power);
-            match worker.or(master) {
-                Some(Power::Off) => Some(Explanation::StoppedByYou),
-                _ => Some(Explanation::Serving(ctx.pictures.pods_on(&id.name) as u32)),
-            }
+            let pods = ctx.pictures.pods_on(&id.name) as u32;
+            let here = picture.pods.values().filter(|pod| pod.node.as_ref() == Some(&id.name));
+            Some(match here.filter(|pod| pod.is_system()).count() as u32 {
+                0 => Explanation::Serving(pods),
+                system => Explanation::ServingWithSystem(pods.saturating_sub(system), system),
+            })
         }
         _ => match picture.objects.get(id).and_then(|object| object.ready) {
             Some((ready, desired)) => Some(Explanation::Progress(ready, desired)),

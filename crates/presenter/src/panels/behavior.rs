@@ -19,11 +19,12 @@ const ASSUMED: Texts = [
     "The behavior of `{0}` is assumed from the manifest; its code does not run. {1}",
     "`{0}` 이미지의 코드는 실행되지 않으며, 동작은 매니페스트를 보고 가정한 것입니다. {1}",
 ];
-const LISTENS: Texts = ["It listens on port {0}.", "{0}번 포트에서 요청을 받습니다."];
-const LISTENS_ON_SEVERAL: Texts = ["It listens on ports {0}.", LISTENS[1]];
+const LISTENS: Texts =
+    ["While running, it listens on port {0}.", "실행 중에는 {0}번 포트에서 요청을 받습니다."];
+const LISTENS_ON_SEVERAL: Texts = ["While running, it listens on ports {0}.", LISTENS[1]];
 const FOLLOWS_SERVICES: Texts = [
-    "It listens on the target port of any Service that selects it.",
-    "이 파드를 선택한 서비스의 targetPort에서 요청을 받습니다.",
+    "While running, it listens on the target port of any Service that selects it.",
+    "실행 중에는 이 파드를 선택한 서비스의 targetPort에서 요청을 받습니다.",
 ];
 const COMPLETES: Texts =
     ["It exits with 0 after a few seconds.", "몇 초 뒤 종료 코드 0으로 끝납니다."];

@@ -40,6 +40,13 @@ struct CachedPanel {
 }
 
 impl Panels {
+    /// Discards the panels that repeat a count or a status of the map, which has changed.
+    pub(crate) fn forget_diagnoses(&mut self) {
+        self.cache.retain(|it| {
+            !matches!(it.key.0, Topic::Applied(_) | Topic::Diagnosis(_) | Topic::Outlook)
+        });
+    }
+
     /// Returns the panel for a topic. `running` is the frame number, or `None` while paused.
     pub(crate) fn get(
         &mut self,
@@ -88,6 +95,7 @@ impl Panels {
                     journal.unwrap_or_else(|| logs::reason_for_none(cluster, subject, lang)),
                 ])
             }
+            Topic::Outlook => plain(Vec::from_iter(why::outlook(ctx))),
             Topic::Cloud => plain(cloud::blocks(cluster, lang)),
         };
         self.cache.truncate(CACHED_MAX);

@@ -117,7 +117,7 @@ pub(super) fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option
     };
     let toggle = component_action(name, &components, *part, lang).and_then(|item| match item.act {
         MenuAction::Send(intent) => Some((item.label, ButtonAction::Send(intent))),
-        MenuAction::AskReplicas(..) => None,
+        MenuAction::AskReplicas(..) | MenuAction::AskImages(..) => None,
     });
     let (label, command) = description.inspect;
     let line = match part {

@@ -59,6 +59,17 @@ fn lesson(page: &mut Page, entry: &ExampleView) -> String {
     format!("{about}      steps: {steps},\n      view: \"{view}\",\n      map: \"{map}\",\n")
 }
 
+/// Returns the property that holds the cluster once a manifest's pods have been placed.
+fn manifest(entry: &ExampleView) -> String {
+    if !entry.text.contains("containers:") {
+        return String::new();
+    }
+    let mut page = Page::new();
+    page.apply(&entry.id);
+    page.play(2);
+    format!("      map: \"{}\",\n", placeholder(&page.picture))
+}
+
 #[test]
 fn posters_are_current() {
     let mut page = Page::new();
@@ -66,7 +77,7 @@ fn posters_are_current() {
         format!("// Generated: {COMMAND}\n\nObject.assign(globalThis, {{\n  posters: {{\n");
     for entry in crate::library_tests::library().entries() {
         let more =
-            if entry.file.ends_with(SCRIPT) { lesson(&mut page, entry) } else { String::new() };
+            if entry.file.ends_with(SCRIPT) { lesson(&mut page, entry) } else { manifest(entry) };
         let title = texts("title", &entry.title);
         writeln!(current, "    \"{}\": {{\n{title}{more}    }},", entry.id).unwrap();
     }

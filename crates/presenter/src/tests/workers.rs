@@ -14,11 +14,6 @@ impl Page {
     fn states(&self, node: &str) -> [ComponentState; 3] {
         self.picture.workers[node].components.as_ref().unwrap().states
     }
-
-    fn run(&mut self, line: &str) {
-        self.send(Intent::Run(line.into()));
-        self.work();
-    }
 }
 
 #[test]

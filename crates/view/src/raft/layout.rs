@@ -60,6 +60,13 @@ impl RingLayout {
         self.seats.get(at).copied().unwrap_or_default()
     }
 
+    /// Returns the unit vector from one member to another.
+    pub fn direction(&self, (from, to): (usize, usize)) -> Point {
+        let (from, to) = (self.seat(from), self.seat(to));
+        let length = distance(from, to).max(1.0);
+        Point { x: (to.x - from.x) / length, y: (to.y - from.y) / length }
+    }
+
     /// Returns the position of a message at `fraction` of its way between two members.
     pub fn message(&self, (from, to): (usize, usize), fraction: f64) -> Point {
         let ends = (self.seat(from), self.seat(to));

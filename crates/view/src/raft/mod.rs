@@ -30,6 +30,8 @@ pub struct RaftView {
     pub members: Vec<RaftMember>,
     /// The first and last log index shown.
     pub window: (u64, u64),
+    /// The last of the entries with which the cluster started; 0 until it has.
+    pub startup: u64,
     /// The messages in flight between members.
     pub messages: Vec<RaftMessage>,
     /// The blocked directions, as the member indices of sender and receiver.
@@ -138,6 +140,7 @@ pub struct RaftMessage {
     /// At most about 14 characters.
     pub label: SmolStr,
     pub kind: FlightKind,
+    pub is_response: bool,
     pub pose: Pose,
     /// Whether the message will be dropped.
     pub lost: bool,
@@ -208,6 +211,8 @@ pub enum RaftAction {
     Mend(SmolStr, SmolStr),
     /// Disconnects a member from all peers and clients.
     Isolate(SmolStr),
+    /// Writes a new value to the leader with `etcdctl`.
+    Write,
 }
 
 /// A user action on a message.
@@ -343,6 +348,23 @@ impl RaftView {
     /// Returns the number of characters in the longest name of a member.
     pub fn name_chars(&self) -> usize {
         self.members.iter().map(|member| member.name.len()).max().unwrap_or(0)
+    }
+
+    /// Returns the running leader of the highest term.
+    pub fn leader(&self) -> Option<&RaftMember> {
+        let leaders = self.members.iter().filter(|it| it.runs && it.role == RaftRole::Leader);
+        leaders.max_by_key(|it| it.term)
+    }
+
+    /// Returns the largest minority, which has the leader, and the remaining members.
+    pub fn split(&self) -> [Vec<SmolStr>; 2] {
+        let members = self.members.iter().filter(|it| it.belongs);
+        let mut minority: Vec<SmolStr> = members.map(|it| it.name.clone()).collect();
+        let leader =
+            minority.iter().position(|it| self.leader().is_some_and(|leader| leader.name == *it));
+        minority.rotate_left(leader.unwrap_or(0));
+        let majority = minority.split_off(minority.len().saturating_sub(1) / 2);
+        [minority, majority]
     }
 
     /// Returns the quorum size.

@@ -6,11 +6,11 @@ use super::layout::CARD_PAD;
 /// The density of the stage, loosest first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Density {
-    /// Everything is shown, even an empty lane of unscheduled pods.
+    /// Everything is shown.
     Roomy,
     /// The control plane has no title and one Raft track.
     Medium,
-    /// The legend shares the load balancer's row.
+    /// The legend shares the load balancer's row if it fits, and an empty lane takes no space.
     Tight,
     /// As `Tight`, with one row of components per master.
     Folded,

@@ -20,6 +20,8 @@ pub const WORKERS_AS_CARDS_MAX: usize = 10;
 const CONTENT_MAX: f64 = 1240.0;
 /// Below this content width, gaps and labels shrink.
 const NARROW_BELOW: f64 = 480.0;
+/// The width of a workload in the legend, with its share of the toggle beside it.
+const LEGEND_ENTRY_W: f64 = 124.0;
 /// The height of one track of Raft traffic above the masters.
 const TRACK: f64 = 22.0;
 /// The width that an unscheduled pod's tile takes, with its gap.
@@ -44,6 +46,8 @@ pub struct StageInput {
     pub pods_most: usize,
     /// The largest number of workloads with pods on one worker.
     pub owners_most: usize,
+    /// The number of workloads in the legend.
+    pub workloads: usize,
     /// The largest number of pods on one master, besides its components.
     pub master_pods_most: usize,
     /// The number of unscheduled pods.
@@ -100,6 +104,8 @@ pub struct StageLayout {
     pub columns: usize,
     /// The size of pod tiles.
     pub tile: TileSize,
+    /// The number of pod tiles per row on a worker.
+    pod_columns: usize,
 }
 
 impl StageLayout {
@@ -117,6 +123,7 @@ impl StageLayout {
             worker: card.contents,
             columns: grid.columns,
             tile: card.tile,
+            pod_columns: card.tile.fewest_columns(input.pods_most, card.contents.pods),
             ..above
         }
     }
@@ -143,8 +150,10 @@ impl StageLayout {
             Rect { x: (hubs.middle() - w / 2.0).max(terminal.right() + 12.0), w, ..hubs };
         let lane = lane(input, row(hubs.bottom() + bus, 0.0), density);
         let below = lane.rect.bottom() + if lane.rect.h > 0.0 { gap } else { 0.0 };
-        let (workers_title, height) = if density.is_tight() {
-            let x = balancer.right() + 6.0;
+        let x = balancer.right() + 6.0;
+        let fits_beside =
+            input.workloads < 2 || input.workloads as f64 * LEGEND_ENTRY_W <= hubs.right() - x;
+        let (workers_title, height) = if density.is_tight() && fits_beside {
             (Rect { x, w: hubs.right() - x, ..hubs }, below)
         } else {
             (row(below - 4.0, 26.0), below + 26.0)
@@ -171,6 +180,7 @@ impl StageLayout {
             worker: WorkerBox::default(),
             columns: 1,
             tile: TileSize::Full,
+            pod_columns: 1,
         }
     }
 
@@ -190,15 +200,12 @@ impl StageLayout {
 
     /// Returns the number of pod tiles per row on a worker.
     pub fn tile_columns(&self) -> usize {
-        match self.tile {
-            TileSize::Count => 1,
-            tile => tile.columns(self.worker.pods.w),
-        }
+        self.pod_columns
     }
 
     /// Returns how many characters of a pod's name fit on a worker's tile.
     pub fn tile_letters(&self) -> usize {
-        self.tile.letters(self.worker.pods.w)
+        self.tile.letters_in(self.worker.pods.w, self.pod_columns)
     }
 }
 
@@ -237,8 +244,8 @@ fn tracks(masters: usize, width: f64) -> usize {
 fn lane(input: &StageInput, area: Rect, density: Density) -> LaneBox {
     let stacked = area.w < NARROW_BELOW && input.unscheduled > 0;
     let h = match (input.unscheduled, density) {
-        (0, Density::Roomy) => 32.0,
-        (0, _) => 0.0,
+        // Where there is room, the lane keeps its height, so that the workers never move.
+        (0, Density::Tight | Density::Folded) => 0.0,
         _ => 48.0,
     };
     let free = area.w - if stacked { 50.0 } else { 140.0 };
@@ -396,10 +403,10 @@ mod tests {
 
     #[test]
     fn distant_members_use_higher_tracks() {
-        let three = StageLayout::new(&input(712.0, 3, 3, 4));
+        let three = StageLayout::new(&StageInput { height: 900.0, ..input(712.0, 3, 3, 4) });
         assert_eq!(three.track_y(0, 1), three.rail_y);
         assert_eq!(three.track_y(2, 0), three.rail_y - TRACK);
-        let five = StageLayout::new(&input(712.0, 5, 3, 4));
+        let five = StageLayout::new(&StageInput { height: 1100.0, ..input(712.0, 5, 3, 4) });
         assert_eq!(five.track_y(0, 4), five.track_y(0, 3));
     }
 }

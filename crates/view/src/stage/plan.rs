@@ -14,6 +14,10 @@ const PODS_PREFERRED: f64 = 160.0;
 const PODS_MAX: f64 = 300.0;
 /// Maximum number of pods on a worker that get a tile each; more are counted by workload.
 const TILES_MAX: usize = 256;
+/// The height that the empty state takes from the stage until the first pod.
+const EMPTY_STATE: f64 = 58.0;
+/// The largest share of a roomy stage that lies above the workers.
+const ROOMY_SHARE: f64 = 0.52;
 /// Below this width, a card gives up its cramped resource bars before the control plane folds.
 const BARS_MIN: f64 = 140.0;
 
@@ -85,11 +89,24 @@ impl Plan {
         let reserve = match (grid.form, input.is_empty) {
             (WorkerForm::Card, false) if self.density.is_tight() => TileSize::Full.height(2, w),
             (WorkerForm::Card, false) => TileSize::Full.height(2, 0.0),
+            (WorkerForm::Card, true) if !self.density.is_tight() => {
+                TileSize::Full.height(2, 0.0) - EMPTY_STATE
+            }
             _ => 0.0,
         };
+        if self.density == Density::Roomy {
+            let height = input.height + if input.is_empty { EMPTY_STATE } else { 0.0 };
+            if StageLayout::above_workers(input, self.density).height > height * ROOMY_SHARE {
+                return false;
+            }
+        }
         let without_lane = StageInput { unscheduled: 0, ..*input };
         self.room(&without_lane, grid) >= reserve
-            && self.holds(&without_lane, grid, tile)
+            && self.holds(
+                &without_lane,
+                grid,
+                if self.density.is_tight() { tile } else { tile.max(TileSize::Line) },
+            )
             && self.holds(input, grid, tile.max(TileSize::Line))
     }
 

@@ -59,8 +59,24 @@ impl TileSize {
 
     /// Returns how many characters of a name fit on a tile, if the tiles fill `width` pixels.
     pub fn letters(self, width: f64) -> usize {
+        self.letters_in(width, self.columns(width))
+    }
+
+    /// Returns the fewest columns in which `pods` tiles fit `area`, so that tiles are wide.
+    pub fn fewest_columns(self, pods: usize, area: super::Rect) -> usize {
+        let Cell { h, gap, .. } = self.cell();
+        let rows = (((area.h + gap) / (h + gap)) as usize).max(1);
+        match self {
+            Self::Full | Self::Line => pods.div_ceil(rows).clamp(1, self.columns(area.w)),
+            Self::Dot | Self::SmallDot => self.columns(area.w),
+            Self::Count => 1,
+        }
+    }
+
+    /// Returns how many characters of a name fit on a tile, if `columns` of them fill `width`.
+    pub fn letters_in(self, width: f64, columns: usize) -> usize {
         let gap = self.cell().gap;
-        let tile = (width + gap) / self.columns(width) as f64 - gap;
+        let tile = (width + gap) / columns as f64 - gap;
         super::label::letters(tile - if self == Self::Full { 14.0 } else { 25.0 })
     }
 

@@ -90,9 +90,9 @@ fn a_silent_node_and_its_pods_follow_from_the_fault() {
         ("stop kubelet node-2", "You stopped"),
         ("isolate node-2", "You isolated node-2"),
         ("cut node-2 load-balancer", "load-balancer"),
-        ("cut node-2 load-balancer one-way", "one-way"),
-        ("partition node-2 load-balancer,master", "partition"),
-        ("degrade node-2 load-balancer delay=10m", "worsen"),
+        ("cut node-2 load-balancer one-way", "You blocked messages from node-2"),
+        ("partition node-2 load-balancer,master", "You split the network"),
+        ("degrade node-2 load-balancer delay=10m", "You degraded"),
         ("$ ssh node-2 systemctl stop kubelet", "systemctl stop kubelet"),
         ("$ ssh node-2 systemctl stop containerd", "systemctl stop containerd"),
         ("$ ssh node-2 poweroff", "poweroff"),
@@ -173,7 +173,9 @@ fn pods_affected(mut runner: ScriptRunner, fault: &str) -> usize {
         if node == "node-2" {
             cluster.check(&id, "You stopped node-2", &others);
         } else if is_marked {
-            cluster.check(&id, fault, &["node-2"]);
+            let (root, host) = (&cluster.chain(&id)[0], fault.split(' ').nth(1).unwrap());
+            assert!(root.starts_with("You "), "{root}");
+            cluster.check(&id, host, &["node-2"]);
             affected += 1;
         } else {
             let root = if pod.name == "crash" { "run crash" } else { "create deployment web" };

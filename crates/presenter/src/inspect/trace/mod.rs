@@ -5,6 +5,7 @@
 //!
 //! Invariant: records are read only while a command is being traced, and each only once.
 
+mod replication;
 mod steps;
 #[cfg(test)]
 mod tests;
@@ -15,11 +16,13 @@ use std::sync::Arc;
 
 use smol_str::{SmolStr, ToSmolStr};
 
+use crate::command_events::command_event;
 use crate::events::{self, Records};
 use crate::names::{address_location, component_location, id_from_store_key, instant};
+use crate::raft_steps::requested_key;
 use orrery_api::Key;
 use orrery_apiserver::{self as apiserver, CompletedRequest, RequestInfo};
-use orrery_cluster::{BranchId, Command, Component, PayloadSummary, Record, Session};
+use orrery_cluster::{BranchId, Command, Component, PayloadSummary, Record, Session, StoreVerb};
 use orrery_etcd::{self as etcd, raft};
 use orrery_kubelet::{self as kubelet, ContainerRecord, PodRecord};
 use orrery_scheduler as scheduler;
@@ -31,6 +34,7 @@ use orrery_view::inspector::WalkthroughView;
 use orrery_view::subject::{Location, Part};
 use orrery_view::walkthrough::{Step, TraceStep};
 
+use replication::Replication;
 use steps::{DeliveredMessage, TraceSteps};
 pub(crate) use traffic::{error_texts, hop_step};
 
@@ -68,6 +72,8 @@ pub(crate) struct CommandTrace {
     command: Arc<Command>,
     /// The apiserver host and message of the last rejection.
     rejection: Option<(SmolStr, SmolStr)>,
+    /// The line's first write to etcd itself.
+    replication: Option<Replication>,
     steps: TraceSteps,
 }
 
@@ -97,7 +103,7 @@ impl CommandTrace {
         let mut steps = TraceSteps::default();
         let is_line = matches!(&*issued.command, Command::Type { .. });
         if !is_line {
-            let event = events::command_event(&issued.command, session.cluster().topology());
+            let event = command_event(&issued.command, session.cluster().topology());
             let at = instant(session.cluster(), record.time);
             steps.all.push(Step::from_event(at, record.position + 1, event));
         }
@@ -119,6 +125,7 @@ impl CommandTrace {
             stopped: VecSet::new(),
             command: issued.command.clone(),
             rejection: None,
+            replication: None,
             steps,
         })
     }
@@ -136,11 +143,14 @@ impl CommandTrace {
             self.read(id, record, session);
         }
         self.next = records.next_id();
+        self.replication.iter_mut().for_each(|write| write.update(session, &mut self.steps));
     }
 
     /// Returns the trace so far.
     pub(crate) fn view(&self) -> WalkthroughView {
-        self.steps.view()
+        let mut view = self.steps.view();
+        view.is_ongoing &= self.replication.is_none() || self.line != LineState::Ended;
+        view
     }
 
     /// Returns a counter that changes whenever the trace grows.
@@ -214,6 +224,8 @@ impl CommandTrace {
                     || self.caused.contains(&record.causes.trigger) =>
             {
                 self.line = LineState::Ended;
+                self.steps.additions += 1;
+                self.replication.iter_mut().for_each(|write| write.end_at(record.position));
                 let rejection = self.rejection.take().filter(|_| *code != 0);
                 let (location, content) = match rejection {
                     Some((host, reason)) => (
@@ -249,7 +261,13 @@ impl CommandTrace {
                     self.steps.add_step(record, position + 1, Some(location), content, session);
                 }
             }
+            // etcdctl connects to every endpoint, but sends its request to one.
+            PayloadSummary::Store(StoreVerb::Status, _)
+                if !self.command.to_string().contains("endpoint ") => {}
             PayloadSummary::Store(..) if is_terminal(message.from) => {
+                if let Some(key) = requested_key(&record.payload, session.cluster()) {
+                    self.replication.get_or_insert_with(|| Replication::new(key, record.position));
+                }
                 let location = address_location(message.to, topology);
                 let content = TraceStep::EtcdRequest(self.program.clone(), host_of(&location));
                 let step =

@@ -5,6 +5,7 @@ mod tests;
 
 use orrery_api::Object;
 use orrery_diagnosis::applied::Outcome;
+use orrery_diagnosis::outlook::Outlook;
 use orrery_diagnosis::{self as diagnosis, Context, Diagnosis, LabelComparison, LabelRow};
 use orrery_diagnosis::{ObjectRef, Remedy, Severity};
 use orrery_i18n::diagnosis as texts;
@@ -50,6 +51,18 @@ pub(super) fn outcome(ctx: Context<'_>, outcome: Option<Outcome>) -> Vec<Block> 
     }
 }
 
+/// Returns a silent node's countdown with the button that skips it, or an autoscaler's change.
+pub(super) fn outlook(ctx: Context<'_>) -> Option<Block> {
+    let Outlook { text, wait } = diagnosis::outlook::outlook(ctx)?;
+    let skip =
+        |wait| (ctx.format(texts::SKIP_AHEAD, &[]), ButtonAction::Send(Intent::SkipAhead(wait)));
+    Some(Block::Headline(Headline {
+        text,
+        buttons: Vec::from_iter(wait.map(skip)),
+        ..Headline::default()
+    }))
+}
+
 /// Returns the tables that compare a Service's selector with the pods that nearly match it.
 pub(super) fn near_matches(ctx: Context<'_>, service: &ObjectId) -> Vec<Block> {
     let all = diagnosis::near_matches(ctx, &service.namespace, &service.name);
@@ -72,6 +85,11 @@ pub(super) fn button((label, remedy): (String, Remedy)) -> (String, ButtonAction
     let repair = |fault: Fault| ButtonAction::Send(Intent::Fault(fault));
     let action = match remedy {
         Remedy::Run(line) => ButtonAction::Send(Intent::Run(line)),
+        Remedy::Install { examples, line } => ButtonAction::Send(Intent::Install(
+            examples.iter().copied().map(Into::into).collect(),
+            line,
+        )),
+        Remedy::ReplaceImage { line, old, new } => ButtonAction::ReplaceImage { line, old, new },
         Remedy::StartHost(host) => repair(Fault::StartHost(host)),
         Remedy::StartKubelet(host) => {
             repair(Fault::StartPart(Location::part(&host, Part::Kubelet)))
@@ -134,17 +152,19 @@ fn full(ctx: Context<'_>, object: &Object, found: Diagnosis) -> Vec<Block> {
 /// Returns the short form of a diagnosis: the cause, and a button that opens the Why tab of
 /// `subject`. Without a subject, the fix is shown in its place.
 fn brief(ctx: Context<'_>, subject: Option<ObjectId>, found: Diagnosis) -> Vec<Block> {
-    let Diagnosis { state, cause, effect, fix, remedies, placeholders, .. } = found;
+    let Diagnosis { state, cause, effect, fix, remedies, mut placeholders, .. } = found;
     let mut buttons: Vec<_> = remedies.into_iter().map(button).collect();
     let note = busy_note(ctx, &buttons);
-    let text = match (&subject, placeholders.len().saturating_sub(1)) {
-        (Some(id), _) if effect.is_empty() => format!("`{}`", id.slash()),
-        (Some(id), _) => format!("`{}` · {effect}", id.slash()),
-        (None, 0) => fix,
-        (None, more) => {
-            format!("{fix} {}", ctx.format(texts::MORE_PLACEHOLDERS, &[&more.to_string()]))
-        }
+    let mut text = match &subject {
+        Some(id) if effect.is_empty() => format!("`{}`", id.slash()),
+        Some(id) => format!("`{}` · {effect}", id.slash()),
+        None => fix,
     };
+    placeholders.retain(|it| it.split_once(' ').is_none_or(|(_, name)| !cause.contains(name)));
+    if !placeholders.is_empty() {
+        text =
+            format!("{text} {} {}", ctx.format(texts::ALSO_MISSING, &[]), placeholders.join(", "));
+    }
     buttons.extend(subject.map(|id| select(ctx.format(texts::SHOW_WHY, &[]), id)));
     let head =
         Headline { state: Some(icon(state)), title: cause, text, buttons, ..Headline::default() };
@@ -164,6 +184,6 @@ fn busy_note(ctx: Context<'_>, buttons: &[(String, ButtonAction)]) -> Option<Blo
     let runs_on = ctx.cluster.now().since(last.started).as_secs() >= GRACE_SECONDS;
     let is_taken =
         terminal.busy() && runs_on || terminal.is_in_container() || terminal.logged_in().is_some();
-    let runs = buttons.iter().any(|(_, it)| matches!(it, ButtonAction::Send(Intent::Run(_))));
+    let runs = buttons.iter().any(|(_, it)| it.command().is_some());
     (is_taken && runs).then(|| Block::Note(ctx.format(texts::TERMINAL_BUSY, &[])))
 }

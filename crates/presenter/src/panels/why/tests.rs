@@ -11,8 +11,7 @@ use orrery_cluster::Session;
 use orrery_i18n::Lang;
 use orrery_i18n::diagnosis::{Text, faults};
 use orrery_scenario::{Script, ScriptRunner};
-use orrery_widgets::intent::Intent;
-use orrery_widgets::panel::{Block, ButtonAction, Topic};
+use orrery_widgets::panel::{Block, Topic};
 
 use super::{Context, ObjectRef, id_of};
 use crate::names::resource_of;
@@ -51,10 +50,7 @@ fn command<'a>(blocks: &'a [Block], label: &str) -> Option<&'a str> {
         Block::Headline(head) => head.buttons.as_slice(),
         _ => &[],
     });
-    buttons.find_map(|button| match button {
-        (text, ButtonAction::Send(Intent::Run(line))) if text == label => Some(line.as_str()),
-        _ => None,
-    })
+    buttons.find(|(text, _)| text == label)?.1.command()
 }
 
 #[test]
@@ -139,6 +135,11 @@ fn a_cluster_without_nodes() {
 #[test]
 fn pods_that_are_not_scheduled() {
     check("scheduling");
+}
+
+#[test]
+fn missing_add_ons_and_zones() {
+    check("needs");
 }
 
 #[test]

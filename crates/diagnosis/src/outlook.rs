@@ -1,0 +1,109 @@
+//! What the control plane is about to do, or has just done, without being asked: the countdown for
+//! a silent node, and an autoscaler's change.
+
+use orrery_api::types::{Lease, Node, Pod, Taint};
+use orrery_api::{Object, Resource};
+use orrery_cluster::Component;
+use orrery_i18n::Texts;
+use orrery_sim::{Duration, HostId};
+
+use super::{Context, is_drill_unsolved, node, texts};
+
+/// Seconds for which an autoscaler's change is reported.
+const RESCALE_SECONDS: i64 = 20;
+/// Time for a controller's decision to reach the store.
+const MARGIN: Duration = Duration::from_secs(1);
+/// Maximum number of silent nodes that are examined.
+const NODES_MAX: usize = 5;
+
+/// A sentence, and the time after which what it announces will have happened.
+pub struct Outlook {
+    pub text: String,
+    pub wait: Option<Duration>,
+}
+
+/// Returns the nearest countdown, or else what has happened.
+pub fn outlook(ctx: Context<'_>) -> Option<Outlook> {
+    let cluster = ctx.cluster;
+    let is_silent = |host: &HostId| {
+        cluster.is_there(*host)
+            && (!cluster.network().is_up(*host)
+                || cluster.has_kubelet(*host)
+                    && cluster.kubelet(*host).is_none()
+                    && !cluster.is_booting(*host)
+                || node::is_cut_off(ctx, *host))
+    };
+    let silent = cluster.topology().workers().filter(is_silent).take(NODES_MAX);
+    let countdowns = silent.filter_map(|host| countdown(ctx, cluster.topology().name(host)));
+    let nearest = rescaled(ctx)
+        .into_iter()
+        .chain(countdowns)
+        .min_by_key(|it| it.wait.unwrap_or(Duration::MAX));
+    nearest.filter(|_| {
+        !is_drill_unsolved(cluster)
+            && node::control_plane(ctx, Component::ControllerManager).is_none()
+    })
+}
+
+fn countdown(ctx: Context<'_>, name: &str) -> Option<Outlook> {
+    let (cluster, node) = (ctx.cluster, ctx.get(Resource::NODES, "", name)?.get::<Node>()?);
+    let timed = |text: Texts, left: Duration, slack: Duration| {
+        let seconds = left.as_secs().max(1);
+        let left_text = format!("{}:{:02}", seconds / 60, seconds % 60);
+        Outlook { text: ctx.format(text, &[name, &left_text]), wait: Some(left + slack) }
+    };
+    let untimed = |text: Texts| Outlook { text: ctx.format(text, &[name]), wait: None };
+    if node.is_ready() {
+        let mut managers =
+            (0..cluster.topology().masters()).filter_map(|at| cluster.controller_manager(at));
+        let config = managers.find(|it| it.is_leading())?.config();
+        let lease = ctx.get(Resource::LEASES, "kube-node-lease", name)?.get::<Lease>()?;
+        // The controller sees both the last renewal and its expiry up to one period late.
+        let period = config.node_monitor_period;
+        let due = lease.spec.renew_time?.time() + config.node_monitor_grace_period + period;
+        // A new leader starts the grace period again, at a time that the store does not hold.
+        let is_overdue = cluster.now() > due + period + MARGIN;
+        return (!is_overdue)
+            .then(|| timed(texts::UNTIL_NOT_READY, due.since(cluster.now()), period + MARGIN));
+    }
+    let Some(taint) = node
+        .spec
+        .taints
+        .iter()
+        .find(|it| it.effect == "NoExecute" && it.key.starts_with("node.kubernetes.io/"))
+    else {
+        return Some(untimed(texts::AWAITS_TAINT));
+    };
+    let is_here = |it: &&Object| it.get::<Pod>().is_some_and(|pod| pod.spec.node_name == name);
+    let (evicted, staying): (Vec<&Object>, Vec<&Object>) = ctx
+        .list(Resource::PODS, "")
+        .filter(is_here)
+        .partition(|it| it.meta().deletion_timestamp.is_some());
+    match staying.into_iter().filter_map(|pod| seconds_left(ctx, pod, taint)).min() {
+        Some(seconds) => {
+            Some(timed(texts::UNTIL_EVICTION, Duration::from_secs(seconds), MARGIN * 2))
+        }
+        None => (!evicted.is_empty()).then(|| untimed(texts::EVICTED_FROM)),
+    }
+}
+
+/// Returns how long a pod still tolerates a taint; `None` for longer than a day.
+fn seconds_left(ctx: Context<'_>, pod: &Object, taint: &Taint) -> Option<u64> {
+    const DAY: i64 = 86_400;
+    let toleration = pod.get::<Pod>()?.spec.tolerations.iter().find(|it| it.tolerates(taint));
+    let seconds = toleration.map_or(Some(0), |it| it.toleration_seconds).filter(|it| *it <= DAY)?;
+    let since = taint.time_added.max(pod.meta().creation_timestamp);
+    Some(seconds.saturating_sub(ctx.seconds_since(since)).max(0).cast_unsigned())
+}
+
+fn rescaled(ctx: Context<'_>) -> Option<Outlook> {
+    ctx.list(Resource::HORIZONTALPODAUTOSCALERS, "").find_map(|autoscaler| {
+        let event = ctx.last_event(autoscaler, &["SuccessfulRescale"])?;
+        let size = event.message.strip_prefix("New size: ")?.split(';').next()?;
+        let [min, max] =
+            ["minReplicas", "maxReplicas"].map(|it| autoscaler.part("spec").at(it).to_json());
+        let text = ctx.format(texts::RESCALED, &[autoscaler.name(), size, &min, &max]);
+        (ctx.seconds_since(event.last_timestamp) < RESCALE_SECONDS)
+            .then_some(Outlook { text, wait: None })
+    })
+}

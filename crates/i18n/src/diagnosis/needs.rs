@@ -1,0 +1,42 @@
+//! The sentences about what a manifest needs and the cluster lacks.
+
+super::labels! {
+    INSTALL = "Install {0}", "{0} 설치";
+    USE = "Serve it with {0}", "{0}{으로} 처리";
+    ADD_ZONES = "Put the nodes in zones", "노드를 영역에 나누기";
+    CREATE_GATEWAY = "Create the Gateway", "게이트웨이 만들기";
+    RESCALED = "Autoscaler `{0}` set the replicas to {1}. Its range is {2} to {3}.",
+        "오토스케일러 `{0}`{이} 레플리카를 {1}개로 바꿨습니다. 허용 범위는 {2}~{3}개입니다.";
+}
+
+super::fault_texts! {
+    NO_ZONES: Failed, "The pods need zones, but no node has the label `{0}`",
+        "파드에 가용 영역이 필요하지만 `{0}` 레이블이 있는 노드가 없습니다",
+        "Cordon the nodes while you label them. Otherwise the first labeled node is the only zone, and gets every pod.",
+        "레이블을 붙이는 동안 노드를 cordon하세요. 그러지 않으면 처음 레이블이 붙은 노드가 유일한 영역이 되어 모든 파드가 몰립니다.";
+    ZONES_IGNORED: NotReady, "The pods’ rule about zones has no effect: no node has the label `{0}`",
+        "`{0}` 레이블이 있는 노드가 없어 파드의 영역 규칙이 적용되지 않습니다",
+        "Label the nodes and recreate the pods, because the scheduler never moves a pod.",
+        "스케줄러는 파드를 옮기지 않으므로, 노드에 레이블을 붙인 뒤 파드를 다시 만드세요.";
+    NO_INGRESS_CONTROLLER: NotReady, "No ingress controller serves Ingress `{0}`",
+        "인그레스 `{0}`{을} 처리하는 인그레스 컨트롤러가 없습니다",
+        "An Ingress does nothing until a controller of its class runs. Only ingress-nginx is simulated, and it can stand in for any class.",
+        "인그레스는 해당 클래스의 컨트롤러가 있어야 동작합니다. ingress-nginx만 시뮬레이션하며, 다른 클래스를 대신 처리하게 할 수 있습니다.";
+    NO_INGRESS_ADDRESS: NotReady, "Ingress `{0}` has no address: nothing assigns external IPs",
+        "외부 IP를 할당할 컴포넌트가 없어 인그레스 `{0}`에 주소가 없습니다",
+        "Its address is that of the controller’s LoadBalancer Service. The Service’s node port works without one.",
+        "인그레스의 주소는 컨트롤러의 LoadBalancer 서비스에서 옵니다. 주소가 없어도 그 서비스의 노드 포트는 쓸 수 있습니다.";
+    NO_METRICS_SERVER: NotReady, "Autoscaler `{0}` gets no metrics: metrics-server is not installed",
+        "metrics-server가 없어 오토스케일러 `{0}`{이} 메트릭을 받지 못합니다",
+        "Until then, its target reads `<unknown>`, and it only enforces its minimum and maximum.",
+        "설치하기 전에는 사용량이 `<unknown>`으로 나오고 최솟값과 최댓값만 적용됩니다.";
+    NO_GATEWAY_API: Failed, "The Gateway API is not installed, so the {0} was refused",
+        "Gateway API가 설치되지 않아 {0} 생성이 거부되었습니다",
+        "The button installs it with NGINX Gateway Fabric and repeats the command.",
+        "버튼을 누르면 NGINX Gateway Fabric과 함께 설치하고 명령을 다시 실행합니다.";
+    NO_GATEWAY_CLASS: NotReady, "GatewayClass `{0}` does not exist", "GatewayClass `{0}`{이} 없습니다",
+        "A Gateway does nothing without its class. Only NGINX Gateway Fabric is simulated, and the button assigns the Gateway to it.",
+        "게이트웨이는 클래스가 있어야 동작합니다. NGINX Gateway Fabric만 시뮬레이션하며, 버튼을 누르면 게이트웨이를 여기에 맡깁니다.";
+    NO_GATEWAY: NotReady, "The route’s Gateway `{0}` does not exist", "라우트가 가리키는 게이트웨이 `{0}`{이} 없습니다",
+        "The button creates one that listens for HTTP on port 80.", "버튼을 누르면 80번 포트에서 HTTP를 받는 게이트웨이를 만듭니다.";
+}

@@ -1,0 +1,20 @@
+//! Messages for the operations on workloads and nodes.
+
+use super::{messages, phrases};
+
+messages! {
+    action_rollout_restart = "Restart", "재시작";
+    action_set_image = "Set image…", "이미지 변경…";
+    action_rollout_undo = "Undo rollout", "롤백";
+    action_cordon = "Cordon", "Cordon";
+    action_uncordon = "Uncordon", "Uncordon";
+    action_drain = "Drain", "Drain";
+    set_image = "Set image", "이미지 변경";
+}
+
+phrases! {
+    /// The note that an autoscaler, whose `range` is like `4–10`, overrides a manual scale.
+    scale_autoscaled(name: &str, range: &str) =
+        format!("Autoscaler {name} controls this number, and keeps it within {range}."),
+        format!("이 값은 오토스케일러({name})가 관리하며 {range}개 범위로 유지됩니다.");
+}

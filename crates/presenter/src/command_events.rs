@@ -1,0 +1,89 @@
+//! Converts the user's commands into the page's events.
+
+use std::fmt::Display;
+
+use smol_str::{SmolStr, ToSmolStr};
+
+use orrery_cluster::{Command, MemberAction, MessageAction, Topology};
+use orrery_i18n::diagnosis::format_both;
+use orrery_i18n::{Texts, raft_steps as texts};
+use orrery_view::story::{ActivityEvent, Fault};
+
+use super::names::component_location;
+
+/// Returns the event for a user command.
+pub(crate) fn command_event(command: &Command, topology: &Topology) -> ActivityEvent {
+    let name = |host: &str| SmolStr::from(host);
+    match command {
+        Command::Type { line } => match line.strip_prefix("kubectl apply -f ") {
+            Some(file) if !file.contains(' ') => ActivityEvent::Applied(file.into()),
+            _ => ActivityEvent::Ran(line.into()),
+        },
+        Command::Write { name, .. } => ActivityEvent::Wrote(name.into()),
+        Command::Interrupt => ActivityEvent::Ran("^C".into()),
+        Command::PowerOff { host } => ActivityEvent::Fault(Fault::StopHost(name(host))),
+        Command::PowerOn { host } => ActivityEvent::Fault(Fault::StartHost(name(host))),
+        Command::Stop { component } => {
+            ActivityEvent::Fault(Fault::StopPart(component_location(*component, topology)))
+        }
+        Command::Start { component } => {
+            ActivityEvent::Fault(Fault::StartPart(component_location(*component, topology)))
+        }
+        Command::Cut { a, b } => ActivityEvent::Fault(Fault::CutLink(name(a), name(b))),
+        Command::Mend { a, b } => ActivityEvent::Fault(Fault::HealLink(name(a), name(b))),
+        Command::Isolate { host } => ActivityEvent::Fault(Fault::Isolate(name(host))),
+        Command::MendAll => ActivityEvent::Fault(Fault::HealAll),
+        Command::Member { host, deed } => member_event(host, deed),
+        Command::Message { deed, .. } => did(message_text(deed), &[]),
+        Command::CutOneWay { from, to } => did(texts::BLOCKED, &[from, to]),
+        Command::Worsen { a, b, .. } => did(texts::DEGRADED, &[a, b]),
+        Command::Partition { groups } => {
+            let groups: Vec<String> = groups.iter().map(|group| group.join(", ")).collect();
+            did(texts::SPLIT, &[&groups.join(" | ")])
+        }
+        Command::Timers { .. } => did(texts::RESET_TIMERS, &[]),
+        Command::Tune { .. } => did(texts::TUNED, &[]),
+        // The name of a drill would give a challenge's fault away.
+        Command::Drill { deed: orrery_cluster::DrillAction::Named(_) } => {
+            ActivityEvent::Ran("drill".into())
+        }
+        Command::Finish { .. }
+        | Command::Drill { .. }
+        | Command::Restore { .. }
+        | Command::Http { .. }
+        | Command::Input { .. }
+        | Command::Download { .. }
+        | Command::HangUp { .. } => ActivityEvent::Ran(command.to_smolstr()),
+    }
+}
+
+fn did(template: Texts, args: &[&dyn Display]) -> ActivityEvent {
+    ActivityEvent::Did(format_both(template, args))
+}
+
+fn member_event(host: &str, action: &MemberAction) -> ActivityEvent {
+    let text = match action {
+        MemberAction::Pause => texts::PAUSED_MEMBER,
+        MemberAction::Resume => texts::RESUMED_MEMBER,
+        MemberAction::TimeOut => texts::EXPIRED_TIMER,
+        MemberAction::Crash | MemberAction::CrashStop => texts::CRASHED,
+        MemberAction::SlowDisk { micros } => {
+            return did(texts::SLOWED_DISK, &[&host, &(micros / 1000)]);
+        }
+        MemberAction::FullDisk { is_full: true } => texts::FILLED_DISK,
+        MemberAction::FullDisk { is_full: false } => texts::FREED_DISK,
+        MemberAction::CorruptData | MemberAction::CorruptSnapshot => texts::CORRUPTED,
+        MemberAction::Wipe => texts::WIPED,
+    };
+    did(text, &[&host])
+}
+
+const fn message_text(action: &MessageAction) -> Texts {
+    match action {
+        MessageAction::Deliver => texts::DELIVERED_MESSAGE,
+        MessageAction::Hold => texts::HELD_MESSAGE,
+        MessageAction::Drop => texts::DROPPED_MESSAGE,
+        MessageAction::Duplicate => texts::DUPLICATED_MESSAGE,
+        MessageAction::Delay { .. } => texts::DELAYED_MESSAGE,
+    }
+}

@@ -1,0 +1,119 @@
+//! The entries of a Raft log, as the Raft view labels them.
+
+use smol_str::{SmolStr, ToSmolStr, format_smolstr};
+
+use orrery_apiserver::Stored;
+use orrery_cluster::Cluster;
+use orrery_etcd::mvcc::Op;
+use orrery_etcd::raft::{Entry, Payload as EntryPayload};
+use orrery_etcd::{self as etcd, Proposal};
+use orrery_sim::VecSet;
+use orrery_view::raft::LogCell;
+
+use super::names::{id_from_store_key, resource_of};
+
+/// Maximum number of characters in a cell.
+const LABEL_MAX: usize = 10;
+
+/// Returns the index at which the last founder published its name, if every entry before it is
+/// part of the start-up too; otherwise 0.
+pub(crate) fn startup_end(cluster: &Cluster) -> u64 {
+    let views = cluster.raft_views();
+    let Some(log) = views.iter().map(|it| it.storage()).max_by_key(|it| it.last_index()) else {
+        return 0;
+    };
+    let mut published = VecSet::new();
+    for entry in (1..).map_while(|index| log.entry(index)) {
+        let EntryPayload::Data(proposal) = &entry.payload else { continue };
+        let etcd::Command::Publish { name, .. } = proposal.command() else { break };
+        published.insert(name);
+        if published.len() == usize::from(cluster.config().founders()) {
+            return entry.index;
+        }
+    }
+    0
+}
+
+/// Returns the key that an entry puts or deletes.
+pub(crate) fn written_key(entry: &Entry<Proposal<Stored>>) -> Option<&str> {
+    let EntryPayload::Data(proposal) = &entry.payload else { return None };
+    let etcd::Command::Txn(txn) = proposal.command() else { return None };
+    match txn.success.first()? {
+        Op::Put { key, .. } => Some(key),
+        Op::Delete { range, .. } => Some(&range.start),
+        _ => None,
+    }
+}
+
+/// Returns the label of an entry's cell.
+pub(crate) fn entry_label(entry: &Entry<Proposal<Stored>>) -> SmolStr {
+    cell(entry, None).label
+}
+
+/// Returns the view of a log entry. `revision` is the revision it produced, if known.
+pub(crate) fn cell(entry: &Entry<Proposal<Stored>>, revision: Option<u64>) -> LogCell {
+    let (label, description) = match &entry.payload {
+        EntryPayload::Empty => ("no-op".into(), "the first entry of a term".into()),
+        EntryPayload::Data(proposal) => describe_command(proposal.command()),
+        EntryPayload::ConfChange(_) | EntryPayload::ConfChangeV2(_) => {
+            ("conf".into(), "membership change".into())
+        }
+    };
+    let description = match revision {
+        Some(revision) => format_smolstr!("{description} rv {revision}"),
+        None => description,
+    };
+    LogCell { index: entry.index, term: entry.term, label, tells: description }
+}
+
+/// Returns a short label and a one-line description of an etcd command.
+fn describe_command(command: &etcd::Command<Stored>) -> (SmolStr, SmolStr) {
+    let key_op =
+        |verb: &str, key: &str| (truncate_label(&kind_label(key)), format_smolstr!("{verb} {key}"));
+    match command {
+        etcd::Command::Txn(txn) => match txn.success.first() {
+            Some(Op::Put { key, value: Stored::Text(value), .. })
+                if key.len() + value.len() < LABEL_MAX =>
+            {
+                (format_smolstr!("{key}={value}"), format_smolstr!("put {key} {value}"))
+            }
+            Some(Op::Put { key, .. }) => key_op("put", key),
+            Some(Op::Delete { range, .. }) => key_op("delete", &range.start),
+            _ => ("txn".into(), "a transaction that writes nothing".into()),
+        },
+        etcd::Command::Compact(revision) => {
+            ("compact".into(), format_smolstr!("compact up to revision {revision}"))
+        }
+        etcd::Command::LeaseGrant { ttl_secs, .. } => {
+            ("grant".into(), format_smolstr!("grant a lease of {ttl_secs} s"))
+        }
+        etcd::Command::LeaseRevoke { .. } => ("revoke".into(), "revoke a lease".into()),
+        etcd::Command::Alarm(_) => ("alarm".into(), "raise an alarm".into()),
+        etcd::Command::Disarm(_) => ("disarm".into(), "disarm alarms".into()),
+        etcd::Command::Publish { name, .. } => {
+            ("name".into(), format_smolstr!("member {name} publishes its attributes"))
+        }
+        etcd::Command::Member(_) => ("conf".into(), "membership change".into()),
+    }
+}
+
+/// Truncates a label to fit a log cell.
+fn truncate_label(label: &str) -> SmolStr {
+    match label.char_indices().nth(LABEL_MAX) {
+        None => label.into(),
+        Some(_) => label.chars().take(LABEL_MAX - 1).chain(['…']).collect(),
+    }
+}
+
+/// Returns a short name for the kind of object at `key`.
+fn kind_label(key: &str) -> SmolStr {
+    const CHARS_MAX: usize = 6;
+    let Some(id) = id_from_store_key(key) else {
+        return key.rsplit('/').next().unwrap_or_default().to_smolstr();
+    };
+    let short = resource_of(&id.kind).and_then(|r| r.info().short_names.first().copied());
+    match (id.kind.len() <= CHARS_MAX, short) {
+        (false, Some(short)) => short.into(),
+        _ => id.kind.to_ascii_lowercase().into(),
+    }
+}

@@ -1,0 +1,252 @@
+//! The meaning of a step in the Raft view, from the members before and after its event.
+//!
+//! `messages` explains a message between members, and `logs` a change of a member's log.
+//!
+//! Invariant: every name and count in a sentence is read from the members.
+
+mod logs;
+mod messages;
+
+use std::fmt::Display;
+
+use smol_str::SmolStr;
+
+use crate::raft::{leader, name_of, voters};
+use crate::raft_messages::is_peer;
+use orrery_apiserver::Stored;
+use orrery_cluster::{Cluster, Component, PayloadSummary, Record, Session, StoreVerb, Timer, port};
+use orrery_etcd::raft::{RawNode, Role};
+use orrery_etcd::{self as etcd, Proposal};
+use orrery_i18n::diagnosis::format_both;
+use orrery_i18n::{Texts, raft_steps as texts};
+use orrery_timeline as timeline;
+use orrery_view::story::{ActivityEvent, WriteStage};
+
+type Entry = timeline::Record<Record>;
+type Node = RawNode<Proposal<Stored>>;
+
+/// What one event means.
+pub(crate) struct RaftStep {
+    /// The stage of a write, and the last log index that has reached it; 0 if it has none.
+    pub stage: Option<(WriteStage, u64)>,
+    text: [SmolStr; 2],
+}
+
+impl RaftStep {
+    fn new(template: Texts, args: &[&dyn Display]) -> Self {
+        Self { stage: None, text: format_both(template, args) }
+    }
+
+    fn of_write(self, stage: WriteStage, index: u64) -> Self {
+        Self { stage: Some((stage, index)), ..self }
+    }
+
+    pub(crate) fn into_event(self) -> ActivityEvent {
+        ActivityEvent::Explained(self.stage.map(|(stage, _)| stage), self.text)
+    }
+}
+
+/// One member before and after an event.
+#[derive(Clone, Copy)]
+struct Transition<'a> {
+    cluster: &'a Cluster,
+    name: &'a str,
+    before: &'a Node,
+    after: &'a Node,
+    voters: usize,
+    quorum: usize,
+}
+
+/// Describes who leads, for moments that are not a step.
+pub(crate) fn leadership(cluster: &Cluster) -> RaftStep {
+    let leader = leader(cluster);
+    let voters = voters(cluster, leader);
+    let quorum = voters / 2 + 1;
+    let Some(leader) = leader else { return RaftStep::new(texts::NO_LEADER, &[&quorum, &voters]) };
+    let name = name_of(cluster, leader.node().id());
+    let own = cluster.topology().host(&name);
+    let hosts = leader.state().membership.voters().filter_map(|it| Some(it.address?.host));
+    let reachable = hosts.filter(|host| {
+        cluster.etcd(host.0 as u8).is_some()
+            && own.is_some_and(|own| own == *host || !crate::raft::is_cut(cluster, own, *host))
+    });
+    let text = if reachable.count() >= quorum { texts::LEADS } else { texts::LEADS_MINORITY };
+    RaftStep::new(text, &[&name, &leader.node().term(), &quorum, &voters])
+}
+
+/// Explains the session's last event, which is replayed on a copy to see the members before it.
+pub(crate) fn explain_last(session: &Session) -> Option<RaftStep> {
+    let position = session.cluster().moment().position;
+    let issued = session.done().last();
+    if issued.is_some_and(|it| it.at.position == position) {
+        return None;
+    }
+    let mut earlier = session.clone();
+    earlier.seek_position(position.checked_sub(1)?);
+    explain(earlier.cluster(), session)
+}
+
+/// Explains the one event that led from `before` to the session's cluster; `None` if it does not
+/// concern Raft.
+pub(crate) fn explain(before: &Cluster, session: &Session) -> Option<RaftStep> {
+    let cluster = session.cluster();
+    let records = || {
+        let records = session.timeline().from(before.next_record());
+        records.take_while(|(id, _)| *id < cluster.next_record()).map(|(_, record)| record)
+    };
+    let name = |host| cluster.topology().name(host).as_str();
+    let transition = |at: u8| {
+        let member = cluster.etcd(at)?;
+        let voters = member.state().membership.voters().count();
+        let (before, after) = (before.etcd(at)?.node(), member.node());
+        let name = name(cluster.topology().master(at));
+        Some(Transition { cluster, name, before, after, voters, quorum: voters / 2 + 1 })
+    };
+    records().find_map(|record| match &record.payload {
+        Record::Lost(message) if is_peer(message) => {
+            let is_down = cluster.etcd(message.to.host.0 as u8).is_none();
+            let text = if is_down { texts::LOST_TO_STOPPED } else { texts::LOST };
+            Some(RaftStep::new(text, &[&name(message.to.host), &name(message.from.host)]))
+        }
+        Record::Message(message)
+            if [port::ETCD_PEER, port::ETCD_CLIENT].contains(&message.to.port) =>
+        {
+            let (at, sender) = (message.to.host.0 as u8, name(message.from.host));
+            let member = transition(at)?;
+            if cluster.is_paused(Component::Etcd(at)) {
+                return Some(RaftStep::new(texts::PAUSED, &[&member.name, &sender]));
+            }
+            member.election().or_else(|| member.commit()).or_else(|| match &message.said {
+                PayloadSummary::Store(StoreVerb::Maintain, _)
+                    if message.to.port == port::ETCD_PEER =>
+                {
+                    Some(RaftStep::new(texts::ASKS_HASH, &[&member.name, &sender]))
+                }
+                PayloadSummary::Store(verb, _) => member.request(*verb),
+                content => member.message(sender, content, before.next_record()),
+            })
+        }
+        Record::Timer(Component::Etcd(at), Timer::Etcd(timer)) => {
+            let member = transition(*at).filter(|_| !cluster.is_paused(Component::Etcd(*at)))?;
+            member.election().or_else(|| member.commit()).or_else(|| match timer {
+                etcd::Timer::Tick => member.tick(),
+                etcd::Timer::Persisted => Some(member.persisted()),
+                etcd::Timer::Applied => member.applied(cluster.etcd(*at)?.state().applied),
+                etcd::Timer::Removed => None,
+            })
+        }
+        _ => client_outcome(record, session),
+    })
+}
+
+/// Explains the record that ends a write of etcdctl: its response, or its failure.
+pub(crate) fn client_outcome(record: &Entry, session: &Session) -> Option<RaftStep> {
+    let cluster = session.cluster();
+    match &record.payload {
+        Record::Message(message) if message.to.host == cluster.topology().user_host() => {
+            let PayloadSummary::Stored(revision, true) = message.said else { return None };
+            // Responses to anything but a write are not sent while an entry is applied.
+            let cause = &session.timeline().get(record.causes.trigger)?.payload;
+            let is_write = matches!(
+                cause,
+                Record::Etcd(..) | Record::Timer(_, Timer::Etcd(etcd::Timer::Applied))
+            );
+            let member = cluster.topology().name(message.from.host);
+            let step = RaftStep::new(texts::RESPONDS, &[member, &revision]);
+            (is_write && is_last_line_a_write(cluster))
+                .then(|| step.of_write(WriteStage::Response, 0))
+        }
+        Record::Terminal(orrery_terminal::Record::Ended { code: 1 }) => {
+            is_last_line_a_write(cluster).then(|| RaftStep::new(texts::CLIENT_FAILS, &[]))
+        }
+        _ => None,
+    }
+}
+
+/// Returns whether a command line is one write of etcdctl.
+pub(crate) fn is_write(line: &str) -> bool {
+    let mut args = line.split_whitespace().filter(|arg| !arg.starts_with('-'));
+    args.next() == Some("etcdctl")
+        && matches!(args.next(), Some("put" | "del"))
+        && !line.contains([';', '&'])
+}
+
+pub(crate) fn is_last_line_a_write(cluster: &Cluster) -> bool {
+    let screen = cluster.terminal().screen();
+    let last = screen.commands_end().checked_sub(1).and_then(|last| screen.command(last));
+    last.is_some_and(|command| is_write(&command.typed))
+}
+
+/// Returns the key of the terminal's write whose arrival at a member `record` reports.
+pub(crate) fn requested_key<'a>(record: &'a Record, cluster: &Cluster) -> Option<&'a str> {
+    let Record::Message(message) = record else { return None };
+    let PayloadSummary::Store(StoreVerb::Put | StoreVerb::Delete, key) = &message.said else {
+        return None;
+    };
+    (message.from.host == cluster.topology().user_host()).then_some(&**key)
+}
+
+impl Transition<'_> {
+    /// Explains a won election or the start of one. Either follows the vote that makes a quorum.
+    fn election(self) -> Option<RaftStep> {
+        let Self { name, before, after, voters, quorum, .. } = self;
+        let text = match (before.role(), after.role()) {
+            (Role::Leader, _) => return None,
+            (_, Role::Leader) => texts::WINS,
+            (Role::PreCandidate, Role::Candidate) => texts::PASSES_PRE_VOTE,
+            (_, Role::Candidate) if after.term() > before.term() => texts::CAMPAIGNS,
+            _ => return None,
+        };
+        Some(RaftStep::new(text, &[&name, &after.term(), &quorum, &voters]))
+    }
+
+    fn heartbeats(self) -> RaftStep {
+        let Self { cluster, name, after, .. } = self;
+        let host = |name: &str| cluster.topology().host(name);
+        let is_cut_off = |peer: &SmolStr| {
+            peer != name
+                && host(name)
+                    .zip(host(peer))
+                    .is_some_and(|(from, to)| !cluster.network().passes(from, to))
+        };
+        let mut cut_off: Vec<SmolStr> =
+            after.progress().map(|(id, _)| name_of(cluster, id)).filter(is_cut_off).collect();
+        orrery_view::order::sort_by(&mut cut_off, SmolStr::cmp);
+        let text = if cut_off.is_empty() { texts::SENDS_HEARTBEATS } else { texts::HEARTBEATS_CUT };
+        RaftStep::new(text, &[&name, &cut_off.join(", ")])
+    }
+
+    fn tick(self) -> Option<RaftStep> {
+        let Self { name, before, after, .. } = self;
+        Some(match after.role() {
+            Role::Leader if after.progress().count() == 1 => return None,
+            Role::Leader => self.heartbeats(),
+            _ if before.role() == Role::Leader => RaftStep::new(texts::STEPS_DOWN, &[&name]),
+            Role::PreCandidate if after.election_elapsed() == 0 => {
+                RaftStep::new(texts::PRE_CAMPAIGNS, &[&name, &(after.term() + 1)])
+            }
+            _ => timers(self.cluster),
+        })
+    }
+}
+
+/// Lists the election timers that run, those closest to their timeout first.
+fn timers(cluster: &Cluster) -> RaftStep {
+    const LISTED_MAX: usize = 4;
+    let members = (0..cluster.topology().masters()).filter_map(|at| cluster.etcd(at));
+    let running = members.filter(|it| !it.is_paused()).map(|it| it.node());
+    let mut nodes: Vec<&Node> = running.filter(|it| it.role() != Role::Leader).collect();
+    orrery_view::order::sort_by_key(&mut nodes, |it| {
+        it.randomized_election_timeout().saturating_sub(it.election_elapsed())
+    });
+    let timer = |node: &&Node| {
+        let (name, timeout) = (name_of(cluster, node.id()), node.randomized_election_timeout());
+        format_both(texts::TIMER, &[&name, &node.election_elapsed().min(timeout), &timeout])
+    };
+    let timers: Vec<[SmolStr; 2]> = nodes.iter().take(LISTED_MAX).map(timer).collect();
+    let text = [0, 1].map(|lang| {
+        let list: Vec<&str> = timers.iter().map(|it| it[lang].as_str()).collect();
+        orrery_i18n::diagnosis::format(texts::TIMERS[lang], &[&list.join(", ")]).into()
+    });
+    RaftStep { stage: None, text }
+}

@@ -1,0 +1,244 @@
+//! What a first-time visitor does: steps a write and an election, and presses a banner's buttons.
+
+use orrery_view::raft::{MemberAction, RaftAction};
+use orrery_widgets::panel::ButtonAction;
+
+use super::*;
+
+const STAGES: [&str; 7] = ["Proposal", "Append", "Disk", "Majority", "Commit", "Apply", "Response"];
+
+fn raft(config: Config) -> Page {
+    let mut page = Page::of(config);
+    page.send(Intent::Bench(true));
+    page
+}
+
+/// Steps until a caption has `end`, and returns the captions from the present one on.
+fn captions_until(page: &mut Page, end: &str) -> Vec<String> {
+    let mut captions = vec![page.caption()];
+    while !captions.last().unwrap().contains(end) {
+        captions.push(page.next_step());
+        assert!(captions.len() < 90, "{captions:#?}");
+    }
+
+    captions
+}
+
+#[test]
+fn a_paused_write_is_stepped_and_its_trace_has_the_same_steps() {
+    let typed = || Intent::Type("etcdctl put color blue".into());
+    let pressed = || Intent::Raft(RaftAction::Write);
+    for (config, write) in [
+        (Config::etcd(1, 3, 6), pressed()),
+        (Config::etcd(1, 5, 4), typed()),
+        (Config::teaching(7), pressed()),
+    ] {
+        let mut page = raft(config);
+        page.send(write);
+        page.work();
+        let captions = captions_until(&mut page, "Response");
+        assert_eq!(page.output.last().unwrap(), "OK");
+        page.send(Intent::Select(Some(Subject::Command(0))));
+        let steps = page.inspector.as_ref().unwrap().steps();
+        let trace: Vec<String> =
+            steps[1..].iter().map(|it| plain(&Lang::En.step(&it.content))).collect();
+        let mut stages: Vec<&str> = trace.iter().filter_map(|it| it.split(':').next()).collect();
+        stages.dedup();
+        assert_eq!(stages, STAGES);
+        assert!(trace.iter().all(|step| captions.contains(step)), "{trace:#?}");
+    }
+}
+
+#[test]
+fn the_ticks_before_an_election_are_one_step() {
+    let mut page = raft(Config::etcd(1, 3, 6));
+    assert_eq!(page.raft.startup, page.raft.window.1);
+    page.send(Intent::Raft(RaftAction::Member("m3".into(), MemberAction::Crash)));
+    let captions = captions_until(&mut page, "m1 wins term 3 with 2 of 3 votes");
+    assert!(
+        captions[1].contains("Election timers") && captions[2].contains("PreVote"),
+        "{captions:#?}"
+    );
+}
+
+#[test]
+fn a_crashed_leader_leaves_the_timeline_and_its_restart_is_explained() {
+    let mut page = raft(Config::etcd(1, 3, 0));
+    page.send(Intent::Raft(RaftAction::Member("m3".into(), MemberAction::Crash)));
+    let mut history = crate::history::History::default();
+    history.update(&page.host.session);
+    assert_eq!(history.view(&page.host.session).terms.last().unwrap().leader, None);
+    page.send(Intent::Fault(Fault::HealAll));
+    captions_until(&mut page, "m3 asks m1 for a hash");
+    page.send(Intent::Fold(true));
+    captions_until(&mut page, "m3 publishes its name");
+    captions_until(&mut page, "(name), which changes no key");
+}
+
+#[test]
+fn a_write_to_a_minority_fails_in_view_and_is_overwritten() {
+    let mut page = raft(Config::etcd(1, 5, 4));
+    assert_eq!(page.raft.split().map(|side| side.len()), [2, 3]);
+    page.send(Intent::Raft(RaftAction::Groups(page.raft.split().into())));
+    captions_until(&mut page, "but they cannot reach");
+    page.send(Intent::Raft(RaftAction::Write));
+    page.work();
+    page.send(Intent::Fold(true));
+    captions_until(&mut page, "etcdctl ends with an error");
+    page.send(Intent::Fault(Fault::HealAll));
+    captions_until(&mut page, "replaces its uncommitted entries");
+}
+
+#[test]
+fn the_lesson_on_a_write_shows_the_stages_that_it_names() {
+    let mut page = raft(Config::etcd(1, 3, 0));
+    page.send(Intent::Open("example=one-write".into()));
+    page.work();
+    page.send(Intent::SetGrain(StepSize::Message));
+    for (step, stage) in STAGES[..6].iter().enumerate() {
+        page.send(Intent::Seek(SeekTo::Step(step)));
+        page.work();
+        assert!(
+            page.caption().starts_with(stage) && page.caption().contains("index 8"),
+            "{step}: {}",
+            page.caption()
+        );
+    }
+}
+
+/// Applies a manifest and presses the banner's first button until none is left.
+/// Returns their labels.
+fn follow_banners(page: &mut Page, text: &str) -> Vec<String> {
+    page.send(Intent::Apply { file: "app.yaml".into(), text: text.into() });
+    let mut labels = Vec::new();
+    loop {
+        page.play(45);
+        let Some(head) = page.headline(&Topic::Applied("app.yaml".into())) else { return labels };
+        let (label, ButtonAction::Send(intent)) = head.buttons[0].clone() else {
+            panic!("{head:?}")
+        };
+        assert!(!labels.contains(&label), "{head:?} {:#?}", page.output);
+        labels.push(label);
+        page.send(intent);
+    }
+}
+
+fn shop() -> String {
+    std::fs::read_to_string(orrery_testkit::checkout().join("tests/e2e/shop.yaml")).unwrap()
+}
+
+#[test]
+fn what_a_manifest_lacks_is_one_click_each() {
+    let variants = [
+        ("", ""),
+        ("DoNotSchedule", "ScheduleAnyway"),
+        ("Name: nginx", "Name: alb"),
+        ("ingressClassName: nginx", ""),
+    ];
+    for (seed, (old, new)) in (0..).zip(variants) {
+        let mut page = Page::of(Config::teaching(seed));
+        let labels = follow_banners(&mut page, &shop().replace(old, new));
+        assert_eq!(
+            labels,
+            [
+                "Create placeholders",
+                "Put the nodes in zones",
+                "Install ingress-nginx",
+                "Install MetalLB",
+                "Install metrics-server"
+            ]
+        );
+        for node in page.picture.workers.values() {
+            let mut pods = page.picture.pods.values().filter(|it| it.namespace == "shop");
+            assert!(node.zone.starts_with("zone-") && !node.cordoned);
+            assert!(pods.any(|it| it.node.as_ref() == Some(&node.name)), "{new}: {}", node.zone);
+        }
+        page.play(60);
+        assert_ne!(
+            page.picture.objects[&ObjectId::new("Ingress", "shop", "checkout-api")].note,
+            ""
+        );
+        page.run("kubectl get hpa -n shop");
+        assert!(page.output.last().unwrap().contains("%/70%"), "{:?}", page.output.last());
+    }
+}
+
+#[test]
+fn a_route_a_claim_and_a_load_balancer_get_what_they_need() {
+    let mut page = Page::new();
+    page.run("kubectl create deployment web --image=nginx");
+    let labels = follow_banners(&mut page, WITH_ROUTE);
+    assert_eq!(
+        labels,
+        ["Install Gateway API", "Create placeholders", "Create the Gateway", "Install MetalLB"]
+    );
+    page.run("kubectl get httproute web -o jsonpath='{.status.parents[0].conditions[*].status}{\"\\n\"}'");
+    assert_eq!(page.output.last().unwrap(), "True True");
+}
+
+const WITH_ROUTE: &str = "\
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: data}
+spec: {storageClassName: gp3, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: web}
+spec: {type: LoadBalancer, selector: {app: web}, ports: [{port: 80}]}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: {name: web}
+spec:
+  parentRefs: [{name: public, namespace: infra}]
+  rules: [{backendRefs: [{name: web, port: 80}]}]
+";
+
+#[test]
+fn an_autoscaler_that_overrides_a_scale_is_named() {
+    let mut page = Page::new();
+    page.run("kubectl create deployment web --image=nginx && kubectl autoscale deploy/web --max=2");
+    page.run("kubectl scale deploy/web --replicas=5");
+    page.play(17);
+    let text = page.headline(&Topic::Outlook).unwrap().text;
+    assert_eq!(text, "Autoscaler `web` set the replicas to 2. Its range is 1 to 2.");
+    page.send(Intent::Select(Some(ObjectId::new("Deployment", "default", "web").into())));
+    let causes = page.inspector.as_ref().unwrap().causes.iter();
+    let causes: Vec<String> = causes.map(|it| plain(&Lang::En.step(&it.content))).collect();
+    assert!(causes[2].contains("--replicas=5") && causes[4].contains("autoscaler"), "{causes:#?}");
+}
+
+#[test]
+fn a_queued_line_is_the_cause_of_its_own_write() {
+    let mut page = Page::new();
+    page.send(Intent::Run("kubectl create configmap a".into()));
+    page.send(Intent::Run("kubectl create configmap b".into()));
+    page.play(2);
+    for name in ["a", "b"] {
+        page.send(Intent::Select(Some(ObjectId::new("ConfigMap", "default", name).into())));
+        let causes = &page.inspector.as_ref().unwrap().causes;
+        assert_eq!(causes.len(), 2);
+        assert_eq!(
+            causes[0].event(),
+            Some(&ActivityEvent::Ran(format!("kubectl create configmap {name}").into()))
+        );
+    }
+}
+
+#[test]
+fn requests_lost_on_a_dead_node_do_not_blame_the_service() {
+    for node in ["node-1", "node-2"] {
+        let mut page = Page::new();
+        page.run("kubectl create deploy web --image=nginx --replicas=3 && kubectl expose deploy web --port=80");
+        page.run(r#"kubectl run box --image=busybox --overrides='{"spec":{"nodeName":"node-3"}}' -- sleep 9999"#);
+        page.play(20);
+        page.send(Intent::Network(true));
+        page.send(Intent::Fault(Fault::StopHost(node.into())));
+        page.run("kubectl exec box -- sh -c 'for i in $(seq 8); do wget -qO- -T1 web; done'");
+        page.play(35);
+        let failed = page.network.requests.iter().filter(|row| row.failed > 0);
+        let reasons: Vec<String> = failed.map(|row| Lang::En.outcome(row)).collect();
+        assert!(!reasons.is_empty() && reasons.iter().all(|it| it.contains(node)), "{reasons:?}");
+    }
+}
