@@ -1,24 +1,18 @@
-//! The dialog host, the keyboard help dialog and the scale dialog. Other dialogs have their own
-//! modules.
+//! The dialog host and the help dialog. Other dialogs have their own modules.
 
 use leptos::prelude::*;
 
 use crate::dom;
 use crate::download::DownloadDialog;
 use crate::export_import::ExportImportDialog;
+use crate::operations::{ScaleDialog, SetImageDialog};
 use crate::page::{Dialog, page};
 use crate::share::ShareDialog;
 use crate::text::t;
 use crate::url;
-use crate::widgets::{Button, ButtonKind, Modal, Number};
+use crate::widgets::Modal;
 use crate::workspace::NewClusterDialog;
 use orrery_i18n::Lang;
-use orrery_view::subject::ObjectId;
-use orrery_widgets::actions::scale_command;
-use orrery_widgets::intent::Intent;
-
-/// Maximum number of replicas in the scale dialog.
-const REPLICAS_MAX: u32 = 1000;
 
 /// The value of the `text` query parameter and of `data-text` that enables large text, for
 /// projectors.
@@ -35,6 +29,9 @@ pub fn Dialogs() -> impl IntoView {
         Some(match page.dialog.get()? {
             Dialog::Help => view! { <HelpDialog/> }.into_any(),
             Dialog::Scale(id, current) => view! { <ScaleDialog id=id current=current/> }.into_any(),
+            Dialog::SetImage(id, current) => {
+                view! { <SetImageDialog id=id current=current/> }.into_any()
+            }
             // These need the engine, so they open once it has loaded.
             Dialog::NewCluster => page
                 .workspace
@@ -56,7 +53,8 @@ pub fn Dialogs() -> impl IntoView {
 /// A row of the keyboard help: the keys and their description.
 type Shortcut = (&'static [&'static str], fn(Lang) -> &'static str);
 
-const SHORTCUTS: [Shortcut; 15] = [
+const SHORTCUTS: [Shortcut; 16] = [
+    (&["Ctrl", "Enter"], Lang::key_apply),
     (&["Space", "K"], Lang::key_play),
     (&[",", "."], Lang::key_step),
     (&["←", "→"], Lang::key_seek),
@@ -96,10 +94,10 @@ fn HelpDialog() -> impl IntoView {
             title=Signal::derive(move || title().to_string())
             on_close=move |()| page.dialog.set(None)
         >
+            <Switch id="large-text" label=Lang::large_text state=large/>
             <p class="keys__note">{t(Lang::keys_scope)}</p>
             <dl class="keys">{SHORTCUTS.iter().map(line).collect_view()}</dl>
             <Switch id="single-keys" label=Lang::keys_switch state=page.single_keys/>
-            <Switch id="large-text" label=Lang::large_text state=large/>
             <p class="keys__note">{t(Lang::about)}</p>
         </Modal>
     }
@@ -114,7 +112,7 @@ fn Switch(
     state: RwSignal<bool>,
 ) -> impl IntoView {
     view! {
-        <div class="keys__switch">
+        <label class="keys__switch">
             <span id=id>{t(label)}</span>
             <button
                 type="button"
@@ -124,51 +122,6 @@ fn Switch(
                 aria-checked=move || state.get().to_string()
                 on:click=move |_| state.update(|on| *on = !*on)
             ></button>
-        </div>
-    }
-}
-
-#[component]
-fn ScaleDialog(
-    /// The object to scale.
-    id: ObjectId,
-    /// The current desired replica count.
-    current: u32,
-) -> impl IntoView {
-    let page = page();
-    let desired = RwSignal::new(current);
-    let title = {
-        let name = id.slash();
-        Signal::derive(move || format!("{} {name}", page.lang.get().scale_title()))
-    };
-    let command = Signal::derive(move || scale_command(&id, desired.get()));
-    let replicas = t(Lang::scale_replicas);
-    let close = move || page.dialog.set(None);
-    let apply = move || {
-        let line = command.get_untracked();
-        close();
-        page.act(orrery_widgets::actions::MenuAction::Send(Intent::Run(line)));
-    };
-    view! {
-        <Modal title=title on_close=move |()| close()>
-            <Number
-                id="replicas"
-                label=Signal::derive(move || replicas().to_string())
-                value=desired
-                max=REPLICAS_MAX
-                autofocus=true
-                on_enter=move |()| apply()
-            />
-            <div>
-                <p class="keys__note">{t(Lang::runs_in_terminal)}</p>
-                <p class="dialog__command">{command}</p>
-            </div>
-            <div class="dialog__foot">
-                <Button on_click=move |_| close()>{t(Lang::cancel)}</Button>
-                <Button kind=ButtonKind::Primary on_click=move |_| apply()>
-                    {t(Lang::scale_apply)}
-                </Button>
-            </div>
-        </Modal>
+        </label>
     }
 }

@@ -124,10 +124,11 @@ pub fn save_text(name: &str, text: &str) {
     save(name, &format!("data:text/plain;charset=utf-8,{text}"));
 }
 
-/// Copies `text` to the clipboard and returns a promise, which the browser may reject. Returns
-/// `None` outside a secure context, where there is no clipboard API.
-pub fn copy(text: &str) -> Option<JsValue> {
-    call(&get(&window().navigator(), "clipboard"), "writeText", &[&text.into()])
+/// Copies `text` to the clipboard, and returns whether the browser allowed it. Outside a secure
+/// context there is no clipboard API.
+pub fn copy(text: &str) -> impl Future<Output = bool> + use<> {
+    let written = call(&get(&window().navigator(), "clipboard"), "writeText", &[&text.into()]);
+    async { await_promise(written.unwrap_or_default()).await.is_some() }
 }
 
 /// Loads `path` as a JavaScript module and passes it to `callback`.

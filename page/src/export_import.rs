@@ -3,11 +3,10 @@
 use leptos::prelude::*;
 
 use crate::dom;
-use crate::page::{Page, page};
+use crate::page::page;
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind, Modal};
 use orrery_i18n::Lang;
-use orrery_protocol::host::Notice;
 
 /// The name of the downloaded script.
 const FILE: &str = "orrery.sh";
@@ -35,9 +34,14 @@ pub fn ExportImportDialog() -> impl IntoView {
 fn ExportSection(script: String) -> impl IntoView {
     let page = page();
     let script = StoredValue::new(script);
+    // A toast would be behind the dialog.
+    let result = RwSignal::new("");
     let copy = move |_| {
-        script.with_value(|script| dom::copy(script));
-        notify(page, page.lang.get_untracked().copied());
+        let (copied, lang) =
+            (script.with_value(|script| dom::copy(script)), page.lang.get_untracked());
+        leptos::task::spawn_local(async move {
+            result.try_set(if copied.await { lang.copied() } else { lang.copy_denied() });
+        });
     };
     let url = script.with_value(|script| {
         format!("data:text/plain;charset=utf-8,{}", js_sys::encode_uri_component(script))
@@ -50,6 +54,7 @@ fn ExportSection(script: String) -> impl IntoView {
                 {script.get_value()}
             </pre>
             <div class="dialog__foot">
+                <p class="dialog__label" role="status">{result}</p>
                 <a class="button" href=url download=FILE>{t(Lang::download)}</a>
                 <Button kind=ButtonKind::Primary on_click=copy>{t(Lang::copy)}</Button>
             </div>
@@ -93,8 +98,4 @@ fn ImportSection() -> impl IntoView {
             </div>
         </section>
     }
-}
-
-fn notify(page: Page, text: &str) {
-    page.notify(Notice::Text(text.into()));
 }

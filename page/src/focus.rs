@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::console::terminal;
 use crate::dom;
-use crate::page::{LayoutPanel, Page};
+use crate::page::{Centre, LayoutPanel, Page};
 use orrery_view::editor::Caret;
 
 impl Page {
@@ -22,8 +22,24 @@ impl Page {
         dom::focus_soon(terminal::INPUT);
     }
 
+    /// Shows or hides the terminal beside the Raft view.
+    pub fn toggle_raft_terminal(self) {
+        match self.layout.raft_terminal.get_untracked() {
+            true => self.layout.raft_terminal.set(false),
+            false => self.focus_terminal(),
+        }
+    }
+
     /// Shows a panel that the columns have at the left.
     pub fn show_left(self, panel: LayoutPanel) {
+        match (self.centre.get_untracked(), panel) {
+            (Centre::Raft, LayoutPanel::Terminal) => self.layout.raft_terminal.set(true),
+            // Beside the Raft view, the column has no editor.
+            (Centre::Raft, _) if !self.layout.has_tabs() && !self.embed => {
+                self.show_view(Centre::Placement)
+            }
+            _ => {}
+        }
         crate::store::set_if_changed(self.layout.left_open, true);
         self.panel.set(panel);
     }

@@ -1,7 +1,8 @@
 //! Keyboard shortcuts for the map and the timeline.
 
 use leptos::prelude::*;
-use web_sys::KeyboardEvent;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, KeyboardEvent};
 
 use orrery_view::stage::roving::Direction;
 use orrery_widgets::keys::{Area, KeyAction, Press, action, latin_key};
@@ -15,6 +16,33 @@ pub enum LocalAction {
     Move(Direction),
     /// Opens the action menu of the focused item.
     Menu,
+}
+
+/// Makes the keys for stepping, playing and help work wherever nothing is being typed, and Escape
+/// end a comparison.
+pub fn listen(page: Page) {
+    const TYPING: &str =
+        "input:not([type=checkbox]), textarea, select, [contenteditable], dialog, .menu";
+    let listener = window_event_listener(leptos::ev::keydown, move |event| {
+        let Some(target) = event.target().and_then(|it| it.dyn_into::<Element>().ok()) else {
+            return;
+        };
+        if event.default_prevented() || target.closest(TYPING).is_ok_and(|it| it.is_some()) {
+            return;
+        }
+        let is_shortcut = match latin_key(event.key(), &event.code()).as_str() {
+            "Escape" => return page.end_comparison(),
+            "?" => true,
+            _ if page.learn.get_untracked() => false,
+            // Space activates any other element that has the focus.
+            " " => target.matches("body, #stage") == Ok(true),
+            key => matches!(key, "," | "." | "k" | "K"),
+        };
+        if is_shortcut {
+            press(page, Area::Timeline, &event, |_| ());
+        }
+    });
+    on_cleanup(move || listener.remove());
 }
 
 /// Handles a key press in `area`, passing component-specific actions to `local`.

@@ -20,7 +20,10 @@ pub fn LiveRegion() -> impl IntoView {
         let pods = page.store.picture;
         let sentence = match page.store.overview.get_untracked() {
             Some(overview) => lang.overview_sentence(&overview),
-            None => pods.with_value(|picture| pods_sentence(picture.pods.values(), lang)),
+            None => pods.with_value(|picture| {
+                let all = page.store.wants_system_pods.get_untracked();
+                pods_sentence(picture.pods.values().filter(|pod| all || !pod.is_system()), lang)
+            }),
         };
         let scrubbing = page.scrubbing.get_untracked();
         let offered =

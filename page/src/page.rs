@@ -102,6 +102,8 @@ pub enum Dialog {
     Share,
     /// Scaling an object, with its current replica count.
     Scale(ObjectId, u32),
+    /// Setting a workload's images, with the name and the present image of each container.
+    SetImage(ObjectId, Vec<(SmolStr, SmolStr)>),
 }
 
 /// A temporary notification.
@@ -176,7 +178,7 @@ pub struct Page {
     pub opened: RwSignal<Option<OpenResult>>,
     /// Changes when the engine's worker has a new response to a query.
     query_updates: RwSignal<u64>,
-    next_toast: StoredValue<u64>,
+    pub(crate) next_toast: StoredValue<u64>,
     relay: StoredValue<Rc<RefCell<Relay>>, LocalStorage>,
     frame: StoredValue<Frame, LocalStorage>,
 }
@@ -268,6 +270,10 @@ impl Page {
         if self.learn.get_untracked() {
             self.show_learn(false);
         }
+        let is_selected = self.selected.with_untracked(|it| matches!(it, Some(Subject::Object(_))));
+        if centre == Centre::Raft && is_selected {
+            self.send(Intent::Select(None));
+        }
         self.centre.set(centre);
         self.panel.set(LayoutPanel::Stage);
         self.end_comparison();
@@ -286,7 +292,10 @@ impl Page {
         if let Intent::Select(subject) = &intent {
             self.selected.set(subject.clone());
         }
-        if matches!(intent, Intent::Run(_) | Intent::Type(_) | Intent::Override(..)) {
+        if matches!(
+            intent,
+            Intent::Run(_) | Intent::Type(_) | Intent::Install(..) | Intent::Override(..)
+        ) {
             // Commands must see the current contents of the editor's files.
             for (file, text) in self.files.all() {
                 self.with_host(|host| host.send(Intent::Save { file, text }));
@@ -324,7 +333,10 @@ impl Page {
 
     /// Selects `subject`. Where panels share a place, this also switches to the inspector.
     pub fn select(self, subject: Subject) {
-        if self.layout.has_tabs() {
+        // The Raft view shows the actions of its selection, which another tab would hide.
+        let stays = self.centre.get_untracked() == Centre::Raft
+            && matches!(subject, Subject::Place(_) | Subject::Message(_));
+        if self.layout.has_tabs() && !stays {
             self.panel.set(LayoutPanel::Inspector);
         }
         self.send(Intent::Select(Some(subject)));
@@ -333,7 +345,9 @@ impl Page {
     /// Performs the action of a menu item.
     pub fn act(self, act: MenuAction) {
         match act {
-            MenuAction::Send(intent @ (Intent::Run(_) | Intent::Override(..))) => {
+            MenuAction::Send(
+                intent @ (Intent::Run(_) | Intent::Install(..) | Intent::Override(..)),
+            ) => {
                 // Show the terminal so that the user sees the command run.
                 self.console.set("terminal");
                 if self.panel.get_untracked() == LayoutPanel::Activity {
@@ -342,6 +356,9 @@ impl Page {
                 self.run_command(intent);
             }
             MenuAction::Send(intent) => self.send(intent),
+            MenuAction::AskImages(id, images) => {
+                self.dialog.set(Some(Dialog::SetImage(id, images)))
+            }
             MenuAction::AskReplicas(id, current) => {
                 self.dialog.set(Some(Dialog::Scale(id, current)))
             }
@@ -420,9 +437,6 @@ impl Page {
         });
         // A worker may not have received the latest selection yet.
         if shown.is_some() && !self.waits_for_worker() && shown != self.selected.get_untracked() {
-            if shown == Some(Subject::Script) && self.layout.has_tabs() {
-                self.panel.set(LayoutPanel::Inspector);
-            }
             self.selected.set(shown);
         }
     }
@@ -430,35 +444,6 @@ impl Page {
     /// Runs the frame loop until the engine is idle.
     pub fn wake(self) {
         super::frame::wake(self, self.frame);
-    }
-
-    /// Shows a toast. One with a result stays longer.
-    pub fn notify(self, notice: Notice) {
-        let seconds = if matches!(notice, Notice::Replayed(..)) { 20 } else { 6 };
-        self.toast(notice, None, Duration::from_secs(seconds));
-    }
-
-    /// Shows a longer-lived toast, with an optional action button.
-    pub fn offer(self, text: &str, offer: Option<ToastAction>) {
-        const TIMEOUT: Duration = Duration::from_secs(20);
-        self.toast(Notice::Text(text.into()), offer, TIMEOUT);
-    }
-
-    fn toast(self, notice: Notice, action: Option<ToastAction>, timeout: Duration) {
-        let id = self.next_toast.get_value();
-        self.next_toast.set_value(id + 1);
-        self.toasts.update(|toasts| {
-            toasts.retain(|toast| toast.notice != notice);
-            toasts.push(Toast { id, notice, action });
-            let excess = toasts.len().saturating_sub(2);
-            toasts.drain(..excess);
-        });
-        set_timeout(move || self.dismiss(id), timeout);
-    }
-
-    /// Removes a toast.
-    pub fn dismiss(self, id: u64) {
-        self.toasts.update(|toasts| toasts.retain(|toast| toast.id != id));
     }
 
     /// Updates the active file with text typed in the editor.

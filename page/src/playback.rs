@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use crate::page::Page;
+use crate::page::{Centre, Page};
 use crate::workspace::session_storage;
 use orrery_view::clock::SeekTo;
 use orrery_view::player::{Phase, PlayerView};
@@ -33,12 +33,13 @@ impl Playback {
 
 impl Page {
     /// Runs a command of the user's in the terminal, and lets time run unless they paused it. A
-    /// lesson keeps its own pace.
+    /// lesson and the Raft view keep their own pace.
     pub fn run_command(self, intent: Intent) {
         if self.playback.get_value().before_trace.is_some() {
             self.send(Intent::Select(None));
         }
         let is_held = self.playback.get_value().is_paused
+            || self.steps_raft()
             || untrack(|| {
                 self.store.has_walkthrough() || self.store.clock.with(|it| it.is_rewound())
             });
@@ -70,7 +71,9 @@ impl Page {
                     matches!(intent, Intent::Seek(_)) && self.playback.get_value().is_paused,
                 );
             }
-            Intent::Pause | Intent::Step { .. } | Intent::Seek(_) => self.set_paused(true),
+            Intent::Pause | Intent::Step { .. } | Intent::Seek(_) if !self.steps_raft() => {
+                self.set_paused(true)
+            }
             Intent::Select(subject) => {
                 let before = self.playback.try_update_value(|it| it.before_trace.take()).flatten();
                 if let (None, Some((playing, is_paused))) = (subject, before) {
@@ -83,6 +86,12 @@ impl Page {
             }
             _ => {}
         }
+    }
+
+    /// Returns whether the Raft view sets the pace. A pause there does not hold in other views.
+    fn steps_raft(self) -> bool {
+        self.centre.get_untracked() == Centre::Raft
+            && self.store.player.with_untracked(Option::is_none)
     }
 
     fn set_paused(self, is_paused: bool) {

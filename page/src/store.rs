@@ -4,6 +4,7 @@
 //! or removed, so a pod that starts running updates only its own element.
 
 mod keyed;
+mod slots;
 mod traffic;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,8 +18,8 @@ use orrery_view::clock::{BranchView, ClockView, StepSize};
 use orrery_view::compare::Comparison;
 use orrery_view::download::DownloadRequest;
 use orrery_view::editor::{Correction, Diagnostic, ExampleGroup, FileView};
-use orrery_view::flight::{Flight, StepView};
-use orrery_view::inspector::{InspectorView, Section};
+use orrery_view::flight::StepView;
+use orrery_view::inspector::{InspectorView, Section, WalkthroughView};
 use orrery_view::lanes::LanesView;
 use orrery_view::network::NetworkView;
 use orrery_view::node::{BalancerView, MasterView, WorkerView};
@@ -32,78 +33,13 @@ use orrery_view::raft::{RaftView, SandboxMembers};
 use orrery_view::rollout::Rollouts;
 use orrery_view::story::ActivityEvent;
 use orrery_view::stream::StreamWindow;
-use orrery_view::subject::ObjectId;
+use orrery_view::subject::{ObjectId, Subject};
+use orrery_view::walkthrough::current_step;
 use orrery_widgets::console::{Completion, ConsoleChange, LINES_MAX, Line};
 
 pub use keyed::Keyed;
+pub use slots::{Slot, Slots};
 pub use traffic::TrafficStore;
-
-/// A pool of slots for in-flight messages. A message holds a slot until it arrives, then the slot
-/// is reused, so that DOM elements are not created for every message.
-#[derive(Clone, Copy)]
-pub struct Slots {
-    all: RwSignal<Vec<Slot>>,
-}
-
-/// A slot for one in-flight message.
-#[derive(Clone)]
-pub struct Slot {
-    /// The current or most recent message, with its `fraction` zeroed.
-    pub flight: ArcRwSignal<Flight>,
-    /// The message's progress. Kept separate because it changes every frame and has few readers.
-    fraction: ArcRwSignal<f64>,
-    /// Whether the message is still in flight.
-    pub in_use: ArcRwSignal<bool>,
-}
-
-impl Slots {
-    fn new() -> Self {
-        Self { all: RwSignal::new(Vec::new()) }
-    }
-
-    /// Returns all slots, including free ones. Tracks only growth of the pool.
-    pub fn all(self) -> Vec<Slot> {
-        self.all.get()
-    }
-
-    /// Returns the in-flight messages, tracking each of them.
-    pub fn flights(self) -> Vec<Flight> {
-        let in_use = self.all().into_iter().filter(|slot| slot.in_use.get());
-        in_use.map(|slot| Flight { fraction: slot.fraction.get(), ..slot.flight.get() }).collect()
-    }
-
-    fn assign(self, mut flights: Vec<Flight>) {
-        let mut free = Vec::new();
-        for slot in self.all.get_untracked() {
-            let id = slot.flight.with_untracked(|flight| flight.id);
-            match flights.iter().position(|flight| flight.id == id) {
-                Some(at) => slot.put(flights.swap_remove(at)),
-                None => free.push(slot),
-            }
-        }
-        let mut free = free.into_iter();
-        for flight in flights {
-            match free.next() {
-                Some(slot) => slot.put(flight),
-                None => self.all.update(|all| all.push(Slot::new(flight))),
-            }
-        }
-        free.for_each(|slot| set_if_changed(slot.in_use, false));
-    }
-}
-
-impl Slot {
-    fn new(mut flight: Flight) -> Self {
-        let fraction = ArcRwSignal::new(std::mem::take(&mut flight.fraction));
-        Self { flight: ArcRwSignal::new(flight), fraction, in_use: ArcRwSignal::new(true) }
-    }
-
-    fn put(&self, mut flight: Flight) {
-        set_if_changed(self.fraction.clone(), std::mem::take(&mut flight.fraction));
-        set_if_changed(self.flight.clone(), flight);
-        set_if_changed(self.in_use.clone(), true);
-    }
-}
 
 /// The sort key of a pod within its node, which groups pods by workload, with system pods last.
 type PodOrder = (bool, ObjectId, SmolStr, PodId);
@@ -216,8 +152,12 @@ pub struct ViewStore {
     pub examples: RwSignal<Vec<ExampleGroup>>,
     /// Whether the user has asked for system pods in the Placement view.
     pub wants_system_pods: RwSignal<bool>,
-    /// The lesson in the player.
+    /// The lesson with predictions or tasks that the engine plays.
     pub player: RwSignal<Option<Arc<PlayerView>>>,
+    /// The narrated lesson. It stays while something else is selected.
+    pub narration: RwSignal<Option<WalkthroughView>>,
+    /// What the player shows: either of the two.
+    pub lesson: Memo<Option<Arc<PlayerView>>>,
     /// The large map, if the cluster is large.
     pub overview: RwSignal<Option<Arc<Overview>>>,
     /// Whether there is an overview. Split out, since that changes several times a second.
@@ -253,10 +193,44 @@ impl ViewStore {
 
     /// Returns whether a walkthrough or the player leads the user through the cluster.
     pub fn is_guided(&self) -> bool {
-        self.has_walkthrough() || self.player.with(Option::is_some)
+        self.has_walkthrough() || self.has_lesson()
+    }
+
+    /// Returns the workloads that have a color.
+    pub fn workloads(&self) -> Vec<ObjectId> {
+        let has_color = |id: &&ObjectId| {
+            self.objects.cell(id).is_some_and(|cell| cell.with(|it| it.slot.is_some()))
+        };
+        self.objects.with_keys(|ids| ids.iter().filter(has_color).cloned().collect())
+    }
+
+    pub fn has_lesson(&self) -> bool {
+        self.lesson.with(Option::is_some)
+    }
+
+    /// Returns whether the trace of a command or a request is open.
+    pub fn has_trace(&self) -> bool {
+        self.inspector.with(|view| {
+            view.as_ref()
+                .is_some_and(|it| it.walkthrough.is_some() && it.subject != Subject::Script)
+        })
     }
 
     pub fn new() -> Self {
+        let (clock, player) = (RwSignal::new(ClockView::default()), RwSignal::new(None));
+        let narration = RwSignal::new(None::<WalkthroughView>);
+        let step = Memo::new(move |before: Option<&Option<usize>>| {
+            narration.with(|lesson| {
+                let (steps, clock) = (&lesson.as_ref()?.steps, clock.get());
+                // A seek passes through earlier steps on its way.
+                let kept = before
+                    .copied()
+                    .flatten()
+                    .filter(|at| clock.seeking_percent.is_some() && *at < steps.len());
+                kept.or_else(|| current_step(steps, clock.cursor())).or(Some(0))
+            })
+        });
+        let narrated = move || narration.with(|it| PlayerView::narrated(it.as_ref()?, step.get()?));
         Self {
             masters: Keyed::sorted(|a, b| natural(a, b)),
             workers: Keyed::sorted(|a, b| natural(a, b)),
@@ -267,7 +241,7 @@ impl ViewStore {
             cuts: RwSignal::new(Vec::new()),
             step: RwSignal::new(StepView::default()),
             last_event: RwSignal::new(None),
-            clock: RwSignal::new(ClockView::default()),
+            clock,
             playing: RwSignal::new(false),
             by_steps: RwSignal::new(false),
             lanes: RwSignal::new(Arc::default()),
@@ -293,7 +267,9 @@ impl ViewStore {
             download: RwSignal::new(None),
             examples: RwSignal::new(Vec::new()),
             wants_system_pods: RwSignal::new(false),
-            player: RwSignal::new(None),
+            player,
+            narration,
+            lesson: Memo::new(move |_| player.get().or_else(|| narrated().map(Arc::new))),
             overview: RwSignal::new(None),
             is_large: RwSignal::new(false),
             loading: RwSignal::new(None),
@@ -338,12 +314,7 @@ impl ViewStore {
             Change::Branches(branches) => set_if_changed(self.branches, branches),
             Change::Comparison(comparison) => set_if_changed(self.comparison, comparison),
             Change::Summary(summary) => set_if_changed(self.summary, summary),
-            Change::Inspector(inspector) => {
-                let summary = inspector.as_ref().map(|view| view.summary.clone());
-                set_if_changed(self.summary, summary.unwrap_or_default());
-                set_if_changed(self.inspector, inspector);
-                self.update_by_steps();
-            }
+            Change::Inspector(inspector) => self.apply_inspector(inspector),
             Change::Raft(raft) => {
                 let mut raft = Arc::unwrap_or_clone(raft);
                 let timers = raft.members.iter_mut().map(|member| member.timer_percent.take());
@@ -379,6 +350,20 @@ impl ViewStore {
             }
         }
         None
+    }
+
+    fn apply_inspector(self, inspector: Option<Arc<InspectorView>>) {
+        let summary = inspector.as_ref().map(|view| view.summary.clone());
+        set_if_changed(self.summary, summary.unwrap_or_default());
+        // Clearing any other selection returns to the lesson, so none means that it is closed.
+        if inspector.as_ref().is_none_or(|view| view.subject == Subject::Script) {
+            set_if_changed(
+                self.narration,
+                inspector.as_ref().and_then(|it| it.walkthrough.clone()),
+            );
+        }
+        set_if_changed(self.inspector, inspector);
+        self.update_by_steps();
     }
 
     /// Recomputes `by_steps`.

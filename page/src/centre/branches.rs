@@ -14,10 +14,10 @@ use orrery_widgets::intent::Intent;
 
 /// Returns the display name of a branch.
 pub fn name_of(branch: &BranchView, lang: Lang) -> String {
-    match (branch.name.as_str(), branch.id.0) {
+    match (lang.pick(&branch.change).as_str(), branch.id.0) {
         ("", 0) => lang.branch_main().to_string(),
         ("", number) => lang.branch_number(number),
-        (name, _) => name.to_string(),
+        (change, number) => format!("{number}: {change}"),
     }
 }
 
@@ -38,7 +38,10 @@ pub fn Branches() -> impl IntoView {
             let id = branch.id;
             Item {
                 label: name_of(branch, lang),
-                detail: instant(branch.from),
+                detail: match id.0 {
+                    0 => String::new(),
+                    _ => format!("{} {:.80}", instant(branch.from), branch.name),
+                },
                 harmful: false,
                 checked: id == now,
                 on_choose: Callback::new(move |()| page.send(Intent::Branch(id))),

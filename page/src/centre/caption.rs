@@ -1,17 +1,20 @@
-//! The caption above the stage: a rollout or the latest event, and the playback state.
+//! The caption above the stage: a countdown, a rollout or the latest event, and the playback state.
 
 use leptos::prelude::*;
 
-use crate::derived::distinct;
-use crate::page::{Centre, page};
+use crate::derived::{distinct, memo};
+use crate::page::{Centre, Page, page};
+use crate::panel::{blocks, panel_memo};
 use crate::text::{RichText, t};
 use crate::widgets::{Button, ButtonKind};
 use orrery_i18n::Lang;
 use orrery_view::clock::SeekTo;
+use orrery_view::pod::PodDisplayState;
 use orrery_view::rollout::Rollout;
 use orrery_view::story::TextSpan;
 use orrery_view::subject::Subject;
 use orrery_widgets::intent::Intent;
+use orrery_widgets::panel::Topic;
 
 #[component]
 pub fn Caption() -> impl IntoView {
@@ -22,6 +25,11 @@ pub fn Caption() -> impl IntoView {
         let first = page.store.rollouts.with(|it| it.in_progress.first().cloned());
         first.filter(|_| is_watched && page.centre.get() == Centre::Placement)
     });
+    let is_unguided = move || page.centre.get() != Centre::Raft && !page.store.is_guided();
+    let outlook = panel_memo(page, move || is_unguided().then_some(Topic::Outlook));
+    let has_outlook = memo(move || outlook.with(|panel| !panel.blocks.is_empty()));
+    let is_stepping = memo(move || page.store.step.with(|step| !step.parts.is_empty()));
+    let ready = memo(move || is_unguided().then(|| ready_pods(page)).flatten());
     let sentence = move || {
         let lang = page.lang.get();
         // During a walkthrough the map shows nothing else, so its title is the caption. The Raft
@@ -30,25 +38,47 @@ pub fn Caption() -> impl IntoView {
         let walkthrough_title = page.store.inspector.with(|view| {
             let view = view.as_ref().filter(|_| !by_events)?;
             let title = view.walkthrough.as_ref()?.title[lang as usize].clone();
-            let is_prose = view.subject == Subject::Script;
-            Some(vec![if is_prose { TextSpan::Strong(title) } else { TextSpan::Mono(title) }])
+            // The player has a lesson's title.
+            Some(Vec::from_iter((view.subject != Subject::Script).then_some(TextSpan::Mono(title))))
         });
         let progress = || {
             let Rollout { workload, ready, wanted } = rollout.get()?;
             Some(vec![TextSpan::Text(lang.rollout_progress(&workload.name, ready, wanted).into())])
         };
-        walkthrough_title.or_else(progress).or_else(|| {
-            page.store.last_event.with(|event| event.as_ref().map(|event| lang.event(event)))
-        })
+        walkthrough_title
+            .or_else(progress)
+            .or_else(|| {
+                page.store.last_event.with(|event| event.as_ref().map(|event| lang.event(event)))
+            })
+            .or_else(|| Some(vec![TextSpan::Text(ready.get()?.into())]))
     };
     view! {
         <div class="caption">
             <PlaybackState/>
-            <span class="caption__text">
-                {move || sentence().map(|sentence| view! { <RichText sentence=sentence/> })}
-            </span>
+            <div class="caption__text">
+                <Show when=move || !has_outlook.get() || is_stepping.get()>
+                    {move || sentence().map(|sentence| view! { <RichText sentence=sentence/> })}
+                </Show>
+                {move || (!is_stepping.get()).then(|| blocks::all(page, outlook.get().blocks))}
+            </div>
         </div>
     }
+}
+
+/// Returns how many of the user's pods are ready, if there are any and the map shows them all.
+fn ready_pods(page: Page) -> Option<String> {
+    page.store.revision.track();
+    let [mut ready, mut all] = [0, 0];
+    page.store.picture.with_value(|picture| {
+        for pod in picture.pods.values().filter(|pod| !pod.is_system()) {
+            ready += u32::from(pod.look == PodDisplayState::Ready);
+            all += u32::from(!matches!(
+                pod.look,
+                PodDisplayState::Succeeded | PodDisplayState::Terminating
+            ));
+        }
+    });
+    (all > 0 && !page.store.is_large.get()).then(|| page.lang.get().ready_pods(ready, all))
 }
 
 /// The playback state (booting, seeking, playing or paused) as a label and a shape.

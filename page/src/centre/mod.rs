@@ -28,6 +28,7 @@ pub fn CentrePanel() -> impl IntoView {
     let page = page();
     let has_engine = move || page.workspace.with(Option::is_some);
     let is_comparing = distinct(move || page.store.comparison.with(Option::is_some));
+    let centre = distinct(move || page.centre.get());
     let placement = move || page.centre.get() == Centre::Placement && !is_comparing.get();
     let is_sampled = distinct(move || page.store.overview.get().is_some_and(|it| it.is_sampled));
     let traffic = page.store.traffic;
@@ -54,7 +55,7 @@ pub fn CentrePanel() -> impl IntoView {
                 </Show>
                 <LoadingProgress/>
             </div>
-            {move || match page.centre.get() {
+            {move || match centre.get() {
                 Centre::Raft => view! { <RaftSandbox/> }.into_any(),
                 _ if is_comparing.get() => view! { <Compare/> }.into_any(),
                 Centre::Placement => view! { <Stage/> }.into_any(),

@@ -13,6 +13,7 @@ use super::text::t;
 use super::widgets::tabs::{panel_id, tab_id};
 use super::widgets::{Tab, Tabs};
 use orrery_i18n::Lang;
+use orrery_view::layout::LayoutMode;
 use orrery_widgets::panel::Topic;
 
 /// The element ID prefix of these tabs.
@@ -34,8 +35,10 @@ pub fn Console() -> impl IntoView {
         Tab::new("record", Signal::derive(move || record().to_string())),
     ];
     let refusal = move || {
+        let has_tabs = page.embed || page.layout.mode.get() != LayoutMode::Columns;
+        let is_alone = has_tabs && page.panel.get() == LayoutPanel::Terminal;
         // Unless the terminal is shown alone, the editor above it reports on its own file.
-        let file = page.files.active().filter(|_| page.panel.get() != LayoutPanel::Terminal);
+        let file = page.files.active().filter(|_| !is_alone);
         (chosen.get() == "terminal").then(|| Topic::Refusal(file.map(|file| file.name)))
     };
     let panel = move |id: &'static str, content: AnyView| {

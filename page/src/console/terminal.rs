@@ -175,7 +175,7 @@ fn name_link(page: Page, name: String, subject: Subject) -> AnyView {
 
 /// The button that opens a command's trace.
 #[component]
-fn TraceButton(
+pub fn TraceButton(
     /// The command to trace.
     subject: Subject,
 ) -> impl IntoView {
@@ -228,7 +228,7 @@ fn Prompt(
             }
             "ArrowUp" => history.try_update_value(|history| history.older(&typed())).flatten(),
             "ArrowDown" => history.try_update_value(History::newer).flatten(),
-            "c" if event.ctrl_key() && no_selection() => {
+            "c" if event.ctrl_key() && no_selection() && !has_selection(&event_target(&event)) => {
                 page.send(Intent::Interrupt);
                 Some(String::new())
             }
@@ -348,6 +348,11 @@ fn at_end(node: NodeRef<html::Input>) -> bool {
         let end = text.encode_utf16().count() as u32;
         !text.trim().is_empty() && input.selection_start().ok().flatten() == Some(end)
     })
+}
+
+/// Returns whether text is selected in an input, which the window's selection does not report.
+fn has_selection(input: &web_sys::HtmlInputElement) -> bool {
+    input.selection_start() != input.selection_end()
 }
 
 fn no_selection() -> bool {

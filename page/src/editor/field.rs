@@ -36,6 +36,10 @@ pub fn Field(vi: Vi) -> impl IntoView {
         let file = page.files.active().filter(|_| !has_rich.get());
         file.map(|file| file.text.get()).unwrap_or_default()
     };
+    let placeholder = move || {
+        let is_empty = page.files.active().is_some_and(|file| file.text.with(String::is_empty));
+        (is_empty && !vi.is_active()).then(|| page.lang.get().editor_placeholder())
+    };
     let on_key = move |event: KeyboardEvent| {
         if event.key() == "Enter" && (event.ctrl_key() || event.meta_key()) {
             event.prevent_default();
@@ -46,6 +50,7 @@ pub fn Field(vi: Vi) -> impl IntoView {
         <div class="editor__body">
             <div
                 class="editor__field"
+                data-placeholder=placeholder
                 node_ref=parent
                 on:keydown:capture=move |event| vi.on_key(&event)
                 on:pointerdown=move |_| vi.start_typing()

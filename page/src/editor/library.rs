@@ -35,7 +35,10 @@ fn open_examples(page: Page, event: &MouseEvent) {
         };
         // The Learn view lists the course.
         let is_course = |id: &str| id.starts_with(COURSE) || id.starts_with(CHALLENGES);
-        groups.iter().filter(|it| !is_course(it.id)).map(group).collect()
+        let listed = groups.iter().filter(|it| !is_course(it.id));
+        let (lessons, manifests): (Vec<_>, Vec<_>) =
+            listed.partition(|it| it.examples.iter().any(|it| it.file.ends_with(SCRIPT)));
+        manifests.into_iter().chain(lessons).map(group).collect()
     });
     page.open_menu_below(event, lang.examples().to_string(), groups);
 }

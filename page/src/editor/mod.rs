@@ -11,7 +11,7 @@ use leptos::prelude::*;
 
 use super::console::apply_output::{ApplyReport, apply_output};
 use super::derived::memo;
-use super::page::page;
+use super::page::{Centre, page};
 use super::panel::outcome;
 use orrery_view::layout::LayoutMode;
 use orrery_widgets::intent::Intent;
@@ -29,6 +29,16 @@ pub fn Editor() -> impl IntoView {
         let is_alone = page.embed || page.layout.mode.get() != LayoutMode::Columns;
         output.get().filter(|output| is_alone && output.has_failed)
     });
+    let hides_pods = memo(move || {
+        !page.embed
+            && page.layout.mode.get() == LayoutMode::Single
+            && !page.store.has_lesson()
+            && !page.store.workloads().is_empty()
+    });
+    let show_pods = move |_| {
+        page.show_view(Centre::Placement);
+        super::dom::focus("stage");
+    };
     view! {
         <div class="editor">
             <files::FileBar/>
@@ -38,6 +48,11 @@ pub fn Editor() -> impl IntoView {
                 <problems::Problems vi=vi/>
                 <ApplyReport output=error/>
                 {outcome(move || page.files.active().map(|file| Topic::Applied(file.name)))}
+                <Show when=move || hides_pods.get()>
+                    <button type="button" class="button editor__pods" on:click=show_pods>
+                        {move || page.lang.get().show_workloads()}
+                    </button>
+                </Show>
             </div>
         </div>
     }

@@ -1,4 +1,4 @@
-//! An embed's own controls: the header of a lesson, and the link to the full page.
+//! An embed's link to the full page.
 
 use leptos::prelude::*;
 use web_sys::{Element, Event};
@@ -6,32 +6,8 @@ use web_sys::{Element, Event};
 use crate::icons::Icon;
 use crate::text::t;
 use crate::url;
-use crate::walkthrough;
 use crate::workspace::Workspace;
 use orrery_i18n::Lang;
-
-/// The lesson's title and the number of its step.
-#[component]
-pub fn LessonHeader(workspace: Workspace) -> impl IntoView {
-    let page = workspace.page;
-    let now = walkthrough::now(page);
-    let title = move || {
-        page.store.inspector.with(|view| {
-            Some(page.lang.get().pick(&view.as_ref()?.walkthrough.as_ref()?.title).to_string())
-        })
-    };
-    let progress = move || {
-        let steps = page.store.inspector.with(|view| Some(view.as_ref()?.steps().len()))?;
-        Some(format!("{} / {steps}", now.get()? + 1))
-    };
-    view! {
-        <header class="embed__head">
-            <strong class="embed__title">{title}</strong>
-            <span class="embed__progress">{progress}</span>
-            <OpenFull workspace=workspace/>
-        </header>
-    }
-}
 
 /// The link that opens the full page with everything that was done in the embed.
 #[component]

@@ -19,7 +19,7 @@ pub fn Dock(
     let mut lacking = vec![Pane::Terminal, Pane::Yaml, Pane::Inspector];
     lacking.retain(|pane| !panes.contains(pane));
     let never = memo(|| false);
-    // A small frame has room for the dock only while the learner works in it.
+    // The picture has the room unless the learner works in the dock.
     let is_needed = move || {
         let is_working = page
             .store
@@ -27,6 +27,7 @@ pub fn Dock(
             .with(|it| it.as_ref().is_some_and(|it| it.step.phase == Phase::Working));
         is_working || page.panel.get() != LayoutPanel::Stage
     };
+    let is_closed = Signal::derive(move || !is_needed());
     (!lacking.is_empty()).then(|| {
         let shown = shown_pane(page, lacking.clone(), never);
         let place = |pane: &Pane| {
@@ -39,7 +40,7 @@ pub fn Dock(
         };
         view! {
             <section class="embed__dock" class:embed__dock--needed=is_needed aria-label=t(Lang::terminal)>
-                <PaneBar panes=lacking.clone() shown=shown/>
+                <PaneBar panes=lacking.clone() shown=shown is_closed=is_closed can_close=true/>
                 {lacking.iter().map(place).collect_view()}
             </section>
         }

@@ -28,10 +28,9 @@ use crate::widgets::menu::MenuHost;
 use crate::widgets::toast::Toasts;
 use crate::widgets::tooltip::TooltipHost;
 use crate::workspace::Workspace;
-use chrome::{LessonHeader, OpenFull};
+use chrome::OpenFull;
 use orrery_i18n::Lang;
 use orrery_view::embed::Pane;
-use orrery_view::subject::Subject;
 use orrery_widgets::intent::Intent;
 use side_panel::SidePanel;
 
@@ -53,21 +52,22 @@ fn Embed(workspace: Workspace) -> impl IntoView {
     let has_time = panes.contains(&Pane::Time);
     let panes: Vec<Pane> = panes.into_iter().filter(|pane| *pane != Pane::Time).collect();
     show(page, panes[0]);
-    let has_walkthrough = memo(move || page.store.has_walkthrough());
+    let has_walkthrough = memo(move || page.store.has_trace());
     // A walkthrough's text stands beside the other panes, so it is never a tab of its own.
     let is_aside = {
         let has_others = panes != [Pane::Inspector];
-        memo(move || has_others && has_walkthrough.get() && page.store.player.with(Option::is_none))
+        memo(move || has_others && has_walkthrough.get() && !page.store.has_lesson())
     };
     let shown = shown_pane(page, panes.clone(), is_aside);
     let panels = panels_of(&panes);
     // Panes that share a panel can only be switched with the pane bar.
     let columns = if panels.len() < panes.len() { 0 } else { panels.len() };
     let booting = distinct(move || page.store.clock.with(|clock| clock.booting));
-    let is_lesson = memo(move || is_aside.get() && page.selected.get() == Some(Subject::Script));
+
     let is_small = move || page.layout.width.get() < 1180.0;
-    let (has_player, own) = (memo(move || page.store.player.with(Option::is_some)), panes.clone());
+    let (has_player, own) = (memo(move || page.store.has_lesson()), panes.clone());
     release_focus_on_escape();
+    crate::keys::listen(page);
     let time = move || has_time.then(|| view! { <TimeBar/> });
     view! {
         <IconSprite/>
@@ -77,13 +77,11 @@ fn Embed(workspace: Workspace) -> impl IntoView {
             tabindex="-1"
             data-booting=move || booting.get().then_some("")
             data-walkthrough=move || has_walkthrough.get().then_some("")
-            data-lesson=move || is_lesson.get().then_some("")
             data-player=move || has_player.get().then_some("")
             data-steps=move || page.store.by_steps.get().then_some("")
             data-compact-time=move || is_small().then_some("")
             data-columns=columns.to_string()
         >
-            <Show when=move || is_lesson.get()><LessonHeader workspace=workspace/></Show>
             {time_above.then(time)}
             {(panes.len() > 1).then(|| view! { <PaneBar panes=panes.clone() shown=shown/> })}
             <main class="embed__main">
@@ -106,7 +104,7 @@ fn Embed(workspace: Workspace) -> impl IntoView {
             <Toasts/>
             <div class="embed__foot">
                 {(!time_above).then(time)}
-                <Show when=move || !is_lesson.get()><OpenFull workspace=workspace/></Show>
+                <OpenFull workspace=workspace/>
             </div>
         </div>
         <Dialogs/>
@@ -156,8 +154,18 @@ fn PaneBar(
     panes: Vec<Pane>,
     /// The visible pane.
     shown: Memo<Pane>,
+    /// Whether no pane is in view.
+    #[prop(optional, into)]
+    is_closed: Signal<bool>,
+    /// Whether choosing the visible pane closes it.
+    #[prop(optional)]
+    can_close: bool,
 ) -> impl IntoView {
     let page = page();
+    let choose = move |pane: Pane| match can_close && untrack(|| current_pane(page)) == pane {
+        true => page.panel.set(LayoutPanel::Stage),
+        false => show(page, pane),
+    };
     let item = move |pane: Pane| {
         let (icon, label): (_, fn(Lang) -> &'static str) = match pane {
             Pane::Placement => ("map", Lang::view_placement),
@@ -174,8 +182,8 @@ fn PaneBar(
                 type="button"
                 class="embed__choice"
                 data-pane=pane.slug()
-                aria-current=move || (shown.get() == pane).then_some("true")
-                on:click=move |_| show(page, pane)
+                aria-current=move || (shown.get() == pane && !is_closed.get()).then_some("true")
+                on:click=move |_| choose(pane)
             >
                 <Icon name=icon/>
                 <span>{t(label)}</span>

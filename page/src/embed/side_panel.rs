@@ -5,6 +5,7 @@ use leptos::prelude::*;
 
 use crate::console::apply_output::{ApplyReport, apply_output};
 use crate::derived::memo;
+use crate::editor::Editor;
 use crate::inspector::Inspector;
 use crate::page::{Centre, Page, page};
 use crate::panel::outcome;
@@ -12,6 +13,7 @@ use crate::player::Player;
 use crate::text::t;
 use orrery_i18n::Lang;
 use orrery_view::embed::Pane;
+use orrery_widgets::intent::Intent;
 use orrery_widgets::panel::Topic;
 
 #[component]
@@ -33,18 +35,31 @@ pub fn SidePanel(
     let output = apply_output(page);
     let report = memo(move || {
         let is_elsewhere = matches!(super::current_pane(page), Pane::Terminal | Pane::Yaml);
-        let output = output.get().filter(|_| reports && !is_elsewhere)?;
+        let output =
+            output.get().filter(|_| reports && !is_elsewhere && !page.store.has_lesson())?;
         (output.has_failed || !has_workloads(page)).then_some(output)
+    });
+    // The editor explains a refusal at its line, and applies the corrected text.
+    let is_refused = memo(move || report.with(|it| it.as_ref().is_some_and(|it| it.has_failed)));
+    let has_editor = panes.contains(&Pane::Yaml);
+    Effect::new(move |was_refused: Option<bool>| {
+        if is_refused.get() && !untrack(|| has_workloads(page)) {
+            page.send(Intent::Pause);
+        } else if was_refused == Some(true) {
+            page.send(Intent::Play);
+        }
+        is_refused.get()
     });
     let content = move || match inspects.get() {
         true => view! { <Inspector/> }.into_any(),
+        false if is_refused.get() && !has_editor => view! { <Editor/> }.into_any(),
         false => view! {
             <ApplyReport output=report/>
             {outcome(|| Some(Topic::Refusal(None)))}
         }
         .into_any(),
     };
-    let has_player = memo(move || page.store.player.with(Option::is_some));
+    let has_player = memo(move || page.store.has_lesson());
     view! {
         <Show when=move || has_player.get()><Player/></Show>
         <Show when=move || !has_player.get() && (inspects.get() || report.with(Option::is_some))>

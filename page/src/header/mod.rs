@@ -1,40 +1,54 @@
 //! The page header: logo, view tabs, File and fault menus, language, theme, help and sharing.
 
+mod phone;
+
 use leptos::prelude::*;
 use web_sys::MouseEvent;
 
 use super::icons::Icon;
 use super::page::{Centre, Dialog, LayoutPanel, page};
-use super::text::t;
+use super::text::{Message, t};
 use super::widgets::IconButton;
 use orrery_i18n::Lang;
 use orrery_view::raft::{RaftView, SandboxMembers};
 use orrery_widgets::actions::{break_menu, large_break_menu};
 
+/// The center views, each with its icon and label.
+const VIEWS: [(Centre, &str, Message); 4] = [
+    (Centre::Placement, "map", Lang::view_placement),
+    (Centre::Network, "network", Lang::view_network),
+    (Centre::Raft, "crown", Lang::view_raft),
+    (Centre::Objects, "tree", Lang::view_objects),
+];
 /// The logo, a reference into the icon sprite.
 const LOGO: &str = r##"<use href="#orrery"/>"##;
 
 #[component]
 pub fn Header(
+    /// Whether the left column is in view.
+    shows_left: Memo<bool>,
     /// Whether the right column is in view.
     shows_right: Memo<bool>,
 ) -> impl IntoView {
+    let width = page().layout.width;
     view! {
         <header class="header">
             <h1 class="header__logo">
                 <svg class="header__mark" viewBox="0 0 24 24" aria-hidden="true" inner_html=LOGO></svg>
                 <span class="header__name">{t(Lang::app_name)}</span>
             </h1>
-            <Views/>
-            <div class="header__tools">
-                <ClusterSummary/>
-                <FileButton/>
-                <BreakButton/>
-                <PanelToggles shows_right=shows_right/>
-                <span class="header__rule"></span>
-                <ToolButtons/>
-                <ShareButton/>
-            </div>
+            <Show when=move || { width.get() >= phone::WIDTH_MAX } fallback=phone::Controls>
+                <Views/>
+                <div class="header__tools">
+                    <ClusterSummary/>
+                    <FileButton/>
+                    <BreakButton/>
+                    <PanelToggles shows_left=shows_left shows_right=shows_right/>
+                    <span class="header__rule"></span>
+                    <ToolButtons/>
+                    <ShareButton/>
+                </div>
+            </Show>
         </header>
     }
 }
@@ -92,7 +106,7 @@ fn FileButton() -> impl IntoView {
 #[component]
 fn Views() -> impl IntoView {
     let page = page();
-    let link = move |centre: Centre, icon: &'static str, text: fn(Lang) -> &'static str| {
+    let link = move |(centre, icon, text): (Centre, &'static str, Message)| {
         view! {
             <button
                 type="button"
@@ -117,10 +131,7 @@ fn Views() -> impl IntoView {
                 <Icon name="book"/>
                 <span>{t(Lang::view_learn)}</span>
             </button>
-            {link(Centre::Placement, "map", Lang::view_placement)}
-            {link(Centre::Network, "network", Lang::view_network)}
-            {link(Centre::Raft, "crown", Lang::view_raft)}
-            {link(Centre::Objects, "tree", Lang::view_objects)}
+            {VIEWS.map(link).collect_view()}
         </nav>
     }
 }
@@ -158,7 +169,7 @@ fn BreakButton() -> impl IntoView {
 
 /// The buttons that choose the layout of a wide window, and show or hide its side columns.
 #[component]
-fn PanelToggles(shows_right: Memo<bool>) -> impl IntoView {
+fn PanelToggles(shows_left: Memo<bool>, shows_right: Memo<bool>) -> impl IntoView {
     let page = page();
     let layout = page.layout;
     let toggle =
@@ -179,7 +190,10 @@ fn PanelToggles(shows_right: Memo<bool>) -> impl IntoView {
     };
     let set_left = Callback::new(move |on| {
         layout.prefers_dock.set(false);
-        layout.left_open.set(on);
+        match page.centre.get_untracked() {
+            Centre::Raft => layout.raft_terminal.set(on),
+            _ => layout.left_open.set(on),
+        }
     });
     let set_dock = Callback::new(move |on| {
         layout.prefers_dock.set(on);
@@ -188,10 +202,9 @@ fn PanelToggles(shows_right: Memo<bool>) -> impl IntoView {
     let set_right = Callback::new(move |on| {
         layout.prefers_dock.set(false);
         layout.right_open.set(on);
-        layout.right_pinned.set(on);
     });
     view! {
-        {toggle("panel-left", Lang::toggle_left, column(layout.left_open.into()), set_left)}
+        {toggle("panel-left", Lang::toggle_left, column(shows_left.into()), set_left)}
         {toggle("panel-bottom", Lang::toggle_dock, layout.prefers_dock.into(), set_dock)}
         {toggle("panel-right", Lang::toggle_right, column(shows_right.into()), set_right)}
     }

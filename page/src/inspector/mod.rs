@@ -15,8 +15,8 @@ use leptos::prelude::*;
 
 use super::derived::memo;
 use super::icons::Icon;
-use super::page::{Centre, page};
-use super::raft::RaftNotes;
+use super::operations::Operations;
+use super::page::{Page, page};
 use super::text::{StateIcon, t};
 use super::traffic::FailureDetails;
 use super::walkthrough::Walkthrough;
@@ -40,11 +40,16 @@ pub fn Inspector() -> impl IntoView {
     move || if is_failure.get() { FailureDetails().into_any() } else { Details().into_any() }
 }
 
+/// Returns the view of the selection, unless that is a lesson, which the player shows.
+fn inspected(page: Page) -> Signal<Option<Arc<InspectorView>>> {
+    Signal::derive(move || page.store.inspector.get().filter(|it| it.subject != Subject::Script))
+}
+
 /// The details of anything but a failure.
 #[component]
 fn Details() -> impl IntoView {
     let page = page();
-    let inspected = page.store.inspector;
+    let inspected = inspected(page);
     let chosen = RwSignal::new("why");
     let why = why::WhyState::new(page, chosen);
     // Back and Next are shown only when there are steps to go through.
@@ -65,19 +70,16 @@ fn Details() -> impl IntoView {
     view! {
         <div class="inspector">
             <InspectorHeader/>
+            <Operations/>
             <TabBar chosen=chosen/>
             <Show
                 when=move || inspected.with(Option::is_some)
-                fallback=move || match page.centre.get() {
-                    Centre::Raft => view! { <RaftNotes/> }.into_any(),
-                    Centre::Placement | Centre::Network | Centre::Objects => view! {
-                        <Empty
-                            icon="inspect"
-                            title=Signal::derive(move || title().to_string())
-                            hint=Signal::derive(move || hint().to_string())
-                        />
-                    }
-                    .into_any(),
+                fallback=move || view! {
+                    <Empty
+                        icon="inspect"
+                        title=Signal::derive(move || title().to_string())
+                        hint=Signal::derive(move || hint().to_string())
+                    />
                 }
             >
                 <div
@@ -162,7 +164,7 @@ fn TabBar(
 #[component]
 fn InspectorHeader() -> impl IntoView {
     let page = page();
-    let view_of = move || page.store.inspector.get();
+    let inspected = inspected(page);
     let close = t(Lang::close);
     let open_actions = move |event: web_sys::MouseEvent| {
         if let Some(view) = page.store.inspector.get_untracked() {
@@ -170,18 +172,15 @@ fn InspectorHeader() -> impl IntoView {
         }
     };
     view! {
-        {move || view_of().map(|view| {
+        {move || inspected.get().map(|view| {
             let title = view.walkthrough.as_ref().map(|story| &story.title);
             let name = title.map_or(&view.title, |title| &title[page.lang.get() as usize]);
             let name = name.to_string();
             let shown = view.clone();
-            let is_prose = view.subject == Subject::Script;
             view! {
                 <div class="inspector__head">
                     <div class="inspector__title">
-                        <h2 class="inspector__name" class:inspector__name--words=is_prose>
-                            {name.clone()}
-                        </h2>
+                        <h2 class="inspector__name">{name.clone()}</h2>
                         <button
                             type="button"
                             id="inspect-actions"
@@ -210,7 +209,10 @@ fn InspectorHeader() -> impl IntoView {
 fn Metadata(view: Arc<InspectorView>) -> impl IntoView {
     let page = page();
     let namespace = view.namespace.to_string();
+    let is_process = matches!(view.subject, Subject::Place(_));
     let state = view.state.clone().map(|(display, status)| {
+        // An object's status is Kubernetes' own word, but that of a process is ours.
+        let status = if is_process { page.lang.get().process_status(&status) } else { &status };
         view! {
             <span class="with-look">
                 <StateIcon state=Signal::stored(display)/>

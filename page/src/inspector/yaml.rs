@@ -4,12 +4,10 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use crate::dom;
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::IconButton;
 use orrery_i18n::Lang;
-use orrery_protocol::host::Notice;
 use orrery_view::highlight::yaml_line;
 use orrery_view::inspector::InspectorView;
 
@@ -36,11 +34,7 @@ pub fn Yaml(view: Arc<InspectorView>) -> impl IntoView {
                     icon="copy"
                     class="icon-button--framed"
                     label=Signal::derive(move || copy().to_string())
-                    on_click=move |_| {
-                        dom::copy(&text);
-                        let message = page.lang.get_untracked().copied();
-                        page.notify(Notice::Text(message.into()));
-                    }
+                    on_click=move |_| page.copy(&text)
                 />
             </div>
             <pre class="yaml__text" tabindex="0">{lines}</pre>

@@ -29,23 +29,27 @@ use super::widgets::toast::Toasts;
 use super::widgets::tooltip::TooltipHost;
 use orrery_i18n::Lang;
 use orrery_view::layout::LayoutMode;
+use orrery_view::subject::Subject;
 use panel_bar::PanelBar;
-use welcome::Welcome;
+use welcome::{Welcome, WelcomeLink};
 
 pub use state::LayoutState;
 
-/// The window width below which an empty inspector gives its column to the map.
-const FOLD_WIDTH: f64 = 1400.0;
 /// The window width from which a walkthrough has a column beside the map and the dock.
 const SIDE_WIDTH: f64 = 1000.0;
 
 /// The full (not embedded) page.
 #[component]
 pub fn Layout() -> impl IntoView {
+    let visible = Visibility::new(page());
+    crate::keys::listen(page());
     view! {
         <IconSprite/>
         <SkipLink/>
-        <Panels visible=Visibility::new(page())/>
+        <Show when=move || visible.is_empty.get() && !visible.has_started.get()>
+            <WelcomeLink/>
+        </Show>
+        <Panels visible=visible/>
         <Dialogs/>
         <TooltipHost/>
         <LiveRegion/>
@@ -63,14 +67,15 @@ struct Visibility {
     has_started: Memo<bool>,
     /// Whether the welcome stands in for the inspector.
     is_empty: Memo<bool>,
+    shows_left: Memo<bool>,
     shows_right: Memo<bool>,
 }
 
 impl Visibility {
     fn new(page: Page) -> Self {
         let (layout, store) = (page.layout, page.store);
-        let has_walkthrough = memo(move || store.has_walkthrough());
-        let has_player = memo(move || store.player.with(Option::is_some));
+        let has_walkthrough = memo(move || store.has_trace());
+        let has_player = memo(move || store.has_lesson());
         let has_side = memo(move || {
             layout.mode.get() == LayoutMode::Dock
                 && has_walkthrough.get()
@@ -80,17 +85,31 @@ impl Visibility {
         let has_started = memo(move || {
             store.lines.with(|lines| !lines.is_empty()) || page.queued.with(|it| !it.is_empty())
         });
-        // The Raft view has notes of its own for an empty inspector.
+        let is_raft = memo(move || page.centre.get() == Centre::Raft);
+        let has_details = memo(move || store.inspector.with(Option::is_some));
+        // Someone who opens a link has already chosen how to start.
+        let has_link = crate::url::document().is_some();
+        let is_opening = memo(move || has_link && store.clock.with(|clock| clock.booting));
         let is_empty = memo(move || {
-            store.inspector.with(Option::is_none)
-                && page.centre.get() != Centre::Raft
-                && !has_player.get()
+            !has_details.get() && !is_raft.get() && !has_player.get() && !is_opening.get()
         });
-        let shows_right = memo(move || {
-            let is_needless = is_empty.get() && has_started.get() && !layout.right_pinned.get();
-            layout.right_open.get() && !(is_needless && layout.width.get() < FOLD_WIDTH)
-        });
-        Self { has_walkthrough, has_player, has_side, has_started, is_empty, shows_right }
+        let shows_left =
+            memo(
+                move || {
+                    if is_raft.get() { layout.raft_terminal.get() } else { layout.left_open.get() }
+                },
+            );
+        let shows_right =
+            memo(move || layout.right_open.get() && (!is_raft.get() || has_details.get()));
+        Self {
+            has_walkthrough,
+            has_player,
+            has_side,
+            has_started,
+            is_empty,
+            shows_left,
+            shows_right,
+        }
     }
 }
 
@@ -98,9 +117,17 @@ impl Visibility {
 fn Panels(visible: Visibility) -> impl IntoView {
     let page = page();
     let (layout, store) = (page.layout, page.store);
-    let Visibility { has_walkthrough, has_player, has_side, has_started, is_empty, shows_right } =
-        visible;
+    let Visibility {
+        has_walkthrough,
+        has_player,
+        has_side,
+        has_started,
+        is_empty,
+        shows_left,
+        shows_right,
+    } = visible;
     let shown = shown_panel(page, has_side);
+    let dock = memo(move || dock_form(page));
     let greets = move || {
         let is_hidden = layout.mode.get() != LayoutMode::Columns;
         is_hidden && is_empty.get() && !has_started.get() && shown.get() != LayoutPanel::Inspector
@@ -113,24 +140,27 @@ fn Panels(visible: Visibility) -> impl IntoView {
     view! {
         <div
             class="page"
-            class:page--no-left=move || !layout.left_open.get()
+            class:page--no-left=move || !shows_left.get()
             class:page--no-right=move || !shows_right.get()
             data-layout=move || layout.mode.get().slug()
             data-panel=move || shown.get().slug()
             data-booting=flag(booting.into())
+            data-preview=flag(page.shows_preview.into())
+            data-view=move || page.centre.get().slug()
+            data-dock=dock
             data-walkthrough=flag(has_walkthrough.into())
             data-player=flag(has_player.into())
             data-learn=flag(page.learn.into())
             data-side=flag(has_side.into())
-            data-steps=flag(store.by_steps.into())
+            data-steps=move || (store.by_steps.get() && !has_player.get()).then_some("")
             data-comparing=flag(is_comparing.into())
             data-editing=flag(is_editing.into())
             data-maximized=flag(layout.is_maximized.into())
             data-compact-time=flag(Signal::derive(move || layout.mode.get() != LayoutMode::Columns))
-            style=move || sizes(layout, shows_right.get())
+            style=move || sizes(layout, shows_left.get(), shows_right.get())
         >
-            <Header shows_right=shows_right/>
-            <PanelBar shown=shown/>
+            <Header shows_left=shows_left shows_right=shows_right/>
+            <PanelBar shown=shown is_closed=memo(move || dock.get() == Some("closed"))/>
             <main class="page__panels">
                 <Show when=move || page.learn.get()><Learn/></Show>
                 <Show when=move || has_player.get()><Player/></Show>
@@ -151,11 +181,28 @@ fn Panels(visible: Visibility) -> impl IntoView {
     }
 }
 
+/// Returns how the dock gives its room to the picture until the user opens one of its tabs: it is
+/// `closed`, or just high enough for the `output` of a lesson's step.
+fn dock_form(page: Page) -> Option<&'static str> {
+    if page.layout.mode.get() != LayoutMode::Dock
+        || page.panel.get() != LayoutPanel::Stage
+        || page.layout.is_maximized.get()
+    {
+        return None;
+    }
+    match page.store.lesson.get() {
+        Some(lesson) if lesson.step.shows.iter().any(|it| it == "files") => None,
+        Some(lesson) if lesson.step.has_commands && !page.store.is_large.get() => Some("output"),
+        Some(_) => Some("closed"),
+        None => (page.centre.get() == Centre::Raft).then_some("closed"),
+    }
+}
+
 /// Returns the CSS variables of the panels' sizes.
-fn sizes(layout: LayoutState, shows_right: bool) -> String {
+fn sizes(layout: LayoutState, shows_left: bool, shows_right: bool) -> String {
     format!(
         "--left-w:{}px;--right-w:{}px;--console-h:{}px;--dock-h:{}px",
-        if layout.left_open.get() { layout.left_width.get() } else { 0.0 },
+        if shows_left { layout.left_width.get() } else { 0.0 },
         if shows_right { layout.right_width.get() } else { 0.0 },
         layout.console_height.get(),
         layout.dock_height.get(),
@@ -172,7 +219,7 @@ fn shown_panel(page: Page, has_side: Memo<bool>) -> Memo<LayoutPanel> {
         panel => layout.dock_tab.set(panel),
     });
     Effect::new(move |before: Option<bool>| {
-        let is_selected = page.selected.with(Option::is_some);
+        let is_selected = page.selected.get().is_some_and(|it| it != Subject::Script);
         let is_done = before == Some(true) && !is_selected || has_side.get();
         if is_done && is_dock() && page.panel.get() == LayoutPanel::Inspector {
             page.panel.set(layout.dock_tab.get_untracked());

@@ -15,6 +15,8 @@ use orrery_view::layout::LayoutMode;
 pub fn PanelBar(
     /// The visible panel.
     shown: Memo<LayoutPanel>,
+    /// Whether the dock shows no panel.
+    is_closed: Memo<bool>,
 ) -> impl IntoView {
     let page = page();
     let layout = page.layout;
@@ -35,7 +37,7 @@ pub fn PanelBar(
                 type="button"
                 id=format!("tab-{}", panel.slug())
                 class="panel-bar__item"
-                aria-current=move || (shown.get() == panel).then_some("true")
+                aria-current=move || (shown.get() == panel && !is_closed.get()).then_some("true")
                 on:click=move |_| page.panel.set(panel)
             >
                 <Icon name=icon/>

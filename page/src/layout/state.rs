@@ -30,8 +30,8 @@ pub struct LayoutState {
     pub left_open: RwSignal<bool>,
     /// Whether the right column may be shown.
     pub right_open: RwSignal<bool>,
-    /// Whether the user has unfolded the right column, which then stays while it is empty.
-    pub right_pinned: RwSignal<bool>,
+    /// Whether the Raft view, which otherwise takes the whole width, has the terminal beside it.
+    pub raft_terminal: RwSignal<bool>,
     pub left_width: RwSignal<f64>,
     pub right_width: RwSignal<f64>,
     pub console_height: RwSignal<f64>,
@@ -57,7 +57,7 @@ impl LayoutState {
         let switch = |at: usize| RwSignal::new(settings[at] == 1);
         let size = |at: usize| RwSignal::new(f64::from(settings[at]));
         let prefers_dock = switch(0);
-        let has_player = memo(move || store.player.with(Option::is_some));
+        let has_player = memo(move || store.has_lesson());
         let tab = LayoutPanel::ALL.get(usize::from(settings[9])).copied();
         let state = Self {
             mode: memo(move || {
@@ -68,7 +68,7 @@ impl LayoutState {
             is_maximized: switch(1),
             left_open: switch(2),
             right_open: switch(3),
-            right_pinned: switch(4),
+            raft_terminal: switch(4),
             left_width: size(5),
             right_width: size(6),
             console_height: size(7),
@@ -94,7 +94,7 @@ impl LayoutState {
             self.is_maximized,
             self.left_open,
             self.right_open,
-            self.right_pinned,
+            self.raft_terminal,
         ];
         let sizes = [self.left_width, self.right_width, self.console_height, self.dock_height];
         let tab = self.dock_tab.get();

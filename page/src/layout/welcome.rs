@@ -8,6 +8,8 @@ use crate::page::{Centre, Page, page};
 use crate::text::{Message, t};
 use orrery_i18n::Lang;
 use orrery_view::editor::Caret;
+use orrery_view::raft::SandboxMembers;
+use orrery_widgets::intent::Intent;
 
 /// A way to start: its icon, title, hint and action.
 type Start = (&'static str, Message, Message, fn(Page));
@@ -19,6 +21,8 @@ const STARTS: [Start; 3] = [
     }),
     ("crown", Lang::start_raft, Lang::start_raft_hint, |page| {
         page.show_view(Centre::Raft);
+        // Members of their own have no writes but the visitor's.
+        page.send(Intent::Troupe(SandboxMembers::Alone(3)));
         dom::focus_soon("stage");
     }),
     ("book", Lang::start_lesson, Lang::start_lesson_hint, |page| page.show_learn(true)),
@@ -51,4 +55,15 @@ pub fn Welcome(
             <p class="welcome__hint">{t(Lang::nothing_selected_hint)}</p>
         </div>
     }
+}
+
+/// A skip link to the ways to start, which come after the editor and the map.
+#[component]
+pub fn WelcomeLink() -> impl IntoView {
+    let go = |event: web_sys::MouseEvent| {
+        event.prevent_default();
+        // Only one of the two is in view, and can take the focus.
+        ["welcome-file", "greeting-file"].into_iter().for_each(dom::focus);
+    };
+    view! { <a class="skip" href="#stage" on:click=go>{t(Lang::skip_to_start)}</a> }
 }

@@ -44,6 +44,7 @@ impl Page {
             shows: Vec::new(),
             prediction: None,
             checks: Vec::new(),
+            has_commands: false,
             hints_left: 0,
             outcome: None,
             error: None,
@@ -80,7 +81,7 @@ pub fn open_lesson(page: Page, name: &str) {
 fn open_document(page: Page, document: String) {
     page.show_learn(false);
     match page.workspace.get_untracked() {
-        Some(workspace) => workspace.open_course(document),
+        Some(workspace) => workspace.open_lesson(document),
         // The workspace opens the document in the URL once the engine has loaded.
         None => {
             url::set(&format!("#{document}"), &url::state(), false);

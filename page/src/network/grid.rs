@@ -14,6 +14,7 @@ use orrery_view::network::{
     Column, Direction, GridPosition, NetworkView, PathHop, RequestPath, RulesSync, adjacent,
     tab_stop,
 };
+use orrery_view::node::Power;
 use orrery_widgets::intent::Intent;
 
 use super::card::{Cell, dom_id, position_of};
@@ -161,9 +162,14 @@ fn ColumnHeader(column: Column) -> impl IntoView {
     let page = page();
     let symbol = if column.is_ready { "#look-ready" } else { "#look-unknown" };
     let state = if column.is_ready { "Ready" } else { "NotReady" };
+    let worker = page.store.workers.cell(&column.name);
+    let is_off = move || worker.as_ref().is_some_and(|it| it.with(|it| it.power == Power::Off));
     view! {
         <div class="net__head">
             <strong>{move || page.lang.get().network_column(&column)}</strong>
+            <Show when=is_off>
+                <span class="badge badge--off">{t(Lang::power_off_short)}</span>
+            </Show>
             <svg class="look" viewBox="0 0 10 10" aria-hidden="true"><use_ href=symbol></use_></svg>
             <span class="net__state">{state}</span>
         </div>

@@ -17,6 +17,9 @@ use orrery_view::subject::Subject;
 use super::GRID;
 use super::grid::network_memo;
 
+/// Seconds after which a request is shown as past.
+const RECENT_SECONDS: u64 = 10;
+
 /// The requests, newest first. The list is one tab stop; the arrow keys move the selection.
 #[component]
 pub fn Requests() -> impl IntoView {
@@ -66,6 +69,16 @@ fn RequestItem(
             request.as_ref().map_or(PodDisplayState::Waiting, RequestRow::display_state)
         })
     });
+    // An old success says nothing about the present.
+    let age = memo(move || {
+        let sent = request.with(|request| Some(request.as_ref()?.at))?;
+        let seconds = page.store.clock.with(|clock| clock.time.saturating_sub(sent).as_secs());
+        (seconds >= RECENT_SECONDS).then_some(seconds)
+    });
+    let time = move || match age.get() {
+        Some(seconds) => page.lang.get().seconds_ago(seconds),
+        None => with(&|request| instant(request.at)),
+    };
     let any = network_memo(page, |view| view.requests.iter().any(|request| request.is_selected));
     let is_tab_stop = move || is_chosen.get() || (row == 0 && !any.get());
     view! {
@@ -77,6 +90,7 @@ fn RequestItem(
                 class:ask--on=is_chosen
                 class:ask--later=is_later
                 class:ask--bad=is_bad
+                class:ask--old=move || age.get().is_some()
                 tabindex=move || if is_tab_stop() { "0" } else { "-1" }
                 aria-current=move || is_chosen.get().then_some("true")
                 on:click=move |_| select_row(page, row)
@@ -90,7 +104,7 @@ fn RequestItem(
                 <span class="ask__what">
                     {move || with(&|request| page.lang.get().outcome(request))}
                 </span>
-                <span class="ask__time">{move || with(&|request| instant(request.at))}</span>
+                <span class="ask__time">{time}</span>
             </button>
         </li>
     }

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use crate::derived::memo;
 use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::panel::TopicPanel;
@@ -39,10 +40,8 @@ pub fn Service(
         grid.path
             .with(|path| path.as_ref().and_then(|path| path.target).is_some_and(|it| it.row == row))
     };
-    let name = match id.namespace.as_str() {
-        "default" => id.name.to_string(),
-        namespace => format!("{}.{namespace}", id.name),
-    };
+    let name = short_name(&id);
+    let ingresses = ingresses(page, id.clone());
     let near_matches = Topic::NearMatches(id.clone());
     let send = move |_| {
         let line = page
@@ -66,6 +65,7 @@ pub fn Service(
                     </button>
                 </h3>
                 <span class="net__address">{field(|row| row.address.to_string())}</span>
+                {ingresses}
                 <Show when=move || no_endpoints.with(Option::is_none)><Policies row=row/></Show>
                 <button type="button" class="button net__send" on:click=send>
                     {move || page.lang.get().send_test_requests()}
@@ -136,5 +136,30 @@ fn policy_link(page: Page, entry: IngressPolicy) -> impl IntoView {
                 {name}
             </button>
         </li>
+    }
+}
+
+/// Renders the Ingresses that route to a Service, each with its address.
+fn ingresses(page: Page, service: ObjectId) -> impl IntoView {
+    let found = memo(move || {
+        page.store.revision.track();
+        page.store.picture.with_value(|picture| {
+            let routing = picture.objects.values().filter(|it| it.targets.contains(&service));
+            routing.map(|it| (it.id.clone(), it.note.to_string())).collect::<Vec<_>>()
+        })
+    });
+    let link = move |(id, address): (ObjectId, String)| {
+        let text = page.lang.get().ingress_at(&id.name, &address);
+        let select = move |_| page.select(id.clone().into());
+        view! { <button type="button" class="net__ingress" on:click=select>{text}</button> }
+    };
+    move || found.get().into_iter().map(link).collect_view()
+}
+
+/// Returns the shortest name under which a pod in `default` finds a Service.
+fn short_name(id: &ObjectId) -> String {
+    match id.namespace.as_str() {
+        "default" => id.name.to_string(),
+        namespace => format!("{}.{namespace}", id.name),
     }
 }

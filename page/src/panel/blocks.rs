@@ -7,7 +7,7 @@ use leptos::prelude::*;
 
 use crate::page::{LayoutPanel, Page};
 use crate::text::StateIcon;
-use orrery_view::editor::Caret;
+use orrery_view::editor::{Caret, replace_image};
 use orrery_widgets::actions::MenuAction;
 use orrery_widgets::intent::Intent;
 use orrery_widgets::panel::{Block, ButtonAction, Cell, Gauge, Headline};
@@ -104,10 +104,7 @@ fn table(page: Page, headers: Vec<String>, rows: Vec<Vec<Cell>>) -> AnyView {
 
 pub(super) fn cell(page: Page, cell: Cell) -> AnyView {
     let button = |class: &'static str, (label, action): (String, ButtonAction)| {
-        let command = match &action {
-            ButtonAction::Send(Intent::Run(line)) => Some(line.clone()),
-            _ => None,
-        };
+        let command = action.command().map(str::to_owned);
         let click = move |_| press(page, action.clone());
         view! { <button type="button" class=class data-tip=command on:click=click>{label}</button> }
     };
@@ -158,6 +155,15 @@ fn press(page: Page, press: ButtonAction) {
             }
         }
         ButtonAction::Send(intent) => page.act(MenuAction::Send(intent)),
+        ButtonAction::ReplaceImage { line, old, new } => {
+            for (name, text) in page.files.all() {
+                let changed = replace_image(&text, &old, &new);
+                if changed != text {
+                    page.files.put(name, changed);
+                }
+            }
+            page.act(MenuAction::Send(Intent::Run(line)));
+        }
         ButtonAction::Open(file, line) => {
             page.files.put(file.name, file.text);
             page.show_left(LayoutPanel::Editor);

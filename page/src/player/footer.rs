@@ -2,10 +2,12 @@
 
 use leptos::prelude::*;
 
-use super::{PlayerState, act};
+use super::{PlayerState, act, navigate};
 use crate::learn::{entries, open_lesson};
 use crate::page::Page;
-use orrery_view::library::{CHALLENGES, COURSE};
+use crate::walkthrough::PlayButton;
+use orrery_view::editor::ExampleView;
+use orrery_view::library::{CHALLENGES, SCRIPT};
 use orrery_view::player::{Phase, PlayerAction};
 
 /// Renders a button. The primary one has the `id` that the focus follows.
@@ -20,11 +22,19 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
     let lang = page.lang.get();
     let Some(step) = state.step.get() else { return Vec::new() };
     let action = move |text, is_primary, action: PlayerAction| {
-        button(text, is_primary, move || act(page, action.clone()))
+        button(text, is_primary, move || navigate(page, state, action.clone()))
     };
     let (current, total) = state.position.get();
     let in_exam = state.in_exam.get();
-    let mut buttons = Vec::new();
+    if state.is_moving.get() {
+        return vec![
+            view! { <p class="player__moving" role="status">{lang.player_moving()}</p> }.into_any(),
+        ];
+    }
+    let mut buttons = Vec::from_iter((total > 1 && !in_exam).then(|| back(page, state, current)));
+    if page.store.player.with_untracked(Option::is_none) && current + 1 < total {
+        buttons.push(PlayButton().into_any());
+    }
     match step.phase {
         Phase::Predicting => {
             buttons.push(action(
@@ -55,13 +65,7 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
                     {lang.player_wait()}
                 </button>
             }.into_any());
-            let met = move || {
-                state.checks.with(|all| {
-                    lang.checks_met(all.iter().flatten().filter(|it| it.holds).count(), all.len())
-                })
-            };
-            buttons
-                .push(view! { <span class="player__count" role="status">{met}</span> }.into_any());
+            buttons.push(checks_met(page, state));
         }
         Phase::Done if in_exam && step.outcome.is_some() => {
             buttons.push(button(lang.exam_back(), true, move || page.show_learn(true)));
@@ -73,24 +77,47 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
             buttons.push(action(lang.step_next(), true, PlayerAction::Next));
         }
         Phase::Done => {
-            buttons.push(action(lang.player_keep(), false, PlayerAction::Leave));
-            buttons.extend(next_lesson(page).map(|name| {
-                let is_challenge = entries(page, CHALLENGES).iter().any(|entry| entry.id == name);
-                let text = match is_challenge {
-                    true => lang.player_next_challenge(),
-                    false => lang.player_next_lesson(),
-                };
-                button(text, true, move || open_lesson(page, &name))
-            }));
+            buttons.push(button(lang.player_keep(), false, move || act(page, PlayerAction::Leave)));
+            buttons.extend(next_lesson(page));
         }
     }
     buttons
 }
 
-/// Returns the name of the lesson or challenge after the open one. An embed shows only its own.
-fn next_lesson(page: Page) -> Option<String> {
-    let id = page.store.player.with_untracked(|view| Some(view.as_ref()?.id.clone()))?;
-    let all = [entries(page, COURSE), entries(page, CHALLENGES)].concat();
-    let next = all.into_iter().skip_while(|entry| entry.id != id).nth(1);
-    next.filter(|_| !page.embed).map(|entry| entry.id.to_string())
+fn back(page: Page, state: PlayerState, current: usize) -> AnyView {
+    let go = move |_| navigate(page, state, PlayerAction::GoTo(current.saturating_sub(1)));
+    view! {
+        <button type="button" class="button player__previous" disabled={current == 0} on:click=go>
+            {page.lang.get().step_before()}
+        </button>
+    }
+    .into_any()
+}
+
+/// Renders the button that opens the library's next lesson. An embed shows only its own.
+fn next_lesson(page: Page) -> Option<AnyView> {
+    let (lang, open) =
+        (page.lang.get(), page.store.lesson.get_untracked().filter(|_| !page.embed)?);
+    let lessons = entries(page, "").into_iter().filter(|entry| entry.file.ends_with(SCRIPT));
+    // A narrated lesson is saved as a whole, without its name.
+    let is_open =
+        |it: &ExampleView| it.id == open.id || open.id.is_empty() && it.title[0] == open.title[0];
+    let Some(next) = lessons.skip_while(|it| !is_open(it)).nth(1) else {
+        return Some(button(lang.player_more(), true, move || page.show_learn(true)));
+    };
+    let is_challenge = entries(page, CHALLENGES).iter().any(|entry| entry.id == next.id);
+    let text = if is_challenge { lang.player_next_challenge() } else { lang.player_next_lesson() };
+    Some(button(text, true, move || open_lesson(page, &next.id)))
+}
+
+/// Renders how many of a task's checks hold.
+fn checks_met(page: Page, state: PlayerState) -> AnyView {
+    let met = move || {
+        state.checks.with(|all| {
+            page.lang
+                .get()
+                .checks_met(all.iter().flatten().filter(|it| it.holds).count(), all.len())
+        })
+    };
+    view! { <span class="player__count" role="status">{met}</span> }.into_any()
 }

@@ -1,6 +1,8 @@
-//! The lesson player: a lesson with predictions and tasks, in a column that no selection replaces.
+//! The lesson player: narrated lessons and those with predictions and tasks, in a column
+//! that no selection replaces.
 
 mod footer;
+mod head;
 mod prose;
 mod step;
 
@@ -8,11 +10,12 @@ use leptos::prelude::*;
 
 use crate::derived::memo;
 use crate::dom;
-use crate::icons::Icon;
 use crate::page::{Centre, LayoutPanel, Page, page};
 use crate::text::t;
 use orrery_i18n::Lang;
+use orrery_view::clock::SeekTo;
 use orrery_view::player::{CheckView, Phase, PlayerAction, PlayerStep, PlayerView};
+use orrery_view::subject::Subject;
 use orrery_widgets::intent::Intent;
 
 pub use footer::button;
@@ -30,13 +33,37 @@ pub struct PlayerState {
     in_exam: Memo<bool>,
     /// The prediction that is chosen but not yet submitted.
     guess: RwSignal<String>,
+    /// Whether the engine is still on its way to another step.
+    is_moving: RwSignal<bool>,
 }
 
 /// A lesson's title and the index of one of its steps.
 type StepKey = ([String; 2], usize);
 
 fn act(page: Page, action: PlayerAction) {
-    page.send(Intent::Player(action));
+    if let (PlayerAction::Leave, Some(workspace)) = (&action, page.workspace.get_untracked()) {
+        // The lesson's cluster is the user's own from here on.
+        workspace.before_lesson.set_value(None);
+    }
+    let narrated = page
+        .store
+        .lesson
+        .get_untracked()
+        .filter(|_| page.store.player.with_untracked(Option::is_none));
+    let Some(lesson) = narrated else { return page.send(Intent::Player(action)) };
+    page.send(Intent::Select(Some(Subject::Script)));
+    page.send(match action {
+        PlayerAction::GoTo(step) => Intent::Seek(SeekTo::Step(step)),
+        PlayerAction::Leave => Intent::Select(None),
+        _ => Intent::Seek(SeekTo::Step(lesson.current + 1)),
+    });
+}
+
+/// Goes to another step, which takes a large cluster seconds.
+fn navigate(page: Page, state: PlayerState, action: PlayerAction) {
+    act(page, action);
+    state.is_moving.set(true);
+    page.after_worker(Box::new(move || _ = state.is_moving.try_set(false)));
 }
 
 /// Returns a memo of a part of the player's view.
@@ -44,7 +71,7 @@ fn part<T>(page: Page, read: fn(&PlayerView) -> T) -> Memo<T>
 where
     T: PartialEq + Default + Send + Sync + 'static,
 {
-    memo(move || page.store.player.with(|view| view.as_deref().map(read).unwrap_or_default()))
+    memo(move || page.store.lesson.with(|view| view.as_deref().map(read).unwrap_or_default()))
 }
 
 #[component]
@@ -57,6 +84,7 @@ pub fn Player() -> impl IntoView {
         position: part(page, |view| (view.current, view.total)),
         in_exam: memo(move || page.course.exam_minutes(&id.get()).is_some()),
         guess: RwSignal::new(String::new()),
+        is_moving: RwSignal::new(false),
     };
     let (title, headings) =
         (part(page, |view| view.title.clone()), part(page, |view| view.headings.clone()));
@@ -71,7 +99,7 @@ pub fn Player() -> impl IntoView {
                         aria-current=(at == current).then_some("step")
                         aria-label=format!("{} {}", at + 1, lang.pick(heading))
                         data-tip=lang.pick(heading).clone()
-                        on:click=move |_| act(page, PlayerAction::GoTo(at))
+                        on:click=move |_| navigate(page, state, PlayerAction::GoTo(at))
                     >
                         {at + 1}
                     </button>
@@ -84,25 +112,23 @@ pub fn Player() -> impl IntoView {
         let heading = headings.with(|all| all.get(state.position.get().0).cloned());
         heading.map(|heading| label(page.lang.get().pick(&heading).as_str()))
     };
-    let progress = move || match (page.course.exam_minutes(&id.get()), state.position.get()) {
-        (Some(minutes), _) => page.lang.get().minutes_left(minutes),
-        (None, (_, 0)) => String::new(),
-        (None, (current, total)) => format!("{} / {total}", current + 1),
-    };
+    let is_narrated = move || page.store.player.with(Option::is_none);
+    let is_asking =
+        move || state.step.with(|it| it.as_ref().is_some_and(|it| it.phase == Phase::Predicting));
     view! {
-        <section class="player" aria-label=t(Lang::player)>
-            <header class="player__head">
-                <button type="button" class="icon-button player__back" aria-label=t(Lang::view_learn) data-tip=t(Lang::view_learn) on:click=move |_| page.show_learn(true)>
-                    <Icon name="left"/>
-                </button>
-                <h2>{move || label(page.lang.get().pick(&title.get()).as_str())}</h2>
-                <span class="player__progress">{progress}</span>
-            </header>
-            <div class="player__body" tabindex="0">
+        <section
+            class="player"
+            class:player--asking=is_asking
+            class:player--narrated=is_narrated
+            aria-label=t(Lang::player)
+        >
+            {head::head(page, state, title)}
+            <div class="player__body" tabindex="0" aria-live=move || is_narrated().then_some("polite")>
                 <ol class="player__steps">{earlier}</ol>
                 <h3 id="player-heading" tabindex="-1">{heading}</h3>
                 {move || step::step(page, state)}
             </div>
+            {move || step::question(page, state)}
             <div class="player__foot">{move || footer::footer(page, state)}</div>
         </section>
     }
@@ -132,8 +158,10 @@ fn follow_step(page: Page, state: PlayerState, title: Memo<[String; 2]>) {
         // A task may be solved while the learner types, and must not take the focus then.
         let is_typing =
             before.is_some_and(|before| before.1 == Phase::Working) && step.phase == Phase::Done;
+        // A narrated lesson also moves by itself and by the map's keys, so it is read out.
+        let keeps_focus = is_typing || page.store.player.with_untracked(Option::is_none);
         if let Some(target) = target {
-            request_animation_frame(move || reveal(target, !is_typing));
+            request_animation_frame(move || reveal(target, !keeps_focus));
         }
         Some(now)
     });
@@ -149,7 +177,10 @@ fn show_panels(page: Page, step: &PlayerStep) {
     };
     page.layout.dock_tab.set(tab);
     // A phone shows one panel: the cluster while the learner watches, else the place to work.
-    page.panel.set(if step.phase == Phase::Working { tab } else { LayoutPanel::Stage });
+    // An embed's author has chosen the panes of a narrated lesson.
+    if !page.embed || page.store.player.with_untracked(Option::is_some) {
+        page.panel.set(if step.phase == Phase::Working { tab } else { LayoutPanel::Stage });
+    }
 }
 
 /// Scrolls to the element that `selector` matches.

@@ -20,7 +20,8 @@ pub fn prose(page: Page, text: &str) -> AnyView {
 /// Renders one line, in which a click on a command runs it.
 pub fn line(page: Page, text: &str) -> AnyView {
     let span = |span: Span<'_>| match span {
-        Span::Command(command) => {
+        // A narrated lesson has already run its commands.
+        Span::Command(command) if page.store.player.with_untracked(Option::is_some) => {
             let (text, command) = (command.to_owned(), command.to_owned());
             let run = move |event: web_sys::MouseEvent| {
                 // Within a choice's label, the click must not also choose.

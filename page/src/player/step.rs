@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::prose::{label, line, prose};
 use super::{PlayerState, act};
 use crate::icons::Icon;
-use crate::page::Page;
+use crate::page::{LayoutPanel, Page};
 use orrery_i18n::Lang;
 use orrery_view::player::{
     CheckView, GUESS_MAX, Outcome, Phase, PlayerAction, Prediction, StepTexts,
@@ -25,25 +25,58 @@ pub fn step(page: Page, state: PlayerState) -> AnyView {
         Outcome::Solved => ("player__outcome player__outcome--solved", lang.outcome_solved()),
         Outcome::Shown => ("player__outcome", lang.outcome_shown()),
     });
+    let (current, total) = state.position.get();
+    let is_last = is_done && current + 1 == total && total > 1;
+    let show_output = move |_| page.panel.set(LayoutPanel::Terminal);
     let recap = (!texts.recap.is_empty()).then(|| {
         view! { <div class="player__recap"><h4>{lang.player_recap()}</h4>{prose(page, &texts.recap)}</div> }
     });
     let error = step.error.as_ref().map(|error| format!("{} {error}", lang.player_failed()));
     view! {
         {prose(page, &texts.text)}
-        <div class="player__question" id="player-question">{prose(page, &texts.question)}</div>
-        {(step.phase == Phase::Predicting).then(|| choices(page, state, texts))}
+        {(step.phase != Phase::Predicting).then(|| view! {
+            <div class="player__question">{prose(page, &texts.question)}</div>
+        })}
         {(!texts.goals.is_empty()).then(|| checks(page, state, texts))}
         {(!is_done).then(|| texts.hints.iter().enumerate().map(hint).collect_view())}
         <div class="player__result" tabindex="-1">
             {step.prediction.as_ref().map(|it| prediction(lang, it, texts))}
             {outcome.map(|(class, text)| view! { <h4 class=class>{text}</h4> })}
             {prose(page, &texts.why)}
+            {(is_done && step.has_commands).then(|| view! {
+                <button type="button" class="player__output" on:click=show_output>
+                    {lang.player_output()}
+                </button>
+            })}
             {recap}
+            {is_last.then(|| ending(page, texts.recap.is_empty()))}
             {error.map(|error| view! { <p class="player__error" role="alert">{error}</p> })}
         </div>
     }
     .into_any()
+}
+
+/// Renders the end of a lesson. One without a recap is summarized by the headings of its steps.
+fn ending(page: Page, has_summary: bool) -> AnyView {
+    let lang = page.lang.get();
+    let lesson = page.store.lesson.get_untracked().filter(|_| has_summary);
+    let headings = lesson.iter().flat_map(|it| &it.headings).map(|it| lang.pick(it).as_str());
+    let summary = headings.collect::<Vec<&str>>().join(" → ");
+    view! { <div class="player__end"><h4>{lang.player_end()}</h4><p>{label(&summary)}</p></div> }
+        .into_any()
+}
+
+/// Renders an open question. It stands outside the text that scrolls, so that no choice is hidden.
+pub fn question(page: Page, state: PlayerState) -> Option<AnyView> {
+    let step = state.step.get().filter(|step| step.phase == Phase::Predicting)?;
+    let texts = page.lang.get().pick(&step.texts);
+    let question = view! {
+        <div class="player__ask">
+            <div class="player__question" id="player-question">{prose(page, &texts.question)}</div>
+            {choices(page, state, texts)}
+        </div>
+    };
+    Some(question.into_any())
 }
 
 /// Renders the choices of a question, or a field if it has none.

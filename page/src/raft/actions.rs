@@ -60,7 +60,7 @@ fn available_actions(page: Page) -> Option<AvailableActions> {
             let action = |action| {
                 (RaftAction::Message(number, action), lang.message_action(action).to_string())
             };
-            let name = format!("{}: {} → {}", message.label, names[0], names[1]);
+            let name = format!("{}: {} → {}", lang.raft_label(&message.label), names[0], names[1]);
             Some((name, MessageAction::ALL.map(action).to_vec()))
         }),
         Subject::Place(Location::Part(host, Part::Etcd)) => {

@@ -12,56 +12,85 @@ use orrery_view::raft::{LogCell, LogEdges, RaftMember, RaftView};
 
 /// The number of colors that terms cycle through.
 pub const TERM_COLOURS: u64 = 4;
+/// Minimum number of columns, so that a short log keeps its cells in place as it grows.
+const COLUMNS_MIN: u64 = 5;
 
 #[component]
 pub fn Logs() -> impl IntoView {
     let page = page();
     let raft = page.store.raft;
     let window = distinct(move || raft.with(|raft| raft.window));
-    let members = distinct(move || raft.with(|raft| raft.members.len()));
+    let shows_startup = RwSignal::new(false);
+    let startup = distinct(move || raft.with(|raft| raft.startup));
+    let folded = move || if shows_startup.get() { 0 } else { startup.get() };
     let columns = memo(move || {
-        let (first, last) = window.get();
-        (first..=last).collect::<Vec<_>>()
+        let first = window.get().0.max(folded() + 1);
+        (first..=window.get().1.max(first + COLUMNS_MIN - 1)).collect::<Vec<_>>()
     });
     view! {
-        <div class="raft__logs">
+        <div
+            class="raft__logs"
+            class:raft__logs--long=move || { columns.with(Vec::len) as u64 > COLUMNS_MIN }
+        >
             <p class="raft__title">
-                {t(Lang::raft_logs)}<span class="raft__hint">{t(Lang::raft_logs_hint)}</span>
+                {t(Lang::raft_logs)}
+                <button
+                    type="button"
+                    class="logs__startup"
+                    hidden=move || { startup.get() < window.get().0.max(1) }
+                    aria-expanded=move || shows_startup.get().to_string()
+                    on:click=move |_| shows_startup.update(|on| *on = !*on)
+                >
+                    {move || page.lang.get().raft_startup(startup.get())}
+                </button>
+                <span class="raft__hint">{t(Lang::raft_logs_hint)}</span>
             </p>
-            <div
-                class="logs__port"
-                role="group"
-                tabindex="0"
-                aria-label=t(Lang::raft_logs)
-                on:keydown=move_focus
-            >
-                <table class="logs__table">
-                    <thead>
-                        <tr>
-                            <td class="logs__name"></td>
-                            <For
-                                each=move || columns.get()
-                                key=|index| *index
-                                children=|index| view! {
-                                    <th scope="col" class="logs__index">{index}</th>
-                                }
-                            />
-                            <th
-                                scope="col"
-                                class="logs__known"
-                                data-tip=t(Lang::raft_leader_knows_hint)
-                            >
-                                {t(Lang::raft_leader_knows)}
-                            </th>
-                        </tr>
-                    </thead>
-                    <tbody>
-                        <For each=move || 0..members.get() key=|at| *at children=move |at| view! {
-                            <Row at=at columns=columns/>
-                        }/>
-                    </tbody>
-                </table>
-            </div>
+            <Table columns=columns/>
+        </div>
+    }
+}
+
+#[component]
+fn Table(
+    /// The visible log indexes.
+    columns: Memo<Vec<u64>>,
+) -> impl IntoView {
+    let raft = page().store.raft;
+    let members = distinct(move || raft.with(|raft| raft.members.len()));
+    view! {
+        <div
+            class="logs__port"
+            role="group"
+            tabindex="0"
+            aria-label=t(Lang::raft_logs)
+            on:keydown=move_focus
+        >
+            <table class="logs__table">
+                <thead>
+                    <tr>
+                        <td class="logs__name"></td>
+                        <For
+                            each=move || columns.get()
+                            key=|index| *index
+                            children=|index| view! {
+                                <th scope="col" class="logs__index">{index}</th>
+                            }
+                        />
+                        <th
+                            scope="col"
+                            class="logs__known"
+                            data-tip=t(Lang::raft_leader_knows_hint)
+                        >
+                            {t(Lang::raft_leader_knows)}
+                        </th>
+                    </tr>
+                </thead>
+                <tbody>
+                    <For each=move || 0..members.get() key=|at| *at children=move |at| view! {
+                        <Row at=at columns=columns/>
+                    }/>
+                </tbody>
+            </table>
         </div>
     }
 }

@@ -17,8 +17,8 @@ use super::partitions::Drag;
 /// Returns the CSS class that gives a member the shape for its role.
 const fn member_class(member: &RaftMember) -> &'static str {
     match (member.runs, member.role) {
-        (false, _) => "member member--stopped",
         _ if !member.belongs => "member member--stopped",
+        (false, _) => "member member--stopped member--down",
         _ if member.paused => "member member--paused",
         _ if member.is_learner => "member member--learner",
         (_, RaftRole::Leader) => "member member--leader",
@@ -143,7 +143,10 @@ fn MemberLabel(
             <Show when=move || state.with(|m| m.as_ref().is_some_and(leads))>
                 <span class="member__crown"><Icon name="crown"/></span>
             </Show>
-            <strong class="member__name">{with(|member, _| member.name.to_string())}</strong>
+            <Show when=move || state.with(|m| m.as_ref().is_some_and(|m| !m.runs && m.belongs))>
+            <span class="member__cross"><Icon name="close"/></span>
+        </Show>
+        <strong class="member__name">{with(|member, _| member.name.to_string())}</strong>
             <span class="member__role">{with(|member, lang| role_label(member, lang).to_string())}</span>
             <span class=colour>
                 {with(|member, lang| format!("{} {}", lang.term(), member.term))}
@@ -168,7 +171,8 @@ fn tag(page: Page, at: usize) -> Option<String> {
         match (member.role, member.busy) {
             (RaftRole::Candidate | RaftRole::PreCandidate, _) if member.runs => {
                 let yes = member.votes.iter().filter(|(_, granted)| *granted).count();
-                Some(lang.raft_votes(yes, raft.quorum()))
+                let kind = if member.role == RaftRole::PreCandidate { "PreVote · " } else { "" };
+                Some(kind.to_owned() + &lang.raft_votes(yes, raft.quorum()))
             }
             (_, (true, _)) => Some(lang.raft_storing().to_string()),
             (_, (_, true)) => Some(lang.raft_applying().to_string()),

@@ -9,6 +9,7 @@ mod notes;
 mod partitions;
 mod ring;
 mod settings;
+mod story;
 mod toolbar;
 
 use leptos::prelude::*;
@@ -28,7 +29,7 @@ pub fn RaftSandbox() -> impl IntoView {
     let style = distinct(move || {
         raft.with(|raft| format!("--members:{};--name:{}", raft.members.len(), raft.name_chars()))
     });
-    let in_walkthrough = distinct(move || page.store.is_guided());
+    let in_walkthrough = distinct(move || page.store.has_lesson());
     let unfolded = RwSignal::new(None::<&'static str>);
     view! {
         <section
@@ -46,21 +47,13 @@ pub fn RaftSandbox() -> impl IntoView {
                 </div>
                 <ring::Ring/>
                 <actions::Actions/>
+                <story::LastWrite/>
                 <logs::Logs/>
+                <div class="raft__notes" tabindex="0">
+                    <notes::EtcdOutput/>
+                    <notes::Invariants/>
+                </div>
             </div>
-            <RaftNotes/>
         </section>
-    }
-}
-
-/// The safety invariants and etcd's log output. On wide screens they appear in the inspector while
-/// nothing is selected, instead of below the Raft logs.
-#[component]
-pub fn RaftNotes() -> impl IntoView {
-    view! {
-        <div class="raft__notes">
-            <notes::Invariants/>
-            <notes::EtcdOutput/>
-        </div>
     }
 }

@@ -103,21 +103,12 @@ pub fn open_links_menu(page: Page, event: &MouseEvent, name: &SmolStr) {
         let isolate =
             item(lang.raft_isolate().to_string(), RaftAction::Isolate(name.clone()), false);
         let one_way = raft.members.iter().enumerate().filter(|(other, _)| *other != at);
-        let one_way = one_way.flat_map(|(other, member)| {
+        let one_way = one_way.map(|(other, member)| {
             let (a, b) = (name.clone(), member.name.clone());
-            [
-                item(
-                    lang.raft_nothing(&a, &b),
-                    RaftAction::CutOneWay(a.clone(), b.clone()),
-                    raft.is_cut(at, other),
-                ),
-                item(
-                    lang.raft_nothing(&b, &a),
-                    RaftAction::CutOneWay(b.clone(), a.clone()),
-                    raft.is_cut(other, at),
-                ),
-                item(lang.action_heal(&a, &b), RaftAction::Mend(a, b), false),
-            ]
+            match raft.is_cut(at, other) || raft.is_cut(other, at) {
+                true => item(lang.action_heal(&a, &b), RaftAction::Mend(a, b), false),
+                false => item(lang.raft_nothing(&a, &b), RaftAction::CutOneWay(a, b), false),
+            }
         });
         Some(vec![
             Group {

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 
 use crate::derived::{distinct, memo};
 use crate::dom;
+use crate::icons::Icon;
 use crate::page::page;
 use crate::text::t;
 use orrery_i18n::Lang;
@@ -141,7 +142,16 @@ fn Message(
     let page = page();
     let (id, from, to) = (message.id, message.from, message.to);
     let select = move |_| page.select(Subject::Message(id));
-    let (base_class, label) = (message_class(&message), message.label.to_string());
+    let (base_class, text) = (message_class(&message), message.label.clone());
+    // The arrow's matrix turns it from pointing right to pointing at the receiver.
+    let turn = move || {
+        let Point { x, y } = layout.with(|layout| layout.direction((from, to)));
+        format!("transform:matrix({x:.2},{y:.2},{:.2},{x:.2},0,0)", -y)
+    };
+    let label = view! {
+        {move || page.lang.get().raft_label(&text)}
+        <span class="pill__arrow" style=turn><Icon name="right"/></span>
+    };
     let at = move |fraction| layout.with(|layout| layout.message((from, to), fraction));
     if let Pose::Flies(progress) = message.pose {
         // A moving message is short-lived, so it is not reactive and is not a tab stop.
@@ -165,7 +175,8 @@ fn Message(
             Some((Pose::Stands(fraction), _)) => fraction,
             _ => 1.0,
         };
-        point_vars("", at(paused_at))
+        // Messages that have just left one member would cover each other.
+        point_vars("", at(0.35 + 0.65 * paused_at))
     };
     let held = move || snapshot.get().is_some_and(|(_, held)| held);
     view! {
@@ -179,6 +190,10 @@ fn Message(
 const fn message_class(message: &RaftMessage) -> &'static str {
     match (message.lost, message.kind) {
         (true, _) => "pill ring__message pill--lost",
+        (_, FlightKind::Vote) if message.is_response => {
+            "pill ring__message pill--vote pill--response"
+        }
+        _ if message.is_response => "pill ring__message pill--raft pill--response",
         (_, FlightKind::Vote) => "pill ring__message pill--vote",
         _ => "pill ring__message pill--raft",
     }

@@ -2,24 +2,24 @@
 
 use leptos::prelude::*;
 
+use super::story::{Experiments, Stepper};
 use crate::derived::distinct;
 use crate::icons::Icon;
 use crate::page::page;
-use crate::text::t;
+use crate::text::{label, t};
 use crate::widgets::Segmented;
 use crate::widgets::segmented::Choice;
 use orrery_i18n::Lang;
 use orrery_view::editor::ExampleView;
 use orrery_view::library::RAFT;
 use orrery_view::raft::SandboxMembers;
-use orrery_view::story::Fault;
 use orrery_widgets::intent::Intent;
 
 /// The name of the section that is unfolded below the toolbar: `lessons` or `settings`.
 type Unfolded = RwSignal<Option<&'static str>>;
 
-/// The member selector, the quorum summary, the buttons that unfold the lessons and the settings,
-/// Skip heartbeats and Clear all faults.
+/// The main controls, then the members, Skip heartbeats, and the buttons that unfold the lessons
+/// and the settings.
 #[component]
 pub fn Toolbar(unfolded: Unfolded) -> impl IntoView {
     let page = page();
@@ -48,33 +48,37 @@ pub fn Toolbar(unfolded: Unfolded) -> impl IntoView {
     let folds = distinct(move || raft.with(|raft| raft.folds));
     view! {
         <div class="raft__head">
-            <Segmented
-                name="troupe"
-                label=Signal::derive(move || page.lang.get().raft_sandbox_members().to_string())
-                choices=choices
-                chosen=Signal::from(chosen)
-                on_choose=move |at: usize| page.send(Intent::Troupe(SandboxMembers::ALL[at]))
-            />
-            <span class="raft__hint raft__more">{summary}</span>
-            <span class="raft__gap"></span>
-            {disclosure(unfolded, "lessons", Lang::raft_lessons)}
-            {disclosure(unfolded, "settings", Lang::raft_settings)}
+            <Stepper/>
+            <Experiments/>
+            <div class="raft__menus">
+                {disclosure(unfolded, "lessons", Lang::raft_lessons)}
+                {disclosure(unfolded, "settings", Lang::raft_settings)}
+            </div>
             <div class="raft__more">
-                <button
-                    type="button"
-                    class="button scene"
-                    aria-pressed=move || folds.get().to_string()
-                    data-tip=t(Lang::raft_fold_hint)
-                    on:click=move |_| page.send(Intent::Fold(!folds.get_untracked()))
-                >
+                <span class="raft__hint">{t(Lang::raft_members)}</span>
+                <Segmented
+                    name="troupe"
+                    label=label(Lang::raft_sandbox_members)
+                    choices=choices
+                    chosen=Signal::from(chosen)
+                    on_choose=move |at: usize| page.send(Intent::Troupe(SandboxMembers::ALL[at]))
+                />
+                <span class="raft__hint raft__quorum">{summary}</span>
+                <label class="raft__skip" data-tip=t(Lang::raft_fold_hint)>
+                    <input
+                        type="checkbox"
+                        prop:checked=folds
+                        on:change=move |_| page.send(Intent::Fold(!folds.get_untracked()))
+                    />
                     {t(Lang::raft_fold)}
-                </button>
+                </label>
                 <button
                     type="button"
-                    class="button scene"
-                    on:click=move |_| page.send(Intent::Fault(Fault::HealAll))
+                    class="button scene raft__terminal"
+                    aria-pressed=move || page.layout.raft_terminal.get().to_string()
+                    on:click=move |_| page.toggle_raft_terminal()
                 >
-                    {t(Lang::raft_heal)}
+                    {t(Lang::terminal)}
                 </button>
             </div>
         </div>
@@ -133,7 +137,6 @@ pub fn Lessons(unfolded: Unfolded) -> impl IntoView {
     };
     view! {
         <div class="scenes" role="group" aria-label=t(Lang::raft_lessons)>
-            <p class="raft__title">{t(Lang::raft_lessons)}</p>
             {move || lessons.get().into_iter().map(button).collect_view()}
         </div>
     }

@@ -2,11 +2,9 @@
 
 use std::time::Duration;
 
-use js_sys::Promise;
-use js_sys::futures::JsFuture;
 use leptos::html;
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
+
 use web_sys::KeyboardEvent;
 
 use crate::dom;
@@ -44,6 +42,7 @@ struct ShareOptions {
     /// The session at the current time and at the start, captured when the dialog opened.
     saved: StoredValue<[SavedSession; 2]>,
     sketch: StoredValue<String>,
+    lesson: StoredValue<Option<(String, usize)>>,
 }
 
 impl ShareOptions {
@@ -63,6 +62,10 @@ impl ShareOptions {
             saved: StoredValue::new(
                 [OpenAt::Current, OpenAt::Start].map(|start_at| workspace.document_at(start_at)),
             ),
+            lesson: StoredValue::new(page.store.lesson.get_untracked().map(|it| {
+                let title = &it.title[usize::from(page.lang.get_untracked() == Lang::Ko)];
+                (js_sys::encode_uri_component(title).into(), it.total)
+            })),
             sketch: StoredValue::new(match page.store.is_large.get_untracked() {
                 true => placeholder(&Picture::default()),
                 false => page.store.picture.with_value(placeholder),
@@ -81,6 +84,7 @@ impl ShareOptions {
             dark: [None, Some(false), Some(true)][self.theme.get()],
             panes: self.panes.get(),
             placeholder: self.sketch.get_value(),
+            lesson: self.lesson.get_value(),
             tab: crate::url::view_tab(&self.panes.get()),
         }
     }
@@ -132,7 +136,7 @@ fn Link(link: Memo<String>, options: ShareOptions) -> impl IntoView {
     let on_copy = move |_| {
         let text = link.get_untracked();
         leptos::task::spawn_local(async move {
-            let done = copy(&text).await;
+            let done = dom::copy(&text).await;
             copy_failed.set(!done);
             if done {
                 copied.set(true);
@@ -335,7 +339,7 @@ fn Embed(options: ShareOptions) -> impl IntoView {
     let on_copy = move |_| {
         let text = snippet.get_untracked();
         leptos::task::spawn_local(async move {
-            if copy(&text).await {
+            if dom::copy(&text).await {
                 copied.set(true);
                 set_timeout(move || copied.set(false), COPIED_TIMEOUT);
             }
@@ -426,13 +430,5 @@ fn Panes(options: ShareOptions) -> impl IntoView {
             <span class="share__label" id="share-shows">{t(Lang::share_panels)}</span>
             {Pane::ALL.map(item).into_iter().collect_view()}
         </div>
-    }
-}
-
-/// Copies `text` to the clipboard. Returns whether the browser allowed it.
-async fn copy(text: &str) -> bool {
-    match dom::copy(text).and_then(|written| written.dyn_into::<Promise>().ok()) {
-        Some(written) => JsFuture::from(written).await.is_ok(),
-        None => false,
     }
 }

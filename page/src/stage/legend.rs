@@ -11,6 +11,7 @@ use orrery_view::object::LegendEntry;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::{ObjectId, Subject};
 
+use super::more::MoreButton;
 use super::scene::{changed, is_selected, scene};
 use super::system_pods::SystemPodsToggle;
 
@@ -19,14 +20,7 @@ pub fn WorkersTitle() -> impl IntoView {
     let page = page();
     let scene = scene();
     let style = move || scene.layout.with(|layout| layout.workers_title.style());
-    let objects = page.store.objects;
-    let entries = memo(move || {
-        let coloured = |id: &ObjectId| {
-            let cell = objects.cell(id)?;
-            cell.with(|object| object.slot.is_some()).then(|| id.clone())
-        };
-        objects.with_keys(|ids| ids.iter().filter_map(coloured).collect::<Vec<_>>())
-    });
+    let entries = memo(move || page.store.workloads());
     view! {
         <div class="workers-title" style=style>
             <h2 class="zone-title zone-title--inline">{t(Lang::workers)}</h2>
@@ -65,6 +59,14 @@ fn Entry(
     let selected = is_selected(page, subject.clone());
     let is_changed = changed(page, subject.clone());
     let tip = id.slash();
+    let more = view! {
+        <MoreButton
+            subject=subject.clone()
+            name=id.name.to_string()
+            id=format!("more-{}-{}-{}", id.kind, id.namespace, id.name)
+            class="legend__more"
+        />
+    };
     view! {
         <li>
             <button
@@ -85,6 +87,7 @@ fn Entry(
                 </span>
                 <StateIcon state=state/>
             </button>
+            {more}
         </li>
     }
     .into_any()

@@ -168,7 +168,15 @@ fn PillView(message: Slot, positions: Memo<Positions>) -> impl IntoView {
     let angle = memo(move || placed.get().map_or(0, |current| current.heading.degrees()));
     let label = {
         let flight = flight.clone();
-        memo(move || flight.with(|flight| flight.label.clone()))
+        let lang = page.lang;
+        memo(move || {
+            flight.with(|flight| match flight.kind {
+                FlightKind::Raft | FlightKind::Vote if !flight.label.contains('+') => {
+                    lang.get().raft_label(&flight.label).into()
+                }
+                _ => flight.label.clone(),
+            })
+        })
     };
     let class = {
         let flight = flight.clone();

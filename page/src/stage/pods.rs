@@ -24,14 +24,19 @@ pub fn Pods(
     let area = memo(move || scene.pod_area(&host));
     let list = memo(move || scene.pods(page, &listed));
     let counts = memo(move || area.get().1 == TileSize::Count);
-    let letters = memo(move || area.with(|(rect, tile)| tile.letters(rect.w)));
+    let host = name.clone();
+    let columns = memo(move || match scene.master(&host) {
+        Some(_) => area.with(|(rect, tile)| tile.columns(rect.w)),
+        None => scene.layout.with(|layout| layout.tile_columns()),
+    });
+    let letters = memo(move || area.with(|(rect, tile)| tile.letters_in(rect.w, columns.get())));
     let card = scene.card_rect(name.clone());
     let style = move || {
-        let (rect, tile) = area.get();
+        let (rect, _) = area.get();
         let (lane, here) = (scene.layout.with(|it| it.lane.rect), rect.within(&card.get()));
         // A new pod comes from the lane.
         let (x, y) = (lane.centre().x - here.centre().x, lane.y - here.y);
-        format!("{};--columns:{};--from:{x:.0}px {y:.0}px", rect.style(), tile.columns(rect.w))
+        format!("{};--columns:{};--from:{x:.0}px {y:.0}px", rect.style(), columns.get())
     };
     view! {
         <div class=move || format!("pods pods--{}", area.get().1.slug()) style=style>

@@ -61,6 +61,7 @@ impl Scene {
             let count = |name: &SmolStr| master_pods(page, name).len();
             masters.with(|masters| masters.keys().map(count).max().unwrap_or(0))
         });
+        let workloads = memo(move || store.workloads().len());
         let layout = memo(move || {
             let (width, height) = size.get();
             let counts: Vec<(usize, usize)> = workers.with(|workers| {
@@ -79,6 +80,7 @@ impl Scene {
                 has_components: has_components.get(),
                 master_pods_most: master_pods_most.get(),
                 is_empty: is_empty.get(),
+                workloads: workloads.get(),
                 pods_most: counts.iter().map(|count| count.0).max().unwrap_or(0),
                 owners_most: counts.iter().map(|count| count.1).max().unwrap_or(0),
                 unscheduled: store.pods_of(None).with(Vec::len) + uncreated.with(Vec::len),

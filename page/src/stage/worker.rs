@@ -71,11 +71,25 @@ pub fn Worker(name: SmolStr) -> impl IntoView {
         >
             <Header name=name.clone() state=state card=card/>
             <Parts host=name.clone()/>
+            <Labels cell=cell.clone()/>
             <Bars cell=cell/>
             <Pods name=name/>
         </div>
     }
     .into_any()
+}
+
+/// The worker's zone and whether it is cordoned, on the edges of its card.
+#[component]
+fn Labels(cell: ArcRwSignal<WorkerView>) -> impl IntoView {
+    let labels = memo(move || cell.with(|view| (view.zone.to_string(), view.cordoned)));
+    move || {
+        let (zone, cordoned) = labels.get();
+        view! {
+            {(!zone.is_empty()).then(|| view! { <span class="worker__zone">{zone}</span> })}
+            {cordoned.then(|| view! { <span class="worker__cordon">"SchedulingDisabled"</span> })}
+        }
+    }
 }
 
 /// The worker's CPU and memory requests, by owner.

@@ -1,4 +1,4 @@
-//! Walkthroughs: the numbered steps of a lesson, a command trace or a chain of causes.
+//! Walkthroughs: the numbered steps of a command trace or a chain of causes.
 
 mod created;
 mod step_badge;
@@ -13,32 +13,27 @@ use super::derived::memo;
 use super::dom;
 use super::icons::Icon;
 use super::network::MatchedRules;
-use super::page::{Centre, Page, page};
+use super::page::{Page, page};
 use super::text::{PlainText, t};
 use super::widgets::{Button, ButtonKind, IconButton};
 use orrery_i18n::Lang;
 use orrery_view::clock::SeekTo;
 use orrery_view::clock::StepSize;
 use orrery_view::format::instant;
-use orrery_view::walkthrough::{Step, StepContent, StepMessage, adjacent_step, current_step};
+use orrery_view::walkthrough::{Step, StepMessage, adjacent_step, current_step};
 use orrery_widgets::intent::Intent;
 
 /// The list of steps, with the current one expanded.
 #[component]
 pub fn Walkthrough(
     steps: Vec<Step>,
-    /// Whether the steps are a lesson or command trace, as opposed to a chain of causes.
+    /// Whether the steps are a command trace, as opposed to a chain of causes.
     #[prop(optional)]
     is_story: bool,
 ) -> impl IntoView {
     let page = page();
     let now = now(page);
-    let views: Vec<Option<Centre>> = steps.iter().map(view_of).collect();
-    Effect::new(move || {
-        if let Some(Some(centre)) = now.get().and_then(|now| views.get(now).copied()) {
-            page.centre.set(centre);
-        }
-    });
+
     let list: NodeRef<html::Ol> = NodeRef::new();
     Effect::new(move |before: Option<Option<usize>>| {
         let now = now.get();
@@ -67,12 +62,6 @@ fn reveal(list: NodeRef<html::Ol>) {
     }
 }
 
-/// Returns the center view that a lesson step requests, if any.
-fn view_of(step: &Step) -> Option<Centre> {
-    let StepContent::Lesson(narration) = &step.content else { return None };
-    Centre::ALL.into_iter().find(|centre| centre.slug().unwrap_or("placement") == narration.view)
-}
-
 /// Returns a memo of the current step's index.
 pub fn now(page: Page) -> Memo<Option<usize>> {
     memo(move || {
@@ -90,7 +79,7 @@ fn StepItem(
     /// The step's zero-based index.
     number: usize,
     step: Step,
-    /// Whether the step belongs to a lesson or command trace.
+    /// Whether the step belongs to a command trace.
     is_story: bool,
     /// The current step's index.
     now: Memo<Option<usize>>,
@@ -236,7 +225,7 @@ pub fn WalkthroughFooter() -> impl IntoView {
 
 /// The play/pause button, for layouts in which the steps replace the time bar.
 #[component]
-fn PlayButton() -> impl IntoView {
+pub fn PlayButton() -> impl IntoView {
     let page = page();
     let playing = page.store.playing;
     let (play, pause) = (t(Lang::play), t(Lang::pause));

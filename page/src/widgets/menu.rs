@@ -8,8 +8,14 @@ use web_sys::{Element, HtmlElement, KeyboardEvent, MouseEvent};
 use crate::dom;
 use crate::icons::Icon;
 use crate::page::{Page, page};
+use crate::text::t;
+use orrery_i18n::Lang;
 use orrery_view::float::{Side, position};
 use orrery_view::stage::Rect;
+
+/// The number of items above which a menu has a search field.
+const UNSEARCHED_MAX: usize = 24;
+const SEARCH: &str = "menu-search";
 
 /// A menu item.
 #[derive(Clone)]
@@ -75,13 +81,18 @@ fn Menu(menu: OpenMenu) -> impl IntoView {
     let node: NodeRef<html::Div> = NodeRef::new();
     let style = RwSignal::new(String::from("visibility:hidden"));
     let OpenMenu { anchor, groups, label, opener } = menu;
+    let has_search = groups.iter().map(|it| it.items.len()).sum::<usize>() > UNSEARCHED_MAX;
+    let search = RwSignal::new(String::new());
     let side = if anchor.x > dom::window_size().0 / 2.0 { Side::BelowEnd } else { Side::Below };
     Effect::new(move || {
         if let Some(element) = node.get() {
             let size = dom::rect(&element);
             let at = position(anchor, size.w, size.h, dom::window_size(), side);
             style.set(format!("left:{}px;top:{}px", at.x, at.y));
-            request_animation_frame(move || focus_item(&element, |_, _| Some(0)));
+            request_animation_frame(move || match has_search {
+                true => dom::focus(SEARCH),
+                false => focus_item(&element, |_, _| Some(0)),
+            });
         }
     });
     let close = StoredValue::new(opener);
@@ -101,18 +112,10 @@ fn Menu(menu: OpenMenu) -> impl IntoView {
     on_cleanup(move || outside.remove());
     let on_key = move |event: KeyboardEvent| {
         event.stop_propagation();
-        let Some(element) = node.get_untracked() else {
-            return;
-        };
-        match event.key().as_str() {
-            "Escape" | "Tab" => close(true),
-            "ArrowDown" => focus_item(&element, |now, n| Some(now.map_or(0, |now| (now + 1) % n))),
-            "ArrowUp" => focus_item(&element, |now, n| Some((now.unwrap_or(0) + n - 1) % n)),
-            "Home" => focus_item(&element, |_, _| Some(0)),
-            "End" => focus_item(&element, |_, n| n.checked_sub(1)),
-            letter if letter.chars().count() == 1 && letter != " " => {
-                focus_letter(&element, letter)
-            }
+        match (event.key().as_str(), node.get_untracked()) {
+            ("Escape" | "Tab", _) => close(true),
+            (key, Some(element))
+                if !event.is_composing() && navigate(&element, key, has_search) => {}
             _ => return,
         }
         event.prevent_default();
@@ -121,14 +124,51 @@ fn Menu(menu: OpenMenu) -> impl IntoView {
         close(true);
         item.run(());
     });
+    let found = move || {
+        matching(&groups, &search.get())
+            .map(|group| view! { <MenuGroup group=group choose=choose/> })
+            .collect_view()
+    };
     view! {
-        <div node_ref=node class="menu" role="menu" aria-label=label style=style on:keydown=on_key>
-            {groups
-                .into_iter()
-                .map(|group| view! { <MenuGroup group=group choose=choose/> })
-                .collect_view()}
+        <div node_ref=node class="menu" style=style on:keydown=on_key>
+            {has_search.then(|| search_field(search))}
+            <div class="menu__list" role="menu" aria-label=label data-empty=t(Lang::no_match)>
+                {found}
+            </div>
         </div>
     }
+}
+
+/// Returns the groups with only the items that have every word of `search`.
+fn matching(groups: &[Group], search: &str) -> impl Iterator<Item = Group> + use<> {
+    let (mut groups, search) = (groups.to_vec(), search.to_ascii_lowercase());
+    for Group { title, items } in &mut groups {
+        items.retain(|item| {
+            let text = format!("{title} {} {}", item.label, item.detail).to_ascii_lowercase();
+            search.split_whitespace().all(|word| text.contains(word))
+        });
+    }
+    groups.into_iter().filter(|group| !group.items.is_empty())
+}
+
+/// Moves the focus for a key, and returns whether the key is used up.
+fn navigate(menu: &HtmlElement, key: &str, has_search: bool) -> bool {
+    let is_searching = document().active_element().is_some_and(|it| it.id() == SEARCH);
+    let is_letter = key.chars().count() == 1 && key != " ";
+    match key {
+        "ArrowDown" => focus_item(menu, |now, n| Some(now.map_or(0, |now| (now + 1) % n))),
+        "ArrowUp" => focus_item(menu, |now, n| Some((now.unwrap_or(0) + n - 1) % n)),
+        "Enter" if is_searching => items(menu).iter().take(1).for_each(HtmlElement::click),
+        _ if is_searching || has_search && is_letter => {
+            dom::focus(SEARCH);
+            return false;
+        }
+        "Home" => focus_item(menu, |_, _| Some(0)),
+        "End" => focus_item(menu, |_, n| n.checked_sub(1)),
+        _ if is_letter => focus_letter(menu, key),
+        _ => return false,
+    }
+    true
 }
 
 #[component]
@@ -204,4 +244,18 @@ fn focus_letter(menu: &HtmlElement, letter: &str) {
         let first = now.map_or(0, |now| now + 1);
         (0..count).map(|step| (first + step) % count).find(|&index| starts(&all[index]))
     });
+}
+
+fn search_field(search: RwSignal<String>) -> impl IntoView {
+    view! {
+        <input
+            id=SEARCH
+            type="search"
+            class="menu__search"
+            autocomplete="off"
+            placeholder=t(Lang::menu_search)
+            aria-label=t(Lang::menu_search)
+            on:input=move |event| search.set(event_target_value(&event))
+        />
+    }
 }

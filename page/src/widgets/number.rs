@@ -1,7 +1,7 @@
 //! A number input with decrement and increment buttons.
 
 use leptos::prelude::*;
-use web_sys::KeyboardEvent;
+use web_sys::{HtmlInputElement, KeyboardEvent};
 
 use super::IconButton;
 
@@ -32,6 +32,7 @@ pub fn Number(
         }
         event.prevent_default();
     };
+    let select = |event: web_sys::FocusEvent| event_target::<HtmlInputElement>(&event).select();
     let step = move |icon: &'static str, name: &str, by: i32| {
         view! {
             <IconButton
@@ -51,12 +52,16 @@ pub fn Number(
                 class="dialog__number"
                 inputmode="numeric"
                 autofocus=autofocus
+                // The property is set after the focus, which would find no text to select.
+                value=value.get_untracked()
                 prop:value=move || value.get().to_string()
                 on:input=move |event| {
-                    // A partly typed number may be below the minimum.
+                    // A partly typed number may be below the minimum, and a pasted one grouped.
                     let text = event_target_value(&event);
-                    value.set(text.trim().parse().unwrap_or(0).min(max));
+                    let digits = text.chars().filter_map(|it| it.to_digit(10));
+                    value.set(digits.fold(0, |sum, digit| (sum * 10 + digit).min(max)));
                 }
+                on:focus=select
                 on:change=move |_| change(0)
                 on:keydown=on_key
             />

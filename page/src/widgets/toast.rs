@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::page::{Toast, page};
+use crate::page::{Centre, Toast, page};
 use crate::text::t;
 use orrery_i18n::Lang;
 use orrery_protocol::host::Notice;
@@ -17,7 +17,17 @@ pub fn Toasts() -> impl IntoView {
     let text = move |notice: &Notice| match notice {
         Notice::Branched(branch) => {
             let lang = page.lang.get();
-            lang.branch_started(&lang.branch_number(branch.0))
+            let name = page
+                .store
+                .branches
+                .with(|all| Some(crate::centre::branch_name(all.get(branch.0 as usize)?, lang)));
+            lang.branch_started(&name.unwrap_or_default())
+        }
+        Notice::NothingAhead
+            if page.centre.get() == Centre::Raft
+                && page.store.raft.with_untracked(|it| it.folds && it.leader().is_some()) =>
+        {
+            page.lang.get().raft_only_heartbeats().to_string()
         }
         Notice::NothingAhead => page.lang.get().nothing_ahead().to_string(),
         Notice::ContinuedFromSolution => page.lang.get().player_continued().to_string(),

@@ -16,6 +16,7 @@ struct Tip {
     text: String,
     key: Option<String>,
     anchor: Rect,
+    side: Side,
 }
 
 /// Renders the tooltip. It closes on Escape, on a click, and when the pointer or the focus leaves.
@@ -60,7 +61,8 @@ pub fn TooltipHost() -> impl IntoView {
         window_event_listener(leptos::ev::focusout, move |_| hide()),
         window_event_listener(leptos::ev::pointerdown, move |_| hide()),
         window_event_listener(leptos::ev::keydown, move |e| {
-            if e.key() == "Escape" {
+            // Activating the element may move it.
+            if matches!(e.key().as_str(), "Escape" | "Enter" | " ") {
                 hide();
             }
         }),
@@ -73,11 +75,11 @@ pub fn TooltipHost() -> impl IntoView {
 fn Tooltip(tip: Tip) -> impl IntoView {
     let node: NodeRef<html::Div> = NodeRef::new();
     let at = RwSignal::new(None);
-    let anchor = tip.anchor;
+    let Tip { anchor, side, .. } = tip;
     Effect::new(move || {
         if let Some(element) = node.get() {
             let size = dom::rect(&element);
-            at.set(Some(position(anchor, size.w, size.h, dom::window_size(), Side::Above)));
+            at.set(Some(position(anchor, size.w, size.h, dom::window_size(), side)));
         }
     });
     view! {
@@ -102,5 +104,11 @@ fn find(target: &web_sys::EventTarget) -> Option<Tip> {
         text: owner.get_attribute("data-tip").filter(|text| !text.is_empty())?,
         key: owner.get_attribute("data-key"),
         anchor: dom::rect(&owner),
+        // A remedy's command must not cover the diagnosis above it.
+        side: if owner.matches(".info-panel__buttons > *, .operations > *") == Ok(true) {
+            Side::Below
+        } else {
+            Side::Above
+        },
     })
 }

@@ -104,7 +104,10 @@ pub fn NewClusterDialog(workspace: Workspace) -> impl IntoView {
 /// Returns the number of workers whose cluster fits the memory that this tab can get: at most half
 /// of the device's, and what the browser is willing to reserve.
 fn workers_that_fit() -> u32 {
-    let device_gigabytes = dom::get(&window().navigator(), "deviceMemory").as_f64().unwrap_or(8.0);
+    // Safari and Firefox do not report the memory, and a phone gives a tab little of it.
+    let assumed = if dom::media("(pointer: coarse)") { 1.0 } else { 8.0 };
+    let device_gigabytes =
+        dom::get(&window().navigator(), "deviceMemory").as_f64().unwrap_or(assumed);
     let most = (device_gigabytes * 500_000.0) as u32 / NewCluster::WORKER_KILOBYTES;
     let memory: Function = dom::get(&dom::get(&window(), "WebAssembly"), "Memory").unchecked_into();
     let can_reserve = |workers: &u32| {
@@ -138,14 +141,16 @@ fn KubeletRows(
     let networks =
         vec![(1, text(Lang::pod_network_installed)), (0, text(Lang::pod_network_missing))];
     view! {
-        <div style=move || if has_stand_ins.get() { "display:none" } else { "display:contents" }>
-            <Row name="network" title=Lang::pod_network options=networks chosen=network/>
-            <MachineKinds chosen=kind/>
-            <Row name="runtime" title=Lang::container_runtime options=runtimes chosen=runtime/>
+        <div class="dialog__alternatives">
+            <div aria-hidden=move || has_stand_ins.get().to_string()>
+                <Row name="network" title=Lang::pod_network options=networks chosen=network/>
+                <MachineKinds chosen=kind/>
+                <Row name="runtime" title=Lang::container_runtime options=runtimes chosen=runtime/>
+            </div>
+            <p class="keys__note" aria-hidden=move || (!has_stand_ins.get()).to_string()>
+                {t(Lang::stand_ins_hint)}" "{t(Lang::new_cluster_stand_ins)}
+            </p>
         </div>
-        <p class="keys__note" hidden=move || !has_stand_ins.get()>
-            {t(Lang::stand_ins_hint)}" "{t(Lang::new_cluster_stand_ins)}
-        </p>
     }
 }
 

@@ -45,6 +45,7 @@ impl Workspace {
             self.opening.set_value(false);
             let on_opened = self.on_opened.try_update_value(Option::take).flatten();
             if opened.is_loaded {
+                self.before_lesson.set_value(None);
                 // Keep whatever the user typed while the document was loading.
                 let is_typed = page.change_count.get_untracked() > 0;
                 page.files.clear(is_typed);
@@ -169,32 +170,41 @@ impl Workspace {
 
     /// Replaces the cluster with the one that `script` describes.
     pub fn open_script(self, script: String) {
-        self.open_in_new_entry(script, Lang::file_opened, Lang::undo);
-    }
-
-    /// Replaces the cluster with that of a lesson from the library.
-    pub fn open_lesson(self, script: String) {
-        self.open_in_new_entry(script, Lang::lesson_opened, Lang::leave_lesson);
-    }
-
-    /// Replaces the cluster with a lesson of the course. Only work of the user's own is worth a
-    /// toast, because the browser's Back button returns to anything.
-    pub fn open_course(self, document: String) {
-        let is_own = self.page.store.player.with_untracked(Option::is_none);
-        if is_own && self.page.store.lines.with_untracked(|lines| !lines.is_empty()) {
-            return self.open_lesson(document);
-        }
-        self.leave();
-        self.open(document, Some(Box::new(move || self.push_history_entry())));
-    }
-
-    fn open_in_new_entry(self, script: String, message: Message, back: Message) {
         let previous = self.leave();
         let on_opened = move || {
             self.push_history_entry();
-            self.offer_undo(message, back, previous);
+            self.offer_undo(Lang::file_opened, Lang::undo, previous);
         };
         self.open(script, Some(Box::new(on_opened)));
+    }
+
+    /// Replaces the cluster with that of a lesson. Only work of the user's own is worth a toast.
+    pub fn open_lesson(self, document: String) {
+        let store = self.page.store;
+        let previous = self.leave().map(|it| (it, self.page.centre.get_untracked()));
+        let own =
+            if untrack(|| store.has_lesson()) { self.before_lesson.get_value() } else { previous };
+        let has_work = untrack(|| !store.has_lesson() && store.lines.with(|it| !it.is_empty()));
+        let on_opened = move || {
+            self.push_history_entry();
+            self.before_lesson.set_value(own.clone());
+            if has_work {
+                self.offer_undo(Lang::lesson_opened, Lang::back_to_mine, own.map(|it| it.0));
+            }
+        };
+        self.open(document, Some(Box::new(on_opened)));
+    }
+
+    /// Reopens the cluster that the lesson replaced. Returns false if there was none.
+    pub fn return_from_lesson(self) -> bool {
+        let Some((document, centre)) = self.before_lesson.get_value() else { return false };
+        self.leave();
+        let on_opened = move || {
+            self.page.centre.set(centre);
+            self.push_history_entry();
+        };
+        self.open(document, Some(Box::new(on_opened)));
+        true
     }
 
     /// Replaces the cluster with a new one.
@@ -232,6 +242,7 @@ impl Workspace {
         let location = window().location();
         let path = location.pathname().unwrap_or_default();
         let query = location.search().unwrap_or_default();
+        self.before_lesson.set_value(None);
         self.name.set_value(new_name());
         url::set(&format!("{path}{query}"), &self.name.get_value().into(), true);
         url::write(&[("scene", None)], false);

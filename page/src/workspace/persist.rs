@@ -11,7 +11,7 @@ use super::open::OnOpened;
 use super::session_storage;
 use crate::console::terminal;
 use crate::derived::distinct;
-use crate::page::Page;
+use crate::page::{Centre, Page};
 use crate::{dom, panic, url};
 use orrery_i18n::Lang;
 use orrery_view::document::{self, OpenAt, SavedSession};
@@ -19,9 +19,6 @@ use orrery_view::editor::FileView;
 
 /// The delay between the last change and saving it.
 const DEBOUNCE: Duration = Duration::from_secs(1);
-/// The time a save may take during playback. If the last save took longer, saving waits for a
-/// pause.
-const SAVE_BUDGET_MS: f64 = 4.0;
 /// Maximum length of a document in the URL; many programs truncate longer URLs.
 const HASH_MAX: usize = 8000;
 /// The prefix of a hash that refers to a document in session storage.
@@ -38,8 +35,8 @@ pub struct Workspace {
     /// The callback to run once the document has opened.
     pub(super) on_opened: StoredValue<Option<OnOpened>>,
     timer: StoredValue<Option<TimeoutHandle>>,
-    /// The duration of the last save.
-    spent_ms: StoredValue<f64>,
+    /// The document of the cluster that the open lesson replaced, and its view.
+    pub(crate) before_lesson: StoredValue<Option<(String, Centre)>>,
     /// Whether the user has been warned that the session cannot be saved.
     warned: StoredValue<bool>,
 }
@@ -53,7 +50,7 @@ impl Workspace {
             opening: StoredValue::new(false),
             on_opened: StoredValue::new(None),
             timer: StoredValue::new(None),
-            spent_ms: StoredValue::new(0.0),
+            before_lesson: StoredValue::new(None),
             warned: StoredValue::new(false),
         }
     }
@@ -78,6 +75,8 @@ impl Workspace {
         // The terminal's input is a native element whose text is in no signal.
         listen("input", |workspace| workspace.page.change_count.update(|count| *count += 1));
         listen("focusout", Self::flush);
+        // The address bar is about to be read.
+        listen("blur", Self::flush);
         listen("visibilitychange", Self::save);
         listen("pagehide", |workspace| drop(workspace.leave()));
     }
@@ -96,22 +95,19 @@ impl Workspace {
     }
 
     fn flush(self) {
-        let playing = self.page.store.playing.get_untracked();
-        if self.cancel_save() && !(playing && self.spent_ms.get_value() > SAVE_BUDGET_MS) {
+        if self.cancel_save() {
             self.save();
         }
     }
 
     /// Saves the session to the URL if the user has changed anything.
     fn save(self) {
-        let start = dom::now_ms();
         let is_seeking = self.page.store.clock.with_untracked(|it| it.seeking_percent.is_some());
         if self.page.change_count.get_untracked() > 0
             && !is_seeking
             && let Some(saved) = self.saveable_document()
         {
             self.write_url(&saved.hash);
-            self.spent_ms.set_value(dom::now_ms() - start);
         }
     }
 

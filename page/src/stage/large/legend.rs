@@ -15,12 +15,14 @@ pub(super) fn Legend(map: MapState) -> impl IntoView {
         let style = format!("color:var({color});opacity:{opacity}");
         view! { <li><span class="swatch" data-shape=shape style=style></span>{text}</li> }
     };
+    let hint = move || match map.overview().colored {
+        Some(_) => map.page.lang.get().cell_height_hint(),
+        None => map.page.lang.get().fullness_hint(),
+    };
     view! {
         <div class="large__legend">
             <ul>{move || entries.get().into_iter().map(entry).collect_view()}</ul>
-            <span class="large__hint" hidden=move || map.overview().colored.is_some()>
-                {t(Lang::fullness_hint)}
-            </span>
+            <span class="large__hint">{hint}</span>
             <details class="large__stand-ins" hidden=move || !map.overview().has_stand_ins>
                 <summary>{t(Lang::stand_ins)}</summary>
                 {t(Lang::stand_ins_hint)}

@@ -30,8 +30,9 @@ pub(super) fn Tray(map: MapState) -> impl IntoView {
                 data-tip=text.clone()
                 on:click=move |_| page.select(pods.example.clone().into())
             >
-                <strong>{page.lang.get().pods_grouped(pods.count)}</strong>
-                ": "
+                {(pods.count < total()).then(|| view! {
+                    <strong>{page.lang.get().pods_grouped(pods.count)}</strong>": "
+                })}
                 {text.clone()}
             </button>
         }

@@ -1,0 +1,58 @@
+//! Showing and dismissing toasts.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use leptos::prelude::*;
+
+use crate::dom;
+use crate::page::{Centre, Page, Toast, ToastAction};
+use orrery_i18n::Lang;
+use orrery_protocol::host::Notice;
+use orrery_widgets::intent::Intent;
+
+impl Page {
+    /// Shows a toast. One with a result stays longer.
+    pub fn notify(self, notice: Notice) {
+        let seconds = if matches!(notice, Notice::Replayed(..)) { 20 } else { 6 };
+        // The notice of a new branch arrives before the clock that is on it.
+        let left = self.store.clock.with_untracked(|clock| clock.branch);
+        let compare: ToastAction =
+            (Lang::compare_branches, Arc::new(move || self.send(Intent::Compare(Some(left)))));
+        let can_compare = matches!(notice, Notice::Branched(_))
+            && self.centre.get_untracked() == Centre::Placement;
+        self.toast(notice, can_compare.then_some(compare), Duration::from_secs(seconds));
+    }
+
+    /// Shows a longer-lived toast, with an optional action button.
+    pub fn offer(self, text: &str, offer: Option<ToastAction>) {
+        const TIMEOUT: Duration = Duration::from_secs(20);
+        self.toast(Notice::Text(text.into()), offer, TIMEOUT);
+    }
+
+    fn toast(self, notice: Notice, action: Option<ToastAction>, timeout: Duration) {
+        let id = self.next_toast.get_value();
+        self.next_toast.set_value(id + 1);
+        self.toasts.update(|toasts| {
+            toasts.retain(|toast| toast.notice != notice);
+            toasts.push(Toast { id, notice, action });
+            let excess = toasts.len().saturating_sub(2);
+            toasts.drain(..excess);
+        });
+        set_timeout(move || self.dismiss(id), timeout);
+    }
+
+    /// Removes a toast.
+    pub fn dismiss(self, id: u64) {
+        self.toasts.update(|toasts| toasts.retain(|toast| toast.id != id));
+    }
+
+    /// Copies `text` to the clipboard, and reports whether the browser allowed it.
+    pub fn copy(self, text: &str) {
+        let copied = dom::copy(text);
+        leptos::task::spawn_local(async move {
+            let message = if copied.await { Lang::copied } else { Lang::copy_denied };
+            self.notify(Notice::Text(message(self.lang.get_untracked()).into()));
+        });
+    }
+}

@@ -1,0 +1,128 @@
+//! The operations on a workload or a node: their buttons in the details, and their dialogs.
+
+use leptos::prelude::*;
+use smol_str::SmolStr;
+
+use crate::derived::memo;
+use crate::page::{Page, page};
+use crate::text::{Message, label, t};
+use crate::widgets::{Button, ButtonKind, Modal, Number};
+use orrery_i18n::Lang;
+use orrery_view::subject::ObjectId;
+use orrery_widgets::actions::{MenuAction, MenuItem, scale_command};
+use orrery_widgets::intent::Intent;
+use orrery_widgets::operations::{self, set_image_command};
+
+/// Maximum number of replicas in the scale dialog.
+const REPLICAS_MAX: u32 = 1000;
+
+/// The buttons of the selection, each with its command as a tooltip.
+#[component]
+pub fn Operations() -> impl IntoView {
+    let page = page();
+    let items = memo(move || {
+        let Some(subject) = page.selected.get() else { return Vec::new() };
+        page.store.revision.track();
+        page.store.picture.with_value(|picture| operations::of(picture, &subject, page.lang.get()))
+    });
+    let button = move |MenuItem { label, command, act, .. }: MenuItem| {
+        let run = move |_| page.act(act.clone());
+        view! { <button type="button" class="button" data-tip=command on:click=run>{label}</button> }
+    };
+    view! { <div class="operations">{move || items.get().into_iter().map(button).collect_view()}</div> }
+}
+
+#[component]
+pub fn ScaleDialog(
+    /// The object to scale.
+    id: ObjectId,
+    /// The current desired replica count.
+    current: u32,
+) -> impl IntoView {
+    let page = page();
+    let (lang, desired) = (page.lang.get_untracked(), RwSignal::new(current));
+    let title = format!("{} {}", lang.scale_title(), id.slash());
+    let autoscaler = page.store.picture.with_value(|picture| {
+        let found = picture.objects.values().find(|it| it.targets.contains(&id))?;
+        Some(lang.scale_autoscaled(&found.id.name, &found.note))
+    });
+    let command = Signal::derive(move || scale_command(&id, desired.get()));
+    view! {
+        <Modal title=title on_close=move |()| page.dialog.set(None)>
+            <Number
+                id="replicas"
+                label=label(Lang::scale_replicas)
+                value=desired
+                max=REPLICAS_MAX.max(current)
+                autofocus=true
+                on_enter=move |()| run(page, command)
+            />
+            {autoscaler.map(|text| view! { <p class="centre__note">{text}</p> })}
+            {confirmation(page, command, Lang::scale_apply)}
+        </Modal>
+    }
+}
+
+#[component]
+pub fn SetImageDialog(
+    /// The workload.
+    id: ObjectId,
+    /// The name and the present image of each container.
+    current: Vec<(SmolStr, SmolStr)>,
+) -> impl IntoView {
+    let page = page();
+    let title = format!("{} {}", page.lang.get_untracked().set_image(), id.slash());
+    let images = RwSignal::new(current.clone());
+    let command = Signal::derive(move || images.with(|it| set_image_command(&id, it)));
+    let on_key = move |event: web_sys::KeyboardEvent| {
+        if event.key() == "Enter" && !event.is_composing() {
+            event.prevent_default();
+            run(page, command);
+        }
+    };
+    let field = move |(at, (name, image)): (usize, (SmolStr, SmolStr))| {
+        let set =
+            move |event| images.update(|all| all[at].1 = event_target_value(&event).trim().into());
+        view! {
+            <label class="dialog__stack">
+                {name.to_string()}
+                <input
+                    class="portable__input"
+                    autofocus={at == 0}
+                    autocapitalize="off"
+                    spellcheck="false"
+                    prop:value=image.to_string()
+                    on:input=set
+                    on:keydown=on_key
+                />
+            </label>
+        }
+    };
+    view! {
+        <Modal title=title on_close=move |()| page.dialog.set(None)>
+            {current.into_iter().enumerate().map(field).collect_view()}
+            {confirmation(page, command, Lang::set_image)}
+        </Modal>
+    }
+}
+
+/// Renders a dialog's command line, and the buttons that run it or cancel.
+fn confirmation(page: Page, command: Signal<String>, verb: Message) -> impl IntoView {
+    view! {
+        <div>
+            <p class="keys__note">{t(Lang::runs_in_terminal)}</p>
+            <p class="dialog__command">{command}</p>
+        </div>
+        <div class="dialog__foot">
+            <Button on_click=move |_| page.dialog.set(None)>{t(Lang::cancel)}</Button>
+            <Button kind=ButtonKind::Primary on_click=move |_| run(page, command)>{t(verb)}</Button>
+        </div>
+    }
+}
+
+fn run(page: Page, command: Signal<String>) {
+    // Closing disposes the dialog's signals, so the command is read first.
+    let line = command.get_untracked();
+    page.dialog.set(None);
+    page.act(MenuAction::Send(Intent::Run(line)));
+}

@@ -1,0 +1,49 @@
+//! The player's header: the lesson's title, the cluster's clock, the progress and the way out.
+
+use leptos::prelude::*;
+
+use super::{PlayerState, act, part, prose};
+use crate::derived::distinct;
+use crate::page::Page;
+use crate::text::{label, t};
+use crate::widgets::IconButton;
+use orrery_i18n::Lang;
+use orrery_view::player::PlayerAction;
+
+pub fn head(page: Page, state: PlayerState, title: Memo<[String; 2]>) -> impl IntoView {
+    let id = part(page, |view| view.id.clone());
+    let progress = move || match (page.course.exam_minutes(&id.get()), state.position.get()) {
+        (Some(minutes), _) => page.lang.get().minutes_left(minutes),
+        (None, (_, 0)) => String::new(),
+        (None, (current, total)) => format!("{} / {total}", current + 1),
+    };
+    let tenths = distinct(move || page.store.clock.with(|clock| clock.time.as_millis() / 100));
+    let clock = move || match tenths.get() {
+        tenths @ ..600 => format!("{}.{} s", tenths / 10, tenths % 10),
+        tenths => format!("{}:{:02}", tenths / 600, tenths / 10 % 60),
+    };
+    let leave = move |_| {
+        if !page.workspace.get_untracked().is_some_and(|it| it.return_from_lesson()) {
+            act(page, PlayerAction::Leave);
+        }
+    };
+    view! {
+        <header class="player__head">
+            <IconButton
+                icon="book"
+                class="player__back"
+                label=label(Lang::view_learn)
+                on_click=move |_| page.show_learn(true)
+            />
+            <h2>{move || prose::label(page.lang.get().pick(&title.get()).as_str())}</h2>
+            <span class="player__clock" data-tip=t(Lang::player_clock)>{clock}</span>
+            <span class="player__progress">{progress}</span>
+            <IconButton
+                icon="close"
+                class="player__leave"
+                label=label(Lang::leave_lesson)
+                on_click=leave
+            />
+        </header>
+    }
+}
