@@ -18,7 +18,7 @@ function frameUrl({ src, yaml, load = "click", ...options }) {
   if (yaml) url.hash = `yaml=${encodeURIComponent(yaml)}`;
   url.searchParams.set("embed", 1);
   if (pageLang && !url.searchParams.has("lang")) url.searchParams.set("lang", pageLang);
-  for (const key of ["title", "view", "lang", "theme", "seed", "masters", "play"]) {
+  for (const key of ["title", "view", "lang", "theme", "seed", "masters", "members", "play"]) {
     if (options[key]) url.searchParams.set(key, options[key]);
   }
   return url;
@@ -147,6 +147,7 @@ function addButtons() {
       cluster.textContent = manifestOf(code);
       button.replaceWith(cluster);
       cluster.cluster.frame.focus();
+      cluster.scrollIntoView({ block: "nearest" });
     };
     block.after(button);
   }

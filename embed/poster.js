@@ -30,31 +30,45 @@
     );
   }
 
-  /** Returns the kind and name of the first object of the manifest in the address. */
-  function manifestTitle() {
+  /** Returns the manifest in the address. */
+  function manifest() {
     try {
-      const text = decodeURIComponent(location.hash).replace("#yaml=", "");
-      const [kind, name] = [/^kind: *(\S+)/m.exec(text), /^ +name: *(\S+)/m.exec(text)];
-      return kind && name ? `${kind[1]} ${name[1]}` : "";
+      return decodeURIComponent(location.hash).replace("#yaml=", "");
     } catch {
       // A truncated link still gets a poster, without a title.
       return "";
     }
   }
 
+  /** Returns the kind and name of the manifest's first object. */
+  function manifestTitle() {
+    const [kind, name] = [/^kind: *(\S+)/m.exec(manifest()), /^ +name: *(\S+)/m.exec(manifest())];
+    return kind && name ? `${kind[1]} ${name[1]}` : "";
+  }
+
+  /** Returns the map that the address implies. A manifest's pods wait for the scheduler. */
+  function impliedMap() {
+    if (query.has("members")) return `${query.get("members")}.0.0`;
+    const replicas = /^ +replicas: *(\d{1,3})/m.exec(manifest())?.[1];
+    const pods = replicas ?? Number(/^ +containers:/m.test(manifest()));
+    return `${query.get("masters") ?? 3}.0.${pods}.0.0.0`;
+  }
+
   /**
    * Parses the master count, the etcd leader's number, the unscheduled pods, and each worker's pods.
+   * The positions of the hosts that are off follow, each after a hyphen.
    * @param {string} text
    */
   function parseMap(text) {
-    const numbers = text.split(".").map(Number);
+    const [counts, ...off] = text.split("-");
+    const numbers = counts.split(".").map(Number);
     const isValid = numbers.length >= 3 && numbers.every((n) => n >= 0 && n < 1000);
     const [masters, leader, unscheduled, ...workers] = isValid ? numbers : [3, 0, 0, 0, 0, 0];
-    return { masters: Math.min(masters, 9), leader, unscheduled, workers: workers.slice(0, 10) };
+    return { masters: Math.min(masters, 9), leader, unscheduled, workers: workers.slice(0, 10), off };
   }
 
   /** @param {ReturnType<typeof parseMap>} map */
-  function drawCluster({ masters, leader, unscheduled, workers }) {
+  function drawCluster({ masters, leader, unscheduled, workers, off }) {
     const picture = byId("picture");
     /** @type {(box: HTMLElement, count: number) => void} */
     const addPods = (box, count) => {
@@ -62,7 +76,8 @@
     };
     const top = add(picture, "poster__row");
     for (let master = 1; master <= masters; master += 1) {
-      const host = add(top, "host", masters > 3 ? `m${master}` : `master-${master}`);
+      const numbered = masters > 3 ? `m${master}` : `master-${master}`;
+      const host = add(top, "host", masters === 1 ? "master" : numbered);
       add(host, master === leader ? "part part--leader" : "part", "etcd");
       add(host, "part", "apiserver");
     }
@@ -73,6 +88,7 @@
       add(host, "part", "kubelet");
       addPods(add(host, "host__pods"), pods);
     });
+    for (const at of off) picture.querySelectorAll(".host")[Number(at)]?.classList.add("host--off");
   }
 
   /** @param {ReturnType<typeof parseMap>} map */
@@ -100,25 +116,30 @@
   /** @type {Record<string, Poster>} */
   const posters = Reflect.get(globalThis, "posters");
   const poster = Object.hasOwn(posters, name) ? posters[name] : undefined;
-  const title = query.get("title") || poster?.title[Number(isKorean)] || manifestTitle() || name;
+  const map = parseMap(query.get("map") || poster?.map || impliedMap());
+  const view = poster?.view || query.get("view") || "";
+  const isRing = view.startsWith("raft") || map.workers.length === 0;
+  const ringTitle = isKorean ? `Raft: etcd 멤버 ${map.masters}개` : `Raft: etcd cluster of ${map.masters}`;
+  const named = query.get("title") || poster?.title[Number(isKorean)] || manifestTitle() || name;
+  const title = named || (isRing ? ringTitle : "");
   byId("title").textContent = title;
   document.title = title || document.title;
   byId("about").textContent = poster?.about?.[Number(isKorean)] ?? "";
-  if (poster?.steps) {
-    byId("steps").textContent = isKorean ? `레슨 · ${poster.steps}단계` : `Lesson · ${poster.steps} steps`;
+  const steps = poster?.steps || Number(query.get("steps"));
+  if (steps) {
+    byId("steps").textContent = isKorean ? `레슨 · ${steps}단계` : `Lesson · ${steps} steps`;
     byId("action").textContent = isKorean ? "레슨 시작하기" : "Start the lesson";
   }
-  const map = parseMap(query.get("map") || poster?.map || "");
-  const view = poster?.view || query.get("view") || "";
-  if (view.startsWith("raft") || map.workers.length === 0) drawRing(map);
+  if (isRing) drawRing(map);
   else drawCluster(map);
 
   query.delete("map");
   query.delete("title");
+  query.delete("steps");
   query.set("lang", root.lang);
   query.set("embed", "1");
   // A lesson waits for its reader at the first step.
-  if (!poster?.steps) query.set("play", "1");
+  if (!steps) query.set("play", "1");
   byId("run").setAttribute("href", `../?${query}${location.hash}`);
   query.delete("embed");
   query.delete("play");

@@ -60,8 +60,17 @@ pub fn add_page(module: &BindgenOutput, dir: &Path) -> Result<()> {
         rest = &rest[end..];
     }
     page.push_str(rest);
+    add_classic_script(dir)?;
     let page = page.replace("</body>", &format!("{}</body>", start_script(name)));
     write(&dir.join("index.html"), page)
+}
+
+/// Writes `embed/orrery.js` again as a classic script, which another origin loads without CORS.
+fn add_classic_script(dir: &Path) -> Result<()> {
+    let module = read(&dir.join("embed/orrery.js"))?;
+    let body =
+        module.replace("import.meta.url", "document.currentScript.src").replace("\nexport ", "\n");
+    write(&dir.join("embed/orrery.classic.js"), format!("(() => {{\n{body}}})();\n"))
 }
 
 /// Adds `LICENSE_FILES` to the page in `dir`. Without Node.js it adds only the page's own license.

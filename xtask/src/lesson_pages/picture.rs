@@ -32,7 +32,7 @@ impl Picture {
         let (_, poster) = posters.split_once(&format!("\n    \"{name}\": {{"))?;
         let field =
             |key: &str| poster.split_once(&format!("\n      {key}: \""))?.1.split('"').next();
-        let numbers = field("map")?.split('.').map(|number| number.parse().ok());
+        let numbers = field("map")?.split('-').next()?.split('.').map(|number| number.parse().ok());
         let numbers: Vec<usize> = numbers.collect::<Option<_>>()?;
         let [masters, leader, unscheduled, ref workers @ ..] = numbers[..] else { return None };
         let is_ring = field("view")?.starts_with("raft") || workers.is_empty();
