@@ -40,7 +40,7 @@ for (const { lang, theme, refused, lesson, title } of languages) {
           assert.deepEqual(await overlapping(page, ".poster__text", ".member"), []);
         }
         await page.getByRole("link", { name: lesson }).click();
-        await page.locator(".embed__progress", { hasText: /^1 \// }).waitFor();
+        await page.locator(".player__progress", { hasText: /^1 \// }).waitFor();
         assert.doesNotMatch(page.url(), /play=/);
         await assertAccessible(page);
       },
@@ -78,8 +78,8 @@ test("a manifest that lacks its namespace runs after one click", () =>
 
 test("a lesson's text is beside the map even if Details is a pane of its own", () =>
   playground.visit({ ...embed("placement,inspector"), hash: "example=spread" }, async (page) => {
-    await page.locator(".walkthrough__step--now").waitFor();
-    assert.deepEqual(await hidden(page, ".walkthrough__step--now, .stage", 2), []);
+    await page.locator("#player-heading").waitFor();
+    assert.deepEqual(await hidden(page, "#player-heading, .stage", 2), []);
   }));
 
 test("a plain iframe speaks the language of a host page of the same origin", () => {
@@ -89,5 +89,34 @@ test("a plain iframe speaks the language of a host page of the same origin", () 
   return playground.visit({ path: "course.html", prepare, cold: false }, async (page) => {
     await page.frameLocator("iframe").first().getByText("레슨 시작하기").waitFor();
     await page.frameLocator("iframe").last().getByRole("link", { name: "전체 보기" }).waitFor();
+  });
+});
+
+test("a refused block is explained at its line, waits, and runs once it is corrected", () => {
+  const pod = "apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n  containers: [{name: a, imgae: nginx}]";
+  const query = { embed: "1", play: "1" };
+  return playground.visit({ query, size: embedSizes[0], hash: yaml(pod) }, async (page) => {
+    await page.locator(".problems__one", { hasText: /5:\d+.*image/ }).first().waitFor();
+    await page.getByRole("button", { name: "Play", exact: true }).waitFor();
+    await page.locator(".cm-content").fill(pod.replace("imgae", "image"));
+    await page.getByRole("button", { name: "Apply" }).click();
+    await page.locator(".pod__face", { hasText: "Running" }).waitFor();
+  });
+});
+
+test("a poster shows what will come, and a click anywhere starts it", async () => {
+  await playground.visit({ path: "embed/", query: { view: "raft", members: 5 } }, async (page) => {
+    await page.getByRole("heading", { name: "Raft" }).waitFor();
+    assert.equal(await page.locator(".member").count(), 5);
+  });
+  await playground.visit({ path: "embed/", hash: "example=deployment", size: embedSizes[0] }, async (page) => {
+    assert.equal(await page.locator(".host .pod").count(), 3);
+    await page.mouse.click(300, 150);
+    await page.locator(".legend__ready", { hasText: "3/3" }).waitFor();
+    await page.getByRole("button", { name: "Pause" }).click();
+    for (const size of embedSizes) {
+      await resize(page, size);
+      assert.deepEqual(await hidden(page, ".legend__ready"), []);
+    }
   });
 });

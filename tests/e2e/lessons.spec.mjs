@@ -26,7 +26,8 @@ async function trace(page, line) {
 
 const steps = (page) => page.locator(".walkthrough__step");
 const currentTitle = (page) => page.locator(".walkthrough__step--now .walkthrough__title");
-const button = (page, name) => page.locator(".walkthrough__foot").getByRole("button", { name });
+const lessonSteps = (page) => page.locator(".player__steps button");
+const button = (page, name) => page.locator(".walkthrough__foot, .player__foot").getByRole("button", { name });
 
 for (const variant of variants) {
   test(`a command is traced to its running pods (${variant.name})`, () =>
@@ -55,7 +56,7 @@ for (const variant of variants) {
   test(`a lesson runs step by step (${variant.name})`, () =>
     playground.visit({ ...variant, hash: "example=spread" }, async (page) => {
       const [, next] = uiText[variant.lang];
-      await steps(page).nth(4).waitFor();
+      await lessonSteps(page).nth(4).waitFor();
       for (let step = 0; step < 2; step += 1) {
         await idle(page);
         await button(page, next).click();
@@ -91,6 +92,7 @@ test("lesson steps are evenly spaced in the time bar, and can be scaled by time"
     await page.keyboard.press("End");
     await waitForStep(page, 5);
     await assertAccessible(page);
+    await page.getByRole("button", { name: "Expand the time bar" }).click();
     await page.getByRole("button", { name: "Scale by time" }).click();
     await stepButtons(page).first().waitFor({ state: "detached" });
     await page.locator(".lanes__band").first().waitFor();
@@ -102,6 +104,7 @@ test("playback gives each step the same time and stops at the last", () =>
   playground.visit({ hash: "example=spread" }, async (page) => {
     await stepButtons(page).nth(4).waitFor();
     await idle(page);
+    await page.getByRole("button", { name: "Expand the time bar" }).click();
     const speed = page.getByRole("slider", { name: "Speed" });
     await speed.focus();
     for (let stop = 0; stop < 2; stop += 1) await page.keyboard.press("ArrowRight");
@@ -162,16 +165,15 @@ test("a trace can be navigated by keyboard alone", () =>
 
 test("on a phone the map stays above the text, and the steps replace the time bar", () =>
   playground.visit({ size: sizes.phone, hash: "example=pending" }, async (page) => {
-    await steps(page).nth(2).waitFor();
+    await lessonSteps(page).nth(2).waitFor();
     await idle(page);
-    await stepButtons(page).nth(1).click();
-    await waitForStep(page, 2);
+    await lessonSteps(page).nth(1).click();
+    await page.locator(".player__progress", { hasText: "2 /" }).waitFor();
     assert.equal(await page.locator(".transport").isVisible(), false);
     await page.locator(".walkthrough__play").click();
-    await waitForStep(page, 3);
-    await page.locator(".walkthrough__play").click();
+    await page.locator(".player__progress", { hasText: "3 /" }).waitFor();
     const [map, text] = await Promise.all(
-      [".stage__port", ".walkthrough"].map((part) => page.locator(part).boundingBox()),
+      [".stage__port", ".player"].map((part) => page.locator(part).boundingBox()),
     );
     assert.ok(map.height > 120 && text.y > map.y, JSON.stringify([map, text]));
     await assertAccessible(page);
@@ -179,18 +181,18 @@ test("on a phone the map stays above the text, and the steps replace the time ba
 
 test("a link restores the lesson step, also in an embed", () =>
   playground.visit({ hash: "example=pending" }, async (page) => {
-    await steps(page).nth(2).waitFor();
+    await lessonSteps(page).nth(2).waitFor();
     await idle(page);
     await button(page, "Next").click();
     await waitForStep(page, 2);
-    const title = await currentTitle(page).innerText();
+    const title = await page.locator("#player-heading").innerText();
     await page.waitForFunction(() => location.hash.startsWith("#s1."));
     const hash = new URL(page.url()).hash.slice(1);
     for (const query of [{}, { embed: "1" }]) {
       await playground.visit({ hash, query }, async (other) => {
-        await steps(other).nth(2).waitFor();
+        await lessonSteps(other).nth(2).waitFor();
         await idle(other);
-        assert.equal(await currentTitle(other).innerText(), title);
+        assert.equal(await other.locator("#player-heading").innerText(), title);
         // The time bar also shows the steps and navigates in both directions.
         await stepButtons(other).first().click();
         await waitForStep(other, 1);

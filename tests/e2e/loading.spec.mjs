@@ -227,7 +227,7 @@ test("a lesson edited in the lessons file appears in the library", () => {
     await lesson.waitFor();
     assert.equal(await page.getByRole("menuitem", { name: title }).count(), 0);
     await lesson.click();
-    await page.locator(".walkthrough__step--now").waitFor();
+    await page.locator(".player__steps [aria-current]").waitFor();
   });
 });
 
@@ -265,3 +265,20 @@ test("a panic in the engine's module shows the rescue panel with its message", (
     await page.locator("#rescue").waitFor();
     assert.match(await page.locator("#rescue-report").inputValue(), /page and engine come from one build/);
   }));
+
+test("a cluster that is starting shows no failure", async () => {
+  const prepare = (page) =>
+    page.addInitScript(() => {
+      window.shown = new Set();
+      const read = () => window.shown.add(document.querySelector(".canvas")?.innerText ?? "");
+      new MutationObserver(read).observe(document, { subtree: true, childList: true, characterData: true });
+    });
+  for (const hash of ["", "example=deployment"]) {
+    await playground.visit({ prepare, hash }, async (page) => {
+      await ready(page);
+      const shown = await page.evaluate(() => [...window.shown].join(" "));
+      assert.match(shown, /node-1/);
+      assert.doesNotMatch(shown, /NotReady|no pod|down/);
+    });
+  }
+});

@@ -38,6 +38,7 @@ async function problems(page, required = []) {
   const all = await Promise.all([
     hidden(page, ".canvas, .card, .part, .pod", 2),
     hidden(page, ".worker"),
+    hidden(page, ".legend__ready", 0),
     truncated(page, ".card__name, .worker .card__word"),
     overlapping(page, ".invitation, .lane, .workers-title, .hub", ".card"),
     overlapping(page, ".pod", ".part, .bars, .card__head"),

@@ -55,12 +55,13 @@ test("the one-file HTML opens a lesson and runs commands without a request", () 
   const requests = [];
   const prepare = (page) => page.on("request", (request) => requests.push(request.url()));
   return playground.visit({ path: pathToFileURL(file), hash: "example=spread", prepare }, async (page) => {
-    await page.locator(".walkthrough__step").first().waitFor();
+    await page.locator(".player__steps button").first().waitFor();
+    await page.locator("#tab-terminal").click();
     const line = page.getByRole("textbox", { name: "Command", exact: true });
     await line.fill("kubectl explain pod.spec.nodeName");
     await line.press("Enter");
     await page.getByRole("log").getByText("NodeName indicates in which node").waitFor();
-    await page.locator(".cm-editor").waitFor();
+    await page.locator(".cm-editor").waitFor({ state: "attached" });
     await page.evaluate((hash) => (location.hash = hash), link("cluster bare\nnodes 30\nwait 1s\n"));
     await page.getByText("30 nodes · 0 pods", { exact: true }).waitFor();
     assert.equal(page.workers().length, 1);

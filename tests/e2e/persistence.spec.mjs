@@ -381,7 +381,7 @@ test("a lesson loads its text from the Markdown files dropped with it", () =>
     const script = "cluster etcd\nmasters 3\nbeat\nwait 1s\n";
     const markdown = { "one.en.md": "# A title\n\n## First\n\nA text.\n" };
     await drop(page, { "one.case": script, ...markdown, "one.ko.md": "# 제목\n\n## 첫째\n" });
-    await page.locator(".walkthrough__step--now", { hasText: "A text." }).waitFor();
+    await page.locator(".player__body", { hasText: "A text." }).waitFor();
     await drop(page, { "two.case": script, "two.en.md": "# A title\n" });
     await toast(page, /two\.en\.md:1:1: 0 headings/).waitFor();
   }));

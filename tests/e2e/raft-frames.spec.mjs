@@ -16,8 +16,8 @@ const languages = [
     lang: "en",
     forward: "Step forward",
     back: "Step back",
-    heartbeats: /etcd sends heartbeats$/,
-    response: /: heartbeat response$/,
+    heartbeats: /sends heartbeats/,
+    response: /gets a heartbeat response/,
     crash: "Crash",
     start: "Start",
     term: "term",
@@ -29,8 +29,8 @@ const languages = [
     lang: "ko",
     forward: "한 단계 앞으로",
     back: "한 단계 뒤로",
-    heartbeats: /etcd가 하트비트를 보냈습니다$/,
-    response: /: 하트비트 응답$/,
+    heartbeats: /하트비트를 보냅니다/,
+    response: /하트비트 응답을 받아/,
     crash: "크래시",
     start: "시작",
     term: "임기",
@@ -103,7 +103,7 @@ for (const { lang, forward, back, heartbeats, response, crash, start, term, mess
       for (let count = 0; count < 10; count += 1) {
         await press(page, forward);
         const now = await frame(page);
-        assert.match(now.caption, /master-\d\/etcd/);
+        assert.match(now.caption, /master-\d/);
         assert.notEqual(now.picture, frames[count].picture, now.caption);
         frames.push(now);
       }
@@ -154,7 +154,7 @@ for (const { lang, forward, back, heartbeats, response, crash, start, term, mess
       assert.deepEqual(await hidden(page, ".time-bar .steps .disc", 4), []);
       await page.getByRole("radio", { name: message, exact: true }).click();
       await press(page, forward);
-      assert.match((await frame(page)).caption, /m\d\/etcd/);
+      assert.match((await frame(page)).caption, /m\d/);
     }));
 
   test(`one member is counted in the singular (${lang})`, () =>

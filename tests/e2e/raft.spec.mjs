@@ -28,22 +28,22 @@ const text = (element) => element.innerText();
 
 /** Opens a lesson and waits for its first step. */
 async function openLesson(page, lesson) {
+  await page.locator("#raft-lessons").click();
   await page.locator(`[data-scene="${lesson}"]`).click();
   return waitForStep(page, 1);
 }
 
 /** Waits until step `number` is the current step, and returns its text. */
 async function waitForStep(page, number) {
-  const now = page.locator(".walkthrough__step--now");
-  await now.locator(".disc", { hasText: new RegExp(`^${number}$`) }).waitFor();
+  await page.locator(".player__progress", { hasText: new RegExp(`^${number} /`) }).waitFor();
   await idle(page);
-  return text(now.locator(".walkthrough__note"));
+  return text(page.locator(".player .prose__text").first());
 }
 
-const stepButton = (page, name) => page.locator(".walkthrough__foot").getByRole("button", { name });
+const stepButton = (page, name) => page.locator(".player__foot").getByRole("button", { name });
 
 /** Returns the number of the current step. */
-const currentStep = async (page) => Number(await text(page.locator(".walkthrough__step--now .disc")));
+const currentStep = async (page) => parseInt(await text(page.locator(".player__progress")));
 
 /** Advances to the next step and returns its text. */
 async function next(page) {
@@ -54,9 +54,9 @@ async function next(page) {
 
 /** Advances to the last step and returns the number of steps. */
 async function toEnd(page) {
-  const count = await page.locator(".walkthrough__step").count();
+  const count = await page.locator(".player__steps button").count();
   for (let now = await currentStep(page); now < count; now += 1) await next(page);
-  assert.ok(await stepButton(page, "Next").isDisabled(), "this is the last step");
+  assert.ok(await page.locator(".player__end").isVisible(), "this is the last step");
   return count;
 }
 
@@ -202,6 +202,7 @@ async function logs(page) {
 test("figure 7: six divergent logs are repaired", () =>
   visit({}, async (page) => {
     await openLesson(page, "figure-7");
+    await page.getByRole("button", { name: "Start-up entries" }).click();
     for (let step = 1; step < 9; step += 1) await next(page);
     await until("the logs are as in the paper", async () => {
       const lengths = (await logs(page)).map((log) => log.length);
@@ -272,6 +273,7 @@ test("a slow follower gets a snapshot", () =>
     await next(page);
     const snapshot = page.locator(".ring__message", { hasText: "snapshot" });
     await snapshot.click();
+    await page.locator("#tab-inspector").click();
     await page.locator(".message__value", { hasText: "MsgSnap" }).waitFor();
     await page.locator(".inspector__head").getByRole("button", { name: "Close" }).click();
     await waitForStep(page, 3);
@@ -294,11 +296,11 @@ test("a lesson continues across views, and Back returns to the user's cluster", 
     await openLesson(page, "leader-crash");
     await page.getByRole("button", { name: "Placement" }).click();
     await next(page);
-    assert.equal(await page.locator(".walkthrough__step").count(), 4);
+    assert.equal(await page.locator(".player__steps button").count(), 4);
     await page.goBack();
     await page.goBack();
     await page.locator(".position__time", { hasText: time }).waitFor();
-    assert.equal(await page.locator(".walkthrough__step").count(), 0);
+    assert.equal(await page.locator(".player__steps button").count(), 0);
   }));
 
 test("leaving the sandbox restores the cluster", () =>
@@ -345,19 +347,19 @@ test("timeouts can be changed, and invalid ones show etcd's error", () =>
 test("heartbeats can be skipped", () =>
   visit({ query: { members: 3 } }, async (page) => {
     const forward = page.getByRole("button", { name: "Step forward" });
-    await page.getByRole("button", { name: "Skip heartbeats" }).click();
+    await page.getByRole("checkbox", { name: "Skip heartbeats" }).click();
     await forward.click();
-    await page.getByText("No such event is pending").waitFor();
+    await page.getByText("Only heartbeats follow").waitFor();
     await leader(page).click();
-    await page.getByRole("button", { name: "Crash" }).click();
+    await page.getByRole("button", { name: "Crash", exact: true }).click();
     await forward.click();
-    await page.locator(".caption__text", { hasText: "started a PreVote" }).waitFor();
+    await page.locator(".caption__text", { hasText: "asks in a PreVote" }).waitFor();
   }));
 
 test("a legacy scene link opens the lesson", () =>
   playground.visit({ query: { view: "raft", scene: "figure-7" } }, async (page) => {
     await waitForStep(page, 1);
-    assert.equal(await page.locator(".walkthrough__step").count(), 15);
+    assert.equal(await page.locator(".player__steps button").count(), 15);
   }));
 
 test("the Raft view can be embedded on its own", () =>
@@ -397,7 +399,7 @@ test("faults can be injected into a message, a member and the network", () =>
     await loss.focus();
     for (let stop = 0; stop < 6; stop += 1) await page.keyboard.press("ArrowRight");
     await page.locator(".dials__warning", { hasText: "may be unstable" }).waitFor();
-    await page.getByRole("button", { name: "Clear all faults" }).click();
+    await page.getByRole("button", { name: "Repair everything" }).click();
     await until("the warning is cleared", async () => !(await text(page.locator(".dials__warning"))));
   }));
 

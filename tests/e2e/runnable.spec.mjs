@@ -11,9 +11,9 @@ const pod = (name) =>
   `apiVersion: v1\nkind: Pod\nmetadata:\n  name: ${name}\n\nspec:\n  containers:\n    - name: web\n      image: nginx`;
 
 /** Opens a page in `lang` that loads orrery.js, and passes it to `body`. */
-function visit(lang, body) {
+function visit(lang, body, script = 'type="module" src="orrery.js"') {
   const html = `<!doctype html><html lang="${lang}"><meta charset="utf-8"><title>Course</title>
-    <link rel="icon" href="../icon.svg"><script type="module" src="orrery.js"></script><main>Course</main>`;
+    <link rel="icon" href="../icon.svg"><script ${script}></script><main>Course</main>`;
   const prepare = (page) =>
     page.route("**/course.html*", (route) => route.fulfill({ contentType: "text/html", body: html }));
   return playground.visit({ path: "embed/course.html", prepare }, body);
@@ -60,3 +60,16 @@ test("indentation and line break elements are removed, and a block can opt out",
     assert.deepEqual(await manifests(page), ["indented", "broken"].map(pod));
     assert.equal(await page.getByRole("button").count(), 0);
   }));
+
+test("the classic script runs a block too, and brings its frame into view", () =>
+  visit(
+    "en",
+    async (page) => {
+      await navigate(page, `<pre class="orrery" data-load="click" style="margin-top:700px">${pod("low")}</pre>`);
+      await page.getByRole("button", { name: "Run it in a cluster" }).click();
+      await page.frameLocator("iframe").getByText("Pod low").waitFor();
+      const { y, height } = await page.locator("iframe").boundingBox();
+      assert.ok(y + height <= page.viewportSize().height + 1);
+    },
+    'defer src="orrery.classic.js"',
+  ));

@@ -184,7 +184,7 @@ for (const variant of variants) {
 
 test("the dialog fits a phone", () =>
   visit({ lang: "ko", size: sizes.phone }, async (page, line, ui) => {
-    await page.locator("#file-menu").click();
+    await page.locator("#more-menu").click();
     await page.getByRole("menuitem", { name: ui.exportImport }).click();
     const width = await page.evaluate(() => document.documentElement.scrollWidth);
     assert.ok(width <= 390, `${width} px wide`);

@@ -125,8 +125,9 @@ for (const { lang, theme, name, save, trace } of languages) {
         await resize(page, size);
         await page.locator(".welcome__title:visible", { hasText: name }).waitFor();
         assert.deepEqual(await hidden(page, ".welcome__start:visible", 3), []);
-        assert.deepEqual(await hidden(page, ".header button:visible", 8), []);
-        await page.locator("#file-menu").click();
+        const [buttons, menu] = size === sizes.phone ? [4, "#more-menu"] : [8, "#file-menu"];
+        assert.deepEqual(await hidden(page, ".header button:visible", buttons), []);
+        await page.locator(menu).click();
         for (const name of fileMenu[lang]) await page.getByRole("menuitem", { name }).waitFor();
         await focused(page, ".menu__item");
         await page.keyboard.press("Escape");
@@ -222,7 +223,7 @@ test("time stays paused once the user has paused it, and a toast covers nothing"
     const apply = page.getByRole("button", { name: "Apply", exact: true });
     await apply.click();
     await page.locator(".worker .pod").nth(2).waitFor();
-    assert.equal(await page.locator(".page__right").isVisible(), false, "the empty inspector folds");
+    assert.ok(await page.locator(".page__right").isVisible(), "the map keeps its width");
     await page.locator(".transport__button--main").click();
     for (const count of [1, 2]) {
       await apply.click();

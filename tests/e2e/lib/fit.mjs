@@ -23,8 +23,8 @@ export const embedSizes = [
 ];
 
 /** The text of the current step. */
-const TEXT = ".walkthrough__step--now";
-const NEXT = ".walkthrough__foot .button--primary";
+const TEXT = ".player__body:has(.player__steps [aria-current])";
+const NEXT = ".player__foot .button--primary";
 
 /**
  * Returns the names of the lessons in a group of examples/index.txt.
@@ -67,11 +67,11 @@ export async function resize(page, size) {
  * @param {(step: number) => Promise<void>} visit
  */
 export async function walk(page, visit) {
-  const steps = page.locator(".walkthrough__step");
+  const steps = page.locator(".player__steps button");
   const count = await steps.count();
   for (let step = 1; step <= count; step += 1) {
     if (step > 1) await page.locator(NEXT).click();
-    await steps.nth(step - 1).and(page.locator(TEXT)).waitFor();
+    await steps.nth(step - 1).and(page.locator("[aria-current]")).waitFor({ state: "attached" });
     await idle(page);
     await visit(step);
   }

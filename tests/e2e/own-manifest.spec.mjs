@@ -1,0 +1,126 @@
+// A visitor's own manifest: no dead end, operations at the object, and a map that holds still.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { readFileSync } from "node:fs";
+import { boxes, hidden } from "./lib/fit.mjs";
+import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { enter, firstVisit, laptop, press, see } from "./lib/visitor.mjs";
+
+const visit = firstVisit(usePlayground());
+const operate = (page, name) => page.locator(".operations").getByRole("button", { name }).click();
+const shop = readFileSync(new URL("shop.yaml", import.meta.url), "utf8");
+
+async function paste(page, text) {
+  await press(page, "Run your YAML");
+  await page.locator(".editor__field[data-placeholder] .cm-focused").waitFor();
+  assert.deepEqual(await hidden(page, ".file-bar__file--on .file-bar__close"), []);
+  await page.keyboard.insertText(text);
+  await press(page, "Apply");
+}
+
+async function runExample(page) {
+  await press(page, "Apply");
+  await see(page, ".legend__ready", "3/3");
+}
+
+test("all that a manifest lacks is named, and one click away", () =>
+  visit({}, async (page) => {
+    await paste(page, shop);
+    await see(page, ".outcome", "Secret database, Secret registry");
+    assert.equal(await page.locator(".outcome h2").count(), 1);
+    assert.equal(await page.locator(".problems__none").isVisible(), false);
+    for (const remedy of ["Create placeholders", "nodes in zones", "ingress-nginx$", "MetalLB", "metrics-server$"]) {
+      await page.locator(".outcome").getByRole("button", { name: new RegExp(remedy) }).click();
+    }
+    await see(page, ".legend__ready", "4/4");
+    for (const zone of ["zone-a", "zone-b", "zone-c"]) await see(page, `.worker:has-text("${zone}") .pod`, "checkout");
+    await page.locator(".outcome h2").waitFor({ state: "detached" });
+    await assertAccessible(page);
+
+    await page.locator(".legend__entry", { hasText: "checkout-api" }).click();
+    await operate(page, "Scale");
+    await see(page, ".dialog", "keeps it within 4–10");
+    await page.keyboard.type("12\n");
+    await see(page, ".terminal__line", "--replicas=12 ");
+    await see(page, ".caption", "set the replicas to 10");
+    await press(page, "Network");
+    await see(page, ".net__ingress", "Ingress checkout-api");
+  }));
+
+test("a stand-in image is also written to the file", () =>
+  visit({}, async (page) => {
+    const spec = 'spec: {containers: [{name: a, image: "registry.example/a:1"}]} # mine';
+    await paste(page, `apiVersion: v1\nkind: Pod\nmetadata: {name: a}\n${spec}`);
+    await press(page, "stand-in image");
+    await see(page, ".cm-content", '"registry.internal/a:1"}]} # mine');
+  }));
+
+test("a workload and a node have their operations, each with its command", () =>
+  visit({}, async (page) => {
+    await runExample(page);
+    await page.locator(".legend__entry").first().click();
+    await operate(page, "Set image");
+    await page.locator(".dialog input").fill("httpd:nope");
+    await page.keyboard.press("Enter");
+    await see(page, ".pod__word", /^(ErrImagePull|ImagePullBackOff)$/);
+    await see(page, ".walkthrough", "kubectl set image");
+    await operate(page, "Undo rollout");
+    await see(page, ".terminal__line", "rolled back");
+    await page.locator(".legend__more").click();
+    await page.getByRole("menuitem", { name: "kubectl rollout restart" }).click();
+    await see(page, ".terminal__line", "restarted");
+    await page.locator("#more-node-3").click();
+    await page.getByRole("menuitem", { name: "kubectl drain node-3" }).click();
+    await see(page, ".worker__cordon", "SchedulingDisabled");
+    await see(page, ".terminal__line:not(.terminal__line--error)", "evicting pod");
+    await page.locator(".worker .card__head").last().click();
+    await operate(page, "Uncordon");
+    await page.locator(".worker__cordon").waitFor({ state: "detached" });
+  }));
+
+test("a stopped node counts down to NotReady and to eviction", () =>
+  visit({}, async (page) => {
+    await runExample(page);
+    await enter(page, "kubectl expose deployment httpd-frontend --port=80");
+    await page.locator(".worker .card__head").nth(1).click();
+    await see(page, ".answer", /1 pod of yours and \d system pod/);
+    await press(page, "Stop node-2");
+    await see(page, ".walkthrough", "You stopped node-2");
+    await see(page, ".caption", /NotReady in about 0:\d\d/);
+    await press(page, "Skip ahead");
+    await see(page, ".caption", /Eviction starts in [45]:\d\d/);
+    await assertAccessible(page);
+    await press(page, "Skip ahead");
+    await see(page, ".card--off .pod__word", "Terminating");
+    await press(page, "Network");
+    await see(page, ".net__head:has(.badge--off)", "node-2");
+  }));
+
+for (const size of [laptop, sizes.desktop]) {
+  test(`no card moves on Apply, for a pending pod or for the details (${size.width})`, () =>
+    visit({ size }, async (page) => {
+      const places = async () => (await boxes(page, ".card")).map(({ box }) => [box.left, box.top, box.right]);
+      const before = await places();
+      await runExample(page);
+      assert.deepEqual(await places(), before);
+      await enter(page, `kubectl run a --image=nginx --overrides='{"spec":{"nodeSelector":{"a":"b"}}}'`);
+      await page.locator(".lane .pod__face").click();
+      await page.locator(".inspector__head").waitFor();
+      assert.deepEqual(await places(), before);
+    }));
+}
+
+test("a branch is named after its change, and its notice offers the comparison", () =>
+  visit({}, async (page) => {
+    await runExample(page);
+    await page.locator(".transport__button--main").click();
+    await see(page, ".caption__text", /Ready pods: 3 of 3|started container/);
+    await press(page, "Step back");
+    await enter(page, "kubectl scale deployment/httpd-frontend --replicas=5 -n default");
+    await see(page, "#branch-menu", "1: scale httpd-frontend → 5");
+    await page.locator(".toasts").getByRole("button", { name: "Compare" }).click();
+    await page.locator("[data-comparing]").waitFor();
+    await page.keyboard.press("Escape");
+    await page.locator("[data-comparing]").waitFor({ state: "detached" });
+  }));
