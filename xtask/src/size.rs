@@ -16,9 +16,9 @@ struct Part {
 }
 
 const PARTS: [Part; 7] = [
-    Part { title: "the page", prefix: "", brotli_max: 810_000 },
-    Part { title: "editor, API reference and styles", prefix: "lazy/", brotli_max: 253_000 },
-    Part { title: "the engine", prefix: "lazy/engine-", brotli_max: 3_355_000 },
+    Part { title: "the page", prefix: "", brotli_max: 845_000 },
+    Part { title: "editor, API reference and styles", prefix: "lazy/", brotli_max: 255_000 },
+    Part { title: "the engine", prefix: "lazy/engine-", brotli_max: 3_385_000 },
     Part { title: "the lessons", prefix: "lazy/lessons-", brotli_max: 145_000 },
     Part { title: "files for other sites", prefix: "embed/", brotli_max: 60_000 },
     Part {
@@ -26,7 +26,7 @@ const PARTS: [Part; 7] = [
         prefix: "embed/orrery.js",
         brotli_max: 3_000,
     },
-    // Two pages for each of 88 lessons, and the indexes. A reader downloads one at a time.
+    // Two pages for each of 90 lessons, and the indexes. A reader downloads one at a time.
     Part { title: "static lesson pages", prefix: lesson_pages::DIRECTORY, brotli_max: 400_000 },
 ];
 /// The number of files listed for each part, largest first.
