@@ -18,8 +18,8 @@ crate::diagnosis::labels! {
         "{0}{이} 하트비트를 보냅니다. 하트비트를 받는 팔로워는 선거를 시작하지 않습니다.";
     HEARTBEAT = "{0} gets a heartbeat from {1} and resets its election timer.",
         "{0}{이} {1}의 하트비트를 받고 선출 타이머를 0으로 되돌립니다.";
-    HEARTBEAT_RESPONSE = "{0} gets a heartbeat response, so it knows that {1} still follows it.",
-        "{0}{이} 하트비트 응답을 받아 {1}{이} 여전히 자신을 따른다는 것을 압니다.";
+    HEARTBEAT_RESPONSE = "{0} gets a heartbeat response, so it knows that {1} follows it.",
+        "{0}{이} 하트비트 응답을 받아 {1}{이} 자신을 따른다는 것을 압니다.";
     STALE = "{0} is in term {2}, so it does not accept {1}’s message of term {3}.",
         "{0}{은} 이미 임기 {2}에 있으므로 {1}{이} 보낸 임기 {3}의 메시지를 받아들이지 않습니다.";
     PAUSED = "{0} is paused, so the message from {1} waits.",
