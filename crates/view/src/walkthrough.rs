@@ -54,7 +54,7 @@ pub struct LessonText {
     pub view: SmolStr,
     /// The subjects to highlight.
     pub highlighted: Vec<Subject>,
-    /// Whether the step types anything in the terminal.
+    /// Whether the step shows the terminal, or the lesson has typed in it by then.
     pub has_commands: bool,
 }
 

@@ -104,7 +104,7 @@ impl Transition<'_> {
         Some(self.staged(step, WriteStage::Apply, index))
     }
 
-    /// Marks a step as a stage of a write, unless the entry at `index` is a leader's empty one.
+    /// Marks a step as a stage of a write, unless the entry at `index` is etcd's own.
     fn staged(self, step: RaftStep, stage: WriteStage, index: u64) -> RaftStep {
         let is_own = self.after.entry(index).is_some_and(|it| !is_write(&it.payload));
         if is_own { step } else { step.of_write(stage, index) }
