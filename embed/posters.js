@@ -598,7 +598,7 @@ Object.assign(globalThis, {
       ],
       steps: 3,
       view: "placement",
-      map: "1.1.0.3",
+      map: "1.1.0.2",
     },
     "route-unattached": {
       title: [
@@ -611,7 +611,7 @@ Object.assign(globalThis, {
       ],
       steps: 2,
       view: "placement",
-      map: "1.1.0.4",
+      map: "1.1.0.3",
     },
     "image-pull": {
       title: [
@@ -1402,7 +1402,7 @@ Object.assign(globalThis, {
         "MetalLB: external IPs for LoadBalancer Services",
         "MetalLB: LoadBalancer 서비스에 외부 IP 할당",
       ],
-      map: "3.3.0.1.1.2",
+      map: "3.3.0.0.0.0",
     },
     "metallb-pool": {
       title: [
@@ -1463,7 +1463,7 @@ Object.assign(globalThis, {
         "ingress-nginx: Ingress controller",
         "ingress-nginx: 인그레스 컨트롤러",
       ],
-      map: "3.3.0.0.0.1",
+      map: "3.3.0.0.0.0",
     },
     "ingress": {
       title: [
@@ -1477,7 +1477,7 @@ Object.assign(globalThis, {
         "Gateway API with NGINX Gateway Fabric",
         "Gateway API와 NGINX Gateway Fabric",
       ],
-      map: "3.3.0.0.0.1",
+      map: "3.3.0.0.0.0",
     },
     "gateway": {
       title: [

@@ -36,6 +36,7 @@ use placeholders::Placeholders;
 
 pub use context::Context;
 pub use orrery_i18n::diagnosis::Severity;
+pub use placeholders::is_placeholder_secret;
 pub use scheduling::{Shortage, taint};
 pub use service::{LabelComparison, LabelRow, near_matches};
 pub use unsimulated::notes;

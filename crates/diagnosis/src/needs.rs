@@ -18,7 +18,7 @@ pub(crate) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
         "Deployment" | "StatefulSet" => zones::ignored(ctx, object),
         _ if object.resource().info().group != GATEWAY_GROUP => None,
         "Gateway" => gateway(ctx, object),
-        _ => route(ctx, object),
+        _ => route(ctx, object).or_else(|| refused_route(ctx, object)),
     }
 }
 
@@ -154,6 +154,23 @@ fn route(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
                 .remedy(ctx.run(texts::CREATE_GATEWAY, lines.join(" && "))),
         )
     })
+}
+
+/// Diagnoses a route that its Gateway's controller has not accepted.
+fn refused_route(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
+    let parents = object.part("status").at("parents").items();
+    let refusal = parents.iter().flat_map(|it| it.at("conditions").items()).find(|it| {
+        (it.at("type").text(), it.at("status").text()) == ("Accepted", "False")
+            && it.at("observedGeneration").as_int() == Some(object.meta().generation)
+    })?;
+    let mut references = object.part("spec").at("parentRefs").items().iter();
+    let remove_port = references.position(|it| !it.at("port").is_null()).and_then(|at| {
+        let patch =
+            format!(r#"--type=json -p '[{{"op":"remove","path":"/spec/parentRefs/{at}/port"}}]'"#);
+        ctx.run(texts::REMOVE_PORT, shell::kubectl("patch", object, &patch))
+    });
+    let args = [object.name(), refusal.at("message").text()];
+    Some(ctx.diagnosis(&texts::ROUTE_REFUSED, &args).remedy(remove_port))
 }
 
 /// Returns the command that creates the class of NGINX Gateway Fabric, unless it exists.

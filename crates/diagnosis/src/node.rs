@@ -26,7 +26,8 @@ pub(crate) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
         })
     };
     let cordon = || {
-        let uncordon = ctx.run(texts::UNCORDON, format!("kubectl uncordon {}", shell::word(name)));
+        let uncordon = Remedy::Run(format!("kubectl uncordon {}", shell::word(name)));
+        let uncordon = Some((ctx.format(texts::UNCORDON, &[name]), uncordon));
         node.spec.unschedulable.then(|| ctx.diagnosis(&texts::CORDONED, &[name]).remedy(uncordon))
     };
     outage(ctx, name)
@@ -109,6 +110,10 @@ pub(crate) fn is_cut_off(ctx: Context<'_>, host: HostId) -> bool {
     }
     let balancer = topology.balancer();
     !connects(host, balancer) || !masters.any(|master| connects(balancer, master))
+}
+
+pub(crate) fn is_master(node: &Object) -> bool {
+    node.meta().labels.contains_key("node-role.kubernetes.io/control-plane")
 }
 
 fn is_one_program(finding: &Finding) -> bool {

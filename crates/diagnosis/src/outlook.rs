@@ -1,6 +1,8 @@
 //! What the control plane is about to do, or has just done, without being asked: the countdown for
 //! a silent node, and an autoscaler's change.
 
+use std::collections::BTreeMap;
+
 use orrery_api::types::{Lease, Node, Pod, Taint};
 use orrery_api::{Object, Resource};
 use orrery_cluster::Component;
@@ -13,8 +15,6 @@ use super::{Context, is_drill_unsolved, node, texts};
 const RESCALE_SECONDS: i64 = 20;
 /// Time for a controller's decision to reach the store.
 const MARGIN: Duration = Duration::from_secs(1);
-/// Maximum number of silent nodes that are examined.
-const NODES_MAX: usize = 5;
 
 /// A sentence, and the time after which what it announces will have happened.
 pub struct Outlook {
@@ -33,8 +33,16 @@ pub fn outlook(ctx: Context<'_>) -> Option<Outlook> {
                     && !cluster.is_booting(*host)
                 || node::is_cut_off(ctx, *host))
     };
-    let silent = cluster.topology().workers().filter(is_silent).take(NODES_MAX);
-    let countdowns = silent.filter_map(|host| countdown(ctx, cluster.topology().name(host)));
+    let silent = cluster.topology().workers().filter(is_silent);
+    let mut silent: BTreeMap<&str, Vec<&Object>> =
+        silent.map(|host| (cluster.topology().name(host).as_str(), Vec::new())).collect();
+    if !silent.is_empty() {
+        for pod in ctx.list(Resource::PODS, "") {
+            let here = pod.get::<Pod>().and_then(|it| silent.get_mut(it.spec.node_name.as_str()));
+            here.into_iter().for_each(|pods| pods.push(pod));
+        }
+    }
+    let countdowns = silent.iter().filter_map(|(name, pods)| countdown(ctx, name, pods));
     let nearest = rescaled(ctx)
         .into_iter()
         .chain(countdowns)
@@ -45,7 +53,8 @@ pub fn outlook(ctx: Context<'_>) -> Option<Outlook> {
     })
 }
 
-fn countdown(ctx: Context<'_>, name: &str) -> Option<Outlook> {
+/// Returns what happens next to a silent node with these pods.
+fn countdown(ctx: Context<'_>, name: &str, pods: &[&Object]) -> Option<Outlook> {
     let (cluster, node) = (ctx.cluster, ctx.get(Resource::NODES, "", name)?.get::<Node>()?);
     let timed = |text: Texts, left: Duration, slack: Duration| {
         let seconds = left.as_secs().max(1);
@@ -74,11 +83,8 @@ fn countdown(ctx: Context<'_>, name: &str) -> Option<Outlook> {
     else {
         return Some(untimed(texts::AWAITS_TAINT));
     };
-    let is_here = |it: &&Object| it.get::<Pod>().is_some_and(|pod| pod.spec.node_name == name);
-    let (evicted, staying): (Vec<&Object>, Vec<&Object>) = ctx
-        .list(Resource::PODS, "")
-        .filter(is_here)
-        .partition(|it| it.meta().deletion_timestamp.is_some());
+    let (evicted, staying): (Vec<&Object>, Vec<&Object>) =
+        pods.iter().partition(|it| it.meta().deletion_timestamp.is_some());
     match staying.into_iter().filter_map(|pod| seconds_left(ctx, pod, taint)).min() {
         Some(seconds) => {
             Some(timed(texts::UNTIL_EVICTION, Duration::from_secs(seconds), MARGIN * 2))

@@ -254,3 +254,11 @@ fn is_valid(text: &str) -> bool {
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
     (1..=253).contains(&text.len()) && !text.starts_with('-') && text.chars().all(is_allowed)
 }
+
+/// Returns whether a `kubectl create secret` command has values, and all of them are placeholders.
+pub fn is_placeholder_secret(command: &str) -> bool {
+    let is_value = |arg: &&str| arg.starts_with("--") && !arg.starts_with("--docker-server=");
+    let mut values = command.split(' ').filter(is_value).peekable();
+    values.peek().is_some()
+        && values.all(|arg| arg.rsplit_once('=').is_some_and(|(_, value)| value == VALUE))
+}

@@ -70,7 +70,24 @@ pub(crate) fn diagnose(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<D
         }
         None => no_candidate(ctx, pod).unwrap_or_else(|| ctx.diagnosis(&texts::UNSCHEDULABLE, &[])),
     };
-    Some(with_autoscaler(ctx, object, found).evidence(message))
+    let found = with_autoscaler(ctx, object, found).evidence(message);
+    Some(if found.origin.is_none() { with_unavailable_node(ctx, pod, found) } else { found })
+}
+
+/// Adds the first worker that the pod selects but that is cordoned or down, with its remedies.
+fn with_unavailable_node(ctx: Context<'_>, pod: &Pod, mut found: Diagnosis) -> Diagnosis {
+    let is_unavailable = |object: &&Object| {
+        object.get::<Node>().is_some_and(|node| node.spec.unschedulable || !node.is_ready())
+            && !node::is_master(object)
+            && pod.spec.selects_node(object.name(), &object.meta().labels)
+    };
+    let node = ctx.list(Resource::NODES, "").find(is_unavailable);
+    if let Some(fault) = node.and_then(|node| node::diagnose(ctx, node)) {
+        found.fix =
+            format!("{} {}{}", found.fix, fault.cause, ctx.format(texts::NOT_ELIGIBLE, &[]));
+        found.remedies.extend(fault.remedies);
+    }
+    found
 }
 
 /// Returns the fault of the first claim of a pod that has one.
@@ -103,9 +120,8 @@ fn no_candidate(ctx: Context<'_>, pod: &Pod) -> Option<Diagnosis> {
         return Some(ctx.diagnosis(&texts::NO_NODES, &[]));
     }
     let is_selected = |node: &&Object| pod.spec.selects_node(node.name(), &node.meta().labels);
-    let is_master =
-        |node: &&Object| node.meta().labels.contains_key("node-role.kubernetes.io/control-plane");
-    let Some(closest) = ctx.list(Resource::NODES, "").filter(is_selected).min_by_key(is_master)
+    let Some(closest) =
+        ctx.list(Resource::NODES, "").filter(is_selected).min_by_key(|it| node::is_master(it))
     else {
         let selector = &pod.spec.node_selector;
         let has_labels = |node: &Object| {

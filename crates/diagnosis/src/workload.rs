@@ -77,7 +77,14 @@ fn of_owners(ctx: Context<'_>, owners: &[&Object]) -> Option<Diagnosis> {
     }
     // A controller has replaced its failed pods, so they are no longer its fault.
     let is_current = |pod: &&Object| pod.get::<Pod>().is_some_and(|pod| !pod.is_terminal());
-    let pods = owners.iter().flat_map(|owner| ctx.owned(Resource::PODS, owner));
+    let pods = owners.iter().flat_map(|owner| {
+        // A ReplicaSet that still wants pods does not wait for a terminating one to go.
+        let replaces = [Resource::REPLICASETS, Resource::REPLICATIONCONTROLLERS]
+            .contains(&owner.resource())
+            && owner.to_value().at("spec").at("replicas").as_int() != Some(0);
+        let pods = ctx.owned(Resource::PODS, owner);
+        pods.filter(move |pod| !replaces || pod.meta().deletion_timestamp.is_none())
+    });
     worst_pod(ctx, &pods.filter(is_current).collect::<Vec<_>>()).or(refused)
 }
 

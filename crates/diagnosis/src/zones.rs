@@ -3,7 +3,7 @@
 use orrery_api::types::Node;
 use orrery_api::{Object, Resource, Value};
 
-use super::{Context, Diagnosis, shell, texts};
+use super::{Context, Diagnosis, node, shell, texts};
 
 /// The label that names a node's zone.
 pub const ZONE: &str = "topology.kubernetes.io/zone";
@@ -46,7 +46,9 @@ pub(crate) fn ignored(ctx: Context<'_>, workload: &Object) -> Option<Diagnosis> 
         .join(" && ");
     let remedy = label_nodes(ctx, &[])
         .and_then(|line| ctx.run(texts::ADD_ZONES, format!("{line} && {restart}")));
-    Some(ctx.diagnosis(&texts::ZONES_IGNORED, &[ZONE]).remedy(remedy))
+    let warning = remedy.as_ref().map(|_| ctx.format(texts::ZONES_OUTAGE, &[]));
+    let found = ctx.diagnosis(&texts::ZONES_IGNORED, &[ZONE]);
+    Some(found.effect(warning.unwrap_or_default()).remedy(remedy))
 }
 
 fn has_zones(ctx: Context<'_>) -> bool {
@@ -67,8 +69,7 @@ fn named_zones(spec: &Value) -> Vec<&str> {
 /// Returns the command line that deals the workers out to zones. They are cordoned meanwhile,
 /// because the scheduler would take the first labeled node for the only zone.
 fn label_nodes(ctx: Context<'_>, named: &[&str]) -> Option<String> {
-    let is_worker =
-        |node: &&Object| !node.meta().labels.contains_key("node-role.kubernetes.io/control-plane");
+    let is_worker = |it: &&Object| !node::is_master(it);
     let workers: Vec<&Object> = ctx.list(Resource::NODES, "").filter(is_worker).collect();
     let open =
         workers.iter().filter(|it| it.get::<Node>().is_some_and(|it| !it.spec.unschedulable));

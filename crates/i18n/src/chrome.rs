@@ -90,8 +90,8 @@ messages! {
         "매니페스트를 적용하면 파드가 어느 노드에 배치되는지 볼 수 있습니다.";
     empty_cluster_action = "Run an example", "예제 실행";
     applied_paused = "Applied, but time is paused", "적용했지만 시간이 멈춰 있습니다";
-    applied_paused_hint = "Press Play to watch the pods start, or step through every message.",
-        "재생을 누르면 파드가 노드에 배치됩니다. 메시지를 한 단계씩 따라갈 수도 있습니다.";
+    applied_paused_hint = "Press Play to see the effect, or step through every message.",
+        "재생을 누르면 결과를 볼 수 있습니다. 메시지를 한 단계씩 따라갈 수도 있습니다.";
     nothing_ahead = "No such event is pending, so time did not advance",
         "예정된 이벤트가 없어 시간이 진행되지 않았습니다";
     keys_title = "Keyboard", "키보드 단축키";

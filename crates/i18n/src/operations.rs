@@ -13,6 +13,10 @@ messages! {
 }
 
 phrases! {
+    /// The error of a number field.
+    whole_number(min: u32, max: u32) =
+        format!("Enter a whole number from {min} to {max}."),
+        format!("{min}~{max} 사이의 정수를 입력하세요.");
     /// The note that an autoscaler, whose `range` is like `4–10`, overrides a manual scale.
     scale_autoscaled(name: &str, range: &str) =
         format!("Autoscaler {name} controls this number, and keeps it within {range}."),

@@ -17,6 +17,7 @@ messages! {
     raft_split_label = "Split the network", "네트워크 분할";
     raft_next = "Next step", "다음 단계";
     raft_members = "Members", "멤버";
+    raft_last_command = "Last command", "마지막 명령";
     raft_stages = "Stages of a write", "쓰기 단계";
     raft_guide = "Press Next step to follow the messages one by one. Write a value or break something, then step on.",
         "‘다음 단계’를 눌러 메시지를 하나씩 따라가세요. 값을 쓰거나 장애를 일으킨 뒤에도 한 단계씩 볼 수 있습니다.";

@@ -12,6 +12,8 @@ crate::diagnosis::labels! {
         "시간이 흐릅니다. 선출 타이머(틱): {0}";
     TIMER = "{0} at {1} of {2}",
         "{0} {1}/{2}";
+    MORE_TIMERS = "and {0} more",
+        "그 외 {0}개";
     HEARTBEATS_CUT = "{0} sends heartbeats, but they cannot reach {1}. Tick Skip heartbeats to get to the next change.",
         "{0}의 하트비트가 {1}에 닿지 못합니다. ‘하트비트 건너뛰기’를 켜면 다음 변화로 넘어갑니다.";
     SENDS_HEARTBEATS = "{0} sends heartbeats, so that no follower starts an election.",
@@ -24,10 +26,10 @@ crate::diagnosis::labels! {
         "{0}{은} 이미 임기 {2}에 있으므로 {1}{이} 보낸 임기 {3}의 메시지를 받아들이지 않습니다.";
     PAUSED = "{0} is paused, so the message from {1} waits.",
         "{0}{이} 일시 중지 상태여서 {1}의 메시지가 대기합니다.";
-    LOST_TO_STOPPED = "{0} is down, so the message from {1} is lost.",
-        "{0}{이} 다운되어 {1}의 메시지가 유실됩니다.";
-    LOST = "The network loses a message from {1} to {0}.",
-        "{1}에서 {0}{으로} 가던 메시지가 네트워크에서 유실됩니다.";
+    LOST_TO_STOPPED = "{0} is down, so a message from {1} is lost: {2}.",
+        "{0}{이} 다운되어 {1}의 메시지가 유실됩니다: {2}";
+    LOST = "The network loses a message from {1} to {0}: {2}.",
+        "{1}에서 {0}{으로} 가던 메시지가 네트워크에서 유실됩니다: {2}";
     PRE_CAMPAIGNS = "{0}’s election timer runs out. It asks in a PreVote whether it could win term {1}.",
         "{0}의 선출 타이머가 만료됩니다. 임기 {1}에 당선될 수 있는지 사전 투표(PreVote)로 묻습니다.";
     GRANTS_PRE_VOTE = "{0} grants {1}’s PreVote. That is not a vote yet, and no term changes.",
@@ -75,7 +77,7 @@ crate::diagnosis::labels! {
     PUBLISHES = "{2} publishes its name, as a member does after each start. The leader {0} adds that as index {1}.",
         "멤버는 시작할 때마다 자기 이름을 알립니다. 리더 {0}{이} {2}의 이름을 인덱스 {1}에 추가합니다.";
     PROPOSES = "The leader {0} adds {2} to its log as index {1}, for its followers to copy.",
-        "리더 {0}{이} {2} 쓰기를 로그의 인덱스 {1}에 추가하고 복제를 시작합니다.";
+        "리더 {0}{이} 새 항목({2})을 인덱스 {1}에 추가하고 복제를 시작합니다.";
     FORWARDS = "{0} gets a write. Only a leader can accept it, so {0} forwards it to {1}.",
         "{0}{이} 쓰기 요청을 받습니다. 쓰기는 리더만 처리하므로 {1}에 전달합니다.";
     AWAITS_LEADER = "{0} gets a write, but knows no leader that could accept it.",
@@ -93,15 +95,19 @@ crate::diagnosis::labels! {
     APPEND_REJECTED = "{0} learns that {1}’s log does not match its own at index {2}.",
         "{0}{이} 인덱스 {2}에서 {1}의 로그가 자기 로그와 다르다는 것을 알게 됩니다.";
     STORES = "{0} writes index {1} to disk. It is on {2} of {3} disks.",
-        "{0}{이} 인덱스 {1}{을} 디스크에 기록합니다. 디스크 {3}개 중 {2}개에 있습니다.";
+        "{0}{이} 인덱스 {1}{을} 디스크에 기록합니다. 멤버 {3}개 중 {2}개가 기록을 마쳤습니다.";
     MAJORITY = "{0} writes index {1} to disk. It is on {2} of {3} disks, a majority, but no leader has committed it yet.",
-        "{0}{이} 인덱스 {1}{을} 디스크에 기록합니다. 과반({3}개 중 {2}개)에 기록되었지만, 리더가 아직 커밋하지 않았습니다.";
+        "{0}{이} 인덱스 {1}{을} 디스크에 기록합니다. 멤버 {3}개 중 {2}개가 기록해 과반 조건을 채웠지만, 리더가 아직 커밋하지 않았습니다.";
     CONFIRMS = "{1} confirms index {2} to {0}, which cannot commit it yet.",
         "{1}{이} 인덱스 {2}{을} 저장했다고 {0}에 알립니다. 아직 커밋할 수는 없습니다.";
     CONFIRMS_COMMITTED = "{1} confirms index {2} to {0}, which has already committed it.",
         "{1}{이} 인덱스 {2}{을} 저장했다고 {0}에 알립니다. 이미 커밋된 항목입니다.";
     COMMITS = "{0} now knows that index {1} is on {2} of {3} disks, so it is committed.",
         "인덱스 {1}{이} 디스크 {3}개 중 {2}개에 있음을 {0}{이} 확인했으므로 커밋됩니다.";
+    COMMITS_EARLY = "{0} has confirmations of index {1} from {2} of {3} members, so it is committed. {0} does not wait for the rest.",
+        "{0}{이} 멤버 {3}개 중 {2}개에서 인덱스 {1}의 저장을 확인해 커밋합니다. 나머지 응답은 기다리지 않습니다.";
+    ALSO_COVERS = "This step also covers {0}, at index {1}.",
+        "인덱스 {1}의 {0} 항목도 이 단계에 포함됩니다.";
     LEARNS_COMMIT = "{0} learns from {1} that index {2} is committed.",
         "{0}{이} {1}의 메시지로 인덱스 {2}{이} 커밋되었음을 알게 됩니다.";
     APPLIES_OWN = "{0} applies index {1} ({2}), which changes no key.",
@@ -112,6 +118,8 @@ crate::diagnosis::labels! {
         "{0}{이} 보낸 성공 응답이 etcdctl에 도착합니다. 리비전은 {1}입니다.";
     CLIENT_FAILS = "etcdctl ends with an error, which does not tell it whether its write is committed.",
         "etcdctl이 오류로 끝납니다. 클라이언트는 이 오류만으로는 쓰기가 커밋되었는지 알 수 없습니다.";
+    TRACE_ENDS = "The trace stops here, after {0} events. The write has no response yet.",
+        "이벤트 {0}개까지만 추적합니다. 이 쓰기는 아직 응답을 받지 못했습니다.";
     ASKS_HASH = "{1} asks {0} for a hash of its data, to detect corruption.",
         "{1}{이} 데이터 손상을 검사하려고 {0}에 데이터 해시를 요청합니다.";
     READS = "{0} gets a read. Before it responds, a majority must confirm the leader.",
@@ -123,7 +131,7 @@ crate::diagnosis::labels! {
     SNAPSHOT = "{0} gets a snapshot from {1}, in place of entries that were compacted.",
         "{0}{이} 압축되어 사라진 항목 대신 {1}의 스냅샷을 받습니다.";
     CRASHED = "You crashed etcd on {0}",
-        "{0}의 etcd를 크래시시켰습니다";
+        "{0}의 etcd를 강제 종료(크래시)했습니다";
     SPLIT = "You split the network: {0}",
         "네트워크를 분할했습니다: {0}";
     BLOCKED = "You blocked messages from {0} to {1}",

@@ -5,6 +5,7 @@ use super::{messages, phrases};
 messages! {
     share = "Share", "공유";
     share_title = "Share this cluster", "클러스터 공유";
+    share_lesson_title = "Share this lesson", "레슨 공유";
     share_link = "Link", "링크";
     share_copy = "Copy link", "링크 복사";
     share_copy_denied = "The browser blocked copying. The link is selected: press Ctrl+C.",

@@ -25,8 +25,8 @@ messages! {
     part_no_pod = "no pod", "파드 없음";
     part_hidden = "hidden", "숨김";
     system_pods = "System pods", "시스템 파드";
-    system_pods_hint = "Show system pods, such as CoreDNS and the CNI plugin",
-        "CoreDNS, CNI 플러그인 같은 시스템 파드 표시";
+    system_pods_hint = "Show system pods, such as CoreDNS, the CNI plugin and add-ons",
+        "CoreDNS, CNI 플러그인, 애드온 같은 시스템 파드 표시";
     power_on = "powered on", "전원 켜짐";
     power_off = "powered off", "전원 꺼짐";
     power_off_short = "off", "꺼짐";

@@ -5,7 +5,7 @@ use orrery_view::traffic::failure::{Party, seconds};
 use super::{Lang, counted, messages, phrases};
 
 messages! {
-    users = "Users", "사용자";
+    users = "Users", "사용자 요청";
     users_hint = "Send steady requests, and see which of them fail",
         "요청을 계속 보내면서 어떤 요청이 실패하는지 봅니다";
     users_target = "Send requests to", "요청 대상";

@@ -4,6 +4,7 @@ use smol_str::SmolStr;
 
 use orrery_api::Resource;
 use orrery_cluster::{Command, IssuedCommand, Session};
+use orrery_diagnosis::is_placeholder_secret;
 use orrery_protocol::worker::Snapshot;
 use orrery_scenario::{self as scenario, OpenPosition, link};
 use orrery_view::document::{OpenAt, SavedSession, Workspace};
@@ -148,11 +149,12 @@ pub(crate) fn parse_subject(text: &str) -> Option<Subject> {
     Subject::from_script_name(text, kind)
 }
 
-/// Returns whether a script line declares or creates a Secret.
+/// Returns whether a script line declares a Secret, or creates one that is not a placeholder.
 fn mentions_secret(line: &str) -> bool {
     let bare: String = line.chars().filter(|c| !matches!(c, ' ' | '"' | '\'')).collect();
     let ends_kind = |rest: &str| !rest.starts_with(|c: char| c.is_ascii_alphanumeric());
-    bare.split("kind:Secret").skip(1).any(ends_kind) || line.contains("create secret ")
+    let mut created = line.split(" && ").filter(|it| it.contains("create secret "));
+    bare.split("kind:Secret").skip(1).any(ends_kind) || !created.all(is_placeholder_secret)
 }
 
 #[cfg(test)]
@@ -166,7 +168,13 @@ mod tests {
         {
             assert!(mentions_secret(line), "{line}");
         }
-        for line in ["kind: SecretProviderClass", "kind: SealedSecret", "secretName: a"] {
+        let placeholder = "$ kubectl create secret generic a -n b --from-literal=key=placeholder";
+        for more in [" --from-literal=b=c", " --from-file f", " && kubectl create secret tls c"] {
+            assert!(mentions_secret(&format!("{placeholder}{more}")), "{more}");
+        }
+        for line in
+            ["kind: SecretProviderClass", "kind: SealedSecret", "secretName: a", placeholder]
+        {
             assert!(!mentions_secret(line), "{line}");
         }
     }

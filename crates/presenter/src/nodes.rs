@@ -2,7 +2,7 @@
 
 use smol_str::SmolStr;
 
-use orrery_api::types::Node;
+use orrery_api::types::{Node, Pod};
 use orrery_api::{Key, Resource};
 use orrery_apiserver::key_of;
 use orrery_cluster::Cluster;
@@ -17,7 +17,8 @@ use orrery_view::node::{
 use orrery_view::picture::Cut;
 use orrery_view::pod::PodDisplayState;
 
-use super::picture::Keys;
+use super::picture::{Keys, objects_with_prefix};
+use super::pods;
 
 /// Returns the view of the master with index `at`.
 pub(crate) fn master_view(cluster: &Cluster, keys: &Keys, at: u8) -> MasterView {
@@ -101,7 +102,12 @@ pub(crate) fn components(cluster: &Cluster, host: HostId) -> Option<NodeComponen
         Some(_) => Starting,
         None if is_booting => Starting,
         None if cluster.has_proxy_container(host) => Stopped,
-        None => NoPod,
+        None => match proxy_pod(cluster, host) {
+            None => NoPod,
+            Some(_) if [kubelet, runtime] != [Running; 2] => Stopped,
+            Some(PodDisplayState::Failed) => Failed,
+            Some(_) => Starting,
+        },
     };
     let is_drilled = cluster.exercise().is_some_and(|it| it.host == host && !it.is_revealed);
     let states = match [kubelet, runtime, proxy] {
@@ -110,6 +116,15 @@ pub(crate) fn components(cluster: &Cluster, host: HostId) -> Option<NodeComponen
         states => states,
     };
     Some(NodeComponents { runtime: SmolStr::new_static(unit.name()), states })
+}
+
+/// Returns the state of the kube-proxy pod that is bound to a host, if there is one.
+fn proxy_pod(cluster: &Cluster, host: HostId) -> Option<PodDisplayState> {
+    let (keys, name) = (cluster.store()?.keys(), cluster.topology().name(host));
+    objects_with_prefix(keys, Resource::PODS, "kube-system/kube-proxy-").find_map(|object| {
+        let pod = object.get::<Pod>().filter(|pod| pod.spec.node_name == *name)?;
+        Some(pods::status(&object, pod).0)
+    })
 }
 
 /// Returns the icon for the state of a worker's component.

@@ -3,17 +3,17 @@
 use smol_str::{SmolStr, format_smolstr};
 
 use orrery_api::{Body, Object, Resource, Value};
-use orrery_apiserver::printers;
+use orrery_apiserver::{key_of, printers};
 use orrery_cluster::Cluster;
 use orrery_diagnosis::creation::{self, Uncreated};
-use orrery_sim::Time;
-use orrery_sim::VecMap;
+use orrery_sim::{SharedSort, Time, VecMap};
 use orrery_view::object::ObjectView;
 use orrery_view::object::UncreatedPods;
 use orrery_view::owners::Owners;
 use orrery_view::subject::ObjectId;
 
 use super::names::object_id;
+use super::picture::{Keys, objects_with_prefix};
 use super::pods::owner_id;
 
 /// Returns whether a resource gets an `ObjectView`. Pods and nodes have their own views; Leases and
@@ -105,6 +105,19 @@ fn note(object: &Object) -> SmolStr {
         Resource::HORIZONTALPODAUTOSCALERS => format_smolstr!("{}–{}", cell(3), cell(4)),
         Resource::NAMESPACES => cell(1).into(),
         _ => SmolStr::default(),
+    }
+}
+
+/// Colors the workloads in the order of their creation, as for someone who watched them appear.
+pub(crate) fn assign_colors(keys: &Keys, owners: &mut Owners) {
+    let kinds = [Resource::DEPLOYMENTS, Resource::STATEFULSETS, Resource::DAEMONSETS];
+    let mut workloads: Vec<Object> =
+        kinds.into_iter().flat_map(|kind| objects_with_prefix(keys, kind, "")).collect();
+    workloads.shared_sort_by_key(|it| {
+        keys.get(&key_of(it.resource(), &it.key())).map(|kv| kv.create_revision)
+    });
+    for workload in &workloads {
+        object_view(workload, owners);
     }
 }
 

@@ -142,12 +142,12 @@ impl PictureTracker {
         self.is_stale = true;
     }
 
-    /// Returns the numbers of ready and of unfinished pods outside `kube-system`.
+    /// Returns the numbers of ready and of unfinished pods, other than system pods.
     pub(crate) fn ready_and_wanted(&self) -> (u32, u32) {
         if let Some(loads) = &self.loads {
             return loads.ready_and_wanted();
         }
-        let pods = || self.current.pods.values().filter(|pod| pod.namespace != "kube-system");
+        let pods = || self.current.pods.values().filter(|pod| !pod.is_system());
         let ready = pods().filter(|pod| pod.look == PodDisplayState::Ready).count();
         (ready as u32, pods().filter(|pod| pod.look != PodDisplayState::Succeeded).count() as u32)
     }
@@ -170,9 +170,13 @@ impl PictureTracker {
 
     /// Updates the picture from `cluster` and returns the changes.
     pub(crate) fn update(&mut self, cluster: &Cluster) -> Vec<PictureChange> {
+        let is_other_session = self.is_stale;
         let mut out = self.restart(cluster);
         let keys = cluster.store().map(|store| store.keys().clone()).unwrap_or_default();
         let before = std::mem::replace(&mut self.keys, keys.clone());
+        if is_other_session {
+            objects::assign_colors(&keys, &mut self.owners);
+        }
         let (mut touched, mut pods, first) = (VecSet::new(), Vec::new(), out.len());
         for (_, old_object, new_object) in keys.changes_since(&before) {
             let (old_object, new_object) = (object_of(old_object), object_of(new_object));

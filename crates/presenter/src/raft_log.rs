@@ -114,6 +114,7 @@ fn kind_label(key: &str) -> SmolStr {
     let short = resource_of(&id.kind).and_then(|r| r.info().short_names.first().copied());
     match (id.kind.len() <= CHARS_MAX, short) {
         (false, Some(short)) => short.into(),
-        _ => id.kind.to_ascii_lowercase().into(),
+        // The last word of a kind says the most: EndpointSlice, RoleBinding.
+        _ => id.kind[id.kind.rfind(char::is_uppercase).unwrap_or(0)..].to_lowercase().into(),
     }
 }

@@ -7,6 +7,7 @@ mod large;
 mod network;
 mod player;
 mod posters;
+mod sentences;
 mod traffic;
 mod truth;
 mod walkthrough;

@@ -153,19 +153,36 @@ pub fn is_on_machine(file: &str) -> bool {
     file.contains(":/")
 }
 
-/// Replaces the image `old` wherever it is a whole value of a manifest, and keeps all other text.
+/// Replaces the image `old` wherever it is the value of `image`, and keeps all other text.
 pub fn replace_image(manifest: &str, old: &str, new: &str) -> String {
-    let is_delimiter = |c: char| c.is_whitespace() || "\"',}".contains(c);
-    let replace = |token: &str| match token.trim_end_matches(is_delimiter) == old {
-        true => token.replacen(old, new, 1),
-        false => token.to_owned(),
+    const QUOTES: [char; 2] = ['"', '\''];
+    let is_delimiter = |c: char| c.is_whitespace() || "\"',{}".contains(c);
+    let is_value = |at: usize| {
+        let key = manifest[..at].trim_end_matches(QUOTES).trim_end().strip_suffix(':');
+        let before = key.and_then(|key| key.trim_end_matches(QUOTES).strip_suffix("image"));
+        before.is_some_and(|it| it.chars().next_back().is_none_or(is_delimiter))
+            && manifest[at + old.len()..].chars().next().is_none_or(is_delimiter)
     };
-    manifest.split_inclusive(is_delimiter).map(replace).collect()
+    let mut changed = manifest.to_owned();
+    for (at, _) in manifest.rmatch_indices(old).filter(|(at, _)| is_value(*at)) {
+        changed.replace_range(at..at + old.len(), new);
+    }
+    changed
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_the_values_of_image_are_replaced() {
+        let manifest = |image: &str| {
+            format!(
+                "name: a # a\n- image: {image}\nbase-image: a\nimage: a:1\n{{\"image\":\"{image}\"}}"
+            )
+        };
+        assert_eq!(replace_image(&manifest("a"), "a", "b:2"), manifest("b:2"));
+    }
 
     #[test]
     fn the_worst_diagnostics_are_counted() {

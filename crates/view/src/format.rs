@@ -57,9 +57,22 @@ pub fn grouped(amount: u32) -> String {
     }
 }
 
+/// Parses a whole number, whose thousands may be separated by commas or spaces.
+pub fn parse_grouped(text: &str) -> Option<u32> {
+    let groups = || text.trim().split(|c: char| c == ',' || c.is_whitespace());
+    let is_grouped = groups().skip(1).all(|group| group.len() == 3);
+    groups().collect::<String>().parse().ok().filter(|_| is_grouped)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_separators_of_thousands_are_dropped() {
+        assert_eq!(["1,000", " 1 000 ", "1000"].map(parse_grouped), [Some(1000); 3]);
+        assert_eq!(["1.5", "1,5", "-3", "", "3a", "99999999999"].map(parse_grouped), [None; 6]);
+    }
 
     #[test]
     fn instants() {

@@ -195,9 +195,32 @@ pub fn reasons(messages: impl Iterator<Item = SmolStr>) -> Vec<String> {
     counts.iter().take(3).map(line).collect()
 }
 
+/// Shortens the scheduler's message to its reasons, for a place that may cut it. Taints come last,
+/// because the masters' are in every message.
+pub fn cause_first(message: &str) -> String {
+    let Some((available, rest)) = message.split_once(" nodes are available: ") else {
+        return message.to_owned();
+    };
+    let reasons = rest.split(". ").next().unwrap_or(rest).trim_end_matches('.').split(", ");
+    let (taints, others): (Vec<&str>, Vec<&str>) =
+        reasons.partition(|reason| reason.contains("untolerated taint"));
+    format!("{} ({available} nodes are available)", [others, taints].concat().join(", "))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_scheduling_message_begins_with_its_cause() {
+        let message = "0/6 nodes are available: 3 node(s) had untolerated taint(s), 3 node(s) were \
+            unschedulable. preemption: 0/6 nodes are available: 6 Preemption is not helpful.";
+        assert_eq!(
+            cause_first(message),
+            "3 node(s) were unschedulable, 3 node(s) had untolerated taint(s) (0/6 nodes are available)"
+        );
+        assert_eq!(cause_first("no nodes available"), "no nodes available");
+    }
 
     #[test]
     fn every_status_has_a_display_state() {

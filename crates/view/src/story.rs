@@ -89,6 +89,25 @@ pub enum ActivityEvent {
     Did([SmolStr; 2]),
     /// What a step or a state means, in English and Korean, and the stage of a write that it is.
     Explained(Option<WriteStage>, [SmolStr; 2]),
+    /// A node or a pod was updated in a way that has a name of its own.
+    Changed(Actor, ObjectId, StateChange),
+}
+
+/// What an update did to a node or a pod.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum StateChange {
+    /// A node's or a pod's Ready condition is no longer true.
+    NotReady,
+    /// A node got this taint.
+    Tainted(SmolStr),
+    /// A node lost this taint.
+    Untainted(SmolStr),
+    Cordoned,
+    Uncordoned,
+    /// A pod became the target of a disruption.
+    Evicted,
+    /// A pod got its deletion timestamp.
+    Terminating,
 }
 
 /// A stage of a write to etcd, in the order in which they are first reached.

@@ -57,9 +57,18 @@ impl fmt::Display for ObjectId {
     }
 }
 
-/// Returns whether a namespace is `kube-system` or that of a CNI plugin.
+/// Returns whether a namespace is `kube-system` or that of a network or storage add-on.
 pub fn is_system_namespace(namespace: &str) -> bool {
-    matches!(namespace, "kube-system" | "kube-flannel" | "calico-system")
+    matches!(
+        namespace,
+        "kube-system"
+            | "kube-flannel"
+            | "calico-system"
+            | "metallb-system"
+            | "ingress-nginx"
+            | "nginx-gateway"
+            | "local-path-storage"
+    )
 }
 
 /// A component of a host.

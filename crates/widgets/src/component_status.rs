@@ -15,7 +15,7 @@ const WORDS_MIN: f64 = 125.0;
 /// The kind of a component's state, which sets its color and icon.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Tone {
-    /// An etcd member that does not lead, or an apiserver.
+    /// An etcd follower, or an apiserver.
     Plain,
     /// The etcd leader, which has the crown.
     Leader,
@@ -53,7 +53,11 @@ impl PartStatus {
         };
         let running = match part {
             Part::Etcd => master.etcd.as_ref().map(|etcd| {
-                let tone = if etcd.role == RaftRole::Leader { Tone::Leader } else { Tone::Plain };
+                let tone = match etcd.role {
+                    RaftRole::Leader => Tone::Leader,
+                    RaftRole::Follower => Tone::Plain,
+                    RaftRole::PreCandidate | RaftRole::Candidate => Tone::Impaired,
+                };
                 (lang.raft_role(etcd.role), tone)
             }),
             Part::Apiserver => master.apiserver.map(|_| ("", Tone::Plain)),

@@ -4,7 +4,10 @@ super::labels! {
     INSTALL = "Install {0}", "{0} 설치";
     USE = "Serve it with {0}", "{0}{으로} 처리";
     ADD_ZONES = "Put the nodes in zones", "노드를 영역에 나누기";
+    ZONES_OUTAGE = "The button also scales it to zero and back, which is a short outage.",
+        "버튼을 누르면 레플리카를 0으로 줄였다가 되돌리므로 서비스가 잠시 중단됩니다.";
     CREATE_GATEWAY = "Create the Gateway", "게이트웨이 만들기";
+    REMOVE_PORT = "Remove the port from parentRefs", "parentRefs에서 port 제거";
     RESCALED = "Autoscaler `{0}` set the replicas to {1}. Its range is {2} to {3}.",
         "오토스케일러 `{0}`{이} 레플리카를 {1}개로 바꿨습니다. 허용 범위는 {2}~{3}개입니다.";
 }
@@ -37,6 +40,8 @@ super::fault_texts! {
     NO_GATEWAY_CLASS: NotReady, "GatewayClass `{0}` does not exist", "GatewayClass `{0}`{이} 없습니다",
         "A Gateway does nothing without its class. Only NGINX Gateway Fabric is simulated, and the button assigns the Gateway to it.",
         "게이트웨이는 클래스가 있어야 동작합니다. NGINX Gateway Fabric만 시뮬레이션하며, 버튼을 누르면 게이트웨이를 여기에 맡깁니다.";
+    ROUTE_REFUSED: NotReady, "The Gateway does not accept route `{0}`", "게이트웨이가 라우트 `{0}`{을} 받아들이지 않습니다",
+        "Its controller reports: `{1}`", "컨트롤러가 알린 이유: `{1}`";
     NO_GATEWAY: NotReady, "The route’s Gateway `{0}` does not exist", "라우트가 가리키는 게이트웨이 `{0}`{이} 없습니다",
         "The button creates one that listens for HTTP on port 80.", "버튼을 누르면 80번 포트에서 HTTP를 받는 게이트웨이를 만듭니다.";
 }

@@ -4,13 +4,13 @@ super::labels! {
     UNTIL_NOT_READY = "`{0}` is silent. NotReady in about {1}.", "`{0}` 응답 없음. NotReady까지 약 {1}";
     UNTIL_EVICTION = "`{0}` is NotReady. Eviction starts in {1}.", "`{0}` NotReady. 파드 축출까지 {1}";
     AWAITS_TAINT = "`{0}` is NotReady, and not yet tainted for eviction.", "`{0}` NotReady. 축출 테인트는 아직 없습니다.";
-    EVICTED_FROM = "The pods on `{0}` were evicted, and stay Terminating until it returns.",
-        "`{0}`의 파드가 축출되었습니다. 노드가 돌아올 때까지 Terminating으로 남습니다.";
+    EVICTED_FROM = "Pods were evicted from `{0}`, and stay Terminating until it returns.",
+        "`{0}`에서 축출된 파드는 노드가 돌아올 때까지 Terminating으로 남습니다.";
     SKIP_AHEAD = "Skip ahead", "건너뛰기";
     START_NODE = "Start {0}", "{0} 시작";
     START_KUBELET = "Start the kubelet", "kubelet 시작";
     HEAL = "Clear all faults", "모든 장애 복구";
-    UNCORDON = "Uncordon", "uncordon 실행";
+    UNCORDON = "Uncordon {0}", "{0} uncordon";
 }
 
 super::fault_texts! {

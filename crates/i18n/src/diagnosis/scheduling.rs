@@ -3,6 +3,7 @@
 super::labels! {
     REMOVE_GATES = "Remove the gates", "게이트 제거";
     NO_OTHER_NODE = "No other node accepts the pod.", "이 파드를 받을 수 있는 다른 노드가 없습니다.";
+    NOT_ELIGIBLE = ", so it accepts no pod.", ". 이 노드에는 파드를 배치할 수 없습니다.";
     SCALING_UP = "The cluster autoscaler is adding a node.", "클러스터 오토스케일러가 노드를 추가하고 있습니다.";
 }
 
@@ -18,12 +19,12 @@ super::fault_texts! {
         "The scheduler binds it once they have stopped.", "종료가 끝나면 스케줄러가 배치합니다.";
     LACKING: Failed, "The pod requests {0} {1}, but `{2}` has only {3} free",
         "파드의 {1} 요청량은 {0}인데 `{2}`의 여유는 {3}뿐입니다",
-        "No node has more. Lower `resources.requests`, run fewer pods, or use a cluster with more capacity.",
-        "여유가 더 많은 노드는 없습니다. `resources.requests`나 파드 수를 줄이거나 더 큰 클러스터를 쓰세요.";
-    INSUFFICIENT: Failed, "No node has enough free {0}", "{0} 여유가 충분한 노드가 없습니다",
+        "No eligible node has more. Lower `resources.requests`, run fewer pods, or use a cluster with more capacity.",
+        "배치 가능한 노드 중에는 여유가 더 많은 곳이 없습니다. `resources.requests`나 파드 수를 줄이거나 더 큰 클러스터를 쓰세요.";
+    INSUFFICIENT: Failed, "No eligible node has enough free {0}", "배치 가능한 노드 중에 {0} 여유가 충분한 곳이 없습니다",
         "Lower `resources.requests`, run fewer pods, or use a cluster with more capacity.",
         "`resources.requests`나 파드 수를 줄이거나 더 큰 클러스터를 쓰세요.";
-    TOO_MANY_PODS: Failed, "The nodes already run their maximum number of pods", "노드의 파드 수가 최대치에 도달했습니다",
+    TOO_MANY_PODS: Failed, "The eligible nodes already run their maximum number of pods", "배치 가능한 노드의 파드 수가 최대치에 도달했습니다",
         "Run fewer pods, or use a cluster with more nodes.", "파드 수를 줄이거나 노드가 더 많은 클러스터를 쓰세요.";
     HOST_PORT: Failed, "The pod’s host port is taken on every eligible node",
         "배치 가능한 모든 노드에서 파드의 호스트 포트가 사용 중입니다",

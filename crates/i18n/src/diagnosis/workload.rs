@@ -15,10 +15,10 @@ super::labels! {
 super::fault_texts! {
     NAMESPACE_MISSING: Failed, "Namespace `{0}` does not exist, so its objects were refused",
         "네임스페이스 `{0}`{이} 없어 오브젝트 생성이 거부되었습니다",
-        "The button creates it and repeats the command.", "버튼을 누르면 네임스페이스를 만들고 명령을 다시 실행합니다.";
+        "The button creates what is missing and repeats the command.", "버튼을 누르면 없는 오브젝트를 만들고 명령을 다시 실행합니다.";
     POD_REFUSED: Failed, "ServiceAccount `{0}` does not exist, so the pod was refused",
         "ServiceAccount `{0}`{이} 없어 파드 생성이 거부되었습니다",
-        "The button creates it and repeats the command.", "버튼을 누르면 서비스 어카운트를 만들고 명령을 다시 실행합니다.";
+        "The button creates what is missing and repeats the command.", "버튼을 누르면 없는 오브젝트를 만들고 명령을 다시 실행합니다.";
     ACCOUNT_EXISTS: Waiting, "ServiceAccount `{0}` exists now; the controller will retry",
         "ServiceAccount `{0}`{이} 생겼으므로 컨트롤러가 재시도합니다",
         "The controller doubles its delay after each failure, so this can take minutes.",

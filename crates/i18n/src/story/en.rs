@@ -1,7 +1,9 @@
 //! English sentences for events and explanations.
 
 use crate::{Lang, counted};
-use orrery_view::story::{ActivityEvent, Actor, Deciding, Explanation, Fault, WakeReason};
+use orrery_view::story::{
+    ActivityEvent, Actor, Deciding, Explanation, Fault, StateChange, WakeReason,
+};
 use orrery_view::subject::Location;
 
 use super::SentenceBuilder;
@@ -28,12 +30,29 @@ pub(super) fn event(event: &ActivityEvent) -> SentenceBuilder {
         ActivityEvent::Updated(actor, id) => {
             by(actor, " updated ").text(&id.kind).text(" ").link(id)
         }
+        ActivityEvent::Changed(actor, id, change) => {
+            let did = |verb: &str| by(actor, verb).text(&id.kind).text(" ").link(id);
+            match change {
+                StateChange::NotReady if id.kind == "Node" => did(" marked ").text(" NotReady"),
+                StateChange::NotReady => did(" marked ").text(" as not ready"),
+                StateChange::Tainted(taint) => did(" tainted ").text(" with ").mono(taint),
+                StateChange::Untainted(taint) => {
+                    by(actor, " removed the taint ").mono(taint).text(" from Node ").link(id)
+                }
+                StateChange::Cordoned => did(" cordoned "),
+                StateChange::Uncordoned => did(" uncordoned "),
+                StateChange::Evicted => did(" evicted "),
+                StateChange::Terminating => did(" requested the deletion of "),
+            }
+        }
         ActivityEvent::Deleted(actor, id) => {
             by(actor, " deleted ").text(&id.kind).text(" ").link(id)
         }
-        ActivityEvent::Scaled(actor, id, from, to) => {
-            by(actor, " scaled ").link(id).text(&format!(" from {from} to {to}"))
-        }
+        ActivityEvent::Scaled(actor, id, from, to) => by(actor, " scaled ")
+            .text(&id.kind)
+            .text(" ")
+            .link(id)
+            .text(&format!(" from {from} to {to}")),
         ActivityEvent::Committed(index, term) => {
             line.text(&format!("etcd committed entry {index} of term {term}"))
         }

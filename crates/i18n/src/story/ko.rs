@@ -4,7 +4,9 @@ use smol_str::SmolStr;
 
 use crate::Lang;
 use crate::josa::Josa;
-use orrery_view::story::{ActivityEvent, Actor, Deciding, Explanation, Fault, WakeReason};
+use orrery_view::story::{
+    ActivityEvent, Actor, Deciding, Explanation, Fault, StateChange, WakeReason,
+};
 use orrery_view::subject::{Location, ObjectId};
 
 use super::SentenceBuilder;
@@ -32,9 +34,27 @@ pub(super) fn event(event: &ActivityEvent) -> SentenceBuilder {
             }
         }
         ActivityEvent::Updated(actor, id) => object(by(actor), id).text(" 업데이트했습니다"),
+        ActivityEvent::Changed(actor, id, change) => {
+            let did = |verb: &str| object(by(actor), id).text(verb);
+            let node = || by(actor).text("노드 ").link(id);
+            match change {
+                StateChange::NotReady if id.kind == "Node" => did(" NotReady로 표시했습니다"),
+                StateChange::NotReady => did(" 준비되지 않은 상태로 표시했습니다"),
+                StateChange::Tainted(it) => {
+                    node().text("에 ").mono(it).text(" 테인트를 추가했습니다")
+                }
+                StateChange::Untainted(it) => {
+                    node().text("에서 ").mono(it).text(" 테인트를 제거했습니다")
+                }
+                StateChange::Cordoned => did(" cordon했습니다"),
+                StateChange::Uncordoned => did(" uncordon했습니다"),
+                StateChange::Evicted => did(" 축출했습니다"),
+                StateChange::Terminating => did(" 삭제하도록 요청했습니다"),
+            }
+        }
         ActivityEvent::Deleted(actor, id) => object(by(actor), id).text(" 삭제했습니다"),
         ActivityEvent::Scaled(actor, id, from, to) => {
-            by(actor).link(id).josa(Object).text(&format!(" {from}개에서 {to}개로 조정했습니다"))
+            object(by(actor), id).text(&format!(" {from}개에서 {to}개로 조정했습니다"))
         }
         ActivityEvent::Committed(index, term) => {
             line.text(&format!("etcd가 {index}번 항목(임기 {term})을 커밋했습니다"))

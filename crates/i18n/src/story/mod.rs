@@ -75,9 +75,21 @@ impl SentenceBuilder {
             _ => line.location(location),
         };
         let line = end(end(self, from).text(" → "), to).text(": ");
-        if !is_etcd(from) || !is_etcd(to) {
-            return line.mono(label);
+        match lang.spell_out_raft_label(label).filter(|_| is_etcd(from) && is_etcd(to)) {
+            Some(text) => line.text(&text),
+            None => line.mono(label),
         }
+    }
+}
+
+/// Returns the name of a resource as it is written in prose.
+fn resource_name(name: &str) -> &str {
+    if name == "cpu" { "CPU" } else { name }
+}
+
+impl Lang {
+    /// Spells out the short label of a Raft message; `None` for any other label.
+    pub fn spell_out_raft_label(self, label: &str) -> Option<String> {
         let (name, number) = label.split_once(' ').unwrap_or((label, ""));
         let texts = match (name, number) {
             ("heartbeat", "") => ["heartbeat", "하트비트"],
@@ -92,22 +104,15 @@ impl SentenceBuilder {
             ("commit", _) => ["append (no entries)", "복제 요청 (항목 없음)"],
             ("propose", _) => ["proposal for the leader", "리더에게 제안 전달"],
             ("snapshot", _) => ["snapshot", "스냅샷"],
-            ("ok", _) => ["append accepted (index $)", "복제 성공 (인덱스 $)"],
-            ("reject", _) => ["append rejected (index $)", "복제 거절 (인덱스 $)"],
+            ("ok", _) => ["append accepted (index $)", "복제 성공 응답 (인덱스 $)"],
+            ("reject", _) => ["append rejected (index $)", "복제 거절 응답 (인덱스 $)"],
             ("read", "index?") => ["ReadIndex request", "ReadIndex 요청"],
             ("read", _) => ["ReadIndex response (index $)", "ReadIndex 응답 (인덱스 $)"],
-            _ => return line.mono(label),
+            _ => return None,
         };
-        line.text(&texts[lang as usize].replace('$', number))
+        Some(texts[self as usize].replace('$', number))
     }
-}
 
-/// Returns the name of a resource as it is written in prose.
-fn resource_name(name: &str) -> &str {
-    if name == "cpu" { "CPU" } else { name }
-}
-
-impl Lang {
     /// Returns the sentence that describes an event.
     pub fn event(self, event: &ActivityEvent) -> Sentence {
         match self {
@@ -136,6 +141,11 @@ impl Lang {
     #[deprecated(note = "renamed to `explanation`")]
     pub fn answer(self, explanation: &Explanation) -> Sentence {
         self.explanation(explanation)
+    }
+
+    /// Returns the name of a kind as it is written in prose.
+    pub fn kind_name(self, kind: &str) -> &str {
+        if self == Self::Ko { ko::kind(kind) } else { kind }
     }
 
     /// Returns an actor's name, as the subject of a sentence.
@@ -187,8 +197,8 @@ mod tests {
         );
         check(
             &ActivityEvent::Scaled(Actor::Person, set, 3, 5),
-            "You scaled web-6d4b from 3 to 5",
-            "사용자가 web-6d4b를 3개에서 5개로 조정했습니다",
+            "You scaled ReplicaSet web-6d4b from 3 to 5",
+            "사용자가 레플리카셋 web-6d4b를 3개에서 5개로 조정했습니다",
         );
         check(
             &ActivityEvent::Scheduled(3, "node-3".into()),

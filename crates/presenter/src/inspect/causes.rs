@@ -5,12 +5,15 @@
 //! goes to its previous action on that pod. Controllers also act on timers, for which
 //! `periodic` finds the cause.
 
+use smol_str::SmolStr;
+
 use crate::events::{self, describe};
 use crate::names::{id_from_store_key, instant, object_id, store_key};
 use orrery_api::{Key, Resource};
 use orrery_apiserver as apiserver;
 use orrery_cluster::{Cluster, Command, Component, Record, led_to};
 use orrery_etcd as etcd;
+use orrery_i18n::diagnosis::{self as texts, format_both};
 use orrery_kubelet::{self as kubelet, PodRecord};
 use orrery_scheduler as scheduler;
 use orrery_sim::{RecordId, SharedSort};
@@ -19,8 +22,8 @@ use orrery_view::story::{ActivityEvent, Actor};
 use orrery_view::subject::{Location, ObjectId};
 use orrery_view::walkthrough::Step;
 
-use super::InspectContext;
 use super::periodic::Earlier;
+use super::{InspectContext, updates};
 
 pub(super) type Entry = timeline::Record<Record>;
 
@@ -55,10 +58,26 @@ pub(super) fn chain(ctx: InspectContext<'_>, end: RecordId) -> Vec<Step> {
     }
     causes.reverse();
     if causes.len() > CAUSES_MAX {
-        let excess = causes.len() - CAUSES_MAX;
-        causes.drain(4..4 + excess);
+        let count = causes.len() - CAUSES_MAX + 1;
+        causes[4] = omission(&causes[4], format_both(texts::CAUSES_OMITTED, &[&count]));
+        causes.drain(5..4 + count);
     }
     causes
+}
+
+/// Returns the step that says what is left out from the moment of `first` on.
+fn omission(first: &Step, text: [SmolStr; 2]) -> Step {
+    Step::from_event(first.at, first.position, ActivityEvent::Explained(None, text))
+}
+
+/// Adds the steps that `steps` lacks, in the order of time.
+pub(super) fn merge(steps: &mut Vec<Step>, more: impl IntoIterator<Item = Step>) {
+    for step in more {
+        if !steps.contains(&step) && steps.last().is_none_or(|last| last.content != step.content) {
+            steps.push(step);
+        }
+    }
+    steps.shared_sort_by_key(|step| step.position);
 }
 
 /// Returns the causes of an object's creation, and of the latest changes that the user or an
@@ -81,14 +100,13 @@ pub(super) fn history(ctx: InspectContext<'_>, id: &ObjectId, creation: RecordId
             false => by_autoscaler(record).then(|| Vec::from_iter(chain(ctx, write.record).pop())),
         }
     });
-    let changes: Vec<Vec<Step>> = changes.take(CHANGES_MAX).collect();
-    let mut steps = chain(ctx, creation);
-    for step in changes.into_iter().rev().flatten() {
-        if !steps.contains(&step) && steps.last().is_none_or(|last| last.content != step.content) {
-            steps.push(step);
-        }
+    let mut changes: Vec<Vec<Step>> = changes.take(CHANGES_MAX + 1).collect();
+    if let Some(older) = changes.get_mut(CHANGES_MAX) {
+        let text = format_both(texts::CHANGES_OMITTED, &[&CHANGES_MAX]);
+        *older = Vec::from_iter(older.last().map(|step| omission(step, text)));
     }
-    steps.shared_sort_by_key(|step| step.position);
+    let mut steps = chain(ctx, creation);
+    merge(&mut steps, changes.into_iter().rev().flatten());
     steps
 }
 
@@ -295,6 +313,9 @@ fn notable_event(record: &Entry, ctx: InspectContext<'_>) -> Option<ActivityEven
         // The chain already has the decision or action that this write stores.
         ActivityEvent::Updated(Actor::Scheduler, _) => None,
         ActivityEvent::Updated(Actor::Kubelet(node), _) if !node.is_empty() => None,
+        ActivityEvent::Updated(actor, id) => {
+            Some(updates::event(&record.payload, actor, id, ctx.session.cluster()))
+        }
         // A long list of commands would fill the panel, and its last one usually matters.
         ActivityEvent::Ran(line) if line.len() > LINE_MAX => {
             let last = line.rsplit_once(" && ").map(|(_, last)| format!("… && {last}").into());

@@ -11,6 +11,7 @@ mod periodic;
 mod queues;
 mod summary;
 pub(crate) mod trace;
+mod updates;
 mod write;
 
 use std::sync::Arc;
@@ -67,8 +68,9 @@ pub(crate) struct Inspector {
 enum ViewKey {
     /// Nothing is selected.
     Nothing,
-    /// An object, its mod revision, its number of Events and, for a Node that is on, of pods.
-    Object(ObjectId, u64, usize, Option<usize>),
+    /// An object, its mod revision, the numbers of its Events and of commands and, for a Node that
+    /// is on, of pods.
+    Object(ObjectId, u64, [usize; 2], Option<usize>),
     /// A component, its host's state, its mirror pod's revision and Event count, and its queues.
     Component(Location, component::HostKey, u64, usize, Option<ComponentActivity>),
     /// A message, and whether it can still be found.
@@ -289,7 +291,8 @@ impl Inspector {
                 let revision = ctx.pictures.stored(id).map_or(0, |(kv, _)| kv.mod_revision);
                 let pods = (id.kind == "Node" && !object::is_off(ctx, id))
                     .then(|| ctx.pictures.pods_on(&id.name));
-                ViewKey::Object(id.clone(), revision, ctx.pictures.events_of(id).len(), pods)
+                let counts = [ctx.pictures.events_of(id).len(), ctx.session.done().len()];
+                ViewKey::Object(id.clone(), revision, counts, pods)
             }
             Some(Subject::Place(location)) => {
                 let Location::Part(host, part) = location else {

@@ -13,6 +13,7 @@ use orrery_manifest as manifest;
 use orrery_scheduler::{self as scheduler, explain};
 use orrery_sim::{Duration, RecordId, SharedSort, Time};
 use orrery_view::inspector::{EventView, InspectorView};
+use orrery_view::node::{NodeCondition, Power};
 use orrery_view::story::{ActivityEvent, Actor, Explanation};
 use orrery_view::subject::ObjectId;
 use orrery_view::walkthrough::Step;
@@ -33,7 +34,7 @@ pub(super) fn view(ctx: InspectContext<'_>, id: &ObjectId) -> InspectorView {
         answer: explanation(ctx, id, &object, explained, &causes),
         decision: explained.map(decision::table),
         causes,
-        write: write::of(ctx, kv, &object),
+        write: write::of(ctx, kv, &object).filter(|_| !is_off(ctx, id)),
         summary: summary::sections(&object, cluster.now()),
         yaml: yaml(&object),
         events: events(ctx, id),
@@ -59,7 +60,7 @@ fn absent_view(ctx: InspectContext<'_>, id: &ObjectId) -> InspectorView {
 }
 
 /// Returns the causes of the latest write for pods and NotReady nodes, whose current state matters,
-/// and of the creation and the changes for other objects.
+/// and of the creation and the changes for other objects. A workload's include a node's outage.
 fn causes_of(
     ctx: InspectContext<'_>,
     id: &ObjectId,
@@ -78,7 +79,28 @@ fn causes_of(
     let latest = matches!(object.body(), Body::Pod(_)) || lost;
     let revision = if latest { kv.mod_revision } else { kv.create_revision };
     let write = causes::write_at(revision, id, ctx).unwrap_or(RecordId::NONE);
-    if latest { causes::chain(ctx, write) } else { causes::history(ctx, id, write) }
+    if latest {
+        return causes::chain(ctx, write);
+    }
+    let mut steps = causes::history(ctx, id, write);
+    causes::merge(&mut steps, outage_causes(ctx, id).unwrap_or_default());
+    steps
+}
+
+/// Returns the causes of the first lost node that has a pod of a workload, continued to that pod
+/// once the outage has reached it.
+fn outage_causes(ctx: InspectContext<'_>, workload: &ObjectId) -> Option<Vec<Step>> {
+    let picture = ctx.pictures.current();
+    let mut pods = picture.pods.values().filter(|pod| pod.owner.id == *workload);
+    let affected = pods.find_map(|pod| {
+        let node = picture.workers.get(pod.node.as_ref()?)?;
+        let is_lost = node.condition == NodeCondition::Unreachable || node.power == Power::Off;
+        is_lost.then(|| [ObjectId::node(&node.name), pod.object()])
+    })?;
+    let [of_node, of_pod] = affected
+        .map(|id| ctx.pictures.stored(&id).map(|(kv, object)| causes_of(ctx, &id, kv, &object)));
+    let of_node = of_node?;
+    Some(of_pod.filter(|it| it.first() == of_node.first()).unwrap_or(of_node))
 }
 
 /// Returns whether `id` is a Node whose machine is off.

@@ -1,17 +1,19 @@
 //! Explanations of the stages of a write: the changes of one member's log.
 
-use super::{RaftStep, Transition, texts};
+use std::ops::RangeInclusive;
+
+use super::{RaftStep, Transition, last_line, texts};
 use crate::raft::name_of;
-use crate::raft_log::entry_label;
-use orrery_apiserver::Stored;
+use crate::raft_log::{entry_label, written_key};
+use orrery_apiserver::{PREFIX, Stored};
 use orrery_cluster::StoreVerb;
 use orrery_etcd::raft::{Payload, Role};
 use orrery_etcd::{Command, Proposal};
 use orrery_view::story::WriteStage;
 
 impl Transition<'_> {
-    /// Explains a client's request.
-    pub(super) fn request(self, verb: StoreVerb) -> Option<RaftStep> {
+    /// Explains a client's request for `key`.
+    pub(super) fn request(self, verb: StoreVerb, key: &str) -> Option<RaftStep> {
         let Self { cluster, name, after, .. } = self;
         let step = match (verb, after.leader()) {
             (StoreVerb::Range, _) => return Some(RaftStep::new(texts::READS, &[&name])),
@@ -24,7 +26,7 @@ impl Transition<'_> {
             }
             _ => return None,
         };
-        Some(step.of_write(WriteStage::Proposal, 0))
+        Some(if self.is_users(key) { step.of_write(WriteStage::Proposal, 0) } else { step })
     }
 
     /// Explains the entry that a leader has added, if it has.
@@ -37,7 +39,7 @@ impl Transition<'_> {
             return Some(RaftStep::new(texts::PUBLISHES, &[&self.name, &index, name]));
         }
         let step = RaftStep::new(texts::PROPOSES, &[&self.name, &index, &entry_label(entry)]);
-        Some(step.of_write(WriteStage::Proposal, index))
+        Some(self.staged(step, WriteStage::Proposal, index..=index))
     }
 
     /// Explains the entries that a follower has taken from `leader`, if it has.
@@ -51,7 +53,8 @@ impl Transition<'_> {
             None if last == before.last_index() + 1 => (texts::APPENDS_ONE, last),
             None => (texts::APPENDS, last),
         };
-        Some(self.staged(RaftStep::new(text, &[&name, &leader, &index]), WriteStage::Append, last))
+        let step = RaftStep::new(text, &[&name, &leader, &index]);
+        Some(self.staged(step, WriteStage::Append, index.min(before.last_index() + 1)..=last))
     }
 
     /// Explains a completed write to the disk.
@@ -65,17 +68,16 @@ impl Transition<'_> {
             let text = if state.vote == 0 { texts::STORES_TERM } else { texts::STORES_VOTE };
             return RaftStep::new(text, &[&name, &state.term]);
         }
-        let views = cluster.raft_views();
-        let disks = views.iter().filter(|it| self.is_voter(it.id()));
-        let copies = disks.filter(|it| it.storage().term(index).ok() == term).count();
-        let is_committed = views.iter().any(|it| {
+        let copies = self.copies(index, term);
+        let is_committed = cluster.raft_views().iter().any(|it| {
             it.node().map_or(it.storage().hard_state().commit, |it| it.commit_index()) >= index
         });
         let (text, stage) = match copies >= quorum && !is_committed {
             true => (texts::MAJORITY, WriteStage::Majority),
             false => (texts::STORES, WriteStage::Disk),
         };
-        self.staged(RaftStep::new(text, &[&name, &index, &copies, &voters]), stage, index)
+        let step = RaftStep::new(text, &[&name, &index, &copies, &voters]);
+        self.staged(step, stage, index.min(old.last_index() + 1)..=index)
     }
 
     /// Explains that a leader's commit index has advanced, if it has.
@@ -85,29 +87,55 @@ impl Transition<'_> {
         if after.role() != Role::Leader || index == before.commit_index() {
             return None;
         }
-        let copies = after.progress().filter(|(id, it)| self.is_voter(*id) && it.matched >= index);
-        let step = RaftStep::new(texts::COMMITS, &[&name, &index, &copies.count(), &voters]);
-        Some(self.staged(step, WriteStage::Commit, index))
+        let progress = after.progress();
+        let known = progress.filter(|(id, it)| self.is_voter(*id) && it.matched >= index).count();
+        // A disk can have the entry while its confirmation is still on the way.
+        let is_behind = self.copies(index, after.term_at(index)) > known;
+        let text = if is_behind { texts::COMMITS_EARLY } else { texts::COMMITS };
+        let step = RaftStep::new(text, &[&name, &index, &known, &voters]);
+        Some(self.staged(step, WriteStage::Commit, before.commit_index() + 1..=index))
     }
 
     /// Explains that a follower's commit index has advanced, if it has.
     pub(super) fn learned_commit(self, leader: &str) -> Option<RaftStep> {
-        let index = self.after.commit_index();
+        let (old, index) = (self.before.commit_index(), self.after.commit_index());
         let step = RaftStep::new(texts::LEARNS_COMMIT, &[&self.name, &leader, &index]);
-        (index > self.before.commit_index()).then(|| self.staged(step, WriteStage::Commit, index))
+        (index > old).then(|| self.staged(step, WriteStage::Commit, old + 1..=index))
     }
 
-    pub(super) fn applied(self, index: u64) -> Option<RaftStep> {
-        let entry = self.after.entry(index)?;
+    /// Explains that the member has applied the entries at `indexes`.
+    pub(super) fn applied(self, indexes: RangeInclusive<u64>) -> Option<RaftStep> {
+        let entry = self.after.entry(*indexes.end())?;
         let text = if is_write(&entry.payload) { texts::APPLIES } else { texts::APPLIES_OWN };
-        let step = RaftStep::new(text, &[&self.name, &index, &entry_label(entry)]);
-        Some(self.staged(step, WriteStage::Apply, index))
+        let step = RaftStep::new(text, &[&self.name, &entry.index, &entry_label(entry)]);
+        Some(self.staged(step, WriteStage::Apply, indexes))
     }
 
-    /// Marks a step as a stage of a write, unless the entry at `index` is etcd's own.
-    fn staged(self, step: RaftStep, stage: WriteStage, index: u64) -> RaftStep {
-        let is_own = self.after.entry(index).is_some_and(|it| !is_write(&it.payload));
-        if is_own { step } else { step.of_write(stage, index) }
+    /// Marks a step as a stage of a write, if the user wrote one of the entries at `indexes`. The
+    /// step is about the last of them, so an earlier write is named.
+    fn staged(self, step: RaftStep, stage: WriteStage, indexes: RangeInclusive<u64>) -> RaftStep {
+        let last = *indexes.end();
+        let mut entries = indexes.rev().filter_map(|index| self.after.entry(index));
+        match entries.find(|it| written_key(it).is_some_and(|key| self.is_users(key))) {
+            None => step,
+            Some(entry) if entry.index == last => step.of_write(stage, last),
+            Some(entry) => step
+                .and(texts::ALSO_COVERS, &[&entry_label(entry), &entry.index])
+                .of_write(stage, last),
+        }
+    }
+
+    /// Returns whether a write of `key` is the user's, and not one of the apiservers'.
+    fn is_users(self, key: &str) -> bool {
+        !(key.starts_with(PREFIX) || key == "compact_rev_key")
+            || last_line(self.cluster).is_some_and(|line| line.contains(key))
+    }
+
+    /// Counts the voters whose disks have an entry of `term` at `index`.
+    fn copies(self, index: u64, term: Option<u64>) -> usize {
+        let views = self.cluster.raft_views();
+        let disks = views.iter().filter(|it| self.is_voter(it.id()));
+        disks.filter(|it| it.storage().term(index).ok() == term).count()
     }
 
     fn is_voter(self, id: u64) -> bool {

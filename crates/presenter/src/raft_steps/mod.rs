@@ -9,16 +9,19 @@ mod messages;
 
 use std::fmt::Display;
 
-use smol_str::SmolStr;
+use smol_str::{SmolStr, format_smolstr};
 
+use crate::events::label;
 use crate::raft::{leader, name_of, voters};
 use crate::raft_messages::is_peer;
 use orrery_apiserver::Stored;
-use orrery_cluster::{Cluster, Component, PayloadSummary, Record, Session, StoreVerb, Timer, port};
+use orrery_cluster::{
+    Cluster, Component, PayloadSummary, Record, Session, StoreVerb, Summary, Timer, port,
+};
 use orrery_etcd::raft::{RawNode, Role};
 use orrery_etcd::{self as etcd, Proposal};
-use orrery_i18n::diagnosis::format_both;
-use orrery_i18n::{Texts, raft_steps as texts};
+use orrery_i18n::diagnosis::{format, format_both};
+use orrery_i18n::{Lang, Texts, raft_steps as texts};
 use orrery_timeline as timeline;
 use orrery_view::story::{ActivityEvent, WriteStage};
 
@@ -27,14 +30,20 @@ type Node = RawNode<Proposal<Stored>>;
 
 /// What one event means.
 pub(crate) struct RaftStep {
-    /// The stage of a write, and the last log index that has reached it; 0 if it has none.
+    /// The stage of the user's write, and the last log index that has reached it; 0 if it has none.
     pub stage: Option<(WriteStage, u64)>,
     text: [SmolStr; 2],
 }
 
 impl RaftStep {
-    fn new(template: Texts, args: &[&dyn Display]) -> Self {
+    pub(crate) fn new(template: Texts, args: &[&dyn Display]) -> Self {
         Self { stage: None, text: format_both(template, args) }
+    }
+
+    /// Appends another sentence.
+    fn and(self, template: Texts, args: &[&dyn Display]) -> Self {
+        let more = format_both(template, args);
+        Self { text: [0, 1].map(|at| format_smolstr!("{} {}", self.text[at], more[at])), ..self }
     }
 
     fn of_write(self, stage: WriteStage, index: u64) -> Self {
@@ -103,11 +112,7 @@ pub(crate) fn explain(before: &Cluster, session: &Session) -> Option<RaftStep> {
         Some(Transition { cluster, name, before, after, voters, quorum: voters / 2 + 1 })
     };
     records().find_map(|record| match &record.payload {
-        Record::Lost(message) if is_peer(message) => {
-            let is_down = cluster.etcd(message.to.host.0 as u8).is_none();
-            let text = if is_down { texts::LOST_TO_STOPPED } else { texts::LOST };
-            Some(RaftStep::new(text, &[&name(message.to.host), &name(message.from.host)]))
-        }
+        Record::Lost(message) if is_peer(message) => Some(lost(cluster, message)),
         Record::Message(message)
             if [port::ETCD_PEER, port::ETCD_CLIENT].contains(&message.to.port) =>
         {
@@ -122,7 +127,7 @@ pub(crate) fn explain(before: &Cluster, session: &Session) -> Option<RaftStep> {
                 {
                     Some(RaftStep::new(texts::ASKS_HASH, &[&member.name, &sender]))
                 }
-                PayloadSummary::Store(verb, _) => member.request(*verb),
+                PayloadSummary::Store(verb, key) => member.request(*verb, key),
                 content => member.message(sender, content, before.next_record()),
             })
         }
@@ -131,12 +136,28 @@ pub(crate) fn explain(before: &Cluster, session: &Session) -> Option<RaftStep> {
             member.election().or_else(|| member.commit()).or_else(|| match timer {
                 etcd::Timer::Tick => member.tick(),
                 etcd::Timer::Persisted => Some(member.persisted()),
-                etcd::Timer::Applied => member.applied(cluster.etcd(*at)?.state().applied),
+                etcd::Timer::Applied => {
+                    let applied = |cluster: &Cluster| Some(cluster.etcd(*at)?.state().applied);
+                    member.applied(applied(before)? + 1..=applied(cluster)?)
+                }
                 etcd::Timer::Removed => None,
             })
         }
         _ => client_outcome(record, session),
     })
+}
+
+/// Explains a message between members that does not arrive.
+fn lost(cluster: &Cluster, message: &Summary) -> RaftStep {
+    let [to, from] = [message.to, message.from].map(|it| cluster.topology().name(it.host));
+    let is_down = cluster.etcd(message.to.host.0 as u8).is_none();
+    let template = if is_down { texts::LOST_TO_STOPPED } else { texts::LOST };
+    let label = label(&message.said);
+    let text = [Lang::En, Lang::Ko].map(|lang| {
+        let kind = lang.spell_out_raft_label(&label).unwrap_or_else(|| label.to_string());
+        format(template[lang as usize], &[to, from, &kind]).into()
+    });
+    RaftStep { stage: None, text }
 }
 
 /// Explains the record that ends a write of etcdctl: its response, or its failure.
@@ -172,9 +193,12 @@ pub(crate) fn is_write(line: &str) -> bool {
 }
 
 pub(crate) fn is_last_line_a_write(cluster: &Cluster) -> bool {
+    last_line(cluster).is_some_and(is_write)
+}
+
+fn last_line(cluster: &Cluster) -> Option<&str> {
     let screen = cluster.terminal().screen();
-    let last = screen.commands_end().checked_sub(1).and_then(|last| screen.command(last));
-    last.is_some_and(|command| is_write(&command.typed))
+    Some(&screen.command(screen.commands_end().checked_sub(1)?)?.typed)
 }
 
 /// Returns the key of the terminal's write whose arrival at a member `record` reports.
@@ -243,10 +267,12 @@ fn timers(cluster: &Cluster) -> RaftStep {
         let (name, timeout) = (name_of(cluster, node.id()), node.randomized_election_timeout());
         format_both(texts::TIMER, &[&name, &node.election_elapsed().min(timeout), &timeout])
     };
-    let timers: Vec<[SmolStr; 2]> = nodes.iter().take(LISTED_MAX).map(timer).collect();
+    let mut timers: Vec<[SmolStr; 2]> = nodes.iter().take(LISTED_MAX).map(timer).collect();
+    let unlisted = nodes.len() - timers.len();
+    timers.extend((unlisted > 0).then(|| format_both(texts::MORE_TIMERS, &[&unlisted])));
     let text = [0, 1].map(|lang| {
         let list: Vec<&str> = timers.iter().map(|it| it[lang].as_str()).collect();
-        orrery_i18n::diagnosis::format(texts::TIMERS[lang], &[&list.join(", ")]).into()
+        format(texts::TIMERS[lang], &[&list.join(", ")]).into()
     });
     RaftStep { stage: None, text }
 }

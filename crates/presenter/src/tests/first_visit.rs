@@ -170,7 +170,13 @@ fn a_route_a_claim_and_a_load_balancer_get_what_they_need() {
     let labels = follow_banners(&mut page, WITH_ROUTE);
     assert_eq!(
         labels,
-        ["Install Gateway API", "Create placeholders", "Create the Gateway", "Install MetalLB"]
+        [
+            "Install Gateway API",
+            "Create placeholders",
+            "Create the Gateway",
+            "Remove the port from parentRefs",
+            "Install MetalLB"
+        ]
     );
     page.run("kubectl get httproute web -o jsonpath='{.status.parents[0].conditions[*].status}{\"\\n\"}'");
     assert_eq!(page.output.last().unwrap(), "True True");
@@ -191,7 +197,7 @@ apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata: {name: web}
 spec:
-  parentRefs: [{name: public, namespace: infra}]
+  parentRefs: [{name: public, namespace: infra, port: 8080}]
   rules: [{backendRefs: [{name: web, port: 80}]}]
 ";
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use orrery_sim::Rng;
-use orrery_view::node::RaftRole;
+use orrery_view::node::{NodeCondition, Power, RaftRole};
 use orrery_view::raft::{MemberAction, RaftAction, RaftMember, RaftView};
 use orrery_widgets::panel::ButtonAction;
 
@@ -31,7 +31,7 @@ fn disks(raft: &RaftView, member: &RaftMember, index: u64) -> Option<u64> {
     )
 }
 
-const CLAIMS: [Claim; 17] = [
+const CLAIMS: [Claim; 18] = [
     ("wins term", |raft, m, n| {
         m[0].role == RaftRole::Leader && n == [m[0].term, raft.quorum() as u64, raft.voters as u64]
     }),
@@ -54,6 +54,7 @@ const CLAIMS: [Claim; 17] = [
             && 2 * n[1] > n[2]
             && disks(raft, m[0], n[0]).is_none_or(|it| it >= n[1])
     }),
+    ("does not wait", |raft, m, n| disks(raft, m[0], n[0]).is_none_or(|it| it > n[1])),
     ("applies index", |_, m, n| m[0].log.applied == n[0] && m[0].log.committed >= n[0]),
     ("You crashed", |_, m, _| !m[0].runs),
     ("cleared all faults", |raft, _, _| {
@@ -174,7 +175,7 @@ fn assert_sentences_hold(page: &mut Page) {
         for node in
             words(&all).filter(|it| it.starts_with("node-")).map(|it| &page.picture.workers[it])
         {
-            let is_off = node.power == orrery_view::node::Power::Off;
+            let is_off = node.power == Power::Off;
             let states = [
                 ("powered off", is_off),
                 ("is silent", is_off),
@@ -199,10 +200,14 @@ fn assert_sentences_hold(page: &mut Page) {
     page.send(Intent::Select(Some(id.into())));
     for cause in &page.inspector.as_ref().unwrap().causes {
         let text = plain(&Lang::En.step(&cause.content));
-        assert!(
-            ["web.yaml", "deploy/web", "Deployment web"].iter().any(|it| text.contains(it)),
-            "{text}"
-        );
+        let lost = page.picture.pods.values().filter(|it| !it.is_system()).filter_map(|pod| {
+            let node = &page.picture.workers[pod.node.as_ref()?];
+            let is_lost = node.power == Power::Off || node.condition != NodeCondition::Ready;
+            is_lost.then_some([pod.name.as_str(), node.name.as_str()])
+        });
+        let mut topics =
+            ["web.yaml", "deploy/web", "Deployment web", "are not shown"].into_iter().chain(lost.flatten());
+        assert!(topics.any(|it| text.contains(it)), "{text}");
     }
     assert!(page.picture.pods.values().all(|it| it.short_status().starts_with(it.status.as_str())));
 }

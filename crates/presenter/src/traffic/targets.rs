@@ -57,11 +57,9 @@ pub(super) fn all(cluster: &Cluster) -> Vec<Target> {
 }
 
 fn is_users(object: &Object) -> bool {
-    const ADD_ONS: [&str; 2] = ["ingress-nginx", "local-path-storage"];
     let namespace = object.namespace();
     !is_system_namespace(namespace)
         && !namespace.ends_with("-system")
-        && !ADD_ONS.contains(&namespace)
         && (namespace, object.name()) != ("default", "kubernetes")
 }
 

@@ -9,11 +9,11 @@ use orrery_etcd::{self as etcd, KeyChange};
 use orrery_scheduler as scheduler;
 use orrery_scheduler::explain::{Decided, Decision};
 use orrery_sim::RecordId;
-use orrery_view::story::Actor;
+use orrery_view::story::{Actor, StateChange};
 use orrery_view::subject::ObjectId;
 
-use super::InspectContext;
 use super::causes::Entry;
+use super::{InspectContext, updates};
 use crate::events;
 use crate::names::{id_from_store_key, object_id, store_key};
 
@@ -51,7 +51,13 @@ impl Earlier<'_> {
                 let report = self.write_by(object, &|writer| matches!(writer, Actor::Kubelet(_)));
                 let own = self.host_fault(&object.name).filter(|it| Some(*it) > report);
                 let fault = own.or_else(|| self.last(&stalls_heartbeats));
-                report.max(fault).max(is_same.then_some(after))
+                // The taints of a lost node follow from its condition, and not from each other.
+                let is_taint = matches!(self.change(write), Some(StateChange::Tainted(_)));
+                let verdict = is_taint
+                    .then(|| self.change_of(object, &|it| *it == StateChange::NotReady))
+                    .flatten()
+                    .filter(|it| Some(*it) >= report);
+                verdict.or_else(|| report.max(fault).max(is_same.then_some(after)))
             }
             ("Node", Actor::Kubelet(_)) => {
                 let since = self.write_by(object, &|_| true);
@@ -61,7 +67,16 @@ impl Earlier<'_> {
             }
             ("Pod", Actor::Controller(name)) if NODE_WATCHERS.contains(&name.as_str()) => {
                 let is_decisive = |writer: &Actor| !matches!(writer, Actor::Kubelet(_));
-                self.node_of(object).and_then(|node| self.write_by(&node, &is_decisive))
+                let leads_here = |change: &StateChange| match change {
+                    StateChange::Tainted(it) => {
+                        name == "taint-eviction" && it.ends_with("NoExecute")
+                    }
+                    change => name == "node-lifecycle" && *change == StateChange::NotReady,
+                };
+                self.node_of(object).and_then(|node| {
+                    self.change_of(&node, &leads_here)
+                        .or_else(|| self.write_by(&node, &is_decisive))
+                })
             }
             ("Pod", Actor::Kubelet(_)) if !is_same => self.write_by(object, &|_| true),
             // Each run of a CronJob is due to its schedule, not to the run before it.
@@ -126,6 +141,23 @@ impl Earlier<'_> {
     fn write_by(self, object: &ObjectId, is_wanted: &dyn Fn(&Actor) -> bool) -> Option<RecordId> {
         let key = store_key(object)?;
         self.last(&|record| written_key(record) == Some(&key) && is_wanted(&self.writer(record)))
+    }
+
+    /// Returns the last write of an object that made a change which `is_wanted` accepts.
+    fn change_of(
+        self,
+        object: &ObjectId,
+        is_wanted: &dyn Fn(&StateChange) -> bool,
+    ) -> Option<RecordId> {
+        let key = store_key(object)?;
+        self.last(&|record| {
+            written_key(record) == Some(&key)
+                && self.change(record).is_some_and(|it| is_wanted(&it))
+        })
+    }
+
+    fn change(self, write: &Entry) -> Option<StateChange> {
+        updates::state_change(&write.payload, self.ctx.session.cluster())
     }
 
     /// Returns the last write of the workload that an object is named after.

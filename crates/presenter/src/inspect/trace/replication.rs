@@ -4,9 +4,11 @@ use smol_str::SmolStr;
 
 use super::steps::TraceSteps;
 use crate::names::instant;
+use crate::raft;
 use crate::raft_log::written_key;
-use crate::{raft, raft_steps};
+use crate::raft_steps::{self, RaftStep};
 use orrery_cluster::{Cluster, Session};
+use orrery_i18n::raft_steps as texts;
 use orrery_view::story::WriteStage;
 use orrery_view::walkthrough::Step;
 
@@ -19,6 +21,8 @@ pub(super) struct Replication {
     key: SmolStr,
     /// The positions of the events that are yet to be replayed.
     unread: std::ops::Range<u64>,
+    /// Whether etcdctl exits before `EVENTS_MAX` events have passed.
+    has_end: bool,
     /// The log index, once a leader has assigned one.
     index: Option<u64>,
     reached: Vec<WriteStage>,
@@ -30,6 +34,7 @@ impl Replication {
         Self {
             key: key.into(),
             unread: position..position + EVENTS_MAX,
+            has_end: false,
             index: None,
             reached: Vec::new(),
         }
@@ -37,6 +42,7 @@ impl Replication {
 
     /// Stops following after the event at `position`, in which etcdctl exits.
     pub(super) fn end_at(&mut self, position: u64) {
+        self.has_end = position < self.unread.end;
         self.unread.end = self.unread.end.min(position + 1);
     }
 
@@ -53,8 +59,12 @@ impl Replication {
             let before = replay.cluster().clone();
             replay.seek_position(position + 1);
             self.index = self.index.or_else(|| self.assigned_index(&before, replay.cluster()));
-            let Some(step) = raft_steps::explain(&before, &replay) else { continue };
             let is_last = position + 1 == self.unread.end;
+            let step = match is_last && !self.has_end {
+                true => Some(RaftStep::new(texts::TRACE_ENDS, &[&EVENTS_MAX])),
+                false => raft_steps::explain(&before, &replay),
+            };
+            let Some(step) = step else { continue };
             if step.stage.is_some_and(|(stage, index)| self.reaches(stage, index))
                 || is_last
                 || steps.all.len() == 1

@@ -132,7 +132,7 @@ fn full(ctx: Context<'_>, object: &Object, found: Diagnosis) -> Vec<Block> {
     let note = busy_note(ctx, &buttons);
     if let Some(origin) = origin.filter(|origin| *origin != ObjectRef::of(object)) {
         let origin = id_of(&origin);
-        buttons.push(select(ctx.format(texts::OPEN, &[&origin.kind]), origin));
+        buttons.push(select(ctx.format(texts::OPEN, &[ctx.lang.kind_name(&origin.kind)]), origin));
     }
     let head = Headline {
         state: Some(icon(state)),
@@ -152,7 +152,7 @@ fn full(ctx: Context<'_>, object: &Object, found: Diagnosis) -> Vec<Block> {
 /// Returns the short form of a diagnosis: the cause, and a button that opens the Why tab of
 /// `subject`. Without a subject, the fix is shown in its place.
 fn brief(ctx: Context<'_>, subject: Option<ObjectId>, found: Diagnosis) -> Vec<Block> {
-    let Diagnosis { state, cause, effect, fix, remedies, mut placeholders, .. } = found;
+    let Diagnosis { state, cause, effect, fix, remedies, placeholders, .. } = found;
     let mut buttons: Vec<_> = remedies.into_iter().map(button).collect();
     let note = busy_note(ctx, &buttons);
     let mut text = match &subject {
@@ -160,10 +160,10 @@ fn brief(ctx: Context<'_>, subject: Option<ObjectId>, found: Diagnosis) -> Vec<B
         Some(id) => format!("`{}` · {effect}", id.slash()),
         None => fix,
     };
-    placeholders.retain(|it| it.split_once(' ').is_none_or(|(_, name)| !cause.contains(name)));
-    if !placeholders.is_empty() {
-        text =
-            format!("{text} {} {}", ctx.format(texts::ALSO_MISSING, &[]), placeholders.join(", "));
+    let is_named = |it: &String| it.split_once(' ').is_some_and(|(_, name)| cause.contains(name));
+    if placeholders.len() > 1 || !placeholders.iter().all(is_named) {
+        let missing = ctx.format(texts::MISSING_OBJECTS, &[]);
+        text = format!("{text} {missing} {}", placeholders.join(", "));
     }
     buttons.extend(subject.map(|id| select(ctx.format(texts::SHOW_WHY, &[]), id)));
     let head =

@@ -1,0 +1,158 @@
+//! Single sentences of the page, each in a state where a simpler rule would make it false.
+
+use orrery_view::node::ComponentState;
+use orrery_view::raft::{MemberAction, RaftAction};
+
+use super::*;
+
+fn web_on_a_stopped_node() -> Page {
+    let mut page = Page::new();
+    page.run("kubectl create deployment web --image=nginx --replicas=3");
+    page.play(20);
+    page.send(Intent::Select(Some(web())));
+    page.send(Intent::Fault(Fault::StopHost("node-2".into())));
+    page
+}
+
+fn web() -> Subject {
+    ObjectId::new("Deployment", "default", "web").into()
+}
+
+fn causes(page: &Page) -> Vec<String> {
+    let causes = page.inspector.as_ref().unwrap().causes.iter();
+    causes.map(|it| plain(&Lang::En.step(&it.content))).collect()
+}
+
+fn skip(page: &mut Page, seconds: u64) {
+    page.send(Intent::SkipAhead(Duration::from_secs(seconds)));
+    page.work();
+}
+
+#[test]
+fn a_workload_follows_its_node_from_the_stop_to_the_eviction() {
+    let mut page = web_on_a_stopped_node();
+    assert_eq!(causes(&page).last().unwrap(), "You stopped node-2");
+    skip(&mut page, 70);
+    let chain = causes(&page);
+    assert!(chain.iter().any(|it| it.ends_with("marked Node node-2 NotReady")), "{chain:#?}");
+    assert!(page.headline(&Topic::Diagnosis(web())).unwrap().title.contains("powered off"));
+    skip(&mut page, 300);
+    let chain = causes(&page);
+    let [.., not_ready, taint, eviction] = &chain[..] else { panic!("{chain:#?}") };
+    assert!(not_ready.ends_with("NotReady") && taint.ends_with(":NoExecute"), "{chain:#?}");
+    assert!(eviction.contains("evicted Pod web-"), "{chain:#?}");
+    assert!(chain.iter().all(|it| !it.contains("updated")), "{chain:#?}");
+    // The pod has been replaced, so its node is no longer the Deployment's fault.
+    assert_eq!(page.headline(&Topic::Diagnosis(web())), None);
+}
+
+#[test]
+fn kube_proxy_lacks_a_pod_only_if_there_is_none() {
+    let proxy = |page: &Page| {
+        page.picture.workers["node-2"].components.as_ref().unwrap().state(Part::Proxy)
+    };
+    let mut page = web_on_a_stopped_node();
+    skip(&mut page, 70);
+    page.send(Intent::Fault(Fault::HealAll));
+    while proxy(&page) != ComponentState::Running {
+        assert_ne!(proxy(&page), ComponentState::NoPod);
+        page.send(Intent::SkipAhead(Duration::from_millis(50)));
+        page.work();
+    }
+    page.run("kubectl delete daemonset kube-proxy -n kube-system");
+    page.play(40);
+    assert_eq!(proxy(&page), ComponentState::NoPod);
+}
+
+#[test]
+fn a_history_says_what_it_leaves_out() {
+    let mut page = Page::new();
+    page.run("kubectl create deployment web --image=nginx");
+    (2..9).for_each(|n| page.run(&format!("kubectl scale deploy/web --replicas={n}")));
+    page.send(Intent::Select(Some(web())));
+    let chain = causes(&page);
+    assert_eq!(chain[2], "Changes before the last 5 are not shown");
+    assert_eq!(chain.last().unwrap(), "kubectl scaled Deployment web from 7 to 8");
+}
+
+#[test]
+fn the_sixth_silent_node_has_a_countdown_too() {
+    let mut page = Page::new();
+    page.send(Intent::Open("cluster kubeadm\nnodes 14".into()));
+    page.work();
+    (1..6).for_each(|n| page.send(Intent::Fault(Fault::StopHost(format!("node-{n}").into()))));
+    skip(&mut page, 70);
+    page.send(Intent::Fault(Fault::StopHost("node-9".into())));
+    assert!(page.headline(&Topic::Outlook).unwrap().text.starts_with("`node-9` is silent"));
+}
+
+#[test]
+fn only_the_users_write_has_stages() {
+    let mut page = Page::new();
+    page.send(Intent::Bench(true));
+    page.send(Intent::Raft(RaftAction::Write));
+    page.play(1);
+    page.send(Intent::Fold(true));
+    let captions: Vec<String> = (0..60).map(|_| page.next_step()).collect();
+    assert!(captions.iter().any(|it| it.contains("so it is committed")), "{captions:#?}");
+    assert!(captions.iter().all(|it| !it.starts_with("Commit:")), "{captions:#?}");
+}
+
+#[test]
+fn a_lost_message_is_named_and_unlisted_timers_are_counted() {
+    let mut page = Page::of(Config::etcd(1, 7, 2));
+    page.send(Intent::Bench(true));
+    let leader = page.raft.leader().unwrap().name.clone();
+    page.send(Intent::Raft(RaftAction::Member(leader, MemberAction::Crash)));
+    assert!(page.next_step().ends_with("and 2 more."), "{}", page.caption());
+
+    let mut page = Page::of(Config::etcd(1, 3, 6));
+    page.send(Intent::Bench(true));
+    page.next_step();
+    page.send(Intent::Raft(RaftAction::Member("m1".into(), MemberAction::Crash)));
+    let captions: Vec<String> = (0..6).map(|_| page.next_step()).collect();
+    assert!(captions.iter().any(|it| it.ends_with("is lost: heartbeat.")), "{captions:#?}");
+}
+
+#[test]
+fn a_pod_that_does_not_fit_is_offered_the_cordoned_node() {
+    let mut page = Page::new();
+    page.run("kubectl cordon node-1 && kubectl create deployment web --image=nginx --replicas=0");
+    page.run("kubectl set resources deploy/web --requests=cpu=1500m");
+    page.run("kubectl scale deploy/web --replicas=3");
+    page.play(20);
+    let blocks = page.host.panel(&Topic::Diagnosis(web()), Lang::En).blocks;
+    let Block::Headline(fix) = &blocks[2] else { panic!("{blocks:#?}") };
+    assert!(fix.text.ends_with("Node `node-1` is cordoned, so it accepts no pod."), "{fix:?}");
+    assert_eq!(fix.buttons[0].0, "Uncordon node-1");
+    page.run(fix.buttons[0].1.command().unwrap());
+    page.play(20);
+    assert_eq!(page.ready("web"), 3);
+}
+
+#[test]
+fn a_write_that_outlives_its_leader_is_named_when_it_commits() {
+    let mut page = Page::of(Config::etcd(1, 3, 6));
+    page.send(Intent::Bench(true));
+    page.send(Intent::Raft(RaftAction::Write));
+    page.work();
+    while !page.next_step().starts_with("Majority") {}
+    page.send(Intent::Raft(RaftAction::Member("m3".into(), MemberAction::Crash)));
+    let commit = (0..90).map(|_| page.next_step()).find(|it| it.starts_with("Commit")).unwrap();
+    assert!(commit.contains("This step also covers x=1, at index"), "{commit}");
+}
+
+#[test]
+fn a_link_opens_with_the_same_colors() {
+    let colors = |page: &Page| {
+        let workloads = page.picture.objects.values().filter(|it| it.slot.is_some());
+        workloads.map(|it| (it.id.name.clone(), it.slot)).collect::<Vec<_>>()
+    };
+    let (mut page, mut other) = (Page::new(), Page::new());
+    page.run("kubectl create deployment web --image=nginx");
+    page.run("kubectl create deployment api --image=nginx");
+    other.send(Intent::Open(page.host.report()));
+    other.work();
+    assert_eq!(colors(&page).len(), 2);
+    assert_eq!(colors(&other), colors(&page));
+}
