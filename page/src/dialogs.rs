@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use crate::derived::distinct;
 use crate::dom;
 use crate::download::DownloadDialog;
 use crate::export_import::ExportImportDialog;
@@ -22,6 +23,8 @@ const LARGE: &str = "large";
 #[component]
 pub fn Dialogs() -> impl IntoView {
     let page = page();
+    // A link that was taken earlier would open the cluster that is being replaced.
+    let can_share = distinct(move || page.workspace.get().is_some_and(|it| !it.is_in_transition()));
     move || {
         if let Some(request) = page.store.download.get() {
             return Some(view! { <DownloadDialog request=request/> }.into_any());
@@ -44,6 +47,7 @@ pub fn Dialogs() -> impl IntoView {
             Dialog::Share => page
                 .workspace
                 .get()
+                .filter(|_| can_share.get())
                 .map(|workspace| view! { <ShareDialog workspace=workspace/> })?
                 .into_any(),
         })

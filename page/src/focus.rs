@@ -48,7 +48,7 @@ impl Page {
     /// user acts.
     pub fn switch_to_dock(self) {
         let has_acted = self.change_count.get_untracked() > 0;
-        let has_dock = self.store.player.with_untracked(Option::is_some);
+        let has_dock = self.store.has_player();
         if self.embed || has_dock || self.layout.is_restored && !has_acted {
             return;
         }

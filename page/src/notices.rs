@@ -21,7 +21,20 @@ impl Page {
             (Lang::compare_branches, Arc::new(move || self.send(Intent::Compare(Some(left)))));
         let can_compare = matches!(notice, Notice::Branched(_))
             && self.centre.get_untracked() == Centre::Placement;
-        self.toast(notice, can_compare.then_some(compare), Duration::from_secs(seconds));
+        let play: ToastAction = (Lang::play, Arc::new(move || self.send(Intent::Play)));
+        let action = match notice {
+            Notice::AppliedWhilePaused => Some(play),
+            _ => can_compare.then_some(compare),
+        };
+        self.toast(notice, action, Duration::from_secs(seconds));
+    }
+
+    /// Says that a remedy cannot take effect while time is paused, if it is.
+    pub fn offer_play(self) {
+        let is_stepped = self.centre.get_untracked() == Centre::Raft;
+        if !self.store.playing.get_untracked() && !is_stepped {
+            self.notify(Notice::AppliedWhilePaused);
+        }
     }
 
     /// Shows a longer-lived toast, with an optional action button.

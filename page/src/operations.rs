@@ -6,7 +6,7 @@ use smol_str::SmolStr;
 use crate::derived::memo;
 use crate::page::{Page, page};
 use crate::text::{Message, label, t};
-use crate::widgets::{Button, ButtonKind, Modal, Number};
+use crate::widgets::{Button, ButtonKind, Modal, Number, number};
 use orrery_i18n::Lang;
 use orrery_view::subject::ObjectId;
 use orrery_widgets::actions::{MenuAction, MenuItem, scale_command};
@@ -121,6 +121,9 @@ fn confirmation(page: Page, command: Signal<String>, verb: Message) -> impl Into
 }
 
 fn run(page: Page, command: Signal<String>) {
+    if !number::report_validity() {
+        return;
+    }
     // Closing disposes the dialog's signals, so the command is read first.
     let line = command.get_untracked();
     page.dialog.set(None);

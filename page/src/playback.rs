@@ -90,8 +90,7 @@ impl Page {
 
     /// Returns whether the Raft view sets the pace. A pause there does not hold in other views.
     fn steps_raft(self) -> bool {
-        self.centre.get_untracked() == Centre::Raft
-            && self.store.player.with_untracked(Option::is_none)
+        self.centre.get_untracked() == Centre::Raft && !self.store.has_player()
     }
 
     fn set_paused(self, is_paused: bool) {

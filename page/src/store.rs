@@ -208,6 +208,11 @@ impl ViewStore {
         self.lesson.with(Option::is_some)
     }
 
+    /// Returns whether the engine plays a lesson with predictions or tasks. It tracks nothing.
+    pub fn has_player(&self) -> bool {
+        self.player.with_untracked(Option::is_some)
+    }
+
     /// Returns whether the trace of a command or a request is open.
     pub fn has_trace(&self) -> bool {
         self.inspector.with(|view| {

@@ -286,6 +286,7 @@ fn hint(page: Page) -> &'static str {
     let lang = page.lang.get();
     match (page.store.busy.get(), page.store.in_container.get().as_deref()) {
         _ if page.store.is_continued.get() => "",
+        (true, _) if !page.store.playing.get() => lang.terminal_paused(),
         (true, _) => lang.terminal_busy(),
         (false, Some("# ")) => lang.terminal_in_container(),
         (false, Some(_)) => lang.terminal_reads(),

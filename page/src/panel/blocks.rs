@@ -154,6 +154,10 @@ fn press(page: Page, press: ButtonAction) {
                 workspace.new_cluster(spec);
             }
         }
+        ButtonAction::Send(intent @ (Intent::Run(_) | Intent::Fault(_))) => {
+            page.act(MenuAction::Send(intent));
+            page.offer_play();
+        }
         ButtonAction::Send(intent) => page.act(MenuAction::Send(intent)),
         ButtonAction::ReplaceImage { line, old, new } => {
             for (name, text) in page.files.all() {
@@ -162,7 +166,7 @@ fn press(page: Page, press: ButtonAction) {
                     page.files.put(name, changed);
                 }
             }
-            page.act(MenuAction::Send(Intent::Run(line)));
+            self::press(page, ButtonAction::Send(Intent::Run(line)));
         }
         ButtonAction::Open(file, line) => {
             page.files.put(file.name, file.text);

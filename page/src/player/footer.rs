@@ -9,6 +9,7 @@ use crate::walkthrough::PlayButton;
 use orrery_view::editor::ExampleView;
 use orrery_view::library::{CHALLENGES, SCRIPT};
 use orrery_view::player::{Phase, PlayerAction};
+use orrery_widgets::intent::Intent;
 
 /// Renders a button. The primary one has the `id` that the focus follows.
 pub fn button(text: &'static str, is_primary: bool, on_click: impl Fn() + 'static) -> AnyView {
@@ -32,7 +33,7 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
         ];
     }
     let mut buttons = Vec::from_iter((total > 1 && !in_exam).then(|| back(page, state, current)));
-    if page.store.player.with_untracked(Option::is_none) && current + 1 < total {
+    if !page.store.has_player() && current + 1 < total {
         buttons.push(PlayButton().into_any());
     }
     match step.phase {
@@ -77,7 +78,10 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
             buttons.push(action(lang.step_next(), true, PlayerAction::Next));
         }
         Phase::Done => {
-            buttons.push(button(lang.player_keep(), false, move || act(page, PlayerAction::Leave)));
+            buttons.push(button(lang.player_keep(), false, move || {
+                act(page, PlayerAction::Leave);
+                page.send(Intent::Play);
+            }));
             buttons.extend(next_lesson(page));
         }
     }

@@ -45,11 +45,7 @@ fn act(page: Page, action: PlayerAction) {
         // The lesson's cluster is the user's own from here on.
         workspace.before_lesson.set_value(None);
     }
-    let narrated = page
-        .store
-        .lesson
-        .get_untracked()
-        .filter(|_| page.store.player.with_untracked(Option::is_none));
+    let narrated = page.store.lesson.get_untracked().filter(|_| !page.store.has_player());
     let Some(lesson) = narrated else { return page.send(Intent::Player(action)) };
     page.send(Intent::Select(Some(Subject::Script)));
     page.send(match action {
@@ -159,7 +155,7 @@ fn follow_step(page: Page, state: PlayerState, title: Memo<[String; 2]>) {
         let is_typing =
             before.is_some_and(|before| before.1 == Phase::Working) && step.phase == Phase::Done;
         // A narrated lesson also moves by itself and by the map's keys, so it is read out.
-        let keeps_focus = is_typing || page.store.player.with_untracked(Option::is_none);
+        let keeps_focus = is_typing || !page.store.has_player();
         if let Some(target) = target {
             request_animation_frame(move || reveal(target, !keeps_focus));
         }
@@ -178,7 +174,7 @@ fn show_panels(page: Page, step: &PlayerStep) {
     page.layout.dock_tab.set(tab);
     // A phone shows one panel: the cluster while the learner watches, else the place to work.
     // An embed's author has chosen the panes of a narrated lesson.
-    if !page.embed || page.store.player.with_untracked(Option::is_some) {
+    if !page.embed || page.store.has_player() {
         page.panel.set(if step.phase == Phase::Working { tab } else { LayoutPanel::Stage });
     }
 }

@@ -21,7 +21,7 @@ pub fn prose(page: Page, text: &str) -> AnyView {
 pub fn line(page: Page, text: &str) -> AnyView {
     let span = |span: Span<'_>| match span {
         // A narrated lesson has already run its commands.
-        Span::Command(command) if page.store.player.with_untracked(Option::is_some) => {
+        Span::Command(command) if page.store.has_player() => {
             let (text, command) = (command.to_owned(), command.to_owned());
             let run = move |event: web_sys::MouseEvent| {
                 // Within a choice's label, the click must not also choose.

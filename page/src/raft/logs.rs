@@ -73,7 +73,13 @@ fn Table(
                             each=move || columns.get()
                             key=|index| *index
                             children=|index| view! {
-                                <th scope="col" class="logs__index">{index}</th>
+                                <th
+                                    scope="col"
+                                    class="logs__index"
+                                    class:logs__index--minor={index > 999 && index % 2 == 1}
+                                >
+                                    {index}
+                                </th>
                             }
                         />
                         <th

@@ -108,6 +108,7 @@ pub fn LastWrite() -> impl IntoView {
                 {WriteStage::ALL.map(stage).collect_view()}
             </ol>
             <p class="raft__command">
+                <span class="raft__hint">{t(Lang::raft_last_command)}</span>
                 <code>{typed.text.to_string()}</code>
                 <samp>{result}</samp>
                 {typed.link.map(|subject| view! { <TraceButton subject=subject/> })}

@@ -41,6 +41,8 @@ struct ShareOptions {
     panes: RwSignal<Vec<Pane>>,
     /// The session at the current time and at the start, captured when the dialog opened.
     saved: StoredValue<[SavedSession; 2]>,
+    /// The link's fragment for the current time, without an object that is selected.
+    unselected: StoredValue<String>,
     sketch: StoredValue<String>,
     lesson: StoredValue<Option<(String, usize)>>,
 }
@@ -54,16 +56,21 @@ impl ShareOptions {
             Centre::Raft => Pane::Raft,
             Centre::Network => Pane::Network,
         };
+        let selected = page.selected.get_untracked();
+        let walkthrough = selected.clone().filter(|_| untrack(|| page.store.has_walkthrough()));
         Self {
-            from_start: RwSignal::new(0),
+            // Whoever gets a lesson wants to take it from its first step.
+            from_start: RwSignal::new(usize::from(untrack(|| page.store.has_lesson()))),
+            unselected: StoredValue::new(workspace.document_at(OpenAt::Current, walkthrough).hash),
             lang: RwSignal::new(0),
             theme: RwSignal::new(0),
             panes: RwSignal::new(vec![view, Pane::Time]),
             saved: StoredValue::new(
-                [OpenAt::Current, OpenAt::Start].map(|start_at| workspace.document_at(start_at)),
+                [OpenAt::Current, OpenAt::Start]
+                    .map(|start_at| workspace.document_at(start_at, selected.clone())),
             ),
             lesson: StoredValue::new(page.store.lesson.get_untracked().map(|it| {
-                let title = &it.title[usize::from(page.lang.get_untracked() == Lang::Ko)];
+                let title = page.lang.get_untracked().pick(&it.title);
                 (js_sys::encode_uri_component(title).into(), it.total)
             })),
             sketch: StoredValue::new(match page.store.is_large.get_untracked() {
@@ -89,6 +96,14 @@ impl ShareOptions {
         }
     }
 
+    /// Returns the fragment of an embed. Details open over its picture only if they are a pane.
+    fn embedded(self) -> String {
+        match self.from_start.get() == 0 && !self.panes.with(|it| it.contains(&Pane::Inspector)) {
+            true => self.unselected.get_value(),
+            false => self.with_saved(|saved| saved.hash.clone()),
+        }
+    }
+
     fn link(self) -> String {
         self.with_saved(|saved| self.appearance().link(&base_url(), &saved.hash))
     }
@@ -97,7 +112,8 @@ impl ShareOptions {
 #[component]
 pub fn ShareDialog(workspace: Workspace) -> impl IntoView {
     let page = page();
-    let title = t(Lang::share_title);
+    let is_lesson = untrack(|| page.store.has_lesson());
+    let title = t(if is_lesson { Lang::share_lesson_title } else { Lang::share_title });
     let options = ShareOptions::new(workspace);
     let link = Memo::new(move |_| options.link());
     let large = RwSignal::new(false);
@@ -333,15 +349,17 @@ fn Embed(options: ShareOptions) -> impl IntoView {
             .unwrap_or(EmbedTarget::Html);
         let appearance = options.appearance();
         let lang = appearance.lang.unwrap_or(page.lang.get());
-        options.with_saved(|saved| host.snippet(&base_url(), &appearance, &saved.hash, lang))
+        host.snippet(&base_url(), &appearance, &options.embedded(), lang)
     });
-    let copied = RwSignal::new(false);
+    let (copied, copy_failed) = (RwSignal::new(false), RwSignal::new(false));
     let on_copy = move |_| {
         let text = snippet.get_untracked();
         leptos::task::spawn_local(async move {
             if dom::copy(&text).await {
                 copied.set(true);
                 set_timeout(move || copied.set(false), COPIED_TIMEOUT);
+            } else {
+                copy_failed.set(true);
             }
         });
     };
@@ -389,6 +407,9 @@ fn Embed(options: ShareOptions) -> impl IntoView {
             >
                 {move || snippet.get()}
             </pre>
+            <Show when=move || copy_failed.get()>
+                <p class="share__note" role="status">{t(Lang::copy_denied)}</p>
+            </Show>
         </section>
     }
 }

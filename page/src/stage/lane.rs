@@ -8,7 +8,7 @@ use crate::page::{Page, page};
 use crate::text::t;
 use orrery_i18n::Lang;
 use orrery_view::object::ObjectView;
-use orrery_view::pod::PodId;
+use orrery_view::pod::{PodId, cause_first};
 use orrery_view::stage::layout::LANE_TILE;
 use orrery_view::stage::tiles::TileSize;
 
@@ -89,6 +89,6 @@ pub fn reasons(page: Page, workloads: &[ObjectView], ids: &[PodId]) -> Vec<Strin
     }
     let refused = workloads.iter().map(|workload| uncreated::reason(workload, page.lang.get()));
     let pods = ids.iter().filter_map(|id| page.store.pods.cell(id));
-    let messages = pods.map(|pod| pod.with(|pod| pod.message.clone()));
+    let messages = pods.map(|pod| pod.with(|pod| cause_first(&pod.message).into()));
     refused.take(3).chain(orrery_view::pod::reasons(messages)).collect()
 }

@@ -71,7 +71,7 @@ pub fn Pod(
                 on:focus=move |_| page.map_focus.set(Some(focus.clone()))
                 on:click=move |_| page.select(subject.clone())
             >
-                <PodFace cell=cell name=Signal::derive(shown)/>
+                <PodFace cell=cell name=Signal::derive(shown) letters=letters/>
                 <span class="unseen">", "{label}</span>
             </button>
             {more}
@@ -124,15 +124,18 @@ pub fn PodFace(
     cell: ArcRwSignal<PodView>,
     /// The shortened name.
     name: Signal<String>,
+    /// The number of characters of a name that fit. A longer status is set smaller.
+    letters: Memo<usize>,
 ) -> impl IntoView {
-    let status_cell = cell.clone();
+    let (status_cell, measured) = (cell.clone(), cell.clone());
+    let is_long = move || measured.with(|pod| pod.short_status().len()) > letters.get();
     let state = Signal::derive(move || cell.with(|pod| pod.look));
     let status = move || status_cell.with(|pod| pod.short_status().to_string());
     view! {
         <span class="pod__name">{name}</span>
         <span class="pod__state">
             <StateIcon state=state/>
-            <span class="pod__word">{status}</span>
+            <span class="pod__word" class:pod__word--long=is_long>{status}</span>
         </span>
     }
 }

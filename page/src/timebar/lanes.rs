@@ -82,9 +82,12 @@ pub fn Lanes() -> impl IntoView {
     let is_sandbox = move || page.centre.get() == Centre::Raft;
     let has_requests =
         memo(move || !is_sandbox() && lanes.with(|it| !it.requests.counts.is_empty()));
+    let is_traffic = move || {
+        has_requests.get() && (page.store.traffic.is_on.get() || page.selected_failure().is_some())
+    };
     let name = |text: Message| view! { <span class="lanes__name">{t(text)}</span> };
     view! {
-        <div class="lanes" class:lanes--requests=has_requests>
+        <div class="lanes" class:lanes--requests=has_requests class:lanes--traffic=is_traffic>
             <div class="lanes__names" aria-hidden="true">
                 {move || lane_names(by_steps.get(), is_sandbox(), has_requests.get()).map(name)}
             </div>
@@ -168,6 +171,13 @@ fn Terms() -> impl IntoView {
     let page = page();
     let LaneContext { lanes, scale, .. } = lane_context();
     let bands = memo(move || lanes.with(|l| scale.get().bands(&l.terms, l.end)));
+    // The band of a new term may be too narrow for its label, and an old one must not pass for it.
+    let current = distinct(move || {
+        let now = page.store.clock.with(|clock| clock.time);
+        lanes.with(|l| {
+            l.terms.iter().rfind(|it| it.from <= now).map(|it| (it.term, it.leader.is_some()))
+        })
+    });
     let band = move |band: BandShape| {
         let style = format!("left:{:.1}px;width:{:.1}px", band.x, band.width);
         let class = match &band.leader {
@@ -176,7 +186,11 @@ fn Terms() -> impl IntoView {
         };
         let text = move || {
             let lang = page.lang.get();
+            let is_past = current
+                .get()
+                .is_some_and(|(term, leads)| band.term < term || band.term == term && !leads);
             let text = match &band.leader {
+                Some(leader) if is_past => lang.past_term_of(band.term, leader),
                 Some(leader) => lang.term_of(band.term, leader),
                 None => lang.electing().to_string(),
             };

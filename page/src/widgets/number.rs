@@ -1,11 +1,21 @@
 //! A number input with decrement and increment buttons.
 
+use leptos::html;
 use leptos::prelude::*;
+use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, KeyboardEvent};
 
 use super::IconButton;
+use crate::page::page;
+use orrery_view::format::parse_grouped;
 
-/// A number that can be typed or stepped by one.
+/// Returns whether the open dialog's number is valid. If not, the browser says why at the field.
+pub fn report_validity() -> bool {
+    let invalid = document().query_selector(".dialog__number:invalid").ok().flatten();
+    invalid.is_none_or(|field| field.unchecked_into::<HtmlInputElement>().report_validity())
+}
+
+/// A number that can be typed or stepped by one. Other text stays in the field, marked as invalid.
 #[component]
 pub fn Number(
     /// The input's unique `id`.
@@ -17,10 +27,19 @@ pub fn Number(
     #[prop(optional)] autofocus: bool,
     #[prop(into)] on_enter: Callback<()>,
 ) -> impl IntoView {
+    let lang = page().lang;
+    let field: NodeRef<html::Input> = NodeRef::new();
+    let read = move |field: HtmlInputElement| {
+        let number = parse_grouped(&field.value()).filter(|it| (min..=max).contains(it));
+        let error = number.is_none().then(|| lang.get_untracked().whole_number(min, max));
+        field.set_custom_validity(&error.unwrap_or_default());
+        number.into_iter().for_each(|number| value.set(number));
+    };
     let change = move |by: i32| {
-        // Removing the input fires a final `change` event, when the signal may already be disposed.
-        if let Some(now) = value.try_get_untracked() {
-            value.set(now.saturating_add_signed(by).clamp(min, max));
+        if let Some(field) = field.get_untracked() {
+            let number = value.get_untracked().saturating_add_signed(by).clamp(min, max);
+            field.set_value(&number.to_string());
+            read(field);
         }
     };
     let on_key = move |event: KeyboardEvent| {
@@ -52,17 +71,10 @@ pub fn Number(
                 class="dialog__number"
                 inputmode="numeric"
                 autofocus=autofocus
-                // The property is set after the focus, which would find no text to select.
+                node_ref=field
                 value=value.get_untracked()
-                prop:value=move || value.get().to_string()
-                on:input=move |event| {
-                    // A partly typed number may be below the minimum, and a pasted one grouped.
-                    let text = event_target_value(&event);
-                    let digits = text.chars().filter_map(|it| it.to_digit(10));
-                    value.set(digits.fold(0, |sum, digit| (sum * 10 + digit).min(max)));
-                }
+                on:input=move |event| read(event_target(&event))
                 on:focus=select
-                on:change=move |_| change(0)
                 on:keydown=on_key
             />
             {step("plus", "+1", 1)}

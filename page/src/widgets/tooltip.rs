@@ -46,6 +46,8 @@ pub fn TooltipHost() -> impl IntoView {
         generation.update_value(|generation| *generation += 1);
         tip.set(None);
     };
+    // A dialog that a key closes returns the focus to its button, which needs no explaining.
+    let was_activated = StoredValue::new(false);
     let listeners = [
         window_event_listener(leptos::ev::pointerover, move |e| {
             if e.pointer_type() != "touch" {
@@ -56,16 +58,21 @@ pub fn TooltipHost() -> impl IntoView {
             let focus_visible = e.target().and_then(|target| target.dyn_into::<Element>().ok());
             let focus_visible =
                 focus_visible.is_some_and(|e| e.matches(":focus-visible").unwrap_or(false));
-            show(e.target().filter(|_| focus_visible), Duration::ZERO);
+            show(
+                e.target().filter(|_| focus_visible && !was_activated.get_value()),
+                Duration::ZERO,
+            );
         }),
         window_event_listener(leptos::ev::focusout, move |_| hide()),
         window_event_listener(leptos::ev::pointerdown, move |_| hide()),
         window_event_listener(leptos::ev::keydown, move |e| {
             // Activating the element may move it.
-            if matches!(e.key().as_str(), "Escape" | "Enter" | " ") {
+            was_activated.set_value(matches!(e.key().as_str(), "Escape" | "Enter" | " "));
+            if was_activated.get_value() {
                 hide();
             }
         }),
+        window_event_listener(leptos::ev::keyup, move |_| was_activated.set_value(false)),
     ];
     on_cleanup(move || listeners.into_iter().for_each(|listener| listener.remove()));
     view! { {move || tip.get().map(|tip| view! { <Tooltip tip=tip/> })} }

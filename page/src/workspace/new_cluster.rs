@@ -9,7 +9,7 @@ use crate::derived::memo;
 use crate::dom;
 use crate::text::t;
 use crate::widgets::segmented::Choice;
-use crate::widgets::{Button, ButtonKind, Modal, Number, Segmented};
+use crate::widgets::{Button, ButtonKind, Modal, Number, Segmented, number};
 use orrery_i18n::Lang;
 use orrery_view::document::{NewCluster, Provisioning};
 
@@ -46,13 +46,13 @@ pub fn NewClusterDialog(workspace: Workspace) -> impl IntoView {
     };
     let is_refused = Signal::derive(move || refusal().is_some());
     let create = move || {
-        if is_refused.get_untracked() {
+        if !number::report_validity() || is_refused.get_untracked() {
             return;
         }
         let (cpu, memory) = SIZES[size.get_untracked()];
         let spec = NewCluster {
             masters: masters.get_untracked() as u8,
-            workers: workers.get_untracked().clamp(1, NewCluster::WORKERS_MAX.into()) as u16,
+            workers: workers.get_untracked() as u16,
             cpu: cpu.to_string().into(),
             memory: format!("{memory}Gi").into(),
             zones: zones.get_untracked() as u8,

@@ -42,7 +42,7 @@ impl Workspace {
             let Some(mut opened) = page.opened.get() else {
                 return;
             };
-            self.opening.set_value(false);
+            self.opening.set(false);
             let on_opened = self.on_opened.try_update_value(Option::take).flatten();
             if opened.is_loaded {
                 self.before_lesson.set_value(None);
@@ -56,10 +56,7 @@ impl Workspace {
                 }
             }
             let is_empty = page.active_file().is_none_or(|(_, text)| text.is_empty());
-            if opened.files.is_empty()
-                && is_empty
-                && page.store.player.with_untracked(Option::is_none)
-            {
+            if opened.files.is_empty() && is_empty && !page.store.has_player() {
                 opened.files.extend(page.first_file.get_value());
             }
             // The file that `vi` waits for comes first, as its draft if it has one.
@@ -163,7 +160,7 @@ impl Workspace {
 
     /// Opens a document and calls `on_opened` if that succeeds.
     fn open(self, document: String, on_opened: Option<OnOpened>) {
-        self.opening.set_value(true);
+        self.opening.set(true);
         self.on_opened.set_value(on_opened);
         self.page.send(Intent::Open(document));
     }
@@ -221,7 +218,7 @@ impl Workspace {
         }
         self.push_history_entry();
         // Starting a new cluster also cancels an open in progress.
-        self.opening.set_value(false);
+        self.opening.set(false);
         self.page.send(Intent::CreateCluster(spec));
         self.offer_undo(Lang::new_cluster_created, Lang::undo, previous);
     }

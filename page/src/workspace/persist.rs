@@ -16,6 +16,7 @@ use crate::{dom, panic, url};
 use orrery_i18n::Lang;
 use orrery_view::document::{self, OpenAt, SavedSession};
 use orrery_view::editor::FileView;
+use orrery_view::subject::Subject;
 
 /// The delay between the last change and saving it.
 const DEBOUNCE: Duration = Duration::from_secs(1);
@@ -31,7 +32,7 @@ pub struct Workspace {
     /// The ID of this cluster among those in the tab's history.
     pub(super) name: StoredValue<String>,
     /// Whether a document is being opened, in which case there is nothing to save yet.
-    pub(super) opening: StoredValue<bool>,
+    pub(super) opening: RwSignal<bool>,
     /// The callback to run once the document has opened.
     pub(super) on_opened: StoredValue<Option<OnOpened>>,
     timer: StoredValue<Option<TimeoutHandle>>,
@@ -47,7 +48,7 @@ impl Workspace {
         Self {
             page,
             name: StoredValue::new(new_name()),
-            opening: StoredValue::new(false),
+            opening: RwSignal::new(false),
             on_opened: StoredValue::new(None),
             timer: StoredValue::new(None),
             before_lesson: StoredValue::new(None),
@@ -111,26 +112,26 @@ impl Workspace {
         }
     }
 
+    /// Returns whether the cluster is booting, or about to be replaced by one that is opening.
+    pub fn is_in_transition(self) -> bool {
+        let store = self.page.store;
+        store.clock.with(|it| it.booting) || store.loading.get().is_some() || self.opening.get()
+    }
+
     /// Returns the document to save, or `None` while booting or opening, and after a panic.
     pub fn saveable_document(self) -> Option<SavedSession> {
-        let page = self.page;
-        let in_transition = page.store.clock.with_untracked(|clock| clock.booting)
-            || page.store.loading.get_untracked().is_some();
-        if in_transition || self.opening.get_value() || panic::has_panicked() {
-            return None;
-        }
-        Some(self.document())
+        (!untrack(|| self.is_in_transition()) && !panic::has_panicked()).then(|| self.document())
     }
 
     /// Serializes the current session and stores it for the crash page.
     pub fn document(self) -> SavedSession {
-        let saved = self.document_at(OpenAt::Resume);
+        let saved = self.document_at(OpenAt::Resume, self.page.selected.get_untracked());
         panic::remember("report", &saved.script);
         saved
     }
 
-    /// Serializes the session so that it opens at `start_at`.
-    pub fn document_at(self, start_at: OpenAt) -> SavedSession {
+    /// Serializes the session so that it opens at `start_at`, with this selection.
+    pub fn document_at(self, start_at: OpenAt, selected: Option<Subject>) -> SavedSession {
         let page = self.page;
         // The active file comes first.
         let mut drafts = page.files.all();
@@ -140,7 +141,7 @@ impl Workspace {
         let extras = document::Workspace {
             drafts,
             terminal_input: terminal_input().map(|input| input.value()).unwrap_or_default(),
-            selected: page.selected.get_untracked(),
+            selected,
         };
         page.with_host(|host| host.save(&extras, start_at))
     }
