@@ -61,8 +61,28 @@ test("a grouped number is read, and the dialog holds still", () =>
     await page.getByRole("menuitem", { name: "New cluster" }).click();
     const before = await page.locator(".dialog").boundingBox();
     await page.locator("#workers").fill("1,000");
-    assert.equal(await page.locator("#workers").inputValue(), "1000");
+    await page.locator(".keys__note[aria-hidden=false]").waitFor();
     assert.deepEqual(await page.locator(".dialog").boundingBox(), before);
+    await page.locator("#workers").press("ArrowUp");
+    assert.equal(await page.locator("#workers").inputValue(), "1001");
+  }));
+
+test("a number that cannot be read stays in its field, and runs nothing", () =>
+  visit({}, async (page) => {
+    await press(page, "Apply");
+    await page.locator(".legend .legend__entry").click();
+    await press(page, "Scale");
+    const field = page.locator("#replicas");
+    for (const text of ["1.5", "-3", "1001", ""]) {
+      await field.fill(text);
+      await page.locator(".dialog .button--primary").click();
+      assert.equal(await field.inputValue(), text);
+      const message = await field.evaluate((/** @type {HTMLInputElement} */ it) => it.validationMessage);
+      assert.equal(message, "Enter a whole number from 0 to 1000.");
+    }
+    await field.fill("2");
+    await field.press("Enter");
+    await see(page, ".legend__ready", "2/2");
   }));
 
 test("the address follows every command during playback, however slow saving is", () =>
@@ -97,6 +117,9 @@ test("Ctrl+C keeps a selected line, and a refused copy says so", () =>
     await page.getByRole("tab", { name: "YAML" }).click();
     await press(page, "Copy YAML");
     await see(page, ".toasts", "blocked copying");
+    await page.locator("#share-button").click();
+    await page.locator(".share__bar > .button").click();
+    await see(page, ".share__part", "blocked copying");
   }));
 
 test("a phone that does not report its memory is not offered 5,000 workers", () =>

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { readFileSync } from "node:fs";
 import { boxes, hidden } from "./lib/fit.mjs";
 import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
-import { enter, firstVisit, laptop, press, see } from "./lib/visitor.mjs";
+import { enter, firstVisit, laptop, press, see, snippetAddress } from "./lib/visitor.mjs";
 
 const visit = firstVisit(usePlayground());
 const operate = (page, name) => page.locator(".operations").getByRole("button", { name }).click();
@@ -36,6 +36,7 @@ test("all that a manifest lacks is named, and one click away", () =>
     await see(page, ".legend__ready", "4/4");
     for (const zone of ["zone-a", "zone-b", "zone-c"]) await see(page, `.worker:has-text("${zone}") .pod`, "checkout");
     await page.locator(".outcome h2").waitFor({ state: "detached" });
+    assert.deepEqual(await page.locator(".legend__name").allInnerTexts(), ["checkout-api"], "add-ons are system pods");
     await assertAccessible(page);
 
     await page.locator(".legend__entry", { hasText: "checkout-api" }).click();
@@ -93,6 +94,8 @@ test("a stopped node counts down to NotReady and to eviction", () =>
     await assertAccessible(page);
     await press(page, "Skip ahead");
     await see(page, ".card--off .pod__word", "Terminating");
+    await page.locator(".legend__entry").first().click();
+    for (const cause of ["You stopped node-2", "NotReady", "NoExecute", "evicted Pod"]) await see(page, ".walkthrough", cause);
     await press(page, "Network");
     await see(page, ".net__head:has(.badge--off)", "node-2");
   }));
@@ -124,3 +127,36 @@ test("a branch is named after its change, and its notice offers the comparison",
     await page.keyboard.press("Escape");
     await page.locator("[data-comparing]").waitFor({ state: "detached" });
   }));
+
+test("a remedy that is pressed while paused offers to play", () =>
+  visit({}, async (page) => {
+    await runExample(page);
+    await page.locator(".worker .card__head").nth(1).click();
+    await press(page, "Stop node-2");
+    await page.locator(".transport__button--main").click();
+    await page.locator(".outcome").getByRole("button", { name: "Start node-2" }).click();
+    await page.locator(".toasts").getByRole("button", { name: "Play" }).click();
+    await page.locator(".outcome h2").waitFor({ state: "detached" });
+    await see(page, ".caption__state", "Playing");
+  }));
+
+for (const width of [600, 390]) {
+  test(`a shared embed opens on its map, and has room for a countdown and for details (${width})`, () =>
+    visit({}, async (page) => {
+      await runExample(page);
+      await page.locator(".worker .card__head").nth(1).click();
+      await press(page, "Stop node-2");
+      await page.locator("#share-button").click();
+      const snippet = await snippetAddress(page);
+      await page.setViewportSize({ width, height: 400 });
+      await page.goto(snippet);
+      await page.locator("#run").click();
+      await see(page, ".caption", "NotReady in about");
+      assert.equal(await page.locator(".inspector").count(), 0);
+      assert.deepEqual(await hidden(page, ".centre__bar button, .legend__ready, .worker .pod", 7), []);
+      await page.locator(".worker .pod__face").first().click();
+      await page.locator(".answer").waitFor();
+      assert.deepEqual(await hidden(page, ".answer, .inspector__head button", 2), []);
+      if (width === 600) assert.deepEqual(await hidden(page, ".centre__bar button, .master .card__head", 6), []);
+    }));
+}

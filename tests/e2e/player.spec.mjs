@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { hidden, resize } from "./lib/fit.mjs";
 import { usePlayground } from "./lib/playground.mjs";
-import { enter, firstVisit, press, see } from "./lib/visitor.mjs";
+import { enter, firstVisit, press, see, snippetAddress } from "./lib/visitor.mjs";
 
 const visit = firstVisit(usePlayground());
 const frames = [600, 390].map((width) => ({ width, height: 400 }));
@@ -34,14 +34,16 @@ test("a lesson ends with the next one, and leaving returns to the visitor's clus
     await see(page, ".terminal__line", "namespace mine");
   }));
 
-test("the poster of a shared lesson names it, and does not play it", () =>
+test("the poster of a shared lesson names it, and starts it at its first step", () =>
   visit({ hash: "example=one-write" }, async (page) => {
-    await see(page, ".player__head", "One write");
+    await page.locator(".player__steps button").nth(3).click();
+    await see(page, ".player__progress", "4 /");
     await page.locator("#share-button").click();
-    const snippet = await page.locator(".dialog").getByRole("tabpanel").innerText();
-    await page.goto(/src="([^"]+)"/.exec(snippet)[1].replaceAll("&amp;", "&"));
+    await page.goto(await snippetAddress(page));
     await page.getByRole("heading", { name: "One write" }).waitFor();
     assert.doesNotMatch(await page.locator("#run").getAttribute("href"), /play=/);
+    await page.locator("#run").click();
+    await see(page, ".player__progress", "1 /");
   }));
 
 // A lesson about time, two with long questions, and one with three workloads.
@@ -69,3 +71,20 @@ for (const [name, lang] of Object.entries(asking)) {
       assert.deepEqual(problems, []);
     }));
 }
+
+test("Share, pressed while a lesson opens, shares that lesson", () =>
+  visit({}, async (page) => {
+    await press(page, "Examples");
+    await page.getByRole("menuitem", { name: "Node failure" }).evaluate((/** @type {HTMLElement} */ item) => {
+      item.click();
+      document.getElementById("share-button")?.click();
+    });
+    assert.match(await page.locator(".dialog").getByRole("tabpanel").innerText(), /Node%20failure/);
+  }));
+
+test("Keep playing lets time run", () =>
+  visit({ hash: "example=lost-node" }, async (page) => {
+    await page.locator(".player__steps button").nth(4).click();
+    await press(page, "Keep playing");
+    await see(page, ".caption__state", "Playing");
+  }));

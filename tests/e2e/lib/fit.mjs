@@ -114,7 +114,8 @@ export function boxes(page, selector) {
       };
       let isScrolled = false;
       for (let parent = element.parentElement; parent; parent = parent.parentElement) {
-        if (getComputedStyle(parent).overflow === "visible" || parent === document.body) continue;
+        const { overflow, display } = getComputedStyle(parent);
+        if (overflow === "visible" || display === "contents" || parent === document.body) continue;
         const clip = parent.getBoundingClientRect();
         seen.left = Math.max(seen.left, clip.left);
         seen.top = Math.max(seen.top, clip.top);

@@ -43,3 +43,12 @@ export async function enter(page, line) {
   await page.locator("#terminal-input").fill(line);
   await page.locator("#terminal-input").press("Enter");
 }
+
+/**
+ * Returns the address in the open Share dialog's embed snippet.
+ * @param {Page} page
+ */
+export async function snippetAddress(page) {
+  const snippet = await page.locator(".dialog").getByRole("tabpanel").innerText();
+  return snippet.split('"')[1].replaceAll("&amp;", "&");
+}
