@@ -1169,7 +1169,7 @@ Object.assign(globalThis, {
     "figure-7": {
       title: [
         "Log repair (Fig. 7)",
-        "로그 복구(그림 7)",
+        "로그 복구(논문 그림 7)",
       ],
       about: [
         "Creates and repairs the six inconsistent logs from the Raft paper.",
@@ -1182,7 +1182,7 @@ Object.assign(globalThis, {
     "figure-8": {
       title: [
         "Commit rule (Fig. 8)",
-        "현재 임기만 커밋(그림 8)",
+        "현재 임기만 커밋(논문 그림 8)",
       ],
       about: [
         "An entry on a majority can still be lost, so a leader only commits entries of its own term.",

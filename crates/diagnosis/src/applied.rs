@@ -64,13 +64,7 @@ impl Manifests {
         // A fault that stops pods comes before a missing add-on, wherever it is in the file.
         let fault = faults.min_by_key(|(object, _)| !has_pods(object.resource));
         if let Some((object, found)) = fault {
-            let found = missing.offer(found, &then);
-            // A custom resource has no Why tab to refer to.
-            return Some(if object.resource.is_custom() {
-                Outcome::Missing(found)
-            } else {
-                Outcome::Fault(object, found)
-            });
+            return Some(Outcome::Fault(object, missing.offer(found, &then)));
         }
         if let Some(found) = missing.warning().filter(|_| !live.is_empty()) {
             return Some(Outcome::Missing(missing.offer(found, &then)));

@@ -7,6 +7,7 @@ use super::{Context, Diagnosis, Remedy, shell, texts, zones};
 const GATEWAY_GROUP: &str = "gateway.networking.k8s.io";
 const GATEWAY_VERSION: &str = "gateway.networking.k8s.io/v1";
 const INGRESS_NGINX: &str = "k8s.io/ingress-nginx";
+const GATEWAY_FABRIC: &str = "gateway.nginx.org/nginx-gateway-controller";
 const CLASS_ANNOTATION: &str = "kubernetes.io/ingress.class";
 /// The class that each of the two NGINX add-ons serves.
 const NGINX: &str = "nginx";
@@ -18,7 +19,7 @@ pub(crate) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
         "Deployment" | "StatefulSet" => zones::ignored(ctx, object),
         _ if object.resource().info().group != GATEWAY_GROUP => None,
         "Gateway" => gateway(ctx, object),
-        _ => route(ctx, object).or_else(|| refused_route(ctx, object)),
+        _ => route(ctx, object),
     }
 }
 
@@ -79,7 +80,7 @@ fn ingress(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     let has_address = !object.part("status").at("loadBalancer").at("ingress").is_empty();
     let remedy = match installed {
         Some(_) if has_address => return None,
-        Some(_) if adopt.is_none() => return ingress_address(ctx, object),
+        Some(_) if adopt.is_none() => return no_address(ctx, object, "ingress-nginx"),
         Some(_) => Some((ctx.format(texts::USE, &["ingress-nginx"]), Remedy::Run(adopt?))),
         None => {
             let lines: Vec<String> =
@@ -90,15 +91,19 @@ fn ingress(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     Some(ctx.diagnosis(&texts::NO_INGRESS_CONTROLLER, &[object.name()]).remedy(remedy))
 }
 
-/// Diagnoses an Ingress whose controller waits for a load balancer that the cluster lacks.
-fn ingress_address(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
-    let service = ctx.get(Resource::SERVICES, "ingress-nginx", "ingress-nginx-controller")?;
-    let value = service.to_value();
-    let is_pending = value.at("spec").at("type").text() == "LoadBalancer"
-        && value.at_path(&["status", "loadBalancer", "ingress"]).is_empty()
-        && ctx.cluster.cloud().is_none();
-    let remedy = install_metallb(ctx).filter(|_| is_pending)?;
-    Some(ctx.diagnosis(&texts::NO_INGRESS_ADDRESS, &[object.name()]).remedy(Some(remedy)))
+/// Diagnoses an Ingress or a Gateway whose controller's Service, in the namespace `addon`, waits
+/// for a load balancer that the cluster lacks.
+fn no_address(ctx: Context<'_>, object: &Object, addon: &str) -> Option<Diagnosis> {
+    let is_pending = |service: &Object| {
+        let value = service.to_value();
+        value.at("spec").at("type").text() == "LoadBalancer"
+            && value.at_path(&["status", "loadBalancer", "ingress"]).is_empty()
+    };
+    let waits =
+        ctx.cluster.cloud().is_none() && ctx.list(Resource::SERVICES, addon).any(is_pending);
+    let remedy = install_metallb(ctx).filter(|_| waits)?;
+    let kind = ctx.lang.kind_name(object.resource().info().kind);
+    Some(ctx.diagnosis(&texts::NO_CONTROLLER_ADDRESS, &[object.name(), kind]).remedy(Some(remedy)))
 }
 
 fn autoscaler(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
@@ -115,8 +120,9 @@ fn autoscaler(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
 
 fn gateway(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     let class = object.part("spec").at("gatewayClassName").text();
-    if ctx.get(ctx.resource(GATEWAY_VERSION, "GatewayClass")?, "", class).is_some() {
-        return None;
+    if let Some(class) = ctx.get(ctx.resource(GATEWAY_VERSION, "GatewayClass")?, "", class) {
+        let is_served = class.part("spec").at("controllerName").text() == GATEWAY_FABRIC;
+        return no_address(ctx, object, "nginx-gateway").filter(|_| is_served);
     }
     let patch = format!(r#"--type=merge -p '{{"spec":{{"gatewayClassName":"{NGINX}"}}}}'"#);
     let adopt = (class != NGINX).then(|| shell::kubectl("patch", object, &patch));
@@ -126,15 +132,15 @@ fn gateway(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     Some(ctx.diagnosis(&texts::NO_GATEWAY_CLASS, &[class]).remedy(Some(remedy)))
 }
 
+/// Diagnoses a route by its own status, and by its Gateways.
 fn route(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     let gateways = ctx.resource(GATEWAY_VERSION, "Gateway")?;
-    object.part("spec").at("parentRefs").items().iter().find_map(|parent| {
+    let parents = object.part("spec").at("parentRefs").items().iter();
+    parents.filter(|it| matches!(it.at("kind").text(), "" | "Gateway")).find_map(|parent| {
         let name = parent.at("name").text();
         let namespace = parent.at("namespace").as_str().unwrap_or(object.namespace());
-        if !matches!(parent.at("kind").text(), "" | "Gateway")
-            || ctx.get(gateways, namespace, name).is_some()
-        {
-            return None;
+        if let Some(existing) = ctx.get(gateways, namespace, name) {
+            return refused_route(ctx, object).or_else(|| super::diagnose(ctx, existing));
         }
         let listener = Value::map([
             ("allowedRoutes", Value::map([("namespaces", Value::map([("from", "All".into())]))])),
@@ -175,8 +181,7 @@ fn refused_route(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
 
 /// Returns the command that creates the class of NGINX Gateway Fabric, unless it exists.
 fn create_gateway_class(ctx: Context<'_>) -> Option<String> {
-    let spec =
-        Value::map([("controllerName", "gateway.nginx.org/nginx-gateway-controller".into())]);
+    let spec = Value::map([("controllerName", GATEWAY_FABRIC.into())]);
     let existing = ctx.get(ctx.resource(GATEWAY_VERSION, "GatewayClass")?, "", NGINX);
     existing.is_none().then(|| create((GATEWAY_VERSION, "GatewayClass"), "", NGINX, spec))
 }

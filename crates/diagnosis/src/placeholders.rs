@@ -209,6 +209,10 @@ impl<'a> Placeholders<'a> {
         }
         let name = |it: &Missing| format!("{} `{}`", it.resource.info().kind, it.name);
         found.placeholders = self.missing.iter().map(name).collect();
+        if then.iter().any(|line| line.starts_with("kubectl rollout restart")) {
+            let note = self.ctx.format(texts::ALSO_RESTARTS, &[]);
+            found.effect = format!("{} {note}", found.effect).trim_start().to_owned();
+        }
         let commands = self.missing.iter().map(|it| self.command(it)).chain(then.iter().cloned());
         let line = commands.collect::<Vec<_>>().join(" && ");
         found.remedies.splice(0..0, self.ctx.run(texts::CREATE_PLACEHOLDERS, line));

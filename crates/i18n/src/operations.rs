@@ -10,6 +10,8 @@ messages! {
     action_uncordon = "Uncordon", "Uncordon";
     action_drain = "Drain", "Drain";
     set_image = "Set image", "이미지 변경";
+    set_image_hint = "Any tag of your own image is assumed to exist. To see a pull fail, enter nginx:nope.",
+        "직접 만든 이미지는 어떤 태그든 있다고 가정합니다. 이미지 풀 실패를 보려면 nginx:nope를 입력하세요.";
 }
 
 phrases! {

@@ -26,7 +26,7 @@ messages! {
     terminal_in_container = "container shell; type exit to leave", "컨테이너 셸, 종료하려면 exit";
     terminal_reads = "Ctrl+D ends the input", "입력을 끝내려면 Ctrl+D";
     terminal_busy = "running; Ctrl+C stops it", "실행 중, 중단하려면 Ctrl+C";
-    terminal_paused = "waiting for time to run; press Play", "시간이 멈춰 대기 중, 재생을 누르세요";
+    terminal_paused = "waiting while time is paused; Ctrl+C stops it", "시간이 멈춰 대기 중, 중단하려면 Ctrl+C";
     record = "Activity", "동작 로그";
     record_search = "Search activity", "동작 로그 검색";
     record_empty = "No matches", "일치하는 항목 없음";

@@ -6,6 +6,7 @@ messages! {
     share = "Share", "공유";
     share_title = "Share this cluster", "클러스터 공유";
     share_lesson_title = "Share this lesson", "레슨 공유";
+    share_lesson_start = "The link opens the lesson at its first step.", "링크를 열면 레슨이 첫 단계부터 시작됩니다.";
     share_link = "Link", "링크";
     share_copy = "Copy link", "링크 복사";
     share_copy_denied = "The browser blocked copying. The link is selected: press Ctrl+C.",

@@ -201,6 +201,11 @@ impl Player {
         }
     }
 
+    /// Returns where the lesson comes from; `None` for a drill.
+    pub fn origin(&self) -> Option<&Origin> {
+        (!self.is_drill()).then_some(&self.origin)
+    }
+
     /// Returns whether the page must not name the cluster's faults: a challenge is still open.
     pub fn hides_causes(&self) -> bool {
         self.origin.is_challenge && self.records.iter().all(|record| record.outcome.is_none())

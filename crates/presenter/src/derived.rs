@@ -2,6 +2,8 @@
 
 use std::sync::OnceLock;
 
+use smol_str::SmolStr;
+
 use orrery_cluster::Session;
 use orrery_player::Player;
 use orrery_protocol::host::Change;
@@ -33,6 +35,8 @@ pub(crate) struct Derived {
     pub is_at_event: bool,
     pub branches: usize,
     pub walkthrough: WalkthroughState,
+    /// The name of the library's entry that the session was opened from; may be empty.
+    pub example: SmolStr,
     /// The lesson with predictions or tasks that is being taken.
     pub player: Option<Box<Player>>,
     pub comparison: Option<Box<BranchComparison>>,

@@ -31,7 +31,11 @@ impl Presenter {
         self.derived.player.iter().for_each(|player| player.write(session, &mut lesson));
         let header =
             self.derived.header.get_or_init(|| scenario::write_header(session.cluster().config()));
+        let origin = self.derived.player.as_ref().and_then(|player| player.origin());
+        let narrated = self.derived.inspector.is_in_lesson().then_some(&self.derived.example);
         Snapshot {
+            lesson_name: origin.map(|it| &it.id).or(narrated).cloned().unwrap_or_default(),
+            lesson_source: origin.map(|it| it.source.clone()).unwrap_or_default(),
             log: header.clone() + &scenario::write_log(session),
             positions: [OpenPosition::Here, OpenPosition::Start]
                 .map(|position| scenario::write_position(session, position)),
@@ -67,13 +71,22 @@ pub(crate) fn save(snapshot: Snapshot, workspace: &Workspace, open_at: OpenAt) -
         aside: if open_at == OpenAt::Resume { snapshot.stashed } else { String::new() },
         ..scenario::Workspace::default()
     };
-    let script = snapshot.log
-        + &snapshot.positions[usize::from(from_start)]
-        + &scenario::write_pending(&pending)
-        + &snapshot.lesson
-        + &scenario::write_page_state(&page_state);
+    // A lesson starts from its own text, since the session holds a learner's progress in it.
+    let script = match from_start && !snapshot.lesson_source.is_empty() {
+        true => snapshot.lesson_source,
+        false => {
+            snapshot.log
+                + &snapshot.positions[usize::from(from_start)]
+                + &scenario::write_pending(&pending)
+                + &snapshot.lesson
+                + &scenario::write_page_state(&page_state)
+        }
+    };
     SavedSession {
-        hash: link::write(&script),
+        hash: match from_start && !snapshot.lesson_name.is_empty() {
+            true => format!("example={}", snapshot.lesson_name),
+            false => link::write(&script),
+        },
         commands: snapshot.commands,
         files: names.collect::<VecSet<_>>().len(),
         has_secrets: script.lines().any(mentions_secret),

@@ -55,6 +55,7 @@ impl Presenter {
             self.derived.branches = self.session.branches().len();
             self.out.push(Change::Branches(branches::all(&self.session)));
         }
+        self.recheck();
         self.emit_sandbox();
         self.emit_network();
         self.emit_traffic();

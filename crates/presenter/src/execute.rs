@@ -41,6 +41,7 @@ impl Presenter {
         // The Raft view is where a write is stepped through, so it stays paused at the proposal.
         let is_stepped = self.sandbox.open
             && self.derived.player.is_none()
+            && !self.derived.inspector.is_in_lesson()
             && matches!(&command, Command::Type { line } if is_write(line));
         self.execute(command);
         self.work.line_typed(self.session.cluster());

@@ -12,11 +12,12 @@ use orrery_api::Resource;
 use orrery_cluster::Command;
 use orrery_diagnosis::applied::apply_line;
 use orrery_protocol::host::{Change, Notice};
-use orrery_view::editor::is_on_machine;
+use orrery_view::editor::{FileView, is_on_machine};
 
 impl Presenter {
     /// Emits the diagnostics for a file. On a machine, only static pod manifests are checked.
     pub(super) fn check(&mut self, file: SmolStr, text: &str) {
+        self.checked = None;
         if let Some(found) = editor::check_lesson(&file, text) {
             self.out.push(Change::Correction(None));
             return self.out.push(Change::Diagnostics(file, found));
@@ -30,7 +31,21 @@ impl Presenter {
         };
         let correction = is_manifest.then(|| editor::correction(&file, text)).flatten();
         self.out.push(Change::Correction(correction));
-        self.out.push(Change::Diagnostics(file, found));
+        self.out.push(Change::Diagnostics(file.clone(), found));
+        self.checked = Some((FileView { name: file, text: text.to_owned() }, self.definitions()));
+    }
+
+    /// Checks the manifest again if CRDs have come or gone, since they decide which kinds exist.
+    pub(super) fn recheck(&mut self) {
+        let definitions = self.definitions();
+        if let Some((file, _)) = self.checked.take_if(|(_, known)| *known != definitions) {
+            self.check(file.name, &file.text);
+        }
+    }
+
+    fn definitions(&self) -> usize {
+        let all = self.session.cluster().collection(Resource::CUSTOMRESOURCEDEFINITIONS);
+        all.map_or(0, |all| all.len())
     }
 
     /// Applies a manifest, or saves a file that is on a machine or open in a blocked program.

@@ -9,6 +9,8 @@ use orrery_cluster::{Cluster, Component, Hop, Topology};
 use orrery_sim::{Address, Duration, HostId, Time};
 use orrery_view::subject::{Location, ObjectId, Part, Subject};
 
+use super::picture::{Keys, objects_with_prefix};
+
 pub(crate) use orrery_diagnosis::resource_of;
 
 pub(crate) fn object_id(resource: Resource, key: &Key) -> ObjectId {
@@ -24,17 +26,40 @@ pub(crate) fn referenced_id(reference: &ObjectReference) -> ObjectId {
     ObjectId::new(&reference.kind, namespace, &reference.name)
 }
 
+/// Returns the resource of a kind that is built in, or that a CRD among `keys` defines.
+pub(crate) fn resource_in(keys: &Keys, kind: &str) -> Option<Resource> {
+    resource_of(kind).or_else(|| custom_resources(keys).find(|it| it.info().kind == kind))
+}
+
+/// Returns the resources that the CRDs among `keys` define, each in its storage version.
+fn custom_resources(keys: &Keys) -> impl Iterator<Item = Resource> {
+    objects_with_prefix(keys, Resource::CUSTOMRESOURCEDEFINITIONS, "").filter_map(|definition| {
+        let mut versions = definition.part("spec").at("versions").items().iter();
+        let stored = versions.find(|it| it.at("storage").as_bool() == Some(true))?;
+        Some(Resource::defined(&definition.to_value(), stored.at("name").text()))
+    })
+}
+
 /// Returns the etcd key of an object.
-pub(crate) fn store_key(id: &ObjectId) -> Option<SmolStr> {
-    let resource = resource_of(&id.kind)?;
+pub(crate) fn store_key(keys: &Keys, id: &ObjectId) -> Option<SmolStr> {
+    let resource = resource_in(keys, &id.kind)?;
     let key = Key::new(&id.namespace, &id.name);
     Some(orrery_apiserver::key_of(resource, &key))
 }
 
-/// Returns the id of the object at an etcd key.
+/// Returns the id of the built-in object at an etcd key.
 pub(crate) fn id_from_store_key(key: &str) -> Option<ObjectId> {
+    id_among(Resource::all(), key)
+}
+
+/// Returns the id of the custom resource at an etcd key.
+pub(crate) fn custom_id(keys: &Keys, key: &str) -> Option<ObjectId> {
+    id_among(custom_resources(keys), key)
+}
+
+fn id_among(mut resources: impl Iterator<Item = Resource>, key: &str) -> Option<ObjectId> {
     let rest = key.strip_prefix(PREFIX)?;
-    Resource::all().find_map(|resource| {
+    resources.find_map(|resource| {
         let name = rest.strip_prefix(resource.info().storage)?.strip_prefix('/')?;
         Some(object_id(resource, &Key::parse(name)))
     })

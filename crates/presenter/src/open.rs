@@ -335,7 +335,7 @@ impl Presenter {
         let session = runner.into_session();
         let seed = session.cluster().config().seed;
         let is_challenge = self.library.is_challenge(&loader.name);
-        let origin = Origin { id: loader.name, is_challenge, source: loader.text };
+        let origin = Origin { id: loader.name.clone(), is_challenge, source: loader.text };
         let player = loader.lesson.map(|lesson| Player::new(origin, *lesson));
         let player = player.or_else(|| Player::restore(&script.desk, &session));
         let mut files = document::files(&session);
@@ -347,6 +347,7 @@ impl Presenter {
             self.stashed = Some(StashedCluster::Session(Box::new(session)));
         } else {
             self.switch_session(session);
+            self.derived.example = loader.name;
             let is_saved_session =
                 script.steps.iter().any(|it| matches!(it.action, Action::Stand { .. }));
             self.start_lesson(

@@ -110,7 +110,7 @@ impl PictureTracker {
 
     /// Returns the stored object `id` and its etcd entry, which has its revisions.
     pub(crate) fn stored(&self, id: &ObjectId) -> Option<(&Arc<KeyValue<Stored>>, Object)> {
-        let kv = self.keys.get(&super::names::store_key(id)?)?;
+        let kv = self.keys.get(&super::names::store_key(&self.keys, id)?)?;
         Some((kv, kv.value.object()?.at_revision(kv.mod_revision)))
     }
 

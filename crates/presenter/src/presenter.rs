@@ -70,6 +70,8 @@ pub struct Presenter {
     /// The document being loaded.
     pub(super) loader: Option<Box<DocumentLoader>>,
     pub(super) diagnoser: Diagnoser,
+    /// The manifest that was last checked, and the number of CRDs that there were.
+    pub(super) checked: Option<(FileView, usize)>,
     /// True if anything changed since the last frame.
     pub(super) dirty: bool,
     /// True if the next frame must update every view: after an intent or a change of `work`.
@@ -112,6 +114,7 @@ impl Presenter {
             stashed: None,
             loader: None,
             diagnoser: Diagnoser::default(),
+            checked: None,
             dirty: true,
             needs_full_update: true,
             frame: 0,

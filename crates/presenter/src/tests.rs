@@ -52,6 +52,8 @@ struct Page {
     overview: Option<std::sync::Arc<orrery_view::overview::Overview>>,
     /// Number of "simulation is paused" notices received.
     paused_notices: usize,
+    /// Number of diagnostics in the file that was last checked.
+    diagnostics: usize,
     traffic: traffic::Shown,
 }
 
@@ -77,6 +79,7 @@ impl Page {
             player: None,
             overview: None,
             paused_notices: 0,
+            diagnostics: 0,
             traffic: traffic::Shown::default(),
         };
         page.work();
@@ -121,6 +124,7 @@ impl Page {
                 Change::Flights(flights) => self.flights = flights,
                 Change::Player(player) => self.player = player,
                 Change::Overview(overview) => self.overview = overview,
+                Change::Diagnostics(_, found) => self.diagnostics = found.len(),
                 Change::Step(step) => self.step = step,
                 Change::Notice(Notice::AppliedWhilePaused) => self.paused_notices += 1,
                 Change::Console(ConsoleChange::Lines(lines)) => {

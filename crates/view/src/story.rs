@@ -243,6 +243,8 @@ pub enum Explanation {
     Because(Box<ActivityEvent>),
     /// A workload's ready and desired pod counts.
     Progress(u32, u32),
+    /// A workload has pods of an older template: its updated, desired and ready pod counts.
+    RollingOut(u32, u32, u32),
     /// An etcd member is the leader: its term, the quorum and the number of voters.
     Leads(u64, u8, u8),
     /// An etcd member is a follower: leader and term.

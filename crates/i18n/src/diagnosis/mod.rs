@@ -72,9 +72,11 @@ labels! {
     SHOW_WHY = "Show why", "원인 보기";
     CREATE_PLACEHOLDERS = "Create placeholders", "임시 오브젝트 만들기";
     PLACEHOLDERS = "The button creates placeholders for:", "버튼을 누르면 다음 오브젝트를 임시로 만듭니다:";
+    ALSO_RESTARTS = "The button also starts a rollout, so that the controller retries at once.",
+        "버튼을 누르면 컨트롤러가 바로 재시도하도록 롤아웃도 새로 시작합니다.";
     MISSING_OBJECTS = "Missing:", "없는 오브젝트:";
     CAUSES_OMITTED = "{0} further steps are not shown", "중간의 {0}단계는 생략했습니다";
-    CHANGES_OMITTED = "Changes before the last {0} are not shown", "최근 {0}개보다 앞선 변경은 생략했습니다";
+    CHANGES_OMITTED = "Changes before the last {0} are not shown", "변경은 최근 {0}개만 표시합니다";
     TERMINAL_BUSY = "The terminal is in use. Press Ctrl+C there, or type `exit`, before you use a button.",
         "터미널이 사용 중입니다. 버튼을 누르기 전에 터미널에서 Ctrl+C를 누르거나 `exit`를 입력하세요.";
     DRILL = "A drill is in progress. Causes are hidden until you fix the fault or show the answer.",

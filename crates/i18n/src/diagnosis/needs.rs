@@ -25,10 +25,10 @@ super::fault_texts! {
         "인그레스 `{0}`{을} 처리하는 인그레스 컨트롤러가 없습니다",
         "An Ingress does nothing until a controller of its class runs. Only ingress-nginx is simulated, and it can stand in for any class.",
         "인그레스는 해당 클래스의 컨트롤러가 있어야 동작합니다. ingress-nginx만 시뮬레이션하며, 다른 클래스를 대신 처리하게 할 수 있습니다.";
-    NO_INGRESS_ADDRESS: NotReady, "Ingress `{0}` has no address: nothing assigns external IPs",
-        "외부 IP를 할당할 컴포넌트가 없어 인그레스 `{0}`에 주소가 없습니다",
+    NO_CONTROLLER_ADDRESS: NotReady, "{1} `{0}` has no address: nothing assigns external IPs",
+        "외부 IP를 할당할 컴포넌트가 없어 {1} `{0}`에 주소가 없습니다",
         "Its address is that of the controller’s LoadBalancer Service. The Service’s node port works without one.",
-        "인그레스의 주소는 컨트롤러의 LoadBalancer 서비스에서 옵니다. 주소가 없어도 그 서비스의 노드 포트는 쓸 수 있습니다.";
+        "이 주소는 컨트롤러의 LoadBalancer 서비스에서 옵니다. 주소가 없어도 그 서비스의 노드 포트는 쓸 수 있습니다.";
     NO_METRICS_SERVER: NotReady, "Autoscaler `{0}` gets no metrics: metrics-server is not installed",
         "metrics-server가 없어 오토스케일러 `{0}`{이} 메트릭을 받지 못합니다",
         "Until then, its target reads `<unknown>`, and it only enforces its minimum and maximum.",

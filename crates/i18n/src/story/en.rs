@@ -163,6 +163,11 @@ pub(super) fn explanation(explanation: &Explanation) -> SentenceBuilder {
         Explanation::Progress(ready, desired) => line
             .strong(&format!("{ready} of {desired}"))
             .text(" pods are ready; controllers are working on the rest."),
+        Explanation::RollingOut(updated, desired, ready) => {
+            line.strong("Its rollout is not finished").text(&format!(
+                ". Updated pods: {updated} of {desired}. Ready pods, old and new: {ready}."
+            ))
+        }
         Explanation::Leads(term, quorum, members) => line
             .text("It is the ")
             .strong("leader")

@@ -53,9 +53,11 @@ pub(super) fn event(event: &ActivityEvent) -> SentenceBuilder {
             }
         }
         ActivityEvent::Deleted(actor, id) => object(by(actor), id).text(" 삭제했습니다"),
-        ActivityEvent::Scaled(actor, id, from, to) => {
-            object(by(actor), id).text(&format!(" {from}개에서 {to}개로 조정했습니다"))
-        }
+        ActivityEvent::Scaled(actor, id, from, to) => by(actor)
+            .text(kind(&id.kind))
+            .text(" ")
+            .link(id)
+            .text(&format!("의 레플리카를 {from}개에서 {to}개로 조정했습니다")),
         ActivityEvent::Committed(index, term) => {
             line.text(&format!("etcd가 {index}번 항목(임기 {term})을 커밋했습니다"))
         }
@@ -177,6 +179,9 @@ pub(super) fn explanation(explanation: &Explanation) -> SentenceBuilder {
             .text(&format!("파드 {desired}개 중 "))
             .strong(&format!("{ready}개"))
             .text("가 준비되었고, 컨트롤러가 나머지를 처리하고 있습니다."),
+        Explanation::RollingOut(updated, desired, ready) => line
+            .strong("롤아웃이 끝나지 않았습니다")
+            .text(&format!(". 새 파드는 {desired}개 중 {updated}개이고, 준비된 파드는 이전 파드를 포함해 {ready}개입니다.")),
         Explanation::Leads(term, quorum, members) => line
             .text(&format!("임기 {term}의 "))
             .strong("리더")
@@ -257,6 +262,7 @@ pub(super) fn kind(name: &str) -> &str {
         "daemonset" => "데몬셋",
         "job" => "잡",
         "cronjob" => "크론잡",
+        "gateway" => "게이트웨이",
         "service" => "서비스",
         "endpoints" => "엔드포인트",
         "endpointslice" => "엔드포인트슬라이스",

@@ -198,7 +198,7 @@ mod tests {
         check(
             &ActivityEvent::Scaled(Actor::Person, set, 3, 5),
             "You scaled ReplicaSet web-6d4b from 3 to 5",
-            "사용자가 레플리카셋 web-6d4b를 3개에서 5개로 조정했습니다",
+            "사용자가 레플리카셋 web-6d4b의 레플리카를 3개에서 5개로 조정했습니다",
         );
         check(
             &ActivityEvent::Scheduled(3, "node-3".into()),

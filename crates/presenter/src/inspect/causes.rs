@@ -8,7 +8,7 @@
 use smol_str::SmolStr;
 
 use crate::events::{self, describe};
-use crate::names::{id_from_store_key, instant, object_id, store_key};
+use crate::names::{custom_id, id_from_store_key, instant, object_id, store_key};
 use orrery_api::{Key, Resource};
 use orrery_apiserver as apiserver;
 use orrery_cluster::{Cluster, Command, Component, Record, led_to};
@@ -85,7 +85,7 @@ pub(super) fn merge(steps: &mut Vec<Step>, more: impl IntoIterator<Item = Step>)
 pub(super) fn history(ctx: InspectContext<'_>, id: &ObjectId, creation: RecordId) -> Vec<Step> {
     const CHANGES_MAX: usize = 5;
     let (records, cluster) = (ctx.session.timeline(), ctx.session.cluster());
-    let key = store_key(id).unwrap_or_default();
+    let key = store_key(ctx.pictures.keys(), id).unwrap_or_default();
     let by_autoscaler = |record: &Entry| {
         let writer = events::writer(record, records, cluster.topology());
         id.kind != "HorizontalPodAutoscaler"
@@ -233,7 +233,7 @@ pub(super) fn last_write(
 
 /// Returns the record of an object's write at `revision`.
 pub(super) fn write_at(revision: u64, id: &ObjectId, ctx: InspectContext<'_>) -> Option<RecordId> {
-    let (records, key) = (ctx.session.timeline(), store_key(id)?);
+    let (records, key) = (ctx.session.timeline(), store_key(ctx.pictures.keys(), id)?);
     let is_match = |id: &RecordId| records.get(*id).is_some_and(|record| is_write_of(record, &key));
     records.writes(revision).map(|write| write.record).find(is_match)
 }
@@ -308,6 +308,14 @@ fn notable_event(record: &Entry, ctx: InspectContext<'_>) -> Option<ActivityEven
     let is_intermediate = matches!(&record.payload, Record::Kubelet(_, kubelet::Record::Pod(..)));
     if is_intermediate || !(is_role || record.payload.is_of_story()) {
         return None;
+    }
+    if let Record::Etcd(_, etcd::Record::Written { key, change, .. }) = &record.payload
+        && id_from_store_key(key).is_none()
+        && let Some(id) = custom_id(ctx.pictures.keys(), key)
+    {
+        let writer =
+            events::writer(record, ctx.session.timeline(), ctx.session.cluster().topology());
+        return Some(events::write_event(writer, id, *change));
     }
     match describe(record, ctx.session.timeline(), ctx.session.cluster()).event {
         // The chain already has the decision or action that this write stores.

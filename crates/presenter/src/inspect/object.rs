@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use crate::names::resource_of;
+use crate::names::resource_in;
 use crate::nodes;
 use crate::pods;
-use orrery_api::{Body, Key, Object};
+use orrery_api::{Body, Key, Object, Resource};
 use orrery_apiserver::Stored;
 use orrery_cluster::Record;
 use orrery_etcd::mvcc::KeyValue;
@@ -54,7 +54,8 @@ fn absent_view(ctx: InspectContext<'_>, id: &ObjectId) -> InspectorView {
     let view = empty_view(id.clone().into(), &id.name, &id.kind, &id.namespace);
     let now = ctx.session.cluster().next_record();
     let key = Key::new(&id.namespace, &id.name);
-    let end = resource_of(&id.kind).and_then(|kind| causes::last_write(now, kind, &key, ctx));
+    let end = resource_in(ctx.pictures.keys(), &id.kind)
+        .and_then(|kind| causes::last_write(now, kind, &key, ctx));
     let causes = end.map(|end| causes::chain(ctx, end)).unwrap_or_default();
     InspectorView { gone: true, causes, events: events(ctx, id), ..view }
 }
@@ -163,10 +164,25 @@ fn explanation(
             })
         }
         _ => match picture.objects.get(id).and_then(|object| object.ready) {
-            Some((ready, desired)) => Some(Explanation::Progress(ready, desired)),
+            Some((ready, desired)) => Some(match updated_pods(object) {
+                Some(updated) => Explanation::RollingOut(updated, desired, ready),
+                None => Explanation::Progress(ready, desired),
+            }),
             None => explain_by_cause(causes),
         },
     }
+}
+
+/// Returns how many of a workload's pods have its present template, if others do not.
+fn updated_pods(workload: &Object) -> Option<u32> {
+    let fields = match workload.resource() {
+        Resource::DEPLOYMENTS | Resource::STATEFULSETS => ["updatedReplicas", "replicas"],
+        Resource::DAEMONSETS => ["updatedNumberScheduled", "currentNumberScheduled"],
+        _ => return None,
+    };
+    let value = workload.to_value();
+    let [updated, all] = fields.map(|field| value.at("status").at(field).as_int().unwrap_or(0));
+    updated.try_into().ok().filter(|_| updated < all)
 }
 
 /// Explains an object by the user action behind it, or else by the component that created it.

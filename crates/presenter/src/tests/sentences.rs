@@ -1,7 +1,10 @@
 //! Single sentences of the page, each in a state where a simpler rule would make it false.
 
+use orrery_view::document::{OpenAt, Workspace};
 use orrery_view::node::ComponentState;
+use orrery_view::player::PlayerAction;
 use orrery_view::raft::{MemberAction, RaftAction};
+use orrery_widgets::panel::ButtonAction;
 
 use super::*;
 
@@ -155,4 +158,56 @@ fn a_link_opens_with_the_same_colors() {
     other.work();
     assert_eq!(colors(&page).len(), 2);
     assert_eq!(colors(&other), colors(&page));
+}
+
+#[test]
+fn a_workload_is_not_called_ready_during_its_rollout() {
+    let mut page = Page::new();
+    page.run("kubectl create deployment web --image=nginx --replicas=3");
+    page.play(20);
+    page.send(Intent::Select(Some(web())));
+    page.run("kubectl set image deploy/web nginx=httpd");
+    page.play(1);
+    let answer = |page: &Page| page.inspector.as_ref().unwrap().answer.clone().unwrap();
+    assert_eq!(answer(&page), Explanation::RollingOut(1, 3, 3));
+    page.play(60);
+    assert_eq!(answer(&page), Explanation::Progress(3, 3));
+}
+
+#[test]
+fn a_lesson_is_shared_without_the_progress_in_it() {
+    let open = |document: String| {
+        let mut page = Page::new();
+        page.send(Intent::Open(document));
+        page.work();
+        page
+    };
+    let start = |page: &Page| page.host.save(&Workspace::default(), OpenAt::Start);
+    assert_eq!(start(&open("example=one-write".into())).hash, "example=one-write");
+    let library = start(&open("example=one-command".into()));
+    assert_eq!(library.hash, "example=one-command");
+    let mut own = open(library.script);
+    let first = start(&own).hash;
+    own.send(Intent::Player(PlayerAction::GoTo(1)));
+    own.work();
+    assert!(first.starts_with("s1.") && start(&own).hash == first);
+    assert_eq!(open(first).player.unwrap().current, 0);
+}
+
+#[test]
+fn a_custom_resource_has_details_and_its_kind_becomes_valid() {
+    let mut page = Page::new();
+    let text = "apiVersion: gateway.networking.k8s.io/v1\nkind: HTTPRoute\nmetadata: {name: web}\nspec: {}\n";
+    page.send(Intent::Check { file: "route.yaml".into(), text: text.into() });
+    assert_eq!(page.diagnostics, 1);
+    page.send(Intent::Apply { file: "route.yaml".into(), text: text.into() });
+    page.play(5);
+    let install = page.headline(&Topic::Applied("route.yaml".into())).unwrap().buttons.remove(0);
+    let ButtonAction::Send(install) = install.1 else { panic!() };
+    page.send(install);
+    page.play(20);
+    assert_eq!(page.diagnostics, 0);
+    page.send(Intent::Select(Some(ObjectId::new("HTTPRoute", "default", "web").into())));
+    assert!(page.inspector.as_ref().is_some_and(|it| !it.gone && it.yaml.contains("HTTPRoute")));
+    assert_eq!(causes(&page).last().unwrap(), "kubectl created HTTPRoute web");
 }

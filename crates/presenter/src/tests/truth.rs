@@ -205,8 +205,9 @@ fn assert_sentences_hold(page: &mut Page) {
             let is_lost = node.power == Power::Off || node.condition != NodeCondition::Ready;
             is_lost.then_some([pod.name.as_str(), node.name.as_str()])
         });
-        let mut topics =
-            ["web.yaml", "deploy/web", "Deployment web", "are not shown"].into_iter().chain(lost.flatten());
+        let mut topics = ["web.yaml", "deploy/web", "Deployment web", "are not shown"]
+            .into_iter()
+            .chain(lost.flatten());
         assert!(topics.any(|it| text.contains(it)), "{text}");
     }
     assert!(page.picture.pods.values().all(|it| it.short_status().starts_with(it.status.as_str())));

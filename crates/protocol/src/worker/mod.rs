@@ -83,6 +83,10 @@ pub struct Snapshot {
     pub positions: [String; 2],
     /// The lines for the lesson and the learner's progress.
     pub lesson: String,
+    /// The open lesson's name in the library; empty for any other.
+    pub lesson_name: SmolStr,
+    /// The script of the open lesson, if it has predictions or tasks.
+    pub lesson_source: String,
     /// The script of the cluster that the Raft sandbox has set aside.
     pub stashed: String,
     /// The files as of the current moment.

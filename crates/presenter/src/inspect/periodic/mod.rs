@@ -139,7 +139,7 @@ impl Earlier<'_> {
 
     /// Returns the last write of an object by a writer that `is_wanted` accepts.
     fn write_by(self, object: &ObjectId, is_wanted: &dyn Fn(&Actor) -> bool) -> Option<RecordId> {
-        let key = store_key(object)?;
+        let key = store_key(self.ctx.pictures.keys(), object)?;
         self.last(&|record| written_key(record) == Some(&key) && is_wanted(&self.writer(record)))
     }
 
@@ -149,7 +149,7 @@ impl Earlier<'_> {
         object: &ObjectId,
         is_wanted: &dyn Fn(&StateChange) -> bool,
     ) -> Option<RecordId> {
-        let key = store_key(object)?;
+        let key = store_key(self.ctx.pictures.keys(), object)?;
         self.last(&|record| {
             written_key(record) == Some(&key)
                 && self.change(record).is_some_and(|it| is_wanted(&it))
@@ -166,8 +166,12 @@ impl Earlier<'_> {
         object: &ObjectId,
         is_wanted: &dyn Fn(&Actor) -> bool,
     ) -> Option<RecordId> {
-        let owners =
-            OWNERS.map(|kind| store_key(&ObjectId::new(kind, &object.namespace, stem(object))));
+        let owners = OWNERS.map(|kind| {
+            store_key(
+                self.ctx.pictures.keys(),
+                &ObjectId::new(kind, &object.namespace, stem(object)),
+            )
+        });
         self.last(&|record| {
             written_key(record).is_some_and(|key| owners.iter().flatten().any(|it| it == key))
                 && is_wanted(&self.writer(record))

@@ -16,14 +16,16 @@ use orrery_view::subject::{Location, ObjectId, Part, Subject};
 use orrery_widgets::intent::Intent;
 use orrery_widgets::panel::{Block, ButtonAction, Cell, Headline};
 
-use crate::names::{object_id, resource_of};
+use crate::names::{object_id, resource_in};
 
 /// Returns the blocks that lead the Why tab: the subject's fault, and notes on its options that are
 /// not simulated.
 pub(super) fn blocks(ctx: Context<'_>, subject: &Subject) -> Vec<Block> {
     let object = match subject {
         Subject::Object(id) => {
-            resource_of(&id.kind).and_then(|kind| ctx.get(kind, &id.namespace, &id.name))
+            let resource =
+                ctx.cluster.store().and_then(|store| resource_in(store.keys(), &id.kind));
+            resource.and_then(|resource| ctx.get(resource, &id.namespace, &id.name))
         }
         _ => None,
     };
@@ -158,7 +160,7 @@ fn brief(ctx: Context<'_>, subject: Option<ObjectId>, found: Diagnosis) -> Vec<B
     let mut text = match &subject {
         Some(id) if effect.is_empty() => format!("`{}`", id.slash()),
         Some(id) => format!("`{}` · {effect}", id.slash()),
-        None => fix,
+        None => format!("{fix} {effect}").trim_end().to_owned(),
     };
     let is_named = |it: &String| it.split_once(' ').is_some_and(|(_, name)| cause.contains(name));
     if placeholders.len() > 1 || !placeholders.iter().all(is_named) {
