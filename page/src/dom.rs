@@ -182,3 +182,8 @@ pub fn call(object: &JsValue, name: &str, arguments: &[&JsValue]) -> Option<JsVa
     let list: Array = arguments.iter().copied().collect();
     Reflect::apply(&function, object, &list).ok()
 }
+
+/// Selects the text of the input that got the focus, so that typing replaces it.
+pub fn select_text(event: web_sys::FocusEvent) {
+    event_target::<web_sys::HtmlInputElement>(&event).select();
+}

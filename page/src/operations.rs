@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use smol_str::SmolStr;
 
 use crate::derived::memo;
+use crate::dom;
 use crate::page::{Page, page};
 use crate::text::{Message, label, t};
 use crate::widgets::{Button, ButtonKind, Modal, Number, number};
@@ -91,7 +92,8 @@ pub fn SetImageDialog(
                     autofocus={at == 0}
                     autocapitalize="off"
                     spellcheck="false"
-                    prop:value=image.to_string()
+                    value=image.to_string()
+                    on:focus=dom::select_text
                     on:input=set
                     on:keydown=on_key
                 />
@@ -101,6 +103,7 @@ pub fn SetImageDialog(
     view! {
         <Modal title=title on_close=move |()| page.dialog.set(None)>
             {current.into_iter().enumerate().map(field).collect_view()}
+            <p class="keys__note">{t(Lang::set_image_hint)}</p>
             {confirmation(page, command, Lang::set_image)}
         </Modal>
     }

@@ -19,12 +19,12 @@ use orrery_widgets::panel::Topic;
 #[component]
 pub fn Caption() -> impl IntoView {
     let page = page();
-    // Someone who steps wants the step's event instead.
     let rollout = distinct(move || {
-        let is_watched = page.store.playing.get() || page.store.traffic.is_on.get();
         let first = page.store.rollouts.with(|it| it.in_progress.first().cloned());
-        first.filter(|_| is_watched && page.centre.get() == Centre::Placement)
+        first.filter(|_| page.centre.get() == Centre::Placement)
     });
+    // Someone who steps wants the step's event instead.
+    let is_watched = memo(move || page.store.playing.get() || page.store.traffic.is_on.get());
     let is_unguided = move || page.centre.get() != Centre::Raft && !page.store.is_guided();
     let outlook = panel_memo(page, move || is_unguided().then_some(Topic::Outlook));
     let has_outlook = memo(move || outlook.with(|panel| !panel.blocks.is_empty()));
@@ -46,10 +46,11 @@ pub fn Caption() -> impl IntoView {
             Some(vec![TextSpan::Text(lang.rollout_progress(&workload.name, ready, wanted).into())])
         };
         walkthrough_title
-            .or_else(progress)
+            .or_else(|| progress().filter(|_| is_watched.get()))
             .or_else(|| {
                 page.store.last_event.with(|event| event.as_ref().map(|event| lang.event(event)))
             })
+            .or_else(progress)
             .or_else(|| Some(vec![TextSpan::Text(ready.get()?.into())]))
     };
     view! {

@@ -100,8 +100,8 @@ fn Embed(workspace: Workspace) -> impl IntoView {
                 <SidePanel panes=panes.clone() is_aside=is_aside/>
                 <MenuHost/>
             </main>
-            {move || has_player.get().then(|| view! { <dock::Dock panes=own.clone()/> })}
             <Toasts/>
+            {move || has_player.get().then(|| view! { <dock::Dock panes=own.clone()/> })}
             <div class="embed__foot">
                 {(!time_above).then(time)}
                 <OpenFull workspace=workspace/>
@@ -164,6 +164,10 @@ fn PaneBar(
     let page = page();
     let choose = move |pane: Pane| match can_close && untrack(|| current_pane(page)) == pane {
         true => page.panel.set(LayoutPanel::Stage),
+        // A phone's keyboard would cover the output.
+        false if pane == Pane::Terminal && !dom::media("(pointer: coarse)") => {
+            page.focus_terminal()
+        }
         false => show(page, pane),
     };
     let item = move |pane: Pane| {

@@ -77,8 +77,9 @@ pub fn Why(view: Arc<InspectorView>, state: WhyState) -> impl IntoView {
     let message = view.message.clone().map(|message| view! { <MessageFields message=message/> });
     let causes = view.causes.clone();
     let none = causes.is_empty();
-    // A drill hides the causes, which does not mean that there are none.
-    let is_hidden = move || none && is_diagnosed.get();
+    // A drill hides the causes, and an object that never existed has none.
+    let is_gone = view.gone;
+    let is_hidden = move || none && (is_gone || is_diagnosed.get());
     view! {
         {lead}
         {message}

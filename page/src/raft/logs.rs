@@ -134,9 +134,14 @@ fn Row(
         let (last, _) = last.filter(|(last, first)| (1..*first).contains(last))?;
         Some(page.lang.get().raft_log_ends(last))
     });
+    // The commit index keeps its bar if its entry is folded away.
+    let is_edge = move || {
+        let committed = snapshot.with(|it| it.as_ref().map(|(_, log, _)| log.committed + 1));
+        committed == columns.with(|all| all.first().copied())
+    };
     view! {
         <tr>
-            <th scope="row" class="logs__name" data-behind=behind>{move || name.get()}</th>
+            <th scope="row" class="logs__name" class:logs__name--edge=is_edge data-behind=behind>{move || name.get()}</th>
             <For each=move || columns.get() key=|index| *index children=move |index| view! {
                 <Cell at=at index=index row=row/>
             }/>

@@ -101,10 +101,11 @@ pub fn LastWrite() -> impl IntoView {
         let is_current = move || (current.get() == Some(stage)).then_some("step");
         view! { <li aria-current=is_current>{move || page.lang.get().write_stage(stage)}</li> }
     };
-    let content = move || match command.get() {
+    let content = move || {
+        match command.get() {
         None => view! { <p class="raft__guide">{t(Lang::raft_guide)}</p> }.into_any(),
         Some((typed, result)) => view! {
-            <ol class="raft__stages" aria-label=t(Lang::raft_stages)>
+            <ol class="raft__stages" class:raft__stages--done={result.as_deref() == Some("OK")} aria-label=t(Lang::raft_stages)>
                 {WriteStage::ALL.map(stage).collect_view()}
             </ol>
             <p class="raft__command">
@@ -115,6 +116,7 @@ pub fn LastWrite() -> impl IntoView {
             </p>
         }
         .into_any(),
+    }
     };
     view! { <div class="raft__write">{content}</div> }
 }

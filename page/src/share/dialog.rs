@@ -206,6 +206,9 @@ fn Note(
         match (copy_failed.get(), is_long()) {
             (true, _) => lang.share_copy_denied().to_string(),
             (_, true) => lang.share_long(length),
+            _ if options.from_start.get() == 1 && options.lesson.with_value(Option::is_some) => {
+                lang.share_lesson_start().to_string()
+            }
             _ => {
                 options.with_saved(|saved| lang.share_contents(length, saved.commands, saved.files))
             }

@@ -6,6 +6,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, KeyboardEvent};
 
 use super::IconButton;
+use crate::dom;
 use crate::page::page;
 use orrery_view::format::parse_grouped;
 
@@ -51,7 +52,6 @@ pub fn Number(
         }
         event.prevent_default();
     };
-    let select = |event: web_sys::FocusEvent| event_target::<HtmlInputElement>(&event).select();
     let step = move |icon: &'static str, name: &str, by: i32| {
         view! {
             <IconButton
@@ -74,7 +74,7 @@ pub fn Number(
                 node_ref=field
                 value=value.get_untracked()
                 on:input=move |event| read(event_target(&event))
-                on:focus=select
+                on:focus=dom::select_text
                 on:keydown=on_key
             />
             {step("plus", "+1", 1)}
