@@ -4,7 +4,9 @@ use orrery_api::{Object, Resource, Str, Value};
 use orrery_terminal::Screen;
 
 use super::placeholders::Placeholders;
-use super::{Context, Diagnosis, ObjectRef, creation, is_drill_unsolved, shell, unsimulated};
+use super::{
+    Context, Diagnosis, ObjectRef, creation, is_drill_unsolved, shell, texts, unsimulated,
+};
 
 /// Maximum number of a manifest's objects that are diagnosed.
 const OBJECTS_MAX: usize = 40;
@@ -70,7 +72,12 @@ impl Manifests {
             return Some(Outcome::Missing(missing.offer(found, &then)));
         }
         let mut notes = live.iter().take(OBJECTS_MAX).flat_map(|it| unsimulated::notes(ctx, it));
-        notes.next().map(Outcome::NotSimulated)
+        let undefined = || {
+            let document =
+                documents.iter().find(|it| is_third_party(it) && !has_definition(ctx, it))?;
+            Some(ctx.format(texts::NO_DEFINITION, &[document.at("kind").text()]))
+        };
+        notes.next().or_else(|| undefined().filter(|_| !live.is_empty())).map(Outcome::NotSimulated)
     }
 
     fn read(&mut self, text: &Str) -> &[Value] {
@@ -147,6 +154,19 @@ fn is_diagnosed(object: &Object) -> bool {
         "HTTPRoute",
     ];
     has_pods(object.resource()) || others.contains(&object.resource().info().kind)
+}
+
+/// Returns whether a document's API group belongs to a project other than Kubernetes.
+fn is_third_party(document: &Value) -> bool {
+    let group = document.at("apiVersion").text().split_once('/');
+    group.is_some_and(|(group, _)| group.contains('.') && !group.ends_with(".k8s.io"))
+}
+
+/// Returns whether any CRD belongs to a document's group, so that only its kind can be wrong.
+fn has_definition(ctx: Context<'_>, document: &Value) -> bool {
+    let group = document.at("apiVersion").text().split('/').next();
+    let mut definitions = ctx.list(Resource::CUSTOMRESOURCEDEFINITIONS, "");
+    definitions.any(|it| it.part("spec").at("group").as_str() == group)
 }
 
 fn resource(ctx: Context<'_>, document: &Value) -> Option<Resource> {

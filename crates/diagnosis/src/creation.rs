@@ -48,8 +48,10 @@ pub fn uncreated(cluster: &Cluster, kind: &str, namespace: &str, name: &str) -> 
 pub fn diagnose(ctx: Context<'_>, owner: &Object) -> Option<Diagnosis> {
     let (_, message) = refusal(ctx, owner)?;
     let found = classify(ctx, owner, &message);
-    // For a missing ServiceAccount, the offer of placeholders includes the retry.
-    let needs_retry = !message.contains("service account") || !found.is_fault();
+    // The offer of placeholders includes the retry.
+    let has_placeholder =
+        ["service account", "no PriorityClass"].iter().any(|it| message.contains(it));
+    let needs_retry = !has_placeholder || !found.is_fault();
     let retry = retry_command(ctx, ctx.top_owner(owner)).filter(|_| needs_retry);
     let found = found.remedy(retry.and_then(|line| ctx.run(texts::RETRY, line)));
     Some(if found.is_fault() { found.evidence(&message) } else { found })
@@ -66,7 +68,11 @@ pub fn retry_command(ctx: Context<'_>, workload: &Object) -> Option<String> {
         Resource::STATEFULSETS | Resource::DAEMONSETS => is_refused(workload),
         _ => false,
     };
-    can_retry.then(|| shell::kubectl("rollout restart", workload, ""))
+    // Any update queues the workload again, and a Deployment copies annotations to its ReplicaSet.
+    // A rollout would do so too, but leave old pods that skew the spread of the new ones.
+    let second = ctx.cluster.now().since(ctx.cluster.config().start).as_secs();
+    can_retry
+        .then(|| shell::kubectl("annotate", workload, &format!("--overwrite retried={second}")))
 }
 
 /// Returns the number of missing pods and the apiserver's message, if the last attempt failed.

@@ -29,6 +29,8 @@ enum Content {
     Keys(Vec<String>),
     /// The registry of an image pull Secret.
     Registry(String),
+    /// The value of a PriorityClass.
+    Priority,
     /// The fields of a kind that `kubectl create` has no subcommand for, as JSON.
     Fields(String),
 }
@@ -106,6 +108,11 @@ impl<'a> Placeholders<'a> {
         if account != "default" {
             self.add_empty(Resource::SERVICEACCOUNTS, namespace, account);
         }
+        self.add(
+            Resource::PRIORITYCLASSES,
+            ("", spec.at("priorityClassName").text()),
+            Content::Priority,
+        );
         for it in references::of(spec) {
             let existing = self.ctx.get(it.resource, namespace, it.name);
             let mounted = it.mounted_keys.iter().filter(|_| existing.is_none());
@@ -209,10 +216,6 @@ impl<'a> Placeholders<'a> {
         }
         let name = |it: &Missing| format!("{} `{}`", it.resource.info().kind, it.name);
         found.placeholders = self.missing.iter().map(name).collect();
-        if then.iter().any(|line| line.starts_with("kubectl rollout restart")) {
-            let note = self.ctx.format(texts::ALSO_RESTARTS, &[]);
-            found.effect = format!("{} {note}", found.effect).trim_start().to_owned();
-        }
         let commands = self.missing.iter().map(|it| self.command(it)).chain(then.iter().cloned());
         let line = commands.collect::<Vec<_>>().join(" && ");
         found.remedies.splice(0..0, self.ctx.run(texts::CREATE_PLACEHOLDERS, line));
@@ -241,6 +244,7 @@ impl<'a> Placeholders<'a> {
                  --docker-username={VALUE} --docker-password={VALUE}",
                 word(server)
             ),
+            Content::Priority => format!("kubectl create priorityclass {target} --value=1000"),
             Content::Fields(fields) => {
                 let is_class = *resource == Resource::STORAGECLASSES;
                 let version = if is_class { "storage.k8s.io/v1" } else { "v1" };

@@ -84,7 +84,7 @@ fn with_unavailable_node(ctx: Context<'_>, pod: &Pod, mut found: Diagnosis) -> D
     let node = ctx.list(Resource::NODES, "").find(is_unavailable);
     if let Some(fault) = node.and_then(|node| node::diagnose(ctx, node)) {
         found.fix =
-            format!("{} {}{}", found.fix, fault.cause, ctx.format(texts::NOT_ELIGIBLE, &[]));
+            format!("{}{} {}", fault.cause, ctx.format(texts::NOT_ELIGIBLE, &[]), found.fix);
         found.remedies.extend(fault.remedies);
     }
     found

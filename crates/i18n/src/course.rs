@@ -54,7 +54,7 @@ messages! {
     player_wait = "+1 min", "+1분";
     player_wait_label = "Fast-forward one minute", "1분 빨리 감기";
     player_continued = "The lesson continues from its own solution. Your attempt is kept as a branch.",
-        "레슨은 예시 풀이에서 이어집니다. 직접 푼 내용은 브랜치로 남아 있습니다.";
+        "레슨은 예시 풀이에서 이어집니다. 직접 푼 내용은 따로 남아 있습니다.";
     player_next_challenge = "Next challenge", "다음 챌린지";
     player_next_lesson = "Next lesson", "다음 레슨";
     player_keep = "Keep playing", "계속 실험하기";

@@ -17,7 +17,7 @@ crate::diagnosis::labels! {
     HEARTBEATS_CUT = "{0} sends heartbeats, but they cannot reach {1}. Tick Skip heartbeats to get to the next change.",
         "{0}의 하트비트가 {1}에 닿지 못합니다. ‘하트비트 건너뛰기’를 켜면 다음 변화로 넘어갑니다.";
     SENDS_HEARTBEATS = "{0} sends heartbeats, so that no follower starts an election.",
-        "{0}{이} 하트비트를 보냅니다. 하트비트를 받는 팔로워는 선거를 시작하지 않습니다.";
+        "{0}{이} 하트비트를 보냅니다. 하트비트를 받는 팔로워는 리더 선출을 시작하지 않습니다.";
     HEARTBEAT = "{0} gets a heartbeat from {1} and resets its election timer.",
         "{0}{이} {1}의 하트비트를 받고 선출 타이머를 0으로 되돌립니다.";
     HEARTBEAT_RESPONSE = "{0} gets a heartbeat response, so it knows that {1} follows it.",
@@ -97,13 +97,15 @@ crate::diagnosis::labels! {
     STORES = "{0} writes index {1} to disk. It is on {2} of {3} disks.",
         "{0}{이} 인덱스 {1}{을} 디스크에 기록합니다. 멤버 {3}개 중 {2}개가 기록을 마쳤습니다.";
     MAJORITY = "{0} writes index {1} to disk. It is on {2} of {3} disks, a majority, but no leader has committed it yet.",
-        "{0}{이} 인덱스 {1}{을} 디스크에 기록합니다. 멤버 {3}개 중 {2}개가 기록해 과반 조건을 채웠지만, 리더가 아직 커밋하지 않았습니다.";
+        "{0}{이} 인덱스 {1}{을} 디스크에 기록합니다. 멤버 {3}개 중 {2}개가 기록해 과반을 충족했지만, 리더가 아직 커밋하지 않았습니다.";
     CONFIRMS = "{1} confirms index {2} to {0}, which cannot commit it yet.",
         "{1}{이} 인덱스 {2}{을} 저장했다고 {0}에 알립니다. 아직 커밋할 수는 없습니다.";
+    CONFIRMS_AGAIN = "{1} confirms index {2} to {0} again, in response to an append without new entries.",
+        "새 항목이 없는 복제 요청에 {1}{이} 응답합니다. 인덱스 {2}까지 있음을 {0}에 다시 알립니다.";
     CONFIRMS_COMMITTED = "{1} confirms index {2} to {0}, which has already committed it.",
         "{1}{이} 인덱스 {2}{을} 저장했다고 {0}에 알립니다. 이미 커밋된 항목입니다.";
     COMMITS = "{0} now knows that index {1} is on {2} of {3} disks, so it is committed.",
-        "인덱스 {1}{이} 디스크 {3}개 중 {2}개에 있음을 {0}{이} 확인했으므로 커밋됩니다.";
+        "멤버 {3}개 중 {2}개가 인덱스 {1}{을} 기록했음을 {0}{이} 확인해 커밋합니다.";
     COMMITS_EARLY = "{0} has confirmations of index {1} from {2} of {3} members, so it is committed. {0} does not wait for the rest.",
         "{0}{이} 멤버 {3}개 중 {2}개에서 인덱스 {1}의 저장을 확인해 커밋합니다. 나머지 응답은 기다리지 않습니다.";
     ALSO_COVERS = "This step also covers {0}, at index {1}.",

@@ -25,6 +25,7 @@ messages! {
     share_no_code = "The link is too long for a QR code.", "링크가 길어 QR 코드로 만들 수 없습니다.";
     share_embed = "Embed", "임베드";
     share_embed_title = "Kubernetes cluster", "쿠버네티스 클러스터";
+    share_embed_lesson = "Kubernetes lesson", "쿠버네티스 레슨";
     share_panels = "Panels", "표시할 패널";
     share_time = "Time", "시간";
     share_slides = "Slides", "슬라이드";

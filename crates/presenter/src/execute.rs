@@ -38,13 +38,14 @@ impl Presenter {
     }
 
     pub(super) fn send_to_terminal(&mut self, command: Command) {
+        let is_in_lesson = self.derived.inspector.is_in_lesson();
         // The Raft view is where a write is stepped through, so it stays paused at the proposal.
         let is_stepped = self.sandbox.open
             && self.derived.player.is_none()
-            && !self.derived.inspector.is_in_lesson()
+            && !is_in_lesson
             && matches!(&command, Command::Type { line } if is_write(line));
         self.execute(command);
-        self.work.line_typed(self.session.cluster());
+        self.work.line_typed(self.session.cluster(), is_in_lesson);
         self.derived.step_from = None;
         if let (true, Work::Line(until)) = (is_stepped, self.work) {
             self.work = Work::Proposal(until);

@@ -31,6 +31,9 @@ const SKIP_MAX: Duration = Duration::from_secs(100);
 /// Maximum simulated time that a line typed while paused may run: enough for `kubectl run -it` to
 /// pull a small image and open its shell.
 const LINE_MAX: Duration = Duration::from_secs(5);
+/// The same in a narrated lesson, whose Play button goes to the next step instead: enough for
+/// etcdctl to time out on each of five members.
+const LESSON_LINE_MAX: Duration = Duration::from_secs(30);
 /// Maximum boot time, after which the cluster is shown even if it is not up.
 const BOOT_MAX: Duration = Duration::from_secs(120);
 
@@ -156,9 +159,10 @@ impl Work {
     }
 
     /// Starts running a typed line, unless the simulation is already playing or booting.
-    pub(crate) fn line_typed(&mut self, cluster: &Cluster) {
+    pub(crate) fn line_typed(&mut self, cluster: &Cluster, is_in_lesson: bool) {
         if !matches!(self, Self::Play | Self::Boot | Self::SkipAhead { .. }) {
-            *self = Self::Line(cluster.now() + LINE_MAX);
+            *self =
+                Self::Line(cluster.now() + if is_in_lesson { LESSON_LINE_MAX } else { LINE_MAX });
         }
     }
 }

@@ -98,10 +98,6 @@ pub trait Host {
 
 /// An update to the page.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[cfg_attr(
-    target_arch = "wasm32",
-    expect(clippy::large_enum_variant, reason = "most changes are pictures; a box would allocate")
-)]
 pub enum Change {
     /// One change to the cluster picture.
     Picture(PictureChange),

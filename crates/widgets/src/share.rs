@@ -105,7 +105,11 @@ impl EmbedTarget {
         document: &str,
         lang: Lang,
     ) -> String {
-        let title = lang.share_embed_title();
+        let title = if options.lesson.is_some() {
+            lang.share_embed_lesson()
+        } else {
+            lang.share_embed_title()
+        };
         let embed = options.embed(page, document);
         // A document contains no quotes, so only `&` needs HTML escaping.
         let src = embed.replace('&', "&amp;");
@@ -115,7 +119,9 @@ impl EmbedTarget {
                  allow=\"clipboard-write\" {style}></iframe>"
             )
         };
-        let wide = "width=\"100%\" height=\"420\"";
+        // On a phone, a lesson's text and question stand below its picture.
+        let height = if options.lesson.is_some() { 560 } else { 420 };
+        let wide = &format!("width=\"100%\" height=\"{height}\"");
         match self {
             Self::Html | Self::MkDocs => frame(wide, "style=\"border:0\""),
             // kramdown only leaves an HTML block alone if it knows the tag.

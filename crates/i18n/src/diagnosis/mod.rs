@@ -70,10 +70,10 @@ pub(crate) use labels;
 labels! {
     OPEN = "Open the {0}", "{0} 보기";
     SHOW_WHY = "Show why", "원인 보기";
-    CREATE_PLACEHOLDERS = "Create placeholders", "임시 오브젝트 만들기";
-    PLACEHOLDERS = "The button creates placeholders for:", "버튼을 누르면 다음 오브젝트를 임시로 만듭니다:";
-    ALSO_RESTARTS = "The button also starts a rollout, so that the controller retries at once.",
-        "버튼을 누르면 컨트롤러가 바로 재시도하도록 롤아웃도 새로 시작합니다.";
+    CREATE_PLACEHOLDERS = "Create placeholders", "더미 오브젝트 만들기";
+    PLACEHOLDERS = "The button creates placeholders for:", "버튼을 누르면 다음 오브젝트를 더미로 만듭니다:";
+    NO_DEFINITION = "The {0} was refused, because the cluster has no CRD for it, and Orrery does not simulate its operator. You can leave it out.",
+        "{0}의 CRD가 클러스터에 없어 생성이 거부되었습니다. Orrery는 해당 오퍼레이터를 시뮬레이션하지 않습니다. 이 오브젝트는 빼고 적용해도 됩니다.";
     MISSING_OBJECTS = "Missing:", "없는 오브젝트:";
     CAUSES_OMITTED = "{0} further steps are not shown", "중간의 {0}단계는 생략했습니다";
     CHANGES_OMITTED = "Changes before the last {0} are not shown", "변경은 최근 {0}개만 표시합니다";

@@ -76,6 +76,9 @@ impl Transition<'_> {
             MsgVoteResp => about(texts::VOTE_LATE, term),
             MsgHeartbeatResp if leads => about(texts::HEARTBEAT_RESPONSE, term),
             MsgAppResp if leads && reject => about(texts::APPEND_REJECTED, index),
+            MsgAppResp if leads && self.knew_match(sender, index) => {
+                about(texts::CONFIRMS_AGAIN, index)
+            }
             MsgAppResp if leads && index > after.commit_index() => about(texts::CONFIRMS, index),
             MsgAppResp if leads => about(texts::CONFIRMS_COMMITTED, index),
             MsgProp => self.proposal()?,
@@ -83,6 +86,12 @@ impl Transition<'_> {
             MsgReadIndexResp => RaftStep::new(texts::READ_INDEX_RESPONSE, &[&name, &index]),
             _ => return None,
         })
+    }
+
+    /// Returns whether a leader already knew that `follower` has the entry at `index`.
+    fn knew_match(self, follower: &str, index: u64) -> bool {
+        let mut progress = self.before.progress();
+        progress.any(|(id, it)| it.matched >= index && name_of(self.cluster, id) == follower)
     }
 
     /// Returns whether the response of this kind that the event has sent is a rejection.

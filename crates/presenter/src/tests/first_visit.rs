@@ -248,3 +248,37 @@ fn requests_lost_on_a_dead_node_do_not_blame_the_service() {
         assert!(!reasons.is_empty() && reasons.iter().all(|it| it.contains(node)), "{reasons:?}");
     }
 }
+
+#[test]
+fn placeholders_start_no_rollout_and_a_third_party_kind_is_explained() {
+    let mut page = Page::new();
+    page.send(Intent::Apply { file: "app.yaml".into(), text: WITH_PRIORITY.into() });
+    // By now the ReplicaSet's back-off is minutes long.
+    page.play(200);
+    let topic = Topic::Applied("app.yaml".into());
+    let (label, action) = page.headline(&topic).unwrap().buttons.remove(0);
+    assert_eq!(label, "Create placeholders");
+    page.run(action.command().unwrap());
+    page.play(15);
+    assert_eq!(page.ready("web"), 3);
+    let sets = page.picture.objects.keys().filter(|id| id.kind == "ReplicaSet" && !id.is_system());
+    assert_eq!(sets.count(), 1);
+    let blocks = page.host.panel(&topic, Lang::En).blocks;
+    assert!(matches!(&blocks[..], [Block::Note(it)] if it.starts_with("The ServiceMonitor was")));
+}
+
+const WITH_PRIORITY: &str = "\
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web}
+spec:
+  replicas: 3
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web}}
+    spec: {priorityClassName: high, serviceAccountName: web, containers: [{name: a, image: nginx}]}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata: {name: web}
+";

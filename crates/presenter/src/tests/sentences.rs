@@ -126,7 +126,7 @@ fn a_pod_that_does_not_fit_is_offered_the_cordoned_node() {
     page.play(20);
     let blocks = page.host.panel(&Topic::Diagnosis(web()), Lang::En).blocks;
     let Block::Headline(fix) = &blocks[2] else { panic!("{blocks:#?}") };
-    assert!(fix.text.ends_with("Node `node-1` is cordoned, so it accepts no pod."), "{fix:?}");
+    assert!(fix.text.starts_with("Node `node-1` is cordoned, so it accepts no pod."), "{fix:?}");
     assert_eq!(fix.buttons[0].0, "Uncordon node-1");
     page.run(fix.buttons[0].1.command().unwrap());
     page.play(20);
@@ -210,4 +210,18 @@ fn a_custom_resource_has_details_and_its_kind_becomes_valid() {
     page.send(Intent::Select(Some(ObjectId::new("HTTPRoute", "default", "web").into())));
     assert!(page.inspector.as_ref().is_some_and(|it| !it.gone && it.yaml.contains("HTTPRoute")));
     assert_eq!(causes(&page).last().unwrap(), "kubectl created HTTPRoute web");
+}
+
+#[test]
+fn a_command_in_a_narrated_lesson_runs_until_it_times_out() {
+    let mut page = Page::new();
+    page.send(Intent::Open("example=figure-8".into()));
+    page.work();
+    page.send(Intent::Bench(true));
+    page.send(Intent::Seek(SeekTo::Step(1)));
+    page.work();
+    for line in ["etcdctl member list", "etcdctl put a 1", "etcdctl endpoint status --cluster"] {
+        page.run(line);
+        assert!(!page.host.session.cluster().terminal().busy(), "{line}");
+    }
 }

@@ -160,7 +160,7 @@ fn brief(ctx: Context<'_>, subject: Option<ObjectId>, found: Diagnosis) -> Vec<B
     let mut text = match &subject {
         Some(id) if effect.is_empty() => format!("`{}`", id.slash()),
         Some(id) => format!("`{}` · {effect}", id.slash()),
-        None => format!("{fix} {effect}").trim_end().to_owned(),
+        None => fix,
     };
     let is_named = |it: &String| it.split_once(' ').is_some_and(|(_, name)| cause.contains(name));
     if placeholders.len() > 1 || !placeholders.iter().all(is_named) {
