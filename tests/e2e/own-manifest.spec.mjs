@@ -160,3 +160,11 @@ for (const width of [600, 390]) {
       if (width === 600) assert.deepEqual(await hidden(page, ".centre__bar button, .master .card__head", 6), []);
     }));
 }
+
+test("in a narrow embed, a pane's tab closes the details that cover it", () =>
+  visit({ size: { width: 390, height: 420 }, query: { embed: "1", view: "placement,terminal" } }, async (page) => {
+    await page.locator(".worker .card__head").first().click();
+    await page.locator(".embed__panel > .inspector").waitFor();
+    await press(page, "Terminal");
+    await page.locator("#terminal-input:focus").waitFor();
+  }));

@@ -30,7 +30,7 @@ const uiText = {
     manifest: "매니페스트",
     apply: /^적용/,
     play: "재생",
-    placeholders: "임시 오브젝트 만들기",
+    placeholders: "더미 오브젝트 만들기",
     standIn: "대체 이미지 사용",
     why: "원인 보기",
     noNamespace: "네임스페이스 payments가 없어",

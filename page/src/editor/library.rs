@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use web_sys::MouseEvent;
 
 use crate::icons::Icon;
+use crate::learn::open_lesson;
 use crate::page::{Page, page};
 use crate::text::t;
 use crate::widgets::menu::{Group, Item};
@@ -14,16 +15,16 @@ use orrery_view::library::{CHALLENGES, COURSE, SCRIPT};
 /// Opens the Examples menu below the event's target.
 fn open_examples(page: Page, event: &MouseEvent) {
     let item = move |example: &ExampleView, lang: Lang| {
-        let (file, text) = (example.file.clone(), example.text.clone());
+        let ExampleView { id, file, text, .. } = example.clone();
         Item {
             label: lang.pick(&example.title).to_string(),
             detail: if file.ends_with(SCRIPT) { String::new() } else { file.to_string() },
             harmful: false,
             checked: false,
-            on_choose: Callback::new(move |()| match page.workspace.get_untracked() {
+            on_choose: Callback::new(move |()| match file.ends_with(SCRIPT) {
                 // A lesson script replaces the cluster.
-                Some(workspace) if file.ends_with(SCRIPT) => workspace.open_lesson(text.clone()),
-                _ => page.files.open(file.clone(), text.clone()),
+                true => open_lesson(page, &id),
+                false => page.files.open(file.clone(), text.clone()),
             }),
         }
     };

@@ -164,11 +164,7 @@ fn PaneBar(
     let page = page();
     let choose = move |pane: Pane| match can_close && untrack(|| current_pane(page)) == pane {
         true => page.panel.set(LayoutPanel::Stage),
-        // A phone's keyboard would cover the output.
-        false if pane == Pane::Terminal && !dom::media("(pointer: coarse)") => {
-            page.focus_terminal()
-        }
-        false => show(page, pane),
+        false => switch_to(page, pane),
     };
     let item = move |pane: Pane| {
         let (icon, label): (_, fn(Lang) -> &'static str) = match pane {
@@ -224,6 +220,20 @@ fn current_pane(page: Page) -> Pane {
         (LayoutPanel::Stage, Centre::Network) => Pane::Network,
         (LayoutPanel::Stage, Centre::Raft) => Pane::Raft,
         (LayoutPanel::Stage, Centre::Objects) => Pane::Objects,
+    }
+}
+
+/// Shows the pane that the user has chosen, ready for use.
+fn switch_to(page: Page, pane: Pane) {
+    // In a narrow frame, the details of the selection cover every pane.
+    let is_covered = dom::media("(max-width: 559px)") && !untrack(|| page.store.is_guided());
+    if is_covered && pane != Pane::Inspector && page.selected.with_untracked(Option::is_some) {
+        page.send(Intent::Select(None));
+    }
+    show(page, pane);
+    // A phone's keyboard would cover the output.
+    if pane == Pane::Terminal && !dom::media("(pointer: coarse)") {
+        page.focus_terminal();
     }
 }
 

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use super::story::{Experiments, Stepper};
 use crate::derived::distinct;
 use crate::icons::Icon;
+use crate::learn::open_lesson;
 use crate::page::page;
 use crate::text::{label, t};
 use crate::widgets::Segmented;
@@ -117,7 +118,7 @@ pub fn Lessons(unfolded: Unfolded) -> impl IntoView {
         })
     });
     let button = move |lesson: ExampleView| {
-        let ExampleView { id, title, about, text, .. } = lesson;
+        let ExampleView { id, title, about, .. } = lesson;
         view! {
             <button
                 type="button"
@@ -126,9 +127,7 @@ pub fn Lessons(unfolded: Unfolded) -> impl IntoView {
                 data-tip=move || page.lang.get().pick(&about).to_string()
                 on:click=move |_| {
                     unfolded.set(None);
-                    if let Some(workspace) = page.workspace.get_untracked() {
-                        workspace.open_lesson(text.clone());
-                    }
+                    open_lesson(page, &id);
                 }
             >
                 {move || page.lang.get().pick(&title).to_string()}
