@@ -74,6 +74,8 @@ for (const size of [laptop, sizes.phone]) {
       await idle(page);
       assert.deepEqual(await shapes(), before);
       assert.equal(await page.locator(".ring--compact").count(), size === laptop ? 0 : 1);
+      await page.keyboard.press("Escape");
+      await page.locator("#raft-settings[aria-expanded=false]").waitFor();
     }));
 }
 

@@ -71,8 +71,9 @@ pub fn retry_command(ctx: Context<'_>, workload: &Object) -> Option<String> {
     // Any update queues the workload again, and a Deployment copies annotations to its ReplicaSet.
     // A rollout would do so too, but leave old pods that skew the spread of the new ones.
     let second = ctx.cluster.now().since(ctx.cluster.config().start).as_secs();
-    can_retry
-        .then(|| shell::kubectl("annotate", workload, &format!("--overwrite retried={second}")))
+    can_retry.then(|| {
+        shell::kubectl("annotate", workload, &format!("--overwrite skip-back-off={second}"))
+    })
 }
 
 /// Returns the number of missing pods and the apiserver's message, if the last attempt failed.

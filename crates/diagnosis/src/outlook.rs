@@ -1,5 +1,5 @@
 //! What the control plane is about to do, or has just done, without being asked: the countdown for
-//! a silent node, and an autoscaler's change.
+//! a silent node, an autoscaler's change, and a drain that a disruption budget holds up.
 
 use std::collections::BTreeMap;
 
@@ -16,14 +16,37 @@ const RESCALE_SECONDS: i64 = 20;
 /// Time for a controller's decision to reach the store.
 const MARGIN: Duration = Duration::from_secs(1);
 
-/// A sentence, and the time after which what it announces will have happened.
+/// A sentence, and what the user can do about it.
 pub struct Outlook {
     pub text: String,
-    pub wait: Option<Duration>,
+    pub shortcut: Option<Shortcut>,
 }
 
-/// Returns the nearest countdown, or else what has happened.
+/// A way not to wait.
+#[derive(Clone, Copy)]
+pub enum Shortcut {
+    /// Skips the time after which what is announced will have happened.
+    Skip(Duration),
+    /// Interrupts the terminal's command.
+    Interrupt,
+}
+
+/// Returns a drain that waits, or the nearest countdown, or else what has happened.
 pub fn outlook(ctx: Context<'_>) -> Option<Outlook> {
+    blocked_drain(ctx).or_else(|| of_control_plane(ctx))
+}
+
+/// Reports a drain whose last eviction was refused, which it retries without end.
+fn blocked_drain(ctx: Context<'_>) -> Option<Outlook> {
+    let screen = ctx.cluster.terminal().screen();
+    let number = screen.commands_end().checked_sub(1)?;
+    screen.command(number).filter(|it| it.ended.is_none() && it.typed.contains(" drain "))?;
+    let is_refused = screen.output(number).trim_end().ends_with("the pod's disruption budget.");
+    let text = is_refused.then(|| ctx.format(texts::DRAIN_BLOCKED, &[]))?;
+    Some(Outlook { text, shortcut: Some(Shortcut::Interrupt) })
+}
+
+fn of_control_plane(ctx: Context<'_>) -> Option<Outlook> {
     let cluster = ctx.cluster;
     let is_silent = |host: &HostId| {
         cluster.is_there(*host)
@@ -43,10 +66,10 @@ pub fn outlook(ctx: Context<'_>) -> Option<Outlook> {
         }
     }
     let countdowns = silent.iter().filter_map(|(name, pods)| countdown(ctx, name, pods));
-    let nearest = rescaled(ctx)
-        .into_iter()
-        .chain(countdowns)
-        .min_by_key(|it| it.wait.unwrap_or(Duration::MAX));
+    let nearest = rescaled(ctx).into_iter().chain(countdowns).min_by_key(|it| match it.shortcut {
+        Some(Shortcut::Skip(wait)) => wait,
+        _ => Duration::MAX,
+    });
     nearest.filter(|_| {
         !is_drill_unsolved(cluster)
             && node::control_plane(ctx, Component::ControllerManager).is_none()
@@ -59,9 +82,12 @@ fn countdown(ctx: Context<'_>, name: &str, pods: &[&Object]) -> Option<Outlook> 
     let timed = |text: Texts, left: Duration, slack: Duration| {
         let seconds = left.as_secs().max(1);
         let left_text = format!("{}:{:02}", seconds / 60, seconds % 60);
-        Outlook { text: ctx.format(text, &[name, &left_text]), wait: Some(left + slack) }
+        Outlook {
+            text: ctx.format(text, &[name, &left_text]),
+            shortcut: Some(Shortcut::Skip(left + slack)),
+        }
     };
-    let untimed = |text: Texts| Outlook { text: ctx.format(text, &[name]), wait: None };
+    let untimed = |text: Texts| Outlook { text: ctx.format(text, &[name]), shortcut: None };
     if node.is_ready() {
         let mut managers =
             (0..cluster.topology().masters()).filter_map(|at| cluster.controller_manager(at));
@@ -110,6 +136,6 @@ fn rescaled(ctx: Context<'_>) -> Option<Outlook> {
             ["minReplicas", "maxReplicas"].map(|it| autoscaler.part("spec").at(it).to_json());
         let text = ctx.format(texts::RESCALED, &[autoscaler.name(), size, &min, &max]);
         (ctx.seconds_since(event.last_timestamp) < RESCALE_SECONDS)
-            .then_some(Outlook { text, wait: None })
+            .then_some(Outlook { text, shortcut: None })
     })
 }

@@ -267,6 +267,8 @@ fn is_valid(text: &str) -> bool {
 pub fn is_placeholder_secret(command: &str) -> bool {
     let is_value = |arg: &&str| arg.starts_with("--") && !arg.starts_with("--docker-server=");
     let mut values = command.split(' ').filter(is_value).peekable();
+    // After a backslash, more values may follow on another line.
     values.peek().is_some()
+        && !command.contains('\\')
         && values.all(|arg| arg.rsplit_once('=').is_some_and(|(_, value)| value == VALUE))
 }

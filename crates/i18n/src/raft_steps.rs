@@ -34,8 +34,10 @@ crate::diagnosis::labels! {
         "{0}의 선출 타이머가 만료됩니다. 임기 {1}에 당선될 수 있는지 사전 투표(PreVote)로 묻습니다.";
     GRANTS_PRE_VOTE = "{0} grants {1}’s PreVote. That is not a vote yet, and no term changes.",
         "{0}{이} {1}의 PreVote에 찬성합니다. 아직 실제 투표가 아니어서 임기는 그대로입니다.";
-    REJECTS_PRE_VOTE = "{0} rejects {1}’s PreVote, because {1}’s log or term is behind.",
-        "{1}의 로그나 임기가 뒤처져 있어 {0}{이} PreVote를 거절합니다.";
+    REJECTS_PRE_VOTE = "{0} rejects {1}’s PreVote, because {1}’s log is behind its own.",
+        "{1}의 로그가 자기 로그보다 뒤처져 있어 {0}{이} PreVote를 거절합니다.";
+    REJECTS_PRE_VOTE_TERM = "{0} rejects {1}’s PreVote for term {2}, which {0} has already reached.",
+        "{0}{은} 임기가 이미 {2} 이상이므로 {1}의 PreVote를 거절합니다.";
     IGNORES_PRE_VOTE = "{0} ignores {1}’s PreVote, because it still believes that {2} leads.",
         "{0}{은} 아직 {2}{을} 리더로 보기 때문에 {1}의 PreVote를 무시합니다.";
     PRE_VOTE_GRANTED = "{1} has granted the PreVote. {0} has {2} of the {3} that it needs.",

@@ -92,10 +92,10 @@ phrases! {
     term_of(term: u64, leader: &str) =
         format!("etcd term {term}, leader {leader}"),
         format!("etcd 임기 {term}, 리더 {leader}");
-    /// A Raft term whose leader no longer leads.
+    /// A Raft term that a later one has followed, or whose leader is gone.
     past_term_of(term: u64, leader: &str) =
-        format!("etcd term {term}, former leader {leader}"),
-        format!("etcd 임기 {term}, 이전 리더 {leader}");
+        format!("etcd term {term}, won by {leader}"),
+        format!("etcd 임기 {term}, {leader} 당선");
     /// The ready and desired pod counts.
     ready_of(ready: u32, wanted: u32) =
         format!("{ready} of {} ready", counted(wanted.into(), "pod")),

@@ -182,7 +182,9 @@ mod tests {
             assert!(mentions_secret(line), "{line}");
         }
         let placeholder = "$ kubectl create secret generic a -n b --from-literal=key=placeholder";
-        for more in [" --from-literal=b=c", " --from-file f", " && kubectl create secret tls c"] {
+        for more in
+            [" --from-literal=b=c", " --from-file f", " \\", " && kubectl create secret tls c"]
+        {
             assert!(mentions_secret(&format!("{placeholder}{more}")), "{more}");
         }
         for line in

@@ -15,6 +15,7 @@ mod toolbar;
 use leptos::prelude::*;
 
 use super::derived::distinct;
+use super::dom;
 use super::keys::press;
 use super::page::page;
 use orrery_widgets::intent::Intent;
@@ -31,13 +32,23 @@ pub fn RaftSandbox() -> impl IntoView {
     });
     let in_walkthrough = distinct(move || page.store.has_lesson());
     let unfolded = RwSignal::new(None::<&'static str>);
+    let on_key =
+        move |event: web_sys::KeyboardEvent| match (event.key().as_str(), unfolded.get_untracked())
+        {
+            ("Escape", Some(section)) => {
+                event.prevent_default();
+                unfolded.set(None);
+                dom::focus(&format!("raft-{section}"));
+            }
+            _ => press(page, Area::Bench, &event, |_| ()),
+        };
     view! {
         <section
             class="raft"
             class:raft--lesson=in_walkthrough
             data-unfolded=unfolded
             style=style
-            on:keydown=move |event| press(page, Area::Bench, &event, |_| ())
+            on:keydown=on_key
         >
             <div class="raft__main">
                 <div class="raft__tools">

@@ -366,21 +366,6 @@ fn Embed(options: ShareOptions) -> impl IntoView {
             }
         });
     };
-    let tab = |host: EmbedTarget| {
-        let label = match host {
-            EmbedTarget::Slides => {
-                let message = t(Lang::share_slides);
-                Signal::derive(move || message().to_string())
-            }
-            EmbedTarget::Html => Signal::stored("HTML".to_string()),
-            EmbedTarget::Markdown => Signal::stored("Markdown".to_string()),
-            EmbedTarget::Docusaurus => Signal::stored("Docusaurus".to_string()),
-            EmbedTarget::MkDocs => Signal::stored("MkDocs".to_string()),
-            EmbedTarget::Jekyll => Signal::stored("Jekyll".to_string()),
-            EmbedTarget::Notion => Signal::stored("Notion".to_string()),
-        };
-        Tab::new(host.slug(), label)
-    };
     let title = t(Lang::share_embed);
     view! {
         <section class="share__part">
@@ -415,6 +400,21 @@ fn Embed(options: ShareOptions) -> impl IntoView {
             </Show>
         </section>
     }
+}
+
+/// Returns the tab of a platform's snippet.
+fn tab(host: EmbedTarget) -> Tab {
+    let name = move |lang: Lang| match host {
+        EmbedTarget::Slides => lang.share_slides(),
+        EmbedTarget::Html => "HTML",
+        EmbedTarget::Markdown => "Markdown",
+        EmbedTarget::Docusaurus => "Docusaurus",
+        EmbedTarget::MkDocs => "MkDocs",
+        EmbedTarget::Jekyll => "Jekyll",
+        EmbedTarget::Notion => "Notion",
+    };
+    let lang = page().lang;
+    Tab::new(host.slug(), Signal::derive(move || name(lang.get()).to_string()))
 }
 
 /// Checkboxes for the embed's panes, which appear in the order they were checked.

@@ -9,6 +9,7 @@ use crate::text::{StateIcon, t};
 use orrery_i18n::Lang;
 use orrery_view::object::LegendEntry;
 use orrery_view::pod::PodDisplayState;
+use orrery_view::rollout::Rollout;
 use orrery_view::subject::{ObjectId, Subject};
 
 use super::more::MoreButton;
@@ -47,8 +48,15 @@ fn Entry(
     };
     let entry = memo(move || cell.with(LegendEntry::of));
     let ready = move || entry.get().map_or((0, 0), |entry| entry.ready);
-    let state = Signal::derive(move || {
-        entry.get().map_or(PodDisplayState::Waiting, |entry| entry.display_state())
+    let workload = id.clone();
+    let is_rolling = memo(move || {
+        let is_unfinished = |it: &Rollout| it.workload == workload && it.ready < it.wanted;
+        page.store.rollouts.with(|it| it.in_progress.iter().any(is_unfinished))
+    });
+    let state = Signal::derive(move || match entry.get().map(|entry| entry.display_state()) {
+        // The count includes the old pods, which keep serving while the new ones fail.
+        Some(PodDisplayState::Ready) if is_rolling.get() => PodDisplayState::Waiting,
+        state => state.unwrap_or(PodDisplayState::Waiting),
     });
     let slot = move || entry.get().map_or(0, |entry| entry.slot);
     let subject: Subject = id.clone().into();

@@ -79,6 +79,8 @@ labels! {
     CHANGES_OMITTED = "Changes before the last {0} are not shown", "변경은 최근 {0}개만 표시합니다";
     TERMINAL_BUSY = "The terminal is in use. Press Ctrl+C there, or type `exit`, before you use a button.",
         "터미널이 사용 중입니다. 버튼을 누르기 전에 터미널에서 Ctrl+C를 누르거나 `exit`를 입력하세요.";
+    COMMAND_RUNS = "The buttons wait for this command to end: `{0}`", "이 명령이 끝나야 버튼이 실행됩니다: `{0}`";
+    INTERRUPT = "Stop the command", "명령 중단";
     DRILL = "A drill is in progress. Causes are hidden until you fix the fault or show the answer.",
         "장애 대응 연습 중입니다. 장애를 해결하거나 정답을 볼 때까지 원인을 숨깁니다.";
     NOT_SIMULATED = "Orrery does not simulate `{0}` of {1}. A real cluster may behave differently.",

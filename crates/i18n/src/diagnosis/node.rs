@@ -6,6 +6,8 @@ super::labels! {
     AWAITS_TAINT = "`{0}` is NotReady, and not yet tainted for eviction.", "`{0}` NotReady. 축출 테인트는 아직 없습니다.";
     EVICTED_FROM = "Pods were evicted from `{0}`, and stay Terminating until it returns.",
         "`{0}`에서 축출된 파드는 노드가 돌아올 때까지 Terminating으로 남습니다.";
+    DRAIN_BLOCKED = "The drain waits: a PodDisruptionBudget allows no eviction now.",
+        "PodDisruptionBudget이 지금은 축출을 허용하지 않아 drain이 대기 중입니다.";
     SKIP_AHEAD = "Skip ahead", "건너뛰기";
     START_NODE = "Start {0}", "{0} 시작";
     START_KUBELET = "Start the kubelet", "kubelet 시작";

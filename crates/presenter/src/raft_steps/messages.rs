@@ -32,7 +32,8 @@ impl Transition<'_> {
         Some(match kind {
             MsgPreVote => match self.has_rejected(MsgPreVoteResp, first) {
                 Some(false) => about(texts::GRANTS_PRE_VOTE, term),
-                Some(true) => about(texts::REJECTS_PRE_VOTE, term),
+                Some(true) if term > before.term() => about(texts::REJECTS_PRE_VOTE, term),
+                Some(true) => about(texts::REJECTS_PRE_VOTE_TERM, term),
                 None if after.leader() == 0
                     || after.election_elapsed() >= after.config().election_tick =>
                 {

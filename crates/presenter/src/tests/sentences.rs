@@ -225,3 +225,23 @@ fn a_command_in_a_narrated_lesson_runs_until_it_times_out() {
         assert!(!page.host.session.cluster().terminal().busy(), "{line}");
     }
 }
+
+#[test]
+fn a_drain_that_a_budget_blocks_says_so_and_can_be_stopped() {
+    let mut page = Page::new();
+    page.run("kubectl create deployment web --image=nginx --replicas=3");
+    page.run("kubectl create pdb web --selector=app=web --min-available=3");
+    page.play(20);
+    page.run("kubectl drain node-1 --ignore-daemonsets");
+    page.play(32);
+    let node = page.host.panel(&Topic::Diagnosis(Subject::node("node-1")), Lang::En).blocks;
+    assert!(format!("{node:?}").contains("Stop the command"), "{node:#?}");
+    let mut head = page.headline(&Topic::Outlook).unwrap();
+    assert!(head.text.contains("PodDisruptionBudget"), "{head:?}");
+    let ButtonAction::Send(stop) = head.buttons.remove(0).1 else { panic!() };
+    page.send(stop);
+    page.work();
+    assert!(
+        page.headline(&Topic::Outlook).is_none() && !page.host.session.cluster().terminal().busy()
+    );
+}

@@ -309,14 +309,15 @@ impl RaftMember {
 impl LogEdges {
     /// Returns the state of the entry at `index`.
     pub const fn entry_state(self, index: u64) -> EntryState {
-        if index <= self.applied {
+        // A follower can learn that an entry is committed before its own disk has it.
+        if index > self.durable {
+            EntryState::Volatile
+        } else if index <= self.applied {
             EntryState::Applied
         } else if index <= self.committed {
             EntryState::Committed
-        } else if index <= self.durable {
-            EntryState::Durable
         } else {
-            EntryState::Volatile
+            EntryState::Durable
         }
     }
 
@@ -418,6 +419,7 @@ mod tests {
         let log = LogEdges { last: 9, durable: 8, committed: 6, applied: 5 };
         let slugs = [5, 6, 7, 8, 9].map(|index| log.entry_state(index).slug());
         assert_eq!(slugs, ["applied", "committed", "durable", "durable", "volatile"]);
+        assert_eq!(LogEdges { committed: 9, ..log }.entry_state(9), EntryState::Volatile);
     }
 
     #[test]

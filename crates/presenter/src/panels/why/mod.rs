@@ -5,7 +5,7 @@ mod tests;
 
 use orrery_api::Object;
 use orrery_diagnosis::applied::Outcome;
-use orrery_diagnosis::outlook::Outlook;
+use orrery_diagnosis::outlook::{Outlook, Shortcut};
 use orrery_diagnosis::{self as diagnosis, Context, Diagnosis, LabelComparison, LabelRow};
 use orrery_diagnosis::{ObjectRef, Remedy, Severity};
 use orrery_i18n::diagnosis as texts;
@@ -53,16 +53,19 @@ pub(super) fn outcome(ctx: Context<'_>, outcome: Option<Outcome>) -> Vec<Block> 
     }
 }
 
-/// Returns a silent node's countdown with the button that skips it, or an autoscaler's change.
+/// Returns what the cluster waits for, with the button that ends the wait, or what it has just done.
 pub(super) fn outlook(ctx: Context<'_>) -> Option<Block> {
-    let Outlook { text, wait } = diagnosis::outlook::outlook(ctx)?;
-    let skip =
-        |wait| (ctx.format(texts::SKIP_AHEAD, &[]), ButtonAction::Send(Intent::SkipAhead(wait)));
-    Some(Block::Headline(Headline {
-        text,
-        buttons: Vec::from_iter(wait.map(skip)),
-        ..Headline::default()
-    }))
+    let Outlook { text, shortcut } = diagnosis::outlook::outlook(ctx)?;
+    Some(with_shortcut(ctx, text, shortcut))
+}
+
+fn with_shortcut(ctx: Context<'_>, text: String, shortcut: Option<Shortcut>) -> Block {
+    let button = shortcut.map(|shortcut| match shortcut {
+        Shortcut::Skip(wait) => (texts::SKIP_AHEAD, Intent::SkipAhead(wait)),
+        Shortcut::Interrupt => (texts::INTERRUPT, Intent::Interrupt),
+    });
+    let button = button.map(|(label, intent)| (ctx.format(label, &[]), ButtonAction::Send(intent)));
+    Block::Headline(Headline { text, buttons: Vec::from_iter(button), ..Headline::default() })
 }
 
 /// Returns the tables that compare a Service's selector with the pods that nearly match it.
@@ -184,8 +187,12 @@ fn busy_note(ctx: Context<'_>, buttons: &[(String, ButtonAction)]) -> Option<Blo
     let screen = terminal.screen();
     let last = screen.command(screen.commands_end().checked_sub(1)?)?;
     let runs_on = ctx.cluster.now().since(last.started).as_secs() >= GRACE_SECONDS;
-    let is_taken =
-        terminal.busy() && runs_on || terminal.is_in_container() || terminal.logged_in().is_some();
-    let runs = buttons.iter().any(|(_, it)| it.command().is_some());
-    (is_taken && runs).then(|| Block::Note(ctx.format(texts::TERMINAL_BUSY, &[])))
+    let is_elsewhere = terminal.is_in_container() || terminal.logged_in().is_some();
+    buttons.iter().find_map(|(_, it)| it.command())?;
+    if is_elsewhere {
+        return Some(Block::Note(ctx.format(texts::TERMINAL_BUSY, &[])));
+    }
+    // An embed may have no terminal in which to press Ctrl+C.
+    let text = || ctx.format(texts::COMMAND_RUNS, &[&last.typed]);
+    (terminal.busy() && runs_on).then(|| with_shortcut(ctx, text(), Some(Shortcut::Interrupt)))
 }
