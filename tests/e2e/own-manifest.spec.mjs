@@ -66,7 +66,7 @@ test("a workload and a node have their operations, each with its command", () =>
     await page.keyboard.press("Enter");
     await see(page, ".pod__word", /^(ErrImagePull|ImagePullBackOff)$/);
     await see(page, ".walkthrough", "kubectl set image");
-    await page.locator(".legend .look--waiting").waitFor();
+    await page.locator('.legend use[href="#look-waiting"]').waitFor({ state: "attached" });
     await operate(page, "Undo rollout");
     await see(page, ".terminal__line", "rolled back");
     await page.locator(".legend__more").click();

@@ -40,6 +40,7 @@ for (const { label, wins, ...variant } of languages) {
       await see(page, ".ring__message:not(.pill--response):has(.pill__arrow)", label);
 
       await page.locator("#raft-write").click();
+      await page.locator(".raft__waiting").waitFor();
       const captions = await stepUntil(page, /^(Response|응답):/);
       const stages = await page.locator(".raft__stages li").allInnerTexts();
       const reached = captions.map((it) => it.split(":")[0]).filter((it) => stages.includes(it));

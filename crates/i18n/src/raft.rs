@@ -18,6 +18,7 @@ messages! {
     raft_next = "Next step", "다음 단계";
     raft_members = "Members", "멤버";
     raft_last_command = "Last command", "마지막 명령";
+    raft_no_response = "no response yet", "응답 대기 중";
     raft_stages = "Stages of a write", "쓰기 단계";
     raft_guide = "Press Next step to follow the messages one by one. Write a value or break something, then step on.",
         "‘다음 단계’를 눌러 메시지를 하나씩 따라가세요. 값을 쓰거나 장애를 일으킨 뒤에도 한 단계씩 볼 수 있습니다.";
@@ -183,6 +184,7 @@ impl super::Lang {
             ("append", _) => ["append #$", "복제 #$"],
             ("commit", _) => ["commit index", "커밋 알림"],
             ("ok", _) => ["has #$", "#$ 저장됨"],
+            ("term", _) => ["term is $", "현재 임기 $"],
             ("reject", _) => ["lacks #$", "#$ 없음"],
             ("propose", _) => ["proposal", "제안"],
             ("snapshot", _) => ["snapshot", "스냅샷"],

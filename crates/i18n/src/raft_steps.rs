@@ -72,6 +72,10 @@ crate::diagnosis::labels! {
         "{0}{이} 선출 타임아웃 동안 과반의 응답을 받지 못해 리더에서 물러납니다.";
     NEWER_TERM = "{0} learns of the newer term {1}, and is a follower in it.",
         "{0}{이} 더 높은 임기 {1}{을} 알게 되어 그 임기의 팔로워가 됩니다.";
+    REPORTS_TERM = "{1} has refused an old message of {0}, and reports term {2}, which {0} knows by now.",
+        "{1}{이} {0}의 이전 임기 메시지를 거절하고 임기 {2}{을} 알립니다. {0}{은} 이미 이 임기를 알고 있습니다.";
+    NOT_LEADER = "{0} is no longer the leader, so it ignores {1}’s response.",
+        "{0}{은} 더 이상 리더가 아니므로 {1}의 응답을 무시합니다.";
     STORES_VOTE = "{0} writes its vote to disk before it tells anyone, so that a restart cannot make it vote twice.",
         "{0}{이} 투표 내용을 알리기 전에 디스크에 기록합니다. 재시작해도 두 번 투표하지 않기 위해서입니다.";
     STORES_TERM = "{0} writes term {1} to disk.",

@@ -323,6 +323,8 @@ fn raft_label(kind: MessageType, index: u64, entries: u32, reject: bool, term: u
         MsgApp if entries == 0 => format_smolstr!("commit {index}"),
         MsgApp => format_smolstr!("append {}", index + u64::from(entries)),
         MsgAppResp if reject => format_smolstr!("reject {index}"),
+        // This is how a member answers a leader of an earlier term.
+        MsgAppResp if index == 0 => format_smolstr!("term {term}"),
         MsgAppResp => format_smolstr!("ok {index}"),
         MsgVote => format_smolstr!("vote? {term}"),
         MsgVoteResp => format_smolstr!("{verdict} {term}"),

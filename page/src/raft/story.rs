@@ -112,6 +112,9 @@ pub fn LastWrite() -> impl IntoView {
                 <span class="raft__hint">{t(Lang::raft_last_command)}</span>
                 <code>{typed.text.to_string()}</code>
                 <samp>{result}</samp>
+                {move || page.store.busy.get().then(|| view! {
+                    <span class="raft__waiting">{t(Lang::raft_no_response)}</span>
+                })}
                 {typed.link.map(|subject| view! { <TraceButton subject=subject/> })}
             </p>
         }

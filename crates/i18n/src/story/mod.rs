@@ -105,6 +105,7 @@ impl Lang {
             ("propose", _) => ["proposal for the leader", "리더에게 제안 전달"],
             ("snapshot", _) => ["snapshot", "스냅샷"],
             ("ok", _) => ["append accepted (index $)", "복제 성공 응답 (인덱스 $)"],
+            ("term", _) => ["notice of the newer term $", "더 높은 임기 알림 (임기 $)"],
             ("reject", _) => ["append rejected (index $)", "복제 거절 응답 (인덱스 $)"],
             ("read", "index?") => ["ReadIndex request", "ReadIndex 요청"],
             ("read", _) => ["ReadIndex response (index $)", "ReadIndex 응답 (인덱스 $)"],

@@ -76,12 +76,12 @@ impl Transition<'_> {
             MsgVoteResp if after.role() == Role::Candidate => tally(texts::VOTE_GRANTED),
             MsgVoteResp => about(texts::VOTE_LATE, term),
             MsgHeartbeatResp if leads => about(texts::HEARTBEAT_RESPONSE, term),
-            MsgAppResp if leads && reject => about(texts::APPEND_REJECTED, index),
-            MsgAppResp if leads && self.knew_match(sender, index) => {
-                about(texts::CONFIRMS_AGAIN, index)
-            }
-            MsgAppResp if leads && index > after.commit_index() => about(texts::CONFIRMS, index),
-            MsgAppResp if leads => about(texts::CONFIRMS_COMMITTED, index),
+            MsgAppResp if index == 0 && !reject => about(texts::REPORTS_TERM, term),
+            MsgAppResp | MsgHeartbeatResp if !leads => about(texts::NOT_LEADER, term),
+            MsgAppResp if reject => about(texts::APPEND_REJECTED, index),
+            MsgAppResp if self.knew_match(sender, index) => about(texts::CONFIRMS_AGAIN, index),
+            MsgAppResp if index > after.commit_index() => about(texts::CONFIRMS, index),
+            MsgAppResp => about(texts::CONFIRMS_COMMITTED, index),
             MsgProp => self.proposal()?,
             MsgReadIndex => about(texts::READ_INDEX, index),
             MsgReadIndexResp => RaftStep::new(texts::READ_INDEX_RESPONSE, &[&name, &index]),

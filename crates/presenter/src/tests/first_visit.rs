@@ -86,7 +86,8 @@ fn a_write_to_a_minority_fails_in_view_and_is_overwritten() {
     page.send(Intent::Fold(true));
     captions_until(&mut page, "etcdctl ends with an error");
     page.send(Intent::Fault(Fault::HealAll));
-    captions_until(&mut page, "replaces its uncommitted entries");
+    let captions = captions_until(&mut page, "replaces its uncommitted entries");
+    assert!(captions.iter().all(|it| !it.contains("/etcd")), "{captions:#?}");
 }
 
 #[test]

@@ -90,6 +90,7 @@ fn raft_captions_hold_against_the_members() {
             let members: Vec<&RaftMember> = names.map(member).collect();
             assert_eq!(raft.members.len(), usize::from(size));
             assert!(!caption.contains("kubectl"), "{caption}");
+            assert!(!caption.contains("/etcd: append"), "a raw label: {caption}");
             for (phrase, holds) in CLAIMS.iter().filter(|it| caption.contains(it.0)) {
                 assert!(holds(&raft, &members, &numbers(&caption)), "seed {seed}: {caption}");
                 seen.insert(*phrase);
