@@ -14,7 +14,7 @@ crate::diagnosis::labels! {
         "{0} {1}/{2}";
     MORE_TIMERS = "and {0} more",
         "그 외 {0}개";
-    HEARTBEATS_CUT = "{0} sends heartbeats, but they cannot reach {1}. Tick Skip heartbeats to get to the next change.",
+    HEARTBEATS_CUT = "{0} sends heartbeats, but they cannot reach {1}. Turn on Skip heartbeats to get to the next change.",
         "{0}의 하트비트가 {1}에 닿지 못합니다. ‘하트비트 건너뛰기’를 켜면 다음 변화로 넘어갑니다.";
     SENDS_HEARTBEATS = "{0} sends heartbeats, so that no follower starts an election.",
         "{0}{이} 하트비트를 보냅니다. 하트비트를 받는 팔로워는 리더 선출을 시작하지 않습니다.";

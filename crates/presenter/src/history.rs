@@ -262,7 +262,12 @@ fn transitioned_component(record: &Record) -> Option<Component> {
 fn command_kind(command: &Command) -> Option<MarkerKind> {
     match command {
         Command::Write { .. } | Command::Download { .. } | Command::Interrupt => None,
-        Command::Type { .. } => Some(MarkerKind::Command),
+        // A repair is no fault.
+        Command::Type { .. }
+        | Command::PowerOn { .. }
+        | Command::Start { .. }
+        | Command::Mend { .. }
+        | Command::MendAll => Some(MarkerKind::Command),
         _ => Some(MarkerKind::Fault),
     }
 }

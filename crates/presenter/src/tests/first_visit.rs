@@ -1,5 +1,6 @@
 //! What a first-time visitor does: steps a write and an election, and presses a banner's buttons.
 
+use orrery_view::lanes::MarkerKind;
 use orrery_view::raft::{MemberAction, RaftAction};
 use orrery_widgets::panel::ButtonAction;
 
@@ -69,6 +70,9 @@ fn a_crashed_leader_leaves_the_timeline_and_its_restart_is_explained() {
     history.update(&page.host.session);
     assert_eq!(history.view(&page.host.session).terms.last().unwrap().leader, None);
     page.send(Intent::Fault(Fault::HealAll));
+    history.update(&page.host.session);
+    let markers = history.view(&page.host.session).markers.clone();
+    assert_eq!(markers.last().unwrap().kind, MarkerKind::Command, "a repair is no fault");
     captions_until(&mut page, "m3 asks m1 for a hash");
     page.send(Intent::Fold(true));
     captions_until(&mut page, "m3 publishes its name");
