@@ -53,7 +53,7 @@ pub(super) fn outcome(ctx: Context<'_>, outcome: Option<Outcome>) -> Vec<Block> 
     }
 }
 
-/// Returns what the cluster waits for, with the button that ends the wait, or what it has just done.
+/// Returns what the cluster waits for, with a button that ends the wait, or what it just did.
 pub(super) fn outlook(ctx: Context<'_>) -> Option<Block> {
     let Outlook { text, shortcut } = diagnosis::outlook::outlook(ctx)?;
     Some(with_shortcut(ctx, text, shortcut))
