@@ -58,9 +58,12 @@ impl ShareOptions {
         };
         let selected = page.selected.get_untracked();
         let walkthrough = selected.clone().filter(|_| untrack(|| page.store.has_walkthrough()));
+        // An open drill has a player too, but it belongs to the user's cluster and its fault.
+        let lesson = page.store.lesson.get_untracked();
+        let lesson = lesson.filter(|it| !(it.hides_causes && it.id.is_empty()));
         Self {
             // Whoever gets a lesson wants to take it from its first step.
-            from_start: RwSignal::new(usize::from(untrack(|| page.store.has_lesson()))),
+            from_start: RwSignal::new(usize::from(lesson.is_some())),
             unselected: StoredValue::new(workspace.document_at(OpenAt::Current, walkthrough).hash),
             lang: RwSignal::new(0),
             theme: RwSignal::new(0),
@@ -69,7 +72,7 @@ impl ShareOptions {
                 [OpenAt::Current, OpenAt::Start]
                     .map(|start_at| workspace.document_at(start_at, selected.clone())),
             ),
-            lesson: StoredValue::new(page.store.lesson.get_untracked().map(|it| {
+            lesson: StoredValue::new(lesson.map(|it| {
                 let title = page.lang.get_untracked().pick(&it.title);
                 (js_sys::encode_uri_component(title).into(), it.total)
             })),
@@ -112,9 +115,9 @@ impl ShareOptions {
 #[component]
 pub fn ShareDialog(workspace: Workspace) -> impl IntoView {
     let page = page();
-    let is_lesson = untrack(|| page.store.has_lesson());
-    let title = t(if is_lesson { Lang::share_lesson_title } else { Lang::share_title });
     let options = ShareOptions::new(workspace);
+    let is_lesson = options.lesson.with_value(Option::is_some);
+    let title = t(if is_lesson { Lang::share_lesson_title } else { Lang::share_title });
     let link = Memo::new(move |_| options.link());
     let large = RwSignal::new(false);
     view! {
