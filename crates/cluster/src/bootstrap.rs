@@ -353,6 +353,9 @@ pub(crate) fn proxy_node(topology: &Topology, host: HostId) -> proxy::Node {
     }
 }
 
+/// The time from power-on within which every node that has joined gets its pod CIDR.
+const POD_CIDR_WAIT: orrery_sim::Duration = orrery_sim::Duration::from_secs(60);
+
 /// Returns a machine's container runtime as installed. kubeadm pre-pulls the control-plane images.
 pub(crate) fn runtime(config: &kubelet::Config, cluster: &Config) -> Runtime {
     let mut runtime = Runtime::new(config.pod_network);
@@ -366,6 +369,9 @@ pub(crate) fn runtime(config: &kubelet::Config, cluster: &Config) -> Runtime {
     } else if cluster.ground != Ground::Own {
         // The cloud routes pod traffic, so no network agent has to start.
         runtime.set_up_network(cluster.start);
+    }
+    if cluster.has_network && cluster.style == Style::Kubeadm {
+        runtime.awaits_pod_cidr_until = Some(cluster.start + POD_CIDR_WAIT);
     }
     runtime
 }

@@ -252,6 +252,12 @@ impl PodWorker {
     }
 
     fn on_sandbox(&mut self, host: &mut NodeContext, out: &mut Out) {
+        // An address from any other range could be that of a pod on another node.
+        let awaits_range = host.runtime.awaits_pod_cidr_until.is_some_and(|end| out.now() < end);
+        if awaits_range && !self.pod.spec.host_network {
+            self.tasks.clear();
+            return self.record_failure(Retry::At(out.now() + RETRY_TRANSIENT));
+        }
         match host.runtime.run_sandbox(self.uid(), self.pod.spec.host_network) {
             Ok(_) => {
                 self.trace(out, PodRecord::SandboxCreated);

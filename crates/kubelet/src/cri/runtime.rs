@@ -42,6 +42,8 @@ pub struct Runtime {
     network_ready_at: Option<Time>,
     /// True if the Node has no `spec.podCIDR`.
     pub lacks_pod_cidr: bool,
+    /// The time until which an installed pod network waits for the Node's first `spec.podCIDR`.
+    pub awaits_pod_cidr_until: Option<Time>,
     /// The CNI configuration.
     pub plugins: Plugins,
     /// The time at which containerd stopped; `None` while it runs. Containers keep running without
@@ -172,6 +174,7 @@ impl Runtime {
             network: PodIpAllocator::new(prefix),
             network_ready_at: None,
             lacks_pod_cidr: false,
+            awaits_pod_cidr_until: None,
             plugins: Plugins::Work,
             stopped_at: None,
             boots: 1,

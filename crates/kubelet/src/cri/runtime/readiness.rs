@@ -36,6 +36,7 @@ impl Runtime {
 
     /// Changes the pod IP prefix, unless addresses are already allocated.
     pub fn set_network(&mut self, prefix: [u8; 3]) {
+        self.awaits_pod_cidr_until = None;
         if self.network.prefix != prefix && self.network.is_unused() {
             self.network = PodIpAllocator::new(prefix);
         }
