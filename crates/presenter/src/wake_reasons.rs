@@ -53,7 +53,7 @@ pub(crate) fn of(timer: &Timer) -> WakeReason {
             kubelet::Timer::Heard(_) => WakeReason::DeliverResponse,
         },
         Timer::Proxy(proxy::Timer::Informer(_)) => WakeReason::WatchAgain,
-        Timer::Proxy(proxy::Timer::Write) => WakeReason::SyncProxyRules,
+        Timer::Proxy(proxy::Timer::Write | proxy::Timer::Delay) => WakeReason::SyncProxyRules,
         Timer::Addons(timer) => match timer {
             addons::Timer::ProxyResponse(_) | addons::Timer::CloudResponse(_) => {
                 WakeReason::DeliverResponse

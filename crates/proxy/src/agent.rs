@@ -5,6 +5,7 @@
 //! the snapshot taken at the last sync, and only those that a packet can match. A node that sends
 //! no traffic therefore generates none.
 
+use std::collections::VecDeque;
 use std::fmt;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -22,6 +23,11 @@ use orrery_sim::{Address, Duration, Outbox, Rng, SharedSort, Time};
 const SYNC_DURATION: Duration = Duration::from_millis(30);
 /// The default of `minSyncPeriod`.
 const MIN_SYNC_PERIOD: Duration = Duration::from_secs(1);
+/// The annotation that makes every node's rules follow a Service late, as a slow data plane does.
+/// It exists only in the simulation.
+pub const DELAY_ANNOTATION: &str = "orrery.sim/endpoint-delay";
+/// The longest delay. It bounds the number of syncs that wait.
+pub const DELAY_MAX: Duration = Duration::from_secs(60);
 /// The maximum number of destinations whose rules are cached.
 const RULE_CACHE_MAX: usize = 16;
 
@@ -48,6 +54,8 @@ pub enum Timer {
     Informer(Resource),
     /// The end of a rule sync, or of the wait before the next.
     Write,
+    /// The end of the delay of the oldest late sync.
+    Delay,
 }
 
 /// An activity record of the process.
@@ -84,6 +92,8 @@ pub struct Agent {
     min_sync_period: Duration,
     is_sync_scheduled: bool,
     sync_in_progress: Option<RuleSync>,
+    /// The finished syncs that are not in effect yet, each with the time at which it will be.
+    late_syncs: VecDeque<(Time, RuleSync)>,
     synced: SyncedState,
     kernel: Kernel,
 }
@@ -134,6 +144,7 @@ impl Agent {
             min_sync_period: MIN_SYNC_PERIOD,
             is_sync_scheduled: false,
             sync_in_progress: None,
+            late_syncs: VecDeque::new(),
             synced: SyncedState::default(),
         }
     }
@@ -240,6 +251,11 @@ impl Agent {
                 Some(sync) => self.finish_sync(sync, out),
                 None => self.start_sync(out),
             },
+            Input::Timer(Timer::Delay) => {
+                if let Some((_, sync)) = self.late_syncs.pop_front() {
+                    self.put_into_effect(sync, out);
+                }
+            }
         }
     }
 
@@ -324,13 +340,23 @@ impl Agent {
         out.timer(SYNC_DURATION, Timer::Write);
     }
 
-    /// Puts the rules of a sync into effect.
     fn finish_sync(&mut self, sync: RuleSync, out: &mut Out) {
-        let RuleSync { services, slices, changes } = sync;
-        self.last_sync = Some(out.now());
+        let is_first = self.last_sync.replace(out.now()).is_none();
         if self.is_sync_scheduled {
             out.timer(self.min_sync_period, Timer::Write);
         }
+        let due = out.now() + if is_first { Duration::ZERO } else { sync.delay() };
+        // A sync holds the rules of every Service, so it cannot overtake an earlier one.
+        let due = self.late_syncs.back().map_or(due, |(last, _)| due.max(*last));
+        if due == out.now() && self.late_syncs.is_empty() {
+            return self.put_into_effect(sync, out);
+        }
+        self.late_syncs.push_back((due, sync));
+        out.timer_at(due, Timer::Delay);
+    }
+
+    fn put_into_effect(&mut self, sync: RuleSync, out: &mut Out) {
+        let RuleSync { services, slices, changes } = sync;
         (self.synced.services, self.synced.slices) = (services, slices);
         self.synced.rule_cache.clear();
         if let Some(index) = &mut self.synced.index {
@@ -344,6 +370,17 @@ impl Agent {
         services.shared_sort();
         services.dedup();
         out.record(Record::Wrote(services));
+    }
+}
+
+impl RuleSync {
+    /// Returns the longest delay of the Services whose endpoints have changed.
+    fn delay(&self) -> Duration {
+        let delay = |delta: &Delta| {
+            let service = self.services.get(&service_key(delta.object())?)?;
+            orrery_api::parse_duration(service.meta().annotation(DELAY_ANNOTATION)?).ok()
+        };
+        self.changes.iter().filter_map(delay).max().unwrap_or_default().min(DELAY_MAX)
     }
 }
 

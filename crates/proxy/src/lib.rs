@@ -20,7 +20,7 @@ pub mod nftables;
 mod node;
 mod service;
 
-pub use agent::{Agent, Input, Out, Record, Timer};
+pub use agent::{Agent, DELAY_ANNOTATION, DELAY_MAX, Input, Out, Record, Timer};
 pub use endpoint::{Endpoint, Reachable, endpoints};
 pub use kernel::{Fate, Hit, Kernel, Passage};
 pub use node::{Mode, Node, Portal, Rules};
