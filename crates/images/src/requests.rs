@@ -157,6 +157,11 @@ impl View<'_> {
         })
     }
 
+    /// Returns whether the server on a port is told to answer with an error.
+    pub fn answers_with_error(&self, port: u16) -> bool {
+        self.container_at(port).and_then(|it| it.overrides.0.status).is_some_and(|code| code >= 400)
+    }
+
     /// Returns whether a request to a port takes a time that a user would notice.
     pub(super) fn is_slow(&self, port: u16, request: &HttpRequest) -> bool {
         const NOTICEABLE: Duration = Duration::from_millis(1);

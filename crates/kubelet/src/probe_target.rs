@@ -104,7 +104,14 @@ impl ProbedContainer<'_> {
                 return Some(ProbeResponse::Pending(images::NO_REPLY));
             }
             let protocol = if view.answers_without_http(port) { Protocol::Tcp } else { protocol };
-            handler.handshake(protocol).or_else(|| {
+            let handshake = handler.handshake(protocol);
+            if matches!((handler, &handshake), (Handler::Grpc(_), Some(ProbeResponse::Success)))
+                && view.answers_with_error(port)
+            {
+                let message = r#"service unhealthy (responded with "NOT_SERVING")"#;
+                return Some(ProbeResponse::Failed(message.to_owned()));
+            }
+            handshake.or_else(|| {
                 Some(match images::serve(&mut view, port, request?, client)? {
                     Reply::Ready(response) => ProbeResponse::Status(response.code),
                     Reply::Pending(id) => ProbeResponse::Pending(id),
