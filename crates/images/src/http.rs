@@ -1,5 +1,6 @@
 //! HTTP requests to the servers in a pod.
 
+use std::borrow::Cow;
 use std::fmt::Write;
 
 use super::listeners::{Handler, Listener, Protocol};
@@ -212,16 +213,24 @@ fn render(view: &View<'_>, template: &str, request: &HttpRequest, client: &str) 
         "version" => Some(config.image.tag.trim_start_matches('v').replace("latest", "1.0")),
         _ => name.split('|').filter(|_| name.contains("|=")).find_map(setting),
     };
-    let template = template.replace("\\n", "\n").replace("\\t", "\t");
-    let mut pieces = template.split('{');
-    let mut out = pieces.next().unwrap_or_default().to_owned();
-    for piece in pieces {
-        match piece.split_once('}').and_then(|(name, rest)| Some((value(name)?, rest))) {
-            Some((value, rest)) => out.extend([&value, rest]),
-            None => out.extend(["{", piece]),
-        }
+    // One pass, because this runs for every request of steady traffic.
+    let (mut out, mut rest) = (String::with_capacity(2 * template.len()), template);
+    while let Some(at) = rest.bytes().position(|byte| matches!(byte, b'{' | b'\\')) {
+        let (sign, after) = rest[at..].split_at(1);
+        out += &rest[..at];
+        let name = after.bytes().position(|byte| byte == b'}').map(|end| &after[..end]);
+        let (text, length) = match (sign, after.bytes().next(), name) {
+            ("\\", Some(b'n'), _) => ("\n".into(), 1),
+            ("\\", Some(b't'), _) => ("\t".into(), 1),
+            ("{", _, Some(name)) if !name.contains('{') => {
+                value(name).map_or((sign.into(), 0), |it| (Cow::Owned(it), name.len() + 1))
+            }
+            _ => (sign.into(), 0),
+        };
+        out += &text;
+        rest = &after[length..];
     }
-    out
+    out + rest
 }
 
 /// Returns the file that a request path names below a document root. `..` cannot leave the root.

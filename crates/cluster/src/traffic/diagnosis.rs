@@ -46,7 +46,7 @@ impl Cluster {
         if selector.is_empty() {
             return Some(CallError::NoSelector(name));
         }
-        let labels = selector.iter().map(|(key, value)| format!("{key}={value}").into()).collect();
+        let labels = || selector.iter().map(|(key, value)| format!("{key}={value}").into());
         let selector = Selector::from_map(&selector);
         let pods = self.collection(Resource::PODS);
         let selected = pods.into_iter().flat_map(|pods| pods.in_namespace(service.namespace()));
@@ -54,7 +54,7 @@ impl Cluster {
             selected.filter(|pod| selector.matches(&pod.meta().labels)).collect();
         let is_ready = |pod: &&&Object| pod.get::<Pod>().is_some_and(Pod::is_ready);
         match (selected.len(), selected.iter().filter(is_ready).count()) {
-            (0, _) => Some(CallError::NoPods(name, labels)),
+            (0, _) => Some(CallError::NoPods(name, labels().collect())),
             (1, 0) => Some(CallError::NotReady(name, selected[0].name().into())),
             (all, 0) => Some(CallError::NoneReady(name, all)),
             _ => None,

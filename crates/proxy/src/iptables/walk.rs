@@ -127,8 +127,8 @@ impl Traversal<'_> {
         match extension {
             Match::Comment(_) | Match::Counted(_) => true,
             Match::State { states, is_not } => {
-                let is = |state| state == "NEW" || (state == "DNAT" && is_translated);
-                states.split(',').any(is) != *is_not
+                let is = |state: &[u8]| state == b"NEW" || (state == b"DNAT" && is_translated);
+                states.as_bytes().split(|byte| *byte == b',').any(is) != *is_not
             }
             Match::Header(protocol, port) => {
                 *protocol == flow.protocol && port.is_none_or(|port| port == flow.port)
