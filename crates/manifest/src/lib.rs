@@ -10,6 +10,8 @@ pub mod artifacts;
 mod complete;
 mod cursor;
 mod diagnose;
+#[doc(hidden)]
+pub mod edit;
 mod emit;
 mod json;
 mod number;
