@@ -80,7 +80,8 @@ fn ImportSection() -> impl IntoView {
             </h3>
             <p class="keys__note" id="portable-in-note">{t(Lang::portable_in_note)}</p>
             <p class="dialog__command">
-                "kubectl get nodes,ns,all,cm,secret,pvc,ing,sa -A -o yaml"
+                "kubectl get nodes,ns,all,controllerrevisions,cm,sa,pvc,sc,pc,pdb,netpol,ing,quota,"
+                "limits -A -o yaml"
             </p>
             <textarea
                 id="portable-in"

@@ -167,6 +167,7 @@ for (const variant of variants) {
             kind: "Pod",
             metadata: {
               name: "p",
+              namespace: "kube-system",
               ownerReferences: [
                 { apiVersion: "apps/v1", kind: "ReplicaSet", name: "r", uid: "u", controller: true },
               ],

@@ -72,9 +72,11 @@ messages! {
     portable_in = "Import a real cluster", "실제 클러스터 가져오기";
     portable_in_note =
         "Paste the output of kubectl. If it includes nodes, a new cluster with those nodes \
-         replaces this one. Pods that controllers will recreate are skipped.",
+         replaces this one, and running pods keep their nodes. The command leaves Secrets out; \
+         you can create placeholders for them afterwards.",
         "kubectl의 출력을 붙여 넣으세요. 노드가 들어 있으면 그 노드로 구성한 새 클러스터로 \
-         바뀝니다. 컨트롤러가 다시 만들 파드는 제외합니다.";
+         바뀌고, 실행 중인 파드는 원래 노드에 배치됩니다. 이 명령은 시크릿을 포함하지 않습니다. \
+         시크릿은 가져온 뒤에 더미로 만들 수 있습니다.";
     portable_import = "Import", "가져오기";
     completions = "Completions", "자동 완성 후보";
     resize_left = "Width of the editor panel", "편집기 패널 너비";
@@ -139,16 +141,32 @@ phrases! {
     /// The toast after an import from a real cluster.
     imported(it: Imported) =
         format!(
-            "Imported {} and {}. Skipped: {} that controllers will recreate, {} built-in.",
+            "Imported {} and {}. Skipped: {} that controllers will recreate, {} built-in.{}{}",
             super::counted(it.objects as u64, "object"),
             super::counted(it.nodes as u64, "node"),
             it.owned,
-            it.other
+            it.other,
+            match it.unknown {
+                0 => String::new(),
+                count => format!(
+                    " Left out for lack of a CRD: {}.",
+                    super::counted(count as u64, "custom resource")
+                ),
+            },
+            if it.has_stand_ins { " So many nodes run no containers and no probes." } else { "" }
         ),
         format!(
             "오브젝트 {}개와 노드 {}개를 가져왔습니다. 컨트롤러가 다시 만들 {}개와 기본 오브젝트 \
-             {}개는 제외했습니다.",
-            it.objects, it.nodes, it.owned, it.other
+             {}개는 제외했습니다.{}{}",
+            it.objects,
+            it.nodes,
+            it.owned,
+            it.other,
+            match it.unknown {
+                0 => String::new(),
+                count => format!(" CRD가 없는 커스텀 리소스 {count}개도 제외했습니다."),
+            },
+            if it.has_stand_ins { " 노드가 많아 컨테이너와 프로브는 실행하지 않습니다." } else { "" }
         );
     /// The accessible name of the button that opens an action menu.
     actions_of(name: &str) = format!("Actions for {name}"), format!("{name} 작업 메뉴");

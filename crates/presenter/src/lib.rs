@@ -45,6 +45,7 @@ mod flights;
 mod handover;
 mod hints;
 mod history;
+mod import;
 mod inspect;
 mod lesson;
 mod memory;

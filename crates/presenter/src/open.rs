@@ -7,7 +7,6 @@
 
 use smol_str::SmolStr;
 
-use orrery_cluster::portable::Import;
 use orrery_cluster::{Cluster, Command, Config, Session, Style};
 use orrery_protocol::host::{Change, Notice, Slice};
 use orrery_scenario::{
@@ -47,7 +46,7 @@ pub(crate) struct DocumentLoader {
     /// True if the result is to be stashed until the user leaves the Raft sandbox.
     pub stash_result: bool,
     /// The summary to show after importing a real cluster; playback then starts.
-    imported: Option<Imported>,
+    pub imported: Option<Imported>,
     /// True if the replay differs from that of the version that saved the document.
     differs: bool,
     /// The first goal of a lesson that failed, with its line.
@@ -113,7 +112,7 @@ impl DocumentLoader {
         Ok(Self { name: id, ..Self::script(script, is_truncated)? })
     }
 
-    fn script(text: String, is_truncated: bool) -> Result<Self, OpenError> {
+    pub(crate) fn script(text: String, is_truncated: bool) -> Result<Self, OpenError> {
         if text.len() > link::TEXT_MAX {
             return Err(OpenError::TooLong);
         }
@@ -246,44 +245,6 @@ impl Presenter {
                 self.loader = Some(Box::new(DocumentLoader { intent, ..loader }));
             }
             Err(error) => self.out.push(Change::Opened(error.into())),
-        }
-    }
-
-    /// Imports a real cluster: its nodes, if the text lists any, then its objects.
-    pub(super) fn import(&mut self, text: &str) {
-        const FILE: &str = "imported.yaml";
-        let import = match Import::read(text) {
-            Ok(import) => import,
-            Err(reason) => return self.out.push(Change::Notice(Notice::Text(reason.into()))),
-        };
-        let config = import.config(self.session.cluster().config().seed);
-        let summary = imported(&import);
-        let (intent, text) = (Some(Intent::Import(text.to_owned())), import.manifests);
-        match config {
-            Some(config) => {
-                let mut script = scenario::cluster(&config);
-                if summary.objects > 0 {
-                    script += &scenario::applied(FILE, &text);
-                }
-                match DocumentLoader::script(script, false) {
-                    Ok(loader) => {
-                        let loader = DocumentLoader { imported: Some(summary), intent, ..loader };
-                        self.loader = Some(Box::new(loader));
-                    }
-                    Err(error) => self.out.push(Change::Opened(error.into())),
-                }
-            }
-            None => {
-                if summary.objects > 0 {
-                    let name = SmolStr::new_static(FILE);
-                    self.out.push(Change::Open(FileView { name, text: text.clone() }));
-                    self.execute(Command::Write { name: FILE.to_owned(), text });
-                    self.send_to_terminal(Command::Type {
-                        line: format!("kubectl apply -f {FILE}"),
-                    });
-                }
-                self.out.push(Change::Notice(Notice::Imported(summary)));
-            }
         }
     }
 
@@ -437,15 +398,6 @@ fn is_standalone_etcd(cluster: &Cluster) -> bool {
 /// Returns a script that applies a manifest to a teaching cluster.
 fn apply_script(name: &str, manifest: &str, seed: u64) -> String {
     scenario::cluster(&Config::teaching(seed)) + &scenario::applied(name, manifest)
-}
-
-fn imported(import: &Import) -> Imported {
-    Imported {
-        nodes: import.nodes_total(),
-        objects: import.objects,
-        owned: import.owned,
-        other: import.common + import.unknown,
-    }
 }
 
 /// Returns the files to open in the editor: the script's drafts, with omitted texts taken from

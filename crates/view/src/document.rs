@@ -178,6 +178,10 @@ pub struct Imported {
     pub objects: usize,
     /// The number of objects skipped because their controllers recreate them.
     pub owned: usize,
-    /// The number of objects skipped because every cluster has them or their kind is unknown.
+    /// The number of objects skipped because every cluster has them.
     pub other: usize,
+    /// The number of custom resources skipped for lack of their CRDs.
+    pub unknown: usize,
+    /// Whether the workers have stand-in kubelets.
+    pub has_stand_ins: bool,
 }

@@ -44,8 +44,7 @@ const SPECS: &[(&str, &[&str])] = &[
 
 /// Returns the object as a user would write it.
 pub(super) fn clean(resource: Resource, object: &Value) -> Value {
-    let mut value = object.clone();
-    strip(resource, &mut value);
+    let value = stripped(resource, object);
     let full = defaulted(resource, &value);
     let mut root = value.clone();
     let keys: Vec<String> = keys(&value);
@@ -53,6 +52,13 @@ pub(super) fn clean(resource: Resource, object: &Value) -> Value {
         reduce(resource, &full, &mut root, &mut vec![PathSegment::Key(key.clone())]);
     }
     root
+}
+
+/// Returns the object without its status and the fields that the server generates. Defaults stay.
+pub fn stripped(resource: Resource, object: &Value) -> Value {
+    let mut value = object.clone();
+    strip(resource, &mut value);
+    value
 }
 
 /// One segment of a field path.
@@ -211,8 +217,21 @@ fn drop_items(value: &mut Value, list: &str, should_drop: impl Fn(&Value) -> boo
     }
 }
 
+/// Returns the reference to an object's controller, if that is of a built-in kind. Operators are
+/// not simulated, so nothing would recreate what they own.
+pub(super) fn builtin_controller(object: &Value) -> Option<&Value> {
+    object.at_path(&["metadata", "ownerReferences"]).items().iter().find(|owner| {
+        owner.at("controller").as_bool() == Some(true)
+            && Resource::of_kind(owner.at("apiVersion").text(), owner.at("kind").text()).is_some()
+    })
+}
+
+pub(super) fn is_system(namespace: &str) -> bool {
+    namespace.starts_with("kube-") || namespace == "local-path-storage"
+}
+
 /// Classifies an object by its creator.
-pub(super) fn creator(resource: Resource, object: &Value) -> Creator {
+pub fn creator(resource: Resource, object: &Value) -> Creator {
     /// Kinds whose objects the cluster creates.
     const KINDS: [&str; 14] = [
         "APIService",
@@ -232,11 +251,8 @@ pub(super) fn creator(resource: Resource, object: &Value) -> Creator {
     ];
     let meta = object.at("metadata");
     let (name, namespace) = (meta.at("name").text(), meta.at("namespace").text());
-    let is_system =
-        |namespace: &str| namespace.starts_with("kube-") || namespace == "local-path-storage";
     let kind = resource.info().kind;
-    let mut owners = meta.at("ownerReferences").items().iter();
-    if owners.any(|owner| owner.at("controller").as_bool() == Some(true)) {
+    if builtin_controller(object).is_some() {
         return Creator::Owned;
     }
     let is_builtin = match kind {
@@ -258,7 +274,7 @@ pub(super) fn creator(resource: Resource, object: &Value) -> Creator {
 
 /// The creator of an object.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Creator {
+pub enum Creator {
     /// Created by a user.
     User,
     /// Created by a controller for an owner, and recreated automatically.

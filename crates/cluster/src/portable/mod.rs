@@ -11,5 +11,7 @@ mod import;
 #[cfg(test)]
 mod tests;
 
+#[doc(hidden)]
+pub use clean::{Creator, creator, stripped};
 pub use export::Export;
 pub use import::Import;

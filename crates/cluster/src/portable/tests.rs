@@ -106,7 +106,7 @@ items:
   kind: Pod
   metadata:
     name: owned
-    namespace: default
+    namespace: kube-system
     ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: r, uid: u, controller: true}]
 - {apiVersion: v1, kind: ConfigMap, metadata: {name: kube-root-ca.crt, namespace: default}}
 - {apiVersion: v1, kind: ConfigMap, metadata: {name: mine, namespace: default, uid: x}, data: {a: b}}
