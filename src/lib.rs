@@ -43,6 +43,7 @@
 //! - [`scenario`]: scripts of such commands with their expected output;
 //! - [`timeline`]: the event history, each record with its causes;
 //! - [`api`] and [`manifest`]: Kubernetes objects, and YAML parsed as Kubernetes parses it;
+//! - [`stress`]: runs manifests through disruptions, and reports what fails and why;
 //! - [`etcd::raft`]: standalone Raft, without a clock or a network;
 //! - `serve`: a cluster for real clients, such as kubectl.
 //!
@@ -65,6 +66,7 @@ pub mod scenario;
 #[cfg(feature = "serve")]
 pub mod serve;
 pub mod sim;
+pub mod stress;
 pub mod timeline;
 
 #[doc(hidden)]

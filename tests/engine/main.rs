@@ -36,6 +36,7 @@ mod seeds;
 #[cfg(feature = "serve")]
 mod serve;
 mod sessions;
+mod stress;
 mod tidy;
 mod traffic;
 mod wasm_cases;

@@ -13,13 +13,14 @@ const END: &str = "<!-- End of the generated part -->\n";
 
 /// The sections and their rows. A row has two lines: `FILE CONSTANT UNIT`, and
 /// `DESCRIPTION | WHAT HAPPENS BEYOND IT`. [`format_value`] lists the units.
-const SECTIONS: [(&str, &str); 8] = [
+const SECTIONS: [(&str, &str); 9] = [
     ("Clusters", CLUSTERS),
     ("Manifests and the API", MANIFESTS),
     ("History, scripts and links", SCRIPTS),
     ("Shell and tools", TOOLS),
     ("Terminal, files and logs", FILES),
     ("Pods and traffic", PODS),
+    ("Stress tests", STRESS),
     ("`orrery serve`", SERVE),
     ("Views", VIEWS),
 ];
@@ -27,6 +28,8 @@ const SECTIONS: [(&str, &str); 8] = [
 const CLUSTERS: &str = "\
 crates/cluster/src/portable/import.rs MASTERS_MAX count
     Masters in an import | The others become workers
+crates/cluster/src/portable/import.rs FULL_KUBELETS_MAX count
+    Workers with full kubelets in an import without masters | All get stand-in kubelets
 crates/view/src/document.rs WORKERS_MAX count
     Workers in **New cluster…** | Not accepted
 crates/scenario/src/setup.rs WORKERS_MAX count
@@ -195,6 +198,22 @@ crates/cluster/src/logs.rs BYTES_MAX bytes
     Text in the log collector | The oldest lines are dropped
 crates/apiserver/src/audit.rs LINES_MAX requests
     Audit log of the running API server | The oldest are dropped";
+
+const STRESS: &str = "\
+crates/stress/src/limits.rs OBJECTS_MAX count
+    Objects in the input | Error
+crates/stress/src/limits.rs WORKLOADS_MAX count
+    Tested workloads | Error; choose some with `--workload`
+crates/stress/src/limits.rs PODS_MAX count
+    Pods of a workload and of those that run with it | Error
+crates/stress/src/limits.rs WORKERS_MAX count
+    Workers | Error; replace those of a dump with `--workers`
+crates/stress/src/limits.rs SEEDS_MAX count
+    Seeds | Error
+crates/stress/src/limits.rs RATE_MAX count
+    Requests a second | Error
+src/bin/orrery/check/files.rs ENTRIES_MAX count
+    Files and folders that `orrery check` looks at | Error";
 
 const PODS: &str = "\
 crates/cluster/src/traffic/steady/command.rs RATE_MAX count

@@ -130,6 +130,12 @@ fn failed_creation(screen: &Screen) -> Option<(&str, String)> {
     is_repeatable.then(|| (command.typed.as_str(), screen.output(number)))
 }
 
+/// Returns a placeholder for each object that the documents need and lack: its kind and name, and
+/// the command that creates it.
+pub fn placeholders(ctx: Context<'_>, documents: &[Value]) -> Vec<(String, String)> {
+    needs(ctx, documents).commands().collect()
+}
+
 /// Returns what the documents need and lack, their Namespaces first.
 fn needs<'a>(ctx: Context<'a>, documents: &'a [Value]) -> Placeholders<'a> {
     let mut missing = Placeholders::new(ctx, documents);

@@ -214,12 +214,17 @@ impl<'a> Placeholders<'a> {
         if self.missing.is_empty() {
             return found;
         }
-        let name = |it: &Missing| format!("{} `{}`", it.resource.info().kind, it.name);
-        found.placeholders = self.missing.iter().map(name).collect();
-        let commands = self.missing.iter().map(|it| self.command(it)).chain(then.iter().cloned());
-        let line = commands.collect::<Vec<_>>().join(" && ");
+        let (names, commands): (Vec<String>, Vec<String>) = self.commands().unzip();
+        found.placeholders = names;
+        let line = [&commands, then].concat().join(" && ");
         found.remedies.splice(0..0, self.ctx.run(texts::CREATE_PLACEHOLDERS, line));
         found
+    }
+
+    /// Returns the kind and name of each placeholder, with the command that creates it.
+    pub(crate) fn commands(&self) -> impl Iterator<Item = (String, String)> {
+        let name = |it: &Missing| format!("{} `{}`", it.resource.info().kind, it.name);
+        self.missing.iter().map(move |it| (name(it), self.command(it)))
     }
 
     fn command(&self, Missing { resource, namespace, name, content }: &Missing) -> String {

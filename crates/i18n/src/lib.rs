@@ -27,6 +27,7 @@ pub mod raft_terms;
 mod share;
 mod stage;
 mod story;
+pub mod stress;
 mod time;
 mod traffic;
 mod workspace;

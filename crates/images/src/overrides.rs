@@ -100,7 +100,7 @@ pub fn errors(pod: &PodSpec, meta: &ObjectMeta) -> Vec<String> {
 }
 
 /// Parses a duration as Go or `sleep` writes it.
-pub(crate) fn duration(text: &str) -> Option<Duration> {
+pub fn duration(text: &str) -> Option<Duration> {
     let in_go = || orrery_api::parse_duration(text).ok().filter(|_| !text.starts_with('-'));
     parse_duration(text).or_else(in_go)
 }

@@ -72,6 +72,7 @@ mod sandbox;
 mod server;
 mod stepping;
 mod steps;
+mod stress;
 mod throttle;
 mod traffic;
 mod wake_reasons;

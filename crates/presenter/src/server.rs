@@ -7,11 +7,12 @@ use orrery_protocol::pace::Pace;
 use orrery_protocol::remote::{Benchmarks, DEFAULT_SEED, Request, decode, encode};
 use orrery_protocol::worker::{Batch, BatchResult, Snapshot};
 use orrery_sim::{Duration, percentile};
+use orrery_stress::StressTest;
 use orrery_view::library::Library;
 use orrery_view::picture::PictureChange;
 use orrery_widgets::intent::Intent;
 
-use crate::{Presenter, document, editor};
+use crate::{Presenter, document, editor, stress};
 
 /// The time for which a worker simulates before it responds. It covers a slow frame of the page.
 const BATCH_BUDGET: Duration = Duration::from_millis(30);
@@ -33,20 +34,21 @@ pub struct Server {
     pace: (Pace, Duration),
     /// In a worker: the snapshot that the page has.
     snapshot: Snapshot,
+    stress: Option<StressTest>,
 }
 
 impl Server {
     /// Creates a server that reads real time from `clock`.
     pub fn new(clock: fn() -> Duration, benchmarks: Option<Box<dyn BenchmarkSuite>>) -> Self {
         let (pace, snapshot) = (Default::default(), Snapshot::default());
-        Self { host: None, benchmarks, clock, pace, snapshot }
+        Self { host: None, benchmarks, clock, pace, snapshot, stress: None }
     }
 
     /// Handles an encoded [`Request`] and returns the encoded response.
     ///
     /// # Panics
     ///
-    /// Panics if the bytes are not a request, or if the first request is not `Start`.
+    /// Panics if the bytes are not a request, or if one that needs a cluster precedes `Start`.
     pub fn handle(&mut self, request: &[u8]) -> Vec<u8> {
         match decode(request) {
             Request::Start { seed, examples } => {
@@ -89,6 +91,9 @@ impl Server {
             Request::Handover => encode(&self.host().handover()),
             Request::Stop => encode(&self.host.take().map(Presenter::stop).unwrap_or_default()),
             Request::Batch(batch) => encode(&self.handle_batch(batch)),
+            Request::Stress(request) => {
+                encode(&stress::handle(&mut self.stress, request, self.clock))
+            }
             Request::SaveSnapshot(snapshot, workspace, open_at) => {
                 encode(&document::save(*snapshot, &workspace, open_at))
             }

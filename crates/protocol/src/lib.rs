@@ -12,4 +12,5 @@ pub mod host;
 pub mod pace;
 pub mod relay;
 pub mod remote;
+pub mod stress;
 pub mod worker;

@@ -58,6 +58,8 @@ pub enum Request {
     Batch(Batch),
     /// Like `Save`, for the session of another engine.
     SaveSnapshot(Box<Snapshot>, Workspace, OpenAt),
+    /// Returns a `stress::Response`. It needs no `Start`.
+    Stress(crate::stress::Request),
 }
 
 /// The data that the page needs to run the benchmarks.

@@ -76,6 +76,12 @@ pub(crate) fn step(action: Action) -> Step {
     Step { line: 0, source: String::new(), action }
 }
 
+/// Returns the first manifest of an add-on.
+#[doc(hidden)]
+pub fn addon_manifest(name: &str) -> Option<&'static str> {
+    ADDONS.iter().find(|(entry, _)| *entry == name)?.1.first().map(|(_, text)| *text)
+}
+
 /// Returns the names that the `addon` directive accepts.
 pub fn addon_names() -> impl Iterator<Item = &'static str> {
     ADDONS.iter().map(|(name, _)| *name)

@@ -79,7 +79,7 @@ use std::time::Duration;
 
 use orrery_cluster::{BranchId, Command, Config, Context, Moment, StepSize};
 
-pub use addons::addon_names;
+pub use addons::{addon_manifest, addon_names};
 pub use goal::Goal;
 pub use lesson::{LessonStep, LessonText, with_translations};
 pub use lesson_check::{LessonReport, check_lesson, failure as step_failure};

@@ -8,6 +8,7 @@
 //! - `overview`: a large cluster, counted by node.
 //! - `network`: Service traffic. `raft`: etcd members.
 //! - `clock`, `lanes`: time; `stream`: the Activity log; `inspector`: the Details panel.
+//! - `stress`: the options and the report of a stress test.
 //! - `compare`: branch comparison. `player`, `progress`: lessons with tasks.
 //! - `editor`, `library`, `highlight`, `vi`: editor text; `document`: saving and opening sessions.
 //! - `stage`, `float`, `layout`, `embed`: geometry. `format`, `order`: numbers, times and names.
@@ -46,6 +47,7 @@ pub mod sample;
 pub mod stage;
 pub mod story;
 pub mod stream;
+pub mod stress;
 pub mod subject;
 pub mod traffic;
 pub mod treegrid;

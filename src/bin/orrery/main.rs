@@ -1,10 +1,12 @@
-//! The `orrery` CLI: runs scripts, compares them with recordings, and runs benchmarks.
+//! The `orrery` CLI: tests manifests, runs scripts, compares them with recordings, and runs
+//! benchmarks.
 //!
-//! Exit codes: 0 on success, 1 if a comparison finds a difference, 2 on a usage error or an
-//! unreadable file.
+//! Exit codes: 0 on success, 1 for a finding or a difference, 2 on a usage error or an unreadable
+//! file.
 
 #[macro_use]
 mod print;
+mod check;
 mod lesson_command;
 mod network;
 mod serve_command;
@@ -33,6 +35,9 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 const USAGE: &str = "\
 orrery: a deterministic Kubernetes simulator
 
+  orrery check [FLAG...] PATH...
+                             stress-test manifests: run them through rollouts, drains and
+                             outages, and report what fails; see orrery check --help
   orrery run FILE...         run scripts and print them with their actual output
   orrery export FILE         run a script and print its cluster as kind and kubectl commands
   orrery link FILE           encode a script, or a manifest to apply, as a playground link
@@ -62,6 +67,7 @@ fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
     let result = match args.split_first() {
         Some((command, rest)) => match command.as_str() {
+            "check" => check::check(rest),
             "run" => run_scripts(rest),
             "export" => export(rest),
             "link" => link(rest),
@@ -246,14 +252,14 @@ fn raft_conform(args: &[String]) -> CommandResult {
 
 /// Runs `orrery bench [NAME...]`.
 fn run_benchmarks(names: &[String]) -> CommandResult {
-    let all = || bench::NAMES.into_iter().chain([PAGE_BROTLI]);
+    let all = || bench::NAMES.into_iter().chain(check::bench::NAMES).chain([PAGE_BROTLI]);
     if let Some(name) = names.iter().find(|name| all().all(|known| known != name.as_str())) {
         let known = all().collect::<Vec<_>>().join(", ");
         return Err(format!("unknown benchmark {name:?}; available: {known}"));
     }
     let mut figures = Figures::new(Meter { clock, memory });
     for name in all().filter(|name| names.is_empty() || names.iter().any(|wanted| wanted == name)) {
-        for figure in figures.measure_all(name) {
+        for figure in figures.measure_all(name).into_iter().chain(check::bench::measure(name)) {
             println!("{figure}");
         }
         if name == PAGE_BROTLI {

@@ -1,0 +1,169 @@
+//! What a seed assumes of an application, written into its manifests as `orrery.sim/` annotations.
+//!
+//! Invariant: a seed's draw does not depend on the number of seeds. Seed 1 takes the upper end of
+//! every range and seed 2 the lower, so that no test misses the extremes.
+
+use std::time::Duration;
+
+use super::input::{Item, Notes};
+use orrery_api::{Resource, Value, parse_duration};
+use orrery_i18n::stress as texts;
+use orrery_images::ResolvedImage;
+use orrery_images::overrides::{self, PREFIX};
+use orrery_proxy::DELAY_ANNOTATION;
+use orrery_view::stress::{Options, Range, Sigterm};
+
+/// The keys of the pod annotations that are drawn. A well-known server keeps its own behavior for
+/// the last three.
+const KEYS: [&str; 4] = ["request-time", "request-cpu", "startup", "on-sigterm"];
+/// The longest name of an annotation after its prefix.
+const NAME_MAX: usize = 63;
+/// The time by which a node's rules can lag without any delay: kube-proxy's `minSyncPeriod`.
+const SYNC_PERIOD: Duration = Duration::from_secs(1);
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Draw {
+    startup: Duration,
+    request: Duration,
+    request_cpu: Duration,
+    sigterm: Sigterm,
+    delay: Duration,
+}
+
+/// The times of a workload in one run, whether drawn or fixed by its annotations.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Times {
+    pub startup: Duration,
+    pub request: Duration,
+    /// The longest time that the nodes' rules take to follow the endpoints.
+    pub lag: Duration,
+}
+
+impl Times {
+    /// Returns how long a client waits, so that only a fault makes a request time out.
+    pub(crate) fn timeout(self) -> Duration {
+        Duration::from_secs((2 * self.request.as_millis() as u64).div_ceil(1000).clamp(2, 60))
+    }
+}
+
+/// Returns the start-up time of a container whose image is a server that Orrery knows.
+pub(crate) fn known_startup(container: &Value) -> Option<Duration> {
+    let image = ResolvedImage::new(container.at("image").text());
+    Some(image.known().filter(|_| !image.is_assumed())?.server()?.ready_after)
+}
+
+impl Draw {
+    pub(crate) fn new(options: &Options, seed: u32) -> Self {
+        // Steps of an irrational share of a range cover it evenly, however many are taken.
+        let pick = |range: Range, step: u32| {
+            let thousandths = if seed == 1 { 1000 } else { (seed - 2) * step % 1000 };
+            let drawn = range.min + (range.max - range.min) * thousandths / 1000;
+            Duration::from_millis(drawn.as_millis() as u64)
+        };
+        Self {
+            startup: pick(options.startup, 618),
+            request: pick(options.request, 414),
+            request_cpu: options.request_cpu,
+            sigterm: options.sigterm[(seed as usize - 1) % options.sigterm.len()],
+            delay: pick(options.delay, 732),
+        }
+    }
+
+    /// Returns an object with the annotations of this draw, except those that it has already.
+    pub(crate) fn annotate(&self, item: &Item) -> Value {
+        let mut value = item.value.clone();
+        let millis = |it: Duration| format!("{}ms", it.as_millis());
+        if item.resource == Resource::SERVICES {
+            set_default(
+                value.entry_path(&["metadata", "annotations"]),
+                DELAY_ANNOTATION,
+                &millis(self.delay),
+            );
+        }
+        if !item.is_workload() {
+            return value;
+        }
+        let sigterm = ["exit", "drain", "ignore"][self.sigterm as usize].to_owned();
+        let cpu = format!("{}us", self.request_cpu.as_micros());
+        let drawn = [millis(self.request), cpu, millis(self.startup), sigterm];
+        let annotations = value.entry_path(&["spec", "template", "metadata", "annotations"]);
+        let unknown: Vec<&Value> =
+            item.containers().iter().filter(|it| known_startup(it).is_none()).collect();
+        for (at, (key, drawn)) in KEYS.iter().zip(&drawn).enumerate() {
+            let shared = format!("{PREFIX}{key}");
+            if at == 0 || unknown.len() == item.containers().len() {
+                set_default(annotations, &shared, drawn);
+            } else if annotations.at(&shared).is_null() {
+                let own = unknown.iter().map(|it| format!("{shared}.{}", it.at("name").text()));
+                let own = own.filter(|key| key.len() <= PREFIX.len() + NAME_MAX);
+                own.for_each(|key| set_default(annotations, &key, drawn));
+            }
+        }
+        value
+    }
+
+    /// Returns the longest times of a workload and its Service.
+    pub(crate) fn times(&self, workload: &Item, service: Option<&Item>) -> Times {
+        let value = self.annotate(workload);
+        let annotations = value.at_path(&["spec", "template", "metadata", "annotations"]);
+        let longest = |key: &str| {
+            let all = annotations.as_map().into_iter().flat_map(|it| it.iter());
+            let own = all.filter(|(name, _)| {
+                name.strip_prefix(PREFIX).is_some_and(|it| it.starts_with(key))
+            });
+            own.filter_map(|(_, it)| overrides::duration(it.text())).max().unwrap_or_default()
+        };
+        let known = workload.containers().iter().filter_map(known_startup).max();
+        let fixed =
+            service.map(|it| it.value.at_path(&["metadata", "annotations", DELAY_ANNOTATION]));
+        let delay = fixed.and_then(|it| parse_duration(it.text()).ok()).unwrap_or(self.delay);
+        Times {
+            startup: longest("startup").max(known.unwrap_or_default()).min(super::driver::PATIENCE),
+            request: longest("request-time").min(super::driver::PATIENCE),
+            lag: delay.min(orrery_proxy::DELAY_MAX) + SYNC_PERIOD,
+        }
+    }
+}
+
+/// Notes where a workload does not follow the ranges: its well-known images and its annotations.
+pub(crate) fn note_exceptions(
+    workload: &Item,
+    service: Option<&Item>,
+    name: &str,
+    notes: &mut Notes,
+) {
+    for container in workload.containers().iter().filter(|it| known_startup(it).is_some()) {
+        notes.add(texts::KNOWN_IMAGE, &[container.at("image").text()]);
+    }
+    let objects = [Some(workload.spec().at("template")), service.map(|it| &it.value)];
+    let annotations =
+        objects.into_iter().flatten().filter_map(|it| it.at("metadata").at("annotations").as_map());
+    for (key, value) in annotations.flat_map(|it| it.iter()) {
+        let own = key.strip_prefix(PREFIX).and_then(|it| it.split('.').next());
+        if own.is_some_and(|it| KEYS.contains(&it)) || key == DELAY_ANNOTATION {
+            notes.add(texts::FIXED, &[name, &format!("{key}: {}", value.text())]);
+        }
+    }
+}
+
+fn set_default(annotations: &mut Value, key: &str, value: &str) {
+    if annotations.at(key).is_null() {
+        *annotations.entry(key) = value.into();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn twenty_seeds_reach_both_ends_and_every_quarter_of_a_range() {
+        let options = Options::default();
+        let drawn: Vec<u64> =
+            (1..=20).map(|it| Draw::new(&options, it).startup.as_secs()).collect();
+        assert_eq!(drawn[..2], [20, 2]);
+        for quarter in [2..6, 6..11, 11..15, 15..20] {
+            assert!(drawn.iter().filter(|it| quarter.contains(*it)).count() >= 3, "{drawn:?}");
+        }
+    }
+}

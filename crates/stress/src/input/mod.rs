@@ -1,0 +1,247 @@
+//! The objects of the input, each with its place in a file.
+//!
+//! `item` is one object. `stand_ins` replaces what the test cluster lacks, and `notes` collects
+//! what the report lists beside its result. `origin` finds a rendered field in the user's files.
+//!
+//! Invariant: no item holds the value of a Secret, so neither does a run, a link or a message.
+
+mod item;
+mod notes;
+mod origin;
+mod stand_ins;
+
+use super::limits::OBJECTS_MAX;
+use super::words::Error;
+use orrery_api::{Path, Resource, Step, Value};
+use orrery_cluster::Machine;
+use orrery_cluster::portable::{Creator, Import, creator, stripped};
+use orrery_i18n::stress as texts;
+use orrery_manifest::{Document, edit, read};
+use orrery_view::stress::Source;
+
+pub(crate) use item::{Item, Place};
+pub(crate) use notes::Notes;
+
+/// Kinds that make the API server call a program, which would be an assumed one.
+const EXTENSIONS: [&str; 3] =
+    ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration", "APIService"];
+/// Labels and annotations that ask for the proxy of a service mesh.
+const MESH_KEYS: [&str; 7] = [
+    "istio-injection",
+    "istio.io/rev",
+    "istio.io/dataplane-mode",
+    "sidecar.istio.io/inject",
+    "linkerd.io/inject",
+    "kuma.io/sidecar-injection",
+    "consul.hashicorp.com/connect-inject",
+];
+
+pub(crate) struct Input {
+    pub sources: Vec<Source>,
+    /// The documents of each source.
+    documents: Vec<Vec<Document>>,
+    /// The objects to apply, the cluster-scoped ones first.
+    pub items: Vec<Item>,
+    /// The workers that the input lists.
+    pub workers: Vec<Machine>,
+    /// Whether some objects come from a real cluster.
+    is_dump: bool,
+    /// The first line and the last of each Secret, with its source.
+    secrets: Vec<(usize, u32, u32)>,
+    pub notes: Notes,
+}
+
+impl Input {
+    /// Reads the objects of `sources`. Those that name no namespace go into `namespace`.
+    pub(crate) fn load(sources: Vec<Source>, namespace: &str) -> Result<Self, Error> {
+        let parse = |source: &Source| match read(&source.text) {
+            (documents, None) => Ok(documents),
+            (_, Some(error)) => {
+                let place = format!("{}:{}", source.name, error.at.from.line.max(1));
+                Err(Error::verbatim(&error.problem).at(&place))
+            }
+        };
+        let documents = sources.iter().map(parse).collect::<Result<Vec<_>, _>>()?;
+        let objects = objects(&documents);
+        if objects.len() > OBJECTS_MAX {
+            let counts = [objects.len(), OBJECTS_MAX].map(|it| it.to_string());
+            return Err(Error::new(texts::TOO_MANY_OBJECTS, &[&counts[0], &counts[1]]));
+        }
+        if objects.is_empty() {
+            return Err(Error::new(texts::EMPTY, &[]));
+        }
+        let nodes = objects.iter().map(|(_, it)| it).filter(|it| it.at("kind").text() == "Node");
+        let workers = Import::of(&nodes.collect::<Vec<_>>()).nodes;
+        let (items, secrets, notes) = Default::default();
+        let mut input = Self { sources, documents, items, workers, is_dump: false, secrets, notes };
+        for (place, value) in objects {
+            let at = input.locate(&place, "");
+            input.add(place, value, namespace).map_err(|error| error.at(&at))?;
+        }
+        input.note_idle_selectors();
+        stand_ins::add(&mut input.items, &mut input.notes);
+        Ok(input)
+    }
+
+    fn add(&mut self, place: Place, value: Value, namespace: &str) -> Result<(), Error> {
+        let (version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
+        let meta = value.at("metadata");
+        let name = meta.at("name").as_str().unwrap_or(meta.at("generateName").text());
+        if version.is_empty() || kind.is_empty() || name.is_empty() {
+            return Err(Error::new(texts::NOT_AN_OBJECT, &[]));
+        }
+        let Some(resource) = Resource::of_kind(version, kind) else {
+            let group = version.rsplit_once('/').map_or("", |(group, _)| group);
+            if !group.contains('.') || Resource::all().any(|it| it.info().group == group) {
+                return Err(Error::new(texts::UNKNOWN_KIND, &[kind, version]));
+            }
+            self.notes.name(texts::CUSTOM_RESOURCE, kind, name);
+            return Ok(());
+        };
+        if resource == Resource::SECRETS {
+            let span = self.documents[place.source][place.document].spot.value_span(&place.prefix);
+            // A block ends where the next line starts.
+            let last = span.to.line - u32::from(span.to.column == 1);
+            self.secrets.push((place.source, span.from.line, last));
+        }
+        let is_dumped = !meta.at("uid").is_null() || !meta.at("resourceVersion").is_null();
+        self.is_dump |= is_dumped;
+        if !self.is_wanted(resource, &value, is_dumped) {
+            return Ok(());
+        }
+        let mut value = if is_dumped { stripped(resource, &value) } else { value };
+        if resource.info().namespaced && value.at("metadata").at("namespace").is_empty() {
+            let namespace = if is_dumped { "default" } else { namespace };
+            *value.entry_path(&["metadata", "namespace"]) = namespace.into();
+        }
+        let item = Item { place: Some(place), resource, value };
+        item.invalid_annotation().map_or(Ok(()), |message| Err(Error::verbatim(&message)))?;
+        self.push(item)
+    }
+
+    /// Returns whether an object is applied, and notes what the result will not cover of it.
+    fn is_wanted(&mut self, resource: Resource, value: &Value, is_dumped: bool) -> bool {
+        let (kind, meta) = (resource.info().kind, value.at("metadata"));
+        match is_dumped.then(|| creator(resource, value)) {
+            _ if resource == Resource::NODES => return false,
+            Some(Creator::Owned) => return false,
+            // Its claim gets a new one.
+            Some(_) if resource == Resource::PERSISTENTVOLUMES => return false,
+            Some(Creator::Cluster) => {
+                self.notes.leave_out(texts::SYSTEM_OBJECTS, &[]);
+                return false;
+            }
+            _ => {}
+        }
+        let name = meta.at("name").as_str().unwrap_or(meta.at("generateName").text());
+        let metas = [meta, value.at_path(&["spec", "template", "metadata"])];
+        let mut maps = metas.iter().flat_map(|it| [it.at("labels"), it.at("annotations")]);
+        let is_on = |it: &Value| it.as_str().is_some_and(|it| !matches!(it, "false" | "disabled"));
+        if maps.any(|map| MESH_KEYS.iter().any(|key| is_on(map.at(key)))) {
+            self.notes.name(texts::MESH, kind, name);
+        }
+        let is_owned = !meta.at("ownerReferences").is_empty();
+        let (note, is_wanted) = match kind {
+            "CustomResourceDefinition" => (None, false),
+            _ if EXTENSIONS.contains(&kind) => (Some(texts::EXTENSION), false),
+            "Ingress" => (Some(texts::ENTRANCE), false),
+            "Pod" | "Job" | "CronJob" | "ReplicaSet" | "ReplicationController" => {
+                (Some(texts::NOT_A_WORKLOAD), !meta.at("name").is_null())
+            }
+            "Deployment" | "StatefulSet" if value.at("spec").at("replicas").as_int() == Some(0) => {
+                (Some(texts::NO_REPLICAS), true)
+            }
+            "Deployment" | "StatefulSet" | "DaemonSet" if is_owned => {
+                (Some(texts::OPERATOR_OWNED), true)
+            }
+            _ => (None, true),
+        };
+        note.into_iter().for_each(|note| self.notes.name(note, kind, name));
+        is_wanted
+    }
+
+    fn push(&mut self, item: Item) -> Result<(), Error> {
+        match self.items.iter().find(|it| it.id() == item.id()) {
+            None => self.items.push(item),
+            Some(first) if first.value == item.value => {}
+            Some(first) => {
+                let at = first.place.as_ref().map(|it| self.locate(it, "")).unwrap_or_default();
+                return Err(Error::new(texts::DUPLICATE, &[&item.label(), &at]));
+            }
+        }
+        Ok(())
+    }
+
+    /// Notes the Services, budgets and autoscalers that have nothing to act on.
+    fn note_idle_selectors(&mut self) {
+        for item in self.items.iter().filter(|it| it.has_target()) {
+            if !self.items.iter().any(|workload| item.targets(workload)) {
+                self.notes.name(texts::SELECTS_NOTHING, item.kind(), item.name());
+            }
+        }
+    }
+
+    /// Returns the line of an object's field, or of as much of its path as exists.
+    fn line(&self, place: &Place, field: &str) -> u32 {
+        let path = [&place.prefix[..], &Path::parse(field).0].concat();
+        self.documents[place.source][place.document].spot.key_span(&path).from.line
+    }
+
+    /// Returns the namespace that an object names in its file; empty if it names none.
+    pub(crate) fn written_namespace(&self, item: &Item) -> &str {
+        item.place.as_ref().map_or("", |Place { source, document, prefix }| {
+            let object = edit::value_at(&self.documents[*source][*document].value, prefix);
+            object.at("metadata").at("namespace").text()
+        })
+    }
+
+    /// Returns the flags of `kubectl apply`. A real cluster of another version has other fields.
+    pub(crate) fn apply_flags(&self) -> &'static str {
+        if self.is_dump { " --validate=false" } else { "" }
+    }
+
+    /// Returns `FILE:LINE` for an object's field.
+    pub(crate) fn locate(&self, place: &Place, field: &str) -> String {
+        format!("{}:{}", self.sources[place.source].name, self.line(place, field))
+    }
+
+    /// Returns whether a line of a source belongs to a Secret.
+    pub(crate) fn is_secret_line(&self, source: usize, line: u32) -> bool {
+        self.secrets
+            .iter()
+            .any(|(of, first, last)| *of == source && (*first..=*last).contains(&line))
+    }
+
+    /// Returns the Services, budgets or autoscalers of a workload.
+    pub(crate) fn targeting<'a>(
+        &'a self,
+        resource: Resource,
+        workload: &'a Item,
+    ) -> impl Iterator<Item = &'a Item> {
+        self.items.iter().filter(move |it| it.resource == resource && it.targets(workload))
+    }
+
+    /// Returns the number of replicas that a workload has when it is idle.
+    pub(crate) fn replicas(&self, workload: &Item) -> i64 {
+        let mut autoscalers = self.targeting(Resource::HORIZONTALPODAUTOSCALERS, workload);
+        let own = workload.spec().at("replicas");
+        autoscalers.next().map_or(own, |it| it.spec().at("minReplicas")).as_int().unwrap_or(1)
+    }
+}
+
+/// Returns every object with its place, also those in lists.
+fn objects(documents: &[Vec<Document>]) -> Vec<(Place, Value)> {
+    let mut all = Vec::new();
+    for (source, documents) in documents.iter().enumerate() {
+        for (document, Document { value, .. }) in documents.iter().enumerate() {
+            let place = |prefix: Vec<Step>| Place { source, document, prefix };
+            match value.at("items") {
+                Value::List(items) => all.extend(items.iter().enumerate().map(|(index, item)| {
+                    (place(vec![Step::Key("items".into()), Step::Index(index)]), item.clone())
+                })),
+                _ => all.push((place(Vec::new()), value.clone())),
+            }
+        }
+    }
+    all
+}

@@ -1,0 +1,241 @@
+//! The stress test: runs manifests through disruptions under traffic, over many seeds.
+//!
+//! The `input` is read and passes `admission`. Each workload becomes a `subject`, which starts with
+//! its `group` on the `testbed`, once for each seed's `draw`. Its `trial` has a `run` for each
+//! disruption and seed, whose `observer` gives each failure a `cause`. For each cause, a `search`
+//! tests the candidates of `change`. `report` words the results, and `output` formats them.
+//!
+//! Invariant: a finding comes from a run that failed, and that run's script fails in the same way.
+
+/// Creates a value of a type that can grow, whose own crate alone may use a struct expression.
+macro_rules! filled {
+    ($type:ident { $($field:ident: $value:expr),* $(,)? }) => {{
+        let mut filled = $type::default();
+        $(filled.$field = $value;)*
+        filled
+    }};
+}
+
+mod admission;
+mod cause;
+mod census;
+mod change;
+mod draw;
+mod driver;
+mod group;
+mod input;
+mod limits;
+mod observer;
+pub mod output;
+mod render;
+mod report;
+mod run;
+mod search;
+mod subject;
+mod testbed;
+mod trial;
+mod words;
+mod workers;
+
+use std::sync::Arc;
+
+use cause::Cause;
+use input::{Input, Item, Notes};
+use limits::{PODS_MAX, WORKLOADS_MAX};
+use orrery_i18n::stress as texts;
+use search::Search;
+use subject::{Access, Subject};
+use testbed::Testbed;
+use trial::Trial;
+
+pub use orrery_i18n::Lang;
+pub use orrery_view::stress::{
+    DiffLine, Disruption, Finding, Mark, Options, Progress, Proposal, Range, Report, Row, RowState,
+    Run, RunId, Sigterm, Source,
+};
+pub use render::{render_chart, render_kustomization};
+pub use trial::Executor;
+pub use words::Error;
+
+/// A stress test in progress. Its results do not depend on how its runs are scheduled.
+pub struct StressTest {
+    options: Arc<Options>,
+    /// The names of the tested workloads.
+    names: Vec<String>,
+    trials: Vec<Trial>,
+    /// The number of trials whose subjects have been explored.
+    explored: usize,
+    /// One for each finding that is not accepted, once every trial has ended.
+    searches: Option<Vec<Search>>,
+    notes: Notes,
+}
+
+impl StressTest {
+    /// Reads the manifests and offers them to an API server. No run is played yet.
+    ///
+    /// # Errors
+    ///
+    /// Fails if an option is invalid, or the input is empty, refused or beyond a limit.
+    pub fn new(sources: Vec<Source>, mut options: Options) -> Result<Self, Error> {
+        options.disruptions =
+            Disruption::ALL.into_iter().filter(|it| options.disruptions.contains(it)).collect();
+        limits::check(&options)?;
+        let input = Arc::new(Input::load(sources, &options.namespace)?);
+        let (options, mut notes) = (Arc::new(options), input.notes.clone());
+        let (indexes, names): (Vec<usize>, Vec<String>) =
+            choose_workloads(&input, &options)?.into_iter().unzip();
+        let testbed = Arc::new(Testbed::new(&input, &options, &mut notes)?);
+        let mut trials = Vec::new();
+        for (index, name) in indexes.into_iter().zip(&names) {
+            let subject = Subject::new(input.clone(), options.clone(), testbed.clone(), index);
+            if subject.pod_count() > PODS_MAX {
+                let counts = [subject.pod_count(), PODS_MAX].map(|it| it.to_string());
+                return Err(Error::new(texts::TOO_MANY_PODS, &[name, &counts[0], &counts[1]]));
+            }
+            trials.push(Trial::new(subject));
+        }
+        admission::check(&input, &testbed.boot(1), &mut notes)?;
+        if input.items.iter().filter(|it| it.is_workload()).count() > 1 {
+            notes.leave_out(texts::APART, &[]);
+        }
+        if group::is_crowded(&input, &testbed.workers) && !trials[0].subject.is_whole() {
+            notes.leave_out(texts::CROWDED, &[]);
+        }
+        Ok(Self { options, names, trials, explored: 0, searches: None, notes })
+    }
+
+    /// Plays every run that is left, on this thread.
+    pub fn finish(&mut self) {
+        while !self.advance(usize::MAX, &|count, job| (0..count).for_each(job)).is_finished {}
+    }
+
+    /// Does the next piece of work, which has at most `runs_max` runs.
+    pub fn advance(&mut self, runs_max: usize, execute: Executor<'_>) -> Progress {
+        if let Some(at) = self.trials.iter().position(|it| !it.is_finished()) {
+            match at == self.explored {
+                true => self.explore(at),
+                false => self.trials[at].advance(runs_max.max(1), execute),
+            }
+        } else if let Some(search) = self.searches.iter_mut().flatten().find(|it| !it.is_finished())
+        {
+            search.advance(&self.trials[search.workload], runs_max.max(1), execute);
+        }
+        if self.searches.is_none() && self.trials.iter().all(Trial::is_finished) {
+            let open = self
+                .findings()
+                .into_iter()
+                .filter(|(at, cause)| self.options.proposes && !self.is_accepted(*at, *cause));
+            self.searches = Some(
+                open.map(|(at, cause)| Search::new(at, &self.trials[at].subject, cause)).collect(),
+            );
+        }
+        self.progress()
+    }
+
+    /// Returns how far the test has come.
+    pub fn progress(&self) -> Progress {
+        let runs = self.options.seeds as usize * self.options.disruptions.len();
+        let searches = || self.searches.iter().flatten();
+        let parts = self
+            .trials
+            .iter()
+            .map(|it| (it.done, runs))
+            .chain(searches().map(|it| it.progress(runs)));
+        let (done, total) =
+            parts.fold((0, 0), |sum, part| (sum.0 + part.0 as u32, sum.1 + part.1 as u32));
+        let has_rows = self.searches.is_some();
+        let is_finished = has_rows && searches().all(Search::is_finished);
+        filled!(Progress { done: done, total: total, has_rows: has_rows, is_finished: is_finished })
+    }
+
+    /// Returns a number that grows whenever the report gets a row, a note or a proposal.
+    pub fn milestones(&self) -> usize {
+        let rows = self.trials.iter().map(|it| it.done / self.options.seeds as usize);
+        self.explored
+            + rows.sum::<usize>()
+            + self.searches.iter().flatten().filter(|it| it.is_finished()).count()
+    }
+
+    /// Returns the results so far.
+    pub fn report(&self, lang: Lang) -> Report {
+        report::build(self, lang)
+    }
+
+    /// Returns the script of a run, which opens at its first failure; `None` for no such run.
+    pub fn script(&self, run: RunId) -> Option<String> {
+        let trial = self.trials.get(run.workload)?;
+        trial.row(run.disruption)?.ok()?.get((run.seed as usize).checked_sub(1)?)?;
+        let start = trial.subject.start(run.seed);
+        let (outcome, driver) = run::play(&trial.subject, &start, run.disruption, run.seed)?;
+        Some(driver.script(outcome.opening.0, outcome.opening.1))
+    }
+
+    /// Finds out what a workload needs, and notes it.
+    fn explore(&mut self, at: usize) {
+        let (subject, name, notes) =
+            (&mut self.trials[at].subject, &self.names[at], &mut self.notes);
+        let start = subject.explore();
+        start.placeholders.iter().for_each(|it| notes.add(texts::PLACEHOLDER, &[it]));
+        match subject.access {
+            Access::Direct => {}
+            Access::Policy => notes.add(texts::OPEN_POLICY, &[name]),
+            Access::NoService => notes.leave_out(texts::NO_SERVICE, &[name]),
+            Access::NoHttp => notes.leave_out(texts::NO_HTTP, &[name]),
+        }
+        for warning in subject.warnings(&start.driver) {
+            notes.leave_out(texts::REPORTED, &[name, &warning]);
+        }
+        draw::note_exceptions(subject.workload(), subject.service(), name, notes);
+        self.explored += 1;
+    }
+
+    /// Returns the trial and the cause of each finding so far. Later rows only add to the end.
+    fn findings(&self) -> Vec<(usize, Cause)> {
+        let trials = self.trials.iter().enumerate();
+        trials
+            .flat_map(|(at, trial)| trial.causes().into_iter().map(move |cause| (at, cause)))
+            .collect()
+    }
+
+    fn is_accepted(&self, workload: usize, cause: Cause) -> bool {
+        self.options.accepted.iter().any(|it| match it.split_once(':') {
+            Some((name, of)) => name == cause.name() && of == self.names[workload],
+            None => it == cause.name(),
+        })
+    }
+}
+
+/// Returns the index and the name of each workload to test. A name has its kind and namespace
+/// only if another workload shares it.
+fn choose_workloads(input: &Input, options: &Options) -> Result<Vec<(usize, String)>, Error> {
+    let all = || input.items.iter().enumerate().filter(|(_, it)| it.is_workload());
+    let name = |item: &Item| {
+        let namesakes = || all().map(|(_, it)| it).filter(|it| it.name() == item.name());
+        let kind = namesakes()
+            .any(|it| it.resource != item.resource)
+            .then(|| item.resource.info().singular);
+        let namespace =
+            namesakes().any(|it| it.namespace() != item.namespace()).then(|| item.namespace());
+        [namespace, kind, Some(item.name())].into_iter().flatten().collect::<Vec<_>>().join("/")
+    };
+    let mut chosen: Vec<(usize, String)> = all().map(|(at, item)| (at, name(item))).collect();
+    let is_called = |(at, name): &(usize, String), wanted: &str| {
+        name == wanted || input.items[*at].name() == wanted
+    };
+    if let Some(unknown) =
+        options.workloads.iter().find(|name| !chosen.iter().any(|it| is_called(it, name)))
+    {
+        return Err(Error::new(texts::UNKNOWN_WORKLOAD, &[unknown]));
+    }
+    chosen.retain(|it| {
+        options.workloads.is_empty() || options.workloads.iter().any(|name| is_called(it, name))
+    });
+    match chosen.len() {
+        0 => Err(Error::new(texts::NO_WORKLOAD, &[])),
+        1..=WORKLOADS_MAX => Ok(chosen),
+        count => Err(Error::new(
+            texts::TOO_MANY_WORKLOADS,
+            &[&count.to_string(), &WORKLOADS_MAX.to_string()],
+        )),
+    }
+}

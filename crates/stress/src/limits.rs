@@ -1,0 +1,77 @@
+//! The bounds of a test's options and input, which `docs/stress-test.md` states.
+
+use std::time::Duration;
+
+use super::cause::Cause;
+use super::words::{Error, in_each, say};
+use orrery_api::Quantity;
+use orrery_i18n::stress as texts;
+use orrery_i18n::{Lang, Texts};
+use orrery_view::stress::{Options, Range};
+
+pub(crate) const OBJECTS_MAX: usize = 2_000;
+pub(crate) const WORKLOADS_MAX: usize = 50;
+/// The most pods of one run.
+pub(crate) const PODS_MAX: i64 = 200;
+pub(crate) const WORKERS_MAX: u32 = 50;
+const SEEDS_MAX: u32 = 100;
+const ZONES_MAX: u32 = 26;
+const RATE_MAX: u32 = 200;
+const STARTUP_MAX: Duration = Duration::from_secs(180);
+const REQUEST_MAX: Duration = Duration::from_secs(25);
+const REQUEST_CPU_MAX: Duration = Duration::from_secs(1);
+
+/// Returns an error about an option. `args` words the rest of the template's arguments.
+fn error(template: Texts, option: Texts, args: impl Fn(Lang) -> [String; 2]) -> Error {
+    Error(in_each(|lang| {
+        let [first, second] = args(lang);
+        say(lang, template, &[option[lang as usize], &first, &second])
+    }))
+}
+
+pub(crate) fn check(options: &Options) -> Result<(), Error> {
+    let workers = options.workers.unwrap_or(Options::WORKERS);
+    for (name, value, max) in [
+        (texts::SEED_COUNT, options.seeds, SEEDS_MAX),
+        (texts::WORKER_COUNT, workers, WORKERS_MAX),
+        (texts::ZONE_COUNT, options.zones, ZONES_MAX),
+        (texts::RATE, options.rate, RATE_MAX),
+    ] {
+        if !(1..=max).contains(&value) {
+            return Err(error(texts::OUT_OF_RANGE, name, |_| [1, max].map(|it| it.to_string())));
+        }
+    }
+    let cpu = Range::new(Duration::ZERO, options.request_cpu);
+    for (name, range, max) in [
+        (texts::STARTUP, options.startup, STARTUP_MAX),
+        (texts::REQUEST, options.request, REQUEST_MAX),
+        (texts::DELAY, options.delay, orrery_proxy::DELAY_MAX),
+        (texts::REQUEST_CPU, cpu, REQUEST_CPU_MAX),
+    ] {
+        let bounds = |lang: Lang| ["0".to_owned(), texts::duration(lang, max)];
+        if range.max > max {
+            return Err(error(texts::OUT_OF_RANGE, name, bounds));
+        }
+        if range.min > range.max {
+            return Err(error(texts::REVERSED, name, bounds));
+        }
+    }
+    let is_valid = |text: &str| Quantity::parse(text).is_some_and(|it| it.milli_value() > 0);
+    if let Some(text) = [&options.cpu, &options.memory].into_iter().find(|it| !is_valid(it)) {
+        let args = |_: Lang| [text.clone(), String::new()];
+        return Err(error(texts::NOT_A_QUANTITY, texts::WORKER_SIZE, args));
+    }
+    for (name, is_empty) in [
+        (texts::AT_SIGTERM, options.sigterm.is_empty()),
+        (texts::DISRUPTION_LIST, options.disruptions.is_empty()),
+    ] {
+        if is_empty {
+            return Err(error(texts::NONE_CHOSEN, name, |_| Default::default()));
+        }
+    }
+    let mut causes = options.accepted.iter().filter_map(|it| it.split(':').next());
+    match causes.find(|name| Cause::ALL.iter().all(|it| it.name() != *name)) {
+        Some(name) => Err(Error::new(texts::UNKNOWN_CAUSE, &[name])),
+        None => Ok(()),
+    }
+}

@@ -1,0 +1,103 @@
+//! The verdict and the remark of a row.
+
+use std::time::Duration;
+
+use crate::cause::Cause;
+use crate::observer::Outcome;
+use crate::trial::Trial;
+use crate::words::say;
+use orrery_api::Resource;
+use orrery_i18n::{Lang, stress as texts};
+use orrery_sim::SharedSort;
+use orrery_view::stress::{Disruption, Mark, Row, RowState};
+
+/// Returns a row without its findings, and the causes of its failures, the main one first.
+pub(super) fn build(
+    trial: &Trial,
+    workload: usize,
+    disruption: Disruption,
+    lang: Lang,
+) -> (Row, Vec<Cause>) {
+    let mut row = filled!(Row { disruption: disruption, workload: workload });
+    let mut causes = Vec::new();
+    match trial.row(disruption) {
+        None => {}
+        Some(Err(reason)) => {
+            row.state = RowState::NotTested;
+            (row.verdict, row.remark) = (say(lang, texts::NOT_TESTED, &[]), say(lang, reason, &[]));
+        }
+        Some(Ok(outcomes)) => {
+            causes = main_causes(&outcomes);
+            row.state = RowState::Tested;
+            row.runs = outcomes.iter().map(|it| it.run).collect();
+            row.verdict = verdict_of(&outcomes, disruption, lang);
+            row.remark = match causes.first() {
+                Some(cause) => say(lang, cause.text().title, &[]),
+                None => remark_of(trial, &outcomes, disruption, lang),
+            };
+        }
+    }
+    (row, causes)
+}
+
+/// Returns the causes of the outcomes: first those of the worst runs, which the verdict is about.
+fn main_causes(outcomes: &[&Outcome]) -> Vec<Cause> {
+    let worst = outcomes.iter().map(|it| it.run.mark).max();
+    let mut causes = Cause::ALL.to_vec();
+    causes.retain(|cause| outcomes.iter().any(|it| it.incident(*cause).is_some()));
+    causes.shared_sort_by_key(|cause| {
+        let of_worst = outcomes.iter().filter(|it| Some(it.run.mark) == worst);
+        std::cmp::Reverse(of_worst.filter(|it| it.incident(*cause).is_some()).count())
+    });
+    causes
+}
+
+fn verdict_of(outcomes: &[&Outcome], disruption: Disruption, lang: Lang) -> String {
+    let mark = outcomes.iter().map(|it| it.run.mark).max().unwrap_or(Mark::NoFailure);
+    let worst = || outcomes.iter().filter(|it| it.run.mark == mark);
+    let (count, all) =
+        (worst().count().to_string(), texts::count(lang, outcomes.len(), texts::RUNS));
+    let longest = |length: fn(&Outcome) -> Duration| {
+        texts::duration(lang, worst().map(|it| length(it)).max().unwrap_or_default())
+    };
+    let most = worst().map(|it| it.run.failed).max().unwrap_or(0).to_string();
+    let stays_down = worst().all(|it| it.stays_down);
+    match mark {
+        Mark::NoFailure => say(lang, texts::NO_FAILURE, &[&all]),
+        Mark::Unavoidable if disruption != Disruption::Crash => {
+            say(lang, texts::TIMES_OUT, &[&longest(|it| it.unavoidable)])
+        }
+        Mark::Unavoidable | Mark::Dropped => say(lang, texts::DROPS, &[&count, &all, &most]),
+        Mark::Stuck => say(lang, texts::NEVER_ENDS, &[&count, &all]),
+        Mark::Down if stays_down && disruption == Disruption::BrokenRelease => {
+            say(lang, texts::DOWN_UNTIL_ROLLBACK, &[&count, &all])
+        }
+        Mark::Down if stays_down => say(lang, texts::STAYS_DOWN, &[&count, &all]),
+        Mark::Down => say(lang, texts::DOWN, &[&count, &all, &longest(|it| it.run.outage)]),
+        _ => say(lang, texts::FAILS_UNDISTURBED, &[&count, &all]),
+    }
+}
+
+/// Returns what qualifies the verdict of a row without findings.
+fn remark_of(trial: &Trial, outcomes: &[&Outcome], disruption: Disruption, lang: Lang) -> String {
+    let unrecovered = outcomes.iter().filter(|it| !it.is_recovered).count();
+    let is_daemon_set = trial.subject.workload().resource == Resource::DAEMONSETS;
+    let mut remarks = Vec::new();
+    if outcomes.iter().any(|it| it.run.mark == Mark::Unavoidable) {
+        remarks.push(if disruption == Disruption::Crash {
+            texts::UNTIL_REMOVED
+        } else {
+            texts::UNTIL_NOTICED
+        });
+    }
+    match disruption {
+        Disruption::BrokenRelease => remarks.push(texts::STALLS),
+        Disruption::Drain if is_daemon_set => remarks.push(texts::NOT_EVICTED),
+        _ if unrecovered == 0 => {}
+        Disruption::RollingUpdate => remarks.push(texts::UNFINISHED),
+        _ => remarks.push(texts::UNRECOVERED),
+    }
+    remarks.extend(trial.subject.service().is_none().then_some(texts::BY_READY_PODS));
+    let runs = texts::count(lang, unrecovered, texts::RUNS);
+    remarks.into_iter().map(|it| say(lang, it, &[&runs])).collect::<Vec<_>>().join(". ")
+}

@@ -1,0 +1,279 @@
+//! One run: a disruption is applied to the start of a seed, until recovery or for ten minutes.
+
+use std::time::Duration;
+
+use super::cause::Cause;
+use super::census::{self, BROKEN, Census, RELEASE};
+use super::driver::{Driver, PATIENCE, TICK};
+use super::observer::{Observer, Outcome};
+use super::subject::{Start, Subject, last_line};
+use super::words::{Words, in_each};
+use orrery_api::types::Pod;
+use orrery_api::{Object, Resource, Timestamp, Value};
+use orrery_cluster::{Command, Machine, Time};
+use orrery_diagnosis::shell::{namespace_flag, word};
+use orrery_view::stress::Disruption;
+
+const SPIKE_FACTOR: u32 = 10;
+const SPIKE_LENGTH: Duration = Duration::from_secs(60);
+/// The time without progress after which an update or a drain counts as stuck, not as slow.
+const STALL: Duration = Duration::from_secs(300);
+/// The time allowed for a new pod to pull its image, and for its controller to react.
+const STALLED_RELEASE_MARGIN: Duration = Duration::from_secs(30);
+/// The number of a drain's latest errors among which the workload's pods are looked for.
+const ERRORS_MAX: usize = 50;
+const MARGIN: Duration = Duration::from_secs(2);
+
+/// Plays a run. Returns its outcome and its cluster; `None` if the disruption finds no target.
+pub(crate) fn play(
+    subject: &Subject,
+    start: &Start,
+    disruption: Disruption,
+    seed: u32,
+) -> Option<(Outcome, Driver)> {
+    let driver = start.driver.clone();
+    if let Some(trouble) = &start.trouble {
+        return Some((Outcome::of_trouble(trouble, driver.cluster.moment()), driver));
+    }
+    let (observer, now) =
+        (Observer::new(subject, &driver, disruption, start.times), driver.cluster.now());
+    let release_patience =
+        start.times.startup + subject.probe_time() + subject.min_ready() + STALLED_RELEASE_MARGIN;
+    let mut run = Run {
+        release_patience,
+        subject,
+        start,
+        disruption,
+        driver,
+        observer,
+        began: now,
+        stage: 0,
+        progressed: now,
+        is_refused: false,
+    };
+    run.begin(seed as usize)?;
+    let is_recovered = run.play();
+    let stuck = if is_recovered { None } else { run.stuck() };
+    let Run { observer, driver, .. } = run;
+    Some((observer.finish(&driver, is_recovered, stuck), driver))
+}
+
+struct Run<'a> {
+    subject: &'a Subject,
+    start: &'a Start,
+    disruption: Disruption,
+    driver: Driver,
+    observer: Observer<'a>,
+    began: Time,
+    /// The number of workers that a drain has dealt with, or 1 once a spike is over.
+    stage: usize,
+    /// The last time at which a pod was created or went away, or a drain moved on.
+    progressed: Time,
+    /// Whether a drain has ended with an error.
+    is_refused: bool,
+    /// The time after which a new pod that works would be available.
+    release_patience: Duration,
+}
+
+impl Run<'_> {
+    fn census(&self) -> &Census {
+        &self.observer.census
+    }
+
+    fn worker_of(&self, pod: &Object) -> Option<&Machine> {
+        self.subject.testbed.workers.iter().find(|it| it.name == census::node_of(pod))
+    }
+
+    fn begin(&mut self, seed: usize) -> Option<()> {
+        let ready = &self.census().ready;
+        let in_turn = || ready.iter().cycle().skip(seed).take(ready.len());
+        let (command, victims): (Command, Vec<Object>) = match self.disruption {
+            Disruption::RollingUpdate | Disruption::BrokenRelease => (self.update(), Vec::new()),
+            Disruption::NodeLoss | Disruption::ZoneLoss => {
+                let unit = |pod: &Object| match self.disruption {
+                    Disruption::NodeLoss => Some(self.worker_of(pod)?.name.to_string()),
+                    _ => Some(format!("zone/{}", self.worker_of(pod)?.zone()?)),
+                };
+                let host = in_turn().find_map(unit)?;
+                let pods = self.driver.list(Resource::PODS, self.subject.workload().namespace());
+                let victims =
+                    pods.filter(|pod| unit(pod).as_ref() == Some(&host)).cloned().collect();
+                (Command::PowerOff { host }, victims)
+            }
+            Disruption::Crash => {
+                // The command takes a prefix, and `web-1` is one of `web-10`.
+                let is_unique = |pod: &&Object| {
+                    ready.iter().filter(|it| it.name().starts_with(pod.name())).count() == 1
+                };
+                let pod = in_turn().find(is_unique)?;
+                (Command::Finish { prefix: pod.name().to_owned(), code: 1 }, vec![pod.clone()])
+            }
+            Disruption::Spike => {
+                let rate = self.subject.options.rate * SPIKE_FACTOR;
+                (Command::Type { line: self.subject.traffic(rate, self.start.times)? }, Vec::new())
+            }
+            _ => return in_turn().find_map(|pod| self.worker_of(pod)).map(drop),
+        };
+        self.driver.execute(command);
+        self.observer.set_victims(&self.driver, victims);
+        Some(())
+    }
+
+    /// Returns the command that changes the pod template.
+    fn update(&self) -> Command {
+        let mut annotations = Value::map([(RELEASE, "2".into())]);
+        if self.disruption == Disruption::BrokenRelease {
+            annotations = Value::map([(RELEASE, BROKEN.into())]);
+            let own =
+                self.subject.workload().spec().at_path(&["template", "metadata", "annotations"]);
+            let own =
+                own.as_map().into_iter().flat_map(|it| it.iter()).map(|(key, _)| key.as_str());
+            let status = "orrery.sim/status";
+            own.filter(|key| key.starts_with(status))
+                .chain([status])
+                .for_each(|key| *annotations.entry(key) = "500".into());
+        }
+        let mut patch = Value::Null;
+        *patch.entry_path(&["spec", "template", "metadata", "annotations"]) = annotations;
+        let workload = self.subject.workload();
+        let target = word(&format!("{}/{}", workload.resource.info().singular, workload.name()));
+        let (namespace, patch) = (namespace_flag(workload.namespace()), word(&patch.to_json()));
+        Command::Type { line: format!("kubectl patch {target}{namespace} -p {patch}") }
+    }
+
+    /// Plays to the end. Returns whether the workload has recovered.
+    fn play(&mut self) -> bool {
+        // A request that a late rule sends astray has failed by then.
+        let quiet = self.start.times.lag + self.start.times.timeout() + MARGIN;
+        let mut recovered: Option<Time> = None;
+        while self.driver.cluster.now() < self.began + PATIENCE {
+            let is_over = self.go_on();
+            if self.observer.advance(&mut self.driver, TICK) {
+                self.progressed = self.driver.cluster.now();
+            }
+            let now = self.driver.cluster.now();
+            if self.disruption == Disruption::BrokenRelease && self.has_release_ended() {
+                break;
+            }
+            recovered = (is_over && self.is_recovered()).then(|| recovered.unwrap_or(now));
+            if recovered.is_some_and(|since| now >= since.max(self.observer.last_failure) + quiet) {
+                break;
+            }
+        }
+        recovered.is_some()
+    }
+
+    /// Issues the disruption's next command if it is due. Returns whether none is left.
+    fn go_on(&mut self) -> bool {
+        match self.disruption {
+            Disruption::Drain => self.drain(),
+            Disruption::Spike if self.stage == 0 => {
+                if self.driver.cluster.now() >= self.began + SPIKE_LENGTH {
+                    let line = self.subject.traffic(self.subject.options.rate, self.start.times);
+                    line.into_iter().for_each(|line| self.driver.type_line(line));
+                    self.stage = 1;
+                }
+                false
+            }
+            _ => true,
+        }
+    }
+
+    /// Drains the next worker that has a pod of the workload, once the last one is done.
+    fn drain(&mut self) -> bool {
+        if self.driver.cluster.terminal().busy() || self.is_refused {
+            return false;
+        }
+        let workers = &self.subject.testbed.workers;
+        if self.stage > workers.len() {
+            return true;
+        }
+        if matches!(self.driver.result(), Some(Err(_))) {
+            self.is_refused = true;
+            return false;
+        }
+        let has_pod = |at: &usize| {
+            self.census().pods.iter().any(|it| census::node_of(it) == workers[*at].name)
+        };
+        let next = (self.stage..workers.len()).find(has_pod);
+        (self.stage, self.progressed) =
+            (next.unwrap_or(workers.len()) + 1, self.driver.cluster.now());
+        if let Some(node) = next.map(|at| word(&workers[at].name)) {
+            let flags = "--ignore-daemonsets --delete-emptydir-data --force";
+            self.driver
+                .type_line(format!("kubectl drain {node} {flags} && kubectl uncordon {node}"));
+        }
+        next.is_none()
+    }
+
+    fn is_recovered(&self) -> bool {
+        let (census, workload) = (self.census(), self.subject.workload());
+        match self.disruption {
+            Disruption::RollingUpdate => {
+                let old = census.pods.iter().filter(|it| it.meta().annotation(RELEASE).is_none());
+                census.is_complete() && old.count() as i64 <= self.subject.partition()
+            }
+            // Nothing rolls it back.
+            Disruption::BrokenRelease => false,
+            Disruption::NodeLoss | Disruption::ZoneLoss
+                if workload.resource == Resource::DAEMONSETS =>
+            {
+                self.observer.has_noticed() && census.working > 0
+            }
+            Disruption::NodeLoss | Disruption::ZoneLoss | Disruption::Crash => {
+                self.observer.has_noticed() && census.is_complete()
+            }
+            _ => census.is_complete(),
+        }
+    }
+
+    /// Returns whether a broken release has stalled or is complete: no pod has come or gone for
+    /// longer than a new one takes to become available.
+    fn has_release_ended(&self) -> bool {
+        let (census, now) = (self.census(), self.driver.cluster.now());
+        let mut new = census.pods.iter().filter(|it| census::is_broken(it)).peekable();
+        let has_run_for = |pod: &Object, length: Duration| {
+            let initialized = pod.get::<Pod>().filter(|it| it.status.phase == "Running");
+            let since =
+                initialized.and_then(|it| it.condition("Initialized")?.last_transition_time);
+            since.is_some_and(|since| Timestamp::at(now).0 - since.0 >= length.as_secs() as i64)
+        };
+        now >= self.progressed + self.release_patience
+            && census.terminating == 0
+            && new.peek().is_some()
+            && new.all(|it| has_run_for(it, self.release_patience))
+    }
+
+    /// Returns why an update or a drain that has not ended never will; `None` if it is only slow.
+    fn stuck(&self) -> Option<(Cause, Words)> {
+        let patience = STALL + self.subject.min_ready();
+        let is_stalled = self.driver.cluster.now() >= self.progressed + patience
+            && self.census().terminating == 0;
+        let diagnosis = || self.subject.diagnosis(&self.driver);
+        let is_draining = self.is_refused || self.driver.cluster.terminal().busy();
+        match self.disruption {
+            _ if !is_stalled && !self.is_refused => None,
+            Disruption::RollingUpdate if self.observer.has_restarts() => {
+                Some((Cause::Restarts, diagnosis()))
+            }
+            Disruption::RollingUpdate => Some((Cause::RolloutStuck, diagnosis())),
+            Disruption::Drain if is_draining => {
+                let output = self.driver.output();
+                let mut errors = output.lines().rev().filter(|line| line.starts_with("error"));
+                let is_own = |line: &&str| {
+                    self.census().pods.iter().any(|it| line.contains(&format!("\"{}\"", it.name())))
+                };
+                let own = errors.clone().take(ERRORS_MAX).find(is_own);
+                let error = last_line(own.or(errors.next()).unwrap_or(&output));
+                let error = in_each(|_| error.clone());
+                Some(match own {
+                    _ if !self.census().is_complete() => (Cause::DrainStuck, diagnosis()),
+                    None => (Cause::OtherWorkload, error),
+                    Some(_) if self.is_refused => (Cause::DrainStuck, error),
+                    Some(_) => (Cause::BudgetBlocks, error),
+                })
+            }
+            _ => None,
+        }
+    }
+}

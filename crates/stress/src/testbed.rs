@@ -1,0 +1,115 @@
+//! The cluster that every run of a test starts from: its workers and add-ons, booted once per seed.
+
+use std::sync::OnceLock;
+use std::time::Duration;
+
+use super::driver::Driver;
+use super::input::{Input, Item, Notes};
+use super::limits::WORKERS_MAX;
+use super::words::Error;
+use super::workers::{self, CONTROL_PLANE};
+use orrery_api::types::Pod;
+use orrery_api::{Resource, Value};
+use orrery_cluster::{Config, Machine, Style};
+use orrery_i18n::stress as texts;
+use orrery_view::stress::Options;
+
+/// The time until the control plane answers and the nodes have registered.
+const BOOT: Duration = Duration::from_secs(15);
+/// The longest wait for the system's pods.
+const SYSTEM_PODS_MAX: Duration = Duration::from_secs(120);
+
+pub(crate) struct Testbed {
+    pub workers: Vec<Machine>,
+    /// The commands that label the workers and cordon the master.
+    preparation: Vec<String>,
+    /// The manifests of the add-ons.
+    addons: Vec<Value>,
+    boots: Vec<OnceLock<Driver>>,
+}
+
+impl PartialEq for Testbed {
+    fn eq(&self, other: &Self) -> bool {
+        (&self.workers, &self.preparation, &self.addons)
+            == (&other.workers, &other.preparation, &other.addons)
+    }
+}
+
+impl Testbed {
+    pub(crate) fn new(input: &Input, options: &Options, notes: &mut Notes) -> Result<Self, Error> {
+        let (workers, mut preparation) = match options.workers {
+            None if input.workers.len() > WORKERS_MAX as usize => {
+                let counts = [input.workers.len().to_string(), WORKERS_MAX.to_string()];
+                return Err(Error::new(texts::TOO_MANY_NODES, &[&counts[0], &counts[1]]));
+            }
+            None if !input.workers.is_empty() => (input.workers.clone(), Vec::new()),
+            count => workers::for_input(input, count.unwrap_or(Options::WORKERS), options, notes),
+        };
+        let has = |test: fn(&Item) -> bool| input.items.iter().any(test);
+        let mut addons = Vec::new();
+        if has(|it| it.resource == Resource::HORIZONTALPODAUTOSCALERS) {
+            addons.extend(addon("metrics-server"));
+            notes.add(texts::METRICS_SERVER, &[]);
+        }
+        if has(Item::needs_disk_driver) {
+            addons.extend(addon("csi-disk"));
+        }
+        // A provider's control plane takes no pods, whatever they tolerate.
+        if !has(|it| workers::required_labels(it).iter().any(|(key, _)| *key == CONTROL_PLANE)) {
+            preparation.push(format!("kubectl cordon {}", master_name(&workers)));
+        }
+        Ok(Self {
+            workers,
+            addons,
+            preparation,
+            boots: vec![OnceLock::new(); options.seeds.max(2) as usize],
+        })
+    }
+
+    pub(crate) fn zones(&self) -> usize {
+        self.workers.iter().filter_map(Machine::zone).collect::<orrery_sim::VecSet<_>>().len()
+    }
+
+    /// Returns the cluster of a seed, once its system pods are ready.
+    pub(crate) fn boot(&self, seed: u32) -> Driver {
+        let boot = || {
+            let named = vec![master_name(&self.workers).into()];
+            let (workers, base) =
+                (self.workers.clone(), Config::new(seed.into(), 1, Style::Kubeadm));
+            let mut driver = Driver::new(Config { workers, named, ..base });
+            driver.wait(BOOT);
+            self.preparation.iter().for_each(|line| _ = driver.run(line.clone()));
+            // If an add-on fails, so do the workloads that need it.
+            _ = driver.apply("stress-add-ons.yaml", &self.addons, "");
+            driver.wait(Duration::from_secs(1));
+            driver.wait_until(SYSTEM_PODS_MAX, |it| {
+                it.list(Resource::PODS, "kube-system").all(|it| it.get().is_some_and(Pod::is_ready))
+            });
+            driver
+        };
+        self.boots[seed as usize - 1].get_or_init(boot).clone()
+    }
+}
+
+fn master_name(workers: &[Machine]) -> &'static str {
+    if workers.iter().any(|it| it.name == "master") { "orrery-master" } else { "master" }
+}
+
+/// Returns an add-on as a provider runs it: its controllers are out of the reach of disruptions,
+/// and a node takes as many disks as a cloud instance does.
+fn addon(name: &str) -> Vec<Value> {
+    let text = orrery_scenario::addon_manifest(name).unwrap_or_default();
+    let text = text.replace("--max-volumes-per-node=3", "--max-volumes-per-node=25");
+    let manage = |mut value: Value| {
+        let is_controller = matches!(value.at("kind").text(), "Deployment" | "StatefulSet");
+        if is_controller || value.at("kind").text() == "DaemonSet" {
+            let pod = value.entry_path(&["spec", "template", "spec"]);
+            *pod.entry("tolerations") = vec![Value::map([("operator", "Exists".into())])].into();
+            if is_controller {
+                *pod.entry_path(&["nodeSelector", CONTROL_PLANE]) = "".into();
+            }
+        }
+        value
+    };
+    orrery_manifest::read(&text).0.into_iter().map(|it| manage(it.value)).collect()
+}

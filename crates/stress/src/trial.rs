@@ -1,0 +1,91 @@
+//! All runs of one version of a workload: every disruption with every seed.
+//!
+//! Invariant: a run depends only on its subject, disruption and seed, so runs can be played in any
+//! order and on any thread.
+
+use std::sync::OnceLock;
+
+use super::cause::Cause;
+use super::observer::Outcome;
+use super::run;
+use super::subject::{Start, Subject};
+use orrery_i18n::{Texts, stress as texts};
+use orrery_view::stress::Disruption;
+
+/// Calls a job once with each number below the count, on any threads, and returns when all have.
+pub type Executor<'a> = &'a dyn Fn(usize, &(dyn Fn(usize) + Sync));
+
+pub(crate) struct Trial {
+    pub subject: Subject,
+    /// The start of each seed, until the last run has ended.
+    starts: Vec<OnceLock<Start>>,
+    /// The outcomes by disruption and then by seed; `None` for a run that had no target.
+    outcomes: Vec<OnceLock<Option<Outcome>>>,
+    /// The number of runs that have ended.
+    pub done: usize,
+}
+
+impl Trial {
+    pub(crate) fn new(subject: Subject) -> Self {
+        let seeds = subject.options.seeds as usize;
+        let outcomes = vec![OnceLock::new(); seeds * subject.options.disruptions.len()];
+        Self { subject, starts: vec![OnceLock::new(); seeds], outcomes, done: 0 }
+    }
+
+    pub(crate) fn is_finished(&self) -> bool {
+        self.done == self.outcomes.len()
+    }
+
+    /// Plays at most `runs_max` further runs.
+    pub(crate) fn advance(&mut self, runs_max: usize, execute: Executor<'_>) {
+        let count = runs_max.min(self.outcomes.len() - self.done);
+        execute(count, &|job| _ = self.outcomes[self.done + job].set(self.play(self.done + job)));
+        self.done += count;
+        if self.is_finished() {
+            self.starts = Vec::new();
+        }
+    }
+
+    fn play(&self, number: usize) -> Option<Outcome> {
+        let (subject, at) = (&self.subject, number % self.starts.len());
+        let (disruption, seed) =
+            (subject.options.disruptions[number / self.starts.len()], at as u32 + 1);
+        if subject.exemption(disruption).is_some() {
+            return None;
+        }
+        let start = self.starts[at].get_or_init(|| subject.start(seed));
+        Some(run::play(subject, start, disruption, seed)?.0)
+    }
+
+    /// Returns the outcomes of a disruption by seed, or why it has none; `None` until they end.
+    pub(crate) fn row(&self, disruption: Disruption) -> Option<Result<Vec<&Outcome>, Texts>> {
+        let (options, seeds) = (&self.subject.options, self.subject.options.seeds as usize);
+        let first = options.disruptions.iter().position(|it| *it == disruption)? * seeds;
+        let cells = self.outcomes[first..first + seeds].iter().map(OnceLock::get);
+        let outcomes: Option<Vec<&Outcome>> =
+            cells.collect::<Option<Vec<_>>>()?.into_iter().map(Option::as_ref).collect();
+        Some(outcomes.ok_or_else(|| self.subject.exemption(disruption).unwrap_or(texts::ON_MASTER)))
+    }
+
+    /// Returns the outcomes of the rows that have ended, each with its disruption and seed.
+    pub(crate) fn outcomes(&self) -> impl Iterator<Item = (Disruption, u32, &Outcome)> {
+        self.subject.options.disruptions.iter().flat_map(|disruption| {
+            let outcomes = self.row(*disruption).into_iter().flatten().flatten();
+            outcomes.zip(1..).map(|(outcome, seed)| (*disruption, seed, outcome))
+        })
+    }
+
+    /// Returns the causes of the failures so far, in the order of the rows that first have them.
+    pub(crate) fn causes(&self) -> Vec<Cause> {
+        let mut causes = Vec::new();
+        for incident in self.outcomes().flat_map(|(.., outcome)| &outcome.incidents) {
+            super::words::push_new(&mut causes, incident.cause);
+        }
+        causes
+    }
+
+    /// Returns the number of runs that have failures of a cause.
+    pub(crate) fn runs_with(&self, cause: Cause) -> usize {
+        self.outcomes().filter(|(.., outcome)| outcome.incident(cause).is_some()).count()
+    }
+}

@@ -1,0 +1,63 @@
+//! Sentences in both languages, and the error that is made of one.
+
+use std::fmt;
+
+use orrery_i18n::{Lang, Texts};
+
+/// A sentence in English and in Korean.
+pub(crate) type Words = [String; 2];
+
+/// Fills in a template in both languages.
+pub(crate) fn both(template: Texts, args: &[&str]) -> Words {
+    template.map(|it| orrery_i18n::diagnosis::format(it, args))
+}
+
+/// Fills in a template in one language.
+pub(crate) fn say(lang: Lang, template: Texts, args: &[&str]) -> String {
+    orrery_i18n::diagnosis::format(template[lang as usize], args)
+}
+
+/// Words something once for each language.
+pub(crate) fn in_each(word: impl Fn(Lang) -> String) -> Words {
+    [Lang::En, Lang::Ko].map(word)
+}
+
+/// Adds an item to a list that does not have it yet.
+pub(crate) fn push_new<T: PartialEq>(list: &mut Vec<T>, item: T) {
+    if !list.contains(&item) {
+        list.push(item);
+    }
+}
+
+/// The reason why a stress test cannot run. It displays in English.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Error(pub(crate) Words);
+
+impl Error {
+    pub(crate) fn new(template: Texts, args: &[&str]) -> Self {
+        Self(both(template, args))
+    }
+
+    /// Creates an error from a program's own message, which is never translated.
+    pub(crate) fn verbatim(message: &str) -> Self {
+        Self(in_each(|_| message.trim_end().to_owned()))
+    }
+
+    /// Puts the place of the error, such as `shop.yaml:12`, before its message.
+    pub(crate) fn at(self, place: &str) -> Self {
+        Self(self.0.map(|message| format!("{place}: {message}")))
+    }
+
+    /// Returns the message in a language.
+    pub fn message(&self, lang: Lang) -> &str {
+        &self.0[lang as usize]
+    }
+}
+
+impl fmt::Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.message(Lang::En))
+    }
+}
+
+impl std::error::Error for Error {}

@@ -1,0 +1,7 @@
+//! A stress test's `options` and its `report`, which the page, the command and the library share.
+
+mod options;
+mod report;
+
+pub use options::{Disruption, Options, Range, Sigterm, Source};
+pub use report::{DiffLine, Finding, Mark, Progress, Proposal, Report, Row, RowState, Run, RunId};

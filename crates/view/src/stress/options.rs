@@ -1,0 +1,175 @@
+//! The input of a stress test: files, disruptions, the cluster's size and the assumptions.
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+/// A file of manifests.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Source {
+    /// The path that findings name.
+    pub name: String,
+    /// The YAML or JSON.
+    pub text: String,
+    /// Whether Helm or kustomize produced the text, so that its lines are not those of the file.
+    pub is_rendered: bool,
+    /// The manifests that it was rendered from. A finding names its object's place in them.
+    pub origins: Vec<Source>,
+}
+
+impl Source {
+    /// Creates a file as the user wrote it.
+    pub fn new(name: impl Into<String>, text: impl Into<String>) -> Self {
+        Self { name: name.into(), text: text.into(), is_rendered: false, origins: Vec::new() }
+    }
+}
+
+/// Something that happens to a running workload.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Disruption {
+    /// Every pod is replaced by one that works.
+    #[default]
+    RollingUpdate,
+    /// The new version answers 500, to probes too.
+    BrokenRelease,
+    /// Each node that has one of its pods is drained in turn.
+    Drain,
+    /// A node that has one of its pods loses power.
+    NodeLoss,
+    /// A zone that has one of its pods loses power.
+    ZoneLoss,
+    /// The containers of one pod exit, once.
+    Crash,
+    /// Ten times the requests arrive for a minute.
+    Spike,
+}
+
+impl Disruption {
+    /// Every disruption, in the order of a report.
+    pub const ALL: [Self; 7] = [
+        Self::RollingUpdate,
+        Self::BrokenRelease,
+        Self::Drain,
+        Self::NodeLoss,
+        Self::ZoneLoss,
+        Self::Crash,
+        Self::Spike,
+    ];
+
+    /// Returns its name in flags and in JSON.
+    pub const fn name(self) -> &'static str {
+        ["rolling-update", "broken-release", "drain", "node-loss", "zone-loss", "crash", "spike"]
+            [self as usize]
+    }
+}
+
+/// What an application does at SIGTERM.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Sigterm {
+    /// It exits at once, which cuts its requests.
+    Exit,
+    /// It closes its port and finishes its requests.
+    Close,
+    /// It keeps serving until it is killed.
+    Serve,
+}
+
+impl Sigterm {
+    /// Every behavior.
+    pub const ALL: [Self; 3] = [Self::Exit, Self::Close, Self::Serve];
+
+    /// Returns its name in flags and in JSON.
+    pub const fn name(self) -> &'static str {
+        ["exit", "close", "serve"][self as usize]
+    }
+}
+
+/// The durations from which each seed draws one.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Range {
+    /// The shortest duration.
+    pub min: Duration,
+    /// The longest duration.
+    pub max: Duration,
+}
+
+impl Range {
+    /// Creates a range that has both of its ends.
+    pub const fn new(min: Duration, max: Duration) -> Self {
+        Self { min, max }
+    }
+
+    const fn millis(min: u64, max: u64) -> Self {
+        Self { min: Duration::from_millis(min), max: Duration::from_millis(max) }
+    }
+}
+
+/// What a stress test runs, on which cluster, and what it assumes of the application.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Options {
+    /// The disruptions to run.
+    pub disruptions: Vec<Disruption>,
+    /// The workloads to test, each as `NAME` or as a report names it; empty for all.
+    pub workloads: Vec<String>,
+    /// The findings that do not count, each as `CAUSE` or `CAUSE:WORKLOAD`.
+    pub accepted: Vec<String>,
+    /// Whether changes are proposed, which takes a further test for each.
+    pub proposes: bool,
+    /// The namespace of objects that name none.
+    pub namespace: String,
+    /// The number of runs of each disruption.
+    pub seeds: u32,
+    /// The number of workers; `None` for the Nodes of the input, or else six.
+    pub workers: Option<u32>,
+    /// The number of zones of those workers.
+    pub zones: u32,
+    /// The CPU of each of those workers, such as `4`.
+    pub cpu: String,
+    /// The memory of each of those workers, such as `8Gi`.
+    pub memory: String,
+    /// The requests per second to each workload.
+    pub rate: u32,
+    /// The time from a container's start until it listens.
+    pub startup: Range,
+    /// The time that a request takes besides its CPU time.
+    pub request: Range,
+    /// The CPU time of a request.
+    pub request_cpu: Duration,
+    /// The behaviors at SIGTERM, which the seeds take in turn.
+    pub sigterm: Vec<Sigterm>,
+    /// The time that the nodes' rules take to follow the endpoints, beyond kube-proxy's own.
+    pub delay: Range,
+}
+
+impl Options {
+    /// The number of workers, unless the options or the input give another.
+    pub const WORKERS: u32 = 6;
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Self {
+            disruptions: Disruption::ALL.to_vec(),
+            workloads: Vec::new(),
+            accepted: Vec::new(),
+            proposes: true,
+            namespace: "default".to_owned(),
+            seeds: 20,
+            workers: None,
+            zones: 3,
+            cpu: "4".to_owned(),
+            memory: "8Gi".to_owned(),
+            rate: 10,
+            startup: Range::millis(2_000, 20_000),
+            request: Range::millis(20, 800),
+            request_cpu: Duration::from_millis(1),
+            sigterm: Sigterm::ALL.to_vec(),
+            delay: Range::millis(100, 2_000),
+        }
+    }
+}

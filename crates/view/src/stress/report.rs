@@ -1,0 +1,245 @@
+//! The results of a stress test, worded in one language. Names stand between backticks.
+//!
+//! Invariant: only [`Proposal::edited`], which is the user's own file, can hold a Secret's value.
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Disruption, Options};
+
+/// The result of one run, from the best to the worst.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Mark {
+    /// Nothing failed.
+    NoFailure,
+    /// Requests failed, but only as they would with any manifest.
+    Unavoidable,
+    /// Some requests failed.
+    Dropped,
+    /// The update or the drain never ends.
+    Stuck,
+    /// No pod was working for some time.
+    Down,
+    /// The workload did not work even before the disruption.
+    NeverUp,
+}
+
+impl Mark {
+    /// Every mark, in the order of the legend.
+    pub const ALL: [Self; 6] =
+        [Self::NoFailure, Self::Dropped, Self::Down, Self::Stuck, Self::Unavoidable, Self::NeverUp];
+
+    /// Returns its name in JSON.
+    pub const fn name(self) -> &'static str {
+        ["no-failure", "unavoidable", "dropped", "stuck", "down", "never-up"][self as usize]
+    }
+
+    /// Returns its character in a report as text.
+    pub const fn symbol(self) -> char {
+        ['.', 'u', 'x', 'S', 'D', 'N'][self as usize]
+    }
+
+    /// Returns whether the run belongs to a finding.
+    pub fn is_failing(self) -> bool {
+        self >= Self::Dropped
+    }
+}
+
+/// The address of a run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct RunId {
+    /// The workload's index in [`Report::workloads`].
+    pub workload: usize,
+    /// The disruption.
+    pub disruption: Disruption,
+    /// The seed, from 1.
+    pub seed: u32,
+}
+
+impl RunId {
+    /// Creates the address of a run.
+    pub const fn new(workload: usize, disruption: Disruption, seed: u32) -> Self {
+        Self { workload, disruption, seed }
+    }
+}
+
+/// One disruption of one workload with one seed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Run {
+    /// The result.
+    pub mark: Mark,
+    /// The number of failed requests, unavoidable ones included.
+    pub failed: u64,
+    /// The longest time in which every request failed, or without traffic, no pod was ready.
+    pub outage: Duration,
+}
+
+impl Run {
+    #[doc(hidden)]
+    pub const fn new(mark: Mark, failed: u64, outage: Duration) -> Self {
+        Self { mark, failed, outage }
+    }
+}
+
+/// Whether a row has results.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum RowState {
+    /// Its runs have not all ended.
+    #[default]
+    Pending,
+    /// It has a run for each seed.
+    Tested,
+    /// The disruption does not apply; the remark says why.
+    NotTested,
+}
+
+/// The runs of one disruption of one workload.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Row {
+    /// The disruption.
+    pub disruption: Disruption,
+    /// The workload's index in [`Report::workloads`].
+    pub workload: usize,
+    /// Whether it has results.
+    pub state: RowState,
+    /// The runs, by seed.
+    pub runs: Vec<Run>,
+    /// What happened, and in how many runs.
+    pub verdict: String,
+    /// The main cause, or what else qualifies the verdict.
+    pub remark: String,
+    /// The indexes of its findings in [`Report::findings`], the main one first.
+    pub findings: Vec<usize>,
+}
+
+/// The failures of one workload that have one cause.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Finding {
+    /// The name of the cause, such as `stops-early`.
+    pub cause: String,
+    /// The disruptions that have such failures.
+    pub disruptions: Vec<Disruption>,
+    /// The number of runs that have them.
+    pub runs: u32,
+    /// The worst of those runs, which also names the workload.
+    pub worst: RunId,
+    /// The file of the field concerned.
+    pub file: String,
+    /// The line of that field, from 1.
+    pub line: u32,
+    /// Whether the line is one of Helm's or kustomize's output.
+    pub is_rendered: bool,
+    /// The cause in a few words.
+    pub title: String,
+    /// How the cause leads to the failures.
+    pub explanation: String,
+    /// What the cluster reported in the worst run; it may be empty.
+    pub evidence: String,
+    /// The seed of the worst run, and the times that it assumed.
+    pub drawn: String,
+    /// Whether the options accept it, so that it does not count.
+    pub is_accepted: bool,
+    /// A change that helped when it was tested.
+    pub proposal: Option<Proposal>,
+    /// What to do, or why there is no proposal; empty if there is one.
+    pub advice: String,
+}
+
+/// A line of a proposed change.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct DiffLine {
+    /// `+`, `-` or a space.
+    pub sign: char,
+    /// The line, without its line break.
+    pub text: String,
+}
+
+/// A change to one file, and its results on the same seeds.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Proposal {
+    /// The change in one sentence.
+    pub summary: String,
+    /// The file that it changes.
+    pub file: String,
+    /// The first line that changes, from 1.
+    pub line: u32,
+    /// The changed lines.
+    pub diff: Vec<DiffLine>,
+    /// The whole file with the change.
+    pub edited: String,
+    /// The workload's rows with the change.
+    pub rows: Vec<Row>,
+    /// The number of runs that still have the finding.
+    pub runs: u32,
+    /// How that number compares with the one before.
+    pub effect: String,
+    /// How the rows change, other than that of the worst run.
+    pub also: String,
+    /// What the change costs.
+    pub cost: String,
+    /// What still fails with it.
+    pub remains: String,
+}
+
+/// How far a test has come.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Progress {
+    /// The runs that have ended.
+    pub done: u32,
+    /// The runs that are planned. Those of proposals are added once the findings are known.
+    pub total: u32,
+    /// Whether every row has its results, so that only proposals are left.
+    pub has_rows: bool,
+    /// Whether the test has ended.
+    pub is_finished: bool,
+}
+
+/// The results of a test so far.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Report {
+    /// The options of the test.
+    pub options: Options,
+    /// How far it has come.
+    pub progress: Progress,
+    /// The number of runs and the cluster, in one or two sentences.
+    pub setup: String,
+    /// The assumptions, on one line.
+    pub assumptions: String,
+    /// The names of the tested workloads.
+    pub workloads: Vec<String>,
+    /// The rows, by disruption and then by workload.
+    pub rows: Vec<Row>,
+    /// The findings, accepted ones included.
+    pub findings: Vec<Finding>,
+    /// What the test added to the input, or changed in its own copy.
+    pub added: Vec<String>,
+    /// What the input has that the result does not cover.
+    pub not_covered: Vec<String>,
+    /// The number of rows of each kind, in one sentence.
+    pub summary: String,
+}
+
+impl Report {
+    /// Returns the number of findings that are not accepted.
+    pub fn open_findings(&self) -> usize {
+        self.findings.iter().filter(|finding| !finding.is_accepted).count()
+    }
+
+    /// Returns the row of a run.
+    pub fn row_of(&self, run: RunId) -> Option<&Row> {
+        self.rows
+            .iter()
+            .find(|row| (row.workload, row.disruption) == (run.workload, run.disruption))
+    }
+}

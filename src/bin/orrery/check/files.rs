@@ -1,0 +1,214 @@
+//! Reads the paths of `orrery check`: files, folders, standard input, kustomizations and charts.
+
+use std::fs::{self, File};
+use std::io::{Read, stdin};
+use std::path::{Component, Path, PathBuf};
+
+use super::flags::Flags;
+use orrery::api::Value;
+use orrery::manifest::{self, BYTES_MAX};
+use orrery::scenario::decode;
+use orrery::sim::SharedSort;
+use orrery::stress::{Source, render_chart, render_kustomization};
+
+const KUSTOMIZATIONS: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
+const CHART: &str = "Chart.yaml";
+/// The most files and folders that are looked at, which also ends a loop of symbolic links.
+const ENTRIES_MAX: usize = 10_000;
+/// The most bytes of all files together.
+const TOTAL_BYTES_MAX: usize = 10 * BYTES_MAX;
+
+pub(super) fn read(flags: &Flags) -> Result<Vec<Source>, String> {
+    let mut reader = Reader { flags, sources: Vec::new(), entries: 0, bytes: 0, has_chart: false };
+    for path in &flags.paths {
+        reader.add(Path::new(path), true)?;
+    }
+    if !reader.has_chart && flags.values.len() + flags.sets.len() > 0 {
+        return Err("-f and --set give values to a Helm chart, and no path is one".to_owned());
+    }
+    Ok(reader.sources)
+}
+
+struct Reader<'a> {
+    flags: &'a Flags,
+    sources: Vec<Source>,
+    entries: usize,
+    bytes: usize,
+    has_chart: bool,
+}
+
+impl Reader<'_> {
+    /// Adds a path. A file that was not named is taken only if it looks like a manifest.
+    fn add(&mut self, path: &Path, is_named: bool) -> Result<(), String> {
+        let is_called = |name: &str| path.file_name().is_some_and(|it| it == name);
+        let is_index = KUSTOMIZATIONS.into_iter().chain([CHART]).any(is_called) && path.is_file();
+        let folder = path.parent().filter(|_| is_index).unwrap_or(path);
+        let folder = if folder.as_os_str().is_empty() { Path::new(".") } else { folder };
+        let is_manifest =
+            path.extension().is_some_and(|it| it == "yaml" || it == "yml" || it == "json");
+        if path == Path::new("-") {
+            let text = self.text("stdin", stdin())?.ok_or("stdin: not UTF-8 or UTF-16 text")?;
+            self.sources.push(Source::new("stdin", text));
+        } else if folder.join(CHART).is_file() {
+            self.add_chart(folder)?;
+        } else if kustomization_in(folder).is_some() {
+            self.add_kustomization(folder)?;
+        } else if path.is_dir() {
+            self.list(path)?.iter().try_for_each(|entry| self.add(entry, false))?;
+        } else if is_named || is_manifest {
+            let text = self.required(path)?;
+            let is_wanted = is_named || text.contains("apiVersion");
+            self.sources.extend(is_wanted.then(|| Source::new(path.display().to_string(), text)));
+        }
+        Ok(())
+    }
+
+    /// Returns the entries of a folder that are not hidden, sorted.
+    fn list(&mut self, folder: &Path) -> Result<Vec<PathBuf>, String> {
+        let with_path = |error: std::io::Error| format!("{}: {error}", folder.display());
+        let mut paths = Vec::new();
+        for entry in fs::read_dir(folder).map_err(with_path)? {
+            let entry = entry.map_err(with_path)?;
+            self.entries += 1;
+            if self.entries > ENTRIES_MAX {
+                return Err(format!(
+                    "{}: the input has more than {ENTRIES_MAX} files",
+                    folder.display()
+                ));
+            }
+            paths.extend(
+                (!entry.file_name().to_string_lossy().starts_with('.')).then(|| entry.path()),
+            );
+        }
+        paths.shared_sort();
+        Ok(paths)
+    }
+
+    /// Reads a text in any encoding that kubectl accepts; `None` if it is not text.
+    fn text(&mut self, name: &str, from: impl Read) -> Result<Option<String>, String> {
+        let mut bytes = Vec::new();
+        from.take(BYTES_MAX as u64 + 1)
+            .read_to_end(&mut bytes)
+            .map_err(|it| format!("{name}: {it}"))?;
+        self.bytes += bytes.len();
+        match (bytes.len() > BYTES_MAX, self.bytes > TOTAL_BYTES_MAX) {
+            (true, _) => Err(format!("{name}: a file may have at most {} MiB", BYTES_MAX >> 20)),
+            (_, true) => {
+                Err(format!("{name}: all files may have at most {} MiB", TOTAL_BYTES_MAX >> 20))
+            }
+            _ => Ok(decode(&bytes, &|_| None)),
+        }
+    }
+
+    fn file(&mut self, path: &Path) -> Result<Option<String>, String> {
+        let name = path.display().to_string();
+        self.text(&name, File::open(path).map_err(|error| format!("{name}: {error}"))?)
+    }
+
+    fn required(&mut self, path: &Path) -> Result<String, String> {
+        self.file(path)?.ok_or_else(|| format!("{}: not UTF-8 or UTF-16 text", path.display()))
+    }
+
+    fn add_chart(&mut self, folder: &Path) -> Result<(), String> {
+        self.has_chart = true;
+        let (root, mut files, mut left) = (simulated(folder), Vec::new(), self.list(folder)?);
+        while let Some(path) = left.pop() {
+            if path.is_dir() {
+                left.extend(self.list(&path)?);
+            } else if path.extension().is_some_and(|it| it == "tgz") {
+                return Err(format!(
+                    "{}: chart archives are not simulated; {USE_HELM}",
+                    path.display()
+                ));
+            } else {
+                files.extend(self.file(&path)?.map(|text| Source::new(simulated(&path), text)));
+            }
+        }
+        let mut flags = vec![format!("--namespace={}", self.flags.options.namespace)];
+        for path in self.flags.values.iter().map(Path::new) {
+            flags.push(format!("--values={}", simulated(path)));
+            files.push(Source::new(simulated(path), self.required(path)?));
+        }
+        let flags: Vec<&str> = flags.iter().chain(&self.flags.sets).map(String::as_str).collect();
+        let chart = manifest::read(&self.required(&folder.join(CHART))?).0;
+        let release = chart.first().map_or("", |it| it.value.at("name").text()).to_lowercase();
+        let rendered =
+            render_chart(&files, &release.replace('_', "-"), &root, &flags).map_err(|error| {
+                let hint = if error.to_string().contains("not simulated") { USE_HELM } else { "" };
+                format!(
+                    "{}\n{hint}",
+                    error.to_string().replace(&root, &folder.display().to_string())
+                )
+            })?;
+        self.sources.extend(rendered.into_iter().map(|it| renamed(it, folder)));
+        Ok(())
+    }
+
+    /// Renders a kustomization with the files that it and its bases name.
+    fn add_kustomization(&mut self, folder: &Path) -> Result<(), String> {
+        let (mut files, mut left): (Vec<Source>, _) = (Vec::new(), vec![folder.to_owned()]);
+        while let Some(path) = left.pop() {
+            let index = kustomization_in(&path);
+            let file = index.clone().unwrap_or(path.clone());
+            if !file.is_file() || files.iter().any(|it| it.name == simulated(&file)) {
+                continue;
+            }
+            let text = self.required(&file)?;
+            for document in index.iter().flat_map(|_| manifest::read(&text).0) {
+                // A generator names a file as `KEY=PATH`.
+                let names =
+                    strings(&document.value).into_iter().filter_map(|it| it.rsplit('=').next());
+                left.extend(names.filter(|it| Path::new(it).is_relative()).map(|it| path.join(it)));
+            }
+            files.push(Source::new(simulated(&file), text));
+        }
+        let root = simulated(folder);
+        let rendered = render_kustomization(&files, &root)
+            .map_err(|error| error.to_string().replace(&root, &folder.display().to_string()))?;
+        self.sources.push(renamed(rendered, folder));
+        Ok(())
+    }
+}
+
+const USE_HELM: &str = "use: helm template CHART | orrery check -";
+
+fn kustomization_in(folder: &Path) -> Option<PathBuf> {
+    KUSTOMIZATIONS.into_iter().map(|name| folder.join(name)).find(|it| it.is_file())
+}
+
+fn strings(value: &Value) -> Vec<&str> {
+    let fields = value.as_map().into_iter().flat_map(|it| it.iter()).map(|(_, it)| it);
+    value.as_str().into_iter().chain(fields.chain(value.items()).flat_map(strings)).collect()
+}
+
+/// Returns the names in a path, with `..` resolved where it can be.
+fn names(path: &Path) -> Vec<String> {
+    let mut names: Vec<String> = Vec::new();
+    for part in path.components() {
+        match part {
+            Component::ParentDir if names.last().is_some_and(|it| it != "..") => _ = names.pop(),
+            Component::ParentDir | Component::Normal(_) => {
+                names.push(part.as_os_str().to_string_lossy().into())
+            }
+            _ => {}
+        }
+    }
+    names
+}
+
+/// Returns the path of a file in the simulated terminal: its absolute path, made relative.
+fn simulated(path: &Path) -> String {
+    names(&std::path::absolute(path).unwrap_or_else(|_| path.to_owned())).join("/")
+}
+
+/// Names a rendered source and its origins as the user would, who has named `folder`.
+fn renamed(mut source: Source, folder: &Path) -> Source {
+    let root = simulated(folder);
+    let shared = root.split('/').zip(source.name.split('/')).take_while(|(a, b)| a == b).count();
+    let parts =
+        root.split('/').skip(shared).map(|_| "..").chain(source.name.split('/').skip(shared));
+    let path = names(&folder.join(parts.collect::<PathBuf>())).join("/");
+    source.name = if folder.has_root() { format!("/{path}") } else { path };
+    source.origins = source.origins.into_iter().map(|it| renamed(it, folder)).collect();
+    source
+}

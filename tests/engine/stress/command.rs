@@ -1,0 +1,192 @@
+//! `orrery check`: its paths, formats and exit codes, the shared cases, and real applications.
+
+use std::fs;
+use std::io::Write;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use super::*;
+use orrery::api::Value;
+use orrery_testkit::third_party_data;
+
+/// Runs `orrery check` in a directory. Returns its exit code, and stdout followed by stderr.
+fn check(dir: &Path, args: &str, stdin: &str) -> (i32, String) {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_orrery"));
+    command.arg("check").args(args.split_whitespace()).current_dir(dir);
+    let mut child = command
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap();
+    child.stdin.take().unwrap().write_all(stdin.as_bytes()).unwrap();
+    let output = child.wait_with_output().unwrap();
+    (
+        output.status.code().unwrap(),
+        String::from_utf8([output.stdout, output.stderr].concat()).unwrap(),
+    )
+}
+
+fn json(dir: &Path, args: &str) -> (i32, Value) {
+    let (code, output) = check(dir, args, "");
+    (code, orrery::manifest::parse_json(&output).expect(&output))
+}
+
+fn directory(name: &str, files: &[(&str, &str)]) -> PathBuf {
+    let dir = Path::new(env!("CARGO_TARGET_TMPDIR")).join("check").join(name);
+    _ = fs::remove_dir_all(&dir);
+    for (name, text) in files {
+        fs::create_dir_all(dir.join(name).parent().unwrap()).unwrap();
+        fs::write(dir.join(name), text).unwrap();
+    }
+    dir
+}
+
+fn place(report: &Value) -> (&str, i64) {
+    let finding = &report.at("findings").items()[0];
+    (finding.at("file").text(), finding.at("line").as_int().unwrap())
+}
+
+const QUICK: &str = "--only crash --seeds 1 --no-proposals";
+
+#[test]
+fn the_exit_code_tells_findings_from_errors() {
+    let one = spoiled(&[("replicas: 3", "replicas: 1")]);
+    let dir = directory("codes", &[("app/web.yaml", &one), ("app/values.yaml", "a: [")]);
+    assert_eq!(check(&dir, &format!("- {QUICK}"), STURDY).0, 0);
+    let (code, report) = json(&dir, &format!("app -ojson {QUICK}"));
+    assert_eq!((code, place(&report)), (1, ("app/web.yaml", 6)));
+    let (code, report) = json(&dir, &format!("app -o json --accept single-replica:web {QUICK}"));
+    assert_eq!(
+        (code, report.at("findings").items().len(), report.at("accepted").items().len()),
+        (0, 0, 1)
+    );
+    for (args, message) in [
+        ("", "needs a path"),
+        ("missing.yaml", "missing.yaml: "),
+        ("-", "no objects"),
+        ("app --skip dran", "invalid value \"dran\" for --skip"),
+        ("app --seeds 0", "from 1 to 100"),
+        ("app --startup 9s..1s", "must not exceed"),
+        ("app --accept typo", "No finding is called"),
+        ("app --workload cart", "no workload `cart`"),
+        ("app --set a=b", "no path is one"),
+    ] {
+        let (code, output) = check(&dir, args, "");
+        assert!(code == 2 && output.contains(message), "{args}: {output}");
+    }
+}
+
+#[test]
+fn the_result_does_not_depend_on_the_number_of_threads() {
+    let dir = directory("threads", &[("web.yaml", &spoiled(&[(PRE_STOP, "")]))]);
+    let with = |jobs| {
+        check(&dir, &format!("web.yaml --only rolling-update --seeds 3 -o json -j {jobs}"), "")
+    };
+    assert_eq!(with(1), with(3));
+}
+
+#[test]
+fn markdown_and_sarif_name_the_line_and_a_link_opens_the_run() {
+    let dir = directory("formats", &[("my web.yaml", &spoiled(&[("replicas: 3", "replicas: 1")]))]);
+    let (_, sarif) = json(&dir, &format!(". -o sarif {QUICK}"));
+    let result = &sarif.at("runs").items()[0].at("results").items()[0];
+    let location = r#"{"artifactLocation":{"uri":"my%20web.yaml"},"region":{"startLine":6}}"#;
+    assert_eq!(result.at("locations").items()[0].at("physicalLocation").to_json(), location);
+    let (_, markdown) =
+        check(&dir, ". -o markdown --only crash --seeds 1 --page https://example.org/", "");
+    assert!(
+        markdown.contains("my web.yaml:6") && markdown.contains("+  replicas: 2"),
+        "{markdown}"
+    );
+    let (code, link) = check(&dir, ". --link web:crash:1 --page https://example.org/", "");
+    assert!(code == 0 && markdown.contains(link.trim()), "{link}");
+    let script = orrery::scenario::link::read(link.trim().split_once('#').unwrap().1).unwrap();
+    assert!(script.text.contains("finish web-") && script.text.contains("\nselect failure "));
+}
+
+#[test]
+fn a_finding_in_a_kustomization_names_the_file_that_sets_the_field() {
+    let overlay = "namePrefix: prod-\nresources: [../base]\npatches: [{path: small.yaml}]\n";
+    let patch =
+        "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  replicas: 1\n";
+    let dir = directory(
+        "kustomize",
+        &[
+            ("base/kustomization.yaml", "resources: [web.yaml]\n"),
+            ("base/web.yaml", &spoiled(&[(PROBE, "")])),
+            ("prod/kustomization.yaml", overlay),
+            ("prod/small.yaml", patch),
+        ],
+    );
+    let (_, report) = json(&dir, &format!("prod -o json {QUICK}"));
+    let places = report
+        .at("findings")
+        .items()
+        .iter()
+        .map(|it| format!("{}:{}", it.at("file").text(), it.at("line").to_json()));
+    assert_eq!(places.collect::<Vec<_>>(), ["prod/small.yaml:5", "base/web.yaml:15"]);
+}
+
+#[test]
+fn a_chart_takes_values_from_files_and_flags() {
+    let dir = directory(
+        "helm",
+        &[
+            ("web/Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\n"),
+            ("web/values.yaml", "replicas: 3\n"),
+            (
+                "web/templates/all.yaml",
+                &spoiled(&[("replicas: 3", "replicas: {{ .Values.replicas }}")]),
+            ),
+            ("small.yaml", "replicas: 1\n"),
+        ],
+    );
+    let (code, report) = json(&dir, &format!("web -f small.yaml -o json {QUICK}"));
+    assert_eq!((code, place(&report)), (1, ("web/templates/all.yaml", 6)));
+    assert_eq!(json(&dir, &format!("web -f small.yaml --set replicas=2 -o json {QUICK}")).0, 0);
+}
+
+/// A case's lines `# finds:` and `# clean:` name disruptions that must and must not have a finding.
+#[test]
+fn the_shared_cases_get_their_findings() {
+    let Some(dir) = third_party_data("check") else { return };
+    let files: Vec<_> = fs::read_dir(&dir).unwrap().map(|it| it.unwrap().file_name()).collect();
+    assert!(files.len() >= 5);
+    for file in files {
+        let text = fs::read_to_string(dir.join(&file)).unwrap();
+        let named = |key: &str| {
+            text.lines().find_map(|it| it.strip_prefix(key)).unwrap().split_whitespace()
+        };
+        let only = named("# finds:").chain(named("# clean:")).collect::<Vec<_>>().join(",");
+        let (code, report) =
+            json(&dir, &format!("{} -o json --no-proposals --only {only}", file.display()));
+        let found =
+            report.at("findings").items().iter().flat_map(|it| it.at("disruptions").items());
+        let found: Vec<&str> = found.map(Value::text).collect();
+        assert!(named("# finds:").all(|it| found.contains(&it)), "{file:?}: {found:?}");
+        assert!(named("# clean:").all(|it| !found.contains(&it)), "{file:?}: {found:?}");
+        assert_eq!(code, i32::from(!found.is_empty()), "{file:?}");
+    }
+}
+
+#[test]
+fn real_applications_come_up_and_every_failure_has_a_known_cause() {
+    let Some(dir) = third_party_data("apps") else { return };
+    let table = fs::read_to_string(dir.join("apps.tsv")).unwrap();
+    for row in table.lines().filter(|line| !line.starts_with('#')) {
+        let [name, namespace, ..] = row.split('\t').collect::<Vec<_>>()[..] else {
+            panic!("{row}")
+        };
+        let (_, report) =
+            json(&dir, &format!("{name} -n {namespace} -o json --seeds 1 --no-proposals"));
+        assert!(!report.at("findings").is_empty(), "{name}");
+        for finding in report.at("findings").items() {
+            // The one seed takes 20 s to start, which some liveness probes do not allow.
+            let is_impatient = finding.at("evidence").text().contains("`livenessProbe`");
+            let is_known =
+                !matches!(finding.at("cause").text(), "never-up" | "never-serves" | "other");
+            assert!(is_known || is_impatient, "{name}: {}", finding.to_json());
+        }
+    }
+}

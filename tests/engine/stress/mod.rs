@@ -1,0 +1,48 @@
+//! The stress test: its findings and proposals, its input, its runs as scripts, and its command.
+
+#[cfg(feature = "cli")]
+mod command;
+mod findings;
+mod input;
+mod runs;
+
+use orrery::stress::{Disruption, Lang, Options, Report, Source, StressTest};
+
+const STURDY: &str = include_str!("sturdy.yaml");
+const PRE_STOP: &str = "        lifecycle: {preStop: {sleep: {seconds: 5}}}\n";
+const PROBE: &str = "        readinessProbe:
+          httpGet: {path: /ready, port: 8080}
+          periodSeconds: 2\n";
+const REPLICAS: &str = "  replicas: 3 # one for each zone\n";
+const CONTAINERS: &str = "      containers:\n";
+
+/// Returns the sturdy manifest with each text replaced by another.
+fn spoiled(replacements: &[(&str, &str)]) -> String {
+    replacements.iter().fold(STURDY.to_owned(), |text, (old, new)| {
+        assert!(text.contains(old), "{old}");
+        text.replacen(old, new, 1)
+    })
+}
+
+fn options(disruptions: &[Disruption], seeds: u32) -> Options {
+    let mut options = Options::default();
+    (options.disruptions, options.seeds) = (disruptions.to_vec(), seeds);
+    options
+}
+
+fn play(text: &str, options: Options) -> StressTest {
+    let mut test = StressTest::new(vec![Source::new("web.yaml", text)], options).unwrap();
+    test.finish();
+    test
+}
+
+/// Returns the report of a test without proposals.
+fn report(text: &str, disruptions: &[Disruption], seeds: u32) -> Report {
+    let mut options = options(disruptions, seeds);
+    options.proposes = false;
+    play(text, options).report(Lang::En)
+}
+
+fn causes(report: &Report) -> Vec<&str> {
+    report.findings.iter().map(|it| it.cause.as_str()).collect()
+}
