@@ -9,6 +9,7 @@ use crate::export_import::ExportImportDialog;
 use crate::operations::{ScaleDialog, SetImageDialog};
 use crate::page::{Dialog, page};
 use crate::share::ShareDialog;
+use crate::stress::StressDialog;
 use crate::text::t;
 use crate::url;
 use crate::widgets::Modal;
@@ -44,6 +45,7 @@ pub fn Dialogs() -> impl IntoView {
             Dialog::ExportImport => {
                 page.workspace.get().map(|_| view! { <ExportImportDialog/> })?.into_any()
             }
+            Dialog::Stress => page.workspace.get().map(|_| view! { <StressDialog/> })?.into_any(),
             Dialog::Share => page
                 .workspace
                 .get()

@@ -3,6 +3,9 @@
 //! The script in `index.html` reports a failed download and offers a retry, so its promises stay
 //! pending until they succeed. Only the optional preview can fail.
 
+use std::cell::RefCell;
+use std::collections::VecDeque;
+
 use js_sys::Promise;
 use js_sys::futures::JsFuture;
 use leptos::prelude::window;
@@ -67,6 +70,28 @@ impl Drop for WorkerPort {
 /// Starts a second engine in a worker. Returns `None` if the browser refuses.
 pub fn start_worker() -> Option<Box<dyn Port>> {
     Some(Box::new(WorkerPort(new_worker().ok()?)))
+}
+
+/// The page's own engine in place of a worker. It handles a request when its response is asked for.
+struct OwnPort(Module, RefCell<VecDeque<Vec<u8>>>);
+
+impl Port for OwnPort {
+    fn post(&self, request: &[u8]) {
+        self.1.borrow_mut().push_back(request.to_vec());
+    }
+
+    fn receive(&self) -> Option<Vec<u8>> {
+        Some(self.0.handle(&self.1.borrow_mut().pop_front()?))
+    }
+
+    fn has_failed(&self) -> bool {
+        false
+    }
+}
+
+/// Returns a port to the page's own engine, for requests that leave its cluster alone.
+pub async fn own_port() -> Option<Box<dyn Port>> {
+    Some(Box::new(OwnPort(download("engine").await?.unchecked_into(), RefCell::default())))
 }
 
 /// Waits for the engine's module and starts a cluster with `seed` in it.

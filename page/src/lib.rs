@@ -51,6 +51,7 @@ mod raft;
 mod share;
 mod stage;
 mod store;
+mod stress;
 mod text;
 mod timebar;
 mod traffic;

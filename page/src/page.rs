@@ -29,6 +29,7 @@ use super::layout::LayoutState;
 use super::learn::Course;
 use super::playback::Playback;
 use super::store::{ViewStore, set_if_changed};
+use super::stress::Stress;
 use super::url::{self, UrlParams};
 use super::widgets::menu::OpenMenu;
 use super::workspace::Workspace;
@@ -98,6 +99,8 @@ pub enum Dialog {
     NewCluster,
     /// Export and import.
     ExportImport,
+    /// The stress test of a file.
+    Stress,
     /// Sharing as a link, an embed or an image.
     Share,
     /// Scaling an object, with its current replica count.
@@ -142,6 +145,7 @@ pub struct Page {
     /// Whether the Learn view covers the cluster.
     pub learn: RwSignal<bool>,
     pub course: Course,
+    pub stress: Stress,
     pub(crate) playback: StoredValue<Playback>,
     pub selected: RwSignal<Option<Subject>>,
     /// The focused item on the map.
@@ -197,6 +201,7 @@ impl Page {
             store,
             learn: RwSignal::new(params.learn),
             course: Course::new(params.embed),
+            stress: Stress::new(),
             lang: RwSignal::new(params.lang),
             dark: RwSignal::new(params.dark),
             centre: RwSignal::new(params.centre),

@@ -7,10 +7,11 @@
 // Three startup times are measured from outside the page, on a first visit at 10 Mbit/s from a host
 // that sends no cache headers: `first-cluster`, until the live cluster is up; `first-pod`, until a
 // pod runs after immediately pressing Apply and Play; `first-pod-example`, the same with Run an
-// example. `large-10000` and `large-150000` run only when they are named.
+// example. `large-10000`, `large-150000` and `stress-test` run only when they are named.
 
 import { largeBenchmarks, measureLarge } from "./lib/large-benchmarks.mjs";
 import { Playground } from "./lib/playground.mjs";
+import { measureStress } from "./lib/stress.mjs";
 
 const timeoutMinutes = 20;
 const startupBenchmarks = ["first-cluster", "first-pod", "first-pod-example"];
@@ -25,8 +26,12 @@ const connection = {
 };
 
 const requested = process.argv.slice(2);
-const inPage = requested.filter((name) => !startupBenchmarks.includes(name) && !(name in largeBenchmarks));
+const outside = [...startupBenchmarks, ...Object.keys(largeBenchmarks), "stress-test"];
+const inPage = requested.filter((name) => !outside.includes(name));
 
+if (requested.includes("stress-test")) {
+  await open(new Playground(), (playground) => playground.visit({}, measureStress));
+}
 for (const name of requested.filter((name) => name in largeBenchmarks)) {
   await open(new Playground(), (playground) => measureLarge(playground, name));
 }

@@ -2,6 +2,7 @@
 
 import { fileURLToPath } from "node:url";
 import { Playground } from "./lib/playground.mjs";
+import { ended, FRAGILE, paste, rows } from "./lib/stress.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -36,6 +37,22 @@ async function capture(page, { file, apply }) {
   await page.screenshot({ path: fileURLToPath(new URL(`../../docs/${file}`, import.meta.url)) });
 }
 
+/**
+ * Runs the stress test of the example.
+ *
+ * @param {Page} page
+ * @param {string} file
+ */
+async function captureStress(page, file) {
+  await ready(page);
+  await paste(page, FRAGILE);
+  await page.locator("#stress-test").click();
+  await rows(page, 7);
+  await ended(page);
+  await page.mouse.move(0, 0);
+  await page.screenshot({ path: fileURLToPath(new URL(`../../docs/${file}`, import.meta.url)) });
+}
+
 const playground = new Playground(undefined);
 await playground.start();
 try {
@@ -43,7 +60,9 @@ try {
     /** @type {any} The untyped `visit` takes any subset of its options. */
     const options = { lang: picture.lang, size: { width: 1440, height: 900 } };
     await playground.visit(options, (/** @type {Page} */ page) => capture(page, picture));
-    console.log(`docs/${picture.file}`);
+    const stress = picture.file.replace("playground", "stress-test");
+    await playground.visit(options, (/** @type {Page} */ page) => captureStress(page, stress));
+    console.log(`docs/${picture.file}\ndocs/${stress}`);
   }
 } finally {
   await playground.stop();

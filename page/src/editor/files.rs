@@ -110,6 +110,11 @@ impl Files {
         self.list.with(|list| list.iter().find(|file| file.id == id).cloned())
     }
 
+    /// Returns the file with a name.
+    pub fn named(self, name: &str) -> Option<OpenFile> {
+        self.list.with(|list| list.iter().find(|file| file.name == name).cloned())
+    }
+
     /// Returns the name and text of every file, untracked.
     pub fn all(self) -> Vec<(SmolStr, String)> {
         self.list.with_untracked(|list| {

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use crate::derived::{distinct, memo};
 use crate::icons::Icon;
 use crate::page::page;
+use crate::stress::StressButton;
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind};
 use orrery_i18n::Lang;
@@ -34,6 +35,11 @@ pub fn Problems(vi: Vi) -> impl IntoView {
             .active()
             .is_some_and(|file| file.text.with(|it| script_of(&file.name, it).is_some()))
     };
+    let is_manifest = move || {
+        !is_lesson()
+            && !vi.is_active()
+            && !page.files.active().is_some_and(|it| is_on_machine(&it.name))
+    };
     let download =
         move || _ = page.active_file().map(|(name, text)| crate::dom::save_text(&name, &text));
     let verb = move || match page.files.active().is_some_and(|file| is_on_machine(&file.name)) {
@@ -62,6 +68,7 @@ pub fn Problems(vi: Vi) -> impl IntoView {
             <Show when=is_lesson>
                 <Button on_click=move |_| download()>{t(Lang::download)}</Button>
             </Show>
+            <Show when=is_manifest><StressButton disabled=Signal::derive(empty)/></Show>
             <span data-tip=verb data-key="Ctrl ↵">
                 <Button
                     kind=ButtonKind::Primary

@@ -13,6 +13,7 @@ use crate::derived::memo;
 use crate::page::{Page, page};
 use orrery_widgets::panel::{Panel, Topic};
 
+pub use blocks::prose;
 pub use dashboard::Dashboard;
 pub use form::behavior;
 

@@ -175,6 +175,26 @@ impl Workspace {
         self.open(script, Some(Box::new(on_opened)));
     }
 
+    /// Replaces the cluster with a run of the stress test. The user's files stay open, and the way
+    /// back leads to the cluster before the first of several runs.
+    pub fn open_run(self, script: String) {
+        let (files, active) = (self.page.files.all(), self.page.active_file());
+        let previous = self.leave();
+        let own = self.before_run.get_value().filter(|(run, _)| *run == self.name.get_value());
+        let own = own.map_or(previous, |(_, document)| document);
+        let on_opened = move || {
+            self.page.files.clear(false);
+            files
+                .into_iter()
+                .chain(active)
+                .for_each(|(name, text)| self.page.files.put(name, text));
+            self.push_history_entry();
+            self.before_run.set_value(Some((self.name.get_value(), own.clone())));
+            self.offer_undo(Lang::stress_run_opened, Lang::back_to_mine, own);
+        };
+        self.open(script, Some(Box::new(on_opened)));
+    }
+
     /// Replaces the cluster with that of a lesson. Only work of the user's own is worth a toast.
     pub fn open_lesson(self, document: String) {
         let store = self.page.store;

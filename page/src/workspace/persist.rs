@@ -38,6 +38,8 @@ pub struct Workspace {
     timer: StoredValue<Option<TimeoutHandle>>,
     /// The document of the cluster that the open lesson replaced, and its view.
     pub(crate) before_lesson: StoredValue<Option<(String, Centre)>>,
+    /// The name of the stress test's run that was opened last, and the document that it replaced.
+    pub(crate) before_run: StoredValue<Option<(String, Option<String>)>>,
     /// Whether the user has been warned that the session cannot be saved.
     warned: StoredValue<bool>,
 }
@@ -52,6 +54,7 @@ impl Workspace {
             on_opened: StoredValue::new(None),
             timer: StoredValue::new(None),
             before_lesson: StoredValue::new(None),
+            before_run: StoredValue::new(None),
             warned: StoredValue::new(false),
         }
     }

@@ -1,0 +1,132 @@
+//! The form of what a test assumes. The engine checks the values when the test starts.
+
+use std::time::Duration;
+
+use leptos::prelude::*;
+
+use super::dialog::{FORM, run_again};
+use super::{with_report, word};
+use crate::dom;
+use crate::page::page;
+use crate::text::t;
+use orrery_i18n::{Lang, Texts, stress as texts};
+use orrery_view::stress::{Options, Range, Sigterm};
+
+/// The unit of a field, in microseconds.
+type Unit = (f64, fn(Lang) -> &'static str);
+const SECONDS: Unit = (1e6, Lang::stress_seconds);
+const MILLISECONDS: Unit = (1e3, |_| "ms");
+
+#[component]
+pub(super) fn Assumptions() -> impl IntoView {
+    let page = page();
+    let options = page.stress.options;
+    let submit = move |event: leptos::ev::SubmitEvent| {
+        event.prevent_default();
+        run_again(page);
+    };
+    let count = move |label: Texts, value: u32, set: fn(&mut Options, u32)| {
+        let change = move |number: f64| options.update(|it| set(it, number as u32));
+        field(label, number(label, None, value.into(), "1", Callback::new(change)))
+    };
+    let Options { workers, zones, seeds, request_cpu, .. } = options.get_untracked();
+    let workers = workers.unwrap_or(Options::WORKERS);
+    let set_cpu =
+        move |number: f64| options.update(|it| it.request_cpu = duration(number, MILLISECONDS));
+    let cpu = number(
+        texts::REQUEST_CPU,
+        None,
+        amount(request_cpu, MILLISECONDS),
+        "any",
+        Callback::new(set_cpu),
+    );
+    view! {
+        <details class="stress__card assumptions" open=dom::media("(min-width: 720px) and (min-height: 800px)")>
+            <summary>
+                <strong>{word(texts::ASSUMPTIONS)}</strong>
+                " "
+                <span class="stress__note">{word(texts::NOT_RUN)}</span>
+                <span class="assumptions__values">
+                    {move || with_report(page, |it| Some(it.assumptions.clone()))}
+                </span>
+            </summary>
+            <form id=FORM on:submit=submit>
+                {range(texts::STARTUP, SECONDS, |it| &mut it.startup)}
+                {range(texts::REQUEST, MILLISECONDS, |it| &mut it.request)}
+                {range(texts::DELAY, SECONDS, |it| &mut it.delay)}
+                {field(texts::REQUEST_CPU, view! { {cpu} "ms" }.into_any())}
+                {field(texts::AT_SIGTERM, Sigterm::ALL.map(behavior).into_any())}
+                {count(texts::WORKER_COUNT, workers, |it, n| it.workers = Some(n))}
+                {count(texts::ZONE_COUNT, zones, |it, n| it.zones = n)}
+                {count(texts::SEED_COUNT, seeds, |it, n| it.seeds = n)}
+            </form>
+        </details>
+    }
+}
+
+fn amount(length: Duration, (unit, _): Unit) -> f64 {
+    length.as_micros() as f64 / unit
+}
+
+fn duration(amount: f64, (unit, _): Unit) -> Duration {
+    Duration::from_micros((amount * unit).round() as u64)
+}
+
+fn field(label: Texts, controls: AnyView) -> AnyView {
+    view! { <fieldset><legend>{word(label)}</legend>{controls}</fieldset> }.into_any()
+}
+
+/// A number. `end` names the end of a range that it is.
+fn number(
+    label: Texts,
+    end: Option<fn(Lang) -> &'static str>,
+    value: f64,
+    step: &'static str,
+    set: Callback<f64>,
+) -> AnyView {
+    let (lang, label) = (page().lang, word(label));
+    let name =
+        move || end.map_or(label().to_owned(), |end| format!("{}, {}", label(), end(lang.get())));
+    let change = move |event: web_sys::Event| {
+        let number = event_target::<web_sys::HtmlInputElement>(&event).value_as_number();
+        if number.is_finite() {
+            set.run(number);
+        }
+    };
+    // The browser cannot point at a field in a closed fold.
+    let unfold = |event: web_sys::Event| {
+        let fold = event_target::<web_sys::Element>(&event).closest("details").ok().flatten();
+        _ = fold.map(|it| it.set_attribute("open", ""));
+    };
+    view! {
+        <input type="number" min="0" step=step required aria-label=name value=value on:input=change on:invalid=unfold/>
+    }
+    .into_any()
+}
+
+fn range(label: Texts, unit: Unit, of: fn(&mut Options) -> &mut Range) -> AnyView {
+    let options = page().stress.options;
+    let end = move |name: fn(Lang) -> &'static str, end: fn(&mut Range) -> &mut Duration| {
+        let value = amount(*end(of(&mut options.get_untracked())), unit);
+        let set = move |number: f64| options.update(|it| *end(of(it)) = duration(number, unit));
+        number(label, Some(name), value, "any", Callback::new(set))
+    };
+    let (min, max) =
+        (end(Lang::stress_shortest, |it| &mut it.min), end(Lang::stress_longest, |it| &mut it.max));
+    field(label, view! { {min} {t(Lang::stress_to)} {max} {t(unit.1)} }.into_any())
+}
+
+fn behavior(behavior: Sigterm) -> AnyView {
+    let options = page().stress.options;
+    let toggle = move |_| {
+        options.update(|it| {
+            let is_on = |other: &Sigterm| it.sigterm.contains(other) != (*other == behavior);
+            it.sigterm = Sigterm::ALL.into_iter().filter(is_on).collect();
+        });
+    };
+    let is_on = options.with_untracked(|it| it.sigterm.contains(&behavior));
+    view! {
+        <label><input type="checkbox" checked=is_on on:change=toggle/>{word(texts::sigterm(behavior))}</label>
+    }
+    .into_any()
+}

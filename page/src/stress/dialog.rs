@@ -1,0 +1,186 @@
+//! The dialog of a stress test: its heading, its state and its notes around the rows and details.
+
+use leptos::prelude::*;
+
+use super::assumptions::Assumptions;
+use super::details::Details;
+use super::rows::Rows;
+use super::{Selection, by_state, is_unchanged, present_text, runner, with_report, word};
+use crate::derived::memo;
+use crate::dom;
+use crate::page::{Page, page};
+use crate::panel::prose;
+use crate::text::t;
+use crate::widgets::{Button, Modal};
+use orrery_i18n::{Lang, Texts, stress as texts};
+use orrery_view::layout::LayoutMode;
+use orrery_view::stress::{Report, Source};
+
+/// The `id` of the form of assumptions, which the button that runs the test again submits.
+pub(super) const FORM: &str = "stress-assumptions";
+/// The width that the rows and the details need side by side.
+const WIDTH_MIN: f64 = 980.0;
+
+/// Tests the present text of the tested file.
+pub(super) fn run_again(page: Page) {
+    let tested = page.stress.tested.get_untracked();
+    let text = untrack(|| present_text(page));
+    runner::reset(page, tested.map(|it| Source::new(it.name, text.unwrap_or(it.text))));
+    runner::start(page);
+    dom::focus_soon("stress-run");
+}
+
+#[component]
+pub fn StressDialog() -> impl IntoView {
+    let page = page();
+    let stress = page.stress;
+    runner::start(page);
+    let title = move || {
+        let (lang, findings) = (page.lang.get(), with_report(page, |it| Some(it.open_findings())));
+        match findings {
+            Some(count) if stress.progress.get().has_rows => lang.stress_result(count),
+            Some(count) if !stress.is_running.get() => lang.stress_incomplete(count),
+            _ => lang.stress_test().to_owned(),
+        }
+    };
+    // The editor stays in view where there is room, so that a proposal can be seen to arrive in it.
+    let style = move || {
+        let (layout, left) = (page.layout, page.layout.left_width.get());
+        let has_editor =
+            !page.embed && layout.mode.get() == LayoutMode::Columns && layout.left_open.get();
+        format!(
+            "--editor-w:{}px",
+            if has_editor && layout.width.get() - left >= WIDTH_MIN { left } else { 0.0 }
+        )
+    };
+    let first = memo(move || {
+        with_report(page, |report| {
+            let row = report.rows.iter().position(|row| row.findings.contains(&0))?;
+            Some(Selection { row, finding: Some(0) })
+        })
+    });
+    let close = move |()| page.dialog.set(None);
+    let shown = memo(move || stress.selected.get().or(first.get()));
+    let is_stale = memo(move || {
+        with_report(page, |it| Some(it.options != stress.options.get() || !is_unchanged(page)))
+            == Some(true)
+    });
+    view! {
+        <Modal title=Signal::derive(title) on_close=close attr:style=style>
+            <div
+                class="stress"
+                data-stale=move || is_stale.get().then_some("")
+                data-chosen=move || stress.selected.get().map(|_| "")
+            >
+                <div class="stress__main">
+                    <Toolbar is_stale=is_stale/>
+                    <Assumptions/>
+                    <Show when=move || stress.results.with(Option::is_some)>
+                        <Rows shown=shown/>
+                        <p class="stress__note">{word(texts::CAVEAT)}</p>
+                        {notes(texts::NOT_COVERED, |report| &report.not_covered)}
+                        {notes(texts::ADDED, |report| &report.added)}
+                    </Show>
+                </div>
+                {move || shown.get().map(|selection| view! { <Details selection=selection/> })}
+            </div>
+        </Modal>
+    }
+}
+
+/// The set-up of the test, and the buttons that copy, stop and repeat it.
+#[component]
+fn Toolbar(is_stale: Memo<bool>) -> impl IntoView {
+    let page = page();
+    let stress = page.stress;
+    let copied = RwSignal::new(None::<bool>);
+    let copy = move |_| {
+        let text = stress
+            .results
+            .get_untracked()
+            .map(|it| it.texts[page.lang.get_untracked() as usize].clone());
+        let done = dom::copy(&text.unwrap_or_default());
+        leptos::task::spawn_local(async move { _ = copied.try_set(Some(done.await)) });
+    };
+    // One element is both buttons, so that it keeps the focus when the test ends.
+    let cancel = move |event: web_sys::MouseEvent| {
+        copied.set(None);
+        if stress.is_running.get_untracked() {
+            event.prevent_default();
+            stress.is_running.set(false);
+        }
+    };
+    let cannot_copy = move || stress.is_running.get() || stress.results.with(Option::is_none);
+    view! {
+        <div class="stress__bar">
+            <p class="stress__note">
+                <code>{move || stress.tested.with(|it| Some(it.as_ref()?.name.clone()))}</code>
+                {move || with_report(page, |it| Some(format!(" · {}", it.setup)))}
+            </p>
+            <Button icon="copy" disabled=Signal::derive(cannot_copy) on_click=copy>
+                {t(Lang::stress_copy)}
+            </Button>
+            <button
+                id="stress-run"
+                type="submit"
+                form=FORM
+                class="button"
+                class:button--primary=move || is_stale.get() && !stress.is_running.get()
+                on:click=cancel
+            >
+                {by_state(Lang::cancel, Lang::stress_again)}
+            </button>
+        </div>
+        <Status is_stale=is_stale copied=copied/>
+    }
+}
+
+/// The progress of the test, how it has ended, or its error. `copied` is the result of a copy.
+#[component]
+fn Status(is_stale: Memo<bool>, copied: RwSignal<Option<bool>>) -> impl IntoView {
+    let page = page();
+    let stress = page.stress;
+    let status = move || {
+        let (lang, progress) = (page.lang.get(), stress.progress.get());
+        let uncovered = with_report(page, |it| Some(it.not_covered.len())).unwrap_or(0);
+        match copied.get() {
+            _ if stress.is_running.get() && progress.has_rows => lang.stress_proposing().to_owned(),
+            _ if stress.is_running.get() => lang.stress_running().to_owned(),
+            _ if is_stale.get() => lang.stress_stale().to_owned(),
+            Some(true) => lang.copied().to_owned(),
+            Some(false) => lang.copy_denied().to_owned(),
+            None if stress.error.with(Option::is_some) => String::new(),
+            None if !progress.is_finished => lang.stress_canceled().to_owned(),
+            None => lang.stress_finished(uncovered),
+        }
+    };
+    let error = move || {
+        let message = stress.error.get()?[page.lang.get() as usize].clone();
+        Some(view! { <p class="stress__error" role="alert">{prose(&message)}</p> })
+    };
+    view! {
+        <div class="stress__status">
+            <p role="status">{status}</p>
+            <Show when=move || stress.is_running.get()>
+                <progress
+                    aria-label=t(Lang::stress_test)
+                    max=move || stress.progress.get().total.max(1)
+                    value=move || stress.progress.get().done
+                ></progress>
+                <span>{move || page.lang.get().stress_progress(stress.progress.get())}</span>
+            </Show>
+        </div>
+        {error}
+    }
+}
+
+fn notes(heading: Texts, list: fn(&Report) -> &Vec<String>) -> impl IntoView {
+    let page = page();
+    let notes =
+        memo(move || with_report(page, |it| Some(list(it).clone())).filter(|it| !it.is_empty()));
+    let heading = word(heading);
+    move || {
+        let items = notes.get()?.iter().map(|note| view! { <li>{prose(note)}</li> }).collect_view();
+        Some(view! { <section class="stress__notes"><h3>{heading}</h3><ul>{items}</ul></section> })
+    }
+}

@@ -1,0 +1,136 @@
+// The stress test: from a pasted manifest to its fix, by keyboard, on a phone, in an embed and without a worker.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { embedSizes } from "./lib/fit.mjs";
+import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { ended, FRAGILE, paste, rows } from "./lib/stress.mjs";
+import { press, see } from "./lib/visitor.mjs";
+import { eventually, ready } from "./lib/wait.mjs";
+
+/** @typedef {import("playwright-core").Page} Page */
+
+const playground = usePlayground();
+
+/** The example with one finding: its probe checks only the port. */
+const SHALLOW = FRAGILE.replace("        ports:", "        lifecycle: {preStop: {sleep: {seconds: 10}}}\n$&");
+const BUDGET = `---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: shop}
+spec: {maxUnavailable: 1, selector: {matchLabels: {app: shop}}}
+`;
+const MANIFEST = SHALLOW + BUDGET;
+const hash = `yaml=${encodeURIComponent(MANIFEST)}`;
+
+/**
+ * Starts a test, cancels it, and runs it again with few seeds.
+ * @param {Page} page
+ * @param {number} seeds
+ */
+async function runWith(page, seeds) {
+  await page.locator("#stress-test").click();
+  await page.locator(".results__row").first().waitFor();
+  await page.locator("#stress-run").click();
+  await ended(page);
+  await page.locator(".assumptions").evaluate((fold) => fold.setAttribute("open", ""));
+  await page.getByRole("spinbutton", { name: /^(Seeds|시드 수)$/ }).fill(String(seeds));
+  await page.locator("#stress-run").click();
+  await rows(page, 7);
+  await ended(page);
+}
+
+/** @param {Page} page */
+const assertNoSidewaysScroll = async (page) => {
+  const widths = await page
+    .locator(".stress__main:visible, .finding__body:visible")
+    .evaluateAll((all) => all.map((it) => it.scrollWidth - it.clientWidth));
+  assert.deepEqual(widths, [0]);
+};
+
+test("paste, test, open the worst run, apply the fix, and test again", () =>
+  playground.visit({}, async (page) => {
+    await ready(page);
+    await paste(page, MANIFEST);
+    await runWith(page, 2);
+    await see(page, "#dialog-title", "Stress test: 1 finding");
+    await see(page, ".results__row--on", "Down until rolled back in 2 of 2 runs");
+    await see(page, ".finding__after", "No failure in 2 runs");
+    assert.equal(await page.locator(".terminal__line, .pod__face").count(), 0, "the cluster is untouched");
+    await assertAccessible(page);
+
+    await press(page, "Open the worst run");
+    await see(page, ".page__right", "HTTP 500");
+    await see(page, ".header", "6 workers");
+    assert.equal(await page.locator(".file-bar__name").innerText(), "deployment.yaml");
+
+    await page.locator("#stress-test").click();
+    await press(page, "Apply to my file");
+    await see(page, ".cm-content", "httpGet");
+    await see(page, ".stress__status", "have changed");
+    await press(page, "Undo");
+    await see(page, ".cm-content", "tcpSocket");
+    await press(page, "Apply to my file");
+    await press(page, "Test again");
+    await see(page, "#dialog-title", "no findings in these runs");
+
+    await page.keyboard.press("Escape");
+    await page.goBack();
+    await see(page, ".header", "3 workers");
+  }));
+
+test("a refused file shows its line, and a mark opens by keyboard", () =>
+  playground.visit({ theme: "dark" }, async (page) => {
+    await ready(page);
+    await paste(page, MANIFEST.replace("replicas: 3", "replicas: -3"));
+    await page.locator("#stress-test").press("Enter");
+    await see(page, "[role=alert]", "deployment.yaml:7: The API server refuses Deployment shop");
+    await page.keyboard.press("Escape");
+    await page.locator("#stress-test:focus").waitFor();
+
+    await paste(page, MANIFEST);
+    await page.locator("#stress-test").press("Enter");
+    await rows(page, 1);
+    await press(page, "Cancel");
+    await see(page, "#dialog-title", "Incomplete stress test");
+    await see(page, ".results__row", "Not run");
+    await assertAccessible(page);
+    await page.locator("#stress-row-0").focus();
+    for (const key of ["Tab", "End", "ArrowLeft", "Enter"]) await page.keyboard.press(key);
+    await see(page, ".header", "seed 19");
+    await press(page, "Back to my cluster");
+    await see(page, ".header", "3 workers");
+  }));
+
+test("on a phone, in Korean and without a worker, a row opens its finding", () =>
+  playground.visit(
+    {
+      lang: "ko",
+      size: sizes.phone,
+      hash,
+      prepare: (/** @type {Page} */ page) => page.addInitScript(() => Reflect.deleteProperty(globalThis, "Worker")),
+    },
+    async (page) => {
+      await page.locator(".pod__face").first().waitFor();
+      await page.locator(".panel-bar").getByText("파일").click();
+      await runWith(page, 1);
+      await see(page, "#dialog-title", "발견 사항 1건");
+      await assertNoSidewaysScroll(page);
+      await page.locator("#stress-row-1").click();
+      await see(page, "#stress-finding", "결함 있는 앱도 준비성 프로브를 통과함");
+      await assertNoSidewaysScroll(page);
+      await assertAccessible(page);
+      await press(page, "결과 목록으로");
+      await page.locator("#stress-row-1:focus").waitFor();
+    },
+  ));
+
+test("an embed tests its file and shows a run", () =>
+  playground.visit({ query: { embed: "1", view: "editor,placement" }, hash, size: embedSizes[0] }, async (page) => {
+    await page.locator(".embed:not([data-booting])").click();
+    await runWith(page, 1);
+    await assertNoSidewaysScroll(page);
+    await page.locator("#stress-row-1").click();
+    await press(page, "Open the worst run");
+    await eventually(async () => assert.equal(await page.locator(".users__count--failed b:visible").innerText(), "1"));
+  }));
