@@ -15,7 +15,7 @@ use super::words::{Words, in_each};
 use orrery_api::labels::Selector;
 use orrery_api::types::Pod;
 use orrery_api::{Key, Object, Resource};
-use orrery_cluster::steady::{Cause as RequestCause, Failure};
+use orrery_cluster::steady::{Cause as RequestCause, Failure, Symptom};
 use orrery_cluster::{Moment, Time};
 use orrery_sim::{SharedSort, VecMap};
 use orrery_view::stress::{Disruption, Mark, Run};
@@ -104,6 +104,8 @@ pub(crate) struct Observer<'a> {
     has_passed_broken: bool,
     /// For each address that a pod behind the Service has had, whether the last was the workload's.
     is_own: VecMap<Ipv4Addr, bool>,
+    /// For each address, the last time at which its pod was seen terminating.
+    stopping: VecMap<Ipv4Addr, Time>,
     outages: Vec<Outage>,
     /// The time at which each failed request was sent, and the interval of its stream.
     failed: Vec<(Time, Duration)>,
@@ -136,6 +138,7 @@ impl<'a> Observer<'a> {
             noticed: None,
             has_passed_broken: false,
             is_own: VecMap::default(),
+            stopping: VecMap::default(),
             outages: Vec::new(),
             failed: Vec::new(),
             last_failure: driver.cluster.now(),
@@ -208,6 +211,8 @@ impl<'a> Observer<'a> {
         for (pods, is_own) in [(&self.census.others, false), (&self.census.pods, true)] {
             self.is_own.extend(pods.iter().filter_map(address).map(|it| (it, is_own)));
         }
+        let deleted = self.census.pods.iter().filter(|it| it.meta().is_deleting());
+        self.stopping.extend(deleted.filter_map(address).map(|it| (it, now)));
         match (self.outages.last_mut().filter(|it| it.until.is_none()), self.census.working) {
             (Some(outage), 1..) => outage.until = Some(now),
             (None, 0) => {
@@ -298,14 +303,15 @@ impl<'a> Observer<'a> {
         let namespace = self.subject.workload().namespace();
         let server = backend.and_then(|it| pod(driver, &Key::new(namespace, it.name.as_ref()?)));
         let was_deleted = server.is_none_or(|it| it.meta().is_deleting());
+        let is_refused = failure.symptom == Symptom::Refused;
+        let stopped = backend.and_then(|it| self.stopping.get(&it.ip)).filter(|_| is_refused);
         Some(match failure.cause {
             RequestCause::CpuStarved | RequestCause::SlowResponse => Cause::Overload,
             _ if self.publishes_unready() => Cause::UnreadyPublished,
             RequestCause::StaleRule if !self.has_restarts() => Cause::StopsEarly,
-            // A pod on its node's network leaves a closed port behind, not an unused address.
-            RequestCause::InFlightAtExit | RequestCause::PortClosed if was_deleted => {
-                Cause::StopsEarly
-            }
+            // On a node's network, a deleted pod leaves its address to the node or to the next pod.
+            _ if stopped.is_some_and(|at| failure.sent <= *at + lag) => Cause::StopsEarly,
+            RequestCause::InFlightAtExit if was_deleted => Cause::StopsEarly,
             _ if self.has_passed_broken => self.cause_of_probe(Cause::ShallowProbe),
             _ if self.has(Cause::Overload) => Cause::Overload,
             _ if self.has_restarts() => Cause::Restarts,
