@@ -146,7 +146,7 @@ pub(crate) fn targets(server: &Server, release: &Release, which: &str) -> Flow<V
 }
 
 /// Returns those of `all` that `others` lacks.
-pub(crate) fn difference(all: &[Target], others: &[Target]) -> Vec<Target> {
+fn difference(all: &[Target], others: &[Target]) -> Vec<Target> {
     all.iter().filter(|it| !others.iter().any(|other| other.is(it))).cloned().collect()
 }
 
@@ -164,8 +164,16 @@ pub(crate) fn update(
     before: &[Target],
     mut after: Vec<Target>,
 ) -> Vec<Op> {
-    let mut ops: Vec<Op> = after.iter().cloned().map(Op::Apply).collect();
+    let mut ops = Vec::new();
+    for target in &after {
+        let can_clean = invocation.is_on("cleanup-on-fail") && !target.key.name().is_empty();
+        ops.extend(can_clean.then(|| Op::NoteCreated(target.clone())));
+        ops.push(Op::Apply(target.clone()));
+    }
     ops.push(Op::Check(if before.is_empty() { "\n" } else { " && " }));
+    // A rollback cleans up after a failed write, and not after a failed wait.
+    let keeps = invocation.path == "helm rollback" && invocation.is_on("cleanup-on-fail");
+    ops.extend(keeps.then_some(Op::KeepCreated));
     ops.extend(difference(before, &after).into_iter().map(Op::Prune));
     after.retain(|it| !it.key.name().is_empty());
     after.reverse();
@@ -251,8 +259,7 @@ fn upgrade(
     plan.release.set_info("first_deployed", current.text("info.first_deployed"));
     let before = targets(&plan.server, current, "current ")?;
     let after = targets(&plan.server, &plan.release, "new ")?;
-    plan.added = difference(&after, &before).into();
-    let mut ops = ownership_checks(&invocation, &plan.added, "update");
+    let mut ops = ownership_checks(&invocation, &difference(&after, &before), "update");
     if !invocation.is_on("dry-run") {
         let succeeded = history.iter().rfind(|it| matches!(it.status(), "deployed" | "superseded"));
         ops.extend(trim_history(&invocation, history));

@@ -41,6 +41,10 @@ pub(crate) enum Op {
     Save(&'static str, String),
     /// Stores an earlier revision as superseded.
     Supersede(Release),
+    /// Notes an object that is about to be applied, if it does not exist.
+    NoteCreated(Target),
+    /// Keeps the created objects, whatever fails later.
+    KeepCreated,
     /// Applies an object. A failure is reported by the next [`Op::Check`].
     Apply(Target),
     Delete(Target, Propagation),
@@ -80,8 +84,8 @@ pub(crate) struct Plan {
     pub server: Arc<Server>,
     /// The revision that is being changed.
     pub release: Release,
-    /// The objects that the revision adds.
-    pub added: Arc<[Target]>,
+    /// The objects that `--cleanup-on-fail` deletes: those that this command has created.
+    created: Vec<Arc<Target>>,
     /// What the final error starts with, such as `UPGRADE FAILED: `.
     pub headline: String,
     /// The files to write when the process exits.
@@ -187,6 +191,11 @@ impl Plan {
                 release.set_info("status", "superseded");
                 release.store(ctx, false)?;
             }
+            Op::NoteCreated(target) => {
+                let is_absent = target.get(ctx)?.is_none();
+                self.created.extend(is_absent.then(|| target.clone().into()));
+            }
+            Op::KeepCreated => self.created.clear(),
             Op::Apply(target) => {
                 match target.apply(ctx, self.invocation.is_on("force-conflicts")) {
                     Err(Halt::Failed(error)) => self.errors.push(error),
@@ -229,11 +238,11 @@ impl Plan {
             Action::Rollback => ops.push(failed("Rollback")),
             Action::Test => ops.extend([Op::Save("", String::new()), Op::PrintStatus]),
         }
-        if self.invocation.is_on("cleanup-on-fail")
-            && matches!(action, Action::Upgrade(_) | Action::Rollback)
-        {
-            ops.extend(self.added.iter().map(|it| Op::Delete(it.clone(), Propagation::Background)));
-        }
+        // The rollback of a failed upgrade does not inherit the flag.
+        let is_own = matches!(action, Action::Upgrade(_))
+            || action == Action::Rollback && self.invocation.path == "helm rollback";
+        let created = std::mem::take(&mut self.created).into_iter().filter(|_| is_own);
+        ops.extend(created.map(|it| Op::Delete(Arc::unwrap_or_clone(it), Propagation::Background)));
         let headline = self.headline.clone();
         let undo = match action {
             _ if !self.invocation.rolls_back_on_failure() => None,

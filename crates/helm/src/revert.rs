@@ -72,7 +72,6 @@ pub(crate) fn rollback(ctx: &mut Ctx<'_>, plan: &mut Plan, name: &str, revision:
     }
     let before = deploy::targets(&plan.server, current, "current ")?;
     let after = deploy::targets(&plan.server, &plan.release, "new ")?;
-    plan.added = deploy::difference(&after, &before).into();
     let mut ops = deploy::trim_history(&invocation, &history);
     // As in Helm, a hook that fails leaves the revision pending.
     ops.extend([Op::Create, Op::Hooks("pre-rollback", ""), Op::Record(Action::Rollback)]);
