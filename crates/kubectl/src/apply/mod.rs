@@ -22,7 +22,7 @@ use crate::resources::{self, FindOptions, Target, Targets};
 use crate::step::{self, CommandEnv, Ctx, Flow, Next, RequestOptions};
 use crate::task::Task;
 use orrery_api::rpc::{Call, DeleteOptions, FieldValidation, Part, Patch};
-use orrery_api::{List, Resource, Str, Value, patch};
+use orrery_api::{List, Resource, Value, patch};
 use orrery_manifest as manifest;
 use orrery_sim::Duration;
 
@@ -91,8 +91,6 @@ pub struct Apply {
     warnings: Vec<String>,
     /// The options for deletions by `--force` and `--prune`.
     delete_options: DeleteOptions,
-    /// With `--prune`, the UIDs of the applied objects, which are kept.
-    uids: Vec<Str>,
 }
 
 fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
@@ -159,7 +157,6 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
             ..DeleteOptions::default()
         },
         warnings,
-        uids: Vec::new(),
     };
     Ok(Task::from(apply))
 }
@@ -210,7 +207,7 @@ impl Apply {
             many => ctx.print(self.format.print(&[output::list(many.iter().cloned())])?),
         }
         if let Some(prune) = self.prune.take().filter(|_| self.errors.is_empty()) {
-            prune.run(ctx, &self.uids, self.dry_run, &self.delete_options)?;
+            prune.run(ctx, self.dry_run, &self.delete_options)?;
         }
         // Read errors come first, because all files are read before any object is applied.
         let (read_errors, errors) =
@@ -382,8 +379,8 @@ impl Apply {
         object: Value,
     ) -> Flow<()> {
         self.count += 1;
-        if self.prune.is_some() {
-            self.uids.push(object.at_path(&["metadata", "uid"]).text().into());
+        if let Some(prune) = &mut self.prune {
+            prune.visit(manifest, &object);
         }
         if self.format.is_human() {
             let named = output::name_link(manifest.resource, &manifest.key);

@@ -6,12 +6,14 @@
 use crate::error::Error;
 use crate::flags::Flags;
 use crate::last_applied::LAST_APPLIED;
+use crate::manifests::Manifest;
 use crate::options::DryRun;
 use crate::output;
 use crate::step::{Ctx, Flow};
 use orrery_api::labels::Selector;
 use orrery_api::rpc::{Call, DeleteOptions, Selection};
-use orrery_api::{Object, Resource, Str};
+use orrery_api::{Object, Resource, Str, Value};
+use orrery_sim::VecSet;
 
 /// The kinds to prune without `--prune-allowlist`.
 const DEFAULT_ALLOWLIST: [(&str, &str); 16] = [
@@ -38,6 +40,10 @@ const DEFAULT_ALLOWLIST: [(&str, &str); 16] = [
 pub(super) struct Pruner {
     resources: Vec<Resource>,
     labels: Selector,
+    /// The UIDs of the applied objects, which are kept.
+    uids: Vec<Str>,
+    /// The namespaces of the applied objects. No other is searched.
+    namespaces: VecSet<Str>,
 }
 
 impl Pruner {
@@ -77,25 +83,36 @@ impl Pruner {
             );
         }
         let labels = Selector::parse(labels).map_err(|error| Error::plain(error.to_string()))?;
-        Ok(Self { resources, labels })
+        Ok(Self { resources, labels, uids: Vec::new(), namespaces: VecSet::default() })
     }
 
-    /// Deletes stale objects. `applied_uids` identifies the objects to keep.
+    /// Notes an object that was applied.
+    pub(super) fn visit(&mut self, manifest: &Manifest, object: &Value) {
+        self.uids.push(object.at_path(&["metadata", "uid"]).text().into());
+        if manifest.resource.info().namespaced {
+            self.namespaces.insert(manifest.key.namespace().into());
+        }
+    }
+
+    /// Deletes stale objects: in each visited namespace, and then those of no namespace.
     pub(super) fn run(
         &self,
         ctx: &mut Ctx<'_>,
-        applied_uids: &[Str],
         dry_run: DryRun,
         delete_options: &DeleteOptions,
     ) -> Flow<()> {
-        for &resource in &self.resources {
-            let namespaced = resource.info().namespaced;
-            let namespace =
-                if namespaced { ctx.env().globals.namespace.clone() } else { "".into() };
+        let scopes =
+            self.namespaces.iter().cloned().chain([Str::default()]).flat_map(|namespace| {
+                let is_namespaced = !namespace.is_empty();
+                let resources =
+                    self.resources.iter().filter(move |it| it.info().namespaced == is_namespaced);
+                resources.map(move |resource| (*resource, namespace.clone()))
+            });
+        for (resource, namespace) in scopes {
             let labels = self.labels.clone();
             let selection = Selection { namespace, labels, ..Selection::all(resource) };
             let (objects, _) = ctx.list(selection)??;
-            for object in objects.iter().filter(|object| is_stale(object, applied_uids)) {
+            for object in objects.iter().filter(|object| is_stale(object, &self.uids)) {
                 if dry_run != DryRun::Client {
                     let options = delete_options.clone();
                     let call = Call::Delete { resource, key: object.key(), options };
