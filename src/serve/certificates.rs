@@ -16,6 +16,8 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::rustls::server::WebPkiClientVerifier;
 use tokio_rustls::rustls::{RootCertStore, ServerConfig};
 
+/// The common name of the CA in every release, by which an earlier kubeconfig is recognized.
+pub(super) const CA_NAME: &str = "orrery";
 /// The user name in the admin client certificate.
 pub(super) const ADMIN: &str = "kubernetes-admin";
 /// The user name of clients without a certificate.
@@ -59,7 +61,7 @@ pub(super) fn issue(address: IpAddr) -> Result<Certificates, String> {
     let rcgen_error = |error: rcgen::Error| to_message(&error);
     let mut params = CertificateParams::default();
     params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-    params.distinguished_name.push(DnType::CommonName, "orrery");
+    params.distinguished_name.push(DnType::CommonName, CA_NAME);
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::DigitalSignature];
     let key = KeyPair::generate().map_err(rcgen_error)?;
     let ca = params.self_signed(&key).map_err(rcgen_error)?;
