@@ -6,7 +6,7 @@
 mod pod;
 
 use crate::Field;
-use orrery_api::{Resource, Value, base64};
+use orrery_api::{Resource, Value, base64, parse_duration};
 
 /// Returns the warnings for a valid object, in upstream's order.
 pub fn of(resource: Resource, object: &Value) -> Vec<String> {
@@ -225,6 +225,18 @@ fn service(root: &Field, warnings: &mut Warnings) {
     const PREFER_CLOSE_DEPRECATED: &str =
         "spec.trafficDistribution: \"PreferClose\" is deprecated; use \"PreferSameZone\"";
     warn(prefers_close, PREFER_CLOSE_DEPRECATED.to_owned());
+    warnings.0.extend(endpoint_delay(root));
+}
+
+/// Warns about a value of the simulation's own annotation that kube-proxy will not follow.
+fn endpoint_delay(root: &Field) -> Option<String> {
+    const KEY: &str = "orrery.sim/endpoint-delay";
+    match parse_duration(root.value.at_path(&["metadata", "annotations", KEY]).as_str()?) {
+        Err(error) => Some(format!("annotation {KEY} is ignored: {error}")),
+        Ok(delay) => {
+            (delay.as_millis() > 60_000).then(|| format!("annotation {KEY} is cut to 60s"))
+        }
+    }
 }
 
 /// Warns about deprecated node labels in `allowedTopologies`. Models the StorageClass strategy's
