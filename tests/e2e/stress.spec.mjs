@@ -96,8 +96,10 @@ test("a refused file shows its line, and a mark opens by keyboard", () =>
     await see(page, ".results__row", "Not run");
     await assertAccessible(page);
     await page.locator("#stress-row-0").focus();
-    for (const key of ["Tab", "End", "ArrowLeft", "Enter"]) await page.keyboard.press(key);
-    await see(page, ".header", "seed 19");
+    for (const key of ["Tab", "End", "ArrowLeft"]) await page.keyboard.press(key);
+    await page.locator(".strip:focus").getByRole("option", { name: "Seed 19", selected: true }).waitFor();
+    await page.keyboard.press("Enter");
+    await see(page, ".header", "6 workers");
     await press(page, "Back to my cluster");
     await see(page, ".header", "3 workers");
   }));
@@ -112,7 +114,7 @@ test("on a phone, in Korean and without a worker, a row opens its finding", () =
     },
     async (page) => {
       await page.locator(".pod__face").first().waitFor();
-      await page.locator(".panel-bar").getByText("파일").click();
+      await page.locator(".panel-bar").getByText("YAML").click();
       await runWith(page, 1);
       await see(page, "#dialog-title", "발견 사항 1건");
       await assertNoSidewaysScroll(page);
@@ -126,7 +128,7 @@ test("on a phone, in Korean and without a worker, a row opens its finding", () =
   ));
 
 test("an embed tests its file and shows a run", () =>
-  playground.visit({ query: { embed: "1", view: "editor,placement" }, hash, size: embedSizes[0] }, async (page) => {
+  playground.visit({ query: { embed: "1", view: "yaml,placement" }, hash, size: embedSizes[0] }, async (page) => {
     await page.locator(".embed:not([data-booting])").click();
     await runWith(page, 1);
     await assertNoSidewaysScroll(page);

@@ -16,6 +16,8 @@ use orrery_view::stress::{Options, Range, Sigterm};
 /// The keys of the pod annotations that are drawn. A well-known server keeps its own behavior for
 /// the last three.
 const KEYS: [&str; 4] = ["request-time", "request-cpu", "startup", "on-sigterm"];
+/// The annotation that gives the pods of each seed other names, even if all its draws are fixed.
+const SEED: &str = "stress-test/seed";
 /// The longest name of an annotation after its prefix.
 const NAME_MAX: usize = 63;
 /// The time by which a node's rules can lag without any delay: kube-proxy's `minSyncPeriod`.
@@ -23,6 +25,7 @@ const SYNC_PERIOD: Duration = Duration::from_secs(1);
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Draw {
+    seed: u32,
     startup: Duration,
     request: Duration,
     request_cpu: Duration,
@@ -61,6 +64,7 @@ impl Draw {
             Duration::from_millis(drawn.as_millis() as u64)
         };
         Self {
+            seed,
             startup: pick(options.startup, 618),
             request: pick(options.request, 414),
             request_cpu: options.request_cpu,
@@ -87,6 +91,7 @@ impl Draw {
         let cpu = format!("{}us", self.request_cpu.as_micros());
         let drawn = [millis(self.request), cpu, millis(self.startup), sigterm];
         let annotations = value.entry_path(&["spec", "template", "metadata", "annotations"]);
+        *annotations.entry(SEED) = self.seed.to_string().into();
         let unknown: Vec<&Value> =
             item.containers().iter().filter(|it| known_startup(it).is_none()).collect();
         for (at, (key, drawn)) in KEYS.iter().zip(&drawn).enumerate() {

@@ -237,11 +237,20 @@ impl Subject {
         ))
     }
 
+    /// Returns the seed of the cluster that a seed starts on. A boot costs more than most runs, so
+    /// seeds share one: their pods get other names, and with them other ties in the scheduler.
+    /// Only the pods of a StatefulSet have the same names with every seed.
+    fn cluster_seed(&self, seed: u32) -> u32 {
+        if self.members().any(|it| it.resource == Resource::STATEFULSETS) { seed } else { 1 }
+    }
+
     /// Applies the objects on the cluster of a seed, waits for them, and starts the traffic.
     pub(crate) fn start(&self, seed: u32) -> Start {
         let draw = Draw::new(&self.options, seed);
-        let (driver, times) =
-            (self.testbed.boot(seed), draw.times(self.workload(), self.service()));
+        let (driver, times) = (
+            self.testbed.boot(self.cluster_seed(seed)),
+            draw.times(self.workload(), self.service()),
+        );
         let mut start = Start { driver, times, trouble: None, placeholders: Vec::new() };
         start.trouble = self.deploy(&mut start, &draw).err();
         start

@@ -1,4 +1,4 @@
-//! The cluster that every run of a test starts from: its workers and add-ons, booted once per seed.
+//! The cluster that every run of a test starts from: its workers and add-ons, booted once.
 
 use std::sync::OnceLock;
 use std::time::Duration;
@@ -25,6 +25,7 @@ pub(crate) struct Testbed {
     preparation: Vec<String>,
     /// The manifests of the add-ons.
     addons: Vec<Value>,
+    /// The cluster of each seed that has been asked for.
     boots: Vec<OnceLock<Driver>>,
 }
 

@@ -27,10 +27,11 @@ export async function paste(page, text) {
  * @param {number} count
  */
 export const rows = (page, count) =>
-  page
-    .locator(".results .strip")
-    .nth(count - 1)
-    .waitFor({ timeout: TEST_MS_MAX });
+  page.waitForFunction((least) => document.querySelectorAll(".results .strip").length >= least, count, {
+    // A locator looks only twice a second, which is too coarse for the benchmark.
+    polling: 50,
+    timeout: TEST_MS_MAX,
+  });
 
 /**
  * Waits until the test has ended or has been canceled.

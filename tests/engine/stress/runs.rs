@@ -4,8 +4,8 @@ use super::*;
 use crate::helpers::{advance, run, run_script};
 use crate::seeds::seeds;
 use orrery::cluster::Session;
-use orrery::sim::Rng;
-use orrery::stress::{Mark, RunId};
+use orrery::sim::{Duration, Rng};
+use orrery::stress::{Mark, Range, RunId, Sigterm};
 
 const FLAWS: [(&str, &str); 5] = [
     (PRE_STOP, ""),
@@ -57,6 +57,22 @@ fn an_opened_run_fails_exactly_as_its_mark_says() {
 }
 
 #[test]
+fn seeds_place_the_pods_differently_even_if_they_draw_the_same_values() {
+    for kind in ["Deployment", "StatefulSet"] {
+        let mut options = options(&[Disruption::NodeLoss], 4);
+        let fixed = Range::new(Duration::ZERO, Duration::ZERO);
+        (options.startup, options.request, options.delay) = (fixed, fixed, fixed);
+        (options.sigterm, options.proposes) = (vec![Sigterm::Exit], false);
+        let text = spoiled(&[("Deployment", kind), ("replicas: 3", "replicas: 1")]);
+        let test = play(text.split("---").next().unwrap(), options);
+        let script = |seed| test.script(RunId::new(0, Disruption::NodeLoss, seed)).unwrap();
+        let node = |script: String| script.split("power off ").nth(1).unwrap()[..6].to_owned();
+        let nodes: Vec<String> = (1..=4).map(script).map(node).collect();
+        assert!(nodes.iter().any(|it| *it != nodes[0]), "{kind}: {nodes:?}");
+    }
+}
+
+#[test]
 fn the_endpoint_delay_makes_the_rules_follow_late_and_in_order() {
     let mut session = run_script(
         "cluster teaching
@@ -68,6 +84,13 @@ $ kubectl rollout restart deployment web",
     );
     advance(&mut session, 30);
     assert!((100..=112).contains(&failed(&session)), "{}", run(&mut session, "traffic report"));
+    for (value, warning) in [("2", "is ignored: "), ("61s", "is cut to 60s"), ("60s", "")] {
+        let line =
+            format!("kubectl annotate svc web --overwrite orrery.sim/endpoint-delay={value}");
+        let output = run(&mut session, &line);
+        assert!(output.contains(warning), "{output}");
+        assert_eq!(output.contains("Warning: "), !warning.is_empty(), "{output}");
+    }
 }
 
 #[test]
