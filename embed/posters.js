@@ -1238,6 +1238,13 @@ Object.assign(globalThis, {
       ],
       map: "3.3.0.1.1.1",
     },
+    "fragile": {
+      title: [
+        "Shop that fails the stress test",
+        "스트레스 테스트에서 실패하는 쇼핑몰",
+      ],
+      map: "3.3.0.1.1.1",
+    },
     "crowded": {
       title: [
         "More pods than the nodes can fit",
