@@ -195,3 +195,14 @@ fn failures_at_the_pods_of_another_workload_are_not_blamed_on_this_one() {
     let both = super::report(&format!("{STURDY}---\n{blocked}---\n{quota}"), &[Drain], 1);
     assert_eq!(causes(&both), ["other-workload", "budget-blocks"]);
 }
+
+#[test]
+fn a_class_that_loses_its_zones_is_listed_beside_the_result() {
+    let class = "---\napiVersion: storage.k8s.io/v1\nkind: StorageClass\nmetadata: {name: gp3}
+provisioner: ebs.csi.aws.com
+allowedTopologies: [{matchLabelExpressions: [{key: topology.kubernetes.io/zone, values: [a]}]}]\n";
+    let text = format!("{STURDY}{CLAIM}{class}");
+    let test = StressTest::new(vec![Source::new("web.yaml", text)], options(&[Crash], 1)).unwrap();
+    let notes = test.report(Lang::En).not_covered;
+    assert!(notes.iter().any(|it| it.contains("without `allowedTopologies`")), "{notes:?}");
+}

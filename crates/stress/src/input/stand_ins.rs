@@ -208,6 +208,9 @@ fn add_storage_classes(items: &mut Vec<Item>, notes: &mut Notes) {
             "" | "kubernetes.io/no-provisioner" => {}
             "rancher.io/local-path" if has_local_path => {}
             _ => {
+                if !class.value.at("allowedTopologies").is_empty() {
+                    notes.leave_out(texts::IGNORED_FIELD, &[&class.label(), "allowedTopologies"]);
+                }
                 class
                     .value
                     .make_map()
