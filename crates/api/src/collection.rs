@@ -24,7 +24,7 @@ pub struct Change {
     pub before: Option<Object>,
     /// The new object; `None` for a deletion.
     pub after: Option<Object>,
-    memo: Memo<Collection>,
+    memo: Memo<(Collection, Option<Object>)>,
 }
 
 /// Returns the expected number of caches that apply each change of `resource`: those of 3
@@ -71,11 +71,11 @@ impl Collection {
 
     /// Iterates in key order over the objects in `namespace`, or over all objects if it is empty.
     pub fn in_namespace(&self, namespace: &str) -> impl Iterator<Item = &Object> {
-        let bounds = Key::namespace_range(namespace);
-        let all = namespace.is_empty().then(|| self.objects.values());
-        let some = (!namespace.is_empty()).then(|| self.objects.range(bounds));
-        let some = some.into_iter().flatten().map(|(_, object)| object);
-        all.into_iter().flatten().chain(some)
+        let entries = match namespace.is_empty() || self.is_empty() {
+            true => self.objects.iter(),
+            false => self.objects.range(Key::namespace_range(namespace)),
+        };
+        entries.map(|(_, object)| object)
     }
 
     /// Returns the objects in `namespace` (all if it is empty) that satisfy `keep`. If no object is
@@ -91,7 +91,7 @@ impl Collection {
 
     /// Iterates in order over the entries from `key` on.
     pub fn starting_at(&self, key: &Key) -> impl Iterator<Item = (&Key, &Object)> + use<'_> {
-        self.objects.range(key.clone()..)
+        self.objects.range::<_, Key>(key..)
     }
 
     pub fn len(&self) -> usize {
@@ -127,15 +127,22 @@ impl Collection {
     /// Applies `change`. Collections that were equal share memory afterward: the first computes the
     /// result and the others reuse it.
     pub fn follow(&mut self, change: &Change) {
-        let from = self.version;
-        let mut before = std::mem::take(self);
-        *self = change.memo.follow(from, followers(change.object().resource()), || {
-            match &change.after {
-                Some(object) => _ = before.insert(object.clone()),
-                None => _ = before.remove(&change.key()),
-            }
-            before
-        });
+        self.apply(change);
+    }
+
+    /// Does what [`Collection::follow`] does, and returns the object that was replaced or removed.
+    pub fn apply(&mut self, change: &Change) -> Option<Object> {
+        let (from, mut objects) = (self.version, std::mem::take(self));
+        let (objects, before) =
+            change.memo.follow(from, followers(change.object().resource()), || {
+                let before = match &change.after {
+                    Some(object) => objects.insert(object.clone()),
+                    None => objects.remove(&change.key()),
+                };
+                (objects, before)
+            });
+        *self = objects;
+        before
     }
 }
 

@@ -253,7 +253,12 @@ impl Evaluator<'_, '_> {
             self.charge(a.saturating_mul(b))?;
         }
         let is_method = target.is_some() && library.is_none();
-        let result = functions::call(library.as_deref(), is_method, name, &values)?;
+        let result = match (&library, name, &values[..]) {
+            (None, "findAll", [Val::Text(text), Val::Text(pattern)]) if is_method => {
+                super::strings::find_all(pattern, text, |steps| self.charge(steps))?
+            }
+            _ => functions::call(library.as_deref(), is_method, name, &values)?,
+        };
         // The results of these functions can be much larger than their arguments.
         if matches!(name, "replace" | "join" | "format" | "split" | "findAll") {
             self.charge_for_size(&result, 0)?;

@@ -6,7 +6,7 @@ use super::eval::no_overload;
 use super::functions;
 use super::value::Val;
 use orrery_api::quote;
-use orrery_sim::budget::{Budget, check_size, rescan_steps};
+use orrery_sim::budget::{Lookahead, check_size};
 
 type EvalResult = Result<Val, String>;
 
@@ -18,12 +18,15 @@ fn compile_regex(text: &str) -> Result<regex_lite::Regex, String> {
     built.map_err(|error| format!("error parsing regexp: {error}"))
 }
 
-/// Returns all matches, unless searching for them takes too many steps.
-fn find_all(pattern: &str, text: &str) -> EvalResult {
-    let (mut budget, mut all) = (Budget::default(), Vec::new());
+/// Returns all matches, and calls `charge` with the steps of each search.
+pub(crate) fn find_all(
+    pattern: &str,
+    text: &str,
+    mut charge: impl FnMut(u64) -> Result<(), String>,
+) -> EvalResult {
+    let (lookahead, mut from, mut all) = (Lookahead::new(pattern, false), 0, Vec::new());
     for found in compile_regex(pattern)?.find_iter(text) {
-        let steps = rescan_steps(pattern, text.len() - found.end());
-        budget.step(steps).map_err(|limit| limit.to_string())?;
+        charge(lookahead.steps(text, std::mem::replace(&mut from, found.end()), &found.range()))?;
         all.push(Val::text(found.as_str()));
     }
     Ok(Val::list(all))
@@ -52,7 +55,6 @@ pub(crate) fn call(name: &str, values: &[Val]) -> EvalResult {
             let found = compile_regex(pattern)?;
             Val::text(found.find(text).map_or("", |found| found.as_str()))
         }
-        ("findAll", [Val::Text(pattern)]) => find_all(pattern, text)?,
         ("size", []) => Val::Int(text.chars().count() as i64),
         ("lowerAscii", []) => Val::text(text.to_ascii_lowercase()),
         ("upperAscii", []) => Val::text(text.to_ascii_uppercase()),

@@ -124,6 +124,17 @@ fn cost_and_recursion_are_limited() {
 }
 
 #[test]
+fn all_searches_of_an_expression_share_its_budget() {
+    let search = |pattern: &str, times: usize| {
+        let search = format!("size('{}'.findAll('{pattern}'))", "a".repeat(300));
+        run(&format!("{:?}.map(n, {search})[0]", vec![0; times]))
+    };
+    assert_eq!(search("a*b|a", 1), Ok(Val::Int(300)));
+    assert_eq!(search("a|a*b", 100), Ok(Val::Int(300)));
+    assert!(search("a*b|a", 100).unwrap_err().contains("limit"));
+}
+
+#[test]
 fn long_chains_do_not_overflow_the_stack() {
     assert_eq!(run(&format!("1{} > 0", " + 1".repeat(400))), Ok(Val::Bool(true)));
     for chain in [" + 1", ".a", "[0]", ".size()"] {

@@ -3,7 +3,11 @@
 //! Invariant: input that exceeds the budget fails with [`Exceeded`], which names the limit. A
 //! result is never truncated silently.
 
+mod lookahead;
+
 use std::fmt;
+
+pub use lookahead::Lookahead;
 
 /// Maximum nesting or recursion depth. It fits the 1 MB stack of WebAssembly.
 pub const DEPTH_MAX: usize = 100;
@@ -66,23 +70,6 @@ impl Budget {
     }
 }
 
-/// Returns the steps to charge for one more search for `pattern` in the `rest` bytes of a text.
-///
-/// A search for `a*b|a` reads a run of `a` to its end before it reports the first letter, so
-/// finding all matches takes quadratic time. A pattern cannot do that if it repeats nothing, or if
-/// its only choice is how often to repeat one character.
-pub fn rescan_steps(pattern: &str, rest: usize) -> u64 {
-    const REPEATS: [char; 3] = ['*', '+', '{'];
-    let choices = pattern.match_indices(['*', '+', '{', '?', '|']);
-    // `(?` begins a group or flags.
-    let mut choices = choices.map(|(at, _)| &pattern[..at]).filter(|it| !it.ends_with('('));
-    let is_simple = choices.next().is_none_or(|it| !it.ends_with(')')) && choices.next().is_none();
-    match pattern.contains(REPEATS) && !is_simple {
-        true => rest as u64 * (64 + pattern.len() as u64) / 512,
-        false => 0,
-    }
-}
-
 /// Checks a depth that the caller counts itself.
 pub fn check_depth(depth: usize) -> Result<(), Exceeded> {
     if depth > DEPTH_MAX { Err(Exceeded::Depth) } else { Ok(()) }
@@ -96,16 +83,6 @@ pub fn check_size(bytes: usize) -> Result<(), Exceeded> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn only_patterns_that_can_read_past_a_match_pay_for_it() {
-        for linear in ["\n", "a|b", "\\s+", "(?s), *", "([a-z]+)="] {
-            assert_eq!(rescan_steps(linear, 1000), 0, "{linear}");
-        }
-        for quadratic in ["a*b|a", "(a.*b)?a", "a(.b)*"] {
-            assert!(rescan_steps(quadratic, 1000) > 100, "{quadratic}");
-        }
-    }
 
     #[test]
     fn each_limit_is_inclusive_and_named() {

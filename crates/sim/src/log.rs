@@ -1,6 +1,5 @@
 //! A persistent append-only log with constant-time clones.
 
-use std::collections::VecDeque;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -16,7 +15,7 @@ const BLOCK: u64 = 64;
 pub struct Log<T> {
     /// The full chunks, in blocks. Item `base + (k * BLOCK + j) * CHUNK + i` is item `i` of chunk
     /// `j` of block `k`. Chunks truncated from the front are empty.
-    blocks: Arc<VecDeque<Arc<Block<T>>>>,
+    blocks: Arc<Vec<Arc<Block<T>>>>,
     /// The items after the last full chunk.
     tail: Arc<Vec<T>>,
     base: u64,
@@ -55,16 +54,16 @@ impl<T: Clone> Log<T> {
     }
 
     /// Returns the item at `index`, if it is retained.
+    #[inline]
     pub fn get(&self, index: u64) -> Option<&T> {
-        if !(self.start..self.end).contains(&index) {
+        if index < self.start {
             return None;
         }
-        let at = index - self.base;
-        let chunk = match at / Self::CHUNK {
-            chunk if chunk == self.full_chunks() => &self.tail,
-            chunk => &self.blocks[(chunk / BLOCK) as usize][(chunk % BLOCK) as usize],
-        };
-        Some(&chunk[(at % Self::CHUNK) as usize])
+        if let Some(at) = index.checked_sub(self.end - self.tail.len() as u64) {
+            return self.tail.get(usize::try_from(at).ok()?);
+        }
+        let (chunk, at) = ((index - self.base) / Self::CHUNK, (index - self.base) % Self::CHUNK);
+        self.blocks.get((chunk / BLOCK) as usize)?.get((chunk % BLOCK) as usize)?.get(at as usize)
     }
 
     pub fn get_mut(&mut self, index: u64) -> Option<&mut T> {
@@ -83,7 +82,7 @@ impl<T: Clone> Log<T> {
     }
 
     pub fn last(&self) -> Option<&T> {
-        let last = self.tail.last().or_else(|| self.blocks.back()?.last()?.last());
+        let last = self.tail.last().or_else(|| self.blocks.last()?.last()?.last());
         last.filter(|_| !self.is_empty())
     }
 
@@ -131,9 +130,9 @@ impl<T: Clone> Log<T> {
             let next = Arc::new(Vec::with_capacity(Self::CHUNK as usize));
             let chunk = std::mem::replace(&mut self.tail, next);
             let blocks = Arc::make_mut(&mut self.blocks);
-            match blocks.back_mut().filter(|block| (block.len() as u64) < BLOCK) {
+            match blocks.last_mut().filter(|block| (block.len() as u64) < BLOCK) {
                 Some(block) => Arc::make_mut(block).push(chunk),
-                None => blocks.push_back(Arc::new(vec![chunk])),
+                None => blocks.push(Arc::new(vec![chunk])),
             }
         }
         self.end - 1
@@ -144,12 +143,12 @@ impl<T: Clone> Log<T> {
         self.start = index.clamp(self.start, self.end);
         let blocks = Arc::make_mut(&mut self.blocks);
         while self.base + BLOCK * Self::CHUNK <= self.start && !blocks.is_empty() {
-            blocks.pop_front();
+            blocks.remove(0);
             self.base += BLOCK * Self::CHUNK;
         }
         // Truncated chunks in the first block become empty placeholders, so offsets stay valid.
         let truncated = (self.start - self.base) / Self::CHUNK;
-        if let Some(first) = blocks.front_mut() {
+        if let Some(first) = blocks.first_mut() {
             let truncated = first.len().min(truncated as usize);
             if first[..truncated].last().is_some_and(|chunk| !chunk.is_empty()) {
                 let first = Arc::make_mut(first);
@@ -202,6 +201,8 @@ impl<T: Clone + PartialEq> PartialEq for Log<T> {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::VecDeque;
+
     use super::*;
 
     /// Compares the log with a `VecDeque` under random operations, one in `odds` of them a

@@ -11,6 +11,7 @@ use std::fmt::Write;
 use std::ops::Range;
 
 use self::longest::Alternatives;
+use orrery_sim::budget::Lookahead;
 
 /// The number of groups that capture: `\1` to `\9`. A search takes memory for each of them in each
 /// state of the automaton.
@@ -30,7 +31,7 @@ pub enum Syntax {
 
 /// A compiled regular expression.
 #[derive(Clone, Debug)]
-pub struct Regex(regex_lite::Regex, Alternatives);
+pub struct Regex(regex_lite::Regex, Alternatives, Box<Lookahead>);
 
 /// Byte ranges of the capture groups; index 0 is the whole match.
 pub type Groups = Vec<Option<Range<usize>>>;
@@ -68,7 +69,8 @@ impl Regex {
             return Err(INVALID);
         }
         let is_posix = !matches!(syntax, Syntax::Perl | Syntax::Relaxed);
-        Ok(Self(regex, Alternatives::new(flags, if is_posix { &source } else { "" })))
+        let lookahead = Lookahead::new(regex.as_str(), is_posix && source.contains('|')).into();
+        Ok(Self(regex, Alternatives::new(flags, if is_posix { &source } else { "" }), lookahead))
     }
 
     /// Returns the number of groups that capture.
@@ -81,9 +83,18 @@ impl Regex {
         1 + text.len() as u64 * (64 + self.0.as_str().len() as u64) / 512
     }
 
-    /// Returns the steps to charge for going on to search `text` after a match that ends at `end`.
-    pub fn rescan_steps(&self, text: &str, end: usize) -> u64 {
-        orrery_sim::budget::rescan_steps(self.0.as_str(), text.len() - end)
+    /// Returns what [`Regex::find_all`] does, each match with its range and the steps to charge for
+    /// the bytes that were read after it.
+    pub(crate) fn find_all_priced<'a>(
+        &'a self,
+        text: &'a str,
+    ) -> impl Iterator<Item = (Groups, Range<usize>, u64)> + 'a {
+        let mut from = 0;
+        self.find_all(text).filter_map(move |groups| {
+            let range = groups[0].clone()?;
+            let steps = self.2.steps(text, std::mem::replace(&mut from, range.end), &range);
+            Some((groups, range, steps))
+        })
     }
 
     /// Returns the first match at or after byte offset `from`.

@@ -9,7 +9,7 @@ use orrery_sim::SharedSort;
 use orrery_sim::budget::check_size;
 use std::ops::Range;
 
-use orrery_sim::budget::rescan_steps;
+use orrery_sim::budget::Lookahead;
 use regex_lite::Regex;
 use sha1::Sha1;
 use sha2::{Digest, Sha256, Sha512};
@@ -274,9 +274,10 @@ fn find_all(
     text: &str,
     most: usize,
 ) -> Result<Vec<Range<usize>>, Failure> {
-    let mut all = Vec::new();
+    let (mut all, lookahead) = (Vec::<Range<usize>>::new(), Lookahead::new(regex.as_str(), false));
     for found in regex.find_iter(text).take(most) {
-        run.budget.step(1 + rescan_steps(regex.as_str(), text.len() - found.end()))?;
+        let from = all.last().map_or(0, |last| last.end);
+        run.budget.step(1 + lookahead.steps(text, from, &found.range()))?;
         all.push(found.range());
     }
     Ok(all)
@@ -301,14 +302,17 @@ pub(super) fn regex(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Fo
             list(run, found.into_iter().map(|range| &text[range]))?
         }
         "Split" => {
-            find_all(run, &regex, text, most())?;
-            list(run, regex.splitn(text, most()))?
+            let found = find_all(run, &regex, text, most().saturating_sub(1))?;
+            let starts = [0].into_iter().chain(found.iter().map(|range| range.end));
+            let ends = found.iter().map(|range| range.start).chain([text.len()]);
+            list(run, starts.zip(ends).take(most()).map(|(start, end)| &text[start..end]))?
         }
         _ => {
             let (with, mut out, mut end) = (args[2].text(), String::new(), 0);
+            let lookahead = Lookahead::new(pattern, false);
             for found in regex.captures_iter(text) {
                 let range = found.get(0).map(|it| it.range()).unwrap_or_default();
-                run.budget.step(rescan_steps(pattern, text.len() - range.end))?;
+                run.budget.step(lookahead.steps(text, end, &range))?;
                 run.budget.allocate(with.len().saturating_mul(1 + range.len() / 2))?;
                 out += &text[std::mem::replace(&mut end, range.end)..range.start];
                 if verb == "ReplaceAll" { found.expand(with, &mut out) } else { out += with }

@@ -47,23 +47,22 @@ pub(super) fn grep(call: &mut Call<'_>) -> ToolResult {
         let hits = (0..lines.len()).filter(|at| matcher.is_match(lines[*at]) != is_inverted);
         let hits: Vec<usize> = hits.take(hits_max).collect();
         let has_context = context != [0, 0];
-        match () {
-            () if args.has('q') => {}
-            () if args.has("l|L") && hits.is_empty() == args.has('L') => {
-                call.print(format!("{name}\n"))
-            }
-            () if args.has("l|L") => {}
+        let output = match () {
+            () if args.has('q') => String::new(),
+            () if args.has("l|L") && hits.is_empty() == args.has('L') => format!("{name}\n"),
+            () if args.has("l|L") => String::new(),
             () if args.has('c') => {
-                call.print(format!("{label}{}{}\n", if has_names { ":" } else { "" }, hits.len()));
+                format!("{label}{}{}\n", if has_names { ":" } else { "" }, hits.len())
             }
             () => {
                 call.print(if has_context && found_any && !hits.is_empty() { "--\n" } else { "" });
-                call.print(format_matches(args, &matcher, label, &lines, &hits, context));
+                format_matches(args, &matcher, label, &lines, &hits, context)
             }
-        }
+        };
         if matcher.steps.get() > STEPS_MAX {
             return call.fail(2, &Exceeded::Steps.to_string());
         }
+        call.print(output);
         let has_enough = hits.len() >= hits_max
             && hits.last().is_none_or(|last| last.saturating_add(context[1]) < lines.len());
         found_any |= !hits.is_empty();
@@ -192,9 +191,9 @@ impl Matcher {
     fn matches<'a>(&'a self, line: &'a str) -> impl Iterator<Item = Range<usize>> {
         let is_word = |c: char| c.is_alphanumeric() || c == '_';
         let all = self.regex.iter().flat_map(move |regex| {
-            regex.find_all(line).filter_map(|groups| groups[0].clone()).take_while(move |range| {
-                self.steps.update(|steps| steps + regex.rescan_steps(line, range.end));
-                self.steps.get() <= STEPS_MAX
+            regex.find_all_priced(line).map_while(move |(_, range, more)| {
+                self.steps.update(|steps| steps + more);
+                (self.steps.get() <= STEPS_MAX).then_some(range)
             })
         });
         all.filter(move |range| {

@@ -23,9 +23,10 @@ impl Substitution {
         budget.step(self.regex.steps(line))?;
         let (mut out, mut copied) = (String::new(), None);
         let count = if self.is_global { usize::MAX } else { self.first.max(1) };
-        for (groups, number) in self.regex.find_all(line).take(count).zip(1..) {
-            let Some(range) = groups[0].clone() else { break };
-            budget.step(self.regex.rescan_steps(line, range.end))?;
+        for ((groups, range, steps), number) in
+            self.regex.find_all_priced(line).take(count).zip(1..)
+        {
+            budget.step(steps)?;
             if number < self.first {
                 continue;
             }

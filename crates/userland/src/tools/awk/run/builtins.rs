@@ -2,6 +2,7 @@
 
 use super::{AwkInterpreter, BYTES_PER_STEP, Expr, ITEM_BYTES, Output, Regex, Val};
 use crate::tools::printf::{self, Argument};
+use orrery_sim::budget::STEPS_MAX;
 
 impl AwkInterpreter<'_> {
     // long: one arm for each function.
@@ -139,26 +140,29 @@ impl AwkInterpreter<'_> {
     fn split(&mut self, text: &str, separator: &str, regex: Option<&Regex>) -> Vec<String> {
         let mut all = Vec::new();
         self.step(regex.map_or(0, |regex| regex.steps(text)));
-        let mut push = |field: &str| {
+        let mut push = |field: &str, steps: u64| {
             all.push(field.to_owned());
-            self.step(1 + regex.map_or(0, |regex| regex.rescan_steps(text, 0) / 2))
-                && self.fits(all.len() * ITEM_BYTES)
+            self.step(1 + steps) && self.fits(all.len() * ITEM_BYTES)
         };
         match (separator, regex) {
             _ if text.is_empty() => {}
-            (" ", _) => _ = text.split_whitespace().all(push),
-            ("", None) => _ = text.chars().all(|c| push(c.encode_utf8(&mut [0; 4]))),
-            (_, None) => _ = text.split(separator).all(push),
+            (" ", _) => _ = text.split_whitespace().all(|field| push(field, 0)),
+            ("", None) => _ = text.chars().all(|c| push(c.encode_utf8(&mut [0; 4]), 0)),
+            (_, None) => _ = text.split(separator).all(|field| push(field, 0)),
             (_, Some(regex)) => {
-                let mut from = 0;
-                let ranges = regex.find_all(text).filter_map(|groups| groups[0].clone());
-                for range in ranges.filter(|range| !range.is_empty()) {
-                    if !push(&text[from..range.start]) {
+                let (mut from, mut steps) = (0, 0);
+                for (_, range, more) in regex.find_all_priced(text) {
+                    steps += more;
+                    // An empty match separates nothing, but its search may have read far.
+                    if range.is_empty() && steps <= STEPS_MAX {
+                        continue;
+                    }
+                    if !push(&text[from..range.start], std::mem::take(&mut steps)) {
                         break;
                     }
                     from = range.end;
                 }
-                push(&text[from..]);
+                push(&text[from..], steps);
             }
         }
         all
@@ -174,11 +178,11 @@ impl AwkInterpreter<'_> {
         };
         let references = with.matches('&').count();
         let (mut out, mut from, mut count) = (String::new(), 0, 0);
-        for range in regex.find_all(&text).filter_map(|groups| groups[0].clone()) {
+        for (_, range, searched) in regex.find_all_priced(&text) {
             out += &text[from..range.start];
             let bytes =
                 references.saturating_mul(range.len()).saturating_add(out.len() + with.len());
-            let steps = 2 + with.len() as u64 / 8 + regex.rescan_steps(&text, range.end);
+            let steps = 2 + with.len() as u64 / 8 + searched;
             if !self.fits(bytes) || !self.step(steps) {
                 return Val::Num(0.0);
             }

@@ -1,104 +1,135 @@
 //! Persistent ordered maps and sets with constant-time clones.
 
+mod changes;
+mod iter;
+#[cfg(test)]
+mod tests;
+mod tree;
+
 use std::borrow::Borrow;
 use std::fmt;
-use std::ops::RangeBounds;
+use std::ops::{Bound, RangeBounds};
+use std::sync::Arc;
 
-use imbl::GenericOrdMap;
-use imbl::ordmap::{self, DiffItem};
-use imbl::shared_ptr::DefaultSharedPtr;
+use changes::Changes;
+use iter::Iter;
+use tree::Node;
 
 /// An ordered map whose clones share unchanged data. Use it for all state that grows with the
 /// cluster, so that taking a checkpoint is free.
 ///
-/// It is a B-tree: lookups and updates are logarithmic, and an unshared map is updated in place. No
-/// other file names the implementing crate.
-#[derive(Clone)]
-pub struct Map<K, V>(GenericOrdMap<K, V, DefaultSharedPtr>);
+/// It is a B-tree: lookups and updates are logarithmic, and an unshared map is updated in place.
+/// The engine holds about a hundred instances of this code, for which a library's tree takes four
+/// times the space.
+pub struct Map<K, V> {
+    /// `None` if the map is empty.
+    root: Option<Arc<Node<K, V>>>,
+    len: usize,
+}
 
 impl<K: Ord + Clone, V: Clone> Map<K, V> {
-    pub fn new() -> Self {
-        Self(GenericOrdMap::new())
+    pub const fn new() -> Self {
+        Self { root: None, len: 0 }
     }
 
     pub fn len(&self) -> usize {
-        self.0.len()
+        self.len
     }
 
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.len == 0
     }
 
     pub fn get<Q: Ord + ?Sized>(&self, key: &Q) -> Option<&V>
     where
         K: Borrow<Q>,
     {
-        self.0.get(key)
+        self.find(key)
     }
 
     pub fn get_mut<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<&mut V>
     where
         K: Borrow<Q>,
     {
-        self.0.get_mut(key)
+        let rank = self.rank(key).ok()?;
+        Some(self.value_mut(rank))
     }
 
     pub fn contains_key<Q: Ord + ?Sized>(&self, key: &Q) -> bool
     where
         K: Borrow<Q>,
     {
-        self.0.contains_key(key)
+        self.get(key).is_some()
     }
 
     /// Inserts `value` and returns the previous value for `key`.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
-        self.0.insert(key, value)
+        self.insert_entry((key, value))
     }
 
     pub fn remove<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<V>
     where
         K: Borrow<Q>,
     {
-        self.0.remove(key)
+        let rank = self.rank(key).ok()?;
+        Some(self.remove_entry(rank).1)
     }
 
     /// Returns the value for `key`, inserting `default()` if it is absent.
     pub fn entry_or(&mut self, key: K, default: impl FnOnce() -> V) -> &mut V {
-        self.0.entry(key).or_insert_with(default)
+        let rank = self.rank(&key).unwrap_or_else(|rank| {
+            self.insert(key, default());
+            rank
+        });
+        self.value_mut(rank)
     }
 
     /// Iterates over the entries in key order.
-    pub fn iter(&self) -> ordmap::Iter<'_, K, V, DefaultSharedPtr> {
-        self.0.iter()
+    pub fn iter(&self) -> Iter<'_, K, V> {
+        Iter::new(self, 0..self.len)
     }
 
     pub fn keys(&self) -> impl DoubleEndedIterator<Item = &K> {
-        self.0.iter().map(|(key, _)| key)
+        self.iter().map(|(key, _)| key)
     }
 
     /// Iterates over the values in key order.
     pub fn values(&self) -> impl DoubleEndedIterator<Item = &V> {
-        self.0.iter().map(|(_, value)| value)
+        self.iter().map(|(_, value)| value)
     }
 
     /// Iterates over the entries whose keys are in `range`, in key order.
-    pub fn range<R, Q>(&self, range: R) -> impl DoubleEndedIterator<Item = (&K, &V)>
+    pub fn range<R, Q>(&self, range: R) -> Iter<'_, K, V>
     where
         R: RangeBounds<Q>,
         K: Borrow<Q>,
         Q: Ord + ?Sized,
     {
-        self.0.range(range)
+        let edge = |key: &Q, is_after: bool| match self.rank(key) {
+            Ok(rank) => rank + usize::from(is_after),
+            Err(rank) => rank,
+        };
+        let from = match range.start_bound() {
+            Bound::Included(key) => edge(key, false),
+            Bound::Excluded(key) => edge(key, true),
+            Bound::Unbounded => 0,
+        };
+        let to = match range.end_bound() {
+            Bound::Included(key) => edge(key, true),
+            Bound::Excluded(key) => edge(key, false),
+            Bound::Unbounded => self.len,
+        };
+        Iter::new(self, from..to)
     }
 
     /// Returns the entry with the smallest key.
     pub fn first(&self) -> Option<(&K, &V)> {
-        self.0.get_min().map(|(key, value)| (key, value))
+        self.iter().next()
     }
 
     /// Returns the entry with the largest key.
     pub fn last(&self) -> Option<(&K, &V)> {
-        self.0.get_max().map(|(key, value)| (key, value))
+        self.iter().next_back()
     }
 
     /// Diffs this map against `older`, yielding `(key, old value, new value)` for each changed key.
@@ -110,18 +141,18 @@ impl<K: Ord + Clone, V: Clone> Map<K, V> {
     where
         V: PartialEq,
     {
-        older.0.diff(&self.0).map(|item| match item {
-            DiffItem::Add(key, now) => (key, None, Some(now)),
-            DiffItem::Update { old: (_, before), new: (key, now) } => {
-                (key, Some(before), Some(now))
-            }
-            DiffItem::Remove(key, before) => (key, Some(before), None),
-        })
+        Changes::new(older, self)
     }
 
     /// Returns whether the two maps are pointer-equal, without comparing contents.
     pub fn same(&self, other: &Self) -> bool {
-        self.0.ptr_eq(&other.0)
+        self.root.as_ref().map(Arc::as_ptr) == other.root.as_ref().map(Arc::as_ptr)
+    }
+}
+
+impl<K, V> Clone for Map<K, V> {
+    fn clone(&self) -> Self {
+        Self { root: self.root.clone(), len: self.len }
     }
 }
 
@@ -133,13 +164,17 @@ impl<K: Ord + Clone, V: Clone> Default for Map<K, V> {
 
 impl<K: Ord + Clone, V: Clone> FromIterator<(K, V)> for Map<K, V> {
     fn from_iter<I: IntoIterator<Item = (K, V)>>(entries: I) -> Self {
-        Self(entries.into_iter().collect())
+        let mut map = Self::new();
+        for entry in entries {
+            map.insert_entry(entry);
+        }
+        map
     }
 }
 
 impl<'a, K: Ord + Clone, V: Clone> IntoIterator for &'a Map<K, V> {
     type Item = (&'a K, &'a V);
-    type IntoIter = ordmap::Iter<'a, K, V, DefaultSharedPtr>;
+    type IntoIter = Iter<'a, K, V>;
 
     fn into_iter(self) -> Self::IntoIter {
         self.iter()
@@ -148,7 +183,7 @@ impl<'a, K: Ord + Clone, V: Clone> IntoIterator for &'a Map<K, V> {
 
 impl<K: Ord + Clone + PartialEq, V: Clone + PartialEq> PartialEq for Map<K, V> {
     fn eq(&self, other: &Self) -> bool {
-        self.same(other) || self.0 == other.0
+        self.same(other) || self.len == other.len && self.iter().eq(other)
     }
 }
 
