@@ -120,9 +120,13 @@ impl Fields {
     }
 
     fn find(&self, key: &str) -> Option<usize> {
-        if self.filter & filter_bit(key) == 0 {
-            None
-        } else if self.len() > LINEAR_SEARCH_MAX {
+        if self.filter & filter_bit(key) == 0 { None } else { self.scan(key) }
+    }
+
+    /// Searches for `key`. Kept apart, so that `find` is inlined and filters constant keys cheaply.
+    #[inline(never)]
+    fn scan(&self, key: &str) -> Option<usize> {
+        if self.len() > LINEAR_SEARCH_MAX {
             self.position(key).ok()
         } else {
             self.entries.iter().position(|(other, _)| other.as_str() == key)

@@ -115,9 +115,15 @@ fn close(out: &mut String, bracket: char, depth: Option<usize>) {
 /// Writes `text` as a JSON string. Like Go, it also escapes HTML special characters.
 fn write_string(out: &mut String, text: &str) {
     out.push('"');
-    let is_plain = |byte: u8| {
-        matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\\' | b'<' | b'>' | b'&')
+    static IS_PLAIN: [bool; 256] = {
+        let (mut table, mut byte) = ([false; 256], b' ');
+        while byte <= b'~' {
+            table[byte as usize] = !matches!(byte, b'"' | b'\\' | b'<' | b'>' | b'&');
+            byte += 1;
+        }
+        table
     };
+    let is_plain = |byte: u8| IS_PLAIN[usize::from(byte)];
     let (plain, rest) = text.split_at(text.bytes().take_while(|byte| is_plain(*byte)).count());
     out.push_str(plain);
     for c in rest.chars() {

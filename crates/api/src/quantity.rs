@@ -184,7 +184,8 @@ fn shift_decimal(mantissa: i128, power: i32) -> i128 {
     if mantissa == 0 {
         return 0;
     }
-    let factor = 10i128.checked_pow(power.unsigned_abs());
+    let small = 10u64.checked_pow(power.unsigned_abs()).map(i128::from);
+    let factor = small.or_else(|| 10i128.checked_pow(power.unsigned_abs()));
     if power >= 0 {
         return factor.and_then(|factor| mantissa.checked_mul(factor)).unwrap_or(LIMIT);
     }

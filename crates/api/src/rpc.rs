@@ -387,6 +387,23 @@ impl Call {
         }
     }
 
+    /// Returns the namespace and the name as a key.
+    pub fn key(&self) -> Key {
+        match self {
+            Self::Get { key, .. }
+            | Self::Bind { key, .. }
+            | Self::Update { key, .. }
+            | Self::Patch { key, .. }
+            | Self::Delete { key, .. } => key.clone(),
+            Self::Create { namespace, body: Payload::Object(object), .. }
+                if object.namespace() == namespace =>
+            {
+                object.key()
+            }
+            _ => Key::new(self.namespace(), self.name()),
+        }
+    }
+
     /// Returns whether the call writes to the store.
     pub fn is_write(&self) -> bool {
         !matches!(
