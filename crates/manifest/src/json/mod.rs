@@ -40,6 +40,15 @@ type Result<T> = std::result::Result<T, JsonError>;
 ///
 /// Returns Go's error for invalid input.
 pub fn parse_json(text: &str) -> Result<Value> {
+    parse_json_with_duplicates(text).map(|(value, _)| value)
+}
+
+/// Does what [`parse_json`] does, and also returns the repeated keys.
+///
+/// # Errors
+///
+/// Returns Go's error for invalid input.
+pub fn parse_json_with_duplicates(text: &str) -> Result<(Value, Vec<Duplicate>)> {
     let text = orrery_api::bytes::lossy(text);
     let mut reader = Reader::new(&text);
     let (value, _) = reader.value("looking for beginning of value", 0)?;
@@ -47,7 +56,7 @@ pub fn parse_json(text: &str) -> Result<Value> {
     if !reader.at_end() {
         return reader.unexpected("after top-level value");
     }
-    Ok(value)
+    Ok((value, reader.duplicates))
 }
 
 /// A parser for a stream of JSON values.
@@ -239,6 +248,11 @@ impl<'a> Reader<'a> {
             while !matches!(self.cursor.byte(0), b'"' | b'\\' | 0..=0x1f) {
                 // U+2028 and U+2029 are ordinary characters in JSON, not line breaks.
                 self.cursor.bump();
+            }
+            if text.is_empty() && self.cursor.byte(0) == b'"' {
+                let whole = self.cursor.since(run).into();
+                self.cursor.bump();
+                return Ok(whole);
             }
             text.push_str(self.cursor.since(run));
             match self.cursor.byte(0) {
