@@ -11,7 +11,7 @@ use super::cache::WatchCache;
 use super::{node_authorizer, rbac, tokens};
 use orrery_api::labels::FieldSelector;
 use orrery_api::rpc::{Access, Call, Request, Review, Subject};
-use orrery_api::{Change, Connect, Key, Reason, Resource, Status, Str, Value, quote};
+use orrery_api::{Change, Connect, Key, Object, Reason, Resource, Status, Str, Value, quote};
 use orrery_sim::{Set, Time};
 
 /// The superuser group, which bypasses RBAC.
@@ -44,7 +44,7 @@ impl AuthzCache {
             return authorize(cache, request);
         }
         let is_named = call.resource() == Resource::LEASES && !call.name().is_empty();
-        let lease = is_named.then(|| Key::new(call.namespace(), call.name()));
+        let lease = is_named.then(|| call.key());
         let permission = (user.clone(), call.verb(), call.resource(), subresource(call), lease);
         if self.0.contains_key(&permission) {
             return None;
@@ -294,7 +294,11 @@ pub(crate) fn is_allowed(cache: &WatchCache, subject: &Subject, access: &Access)
 pub(crate) fn review(cache: &WatchCache, review: &Review, now: Time) -> Value {
     match review {
         Review::Access(subject, access) => {
-            let decision = run_authorizers(cache, &with_implied_groups(subject), access, None);
+            let subject = with_implied_groups(subject);
+            let describe =
+                |binding| format!("RBAC: allowed by {}", rbac::describe(binding, &subject));
+            let decision = run_authorizers(cache, &subject, access, None)
+                .map(|binding| binding.map(describe).unwrap_or_default());
             let mut status = Value::map([("allowed", Value::from(decision.is_ok()))]);
             let (Ok(reason) | Err(reason)) = decision;
             if !reason.is_empty() {
@@ -344,28 +348,29 @@ pub(crate) fn with_implied_groups(subject: &Subject) -> Subject {
     Subject { user: subject.user.clone(), groups: groups.into() }
 }
 
-/// Runs the authorizers in order; `subject` must include the implied groups. Both results carry a
-/// reason, which may be empty. Models the union authorizer.
-fn run_authorizers(
-    cache: &WatchCache,
+/// Runs the authorizers in order; `subject` must include the implied groups. Returns the binding
+/// that allows the access, if RBAC decided, or a reason, which may be empty. Models the union
+/// authorizer.
+fn run_authorizers<'a>(
+    cache: &'a WatchCache,
     subject: &Subject,
     access: &Access,
     selector: Option<&FieldSelector>,
-) -> Result<String, String> {
+) -> Result<Option<&'a Object>, String> {
     let options = &cache.options;
     if subject.groups.iter().any(|group| group == MASTERS) || options.authorizes_by("AlwaysAllow") {
-        return Ok(String::new());
+        return Ok(None);
     }
     let node = node_authorizer::node_identity(subject).filter(|_| options.authorizes_by("Node"));
     let mut reasons = Vec::new();
     if let Some(node) = node {
         match node_authorizer::authorize(cache, node, access, selector) {
-            Ok(()) => return Ok(String::new()),
+            Ok(()) => return Ok(None),
             Err(reason) => reasons.push(reason),
         }
     }
     let decision = match options.authorizes_by("RBAC") {
-        true => rbac::authorize(cache, subject, access),
+        true => rbac::authorize(cache, subject, access).map(Some),
         false if options.authorizes_by("AlwaysDeny") => Err("Everything is forbidden.".to_owned()),
         false => Err(String::new()),
     };

@@ -220,7 +220,8 @@ impl Apiserver {
                 self.finish(job, Ok(ResponseBody::Value(body)), out);
             }
             Call::Bind { key, .. } => {
-                self.write_cached(job.clone(), Resource::PODS, &key.clone(), out)
+                let key = key.clone();
+                self.write_cached(job, Resource::PODS, &key, out);
             }
             Call::Update { resource, key, .. }
             | Call::Patch { resource, key, .. }

@@ -136,18 +136,18 @@ pub(crate) fn rules(cache: &WatchCache, user: &Subject, namespace: &str) -> Vec<
     roles.flat_map(|role| role.part("rules").items()).cloned().collect()
 }
 
-/// Authorizes a request. `Ok` names the allowing binding; `Err` lists the missing roles, if any.
+/// Authorizes a request. `Ok` is the allowing binding; `Err` lists the missing roles, if any.
 /// Models RBACAuthorizer Authorize.
-pub(crate) fn authorize(
-    cache: &WatchCache,
+pub(crate) fn authorize<'a>(
+    cache: &'a WatchCache,
     user: &Subject,
     access: &Access,
-) -> Result<String, String> {
+) -> Result<&'a Object, String> {
     let mut missing = Vec::new();
     for grant in grants(cache, user, &access.namespace) {
         match grant.role {
             Ok(role) if role.part("rules").items().iter().any(|rule| rule_allows(rule, access)) => {
-                return Ok(format!("RBAC: allowed by {}", describe(grant.binding, user)));
+                return Ok(grant.binding);
             }
             Ok(_) => {}
             Err(reason) if missing.contains(&reason) => {}
@@ -163,7 +163,7 @@ pub(crate) fn authorize(
 
 /// Describes the binding that allowed a request. Models clusterRoleBindingDescriber and
 /// roleBindingDescriber.
-fn describe(binding: &Object, user: &Subject) -> String {
+pub(crate) fn describe(binding: &Object, user: &Subject) -> String {
     let (name, namespace) = (binding.name(), binding.namespace());
     let suffix = if namespace.is_empty() { String::new() } else { format!("/{namespace}") };
     let role = binding.part("roleRef");
@@ -291,9 +291,9 @@ mod tests {
         let role = r#"{"metadata":{"name":"look"},
             "rules":[{"verbs":["get"],"apiGroups":[""],"resources":["pods"]}]}"#;
         cache.insert(Object::load(Resource::CLUSTERROLES, &json(role)));
-        let reason =
-            r#"RBAC: allowed by RoleBinding "users/dev" of ClusterRole "look" to User "jane""#;
-        assert_eq!(authorize(&cache, &jane, &in_dev("get")), Ok(reason.into()));
+        let allowing = authorize(&cache, &jane, &in_dev("get")).unwrap();
+        let reason = r#"RoleBinding "users/dev" of ClusterRole "look" to User "jane""#;
+        assert_eq!(describe(allowing, &jane), reason);
         assert_eq!(authorize(&cache, &jane, &in_dev("list")), Err(String::new()));
 
         let mut index = cache.bindings().clone();

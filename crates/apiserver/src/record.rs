@@ -58,12 +58,11 @@ impl RequestInfo {
             Call::Connect { how, .. } => how.part(),
             _ => Part::Main,
         };
-        let key = Key::new(call.namespace(), call.name());
         let path = match call {
             Call::Http(request) if !request.path.is_empty() => Some(request.path.as_str().into()),
             _ => None,
         };
-        Self { verb: call.verb(), resource: call.resource(), part, key, path }
+        Self { verb: call.verb(), resource: call.resource(), part, key: call.key(), path }
     }
 }
 

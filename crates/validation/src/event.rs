@@ -2,6 +2,7 @@
 
 use super::{Errors, Field, Rules, meta};
 use orrery_api::formats as text;
+use orrery_api::types::{EventBody, ObjectMeta};
 
 pub(super) const RULES: Rules = Rules { create, update, status: update };
 
@@ -9,6 +10,33 @@ pub(super) const RULES: Rules = Rules { create, update, status: update };
 const SHORT_BYTES_MAX: usize = 128;
 
 const MESSAGE_BYTES_MAX: usize = 1024;
+
+/// Returns whether a new Event is valid, and has only a name and a namespace in its metadata.
+pub fn is_plain_valid_event(meta: &ObjectMeta, event: &EventBody) -> bool {
+    let (name, namespace) = (meta.name.clone(), meta.namespace.clone());
+    let has_event_time = event.event_time.is_some();
+    let has_valid_new_fields = || {
+        let short = [&event.reporting_instance, &event.action, &event.reason];
+        text::qualified_name(&event.reporting_component).is_empty()
+            && short.iter().all(|text| (1..=SHORT_BYTES_MAX).contains(&text.len()))
+            && event.message.len() <= MESSAGE_BYTES_MAX
+    };
+    !name.is_empty()
+        && text::name_is_path_segment(&name, false).is_empty()
+        && text::dns1123_label(&namespace).is_empty()
+        && is_in_right_namespace(&namespace, &event.involved_object.namespace, has_event_time)
+        && (!has_event_time || has_valid_new_fields())
+        && *meta == ObjectMeta { name, namespace, ..ObjectMeta::default() }
+}
+
+fn is_in_right_namespace(namespace: &str, involved_namespace: &str, has_event_time: bool) -> bool {
+    match (has_event_time, involved_namespace) {
+        (false, "") => matches!(namespace, "" | "default"),
+        (false, _) => involved_namespace == namespace,
+        (true, "") => matches!(namespace, "default" | "kube-system"),
+        (true, _) => true,
+    }
+}
 
 fn create(event: &Field, errors: &mut Errors) {
     legacy(event, errors);
@@ -25,13 +53,7 @@ fn legacy(event: &Field, errors: &mut Errors) {
     let namespace = event.value.at_path(&["metadata", "namespace"]);
     let involved_namespace = involved.at("namespace");
     let has_event_time = event.at("eventTime").is_set();
-    let namespace_matches = match (has_event_time, involved_namespace.text()) {
-        (false, "") => matches!(namespace.text(), "" | "default"),
-        (false, involved_namespace) => involved_namespace == namespace.text(),
-        (true, "") => matches!(namespace.text(), "default" | "kube-system"),
-        (true, _) => true,
-    };
-    if !namespace_matches {
+    if !is_in_right_namespace(namespace.text(), involved_namespace.text(), has_event_time) {
         errors.invalid(
             &involved_namespace,
             involved_namespace.text(),

@@ -74,6 +74,15 @@ fn run_mutating_chain(
     Ok(())
 }
 
+/// Returns whether no plugin, policy or webhook can change or refuse a new Event in `namespace`.
+pub(crate) fn ignores_events_in(namespace: &str, ctx: &WriteContext<'_>) -> bool {
+    let found = ctx.find(Resource::NAMESPACES, &orrery_api::Key::new("", namespace));
+    matches!(found, Ok(Some(found)) if !namespace_lifecycle::is_terminating(&found))
+        && !ctx.cache.options.admits_by("AlwaysDeny")
+        && !policy::any_configured(ctx)
+        && !webhook::any_configured(ctx)
+}
+
 /// Records in the trace that a plugin mutated the object.
 fn record_mutation(plugin: &'static str, ctx: &mut WriteContext<'_>) {
     let recorded = &ctx.stages.changed_by;

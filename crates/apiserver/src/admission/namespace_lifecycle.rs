@@ -3,7 +3,7 @@
 
 use crate::plan::{PlanError, WriteContext};
 use orrery_api::types::Namespace;
-use orrery_api::{Key, Resource, Status, Value};
+use orrery_api::{Key, Object, Resource, Status, Value};
 
 pub(super) fn admit(
     resource: Resource,
@@ -18,12 +18,16 @@ pub(super) fn admit(
     let Some(found) = ctx.find(Resource::NAMESPACES, &Key::new("", namespace))? else {
         return Err(Status::not_found(Resource::NAMESPACES, namespace).into());
     };
-    let is_terminating = found.get::<Namespace>().is_some_and(|n| n.status.phase == "Terminating");
-    if is_terminating || found.meta().is_deleting() {
+    if is_terminating(&found) {
         let reason = format!(
             "unable to create new content in namespace {namespace} because it is being terminated"
         );
         return Err(Status::forbidden(resource, name, &reason).into());
     }
     Ok(())
+}
+
+pub(super) fn is_terminating(namespace: &Object) -> bool {
+    namespace.meta().is_deleting()
+        || namespace.get::<Namespace>().is_some_and(|it| it.status.phase == "Terminating")
 }

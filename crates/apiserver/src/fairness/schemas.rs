@@ -22,6 +22,16 @@ struct FlowSchema {
     name: Str,
     precedence: i64,
     spec: Value,
+    /// Each rule with its subjects, which are read once because every request is held against them.
+    rules: Vec<(Vec<SubjectPattern>, Value)>,
+}
+
+/// A subject of a rule. A name may be `*`.
+#[derive(Clone, Debug)]
+enum SubjectPattern {
+    User(Str),
+    Group(Str),
+    ServiceAccount { namespace: Str, name: Str },
 }
 
 /// The classification of a request.
@@ -50,7 +60,12 @@ impl FlowSchemas {
         let schema = |object: &Object| {
             let spec = object.part("spec").clone();
             let precedence = spec.at("matchingPrecedence").as_int().unwrap_or(1000);
-            FlowSchema { name: object.name().into(), precedence, spec }
+            let rule = |rule: &Value| {
+                let subjects = rule.at("subjects").items().iter();
+                (subjects.filter_map(SubjectPattern::of).collect(), rule.clone())
+            };
+            let rules = spec.at("rules").items().iter().map(rule).collect();
+            FlowSchema { name: object.name().into(), precedence, spec, rules }
         };
         let all = all.into_iter().flat_map(|all| all.iter()).map(schema);
         let mut all: Vec<FlowSchema> = all.filter(|schema| level_exists(schema.level())).collect();
@@ -81,8 +96,8 @@ impl FlowSchema {
         let any_matches = |rule: &Value, list: &str, matches: fn(&Value, &Access) -> bool| {
             rule.at(list).items().iter().any(|rule| matches(rule, access))
         };
-        self.spec.at("rules").items().iter().any(|rule| {
-            rule.at("subjects").items().iter().any(|subject| matches_subject(subject, requester))
+        self.rules.iter().any(|(subjects, rule)| {
+            subjects.iter().any(|subject| subject.matches(requester))
                 && match access.path.is_empty() {
                     true => any_matches(rule, "resourceRules", matches_resource),
                     false => any_matches(rule, "nonResourceRules", matches_non_resource),
@@ -91,23 +106,30 @@ impl FlowSchema {
     }
 }
 
-fn matches_subject(subject: &Value, requester: &Subject) -> bool {
-    let name = |field: &str| subject.at_path(&[field, "name"]).text();
-    match subject.at("kind").text() {
-        "User" => matches!(name("user"), pattern if pattern == "*" || pattern == requester.user),
-        "Group" => {
-            matches!(name("group"), pattern if pattern == "*" || requester.groups.iter().any(|g| g == pattern))
+impl SubjectPattern {
+    fn of(subject: &Value) -> Option<Self> {
+        let text = |kind: &str, field: &str| Str::from(subject.at_path(&[kind, field]).text());
+        match subject.at("kind").text() {
+            "User" => Some(Self::User(text("user", "name"))),
+            "Group" => Some(Self::Group(text("group", "name"))),
+            "ServiceAccount" => Some(Self::ServiceAccount {
+                namespace: text("serviceAccount", "namespace"),
+                name: text("serviceAccount", "name"),
+            }),
+            _ => None,
         }
-        "ServiceAccount" => {
-            let namespace = subject.at_path(&["serviceAccount", "namespace"]).text();
-            let account = requester.user.strip_prefix("system:serviceaccount:");
-            let account = account.and_then(|account| account.split_once(':'));
-            account.is_some_and(|(account_namespace, account)| {
-                let pattern = name("serviceAccount");
-                account_namespace == namespace && (pattern == "*" || pattern == account)
-            })
+    }
+
+    fn matches(&self, requester: &Subject) -> bool {
+        match self {
+            Self::User(name) => name == "*" || *name == requester.user,
+            Self::Group(name) => name == "*" || requester.groups.contains(name),
+            Self::ServiceAccount { namespace, name } => {
+                let account = requester.user.strip_prefix("system:serviceaccount:");
+                let account = account.and_then(|account| account.split_once(':'));
+                account.is_some_and(|it| it.0 == namespace && (name == "*" || it.1 == name))
+            }
         }
-        _ => false,
     }
 }
 

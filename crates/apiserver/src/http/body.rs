@@ -10,18 +10,28 @@ use orrery_manifest as manifest;
 
 /// Decodes a request body according to its `Content-Type`.
 pub(super) fn decode(http: &HttpRequest) -> Result<Value, Status> {
-    decode_as(negotiation::from_content_type(http.header("content-type"))?, &http.body)
+    let media = negotiation::from_content_type(http.header("content-type"))?;
+    decode_as(media, &http.body).map(|(value, _)| value)
 }
 
-fn decode_as(media: MediaType, text: &str) -> Result<Value, Status> {
+/// Returns the value, and whether the text is known to repeat no key.
+fn decode_as(media: MediaType, text: &str) -> Result<(Value, bool), Status> {
     match media {
-        MediaType::Json => json(text),
-        MediaType::Yaml => yaml(text),
+        MediaType::Json => checked_json(text),
+        MediaType::Yaml => Ok((yaml(text)?, false)),
     }
 }
 
 /// Decodes the object in a request body, defaulting `apiVersion` and `kind` from the path.
 pub(super) fn object(http: &HttpRequest, info: &RequestInfo) -> Result<Value, Status> {
+    checked_object(http, info).map(|(value, _)| value)
+}
+
+/// Returns what [`object`] does, and whether the body is known to repeat no key.
+pub(super) fn checked_object(
+    http: &HttpRequest,
+    info: &RequestInfo,
+) -> Result<(Value, bool), Status> {
     let kind = match info.subresource.as_str() {
         "scale" => "Scale",
         "eviction" => "Eviction",
@@ -37,7 +47,8 @@ pub(super) fn object(http: &HttpRequest, info: &RequestInfo) -> Result<Value, St
         ))
     };
     let media = negotiation::from_content_type(http.header("content-type"))?;
-    let mut value = decode_as(media, &http.body).map_err(|status| unrecognized(&status.message))?;
+    let (mut value, has_unique_keys) =
+        decode_as(media, &http.body).map_err(|status| unrecognized(&status.message))?;
     if value.as_map().is_none() {
         return Err(unrecognized(&format!(
             "json: cannot unmarshal {} into Go value of type struct {{ APIVersion string \
@@ -54,7 +65,7 @@ pub(super) fn object(http: &HttpRequest, info: &RequestInfo) -> Result<Value, St
             }
         }
     }
-    Ok(value)
+    Ok((value, has_unique_keys))
 }
 
 /// Returns the start of an undecodable body for an error message, in hexadecimal unless it looks
@@ -133,10 +144,17 @@ fn require_object(value: Value, context: &str) -> Result<Value, Status> {
 }
 
 fn json(text: &str) -> Result<Value, Status> {
+    checked_json(text).map(|(value, _)| value)
+}
+
+/// Returns the value, and whether the text repeats no key.
+fn checked_json(text: &str) -> Result<(Value, bool), Status> {
     if text.trim().is_empty() {
         return Err(Status::bad_request("unexpected end of JSON input"));
     }
-    manifest::parse_json(text).map_err(|error| Status::bad_request(error.to_string()))
+    let (value, duplicates) = manifest::parse_json_with_duplicates(text)
+        .map_err(|error| Status::bad_request(error.to_string()))?;
+    Ok((value, duplicates.is_empty()))
 }
 
 fn yaml(text: &str) -> Result<Value, Status> {

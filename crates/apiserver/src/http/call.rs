@@ -33,6 +33,7 @@ pub(super) fn build_request(
         info,
         http,
         parameters,
+        has_unique_keys: false,
     };
     builder.request.call = match (info.resource, http.method.as_str(), info.subresource.as_str()) {
         (Some(_), _, "log" | "exec" | "attach" | "portforward" | "proxy") => {
@@ -48,14 +49,14 @@ pub(super) fn build_request(
         (Some(resource), "POST", _) => builder.create(resource, format)?,
         (Some(resource), "PUT", part) => {
             builder.options("UpdateOptions")?;
-            let body = Payload::Text(body::object(http, info)?);
+            let body = builder.payload()?;
             Call::Update { resource, key: info.key(), part: parse_subresource(part)?, body }
         }
         (Some(resource), "PATCH", part) => builder.patch(resource, parse_subresource(part)?)?,
         (Some(resource), "DELETE", "") => builder.delete(resource, format)?,
         _ => return Err(not_allowed()),
     };
-    if let Some(resource) = info.resource {
+    if let Some(resource) = info.resource.filter(|_| !builder.has_unique_keys) {
         format.warnings = duplicates::check(resource, http, builder.request.field_validation)?;
     }
     Ok(builder.request)
@@ -87,9 +88,17 @@ struct RequestBuilder<'a> {
     info: &'a RequestInfo,
     http: &'a HttpRequest,
     parameters: &'a Parameters,
+    /// Whether the body is known to repeat no key, so that it need not be parsed again.
+    has_unique_keys: bool,
 }
 
 impl RequestBuilder<'_> {
+    fn payload(&mut self) -> Result<Payload, Status> {
+        let (value, has_unique_keys) = body::checked_object(self.http, self.info)?;
+        self.has_unique_keys = has_unique_keys;
+        Ok(Payload::Text(value))
+    }
+
     /// Validates and applies the options common to all writes.
     fn options(&mut self, kind: &str) -> Result<(), Status> {
         self.set_write_options(options::write(self.parameters, kind)?);
@@ -151,7 +160,7 @@ impl RequestBuilder<'_> {
                     return Err(not_allowed());
                 }
                 format.operation = Operation::Create;
-                let body = Payload::Text(body::object(http, info)?);
+                let body = self.payload()?;
                 Ok(Call::Create { resource, namespace: info.namespace.clone(), body })
             }
             _ => Err(not_allowed()),

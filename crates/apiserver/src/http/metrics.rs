@@ -69,16 +69,9 @@ impl RequestMetrics {
             return;
         }
         let key = (request.resource, verb_label(request.verb), request.part.name());
-        match self.requests.get_mut(&(key, code)) {
-            Some(count) => *count += 1,
-            None => {
-                self.requests.insert((key, code), 1);
-                self.durations.entry_or(key, Histogram::default);
-            }
-        }
-        if let Some(histogram) = self.durations.get_mut(&key) {
-            histogram.observe(&DURATION_BUCKETS, duration.as_secs_f64());
-        }
+        *self.requests.entry_or((key, code), || 0) += 1;
+        let histogram = self.durations.entry_or(key, Histogram::default);
+        histogram.observe(&DURATION_BUCKETS, duration.as_secs_f64());
     }
 
     /// Renders the metrics, including the object count of each resource.

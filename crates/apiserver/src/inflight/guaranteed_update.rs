@@ -96,8 +96,7 @@ impl Apiserver {
             }
             // The cached object may be stale, so a rejection or no-op is confirmed against etcd.
             Err(PlanError::Status(_)) | Ok(WritePlan::Unchanged(_)) if !fresh => {
-                let key = Key::new(job.call.namespace(), job.call.name());
-                let range = KeyRange::one(key_of(resource, &key));
+                let range = KeyRange::one(key_of(resource, &job.call.key()));
                 job.state = JobState::Reread;
                 self.send_for_job(job, read_one(range), Duration::ZERO, out);
             }

@@ -25,7 +25,14 @@ pub(super) fn plan(
 ) -> Result<WritePlan, PlanError> {
     let resource = requested.stored();
     let mut value = match body {
-        Payload::Object(object) => object.to_value(),
+        Payload::Object(object) => {
+            if requested == Resource::EVENTS
+                && let Some(plan) = super::event::plan(namespace, object, request, ctx)
+            {
+                return Ok(plan);
+            }
+            object.to_value()
+        }
         Payload::Text(value) => {
             convert::to_stored(requested, ctx.decode(requested, value, request)?)
         }
@@ -156,15 +163,18 @@ fn fill_metadata(
     ] {
         meta.make_map().remove(unset);
     }
-    let mut rng = ctx.rng.split("uid");
-    let uid = Uid::random(rng.next_u64(), rng.next_u64());
-    *meta.entry("uid") = uid.to_string().into();
+    *meta.entry("uid") = new_uid(ctx).to_string().into();
     *meta.entry("creationTimestamp") = Timestamp::at(ctx.now).to_string().into();
     let base = Str::from(meta.at("generateName").text());
     if meta.at("name").text().is_empty() && !base.is_empty() {
         *meta.entry("name") = names::generate(&base, &mut ctx.rng.split("name")).into();
     }
     Ok(())
+}
+
+pub(super) fn new_uid(ctx: &WriteContext<'_>) -> Uid {
+    let mut rng = ctx.rng.split("uid");
+    Uid::random(rng.next_u64(), rng.next_u64())
 }
 
 fn name_of(value: &Value) -> Str {

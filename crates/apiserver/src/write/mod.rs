@@ -9,6 +9,7 @@ mod bind;
 mod create;
 mod delete;
 mod disabled_fields;
+mod event;
 mod evict;
 mod managed_fields;
 mod patch;
