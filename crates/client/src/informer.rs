@@ -288,18 +288,15 @@ impl Informer {
     fn apply(&mut self, event: &WatchEvent) -> Option<Delta> {
         let change = event.change()?;
         let key = change.key();
-        let before = self.objects.get(&key).cloned();
         let after = match event {
             WatchEvent::Deleted(_) => None,
             _ => change.after.clone(),
         };
-        if self.selection.is_everything() {
-            self.objects.follow(change);
-        } else if let Some(object) = &after {
-            self.objects.insert(object.clone());
-        } else {
-            self.objects.remove(&key);
-        }
+        let before = match &after {
+            _ if self.selection.is_everything() => self.objects.apply(change),
+            Some(object) => self.objects.insert(object.clone()),
+            None => self.objects.remove(&key),
+        };
         self.reindex(&key, before.as_ref(), after.as_ref());
         (before.is_some() || after.is_some()).then_some(Delta { before, after })
     }
@@ -406,6 +403,54 @@ impl IndexBy {
                 let node = object.field("spec.nodeName");
                 node.filter(|node| !node.is_empty()).map(IndexValue::Name).into_iter().collect()
             }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use orrery_api::{Change, Value};
+
+    fn object(resource: Resource, name: &str, spec: Value) -> Object {
+        let meta = Value::map([("name", name.into()), ("namespace", "a".into())]);
+        Object::load(resource, &Value::map([("metadata", meta), ("spec", spec)]))
+    }
+
+    fn put(informer: &mut Informer, object: Object) {
+        let revision = informer.revision() + 1;
+        let change = Change::new(revision, None, Some(object.at_revision(revision)));
+        informer.on_events(&[WatchEvent::Modified(change)]);
+    }
+
+    fn names<'a>(objects: impl Iterator<Item = &'a Object>) -> Vec<&'a str> {
+        objects.map(Object::name).collect()
+    }
+
+    #[test]
+    fn a_volume_moves_in_the_index_when_it_is_claimed() {
+        let resource = Resource::PERSISTENTVOLUMES;
+        let mut informer = Informer::new(Selection::all(resource), &[IndexBy::Claim]);
+        for name in ["x", "y"] {
+            put(&mut informer, object(resource, name, Value::Null));
+        }
+        let claim = Value::map([("name", "data".into()), ("namespace", "b".into())]);
+        put(&mut informer, object(resource, "x", Value::map([("claimRef", claim)])));
+        assert_eq!(names(informer.unclaimed()), ["y"]);
+        assert_eq!(names(informer.of_claim(&Key::new("b", "data"))), ["x"]);
+    }
+
+    #[test]
+    fn a_pod_is_found_by_each_of_its_claims() {
+        let mut informer = Informer::new(Selection::all(Resource::PODS), &[IndexBy::Claim]);
+        let named =
+            Value::map([("persistentVolumeClaim", Value::map([("claimName", "data".into())]))]);
+        let ephemeral =
+            Value::map([("name", "tmp".into()), ("ephemeral", Value::map::<&str, 0>([]))]);
+        let spec = Value::map([("volumes", vec![named, ephemeral].into())]);
+        put(&mut informer, object(Resource::PODS, "web", spec));
+        for (claim, pods) in [("data", &["web"][..]), ("web-tmp", &["web"]), ("tmp", &[])] {
+            assert_eq!(names(informer.of_claim(&Key::new("a", claim))), pods);
         }
     }
 }
