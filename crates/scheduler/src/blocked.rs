@@ -57,3 +57,34 @@ impl BlockedBindings {
         std::mem::take(&mut self.changed)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{object, pod};
+    use orrery_api::Resource;
+
+    #[test]
+    fn a_claim_wakes_only_the_blocked_pods_that_use_it() {
+        let [a, b] = ["a", "b"].map(|name| {
+            let volume = format!("{{name: v, persistentVolumeClaim: {{claimName: {name}}}}}");
+            PodInfo::new(pod(&format!(
+                "{{metadata: {{name: {name}}}, spec: {{volumes: [{volume}]}}}}"
+            )))
+        });
+        let claim = "{metadata: {name: a, namespace: default}}";
+        let delta =
+            Delta { before: None, after: Some(object(Resource::PERSISTENTVOLUMECLAIMS, claim)) };
+        let woken = |blocked: &mut BlockedBindings, watched| {
+            blocked.observe(watched, &delta);
+            blocked.take_changed().keys().copied().collect::<Vec<_>>()
+        };
+        let mut blocked = BlockedBindings::default();
+        blocked.set(&a, true);
+        blocked.set(&b, true);
+        assert_eq!(woken(&mut blocked, Watched::Claims), [a.uid()]);
+        assert_eq!(woken(&mut blocked, Watched::Classes).len(), 2);
+        blocked.set(&a, false);
+        assert_eq!(woken(&mut blocked, Watched::Claims), []);
+    }
+}

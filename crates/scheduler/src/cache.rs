@@ -13,7 +13,7 @@ use orrery_api::codec::StrMap;
 use orrery_api::labels::{Operator, Selector};
 use orrery_api::types::{Node, Pod};
 use orrery_api::{Str, Typed, Uid};
-use orrery_sim::{Fingerprint, Log, Map, VecMap};
+use orrery_sim::{Fingerprint, Log, Map, Set, VecMap};
 
 use super::node_info::NodeInfo;
 use super::pod::{LabelSetId, Needs, Placed, PodInfo, has_same_needs};
@@ -35,6 +35,8 @@ pub struct Cache {
     images: Map<Str, ImageState>,
     /// The number of pods with inter-pod affinity terms, and of those with required anti-affinity.
     affinity: (u32, u32),
+    /// The nodes that hold such pods.
+    affinity_nodes: Set<Str>,
     zones: Zones,
     /// The number of pods per priority.
     priorities: VecMap<i32, u32>,
@@ -137,6 +139,11 @@ impl Cache {
     /// Returns the distinct label sets of all pods, with their namespaces.
     pub fn label_sets(&self) -> impl Iterator<Item = (&Str, LabelSetId, &StrMap)> {
         self.label_sets.iter().map(|((namespace, id), set)| (namespace, *id, &set.labels))
+    }
+
+    /// Returns the nodes that hold a pod with affinity terms.
+    pub(crate) fn nodes_with_affinity(&self) -> impl Iterator<Item = &NodeInfo> {
+        self.affinity_nodes.keys().filter_map(|name| self.node(name))
     }
 
     /// Returns the pod counts per zone.
@@ -267,6 +274,9 @@ impl Cache {
         let slot = self.slot_or_insert(node);
         let info = info_mut(&mut self.nodes, slot);
         self.zones.count_pod(info, &pod, 1);
+        if pod.needs.affinity.is_some() {
+            self.affinity_nodes.add(info.name.clone());
+        }
         if let Some(before) = info.put(pod) {
             self.zones.count_pod(info, &before, -1);
             self.uncount(&before);
@@ -279,6 +289,9 @@ impl Cache {
         let info = info_mut(&mut self.nodes, slot);
         if let Some(pod) = info.take(uid) {
             self.zones.count_pod(info, &pod, -1);
+            if info.affinity_counts().0 == 0 {
+                self.affinity_nodes.remove(node);
+            }
             self.uncount(&pod);
             self.free_slot_if_unused(slot);
         }

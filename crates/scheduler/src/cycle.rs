@@ -18,6 +18,8 @@ const MIN_FEASIBLE_NODES_TO_FIND: usize = 100;
 
 /// The lower bound of the adaptive percentage of nodes to find.
 const MIN_FEASIBLE_PERCENTAGE: usize = 5;
+/// The maximum number of nodes that one filter sees before the next one does.
+const BATCH_MAX: usize = 64;
 
 /// The scheduling algorithm: its settings and the start index of the next search.
 #[derive(Clone, Debug)]
@@ -115,15 +117,8 @@ impl Algorithm {
         let limit = self.num_nodes_to_find(slots.len());
         let mut feasible = Vec::with_capacity(limit);
         let (before, from) = slots.split_at(self.next_start.checked_rem(slots.len()).unwrap_or(0));
-        for &slot in from.iter().chain(before) {
-            let node = ctx.cache.at(slot);
-            match search.passes(ctx, filters, node) {
-                Ok(()) => feasible.push(node),
-                Err(status) => diagnosis.refuse(slot, status),
-            }
-            if feasible.len() == limit {
-                break;
-            }
+        for slots in [from, before] {
+            search.collect_feasible(ctx, filters, (slots, limit), &mut feasible, diagnosis);
         }
         let processed = feasible.len() + diagnosis.refused.len();
         self.next_start = (self.next_start + processed) % ctx.cache.len();
@@ -163,6 +158,39 @@ impl Algorithm {
 }
 
 impl Search<'_> {
+    /// Filters the nodes in `slots` in order, until `feasible` has `limit` of them.
+    ///
+    /// While nodes pass, they are filtered in growing batches, whose reads from memory overlap.
+    fn collect_feasible<'a>(
+        &self,
+        ctx: &Ctx<'a>,
+        filters: &Filters<'a>,
+        (mut slots, limit): (&[u32], usize),
+        feasible: &mut Vec<&'a NodeInfo>,
+        diagnosis: &mut Diagnosis,
+    ) {
+        let mut passes_in_a_row = 0;
+        while let Some(&slot) = slots.first().filter(|_| feasible.len() < limit) {
+            let found = feasible.len();
+            let size = passes_in_a_row.min(BATCH_MAX).min(limit - found).min(slots.len());
+            if size > 1 && self.nominations.is_empty() {
+                feasible.extend(slots[..size].iter().map(|slot| ctx.cache.at(*slot)));
+                let passed = filters.count_passing(&feasible[found..]);
+                feasible.truncate(found + passed);
+                slots = &slots[passed..];
+                passes_in_a_row = if passed == size { passes_in_a_row + passed } else { 0 };
+                continue;
+            }
+            let node = ctx.cache.at(slot);
+            match self.passes(ctx, filters, node) {
+                Ok(()) => feasible.push(node),
+                Err(status) => diagnosis.refuse(slot, status),
+            }
+            slots = &slots[1..];
+            passes_in_a_row = if feasible.len() > found { passes_in_a_row + 1 } else { 0 };
+        }
+    }
+
     /// Checks that the pod fits on `node`, both with and without the nominated pods of equal or
     /// higher priority. Models RunFilterPluginsWithNominatedPods.
     #[inline]

@@ -245,10 +245,12 @@ fn scored(outcome: &Outcome<'_>, kept: usize, last: &mut List<PluginScore>) -> V
     // The chosen node, then the best of the others; equal ones stay in their order.
     let rank = |at: usize| if Some(at) == outcome.chosen { i64::MAX } else { scores.totals[at] };
     let mut order: Vec<usize> = Vec::with_capacity(kept + 1);
-    for at in 0..nodes.len() {
-        if order.len() < kept || order.last().is_some_and(|last| rank(at) > rank(*last)) {
+    let mut lowest_kept = i64::MIN;
+    for at in (0..nodes.len()).filter(|_| kept > 0) {
+        if rank(at) > lowest_kept {
             order.insert(order.partition_point(|other| rank(*other) >= rank(at)), at);
             order.truncate(kept);
+            lowest_kept = order.get(kept - 1).map_or(i64::MIN, |last| rank(*last));
         }
     }
     let score = |at: usize, plugin: usize| {

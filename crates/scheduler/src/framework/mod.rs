@@ -200,6 +200,12 @@ pub enum PreFiltered<'a> {
 pub trait Filter {
     /// Returns an error status if the pod does not fit on `node`.
     fn filter(&self, node: &NodeInfo) -> Result<(), Status>;
+
+    /// Returns how many of `nodes` pass before the first that does not, without a dynamic call for
+    /// each.
+    fn count_passing(&self, nodes: &[&NodeInfo]) -> usize {
+        nodes.iter().take_while(|node| self.filter(node).is_ok()).count()
+    }
 }
 
 /// The extension point that runs when no node is feasible, typically to preempt.

@@ -252,6 +252,12 @@ impl Filters<'_> {
         }
         Ok(())
     }
+
+    /// Returns how many of `nodes` pass all filters before the first that does not.
+    pub(crate) fn count_passing(&self, nodes: &[&NodeInfo]) -> usize {
+        let filters = self.filters.iter();
+        filters.fold(nodes.len(), |count, (_, filter)| filter.count_passing(&nodes[..count]))
+    }
 }
 
 /// Records a PreFilter rejection of all nodes. Models Scheduler.findNodesThatFitPod after

@@ -38,6 +38,10 @@ impl Score for BalanceScorer {
         let gain = balance(with, &node.allocatable) - balance(without, &node.allocatable);
         SCORE_MAX / 2 + (SCORE_MAX / 2 + gain) / 2
     }
+
+    fn score_all(&self, nodes: &[&NodeInfo], scores: &mut Vec<i64>) {
+        super::helper::score_by_resources(self, nodes, |node| node.requested.cpu_memory(), scores);
+    }
 }
 
 /// Returns 100 when the requested fractions of CPU and memory are equal, and less as they diverge.

@@ -2,7 +2,9 @@
 //!
 //! Models pkg/scheduler/framework/plugins/helper and component-helpers/scheduling/corev1.
 
-use crate::framework::SCORE_MAX;
+use crate::framework::{SCORE_MAX, Score};
+use crate::node_info::NodeInfo;
+use crate::resources::CpuMemory;
 use orrery_api::Typed;
 use orrery_api::types::{Node, Taint, Toleration};
 
@@ -23,10 +25,32 @@ pub(super) fn label_changed(before: &Typed<Node>, after: &Typed<Node>, key: &str
 /// pkg/scheduler/framework/plugins/helper/normalize_score.go DefaultNormalizeScore.
 pub(super) fn normalize(scores: &mut [i64], reverse: bool) {
     let max = scores.iter().copied().max().unwrap_or(0);
+    if max == 0 {
+        return scores.fill(if reverse { SCORE_MAX } else { 0 });
+    }
     for score in scores {
-        let scaled = if max == 0 { 0 } else { SCORE_MAX * *score / max };
+        let scaled = SCORE_MAX * *score / max;
         *score = if reverse { SCORE_MAX - scaled } else { scaled };
     }
+}
+
+/// Appends the scores of `nodes`, which depend only on their allocatable CPU and memory and on
+/// `taken`. Most nodes of a large cluster are alike, so a run of equal ones is scored once.
+pub(super) fn score_by_resources(
+    scorer: &impl Score,
+    nodes: &[&NodeInfo],
+    taken: impl Fn(&NodeInfo) -> CpuMemory,
+    scores: &mut Vec<i64>,
+) {
+    let input = |node: &NodeInfo| (taken(node), node.allocatable.cpu_memory());
+    let Some(first) = nodes.first() else { return };
+    let mut last = (input(first), scorer.score(first));
+    scores.extend(nodes.iter().map(|node| {
+        if input(node) != last.0 {
+            last = (input(node), scorer.score(node));
+        }
+        last.1
+    }));
 }
 
 #[cfg(test)]

@@ -98,6 +98,14 @@ impl Filter for Fit<'_> {
         {
             return Ok(());
         }
+        self.check_each(node, is_full)
+    }
+}
+
+impl Fit<'_> {
+    /// Checks each resource. Kept apart, so that the usual case is inlined into the search.
+    #[inline(never)]
+    fn check_each(&self, node: &NodeInfo, is_full: bool) -> Result<(), Status> {
         let mut rejection = None;
         if is_full {
             add_reason(&mut rejection, Str::new_static("Too many pods"), false);
@@ -154,6 +162,10 @@ impl Score for LeastAllocated {
         ];
         let counted = parts.iter().flatten().count() as i64;
         if counted == 0 { 0 } else { parts.iter().flatten().sum::<i64>() / counted }
+    }
+
+    fn score_all(&self, nodes: &[&NodeInfo], scores: &mut Vec<i64>) {
+        super::helper::score_by_resources(self, nodes, |node| node.used, scores);
     }
 }
 

@@ -4,6 +4,8 @@
 //! Models pkg/scheduler/framework/plugins/volumebinding. A pod waits indefinitely for provisioning,
 //! whereas upstream times out after ten minutes.
 
+use std::cell::OnceCell;
+
 use crate::framework::{
     Ctx, Event, EventKind, Filter, Hint, Listers, Plugin, PreBind, PreFilter, PreFiltered, Status,
 };
@@ -23,6 +25,8 @@ struct PodClaims<'a> {
     bound: Vec<Option<Value>>,
     /// The unbound WaitForFirstConsumer claims.
     delayed: Vec<&'a Object>,
+    /// The volumes that no other claim has reserved, found once for all nodes.
+    candidates: OnceCell<Vec<&'a Object>>,
 }
 
 impl Plugin for VolumeBinding {
@@ -55,8 +59,7 @@ impl Plugin for VolumeBinding {
 
 /// Returns whether one of the pod's volumes refers to `claim`.
 pub(super) fn uses_claim(pod: &PodInfo, claim: &Object) -> bool {
-    let names = || pod.spec().volumes.iter().filter_map(|v| volumes::claim_of(pod.key.name(), v));
-    claim.namespace() == pod.key.namespace() && names().any(|name| name == claim.name())
+    volumes::claims_of(pod.object().object()).any(|key| key == claim.key())
 }
 
 impl PreFilter for VolumeBinding {
@@ -101,7 +104,8 @@ impl PreBind for VolumeBinding {
 impl<'a> PodClaims<'a> {
     /// Classifies the claims of a pod, or returns why the pod is unschedulable on all nodes.
     fn of(pod: &PodInfo, listers: Listers<'a>) -> Result<Self, Str> {
-        let mut claims = Self { listers, bound: Vec::new(), delayed: Vec::new() };
+        let mut claims =
+            Self { listers, bound: Vec::new(), delayed: Vec::new(), candidates: OnceCell::new() };
         let mut has_unbound_immediate = false;
         for volume in pod.spec().volumes.iter() {
             let Some(name) = volumes::claim_of(pod.key.name(), volume) else { continue };
@@ -151,6 +155,15 @@ impl<'a> PodClaims<'a> {
         self.listers.classes.get(&Key::new("", name)).map(Object::body_value)
     }
 
+    fn candidates(&self) -> &[&'a Object] {
+        let is_candidate = |volume: &&Object| {
+            let reserved_for = volume.part("spec").at("claimRef");
+            let name = reserved_for.at("name").text();
+            reserved_for.is_null() || self.delayed.iter().any(|claim| claim.name() == name)
+        };
+        self.candidates.get_or_init(|| self.listers.volumes.iter().filter(is_candidate).collect())
+    }
+
     /// Matches each delayed claim on `node` to an existing volume, or to `None` for dynamic
     /// provisioning. Returns `None` if a claim can get neither.
     fn find_volumes(&self, node: &NodeInfo) -> Option<Vec<Option<Object>>> {
@@ -164,7 +177,7 @@ impl<'a> PodClaims<'a> {
                 Some(selected) if selected != node.name => return None,
                 Some(_) => None,
                 None => {
-                    let free = self.listers.volumes.iter().filter(|volume| !is_taken(volume));
+                    let free = self.candidates().iter().copied().filter(|volume| !is_taken(volume));
                     volumes::best_for(claim, free.cloned(), Some((&node.name, labels)), false)
                 }
             };

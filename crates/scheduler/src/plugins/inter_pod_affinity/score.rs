@@ -35,13 +35,15 @@ impl<'a> AffinityScorer<'a> {
         let matches_pod =
             |term: &AffinityTerm| term.matches(&meta.labels, &meta.namespace, &ns_labels);
         let mut scorer = Self(VecMap::new());
-        for node in ctx.cache.iter() {
-            for preferred in &incoming {
+        for preferred in &incoming {
+            for node in ctx.cache.iter() {
                 let pods = count_pods(node, &preferred.matching);
                 if pods > 0 {
                     scorer.add(node, preferred.term, preferred.weight * pods);
                 }
             }
+        }
+        for node in ctx.cache.nodes_with_affinity() {
             for affinity in node.pods_with_affinity().filter_map(|p| p.needs.affinity.as_deref()) {
                 for (weight, term) in existing_terms(affinity).filter(|(_, term)| matches_pod(term))
                 {

@@ -34,10 +34,11 @@ impl<'a> SpreadScorer<'a> {
             if constraint.key == TopologyKey::Hostname {
                 return DomainScores { pods, weight: topology_weight(scored().count()) };
             }
-            let mut has_label = false;
-            for domain in scored().map(|node| constraint.key.domain(node)) {
-                has_label |= domain.is_some();
-                pods.entry(or_empty(domain)).or_insert(0);
+            // Reading the nodes first lets the reads from memory overlap.
+            let domains: Vec<_> = scored().map(|node| constraint.key.domain(node)).collect();
+            let has_label = domains.iter().any(Option::is_some);
+            for domain in domains.chunk_by(|a, b| a == b) {
+                pods.entry(or_empty(domain[0])).or_insert(0);
             }
             if has_label {
                 constraints.count(ctx.cache, constraint, &mut |domain, more| {
@@ -57,19 +58,28 @@ impl<'a> SpreadScorer<'a> {
 impl Score for SpreadScorer<'_> {
     /// Returns the weighted count of matching pods in the node's domains; lower is better.
     fn score(&self, node: &NodeInfo) -> i64 {
-        if self.is_ignored(node) {
-            return 0;
-        }
-        let mut total = 0.0;
+        let mut scores = Vec::new();
+        self.score_all(&[node], &mut scores);
+        scores[0]
+    }
+
+    fn score_all(&self, nodes: &[&NodeInfo], scores: &mut Vec<i64>) {
+        let mut totals = vec![0.0; nodes.len()];
         for (constraint, domains) in self.constraints.list.iter().zip(&self.domains) {
-            let Some(domain) = constraint.key.domain(node) else { continue };
-            let pods = match constraint.key {
-                TopologyKey::Hostname => node.count_staying(&constraint.counted),
-                _ => domains.pods.get(&domain).copied().unwrap_or(0),
-            };
-            total += score_for_count(pods, constraint, domains.weight);
+            for (node, total) in nodes.iter().zip(&mut totals) {
+                let Some(domain) = constraint.key.domain(node) else { continue };
+                let pods = match constraint.key {
+                    TopologyKey::Hostname => node.count_staying(&constraint.counted),
+                    _ => domains.pods.get(&domain).copied().unwrap_or(0),
+                };
+                *total += score_for_count(pods, constraint, domains.weight);
+            }
         }
-        total.round() as i64
+        let round = |(node, total): (&&NodeInfo, f64)| match self.is_ignored(node) {
+            true => 0,
+            false => total.round() as i64,
+        };
+        scores.extend(nodes.iter().zip(totals).map(round));
     }
 
     fn normalize(&self, nodes: &[&NodeInfo], scores: &mut [i64]) {
