@@ -106,10 +106,6 @@ pub(super) fn owner_ref_updates(
     } else {
         None
     };
-    let owns_claims = |it: &Object| view.caches.of(CLAIMS).owned_by(it.uid()).next().is_some();
-    if owner.is_none() && !owns_claims(pod) && !owns_claims(view.owner) {
-        return Vec::new();
-    }
     // A claim owned by an object with the same name but another UID is left to the garbage
     // collector.
     let is_stale = |other: &OwnerReference| {
@@ -133,4 +129,24 @@ pub(super) fn owner_ref_updates(
         (owners != *before && is_valid).then(call)
     };
     claims.filter_map(update).collect()
+}
+
+/// Tells cheaply which replicas need no [`owner_ref_updates`].
+pub(super) struct ClaimOwners<'a> {
+    claims: &'a orrery_client::Informer,
+    /// Whether the StatefulSet owns claims, or should.
+    is_set_an_owner: bool,
+}
+
+impl<'a> ClaimOwners<'a> {
+    pub(super) fn of(view: &OwnerView<'a>) -> Self {
+        let claims = view.caches.of(CLAIMS);
+        let owns_claims = claims.owned_by(view.owner.uid()).next().is_some();
+        Self { claims, is_set_an_owner: owns_claims || are_deleted(view, "whenDeleted") }
+    }
+
+    /// Returns whether the owners of the claims of `replica`, which is not condemned, may change.
+    pub(super) fn may_change(&self, replica: &Object) -> bool {
+        self.is_set_an_owner || self.claims.owned_by(replica.uid()).next().is_some()
+    }
 }

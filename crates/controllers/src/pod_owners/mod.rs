@@ -107,7 +107,10 @@ impl<A: Owner> Controller for PodOwners<A> {
                 }
                 queue.add(key);
             }
-            _ => {
+            resource => {
+                if delta.after.is_none() && A::FORGETS_ON_DELETION_OF == Some(resource) {
+                    self.memory = Map::new();
+                }
                 let object = delta.object();
                 let owner = object.meta().controller();
                 let owner = owner.and_then(|o| caches.owner(A::RESOURCE, object.namespace(), o));

@@ -92,12 +92,12 @@ pub(super) fn pinned(affinity: Option<&Affinity>, node: &str) -> Affinity {
 }
 
 /// Returns the node that a pod is bound or pinned to. Models GetTargetNodeName.
-pub(super) fn target_node_name(spec: &PodSpec) -> Option<Str> {
+pub(super) fn target_node_name(spec: &PodSpec) -> Option<&str> {
     if !spec.node_name.is_empty() {
-        return Some(spec.node_name.clone());
+        return Some(&spec.node_name);
     }
     let required = spec.affinity.as_ref()?.node_affinity.as_ref()?.required.as_ref()?;
     let mut fields = required.node_selector_terms.iter().flat_map(|term| term.match_fields.iter());
     let field = fields.find(|field| field.key == NAME_FIELD && field.operator == "In")?;
-    field.values.first().cloned()
+    field.values.first().map(Str::as_str)
 }

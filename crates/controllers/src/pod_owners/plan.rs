@@ -26,6 +26,8 @@ pub(crate) trait Owner: Clone + Debug {
 
     /// Whether a plan's events are emitted after the events for its actions.
     const EMITS_EVENTS_LAST: bool = false;
+    /// The resource whose deletions clear the memory of all owners.
+    const FORGETS_ON_DELETION_OF: Option<Resource> = None;
 
     /// Computes the requests, events and status for one sync.
     fn plan(view: &OwnerView<'_>, memory: &mut Self::Memory) -> Plan;

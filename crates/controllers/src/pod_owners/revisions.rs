@@ -168,12 +168,15 @@ fn revision(view: &OwnerView<'_>, data: Value, number: i64) -> Object {
 
 /// Returns a revision's hash, the last segment of its name. DaemonSet pods are labeled with it.
 pub(super) fn hash_of(revision: &Object) -> &str {
-    revision.name().rsplit('-').next().unwrap_or_default()
+    after_last_dash(revision.name())
+}
+
+fn after_last_dash(text: &str) -> &str {
+    &text[text.bytes().rposition(|byte| byte == b'-').map_or(0, |at| at + 1)..]
 }
 
 /// Returns the hash of a pod's revision. The label holds the hash for DaemonSets and the full
 /// revision name for StatefulSets.
 pub(super) fn revision_of(pod: &Object) -> &str {
-    let label = pod.meta().label(HASH_LABEL).unwrap_or_default();
-    label.rsplit('-').next().unwrap_or_default()
+    after_last_dash(pod.meta().label(HASH_LABEL).unwrap_or_default())
 }

@@ -9,14 +9,15 @@ use crate::controller::Profile;
 use crate::ownership::metadata_update;
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Str, Timestamp, Value};
-use orrery_sim::{SharedSort, VecMap};
+use orrery_sim::{Set, SharedSort, VecMap};
 
 /// The [`Owner`] implementation for StatefulSets.
 #[derive(Clone, Debug)]
 pub(crate) enum StatefulSetKind {}
 
 impl Owner for StatefulSetKind {
-    type Memory = ();
+    /// The ordinals whose claims all exist.
+    type Memory = Set<i64>;
 
     const PROFILE: Profile = Profile {
         awaits: &[Resource::PODS, Resource::PERSISTENTVOLUMECLAIMS, Resource::STATEFULSETS],
@@ -25,8 +26,9 @@ impl Owner for StatefulSetKind {
     const RESOURCE: Resource = Resource::STATEFULSETS;
     const EXTRA_WATCHES: &'static [Resource] =
         &[Resource::CONTROLLERREVISIONS, Resource::PERSISTENTVOLUMECLAIMS];
+    const FORGETS_ON_DELETION_OF: Option<Resource> = Some(Resource::PERSISTENTVOLUMECLAIMS);
 
-    fn plan(view: &OwnerView<'_>, (): &mut ()) -> Plan {
+    fn plan(view: &OwnerView<'_>, claimed: &mut Set<i64>) -> Plan {
         let revisions = Revisions::of(view);
         let update = match revisions.newest(view) {
             Ok(newest) => newest.name().to_owned(),
@@ -40,7 +42,7 @@ impl Owner for StatefulSetKind {
             requeue_after: view.next_available(),
             ..Plan::default()
         };
-        let replaced = set.plan_actions(view, &revisions, &mut plan);
+        let replaced = set.plan_actions(view, &revisions, claimed, &mut plan);
         plan.status = set.status(view, replaced);
         plan
     }
@@ -94,6 +96,7 @@ struct StatefulSetSync<'a> {
     min_ready_seconds: i32,
     /// Whether each pod waits for its predecessor (`OrderedReady`).
     monotonic: bool,
+    claim_owners: claims::ClaimOwners<'a>,
 }
 
 /// Parses the ordinal from a pod's name; `None` if the name does not belong to the set.
@@ -121,7 +124,18 @@ impl<'a> StatefulSetSync<'a> {
         let condemned = condemned.into_iter().map(|(_, pod)| pod).collect();
         let min_ready_seconds = view.min_ready_seconds();
         let monotonic = spec.at("podManagementPolicy").text() != "Parallel";
-        Self { current, update, start, desired, replicas, condemned, min_ready_seconds, monotonic }
+        let claim_owners = claims::ClaimOwners::of(view);
+        Self {
+            current,
+            update,
+            start,
+            desired,
+            replicas,
+            condemned,
+            min_ready_seconds,
+            monotonic,
+            claim_owners,
+        }
     }
 
     /// Returns all pods: those in the desired range, then the condemned ones, each by ascending
@@ -137,8 +151,15 @@ impl<'a> StatefulSetSync<'a> {
 
     /// Creates missing pods, scales down, then rolls out. Returns the number of pods deleted for
     /// the update. Models updateStatefulSet.
-    fn plan_actions(&self, view: &OwnerView<'_>, revisions: &Revisions, plan: &mut Plan) -> i64 {
-        if view.owner.meta().is_deleting() || !self.process_replicas(view, revisions, plan) {
+    fn plan_actions(
+        &self,
+        view: &OwnerView<'_>,
+        revisions: &Revisions,
+        claimed: &mut Set<i64>,
+        plan: &mut Plan,
+    ) -> i64 {
+        if view.owner.meta().is_deleting() || !self.process_replicas(view, revisions, claimed, plan)
+        {
             return 0;
         }
         let updates =
@@ -157,6 +178,7 @@ impl<'a> StatefulSetSync<'a> {
         &self,
         view: &OwnerView<'_>,
         revisions: &Revisions,
+        claimed: &mut Set<i64>,
         plan: &mut Plan,
     ) -> bool {
         let (mut replicas, mut healthy) = (self.replicas.iter().peekable(), 0);
@@ -172,7 +194,18 @@ impl<'a> StatefulSetSync<'a> {
                     }
                     false
                 }
-                Some(pod) => self.repair_pod(view, pod, plan),
+                Some(pod) => {
+                    if body(pod).status.phase == "Pending"
+                        && !claimed.contains_key(&(self.start + at))
+                    {
+                        let missing = claims::missing(view, pod.name());
+                        if missing.is_empty() {
+                            claimed.add(self.start + at);
+                        }
+                        plan.actions.extend(missing.into_iter().map(Action::Create));
+                    }
+                    self.repair_pod(view, pod, plan)
+                }
             };
             healthy += i64::from(is_healthy);
             if self.monotonic && !is_healthy || plan.actions.len() >= BATCH_MAX {
@@ -206,12 +239,11 @@ impl<'a> StatefulSetSync<'a> {
     fn repair_pod(&self, view: &OwnerView<'_>, pod: &Object, plan: &mut Plan) -> bool {
         let (is_pending, is_healthy) =
             (body(pod).status.phase == "Pending", self.is_healthy(view, pod));
-        if is_pending {
-            let missing = claims::missing(view, pod.name());
-            plan.actions.extend(missing.into_iter().map(Action::Create));
-        }
         if is_pending || is_healthy {
-            let mut calls = claims::owner_ref_updates(view, pod, false);
+            let mut calls = match self.claim_owners.may_change(pod) {
+                true => claims::owner_ref_updates(view, pod, false),
+                false => Vec::new(),
+            };
             if pod.meta().label(NAME_LABEL) != Some(pod.name()) {
                 let number = ordinal(view.owner, pod).unwrap_or(0);
                 calls.push(metadata_update(pod, |meta| {

@@ -13,7 +13,7 @@ use crate::Caches;
 use crate::controller::Profile;
 use orrery_api::types::{Pod, PodTemplateSpec};
 use orrery_api::{Codec, Object, Resource, Str, Timestamp, Value};
-use orrery_sim::{Duration, Map, SharedSort, Time, VecMap};
+use orrery_sim::{Duration, Map, Time};
 
 /// The [`Owner`] implementation for DaemonSets.
 #[derive(Clone, Debug)]
@@ -100,10 +100,21 @@ struct DaemonSetSync<'a> {
     hash: &'a str,
     min_ready_seconds: i32,
     may_surge: bool,
-    /// Each node, whether it should run a pod, and whether an existing pod may keep running.
-    nodes: VecMap<&'a str, (&'a Object, bool, bool)>,
-    /// The pods by target node: bound pods first, then oldest first.
-    pods: VecMap<Str, Vec<&'a Object>>,
+    /// Every node, and every deleted node that still has pods, in the order of their names.
+    targets: Vec<Target<'a>>,
+}
+
+/// A node with the pods that are bound or pinned to it.
+#[derive(Default)]
+struct Target<'a> {
+    name: &'a str,
+    /// `None` if the node is deleted.
+    node: Option<&'a Object>,
+    should_run: bool,
+    /// Whether an existing pod may keep running.
+    may_stay: bool,
+    /// Bound pods first, then oldest first.
+    pods: Vec<&'a Object>,
 }
 
 impl<'a> DaemonSetSync<'a> {
@@ -112,24 +123,25 @@ impl<'a> DaemonSetSync<'a> {
         let spec = placement::with_daemon_tolerations(&template.spec);
         let evaluate = |node: &'a Object| {
             let (should_run, may_stay) = placement::should_run_on(&spec, node);
-            (node.name(), (node, should_run, may_stay))
+            let pods = Vec::with_capacity(1);
+            Target { name: node.name(), node: Some(node), should_run, may_stay, pods }
         };
-        let nodes = view.caches.of(Resource::NODES).objects().iter().map(evaluate).collect();
-        let mut pods: VecMap<Str, Vec<&Object>> = VecMap::new();
+        let nodes = view.caches.of(Resource::NODES).objects();
+        let mut targets: Vec<Target<'a>> = nodes.iter().map(evaluate).collect();
         // A pod that is both terminal and terminating is ignored.
-        let is_relevant = |pod: &&Object| !(body(pod).is_terminal() && pod.meta().is_deleting());
+        let is_relevant = |pod: &&Object| !(pod.meta().is_deleting() && body(pod).is_terminal());
+        let order = |pod: &Object| (!body(pod).is_assigned(), pod.meta().creation_timestamp);
         for pod in view.pods.iter().filter(is_relevant) {
-            if let Some(node) = placement::target_node_name(&body(pod).spec) {
-                pods.entry(node).or_default().push(pod);
-            }
-        }
-        for pods in pods.values_mut() {
-            pods.shared_sort_by_key(|pod| {
-                (!body(pod).is_assigned(), pod.meta().creation_timestamp)
+            let Some(name) = placement::target_node_name(&body(pod).spec) else { continue };
+            let at = targets.binary_search_by(|it| it.name.cmp(name)).unwrap_or_else(|at| {
+                targets.insert(at, Target { name, ..Target::default() });
+                at
             });
+            let pods = &mut targets[at].pods;
+            pods.insert(pods.partition_point(|other| order(other) <= order(pod)), pod);
         }
         let min_ready_seconds = view.min_ready_seconds();
-        let set = Self { view, hash, min_ready_seconds, may_surge: false, nodes, pods };
+        let set = Self { view, hash, min_ready_seconds, may_surge: false, targets };
         Self { may_surge: set.surge_max(1) > 0, ..set }
     }
 
@@ -144,11 +156,12 @@ impl<'a> DaemonSetSync<'a> {
     /// Creates and deletes pods so that every eligible node runs one. Models podsShouldBeOnNode.
     fn manage(&self, failures: &mut Map<Str, FailedPodBackoff>, plan: &mut Plan) {
         let (mut missing, mut surplus) = (Vec::new(), Vec::new());
-        for (name, &(node, should_run, may_stay)) in &self.nodes {
-            let Some(pods) = self.pods.get(*name) else {
+        for &Target { name, node, should_run, may_stay, ref pods } in &self.targets {
+            let Some(node) = node else { continue };
+            if pods.is_empty() {
                 missing.extend(should_run.then_some(node));
                 continue;
-            };
+            }
             let is_live = |pod: &Object| !body(pod).is_terminal() && !pod.meta().is_deleting();
             if may_stay && matches!(pods[..], [only] if is_live(only)) {
                 continue;
@@ -170,9 +183,8 @@ impl<'a> DaemonSetSync<'a> {
         }
         // No other controller deletes unscheduled pods that are pinned to a deleted node.
         let is_unscheduled = |pod: &&&Object| !body(pod).is_assigned() && !pod.meta().is_deleting();
-        for (name, pods) in &self.pods {
-            let is_node_deleted = |_: &&&Object| !self.nodes.contains_key(name.as_str());
-            surplus.extend(pods.iter().filter(is_unscheduled).filter(is_node_deleted));
+        for deleted in self.targets.iter().filter(|it| it.node.is_none()) {
+            surplus.extend(deleted.pods.iter().filter(is_unscheduled));
         }
         plan.actions = self.sync_nodes(surplus, missing);
     }
@@ -265,17 +277,19 @@ impl<'a> DaemonSetSync<'a> {
     fn status(&self) -> Value {
         let [mut desired, mut current, mut misscheduled] = [0i64; 3];
         let [mut ready, mut updated, mut available] = [0i64; 3];
-        for (name, (_, should_run, _)) in &self.nodes {
-            let pod = self.pods.get(*name).and_then(|pods| pods.first());
-            if !should_run {
+        for target in self.targets.iter().filter(|it| it.node.is_some()) {
+            let pod = target.pods.first();
+            if !target.should_run {
                 misscheduled += i64::from(pod.is_some());
                 continue;
             }
             desired += 1;
             let Some(pod) = pod else { continue };
             current += 1;
-            ready += i64::from(body(pod).is_ready());
-            available += i64::from(self.is_available(pod));
+            let is_ready = body(pod).is_ready();
+            ready += i64::from(is_ready);
+            available +=
+                i64::from(is_ready && (self.min_ready_seconds == 0 || self.is_available(pod)));
             updated += i64::from(self.is_new(pod));
         }
         let mut status = self.view.value.at("status").clone();

@@ -27,7 +27,7 @@ impl<'a> DaemonSetSync<'a> {
         if self.view.value.at_path(&["spec", "updateStrategy", "type"]).text() == "OnDelete" {
             return Vec::new();
         }
-        let desired = self.nodes.values().filter(|(_, should_run, _)| *should_run).count() as i32;
+        let desired = self.targets.iter().filter(|it| it.should_run).count() as i32;
         match self.surge_max(desired) {
             0 => self.replace(self.bound("maxUnavailable", desired).max(1)),
             surge_max => self.surge(desired, surge_max),
@@ -49,8 +49,8 @@ impl<'a> DaemonSetSync<'a> {
     /// Deletes all unavailable old pods, then available ones as far as `unavailable_max` allows.
     fn replace(&self, unavailable_max: i32) -> Vec<Action> {
         let (mut missing, mut broken, mut candidates) = (0, Vec::new(), Vec::new());
-        for pods in self.pods.values() {
-            match self.pair(pods) {
+        for target in self.targets.iter().filter(|it| !it.pods.is_empty()) {
+            match self.pair(&target.pods) {
                 Some((Some(new), None)) => missing += i32::from(!self.is_available(new)),
                 Some((None, Some(old))) if self.is_available(old) => candidates.push(old),
                 Some((None, Some(old))) => {
@@ -73,21 +73,20 @@ impl<'a> DaemonSetSync<'a> {
         let (mut surging, mut available) = (0, 0);
         let (mut replaced, mut unwanted) = (Vec::new(), Vec::new());
         let (mut broken, mut candidates) = (Vec::new(), Vec::new());
-        for (name, pods) in &self.pods {
-            let Some((new, old)) = self.pair(pods) else {
+        for target in &self.targets {
+            let Some((new, old)) = self.pair(&target.pods) else {
                 surging += 1;
                 continue;
             };
             available += i32::from(old.or(new).is_some_and(|pod| self.is_available(pod)));
             let Some(old) = old else { continue };
-            let node = self.nodes.get(name.as_str()).filter(|(_, should_run, _)| *should_run);
-            match (new, node) {
+            match (new, target.node.filter(|_| target.should_run)) {
                 (Some(new), _) if !self.is_available(new) => surging += 1,
                 (Some(_), _) => replaced.push(old),
                 (None, None) if self.is_available(old) => unwanted.push(old),
                 (None, None) => replaced.push(old),
-                (None, Some((node, ..))) if self.is_available(old) => candidates.push(*node),
-                (None, Some((node, ..))) => broken.push(*node),
+                (None, Some(node)) if self.is_available(old) => candidates.push(node),
+                (None, Some(node)) => broken.push(node),
             }
         }
         // Available pods on nodes that are no longer eligible are deleted only while more than the

@@ -63,7 +63,7 @@ fn run(world: &mut World, name: &str, phase: &str, is_ready: bool) {
     let now = Some(Timestamp::at(world.now));
     world.change::<Pod>(name, |pod| {
         let mut spec = (*pod.spec).clone();
-        spec.node_name = placement::target_node_name(&spec).unwrap_or_else(|| "node-1".into());
+        spec.node_name = placement::target_node_name(&spec).unwrap_or("node-1").into();
         pod.spec = spec.into();
         let mut status = (*pod.status).clone();
         status.phase = phase.into();

@@ -122,6 +122,25 @@ fn a_pod_is_not_created_while_its_claim_is_terminating() {
 }
 
 #[test]
+fn the_deleted_claim_of_a_pending_pod_is_created_again() {
+    let mut world = world(0);
+    let spec = r#""replicas":1,"serviceName":"s","volumeClaimTemplates":[{"metadata":
+        {"name":"data"},"spec":{"accessModes":["ReadWriteOnce"]}}],"#;
+    world.create(object(SETS, &with_template("web", spec)));
+    let (claims, key) = (Resource::PERSISTENTVOLUMECLAIMS, Key::new("default", "data-web-0"));
+    let sync = |world: &mut World| {
+        world.run(1000);
+        run(world, "web-0", "Pending", false);
+        world.run(100);
+        world.stored(claims, &key).cloned().expect("the claim")
+    };
+    let first = sync(&mut world);
+    world.replace(first.with_meta(|meta| meta.finalizers = [].into()));
+    world.remove(claims, &key, &DeleteOptions::default()).expect("the claim can be deleted");
+    assert_ne!(sync(&mut world).uid(), first.uid());
+}
+
+#[test]
 fn a_pod_of_another_name_is_not_adopted() {
     let mut world = world(1);
     let pod = r#"{"metadata":{"name":"other","labels":{"a":"b"}},"spec":{"containers":[]}}"#;
