@@ -70,6 +70,8 @@ pub struct Runtime {
     pub calls: Calls,
     /// The time until which the containers' shares of the CPU hold; zero once a demand has changed.
     pub(crate) cpu_shares_expire: Time,
+    /// The time, the disks' version and the number of pods when those with shared disks last ran.
+    sharing_advanced: Option<(Time, u64, usize)>,
     /// Container start and exit events that have not been taken yet.
     pub turns: Vec<ContainerEvent<Uid>>,
 }
@@ -195,6 +197,7 @@ impl Runtime {
             engine: super::Engine::default(),
             calls: Calls::default(),
             cpu_shares_expire: Time::default(),
+            sharing_advanced: None,
             turns: Vec::new(),
         }
     }

@@ -83,20 +83,8 @@ impl Runtime {
         now: Time,
         act: impl FnOnce(&mut PodProcesses, &mut Disks) -> T,
     ) -> Option<T> {
+        let shares = self.pods.get(&pod)?.has_shared_disks && self.advance_sharing(pod, now);
         let Self { pods, disks, calls, .. } = self;
-        let mut shares = false;
-        if pods.get(&pod)?.has_shared_disks {
-            let others = pods.iter().filter(|(uid, other)| **uid != pod && other.has_shared_disks);
-            let others: Vec<Uid> = others.map(|(uid, _)| *uid).collect();
-            shares = !others.is_empty();
-            for other in others {
-                if let Some(runtime) = pods.get_mut(&other) {
-                    let runtime = Arc::make_mut(runtime);
-                    runtime.with_interpreter(now, shares, disks, |_, _| ());
-                    calls.add(other, runtime.take_calls());
-                }
-            }
-        }
         let runtime = Arc::make_mut(pods.get_mut(&pod)?);
         let result = runtime.with_interpreter(now, shares, disks, act);
         calls.add(pod, runtime.take_calls());
@@ -104,6 +92,21 @@ impl Runtime {
             self.cpu_shares_expire = Time::default();
         }
         result
+    }
+
+    /// Advances the pods with shared disks other than `pod`, and returns whether there are any.
+    fn advance_sharing(&mut self, pod: Uid, now: Time) -> bool {
+        let others: Vec<Uid> = self.sharing().into_iter().filter(|uid| *uid != pod).collect();
+        // One write notifies all of these pods, and each of them would advance all others again.
+        let state = (now, self.disks.shared_version(), others.len());
+        if self.sharing_advanced.replace(state) != Some(state) {
+            for other in &others {
+                let Some(runtime) = self.pods.get_mut(other).map(Arc::make_mut) else { continue };
+                runtime.with_interpreter(now, true, &mut self.disks, |_, _| ());
+                self.calls.add(*other, runtime.take_calls());
+            }
+        }
+        !others.is_empty()
     }
 
     #[doc(hidden)]
