@@ -69,12 +69,21 @@ use orrery_api::{Codec, Str, Value};
 
 /// Returns a container's argv: its `command` and `args`, or the image's defaults.
 pub fn argv(container: &Container, env: &[(Str, Str)]) -> Vec<Str> {
+    argv_with(container, env, || Image::find(&container.image))
+}
+
+/// Does what [`argv`] does, and calls `image` if it needs the container's entry in the catalog.
+fn argv_with(
+    container: &Container,
+    env: &[(Str, Str)],
+    image: impl FnOnce() -> Option<Image>,
+) -> Vec<Str> {
     let expand = |arg: &Str| Str::from(expanded(arg, env));
     let specified = container.command.iter().chain(container.args.iter()).map(expand);
     if !container.command.is_empty() {
         return specified.collect();
     }
-    let (entrypoint, command) = match Image::find(&container.image) {
+    let (entrypoint, command) = match image() {
         Some(image) if image.program().is_some() => {
             (image.list("entrypoint"), image.list("command"))
         }

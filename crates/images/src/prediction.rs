@@ -6,7 +6,7 @@
 use super::assumed::{self, Expectations};
 use super::images::{self, Image, ResolvedImage, base_name};
 use super::shutdown::OnSigterm;
-use super::{argv, is_sidecar, launch, overrides, proxies, servers};
+use super::{argv_with, is_sidecar, launch, overrides, proxies, servers};
 use orrery_api::types::{Container, ObjectMeta, PodSpec};
 use orrery_api::{Str, Value};
 use orrery_sim::Duration;
@@ -57,7 +57,8 @@ impl Program {
         if overrides::has_any(meta) || !is_pid1 {
             return None;
         }
-        let (argv, image) = (argv(container, &[]), ResolvedImage::new(&container.image));
+        let image = ResolvedImage::new(&container.image);
+        let argv = argv_with(container, &[], || image.known());
         if let [program, duration] = &argv[..]
             && program == "sleep"
             && image.has(program, true)
