@@ -1,7 +1,6 @@
 //! A run of consecutive records, stored in segments. Only the last segment grows.
 
 use std::collections::VecDeque;
-use std::sync::Arc;
 
 use super::segment::Segment;
 use super::{Payload, Record};
@@ -9,7 +8,7 @@ use orrery_sim::RecordId;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Run<P> {
-    segments: VecDeque<Arc<Segment<P>>>,
+    segments: VecDeque<Segment<P>>,
     /// One past the ID of the last record.
     end: RecordId,
     bytes: usize,
@@ -42,22 +41,27 @@ impl<P: Payload> Run<P> {
 
     /// Returns this run's share of the bytes, dividing each segment equally among its owners.
     pub(crate) fn bytes_shared(&self) -> usize {
-        let share = |segment: &Arc<Segment<P>>| segment.bytes() / Arc::strong_count(segment);
-        self.segments.iter().map(share).sum()
+        self.segments.iter().map(Segment::bytes_shared).sum()
     }
 
+    #[inline]
     pub(crate) fn push(&mut self, record: Record<P>) {
-        if self.segments.back().is_none_or(|segment| segment.is_full()) {
-            self.segments.push_back(Arc::new(Segment::starting_at(self.end)));
-        }
-        self.end = RecordId(self.end.0 + 1);
         self.bytes += record.bytes();
-        let last = self.segments.back_mut().expect("a non-full segment was just ensured");
-        Arc::make_mut(last).push(record);
+        let last = match self.segments.back_mut() {
+            Some(last) if !last.is_full() => last,
+            _ => self.begin_segment(),
+        };
+        last.push(record);
+        self.end = RecordId(self.end.0 + 1);
+    }
+
+    #[cold]
+    fn begin_segment(&mut self) -> &mut Segment<P> {
+        self.segments.push_back_mut(Segment::starting_at(self.end))
     }
 
     /// Removes and returns the first segment.
-    pub(crate) fn pop_front(&mut self) -> Option<Arc<Segment<P>>> {
+    pub(crate) fn pop_front(&mut self) -> Option<Segment<P>> {
         let first = self.segments.pop_front()?;
         self.bytes -= first.bytes();
         Some(first)
@@ -103,7 +107,7 @@ impl<P: Payload> Run<P> {
             self.segments.pop_back();
         }
         if let Some(last) = self.segments.back_mut().filter(|segment| segment.end() > id) {
-            Arc::make_mut(last).cut(id);
+            last.cut(id);
         }
         self.end = self.end.min(id);
         self.bytes = self.segments.iter().map(|segment| segment.bytes()).sum();

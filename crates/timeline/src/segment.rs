@@ -1,5 +1,8 @@
 //! A segment of consecutive records, shared between branches with a common history.
 
+use std::ops::Deref;
+use std::sync::Arc;
+
 use super::{Payload, Record};
 use orrery_sim::RecordId;
 
@@ -9,13 +12,31 @@ const CAPACITY: usize = 2048;
 #[derive(Clone, Debug)]
 pub(crate) struct Segment<P> {
     start: RecordId,
-    records: Vec<Record<P>>,
+    records: Records<P>,
     bytes: usize,
+}
+
+#[derive(Clone, Debug)]
+enum Records<P> {
+    /// Each clone has its own copy, so that appending need not check for sharing.
+    Open(Vec<Record<P>>),
+    Full(Arc<Vec<Record<P>>>),
+}
+
+impl<P> Deref for Records<P> {
+    type Target = [Record<P>];
+
+    fn deref(&self) -> &Self::Target {
+        match self {
+            Self::Open(records) => records,
+            Self::Full(records) => records,
+        }
+    }
 }
 
 impl<P: Payload> Segment<P> {
     pub(crate) fn starting_at(start: RecordId) -> Self {
-        Self { start, records: Vec::with_capacity(CAPACITY), bytes: 0 }
+        Self { start, records: Records::Open(Vec::with_capacity(CAPACITY)), bytes: 0 }
     }
 
     pub(crate) fn start(&self) -> RecordId {
@@ -31,17 +52,30 @@ impl<P: Payload> Segment<P> {
         self.bytes
     }
 
+    /// Returns the size divided by the number of timelines that share the records.
+    pub(crate) fn bytes_shared(&self) -> usize {
+        match &self.records {
+            Records::Open(_) => self.bytes,
+            Records::Full(records) => self.bytes / Arc::strong_count(records),
+        }
+    }
+
     pub(crate) fn is_full(&self) -> bool {
-        self.records.len() >= CAPACITY
+        matches!(self.records, Records::Full(_))
     }
 
     pub(crate) fn last_position(&self) -> u64 {
         self.records.last().map_or(0, |record| record.position)
     }
 
+    #[inline]
     pub(crate) fn push(&mut self, record: Record<P>) {
+        let Records::Open(records) = &mut self.records else { unreachable!("the segment is full") };
         self.bytes += record.bytes();
-        self.records.push(record);
+        records.push(record);
+        if records.len() == CAPACITY {
+            self.records = Records::Full(Arc::new(std::mem::take(records)));
+        }
     }
 
     pub(crate) fn get(&self, id: RecordId) -> Option<&Record<P>> {
@@ -64,9 +98,9 @@ impl<P: Payload> Segment<P> {
         self.numbered().take(keep).rev()
     }
 
-    /// Removes record `id` and all after it.
+    /// Removes record `id`, which must be in the segment, and all after it.
     pub(crate) fn cut(&mut self, id: RecordId) {
-        self.records.truncate(id.0.saturating_sub(self.start.0) as usize);
+        self.records = Records::Open(self.records[..(id.0 - self.start.0) as usize].to_vec());
         self.bytes = self.records.iter().map(Record::bytes).sum();
     }
 

@@ -8,6 +8,8 @@ use orrery_sim::Log;
 pub(crate) struct Steps {
     offsets: Log<u16>,
     buckets: Log<Bucket>,
+    /// The last position, which saves reading both logs for each new one.
+    last: Option<u64>,
 }
 
 /// An aligned range of 65,536 positions that contains at least one step.
@@ -22,14 +24,13 @@ struct Bucket {
 impl Steps {
     /// Appends `position`, unless it equals the last one.
     pub(crate) fn push(&mut self, position: u64) {
-        let start = bucket_start(position);
-        let offset = (position - start) as u16;
-        if self.buckets.last().is_none_or(|last| last.start != start) {
+        let (last, start) = (self.last.replace(position), bucket_start(position));
+        if last.map(bucket_start) != Some(start) {
             self.buckets.push(Bucket { start, first: self.offsets.end() });
-        } else if self.offsets.last() == Some(&offset) {
-            return;
         }
-        self.offsets.push(offset);
+        if last != Some(position) {
+            self.offsets.push((position - start) as u16);
+        }
     }
 
     /// Returns the first step after `position`.
@@ -51,6 +52,7 @@ impl Steps {
         let end = self.first_from(position);
         self.offsets.cut_back(end);
         self.buckets.cut_back(self.buckets.partition_point(|bucket| bucket.first < end));
+        self.last = end.checked_sub(1).and_then(|last| self.at(last));
     }
 
     fn at(&self, index: u64) -> Option<u64> {
