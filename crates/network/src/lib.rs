@@ -114,6 +114,8 @@ struct Interface {
     ports: Vec<(u16, Port)>,
     /// Outgoing streams, sorted by key.
     streams: Vec<(StreamKey, Stream)>,
+    /// Where recently used streams were found, by the hash of their key. An entry may be outdated.
+    hints: [u16; 16],
 }
 
 /// A stream's local port and its peer, in one number because every packet searches for it.
@@ -160,7 +162,8 @@ impl<P> Network<P> {
 
     /// Adds a powered-on host with no open ports. Host IDs are assigned sequentially.
     pub fn add_host(&mut self, rng: Rng) -> HostId {
-        let host = Interface { up: true, rng, ports: Vec::new(), streams: Vec::new() };
+        let host =
+            Interface { up: true, rng, ports: Vec::new(), streams: Vec::new(), hints: [0; 16] };
         self.hosts.push(Arc::new(host));
         HostId(u16::try_from(self.hosts.len() - 1).expect("there are fewer than 65,536 hosts"))
     }
@@ -458,12 +461,19 @@ impl Interface {
     }
 
     fn stream_mut(&mut self, port: u16, peer: Address, peer_incarnation: u16) -> &mut Stream {
+        let key = StreamKey::new(port, peer);
+        let hint = (key.0.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 60) as usize;
+        let at = usize::from(self.hints[hint]);
+        if self.streams.get(at).is_some_and(|(other, _)| *other == key) {
+            return &mut self.streams[at].1;
+        }
         let at = self.search_stream(port, peer).unwrap_or_else(|at| {
             let last_arrival = Time::default();
             let stream = Stream { last_arrival, peer_incarnation, stuck: false };
-            self.streams.insert(at, (StreamKey::new(port, peer), stream));
+            self.streams.insert(at, (key, stream));
             at
         });
+        self.hints[hint] = at as u16;
         &mut self.streams[at].1
     }
 
