@@ -25,7 +25,7 @@ pub type WorkItem = (Resource, Key);
 
 /// An API client that runs in a container. The value is its in-memory state, which is lost with the
 /// container.
-pub trait Addon: Debug {
+pub trait Addon {
     /// Returns the name used as event source and user agent.
     fn source(&self) -> Str;
 
@@ -80,6 +80,13 @@ pub trait Addon: Debug {
     /// synced.
     fn serve(&mut self, _request: &HttpRequest, _ctx: &mut ServeContext<'_>) -> HttpReply {
         error_page(404, RoutingVerdict::Starting)
+    }
+}
+
+// A supertrait would keep the `Debug` code of every implementation in the engine.
+impl Debug for dyn Addon + '_ {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&self.source())
     }
 }
 

@@ -12,7 +12,7 @@ use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 
 /// The object-safe form of [`Controller`]. It stores each worker's progress itself.
-pub(super) trait DynController<K>: Debug + Send + Sync {
+pub(super) trait DynController<K>: Send + Sync {
     fn profile(&self) -> &'static Profile;
 
     fn watches(&self) -> Vec<Resource>;
@@ -37,6 +37,13 @@ pub(super) trait DynController<K>: Debug + Send + Sync {
     fn clone_box(&self) -> Box<dyn DynController<K>>;
 }
 
+// A supertrait would keep the `Debug` code of every implementation in the engine.
+impl<K> Debug for dyn DynController<K> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(self.profile().name)
+    }
+}
+
 impl<K> Clone for Box<dyn DynController<K>> {
     fn clone(&self) -> Self {
         self.clone_box()
@@ -44,7 +51,7 @@ impl<K> Clone for Box<dyn DynController<K>> {
 }
 
 /// A controller with the saved progress of each worker.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 struct WithProgress<C: Controller> {
     controller: C,
     progress: Vec<Option<C::Progress>>,

@@ -6,7 +6,7 @@ use super::step::{Ctx, Flow, Next};
 use orrery_api::Str;
 
 /// The task of another program. Like any task, it is plain data.
-pub trait Guest: Debug + Send + Sync {
+pub trait Guest: Send + Sync {
     /// Runs the next step.
     fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next>;
 
@@ -17,6 +17,13 @@ pub trait Guest: Debug + Send + Sync {
     fn written(&self) -> &[(String, Str)];
 
     fn duplicate(&self) -> Box<dyn Guest>;
+}
+
+// A supertrait would keep the `Debug` code of every implementation in the engine.
+impl Debug for dyn Guest {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Guest")
+    }
 }
 
 impl Clone for Box<dyn Guest> {

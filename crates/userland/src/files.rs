@@ -260,12 +260,19 @@ pub trait Files {
 }
 
 /// Files that are generated on access instead of being stored, such as container logs.
-pub trait VirtualFiles: std::fmt::Debug + Send + Sync {
+pub trait VirtualFiles: Send + Sync {
     /// Returns the entry at `path`, without following a symlink.
     fn entry(&self, path: &str) -> Option<Entry>;
 
     /// Lists a directory, sorted by name.
     fn list(&self, path: &str) -> Vec<(Str, Entry)>;
+}
+
+// A supertrait would keep the `Debug` code of every implementation in the engine.
+impl std::fmt::Debug for dyn VirtualFiles {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("VirtualFiles")
+    }
 }
 
 /// Looks up the ID of `name` in text formatted like `/etc/passwd`. A numeric name is its own ID.
