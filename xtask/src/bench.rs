@@ -39,7 +39,9 @@ fn count_instructions(args: &[String]) -> Result<()> {
         match arg {
             "--instructions" => {}
             "--base" => base = args.next().ok_or("--base needs a commit")?,
-            "growth" => return Err("`growth` is a ratio of many runs; run it alone".to_owned()),
+            name if name.ends_with("growth") => {
+                return Err(format!("`{name}` is a ratio of many runs; run it alone"));
+            }
             flag if flag.starts_with('-') => return Err(unknown_argument("bench", flag)),
             name => names.push(name),
         }

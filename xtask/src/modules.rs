@@ -81,8 +81,10 @@ pub fn bind(profile: Profile, module: Module) -> Result<BindgenOutput> {
     let (package, stem) = module.names();
     let output = tools::target()?.join(tools::WASM_TARGET).join(profile.name());
     let compiled = output.join(format!("{}.wasm", package.replace('-', "_")));
-    let name =
-        format!("{stem}-{}", files::digest(&fs::read(&compiled).map_err(with_path(&compiled))?));
+    // The output depends on the wrapper too, and its name must change with it.
+    let mut input = fs::read(&compiled).map_err(with_path(&compiled))?;
+    input.extend(tools::BINDGEN_SOURCE.bytes());
+    let name = format!("{stem}-{}", files::digest(&input));
     let home = output.join("bound").join(stem);
     let directory = home.join(&name);
     if !directory.is_dir() {
@@ -91,7 +93,8 @@ pub fn bind(profile: Profile, module: Module) -> Result<BindgenOutput> {
         let staging = home.join("staging");
         files::remove_directory(&home)?;
         step(&format!("running wasm-bindgen on the {stem}"), || {
-            run(bindgen.arg(&compiled).arg(&staging).arg(&name))
+            let reorder = (profile != Profile::Dev).then_some("--reorder");
+            run(bindgen.arg(&compiled).arg(&staging).arg(&name).args(reorder))
         })?;
         fs::rename(&staging, &directory).map_err(with_path(&directory))?;
     }

@@ -1,17 +1,29 @@
-//! `bindgen MODULE DIRECTORY NAME`: runs wasm-bindgen on a compiled module.
+//! `bindgen MODULE DIRECTORY NAME [--reorder]`: runs wasm-bindgen on a compiled module.
 //!
 //! Writes `NAME.js` and `NAME_bg.wasm` into the directory. It uses wasm-bindgen's library at the
 //! version in `Cargo.lock`, so there is no binary to download and the version always matches the
-//! module's `wasm-bindgen` crate.
+//! module's `wasm-bindgen` crate. `--reorder` makes a stripped module compress better.
+
+mod layout;
+
+use std::fs;
+use std::path::Path;
 
 use anyhow::bail;
 use wasm_bindgen_cli_support::Bindgen;
 
 fn main() -> anyhow::Result<()> {
     let args: Vec<String> = std::env::args().skip(1).collect();
-    let [module, directory, name] = &args[..] else {
-        bail!("usage: bindgen MODULE DIRECTORY NAME")
+    let (module, directory, name, reorders) = match &args[..] {
+        [module, directory, name] => (module, directory, name, false),
+        [module, directory, name, flag] if flag == "--reorder" => (module, directory, name, true),
+        _ => bail!("usage: bindgen MODULE DIRECTORY NAME [--reorder]"),
     };
     let mut bindgen = Bindgen::new();
-    bindgen.web(true)?.typescript(false).out_name(name).input_path(module).generate(directory)
+    bindgen.web(true)?.typescript(false).out_name(name).input_path(module).generate(directory)?;
+    if reorders {
+        let file = Path::new(directory).join(format!("{name}_bg.wasm"));
+        fs::write(&file, layout::reorder(&fs::read(&file)?)?)?;
+    }
+    Ok(())
 }
