@@ -1,4 +1,4 @@
-//! Plain-text lints: module headers, file length, literal colors and to-do markers.
+//! Plain-text lints: module headers, file length, literal colors, slow selectors and to-do markers.
 //!
 //! Invariant: these rules read lines and never interpret code.
 
@@ -37,6 +37,7 @@ pub(super) fn check(path: &str, text: &str) -> Vec<Finding> {
     }
     if path.ends_with(".css") && path != TOKENS {
         colors(text, &mut report);
+        slow_selectors(text, &mut report);
     }
     findings
 }
@@ -74,6 +75,16 @@ fn length(text: &str, report: &mut impl FnMut(usize, String)) {
     let lines = text.lines().take_while(|line| *line != "#[cfg(test)]").count();
     if lines > LINES_MAX && !text.starts_with(GENERATED) {
         report(LINES_MAX + 1, format!("{lines} lines before the tests; split the file by concept"));
+    }
+}
+
+/// Reports selectors that end in `*` behind a `:has()`. One of them makes Chromium restyle all that
+/// is inside any element whose `:has()` may have changed, which doubles the time of a frame.
+fn slow_selectors(text: &str, report: &mut impl FnMut(usize, String)) {
+    for (at, line) in text.lines().enumerate() {
+        if line.contains(":has(") && (line.ends_with(" * {") || line.ends_with(" *,")) {
+            report(at + 1, "`*` behind `:has()` slows every frame; name a class".to_owned());
+        }
     }
 }
 
@@ -161,6 +172,12 @@ mod tests {
         expect("style/a.css", note, &[(1, "do it now")]);
         expect("style/a.css", "/* A todo list and XXXL shirts. */", &[]);
         expect("tests/cases/a.case", note, &[]);
+    }
+
+    #[test]
+    fn a_universal_selector_behind_has_is_reported() {
+        expect("style/a.css", ".a:has(.b) > * {\n}", &[(1, "slows every frame")]);
+        expect("style/a.css", ".a:has(.b > *) {\n}\n.a > * {\n}", &[]);
     }
 
     #[test]
