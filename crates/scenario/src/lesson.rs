@@ -131,10 +131,9 @@ pub fn add_translation(titles: &mut [String; 2], steps: &mut [LessonStep], both:
 /// Serializes lesson steps for a saved session.
 pub(crate) fn serialize(titles: &[String; 2], steps: &[LessonStep], start: Time) -> String {
     let is_same = titles[0] == titles[1] && steps.iter().all(|it| it.words[0] == it.words[1]);
-    // Only Markdown can hold the title, but it would take a line with `#` for a heading.
+    // Only Markdown can hold the title.
     let has_title = !titles[0].is_empty() && !titles[0].starts_with("Orrery ");
-    let has_heading = |it: &LessonStep| it.words[0].text.lines().any(|line| line.starts_with('#'));
-    let is_inline = is_same && (!has_title || steps.is_empty() || steps.iter().any(has_heading));
+    let is_inline = is_same && (!has_title || steps.is_empty());
     let languages = if is_inline { 0 } else { LANGUAGES.len() - usize::from(is_same) };
     let mut out = String::new();
     for LessonStep { words: [english, _], show, at, .. } in steps {
@@ -152,7 +151,9 @@ pub(crate) fn serialize(titles: &[String; 2], steps: &[LessonStep], start: Time)
     for (at, language) in LANGUAGES.into_iter().enumerate().take(languages) {
         let section = |step: &LessonStep| {
             let LessonText { heading, text, .. } = &step.words[at];
-            format!("## {heading}\n\n{}\n\n", text.replace('\n', "\n\n"))
+            // Indented, a line that begins with `#` is no heading.
+            let text = format!("\n{text}").replace("\n#", "\n #").replace('\n', "\n\n");
+            format!("## {heading}{text}\n\n")
         };
         let text: String = steps.iter().map(section).collect();
         let text = format!("# {}\n\n{text}", titles[at]);
@@ -200,6 +201,19 @@ mod tests {
             "wait 1s\n",
             "no lesson steps"
         );
+    }
+
+    #[test]
+    fn a_saved_lesson_keeps_its_title_and_lines_that_begin_with_a_hash() {
+        let mut step = super::LessonStep::new("One");
+        ["# a comment", "text", "## another"].into_iter().for_each(|line| step.push_line(line));
+        let start = orrery_cluster::Time::default();
+        step.at = Some((0, crate::Moment { position: 0, time: start }));
+        let titles = ["A title".to_owned(), "A title".to_owned()];
+        let saved = super::serialize(&titles, std::slice::from_ref(&step), start);
+        let (script, errors) = Script::parse(&saved);
+        assert_eq!((errors, script.titles), (vec![], titles));
+        assert_eq!(script.beats[0].words, step.words);
     }
 
     #[test]
