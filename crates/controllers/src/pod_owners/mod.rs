@@ -13,6 +13,7 @@ mod daemon_set;
 mod job;
 mod placement;
 mod plan;
+mod replicas;
 mod revisions;
 mod stateful_set;
 #[cfg(test)]
@@ -255,7 +256,7 @@ impl<A: Owner> PodOwners<A> {
             pods,
             expectations_met: self.expectations.satisfied(&key, ctx.now),
         };
-        let mut memory = self.memory.get(&key).cloned().unwrap_or_default();
+        let mut memory = self.memory.remove(&key).unwrap_or_default();
         let mut plan = A::plan(&view, &mut memory);
         self.memory.insert(key.clone(), memory);
         if let Some(first) = plan.prerequisite.take() {

@@ -3,21 +3,23 @@
 //!
 //! Models pkg/controller/statefulset/stateful_set_control.go.
 
+use std::sync::Arc;
+
+use super::replicas::{self, NAME_LABEL, PodFacts, ordinal};
 use super::revisions::{HASH_LABEL, Revisions};
 use super::{Action, Owner, OwnerView, Plan, body, claims, pod_from_template};
 use crate::controller::Profile;
 use crate::ownership::metadata_update;
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Str, Timestamp, Value};
-use orrery_sim::{Set, SharedSort, VecMap};
+use orrery_sim::{SharedSort, VecMap};
 
 /// The [`Owner`] implementation for StatefulSets.
 #[derive(Clone, Debug)]
 pub(crate) enum StatefulSetKind {}
 
 impl Owner for StatefulSetKind {
-    /// The ordinals whose claims all exist.
-    type Memory = Set<i64>;
+    type Memory = Arc<Vec<PodFacts>>;
 
     const PROFILE: Profile = Profile {
         awaits: &[Resource::PODS, Resource::PERSISTENTVOLUMECLAIMS, Resource::STATEFULSETS],
@@ -28,7 +30,7 @@ impl Owner for StatefulSetKind {
         &[Resource::CONTROLLERREVISIONS, Resource::PERSISTENTVOLUMECLAIMS];
     const FORGETS_ON_DELETION_OF: Option<Resource> = Some(Resource::PERSISTENTVOLUMECLAIMS);
 
-    fn plan(view: &OwnerView<'_>, claimed: &mut Set<i64>) -> Plan {
+    fn plan(view: &OwnerView<'_>, facts: &mut Self::Memory) -> Plan {
         let revisions = Revisions::of(view);
         let update = match revisions.newest(view) {
             Ok(newest) => newest.name().to_owned(),
@@ -36,13 +38,14 @@ impl Owner for StatefulSetKind {
         };
         let current = view.value.at_path(&["status", "currentRevision"]).text();
         let current = if revisions.has(current) { current.to_owned() } else { update.clone() };
-        let set = StatefulSetSync::of(view, current, update);
+        *facts = replicas::refresh(Arc::unwrap_or_clone(std::mem::take(facts)), view).into();
+        let set = StatefulSetSync::of(view, facts, current, update);
         let mut plan = Plan {
             calls: revisions.truncate_history(view, &[&set.current, &set.update]),
             requeue_after: view.next_available(),
             ..Plan::default()
         };
-        let replaced = set.plan_actions(view, &revisions, claimed, &mut plan);
+        let replaced = set.plan_actions(view, &revisions, &mut plan);
         plan.status = set.status(view, replaced);
         plan
     }
@@ -61,8 +64,7 @@ impl Owner for StatefulSetKind {
     }
 }
 
-/// The labels that hold a pod's name and its ordinal.
-const NAME_LABEL: &str = "statefulset.kubernetes.io/pod-name";
+/// The label that holds a pod's ordinal.
 const INDEX_LABEL: &str = "apps.kubernetes.io/pod-index";
 
 /// Maximum number of creations and deletions planned at once under the `Parallel` policy. Models
@@ -90,30 +92,26 @@ struct StatefulSetSync<'a> {
     /// The desired number of pods.
     desired: i64,
     /// The existing pods in the desired range, by offset from `start`.
-    replicas: VecMap<i64, &'a Object>,
+    replicas: VecMap<i64, Replica<'a>>,
     /// The pods outside the desired range, highest ordinal first.
-    condemned: Vec<&'a Object>,
+    condemned: Vec<Replica<'a>>,
     min_ready_seconds: i32,
     /// Whether each pod waits for its predecessor (`OrderedReady`).
     monotonic: bool,
     claim_owners: claims::ClaimOwners<'a>,
 }
 
-/// Parses the ordinal from a pod's name; `None` if the name does not belong to the set.
-fn ordinal(owner: &Object, pod: &Object) -> Option<i64> {
-    let number = pod.name().strip_prefix(owner.name())?.strip_prefix('-')?;
-    let is_number = number.bytes().all(|byte| byte.is_ascii_digit());
-    is_number.then(|| number.parse::<i32>().ok())?.map(i64::from)
-}
+/// A pod, and what was read from it.
+type Replica<'a> = (&'a Object, &'a PodFacts);
 
 impl<'a> StatefulSetSync<'a> {
-    fn of(view: &OwnerView<'a>, current: String, update: String) -> Self {
+    fn of(view: &OwnerView<'a>, facts: &'a [PodFacts], current: String, update: String) -> Self {
         let spec = view.value.at("spec");
         let start = spec.at_path(&["ordinals", "start"]).as_int().unwrap_or(0);
         let desired = spec.at("replicas").as_int().unwrap_or(1).max(0);
         let (mut replicas, mut condemned) = (VecMap::new(), Vec::new());
-        for pod in view.pods {
-            let Some(number) = ordinal(view.owner, pod) else { continue };
+        for pod in view.pods.iter().zip(facts) {
+            let Some(number) = pod.1.ordinal else { continue };
             if (start..start + desired).contains(&number) {
                 replicas.insert(number - start, pod);
             } else {
@@ -140,30 +138,22 @@ impl<'a> StatefulSetSync<'a> {
 
     /// Returns all pods: those in the desired range, then the condemned ones, each by ascending
     /// ordinal.
-    fn pods(&self) -> impl Iterator<Item = &'a Object> {
-        self.replicas.values().copied().chain(self.condemned.iter().rev().copied())
+    fn pods(&self) -> impl Iterator<Item = Replica<'a>> {
+        self.replicas.values().chain(self.condemned.iter().rev()).copied()
     }
 
-    fn is_healthy(&self, view: &OwnerView<'_>, pod: &Object) -> bool {
-        let available = body(pod).is_available(self.min_ready_seconds, Timestamp::at(view.now));
-        available && body(pod).status.phase == "Running" && !pod.meta().is_deleting()
+    fn is_healthy(&self, view: &OwnerView<'_>, facts: &PodFacts) -> bool {
+        !facts.is_deleting && facts.is_available(self.min_ready_seconds, Timestamp::at(view.now))
     }
 
     /// Creates missing pods, scales down, then rolls out. Returns the number of pods deleted for
     /// the update. Models updateStatefulSet.
-    fn plan_actions(
-        &self,
-        view: &OwnerView<'_>,
-        revisions: &Revisions,
-        claimed: &mut Set<i64>,
-        plan: &mut Plan,
-    ) -> i64 {
-        if view.owner.meta().is_deleting() || !self.process_replicas(view, revisions, claimed, plan)
-        {
+    fn plan_actions(&self, view: &OwnerView<'_>, revisions: &Revisions, plan: &mut Plan) -> i64 {
+        if view.owner.meta().is_deleting() || !self.process_replicas(view, revisions, plan) {
             return 0;
         }
         let updates =
-            self.condemned.iter().flat_map(|pod| claims::owner_ref_updates(view, pod, true));
+            self.condemned.iter().flat_map(|(pod, _)| claims::owner_ref_updates(view, pod, true));
         plan.calls.extend(updates);
         if !self.process_condemned(view, plan) || !plan.actions.is_empty() || !self.is_rolling(view)
         {
@@ -178,34 +168,22 @@ impl<'a> StatefulSetSync<'a> {
         &self,
         view: &OwnerView<'_>,
         revisions: &Revisions,
-        claimed: &mut Set<i64>,
         plan: &mut Plan,
     ) -> bool {
         let (mut replicas, mut healthy) = (self.replicas.iter().peekable(), 0);
         for at in 0..self.desired {
-            let is_healthy = match replicas.next_if(|(it, _)| **it == at).map(|(_, pod)| pod) {
+            let is_healthy = match replicas.next_if(|(it, _)| **it == at).map(|(_, pod)| *pod) {
                 None => {
                     self.create_pod(view, revisions, at, plan);
                     false
                 }
-                Some(pod) if body(pod).is_terminal() => {
-                    if !pod.meta().is_deleting() {
-                        plan.actions.push(Action::Delete((*pod).clone()));
+                Some((pod, facts)) if facts.is_terminal => {
+                    if !facts.is_deleting {
+                        plan.actions.push(Action::Delete(pod.clone()));
                     }
                     false
                 }
-                Some(pod) => {
-                    if body(pod).status.phase == "Pending"
-                        && !claimed.contains_key(&(self.start + at))
-                    {
-                        let missing = claims::missing(view, pod.name());
-                        if missing.is_empty() {
-                            claimed.add(self.start + at);
-                        }
-                        plan.actions.extend(missing.into_iter().map(Action::Create));
-                    }
-                    self.repair_pod(view, pod, plan)
-                }
+                Some(replica) => self.repair_pod(view, replica, plan),
             };
             healthy += i64::from(is_healthy);
             if self.monotonic && !is_healthy || plan.actions.len() >= BATCH_MAX {
@@ -236,16 +214,19 @@ impl<'a> StatefulSetSync<'a> {
     }
 
     /// Repairs an existing pod's claims and identity labels. Returns whether the pod is healthy.
-    fn repair_pod(&self, view: &OwnerView<'_>, pod: &Object, plan: &mut Plan) -> bool {
-        let (is_pending, is_healthy) =
-            (body(pod).status.phase == "Pending", self.is_healthy(view, pod));
-        if is_pending || is_healthy {
+    fn repair_pod(&self, view: &OwnerView<'_>, (pod, facts): Replica<'_>, plan: &mut Plan) -> bool {
+        let is_healthy = self.is_healthy(view, facts);
+        if facts.lacks_claims {
+            let missing = claims::missing(view, pod.name());
+            plan.actions.extend(missing.into_iter().map(Action::Create));
+        }
+        if facts.is_pending || is_healthy {
             let mut calls = match self.claim_owners.may_change(pod) {
                 true => claims::owner_ref_updates(view, pod, false),
                 false => Vec::new(),
             };
-            if pod.meta().label(NAME_LABEL) != Some(pod.name()) {
-                let number = ordinal(view.owner, pod).unwrap_or(0);
+            if !facts.has_name_label {
+                let number = facts.ordinal.unwrap_or(0);
                 calls.push(metadata_update(pod, |meta| {
                     let labels = meta.labels.with(NAME_LABEL, pod.name());
                     meta.labels = labels.with(INDEX_LABEL, number.to_string());
@@ -264,13 +245,13 @@ impl<'a> StatefulSetSync<'a> {
     /// Deletes condemned pods and returns whether the sync may continue. Under `OrderedReady`, an
     /// unhealthy pod is deleted only if it is the first unhealthy one. Models processCondemned.
     fn process_condemned(&self, view: &OwnerView<'_>, plan: &mut Plan) -> bool {
-        let is_unhealthy = |pod: &&Object| !self.is_healthy(view, pod);
+        let is_unhealthy = |(_, facts): &Replica<'_>| !self.is_healthy(view, facts);
         if self.condemned.is_empty() {
             return true;
         }
-        let first_unhealthy = self.pods().find(is_unhealthy).map(Object::uid);
-        for pod in &self.condemned {
-            let is_blocked = is_unhealthy(pod) && first_unhealthy != Some(pod.uid());
+        let first_unhealthy = self.pods().find(is_unhealthy).map(|(pod, _)| pod.uid());
+        for replica @ (pod, _) in &self.condemned {
+            let is_blocked = is_unhealthy(replica) && first_unhealthy != Some(pod.uid());
             let waits = self.monotonic && is_blocked;
             if !pod.meta().is_deleting() && !waits {
                 plan.actions.push(Action::Delete((*pod).clone()));
@@ -286,12 +267,12 @@ impl<'a> StatefulSetSync<'a> {
     /// update strategy part of updateStatefulSet.
     fn rolling_update(&self, view: &OwnerView<'_>, plan: &mut Plan) -> i64 {
         for at in (self.partition(view).unwrap_or(0)..self.desired).rev() {
-            let Some(pod) = self.replicas.get(&at) else { return 0 };
-            if self.revision(pod) != self.update && !pod.meta().is_deleting() {
-                plan.actions.push(Action::Delete((*pod).clone()));
+            let Some(&(pod, facts)) = self.replicas.get(&at) else { return 0 };
+            if facts.revision != self.update && !facts.is_deleting {
+                plan.actions.push(Action::Delete(pod.clone()));
                 return 1;
             }
-            if !self.is_healthy(view, pod) {
+            if !self.is_healthy(view, facts) {
                 return 0;
             }
         }
@@ -305,10 +286,6 @@ impl<'a> StatefulSetSync<'a> {
     fn partition(&self, view: &OwnerView<'_>) -> Option<i64> {
         let rolling = view.value.at_path(&["spec", "updateStrategy", "rollingUpdate"]);
         (!rolling.is_null()).then(|| rolling.at("partition").as_int().unwrap_or(0))
-    }
-
-    fn revision<'b>(&self, pod: &'b Object) -> &'b str {
-        pod.meta().label(HASH_LABEL).unwrap_or_default()
     }
 
     /// Builds the pod at offset `at`. Models newVersionedStatefulSetPod.
@@ -340,16 +317,13 @@ impl<'a> StatefulSetSync<'a> {
     fn status(&self, view: &OwnerView<'_>, replaced: i64) -> Value {
         let now = Timestamp::at(view.now);
         let [mut replicas, mut ready, mut available, mut current, mut updated] = [0i64; 5];
-        for pod in self.pods() {
-            let is_ready = body(pod).status.phase == "Running" && body(pod).is_ready();
-            let waits = || !body(pod).is_available(self.min_ready_seconds, now);
+        for (_, facts) in self.pods() {
             replicas += 1;
-            ready += i64::from(is_ready);
-            available += i64::from(is_ready && (self.min_ready_seconds == 0 || !waits()));
-            if !pod.meta().is_deleting() {
-                let revision = self.revision(pod);
-                current += i64::from(revision == self.current);
-                updated += i64::from(revision == self.update);
+            ready += i64::from(facts.ready_since.is_some());
+            available += i64::from(facts.is_available(self.min_ready_seconds, now));
+            if !facts.is_deleting {
+                current += i64::from(facts.revision == self.current);
+                updated += i64::from(facts.revision == self.update);
             }
         }
         let is_done = self.is_rolling(view) && [updated, ready, replicas] == [self.desired; 3];
