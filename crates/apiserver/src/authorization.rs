@@ -295,8 +295,7 @@ pub(crate) fn review(cache: &WatchCache, review: &Review, now: Time) -> Value {
     match review {
         Review::Access(subject, access) => {
             let subject = with_implied_groups(subject);
-            let describe =
-                |binding| format!("RBAC: allowed by {}", rbac::describe(binding, &subject));
+            let describe = |binding| rbac::allow_reason(binding, &subject);
             let decision = run_authorizers(cache, &subject, access, None)
                 .map(|binding| binding.map(describe).unwrap_or_default());
             let mut status = Value::map([("allowed", Value::from(decision.is_ok()))]);

@@ -161,9 +161,14 @@ pub(crate) fn authorize<'a>(
     })
 }
 
+/// Returns the reason of an access review that `binding` allowed.
+pub(crate) fn allow_reason(binding: &Object, user: &Subject) -> String {
+    format!("RBAC: allowed by {}", describe(binding, user))
+}
+
 /// Describes the binding that allowed a request. Models clusterRoleBindingDescriber and
 /// roleBindingDescriber.
-pub(crate) fn describe(binding: &Object, user: &Subject) -> String {
+fn describe(binding: &Object, user: &Subject) -> String {
     let (name, namespace) = (binding.name(), binding.namespace());
     let suffix = if namespace.is_empty() { String::new() } else { format!("/{namespace}") };
     let role = binding.part("roleRef");
@@ -292,8 +297,9 @@ mod tests {
             "rules":[{"verbs":["get"],"apiGroups":[""],"resources":["pods"]}]}"#;
         cache.insert(Object::load(Resource::CLUSTERROLES, &json(role)));
         let allowing = authorize(&cache, &jane, &in_dev("get")).unwrap();
-        let reason = r#"RoleBinding "users/dev" of ClusterRole "look" to User "jane""#;
-        assert_eq!(describe(allowing, &jane), reason);
+        let reason =
+            r#"RBAC: allowed by RoleBinding "users/dev" of ClusterRole "look" to User "jane""#;
+        assert_eq!(allow_reason(allowing, &jane), reason);
         assert_eq!(authorize(&cache, &jane, &in_dev("list")), Err(String::new()));
 
         let mut index = cache.bindings().clone();

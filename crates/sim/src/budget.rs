@@ -7,7 +7,7 @@ mod lookahead;
 
 use std::fmt;
 
-pub use lookahead::Lookahead;
+pub use lookahead::{Lookahead, search_steps};
 
 /// Maximum nesting or recursion depth. It fits the 1 MB stack of WebAssembly.
 pub const DEPTH_MAX: usize = 100;

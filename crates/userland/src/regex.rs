@@ -11,7 +11,7 @@ use std::fmt::Write;
 use std::ops::Range;
 
 use self::longest::Alternatives;
-use orrery_sim::budget::Lookahead;
+use orrery_sim::budget::{Lookahead, search_steps};
 
 /// The number of groups that capture: `\1` to `\9`. A search takes memory for each of them in each
 /// state of the automaton.
@@ -80,12 +80,12 @@ impl Regex {
 
     /// Returns the steps to charge for a search of `text`.
     pub fn steps(&self, text: &str) -> u64 {
-        1 + text.len() as u64 * (64 + self.0.as_str().len() as u64) / 512
+        1 + search_steps(self.0.as_str(), text.len())
     }
 
     /// Returns what [`Regex::find_all`] does, each match with its range and the steps to charge for
     /// the bytes that were read after it.
-    pub(crate) fn find_all_priced<'a>(
+    pub(crate) fn find_all_with_steps<'a>(
         &'a self,
         text: &'a str,
     ) -> impl Iterator<Item = (Groups, Range<usize>, u64)> + 'a {

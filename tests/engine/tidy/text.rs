@@ -78,12 +78,24 @@ fn length(text: &str, report: &mut impl FnMut(usize, String)) {
     }
 }
 
-/// Reports selectors that end in `*` behind a `:has()`. One of them makes Chromium restyle all that
+/// Reports selectors that have a `*` behind a `:has()`. One of them makes Chromium restyle all that
 /// is inside any element whose `:has()` may have changed, which doubles the time of a frame.
 fn slow_selectors(text: &str, report: &mut impl FnMut(usize, String)) {
-    for (at, line) in text.lines().enumerate() {
-        if line.contains(":has(") && (line.ends_with(" * {") || line.ends_with(" *,")) {
-            report(at + 1, "`*` behind `:has()` slows every frame; name a class".to_owned());
+    let text = without_comments(text);
+    let (mut depth, mut is_behind_has, mut line) = (0, false, 1);
+    for (at, char) in text.char_indices() {
+        match char {
+            '\n' => line += 1,
+            '(' | '[' => {
+                depth += 1;
+                is_behind_has |= text[..at].ends_with(":has");
+            }
+            ')' | ']' => depth -= 1,
+            ',' | '{' | '}' | ';' if depth == 0 => is_behind_has = false,
+            '*' if depth == 0 && is_behind_has => {
+                report(line, "`*` behind `:has()` slows every frame; name a class".to_owned());
+            }
+            _ => {}
         }
     }
 }
@@ -177,6 +189,8 @@ mod tests {
     #[test]
     fn a_universal_selector_behind_has_is_reported() {
         expect("style/a.css", ".a:has(.b) > * {\n}", &[(1, "slows every frame")]);
+        expect("style/a.css", ".a:has(.b, .c)\n  > *:hover, .d {\n}", &[(2, "slows every frame")]);
+        expect("style/a.css", ".a:has(.b) [id*='c'], .d * {\n}", &[]);
         expect("style/a.css", ".a:has(.b > *) {\n}\n.a > * {\n}", &[]);
     }
 

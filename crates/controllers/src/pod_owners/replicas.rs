@@ -12,7 +12,7 @@ pub(super) const NAME_LABEL: &str = "statefulset.kubernetes.io/pod-name";
 
 /// The facts about one version of a pod.
 #[derive(Clone, Debug)]
-pub(crate) struct PodFacts {
+pub(crate) struct ReplicaState {
     /// The version that was read.
     source: Object,
     pub ordinal: Option<i64>,
@@ -28,7 +28,7 @@ pub(crate) struct PodFacts {
     pub lacks_claims: bool,
 }
 
-impl PodFacts {
+impl ReplicaState {
     fn of(view: &OwnerView<'_>, object: &Object) -> Self {
         let (meta, pod) = (object.meta(), body(object));
         let is_pending = pod.status.phase == "Pending";
@@ -63,7 +63,7 @@ pub(super) fn ordinal(owner: &Object, pod: &Object) -> Option<i64> {
 
 /// Returns the facts about each of the pods in `view`, reusing those of `known` that still hold.
 /// The caller must discard `known` when a claim is deleted.
-pub(super) fn refresh(known: Vec<PodFacts>, view: &OwnerView<'_>) -> Vec<PodFacts> {
+pub(super) fn refresh(known: Vec<ReplicaState>, view: &OwnerView<'_>) -> Vec<ReplicaState> {
     let mut known = known.into_iter().peekable();
     let facts_of = |pod: &Object| {
         // Both lists are in the order of the names.
@@ -74,7 +74,7 @@ pub(super) fn refresh(known: Vec<PodFacts>, view: &OwnerView<'_>) -> Vec<PodFact
                 return facts;
             }
         }
-        PodFacts::of(view, pod)
+        ReplicaState::of(view, pod)
     };
     view.pods.iter().map(facts_of).collect()
 }

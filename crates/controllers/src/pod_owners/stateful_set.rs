@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::replicas::{self, NAME_LABEL, PodFacts, ordinal};
+use super::replicas::{self, NAME_LABEL, ReplicaState, ordinal};
 use super::revisions::{HASH_LABEL, Revisions};
 use super::{Action, Owner, OwnerView, Plan, body, claims, pod_from_template};
 use crate::controller::Profile;
@@ -19,7 +19,7 @@ use orrery_sim::{SharedSort, VecMap};
 pub(crate) enum StatefulSetKind {}
 
 impl Owner for StatefulSetKind {
-    type Memory = Arc<Vec<PodFacts>>;
+    type Memory = Arc<Vec<ReplicaState>>;
 
     const PROFILE: Profile = Profile {
         awaits: &[Resource::PODS, Resource::PERSISTENTVOLUMECLAIMS, Resource::STATEFULSETS],
@@ -102,10 +102,15 @@ struct StatefulSetSync<'a> {
 }
 
 /// A pod, and what was read from it.
-type Replica<'a> = (&'a Object, &'a PodFacts);
+type Replica<'a> = (&'a Object, &'a ReplicaState);
 
 impl<'a> StatefulSetSync<'a> {
-    fn of(view: &OwnerView<'a>, facts: &'a [PodFacts], current: String, update: String) -> Self {
+    fn of(
+        view: &OwnerView<'a>,
+        facts: &'a [ReplicaState],
+        current: String,
+        update: String,
+    ) -> Self {
         let spec = view.value.at("spec");
         let start = spec.at_path(&["ordinals", "start"]).as_int().unwrap_or(0);
         let desired = spec.at("replicas").as_int().unwrap_or(1).max(0);
@@ -142,7 +147,7 @@ impl<'a> StatefulSetSync<'a> {
         self.replicas.values().chain(self.condemned.iter().rev()).copied()
     }
 
-    fn is_healthy(&self, view: &OwnerView<'_>, facts: &PodFacts) -> bool {
+    fn is_healthy(&self, view: &OwnerView<'_>, facts: &ReplicaState) -> bool {
         !facts.is_deleting && facts.is_available(self.min_ready_seconds, Timestamp::at(view.now))
     }
 

@@ -12,6 +12,11 @@ use regex_lite::Regex;
 /// The number of bytes that a search may read past its match for free.
 const FREE_BYTES: usize = 16;
 
+/// Returns the steps to charge for a search of `bytes` bytes for `pattern`.
+pub fn search_steps(pattern: &str, bytes: usize) -> u64 {
+    bytes as u64 * (64 + pattern.len() as u64) / 512
+}
+
 /// Prices the repeated searches for one pattern of `regex-lite`.
 #[derive(Clone, Debug)]
 pub struct Lookahead {
@@ -29,13 +34,12 @@ impl Lookahead {
 
     /// Returns the steps to charge for the bytes after `found` that a search from `from` has read.
     pub fn steps(&self, text: &str, from: usize, found: &Range<usize>) -> u64 {
-        let price = |bytes: usize, pattern: &str| bytes as u64 * (64 + pattern.len() as u64) / 512;
         let mut ahead = FREE_BYTES.max(found.end - from);
         if found.end + ahead >= text.len() || !self.pattern.contains(['*', '+', '{']) {
             return 0;
         }
         let Some(partial) = self.partial.get_or_init(|| self.compile()) else {
-            return price(text.len() - found.end, &self.pattern);
+            return search_steps(&self.pattern, text.len() - found.end);
         };
         let mut read = 0;
         while found.end + ahead < text.len() {
@@ -47,7 +51,7 @@ impl Lookahead {
             ahead *= 2;
             read += ahead;
         }
-        price(read, partial.as_str())
+        search_steps(partial.as_str(), read)
     }
 
     fn compile(&self) -> Option<Regex> {
@@ -122,6 +126,12 @@ mod tests {
     #[test]
     fn a_search_that_stops_near_its_match_is_free() {
         let linear = [
+            ("\n", "a\n"),
+            ("a|b", "a"),
+            (r"\s+", "a "),
+            ("(?s), *", "a, "),
+            ("([a-z]+)=", "a="),
+            ("a(.b)*", "a"),
             ("[0-9]+=[a-z]+", "1=a"),
             ("(?s)<.*?>", "<é>"),
             ("a|a*b", "a"),
@@ -140,6 +150,7 @@ mod tests {
             ("a*b|a", "a"),
             (r"\(*b|\(", "("),
             ("(a.*b)?a", "a"),
+            ("a(.*b)*", "a"),
             ("x.*y|c", "xc"),
             ("(?x) a * b | a", "a"),
         ];

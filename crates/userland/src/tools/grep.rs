@@ -191,7 +191,7 @@ impl Matcher {
     fn matches<'a>(&'a self, line: &'a str) -> impl Iterator<Item = Range<usize>> {
         let is_word = |c: char| c.is_alphanumeric() || c == '_';
         let all = self.regex.iter().flat_map(move |regex| {
-            regex.find_all_priced(line).map_while(move |(_, range, more)| {
+            regex.find_all_with_steps(line).map_while(move |(_, range, more)| {
                 self.steps.update(|steps| steps + more);
                 (self.steps.get() <= STEPS_MAX).then_some(range)
             })

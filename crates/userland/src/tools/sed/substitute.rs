@@ -24,7 +24,7 @@ impl Substitution {
         let (mut out, mut copied) = (String::new(), None);
         let count = if self.is_global { usize::MAX } else { self.first.max(1) };
         for ((groups, range, steps), number) in
-            self.regex.find_all_priced(line).take(count).zip(1..)
+            self.regex.find_all_with_steps(line).take(count).zip(1..)
         {
             budget.step(steps)?;
             if number < self.first {

@@ -151,7 +151,7 @@ impl AwkInterpreter<'_> {
             (_, None) => _ = text.split(separator).all(|field| push(field, 0)),
             (_, Some(regex)) => {
                 let (mut from, mut steps) = (0, 0);
-                for (_, range, more) in regex.find_all_priced(text) {
+                for (_, range, more) in regex.find_all_with_steps(text) {
                     steps += more;
                     // An empty match separates nothing, but its search may have read far.
                     if range.is_empty() && steps <= STEPS_MAX {
@@ -178,7 +178,7 @@ impl AwkInterpreter<'_> {
         };
         let references = with.matches('&').count();
         let (mut out, mut from, mut count) = (String::new(), 0, 0);
-        for (_, range, searched) in regex.find_all_priced(&text) {
+        for (_, range, searched) in regex.find_all_with_steps(&text) {
             out += &text[from..range.start];
             let bytes =
                 references.saturating_mul(range.len()).saturating_add(out.len() + with.len());
