@@ -240,8 +240,13 @@ impl Search<'_> {
 /// wins, which depends on thread timing and which upstream calls unintended (pull request 141024
 /// restores the random choice). The RNG here is seeded, so the random choice is kept.
 fn select_host(totals: &[i64], rng: &mut Rng) -> usize {
-    let max = totals.iter().copied().max().expect("there are several nodes to choose from");
-    let ties = totals.iter().filter(|total| **total == max).count();
+    let (mut max, mut ties) = (i64::MIN, 0);
+    for &total in totals {
+        if total > max {
+            (max, ties) = (total, 0);
+        }
+        ties += usize::from(total == max);
+    }
     let pick = if ties == 1 { 0 } else { rng.below(ties as u64) as usize };
     let mut tied = totals.iter().enumerate().filter(|(_, total)| **total == max);
     tied.nth(pick).expect("the pick is below the number of ties").0

@@ -243,14 +243,16 @@ fn scored(outcome: &Outcome<'_>, kept: usize, last: &mut List<PluginScore>) -> V
     };
     let nodes = &outcome.feasible;
     // The chosen node, then the best of the others; equal ones stay in their order.
-    let rank = |at: usize| if Some(at) == outcome.chosen { i64::MAX } else { scores.totals[at] };
     let mut order: Vec<usize> = Vec::with_capacity(kept + 1);
-    let mut lowest_kept = i64::MIN;
-    for at in (0..nodes.len()).filter(|_| kept > 0) {
-        if rank(at) > lowest_kept {
-            order.insert(order.partition_point(|other| rank(*other) >= rank(at)), at);
+    order.extend(outcome.chosen.filter(|_| kept > 0));
+    let first_other = order.len();
+    let mut lowest_kept = if kept > first_other { i64::MIN } else { i64::MAX };
+    for (at, &total) in scores.totals.iter().enumerate() {
+        if total > lowest_kept && Some(at) != outcome.chosen {
+            let ahead = order[first_other..].partition_point(|it| scores.totals[*it] >= total);
+            order.insert(first_other + ahead, at);
             order.truncate(kept);
-            lowest_kept = order.get(kept - 1).map_or(i64::MIN, |last| rank(*last));
+            lowest_kept = order.get(kept - 1).map_or(i64::MIN, |last| scores.totals[*last]);
         }
     }
     let score = |at: usize, plugin: usize| {
@@ -291,7 +293,9 @@ fn refusals(outcome: &Outcome<'_>) -> List<Refusal> {
         }
     };
     let diagnosis = &outcome.diagnosis;
-    diagnosis.refused.iter().for_each(|(_, status)| count(status, 1));
+    for alike in diagnosis.refused.chunk_by(|a, b| a.1 == b.1) {
+        count(&alike[0].1, alike.len() as u32);
+    }
     let absent = diagnosis.nodes - diagnosis.refused.len() - outcome.feasible.len();
     if let Some(status) = diagnosis.absent.as_ref().filter(|_| absent > 0) {
         count(status, absent as u32);

@@ -198,6 +198,7 @@ impl NodeInfo {
     }
 
     /// Counts the non-terminating pods that have one of the sorted label sets `labels`.
+    #[inline]
     pub fn count_staying(&self, labels: &[LabelSetId]) -> i64 {
         if labels.len() > self.by_labels.len().max(FEW_LABEL_SETS) {
             let wanted =

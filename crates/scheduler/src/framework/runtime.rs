@@ -146,7 +146,8 @@ impl Framework {
             score.normalize(nodes, &mut scores.normalized[start..]);
             for (total, score) in scores.totals.iter_mut().zip(&scores.normalized[start..]) {
                 debug_assert!((0..=SCORE_MAX).contains(score), "{} gave {score}", plugin.name());
-                *total += weight * score;
+                // Both factors are small, and narrow ones are multiplied several at a time.
+                *total += i64::from(*weight as u32) * i64::from(*score as u32);
             }
         }
         scores

@@ -24,7 +24,9 @@ pub(super) fn label_changed(before: &Typed<Node>, after: &Typed<Node>, key: &str
 /// Scales scores to 0..=100. The highest becomes 100, or 0 with `reverse`. Models
 /// pkg/scheduler/framework/plugins/helper/normalize_score.go DefaultNormalizeScore.
 pub(super) fn normalize(scores: &mut [i64], reverse: bool) {
-    let max = scores.iter().copied().max().unwrap_or(0);
+    // Usually no node scores at all, and this finds that out faster than comparing would.
+    let is_all_zero = scores.iter().fold(0, |bits, score| bits | score) == 0;
+    let max = if is_all_zero { 0 } else { scores.iter().copied().max().unwrap_or(0) };
     if max == 0 {
         return scores.fill(if reverse { SCORE_MAX } else { 0 });
     }
@@ -35,7 +37,7 @@ pub(super) fn normalize(scores: &mut [i64], reverse: bool) {
 }
 
 /// Appends the scores of `nodes`, which depend only on their allocatable CPU and memory and on
-/// `taken`. Most nodes of a large cluster are alike, so a run of equal ones is scored once.
+/// `taken`. Most nodes of a large cluster have one of two loads, so the last two scores are reused.
 pub(super) fn score_by_resources(
     scorer: &impl Score,
     nodes: &[&NodeInfo],
@@ -44,12 +46,15 @@ pub(super) fn score_by_resources(
 ) {
     let input = |node: &NodeInfo| (taken(node), node.allocatable.cpu_memory());
     let Some(first) = nodes.first() else { return };
-    let mut last = (input(first), scorer.score(first));
-    scores.extend(nodes.iter().map(|node| {
-        if input(node) != last.0 {
-            last = (input(node), scorer.score(node));
+    let mut newer = (input(first), scorer.score(first));
+    let mut older = newer;
+    scores.extend(nodes.iter().map(|node| match input(node) {
+        input if input == newer.0 => newer.1,
+        input if input == older.0 => older.1,
+        input => {
+            older = std::mem::replace(&mut newer, (input, scorer.score(node)));
+            newer.1
         }
-        last.1
     }));
 }
 

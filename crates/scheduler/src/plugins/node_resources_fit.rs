@@ -87,27 +87,39 @@ impl PreFilter for NodeResourcesFit {
 impl Filter for Fit<'_> {
     /// Models fit.go fitsRequest. Reports every insufficient resource, not only the first.
     fn filter(&self, node: &NodeInfo) -> Result<(), Status> {
-        let is_full = node.pods().len() as i64 + 1 > node.pods_max;
-        // Most nodes have room, and need no search for what they lack.
-        let (wanted, has, taken) = (self.0, &node.allocatable, &node.requested);
-        if !is_full
-            && wanted.milli_cpu <= has.milli_cpu - taken.milli_cpu
-            && wanted.memory <= has.memory - taken.memory
-            && wanted.ephemeral_storage <= 0
-            && wanted.scalars().is_empty()
-        {
+        if self.wants_only_cpu_and_memory() && self.has_room(node) {
             return Ok(());
         }
-        self.check_each(node, is_full)
+        self.check_each(node)
+    }
+
+    fn count_passing(&self, nodes: &[&NodeInfo]) -> usize {
+        let easy = if self.wants_only_cpu_and_memory() { nodes } else { &[] };
+        let easy = easy.iter().take_while(|node| self.has_room(node)).count();
+        easy + nodes[easy..].iter().take_while(|node| self.filter(node).is_ok()).count()
     }
 }
 
 impl Fit<'_> {
+    fn wants_only_cpu_and_memory(&self) -> bool {
+        self.0.ephemeral_storage <= 0 && self.0.scalars().is_empty()
+    }
+
+    /// Returns whether the node has a free pod slot, and enough CPU and memory. Most nodes do, and
+    /// need no search for what they lack.
+    #[inline]
+    fn has_room(&self, node: &NodeInfo) -> bool {
+        let (wanted, has, taken) = (self.0, &node.allocatable, &node.requested);
+        !is_full(node)
+            && wanted.milli_cpu <= has.milli_cpu - taken.milli_cpu
+            && wanted.memory <= has.memory - taken.memory
+    }
+
     /// Checks each resource. Kept apart, so that the usual case is inlined into the search.
     #[inline(never)]
-    fn check_each(&self, node: &NodeInfo, is_full: bool) -> Result<(), Status> {
+    fn check_each(&self, node: &NodeInfo) -> Result<(), Status> {
         let mut rejection = None;
-        if is_full {
+        if is_full(node) {
             add_reason(&mut rejection, Str::new_static("Too many pods"), false);
         }
         for Shortage { resource, wanted, has, .. } in shortages(self.0, node) {
@@ -120,6 +132,10 @@ impl Fit<'_> {
         }
         rejection.map_or(Ok(()), Err)
     }
+}
+
+fn is_full(node: &NodeInfo) -> bool {
+    node.pods().len() as i64 >= node.pods_max
 }
 
 /// Returns the resources that `node` has too little of for the requests `wanted`.

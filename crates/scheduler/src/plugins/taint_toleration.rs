@@ -79,9 +79,16 @@ impl PreScore for TaintToleration {
 }
 
 impl Score for TaintScorer<'_> {
+    // Few nodes have taints, and inlining this would slow the loop over the others.
+    #[inline(never)]
     fn score(&self, node: &NodeInfo) -> i64 {
         let soft_taints = node.taints().iter().filter(|taint| taint.effect == "PreferNoSchedule");
         soft_taints.filter(|taint| !self.0.iter().any(|t| t.tolerates(taint))).count() as i64
+    }
+
+    fn score_all(&self, nodes: &[&NodeInfo], scores: &mut Vec<i64>) {
+        let score = |node: &&NodeInfo| if node.taints().is_empty() { 0 } else { self.score(node) };
+        scores.extend(nodes.iter().map(score));
     }
 
     fn normalize(&self, _nodes: &[&NodeInfo], scores: &mut [i64]) {

@@ -6,7 +6,10 @@ use super::weight::topology_weight;
 use super::{Constraint, Constraints};
 use crate::framework::{Ctx, SCORE_MAX, Score};
 use crate::node_info::{DomainId, NodeInfo, TopologyKey};
-use orrery_sim::VecMap;
+use orrery_sim::SharedSort;
+
+/// The number of domains up to which a scan is faster than bisection.
+const FEW_DOMAINS: usize = 8;
 
 /// The soft constraints, each with the domains of the feasible nodes.
 pub(super) struct SpreadScorer<'a> {
@@ -17,8 +20,8 @@ pub(super) struct SpreadScorer<'a> {
 /// The per-domain counts of one constraint.
 struct DomainScores {
     /// The number of matching pods in each domain; empty for the hostname key, which is counted per
-    /// node. Nodes with a missing or empty label form one domain.
-    pods: VecMap<DomainId, i64>,
+    /// node. Nodes with a missing or empty label form one domain. Sorted by domain.
+    pods: Vec<(DomainId, i64)>,
     /// The weight of one pod. It grows with the number of domains, to normalize between a few zones
     /// and many nodes.
     weight: f64,
@@ -30,19 +33,19 @@ impl<'a> SpreadScorer<'a> {
     pub(super) fn new(ctx: &Ctx<'a>, constraints: Constraints<'a>, nodes: &[&'a NodeInfo]) -> Self {
         let scored = || nodes.iter().filter(|node| !constraints.ignores(node));
         let count = |constraint: &Constraint| {
-            let mut pods = VecMap::new();
             if constraint.key == TopologyKey::Hostname {
-                return DomainScores { pods, weight: topology_weight(scored().count()) };
+                let weight = topology_weight(scored().count());
+                return DomainScores { pods: Vec::new(), weight };
             }
             // Reading the nodes first lets the reads from memory overlap.
-            let domains: Vec<_> = scored().map(|node| constraint.key.domain(node)).collect();
-            let has_label = domains.iter().any(Option::is_some);
-            for domain in domains.chunk_by(|a, b| a == b) {
-                pods.entry(or_empty(domain[0])).or_insert(0);
-            }
-            if has_label {
+            let mut domains = Vec::with_capacity(nodes.len());
+            domains.extend(scored().map(|node| constraint.key.domain(node)));
+            let mut pods = zero_counts(&domains);
+            if domains.iter().any(Option::is_some) {
                 constraints.count(ctx.cache, constraint, &mut |domain, more| {
-                    pods.get_mut(&or_empty(domain)).into_iter().for_each(|pods| *pods += more);
+                    if let Some(at) = position(&pods, or_empty(domain)) {
+                        pods[at].1 += more;
+                    }
                 });
             }
             DomainScores { weight: topology_weight(pods.len()), pods }
@@ -66,26 +69,32 @@ impl Score for SpreadScorer<'_> {
     fn score_all(&self, nodes: &[&NodeInfo], scores: &mut Vec<i64>) {
         let mut totals = vec![0.0; nodes.len()];
         for (constraint, domains) in self.constraints.list.iter().zip(&self.domains) {
-            for (node, total) in nodes.iter().zip(&mut totals) {
+            let score = |pods: i64| score_for_count(pods, constraint, domains.weight);
+            let each = nodes.iter().zip(&mut totals);
+            if constraint.key == TopologyKey::Hostname {
+                for (node, total) in each.filter(|it| constraint.key.domain(it.0).is_some()) {
+                    *total += score(node.count_staying(&constraint.counted));
+                }
+                continue;
+            }
+            for (node, total) in each {
                 let Some(domain) = constraint.key.domain(node) else { continue };
-                let pods = match constraint.key {
-                    TopologyKey::Hostname => node.count_staying(&constraint.counted),
-                    _ => domains.pods.get(&domain).copied().unwrap_or(0),
-                };
-                *total += score_for_count(pods, constraint, domains.weight);
+                *total += score(position(&domains.pods, domain).map_or(0, |at| domains.pods[at].1));
             }
         }
+        // A total is 0 or above 0.5, for which this rounds exactly, and without a library call.
         let round = |(node, total): (&&NodeInfo, f64)| match self.is_ignored(node) {
             true => 0,
-            false => total.round() as i64,
+            false => (total + 0.5) as i64,
         };
         scores.extend(nodes.iter().zip(totals).map(round));
     }
 
     fn normalize(&self, nodes: &[&NodeInfo], scores: &mut [i64]) {
-        let scored = || nodes.iter().zip(scores.iter()).filter(|(node, _)| !self.is_ignored(node));
-        let min = scored().map(|(_, score)| *score).min().unwrap_or(0);
-        let max = scored().map(|(_, score)| *score).max().unwrap_or(0);
+        let (mut min, mut max) = (i64::MAX, 0);
+        for (_, score) in nodes.iter().zip(&*scores).filter(|(node, _)| !self.is_ignored(node)) {
+            (min, max) = (min.min(*score), max.max(*score));
+        }
         for (node, score) in nodes.iter().zip(scores) {
             *score = match max {
                 _ if self.is_ignored(node) => 0,
@@ -93,6 +102,27 @@ impl Score for SpreadScorer<'_> {
                 max => SCORE_MAX * (max + min - *score) / max,
             };
         }
+    }
+}
+
+/// Returns each distinct domain with a count of 0, sorted.
+fn zero_counts(domains: &[Option<DomainId>]) -> Vec<(DomainId, i64)> {
+    let mut counts: Vec<(DomainId, i64)> = Vec::new();
+    for domain in domains.iter().copied().map(or_empty) {
+        if !counts.iter().take(FEW_DOMAINS).any(|(other, _)| *other == domain) {
+            counts.push((domain, 0));
+        }
+    }
+    counts.shared_sort();
+    counts.dedup();
+    counts
+}
+
+#[inline]
+fn position(counts: &[(DomainId, i64)], domain: DomainId) -> Option<usize> {
+    match counts.len() {
+        ..=FEW_DOMAINS => counts.iter().position(|(other, _)| *other == domain),
+        _ => counts.binary_search_by_key(&domain, |(other, _)| *other).ok(),
     }
 }
 
