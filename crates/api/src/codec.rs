@@ -23,6 +23,14 @@ pub trait Codec: Sized + PartialEq {
     /// Adds the value to a hash and size estimate without converting it to a [`Value`].
     fn measure(&self, measure: &mut Measure);
 
+    /// Returns the bytes that [`Codec::measure`] would add. Every write needs the size, and few need
+    /// the hash, so types with many parts override this.
+    fn encoded_len(&self) -> usize {
+        let mut measure = Measure::default();
+        self.measure(&mut measure);
+        measure.bytes
+    }
+
     /// Returns whether Go's `omitempty` would omit this value.
     fn is_empty(&self) -> bool {
         false
@@ -48,14 +56,29 @@ impl Measure {
     /// Adds a string.
     pub fn text(&mut self, text: &str) {
         self.hash.str(text);
-        self.bytes += text.len() + 2;
+        self.bytes += text_len(text);
     }
 
     /// Adds a number.
     pub fn number(&mut self, number: u64) {
         self.hash.u64(number);
-        self.bytes += 2 + (64 - number.leading_zeros() as usize) / 8;
+        self.bytes += number_len(number);
     }
+}
+
+#[inline]
+pub(crate) fn text_len(text: &str) -> usize {
+    text.len() + 2
+}
+
+#[inline]
+pub(crate) fn number_len(number: u64) -> usize {
+    if number < 128 { 2 } else { 2 + (64 - number.leading_zeros() as usize) / 8 }
+}
+
+/// Returns the encoded size of the keys and values of `fields`.
+pub(crate) fn fields_len(fields: &super::Fields) -> usize {
+    fields.iter().map(|(key, value)| text_len(key) + value.encoded_len()).sum()
 }
 
 /// An immutable list that clones in constant time.
@@ -108,6 +131,10 @@ macro_rules! object {
             fn measure(&self, measure: &mut $crate::codec::Measure) {
                 $($crate::codec::Codec::measure(&self.$field, measure);)*
                 self.rest.measure(measure);
+            }
+
+            fn encoded_len(&self) -> usize {
+                self.rest.encoded_len() $(+ $crate::codec::Codec::encoded_len(&self.$field))*
             }
 
             fn share_with(&mut self, other: &Self) -> bool {
@@ -175,6 +202,11 @@ impl<T: Codec> Common<T> {
     pub fn measure(&self, measure: &mut Measure) {
         self.0.measure(measure);
     }
+
+    /// See [`Codec::encoded_len`].
+    pub fn encoded_len(&self) -> usize {
+        self.0.encoded_len()
+    }
 }
 
 impl<T: Codec> From<super::Fields> for Common<T> {
@@ -232,6 +264,11 @@ impl Rest {
             measure.text(key);
             value.measure(measure);
         }
+    }
+
+    /// See [`Codec::encoded_len`].
+    pub fn encoded_len(&self) -> usize {
+        self.0.as_deref().map_or(0, fields_len)
     }
 
     pub fn insert(&mut self, key: impl Into<Str>, value: Value) {
@@ -296,6 +333,17 @@ impl Codec for Value {
         }
     }
 
+    fn encoded_len(&self) -> usize {
+        match self {
+            Value::Null | Value::Bool(_) => number_len(0),
+            Value::Int(number) => number_len(*number as u64),
+            Value::Float(number) => number_len(number.to_bits()),
+            Value::Str(text) => text_len(text),
+            Value::List(items) => items_len(items),
+            Value::Map(fields) => number_len(fields.len() as u64) + fields_len(fields),
+        }
+    }
+
     fn is_empty(&self) -> bool {
         Value::is_empty(self)
     }
@@ -317,6 +365,10 @@ impl Codec for Value {
             }
         }
     }
+}
+
+fn items_len<T: Codec>(items: &[T]) -> usize {
+    number_len(items.len() as u64) + items.iter().map(T::encoded_len).sum::<usize>()
 }
 
 impl Codec for bool {
@@ -386,6 +438,10 @@ impl Codec for Str {
         measure.text(self);
     }
 
+    fn encoded_len(&self) -> usize {
+        text_len(self)
+    }
+
     fn is_empty(&self) -> bool {
         self.as_str().is_empty()
     }
@@ -413,6 +469,10 @@ impl<T: Codec> Codec for Option<T> {
         self.iter().for_each(|value| value.measure(measure));
     }
 
+    fn encoded_len(&self) -> usize {
+        number_len(0) + self.as_ref().map_or(0, T::encoded_len)
+    }
+
     fn is_empty(&self) -> bool {
         self.is_none()
     }
@@ -438,6 +498,10 @@ impl<T: Codec> Codec for List<T> {
     fn measure(&self, measure: &mut Measure) {
         measure.number(self.len() as u64);
         self.iter().for_each(|item| item.measure(measure));
+    }
+
+    fn encoded_len(&self) -> usize {
+        items_len(self)
     }
 
     fn is_empty(&self) -> bool {
@@ -470,6 +534,10 @@ impl<T: Codec> Codec for Arc<T> {
 
     fn measure(&self, measure: &mut Measure) {
         T::measure(self, measure);
+    }
+
+    fn encoded_len(&self) -> usize {
+        T::encoded_len(self)
     }
 
     fn is_empty(&self) -> bool {

@@ -4,7 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
-use super::codec::{Codec, Measure, share_fields};
+use super::codec::{Codec, Measure, fields_len, share_fields};
 use super::types::*;
 use super::{Fields, Key, Resource, Str, Value};
 
@@ -128,6 +128,13 @@ macro_rules! kinds {
                     })*
                     (Self::Other(_, own), Self::Other(_, other)) => share_fields(own, other),
                     _ => false,
+                }
+            }
+
+            fn encoded_len(&self) -> usize {
+                match self {
+                    $(Self::$kind(body) => 0 $(+ Codec::encoded_len(&body.$part))*,)*
+                    Self::Other(_, fields) => fields_len(fields),
                 }
             }
 
@@ -368,12 +375,18 @@ impl Object {
 
     /// Returns a hash of everything except the revision.
     pub fn hash(&self) -> u64 {
-        self.measured(0)
+        cached(&self.data.measure[0], || self.measure().hash.finish())
     }
 
     /// Returns the approximate size in the store, in bytes.
     pub fn encoded_len(&self) -> usize {
-        self.measured(1) as usize
+        let Data { head, body, measure } = &*self.data;
+        let count = || {
+            let bytes = head.meta.encoded_len() + body.encoded_len();
+            debug_assert_eq!(bytes, self.measure().bytes, "both ways to count agree");
+            bytes as u64
+        };
+        cached(&measure[1], count) as usize
     }
 
     /// Returns whether both handles point to the same allocation, regardless of revision.
@@ -381,17 +394,20 @@ impl Object {
         Arc::ptr_eq(&self.data, &other.data)
     }
 
-    fn measured(&self, index: usize) -> u64 {
-        let Data { head, body, measure: cached } = &*self.data;
-        if cached[index].load(Relaxed) == 0 {
-            let mut measure = Measure::default();
-            head.meta.measure(&mut measure);
-            body.measure(&mut measure);
-            cached[0].store(measure.hash.finish(), Relaxed);
-            cached[1].store(measure.bytes as u64, Relaxed);
-        }
-        cached[index].load(Relaxed)
+    fn measure(&self) -> Measure {
+        let mut measure = Measure::default();
+        self.data.head.meta.measure(&mut measure);
+        self.data.body.measure(&mut measure);
+        measure
     }
+}
+
+/// Returns the number in `cell`, after computing it if it is still 0.
+fn cached(cell: &AtomicU64, compute: impl FnOnce() -> u64) -> u64 {
+    if cell.load(Relaxed) == 0 {
+        cell.store(compute(), Relaxed);
+    }
+    cell.load(Relaxed)
 }
 
 impl Head {

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use super::codec::{Codec, List, Measure};
+use super::codec::{Codec, List, Measure, number_len, text_len};
 use super::{Fields, Str, Value};
 use orrery_sim::SharedSort;
 
@@ -99,6 +99,11 @@ impl Codec for StrMap {
             measure.text(key);
             measure.text(value);
         }
+    }
+
+    fn encoded_len(&self) -> usize {
+        let entries = self.0.iter().map(|(key, value)| text_len(key) + text_len(value));
+        number_len(self.0.len() as u64) + entries.sum::<usize>()
     }
 
     fn is_empty(&self) -> bool {

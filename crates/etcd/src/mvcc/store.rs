@@ -11,8 +11,6 @@ pub struct Store<V: StoredValue> {
     keys: Map<Key, Arc<KeyValue<V>>>,
     /// The events of each revision after the compacted one.
     history: Log<EventList<V>>,
-    /// A sum over all keys of a hash of (key, revision, value).
-    hash: u64,
     bytes: u64,
 }
 
@@ -50,7 +48,7 @@ impl std::error::Error for RangeError {}
 impl<V: StoredValue> Store<V> {
     /// Creates an empty store at revision 1.
     pub fn new() -> Self {
-        Self { keys: Map::new(), history: Log::starting_at(2), hash: 0, bytes: 0 }
+        Self { keys: Map::new(), history: Log::starting_at(2), bytes: 0 }
     }
 
     /// Returns the revision of the last write.
@@ -75,9 +73,9 @@ impl<V: StoredValue> Store<V> {
         self.keys.is_empty()
     }
 
-    /// Returns a hash of all current keys and values.
+    /// Returns a hash of all current keys, revisions and values. It reads every key.
     pub fn hash(&self) -> u64 {
-        self.hash
+        self.keys.values().fold(0, |sum, kv| sum.wrapping_add(kv.fingerprint()))
     }
 
     /// Returns the approximate database size in bytes, including history.
@@ -151,7 +149,6 @@ impl<V: StoredValue> Store<V> {
         let Some(kv) = self.keys.values().next().cloned() else { return false };
         let value = V::from_text("corrupt");
         let corrupted = Arc::new(KeyValue { value, ..(*kv).clone() });
-        self.hash = self.hash.wrapping_add(corrupted.fingerprint()).wrapping_sub(kv.fingerprint());
         self.keys.insert(corrupted.key.clone(), corrupted);
         true
     }
@@ -196,14 +193,13 @@ impl<V: StoredValue> Store<V> {
             Some(slot) => *slot = kv.clone(),
             None => _ = self.keys.insert(kv.key.clone(), kv.clone()),
         }
-        self.account(before.as_ref(), Some(&kv));
+        self.bytes += kv.bytes();
         Event { revision, now: Some(kv), before, derived: Memo::new() }
     }
 
     /// Deletes one key as part of the open revision `revision`.
     pub(super) fn delete(&mut self, revision: u64, key: &str) -> Option<Event<V>> {
         let before = self.keys.remove(key)?;
-        self.account(Some(&before), None);
         Some(Event { revision, now: None, before: Some(before), derived: Memo::new() })
     }
 
@@ -214,12 +210,6 @@ impl<V: StoredValue> Store<V> {
             self.history.push(events.clone());
         }
         events
-    }
-
-    fn account(&mut self, before: Option<&Arc<KeyValue<V>>>, now: Option<&Arc<KeyValue<V>>>) {
-        let fingerprint = |kv: Option<&Arc<KeyValue<V>>>| kv.map_or(0, |kv| kv.fingerprint());
-        self.hash = self.hash.wrapping_add(fingerprint(now)).wrapping_sub(fingerprint(before));
-        self.bytes += now.map_or(0, |kv| kv.bytes());
     }
 
     /// Returns the keys of `range` as of `revision` by undoing later events.
