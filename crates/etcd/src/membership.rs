@@ -30,7 +30,8 @@ pub struct MemberInfo {
 /// The current and removed members.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Membership {
-    members: VecMap<u64, Arc<MemberInfo>>,
+    /// Sorted by ID. Every Raft message looks up its receiver among these few.
+    members: Vec<Arc<MemberInfo>>,
     /// Removed members and their last addresses.
     removed: VecMap<u64, Option<Address>>,
 }
@@ -84,17 +85,26 @@ impl MemberChange {
 impl Membership {
     /// Creates the membership of a new cluster.
     pub fn of(initial_members: &[Arc<MemberInfo>]) -> Self {
-        let members = initial_members.iter().map(|member| (member.id, member.clone())).collect();
-        Self { members, removed: VecMap::new() }
+        let mut membership = Self::default();
+        initial_members.iter().for_each(|member| membership.add(member));
+        membership
     }
 
+    fn add(&mut self, member: &Arc<MemberInfo>) {
+        match self.members.binary_search_by_key(&member.id, |other| other.id) {
+            Ok(at) => self.members[at] = member.clone(),
+            Err(at) => self.members.insert(at, member.clone()),
+        }
+    }
+
+    #[inline]
     pub fn get(&self, id: u64) -> Option<&Arc<MemberInfo>> {
-        self.members.get(&id)
+        self.members.iter().find(|member| member.id == id)
     }
 
     /// Returns all members, ordered by ID.
     pub fn iter(&self) -> impl Iterator<Item = &Arc<MemberInfo>> {
-        self.members.values()
+        self.members.iter()
     }
 
     /// Returns the voting members, ordered by ID.
@@ -111,7 +121,7 @@ impl Membership {
     }
 
     pub fn is_removed(&self, id: u64) -> bool {
-        self.removed.contains_key(&id)
+        !self.removed.is_empty() && self.removed.contains_key(&id)
     }
 
     /// Returns the last address of a removed member.
@@ -122,12 +132,12 @@ impl Membership {
     /// Returns an ID that has never been used. etcd derives IDs from the time and the URLs;
     /// sequential IDs are easier for users to remember.
     pub fn next_id(&self) -> u64 {
-        self.members.keys().chain(self.removed.keys()).max().map_or(1, |id| id + 1)
+        self.iter().map(|member| &member.id).chain(self.removed.keys()).max().map_or(1, |id| id + 1)
     }
 
     /// Validates a change. Models ValidateConfigurationChange.
     pub fn check(&self, change: &MemberChange) -> Result<(), Error> {
-        let existing = |id| self.members.get(&id).ok_or(Error::MemberNotFound);
+        let existing = |id| self.get(id).ok_or(Error::MemberNotFound);
         let check_urls_unused = |id: u64, urls: &[Text]| {
             let mut others = self.iter().filter(|member| member.id != id);
             let is_taken = others.any(|other| other.peer_urls.iter().any(|url| urls.contains(url)));
@@ -135,7 +145,7 @@ impl Membership {
         };
         match change {
             MemberChange::Add(member) => {
-                if self.members.contains_key(&member.id) || self.is_removed(member.id) {
+                if self.get(member.id).is_some() || self.is_removed(member.id) {
                     return Err(Error::MemberExists);
                 }
                 check_urls_unused(member.id, &member.peer_urls)?;
@@ -158,10 +168,11 @@ impl Membership {
     /// Applies an already validated change.
     pub fn apply(&mut self, change: &MemberChange) {
         match change {
-            MemberChange::Add(member) => _ = self.members.insert(member.id, member.clone()),
+            MemberChange::Add(member) => self.add(member),
             MemberChange::Promote(id) => self.edit(*id, |member| member.is_learner = false),
             MemberChange::Remove(id) => {
-                let address = self.members.remove(id).and_then(|member| member.address);
+                let address = self.get(*id).and_then(|member| member.address);
+                self.members.retain(|member| member.id != *id);
                 self.removed.insert(*id, address);
             }
             MemberChange::Update { id, peer_urls, address } => self.edit(*id, |member| {
@@ -216,7 +227,7 @@ impl Membership {
     }
 
     fn edit(&mut self, id: u64, edit: impl FnOnce(&mut MemberInfo)) {
-        if let Some(member) = self.members.get_mut(&id) {
+        if let Some(member) = self.members.iter_mut().find(|member| member.id == id) {
             edit(Arc::make_mut(member));
         }
     }

@@ -13,7 +13,7 @@ use super::quorum::VoteResult;
 impl<D: EntryData> Raft<D> {
     /// Handles a message as a candidate or pre-candidate. The two expect different vote response
     /// types.
-    pub(crate) fn step_candidate(&mut self, message: Message<D>) -> Result<(), StepError> {
+    pub(crate) fn step_candidate(&mut self, message: &Message<D>) -> Result<(), StepError> {
         use MessageType::*;
         let vote_response_kind = match self.role {
             Role::PreCandidate => MsgPreVoteResp,
@@ -27,9 +27,9 @@ impl<D: EntryData> Raft<D> {
             }
             MsgApp | MsgHeartbeat | MsgSnap => {
                 self.become_follower(message.term, message.from);
-                self.on_leader_message(&message);
+                self.on_leader_message(message);
             }
-            kind if kind == vote_response_kind => self.on_vote_response(&message),
+            kind if kind == vote_response_kind => self.on_vote_response(message),
             MsgTimeoutNow => self.logger.log(Request::TimeoutNowIgnored {
                 term,
                 role: self.role,

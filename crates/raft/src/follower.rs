@@ -12,7 +12,7 @@ use super::message::{Context, Message, MessageType, NONE};
 use super::read_only::{ReadOnlyOption, ReadState};
 
 impl<D: EntryData> Raft<D> {
-    pub(crate) fn step_follower(&mut self, message: Message<D>) -> Result<(), StepError> {
+    pub(crate) fn step_follower(&mut self, message: &Message<D>) -> Result<(), StepError> {
         use MessageType::*;
         let (term, from, leader) = (self.term, message.from, self.lead);
         match message.kind {
@@ -30,7 +30,7 @@ impl<D: EntryData> Raft<D> {
             MsgApp | MsgHeartbeat | MsgSnap => {
                 self.election_elapsed = 0;
                 self.lead = from;
-                self.on_leader_message(&message);
+                self.on_leader_message(message);
             }
             MsgTransferLeader if leader == NONE => {
                 self.logger.log(Request::NoLeaderForTransfer { term });
@@ -55,8 +55,8 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Forwards a request to the leader, preserving the sender so that it gets the response.
-    fn forward_to_leader(&mut self, message: Message<D>) {
-        self.send(Message { to: self.lead, ..message });
+    fn forward_to_leader(&mut self, message: &Message<D>) {
+        self.send(Message { to: self.lead, ..message.clone() });
     }
 
     /// Forgets the current leader, which lets this node grant votes immediately.

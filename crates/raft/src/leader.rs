@@ -32,13 +32,13 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    pub(crate) fn step_leader(&mut self, message: Message<D>) -> Result<(), StepError> {
+    pub(crate) fn step_leader(&mut self, message: &Message<D>) -> Result<(), StepError> {
         use MessageType::*;
         match message.kind {
             MsgBeat => self.broadcast_heartbeat(),
             MsgCheckQuorum => self.on_check_quorum(),
             MsgProp => return self.on_proposal(message),
-            MsgReadIndex => self.on_read_index(&message),
+            MsgReadIndex => self.on_read_index(message),
             MsgForgetLeader => {}
             kind => {
                 let from = message.from;
@@ -47,9 +47,9 @@ impl<D: EntryData> Raft<D> {
                     return Ok(());
                 }
                 match kind {
-                    MsgAppResp => self.on_append_response(&message),
-                    MsgHeartbeatResp => self.on_heartbeat_response(&message),
-                    MsgSnapStatus => self.on_snapshot_status(&message),
+                    MsgAppResp => self.on_append_response(message),
+                    MsgHeartbeatResp => self.on_heartbeat_response(message),
+                    MsgSnapStatus => self.on_snapshot_status(message),
                     MsgUnreachable => self.on_unreachable(from),
                     MsgTransferLeader => self.on_transfer(from),
                     _ => {}
@@ -70,7 +70,7 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    fn on_proposal(&mut self, message: Message<D>) -> Result<(), StepError> {
+    fn on_proposal(&mut self, message: &Message<D>) -> Result<(), StepError> {
         // A removed leader stays leader until another is elected, but drops proposals.
         let is_member = self.tracker.progress.contains_key(&self.config.id);
         if !is_member || message.entries.is_empty() {
@@ -82,7 +82,7 @@ impl<D: EntryData> Raft<D> {
             return Err(StepError::ProposalDropped);
         }
         let next = self.log.last_index() + 1;
-        let entries = message.entries.map(|i, entry| Entry {
+        let entries = message.entries.clone().map(|i, entry| Entry {
             payload: self.check_conf_change(entry.payload, next + i as u64),
             ..entry
         });
@@ -137,7 +137,7 @@ impl<D: EntryData> Raft<D> {
 
     /// Proposes the empty change that leaves a joint configuration.
     pub(crate) fn propose_leave_joint(&mut self) -> Result<(), StepError> {
-        self.step(Message {
+        self.step(&Message {
             entries: Entry::proposed(Payload::ConfChangeV2(None)).into(),
             ..Message::new(MessageType::MsgProp)
         })

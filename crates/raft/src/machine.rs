@@ -151,18 +151,18 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Handles a message.
-    pub(crate) fn step(&mut self, message: Message<D>) -> Result<(), StepError> {
+    pub(crate) fn step(&mut self, message: &Message<D>) -> Result<(), StepError> {
         if self.halted.is_some() {
             return Err(StepError::Halted);
         }
-        if message.term != 0 && message.term != self.term && !self.handle_term_mismatch(&message) {
+        if message.term != 0 && message.term != self.term && !self.handle_term_mismatch(message) {
             return Ok(());
         }
         match message.kind {
             MessageType::MsgHup => self.on_hup(),
-            MessageType::MsgVote | MessageType::MsgPreVote => self.on_vote_request(&message),
-            MessageType::MsgStorageAppendResp => self.on_stored(&message),
-            MessageType::MsgStorageApplyResp => self.on_applied(&message),
+            MessageType::MsgVote | MessageType::MsgPreVote => self.on_vote_request(message),
+            MessageType::MsgStorageAppendResp => self.on_stored(message),
+            MessageType::MsgStorageApplyResp => self.on_applied(message),
             _ => match self.role {
                 Role::Leader => return self.step_leader(message),
                 Role::Follower => return self.step_follower(message),

@@ -82,12 +82,12 @@ impl<D: EntryData> RawNode<D> {
 
     /// Starts an election, as if the election timeout had expired.
     pub fn campaign(&mut self) -> Result<(), StepError> {
-        self.raft.step(Message::new(MessageType::MsgHup))
+        self.raft.step(&Message::new(MessageType::MsgHup))
     }
 
     /// Proposes appending `data` to the log. A follower forwards the proposal to its leader.
     pub fn propose(&mut self, data: D) -> Result<(), StepError> {
-        self.raft.step(Message {
+        self.raft.step(&Message {
             from: self.raft.config.id,
             entries: Entry::proposed(Payload::Data(data)).into(),
             ..Message::new(MessageType::MsgProp)
@@ -105,7 +105,7 @@ impl<D: EntryData> RawNode<D> {
     }
 
     fn propose_payload(&mut self, payload: Payload<D>) -> Result<(), StepError> {
-        self.raft.step(Message {
+        self.raft.step(&Message {
             entries: Entry::proposed(payload).into(),
             ..Message::new(MessageType::MsgProp)
         })
@@ -123,6 +123,11 @@ impl<D: EntryData> RawNode<D> {
 
     /// Handles a message from another node or from a local storage thread.
     pub fn step(&mut self, message: Message<D>) -> Result<(), StepError> {
+        self.step_ref(&message)
+    }
+
+    /// Does what [`RawNode::step`] does, without moving the message.
+    pub fn step_ref(&mut self, message: &Message<D>) -> Result<(), StepError> {
         if !is_storage(message.from) {
             if message.kind.is_local() {
                 return Err(StepError::LocalMessage);
@@ -138,7 +143,7 @@ impl<D: EntryData> RawNode<D> {
     /// Requests the commit index at which a read may be served. The response appears in
     /// [`Ready::read_states`] with the ID `request`. The request is dropped if there is no leader.
     pub fn read_index(&mut self, request: u64) {
-        self.step_ignoring_error(Message {
+        self.step_ignoring_error(&Message {
             context: Context::Read(request),
             ..Message::new(MessageType::MsgReadIndex)
         });
@@ -146,7 +151,7 @@ impl<D: EntryData> RawNode<D> {
 
     /// Requests a leadership transfer to `to`. A follower forwards the request to its leader.
     pub fn transfer_leader(&mut self, to: u64) {
-        self.step_ignoring_error(Message {
+        self.step_ignoring_error(&Message {
             from: to,
             ..Message::new(MessageType::MsgTransferLeader)
         });
@@ -155,17 +160,20 @@ impl<D: EntryData> RawNode<D> {
     /// Makes a follower forget its leader, so it can grant votes immediately. Use this when the
     /// leader is known to be gone before the election timeout.
     pub fn forget_leader(&mut self) {
-        self.step_ignoring_error(Message::new(MessageType::MsgForgetLeader));
+        self.step_ignoring_error(&Message::new(MessageType::MsgForgetLeader));
     }
 
     /// Reports that the last message to `id` could not be sent.
     pub fn report_unreachable(&mut self, id: u64) {
-        self.step_ignoring_error(Message { from: id, ..Message::new(MessageType::MsgUnreachable) });
+        self.step_ignoring_error(&Message {
+            from: id,
+            ..Message::new(MessageType::MsgUnreachable)
+        });
     }
 
     /// Reports whether the snapshot sent to `id` was delivered.
     pub fn report_snapshot(&mut self, id: u64, succeeded: bool) {
-        self.step_ignoring_error(Message {
+        self.step_ignoring_error(&Message {
             from: id,
             reject: !succeeded,
             ..Message::new(MessageType::MsgSnapStatus)
@@ -174,7 +182,7 @@ impl<D: EntryData> RawNode<D> {
 
     /// Steps a message and discards the error. Only proposals are rejected, and [`RawNode::halted`]
     /// reports a halt.
-    fn step_ignoring_error(&mut self, message: Message<D>) {
+    fn step_ignoring_error(&mut self, message: &Message<D>) {
         let _ = self.raft.step(message);
     }
 
@@ -278,14 +286,11 @@ impl<D: EntryData> RawNode<D> {
             !self.raft.config.async_storage_writes,
             "Advance must not be called when using AsyncStorageWrites"
         );
-        if self.steps_on_advance.is_empty() {
-            return;
+        for message in &self.steps_on_advance {
+            // Only proposals are rejected, and none is among these.
+            let _ = self.raft.step(message);
         }
-        let mut steps = std::mem::take(&mut self.steps_on_advance);
-        for message in steps.drain(..) {
-            self.step_ignoring_error(message);
-        }
-        self.steps_on_advance = steps;
+        self.steps_on_advance.clear();
     }
 
     /// Returns the persisted state, which is all that survives a restart.

@@ -291,7 +291,7 @@ impl<V: StoredValue> Member<V> {
     pub(super) fn mark_peer_active(&mut self, id: u64, now: Time) {
         let gap_max = self.settings.election_timeout();
         let (since, last) = self.leader_state.peer_activity.entry(id).or_insert((now, now));
-        if now.since(*last) > gap_max {
+        if now > *last + gap_max {
             *since = now;
         }
         *last = now;

@@ -8,6 +8,7 @@
 //! applying entries and snapshots.
 
 mod apply;
+mod causes;
 mod clients;
 mod corrupt_check;
 mod disk;
@@ -29,6 +30,7 @@ use super::mvcc::{KeyHash, StoredValue};
 use super::record::{Record, RecordWatermark};
 use super::rpc::{Cancelled, Events, Request, Response, Text};
 use super::watch::WatchHub;
+use causes::EntryCauses;
 use corrupt_check::HashCheckKind;
 pub use disk::Disk;
 use faults::DiskFaults;
@@ -262,8 +264,7 @@ pub struct Member<V: StoredValue> {
     applying: bool,
     /// A ring buffer of (entry index, revision after it) for the latest applied entries.
     revisions: [(u64, u64); REVISIONS],
-    /// The record that caused each entry, by (term, index), for the latest entries.
-    causes: VecMap<(u64, u64), RecordId>,
+    causes: EntryCauses,
     next_number: u64,
     /// This member's in-flight proposals, by number.
     pending: VecMap<u64, PendingProposal>,
@@ -292,9 +293,6 @@ struct PendingProposal {
 
 /// The number of recent entries whose revision is kept for display.
 const REVISIONS: usize = 16;
-
-/// Maximum number of causes kept; more than a follower can lag before it needs a snapshot.
-const CAUSES_MAX: usize = 1024;
 
 impl<V: StoredValue> Member<V> {
     /// Creates member `id` from its disk. With an empty disk it bootstraps a new cluster of
@@ -337,7 +335,7 @@ impl<V: StoredValue> Member<V> {
             committed: VecDeque::new(),
             applying: false,
             revisions: [(0, 0); REVISIONS],
-            causes: VecMap::new(),
+            causes: EntryCauses::default(),
             // Proposals of an earlier process may still be applied and must not match this one's.
             // Models pkg/idutil, whose IDs begin with the start time.
             next_number: u64::from(starts) << 32 | 1,
@@ -388,7 +386,7 @@ impl<V: StoredValue> Member<V> {
 
     /// Returns the record that caused the entry (term, index), if still known.
     pub fn cause(&self, id: (u64, u64)) -> Option<RecordId> {
-        self.causes.get(&id).copied()
+        self.causes.get(id)
     }
 
     /// Returns the revision that entry `index` created, if it was applied recently and changed a
@@ -445,7 +443,7 @@ impl<V: StoredValue> Member<V> {
                     self.request_hashes(HashCheckKind::Initial, out);
                 }
             }
-            Input::Peer(peer) => self.on_peer(*peer, out),
+            Input::Peer(peer) => self.on_peer(&peer, out),
             Input::Request(client, number, request) => {
                 self.on_request((client, number), request, out);
             }

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::{CAUSES_MAX, Member, Message, Out, Peer, Timer};
+use super::{Member, Message, Out, Peer, Timer};
 use crate::command::Proposal;
 use crate::mvcc::StoredValue;
 use crate::record::Record;
@@ -14,7 +14,7 @@ use orrery_raft::{Ready, Role, Snapshot};
 use orrery_sim::{RecordId, Time};
 
 impl<V: StoredValue> Member<V> {
-    pub(super) fn on_peer(&mut self, peer: Peer<V>, out: &mut Out<V>) {
+    pub(super) fn on_peer(&mut self, peer: &Peer<V>, out: &mut Out<V>) {
         let from = peer.message.from;
         // A peer may still be addressing a member that used to run here. Models rafthttp's
         // X-Raft-To header.
@@ -31,13 +31,12 @@ impl<V: StoredValue> Member<V> {
         for (entry, cause) in peer.message.entries.iter().zip(&peer.causes) {
             self.remember_cause((entry.term, entry.index), *cause);
         }
-        let proposed = (peer.message.kind == MessageType::MsgProp).then_some(peer.causes);
         let before = self.node.last_index();
         // Only proposals can fail here, and those time out on the proposing member.
-        let _ = self.node.step(peer.message);
-        if let Some(causes) = proposed {
-            for (index, cause) in (before + 1..=self.node.last_index()).zip(causes) {
-                self.remember_cause((self.node.term(), index), cause);
+        let _ = self.node.step_ref(&peer.message);
+        if peer.message.kind == MessageType::MsgProp {
+            for (index, cause) in (before + 1..=self.node.last_index()).zip(&peer.causes) {
+                self.remember_cause((self.node.term(), index), *cause);
             }
         }
     }
@@ -91,7 +90,7 @@ impl<V: StoredValue> Member<V> {
                 out.timer(fsync + self.disk_faults.extra_fsync_latency, Timer::Persisted);
                 self.persisting = Some(ready);
             } else {
-                self.finish_ready(ready, out);
+                self.finish_ready(&mut ready, out);
             }
         }
         self.schedule_apply(out);
@@ -99,19 +98,19 @@ impl<V: StoredValue> Member<V> {
     }
 
     pub(super) fn on_persisted(&mut self, out: &mut Out<V>) {
-        if let Some(ready) = self.persisting.take() {
+        if let Some(ready) = &mut self.persisting.take() {
             self.finish_ready(ready, out);
         }
     }
 
     /// Completes a `Ready` once it is persisted: sends its messages and queues its committed
     /// entries.
-    fn finish_ready(&mut self, ready: Ready<Proposal<V>>, out: &mut Out<V>) {
-        self.persist(&ready);
-        if let Some(snapshot) = ready.snapshot {
-            self.restore(&snapshot, out);
+    fn finish_ready(&mut self, ready: &mut Ready<Proposal<V>>, out: &mut Out<V>) {
+        self.persist(ready);
+        if let Some(snapshot) = &ready.snapshot {
+            self.restore(snapshot, out);
         }
-        self.send(ready.messages, out);
+        self.send(std::mem::take(&mut ready.messages), out);
         ready.committed_entries.iter().for_each(|entry| self.committed.push_back(entry.clone()));
         self.node.advance();
     }
@@ -183,9 +182,6 @@ impl<V: StoredValue> Member<V> {
     pub(super) fn remember_cause(&mut self, id: (u64, u64), cause: RecordId) {
         if id.1 != 0 && cause != RecordId::NONE {
             self.causes.insert(id, cause);
-            if self.causes.len() > CAUSES_MAX {
-                self.causes.pop_first();
-            }
         }
     }
 
