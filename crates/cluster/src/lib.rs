@@ -113,6 +113,8 @@ impl Sink for () {
 /// Replay produces records again: those the timeline still has are ignored, and those it has
 /// evicted are restored temporarily.
 impl Sink for Timeline<Record> {
+    // Each call that is not inlined copies the record once more.
+    #[inline(always)]
     fn push(&mut self, id: RecordId, record: timeline::Record<Record>) {
         if id >= self.next_id() {
             let pushed = Timeline::push(self, record);
@@ -384,6 +386,7 @@ impl Cluster {
     }
 
     /// Emits a record and adds it to the record hash.
+    #[inline(never)]
     fn record(&mut self, causes: Causes, payload: Record, sink: &mut impl Sink) -> RecordId {
         let id = self.next_record;
         self.next_record = RecordId(id.0 + 1);

@@ -146,8 +146,11 @@ impl Record {
 /// Returns whether an etcd key holds high-churn data that is not worth keeping: leases, renewed
 /// every few seconds, and events, deleted after an hour.
 fn is_high_churn(key: &str) -> bool {
-    let kind = key.strip_prefix(apiserver::PREFIX).and_then(|rest| rest.split('/').next());
-    matches!(kind, Some("leases" | "events" | "masterleases"))
+    let Some(rest) = key.strip_prefix(apiserver::PREFIX) else { return false };
+    let is_of = |kind: &str| {
+        rest.strip_prefix(kind).is_some_and(|name| name.is_empty() || name.starts_with('/'))
+    };
+    is_of("leases") || is_of("events") || is_of("masterleases")
 }
 
 /// Returns the resource and key of the object stored at an etcd key.

@@ -244,8 +244,9 @@ impl<P> Network<P> {
 
     /// Returns whether `to` is reachable from `from` via `through`, considering only cut links and
     /// power.
+    #[inline]
     pub fn is_reachable(&self, from: HostId, through: Option<HostId>, to: HostId) -> bool {
-        let hop = |from, to| self.is_up(to) && self.passes(from, to);
+        let hop = |from, to| self.is_up(to) && (self.rules.is_empty() || self.passes(from, to));
         match through {
             Some(middle) => hop(from, middle) && hop(middle, to),
             None => hop(from, to),
@@ -259,6 +260,7 @@ impl<P> Network<P> {
     }
 
     /// Returns whether no rule cuts the link from `from` to `to`.
+    #[inline(never)]
     pub fn passes(&self, from: HostId, to: HostId) -> bool {
         !self.rules.iter().any(|(_, rule)| rule.action == Action::Cut && rule.ends.covers(from, to))
     }
@@ -423,13 +425,20 @@ impl<P> Network<P> {
         }
     }
 
+    #[inline]
     fn hop(&mut self, now: Time, from: HostId, to: HostId) -> Option<Duration> {
         if from == to {
             return Some(self.costs.loopback);
         }
-        let costs = &self.costs;
         let host = Arc::make_mut(&mut self.hosts[usize::from(from.0)]);
-        let mut latency = costs.link + host.rng.at(now).up_to(costs.link_jitter);
+        let latency = self.costs.link + host.rng.at(now).up_to(self.costs.link_jitter);
+        if self.rules.is_empty() { Some(latency) } else { self.apply_rules(latency, from, to) }
+    }
+
+    /// Adds the delays of the rules to a hop's latency. Returns `None` if one drops the packet.
+    #[inline(never)]
+    fn apply_rules(&mut self, mut latency: Duration, from: HostId, to: HostId) -> Option<Duration> {
+        let host = Arc::make_mut(&mut self.hosts[usize::from(from.0)]);
         for (_, rule) in self.rules.iter().filter(|(_, rule)| rule.ends.covers(from, to)) {
             match rule.action {
                 Action::Cut => {}

@@ -77,7 +77,7 @@ impl<P: Payload> Timeline<P> {
     }
 
     /// Appends a record.
-    #[inline]
+    #[inline(always)]
     pub fn push(&mut self, record: Record<P>) -> RecordId {
         let id = self.recent.end();
         self.index(id, &record);

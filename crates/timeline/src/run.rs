@@ -44,7 +44,7 @@ impl<P: Payload> Run<P> {
         self.segments.iter().map(Segment::bytes_shared).sum()
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn push(&mut self, record: Record<P>) {
         self.bytes += record.bytes();
         let last = match self.segments.back_mut() {

@@ -68,7 +68,7 @@ impl<P: Payload> Segment<P> {
         self.records.last().map_or(0, |record| record.position)
     }
 
-    #[inline]
+    #[inline(always)]
     pub(crate) fn push(&mut self, record: Record<P>) {
         let Records::Open(records) = &mut self.records else { unreachable!("the segment is full") };
         self.bytes += record.bytes();
