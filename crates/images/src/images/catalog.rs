@@ -32,8 +32,8 @@ pub struct Image {
 #[derive(PartialEq, Debug, Default)]
 struct Record {
     name: &'static str,
-    /// The items of each field.
-    fields: VecMap<&'static str, Vec<&'static str>>,
+    /// The items of each field. Few names are equally long, so a scan beats a map.
+    fields: Vec<(&'static str, Vec<&'static str>)>,
     ports: Vec<u16>,
 }
 
@@ -72,7 +72,7 @@ fn parse(text: &'static str) -> Vec<Record> {
         }
         let Some(record) = records.last_mut() else { continue };
         if let Some(body) = fields.strip_prefix(" body ") {
-            record.fields.insert("body", vec![body]);
+            record.fields.push(("body", vec![body]));
             continue;
         }
         for field in fields.trim_start().split(" | ") {
@@ -81,7 +81,7 @@ fn parse(text: &'static str) -> Vec<Record> {
                 let number = |port: &str| port.split('/').next()?.parse().ok();
                 record.ports = value.split(',').filter_map(number).collect::<Vec<u16>>();
             }
-            record.fields.insert(key, value.split(',').collect());
+            record.fields.push((key, value.split(',').collect()));
         }
     }
     records
@@ -89,7 +89,7 @@ fn parse(text: &'static str) -> Vec<Record> {
 
 /// Returns the last component of a path.
 pub(crate) fn base_name(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or(path)
+    &path[path.bytes().rposition(|byte| byte == b'/').map_or(0, |at| at + 1)..]
 }
 
 impl Image {
@@ -119,7 +119,8 @@ impl Image {
 
     /// Returns the items of a field; empty if the image lacks it.
     pub fn list(self, field: &str) -> &'static [&'static str] {
-        self.record.fields.get(field).map_or(&[], Vec::as_slice)
+        let found = self.record.fields.iter().rfind(|(name, _)| *name == field);
+        found.map_or(&[], |(_, items)| items)
     }
 
     /// Returns the first item of a field.

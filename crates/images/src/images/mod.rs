@@ -129,6 +129,14 @@ impl ResolvedImage {
         self.known.is_none_or(|image| image.program().is_none() || image.like() == "assumed")
     }
 
+    fn flavour(&self) -> Flavour {
+        match self.base {
+            Some(ImageBase::Busybox | ImageBase::Alpine) => Flavour::Busybox,
+            _ if self.tag.contains("alpine") => Flavour::Busybox,
+            _ => Flavour::Gnu,
+        }
+    }
+
     /// Returns the image's commonly inspected files, by absolute path.
     pub fn files(&self) -> &'static [(&'static str, &'static str)] {
         self.known.map_or(&[], files::files)
@@ -188,12 +196,7 @@ impl PartialEq for ResolvedImage {
 
 /// Returns whether an image has the BusyBox or the GNU userland.
 pub fn flavour(image: &str) -> Flavour {
-    let image = ResolvedImage::new(image);
-    match image.base {
-        Some(ImageBase::Busybox | ImageBase::Alpine) => Flavour::Busybox,
-        _ if image.tag.contains("alpine") => Flavour::Busybox,
-        _ => Flavour::Gnu,
-    }
+    ResolvedImage::new(image).flavour()
 }
 
 /// Returns an image's default working directory.
@@ -208,7 +211,8 @@ pub fn user(image: &str) -> u32 {
 
 /// Returns the primary group and the supplementary groups that an image gives to a user.
 pub fn groups(image: &str, user: u32) -> (u32, Vec<u32>) {
-    let (known, flavour) = (Image::find(image), flavour(image));
+    let image = ResolvedImage::new(image);
+    let (known, flavour) = (image.known, image.flavour());
     let [(_, passwd), _] = account_files(flavour);
     let standard = passwd.lines().filter_map(|line| line.splitn(3, ':').nth(2));
     let mut accounts = known.iter().flat_map(|it| it.list("accounts")).copied().chain(standard);
