@@ -39,6 +39,11 @@ const VIRTUAL_RESOURCES: [(&str, &str, &str, bool); 7] = [
 
 /// Returns all built-in served resources.
 pub fn all() -> Vec<Entry> {
+    entries().collect()
+}
+
+/// Iterates over what [`all`] returns.
+pub fn entries() -> impl Iterator<Item = Entry> {
     let objects = Resource::served().map(Entry::of);
     let virtual_resources =
         VIRTUAL_RESOURCES.iter().map(|(group, plural, kind, namespaced)| Entry {
@@ -53,7 +58,7 @@ pub fn all() -> Vec<Entry> {
             categories: &[],
             subresources: &[],
         });
-    objects.chain(virtual_resources).collect()
+    objects.chain(virtual_resources)
 }
 
 /// Returns a version's sort key: GA above beta above alpha, then by number. Models

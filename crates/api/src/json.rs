@@ -114,7 +114,6 @@ fn close(out: &mut String, bracket: char, depth: Option<usize>) {
 
 /// Writes `text` as a JSON string. Like Go, it also escapes HTML special characters.
 fn write_string(out: &mut String, text: &str) {
-    out.push('"');
     static IS_PLAIN: [bool; 256] = {
         let (mut table, mut byte) = ([false; 256], b' ');
         while byte <= b'~' {
@@ -123,10 +122,18 @@ fn write_string(out: &mut String, text: &str) {
         }
         table
     };
-    let is_plain = |byte: u8| IS_PLAIN[usize::from(byte)];
-    let (plain, rest) = text.split_at(text.bytes().take_while(|byte| is_plain(*byte)).count());
-    out.push_str(plain);
-    for c in rest.chars() {
+    out.reserve(text.len() + 2);
+    out.push('"');
+    match text.bytes().fold(true, |all, byte| all & IS_PLAIN[usize::from(byte)]) {
+        true => out.push_str(text),
+        false => write_escaped(out, text),
+    }
+    out.push('"');
+}
+
+#[inline(never)]
+fn write_escaped(out: &mut String, text: &str) {
+    for c in text.chars() {
         match c {
             '"' => out.push_str("\\\""),
             '\\' => out.push_str("\\\\"),
@@ -142,7 +149,6 @@ fn write_string(out: &mut String, text: &str) {
             c => out.push(c),
         }
     }
-    out.push('"');
 }
 
 /// Formats a float like Go: the shortest form, with an exponent only if very large or very small.

@@ -69,10 +69,9 @@ impl Quantity {
             b'+' => (false, &text[1..]),
             _ => (false, text),
         };
-        let end = unsigned.find(|c: char| !c.is_ascii_digit() && c != '.');
-        let (number, suffix) = unsigned.split_at(end.unwrap_or(unsigned.len()));
-        let (integer, fraction) = number.split_once('.').unwrap_or((number, ""));
-        if (integer.is_empty() && fraction.is_empty()) || fraction.contains('.') {
+        let (integer, rest) = split_digits(unsigned);
+        let (fraction, suffix) = rest.strip_prefix('.').map_or(("", rest), split_digits);
+        if integer.is_empty() && fraction.is_empty() {
             return None;
         }
         let (scale, format) = Scale::parse(suffix)?;
@@ -130,6 +129,16 @@ impl Quantity {
     }
 }
 
+/// Splits `text` after its leading digits.
+fn split_digits(text: &str) -> (&str, &str) {
+    text.split_at(text.bytes().take_while(u8::is_ascii_digit).count())
+}
+
+/// Multiplies numbers that are not negative, which is much cheaper than multiplying signed ones.
+fn checked_product(a: i128, b: i128) -> Option<i128> {
+    a.unsigned_abs().checked_mul(b.unsigned_abs())?.try_into().ok()
+}
+
 /// The multiplier of a suffix, as a power of 10 or 2.
 enum Scale {
     Decimal(i32),
@@ -159,7 +168,7 @@ impl Scale {
 
     /// Returns `integer.fraction` times the scale, in billionths rounded up.
     fn nanos(&self, integer: &str, fraction: &str) -> i128 {
-        let digits = integer.trim_start_matches('0');
+        let digits = &integer[integer.bytes().take_while(|digit| *digit == b'0').count()..];
         if digits.len() > 30 {
             return LIMIT;
         }
@@ -170,7 +179,7 @@ impl Scale {
         let decimals = fraction.len() as i32;
         let (mantissa, power) = match *self {
             Self::Decimal(power) => (mantissa, power - decimals + 9),
-            Self::Binary(power) => match mantissa.checked_mul(1 << power) {
+            Self::Binary(power) => match checked_product(mantissa, 1 << power) {
                 Some(product) => (product, 9 - decimals),
                 None => return LIMIT,
             },
@@ -187,7 +196,7 @@ fn shift_decimal(mantissa: i128, power: i32) -> i128 {
     let small = 10u64.checked_pow(power.unsigned_abs()).map(i128::from);
     let factor = small.or_else(|| 10i128.checked_pow(power.unsigned_abs()));
     if power >= 0 {
-        return factor.and_then(|factor| mantissa.checked_mul(factor)).unwrap_or(LIMIT);
+        return factor.and_then(|factor| checked_product(mantissa, factor)).unwrap_or(LIMIT);
     }
     factor.map_or(1, |divisor| mantissa.div_euclid(divisor) + i128::from(mantissa % divisor > 0))
 }

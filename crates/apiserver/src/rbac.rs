@@ -95,22 +95,20 @@ struct Grant<'a> {
 }
 
 /// Returns a user's grants in a namespace, ClusterRoleBindings first. Models VisitRulesFor.
-fn grants<'a>(cache: &'a WatchCache, user: &Subject, namespace: &str) -> Vec<Grant<'a>> {
+fn grants<'a>(
+    cache: &'a WatchCache,
+    user: &Subject,
+    namespace: &str,
+) -> impl Iterator<Item = Grant<'a>> {
     let mut subjects = vec![user.user.clone()];
     subjects.extend(user.groups.iter().map(|name| group(name)));
-    let mut grants = Vec::new();
-    for (resource, namespace) in
-        [(Resource::CLUSTERROLEBINDINGS, ""), (Resource::ROLEBINDINGS, namespace)]
-    {
-        if resource == Resource::ROLEBINDINGS && namespace.is_empty() {
-            continue;
-        }
-        for name in cache.bindings().names_for(&subjects, namespace) {
-            let binding = cache.get(resource, &Key::new(namespace, &name));
-            grants.extend(binding.map(|binding| Grant { binding, role: role(cache, binding) }));
-        }
-    }
-    grants
+    let in_namespace = (!namespace.is_empty()).then_some((Resource::ROLEBINDINGS, namespace));
+    let scopes = [(Resource::CLUSTERROLEBINDINGS, "")].into_iter().chain(in_namespace);
+    let bindings = scopes.flat_map(move |(resource, namespace)| {
+        let names = cache.bindings().names_for(&subjects, namespace).into_iter();
+        names.filter_map(move |name| cache.get(resource, &Key::new(namespace, &name)))
+    });
+    bindings.map(|binding| Grant { binding, role: role(cache, binding) })
 }
 
 /// Returns the role that a binding references. Models GetRoleReferenceRules.
@@ -132,7 +130,7 @@ pub(crate) fn resolve_role_ref(reference: &Value, namespace: &str) -> (Resource,
 
 /// Returns the rules that apply to a user in a namespace.
 pub(crate) fn rules(cache: &WatchCache, user: &Subject, namespace: &str) -> Vec<Value> {
-    let roles = grants(cache, user, namespace).into_iter().filter_map(|grant| grant.role.ok());
+    let roles = grants(cache, user, namespace).filter_map(|grant| grant.role.ok());
     roles.flat_map(|role| role.part("rules").items()).cloned().collect()
 }
 

@@ -136,7 +136,8 @@ impl MapBuilder {
         let mut parsed = self.entries;
         // The sort is stable, so the last of equal keys stays last.
         parsed.shared_sort_by(|a, b| a.entry.key.cmp(&b.entry.key));
-        let mut fields = Vec::with_capacity(parsed.len());
+        let mut fields = Fields::new();
+        fields.reserve(parsed.len());
         let mut entry_spans: Vec<Entry> = Vec::with_capacity(parsed.len());
         let mut explicit_before = false;
         for ParsedEntry { entry, value, merged } in parsed {
@@ -145,15 +146,13 @@ impl MapBuilder {
                     duplicates.push(Duplicate { key: entry.key.clone(), span: entry.key_span });
                 }
                 entry_spans.pop();
-                fields.pop();
             } else {
                 explicit_before = false;
             }
             explicit_before |= !merged;
-            fields.push((entry.key.clone(), value));
+            fields.insert(entry.key.clone(), value);
             entry_spans.push(entry);
         }
-        let fields: Fields = fields.into_iter().collect();
         (fields.into(), SpanTree { span, children: Children::Map(entry_spans) })
     }
 }

@@ -184,6 +184,7 @@ impl Decoder {
     fn decode_struct(&mut self, ty: &'static Type, value: &Value) -> Value {
         let mut out = Fields::new();
         let given = value.as_map();
+        out.reserve(given.map_or(0, Fields::len));
         for (key, item) in given.iter().flat_map(|fields| fields.iter()) {
             let Some(field) = ty.field(key) else {
                 // Open types keep undeclared fields; the CRD's schema validates those.
@@ -269,6 +270,7 @@ impl Decoder {
 
     fn map(&mut self, ty: &'static Ty, fields: &Fields, slot: Slot) -> Value {
         let mut out = Fields::new();
+        out.reserve(fields.len());
         for (key, item) in fields.iter() {
             self.path.0.push(Step::Key(key.clone()));
             out.insert(key.clone(), self.item(ty, item, slot));

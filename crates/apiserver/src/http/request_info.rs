@@ -85,8 +85,7 @@ impl RequestInfo {
 
     /// Looks up a built-in resource.
     fn builtin(group: &str, version: &str, plural: &str, subresource: &str) -> Option<Self> {
-        let entry = discovery::all()
-            .into_iter()
+        let entry = discovery::entries()
             .find(|entry| (entry.group, entry.version, entry.plural) == (group, version, plural))?;
         let resource = Resource::served().find(|resource| {
             let info = resource.info();

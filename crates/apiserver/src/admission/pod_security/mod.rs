@@ -201,7 +201,12 @@ impl LevelVersion {
     /// Returns a namespace's level for `mode`, or `None` if it is privileged. An unset mode falls
     /// back to `enforce`. Models PolicyToEvaluate.
     fn of(labels: &StrMap, mode: &str) -> Option<Self> {
-        let label = |mode: &str, suffix: &str| labels.get(&format!("{LABEL_PREFIX}{mode}{suffix}"));
+        let label = |mode: &str, suffix: &str| {
+            let is_wanted = |key: &str| {
+                key.strip_prefix(LABEL_PREFIX).and_then(|it| it.strip_prefix(mode)) == Some(suffix)
+            };
+            labels.iter().find(|(key, _)| is_wanted(key)).map(|(_, value)| value)
+        };
         let is_unset = label(mode, "").is_none();
         let level = label(if is_unset { "enforce" } else { mode }, "")?;
         let enforced = || label("enforce", "-version").filter(|_| is_unset);
