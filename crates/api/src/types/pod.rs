@@ -290,6 +290,22 @@ impl PodStatus {
     }
 }
 
+/// Since when a pod is ready. The default is not ready.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Readiness(Option<Timestamp>);
+
+impl Readiness {
+    pub fn is_ready(self) -> bool {
+        self.0.is_some()
+    }
+
+    /// Returns whether the pod has been ready for at least `min_ready_seconds` at `now`.
+    pub fn is_available(self, min_ready_seconds: i32, now: Timestamp) -> bool {
+        let has_waited = |since: Timestamp| since.0 + i64::from(min_ready_seconds) <= now.0;
+        self.0.is_some_and(|since| min_ready_seconds == 0 || has_waited(since))
+    }
+}
+
 impl Pod {
     /// Returns the condition of type `kind`.
     pub fn condition(&self, kind: &str) -> Option<&PodCondition> {
@@ -304,11 +320,13 @@ impl Pod {
     /// Returns whether the pod has been ready for at least `min_ready_seconds` at `now`. Models
     /// pkg/api/v1/pod/util.go IsPodAvailable.
     pub fn is_available(&self, min_ready_seconds: i32, now: Timestamp) -> bool {
-        let Some(ready) = self.condition("Ready").filter(|ready| ready.status == "True") else {
-            return false;
-        };
-        let since = ready.last_transition_time.unwrap_or_default();
-        min_ready_seconds == 0 || since.0 + i64::from(min_ready_seconds) <= now.0
+        self.readiness().is_available(min_ready_seconds, now)
+    }
+
+    /// Returns whether the pod is ready, and since when.
+    pub fn readiness(&self) -> Readiness {
+        let ready = self.condition("Ready").filter(|ready| ready.status == "True");
+        Readiness(ready.map(|ready| ready.last_transition_time.unwrap_or_default()))
     }
 
     /// Returns whether the phase is `Succeeded` or `Failed`.

@@ -13,6 +13,7 @@ mod daemon_set;
 mod job;
 mod placement;
 mod plan;
+mod pod_cache;
 mod replicas;
 mod revisions;
 mod stateful_set;

@@ -3,9 +3,8 @@
 //!
 //! Models pkg/controller/statefulset/stateful_set_control.go.
 
-use std::sync::Arc;
-
-use super::replicas::{self, NAME_LABEL, ReplicaState, ordinal};
+use super::pod_cache::PodCache;
+use super::replicas::{NAME_LABEL, ReplicaState, ordinal};
 use super::revisions::{HASH_LABEL, Revisions};
 use super::{Action, Owner, OwnerView, Plan, body, claims, pod_from_template};
 use crate::controller::Profile;
@@ -19,7 +18,7 @@ use orrery_sim::{SharedSort, VecMap};
 pub(crate) enum StatefulSetKind {}
 
 impl Owner for StatefulSetKind {
-    type Memory = Arc<Vec<ReplicaState>>;
+    type Memory = PodCache<ReplicaState>;
 
     const PROFILE: Profile = Profile {
         awaits: &[Resource::PODS, Resource::PERSISTENTVOLUMECLAIMS, Resource::STATEFULSETS],
@@ -30,7 +29,7 @@ impl Owner for StatefulSetKind {
         &[Resource::CONTROLLERREVISIONS, Resource::PERSISTENTVOLUMECLAIMS];
     const FORGETS_ON_DELETION_OF: Option<Resource> = Some(Resource::PERSISTENTVOLUMECLAIMS);
 
-    fn plan(view: &OwnerView<'_>, facts: &mut Self::Memory) -> Plan {
+    fn plan(view: &OwnerView<'_>, cache: &mut Self::Memory) -> Plan {
         let revisions = Revisions::of(view);
         let update = match revisions.newest(view) {
             Ok(newest) => newest.name().to_owned(),
@@ -38,8 +37,8 @@ impl Owner for StatefulSetKind {
         };
         let current = view.value.at_path(&["status", "currentRevision"]).text();
         let current = if revisions.has(current) { current.to_owned() } else { update.clone() };
-        *facts = replicas::refresh(Arc::unwrap_or_clone(std::mem::take(facts)), view).into();
-        let set = StatefulSetSync::of(view, facts, current, update);
+        let pods = cache.refresh(view.pods, |it| it.lacks_claims, |it| ReplicaState::of(view, it));
+        let set = StatefulSetSync::of(view, pods, current, update);
         let mut plan = Plan {
             calls: revisions.truncate_history(view, &[&set.current, &set.update]),
             requeue_after: view.next_available(),
@@ -107,7 +106,7 @@ type Replica<'a> = (&'a Object, &'a ReplicaState);
 impl<'a> StatefulSetSync<'a> {
     fn of(
         view: &OwnerView<'a>,
-        facts: &'a [ReplicaState],
+        pods: &'a [(Object, ReplicaState)],
         current: String,
         update: String,
     ) -> Self {
@@ -115,8 +114,8 @@ impl<'a> StatefulSetSync<'a> {
         let start = spec.at_path(&["ordinals", "start"]).as_int().unwrap_or(0);
         let desired = spec.at("replicas").as_int().unwrap_or(1).max(0);
         let (mut replicas, mut condemned) = (VecMap::new(), Vec::new());
-        for pod in view.pods.iter().zip(facts) {
-            let Some(number) = pod.1.ordinal else { continue };
+        for (object, state) in pods {
+            let (pod, Some(number)) = ((object, state), state.ordinal) else { continue };
             if (start..start + desired).contains(&number) {
                 replicas.insert(number - start, pod);
             } else {
@@ -147,8 +146,9 @@ impl<'a> StatefulSetSync<'a> {
         self.replicas.values().chain(self.condemned.iter().rev()).copied()
     }
 
-    fn is_healthy(&self, view: &OwnerView<'_>, facts: &ReplicaState) -> bool {
-        !facts.is_deleting && facts.is_available(self.min_ready_seconds, Timestamp::at(view.now))
+    fn is_healthy(&self, view: &OwnerView<'_>, state: &ReplicaState) -> bool {
+        !state.is_deleting
+            && state.readiness.is_available(self.min_ready_seconds, Timestamp::at(view.now))
     }
 
     /// Creates missing pods, scales down, then rolls out. Returns the number of pods deleted for
@@ -182,8 +182,8 @@ impl<'a> StatefulSetSync<'a> {
                     self.create_pod(view, revisions, at, plan);
                     false
                 }
-                Some((pod, facts)) if facts.is_terminal => {
-                    if !facts.is_deleting {
+                Some((pod, state)) if state.is_terminal => {
+                    if !state.is_deleting {
                         plan.actions.push(Action::Delete(pod.clone()));
                     }
                     false
@@ -219,19 +219,19 @@ impl<'a> StatefulSetSync<'a> {
     }
 
     /// Repairs an existing pod's claims and identity labels. Returns whether the pod is healthy.
-    fn repair_pod(&self, view: &OwnerView<'_>, (pod, facts): Replica<'_>, plan: &mut Plan) -> bool {
-        let is_healthy = self.is_healthy(view, facts);
-        if facts.lacks_claims {
+    fn repair_pod(&self, view: &OwnerView<'_>, (pod, state): Replica<'_>, plan: &mut Plan) -> bool {
+        let is_healthy = self.is_healthy(view, state);
+        if state.lacks_claims {
             let missing = claims::missing(view, pod.name());
             plan.actions.extend(missing.into_iter().map(Action::Create));
         }
-        if facts.is_pending || is_healthy {
+        if state.is_pending || is_healthy {
             let mut calls = match self.claim_owners.may_change(pod) {
                 true => claims::owner_ref_updates(view, pod, false),
                 false => Vec::new(),
             };
-            if !facts.has_name_label {
-                let number = facts.ordinal.unwrap_or(0);
+            if !state.has_name_label {
+                let number = state.ordinal.unwrap_or(0);
                 calls.push(metadata_update(pod, |meta| {
                     let labels = meta.labels.with(NAME_LABEL, pod.name());
                     meta.labels = labels.with(INDEX_LABEL, number.to_string());
@@ -250,7 +250,7 @@ impl<'a> StatefulSetSync<'a> {
     /// Deletes condemned pods and returns whether the sync may continue. Under `OrderedReady`, an
     /// unhealthy pod is deleted only if it is the first unhealthy one. Models processCondemned.
     fn process_condemned(&self, view: &OwnerView<'_>, plan: &mut Plan) -> bool {
-        let is_unhealthy = |(_, facts): &Replica<'_>| !self.is_healthy(view, facts);
+        let is_unhealthy = |(_, state): &Replica<'_>| !self.is_healthy(view, state);
         if self.condemned.is_empty() {
             return true;
         }
@@ -272,12 +272,12 @@ impl<'a> StatefulSetSync<'a> {
     /// update strategy part of updateStatefulSet.
     fn rolling_update(&self, view: &OwnerView<'_>, plan: &mut Plan) -> i64 {
         for at in (self.partition(view).unwrap_or(0)..self.desired).rev() {
-            let Some(&(pod, facts)) = self.replicas.get(&at) else { return 0 };
-            if facts.revision != self.update && !facts.is_deleting {
+            let Some(&(pod, state)) = self.replicas.get(&at) else { return 0 };
+            if state.revision != self.update && !state.is_deleting {
                 plan.actions.push(Action::Delete(pod.clone()));
                 return 1;
             }
-            if !self.is_healthy(view, facts) {
+            if !self.is_healthy(view, state) {
                 return 0;
             }
         }
@@ -322,13 +322,13 @@ impl<'a> StatefulSetSync<'a> {
     fn status(&self, view: &OwnerView<'_>, replaced: i64) -> Value {
         let now = Timestamp::at(view.now);
         let [mut replicas, mut ready, mut available, mut current, mut updated] = [0i64; 5];
-        for (_, facts) in self.pods() {
+        for (_, state) in self.pods() {
             replicas += 1;
-            ready += i64::from(facts.ready_since.is_some());
-            available += i64::from(facts.is_available(self.min_ready_seconds, now));
-            if !facts.is_deleting {
-                current += i64::from(facts.revision == self.current);
-                updated += i64::from(facts.revision == self.update);
+            ready += i64::from(state.readiness.is_ready());
+            available += i64::from(state.readiness.is_available(self.min_ready_seconds, now));
+            if !state.is_deleting {
+                current += i64::from(state.revision == self.current);
+                updated += i64::from(state.revision == self.update);
             }
         }
         let is_done = self.is_rolling(view) && [updated, ready, replicas] == [self.desired; 3];

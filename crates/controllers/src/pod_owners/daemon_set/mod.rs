@@ -2,18 +2,21 @@
 //!
 //! Models pkg/controller/daemon/daemon_controller.go; `update` implements rolling updates.
 
+mod pods;
 mod update;
 
 use std::sync::Arc;
 
 use super::placement;
-use super::revisions::{HASH_LABEL, Revisions, hash_of, revision_of};
+use super::pod_cache::PodCache;
+use super::revisions::{HASH_LABEL, Revisions, hash_of};
 use super::{Action, Owner, OwnerView, Plan, body, pod_from_template};
 use crate::Caches;
 use crate::controller::Profile;
 use orrery_api::types::{Pod, PodTemplateSpec};
 use orrery_api::{Codec, Object, Resource, Str, Timestamp, Value};
 use orrery_sim::{Duration, Map, Time};
+use pods::{DaemonPod, PodState};
 
 /// The [`Owner`] implementation for DaemonSets.
 #[derive(Clone, Debug)]
@@ -41,8 +44,8 @@ pub(crate) struct FailedPodBackoff {
 }
 
 impl Owner for DaemonSetKind {
-    /// The failed-pod backoff by node name.
-    type Memory = Map<Str, FailedPodBackoff>;
+    /// The failed-pod backoff by node name, and the pods.
+    type Memory = (Map<Str, FailedPodBackoff>, PodCache<PodState>);
 
     const PROFILE: Profile = Profile {
         workers: 2,
@@ -69,7 +72,7 @@ impl Owner for DaemonSetKind {
         }
     }
 
-    fn plan(view: &OwnerView<'_>, failures: &mut Self::Memory) -> Plan {
+    fn plan(view: &OwnerView<'_>, (failures, cache): &mut Self::Memory) -> Plan {
         // A terminating DaemonSet's revisions may be deleted before its pods.
         if view.owner.meta().is_deleting() {
             return Plan::default();
@@ -79,7 +82,8 @@ impl Owner for DaemonSetKind {
             Ok(newest) => newest,
             Err(first) => return Plan { prerequisite: Some(*first), ..Plan::default() },
         };
-        let set = DaemonSetSync::of(view, hash_of(newest));
+        let pods = cache.refresh(view.pods, |_| false, PodState::of);
+        let set = DaemonSetSync::of(view, pods, hash_of(newest));
         let mut plan =
             Plan { status: set.status(), requeue_after: view.next_available(), ..Plan::default() };
         if view.expectations_met {
@@ -98,7 +102,6 @@ struct DaemonSetSync<'a> {
     view: &'a OwnerView<'a>,
     /// The hash of the newest revision.
     hash: &'a str,
-    min_ready_seconds: i32,
     may_surge: bool,
     /// Every node, and every deleted node that still has pods, in the order of their names.
     targets: Vec<Target<'a>>,
@@ -114,11 +117,19 @@ struct Target<'a> {
     /// Whether an existing pod may keep running.
     may_stay: bool,
     /// Bound pods first, then oldest first.
-    pods: Vec<&'a Object>,
+    pods: Vec<DaemonPod<'a>>,
+}
+
+/// Returns the position of the node `name`, after adding it as a deleted node if it is missing.
+fn find_or_insert<'a>(targets: &mut Vec<Target<'a>>, name: &'a str) -> usize {
+    targets.binary_search_by(|it| it.name.cmp(name)).unwrap_or_else(|at| {
+        targets.insert(at, Target { name, ..Target::default() });
+        at
+    })
 }
 
 impl<'a> DaemonSetSync<'a> {
-    fn of(view: &'a OwnerView<'a>, hash: &'a str) -> Self {
+    fn of(view: &'a OwnerView<'a>, pods: &'a mut [(Object, PodState)], hash: &'a str) -> Self {
         let template = PodTemplateSpec::load(view.value.at_path(&["spec", "template"]));
         let spec = placement::with_daemon_tolerations(&template.spec);
         let evaluate = |node: &'a Object| {
@@ -128,29 +139,30 @@ impl<'a> DaemonSetSync<'a> {
         };
         let nodes = view.caches.of(Resource::NODES).objects();
         let mut targets: Vec<Target<'a>> = nodes.iter().map(evaluate).collect();
-        // A pod that is both terminal and terminating is ignored.
-        let is_relevant = |pod: &&Object| !(pod.meta().is_deleting() && body(pod).is_terminal());
         let order = |pod: &Object| (!body(pod).is_assigned(), pod.meta().creation_timestamp);
-        for pod in view.pods.iter().filter(is_relevant) {
-            let Some(name) = placement::target_node_name(&body(pod).spec) else { continue };
-            let at = targets.binary_search_by(|it| it.name.cmp(name)).unwrap_or_else(|at| {
-                targets.insert(at, Target { name, ..Target::default() });
-                at
-            });
-            let pods = &mut targets[at].pods;
-            pods.insert(pods.partition_point(|other| order(other) <= order(pod)), pod);
-        }
+        let (newest, now) = (Str::from(hash), Timestamp::at(view.now));
         let min_ready_seconds = view.min_ready_seconds();
-        let set = Self { view, hash, min_ready_seconds, may_surge: false, targets };
+        for (object, state) in pods {
+            let object: &'a Object = object;
+            // A pod that is both terminal and terminating is ignored.
+            if object.meta().is_deleting() && body(object).is_terminal() {
+                continue;
+            }
+            let Some(name) = placement::target_node_name(&body(object).spec) else { continue };
+            if targets.get(state.target_hint).is_none_or(|it| it.name != name) {
+                state.target_hint = find_or_insert(&mut targets, name);
+            }
+            let pod = DaemonPod {
+                object,
+                is_new: state.revision == newest,
+                is_ready: state.readiness.is_ready(),
+                is_available: state.readiness.is_available(min_ready_seconds, now),
+            };
+            let pods = &mut targets[state.target_hint].pods;
+            pods.insert(pods.partition_point(|other| order(other) <= order(&pod)), pod);
+        }
+        let set = Self { view, hash, may_surge: false, targets };
         Self { may_surge: set.surge_max(1) > 0, ..set }
-    }
-
-    fn is_available(&self, pod: &Object) -> bool {
-        body(pod).is_available(self.min_ready_seconds, Timestamp::at(self.view.now))
-    }
-
-    fn is_new(&self, pod: &Object) -> bool {
-        revision_of(pod) == self.hash
     }
 
     /// Creates and deletes pods so that every eligible node runs one. Models podsShouldBeOnNode.
@@ -163,7 +175,7 @@ impl<'a> DaemonSetSync<'a> {
                 continue;
             }
             let is_live = |pod: &Object| !body(pod).is_terminal() && !pod.meta().is_deleting();
-            if may_stay && matches!(pods[..], [only] if is_live(only)) {
+            if may_stay && matches!(pods[..], [only] if is_live(&only)) {
                 continue;
             }
             let staying = pods.iter().copied().filter(|pod| !pod.meta().is_deleting());
@@ -171,7 +183,7 @@ impl<'a> DaemonSetSync<'a> {
                 surplus.extend(staying);
                 continue;
             }
-            let (terminal, running): (Vec<&Object>, Vec<&Object>) =
+            let (terminal, running): (Vec<_>, Vec<_>) =
                 staying.partition(|pod| body(pod).is_terminal());
             surplus.extend(
                 terminal.into_iter().filter(|pod| self.may_delete(pod, name, failures, plan)),
@@ -182,7 +194,8 @@ impl<'a> DaemonSetSync<'a> {
             surplus.extend(self.excess_pods(running));
         }
         // No other controller deletes unscheduled pods that are pinned to a deleted node.
-        let is_unscheduled = |pod: &&&Object| !body(pod).is_assigned() && !pod.meta().is_deleting();
+        let is_unscheduled =
+            |pod: &&DaemonPod<'_>| !body(pod).is_assigned() && !pod.meta().is_deleting();
         for deleted in self.targets.iter().filter(|it| it.node.is_none()) {
             surplus.extend(deleted.pods.iter().filter(is_unscheduled));
         }
@@ -191,8 +204,9 @@ impl<'a> DaemonSetSync<'a> {
 
     /// Deletes the `surplus` pods and creates a pod for each `missing` node, up to the burst limit.
     /// Models syncNodes.
-    fn sync_nodes(&self, surplus: Vec<&Object>, missing: Vec<&Object>) -> Vec<Action> {
-        let deletions = surplus.into_iter().take(BURST_MAX).map(|pod| Action::Delete(pod.clone()));
+    fn sync_nodes(&self, surplus: Vec<DaemonPod<'_>>, missing: Vec<&Object>) -> Vec<Action> {
+        let deletions =
+            surplus.into_iter().take(BURST_MAX).map(|pod| Action::Delete(pod.object.clone()));
         let mut actions: Vec<Action> = deletions.collect();
         if missing.is_empty() {
             return actions;
@@ -259,14 +273,13 @@ impl<'a> DaemonSetSync<'a> {
 
     /// Returns a node's excess running pods: all but the oldest. With surge, one old and one new
     /// pod are kept until the new one is available or the old one is not ready.
-    fn excess_pods(&self, running: Vec<&'a Object>) -> Vec<&'a Object> {
+    fn excess_pods(&self, running: Vec<DaemonPod<'a>>) -> Vec<DaemonPod<'a>> {
         if !self.may_surge {
             return running.into_iter().skip(1).collect();
         }
-        let (new, old): (Vec<&Object>, Vec<&Object>) =
-            running.into_iter().partition(|pod| self.is_new(pod));
+        let (new, old): (Vec<_>, Vec<_>) = running.into_iter().partition(|pod| pod.is_new);
         let is_replaced = match (new.first(), old.first()) {
-            (Some(new), Some(old)) => !body(old).is_ready() || self.is_available(new),
+            (Some(new), Some(old)) => !old.is_ready || new.is_available,
             _ => false,
         };
         let kept = usize::from(!is_replaced);
@@ -286,11 +299,9 @@ impl<'a> DaemonSetSync<'a> {
             desired += 1;
             let Some(pod) = pod else { continue };
             current += 1;
-            let is_ready = body(pod).is_ready();
-            ready += i64::from(is_ready);
-            available +=
-                i64::from(is_ready && (self.min_ready_seconds == 0 || self.is_available(pod)));
-            updated += i64::from(self.is_new(pod));
+            ready += i64::from(pod.is_ready);
+            available += i64::from(pod.is_available);
+            updated += i64::from(pod.is_new);
         }
         let mut status = self.view.value.at("status").clone();
         let observed = match self.view.expectations_met {

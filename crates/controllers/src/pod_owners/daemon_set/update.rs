@@ -2,9 +2,9 @@
 //!
 //! Models pkg/controller/daemon/update.go.
 
-use super::DaemonSetSync;
+use super::{DaemonPod, DaemonSetSync};
 use crate::pod_owners::Action;
-use orrery_api::{Codec, IntOrString, Object, Value};
+use orrery_api::{Codec, IntOrString, Value};
 
 impl<'a> DaemonSetSync<'a> {
     /// Resolves a `rollingUpdate` limit against `desired` pods; zero if unset.
@@ -36,10 +36,10 @@ impl<'a> DaemonSetSync<'a> {
 
     /// Returns a node's new and old pod; `None` if there are several of either. Models
     /// findUpdatedPodsOnNode.
-    fn pair(&self, pods: &[&'a Object]) -> Option<(Option<&'a Object>, Option<&'a Object>)> {
+    fn pair(pods: &[DaemonPod<'a>]) -> Option<(Option<DaemonPod<'a>>, Option<DaemonPod<'a>>)> {
         let (mut new, mut old) = (None, None);
         for &pod in pods.iter().filter(|pod| !pod.meta().is_deleting()) {
-            if (if self.is_new(pod) { &mut new } else { &mut old }).replace(pod).is_some() {
+            if (if pod.is_new { &mut new } else { &mut old }).replace(pod).is_some() {
                 return None;
             }
         }
@@ -50,9 +50,9 @@ impl<'a> DaemonSetSync<'a> {
     fn replace(&self, unavailable_max: i32) -> Vec<Action> {
         let (mut missing, mut broken, mut candidates) = (0, Vec::new(), Vec::new());
         for target in self.targets.iter().filter(|it| !it.pods.is_empty()) {
-            match self.pair(&target.pods) {
-                Some((Some(new), None)) => missing += i32::from(!self.is_available(new)),
-                Some((None, Some(old))) if self.is_available(old) => candidates.push(old),
+            match Self::pair(&target.pods) {
+                Some((Some(new), None)) => missing += i32::from(!new.is_available),
+                Some((None, Some(old))) if old.is_available => candidates.push(old),
                 Some((None, Some(old))) => {
                     missing += 1;
                     broken.push(old);
@@ -74,18 +74,18 @@ impl<'a> DaemonSetSync<'a> {
         let (mut replaced, mut unwanted) = (Vec::new(), Vec::new());
         let (mut broken, mut candidates) = (Vec::new(), Vec::new());
         for target in &self.targets {
-            let Some((new, old)) = self.pair(&target.pods) else {
+            let Some((new, old)) = Self::pair(&target.pods) else {
                 surging += 1;
                 continue;
             };
-            available += i32::from(old.or(new).is_some_and(|pod| self.is_available(pod)));
+            available += i32::from(old.or(new).is_some_and(|pod| pod.is_available));
             let Some(old) = old else { continue };
             match (new, target.node.filter(|_| target.should_run)) {
-                (Some(new), _) if !self.is_available(new) => surging += 1,
+                (Some(new), _) if !new.is_available => surging += 1,
                 (Some(_), _) => replaced.push(old),
-                (None, None) if self.is_available(old) => unwanted.push(old),
+                (None, None) if old.is_available => unwanted.push(old),
                 (None, None) => replaced.push(old),
-                (None, Some(node)) if self.is_available(old) => candidates.push(node),
+                (None, Some(node)) if old.is_available => candidates.push(node),
                 (None, Some(node)) => broken.push(node),
             }
         }
