@@ -79,6 +79,7 @@ impl Cluster {
             terminal: Arc::new(terminal),
             creations: orrery_apiserver::Creations::default(),
             drills_started: 0,
+            addon_cache: Default::default(),
             outside: Outside::default(),
             outboxes: Outboxes::default(),
             topology: Arc::new(topology),
@@ -240,7 +241,12 @@ pub(crate) fn etcd(config: &Config) -> etcd::Settings {
 }
 
 /// Returns the settings of a master's apiserver.
-pub(crate) fn apiserver(config: &Config, topology: &Topology, at: u8) -> apiserver::Settings {
+pub(crate) fn apiserver(
+    config: &Config,
+    topology: &Topology,
+    at: u8,
+    addons: &mut addons::AddonCache,
+) -> apiserver::Settings {
     let advertised =
         (0..config.masters).map(|at| topology.ip(topology.master(at)).clone()).collect();
     let costs = config.costs.apiserver.clone();
@@ -260,7 +266,7 @@ pub(crate) fn apiserver(config: &Config, topology: &Topology, at: u8) -> apiserv
         neighbors.map(|(name, component)| (Str::new_static(name), topology.address(component)));
     let own = apiserver::Settings::new(etcd, advertised);
     let master = || machine_info(config, topology, topology.master(0));
-    let addons = if config.has_dns { addons::all(&master()) } else { List::default() };
+    let addons = if config.has_dns { addons.all(&master()) } else { List::default() };
     apiserver::Settings { host, costs, nodes, neighbours: neighbors.into(), addons, ..own }
 }
 

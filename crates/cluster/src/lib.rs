@@ -166,6 +166,7 @@ pub struct Cluster {
     /// Lent to the apiserver that is running, so that all of them generate the same names.
     creations: orrery_apiserver::Creations,
     drills_started: u64,
+    addon_cache: addons::AddonCache,
     outside: Outside,
     outboxes: Outboxes,
 }

@@ -46,7 +46,8 @@ impl Cluster {
         match component {
             Component::Etcd(at) => self.start_etcd(at, rng, record, sink),
             Component::Apiserver(at) => {
-                let mut settings = bootstrap::apiserver(&self.config, &self.topology, at);
+                let mut settings =
+                    bootstrap::apiserver(&self.config, &self.topology, at, &mut self.addon_cache);
                 settings.version = self.server_version(at);
                 settings.is_restored = !self.inactive_databases.is_empty();
                 self.configure_apiserver(at, &mut settings);

@@ -54,7 +54,9 @@ impl Cluster {
     #[doc(hidden)]
     pub fn is_powered(&self, host: HostId) -> bool {
         match self.stand_ins.get().filter(|_| self.has_stand_in(host)) {
-            Some(stand_ins) => stand_ins.is_running(self.topology.name(host)),
+            Some(stand_ins) => {
+                stand_ins.is_running_at(u32::from(host.0) - u32::from(self.config.masters))
+            }
             None => self.network.is_up(host),
         }
     }

@@ -69,6 +69,18 @@ impl<'a> Cursor<'a> {
         self.mark.column += 1;
     }
 
+    /// Advances over the printable ASCII characters that are not in `stops`, which is faster than
+    /// advancing over each. A space counts as printable.
+    #[inline]
+    pub(super) fn bump_ascii_until<const N: usize>(&mut self, stops: [u8; N]) {
+        let rest = self.text.as_bytes()[self.mark.offset..].iter();
+        let is_plain =
+            |byte: &&u8| matches!(byte, b' '..=b'~') && stops.iter().all(|it| it != *byte);
+        let count = rest.take_while(is_plain).count();
+        self.mark.offset += count;
+        self.mark.column += count as u32;
+    }
+
     /// Advances over `count` characters, which must not be line breaks.
     pub(super) fn bump_by(&mut self, count: usize) {
         (0..count).for_each(|_| self.bump());

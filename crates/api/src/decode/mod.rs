@@ -13,6 +13,7 @@ pub use path::{Path, Step};
 
 use super::schema::{Field, Ty, Type};
 use super::{Fields, Resource, Str, Value, base64, json, quote};
+use crate::fields::compare_keys;
 
 /// A decoded object, with its unknown fields and type errors.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -185,8 +186,12 @@ impl Decoder {
         let mut out = Fields::new();
         let given = value.as_map();
         out.reserve(given.map_or(0, Fields::len));
+        // The keys and the type's fields are both sorted.
+        let mut declared = ty.fields.iter().peekable();
         for (key, item) in given.iter().flat_map(|fields| fields.iter()) {
-            let Some(field) = ty.field(key) else {
+            let key_text = key.as_str();
+            while declared.next_if(|it| compare_keys(it.name, key_text).is_lt()).is_some() {}
+            let Some(field) = declared.next_if(|it| it.name == key_text) else {
                 // Open types keep undeclared fields; the CRD's schema validates those.
                 if ty.is_open() {
                     out.insert(key.clone(), item.clone());

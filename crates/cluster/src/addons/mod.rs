@@ -7,12 +7,28 @@
 mod programs;
 mod proxies;
 
+use std::sync::Arc;
+
 use orrery_api::{List, Value};
 use orrery_machines::{self as machines, MachineInfo};
 use orrery_manifest as manifest;
 
-/// Returns the manifests of the objects that kubeadm created on the first master.
-pub(crate) fn all(master: &MachineInfo) -> List<Value> {
-    let (documents, _) = manifest::read(&machines::objects(master));
-    documents.into_iter().map(|document| document.value).collect()
+/// The add-ons' manifests as they were last parsed. All apiservers start with the same ones.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct AddonCache {
+    text: Arc<str>,
+    objects: List<Value>,
+}
+
+impl AddonCache {
+    /// Returns the manifests of the objects that kubeadm created on the first master.
+    pub(crate) fn all(&mut self, master: &MachineInfo) -> List<Value> {
+        let text = machines::objects(master);
+        if *self.text != text {
+            let (documents, _) = manifest::read(&text);
+            self.objects = documents.into_iter().map(|document| document.value).collect();
+            self.text = text.into();
+        }
+        self.objects.clone()
+    }
 }

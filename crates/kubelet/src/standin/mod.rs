@@ -181,6 +181,12 @@ impl StandIns {
         self.state_of(node).is_some_and(|state| state.is_running)
     }
 
+    /// Does what [`StandIns::is_running`] does for the node of the profile at `index`, without
+    /// searching for its name.
+    pub fn is_running_at(&self, index: u32) -> bool {
+        self.nodes.get(&index).is_some_and(|state| state.is_running)
+    }
+
     /// Returns whether a node has its link to the apiservers; see [`Input::Link`].
     pub fn is_linked(&self, node: &str) -> bool {
         self.state_of(node).is_some_and(|state| state.is_linked)

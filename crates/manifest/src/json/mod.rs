@@ -245,6 +245,7 @@ impl<'a> Reader<'a> {
         let mut text = String::new();
         loop {
             let run = self.cursor.mark().offset;
+            self.cursor.bump_ascii_until(*b"\"\\");
             while !matches!(self.cursor.byte(0), b'"' | b'\\' | 0..=0x1f) {
                 // U+2028 and U+2029 are ordinary characters in JSON, not line breaks.
                 self.cursor.bump();

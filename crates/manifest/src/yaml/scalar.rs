@@ -59,6 +59,7 @@ impl Scanner<'_> {
                 break;
             }
             let run = self.cursor.mark().offset;
+            self.cursor.bump_ascii_until(*b" :,?[]{}");
             while !self.cursor.is_space_or_end(0) && !self.ends_plain() {
                 self.cursor.bump();
             }
