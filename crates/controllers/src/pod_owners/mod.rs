@@ -11,6 +11,7 @@
 mod claims;
 mod daemon_set;
 mod job;
+mod owned_pods;
 mod placement;
 mod plan;
 mod pod_cache;
@@ -37,6 +38,7 @@ use orrery_api::types::{LabelSelector, Node, ObjectMeta, Pod, PodTemplateSpec};
 use orrery_api::{Codec, Key, Object, Resource, Str, Value};
 use orrery_client::{Delta, Expectations};
 use orrery_sim::{Duration, Map, Rng, Time};
+use owned_pods::{OwnedPods, claims};
 
 /// The DaemonSet controller.
 pub(crate) type DaemonSets = PodOwners<DaemonSetKind>;
@@ -50,6 +52,7 @@ pub(crate) type Jobs = PodOwners<JobKind>;
 pub(crate) struct PodOwners<A: Owner> {
     expectations: Expectations,
     memory: Map<Key, A::Memory>,
+    owned: OwnedPods,
     /// Pods that may have been orphaned and need cleanup, by the key of their former owner.
     orphans: Map<Key, Vec<Key>>,
 }
@@ -78,7 +81,12 @@ impl<A: Owner> Controller for PodOwners<A> {
     const PROFILE: Profile = A::PROFILE;
 
     fn new(_config: &Config, _rng: Rng) -> Self {
-        Self { expectations: Expectations::default(), memory: Map::new(), orphans: Map::new() }
+        Self {
+            expectations: Expectations::default(),
+            memory: Map::new(),
+            owned: OwnedPods::default(),
+            orphans: Map::new(),
+        }
     }
 
     fn watches() -> Vec<Resource> {
@@ -104,6 +112,7 @@ impl<A: Owner> Controller for PodOwners<A> {
                 {
                     self.expectations.forget(&key);
                     self.memory.remove(&key);
+                    self.owned.forget(before.uid());
                     let pods = caches.controlled_by(Resource::PODS, before.uid());
                     pods.for_each(|pod| self.on_orphan(pod, queue));
                 }
@@ -131,14 +140,15 @@ impl<A: Owner> Controller for PodOwners<A> {
         match progress {
             Progress::Rechecking(owner) => match ownership::can_adopt(&owner, &replies) {
                 Ok(()) => {
-                    let claims = claims::<A>(ctx, &owner);
+                    let claims = claims::<A>(ctx.caches, &owner);
                     self.claim(ctx, owner, claims)
                 }
                 Err(error) => Next::Failed(error),
             },
             Progress::Claiming(owner) => match ownership::adopted(&owner, &replies) {
                 Ok(adopted) => {
-                    let pods = ownership::with_adopted(claims::<A>(ctx, &owner).owned, adopted);
+                    let pods =
+                        ownership::with_adopted(claims::<A>(ctx.caches, &owner).owned, adopted);
                     self.manage(ctx, owner, &pods)
                 }
                 Err(error) => Next::Failed(error),
@@ -170,6 +180,7 @@ impl<A: Owner> Controller for PodOwners<A> {
 
 impl<A: Owner> PodOwners<A> {
     fn on_pod(&mut self, delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Key>) {
+        self.owned.observe(delta);
         let pod = delta.object();
         let Some(owner) = pod.meta().controller() else {
             // Every owner that could adopt the pod is enqueued.
@@ -226,11 +237,11 @@ impl<A: Owner> PodOwners<A> {
             self.memory.remove(key);
             return Next::Done;
         };
-        let claims = claims::<A>(ctx, &owner);
-        if !claims.adoptable.is_empty() {
-            return Next::Call(vec![ownership::recheck(&owner)], Progress::Rechecking(owner));
+        match self.owned.settled::<A>(ctx.caches, &owner) {
+            Ok(pods) => self.manage(ctx, owner, &pods),
+            Err(claims) if claims.adoptable.is_empty() => self.claim(ctx, owner, claims),
+            Err(_) => Next::Call(vec![ownership::recheck(&owner)], Progress::Rechecking(owner)),
         }
-        self.claim(ctx, owner, claims)
     }
 
     fn claim(&mut self, ctx: &mut Ctx<'_, Key>, owner: Object, claims: Claims) -> Next<Progress> {
@@ -418,15 +429,6 @@ fn selector(owner: &Object) -> Option<Selector> {
     let selector = owner.part("spec").at("selector");
     let selector = Selector::from(&LabelSelector::load(selector));
     (!selector.is_everything()).then_some(selector)
-}
-
-fn claims<A: Owner>(ctx: &Ctx<'_, Key>, owner: &Object) -> Claims {
-    let selector = selector(owner).unwrap_or_else(Selector::nothing);
-    let managed = ctx.caches.controlled_by(Resource::PODS, owner.uid());
-    let orphans = ctx.caches.of(Resource::PODS).orphans_in(owner.namespace());
-    let is_active = |pod: &&Object| pod.get::<Pod>().is_some_and(|pod| !pod.is_terminal());
-    let is_adoptable = |pod: &&Object| is_active(pod) && A::can_adopt(owner, pod);
-    Claims::of(owner, &selector, managed, orphans.filter(is_adoptable))
 }
 
 /// Returns whether a node change can affect pod placement. Node deletions are ignored: garbage

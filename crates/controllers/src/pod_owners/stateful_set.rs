@@ -11,7 +11,7 @@ use crate::controller::Profile;
 use crate::ownership::metadata_update;
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Str, Timestamp, Value};
-use orrery_sim::{SharedSort, VecMap};
+use orrery_sim::SharedSort;
 
 /// The [`Owner`] implementation for StatefulSets.
 #[derive(Clone, Debug)]
@@ -90,8 +90,8 @@ struct StatefulSetSync<'a> {
     start: i64,
     /// The desired number of pods.
     desired: i64,
-    /// The existing pods in the desired range, by offset from `start`.
-    replicas: VecMap<i64, Replica<'a>>,
+    /// The existing pods in the desired range, each with its offset from `start`, and sorted by that.
+    replicas: Vec<(i64, Replica<'a>)>,
     /// The pods outside the desired range, highest ordinal first.
     condemned: Vec<Replica<'a>>,
     min_ready_seconds: i32,
@@ -103,6 +103,29 @@ struct StatefulSetSync<'a> {
 /// A pod, and what was read from it.
 type Replica<'a> = (&'a Object, &'a ReplicaState);
 
+/// Returns the pods that have an ordinal, with it. Names with equally long ordinals are in numeric
+/// order, so this sorts `pods`, except for ordinals with leading zeros.
+fn by_ordinal(pods: &[(Object, ReplicaState)]) -> Vec<(i64, Replica<'_>)> {
+    let mut by_digits: [Vec<_>; 10] = Default::default();
+    for (object, state) in pods {
+        let Some(number) = state.ordinal else { continue };
+        let digits = (number as u32).checked_ilog10().unwrap_or(0);
+        by_digits[digits as usize].push((number, (object, state)));
+    }
+    by_digits.concat()
+}
+
+/// Inserts or replaces an entry, which usually belongs at the end.
+fn insert_sorted<T>(entries: &mut Vec<(i64, T)>, entry: (i64, T)) {
+    if entries.last().is_none_or(|last| last.0 < entry.0) {
+        return entries.push(entry);
+    }
+    match entries.binary_search_by_key(&entry.0, |other| other.0) {
+        Ok(at) => entries[at] = entry,
+        Err(at) => entries.insert(at, entry),
+    }
+}
+
 impl<'a> StatefulSetSync<'a> {
     fn of(
         view: &OwnerView<'a>,
@@ -113,11 +136,10 @@ impl<'a> StatefulSetSync<'a> {
         let spec = view.value.at("spec");
         let start = spec.at_path(&["ordinals", "start"]).as_int().unwrap_or(0);
         let desired = spec.at("replicas").as_int().unwrap_or(1).max(0);
-        let (mut replicas, mut condemned) = (VecMap::new(), Vec::new());
-        for (object, state) in pods {
-            let (pod, Some(number)) = ((object, state), state.ordinal) else { continue };
+        let (mut replicas, mut condemned) = (Vec::with_capacity(pods.len()), Vec::new());
+        for (number, pod) in by_ordinal(pods) {
             if (start..start + desired).contains(&number) {
-                replicas.insert(number - start, pod);
+                insert_sorted(&mut replicas, (number - start, pod));
             } else {
                 condemned.push((number, pod));
             }
@@ -143,7 +165,7 @@ impl<'a> StatefulSetSync<'a> {
     /// Returns all pods: those in the desired range, then the condemned ones, each by ascending
     /// ordinal.
     fn pods(&self) -> impl Iterator<Item = Replica<'a>> {
-        self.replicas.values().chain(self.condemned.iter().rev()).copied()
+        self.replicas.iter().map(|(_, pod)| pod).chain(self.condemned.iter().rev()).copied()
     }
 
     fn is_healthy(&self, view: &OwnerView<'_>, state: &ReplicaState) -> bool {
@@ -177,7 +199,7 @@ impl<'a> StatefulSetSync<'a> {
     ) -> bool {
         let (mut replicas, mut healthy) = (self.replicas.iter().peekable(), 0);
         for at in 0..self.desired {
-            let is_healthy = match replicas.next_if(|(it, _)| **it == at).map(|(_, pod)| *pod) {
+            let is_healthy = match replicas.next_if(|(it, _)| *it == at).map(|(_, pod)| *pod) {
                 None => {
                     self.create_pod(view, revisions, at, plan);
                     false
@@ -271,8 +293,11 @@ impl<'a> StatefulSetSync<'a> {
     /// Deletes the next outdated pod, from the highest ordinal down to the partition. Models the
     /// update strategy part of updateStatefulSet.
     fn rolling_update(&self, view: &OwnerView<'_>, plan: &mut Plan) -> i64 {
+        let mut replicas = self.replicas.iter().rev();
         for at in (self.partition(view).unwrap_or(0)..self.desired).rev() {
-            let Some(&(pod, state)) = self.replicas.get(&at) else { return 0 };
+            let Some(&(_, (pod, state))) = replicas.next().filter(|it| it.0 == at) else {
+                return 0;
+            };
             if state.revision != self.update && !state.is_deleting {
                 plan.actions.push(Action::Delete(pod.clone()));
                 return 1;

@@ -99,12 +99,16 @@ fn an_immediately_recreated_set_gets_its_pods() {
     assert_eq!(is_new.count(), 2);
 }
 
+fn set_with_a_claim() -> Object {
+    let spec = r#""replicas":1,"serviceName":"s","volumeClaimTemplates":[{"metadata":
+        {"name":"data"},"spec":{"accessModes":["ReadWriteOnce"]}}],"#;
+    object(SETS, &with_template("web", spec))
+}
+
 #[test]
 fn a_pod_is_not_created_while_its_claim_is_terminating() {
     let mut world = world(1);
-    let spec = r#""replicas":1,"serviceName":"s","volumeClaimTemplates":[{"metadata":
-        {"name":"data"},"spec":{"accessModes":["ReadWriteOnce"]}}],"#;
-    world.create(object(SETS, &with_template("web", spec)));
+    world.create(set_with_a_claim());
     world.run(2000);
     let key = Key::new("default", "data-web-0");
     let claim = world.stored(Resource::PERSISTENTVOLUMECLAIMS, &key).expect("the claim").clone();
@@ -124,9 +128,7 @@ fn a_pod_is_not_created_while_its_claim_is_terminating() {
 #[test]
 fn the_deleted_claim_of_a_pending_pod_is_created_again() {
     let mut world = world(0);
-    let spec = r#""replicas":1,"serviceName":"s","volumeClaimTemplates":[{"metadata":
-        {"name":"data"},"spec":{"accessModes":["ReadWriteOnce"]}}],"#;
-    world.create(object(SETS, &with_template("web", spec)));
+    world.create(set_with_a_claim());
     let (claims, key) = (Resource::PERSISTENTVOLUMECLAIMS, Key::new("default", "data-web-0"));
     let sync = |world: &mut World| {
         world.run(1000);
@@ -149,4 +151,33 @@ fn a_pod_of_another_name_is_not_adopted() {
     world.run(3000);
     let other = world.stored(Resource::PODS, &Key::new("default", "other")).expect("the pod");
     assert!(other.meta().controller().is_none());
+}
+
+#[test]
+fn a_pod_is_released_and_adopted_as_its_labels_change() {
+    let mut world = world(1);
+    world.create(object(SETS, &with_template("web", r#""replicas":2,"serviceName":"s","#)));
+    world.run(5000);
+    let mut is_owned_with = |label: &str| {
+        edit(&mut world, Resource::PODS, "web-0", &["metadata", "labels", "a"], label.into());
+        world.run(5000);
+        let pod = world.stored(Resource::PODS, &Key::new("default", "web-0")).expect("the pod");
+        pod.meta().controller().is_some()
+    };
+    assert!(!is_owned_with("other"));
+    assert!(is_owned_with("b"));
+}
+
+#[test]
+fn a_rollout_follows_the_ordinals_and_not_the_names() {
+    let mut world = world(2);
+    let spec = r#""replicas":12,"serviceName":"s",
+        "updateStrategy":{"type":"RollingUpdate","rollingUpdate":{"partition":9}},"#;
+    world.create(object(SETS, &with_template("web", spec)));
+    world.run(30_000);
+    change_image(&mut world, SETS, "web", "two");
+    world.run(30_000);
+    let order = ["web-11", "web-10", "web-9"];
+    let deleted = order.map(|pod| format!("Delete Pod {pod} in StatefulSet web successful"));
+    assert_eq!(world.events("SuccessfulDelete"), deleted);
 }
