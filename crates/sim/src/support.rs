@@ -77,7 +77,15 @@ pub struct Table {
 impl Table {
     /// Returns the tables of a `.support` file.
     pub fn all(file: &'static str) -> impl Iterator<Item = Self> {
-        let sections = file.trim_start_matches('[').split("\n[");
+        let mut rest = Some(file.trim_start_matches('['));
+        // Every start of a tool looks up its table, and one character is found fastest.
+        let sections = std::iter::from_fn(move || {
+            let text = rest?;
+            let mut brackets = text.match_indices('[').map(|(at, _)| at);
+            let next = brackets.find(|at| text[..*at].ends_with('\n'));
+            rest = next.map(|at| &text[at + 1..]);
+            Some(next.map_or(text, |at| &text[..at - 1]))
+        });
         sections.filter_map(|it| it.split_once("]\n")).map(|(name, body)| Self { name, body })
     }
 
