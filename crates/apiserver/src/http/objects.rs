@@ -94,8 +94,7 @@ pub(super) fn table(requested: Resource, table: &Table, rows: IncludeObject) -> 
 }
 
 fn fields(value: &Value, without: &[&str]) -> String {
-    // Most objects fit.
-    let mut out = String::with_capacity(2048);
+    let mut out = String::new();
     let none = Fields::new();
     let first = if without.is_empty() { &LEADING_FIELDS[..] } else { &LEADING_FIELDS[2..] };
     write::ordered(value.as_map().unwrap_or(&none), first, without, &mut out);
