@@ -8,11 +8,13 @@
 //! Invariant: the packets of one stream arrive in the order they were sent, or not at all.
 
 mod flow;
+mod interface;
 mod packet;
 mod rule;
 
 use std::sync::Arc;
 
+use interface::{Interface, StreamKey};
 use orrery_sim::{Address, Duration, HostId, Rng, SharedSort, Time};
 
 pub use flow::{Flow, Protocol};
@@ -106,52 +108,6 @@ pub struct Network<P> {
     half_open: Vec<(Address, Address)>,
 }
 
-#[derive(Clone, Debug)]
-struct Interface {
-    up: bool,
-    rng: Rng,
-    /// Port states, sorted by port number.
-    ports: Vec<(u16, Port)>,
-    /// Outgoing streams, sorted by key.
-    streams: Vec<(StreamKey, Stream)>,
-    /// Where recently used streams were found, by the hash of their key. An entry may be outdated.
-    hints: [u16; 16],
-}
-
-/// A stream's local port and its peer, in one number because every packet searches for it.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-struct StreamKey(u64);
-
-impl StreamKey {
-    fn new(port: u16, peer: Address) -> Self {
-        Self(u64::from(port) << 32 | u64::from(peer.host.0) << 16 | u64::from(peer.port))
-    }
-
-    fn port(self) -> u16 {
-        (self.0 >> 32) as u16
-    }
-
-    fn peer(self) -> Address {
-        Address::new(HostId((self.0 >> 16) as u16), self.0 as u16)
-    }
-}
-
-#[derive(Clone, Copy, Debug, Default)]
-struct Port {
-    open: bool,
-    incarnation: u16,
-}
-
-#[derive(Clone, Copy, Debug)]
-struct Stream {
-    last_arrival: Time,
-    /// The peer port's incarnation (the number of times it was opened) when the stream was
-    /// established.
-    peer_incarnation: u16,
-    /// True while the stream has stalled packets.
-    stuck: bool,
-}
-
 impl<P> Network<P> {
     /// Creates a network without hosts.
     pub fn new(costs: Costs) -> Self {
@@ -162,9 +118,7 @@ impl<P> Network<P> {
 
     /// Adds a powered-on host with no open ports. Host IDs are assigned sequentially.
     pub fn add_host(&mut self, rng: Rng) -> HostId {
-        let host =
-            Interface { up: true, rng, ports: Vec::new(), streams: Vec::new(), hints: [0; 16] };
-        self.hosts.push(Arc::new(host));
+        self.hosts.push(Arc::new(Interface::new(rng)));
         HostId(u16::try_from(self.hosts.len() - 1).expect("there are fewer than 65,536 hosts"))
     }
 
@@ -452,51 +406,6 @@ impl<P> Network<P> {
 
     fn host_mut(&mut self, host: HostId) -> &mut Interface {
         Arc::make_mut(&mut self.hosts[usize::from(host.0)])
-    }
-}
-
-impl Interface {
-    fn port(&self, port: u16) -> Port {
-        let at = self.ports.binary_search_by_key(&port, |(p, _)| *p);
-        at.map(|at| self.ports[at].1).unwrap_or_default()
-    }
-
-    fn port_mut(&mut self, port: u16) -> &mut Port {
-        let at = self.ports.binary_search_by_key(&port, |(p, _)| *p).unwrap_or_else(|at| {
-            self.ports.insert(at, (port, Port::default()));
-            at
-        });
-        &mut self.ports[at].1
-    }
-
-    fn stream_mut(&mut self, port: u16, peer: Address, peer_incarnation: u16) -> &mut Stream {
-        let key = StreamKey::new(port, peer);
-        let hint = (key.0.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 60) as usize;
-        let at = usize::from(self.hints[hint]);
-        if self.streams.get(at).is_some_and(|(other, _)| *other == key) {
-            return &mut self.streams[at].1;
-        }
-        let at = self.search_stream(port, peer).unwrap_or_else(|at| {
-            let last_arrival = Time::default();
-            let stream = Stream { last_arrival, peer_incarnation, stuck: false };
-            self.streams.insert(at, (key, stream));
-            at
-        });
-        self.hints[hint] = at as u16;
-        &mut self.streams[at].1
-    }
-
-    fn find_stream(&mut self, port: u16, peer: Address) -> Option<&mut Stream> {
-        let at = self.search_stream(port, peer).ok()?;
-        Some(&mut self.streams[at].1)
-    }
-
-    fn search_stream(&self, port: u16, peer: Address) -> Result<usize, usize> {
-        self.streams.binary_search_by_key(&StreamKey::new(port, peer), |(key, _)| *key)
-    }
-
-    fn remove_stream(&mut self, port: u16, peer: Address) {
-        self.streams.retain(|(key, _)| *key != StreamKey::new(port, peer));
     }
 }
 

@@ -1,0 +1,104 @@
+//! One host's network interface: its ports and its outgoing streams.
+
+use orrery_sim::{Address, HostId, Rng, Time};
+
+#[derive(Clone, Debug)]
+pub(crate) struct Interface {
+    pub up: bool,
+    pub rng: Rng,
+    /// Port states, sorted by port number.
+    ports: Vec<(u16, Port)>,
+    /// Outgoing streams, sorted by key.
+    pub streams: Vec<(StreamKey, Stream)>,
+    /// Where recently used streams were found, by the hash of their key. An entry may be outdated.
+    hints: [u16; 16],
+}
+
+/// A stream's local port and its peer, in one number because every packet searches for it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) struct StreamKey(u64);
+
+impl StreamKey {
+    fn new(port: u16, peer: Address) -> Self {
+        Self(u64::from(port) << 32 | u64::from(peer.host.0) << 16 | u64::from(peer.port))
+    }
+
+    pub(crate) fn port(self) -> u16 {
+        (self.0 >> 32) as u16
+    }
+
+    pub(crate) fn peer(self) -> Address {
+        Address::new(HostId((self.0 >> 16) as u16), self.0 as u16)
+    }
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Port {
+    pub open: bool,
+    pub incarnation: u16,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Stream {
+    pub last_arrival: Time,
+    /// The peer port's incarnation (the number of times it was opened) when the stream was
+    /// established.
+    pub peer_incarnation: u16,
+    /// True while the stream has stalled packets.
+    pub stuck: bool,
+}
+
+impl Interface {
+    /// Creates the interface of a powered-on host with no open ports.
+    pub(crate) fn new(rng: Rng) -> Self {
+        Self { up: true, rng, ports: Vec::new(), streams: Vec::new(), hints: [0; 16] }
+    }
+
+    pub(crate) fn port(&self, port: u16) -> Port {
+        let at = self.ports.binary_search_by_key(&port, |(p, _)| *p);
+        at.map(|at| self.ports[at].1).unwrap_or_default()
+    }
+
+    pub(crate) fn port_mut(&mut self, port: u16) -> &mut Port {
+        let at = self.ports.binary_search_by_key(&port, |(p, _)| *p).unwrap_or_else(|at| {
+            self.ports.insert(at, (port, Port::default()));
+            at
+        });
+        &mut self.ports[at].1
+    }
+
+    pub(crate) fn stream_mut(
+        &mut self,
+        port: u16,
+        peer: Address,
+        peer_incarnation: u16,
+    ) -> &mut Stream {
+        let key = StreamKey::new(port, peer);
+        let hint = (key.0.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 60) as usize;
+        let at = usize::from(self.hints[hint]);
+        if self.streams.get(at).is_some_and(|(other, _)| *other == key) {
+            return &mut self.streams[at].1;
+        }
+        let at = self.search_stream(port, peer).unwrap_or_else(|at| {
+            let last_arrival = Time::default();
+            let stream = Stream { last_arrival, peer_incarnation, stuck: false };
+            self.streams.insert(at, (key, stream));
+            at
+        });
+        self.hints[hint] = at as u16;
+        &mut self.streams[at].1
+    }
+
+    pub(crate) fn find_stream(&mut self, port: u16, peer: Address) -> Option<&mut Stream> {
+        let at = self.search_stream(port, peer).ok()?;
+        Some(&mut self.streams[at].1)
+    }
+
+    pub(crate) fn search_stream(&self, port: u16, peer: Address) -> Result<usize, usize> {
+        self.streams.binary_search_by_key(&StreamKey::new(port, peer), |(key, _)| *key)
+    }
+
+    pub(crate) fn remove_stream(&mut self, port: u16, peer: Address) {
+        self.streams.retain(|(key, _)| *key != StreamKey::new(port, peer));
+    }
+}
