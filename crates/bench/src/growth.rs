@@ -10,32 +10,33 @@ use orrery_cluster::{Command, Config, Machine, Resource, Session, Style};
 /// A load: it takes a session with a running cluster, and its size.
 type Load = fn(&mut Session, usize);
 
-/// The name, usual size and function of each load.
-const LOADS: [(&str, usize, Load); 13] = [
-    ("growth-pods", 100, pods),
-    ("growth-nodes", 50, nodes),
-    ("growth-services", 50, services),
-    ("growth-endpoints", 100, endpoints),
-    ("growth-policies", 200, policies),
-    ("growth-busy-pods", 30, busy_pods),
-    ("growth-time", 10, minutes),
-    ("growth-commands", 300, commands),
-    (CSI_VOLUMES, 30, csi_volumes),
-    ("growth-static-volumes", 50, static_volumes),
-    ("growth-statefulset", 50, ordered_pods),
-    ("growth-daemonset-rollout", 20, daemon_set_rollout),
-    ("growth-unschedulable", 300, unschedulable_pods),
+/// What a load needs installed, which is not timed.
+type Setup = fn(&Session) -> Session;
+
+/// The name, usual size, set-up and function of each load.
+const LOADS: [(&str, usize, Setup, Load); 13] = [
+    ("growth-pods", 100, Session::clone, pods),
+    ("growth-nodes", 50, Session::clone, nodes),
+    ("growth-services", 50, Session::clone, services),
+    ("growth-endpoints", 100, Session::clone, endpoints),
+    ("growth-policies", 200, Session::clone, policies),
+    ("growth-busy-pods", 30, Session::clone, busy_pods),
+    ("growth-time", 10, Session::clone, minutes),
+    ("growth-commands", 300, Session::clone, commands),
+    ("growth-csi-volumes", 30, with_csi_driver, csi_volumes),
+    ("growth-static-volumes", 50, Session::clone, static_volumes),
+    ("growth-statefulset", 50, Session::clone, ordered_pods),
+    ("growth-daemonset-rollout", 20, Session::clone, daemon_set_rollout),
+    ("growth-unschedulable", 300, Session::clone, unschedulable_pods),
 ];
-/// The load that starts with a CSI driver installed.
-const CSI_VOLUMES: &str = "growth-csi-volumes";
 const WORKERS: usize = 30;
 const TIMEOUT: Duration = Duration::from_secs(3600);
 
 /// Returns the ratio of each load.
 pub(crate) fn ratios(meter: Meter) -> Vec<Figure> {
     let start = boot(WORKERS);
-    let ratio = |(name, size, load): (_, usize, Load)| {
-        let start = if name == CSI_VOLUMES { with_csi_driver(&start) } else { start.clone() };
+    let ratio = |(name, size, set_up, load): (_, usize, Setup, Load)| {
+        let start = set_up(&start);
         let run = |factor: usize| {
             let mut session = Box::new(start.clone());
             (meter.time(|| load(&mut session, factor * size)).1, session)
