@@ -212,7 +212,10 @@ mod tests {
         for image in Image::all() {
             let name = image.name;
             assert_eq!(Image::find(name), Some(image), "{name} has a path of its own");
-            assert!(image.record.fields.keys().all(|key| is_documented(key)), "{name}");
+            assert!(
+                image.record.fields.iter().map(|(name, _)| name).all(|key| is_documented(key)),
+                "{name}"
+            );
             assert_eq!(image.server().is_some(), image.text("server").is_some(), "{name}");
             assert_eq!(image.ports().len(), image.list("ports").len(), "{name}");
             assert!(image.ports().is_empty() || image.server().and(image.program()).is_some());
