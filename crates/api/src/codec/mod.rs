@@ -25,8 +25,8 @@ pub trait Codec: Sized + PartialEq {
     /// Adds the value to a hash and size estimate without converting it to a [`Value`].
     fn measure(&self, measure: &mut Measure);
 
-    /// Returns the bytes that [`Codec::measure`] would add. Every write needs the size, and few need
-    /// the hash, so types with many parts override this.
+    /// Returns the bytes that [`Codec::measure`] would add. Every write needs the size, and few
+    /// need the hash, so types with many parts override this.
     fn encoded_len(&self) -> usize {
         let mut measure = Measure::default();
         self.measure(&mut measure);

@@ -24,7 +24,7 @@ impl<T: Clone> PodCache<T> {
         &mut self,
         pods: &[Object],
         is_stale: impl Fn(&T) -> bool,
-        read: impl Fn(&Object) -> T,
+        mut read: impl FnMut(&Object) -> T,
     ) -> &mut [(Object, T)] {
         let known = Arc::make_mut(&mut self.0);
         for (at, pod) in pods.iter().enumerate() {
@@ -49,7 +49,6 @@ impl<T: Clone> PodCache<T> {
 mod tests {
     use super::*;
     use orrery_api::types::{ObjectMeta, Pod};
-    use std::cell::RefCell;
 
     fn pod(name: &str) -> Object {
         Object::new(ObjectMeta { name: name.into(), ..ObjectMeta::default() }, Pod::default())
@@ -60,15 +59,15 @@ mod tests {
         let mut cache = PodCache::<String>::default();
         let mut read_by = |pods: &[&Object], stale: &str| {
             let pods: Vec<Object> = pods.iter().copied().cloned().collect();
-            let names = RefCell::new(String::new());
+            let mut names = String::new();
             let read = |pod: &Object| {
-                names.borrow_mut().push_str(pod.name());
+                names.push_str(pod.name());
                 pod.name().to_owned()
             };
             let all = cache.refresh(&pods, |name| name == stale, read);
             assert_eq!(all.len(), pods.len());
             assert!(all.iter().zip(&pods).all(|(it, pod)| it.0.same(pod) && it.1 == pod.name()));
-            names.into_inner()
+            names
         };
         let [a, b, c, d, other_c] = ["a", "b", "c", "d", "c"].map(pod);
         assert_eq!(read_by(&[&a, &c, &d], ""), "acd");

@@ -90,7 +90,7 @@ struct StatefulSetSync<'a> {
     start: i64,
     /// The desired number of pods.
     desired: i64,
-    /// The existing pods in the desired range, each with its offset from `start`, and sorted by that.
+    /// The existing pods in the desired range, sorted by their offset from `start`.
     replicas: Vec<(i64, Replica<'a>)>,
     /// The pods outside the desired range, highest ordinal first.
     condemned: Vec<Replica<'a>>,

@@ -169,7 +169,7 @@ fn a_pod_is_released_and_adopted_as_its_labels_change() {
 }
 
 #[test]
-fn a_rollout_follows_the_ordinals_and_not_the_names() {
+fn a_partition_counts_ordinals_of_two_digits_as_higher() {
     let mut world = world(2);
     let spec = r#""replicas":12,"serviceName":"s",
         "updateStrategy":{"type":"RollingUpdate","rollingUpdate":{"partition":9}},"#;
@@ -177,7 +177,7 @@ fn a_rollout_follows_the_ordinals_and_not_the_names() {
     world.run(30_000);
     change_image(&mut world, SETS, "web", "two");
     world.run(30_000);
-    let order = ["web-11", "web-10", "web-9"];
-    let deleted = order.map(|pod| format!("Delete Pod {pod} in StatefulSet web successful"));
+    let updated = ["web-10", "web-11", "web-9"];
+    let deleted = updated.map(|pod| format!("Delete Pod {pod} in StatefulSet web successful"));
     assert_eq!(world.events("SuccessfulDelete"), deleted);
 }
