@@ -18,6 +18,7 @@ mod sort;
 mod stored_value;
 pub mod support;
 mod time;
+mod unshared;
 mod vec_map;
 
 pub use hash::Fingerprint;
@@ -32,4 +33,5 @@ pub use sort::SharedSort;
 pub use sort::percentile;
 pub use stored_value::StoredValue;
 pub use time::{Duration, Time};
+pub use unshared::unshared;
 pub use vec_map::{VecMap, VecSet};

@@ -66,6 +66,17 @@ impl<T: Clone> Log<T> {
         self.blocks.get((chunk / BLOCK) as usize)?.get((chunk % BLOCK) as usize)?.get(at as usize)
     }
 
+    /// Returns the item at `index`, if it is retained, with the later ones in its chunk.
+    pub fn chunk_from(&self, index: u64) -> &[T] {
+        if !(self.start..self.end).contains(&index) {
+            return &[];
+        }
+        let (chunk, at) = ((index - self.base) / Self::CHUNK, (index - self.base) % Self::CHUNK);
+        let block = self.blocks.get((chunk / BLOCK) as usize);
+        let full = block.and_then(|block| block.get((chunk % BLOCK) as usize));
+        &full.unwrap_or(&self.tail)[at as usize..]
+    }
+
     pub fn get_mut(&mut self, index: u64) -> Option<&mut T> {
         if !(self.start..self.end).contains(&index) {
             return None;
@@ -262,5 +273,17 @@ mod tests {
         assert_eq!((before.len(), before.get(70), before.get(3)), (100, Some(&70), Some(&3)));
         assert_eq!((log.len(), log.get(70), log.get(3)), (71, Some(&-1), Some(&-3)));
         assert_eq!(log.get_mut(71), None);
+    }
+
+    #[test]
+    fn chunks_hold_the_retained_items_in_order() {
+        let mut log = Log::starting_at(5);
+        (5..5000u64).for_each(|item| _ = log.push(item));
+        log.cut_front(2100);
+        for index in 0..5010 {
+            let chunk = log.chunk_from(index);
+            assert_eq!(chunk.first(), log.get(index));
+            assert!(chunk.iter().eq(log.range(index..index + chunk.len() as u64)));
+        }
     }
 }

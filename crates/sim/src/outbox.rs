@@ -212,6 +212,10 @@ impl<M, T, R> Outbox<M, T, R> {
         result
     }
 
+    pub const fn has_effects(&self) -> bool {
+        !self.effects.is_empty()
+    }
+
     /// Drains the effects in insertion order.
     pub fn drain(&mut self) -> std::vec::Drain<'_, Effect<M, T, R>> {
         self.effects.drain(..)

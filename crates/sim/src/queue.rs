@@ -36,11 +36,12 @@ impl<E> Queue<E> {
     }
 
     /// Schedules `event` at `time` and returns its sequence number, which is unique in this queue.
+    #[inline]
     pub fn push(&mut self, time: Time, event: E) -> u64 {
         let seq = self.next_seq;
         self.next_seq += 1;
         if time > self.now + NEAR_HORIZON || self.near.len() == NEAR_MAX {
-            self.far.push(Entry { time, seq, event });
+            self.push_far(Entry { time, seq, event });
         } else {
             let later = self.near.iter().rposition(|entry| entry.time > time);
             self.near.insert(later.map_or(0, |at| at + 1), Entry { time, seq, event });
@@ -48,9 +49,23 @@ impl<E> Queue<E> {
         seq
     }
 
+    #[inline(never)]
+    fn push_far(&mut self, entry: Entry<E>) {
+        self.far.push(entry);
+    }
+
     /// Removes the next event and returns it with its time and sequence number.
     pub fn pop(&mut self) -> Option<(Time, u64, E)> {
-        let entry = if self.is_next_far() { self.far.pop() } else { self.near.pop() }?;
+        self.pop_until(Time::from_micros(u64::MAX))
+    }
+
+    /// Does what [`Queue::pop`] does if the next event is due at or before `until`.
+    pub fn pop_until(&mut self, until: Time) -> Option<(Time, u64, E)> {
+        let entry = match self.is_next_far() {
+            true if self.far.peek()?.time > until => None,
+            true => self.far.pop(),
+            false => self.near.pop_if(|entry| entry.time <= until),
+        }?;
         self.now = entry.time;
         Some((entry.time, entry.seq, entry.event))
     }
@@ -134,6 +149,17 @@ mod tests {
         }
         let order: Vec<_> = std::iter::from_fn(|| queue.pop()).map(|(_, _, e)| e).collect();
         assert_eq!(order, ["a", "b", "c", "d"]);
+    }
+
+    #[test]
+    fn an_event_that_is_not_due_stays() {
+        let mut queue = Queue::new();
+        let times = [Time::from_micros(5), Time::from_secs(5)];
+        times.into_iter().for_each(|time| _ = queue.push(time, ()));
+        for (seq, time) in (0..).zip(times) {
+            assert_eq!(queue.pop_until(Time::from_micros(time.as_micros() - 1)), None);
+            assert_eq!(queue.pop_until(time), Some((time, seq, ())));
+        }
     }
 
     #[test]

@@ -55,6 +55,22 @@ impl<K: Ord + Clone, V: Clone> Map<K, V> {
         Some(self.value_mut(rank))
     }
 
+    /// Returns the number of keys before `key`, with its value, so that [`Map::nth_mut`] can change
+    /// that without another search.
+    pub fn position<Q: Ord + ?Sized>(&self, key: &Q) -> Option<(usize, &V)>
+    where
+        K: Borrow<Q>,
+    {
+        let rank = self.rank(key).ok()?;
+        let (leaf, at) = self.leaf(rank);
+        Some((rank, &leaf[at].1))
+    }
+
+    /// Returns the value that has `n` keys before it.
+    pub fn nth_mut(&mut self, n: usize) -> Option<&mut V> {
+        (n < self.len).then(|| self.value_mut(n))
+    }
+
     pub fn contains_key<Q: Ord + ?Sized>(&self, key: &Q) -> bool
     where
         K: Borrow<Q>,

@@ -19,6 +19,10 @@ fn assert_reads_match(map: &Map<u64, u64>, model: &BTreeMap<u64, u64>, from: u64
     assert_eq!((map.first(), map.last()), (model.first_key_value(), model.last_key_value()));
     assert!(map.range(from..=to).eq(model.range(from..=to)));
     assert_eq!(map.range(to + 1..from).next(), None);
+    let position = model.get(&from).map(|value| (model.range(..from).count(), value));
+    assert_eq!(map.position(&from), position);
+    let at = position.map_or(map.len(), |(at, _)| at);
+    assert_eq!(map.clone().nth_mut(at).copied(), model.get(&from).copied());
     let bounds = (Bound::Excluded(from), Bound::Excluded(to + 1));
     let (mut ours, mut theirs) = (map.range(bounds), model.range(bounds));
     while ours.len() > 0 {

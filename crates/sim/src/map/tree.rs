@@ -11,6 +11,7 @@ use std::cmp::Ordering;
 use std::sync::Arc;
 
 use super::Map;
+use crate::unshared;
 
 /// The maximum number of entries in a leaf, and of children in a branch.
 const WIDTH_MAX: usize = 16;
@@ -145,7 +146,7 @@ impl<K, V> Map<K, V> {
 impl<K: Ord + Clone, V: Clone> Map<K, V> {
     /// Returns the root, after copying it if it is shared.
     fn root_mut(&mut self) -> &mut Node<K, V> {
-        Arc::make_mut(self.root.get_or_insert_with(|| Arc::new(Node::Leaf(Vec::new()))))
+        unshared(self.root.get_or_insert_with(|| Arc::new(Node::Leaf(Vec::new()))))
     }
 
     pub(super) fn value_mut(&mut self, rank: usize) -> &mut V {
@@ -181,7 +182,9 @@ impl<K: Ord + Clone, V: Clone> Map<K, V> {
             Node::Branch { bounds, children } => {
                 let at = child_for(bounds, &entry.0);
                 let previous = children[at].insert_below(entry);
-                if let Some((bound, upper)) = children[at].split() {
+                if previous.is_none()
+                    && let Some((bound, upper)) = children[at].split()
+                {
                     *bounds = spliced(bounds, at, 0, Some(bound));
                     insert_item(children, at + 1, upper);
                 }
