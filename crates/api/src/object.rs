@@ -23,9 +23,11 @@ pub struct Object {
 struct Data {
     head: Arc<Head>,
     body: Body,
-    /// The cached hash and encoded size, each 0 until first computed. A lock would make every
-    /// revision of every object 25% larger.
-    measure: [AtomicU64; 2],
+    /// The cached hash, 0 until first computed. A lock would make every revision of every object
+    /// 25% larger.
+    hash: AtomicU64,
+    /// The encoded size, cached in the same way.
+    encoded_len: AtomicU64,
 }
 
 /// The metadata and key, which most revisions of an object share.
@@ -197,7 +199,8 @@ impl Object {
     }
 
     fn from_parts(revision: u64, head: Arc<Head>, body: Body) -> Self {
-        Self { revision, data: Arc::new(Data { head, body, measure: Default::default() }) }
+        let (hash, encoded_len) = Default::default();
+        Self { revision, data: Arc::new(Data { head, body, hash, encoded_len }) }
     }
 
     /// Loads an object of `resource` from a type-checked value.
@@ -375,18 +378,18 @@ impl Object {
 
     /// Returns a hash of everything except the revision.
     pub fn hash(&self) -> u64 {
-        cached(&self.data.measure[0], || self.measure().hash.finish())
+        cached(&self.data.hash, || self.measure().hash.finish())
     }
 
     /// Returns the approximate size in the store, in bytes.
     pub fn encoded_len(&self) -> usize {
-        let Data { head, body, measure } = &*self.data;
+        let Data { head, body, encoded_len, .. } = &*self.data;
         let count = || {
             let bytes = head.meta.encoded_len() + body.encoded_len();
             debug_assert_eq!(bytes, self.measure().bytes, "both ways to count agree");
             bytes as u64
         };
-        cached(&measure[1], count) as usize
+        cached(encoded_len, count) as usize
     }
 
     /// Returns whether both handles point to the same allocation, regardless of revision.
@@ -426,7 +429,8 @@ impl<K: Kind> From<K> for Body {
 impl PartialEq for Object {
     fn eq(&self, other: &Self) -> bool {
         let (a, b) = (&*self.data, &*other.data);
-        self.same(other) || (a.head.meta == b.head.meta && a.body == b.body)
+        let has_equal_meta = || self.shares_meta_with(other) || a.head.meta == b.head.meta;
+        self.same(other) || (has_equal_meta() && a.body == b.body)
     }
 }
 

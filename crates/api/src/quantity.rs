@@ -75,7 +75,8 @@ impl Quantity {
             return None;
         }
         let (scale, format) = Scale::parse(suffix)?;
-        let nanos = scale.nanos(integer, fraction);
+        let nanos = scale.small_nanos(integer, fraction);
+        let nanos = nanos.unwrap_or_else(|| scale.nanos(integer, fraction));
         Some(Self { nanos: if negative { -nanos } else { nanos }, format })
     }
 
@@ -164,6 +165,21 @@ impl Scale {
             .parse()
             .unwrap_or(if exponent.starts_with('-') { -100 } else { 100 });
         Some((Self::Decimal(i32::clamp(power, -100, 100)), Format::DecimalExponent))
+    }
+
+    /// Does what [`Scale::nanos`] does for a short integer with a usual suffix, which cannot
+    /// overflow.
+    fn small_nanos(&self, integer: &str, fraction: &str) -> Option<i128> {
+        if integer.len() > 6 || !fraction.is_empty() {
+            return None;
+        }
+        let number = integer.bytes().fold(0, |number, digit| 10 * number + u64::from(digit - b'0'));
+        match *self {
+            Self::Decimal(-3) => Some(i128::from(number * 1_000_000)),
+            Self::Decimal(0) => Some(i128::from(number) * NANO),
+            Self::Binary(power @ ..=40) => Some(i128::from(number << power) * NANO),
+            _ => None,
+        }
     }
 
     /// Returns `integer.fraction` times the scale, in billionths rounded up.
@@ -283,6 +299,17 @@ impl Codec for Quantity {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn short_integers_parse_like_any_number() {
+        let suffixes = DECIMAL.map(|(it, _)| it).into_iter().chain(BINARY.map(|(it, _)| it));
+        for suffix in suffixes.chain(["e0", "e-3"]) {
+            for number in ["0", "1", "-7", "000500", "999999", "1000000"] {
+                let parse = |fraction| Quantity::parse(&[number, fraction, suffix].concat());
+                assert_eq!(parse("").unwrap(), parse(".0").unwrap(), "{number}{suffix}");
+            }
+        }
+    }
 
     #[test]
     fn prints_in_canonical_form() {

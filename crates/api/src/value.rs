@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use orrery_sim::unshared;
 use smol_str::SmolStr;
 
 pub use super::fields::Fields;
@@ -71,7 +72,7 @@ impl Value {
             *self = Self::Map(Arc::default());
         }
         let Self::Map(fields) = self else { unreachable!("it was just made a map") };
-        Arc::make_mut(fields)
+        unshared(fields)
     }
 
     /// Returns the list mutably, first replacing a non-list with an empty list.

@@ -7,7 +7,7 @@ use crate::{Str, Value};
 
 /// Returns the embedded struct of `ty` that declares `field`, which Go includes in error paths.
 pub(super) fn embedded(ty: &Type, field: &Field) -> Option<&'static str> {
-    if ty.is_root() && matches!(field.name, "kind" | "apiVersion") {
+    if matches!(field.name, "kind" | "apiVersion") && ty.is_root() {
         return Some("TypeMeta");
     }
     field.embedded

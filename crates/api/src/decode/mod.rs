@@ -108,6 +108,11 @@ pub fn examine(ty: &'static Type, value: &Value) -> Decoded {
     Decoded { value: decoded, unknown: decoder.unknown, mistakes: decoder.errors }
 }
 
+/// Returns the value that decoding gives the field `name` of `ty` when it is not set.
+pub fn unset_field(ty: &'static Type, name: &str) -> Value {
+    ty.field(name).and_then(unset_value).unwrap_or_default()
+}
+
 impl Decoded {
     /// Returns the error that the API server reports: the first fatal one, or else the first.
     pub fn error(&self) -> Option<&DecodeError> {

@@ -4,9 +4,11 @@
 //! Models what `kubectl api-resources` lists.
 
 mod custom;
+mod map;
 mod table;
 
 pub use custom::Served;
+pub use map::ResourceMap;
 
 use std::fmt;
 

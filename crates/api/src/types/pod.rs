@@ -314,7 +314,7 @@ impl Pod {
 
     /// Returns whether the `Ready` condition is `True`. Models pkg/api/v1/pod/util.go IsPodReady.
     pub fn is_ready(&self) -> bool {
-        self.condition("Ready").is_some_and(|ready| ready.status == "True")
+        self.readiness().is_ready()
     }
 
     /// Returns whether the pod has been ready for at least `min_ready_seconds` at `now`. Models
