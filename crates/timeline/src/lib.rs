@@ -16,7 +16,7 @@ use orrery_sim::{Causes, Log, RecordId, Time};
 use run::Run;
 use steps::Steps;
 
-pub use record::{Payload, Record, StepSize};
+pub use record::{Payload, Record, StepSize, hash_record};
 
 /// The records of one branch, in order.
 #[derive(Clone, Debug)]
@@ -80,8 +80,13 @@ impl<P: Payload> Timeline<P> {
     #[inline(always)]
     pub fn push(&mut self, record: Record<P>) -> RecordId {
         let id = self.recent.end();
-        self.index(id, &record);
-        self.recent.push(record);
+        let record = self.recent.push(record);
+        for step_size in record.payload.grains() {
+            self.steps[*step_size as usize].push(record.position);
+        }
+        if let Some(revision) = record.payload.written_revision() {
+            self.index_write(id, revision);
+        }
         while self.recent.bytes() > self.bytes_max && self.recent.len() > 2 {
             self.evict_oldest();
         }
@@ -235,19 +240,15 @@ impl<P: Payload> Timeline<P> {
         self.recent.last_position().or_else(kept)
     }
 
-    fn index(&mut self, id: RecordId, record: &Record<P>) {
-        for step_size in record.payload.grains() {
-            self.steps[*step_size as usize].push(record.position);
+    /// Adds record `id`, the latest one, to the index of writes.
+    #[inline(never)]
+    fn index_write(&mut self, id: RecordId, revision: u64) {
+        // A restored store continues from an earlier revision, which invalidates later writes.
+        if self.writes.last().is_some_and(|last| last.revision > revision) {
+            self.writes.cut_back(self.writes.partition_point(|write| write.revision <= revision));
         }
-        if let Some(revision) = record.payload.written_revision() {
-            // A restored store continues from an earlier revision, which invalidates later writes.
-            if self.writes.last().is_some_and(|last| last.revision > revision) {
-                self.writes
-                    .cut_back(self.writes.partition_point(|write| write.revision <= revision));
-            }
-            let origin = P::origin(record, self);
-            self.writes.push(Write { revision, record: id, origin });
-        }
+        let origin = P::origin(self.recent.get(id).expect("the record was just added"), self);
+        self.writes.push(Write { revision, record: id, origin });
     }
 
     #[cold]

@@ -1,6 +1,6 @@
 //! Timeline records and the step sizes used to navigate them.
 
-use super::Timeline;
+use super::{Moment, Timeline};
 use orrery_sim::{Causes, Fingerprint, Time};
 
 /// A timeline entry with its time and causes.
@@ -60,13 +60,20 @@ impl StepSize {
     pub const COUNT: usize = 8;
 }
 
+/// Adds a record to the record hash from its parts, so that it can be built where it is stored.
+#[inline]
+pub fn hash_record(at: Moment, causes: &Causes, payload: &impl Payload, hash: &mut Fingerprint) {
+    hash.u64(at.position);
+    hash.u64(at.time.as_micros());
+    causes.iter().for_each(|cause| hash.u64(cause.0));
+    payload.hash_into(hash);
+}
+
 impl<P: Payload> Record<P> {
     /// Adds the record to the record hash.
     pub fn hash_into(&self, hash: &mut Fingerprint) {
-        hash.u64(self.position);
-        hash.u64(self.time.as_micros());
-        self.causes.iter().for_each(|cause| hash.u64(cause.0));
-        self.payload.hash_into(hash);
+        let moment = Moment { position: self.position, time: self.time };
+        hash_record(moment, &self.causes, &self.payload, hash);
     }
 
     /// Returns the approximate size of the record in bytes.

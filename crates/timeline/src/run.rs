@@ -1,14 +1,12 @@
 //! A run of consecutive records, stored in segments. Only the last segment grows.
 
-use std::collections::VecDeque;
-
 use super::segment::Segment;
 use super::{Payload, Record};
 use orrery_sim::RecordId;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Run<P> {
-    segments: VecDeque<Segment<P>>,
+    segments: Vec<Segment<P>>,
     /// One past the ID of the last record.
     end: RecordId,
     bytes: usize,
@@ -17,12 +15,12 @@ pub(crate) struct Run<P> {
 impl<P: Payload> Run<P> {
     /// Creates an empty run whose first record will be `start`.
     pub(crate) fn starting_at(start: RecordId) -> Self {
-        Self { segments: VecDeque::new(), end: start, bytes: 0 }
+        Self { segments: Vec::new(), end: start, bytes: 0 }
     }
 
     /// Returns the ID of the first record, or the end if the run is empty.
     pub(crate) fn start(&self) -> RecordId {
-        self.segments.front().map_or(self.end, |segment| segment.start())
+        self.segments.first().map_or(self.end, |segment| segment.start())
     }
 
     /// Returns one past the ID of the last record.
@@ -44,32 +42,34 @@ impl<P: Payload> Run<P> {
         self.segments.iter().map(Segment::bytes_shared).sum()
     }
 
+    /// Appends a record, and returns it in its place.
     #[inline(always)]
-    pub(crate) fn push(&mut self, record: Record<P>) {
+    pub(crate) fn push(&mut self, record: Record<P>) -> &Record<P> {
+        if self.segments.last().is_none_or(Segment::is_full) {
+            self.begin_segment();
+        }
         self.bytes += record.bytes();
-        let last = match self.segments.back_mut() {
-            Some(last) if !last.is_full() => last,
-            _ => self.begin_segment(),
-        };
-        last.push(record);
         self.end = RecordId(self.end.0 + 1);
+        self.segments.last_mut().expect("a segment was begun").push(record)
     }
 
     #[cold]
-    fn begin_segment(&mut self) -> &mut Segment<P> {
-        self.segments.push_back_mut(Segment::starting_at(self.end))
+    fn begin_segment(&mut self) {
+        self.segments.last_mut().into_iter().for_each(Segment::seal);
+        self.segments.push(Segment::starting_at(self.end));
     }
 
     /// Removes and returns the first segment.
     pub(crate) fn pop_front(&mut self) -> Option<Segment<P>> {
-        let first = self.segments.pop_front()?;
+        let first = (!self.segments.is_empty()).then(|| self.segments.remove(0))?;
         self.bytes -= first.bytes();
         Some(first)
     }
 
+    #[inline]
     pub(crate) fn get(&self, id: RecordId) -> Option<&Record<P>> {
         // Most lookups are for recent causes, so the last segment is checked first.
-        if let Some(record) = self.segments.back()?.get(id) {
+        if let Some(record) = self.segments.last()?.get(id) {
             return Some(record);
         }
         let at = self.segments.partition_point(|segment| segment.end() <= id);
@@ -87,26 +87,26 @@ impl<P: Payload> Run<P> {
     }
 
     pub(crate) fn last_position(&self) -> Option<u64> {
-        self.segments.back().map(|segment| segment.last_position())
+        self.segments.last().map(|segment| segment.last_position())
     }
 
     pub(crate) fn from(&self, from: RecordId) -> impl Iterator<Item = (RecordId, &Record<P>)> {
         let first = self.segments.partition_point(|segment| segment.end() <= from);
-        self.segments.range(first..).flat_map(move |segment| segment.from(from))
+        self.segments[first..].iter().flat_map(move |segment| segment.from(from))
     }
 
     /// Iterates backward over the records, starting at `to` (inclusive).
     pub(crate) fn back_from(&self, to: RecordId) -> impl Iterator<Item = (RecordId, &Record<P>)> {
         let last = self.segments.partition_point(|segment| segment.start() <= to);
-        self.segments.range(..last).rev().flat_map(move |segment| segment.back_from(to))
+        self.segments[..last].iter().rev().flat_map(move |segment| segment.back_from(to))
     }
 
     /// Removes record `id` and all after it.
     pub(crate) fn cut(&mut self, id: RecordId) {
-        while self.segments.back().is_some_and(|segment| segment.start() >= id) {
-            self.segments.pop_back();
+        while self.segments.last().is_some_and(|segment| segment.start() >= id) {
+            self.segments.pop();
         }
-        if let Some(last) = self.segments.back_mut().filter(|segment| segment.end() > id) {
+        if let Some(last) = self.segments.last_mut().filter(|segment| segment.end() > id) {
             last.cut(id);
         }
         self.end = self.end.min(id);

@@ -61,7 +61,7 @@ impl<P: Payload> Segment<P> {
     }
 
     pub(crate) fn is_full(&self) -> bool {
-        matches!(self.records, Records::Full(_))
+        !matches!(&self.records, Records::Open(records) if records.len() < CAPACITY)
     }
 
     pub(crate) fn last_position(&self) -> u64 {
@@ -69,11 +69,15 @@ impl<P: Payload> Segment<P> {
     }
 
     #[inline(always)]
-    pub(crate) fn push(&mut self, record: Record<P>) {
+    pub(crate) fn push(&mut self, record: Record<P>) -> &Record<P> {
         let Records::Open(records) = &mut self.records else { unreachable!("the segment is full") };
         self.bytes += record.bytes();
-        records.push(record);
-        if records.len() == CAPACITY {
+        records.push_mut(record)
+    }
+
+    /// Makes the records of a full segment shared between its clones.
+    pub(crate) fn seal(&mut self) {
+        if let Records::Open(records) = &mut self.records {
             self.records = Records::Full(Arc::new(std::mem::take(records)));
         }
     }

@@ -2,82 +2,92 @@
 
 use orrery_sim::Log;
 
-/// Positions in ascending order. There may be dozens per pod and none is ever evicted, so each is
-/// stored as a two-byte offset from the start of its bucket.
+/// The number of positions in a [`Word`].
+const WIDTH: u64 = 32;
+
+/// A set of positions, as a bitmap without its empty words. There may be dozens of steps per pod,
+/// and none is ever evicted.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Steps {
-    offsets: Log<u16>,
-    buckets: Log<Bucket>,
-    /// The last position, which saves reading both logs for each new one.
-    last: Option<u64>,
+    /// The words before `last`, in ascending order.
+    words: Log<Word>,
+    /// The word of the last step, or an empty one.
+    last: Word,
 }
 
-/// An aligned range of 65,536 positions that contains at least one step.
-#[derive(Clone, Copy, PartialEq, Debug)]
-struct Bucket {
-    /// The first position in the range.
-    start: u64,
-    /// The index in `offsets` of this bucket's first step.
-    first: u64,
+/// The steps among [`WIDTH`] consecutive positions. The low bits are theirs, and the others hold
+/// the first position divided by the width.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+struct Word(u64);
+
+impl Word {
+    /// Returns the word that has only `position`.
+    fn of(position: u64) -> Self {
+        Self((position / WIDTH) << WIDTH | 1 << (position % WIDTH))
+    }
+
+    fn start(self) -> u64 {
+        (self.0 >> WIDTH) * WIDTH
+    }
+
+    fn positions(self) -> impl DoubleEndedIterator<Item = u64> {
+        (0..WIDTH).filter(move |bit| self.0 >> bit & 1 == 1).map(move |bit| self.start() + bit)
+    }
 }
 
 impl Steps {
-    /// Appends `position`, unless it equals the last one.
+    /// Adds `position`, which must not be before the last step.
+    #[inline]
     pub(crate) fn push(&mut self, position: u64) {
-        let (last, start) = (self.last.replace(position), bucket_start(position));
-        if last.map(bucket_start) != Some(start) {
-            self.buckets.push(Bucket { start, first: self.offsets.end() });
+        let word = Word::of(position);
+        if word.0 >> WIDTH == self.last.0 >> WIDTH {
+            self.last.0 |= word.0;
+        } else {
+            self.begin(word);
         }
-        if last != Some(position) {
-            self.offsets.push((position - start) as u16);
+    }
+
+    #[inline(never)]
+    fn begin(&mut self, word: Word) {
+        let full = std::mem::replace(&mut self.last, word);
+        if full != Word::default() {
+            self.words.push(full);
         }
     }
 
     /// Returns the first step after `position`.
     pub(crate) fn after(&self, position: u64) -> Option<u64> {
-        self.at(self.first_from(position + 1))
+        let words = self.words.range(self.words_before(position)..self.words.end());
+        words.chain([&self.last]).flat_map(|word| word.positions()).find(|step| *step > position)
     }
 
     /// Returns the last step before `position`.
     pub(crate) fn before(&self, position: u64) -> Option<u64> {
-        self.at(self.first_from(position).checked_sub(1)?)
+        let words = self.words.range(0..self.words_before(position) + 1);
+        words.chain([&self.last]).flat_map(|word| word.positions()).rfind(|step| *step < position)
     }
 
     pub(crate) fn contains(&self, position: u64) -> bool {
-        self.at(self.first_from(position)) == Some(position)
+        let word = self.words.get(self.words_before(position)).unwrap_or(&self.last);
+        word.positions().any(|step| step == position)
     }
 
     /// Removes all steps at or after `position`.
     pub(crate) fn cut(&mut self, position: u64) {
-        let end = self.first_from(position);
-        self.offsets.cut_back(end);
-        self.buckets.cut_back(self.buckets.partition_point(|bucket| bucket.first < end));
-        self.last = end.checked_sub(1).and_then(|last| self.at(last));
+        // The words that may keep steps or become the last are taken off and added again.
+        let intact = self.words_before(position).saturating_sub(1);
+        let words = self.words.range(intact..intact + 2).chain([&self.last]);
+        let steps = words.flat_map(|word| word.positions());
+        let kept: Vec<u64> = steps.filter(|step| *step < position).collect();
+        self.words.cut_back(intact);
+        self.last = Word::default();
+        kept.into_iter().for_each(|step| self.push(step));
     }
 
-    fn at(&self, index: u64) -> Option<u64> {
-        let offset = self.offsets.get(index)?;
-        let next = self.buckets.partition_point(|bucket| bucket.first <= index);
-        Some(self.buckets.get(next - 1)?.start + u64::from(*offset))
+    /// Returns the number of words in `words` that end before `position`.
+    fn words_before(&self, position: u64) -> u64 {
+        self.words.partition_point(|word| word.start() + WIDTH <= position)
     }
-
-    /// Returns the index of the first step at or after `position`.
-    fn first_from(&self, position: u64) -> u64 {
-        let start = bucket_start(position);
-        let at = self.buckets.partition_point(|bucket| bucket.start < start);
-        let begin = |at| self.buckets.get(at).map_or(self.offsets.end(), |it| it.first);
-        match self.buckets.get(at) {
-            Some(bucket) if bucket.start == start => {
-                let is_before = |offset: &u16| start + u64::from(*offset) < position;
-                self.offsets.partition_point_in(begin(at)..begin(at + 1), is_before)
-            }
-            _ => begin(at),
-        }
-    }
-}
-
-fn bucket_start(position: u64) -> u64 {
-    position & !u64::from(u16::MAX)
 }
 
 #[cfg(test)]
@@ -85,8 +95,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn finds_steps_within_and_across_buckets() {
-        let positions = [0, 1, 65_535, 65_536, 65_540, 400_000, 5_000_000_000, 5_000_000_001];
+    fn finds_steps_within_and_across_words() {
+        let positions =
+            [0, 1, 31, 32, 64, 65_535, 65_536, 65_540, 400_000, 5_000_000_000, 5_000_000_001];
         let mut steps = Steps::default();
         positions.iter().for_each(|position| (0..2).for_each(|_| steps.push(*position)));
         let around = positions.iter().flat_map(|it| it.saturating_sub(1)..it + 2);
@@ -111,6 +122,12 @@ mod tests {
         assert_eq!(steps, filled(&[3, 70_000]));
         steps.push(80_000);
         assert_eq!((steps.after(70_000), steps.before(80_000)), (Some(80_000), Some(70_000)));
+        let all = [0, 1, 31, 32, 63, 64, 200, 201, 900];
+        for position in 0..1000 {
+            let mut steps = filled(&all);
+            steps.cut(position);
+            assert_eq!(steps, filled(&all[..all.partition_point(|step| *step < position)]));
+        }
         steps.cut(0);
         assert_eq!(steps, Steps::default());
     }
