@@ -1,6 +1,7 @@
 //! One host's network interface: its ports and its outgoing streams.
 
-use orrery_sim::{Address, HostId, Rng, Time};
+use super::Costs;
+use orrery_sim::{Address, Duration, HostId, Rng, Time};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Interface {
@@ -54,9 +55,11 @@ impl Interface {
         Self { up: true, rng, ports: Vec::new(), streams: Vec::new(), hints: [0; 16] }
     }
 
+    #[inline]
     pub(crate) fn port(&self, port: u16) -> Port {
-        let at = self.ports.binary_search_by_key(&port, |(p, _)| *p);
-        at.map(|at| self.ports[at].1).unwrap_or_default()
+        // Most packets go to etcd, whose ports are the lowest.
+        let found = self.ports.iter().find(|(other, _)| *other == port);
+        found.map(|(_, state)| *state).unwrap_or_default()
     }
 
     pub(crate) fn port_mut(&mut self, port: u16) -> &mut Port {
@@ -67,6 +70,13 @@ impl Interface {
         &mut self.ports[at].1
     }
 
+    /// Samples the latency of a packet that leaves at `now` for another host.
+    #[inline]
+    pub(crate) fn link_latency(&mut self, now: Time, costs: &Costs) -> Duration {
+        costs.link + self.rng.at(now).up_to(costs.link_jitter)
+    }
+
+    #[inline]
     pub(crate) fn stream_mut(
         &mut self,
         port: u16,
@@ -79,14 +89,19 @@ impl Interface {
         if self.streams.get(at).is_some_and(|(other, _)| *other == key) {
             return &mut self.streams[at].1;
         }
-        let at = self.search_stream(port, peer).unwrap_or_else(|at| {
-            let last_arrival = Time::default();
-            let stream = Stream { last_arrival, peer_incarnation, stuck: false };
-            self.streams.insert(at, (key, stream));
-            at
-        });
+        let at = self.open_stream(key, peer_incarnation);
         self.hints[hint] = at as u16;
         &mut self.streams[at].1
+    }
+
+    /// Returns the index of a stream, after adding it if it is new.
+    #[inline(never)]
+    fn open_stream(&mut self, key: StreamKey, peer_incarnation: u16) -> usize {
+        self.search_stream(key.port(), key.peer()).unwrap_or_else(|at| {
+            let stream = Stream { last_arrival: Time::default(), peer_incarnation, stuck: false };
+            self.streams.insert(at, (key, stream));
+            at
+        })
     }
 
     pub(crate) fn find_stream(&mut self, port: u16, peer: Address) -> Option<&mut Stream> {

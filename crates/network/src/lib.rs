@@ -15,7 +15,7 @@ mod rule;
 use std::sync::Arc;
 
 use interface::{Interface, StreamKey};
-use orrery_sim::{Address, Duration, HostId, Rng, SharedSort, Time};
+use orrery_sim::{Address, Duration, HostId, Rng, SharedSort, Time, unshared};
 
 pub use flow::{Flow, Protocol};
 pub use orrery_cidr::Cidr;
@@ -234,23 +234,27 @@ impl<P> Network<P> {
     pub fn send(&mut self, depart: Time, packet: &Packet<P>) -> Verdict {
         let (from, to, through) = (packet.from, packet.to, packet.through);
         let lossy = packet.via == Transport::Messages;
-        if !self.is_reachable(from.host, through, to.host) {
-            return match lossy {
-                true => Verdict::Lost,
-                false => Verdict::Stuck(self.mark_stuck(depart, from, to)),
-            };
-        }
-        let latency = match self.latency(depart, from.host, through, to.host) {
+        let peer = &self.hosts[usize::from(to.host.0)];
+        let port = peer.port(to.port);
+        // Most packets cross one healthy link, and so change only their sender's interface.
+        let is_direct = peer.up && through.is_none() && self.rules.is_empty();
+        let routed = match is_direct {
+            true => None,
+            false => match self.route(depart, packet) {
+                Ok(latency) => Some(latency),
+                Err(verdict) => return verdict,
+            },
+        };
+        let host = unshared(&mut self.hosts[usize::from(from.host.0)]);
+        let latency = match routed {
             Some(latency) => latency,
-            None if lossy => return Verdict::Lost,
-            None => self.base_latency(from.host, to.host) + self.costs.retransmission,
+            None if from.host == to.host => self.costs.loopback,
+            None => host.link_latency(depart, &self.costs),
         };
         let arrival = depart + latency;
-        let port = self.hosts[usize::from(to.host.0)].port(to.port);
         if !port.open {
             return Verdict::Refused(arrival + latency);
         }
-        let host = Arc::make_mut(&mut self.hosts[usize::from(from.host.0)]);
         let stream = host.stream_mut(from.port, to, port.incarnation);
         if stream.peer_incarnation != port.incarnation {
             // The peer has restarted since the stream was opened, so it responds with a reset.
@@ -262,6 +266,25 @@ impl<P> Network<P> {
         }
         stream.last_arrival = arrival.max(stream.last_arrival);
         Verdict::Deliver(stream.last_arrival)
+    }
+
+    /// Samples a packet's latency over its hops and under the rules. Fails with the outcome of a
+    /// packet that does not arrive.
+    #[inline(never)]
+    fn route(&mut self, depart: Time, packet: &Packet<P>) -> Result<Duration, Verdict> {
+        let (from, to, through) = (packet.from, packet.to, packet.through);
+        let lossy = packet.via == Transport::Messages;
+        if !self.is_reachable(from.host, through, to.host) {
+            return Err(match lossy {
+                true => Verdict::Lost,
+                false => Verdict::Stuck(self.mark_stuck(depart, from, to)),
+            });
+        }
+        match self.latency(depart, from.host, through, to.host) {
+            Some(latency) => Ok(latency),
+            None if lossy => Err(Verdict::Lost),
+            None => Ok(self.base_latency(from.host, to.host) + self.costs.retransmission),
+        }
     }
 
     /// Drops the receiver's half-open stream when the vanished sender reconnects with `packet`.
@@ -344,7 +367,7 @@ impl<P> Network<P> {
             if !self.hosts[at].streams.iter().any(|(key, _)| is_end(key)) {
                 continue;
             }
-            let host_state = Arc::make_mut(&mut self.hosts[at]);
+            let host_state = unshared(&mut self.hosts[at]);
             host_state.streams.retain(|(key, _)| {
                 let ends = is_end(key);
                 if ends {
@@ -384,15 +407,15 @@ impl<P> Network<P> {
         if from == to {
             return Some(self.costs.loopback);
         }
-        let host = Arc::make_mut(&mut self.hosts[usize::from(from.0)]);
-        let latency = self.costs.link + host.rng.at(now).up_to(self.costs.link_jitter);
+        let host = unshared(&mut self.hosts[usize::from(from.0)]);
+        let latency = host.link_latency(now, &self.costs);
         if self.rules.is_empty() { Some(latency) } else { self.apply_rules(latency, from, to) }
     }
 
     /// Adds the delays of the rules to a hop's latency. Returns `None` if one drops the packet.
     #[inline(never)]
     fn apply_rules(&mut self, mut latency: Duration, from: HostId, to: HostId) -> Option<Duration> {
-        let host = Arc::make_mut(&mut self.hosts[usize::from(from.0)]);
+        let host = unshared(&mut self.hosts[usize::from(from.0)]);
         for (_, rule) in self.rules.iter().filter(|(_, rule)| rule.ends.covers(from, to)) {
             match rule.action {
                 Action::Cut => {}
@@ -405,7 +428,7 @@ impl<P> Network<P> {
     }
 
     fn host_mut(&mut self, host: HostId) -> &mut Interface {
-        Arc::make_mut(&mut self.hosts[usize::from(host.0)])
+        unshared(&mut self.hosts[usize::from(host.0)])
     }
 }
 
