@@ -70,6 +70,26 @@ enum EntriesRepr<D> {
     Many(Arc<[Entry<D>]>),
 }
 
+/// What a node needs to know about entries that are applied together.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Batch {
+    /// The index of the last entry.
+    pub last: u64,
+    /// The encoded size of the entries in bytes.
+    pub size: u64,
+    /// The size of their payloads in bytes.
+    pub payload_size: u64,
+}
+
+impl Batch {
+    /// Returns `None` if there are no entries.
+    #[inline]
+    pub(crate) fn of<D: EntryData>(entries: &[Entry<D>]) -> Option<Self> {
+        let last = entries.last()?.index;
+        Some(Self { last, size: encoded_len(entries), payload_size: payload_len(entries) })
+    }
+}
+
 impl<D: EntryData> Entry<D> {
     /// Creates an entry to propose. The leader assigns its term and index.
     pub const fn proposed(payload: Payload<D>) -> Self {

@@ -144,6 +144,9 @@ impl<D: EntryData> RaftLog<D> {
     }
 
     fn slice(&self, from: u64, to: u64, size_max: u64) -> Entries<D> {
+        if to == from + 1 {
+            return self.entry(from).cloned().map(Entries::from).unwrap_or_default();
+        }
         limit_size(self.range(from, to), size_max).cloned().collect()
     }
 

@@ -8,7 +8,7 @@ use std::fmt;
 
 use super::confchange::restore;
 use super::config::{Config, ConfigError};
-use super::entry::{Entries, EntryData, EntryId, encoded_len, payload_len};
+use super::entry::{Batch, Entries, EntryData, EntryId, payload_len};
 use super::log::RaftLog;
 use super::log_line::{Line, Logger, Request, Sentence, Store};
 use super::message::{Message, MessageType, NONE};
@@ -162,7 +162,9 @@ impl<D: EntryData> Raft<D> {
             MessageType::MsgHup => self.on_hup(),
             MessageType::MsgVote | MessageType::MsgPreVote => self.on_vote_request(message),
             MessageType::MsgStorageAppendResp => self.on_stored(message),
-            MessageType::MsgStorageApplyResp => self.on_applied(message),
+            MessageType::MsgStorageApplyResp => {
+                Batch::of(&message.entries).into_iter().for_each(|batch| self.on_applied(batch));
+            }
             _ => match self.role {
                 Role::Leader => return self.step_leader(message),
                 Role::Follower => return self.step_follower(message),
@@ -190,12 +192,9 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    fn on_applied(&mut self, message: &Message<D>) {
-        if let Some(last) = message.entries.last() {
-            self.applied_to(last.index, encoded_len(&message.entries));
-            let applied = payload_len(&message.entries);
-            self.uncommitted_size = self.uncommitted_size.saturating_sub(applied);
-        }
+    pub(crate) fn on_applied(&mut self, batch: Batch) {
+        self.applied_to(batch.last, batch.size);
+        self.uncommitted_size = self.uncommitted_size.saturating_sub(batch.payload_size);
     }
 
     /// Advances the applied index, and proposes leaving an auto-leave joint configuration when due.
@@ -213,8 +212,12 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Queues a message. Vote and append responses are held until unstable state is persisted.
-    pub(crate) fn send(&mut self, mut message: Message<D>) {
+    pub(crate) fn send(&mut self, message: Message<D>) {
         use MessageType::*;
+        // A message is large, so it is completed in its place.
+        let is_held = message.kind.promises();
+        let queue = if is_held { &mut self.msgs_after_append } else { &mut self.msgs };
+        let message = queue.push_mut(message);
         if message.from == NONE {
             message.from = self.config.id;
         }
@@ -226,12 +229,7 @@ impl<D: EntryData> Raft<D> {
             MsgProp | MsgReadIndex => {}
             _ => message.term = self.term,
         }
-        if message.kind.promises() {
-            self.msgs_after_append.push(message);
-        } else {
-            assert_ne!(message.to, self.config.id, "{} to itself", message.kind);
-            self.msgs.push(message);
-        }
+        assert!(is_held || message.to != self.config.id, "{} to itself", message.kind);
     }
 
     /// Resets the per-role state, and the vote if the term changes.

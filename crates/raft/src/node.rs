@@ -10,7 +10,7 @@ use super::confchange::{
     ChangeError, ConfChange, ConfChangeSingle, ConfChangeType, ConfChangeV2, ConfState,
 };
 use super::config::{Config, ConfigError};
-use super::entry::{Entries, Entry, EntryData, Payload, encoded_len};
+use super::entry::{Batch, Entries, Entry, EntryData, Payload};
 use super::log::SnapshotSource;
 use super::log_line::{Level, Line};
 use super::machine::{Raft, Role, StepError};
@@ -28,6 +28,8 @@ pub struct RawNode<D: EntryData> {
     hard_state: HardState,
     /// Messages to step when the application calls [`RawNode::advance`].
     steps_on_advance: Vec<Message<D>>,
+    /// The entries that count as applied after those messages.
+    applied_on_advance: Option<Batch>,
 }
 
 impl<D: EntryData> RawNode<D> {
@@ -38,6 +40,7 @@ impl<D: EntryData> RawNode<D> {
             soft_state: raft.soft_state(),
             hard_state: raft.hard_state(),
             steps_on_advance: Vec::new(),
+            applied_on_advance: None,
             raft,
         })
     }
@@ -132,8 +135,8 @@ impl<D: EntryData> RawNode<D> {
             if message.kind.is_local() {
                 return Err(StepError::LocalMessage);
             }
-            let is_member = self.raft.tracker.progress.contains_key(&message.from);
-            if message.kind.is_response() && !is_member {
+            let is_member = || self.raft.tracker.progress.contains_key(&message.from);
+            if message.kind.is_response() && !is_member() {
                 return Err(StepError::PeerNotFound);
             }
         }
@@ -188,12 +191,22 @@ impl<D: EntryData> RawNode<D> {
 
     /// Returns whether [`RawNode::ready`] has any work to return.
     pub fn has_ready(&self) -> bool {
+        self.raft.halted.is_none() && (!self.raft.msgs.is_empty() || self.has_more_than_messages())
+    }
+
+    /// Returns the pending messages if a `Ready` would hold nothing else, as after most heartbeats.
+    /// They need no [`RawNode::advance`].
+    pub fn take_only_messages(&mut self) -> Option<Vec<Message<D>>> {
         let raft = &self.raft;
-        if raft.halted.is_some() {
-            return false;
-        }
-        !raft.msgs.is_empty()
-            || !raft.msgs_after_append.is_empty()
+        let is_settled = raft.halted.is_none() && raft.log.unstable.is_empty();
+        let is_alone = !raft.msgs.is_empty() && is_settled && !self.has_more_than_messages();
+        is_alone.then(|| std::mem::take(&mut self.raft.msgs))
+    }
+
+    #[inline]
+    fn has_more_than_messages(&self) -> bool {
+        let raft = &self.raft;
+        !raft.msgs_after_append.is_empty()
             || raft.log.unstable.has_next_entries()
             || raft.log.has_next_committed_entries(self.applies_unstable())
             || raft.hard_state() != self.hard_state
@@ -206,7 +219,7 @@ impl<D: EntryData> RawNode<D> {
     /// before calling this again. With async storage writes, storage responses replace `advance`.
     pub fn ready(&mut self) -> Ready<D> {
         assert!(
-            self.steps_on_advance.is_empty(),
+            self.steps_on_advance.is_empty() && self.applied_on_advance.is_none(),
             "two accepted Ready structs without call to Advance"
         );
         let allow_unstable = self.applies_unstable();
@@ -227,16 +240,17 @@ impl<D: EntryData> RawNode<D> {
             entries,
         };
         (self.soft_state, self.hard_state) = (soft_state, hard_state);
+        let committed = Batch::of(&ready.committed_entries);
         if raft.config.async_storage_writes {
             self.add_storage_messages(&mut ready);
         } else {
+            self.applied_on_advance = committed;
             self.prepare_advance(&mut ready);
         }
         let raft = &mut self.raft;
         raft.log.unstable.accept_in_progress();
-        if let Some(last) = ready.committed_entries.last() {
-            let size = encoded_len(&ready.committed_entries);
-            raft.log.accept_applying(last.index, size, allow_unstable);
+        if let Some(batch) = committed {
+            raft.log.accept_applying(batch.last, batch.size, allow_unstable);
         }
         ready
     }
@@ -258,19 +272,22 @@ impl<D: EntryData> RawNode<D> {
     fn prepare_advance(&mut self, ready: &mut Ready<D>) {
         let raft = &mut self.raft;
         let self_id = raft.config.id;
-        for message in raft.msgs_after_append.drain(..) {
-            if message.to == self_id {
-                self.steps_on_advance.push(message);
-            } else {
-                ready.messages.push(message);
+        match &raft.msgs_after_append[..] {
+            [] => {}
+            // A follower's acknowledgment is usually alone, and so needs no moving.
+            [only] if only.to != self_id && ready.messages.is_empty() => {
+                std::mem::swap(&mut raft.msgs_after_append, &mut ready.messages);
+            }
+            _ => {
+                for message in raft.msgs_after_append.drain(..) {
+                    let is_own = message.to == self_id;
+                    if is_own { &mut self.steps_on_advance } else { &mut ready.messages }
+                        .push(message);
+                }
             }
         }
         if raft.needs_storage_append_response(ready) {
             self.steps_on_advance.push(raft.storage_append_response(ready));
-        }
-        if !ready.committed_entries.is_empty() {
-            let applied = raft.storage_apply_response(&ready.committed_entries);
-            self.steps_on_advance.push(applied);
         }
     }
 
@@ -291,6 +308,9 @@ impl<D: EntryData> RawNode<D> {
             let _ = self.raft.step(message);
         }
         self.steps_on_advance.clear();
+        if let Some(batch) = self.applied_on_advance.take().filter(|_| self.raft.halted.is_none()) {
+            self.raft.on_applied(batch);
+        }
     }
 
     /// Returns the persisted state, which is all that survives a restart.

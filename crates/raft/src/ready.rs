@@ -126,7 +126,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Builds the `MsgStorageApplyResp` for `entries`. It has no term.
-    pub(super) fn storage_apply_response(&self, entries: &Entries<D>) -> Message<D> {
+    fn storage_apply_response(&self, entries: &Entries<D>) -> Message<D> {
         Message {
             from: APPLY_THREAD,
             to: self.config.id,

@@ -66,6 +66,9 @@ impl<D: EntryData> Raft<D> {
             return false;
         }
         let next = progress.next;
+        if !send_if_empty && next == self.log.last_index() + 1 {
+            return false;
+        }
         let Ok(previous_term) = self.log.term(next - 1) else {
             return self.maybe_send_snapshot(to);
         };
@@ -189,7 +192,8 @@ impl<D: EntryData> Raft<D> {
             ProgressState::Replicate => progress.inflights.free_to(message.index),
         }
         let is_peer = from != self.config.id;
-        if self.maybe_commit() {
+        // An acknowledgment of committed entries cannot complete a quorum for later ones.
+        if message.index > self.log.committed && self.maybe_commit() {
             self.release_pending_reads();
             self.broadcast_append();
         } else if is_peer && self.tracker.progress[&from].can_bump_commit(self.log.committed) {

@@ -43,10 +43,15 @@ impl MajorityConfig {
             heap.resize(count, 0);
             &mut heap[..]
         };
-        for (slot, &id) in indexes.iter_mut().zip(&self.0) {
-            *slot = acked(id).unwrap_or(0);
+        // An insertion sort, since there are few voters.
+        for (mut at, &id) in self.0.iter().enumerate() {
+            let index = acked(id).unwrap_or(0);
+            while at > 0 && indexes[at - 1] > index {
+                indexes[at] = indexes[at - 1];
+                at -= 1;
+            }
+            indexes[at] = index;
         }
-        indexes.shared_sort();
         indexes[count - (count / 2 + 1)]
     }
 

@@ -264,3 +264,17 @@ fn bootstrap_creates_a_cluster() {
     assert_eq!(cluster.commits(), [4, 4, 4]);
     assert_eq!(cluster.node(3).conf_state(), ConfState::of_voters(1..=3));
 }
+
+#[test]
+fn only_messages_are_taken_without_a_ready() {
+    let mut node = node(config(1), 3, &[]);
+    let heartbeat = Message { from: 2, to: 1, term: 5, ..Message::new(MessageType::MsgHeartbeat) };
+    node.step_ref(&heartbeat).unwrap();
+    assert!(node.take_only_messages().is_none(), "the new term must be persisted first");
+    process_ready(&mut node);
+    assert!(node.take_only_messages().is_none());
+    node.step_ref(&heartbeat).unwrap();
+    let kinds: Vec<_> = node.take_only_messages().unwrap().iter().map(|it| it.kind).collect();
+    assert_eq!(kinds, [MessageType::MsgHeartbeatResp]);
+    assert!(!node.has_ready());
+}
