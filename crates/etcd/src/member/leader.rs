@@ -75,6 +75,11 @@ impl<V: StoredValue> LeaderState<V> {
         self.next_number = request_number.wrapping_add(1);
         request_number
     }
+
+    /// Returns whether any request waits for the leader.
+    pub(super) fn has_forwarded(&self) -> bool {
+        !self.forwarded.is_empty()
+    }
 }
 
 impl<V: StoredValue> Member<V> {
@@ -102,7 +107,7 @@ impl<V: StoredValue> Member<V> {
     pub(super) fn forward_to_leader(&mut self, out: &mut Out<V>) {
         let (local_id, leader) = (self.node.id(), self.node.leader());
         let forwarded = &self.leader_state.forwarded;
-        if leader == 0 || forwarded.is_empty() || forwarded.values().all(|it| it.is_sent) {
+        if leader == 0 || forwarded.values().all(|it| it.is_sent) {
             return;
         }
         if leader == local_id {
@@ -289,9 +294,9 @@ impl<V: StoredValue> Member<V> {
 
     /// Records contact with peer `id`.
     pub(super) fn mark_peer_active(&mut self, id: u64, now: Time) {
-        let gap_max = self.settings.election_timeout();
         let (since, last) = self.leader_state.peer_activity.entry(id).or_insert((now, now));
-        if now > *last + gap_max {
+        // The first comparison is implied by the second, and cheaper.
+        if now > *last + self.settings.heartbeat && now > *last + self.settings.election_timeout() {
             *since = now;
         }
         *last = now;

@@ -281,6 +281,8 @@ pub struct Member<V: StoredValue> {
     hash_checks: VecMap<u32, (HashCheckKind, KeyHash)>,
     /// The time of the leader's last hash check.
     last_hash_check: Time,
+    /// The last message received, whose allocation the next one to be sent takes over.
+    spare_peer: Option<Box<Peer<V>>>,
 }
 
 /// An in-flight proposal and the client waiting for it, if any.
@@ -348,6 +350,7 @@ impl<V: StoredValue> Member<V> {
             leader_state: LeaderState::default(),
             hash_checks: VecMap::new(),
             last_hash_check: Time::default(),
+            spare_peer: None,
         }
     }
 
@@ -407,10 +410,22 @@ impl<V: StoredValue> Member<V> {
 
     /// Handles one input. All members share `watermark`, so only the first to apply an entry
     /// records it.
+    #[inline]
     pub fn handle(&mut self, input: Input<V>, watermark: &mut RecordWatermark, out: &mut Out<V>) {
-        let Some(backlog) = &mut self.backlog else {
-            return self.handle_unpaused(input, watermark, out);
-        };
+        match self.is_paused() {
+            true => self.handle_paused(input, watermark, out),
+            false => self.handle_unpaused(input, watermark, out),
+        }
+    }
+
+    #[cold]
+    fn handle_paused(
+        &mut self,
+        input: Input<V>,
+        watermark: &mut RecordWatermark,
+        out: &mut Out<V>,
+    ) {
+        let Some(backlog) = &mut self.backlog else { return };
         if let Input::Fault(Fault::Resume) = input {
             let backlog = std::mem::take(backlog);
             self.backlog = None;
@@ -443,7 +458,10 @@ impl<V: StoredValue> Member<V> {
                     self.request_hashes(HashCheckKind::Initial, out);
                 }
             }
-            Input::Peer(peer) => self.on_peer(&peer, out),
+            Input::Peer(peer) => {
+                self.on_peer(&peer, out);
+                self.spare_peer = Some(peer).filter(|peer| peer.message.snapshot.is_none());
+            }
             Input::Request(client, number, request) => {
                 self.on_request((client, number), request, out);
             }

@@ -70,18 +70,27 @@ impl<V: StoredValue> Member<V> {
 
     /// Processes `Ready` batches until the disk is busy or none is left.
     pub(super) fn poll(&mut self, out: &mut Out<V>) {
-        self.propose_queued();
-        self.forward_to_leader(out);
+        if !self.awaiting_leader.is_empty() {
+            self.propose_queued();
+        }
+        if self.leader_state.has_forwarded() {
+            self.forward_to_leader(out);
+        }
         self.request_read_index(out.now());
         while self.persisting.is_none() && self.node.has_ready() {
+            if let Some(messages) = &mut self.node.take_only_messages() {
+                self.observe_raft(out);
+                self.send(messages, out);
+                continue;
+            }
             let mut ready = self.node.ready();
             self.observe_raft(out);
-            for read in std::mem::take(&mut ready.read_states) {
+            for read in &ready.read_states {
                 self.on_read_index(read.request, read.index);
             }
             if self.node.role() == Role::Leader {
                 // The leader writes to its disk in parallel with its followers.
-                self.send(std::mem::take(&mut ready.messages), out);
+                self.send(&mut ready.messages, out);
             }
             if ready.must_sync {
                 let costs = &self.settings.costs;
@@ -110,7 +119,7 @@ impl<V: StoredValue> Member<V> {
         if let Some(snapshot) = &ready.snapshot {
             self.restore(snapshot, out);
         }
-        self.send(std::mem::take(&mut ready.messages), out);
+        self.send(&mut ready.messages, out);
         ready.committed_entries.iter().for_each(|entry| self.committed.push_back(entry.clone()));
         self.node.advance();
     }
@@ -128,12 +137,29 @@ impl<V: StoredValue> Member<V> {
         }
     }
 
-    fn send(&mut self, mut messages: Vec<RaftMessage<Proposal<V>>>, out: &mut Out<V>) {
-        if messages.is_empty() {
-            return self.node.reuse(messages);
+    /// Sends the messages of a `Ready`, and returns their vector to the node.
+    #[inline]
+    fn send(&mut self, messages: &mut Vec<RaftMessage<Proposal<V>>>, out: &mut Out<V>) {
+        if !messages.is_empty() {
+            self.send_each(messages, out);
         }
-        let sender = self.address_of(self.node.id());
-        for mut message in messages.drain(..) {
+        if messages.capacity() > 0 {
+            self.node.reuse(std::mem::take(messages));
+        }
+    }
+
+    fn send_each(&mut self, messages: &mut Vec<RaftMessage<Proposal<V>>>, out: &mut Out<V>) {
+        let (cluster, sender) = (self.cluster, self.address_of(self.node.id()));
+        for message in messages.drain(..) {
+            let mut peer = match self.spare_peer.take() {
+                Some(mut peer) => {
+                    (peer.message, peer.cluster, peer.sender) = (message, cluster, sender);
+                    peer.causes.clear();
+                    peer
+                }
+                None => Box::new(Peer { message, causes: Vec::new(), cluster, sender }),
+            };
+            let message = &mut peer.message;
             let Some(to) = self.address_of(message.to) else {
                 self.node.report_unreachable(message.to);
                 continue;
@@ -142,13 +168,13 @@ impl<V: StoredValue> Member<V> {
                 // A snapshot shares its data, so sending is instant and reported as successful; a
                 // follower that misses it is detected at the next probe.
                 self.node.report_snapshot(message.to, true);
-                self.refresh_snapshot(&mut message);
+                self.refresh_snapshot(message);
             }
-            let causes = message.entries.iter().map(|entry| self.cause_of(entry)).collect();
-            let peer = Peer { message, causes, cluster: self.cluster, sender };
-            out.send(to, Message::Peer(Box::new(peer)));
+            if !message.entries.is_empty() {
+                peer.causes.extend(message.entries.iter().map(|entry| self.cause_of(entry)));
+            }
+            out.send(to, Message::Peer(peer));
         }
-        self.node.reuse(messages);
     }
 
     /// Replaces the message's stored snapshot, which may predate the receiver's membership, with

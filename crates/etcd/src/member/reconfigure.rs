@@ -52,9 +52,18 @@ pub(super) fn restore_configuration<V: StoredValue>(node: &mut RawNode<Proposal<
 
 impl<V: StoredValue> Member<V> {
     /// Returns the peer address of member `id`.
+    #[inline]
     pub(super) fn address_of(&self, id: u64) -> Option<Address> {
-        let initial = || self.initial_members.iter().find(|member| member.id == id);
-        match self.state.membership.get(id).or_else(initial) {
+        match self.state.membership.get(id) {
+            Some(member) => member.address,
+            None => self.address_of_unapplied(id),
+        }
+    }
+
+    /// Returns the address of a peer that is not in the applied membership.
+    #[cold]
+    fn address_of_unapplied(&self, id: u64) -> Option<Address> {
+        match self.initial_members.iter().find(|member| member.id == id) {
             Some(member) => member.address,
             None => self.remotes.get(&id).copied(),
         }

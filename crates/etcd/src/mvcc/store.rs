@@ -172,13 +172,25 @@ impl<V: StoredValue> Store<V> {
     /// Deletes those of `keys` that exist, in one revision.
     pub fn delete_keys(&mut self, keys: &[Key]) -> EventList<V> {
         let revision = self.revision() + 1;
-        let events = keys.iter().filter_map(|key| self.delete(revision, key)).collect();
-        self.commit_revision(events)
+        let events: Vec<_> = keys.iter().filter_map(|key| self.delete(revision, key)).collect();
+        self.commit_revision(events.into())
     }
 
     /// Writes one key as part of the open revision `revision`.
-    pub(super) fn put(&mut self, revision: u64, key: &Key, value: V, lease: i64) -> Event<V> {
-        let slot = self.keys.get_mut(key.as_str());
+    pub(super) fn put(&mut self, revision: u64, key: &Key, value: V, lease: i64) -> Arc<Event<V>> {
+        let position = self.keys.position(key.as_str()).map(|(at, _)| at);
+        self.put_at(revision, (key, position), value, lease)
+    }
+
+    /// Does what [`Store::put`] does, given the key's position if it exists.
+    pub(super) fn put_at(
+        &mut self,
+        revision: u64,
+        (key, position): (&Key, Option<usize>),
+        value: V,
+        lease: i64,
+    ) -> Arc<Event<V>> {
+        let slot = position.and_then(|at| self.keys.nth_mut(at));
         let before = slot.as_deref().cloned();
         let kv = Arc::new(KeyValue {
             // Frequently written keys are long, so all revisions share one string.
@@ -194,18 +206,17 @@ impl<V: StoredValue> Store<V> {
             None => _ = self.keys.insert(kv.key.clone(), kv.clone()),
         }
         self.bytes += kv.bytes();
-        Event { revision, now: Some(kv), before, derived: Memo::new() }
+        Arc::new(Event { revision, now: Some(kv), before, derived: Memo::new() })
     }
 
     /// Deletes one key as part of the open revision `revision`.
-    pub(super) fn delete(&mut self, revision: u64, key: &str) -> Option<Event<V>> {
+    pub(super) fn delete(&mut self, revision: u64, key: &str) -> Option<Arc<Event<V>>> {
         let before = self.keys.remove(key)?;
-        Some(Event { revision, now: None, before: Some(before), derived: Memo::new() })
+        Some(Arc::new(Event { revision, now: None, before: Some(before), derived: Memo::new() }))
     }
 
     /// Commits the open revision with its `events`. Without events, no revision is created.
-    pub(super) fn commit_revision(&mut self, events: Vec<Event<V>>) -> EventList<V> {
-        let events = EventList::from(events.into_iter().map(Arc::new).collect::<Vec<_>>());
+    pub(super) fn commit_revision(&mut self, events: EventList<V>) -> EventList<V> {
         if !events.is_empty() {
             self.history.push(events.clone());
         }

@@ -223,9 +223,14 @@ impl<V: StoredValue> Store<V> {
     /// Executes a transaction. All its writes share one revision.
     pub fn apply(&mut self, txn: &Txn<V>) -> Result<TxnOutcome<V>, TxnError> {
         txn.check()?;
-        let succeeded = txn.compare.iter().all(|compare| self.holds(compare));
+        if let Some(outcome) = self.apply_guarded_put(txn) {
+            return Ok(outcome);
+        }
+        let succeeded = txn.compare.iter().all(|compare| compare.holds(self.get(&compare.key)));
         let ops = if succeeded { &txn.success } else { &txn.failure };
-        let (revision, mut results, mut events) = (self.revision() + 1, Vec::new(), Vec::new());
+        let revision = self.revision() + 1;
+        let (mut results, mut events) =
+            (Vec::with_capacity(ops.len()), Vec::with_capacity(ops.len()));
         // Validation precedes all writes so that the transaction is atomic.
         for op in ops {
             match op {
@@ -241,14 +246,30 @@ impl<V: StoredValue> Store<V> {
         for op in ops {
             results.push(self.apply_op(op, revision, &mut events)?);
         }
-        Ok((TxnResult { succeeded, results }, self.commit_revision(events)))
+        Ok((TxnResult { succeeded, results }, self.commit_revision(events.into())))
+    }
+
+    /// Executes the apiserver's usual transaction, a put under a condition on the same key, with one
+    /// search. Returns `None`, and changes nothing, for any other or if the condition fails.
+    fn apply_guarded_put(&mut self, txn: &Txn<V>) -> Option<TxnOutcome<V>> {
+        let ([compare], [Op::Put { key, value, lease }]) = (&txn.compare[..], &txn.success[..])
+        else {
+            return None;
+        };
+        let (position, current) = self.keys().position(key.as_str()).unzip();
+        if compare.key != *key || !compare.holds(current) {
+            return None;
+        }
+        let event = self.put_at(self.revision() + 1, (key, position), value.clone(), *lease);
+        let results = vec![OpResult::Put(event.before.clone())];
+        Some((TxnResult { succeeded: true, results }, self.commit_revision(EventList::One(event))))
     }
 
     fn apply_op(
         &mut self,
         op: &Op<V>,
         revision: u64,
-        events: &mut Vec<Event<V>>,
+        events: &mut Vec<Arc<Event<V>>>,
     ) -> Result<OpResult<V>, TxnError> {
         Ok(match op {
             Op::Range { range, revision, limit } => {
@@ -273,21 +294,21 @@ impl<V: StoredValue> Store<V> {
             }
         })
     }
+}
 
-    fn holds(&self, compare: &Compare<V>) -> bool {
-        let kv = self.get(&compare.key);
+impl<V: StoredValue> Compare<V> {
+    /// Returns whether the condition holds for `kv`, the current state of its key.
+    fn holds(&self, kv: Option<&Arc<KeyValue<V>>>) -> bool {
         let number = |of: fn(&KeyValue<V>) -> u64| kv.map_or(0, |kv| of(kv));
-        match &compare.target {
-            CompareTarget::ModRevision(to) => {
-                compare.op.evaluate(number(|kv| kv.mod_revision), *to)
-            }
+        match &self.target {
+            CompareTarget::ModRevision(to) => self.op.evaluate(number(|kv| kv.mod_revision), *to),
             CompareTarget::CreateRevision(to) => {
-                compare.op.evaluate(number(|kv| kv.create_revision), *to)
+                self.op.evaluate(number(|kv| kv.create_revision), *to)
             }
-            CompareTarget::Version(to) => compare.op.evaluate(number(|kv| kv.version), *to),
-            CompareTarget::Lease(to) => compare.op.evaluate(kv.map_or(0, |kv| kv.lease), *to),
+            CompareTarget::Version(to) => self.op.evaluate(number(|kv| kv.version), *to),
+            CompareTarget::Lease(to) => self.op.evaluate(kv.map_or(0, |kv| kv.lease), *to),
             // Every value comparison fails for a missing key.
-            CompareTarget::Value(to) => kv.is_some_and(|kv| match compare.op {
+            CompareTarget::Value(to) => kv.is_some_and(|kv| match self.op {
                 CompareOp::Equal => kv.value == *to,
                 CompareOp::NotEqual => kv.value != *to,
                 op => op.evaluate(kv.value.text(), to.text()),
@@ -317,6 +338,28 @@ mod tests {
 
     fn delete(key: &str) -> Op<String> {
         Op::Delete { range: KeyRange::one(key) }
+    }
+
+    /// A repeated condition means the same, but takes the general path.
+    #[test]
+    fn a_guarded_put_does_what_any_transaction_does() {
+        let (mut short, mut general) = (Store::new(), Store::new());
+        let (mut rng, mut successes) = (orrery_sim::Rng::new(1), 0);
+        for n in 0..2000 {
+            let mut key = || ["a", "b", "c"][rng.below(3) as usize];
+            let (guarded, written) = (key(), key());
+            let (op, target) = (CompareOp::Equal, CompareTarget::Version(rng.below(3)));
+            let compare = vec![Compare { key: guarded.into(), op, target }];
+            let success = vec![put(written, &n.to_string())];
+            let mut txn = Txn { compare, success, failure: vec![delete(written)] };
+            let (result, events) = short.apply(&txn).unwrap();
+            txn.compare.push(txn.compare[0].clone());
+            let (expected, expected_events) = general.apply(&txn).unwrap();
+            assert_eq!((&result, events.len()), (&expected, expected_events.len()));
+            assert_eq!((short.keys(), short.bytes()), (general.keys(), general.bytes()));
+            successes += u32::from(result.succeeded);
+        }
+        assert!((300..1700).contains(&successes), "{successes}");
     }
 
     fn run(store: &mut Store<String>, ops: Vec<Op<String>>) -> Vec<OpResult<String>> {
