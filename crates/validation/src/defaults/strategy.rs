@@ -196,14 +196,11 @@ fn has_status(resource: Resource) -> bool {
 
 /// Returns the zero-value status of a resource, with defaults applied.
 fn zero_status(resource: Resource) -> Value {
-    let mut zero = decode::examine(resource.ty(), &Value::Null).value;
-    match resource {
-        Resource::PERSISTENTVOLUMECLAIMS | Resource::PERSISTENTVOLUMES => {
-            *zero.entry_path(&["status", "phase"]) = "Pending".into();
-        }
-        _ => {}
+    let mut zero = decode::unset_field(resource.ty(), "status");
+    if matches!(resource, Resource::PERSISTENTVOLUMECLAIMS | Resource::PERSISTENTVOLUMES) {
+        *zero.entry("phase") = "Pending".into();
     }
-    zero.at("status").clone()
+    zero
 }
 
 /// Restores the value of `old` at `path` in `object`, removing the field if `old` lacks it.

@@ -83,8 +83,8 @@ pub(super) fn collect(pod: &Field, warnings: &mut Warnings) {
     ports(&containers, warnings);
     let grace = spec.at("terminationGracePeriodSeconds");
     // Only templates get this warning. A pod is the root object, so its field path is empty.
-    let is_template = !pod.to_string().is_empty();
-    if is_template && grace.int().is_some_and(|seconds| seconds < 0) {
+    let is_template = || !pod.to_string().is_empty();
+    if grace.int().is_some_and(|seconds| seconds < 0) && is_template() {
         let text = "must be >= 0; negative values are invalid and will be treated as 1";
         warnings.add(&grace, text);
     }
@@ -225,13 +225,15 @@ fn port_names(containers: &[Field], warnings: &mut Warnings) {
 
 /// Warns about duplicate, overlapping and ambiguous port definitions.
 fn ports(containers: &[Field], warnings: &mut Warnings) {
-    let mut seen: Vec<(String, Value)> = Vec::new();
-    for container in containers {
-        for port in container.at("ports").items() {
+    let lists: Vec<Field> = containers.iter().map(|container| container.at("ports")).collect();
+    let mut seen: Vec<Field> = Vec::new();
+    for list in &lists {
+        for port in list.items() {
             let same = |key: &str, other: &Value| port.value.at(key) == other.at(key);
             let number = |value: &Value| value.at("hostPort").as_int().unwrap_or(0);
             let no_host_ip = |value: &Value| value.at("hostIP").text().is_empty();
-            for (path, other) in &seen {
+            for path in &seen {
+                let other = path.value;
                 if !same("containerPort", other) || !same("protocol", other) {
                     continue;
                 }
@@ -247,7 +249,7 @@ fn ports(containers: &[Field], warnings: &mut Warnings) {
                 };
                 warnings.add(&port, &format!("{problem} port definition with {path}"));
             }
-            seen.push((port.to_string(), port.value.clone()));
+            seen.push(port);
         }
     }
 }
