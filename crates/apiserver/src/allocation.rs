@@ -173,7 +173,7 @@ fn ip_address(address: &str, owner: &str, ctx: &mut WriteContext<'_>) -> Object 
     let labels = StrMap::default()
         .with("ipaddress.kubernetes.io/ip-family", "IPv4")
         .with("ipaddress.kubernetes.io/managed-by", "ipallocator.k8s.io");
-    let mut rng = ctx.rng.keyed("IPAddress", address);
+    let mut rng = (ctx.rng)().keyed("IPAddress", address);
     let meta = ObjectMeta {
         name: address.into(),
         uid: Uid::random(rng.next_u64(), rng.next_u64()),
@@ -371,7 +371,7 @@ impl Allocations {
         let reserved = if range.size() <= 16 { 1 } else { (range.size() / 16).clamp(16, 256) };
         // The last address is the broadcast address.
         let dynamic = range.size() - reserved - 1;
-        let start = ctx.rng.split("cluster IP").below(dynamic.into()) as u32;
+        let start = (ctx.rng)().split("cluster IP").below(dynamic.into()) as u32;
         let offsets = (0..dynamic).map(|n| reserved + (start + n) % dynamic).chain(1..reserved);
         offsets.map(|offset| range.at(offset)).find(|address| !self.has_address(address))
     }
@@ -410,7 +410,7 @@ impl Allocations {
         let reserved = if last - first < 16 { 0 } else { ((last - first + 1) / 32).clamp(16, 128) };
         let dynamic = last - first + 1 - reserved;
         let start =
-            ctx.rng.nth("node port", pending.len() as u64).below(dynamic.unsigned_abs()) as i64;
+            (ctx.rng)().nth("node port", pending.len() as u64).below(dynamic.unsigned_abs()) as i64;
         let upper = (0..dynamic).map(|n| reserved + (start + n) % dynamic);
         let all = upper.chain(0..reserved).map(|offset| first + offset);
         all.into_iter().find(free)

@@ -4,18 +4,20 @@
 //! decisions depend only on the cached roles and bindings, the pods bound to a node, and membership
 //! in `system:masters`. This holds for components as well as for users.
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use super::admission::node_restriction;
 use super::cache::WatchCache;
 use super::{node_authorizer, rbac, tokens};
 use orrery_api::labels::FieldSelector;
 use orrery_api::rpc::{Access, Call, Request, Review, Subject};
-use orrery_api::{Change, Connect, Key, Object, Reason, Resource, Status, Str, Value, quote};
+use orrery_api::{Change, Connect, Key, List, Object, Reason, Resource, Status, Str, Value, quote};
 use orrery_sim::{Set, Time};
 
 /// The superuser group, which bypasses RBAC.
 const MASTERS: &str = "system:masters";
+/// The group of every user but the anonymous one.
+const AUTHENTICATED: &str = "system:authenticated";
 /// Users that need no role: the apiserver's loopback client and the shared identity of the stand-in
 /// kubelets.
 const PRIVILEGED_USERS: [&str; 2] = ["system:apiserver", "system:node"];
@@ -159,15 +161,18 @@ fn authorize_review(cache: &WatchCache, subject: &Subject, review: &Review) -> O
 
 /// Returns the user of a request, including the implied groups.
 pub(crate) fn subject(request: &Request) -> Subject {
-    let (user, mut groups) = (request.user.clone(), request.groups.clone());
+    /// The groups of a kubelet, which sends most requests of an idle cluster.
+    static OF_NODES: LazyLock<List<Str>> =
+        LazyLock::new(|| [node_authorizer::GROUP, AUTHENTICATED].map(Str::new_static).into());
+    let (user, groups) = (request.user.clone(), &request.groups);
     // A kubelet's certificate includes the group; an impersonator must pass it explicitly.
     if groups.is_empty()
         && request.acts_as.is_none()
         && user.starts_with(node_authorizer::USER_PREFIX)
     {
-        groups = [Str::new_static(node_authorizer::GROUP)].into();
+        return Subject { user, groups: OF_NODES.clone() };
     }
-    with_implied_groups(&Subject { user, groups })
+    with_implied_groups(&Subject { user, groups: groups.clone() })
 }
 
 /// Returns the authorization attributes of a call. Models
@@ -339,7 +344,7 @@ pub(crate) fn with_implied_groups(subject: &Subject) -> Subject {
     }
     let base_group = match subject.user.as_str() {
         "system:anonymous" => "system:unauthenticated",
-        _ => "system:authenticated",
+        _ => AUTHENTICATED,
     };
     if !groups.iter().any(|group| group == base_group) {
         groups.push(base_group.into());

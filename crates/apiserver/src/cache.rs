@@ -8,10 +8,11 @@ use std::sync::{Arc, OnceLock};
 use super::custom::is_version_of;
 use super::rbac::BindingIndex;
 use super::storage::{Stored, change_of, object_at};
+use orrery_api::registry::ResourceMap;
 use orrery_api::types::Pod;
 use orrery_api::{Change, Collection, Key, Object, Resource, Str};
 use orrery_etcd::mvcc::{Event, KeyValue};
-use orrery_sim::{Log, Set, VecMap};
+use orrery_sim::{Log, Set};
 
 /// Maximum number of changes kept for watches that start in the past, across all resources.
 /// Upstream keeps up to 100 Ki per resource, and at least 75 s' worth.
@@ -28,7 +29,7 @@ pub(crate) struct WatchCache {
     /// The server's flags, kept here because authorization and admission need them with the
     /// objects.
     pub options: Arc<super::Options>,
-    collections: VecMap<Resource, Collection>,
+    collections: ResourceMap<Collection>,
     changes: Log<Arc<Change>>,
     revision: u64,
     /// The newest revision that is no longer in the history.
@@ -50,20 +51,21 @@ fn node_index_entry(object: &Object) -> Option<(Str, Key)> {
 impl WatchCache {
     /// Returns the resources that have, or have had, objects.
     pub(crate) fn resources(&self) -> impl Iterator<Item = Resource> {
-        self.collections.keys().copied()
+        self.collections.iter().map(|(resource, _)| resource)
     }
+
     /// Builds the cache from the contents of etcd at `revision`.
     pub(crate) fn load(kvs: &[Arc<KeyValue<Stored>>], revision: u64) -> Self {
         let mut cache = Self { revision, trimmed_revision: revision, ..Self::default() };
         for object in kvs.iter().filter_map(|kv| object_at(kv)) {
-            cache.collections.entry(object.resource()).or_default().insert(object);
+            cache.collections.get_or_default(object.resource()).insert(object);
         }
         cache
     }
 
     #[cfg(test)]
     pub(crate) fn insert(&mut self, object: Object) {
-        self.collections.entry(object.resource()).or_default().insert(object);
+        self.collections.get_or_default(object.resource()).insert(object);
     }
 
     /// Returns the revision that the cache is synced to.
@@ -73,11 +75,11 @@ impl WatchCache {
 
     /// Returns all objects of a resource.
     pub(crate) fn collection(&self, resource: Resource) -> Option<&Collection> {
-        self.collections.get(&resource)
+        self.collections.get(resource)
     }
 
     pub(crate) fn get(&self, resource: Resource, key: &Key) -> Option<&Object> {
-        self.collections.get(&resource)?.get(key)
+        self.collections.get(resource)?.get(key)
     }
 
     /// Returns all objects of a resource, in whichever version each is stored.
@@ -98,7 +100,7 @@ impl WatchCache {
 
     fn versions_of(&self, resource: Resource) -> impl Iterator<Item = &Collection> {
         let all = self.collections.iter();
-        all.filter(move |(other, _)| is_version_of(**other, resource)).map(|(_, all)| all)
+        all.filter(move |(other, _)| is_version_of(*other, resource)).map(|(_, all)| all)
     }
 
     /// Returns the pods bound to a node.
@@ -144,9 +146,9 @@ impl WatchCache {
             if resource.is_custom()
                 && let Some(before) = change.before.as_ref().filter(|it| it.resource() != resource)
             {
-                self.collections.entry(before.resource()).or_default().remove(&before.key());
+                self.collections.get_or_default(before.resource()).remove(&before.key());
             }
-            self.collections.entry(resource).or_default().follow(&change);
+            self.collections.get_or_default(resource).follow(&change);
             let at = self.changes.push(change.clone());
             if let Some(old) = at.checked_sub(FOLLOWERS_LAG_MAX).and_then(|at| self.changes.get(at))
             {

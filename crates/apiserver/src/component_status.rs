@@ -17,7 +17,7 @@ const ETCD_NAME: &str = "etcd-0";
 /// A request that waits for component health checks.
 #[derive(Clone, Debug)]
 pub(crate) struct HealthCheck {
-    job: RequestJob,
+    job: Box<RequestJob>,
     /// The components that have not responded yet.
     pending: Vec<(Str, Address)>,
     statuses: Collection,
@@ -25,7 +25,7 @@ pub(crate) struct HealthCheck {
 
 impl Apiserver {
     /// Probes every component that `job` requests.
-    pub(super) fn probe_components(&mut self, job: RequestJob, out: &mut Out) {
+    pub(super) fn probe_components(&mut self, job: Box<RequestJob>, out: &mut Out) {
         let mut pending = self.settings.neighbours.to_vec();
         pending.push((Str::new_static(ETCD_NAME), self.settings.etcd));
         match &job.call {
@@ -73,7 +73,7 @@ impl Apiserver {
         }
     }
 
-    fn finish_health_check(&mut self, job: RequestJob, statuses: &Collection, out: &mut Out) {
+    fn finish_health_check(&mut self, job: Box<RequestJob>, statuses: &Collection, out: &mut Out) {
         if let Call::List(selection) = &job.call {
             let selected = statuses.filtered("", |object| selection.matches(object));
             return self.finish_list(job, (selected, ListMeta::default()), out);

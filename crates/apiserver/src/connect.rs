@@ -35,7 +35,7 @@ const KUBELET_PORT: u16 = 10250;
 /// A request that has been proxied to a node.
 #[derive(Clone, Debug)]
 pub(crate) struct ProxiedRequest {
-    job: RequestJob,
+    job: Box<RequestJob>,
     node: Address,
     since: Time,
     /// The request URL, for error messages; `host` is the dialed `ip:port`.
@@ -56,7 +56,7 @@ pub(super) struct ProxyTarget {
 
 impl Apiserver {
     /// Resolves the target node of a request and proxies the request to it.
-    pub(super) fn connect(&mut self, job: RequestJob, out: &mut Out) {
+    pub(super) fn connect(&mut self, job: Box<RequestJob>, out: &mut Out) {
         let Call::Connect { resource, key, how: connect } = job.call.clone() else { return };
         if let Err(error) = self.admit_connect(&job, &connect, out.now()) {
             return self.suspend_or_fail(job, error, Resume::Connect, out);
@@ -184,7 +184,7 @@ impl Apiserver {
 
     /// Fails a proxied request. For exec and attach, the connection is upgraded first and the error
     /// is sent on the error channel.
-    fn fail_proxied(&mut self, job: RequestJob, status: Status, out: &mut Out) {
+    fn fail_proxied(&mut self, job: Box<RequestJob>, status: Status, out: &mut Out) {
         let Call::Connect { how: connect, .. } = &job.call else { return };
         match **connect {
             Connect::Exec(_) | Connect::Attach(_) => {
@@ -210,7 +210,7 @@ impl Apiserver {
     /// connection.
     fn fail_dial(
         &mut self,
-        job: RequestJob,
+        job: Box<RequestJob>,
         (url, host): (&str, &str),
         reason: &str,
         out: &mut Out,
@@ -238,7 +238,7 @@ impl Apiserver {
         }
     }
 
-    fn proxy_to_node(&mut self, job: RequestJob, target: ProxyTarget, out: &mut Out) {
+    fn proxy_to_node(&mut self, job: Box<RequestJob>, target: ProxyTarget, out: &mut Out) {
         let ProxyTarget { node, request, pod } = target;
         let Some(object) = self.cache.get(Resource::NODES, &Key::new("", &node)).cloned() else {
             return self.finish(job, Err(Status::not_found(Resource::NODES, &node)), out);

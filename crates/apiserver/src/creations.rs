@@ -14,20 +14,24 @@ const COUNTERS: u64 = 1 << 20;
 #[derive(Clone, Debug, Default)]
 pub struct Creations(Map<u32, u32>);
 
+/// Returns the generator for a write that creates nothing.
+pub(crate) fn rng_for(call: &Call, rng: &Rng) -> Rng {
+    let name = match call {
+        Call::Create { body, .. } if call.name().is_empty() => match body {
+            Payload::Object(object) => &object.meta().generate_name,
+            Payload::Text(value) => value.at_path(&["metadata", "generateName"]).text(),
+        },
+        _ => call.name(),
+    };
+    rng.shared().keyed(call.resource().info().plural, call.namespace()).split(name)
+}
+
 impl Creations {
-    /// Returns the generator for a write, and counts the write if it `creates` an object.
-    pub(crate) fn rng_for(&mut self, call: &Call, creates: bool, rng: &Rng) -> Rng {
-        let name = match call {
-            Call::Create { body, .. } if call.name().is_empty() => match body {
-                Payload::Object(object) => &object.meta().generate_name,
-                Payload::Text(value) => value.at_path(&["metadata", "generateName"]).text(),
-            },
-            _ => call.name(),
-        };
-        let resource = call.resource();
-        let rng = rng.shared().keyed(resource.info().plural, call.namespace()).split(name);
+    /// Returns the generator for a write that creates an object, and counts that write.
+    pub(crate) fn count(&mut self, call: &Call, rng: &Rng) -> Rng {
+        let rng = rng_for(call, rng);
         // Events have unique names, and there are too many to count.
-        if !creates || resource == Resource::EVENTS {
+        if call.resource() == Resource::EVENTS {
             return rng;
         }
         let counter = rng.split("counter").below(COUNTERS) as u32;

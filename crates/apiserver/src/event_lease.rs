@@ -53,7 +53,8 @@ impl Apiserver {
         }
     }
 
-    fn take_lease_waiters(&mut self) -> Vec<RequestJob> {
+    #[expect(clippy::vec_box, reason = "a job stays in its box")]
+    fn take_lease_waiters(&mut self) -> Vec<Box<RequestJob>> {
         let is_waiting = |job: &RequestJob| matches!(job.state, JobState::Lease);
         let ids: Vec<u32> =
             self.inflight.iter().filter(|(_, job)| is_waiting(job)).map(|(id, _)| *id).collect();

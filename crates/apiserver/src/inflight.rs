@@ -24,7 +24,7 @@ use orrery_etcd::mvcc::KeyRange;
 use orrery_etcd::rpc as etcd;
 use orrery_sim::{Address, Duration, Rng, Time};
 
-/// An in-flight request.
+/// An in-flight request. It is large and passes through many functions, so it stays in a box.
 #[derive(Clone, Debug)]
 pub(crate) struct RequestJob {
     /// The client's address and request ID; `None` if no client waits for the response.
@@ -104,8 +104,12 @@ const ACCOUNT_RETRY_DELAY: Duration = Duration::from_millis(100);
 
 impl RequestJob {
     /// Creates the job for a request received at `now`.
-    pub(crate) fn new(client: Option<(Address, u32)>, request: Arc<Request>, now: Time) -> Self {
-        Self {
+    pub(crate) fn new(
+        client: Option<(Address, u32)>,
+        request: Arc<Request>,
+        now: Time,
+    ) -> Box<Self> {
+        Box::new(Self {
             client,
             call: request.call.clone().on_stored(),
             received: request.clone(),
@@ -126,7 +130,7 @@ impl RequestJob {
             creates: false,
             priority_level: None,
             creation_rng: None,
-        }
+        })
     }
 
     /// Creates the job for an HTTP request whose response is encoded as `form`.
@@ -135,13 +139,16 @@ impl RequestJob {
         request: Arc<Request>,
         form: ResponseFormat,
         now: Time,
-    ) -> Self {
-        Self { form: Some(Arc::new(form)), ..Self::new(Some(client), request, now) }
+    ) -> Box<Self> {
+        let mut job = Self::new(Some(client), request, now);
+        job.form = Some(Arc::new(form));
+        job
     }
 
     /// Notes the request that this job was decoded from.
-    pub(crate) fn received_as(self, received: &Arc<Request>) -> Self {
-        Self { received: received.clone(), ..self }
+    pub(crate) fn received_as(mut self: Box<Self>, received: &Arc<Request>) -> Box<Self> {
+        self.received = received.clone();
+        self
     }
 
     /// Returns the response format, for an HTTP request.
@@ -172,7 +179,7 @@ impl RequestJob {
 
 impl Apiserver {
     /// Starts executing a request.
-    pub(super) fn begin(&mut self, mut job: RequestJob, out: &mut Out) {
+    pub(super) fn begin(&mut self, mut job: Box<RequestJob>, out: &mut Out) {
         match &job.call {
             Call::Get { resource, key, .. } => {
                 let range = KeyRange::one(key_of(*resource, key));
@@ -242,7 +249,7 @@ impl Apiserver {
     /// Resumes a request with etcd's response.
     pub(super) fn resume(
         &mut self,
-        mut job: RequestJob,
+        mut job: Box<RequestJob>,
         response: etcd::Response<Stored>,
         out: &mut Out,
     ) {
@@ -312,13 +319,13 @@ impl Apiserver {
         self.revision_waiters.clear();
         let text = "rpc error: code = Unavailable desc = error reading from server: EOF";
         for job in std::mem::take(&mut self.inflight).into_values() {
-            self.finish(*job, Err(Status::new(500, Reason::Unknown, text)), out);
+            self.finish(job, Err(Status::new(500, Reason::Unknown, text)), out);
         }
         self.on_health_result(self.settings.etcd, Some(text), out);
     }
 
     /// Deletes the next object of a DeleteCollection, or responds if none is left.
-    pub(super) fn delete_next(&mut self, mut job: RequestJob, out: &mut Out) {
+    pub(super) fn delete_next(&mut self, mut job: Box<RequestJob>, out: &mut Out) {
         let request = job.request.clone();
         let Call::DeleteCollection { selection, options } = &request.call else { return };
         let resource = selection.resource.stored();
@@ -334,7 +341,7 @@ impl Apiserver {
     /// Parks `job` and sends `request` to etcd on its behalf.
     pub(super) fn send_for_job(
         &mut self,
-        mut job: RequestJob,
+        mut job: Box<RequestJob>,
         request: etcd::Request<Stored>,
         after: Duration,
         out: &mut Out,
@@ -345,15 +352,15 @@ impl Apiserver {
     }
 
     /// Stores `job` among the in-flight requests and returns its ID.
-    pub(super) fn park(&mut self, job: RequestJob) -> u32 {
+    pub(super) fn park(&mut self, job: Box<RequestJob>) -> u32 {
         let id = self.next_request_id();
-        self.inflight.insert(id, Box::new(job));
+        self.inflight.insert(id, job);
         id
     }
 
     /// Takes back a request that [`Self::park`] stored.
-    pub(super) fn unpark(&mut self, id: u32) -> Option<RequestJob> {
-        self.inflight.remove(&id).map(|job| *job)
+    pub(super) fn unpark(&mut self, id: u32) -> Option<Box<RequestJob>> {
+        self.inflight.remove(&id)
     }
 
     /// Allocates a request ID.
@@ -364,7 +371,12 @@ impl Apiserver {
     }
 
     /// Responds to a get with the stored object.
-    pub(super) fn finish_get(&mut self, job: RequestJob, stored: Option<Object>, out: &mut Out) {
+    pub(super) fn finish_get(
+        &mut self,
+        job: Box<RequestJob>,
+        stored: Option<Object>,
+        out: &mut Out,
+    ) {
         let Call::Get { resource, ref key, part } = job.call else { return };
         let Some(stored) = stored else {
             let status = Status::not_found(resource, key.name());

@@ -1,8 +1,9 @@
 //! Recently written objects. The next one is often similar, and shares their equal parts to save
 //! memory.
 
+use orrery_api::Object;
+use orrery_api::registry::ResourceMap;
 use orrery_api::rpc::Call;
-use orrery_api::{Object, Resource};
 use orrery_sim::{Fingerprint, VecMap};
 
 /// The number of bound pods that are kept. Binding adds the node's zone to a pod's labels, so
@@ -11,7 +12,7 @@ const BOUND_PODS: u64 = 64;
 
 /// The last object per resource, verb, whether it was created and, for bindings, hash of labels.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct LastWritten(VecMap<(Resource, bool, u64, &'static str), Object>);
+pub(crate) struct LastWritten(ResourceMap<VecMap<(bool, u64, &'static str), Object>>);
 
 impl LastWritten {
     /// Shares the parts of `object`, which `call` writes, with the last similar object.
@@ -22,9 +23,13 @@ impl LastWritten {
             object.meta().labels.iter().for_each(|(_, value)| hash.str(value));
             variant = 1 + hash.finish() % BOUND_PODS;
         }
-        let key = (call.resource(), creates, variant, call.verb());
-        self.0.get(&key).into_iter().for_each(|last| object.share_with(last));
-        self.0.insert(key, object.clone());
+        let (all, key) = (self.0.get_or_default(call.resource()), (creates, variant, call.verb()));
+        let Some(last) = all.get_mut(&key) else {
+            all.insert(key, object.clone());
+            return;
+        };
+        object.share_with(last);
+        *last = object.clone();
     }
 }
 

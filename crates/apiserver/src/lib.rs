@@ -435,7 +435,7 @@ impl Apiserver {
     }
 
     /// Authorizes and dispatches a request that API Priority and Fairness has let through.
-    fn dispatch(&mut self, mut job: RequestJob, out: &mut Out) {
+    fn dispatch(&mut self, mut job: Box<RequestJob>, out: &mut Out) {
         if let Some(status) = self.authz_cache.denial(&self.cache, &job.request) {
             if status.code != 401 {
                 job.stages.reached = Stage::Authorization;
@@ -468,7 +468,7 @@ impl Apiserver {
         client: (Address, u32),
         request: Arc<Request>,
         out: &mut Out,
-    ) -> Option<(RequestJob, bool)> {
+    ) -> Option<(Box<RequestJob>, bool)> {
         let Call::Http(http) = &request.call else {
             let presented = self.authenticate_token(request.clone(), out.now());
             let job =

@@ -41,7 +41,7 @@ struct ContinueToken {
 
 impl Apiserver {
     /// Starts a list, or a request that begins with one: a DeleteCollection or a watch.
-    pub(super) fn begin_list(&mut self, mut job: RequestJob, out: &mut Out) {
+    pub(super) fn begin_list(&mut self, mut job: Box<RequestJob>, out: &mut Out) {
         let (Call::List(selection)
         | Call::DeleteCollection { selection, .. }
         | Call::Watch { selection, .. }) = &job.call
@@ -80,7 +80,7 @@ impl Apiserver {
     /// Handles etcd's response to a list at a past revision.
     pub(super) fn on_past_list(
         &mut self,
-        job: RequestJob,
+        job: Box<RequestJob>,
         revision: u64,
         result: Result<etcd::Reply<Stored>, etcd::Error>,
         out: &mut Out,
@@ -106,7 +106,7 @@ impl Apiserver {
     pub(super) fn wait_for_revision(
         &mut self,
         revision: u64,
-        mut job: RequestJob,
+        mut job: Box<RequestJob>,
         out: &mut Out,
     ) -> Option<u32> {
         job.state = JobState::WaitForCache;
@@ -150,7 +150,7 @@ impl Apiserver {
     }
 
     /// Continues a request for which the cache is now fresh enough.
-    fn serve_from_cache(&mut self, job: RequestJob, out: &mut Out) {
+    fn serve_from_cache(&mut self, job: Box<RequestJob>, out: &mut Out) {
         match &job.call {
             Call::List(selection) | Call::DeleteCollection { selection, .. } => {
                 match selection.version {
@@ -162,7 +162,7 @@ impl Apiserver {
         }
     }
 
-    fn list_from_cache(&mut self, job: RequestJob, out: &mut Out) {
+    fn list_from_cache(&mut self, job: Box<RequestJob>, out: &mut Out) {
         let (Call::List(selection) | Call::DeleteCollection { selection, .. }) = &job.call else {
             return;
         };
@@ -216,7 +216,7 @@ impl Apiserver {
     /// Responds with the list, or starts deleting its items for a DeleteCollection.
     pub(super) fn finish_list(
         &mut self,
-        mut job: RequestJob,
+        mut job: Box<RequestJob>,
         mut list: (Collection, ListMeta),
         out: &mut Out,
     ) {

@@ -57,8 +57,9 @@ pub(crate) struct LookupResult {
 /// The context for planning a write.
 pub(crate) struct WriteContext<'a> {
     pub now: Time,
-    /// The generator for this object. Each purpose splits off its own.
-    pub rng: Rng,
+    /// Derives the generator for this object, which most updates do not need. Each purpose splits
+    /// off its own.
+    pub rng: &'a dyn Fn() -> Rng,
     pub cache: &'a WatchCache,
     /// The request as it arrived, with its credentials.
     pub received: &'a std::sync::Arc<orrery_api::rpc::Request>,

@@ -18,7 +18,7 @@ impl Apiserver {
     /// Completes a request: updates the metrics, audit log and trace, and sends the response.
     pub(super) fn finish(
         &mut self,
-        job: RequestJob,
+        job: Box<RequestJob>,
         result: Result<ResponseBody, Status>,
         out: &mut Out,
     ) {

@@ -29,6 +29,8 @@ const LAST_BOOKMARK_LEAD: Duration = Duration::from_secs(2);
 /// The minimum default watch timeout; the actual one is random, up to twice this. Models
 /// --min-request-timeout.
 const MIN_WATCH_TIMEOUT: Duration = Duration::from_secs(30 * 60);
+/// The resources that change most often. None of them configures the apiserver.
+const ROUTINE: [Resource; 3] = [Resource::LEASES, Resource::PODS, Resource::EVENTS];
 
 impl Apiserver {
     /// Lists all objects from etcd to fill the cache.
@@ -93,13 +95,15 @@ impl Apiserver {
             return self.load_cache(out);
         };
         let changes = self.cache.apply_events(&events.events, events.revision);
-        self.authz_cache.invalidate(&changes);
         self.dispatch_changes(&changes, out);
-        self.dispatch_to_other_versions(&changes, out);
-        self.sync_crds(&changes, out);
-        self.sync_api_services(&changes, out);
-        self.sync_flow_schemas(&changes, out);
-        self.handle_flow_control_changes(&changes, out);
+        if !changes.iter().all(|change| ROUTINE.contains(&change.object().resource())) {
+            self.authz_cache.invalidate(&changes);
+            self.dispatch_to_other_versions(&changes, out);
+            self.sync_crds(&changes, out);
+            self.sync_api_services(&changes, out);
+            self.sync_flow_schemas(&changes, out);
+            self.handle_flow_control_changes(&changes, out);
+        }
         self.resume_revision_waiters(out);
     }
 
@@ -121,7 +125,7 @@ impl Apiserver {
                 Ok(events) => events,
                 Err(PlanError::Status(status)) => return self.fail_watch(job, status, out),
                 Err(error) => {
-                    return self.suspend_or_fail(job.clone(), error, Resume::OpenWatch, out);
+                    return self.suspend_or_fail(job.clone().into(), error, Resume::OpenWatch, out);
                 }
             };
         // Changes in other versions are sent from `after` on, so it must be past these events.
@@ -182,7 +186,7 @@ impl Apiserver {
     /// event. Models newErrWatcher.
     pub(super) fn fail_watch(&mut self, job: &RequestJob, error: Status, out: &mut Out) {
         let (Some(client), Some(form)) = (job.client, job.form()) else {
-            let mut job = job.clone();
+            let mut job = Box::new(job.clone());
             job.state = JobState::New;
             return self.finish(job, Err(error), out);
         };
@@ -216,7 +220,7 @@ impl Apiserver {
     fn send_bookmark(&self, id: WatchId, watch: &Watch, out: &mut Out) {
         let revision = self.cache.revision();
         if watch.bookmarks && revision > watch.after && !self.is_converting(id) {
-            self.send_events(id, vec![WatchEvent::Bookmark(revision)], out);
+            self.send_to(id, Some(watch), [WatchEvent::Bookmark(revision)].into(), out);
         }
     }
 

@@ -3,10 +3,11 @@
 use std::sync::Arc;
 
 use super::http::ResponseFormat;
+use orrery_api::registry::ResourceMap;
 use orrery_api::rpc::{Selection, WatchEvent};
 use orrery_api::types::Pod;
 use orrery_api::{Change, Resource, Str};
-use orrery_sim::{Address, Map, VecMap};
+use orrery_sim::{Address, Map};
 
 /// A watch's identity: the client's address and request ID.
 pub(crate) type WatchId = (Address, u32);
@@ -16,7 +17,7 @@ pub(crate) type WatchId = (Address, u32);
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Watchers {
     watches: Map<WatchId, Arc<Watch>>,
-    index: VecMap<Resource, Index>,
+    index: ResourceMap<Index>,
 }
 
 type Watches = Map<WatchId, Arc<Watch>>;
@@ -49,7 +50,7 @@ impl Watchers {
     pub(crate) fn add(&mut self, id: WatchId, watch: Watch) {
         self.remove(id);
         let watch = Arc::new(watch);
-        let index = self.index.entry(watch.selection.resource).or_default();
+        let index = self.index.get_or_default(watch.selection.resource);
         index.change(&watch.selection, |watches| _ = watches.insert(id, watch.clone()));
         self.watches.insert(id, watch);
     }
@@ -57,7 +58,7 @@ impl Watchers {
     /// Unregisters a watch.
     pub(crate) fn remove(&mut self, id: WatchId) {
         let Some(watch) = self.watches.remove(&id) else { return };
-        let index = self.index.entry(watch.selection.resource).or_default();
+        let index = self.index.get_or_default(watch.selection.resource);
         index.change(&watch.selection, |watches| _ = watches.remove(&id));
     }
 
@@ -94,7 +95,7 @@ impl Watchers {
         mut send: impl FnMut(WatchId, &Watch, WatchEvent),
     ) {
         let object = change.object();
-        let Some(index) = self.index.get(&object.resource()) else { return };
+        let Some(index) = self.index.get(object.resource()) else { return };
         let mut offer = |watches: Option<&Watches>| {
             let Some(watches) = watches.filter(|watches| !watches.is_empty()) else { return };
             for (id, watch) in watches {

@@ -26,7 +26,7 @@ impl Apiserver {
         };
         let mut ctx = WriteContext {
             now,
-            rng: self.rng.clone(),
+            rng: &|| self.rng.clone(),
             cache: &self.cache,
             received: &job.received,
             lookups: &[],

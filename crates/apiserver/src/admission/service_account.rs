@@ -57,7 +57,7 @@ fn mount_token(spec: &mut Value, ctx: &mut WriteContext<'_>) {
     let existing = existing.into_iter().find(|name| name.starts_with(PREFIX)).map(Str::from);
     let has_volume = existing.is_some();
     let volume =
-        existing.unwrap_or_else(|| names::generate(PREFIX, &mut ctx.rng.split("token volume")));
+        existing.unwrap_or_else(|| names::generate(PREFIX, &mut (ctx.rng)().split("token volume")));
     let mut mounted = false;
     for group in ["initContainers", "containers"] {
         if spec.at(group).items().is_empty() {

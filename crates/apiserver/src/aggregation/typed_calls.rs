@@ -21,7 +21,7 @@ impl Apiserver {
     }
 
     /// Proxies a call to the aggregated server of its resource.
-    pub(crate) fn proxy_to_aggregated(&mut self, mut job: RequestJob, out: &mut Out) {
+    pub(crate) fn proxy_to_aggregated(&mut self, mut job: Box<RequestJob>, out: &mut Out) {
         let api = self.aggregated.api_of(job.call.resource());
         let api = api.and_then(|api| self.cache.get(Resource::APISERVICES, api));
         let Some(http) = as_http(&job.request) else {

@@ -3,51 +3,53 @@
 //! Models pkg/controlplane/controller/kubernetesservice and pkg/controlplane/reconcilers.
 
 use crate::{Apiserver, Out};
-use orrery_api::{Resource, Value};
+use orrery_api::{Resource, Str, Value};
 
 impl Apiserver {
     /// Creates the Service, its EndpointSlice and its Endpoints if they are missing.
     pub(super) fn ensure_kubernetes_service(&mut self, out: &mut Out) {
-        let service = [
-            ("metadata", api_metadata("kubernetes", &[("component", "apiserver")])),
-            // The Service gets the first usable address of the Service CIDR.
-            ("spec", api_spec(&self.settings.options.services.at(1))),
-        ];
-        self.ensure(Resource::SERVICES, "default", "kubernetes", Value::map(service), out);
-        let labels = [("kubernetes.io/service-name", "kubernetes")];
-        let endpoints = self.settings.advertised.iter().map(|address| {
+        let settings = self.settings.clone();
+        let service = || {
             Value::map([
-                ("addresses", Value::from(vec![address.clone().into()])),
-                ("conditions", Value::map([("ready", true.into())])),
+                ("metadata", api_metadata("kubernetes", &[("component", "apiserver")])),
+                // The Service gets the first usable address of the Service CIDR.
+                ("spec", api_spec(&settings.options.services.at(1))),
             ])
-        });
-        let slice = [
-            (
-                "metadata",
-                Value::map([("name", Value::from("kubernetes")), ("labels", labels_of(&labels))]),
-            ),
-            ("addressType", "IPv4".into()),
-            ("endpoints", endpoints.collect()),
-            ("ports", vec![port("https", 6443)].into()),
-        ];
-        self.ensure(Resource::ENDPOINTSLICES, "default", "kubernetes", Value::map(slice), out);
-        self.ensure_endpoints(out);
+        };
+        self.ensure(Resource::SERVICES, "default", "kubernetes", &service, out);
+        let slice = || endpoint_slice(&settings.advertised);
+        self.ensure(Resource::ENDPOINTSLICES, "default", "kubernetes", &slice, out);
+        let endpoints = || legacy_endpoints(&settings.advertised);
+        self.ensure(Resource::ENDPOINTS, "default", "kubernetes", &endpoints, out);
     }
+}
 
-    /// Creates the legacy Endpoints object if it is missing.
-    fn ensure_endpoints(&mut self, out: &mut Out) {
-        const SKIP: &str = "endpointslice.kubernetes.io/skip-mirror";
-        let addresses = self.settings.advertised.iter();
-        let addresses = addresses.map(|address| Value::map([("ip", address.clone().into())]));
-        let subset = Value::map([
-            ("addresses", addresses.collect()),
-            ("ports", vec![port("https", 6443)].into()),
-        ]);
-        let metadata =
-            Value::map([("name", "kubernetes".into()), ("labels", labels_of(&[(SKIP, "true")]))]);
-        let endpoints = [("metadata", metadata), ("subsets", vec![subset].into())];
-        self.ensure(Resource::ENDPOINTS, "default", "kubernetes", Value::map(endpoints), out);
-    }
+fn endpoint_slice(addresses: &[Str]) -> Value {
+    let labels = labels_of(&[("kubernetes.io/service-name", "kubernetes")]);
+    let endpoints = addresses.iter().map(|address| {
+        Value::map([
+            ("addresses", Value::from(vec![address.clone().into()])),
+            ("conditions", Value::map([("ready", true.into())])),
+        ])
+    });
+    Value::map([
+        ("metadata", Value::map([("name", Value::from("kubernetes")), ("labels", labels)])),
+        ("addressType", "IPv4".into()),
+        ("endpoints", endpoints.collect()),
+        ("ports", vec![port("https", 6443)].into()),
+    ])
+}
+
+fn legacy_endpoints(addresses: &[Str]) -> Value {
+    const SKIP: &str = "endpointslice.kubernetes.io/skip-mirror";
+    let addresses = addresses.iter().map(|address| Value::map([("ip", address.clone().into())]));
+    let subset = Value::map([
+        ("addresses", addresses.collect()),
+        ("ports", vec![port("https", 6443)].into()),
+    ]);
+    let metadata =
+        Value::map([("name", "kubernetes".into()), ("labels", labels_of(&[(SKIP, "true")]))]);
+    Value::map([("metadata", metadata), ("subsets", vec![subset].into())])
 }
 
 fn api_metadata(name: &str, labels: &[(&str, &str)]) -> Value {

@@ -44,8 +44,8 @@ impl Apiserver {
             return out.timer(STARTUP_INTERVAL, Timer::Bootstrap);
         }
         for name in NAMESPACES {
-            let namespace = Value::map([("metadata", named(name))]);
-            self.ensure(Resource::NAMESPACES, "", name, namespace, out);
+            let namespace = || Value::map([("metadata", named(name))]);
+            self.ensure(Resource::NAMESPACES, "", name, &namespace, out);
         }
         if self.cache.get(Resource::NAMESPACES, &Key::new("", "default")).is_none() {
             return out.timer(STARTUP_INTERVAL, Timer::Bootstrap);
@@ -64,24 +64,31 @@ impl Apiserver {
         self.renew_identity(out);
         self.discover_aggregated(out);
         for ((name, value), description) in SYSTEM_PRIORITY_CLASSES.into_iter().zip(DESCRIPTIONS) {
-            let class = [
-                ("metadata", named(name)),
-                ("description", description.into()),
-                ("value", value.into()),
-            ];
-            self.ensure(Resource::PRIORITYCLASSES, "", name, Value::map(class), out);
+            let class = || {
+                Value::map([
+                    ("metadata", named(name)),
+                    ("description", description.into()),
+                    ("value", value.into()),
+                ])
+            };
+            self.ensure(Resource::PRIORITYCLASSES, "", name, &class, out);
         }
-        let network = Value::map([(
-            "cidrs",
-            Value::from(vec![self.settings.options.services.to_string().into()]),
-        )]);
-        let network = Value::map([("metadata", named("kubernetes")), ("spec", network)]);
-        self.ensure(Resource::SERVICECIDRS, "", "kubernetes", network, out);
+        let settings = self.settings.clone();
+        let network = || {
+            let cidrs = Value::from(vec![settings.options.services.to_string().into()]);
+            Value::map([
+                ("metadata", named("kubernetes")),
+                ("spec", Value::map([("cidrs", cidrs)])),
+            ])
+        };
+        self.ensure(Resource::SERVICECIDRS, "", "kubernetes", &network, out);
         // Models pkg/controlplane/controller/legacytokentracking.
-        let today = Timestamp::at(out.now()).to_string();
-        let since = Value::map([("since", Value::from(&today[..10]))]);
-        let tracking = Value::map([("metadata", named(TOKEN_TRACKING)), ("data", since)]);
-        self.ensure(Resource::CONFIGMAPS, "kube-system", TOKEN_TRACKING, tracking, out);
+        let now = Timestamp::at(out.now());
+        let tracking = || {
+            let since = Value::map([("since", Value::from(&now.to_string()[..10]))]);
+            Value::map([("metadata", named(TOKEN_TRACKING)), ("data", since)])
+        };
+        self.ensure(Resource::CONFIGMAPS, "kube-system", TOKEN_TRACKING, &tracking, out);
     }
 
     /// Creates the missing addons and returns how many it requested. The last addon is created
@@ -105,7 +112,7 @@ impl Apiserver {
         let to_create = if missing.is_empty() { vec![last] } else { missing };
         for value in &to_create {
             if let Some((resource, key)) = key(value) {
-                self.ensure(resource, key.namespace(), key.name(), (*value).clone(), out);
+                self.ensure(resource, key.namespace(), key.name(), &|| (*value).clone(), out);
             }
         }
         to_create.len()
@@ -128,13 +135,14 @@ impl Apiserver {
         resource: Resource,
         namespace: &str,
         name: &str,
-        mut value: Value,
+        build: &dyn Fn() -> Value,
         out: &mut Out,
     ) {
         let key = Key::new(namespace, name);
         if self.cache.get(resource, &key).is_some() {
             return;
         }
+        let mut value = build();
         *value.entry("apiVersion") = resource.api_version().into();
         *value.entry("kind") = resource.info().kind.into();
         let body = Payload::Text(value);

@@ -46,7 +46,12 @@ impl Apiserver {
     }
 
     /// Converts and sends the changes that a watch has not seen. A failed conversion ends it.
-    pub(crate) fn send_converted_events(&mut self, id: WatchId, job: RequestJob, out: &mut Out) {
+    pub(crate) fn send_converted_events(
+        &mut self,
+        id: WatchId,
+        job: Box<RequestJob>,
+        out: &mut Out,
+    ) {
         let Some(watch) = self.watchers.get(id).cloned() else { return };
         let watched = watch.selection.resource;
         let Some(converter) = Converter::of(watched, &self.cache, &job.webhook_results) else {

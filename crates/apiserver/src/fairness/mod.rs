@@ -47,7 +47,7 @@ struct FlowControl {
     /// The smallest limit of any level. With fewer requests in flight, no level can be full.
     min_limit: usize,
     schemas: FlowSchemas,
-    levels: Vec<PriorityLevel<RequestJob>>,
+    levels: Vec<PriorityLevel<Box<RequestJob>>>,
     adjusted_at: Time,
     dropped: VecMap<Str, DroppedRequestsTracker>,
 }
@@ -61,9 +61,13 @@ impl Fairness {
 
     /// Removes and returns the queued requests that match `predicate`, which takes the queue ticket
     /// and the job.
-    fn remove_queued(&mut self, predicate: impl Fn(u32, &RequestJob) -> bool) -> Vec<RequestJob> {
+    #[expect(clippy::vec_box, reason = "a job stays in its box")]
+    fn remove_queued(
+        &mut self,
+        predicate: impl Fn(u32, &RequestJob) -> bool,
+    ) -> Vec<Box<RequestJob>> {
         let levels = self.control.iter_mut().flat_map(|control| control.levels.iter_mut());
-        levels.flat_map(|level| level.remove_queued(&predicate)).collect()
+        levels.flat_map(|level| level.remove_queued(|ticket, job| predicate(ticket, job))).collect()
     }
 
     /// Drops the matching queued requests, when a client cancels or disconnects.
@@ -74,7 +78,7 @@ impl Fairness {
 
 impl FlowControl {
     fn new(cache: &WatchCache, total: usize, now: Time) -> Self {
-        let levels: Vec<PriorityLevel<RequestJob>> =
+        let levels: Vec<PriorityLevel<Box<RequestJob>>> =
             levels::from_cache(cache, u32::try_from(total).unwrap_or(u32::MAX));
         let schemas =
             FlowSchemas::from_cache(cache, |name| levels.iter().any(|level| level.name == name));
@@ -106,7 +110,7 @@ impl FlowControl {
 
 impl Apiserver {
     /// Starts a request, queues it, or rejects it with 429.
-    pub(super) fn admit(&mut self, mut job: RequestJob, out: &mut Out) {
+    pub(super) fn admit(&mut self, mut job: Box<RequestJob>, out: &mut Out) {
         if self.fairness.control.is_none() {
             let (reads, writes) = self.settings.inflight_max;
             let control = FlowControl::new(&self.cache, reads + writes, out.now());
@@ -201,7 +205,7 @@ impl Apiserver {
         count
     }
 
-    fn reject_too_many_requests(&mut self, mut job: RequestJob, out: &mut Out) {
+    fn reject_too_many_requests(&mut self, mut job: Box<RequestJob>, out: &mut Out) {
         let level = job.priority_level.clone().unwrap_or(Str::new_static(CATCH_ALL));
         let dropped = self.fairness.control.as_mut().map(|control| control.dropped.entry(level));
         let secs = dropped.map_or(1, |dropped| dropped.or_default().record(out.now().as_secs()));

@@ -2,6 +2,8 @@
 //!
 //! Models apiserver/pkg/util/flowcontrol/rule.go, and startRequest of apf_controller.go.
 
+use std::borrow::Cow;
+
 use sha2::{Digest, Sha256};
 
 use crate::cache::WatchCache;
@@ -134,9 +136,9 @@ impl SubjectPattern {
 }
 
 fn matches_resource(rule: &Value, access: &Access) -> bool {
-    let resource = match access.subresource.as_str() {
-        "" => access.resource.to_string(),
-        part => format!("{}/{part}", access.resource),
+    let resource: Cow<'_, str> = match access.subresource.as_str() {
+        "" => access.resource.as_str().into(),
+        part => [&access.resource, "/", part].concat().into(),
     };
     list_contains(rule, "verbs", &access.verb)
         && list_contains(rule, "resources", &resource)

@@ -5,7 +5,7 @@
 
 use crate::RequestInfo;
 use orrery_api::Resource;
-use orrery_sim::{Duration, Map};
+use orrery_sim::{Duration, Map, VecMap};
 use orrery_telemetry::prometheus::{Histogram, Page};
 
 /// The bucket bounds of `apiserver_request_duration_seconds`.
@@ -17,12 +17,18 @@ const DURATION_BUCKETS: [f64; 23] = [
 /// Request counters and latency histograms.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RequestMetrics {
-    /// Resource requests by resource, verb, subresource and status code.
-    requests: Map<(RequestKey, u16), u64>,
-    /// Latency of resource requests, across all status codes.
-    durations: Map<RequestKey, Histogram<23>>,
+    /// Resource requests by resource, verb and subresource.
+    requests: Map<RequestKey, Requests>,
     /// Non-resource requests by verb and status code.
     non_resource_requests: Map<(&'static str, u16), u64>,
+}
+
+/// The completed requests of one resource, verb and subresource.
+#[derive(Clone, Debug, Default)]
+struct Requests {
+    by_code: VecMap<u16, u64>,
+    /// The latency, across all status codes.
+    durations: Histogram<23>,
 }
 
 /// The server's current gauge values.
@@ -69,9 +75,9 @@ impl RequestMetrics {
             return;
         }
         let key = (request.resource, verb_label(request.verb), request.part.name());
-        *self.requests.entry_or((key, code), || 0) += 1;
-        let histogram = self.durations.entry_or(key, Histogram::default);
-        histogram.observe(&DURATION_BUCKETS, duration.as_secs_f64());
+        let requests = self.requests.entry_or(key, Requests::default);
+        *requests.by_code.entry(code).or_default() += 1;
+        requests.durations.observe(&DURATION_BUCKETS, duration.as_secs_f64());
     }
 
     /// Renders the metrics, including the object count of each resource.
@@ -89,14 +95,16 @@ impl RequestMetrics {
             .add(&[("verb", "WATCH")], gauges.watches);
         let help = "How long requests took, by verb and resource.";
         let mut times = page.histogram("apiserver_request_duration_seconds", help);
-        for (key, histogram) in &self.durations {
-            times.add_histogram(&labels(*key, &key.1.to_uppercase()), &DURATION_BUCKETS, histogram);
+        for (key, Requests { durations, .. }) in &self.requests {
+            times.add_histogram(&labels(*key, &key.1.to_uppercase()), &DURATION_BUCKETS, durations);
         }
         let help = "Completed requests, by verb, resource and code.";
         let mut requests = page.counter("apiserver_request_total", help);
-        for ((key, code), count) in &self.requests {
-            let (code, verb) = (code.to_string(), key.1.to_uppercase());
-            requests.add(&[&[("code", &*code)], &labels(*key, &verb)[..]].concat(), count);
+        for (key, Requests { by_code, .. }) in &self.requests {
+            for (code, count) in by_code {
+                let (code, verb) = (code.to_string(), key.1.to_uppercase());
+                requests.add(&[&[("code", &*code)], &labels(*key, &verb)[..]].concat(), count);
+            }
         }
         for ((verb, code), count) in &self.non_resource_requests {
             requests.add(&[("code", &code.to_string()), ("verb", &verb.to_uppercase())], count);

@@ -4,6 +4,7 @@
 //! Models GuaranteedUpdate of apiserver/pkg/storage/etcd3/store.go.
 
 use super::{JobState, RequestJob, read_one};
+use crate::creations::rng_for;
 use crate::custom::Converter;
 use crate::plan::{PlanError, TxnExtras, WriteContext, WritePlan};
 use crate::responses::{already_exists, write_result};
@@ -25,7 +26,7 @@ const NAME_ATTEMPTS: u32 = 8;
 impl Apiserver {
     pub(super) fn write_cached(
         &mut self,
-        job: RequestJob,
+        job: Box<RequestJob>,
         resource: Resource,
         key: &Key,
         out: &mut Out,
@@ -39,7 +40,7 @@ impl Apiserver {
     // long: one arm for each outcome of a plan.
     pub(crate) fn write(
         &mut self,
-        mut job: RequestJob,
+        mut job: Box<RequestJob>,
         current: Option<Object>,
         fresh: bool,
         out: &mut Out,
@@ -49,14 +50,14 @@ impl Apiserver {
             self.park(job);
             return;
         };
-        let mut draw = |creates| self.creations.rng_for(&job.call, creates, &self.rng);
-        let rng = match current {
-            Some(_) => draw(false),
-            None => job.creation_rng.get_or_insert_with(|| draw(true)).clone(),
-        };
+        if current.is_none() && job.creation_rng.is_none() {
+            job.creation_rng = Some(self.creations.count(&job.call, &self.rng));
+        }
+        let of_creation = job.creation_rng.as_ref().filter(|_| current.is_none());
+        let rng = || of_creation.cloned().unwrap_or_else(|| rng_for(&job.call, &self.rng));
         let mut ctx = WriteContext {
             now: out.now(),
-            rng,
+            rng: &rng,
             cache: &self.cache,
             received: &job.received,
             lookups: &job.lookups,
@@ -138,7 +139,7 @@ impl Apiserver {
     /// of `current`.
     fn send_write(
         &mut self,
-        mut job: RequestJob,
+        mut job: Box<RequestJob>,
         current: Option<&Object>,
         (object, removed): (Object, bool),
         extra: TxnExtras,
@@ -159,7 +160,7 @@ impl Apiserver {
     /// Handles the result of a write transaction, retrying on a conflict.
     pub(super) fn on_write_result(
         &mut self,
-        mut job: RequestJob,
+        mut job: Box<RequestJob>,
         object: Object,
         removed: bool,
         revision: u64,

@@ -54,7 +54,7 @@ impl Apiserver {
     /// Calls webhooks for a request, which resumes when all have responded or failed.
     pub(crate) fn call_webhooks(
         &mut self,
-        mut job: RequestJob,
+        mut job: Box<RequestJob>,
         resume: Resume,
         calls: Vec<WebhookCall>,
         out: &mut Out,
@@ -90,7 +90,7 @@ impl Apiserver {
     /// Suspends a request that needs webhooks, or fails it.
     pub(crate) fn suspend_or_fail(
         &mut self,
-        job: RequestJob,
+        job: Box<RequestJob>,
         error: PlanError,
         resume: Resume,
         out: &mut Out,

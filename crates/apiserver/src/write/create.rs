@@ -167,13 +167,13 @@ fn fill_metadata(
     *meta.entry("creationTimestamp") = Timestamp::at(ctx.now).to_string().into();
     let base = Str::from(meta.at("generateName").text());
     if meta.at("name").text().is_empty() && !base.is_empty() {
-        *meta.entry("name") = names::generate(&base, &mut ctx.rng.split("name")).into();
+        *meta.entry("name") = names::generate(&base, &mut (ctx.rng)().split("name")).into();
     }
     Ok(())
 }
 
 pub(super) fn new_uid(ctx: &WriteContext<'_>) -> Uid {
-    let mut rng = ctx.rng.split("uid");
+    let mut rng = (ctx.rng)().split("uid");
     Uid::random(rng.next_u64(), rng.next_u64())
 }
 
