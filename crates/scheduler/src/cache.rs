@@ -86,9 +86,21 @@ impl Cache {
         self.nodes.get(slot.into()).expect("slots come from the cache")
     }
 
+    /// Returns the nodes in `slots`. Nodes that are evaluated in turn are mostly stored together.
+    pub(crate) fn at_each(&self, slots: &[u32]) -> impl Iterator<Item = &NodeInfo> {
+        let (mut first, mut chunk): (u32, &[Arc<NodeInfo>]) = (0, &[]);
+        slots.iter().map(move |&slot| match chunk.get(slot.wrapping_sub(first) as usize) {
+            Some(node) => &**node,
+            None => {
+                (first, chunk) = (slot, self.nodes.chunk_from(slot.into()));
+                &*chunk[0]
+            }
+        })
+    }
+
     /// Iterates over all nodes in evaluation order.
     pub fn iter(&self) -> impl Iterator<Item = &NodeInfo> {
-        self.order.iter().map(|slot| self.at(*slot))
+        self.at_each(&self.order)
     }
 
     /// Returns the slot of the node `name`, if the Node exists.

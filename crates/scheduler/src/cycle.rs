@@ -174,7 +174,7 @@ impl Search<'_> {
             let found = feasible.len();
             let size = passes_in_a_row.min(BATCH_MAX).min(limit - found).min(slots.len());
             if size > 1 && self.nominations.is_empty() {
-                feasible.extend(slots[..size].iter().map(|slot| ctx.cache.at(*slot)));
+                feasible.extend(ctx.cache.at_each(&slots[..size]));
                 let passed = filters.count_passing(&feasible[found..]);
                 feasible.truncate(found + passed);
                 slots = &slots[passed..];

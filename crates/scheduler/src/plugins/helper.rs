@@ -44,17 +44,21 @@ pub(super) fn score_by_resources(
     taken: impl Fn(&NodeInfo) -> CpuMemory,
     scores: &mut Vec<i64>,
 ) {
-    let input = |node: &NodeInfo| (taken(node), node.allocatable.cpu_memory());
-    let Some(first) = nodes.first() else { return };
-    let mut newer = (input(first), scorer.score(first));
+    let is_alike = |a: &NodeInfo, b: &NodeInfo| {
+        taken(a) == taken(b) && a.allocatable.cpu_memory() == b.allocatable.cpu_memory()
+    };
+    let Some(&first) = nodes.first() else { return };
+    let mut newer = (first, scorer.score(first));
     let mut older = newer;
-    scores.extend(nodes.iter().map(|node| match input(node) {
-        input if input == newer.0 => newer.1,
-        input if input == older.0 => older.1,
-        input => {
-            older = std::mem::replace(&mut newer, (input, scorer.score(node)));
-            newer.1
+    scores.extend(nodes.iter().map(move |&node| {
+        if is_alike(node, newer.0) {
+            return newer.1;
         }
+        if is_alike(node, older.0) {
+            return older.1;
+        }
+        older = std::mem::replace(&mut newer, (node, scorer.score(node)));
+        newer.1
     }));
 }
 

@@ -62,7 +62,7 @@ impl PreFilter for TaintToleration {
 
 impl Filter for TaintFilter<'_> {
     fn filter(&self, node: &NodeInfo) -> Result<(), Status> {
-        if has_untolerated_taint(node.taints(), self.0) {
+        if !node.taints().is_empty() && has_untolerated_taint(node.taints(), self.0) {
             return Err(Status::unresolvable(Str::new_static("node(s) had untolerated taint(s)")));
         }
         Ok(())
