@@ -190,7 +190,7 @@ impl Recorder {
                 client.call(out, Call::Patch { resource, key, part: Part::Main, patch }, token);
             }
             None => {
-                let event = self.event(&entry, now);
+                let event = self.event(&entry, event_key, now);
                 let namespace = event.meta().namespace.clone();
                 let stored = StoredEvent { key: event.key(), count: 1, last: now };
                 self.stored.insert(event_key, stored);
@@ -203,14 +203,14 @@ impl Recorder {
         self.evict_excess();
     }
 
-    fn event(&self, entry: &EventEntry<'_>, now: Time) -> Object {
+    fn event(&self, entry: &EventEntry<'_>, event_key: u64, now: Time) -> Object {
         let namespace = match entry.object.namespace.as_str() {
             "" => Str::new_static("default"),
             _ => entry.object.namespace.clone(),
         };
         // Upstream appends the time in nanoseconds, in hex. The simulated clock has microseconds,
         // so the event's hash supplies the last digits.
-        let nanos = now.as_micros() * 1000 + self.dedup_key(entry) % 1000;
+        let nanos = now.as_micros() * 1000 + event_key % 1000;
         let name = format!("{}.{nanos:x}", entry.object.name).into();
         let source = &*self.source;
         let series = source.series;
@@ -300,17 +300,18 @@ impl Recorder {
             }
             self.order.cut_front(oldest + 1);
         }
-        while let Some((&least, _)) = self.similar.first().filter(|_| is_full(&self.similar)) {
-            self.similar.remove(&least);
-        }
-        while let Some((&least, _)) = self.spam.first().filter(|_| is_full(&self.spam)) {
-            self.spam.remove(&least);
-        }
+        trim(&mut self.similar);
+        trim(&mut self.spam);
     }
 }
 
-fn is_full<V: Clone>(map: &Map<u64, V>) -> bool {
-    map.len() > CACHE_SIZE_MAX
+/// Drops the entries with the lowest keys from a cache that is too large.
+fn trim<V: Clone>(cache: &mut Map<u64, V>) {
+    while cache.len() > CACHE_SIZE_MAX
+        && let Some((&least, _)) = cache.first()
+    {
+        cache.remove(&least);
+    }
 }
 
 fn hash_object(hash: &mut Fingerprint, object: &ObjectReference) {
