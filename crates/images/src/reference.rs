@@ -29,7 +29,7 @@ impl Reference {
     pub fn parse(image: &str) -> Result<Self, String> {
         let fail = |reason: &str| format!("couldn't parse image name {}: {reason}", quote(image));
         let malformed = || fail("invalid reference format");
-        let (name, digest) = match image.split_once('@') {
+        let (name, digest) = match split_at_first(image, b'@') {
             Some((name, digest)) => (name, Some(digest)),
             None => (image, None),
         };
@@ -37,7 +37,8 @@ impl Reference {
             return Err(malformed());
         }
         // A colon before the last slash belongs to the port of a registry.
-        let tag_at = name.rfind(':').filter(|&at| !name[at..].contains('/'));
+        let tag_at = name.bytes().rposition(|b| matches!(b, b':' | b'/'));
+        let tag_at = tag_at.filter(|&at| name.as_bytes()[at] == b':');
         let (name, tag) = match tag_at {
             Some(at) => (&name[..at], Some(&name[at + 1..])),
             None => (name, None),
@@ -51,7 +52,8 @@ impl Reference {
                 "invalid reference format: repository name ({path}) must be lowercase"
             )));
         }
-        if domain != DEFAULT_DOMAIN && !is_domain(domain) || !path.split('/').all(is_path_component)
+        if domain != DEFAULT_DOMAIN && !is_domain(domain)
+            || !path.as_bytes().split(|b| *b == b'/').all(is_path_component)
         {
             return Err(malformed());
         }
@@ -62,7 +64,7 @@ impl Reference {
 
     /// Returns the repository with its registry, such as `docker.io/library/nginx`.
     pub fn repository(&self) -> String {
-        format!("{}/{}", self.domain, self.path)
+        [&*self.domain, "/", &self.path].concat()
     }
 
     /// Returns the normalized reference, such as `docker.io/library/nginx:latest`.
@@ -84,9 +86,15 @@ impl Reference {
     }
 }
 
+/// Does what `split_once` does, without its set-up, which costs more than searching a short name.
+fn split_at_first(text: &str, separator: u8) -> Option<(&str, &str)> {
+    let at = text.bytes().position(|byte| byte == separator)?;
+    Some((&text[..at], &text[at + 1..]))
+}
+
 /// Models splitDockerDomain.
 fn split_domain(name: &str) -> (&str, Str) {
-    match name.split_once('/') {
+    match split_at_first(name, b'/') {
         Some((first, rest)) if is_registry_host(first) => match first {
             // This is Docker Hub's legacy domain.
             "index.docker.io" => (DEFAULT_DOMAIN, official_path(rest)),
@@ -118,9 +126,8 @@ fn is_domain(domain: &str) -> bool {
 
 /// Returns whether this is lowercase alphanumerics separated by one dot, one or two underscores, or
 /// any number of dashes.
-fn is_path_component(component: &str) -> bool {
+fn is_path_component(bytes: &[u8]) -> bool {
     let is_alnum = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit();
-    let bytes = component.as_bytes();
     let has_valid_ends =
         bytes.first().copied().is_some_and(is_alnum) && bytes.last().copied().is_some_and(is_alnum);
     let separators = bytes.split(|b| is_alnum(*b));

@@ -408,7 +408,10 @@ impl PodWorker {
             _ => "ephemeralContainers",
         };
         let name = &self.about.containers[at];
-        ObjectReference { field_path: format!("spec.{field}{{{name}}}").into(), ..self.reference() }
+        ObjectReference {
+            field_path: ["spec.", field, "{", name, "}"].concat().into(),
+            ..self.reference()
+        }
     }
 
     /// Adds a trace record about the pod, which becomes the cause of later effects.
