@@ -117,7 +117,7 @@ macro_rules! controllers {
             /// Returns the runner of the controller `name`.
             fn at(&mut self, name: Name) -> &mut dyn DynRunner {
                 const RUNNERS: [fn(&mut Controllers) -> &mut dyn DynRunner; NAMES.len()] =
-                    [$(|all| Arc::<Runner<_>>::make_mut(&mut all.$field),)*];
+                    [$(|all| orrery_sim::unshared::<Runner<_>>(&mut all.$field),)*];
                 RUNNERS[usize::from(name.0)](self)
             }
         }

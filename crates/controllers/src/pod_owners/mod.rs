@@ -237,7 +237,7 @@ impl<A: Owner> PodOwners<A> {
             self.memory.remove(key);
             return Next::Done;
         };
-        match self.owned.settled::<A>(ctx.caches, &owner) {
+        match self.owned.list::<A>(ctx.caches, &owner) {
             Ok(pods) => self.manage(ctx, owner, &pods),
             Err(claims) if claims.adoptable.is_empty() => self.claim(ctx, owner, claims),
             Err(_) => Next::Call(vec![ownership::recheck(&owner)], Progress::Rechecking(owner)),

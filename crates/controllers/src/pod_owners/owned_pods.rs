@@ -28,7 +28,7 @@ struct Owned {
 
 impl OwnedPods {
     /// Returns the pods of `owner`, or its claims if there may be pods to adopt or release.
-    pub(super) fn settled<A: Owner>(
+    pub(super) fn list<A: Owner>(
         &mut self,
         caches: &Caches,
         owner: &Object,
@@ -41,7 +41,7 @@ impl OwnedPods {
                 return Ok(owned.pods.clone());
             }
         }
-        let claims = claims::<A>(caches, owner);
+        let claims = claims_by::<A>(caches, owner, &selector);
         // A terminating owner releases nothing, so it may control pods that it does not select.
         if !claims.adoptable.is_empty()
             || !claims.to_release.is_empty()
@@ -89,9 +89,12 @@ impl Owned {
 
 /// Classifies the pods that `owner` controls or may adopt.
 pub(super) fn claims<A: Owner>(caches: &Caches, owner: &Object) -> Claims {
-    let selector = selector(owner).unwrap_or_else(Selector::nothing);
+    claims_by::<A>(caches, owner, &selector(owner).unwrap_or_else(Selector::nothing))
+}
+
+fn claims_by<A: Owner>(caches: &Caches, owner: &Object, selector: &Selector) -> Claims {
     let controlled = caches.controlled_by(Resource::PODS, owner.uid());
-    Claims::of(owner, &selector, controlled, orphans::<A>(caches, owner))
+    Claims::of(owner, selector, controlled, orphans::<A>(caches, owner))
 }
 
 /// Returns the pods without a controller that `owner` adopts if it selects them.
