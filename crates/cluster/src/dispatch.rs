@@ -20,10 +20,7 @@ use orrery_terminal as terminal;
 impl Cluster {
     /// Handles the next event if it is due at or before `until`. Returns whether there was one.
     pub fn step(&mut self, until: Time, sink: &mut impl Sink) -> bool {
-        if self.queue.next_time().is_none_or(|next| next > until) {
-            return false;
-        }
-        let Some((now, _, event)) = self.queue.pop() else { return false };
+        let Some((now, _, event)) = self.queue.pop_until(until) else { return false };
         self.now = now;
         match event {
             Event::Packet(packet) => self.on_packet(packet, sink),
@@ -58,8 +55,17 @@ impl Cluster {
                     self.on_broken(broken, packet.cause, sink);
                 }
                 let record = self.record(cause, Record::Message(summary), sink);
-                if !self.serve_metrics(&packet, record, sink) {
-                    self.receive(*packet, record, sink);
+                if self.serve_metrics(&packet, record, sink) {
+                    return;
+                }
+                let (from, to) = (packet.from, packet.to);
+                let Some(component) = self.topology.component(to) else { return };
+                match (component, self.outboxes.unpack(packet)) {
+                    // Most packets are Raft's, and should not pay for the others.
+                    (Component::Etcd(at), Payload::Peer(peer)) => {
+                        self.run_etcd(at, etcd::Input::Peer(peer), record, sink);
+                    }
+                    (_, payload) => self.receive((from, to), (component, payload), record, sink),
                 }
             }
             Arrival::Refused => {
@@ -85,15 +91,17 @@ impl Cluster {
         self.transmit(sent, response, sink);
     }
 
-    /// Delivers a packet to the component listening at its destination.
+    /// Delivers a payload, other than a Raft message, to the component listening at `to`.
     // long: one arm per payload kind and receiver.
-    fn receive(&mut self, packet: Packet<Payload>, record: RecordId, sink: &mut impl Sink) {
-        let Some(component) = self.topology.component(packet.to) else { return };
-        let from = packet.from;
-        match (component, packet.payload) {
-            (Component::Etcd(at), Payload::Peer(peer)) => {
-                self.run_etcd(at, etcd::Input::Peer(peer), record, sink);
-            }
+    #[inline(never)]
+    fn receive(
+        &mut self,
+        (from, to): (Address, Address),
+        delivery: (Component, Payload),
+        record: RecordId,
+        sink: &mut impl Sink,
+    ) {
+        match delivery {
             (Component::Etcd(at), Payload::StoreRequest(id, request)) => {
                 self.run_etcd(at, etcd::Input::Request(from, id, request), record, sink);
             }
@@ -113,7 +121,7 @@ impl Cluster {
                 self.run_apiserver(at, apiserver::Input::Well(from), record, sink);
             }
             (Component::Scheduler(_) | Component::ControllerManager(_), Payload::Probe(_)) => {
-                self.respond_to_probe(packet.to, from, record, sink);
+                self.respond_to_probe(to, from, record, sink);
             }
             (Component::Apiserver(at), Payload::StoreResponse(id, response)) => {
                 self.run_apiserver(at, apiserver::Input::Response(id, response), record, sink);
@@ -145,7 +153,7 @@ impl Cluster {
                 self.on_node_response(host, message, record, sink);
             }
             (Component::Kubelet(host), Payload::ToClient(message))
-                if packet.to.port == port::KUBELET_API =>
+                if to.port == port::KUBELET_API =>
             {
                 self.on_apiserver_response(host, &message, record, sink);
             }
@@ -155,10 +163,8 @@ impl Cluster {
             (Component::Proxy(host), Payload::ToClient(message)) => {
                 self.run_proxy(host, proxy::Input::Message(message), record, sink);
             }
-            (Component::Addons(_), Payload::ToClient(message))
-                if packet.to.port != port::ADDONS =>
-            {
-                self.run_pod_client(packet.to, ProcessEvent::Message(message), record, sink);
+            (Component::Addons(_), Payload::ToClient(message)) if to.port != port::ADDONS => {
+                self.run_pod_client(to, ProcessEvent::Message(message), record, sink);
             }
             (Component::Addons(host), Payload::ToClient(message)) => {
                 self.run_addons(host, addons::Input::Message(message), record, sink);
@@ -176,7 +182,7 @@ impl Cluster {
                 self.run_terminal(terminal::Input::Changes(id, events), record, sink);
             }
             (Component::Outside, Payload::ToClient(message)) => {
-                self.receive_external(packet.to, message);
+                self.receive_external(to, message);
             }
             // No component sends any other combination.
             _ => {}

@@ -366,12 +366,18 @@ impl Cluster {
     /// Advances time to `until`, handling at most `events_max` events. Returns the number handled;
     /// fewer than `events_max` means that `until` was reached.
     pub fn run_until(&mut self, until: Time, events_max: u64, sink: &mut impl Sink) -> u64 {
+        let handled = self.step_until(until, events_max, sink);
+        if handled < events_max {
+            self.advance_clock(until);
+        }
+        handled
+    }
+
+    /// Does what [`Cluster::run_until`] does, but leaves the clock at the last event.
+    fn step_until(&mut self, until: Time, events_max: u64, sink: &mut impl Sink) -> u64 {
         let mut handled = 0;
         while handled < events_max && self.step(until, sink) {
             handled += 1;
-        }
-        if handled < events_max {
-            self.advance_clock(until);
         }
         handled
     }
@@ -391,9 +397,9 @@ impl Cluster {
     fn record(&mut self, causes: Causes, payload: Record, sink: &mut impl Sink) -> RecordId {
         let id = self.next_record;
         self.next_record = RecordId(id.0 + 1);
-        let record = timeline::Record { time: self.now, position: self.position, causes, payload };
-        record.hash_into(&mut self.hash);
-        sink.push(id, record);
+        let (time, position) = (self.now, self.position);
+        timeline::hash_record(self.moment(), &causes, &payload, &mut self.hash);
+        sink.push(id, timeline::Record { time, position, causes, payload });
         id
     }
 }

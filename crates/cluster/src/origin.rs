@@ -92,12 +92,12 @@ pub fn request_for(write: &Entry, records: &Records) -> Option<RecordId> {
 /// Walks from a write back to its request and on to that request's causes. Yields each record and
 /// whether the walk has passed the request.
 fn trace_back<'a>(
-    write: &Entry,
+    write: &'a Entry,
     records: &'a Records,
 ) -> impl Iterator<Item = (RecordId, &'a Entry, bool)> {
     let key = match &write.payload {
-        Record::Etcd(_, etcd::Record::Written { key, .. }) => key.clone(),
-        _ => etcd::mvcc::Key::default(),
+        Record::Etcd(_, etcd::Record::Written { key, .. }) => key.as_str(),
+        _ => "",
     };
     let trigger = write.causes.trigger;
     let mut last = None;
@@ -105,7 +105,7 @@ fn trace_back<'a>(
     let back = move || {
         let (at, past_request) = match last {
             None => (trigger, false),
-            Some(current) => previous_cause(current, &key, records),
+            Some(current) => previous_cause(current, key, records),
         };
         last = Some((at, records.get(at)?, past_request));
         last

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use orrery_sim::Fingerprint;
+use orrery_sim::{Fingerprint, unshared};
 
 /// A process that may or may not be running. Clones share its state copy-on-write.
 #[derive(Clone, Debug)]
@@ -28,8 +28,9 @@ impl<T: Clone> Slot<T> {
     }
 
     /// Returns the process for mutation, if it is running.
+    #[inline]
     pub(crate) fn get_mut(&mut self) -> Option<&mut T> {
-        self.running.as_mut().map(Arc::make_mut)
+        self.running.as_mut().map(unshared)
     }
 
     /// Returns the number of times the process has been started.

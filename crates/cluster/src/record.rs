@@ -215,23 +215,21 @@ impl Payload for Record {
         }
     }
 
+    #[inline]
     fn grains(&self) -> &'static [StepSize] {
-        if matches!(self, Self::Etcd(_, etcd::Record::Role { .. })) {
-            if self.is_marker() { &[StepSize::Term, StepSize::Marker] } else { &[StepSize::Term] }
-        } else if self.is_marker() {
-            &[StepSize::Marker]
-        } else if self.written_revision().is_some() {
-            &[StepSize::Write, StepSize::Commit]
-        } else if matches!(self, Self::Etcd(_, etcd::Record::Committed { .. })) {
-            &[StepSize::Commit]
-        } else if matches!(self, Self::Timer(_, Timer::Etcd(etcd::Timer::Tick))) {
-            &[StepSize::Tick]
-        } else if self.is_phase() {
-            &[StepSize::Phase]
-        } else if self.is_action() {
-            &[StepSize::Action]
-        } else {
-            &[]
+        match self {
+            Self::Timer(_, Timer::Etcd(etcd::Timer::Tick)) => &[StepSize::Tick],
+            Self::Message(_) | Self::Timer(..) if self.is_phase() => &[StepSize::Phase],
+            Self::Message(_) | Self::Timer(..) => &[],
+            Self::Etcd(_, etcd::Record::Role { .. }) if self.is_marker() => {
+                &[StepSize::Term, StepSize::Marker]
+            }
+            Self::Etcd(_, etcd::Record::Role { .. }) => &[StepSize::Term],
+            Self::Etcd(_, etcd::Record::Written { .. }) => &[StepSize::Write, StepSize::Commit],
+            Self::Etcd(_, etcd::Record::Committed { .. }) => &[StepSize::Commit],
+            _ if self.is_marker() => &[StepSize::Marker],
+            _ if self.is_action() => &[StepSize::Action],
+            _ => &[],
         }
     }
 
@@ -242,12 +240,14 @@ impl Payload for Record {
         }
     }
 
+    #[inline]
     fn kept(&self) -> Option<Self> {
         match self {
             Self::Scheduler(at, scheduler::Record::Decided(decision)) => {
                 let decided = scheduler::Record::Decided(decision.brief());
                 Some(Self::Scheduler(*at, decided))
             }
+            Self::Message(_) | Self::Timer(..) => None,
             _ => self.is_of_story().then(|| self.clone()),
         }
     }

@@ -51,14 +51,15 @@ macro_rules! run {
             record: RecordId,
             sink: &mut impl Sink,
         ) {
-            let mut out = std::mem::take(&mut self.outboxes.$outbox);
-            out.open(self.now, record);
-            {
-                let ($cluster, $out) = (&mut *self, &mut out);
-                $handle;
+            let $cluster = &mut *self;
+            let $out = &mut $cluster.outboxes.$outbox;
+            $out.open($cluster.now, record);
+            $handle;
+            if self.outboxes.$outbox.has_effects() {
+                let mut out = std::mem::take(&mut self.outboxes.$outbox);
+                self.apply_effects($component, &mut out, &$wrap, sink);
+                self.outboxes.$outbox = out;
             }
-            self.apply_effects($component, &mut out, &$wrap, sink);
-            self.outboxes.$outbox = out;
         }
     };
 }
@@ -79,6 +80,32 @@ pub(crate) struct Outboxes {
     /// Packets of the current event, sent after all its records are emitted.
     #[expect(clippy::vec_box, reason = "a packet stays in its box until it is received")]
     packets: Vec<Box<Packet<Payload>>>,
+    /// The boxes of received packets, for the next ones.
+    #[expect(clippy::vec_box, reason = "the allocations are what is kept")]
+    spare: Vec<Box<Packet<Payload>>>,
+}
+
+/// Maximum number of spare boxes; more than the packets that are usually in flight.
+const SPARE_MAX: usize = 64;
+
+impl Outboxes {
+    /// Adds a packet to those of the current event.
+    #[inline]
+    fn pack(&mut self, packet: Packet<Payload>) {
+        let Some(mut spare) = self.spare.pop() else { return self.packets.push(Box::new(packet)) };
+        *spare = packet;
+        self.packets.push(spare);
+    }
+
+    /// Takes the payload out of a received packet, and keeps the box.
+    #[inline]
+    pub(crate) fn unpack(&mut self, mut packet: Box<Packet<Payload>>) -> Payload {
+        let payload = std::mem::replace(&mut packet.payload, Payload::Probed(false));
+        if self.spare.len() < SPARE_MAX {
+            self.spare.push(packet);
+        }
+        payload
+    }
 }
 
 /// Outboxes are always empty between events, so a clone is a fresh set.
@@ -245,7 +272,7 @@ impl Cluster {
     });
 
     run!(run_balancer_at, balancer, _: (), &balancer::Input, Component::LoadBalancer,
-    |cluster, input, out| cluster.balancer_mut().handle(input, out),
+    |cluster, input, out| Arc::make_mut(&mut cluster.balancer).handle(input, out),
     EffectAdapter {
         packet: |_| (Payload::Probe("readyz"), Transport::Stream, port::CHECKS),
         timer: Timer::LoadBalancer,
@@ -356,7 +383,6 @@ impl Cluster {
         adapter: &EffectAdapter<M, T, R>,
         sink: &mut impl Sink,
     ) {
-        let process = self.process(component);
         let host = self.topology.address(component).host;
         for effect in out.drain() {
             match effect {
@@ -364,18 +390,22 @@ impl Cluster {
                     self.record(causes, (adapter.record)(component, payload), sink);
                 }
                 Effect::Timer { at, token, cause } => {
-                    let event = Event::Timer(process, (adapter.timer)(token), cause);
+                    let event =
+                        Event::Timer(self.process(component), (adapter.timer)(token), cause);
                     self.queue.push(at, event);
                 }
                 Effect::Send { to, after, throttled, message, cause } => {
                     let (payload, via, port) = (adapter.packet)(message);
                     let (from, sent) = (Address::new(host, port), self.now + after);
-                    let cancels_throttled_request = self.cancel_throttled(from, &payload);
+                    if let Payload::ToServer(ToServer::Cancel(number)) = payload
+                        && self.cancel_throttled(from, number)
+                    {
+                        continue;
+                    }
                     let packet = Packet { from, to, via, through: None, sent, cause, payload };
                     match throttled {
                         true => self.throttle(packet),
-                        false if cancels_throttled_request => {}
-                        false => self.outboxes.packets.push(Box::new(packet)),
+                        false => self.outboxes.pack(packet),
                     }
                 }
             }

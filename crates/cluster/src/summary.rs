@@ -190,6 +190,7 @@ impl PayloadSummary {
         }
     }
 
+    #[inline(always)]
     pub fn hash_into(&self, hash: &mut Fingerprint) {
         match self {
             Self::Raft { kind, term, index, entries, reject } => {

@@ -34,11 +34,10 @@ impl Cluster {
         }
     }
 
-    /// Drops the throttled request that `payload` cancels. Returns whether there was one, in which
-    /// case nothing needs to be sent.
-    pub(super) fn cancel_throttled(&mut self, from: Address, payload: &Payload) -> bool {
-        let Payload::ToServer(ToServer::Cancel(number)) = payload else { return false };
-        self.throttled.remove(&(from, *number)).is_some()
+    /// Drops a throttled request. Returns whether there was one, in which case its cancellation
+    /// need not be sent.
+    pub(super) fn cancel_throttled(&mut self, from: Address, number: u32) -> bool {
+        self.throttled.remove(&(from, number)).is_some()
     }
 
     /// Drops the throttled requests of the stopped process at `address`.

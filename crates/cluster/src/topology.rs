@@ -180,6 +180,7 @@ impl Topology {
     }
 
     /// Returns the address that a component listens on.
+    #[inline]
     pub fn address(&self, component: Component) -> Address {
         match component {
             Component::Etcd(at) => Address::new(self.master(at), port::ETCD_CLIENT),
@@ -199,6 +200,7 @@ impl Topology {
     }
 
     /// Returns the component that listens on an address.
+    #[inline]
     pub fn component(&self, address: Address) -> Option<Component> {
         let Address { host, port } = address;
         let master = u8::try_from(host.0).ok().filter(|_| self.is_master(host));

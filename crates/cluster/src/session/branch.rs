@@ -144,12 +144,16 @@ impl Branch {
         }
     }
 
-    /// Takes a checkpoint if one is due. Returns whether it did.
-    pub(super) fn checkpoint(&mut self, cluster: &Cluster, commands: usize) -> bool {
+    /// Returns the position at which the next checkpoint is due.
+    pub(super) fn next_checkpoint(&self, cluster: &Cluster) -> u64 {
         let last = self.checkpoints.last().map_or(0, |c| c.cluster.moment().position);
         let (per_host, cap) = CHECKPOINT_EVENTS_PER_HOST;
-        let gap = (cluster.config().workers.len() as u64 * per_host).clamp(CHECKPOINT_EVENTS, cap);
-        let is_due = cluster.moment().position >= last + gap;
+        last + (cluster.config().workers.len() as u64 * per_host).clamp(CHECKPOINT_EVENTS, cap)
+    }
+
+    /// Takes a checkpoint if one is due. Returns whether it did.
+    pub(super) fn checkpoint(&mut self, cluster: &Cluster, commands: usize) -> bool {
+        let is_due = cluster.moment().position >= self.next_checkpoint(cluster);
         if is_due {
             self.checkpoints.push(Checkpoint { cluster: Arc::new(cluster.clone()), commands });
             self.thin_out(checkpoints_max(cluster.topology().hosts().count()));

@@ -348,7 +348,14 @@ impl Session {
                 return (handled, false);
             }
             let branch = &mut self.branches[self.active];
-            if !self.cluster.step(target.moment.time, &mut branch.timeline) {
+            // Events run in a batch up to the target or the next checkpoint. A logged command may
+            // be due after any of them.
+            let is_replaying = self.applied < branch.commands.len();
+            let stop = if is_replaying { 0 } else { target.moment.position };
+            let stop = stop.min(branch.next_checkpoint(&self.cluster));
+            let batch = stop.saturating_sub(self.cluster.position).clamp(1, events_max - handled);
+            let stepped = self.cluster.step_until(target.moment.time, batch, &mut branch.timeline);
+            if stepped == 0 {
                 self.cluster.advance_clock(target.moment.time);
                 self.arrive(target);
                 return (handled, true);
@@ -358,7 +365,7 @@ impl Session {
                 let hosts = self.cluster.topology().hosts().count();
                 self.evict_branches(RECORD_BYTES_MAX, checkpoints_max(hosts));
             }
-            handled += 1;
+            handled += stepped;
         }
     }
 
