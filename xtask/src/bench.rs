@@ -40,7 +40,9 @@ fn count_instructions(args: &[String]) -> Result<()> {
             "--instructions" => {}
             "--base" => base = args.next().ok_or("--base needs a commit")?,
             name if name.ends_with("growth") => {
-                return Err(format!("`{name}` is a ratio of many runs; run it alone"));
+                return Err(format!(
+                    "`{name}` has several figures; name a load, such as `growth-pods`"
+                ));
             }
             flag if flag.starts_with('-') => return Err(unknown_argument("bench", flag)),
             name => names.push(name),

@@ -15,17 +15,32 @@ use crate::{Result, tools};
 /// Release 0.4.0, against which the aims are stated.
 pub const DEFAULT_BASE: &str = "887ba909";
 const DEFAULT_NAMES: [&str; 3] = ["deploy-1000", "scheduling-basic-5000", "idle-100-nodes"];
+/// What the names of the loads of `growth` begin with.
+const GROWTH_PREFIX: &str = "growth-";
 /// The function with which `orrery bench` reads the time.
 const CLOCK: &str = "orrery::clock";
 /// How often each build runs without Valgrind. The number is odd, so that the median is a run.
 const WALL_RUNS: usize = 5;
 
 /// Prints the instructions and the median wall-time result of each benchmark, for both builds.
+/// A load of `growth` is a ratio already, so only the checkout runs it.
 pub fn compare(base: &str, names: &[&str]) -> Result<()> {
     tools::valgrind()?;
     let home = tools::target()?.join("instructions");
-    let builds = [build_commit(&home, base)?, build(&tools::root(), &tools::target()?)?];
-    for name in if names.is_empty() { &DEFAULT_NAMES } else { names } {
+    let (loads, names): (Vec<&str>, Vec<&str>) = match names {
+        [] => (Vec::new(), DEFAULT_NAMES.into()),
+        names => names.iter().partition(|name| name.starts_with(GROWTH_PREFIX)),
+    };
+    let checkout = build(&tools::root(), &tools::target()?)?;
+    for name in loads {
+        let spans = count_spans(&checkout, name, &home.join(name))?;
+        println!("{name} {:.2} x, in instructions", growth(&spans));
+    }
+    if names.is_empty() {
+        return Ok(());
+    }
+    let builds = [build_commit(&home, base)?, checkout];
+    for name in names {
         let profiles = ["base", "checkout"].map(|build| home.join(name).join(build));
         let [before, after] = thread::scope(|scope| {
             let before = scope.spawn(|| count(&builds[0], name, &profiles[0]));
@@ -71,18 +86,35 @@ fn build_commit(home: &Path, revision: &str) -> Result<PathBuf> {
 /// Returns the instructions of the last span that the benchmark times, and leaves that span's
 /// profile in `directory`.
 fn count(program: &Path, name: &str, directory: &Path) -> Result<f64> {
+    let spans = count_spans(program, name, directory)?;
+    copy(&directory.join(format!("part.{}", 2 * spans.len())), &directory.join("profile"))?;
+    Ok(spans[spans.len() - 1])
+}
+
+/// Returns the instructions of each span that the benchmark times, of which there is at least one.
+fn count_spans(program: &Path, name: &str, directory: &Path) -> Result<Vec<f64>> {
     remove_directory(directory)?;
     std::fs::create_dir_all(directory).map_err(with_path(directory))?;
     let mut valgrind = Command::new("valgrind");
     valgrind.current_dir(directory).args(["--quiet", "--tool=callgrind"]);
     valgrind.args(["--callgrind-out-file=part", &format!("--dump-before={CLOCK}")]);
     capture(valgrind.arg(program).args(["bench", name]))?;
-    let parts = (1..).map(|number| directory.join(format!("part.{number}")));
-    let last = parts.take_while(|part| part.is_file()).last();
-    let last =
-        last.ok_or_else(|| format!("`{name}` times nothing, so there is nothing to count"))?;
-    copy(&last, &directory.join("profile"))?;
-    total(&read(&last)?).ok_or_else(|| format!("{} has no total", last.display()))
+    // The clock is read before and after a span, so the odd parts lie between spans.
+    let parts = (1..).map(|span| directory.join(format!("part.{}", 2 * span)));
+    let count = |part: PathBuf| {
+        total(&read(&part)?).ok_or_else(|| format!("{} has no total", part.display()))
+    };
+    let spans = parts.take_while(|part| part.is_file()).map(count).collect::<Result<Vec<_>>>()?;
+    if spans.is_empty() {
+        return Err(format!("`{name}` times nothing, so there is nothing to count"));
+    }
+    Ok(spans)
+}
+
+/// Returns the cost of a load's large run, relative to the mean of its usual runs.
+fn growth(spans: &[f64]) -> f64 {
+    let large = spans.iter().copied().fold(0.0, f64::max);
+    large * (spans.len() - 1) as f64 / (spans.iter().sum::<f64>() - large)
 }
 
 /// Returns the number of instructions in a Callgrind profile.
@@ -130,6 +162,11 @@ mod tests {
         let profile = "part: 2\nevents: Ir\nsummary: 2105011825\n\nfn=(1) main\n0 12\n";
         assert_eq!(total(profile), Some(2_105_011_825.0));
         assert_eq!(total("events: Ir\n"), None);
+    }
+
+    #[test]
+    fn growth_compares_the_large_run_with_the_usual_ones() {
+        assert_eq!(growth(&[1.0, 3.0, 23.0, 2.0]), 11.5);
     }
 
     #[test]

@@ -32,8 +32,13 @@ const LOADS: [(&str, usize, Setup, Load); 13] = [
 const WORKERS: usize = 30;
 const TIMEOUT: Duration = Duration::from_secs(3600);
 
-/// Returns the ratio of each load.
-pub(crate) fn ratios(meter: Meter) -> Vec<Figure> {
+/// Returns the names of the loads, each of which can be run alone.
+pub fn growth_loads() -> impl Iterator<Item = &'static str> {
+    LOADS.into_iter().map(|(name, ..)| name)
+}
+
+/// Returns the ratio of the load `only`, or else of each load.
+pub(crate) fn ratios(meter: Meter, only: Option<&str>) -> Vec<Figure> {
     let start = boot(WORKERS);
     let ratio = |(name, size, set_up, load): (_, usize, Setup, Load)| {
         let start = set_up(&start);
@@ -47,7 +52,11 @@ pub(crate) fn ratios(meter: Meter) -> Vec<Figure> {
         let (large, total) = (runs[5].0, runs.iter().map(|(seconds, _)| seconds).sum::<f64>());
         Figure { name, value: 10.0 * large / (total - large), unit: "x" }
     };
-    LOADS.into_iter().map(ratio).collect()
+    LOADS
+        .into_iter()
+        .filter(|(name, ..)| only.is_none_or(|only| only == *name))
+        .map(ratio)
+        .collect()
 }
 
 /// Returns a cluster that has run for a minute.

@@ -22,6 +22,7 @@ use std::fmt;
 use std::time::Duration;
 
 pub use editor::{TYPED, keystrokes};
+pub use growth::growth_loads;
 pub use orrery_sim::percentile;
 
 /// The names of all benchmarks, in the best order to run them.
@@ -113,7 +114,7 @@ impl Suite {
         if name != GROWTH {
             return self.measure(name).into_iter().collect();
         }
-        let mut figures = growth::ratios(self.meter);
+        let mut figures = growth::ratios(self.meter, None);
         let value = figures.iter().fold(0.0, |largest, figure| figure.value.max(largest));
         figures.push(Figure { name: GROWTH, value, unit: "x" });
         figures
@@ -121,6 +122,9 @@ impl Suite {
 
     /// Runs the benchmark `name`, or returns `None` if there is none.
     pub fn measure(&mut self, name: &str) -> Option<Figure> {
+        if growth_loads().any(|load| load == name) {
+            return growth::ratios(self.meter, Some(name)).pop();
+        }
         let name = *NAMES.iter().find(|known| **known == name)?;
         let meter = self.meter;
         let (value, unit) = match name {

@@ -252,7 +252,10 @@ fn raft_conform(args: &[String]) -> CommandResult {
 
 /// Runs `orrery bench [NAME...]`.
 fn run_benchmarks(names: &[String]) -> CommandResult {
-    let all = || bench::NAMES.into_iter().chain(check::bench::NAMES).chain([PAGE_BROTLI]);
+    // `growth` runs all its loads, so one runs alone only if it is named.
+    let loads = || bench::growth_loads().filter(|_| !names.is_empty());
+    let all =
+        || bench::NAMES.into_iter().chain(loads()).chain(check::bench::NAMES).chain([PAGE_BROTLI]);
     if let Some(name) = names.iter().find(|name| all().all(|known| known != name.as_str())) {
         let known = all().collect::<Vec<_>>().join(", ");
         return Err(format!("unknown benchmark {name:?}; available: {known}"));
