@@ -249,8 +249,8 @@ impl<V: StoredValue> Store<V> {
         Ok((TxnResult { succeeded, results }, self.commit_revision(events.into())))
     }
 
-    /// Executes the apiserver's usual transaction, a put under a condition on the same key, with one
-    /// search. Returns `None`, and changes nothing, for any other or if the condition fails.
+    /// Executes the apiserver's usual transaction, a put under a condition on the same key, with
+    /// one search. Returns `None`, and changes nothing, for any other or if the condition fails.
     fn apply_guarded_put(&mut self, txn: &Txn<V>) -> Option<TxnOutcome<V>> {
         let ([compare], [Op::Put { key, value, lease }]) = (&txn.compare[..], &txn.success[..])
         else {
