@@ -195,7 +195,8 @@ impl<D: EntryData> RawNode<D> {
     }
 
     /// Returns the pending messages if a `Ready` would hold nothing else, as after most heartbeats.
-    /// They need no [`RawNode::advance`].
+    /// They need no [`RawNode::advance`]. As with [`RawNode::ready`], the last `Ready` must be
+    /// finished first, or a message may leave before its term is persisted.
     pub fn take_only_messages(&mut self) -> Option<Vec<Message<D>>> {
         let raft = &self.raft;
         let is_settled = raft.halted.is_none() && raft.log.unstable.is_empty();
