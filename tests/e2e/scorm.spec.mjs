@@ -118,6 +118,18 @@ test("progress is restored, and a shown solution completes a lesson without scor
   });
 });
 
+test("another lesson opens while the first still downloads", () =>
+  onPlatform({}, {}, async (page) => {
+    const held = new Promise((resolve) => page.route(/playground-[^/]+\.wasm/, resolve, { times: 1 }));
+    const launcher = await launch(page);
+    await held;
+    await launcher.getByRole("listitem").getByRole("button").last().click();
+    await launcher.frameLocator("iframe").getByRole("button", { name: "Next" }).waitFor();
+    await eventually(async () => {
+      assert.equal((await platform(page)).stored["cmi.core.lesson_location"], "silent-node");
+    });
+  }));
+
 test("a platform that sends only changed values gets an outcome whose request was lost", () =>
   onPlatform({}, {}, async (page) => {
     await page.evaluate(() => {

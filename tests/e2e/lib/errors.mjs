@@ -40,6 +40,8 @@ export function watchErrors(page, failedLoads) {
 
   return () => {
     const unexplained = cancelled
+      // So does removing its frame.
+      .filter((request) => !request.frame().isDetached())
       .filter((request) => Math.max(documentOf.get(request), 1) === currentDocument)
       .map((request) => `cancelled: ${request.url()}`);
     assert.deepEqual([...errors, ...unexplained], [], "the page reported errors");
