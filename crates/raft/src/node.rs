@@ -195,13 +195,24 @@ impl<D: EntryData> RawNode<D> {
     }
 
     /// Returns the pending messages if a `Ready` would hold nothing else, as after most heartbeats.
-    /// They need no [`RawNode::advance`]. As with [`RawNode::ready`], the last `Ready` must be
-    /// finished first, or a message may leave before its term is persisted.
+    /// They need no [`RawNode::advance`].
+    ///
+    /// # Panics
+    ///
+    /// Panics if the last `Ready` is unfinished, since its term may not be persisted yet.
     pub fn take_only_messages(&mut self) -> Option<Vec<Message<D>>> {
+        self.assert_advanced();
         let raft = &self.raft;
         let is_settled = raft.halted.is_none() && raft.log.unstable.is_empty();
         let is_alone = !raft.msgs.is_empty() && is_settled && !self.has_more_than_messages();
         is_alone.then(|| std::mem::take(&mut self.raft.msgs))
+    }
+
+    fn assert_advanced(&self) {
+        assert!(
+            self.steps_on_advance.is_empty() && self.applied_on_advance.is_none(),
+            "two accepted Ready structs without call to Advance"
+        );
     }
 
     #[inline]
@@ -219,10 +230,7 @@ impl<D: EntryData> RawNode<D> {
     /// Returns the pending work. The application must finish it and call [`RawNode::advance`]
     /// before calling this again. With async storage writes, storage responses replace `advance`.
     pub fn ready(&mut self) -> Ready<D> {
-        assert!(
-            self.steps_on_advance.is_empty() && self.applied_on_advance.is_none(),
-            "two accepted Ready structs without call to Advance"
-        );
+        self.assert_advanced();
         let allow_unstable = self.applies_unstable();
         let raft = &mut self.raft;
         let (soft_state, hard_state) = (raft.soft_state(), raft.hard_state());

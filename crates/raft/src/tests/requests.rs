@@ -278,3 +278,12 @@ fn only_messages_are_taken_without_a_ready() {
     assert_eq!(kinds, [MessageType::MsgHeartbeatResp]);
     assert!(!node.has_ready());
 }
+
+#[test]
+#[should_panic(expected = "without call to Advance")]
+fn messages_are_not_taken_while_a_ready_is_unfinished() {
+    let mut node = node(config(1), 3, &[]);
+    node.campaign().unwrap();
+    let _unfinished = node.ready();
+    node.take_only_messages();
+}
