@@ -43,12 +43,14 @@ impl Steps {
         if word.0 >> WIDTH == self.last.0 >> WIDTH {
             self.last.0 |= word.0;
         } else {
-            self.begin(word);
+            self.begin(position);
         }
     }
 
     #[inline(never)]
-    fn begin(&mut self, word: Word) {
+    fn begin(&mut self, position: u64) {
+        let word = Word::of(position);
+        assert!(position - word.start() < WIDTH, "the position does not fit a word");
         let full = std::mem::replace(&mut self.last, word);
         if full != Word::default() {
             self.words.push(full);
@@ -93,6 +95,14 @@ impl Steps {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    #[should_panic(expected = "does not fit")]
+    fn a_position_does_not_wrap() {
+        let mut steps = Steps::default();
+        steps.push((WIDTH << WIDTH) - 1);
+        steps.push(WIDTH << WIDTH);
+    }
 
     #[test]
     fn finds_steps_within_and_across_words() {
