@@ -6,6 +6,7 @@ use std::cmp::Reverse;
 
 use sha2::{Digest, Sha256};
 
+use super::codec::Measure;
 use super::types::{LabelSelector, NodeSelectorTerm, Pod};
 use super::{Codec, Key, Object, Quantity, Str, StrMap, Value, labels::Selector};
 
@@ -236,8 +237,7 @@ pub fn best_for(
 ) -> Option<Object> {
     let wanted = claim.body_value();
     let request = storage(&wanted, "requests");
-    let selector = wanted.at_path(&["spec", "selector"]);
-    let selector = (!selector.is_null()).then(|| Selector::from(&LabelSelector::load(selector)));
+    let is_selected = selected_by(claim);
     let mut best: Option<((usize, bool, Quantity), Object)> = None;
     for object in volumes {
         let volume = object.body_value();
@@ -261,9 +261,9 @@ pub fn best_for(
         if is_prebound && node.is_some() {
             return is_usable.then_some(object);
         }
-        let is_selected = selector.as_ref().is_none_or(|s| s.matches(&object.meta().labels));
         let is_available = volume.at_path(&["status", "phase"]).text() == "Available";
-        let is_free = !delay_binding && is_available && is_selected && is_of_class && is_usable;
+        let is_free =
+            !delay_binding && is_available && is_selected(&object) && is_of_class && is_usable;
         if !has_access_modes(&volume, &wanted) || !(is_prebound || is_free) {
             continue;
         }
@@ -274,6 +274,27 @@ pub fn best_for(
         }
     }
     best.map(|(_, object)| object)
+}
+
+/// Returns a test of whether a volume matches the claim's selector, if it has one.
+pub fn selected_by(claim: &Object) -> impl Fn(&Object) -> bool + use<> {
+    let selector = claim.part("spec").at("selector");
+    let selector = (!selector.is_null()).then(|| Selector::from(&LabelSelector::load(selector)));
+    move |volume| selector.as_ref().is_none_or(|it| it.matches(&volume.meta().labels))
+}
+
+/// Returns a hash of all that [`best_for`] reads of an unclaimed volume, apart from its labels and
+/// its node affinity.
+pub fn binding_hash(volume: &Object) -> u64 {
+    let mut measure = Measure::default();
+    for field in ["accessModes", "capacity", "volumeAttributesClassName", "volumeMode"] {
+        measure.text(field);
+        volume.part("spec").at(field).measure(&mut measure);
+    }
+    measure.text(class_name(volume));
+    measure.text(volume.part("status").at("phase").text());
+    measure.number(volume.meta().is_deleting().into());
+    measure.hash.finish()
 }
 
 /// Returns whether two volumes have the same capacity and access modes.

@@ -87,6 +87,8 @@ pub enum IndexBy {
 enum IndexValue {
     Uid(Uid),
     Name(Str),
+    /// The [`volumes::binding_hash`] of a volume without a claim. These keys sort last.
+    Unclaimed(u64),
 }
 
 #[derive(Clone, Debug)]
@@ -168,9 +170,11 @@ impl Informer {
         self.indexed(IndexBy::Claim, &IndexValue::Name(claim.as_str().into()))
     }
 
-    /// Returns the volumes without a `claimRef`. Requires [`IndexBy::Claim`].
-    pub fn unclaimed(&self) -> impl Iterator<Item = &Object> {
-        self.indexed(IndexBy::Claim, &IndexValue::Name(Str::default()))
+    /// Returns the volumes without a `claimRef`, in groups with the same [`volumes::binding_hash`].
+    /// Each group is in key order. Requires [`IndexBy::Claim`].
+    pub fn unclaimed(&self) -> impl Iterator<Item = impl Iterator<Item = &Object>> {
+        let groups = self.index(IndexBy::Claim).range(IndexValue::Unclaimed(0)..);
+        groups.map(|(_, keys)| lookup_sorted(keys, &self.objects))
     }
 
     /// Returns the VolumeAttachments of `volume`. Requires [`IndexBy::Volume`].
@@ -269,9 +273,11 @@ impl Informer {
         by: IndexBy,
         value: &IndexValue,
     ) -> impl Iterator<Item = &'a Object> + use<'a> {
-        let index = self.indexes.iter().find(|index| index.by == by);
-        let keys = index.expect("the index is registered").entries.get(value);
-        keys.into_iter().flat_map(|keys| lookup_sorted(keys, &self.objects))
+        self.index(by).get(value).into_iter().flat_map(|keys| lookup_sorted(keys, &self.objects))
+    }
+
+    fn index(&self, by: IndexBy) -> &Map<IndexValue, Set<Key>> {
+        &self.indexes.iter().find(|index| index.by == by).expect("the index is registered").entries
     }
 
     fn watch<T: Clone, M: From<ToServer>, Tm, R>(
@@ -397,7 +403,10 @@ impl IndexBy {
             Self::Claim if object.resource() == Resource::PODS => {
                 volumes::claims_of(object).map(name).collect()
             }
-            Self::Claim => vec![name(volumes::claimed_by(object).unwrap_or_default())],
+            Self::Claim => match volumes::claimed_by(object) {
+                Some(claim) => vec![name(claim)],
+                None => vec![IndexValue::Unclaimed(volumes::binding_hash(object))],
+            },
             Self::Volume => vec![name(volumes::attached_volume(object))],
             Self::Node => {
                 let node = object.field("spec.nodeName");
@@ -436,7 +445,7 @@ mod tests {
         }
         let claim = Value::map([("name", "data".into()), ("namespace", "b".into())]);
         put(&mut informer, object(resource, "x", Value::map([("claimRef", claim)])));
-        assert_eq!(names(informer.unclaimed()), ["y"]);
+        assert_eq!(names(informer.unclaimed().flatten()), ["y"]);
         assert_eq!(names(informer.of_claim(&Key::new("b", "data"))), ["x"]);
     }
 

@@ -9,6 +9,8 @@ use orrery_api::rpc::Part;
 use orrery_api::types::Pod;
 use orrery_api::volumes::{self, BIND_COMPLETED, BOUND_BY_CONTROLLER, SELECTED_NODE};
 use orrery_api::{Key, Object, Resource, Value};
+use orrery_client::Informer;
+use orrery_sim::SharedSort;
 
 /// Reconciles a claim.
 pub(super) fn sync(ctx: &mut Ctx<'_, Work>, key: &Key) -> Next<PendingBinderWrite> {
@@ -111,8 +113,7 @@ fn find_volume(ctx: &mut Ctx<'_, Work>, claim: &Object, value: &Value) -> Next<P
     let class = ctx.caches.of(Resource::STORAGECLASSES).get(&Key::new("", name));
     let class = class.map(Object::to_value);
     let delays_binding = volumes::waits_for_consumer(class.as_ref());
-    let all = ctx.caches.of(VOLUMES);
-    let candidates = all.of_claim(&claim.key()).chain(all.unclaimed()).cloned();
+    let candidates = candidates(ctx.caches.of(VOLUMES), claim).cloned();
     if let Some(volume) = volumes::best_for(claim, candidates, None, delays_binding) {
         return bind(claim, value, &volume, &volume.to_value());
     }
@@ -150,6 +151,20 @@ fn find_volume(ctx: &mut Ctx<'_, Work>, claim: &Object, value: &Value) -> Next<P
         return mark_pending(claim);
     }
     provision(ctx, claim, value, name, class.as_ref())
+}
+
+/// Returns the volumes that could be the best for a claim: those pre-bound to it, then the first
+/// that it selects from each group of equal unclaimed ones. Of equally good volumes the first wins,
+/// so those are in key order.
+pub(super) fn candidates<'a>(
+    all: &'a Informer,
+    claim: &Object,
+) -> impl Iterator<Item = &'a Object> + use<'a> {
+    let is_selected = volumes::selected_by(claim);
+    let firsts = all.unclaimed().filter_map(|mut equal| equal.find(|it| is_selected(it)));
+    let mut firsts: Vec<&Object> = firsts.collect();
+    firsts.shared_sort_by(|a, b| a.name().cmp(b.name()));
+    all.of_claim(&claim.key()).chain(firsts)
 }
 
 /// Returns whether a pod is waiting to be scheduled.

@@ -177,3 +177,55 @@ fn an_event_lists_the_pods_a_claim_waits_for() {
     world.run(1000);
     assert_eq!(world.events("WaitForPodScheduled"), ["waiting for pods a,b to be scheduled"]);
 }
+
+#[test]
+fn the_candidates_of_a_claim_hold_the_best_of_all_volumes() {
+    use orrery_api::rpc::{Selection, WatchEvent};
+    use orrery_api::{Change, volumes};
+    use orrery_client::{IndexBy, Informer};
+
+    let mut rng = orrery_sim::Rng::new(3);
+    // The first choice is the most likely, so that volumes are often equal.
+    let mut pick = |choices: &[&'static str]| {
+        choices[if rng.chance(600_000) { 0 } else { rng.below(choices.len() as u64) as usize }]
+    };
+    let modes = [r#""ReadWriteOnce""#, r#""ReadWriteOnce","ReadWriteMany""#, r#""ReadWriteMany""#];
+    let extras = [
+        "",
+        r#","storageClassName":"fast""#,
+        r#","volumeMode":"Block""#,
+        r#","volumeAttributesClassName":"gold""#,
+    ];
+    let mut found = 0;
+    for _ in 0..300 {
+        let mut informer = Informer::new(Selection::all(VOLUMES), &[IndexBy::Claim]);
+        for number in 1..=20 {
+            let text = format!(
+                r#"{{"metadata":{{"name":"v{number}","labels":{{"tier":"{}"}}{}}},
+                "spec":{{"capacity":{{"storage":"{}"}},"accessModes":[{}]{}}},
+                "status":{{"phase":"{}"}}}}"#,
+                pick(&["a", "b"]),
+                pick(&["", r#","deletionTimestamp":"2026-01-01T00:00:00Z""#]),
+                pick(&["2Gi", "1Gi", "1024Mi", "1Mi"]),
+                pick(&modes),
+                pick(&extras),
+                pick(&["Available", "Pending"]),
+            );
+            let volume = Object::load(VOLUMES, &json(&text)).at_revision(number);
+            informer.on_events(&[WatchEvent::Modified(Change::new(number, None, Some(volume)))]);
+        }
+        let text = format!(
+            r#"{{"metadata":{{"name":"data","namespace":"default"}},"spec":{{
+            "resources":{{"requests":{{"storage":"1Gi"}}}},"accessModes":[{}]{}{}}}}}"#,
+            pick(&modes),
+            pick(&extras),
+            pick(&["", r#","selector":{"matchLabels":{"tier":"b"}}"#]),
+        );
+        let claim = Object::load(CLAIMS, &json(&text));
+        let best = volumes::best_for(&claim, informer.objects().iter().cloned(), None, false);
+        let candidates = super::claim::candidates(&informer, &claim).cloned();
+        assert_eq!(volumes::best_for(&claim, candidates, None, false), best);
+        found += usize::from(best.is_some());
+    }
+    assert!((150..300).contains(&found), "{found} claims found a volume");
+}
