@@ -87,8 +87,12 @@ impl ActivityLog {
     /// Drops the rows whose records the timeline has pruned.
     fn prune(&mut self, records: &Records) {
         let pruned = self.rows.partition_point(|id| *id < records.first_unevicted());
-        let is_retained = |id: &RecordId| records.get(*id).is_some();
-        self.retained.extend(self.rows.drain(..pruned).filter(is_retained));
+        let Some(&first) = self.rows.front().filter(|_| pruned > 0) else { return };
+        // Few rows are retained, so those are searched for among the rows.
+        let retained = records.retained_from(first).map(|(id, _)| id);
+        let retained = retained.take_while(|id| *id <= self.rows[pruned - 1]);
+        self.retained.extend(retained.filter(|id| self.rows.binary_search(id).is_ok()));
+        self.rows.drain(..pruned);
     }
 
     /// Returns the rows of the queried window.
@@ -141,4 +145,30 @@ fn command(record: &Entry, session: &Session) -> Option<u32> {
 
 fn needs_rendering(filter: &StreamFilter) -> bool {
     filter.host.is_some() || !filter.text.trim().is_empty()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use orrery_cluster::Command;
+    use orrery_sim::{Causes, Time};
+
+    #[test]
+    fn only_the_rows_of_retained_records_survive_pruning() {
+        let passing = Record::Etcd(0, orrery_etcd::Record::Committed { term: 1, index: 1 });
+        let lasting = Record::Command(Command::Type { line: "date".into() }.into());
+        let mut records = Records::new(0);
+        for position in 1..=10_000 {
+            let payload = if position % 10 == 0 { &lasting } else { &passing }.clone();
+            let (time, causes) = (Time::default(), Causes::default());
+            records.push(Entry { time, position, causes, payload });
+        }
+        let rows = (3..=10_000).step_by(3).map(RecordId).collect();
+        let mut log = ActivityLog { rows, ..ActivityLog::default() };
+        log.prune(&records);
+        let end = records.first_unevicted().0;
+        assert!(end > 1000);
+        assert_eq!(log.retained, (30..end).step_by(30).map(RecordId).collect::<Vec<_>>());
+        assert_eq!(log.rows.front(), Some(&RecordId(end.next_multiple_of(3))));
+    }
 }

@@ -9,6 +9,7 @@ use orrery_api::types::Pod;
 use orrery_cluster::{Cluster, Style};
 use orrery_protocol::host::Change;
 use orrery_sim::{SharedSort, VecMap};
+use orrery_view::clock::Speed;
 use orrery_view::node::NodeCondition;
 use orrery_view::overview::{
     Cell, Coloring, MATCHES_MAX, Match, Overview, OverviewQuery, PendingPods, PodCounts, PodState,
@@ -28,6 +29,8 @@ const WORKLOADS_MAX: usize = 200;
 const REASONS_MAX: usize = 4;
 /// Number of frames between updates of a large cluster's picture while the engine works.
 const UPDATE_FRAMES: u64 = 6;
+/// The number of hosts from which fast playback updates half as often: an update visits them all.
+const MANY_HOSTS: usize = 2000;
 
 /// The state of the large map.
 #[derive(Default)]
@@ -48,10 +51,10 @@ impl Presenter {
 
     /// Returns whether this frame updates the picture. A large one is updated less often.
     pub(super) fn is_picture_due(&self) -> bool {
-        self.pictures.loads().is_none()
-            || self.needs_full_update
-            || self.work == Work::Idle
-            || self.frame % UPDATE_FRAMES == 2
+        let Some(loads) = self.pictures.loads() else { return true };
+        let is_costly = loads.nodes.len() >= MANY_HOSTS && self.speed > Speed::REAL;
+        let frames = if is_costly { 2 * UPDATE_FRAMES } else { UPDATE_FRAMES };
+        self.needs_full_update || self.work == Work::Idle || self.frame % frames == 2
     }
 
     /// Tells the picture which node and object it must include even if it is a sample.

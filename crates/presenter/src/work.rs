@@ -22,6 +22,8 @@ const SLICE: u64 = 128;
 /// Maximum number of events per slice while playing. The first event of a kind is many times
 /// slower, and a frame must not wait for many of those.
 const SLICE_PLAYED: u64 = 16;
+/// The time due from which playing uses whole slices, because only fast playback is so far behind.
+const FAR_BEHIND: Duration = Duration::from_secs(1);
 /// Maximum simulated time that a step searches ahead.
 const STEP_MAX: Duration = Duration::from_secs(600);
 /// Maximum simulated time to search for a new Raft term, which may never start.
@@ -201,13 +203,14 @@ fn working(busy: bool) -> Slice {
 
 fn play(session: &mut Session, budget: Duration) -> Slice {
     let before = session.cluster().now();
+    let events = if budget < FAR_BEHIND { SLICE_PLAYED } else { SLICE };
     // The host must see a program wait for a download before that wait is over.
     let is_busy = console::is_busy(session.cluster());
     let budget = if is_busy { budget.min(orrery_terminal::DOWNLOAD_WAIT / 2) } else { budget };
-    let handled = session.play(before + budget, SLICE_PLAYED);
+    let handled = session.play(before + budget, events);
     let simulated = session.cluster().now().since(before);
     // Many events can share one instant.
-    Slice { simulated, ..working(handled == SLICE_PLAYED && simulated.is_zero()) }
+    Slice { simulated, ..working(handled == events && simulated.is_zero()) }
 }
 
 /// Delivers in-flight messages so that the first frame shows a quiet cluster. Returns whether none
