@@ -2,11 +2,12 @@
 
 use std::fmt;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 use super::codec::{Codec, Measure, fields_len, share_fields};
 use super::types::*;
 use super::{Fields, Key, Resource, Str, Value};
+use orrery_sim::Shared;
 
 /// A handle to an object at one store revision.
 ///
@@ -16,19 +17,19 @@ use super::{Fields, Key, Resource, Str, Value};
 pub struct Object {
     /// The revision at which the store wrote the object.
     pub revision: u64,
-    data: Arc<Data>,
+    data: Shared<Data>,
 }
 
 #[derive(Debug)]
 struct Data {
-    head: Arc<Head>,
+    head: Shared<Head>,
     body: Body,
-    /// The cached hash, 0 until first computed. A lock would make every revision of every object
-    /// 25% larger.
-    hash: AtomicU64,
-    /// The encoded size, cached in the same way.
-    encoded_len: AtomicU64,
+    /// The encoded size, 0 until first computed.
+    encoded_len: AtomicUsize,
 }
+
+// Every revision of every object has one. With its count, it fills a size class of the allocator.
+const _: () = assert!(size_of::<Data>() <= 40);
 
 /// The metadata and key, which most revisions of an object share.
 #[derive(Debug)]
@@ -198,9 +199,9 @@ impl Object {
         Self::from_parts(0, Head::new(meta), body.into())
     }
 
-    fn from_parts(revision: u64, head: Arc<Head>, body: Body) -> Self {
-        let (hash, encoded_len) = Default::default();
-        Self { revision, data: Arc::new(Data { head, body, hash, encoded_len }) }
+    fn from_parts(revision: u64, head: Shared<Head>, body: Body) -> Self {
+        let encoded_len = AtomicUsize::new(0);
+        Self { revision, data: Shared::new(Data { head, body, encoded_len }) }
     }
 
     /// Loads an object of `resource` from a type-checked value.
@@ -246,7 +247,7 @@ impl Object {
     /// Returns whether both objects share one metadata allocation, a cheap test that implies equal
     /// metadata.
     pub fn shares_meta_with(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.data.head, &other.data.head)
+        Shared::ptr_eq(&self.data.head, &other.data.head)
     }
 
     pub fn body(&self) -> &Body {
@@ -345,7 +346,7 @@ impl Object {
         let head = if meta == *self.meta() {
             self.data.head.clone()
         } else if meta.name == self.name() && meta.namespace == self.namespace() {
-            Arc::new(Head { meta, key: self.key() })
+            Shared::new(Head { meta, key: self.key() })
         } else {
             Head::new(meta)
         };
@@ -361,9 +362,9 @@ impl Object {
     /// Shares memory with `other` where parts are equal, since most objects are created by the
     /// thousand from one template. Has no effect once this handle has been cloned.
     pub fn share_with(&mut self, other: &Self) {
-        if let Some(data) = Arc::get_mut(&mut self.data) {
+        if let Some(data) = Shared::get_mut(&mut self.data) {
             let head = &other.data.head;
-            if Arc::get_mut(&mut data.head).is_some_and(|own| own.meta.share_with(&head.meta)) {
+            if Shared::get_mut(&mut data.head).is_some_and(|own| own.meta.share_with(&head.meta)) {
                 data.head = head.clone();
             }
             data.body.share_with(&other.data.body);
@@ -376,25 +377,25 @@ impl Object {
         Self { revision, data: self.data.clone() }
     }
 
-    /// Returns a hash of everything except the revision.
+    /// Returns a hash of everything except the revision. It reads the whole object.
     pub fn hash(&self) -> u64 {
-        cached(&self.data.hash, || self.measure().hash.finish())
+        self.measure().hash.finish()
     }
 
     /// Returns the approximate size in the store, in bytes.
     pub fn encoded_len(&self) -> usize {
-        let Data { head, body, encoded_len, .. } = &*self.data;
-        let count = || {
+        let Data { head, body, encoded_len } = &*self.data;
+        if encoded_len.load(Relaxed) == 0 {
             let bytes = head.meta.encoded_len() + body.encoded_len();
             debug_assert_eq!(bytes, self.measure().bytes, "both ways to count agree");
-            bytes as u64
-        };
-        cached(encoded_len, count) as usize
+            encoded_len.store(bytes, Relaxed);
+        }
+        encoded_len.load(Relaxed)
     }
 
     /// Returns whether both handles point to the same allocation, regardless of revision.
     pub fn same(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.data, &other.data)
+        Shared::ptr_eq(&self.data, &other.data)
     }
 
     fn measure(&self) -> Measure {
@@ -405,17 +406,9 @@ impl Object {
     }
 }
 
-/// Returns the number in `cell`, after computing it if it is still 0.
-fn cached(cell: &AtomicU64, compute: impl FnOnce() -> u64) -> u64 {
-    if cell.load(Relaxed) == 0 {
-        cell.store(compute(), Relaxed);
-    }
-    cell.load(Relaxed)
-}
-
 impl Head {
-    fn new(meta: ObjectMeta) -> Arc<Self> {
-        Arc::new(Self { key: Key::new(&meta.namespace, &meta.name), meta })
+    fn new(meta: ObjectMeta) -> Shared<Self> {
+        Shared::new(Self { key: Key::new(&meta.namespace, &meta.name), meta })
     }
 }
 

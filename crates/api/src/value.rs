@@ -4,7 +4,6 @@
 
 use std::sync::Arc;
 
-use orrery_sim::unshared;
 use smol_str::SmolStr;
 
 pub use super::fields::Fields;
@@ -72,7 +71,7 @@ impl Value {
             *self = Self::Map(Arc::default());
         }
         let Self::Map(fields) = self else { unreachable!("it was just made a map") };
-        unshared(fields)
+        Arc::make_mut(fields)
     }
 
     /// Returns the list mutably, first replacing a non-list with an empty list.

@@ -30,7 +30,9 @@ use orrery_machines::{self as machines, MachineInfo};
 use orrery_network::Network;
 use orrery_proxy as proxy;
 use orrery_scheduler as scheduler;
-use orrery_sim::{Address, Duration, Fingerprint, HostId, Map, Queue, RecordId, Rng, VecMap};
+use orrery_sim::{
+    Address, Duration, Fingerprint, HostId, Map, Queue, RecordId, Rng, Shared, VecMap,
+};
 use orrery_terminal as terminal;
 use orrery_terminal::Terminal;
 
@@ -74,7 +76,7 @@ impl Cluster {
             exercise: None,
             logs: super::LogStore::default(),
             stand_ins: Slot::empty(),
-            balancer: Arc::new(balancer),
+            balancer: Shared::new(balancer),
             balancer_address,
             terminal: Arc::new(terminal),
             creations: orrery_apiserver::Creations::default(),

@@ -67,7 +67,9 @@ use orrery_kubelet::{self as kubelet, Kubelet, StandIns};
 use orrery_network::{Broken, Network, Packet};
 use orrery_proxy as proxy;
 use orrery_scheduler::Scheduler;
-use orrery_sim::{Address, Causes, Fingerprint, HostId, Map, Queue, RecordId, Rng, VecMap};
+use orrery_sim::{
+    Address, Causes, Fingerprint, HostId, Map, Queue, RecordId, Rng, Shared, VecMap, unshared,
+};
 use orrery_terminal::Terminal;
 use orrery_timeline::{self as timeline, Timeline};
 use process::Slot;
@@ -160,7 +162,7 @@ pub struct Cluster {
     exercise: Option<Arc<Exercise>>,
     logs: LogStore,
     stand_ins: Slot<StandIns>,
-    balancer: Arc<LoadBalancer>,
+    balancer: Shared<LoadBalancer>,
     balancer_address: Address,
     terminal: Arc<Terminal>,
     /// Lent to the apiserver that is running, so that all of them generate the same names.
@@ -389,7 +391,7 @@ impl Cluster {
     }
 
     fn balancer_mut(&mut self) -> &mut LoadBalancer {
-        Arc::make_mut(&mut self.balancer)
+        unshared(&mut self.balancer)
     }
 
     /// Emits a record and adds it to the record hash.

@@ -33,7 +33,8 @@ impl Cluster {
         for host in self.terminal.hosts_in_use() {
             let at = usize::from(host.0);
             let stopped = || Some(self.hosts[host].stopped_kubelet.as_ref()?.kubelet.clone());
-            let kubelet = self.hosts[host].kubelet.share().or_else(stopped);
+            let running = self.hosts[host].kubelet.get().filter(|_| attached);
+            let kubelet = running.cloned().map(Arc::new).or_else(stopped);
             let path = self.hosts.state(host).and_then(|state| state.audit_log.clone());
             let audit = path.and_then(|path| {
                 Some((path, self.masters.get(at)?.apiserver.get()?.audit_log().clone()))

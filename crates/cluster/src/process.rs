@@ -1,13 +1,11 @@
 //! Process slots: the state of a component that can be started and stopped.
 
-use std::sync::Arc;
-
-use orrery_sim::{Fingerprint, unshared};
+use orrery_sim::{Fingerprint, Shared, unshared};
 
 /// A process that may or may not be running. Clones share its state copy-on-write.
 #[derive(Clone, Debug)]
 pub(crate) struct Slot<T> {
-    running: Option<Arc<T>>,
+    running: Option<Shared<T>>,
     incarnation: u16,
 }
 
@@ -22,11 +20,6 @@ impl<T: Clone> Slot<T> {
         self.running.as_deref()
     }
 
-    /// Returns a shared snapshot of the process, if it is running.
-    pub(crate) fn share(&self) -> Option<Arc<T>> {
-        self.running.clone()
-    }
-
     /// Returns the process for mutation, if it is running.
     #[inline]
     pub(crate) fn get_mut(&mut self) -> Option<&mut T> {
@@ -39,13 +32,13 @@ impl<T: Clone> Slot<T> {
     }
 
     pub(crate) fn start(&mut self, process: T) {
-        self.running = Some(Arc::new(process));
+        self.running = Some(Shared::new(process));
         self.incarnation = self.incarnation.wrapping_add(1);
     }
 
     /// Stops the process and returns its final state.
     pub(crate) fn stop(&mut self) -> Option<T> {
-        self.running.take().map(Arc::unwrap_or_clone)
+        self.running.take().map(Shared::unwrap_or_clone)
     }
 
     /// Hashes whether the process is running and how often it was started.

@@ -17,7 +17,7 @@ use orrery_kubelet as kubelet;
 use orrery_network::{Broken, Packet, Transport, Verdict};
 use orrery_proxy as proxy;
 use orrery_scheduler as scheduler;
-use orrery_sim::{Address, Causes, Duration, Effect, HostId, Outbox, RecordId, Time};
+use orrery_sim::{Address, Causes, Duration, Effect, HostId, Outbox, RecordId, Time, unshared};
 use orrery_terminal as terminal;
 
 /// Converts the effects of one kind of component to cluster-level types.
@@ -272,7 +272,7 @@ impl Cluster {
     });
 
     run!(run_balancer_at, balancer, _: (), &balancer::Input, Component::LoadBalancer,
-    |cluster, input, out| Arc::make_mut(&mut cluster.balancer).handle(input, out),
+    |cluster, input, out| unshared(&mut cluster.balancer).handle(input, out),
     EffectAdapter {
         packet: |_| (Payload::Probe("readyz"), Transport::Stream, port::CHECKS),
         timer: Timer::LoadBalancer,
@@ -472,7 +472,7 @@ impl Cluster {
     /// [`balancer::LoadBalancer::route`].
     fn route(&mut self, client: Address) -> Result<(Address, Duration), Duration> {
         let (network, balancer_host) = (&self.network, self.topology.balancer());
-        Arc::make_mut(&mut self.balancer).route(client, |backend| {
+        unshared(&mut self.balancer).route(client, |backend| {
             if !network.is_reachable(balancer_host, None, backend.host) {
                 Attempt::TimedOut
             } else if network.is_open(backend) {

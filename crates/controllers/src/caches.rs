@@ -13,7 +13,7 @@ use orrery_api::rpc::{Selection, ToClient};
 use orrery_api::types::OwnerReference;
 use orrery_api::{Collection, Key, Kind, Object, Resource, Typed, Uid};
 use orrery_client::{Client, Delta, Identity, Inbound, IndexBy, Informer, Progress};
-use orrery_sim::{Address, Rng};
+use orrery_sim::{Address, Rng, Shared, unshared};
 
 /// The shared informer caches. Controllers have read-only access.
 #[derive(Clone, Debug)]
@@ -28,7 +28,7 @@ pub struct Caches {
 #[derive(Clone, Debug)]
 struct SharedInformer {
     resource: Resource,
-    informer: Arc<Informer>,
+    informer: Shared<Informer>,
     watchers: Arc<[Name]>,
 }
 
@@ -123,7 +123,7 @@ impl Caches {
     /// Starts all informers.
     pub(super) fn start(&mut self, out: &mut Out) {
         for shared in &mut self.shared {
-            Arc::make_mut(&mut shared.informer).start(&mut self.client, out, shared.resource);
+            unshared(&mut shared.informer).start(&mut self.client, out, shared.resource);
         }
     }
 
@@ -132,7 +132,7 @@ impl Caches {
         let Ok(at) = self.shared.binary_search_by_key(&resource, |shared| shared.resource) else {
             return;
         };
-        Arc::make_mut(&mut self.shared[at].informer).start(&mut self.client, out, resource);
+        unshared(&mut self.shared[at].informer).start(&mut self.client, out, resource);
     }
 
     /// Routes a message from the apiserver to its informer.
@@ -151,7 +151,7 @@ impl Caches {
         let at = self.shared.binary_search_by_key(&resource, |shared| shared.resource).ok()?;
         let Self { client, shared, rng, .. } = self;
         let SharedInformer { informer, watchers, .. } = &mut shared[at];
-        let informer = Arc::make_mut(informer);
+        let informer = unshared(informer);
         let was_synced = informer.is_synced();
         let progress = match inbound {
             Inbound::Response(_, response) => {
@@ -181,7 +181,7 @@ impl Caches {
         for resource in self.client.disconnected(out.now()) {
             let at = self.shared.binary_search_by_key(&resource, |shared| shared.resource);
             let Ok(at) = at else { continue };
-            let informer = Arc::make_mut(&mut self.shared[at].informer);
+            let informer = unshared(&mut self.shared[at].informer);
             let progress = informer.on_failure(None, &mut self.rng);
             if let Progress::Retry(after) = progress {
                 out.timer(after, Timer { life, wake: Wake::Informer(resource) });

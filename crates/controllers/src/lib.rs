@@ -69,9 +69,8 @@ pub use orrery_client::EventSpec;
 pub use record::{Failure, Line, Record, Subject};
 
 use orrery_api::Resource;
-use orrery_sim::{Address, Rng};
+use orrery_sim::{Address, Rng, Shared, unshared};
 use runner::{DynRunner, Runner, add_watcher};
-use std::sync::Arc;
 
 /// Declares the controllers that the manager runs, one instance of each.
 macro_rules! controllers {
@@ -79,7 +78,7 @@ macro_rules! controllers {
         /// One runner per controller. A checkpoint shares those that have done nothing since.
         #[derive(Clone, Debug)]
         struct Controllers {
-            $($field: Arc<Runner<<$controller as Controller>::Key>>,)*
+            $($field: Shared<Runner<<$controller as Controller>::Key>>,)*
         }
 
         /// Controller names, in declaration order.
@@ -93,7 +92,7 @@ macro_rules! controllers {
                     let name = names.next().expect("a controller has a name");
                     let rng = rng.split(name.as_str());
                     let controller = dyn_controller::boxed::<$controller>(config, rng);
-                    Arc::new(Runner::new(name, controller, server, first_space + name.0, config))
+                    Shared::new(Runner::new(name, controller, server, first_space + name.0, config))
                 };)*
                 Self { $($field,)* }
             }
@@ -117,7 +116,7 @@ macro_rules! controllers {
             /// Returns the runner of the controller `name`.
             fn at(&mut self, name: Name) -> &mut dyn DynRunner {
                 const RUNNERS: [fn(&mut Controllers) -> &mut dyn DynRunner; NAMES.len()] =
-                    [$(|all| orrery_sim::unshared::<Runner<_>>(&mut all.$field),)*];
+                    [$(|all| unshared::<Runner<_>>(&mut all.$field),)*];
                 RUNNERS[usize::from(name.0)](self)
             }
         }

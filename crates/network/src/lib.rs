@@ -15,7 +15,7 @@ mod rule;
 use std::sync::Arc;
 
 use interface::{Interface, StreamKey};
-use orrery_sim::{Address, Duration, HostId, Rng, SharedSort, Time, unshared};
+use orrery_sim::{Address, Duration, HostId, Rng, Shared, SharedSort, Time, unshared};
 
 pub use flow::{Flow, Protocol};
 pub use orrery_cidr::Cidr;
@@ -100,7 +100,7 @@ pub enum Closed {
 #[derive(Clone, Debug)]
 pub struct Network<P> {
     costs: Arc<Costs>,
-    hosts: Vec<Arc<Interface>>,
+    hosts: Vec<Shared<Interface>>,
     rules: Vec<(RuleId, Rule)>,
     next_rule: u32,
     stuck: Vec<Packet<P>>,
@@ -118,7 +118,7 @@ impl<P> Network<P> {
 
     /// Adds a powered-on host with no open ports. Host IDs are assigned sequentially.
     pub fn add_host(&mut self, rng: Rng) -> HostId {
-        self.hosts.push(Arc::new(Interface::new(rng)));
+        self.hosts.push(Shared::new(Interface::new(rng)));
         HostId(u16::try_from(self.hosts.len() - 1).expect("there are fewer than 65,536 hosts"))
     }
 

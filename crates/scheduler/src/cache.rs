@@ -13,7 +13,7 @@ use orrery_api::codec::StrMap;
 use orrery_api::labels::{Operator, Selector};
 use orrery_api::types::{Node, Pod};
 use orrery_api::{Str, Typed, Uid};
-use orrery_sim::{Fingerprint, Log, Map, Set, VecMap};
+use orrery_sim::{Fingerprint, Log, Map, Set, Shared, VecMap, unshared};
 
 use super::node_info::NodeInfo;
 use super::pod::{LabelSetId, Needs, Placed, PodInfo, has_same_needs};
@@ -23,7 +23,7 @@ use super::zones::Zones;
 /// Nodes and the pods on them.
 #[derive(Clone, Debug, Default)]
 pub struct Cache {
-    nodes: Log<Arc<NodeInfo>>,
+    nodes: Log<Shared<NodeInfo>>,
     slots: Map<Str, u64>,
     /// The slots of the existing nodes, in evaluation order.
     order: Arc<[u32]>,
@@ -88,7 +88,7 @@ impl Cache {
 
     /// Returns the nodes in `slots`. Nodes that are evaluated in turn are mostly stored together.
     pub(crate) fn at_each(&self, slots: &[u32]) -> impl Iterator<Item = &NodeInfo> {
-        let (mut first, mut chunk): (u32, &[Arc<NodeInfo>]) = (0, &[]);
+        let (mut first, mut chunk): (u32, &[Shared<NodeInfo>]) = (0, &[]);
         slots.iter().map(move |&slot| match chunk.get(slot.wrapping_sub(first) as usize) {
             Some(node) => &**node,
             None => {
@@ -351,7 +351,7 @@ impl Cache {
     /// Returns the slot of the node `name`, creating its entry if needed.
     fn slot_or_insert(&mut self, name: Str) -> u64 {
         self.slots.get(&name).copied().unwrap_or_else(|| {
-            let slot = self.nodes.push(Arc::new(NodeInfo::new(name.clone())));
+            let slot = self.nodes.push(Shared::new(NodeInfo::new(name.clone())));
             self.slots.insert(name, slot);
             slot
         })
@@ -397,8 +397,8 @@ fn label_bits(key: &str, value: &str) -> u64 {
     (1 << (hash % 64)) | (1 << (hash >> 58))
 }
 
-fn info_mut(nodes: &mut Log<Arc<NodeInfo>>, slot: u64) -> &mut NodeInfo {
-    Arc::make_mut(nodes.get_mut(slot).expect("slots come from the cache"))
+fn info_mut(nodes: &mut Log<Shared<NodeInfo>>, slot: u64) -> &mut NodeInfo {
+    unshared(nodes.get_mut(slot).expect("slots come from the cache"))
 }
 
 fn owned_zone_key((region, zone): (&str, &str)) -> (Str, Str) {

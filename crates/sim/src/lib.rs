@@ -14,11 +14,11 @@ mod memo;
 mod outbox;
 mod queue;
 mod rng;
+mod shared;
 mod sort;
 mod stored_value;
 pub mod support;
 mod time;
-mod unshared;
 mod vec_map;
 
 pub use hash::Fingerprint;
@@ -28,10 +28,10 @@ pub use memo::Memo;
 pub use outbox::{Address, Causes, Effect, HostId, Outbox, RecordId};
 pub use queue::Queue;
 pub use rng::Rng;
+pub use shared::{Shared, unshared};
 pub use sort::SharedSort;
 #[doc(hidden)]
 pub use sort::percentile;
 pub use stored_value::StoredValue;
 pub use time::{Duration, Time};
-pub use unshared::unshared;
 pub use vec_map::{VecMap, VecSet};

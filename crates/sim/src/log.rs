@@ -1,7 +1,8 @@
 //! A persistent append-only log with constant-time clones.
 
 use std::ops::Range;
-use std::sync::Arc;
+
+use crate::{Shared, unshared};
 
 /// Number of chunks per block. When a clone fills a chunk, it copies the block list and one block,
 /// both of which hold only pointers.
@@ -15,15 +16,15 @@ const BLOCK: u64 = 64;
 pub struct Log<T> {
     /// The full chunks, in blocks. Item `base + (k * BLOCK + j) * CHUNK + i` is item `i` of chunk
     /// `j` of block `k`. Chunks truncated from the front are empty.
-    blocks: Arc<Vec<Arc<Block<T>>>>,
+    blocks: Shared<Vec<Shared<Block<T>>>>,
     /// The items after the last full chunk.
-    tail: Arc<Vec<T>>,
+    tail: Shared<Vec<T>>,
     base: u64,
     start: u64,
     end: u64,
 }
 
-type Block<T> = Vec<Arc<Vec<T>>>;
+type Block<T> = Vec<Shared<Vec<T>>>;
 
 impl<T: Clone> Log<T> {
     /// Number of items per chunk. It is small because appending to a clone copies one chunk.
@@ -31,7 +32,7 @@ impl<T: Clone> Log<T> {
 
     /// Creates an empty log whose first item will have index `start`.
     pub fn starting_at(start: u64) -> Self {
-        Self { blocks: Arc::default(), tail: Arc::default(), base: start, start, end: start }
+        Self { blocks: Shared::default(), tail: Shared::default(), base: start, start, end: start }
     }
 
     /// Returns the index of the first retained item, or [`Log::end`] if the log is empty.
@@ -56,25 +57,20 @@ impl<T: Clone> Log<T> {
     /// Returns the item at `index`, if it is retained.
     #[inline]
     pub fn get(&self, index: u64) -> Option<&T> {
-        if index < self.start {
-            return None;
-        }
-        if let Some(at) = index.checked_sub(self.end - self.tail.len() as u64) {
-            return self.tail.get(usize::try_from(at).ok()?);
-        }
-        let (chunk, at) = ((index - self.base) / Self::CHUNK, (index - self.base) % Self::CHUNK);
-        self.blocks.get((chunk / BLOCK) as usize)?.get((chunk % BLOCK) as usize)?.get(at as usize)
+        self.chunk_from(index).first()
     }
 
     /// Returns the item at `index`, if it is retained, with the later ones in its chunk.
+    #[inline]
     pub fn chunk_from(&self, index: u64) -> &[T] {
         if !(self.start..self.end).contains(&index) {
             return &[];
         }
+        if let Some(at) = index.checked_sub(self.end - self.tail.len() as u64) {
+            return &self.tail[at as usize..];
+        }
         let (chunk, at) = ((index - self.base) / Self::CHUNK, (index - self.base) % Self::CHUNK);
-        let block = self.blocks.get((chunk / BLOCK) as usize);
-        let full = block.and_then(|block| block.get((chunk % BLOCK) as usize));
-        &full.unwrap_or(&self.tail)[at as usize..]
+        &self.blocks[(chunk / BLOCK) as usize][(chunk % BLOCK) as usize][at as usize..]
     }
 
     pub fn get_mut(&mut self, index: u64) -> Option<&mut T> {
@@ -85,11 +81,11 @@ impl<T: Clone> Log<T> {
         let chunk = match at / Self::CHUNK {
             chunk if chunk == self.full_chunks() => &mut self.tail,
             chunk => {
-                let block = &mut Arc::make_mut(&mut self.blocks)[(chunk / BLOCK) as usize];
-                &mut Arc::make_mut(block)[(chunk % BLOCK) as usize]
+                let block = &mut unshared(&mut self.blocks)[(chunk / BLOCK) as usize];
+                &mut unshared(block)[(chunk % BLOCK) as usize]
             }
         };
-        Some(&mut Arc::make_mut(chunk)[(at % Self::CHUNK) as usize])
+        Some(&mut unshared(chunk)[(at % Self::CHUNK) as usize])
     }
 
     pub fn last(&self) -> Option<&T> {
@@ -127,23 +123,23 @@ impl<T: Clone> Log<T> {
 
     /// Appends `item` and returns its index.
     pub fn push(&mut self, item: T) -> u64 {
-        match Arc::get_mut(&mut self.tail) {
+        match Shared::get_mut(&mut self.tail) {
             Some(tail) => tail.push(item),
             None => {
                 let mut tail = Vec::with_capacity(Self::CHUNK as usize);
                 tail.extend_from_slice(&self.tail);
                 tail.push(item);
-                self.tail = Arc::new(tail);
+                self.tail = Shared::new(tail);
             }
         }
         self.end += 1;
         if self.tail.len() as u64 == Self::CHUNK {
-            let next = Arc::new(Vec::with_capacity(Self::CHUNK as usize));
+            let next = Shared::new(Vec::with_capacity(Self::CHUNK as usize));
             let chunk = std::mem::replace(&mut self.tail, next);
-            let blocks = Arc::make_mut(&mut self.blocks);
+            let blocks = unshared(&mut self.blocks);
             match blocks.last_mut().filter(|block| (block.len() as u64) < BLOCK) {
-                Some(block) => Arc::make_mut(block).push(chunk),
-                None => blocks.push(Arc::new(vec![chunk])),
+                Some(block) => unshared(block).push(chunk),
+                None => blocks.push(Shared::new(vec![chunk])),
             }
         }
         self.end - 1
@@ -152,7 +148,7 @@ impl<T: Clone> Log<T> {
     /// Drops the items before `index`.
     pub fn cut_front(&mut self, index: u64) {
         self.start = index.clamp(self.start, self.end);
-        let blocks = Arc::make_mut(&mut self.blocks);
+        let blocks = unshared(&mut self.blocks);
         while self.base + BLOCK * Self::CHUNK <= self.start && !blocks.is_empty() {
             blocks.remove(0);
             self.base += BLOCK * Self::CHUNK;
@@ -162,10 +158,10 @@ impl<T: Clone> Log<T> {
         if let Some(first) = blocks.first_mut() {
             let truncated = first.len().min(truncated as usize);
             if first[..truncated].last().is_some_and(|chunk| !chunk.is_empty()) {
-                let first = Arc::make_mut(first);
+                let first = unshared(first);
                 let to_clear =
                     first[..truncated].iter_mut().rev().take_while(|chunk| !chunk.is_empty());
-                to_clear.for_each(|chunk| *chunk = Arc::default());
+                to_clear.for_each(|chunk| *chunk = Shared::default());
             }
         }
     }
@@ -180,15 +176,15 @@ impl<T: Clone> Log<T> {
         let (full, in_tail) = (self.full_chunks(), ((self.end - self.base) % Self::CHUNK) as usize);
         if full < full_before {
             let (block, chunk) = ((full / BLOCK) as usize, (full % BLOCK) as usize);
-            let blocks = Arc::make_mut(&mut self.blocks);
+            let blocks = unshared(&mut self.blocks);
             self.tail = blocks[block][chunk].clone();
             blocks.truncate(block + usize::from(chunk > 0));
             if let Some(last) = blocks.get_mut(block) {
-                Arc::make_mut(last).truncate(chunk);
+                unshared(last).truncate(chunk);
             }
         }
         if in_tail < self.tail.len() {
-            Arc::make_mut(&mut self.tail).truncate(in_tail);
+            unshared(&mut self.tail).truncate(in_tail);
         }
     }
 

@@ -1,7 +1,8 @@
 //! Memoization of state transitions that several replicas compute identically.
 
 use std::fmt;
-use std::sync::Mutex;
+
+use crossbeam_utils::atomic::AtomicCell;
 
 /// The cached result of applying one change, stored alongside that change.
 ///
@@ -9,10 +10,13 @@ use std::sync::Mutex;
 /// first replica to apply a change caches the resulting state here. The others reuse it when they
 /// reach that change, instead of computing and storing an equal copy.
 ///
-/// This is purely a cache: clearing it never changes an outcome, so it may sit behind a lock in
-/// otherwise immutable data. States are identified by a version that the caller derives from their
-/// content.
-pub struct Memo<S>(Mutex<Option<Box<Transition<S>>>>);
+/// This is purely a cache: clearing it never changes an outcome, so it may sit in otherwise
+/// immutable data, and a thread that finds it taken by another just computes the state. States are
+/// identified by a version that the caller derives from their content.
+pub struct Memo<S>(AtomicCell<Option<Box<Transition<S>>>>);
+
+// Every revision in etcd's history has one.
+const _: () = assert!(size_of::<Memo<()>>() == size_of::<usize>());
 
 struct Transition<S> {
     from: u64,
@@ -22,7 +26,7 @@ struct Transition<S> {
 
 impl<S: Clone> Memo<S> {
     pub const fn new() -> Self {
-        Self(Mutex::new(None))
+        Self(AtomicCell::new(None))
     }
 
     /// Returns the successor of the state with version `from`. On a cache miss, computes it with
@@ -34,7 +38,7 @@ impl<S: Clone> Memo<S> {
         let to = follow();
         if replicas > 1 {
             let transition = Transition { from, to: to.clone(), reuses_left: replicas - 1 };
-            *self.slot() = Some(Box::new(transition));
+            self.0.store(Some(Box::new(transition)));
         }
         to
     }
@@ -42,22 +46,19 @@ impl<S: Clone> Memo<S> {
     /// Clears the cache, since a cached state keeps everything it references alive. Call this once
     /// every replica has reused the state or lags far enough to recompute it.
     pub fn forget(&self) {
-        *self.slot() = None;
+        self.0.store(None);
     }
 
     fn reuse(&self, from: u64) -> Option<S> {
-        let mut slot = self.slot();
-        let transition = slot.as_mut().filter(|transition| transition.from == from)?;
-        let to = transition.to.clone();
-        transition.reuses_left -= 1;
+        let mut transition = self.0.take()?;
+        let is_hit = transition.from == from;
+        transition.reuses_left -= u32::from(is_hit);
         if transition.reuses_left == 0 {
-            *slot = None;
+            return Some(transition.to);
         }
-        Some(to)
-    }
-
-    fn slot(&self) -> std::sync::MutexGuard<'_, Option<Box<Transition<S>>>> {
-        self.0.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
+        let to = is_hit.then(|| transition.to.clone());
+        self.0.store(Some(transition));
+        to
     }
 }
 
@@ -93,5 +94,7 @@ mod tests {
         assert_eq!(computed, 3);
         memo.forget();
         assert_eq!(memo.follow(1, 3, || 7), 7);
+        assert_eq!(memo.follow(2, 1, || 8), 8);
+        assert_eq!(memo.follow(1, 3, || 9), 7, "a lone replica of another version caches nothing");
     }
 }

@@ -9,8 +9,8 @@ mod tree;
 use std::borrow::Borrow;
 use std::fmt;
 use std::ops::{Bound, RangeBounds};
-use std::sync::Arc;
 
+use crate::Shared;
 use changes::Changes;
 use iter::Iter;
 use tree::Node;
@@ -23,7 +23,7 @@ use tree::Node;
 /// times the space.
 pub struct Map<K, V> {
     /// `None` if the map is empty.
-    root: Option<Arc<Node<K, V>>>,
+    root: Option<Shared<Node<K, V>>>,
     len: usize,
 }
 
@@ -162,7 +162,7 @@ impl<K: Ord + Clone, V: Clone> Map<K, V> {
 
     /// Returns whether the two maps are pointer-equal, without comparing contents.
     pub fn same(&self, other: &Self) -> bool {
-        self.root.as_ref().map(Arc::as_ptr) == other.root.as_ref().map(Arc::as_ptr)
+        self.root.as_ref().map(Shared::as_ptr) == other.root.as_ref().map(Shared::as_ptr)
     }
 }
 

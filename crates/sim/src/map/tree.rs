@@ -11,7 +11,7 @@ use std::cmp::Ordering;
 use std::sync::Arc;
 
 use super::Map;
-use crate::unshared;
+use crate::{Shared, unshared};
 
 /// The maximum number of entries in a leaf, and of children in a branch.
 const WIDTH_MAX: usize = 16;
@@ -91,7 +91,7 @@ fn spliced<K: Clone>(bounds: &[K], at: usize, removed: usize, added: Option<K>) 
 
 impl<K, V> Map<K, V> {
     fn of(node: Node<K, V>, len: usize) -> Self {
-        Self { root: Some(Arc::new(node)), len }
+        Self { root: Some(Shared::new(node)), len }
     }
 
     pub(super) fn find<Q: Ord + ?Sized>(&self, key: &Q) -> Option<&V>
@@ -146,7 +146,7 @@ impl<K, V> Map<K, V> {
 impl<K: Ord + Clone, V: Clone> Map<K, V> {
     /// Returns the root, after copying it if it is shared.
     fn root_mut(&mut self) -> &mut Node<K, V> {
-        unshared(self.root.get_or_insert_with(|| Arc::new(Node::Leaf(Vec::new()))))
+        unshared(self.root.get_or_insert_with(|| Shared::new(Node::Leaf(Vec::new()))))
     }
 
     pub(super) fn value_mut(&mut self, rank: usize) -> &mut V {
