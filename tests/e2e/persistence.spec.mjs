@@ -6,6 +6,7 @@ import { mkdtemp, mkdir, readFile, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { assertAccessible, usePlayground, variants } from "./lib/playground.mjs";
 import { elapse, eventually, idle, ready } from "./lib/wait.mjs";
 
@@ -121,6 +122,21 @@ test("reload and Back restore every UI state", () =>
       await page.goBack();
       await assertRestored(page, before, `back when ${step}`);
     }
+  }));
+
+test("a reload that takes longer than the URL update keeps the last change", () =>
+  visit({}, async (page) => {
+    await page.route(
+      (url) => url.pathname.endsWith("/"),
+      (route) => sleep(2000).then(() => route.continue()),
+    );
+    await steps["a command is half typed"](page);
+    await waitForUrlUpdate(page);
+    await page.keyboard.type("t");
+    await Promise.all([page.waitForEvent("load"), page.reload()]);
+    await ready(page);
+    const typed = () => page.locator("#terminal-input").inputValue();
+    await eventually(async () => assert.equal(await typed(), "kubectl get"));
   }));
 
 test("the URL alone restores the session in a fresh browser", () =>

@@ -85,6 +85,8 @@ impl Workspace {
         // The address bar is about to be read.
         listen("blur", Self::flush);
         listen("visibilitychange", Self::save);
+        // If the URL changes during a reload, Chromium loads the old URL without `history.state`.
+        listen("beforeunload", |workspace| _ = workspace.cancel_save());
         listen("pagehide", |workspace| drop(workspace.leave()));
     }
 
