@@ -1,5 +1,6 @@
 //! Tests of the large map: its counts, its sample, its lessons and its guards.
 
+use orrery_view::clock::Speed;
 use orrery_view::document::NewCluster;
 use orrery_view::overview::{Coloring, Overview, OverviewQuery, PodState};
 use orrery_view::player::{Phase, PlayerAction};
@@ -175,4 +176,33 @@ fn a_seek_waits_for_the_step_that_is_playing() {
     page.send(Intent::Seek(SeekTo::Now));
     page.work();
     assert!(page.overview().zones.iter().all(|zone| zone.totals().pods_total() == 20));
+}
+
+#[test]
+fn playback_takes_longer_slices_only_when_it_is_far_behind() {
+    let mut page = Page::with_script(WEB);
+    page.run("kubectl scale deployment web --replicas=480");
+    page.send(Intent::Play);
+    let mut events = |millis| {
+        let before = page.host.session.cluster().moment().position;
+        page.host.run(Duration::from_millis(millis));
+        page.host.session.cluster().moment().position - before
+    };
+    let (short, long) = (events(999), events(1000));
+    assert!(short > 0 && long >= 4 * short, "{short} and {long}");
+}
+
+#[test]
+fn fast_playback_updates_a_map_of_many_hosts_half_as_often() {
+    let mut page = Page::with_script("cluster bare qps=1000\nnodes 2000\n");
+    let mut updates = |speed| {
+        page.send(Intent::SetSpeed(speed));
+        page.send(Intent::Play);
+        let due = (0..24).filter(|_| {
+            page.drain();
+            page.host.is_picture_due()
+        });
+        due.count()
+    };
+    assert_eq!([Speed::REAL, Speed::REAL.shifted(true)].map(&mut updates), [4, 2]);
 }
