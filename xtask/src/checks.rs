@@ -17,7 +17,7 @@ use crate::{Result, install, javascript, page, scorm, size, tools, unknown_argum
 const WASM_TESTS_SECONDS_MAX: &str = "300";
 /// The timeout for one end-to-end file, in milliseconds: about three times the longest run on a
 /// slow machine. Each wait inside a file has its own timeout.
-const SPEC_MS_MAX: &str = "600000";
+const SPEC_MS_MAX: &str = "900000";
 /// The flags with which ChromeDriver starts Chromium: headless, usable as root, and without
 /// background network traffic.
 const CHROMIUM_FLAGS: [&str; 8] = [
@@ -165,7 +165,10 @@ fn e2e(filter: &[String]) -> Result<()> {
     }
     let mut node = tools::browser_script()?;
     node.env("ORRERY_WASM_CASES", cases).envs(firefox.map(|program| ("FIREFOX", program)));
-    node.args(["--test", "--test-concurrency=2", "--test-reporter=spec"]);
+    // The shell renders as Chromium does, but has no browser window to maintain and draw.
+    node.envs(tools::headless_shell().map(|program| ("CHROME", program)));
+    // A third file uses the time in which the others wait for playback.
+    node.args(["--test", "--test-concurrency=3", "--test-reporter=spec"]);
     run(node.arg(format!("--test-timeout={SPEC_MS_MAX}")).args(specs))
 }
 

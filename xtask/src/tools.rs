@@ -21,6 +21,8 @@ pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 const NODE_MAJOR_MIN: u32 = 20;
 /// The newest kubectl on conda-forge.
 const KUBECTL_PACKAGE: &str = "kubernetes-client=1.34";
+/// The headless shell's executable names: Debian's, which is also its package, and Google's.
+const HEADLESS_SHELL_NAMES: [&str; 2] = ["chromium-headless-shell", "chrome-headless-shell"];
 /// Chromium's executable names in search order: Debian, Ubuntu, Google's packages, macOS.
 const CHROMIUM_NAMES: [&str; 6] = [
     "chromium",
@@ -235,6 +237,16 @@ fn find_browser() -> Option<Browser> {
         chromium: from_env("CHROME").or_else(|| CHROMIUM_NAMES.into_iter().find_map(find))?,
         chromedriver: from_env("CHROMEDRIVER").or_else(|| find("chromedriver"))?,
     })
+}
+
+/// Finds Chromium's headless shell in `PATH`, or installs it with apt. Returns `None` if there is
+/// none, or if `CHROME` names the browser to use.
+pub fn headless_shell() -> Option<PathBuf> {
+    if env::var_os("CHROME").is_some() {
+        return None;
+    }
+    let locate = || HEADLESS_SHELL_NAMES.into_iter().find_map(find);
+    locate().or_else(|| try_apt_install(&HEADLESS_SHELL_NAMES[..1]).ok().and_then(|()| locate()))
 }
 
 /// Finds Firefox through `FIREFOX` or `PATH`. In CI, where it is required, installs it with apt.
