@@ -37,8 +37,8 @@ pub fn CentrePanel() -> impl IntoView {
     let is_incomplete =
         move || is_sampled.get() && !placement() && page.centre.get() != Centre::Raft;
     view! {
-        <div class="centre">
-            <div>
+        <div class="centre" class:centre--noted=is_incomplete>
+            <div class="centre__top">
                 <div class="centre__bar">
                     <caption::Caption/>
                     <branches::Branches/>

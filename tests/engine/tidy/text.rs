@@ -80,6 +80,8 @@ fn length(text: &str, report: &mut impl FnMut(usize, String)) {
 
 /// Reports selectors that have a `*` behind a `:has()`. One of them makes Chromium restyle all that
 /// is inside any element whose `:has()` may have changed, which doubles the time of a frame.
+/// Also reports a `*` before `+` or `~`, for which Chromium restyles every list on the page as a
+/// whole whenever an item is added to it.
 fn slow_selectors(text: &str, report: &mut impl FnMut(usize, String)) {
     let text = without_comments(text);
     let (mut depth, mut is_behind_has, mut line) = (0, false, 1);
@@ -92,6 +94,12 @@ fn slow_selectors(text: &str, report: &mut impl FnMut(usize, String)) {
             }
             ')' | ']' => depth -= 1,
             ',' | '{' | '}' | ';' if depth == 0 => is_behind_has = false,
+            '*' if text[at + 1..].trim_start().starts_with(['+', '~']) => {
+                report(
+                    line,
+                    "`*` before a sibling slows every list; use `:first-child`".to_owned(),
+                );
+            }
             '*' if depth == 0 && is_behind_has => {
                 report(line, "`*` behind `:has()` slows every frame; name a class".to_owned());
             }
@@ -190,6 +198,7 @@ mod tests {
     fn a_universal_selector_behind_has_is_reported() {
         expect("style/a.css", ".a:has(.b) > * {\n}", &[(1, "slows every frame")]);
         expect("style/a.css", ".a:has(.b, .c)\n  > *:hover, .d {\n}", &[(2, "slows every frame")]);
+        expect("style/a.css", ".a > * + *::before {\n}", &[(1, "slows every list")]);
         expect("style/a.css", ".a:has(.b) [id*='c'], .d * {\n}", &[]);
         expect("style/a.css", ".a:has(.b > *) {\n}\n.a > * {\n}", &[]);
     }
