@@ -7,6 +7,8 @@ import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";
 
 const playground = usePlayground();
+/** For a test that simulates so much that V8's optimizing compiler pays off. */
+const optimizing = usePlayground(undefined, { testing: false });
 
 const script = `cluster bare qps=1000
 nodes 150 zones=3
@@ -70,7 +72,7 @@ for (const [lang, ui] of Object.entries(uiText)) {
 }
 
 test("10,000 replicas spread evenly over five zones, and rewind", () =>
-  playground.visit({ hash: "example=large-spread" }, async (page) => {
+  optimizing.visit({ hash: "example=large-spread" }, async (page) => {
     const press = (name) => page.locator(".player__foot").getByRole("button", { name }).press("Enter");
     await page.getByText("1,000 nodes · 0 pods", { exact: true }).waitFor();
     for (const name of ["Next", "No idea", "Skip ahead"]) await press(name);

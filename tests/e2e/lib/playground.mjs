@@ -32,10 +32,10 @@ export const sizes = {
 
 /**
  * Starts the browser and the server before the tests of a file and stops them afterwards. `site`
- * holds the options of `startServer`.
+ * holds the options of `startServer`, and `options` those of `Playground`.
  */
-export function usePlayground(site) {
-  const playground = new Playground(site, { testing: true });
+export function usePlayground(site, options = { testing: true }) {
+  const playground = new Playground(site, options);
   before(() => playground.start());
   after(() => playground.stop());
   return playground;
