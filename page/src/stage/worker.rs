@@ -55,10 +55,6 @@ pub fn Worker(name: SmolStr) -> impl IntoView {
             page.lang.get().worker_name(&name, status, list.with(Vec::len))
         }
     };
-    let is_cordoned = {
-        let cell = cell.clone();
-        move || cell.with(|view| view.cordoned)
-    };
     view! {
         <div
             class="card worker"
@@ -67,7 +63,7 @@ pub fn Worker(name: SmolStr) -> impl IntoView {
             class:card--acting=acting
             class:card--off=move || state.get().power == Power::Off
             class:card--lost=move || state.get().condition != Some(NodeCondition::Ready)
-            class:worker--cordoned=is_cordoned
+            class:worker--cordoned=move || state.get().cordoned
             class:worker--narrow=move || scene.layout.with(|layout| layout.worker.is_narrow)
             style=move || card.get().style()
             role="group"
