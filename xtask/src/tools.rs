@@ -246,7 +246,12 @@ pub fn headless_shell() -> Option<PathBuf> {
         return None;
     }
     let locate = || HEADLESS_SHELL_NAMES.into_iter().find_map(find);
-    locate().or_else(|| try_apt_install(&HEADLESS_SHELL_NAMES[..1]).ok().and_then(|()| locate()))
+    if locate().is_none()
+        && let Err(error) = try_apt_install(&HEADLESS_SHELL_NAMES[..1])
+    {
+        println!("-- no headless shell, so the tests take longer: {error}");
+    }
+    locate()
 }
 
 /// Finds Firefox through `FIREFOX` or `PATH`. In CI, where it is required, installs it with apt.
