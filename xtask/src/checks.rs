@@ -11,7 +11,7 @@ use crate::console::{Stopwatch, run};
 use crate::files::{remove_directory, with_path};
 use crate::modules::Profile;
 use crate::tools::Bindgen;
-use crate::{Result, install, javascript, page, scorm, size, tools, unknown_argument};
+use crate::{Result, install, javascript, page, scorm, size, tools, unit_tests, unknown_argument};
 
 /// The timeout for all wasm tests together, in seconds.
 const WASM_TESTS_SECONDS_MAX: &str = "300";
@@ -113,7 +113,9 @@ fn lint(_filter: &[String]) -> Result<()> {
 }
 
 fn native(filter: &[String]) -> Result<()> {
-    run(tools::cargo().args(["test", "--no-fail-fast", "--"]).args(filter))?;
+    let mut tests = tools::cargo();
+    unit_tests::skip_optimization(&mut tests)?;
+    run(tests.args(["test", "--no-fail-fast", "--"]).args(filter))?;
     let tools = ["schema", "conformance", "xtask"].map(|name| ["--package", name]);
     run(tools::cargo().arg("test").args(tools.concat()).arg("--").args(filter))
 }

@@ -5,6 +5,7 @@
 //! - `lesson_pages` writes a static page for each lesson of the `library`, and `scorm` packs some;
 //! - `serve` serves the page and `size` checks its download size;
 //! - `checks` runs the tests, of which `install` uses the project from outside the checkout;
+//! - `unit_tests` wraps rustc while those are compiled;
 //! - `bench` runs the benchmarks, natively or in a browser, and `instructions` compares two builds;
 //! - `schema`, `conformance` and `bindgen` are sibling packages, compiled on demand;
 //! - `tools` finds or installs external tools;
@@ -29,6 +30,7 @@ mod scorm;
 mod serve;
 mod size;
 mod tools;
+mod unit_tests;
 
 use std::process::ExitCode;
 
@@ -63,6 +65,9 @@ type Result<T> = std::result::Result<T, String>;
 
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
+    if let Some(code) = unit_tests::wrap_rustc(&args) {
+        return code;
+    }
     let (command, rest) = match args.split_first() {
         Some((command, rest)) => (command.as_str(), rest),
         None => ("", &[][..]),

@@ -48,10 +48,14 @@ pub fn root() -> PathBuf {
     manifest_dir.parent().expect("xtask is inside the checkout").to_owned()
 }
 
+/// Returns the path of this executable.
+pub fn xtask() -> Result<PathBuf> {
+    env::current_exe().map_err(|error| format!("cannot locate xtask: {error}"))
+}
+
 /// Returns a directory for temporary files: the one in cargo's output that holds this executable.
 pub fn scratch_dir() -> Result<PathBuf> {
-    let program = env::current_exe().map_err(|error| format!("cannot locate xtask: {error}"))?;
-    Ok(program.parent().expect("an executable has a parent directory").to_owned())
+    Ok(xtask()?.parent().expect("an executable has a parent directory").to_owned())
 }
 
 /// Returns cargo's target directory.
