@@ -112,6 +112,21 @@ fn each_crate_is_marked_as_boundary_or_internal() {
 }
 
 #[test]
+fn a_crate_at_level_1_has_only_optimized_dependencies() {
+    let manifest = read("Cargo.toml");
+    let profile = manifest.split("\n[").find(|it| it.starts_with("profile.dev.package]")).unwrap();
+    let levels: BTreeMap<_, _> =
+        profile.lines().filter_map(|line| line.split_once(".opt-level = ")).collect();
+    assert_eq!(levels["orrery-sim"], "1");
+    for (name, _) in levels.iter().filter(|(_, level)| **level == "1") {
+        let dir = name.replace("orrery-", "crates/");
+        for dependency in dependencies(&dir, |table| table == "dependencies") {
+            assert!(levels.contains_key(&*dependency), "{dependency} slows the tests of {name}");
+        }
+    }
+}
+
+#[test]
 fn every_dependency_is_used() {
     let of_crates = crates().into_iter().filter(|name| name != FEATURES_ONLY);
     let mut packages: Vec<_> = of_crates.map(|name| format!("crates/{name}")).collect();
