@@ -247,6 +247,8 @@ pub struct Apiserver {
     event_lease: Option<(i64, Time)>,
     compactor: Compactor,
     last_written: LastWritten,
+    /// The model for the next replica.
+    last_pod: Option<write::AdmittedPod>,
     /// Request metrics.
     request_counts: RequestMetrics,
     /// The most recent audit log lines.
@@ -303,6 +305,7 @@ impl Apiserver {
             event_lease: None,
             compactor: Compactor::default(),
             last_written: LastWritten::default(),
+            last_pod: None,
             request_counts: RequestMetrics::default(),
             is_bootstrapped: false,
             authz_cache: AuthzCache::default(),

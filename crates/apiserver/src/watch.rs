@@ -50,6 +50,7 @@ impl Apiserver {
         self.cache.undecryptable =
             crate::encryption::undecryptable(&found.kvs, &self.cache.options);
         self.authz_cache = AuthzCache::default();
+        self.last_pod = None;
         out.record(Record::CacheReady { revision: response.revision });
         self.reset_flow_control(out);
         self.watch_etcd(out);
@@ -98,6 +99,7 @@ impl Apiserver {
         self.dispatch_changes(&changes, out);
         if !changes.iter().all(|change| ROUTINE.contains(&change.object().resource())) {
             self.authz_cache.invalidate(&changes);
+            self.last_pod = None;
             self.dispatch_to_other_versions(&changes, out);
             self.sync_crds(&changes, out);
             self.sync_api_services(&changes, out);

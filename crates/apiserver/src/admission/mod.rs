@@ -21,7 +21,7 @@ mod policy;
 mod priority;
 pub(crate) mod resource_quota;
 mod runtime_class;
-mod service_account;
+pub(crate) mod service_account;
 mod storage_object_in_use;
 mod taint_nodes_by_condition;
 mod webhook;
@@ -79,8 +79,21 @@ pub(crate) fn ignores_events_in(namespace: &str, ctx: &WriteContext<'_>) -> bool
     let found = ctx.find(Resource::NAMESPACES, &orrery_api::Key::new("", namespace));
     matches!(found, Ok(Some(found)) if !namespace_lifecycle::is_terminating(&found))
         && !ctx.cache.options.admits_by("AlwaysDeny")
-        && !policy::any_configured(ctx)
-        && !webhook::any_configured(ctx)
+        && !is_dynamic(ctx)
+}
+
+/// Returns whether a pod that was just admitted would be again under another generated name.
+pub(crate) fn is_repeatable(ctx: &WriteContext<'_>) -> bool {
+    pod_count(ctx) < pod_limit::PODS_MAX && !is_dynamic(ctx)
+}
+
+/// Returns whether any policy or webhook is configured.
+fn is_dynamic(ctx: &WriteContext<'_>) -> bool {
+    policy::any_configured(ctx) || webhook::any_configured(ctx)
+}
+
+fn pod_count(ctx: &WriteContext<'_>) -> usize {
+    ctx.cache.collection(Resource::PODS).map_or(0, |pods| pods.len())
 }
 
 /// Records in the trace that a plugin mutated the object.
@@ -175,7 +188,7 @@ pub(crate) fn admit_dynamic(
     request: &Request,
     ctx: &mut WriteContext<'_>,
 ) -> Result<(), PlanError> {
-    if !policy::any_configured(ctx) && !webhook::any_configured(ctx) {
+    if !is_dynamic(ctx) {
         return Ok(());
     }
     let (object, old) = (object.map(|object| object()), old.map(Object::to_value));
@@ -231,8 +244,7 @@ pub(crate) fn validate(
     ctx: &mut WriteContext<'_>,
 ) -> Result<(), PlanError> {
     optional::validate(object.resource(), value, Value::null(), ctx)?;
-    let pods = ctx.cache.collection(Resource::PODS).map_or(0, |pods| pods.len());
-    pod_limit::validate(object, value, pods)?;
+    pod_limit::validate(object, value, pod_count(ctx))?;
     match object.resource() {
         Resource::PODS | Resource::PERSISTENTVOLUMECLAIMS
             if ctx.cache.options.admits_by("LimitRanger") =>

@@ -1,13 +1,16 @@
 //! The ServiceAccount admission plugin: defaults a pod's service account and mounts its token.
 //! Models plugin/pkg/admission/serviceaccount/admission.go.
 
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 
 use crate::plan::{PlanError, WriteContext};
-use orrery_api::{Key, Object, Resource, Status, Str, Value, names, quote};
+use orrery_api::types::PodSpec;
+use orrery_api::{Key, List, Object, Resource, Status, Str, Value, names, quote};
 
 /// The mount path of the token volume.
 const MOUNT_PATH: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
+/// The start of the token volume's generated name.
+const VOLUME_PREFIX: &str = "kube-api-access-";
 /// The token lifetime in seconds: one hour, plus a margin for the kubelet to renew it.
 const TOKEN_SECONDS: i64 = 3607;
 /// Mode 0644, in decimal as in JSON.
@@ -52,12 +55,9 @@ fn should_automount(spec: &Value, account: &Object) -> bool {
 }
 
 fn mount_token(spec: &mut Value, ctx: &mut WriteContext<'_>) {
-    const PREFIX: &str = "kube-api-access-";
-    let existing = spec.at("volumes").items().iter().map(|volume| volume.at("name").text());
-    let existing = existing.into_iter().find(|name| name.starts_with(PREFIX)).map(Str::from);
+    let existing = spec.at("volumes").items().iter().find(|volume| is_token(volume));
     let has_volume = existing.is_some();
-    let volume =
-        existing.unwrap_or_else(|| names::generate(PREFIX, &mut (ctx.rng)().split("token volume")));
+    let volume = existing.map_or_else(|| volume_name(ctx), |it| it.at("name").text().into());
     let mut mounted = false;
     for group in ["initContainers", "containers"] {
         if spec.at(group).items().is_empty() {
@@ -80,6 +80,40 @@ fn mount_token(spec: &mut Value, ctx: &mut WriteContext<'_>) {
         spec.entry("volumes")
             .make_list()
             .push(Value::map([("name", volume.into()), ("projected", PROJECTION.clone())]));
+    }
+}
+
+fn volume_name(ctx: &WriteContext<'_>) -> Str {
+    names::generate(VOLUME_PREFIX, &mut (ctx.rng)().split("token volume"))
+}
+
+/// Returns whether a volume or a mount has the name of a token volume.
+fn is_token(named: &Value) -> bool {
+    named.at("name").text().starts_with(VOLUME_PREFIX)
+}
+
+/// Returns whether a pod declares or mounts a token volume.
+pub(crate) fn names_token_volume(spec: &PodSpec) -> bool {
+    let containers = spec.containers.iter().chain(spec.init_containers.iter());
+    containers.flat_map(|it| it.volume_mounts.iter()).chain(spec.volumes.iter()).any(is_token)
+}
+
+/// Gives the token volume that [`admit`] added to another pod the name that it has in this one.
+pub(crate) fn rename_token_volume(spec: &mut Arc<PodSpec>, ctx: &WriteContext<'_>) {
+    if !spec.volumes.iter().any(is_token) {
+        return;
+    }
+    let (spec, name) = (Arc::make_mut(spec), volume_name(ctx));
+    let rename = |list: &mut List<Value>| {
+        for named in Arc::make_mut(list).iter_mut().filter(|named| is_token(named)) {
+            *named.entry("name") = name.clone().into();
+        }
+    };
+    rename(&mut spec.volumes);
+    for group in [&mut spec.containers, &mut spec.init_containers] {
+        if !group.is_empty() {
+            Arc::make_mut(group).iter_mut().for_each(|it| rename(&mut it.volume_mounts));
+        }
     }
 }
 

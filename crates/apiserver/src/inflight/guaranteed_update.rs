@@ -11,7 +11,7 @@ use crate::responses::{already_exists, write_result};
 use crate::stages::{Stage as Reached, Stages};
 use crate::storage::{Stored, guarded_txn, key_of, object_at, put_encrypted};
 use crate::webhooks::Resume;
-use crate::write::plan;
+use crate::write::{AdmittedPod, plan};
 use crate::{Apiserver, Out};
 use orrery_api::rpc::Call;
 use orrery_api::{Key, Object, Resource};
@@ -74,7 +74,9 @@ impl Apiserver {
             Some(converter) => {
                 plan_custom(&job, current.as_ref(), &converter, &mut converted, &mut ctx)
             }
-            None => plan(&job.call, &job.request, current.as_ref(), &mut ctx),
+            None => (self.last_pod.as_ref())
+                .and_then(|last| last.plan_replica(&job.request, &mut ctx))
+                .map_or_else(|| plan(&job.call, &job.request, current.as_ref(), &mut ctx), Ok),
         };
         (job.warnings, job.stages) = (ctx.warnings, ctx.stages);
         job.creates = current.is_none();
@@ -121,6 +123,7 @@ impl Apiserver {
             }
             Ok(WritePlan::Store(mut object, extra)) => {
                 self.last_written.share(&job.call, job.creates, &mut object);
+                self.remember_pod(&job, &object, &extra);
                 let stored = converted.as_ref().unwrap_or(&object);
                 let prefix = self.settings.options.encryption_of(resource);
                 let key = key_of(resource, &object.key());
@@ -132,6 +135,17 @@ impl Apiserver {
                 let delete = Op::Delete { range: KeyRange::one(key.clone()) };
                 self.send_write(job, current.as_ref(), (object, true), extra, (key, delete), out);
             }
+        }
+    }
+
+    /// Keeps a new pod as the model for its replicas, if only the cache decided its admission.
+    fn remember_pod(&mut self, job: &RequestJob, object: &Object, extra: &TxnExtras) {
+        if job.lookups.is_empty()
+            && job.warnings.is_empty()
+            && extra.ops.is_empty()
+            && let Some(pod) = AdmittedPod::new(&job.request, object, &job.stages)
+        {
+            self.last_pod = Some(pod);
         }
     }
 

@@ -167,9 +167,13 @@ fn fill_metadata(
     *meta.entry("creationTimestamp") = Timestamp::at(ctx.now).to_string().into();
     let base = Str::from(meta.at("generateName").text());
     if meta.at("name").text().is_empty() && !base.is_empty() {
-        *meta.entry("name") = names::generate(&base, &mut (ctx.rng)().split("name")).into();
+        *meta.entry("name") = generate_name(&base, ctx).into();
     }
     Ok(())
+}
+
+pub(super) fn generate_name(base: &str, ctx: &WriteContext<'_>) -> Str {
+    names::generate(base, &mut (ctx.rng)().split("name"))
 }
 
 pub(super) fn new_uid(ctx: &WriteContext<'_>) -> Uid {

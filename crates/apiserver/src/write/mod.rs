@@ -13,6 +13,7 @@ mod event;
 mod evict;
 mod managed_fields;
 mod patch;
+mod replica;
 mod scale;
 mod update;
 
@@ -22,6 +23,8 @@ use super::plan::{PlanError, TxnExtras, WriteContext, WritePlan};
 use super::stages::Stage;
 use orrery_api::rpc::{Call, FieldValidation, Part, Patch, Payload, Request};
 use orrery_api::{Object, Resource, Status, Str, Value, decode};
+
+pub(crate) use replica::AdmittedPod;
 
 impl WriteContext<'_> {
     /// Decodes a request body, handling unknown fields according to `fieldValidation`.
