@@ -157,7 +157,9 @@ fn find_request(id: RecordId, server: Address, key: &str, records: &Records) -> 
             from, said: PayloadSummary::Store(_, requested_key), ..
         }) => *from == server && requested_key == key,
         Record::Message(Summary { to, said: PayloadSummary::Request(request), .. }) => {
-            *to == server && apiserver::key_of(request.resource, &request.key) == key
+            *to == server
+                && key.ends_with(request.key.as_str())
+                && apiserver::key_of(request.resource, &request.key) == key
         }
         _ => false,
     };

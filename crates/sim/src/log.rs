@@ -106,6 +106,16 @@ impl<T: Clone> Log<T> {
         self.partition_point_in(self.start..self.end, is_before)
     }
 
+    /// Does what [`Log::partition_point`] does, in fewer steps if the point is near the end.
+    pub fn partition_point_near_end(&self, is_before: impl Fn(&T) -> bool) -> u64 {
+        let (mut range, mut step) = (self.end..self.end, 1);
+        while range.start > self.start && !self.get(range.start - 1).is_some_and(&is_before) {
+            range = range.start.saturating_sub(step).max(self.start)..range.start - 1;
+            step *= 4;
+        }
+        self.partition_point_in(range, is_before)
+    }
+
     /// Runs [`Log::partition_point`] on `range`, which must be fully retained. Returns `range.end`
     /// if `is_before` holds for every item.
     pub fn partition_point_in(&self, range: Range<u64>, is_before: impl Fn(&T) -> bool) -> u64 {
@@ -250,6 +260,18 @@ mod tests {
         }
         assert!(log.iter().eq(model.iter()));
         assert_eq!(log.get(first.wrapping_sub(1)), None);
+    }
+
+    #[test]
+    fn a_search_from_the_end_finds_every_point() {
+        let mut log = Log::starting_at(3);
+        for item in 3..120 {
+            for point in 0..125 {
+                let found = log.partition_point_near_end(|item| *item < point);
+                assert_eq!(found, point.clamp(3, item));
+            }
+            log.push(item);
+        }
     }
 
     #[test]

@@ -195,14 +195,15 @@ impl<P: Payload> Timeline<P> {
 
     /// Returns the writes at `revision`, one per key.
     pub fn writes(&self, revision: u64) -> impl Iterator<Item = &Write<P::Origin>> {
-        let first = self.writes.partition_point(|write| write.revision < revision);
+        let first = self.writes.partition_point_near_end(|write| write.revision < revision);
         let writes = self.writes.range(first..self.writes.end());
         writes.take_while(move |write| write.revision == revision)
     }
 
     /// Returns the writes recorded before record `before`, newest first.
     pub fn writes_before(&self, before: RecordId) -> impl Iterator<Item = &Write<P::Origin>> {
-        self.writes.range(0..self.writes.partition_point(|write| write.record < before)).rev()
+        let end = self.writes.partition_point_near_end(|write| write.record < before);
+        self.writes.range(0..end).rev()
     }
 
     /// Removes record `id` and all later records, to start a new branch.
