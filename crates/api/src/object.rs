@@ -427,6 +427,9 @@ impl PartialEq for Object {
     }
 }
 
+/// With `Eq`, two `Arc`s of one allocation are equal without being read.
+impl Eq for Object {}
+
 impl fmt::Debug for Object {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?} {}@{}", self.resource(), self.key(), self.revision)

@@ -13,7 +13,7 @@ use orrery_sim::{Fingerprint, Rng, StoredValue};
 use super::{Change, Object, Resource, Str};
 
 /// A value in the store.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Stored {
     Object(Object),
     /// Any other value: apiserver bookkeeping, or data that users write directly.

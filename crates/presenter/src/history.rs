@@ -184,7 +184,7 @@ fn add_record(
 ) {
     let topology = session.cluster().topology();
     let is_apart = |last: Option<Duration>| last.is_none_or(|it| !is_crowded(session, it, at));
-    let is_new_marker = is_apart(lanes.markers.last().map(|marker| marker.at));
+    let last_marker = lanes.markers.last().map(|marker| marker.at);
     let mut mark = |kind, event| {
         lanes.markers.push(Marker { at, position: record.position, kind, deed: event });
     };
@@ -229,7 +229,7 @@ fn add_record(
         Record::Scheduler(_, scheduler::Record::Decided(decision)) => {
             if let Decided::Unschedulable(..) = &decision.result
                 && decision.attempt == 1
-                && is_new_marker
+                && is_apart(last_marker)
             {
                 mark(MarkerKind::Trouble, events::decision_event(decision));
             }

@@ -23,7 +23,7 @@ pub use txn::{Compare, CompareOp, CompareTarget, Op, OpResult, Txn, TxnError, Tx
 pub type Key = smol_str::SmolStr;
 
 /// A key with its value and revision metadata.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct KeyValue<V> {
     pub key: Key,
     pub value: V,

@@ -53,6 +53,10 @@ impl<K: Ord + Clone, V: Clone> Changes<'_, K, V> {
                 }
                 (Some(&Tree(old)), _) => expand(&mut self.old, old),
                 (_, Some(&Tree(new))) => expand(&mut self.new, new),
+                // Most keys are clones of each other, which equality can tell without reading them.
+                (Some(Entry(old)), Some(Entry(new))) if old.0 == new.0 => {
+                    return Some(Ordering::Equal);
+                }
                 (Some(Entry(old)), Some(Entry(new))) => return Some(old.0.cmp(&new.0)),
                 (Some(_), None) => return Some(Ordering::Less),
                 (None, Some(_)) => return Some(Ordering::Greater),
