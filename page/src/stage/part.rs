@@ -78,7 +78,7 @@ fn chip(host: SmolStr, part: Part) -> AnyView {
             on:contextmenu=context
         >
             <span class="part__name">{text(|status| status.name.to_string())}</span>
-            <span class="part__value">{details}</span>
+            <span class="part__value" hidden=move || details.with(String::is_empty)>{details}</span>
             {move || is_leader.get().then(|| view! { <Icon name="crown"/> })}
             <span class="part__state">{text(|status| status.state.to_string())}</span>
             <MapStepBadge components=vec![component]/>

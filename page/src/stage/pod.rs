@@ -48,15 +48,22 @@ pub fn Pod(
         let (subject, name) = (subject.clone(), name.clone());
         move |event: MouseEvent| page.open_context_menu(&event, &subject, &name)
     };
+    // One attribute is cheaper to create than five, and a rollout creates dozens of tiles.
+    let class = move || {
+        let modifiers = [
+            (" pod--selected", selected.get()),
+            (" pod--changed", is_changed.get()),
+            (" pod--old", is_old.get().is_some()),
+            (" pod--arriving", arrives),
+        ];
+        let active = modifiers.into_iter().filter(|(_, is_on)| *is_on);
+        active.fold("pod".to_string(), |class, (name, _)| class + name)
+    };
     let hovered = RwSignal::new(false);
     let more = lazy_more_button(hovered, subject.clone(), name.to_string(), &key);
     view! {
         <div
-            class="pod"
-            class:pod--selected=selected
-            class:pod--changed=is_changed
-            class:pod--old=move || is_old.get().is_some()
-            class:pod--arriving=arrives
+            class=class
             style=format!("--owner:var(--owner-{slot})")
             on:pointerenter=move |event| mark_hovered(&event, hovered)
             on:contextmenu=context

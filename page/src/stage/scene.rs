@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
-use crate::derived::memo;
+use crate::derived::{distinct, memo};
 use crate::page::Page;
 use orrery_view::object::ObjectView;
 use orrery_view::pod::{PodId, PodView};
@@ -34,6 +34,39 @@ pub struct Scene {
     workers: Memo<BTreeMap<SmolStr, usize>>,
 }
 
+/// The part of a [`StageInput`] that is derived from pods, workloads and the workers' states.
+#[derive(Clone, Copy, PartialEq)]
+struct Contents {
+    has_components: bool,
+    master_pods_most: usize,
+    is_empty: bool,
+    workloads: usize,
+    pods_most: usize,
+    owners_most: usize,
+    has_unscheduled: bool,
+}
+
+impl Contents {
+    fn of(page: Page, uncreated: Memo<Vec<ObjectView>>, workloads: usize, is_empty: bool) -> Self {
+        let store = page.store;
+        let (masters, workers) = (store.masters.keys(), store.workers.keys());
+        let most = |count: &dyn Fn(&Vec<PodId>) -> usize| {
+            workers.iter().map(|name| store.pods_of(Some(name.clone())).with(count)).max()
+        };
+        let first = workers.first().and_then(|name| store.workers.cell(name));
+        let on_masters = masters.iter().map(|name| master_pods(page, name).len());
+        Self {
+            has_components: first.is_some_and(|cell| cell.with(|view| view.components.is_some())),
+            master_pods_most: on_masters.max().unwrap_or(0),
+            is_empty,
+            workloads,
+            pods_most: most(&Vec::len).unwrap_or(0),
+            owners_most: most(&|pods| super::pods::owners_on(page, pods).len()).unwrap_or(0),
+            has_unscheduled: store.pods_of(None).with(Vec::len) + uncreated.with(Vec::len) > 0,
+        }
+    }
+}
+
 /// Returns the `Scene` context.
 pub fn scene() -> Scene {
     expect_context()
@@ -53,37 +86,25 @@ impl Scene {
         };
         let masters = memo(move || store.masters.with_keys(indexes));
         let workers = memo(move || store.workers.with_keys(indexes));
-        let has_components = memo(move || {
-            let first = store.workers.with_keys(|names| store.workers.cell(names.first()?));
-            first.is_some_and(|cell| cell.with(|view| view.components.is_some()))
-        });
-        let master_pods_most = memo(move || {
-            let count = |name: &SmolStr| master_pods(page, name).len();
-            masters.with(|masters| masters.keys().map(count).max().unwrap_or(0))
-        });
         let workloads = memo(move || store.workloads().len());
+        // The layout has hundreds of readers, and most changes of pods leave it as it is.
+        let contents =
+            distinct(move || Contents::of(page, uncreated, workloads.get(), is_empty.get()));
         let layout = memo(move || {
-            let (width, height) = size.get();
-            let counts: Vec<(usize, usize)> = workers.with(|workers| {
-                let count = |name: &SmolStr| {
-                    let list = store.pods_of(Some(name.clone()));
-                    list.with(|pods| (pods.len(), super::pods::owners_on(page, pods).len()))
-                };
-                workers.keys().map(count).collect()
-            });
+            let ((width, height), contents) = (size.get(), contents.get());
             StageLayout::new(&StageInput {
                 width,
                 height,
                 masters: masters.with(BTreeMap::len),
                 workers: workers.with(BTreeMap::len),
                 name_letters: workers.with(|all| all.keys().map(SmolStr::len).max().unwrap_or(0)),
-                has_components: has_components.get(),
-                master_pods_most: master_pods_most.get(),
-                is_empty: is_empty.get(),
-                workloads: workloads.get(),
-                pods_most: counts.iter().map(|count| count.0).max().unwrap_or(0),
-                owners_most: counts.iter().map(|count| count.1).max().unwrap_or(0),
-                unscheduled: store.pods_of(None).with(Vec::len) + uncreated.with(Vec::len),
+                has_components: contents.has_components,
+                master_pods_most: contents.master_pods_most,
+                is_empty: contents.is_empty,
+                workloads: contents.workloads,
+                pods_most: contents.pods_most,
+                owners_most: contents.owners_most,
+                unscheduled: usize::from(contents.has_unscheduled),
             })
         });
         let waiting = store.pods_of(None);

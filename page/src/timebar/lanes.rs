@@ -160,11 +160,6 @@ fn lane_context() -> LaneContext {
     expect_context()
 }
 
-/// Rounds to tenths of a pixel, for keys that ignore invisible movement.
-fn tenths(px: f64) -> i64 {
-    (px * 10.0).round() as i64
-}
-
 /// The bands of Raft terms.
 #[component]
 fn Terms() -> impl IntoView {
@@ -184,7 +179,7 @@ fn Terms() -> impl IntoView {
             Some(_) => format!("lanes__band lanes__band--{}", band.term % 4),
             None => "lanes__band lanes__band--none".to_string(),
         };
-        let text = move || {
+        let text = {
             let lang = page.lang.get();
             let is_past = current
                 .get()
@@ -201,11 +196,7 @@ fn Terms() -> impl IntoView {
     };
     view! {
         <div class="lanes__lane" style=format!("height:{LANE_PX}px")>
-            <For
-                each=move || bands.get()
-                key=|band| (tenths(band.x), tenths(band.width), band.term, band.leader.clone())
-                children=band
-            />
+            {move || bands.get().into_iter().map(band).collect::<Vec<_>>()}
         </div>
     }
 }

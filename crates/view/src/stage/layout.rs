@@ -50,7 +50,7 @@ pub struct StageInput {
     pub workloads: usize,
     /// The largest number of pods on one master, besides its components.
     pub master_pods_most: usize,
-    /// The number of unscheduled pods.
+    /// The number of unscheduled pods. The layout depends only on whether it is 0.
     pub unscheduled: usize,
     /// Whether the empty state has taken the space that is otherwise kept for the first pods.
     pub is_empty: bool,
