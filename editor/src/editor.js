@@ -137,6 +137,19 @@ export function reveal(editor, line, column) {
   editor.focus();
 }
 
+/**
+ * Takes the focus and the selection from a text area that has the same text.
+ *
+ * @param {EditorView} editor
+ * @param {HTMLTextAreaElement} area
+ */
+export function takeSelection(editor, area) {
+  const ends = [area.selectionStart, area.selectionEnd].map((at) => Math.min(at, editor.state.doc.length));
+  const [anchor, head] = area.selectionDirection === "backward" ? ends.reverse() : ends;
+  editor.dispatch({ selection: { anchor, head }, scrollIntoView: true });
+  editor.focus();
+}
+
 /** Sets whether the editor is read-only. */
 export function setReadOnly(editor, readOnly) {
   editor.dispatch({ effects: editability.reconfigure(EditorState.readOnly.of(readOnly)) });

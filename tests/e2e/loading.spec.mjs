@@ -210,6 +210,19 @@ test("the API reference is requested only once the engine has arrived", () => {
   });
 });
 
+test("the selection survives when CodeMirror replaces the text area", () => {
+  const { prepare, release } = hold(/\/editor\.js$/);
+  return playground.visit({ prepare, cold: false }, async (page) => {
+    await page.locator(".editor__area").fill("# 한글 🙂\nkind: Pod");
+    for (let letter = 0; letter < 2; letter += 1) await page.keyboard.press("Shift+ArrowLeft");
+    release();
+    await ready(page);
+    await page.keyboard.press("Shift+ArrowLeft");
+    await page.keyboard.insertText("Job");
+    assert.deepEqual(await page.locator(".cm-line").allInnerTexts(), ["# 한글 🙂", "kind: Job"]);
+  });
+});
+
 test("the engine is downloaded once from a host that sends no cache headers", () => {
   const { requests } = playground.server;
   const start = requests.length;

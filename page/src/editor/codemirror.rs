@@ -1,13 +1,14 @@
 //! CodeMirror bindings. The `editor.js` bundle is loaded after the page has rendered.
 //!
 //! The bundle exports `create`, `setDoc`, `setDiagnostics`, `setCompletions`, `reveal`,
-//! `setLanguage`, `setYaml` and `destroy`, which are the whole interface between it and the page.
+//! `takeSelection`, `setLanguage`, `setYaml` and `destroy`, which are the whole interface between
+//! it and the page.
 
 use js_sys::{Array, Object, Reflect};
 use leptos::prelude::*;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::Closure;
-use web_sys::HtmlElement;
+use web_sys::{HtmlElement, HtmlTextAreaElement};
 
 use crate::dom::{self, call, object};
 use orrery_i18n::{EDITOR_PHRASES, Lang};
@@ -70,6 +71,11 @@ impl CodeMirror {
     /// Replaces the text. Setting the same text preserves the cursor and the undo history.
     pub fn set_doc(&self, text: &str) {
         self.call("setDoc", &[&text.into()]);
+    }
+
+    /// Takes the focus and the selection from a text area that has the same text.
+    pub fn take_selection(&self, area: &HtmlTextAreaElement) {
+        self.call("takeSelection", &[area]);
     }
 
     /// Highlights the text as YAML unless the file is a lesson or a shell script.

@@ -27,7 +27,7 @@ pub fn Field(vi: Vi) -> impl IntoView {
     let has_rich = RwSignal::new(false);
     let changed = Callback::new(move |text: String| page.type_text(text));
 
-    mount_rich(page, parent, rich, has_rich, changed, on_apply);
+    mount_rich(page, (parent, area), rich, has_rich, changed, on_apply);
     sync_editor(page, rich, has_rich);
     reveal_on_request(area, rich);
 
@@ -78,7 +78,7 @@ pub fn Field(vi: Vi) -> impl IntoView {
 /// Loads CodeMirror after the first paint. On failure the text area stays.
 fn mount_rich(
     page: Page,
-    parent: NodeRef<html::Div>,
+    (parent, area): (NodeRef<html::Div>, NodeRef<html::Textarea>),
     rich: StoredValue<Option<CodeMirror>, LocalStorage>,
     has_rich: RwSignal<bool>,
     changed: Callback<String>,
@@ -95,9 +95,11 @@ fn mount_rich(
                 let suggest = move |text: &str, at| page.with_host(|host| host.suggest(text, at));
                 let editor =
                     CodeMirror::create(&module, &element, &text, lang, changed, on_apply, suggest);
-                // The text area is about to be hidden, and must not take the focus with it.
-                if let (Some(editor), Ok(true)) = (&editor, element.matches(":focus-within")) {
-                    editor.reveal(orrery_view::editor::Caret { line: 1, col: 1 });
+                // The text area is about to be hidden, and the user may be typing in it.
+                if let (Some(editor), Ok(true)) = (&editor, element.matches(":focus-within"))
+                    && let Some(area) = area.try_get_untracked().flatten()
+                {
+                    editor.take_selection(&area);
                 }
                 has_rich.set(editor.is_some());
                 rich.set_value(editor);
