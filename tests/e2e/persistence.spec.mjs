@@ -139,6 +139,29 @@ test("a reload that takes longer than the URL update keeps the last change", () 
     await eventually(async () => assert.equal(await typed(), "kubectl get"));
   }));
 
+test("a change that is saved while a reload waits is kept", () =>
+  visit({}, async (page) => {
+    await steps["a command is half typed"](page);
+    await waitForUrlUpdate(page);
+    await page.route(
+      (url) => url.pathname.endsWith("/"),
+      (route) => sleep(2000).then(() => route.continue()),
+    );
+    const loaded = page.waitForEvent("load");
+    await page.locator("#terminal-input").evaluate((input) => {
+      const type = () => {
+        input.value += "t";
+        input.dispatchEvent(new Event("input", { bubbles: true }));
+      };
+      setTimeout(type, 200);
+      location.reload();
+    });
+    await loaded;
+    await ready(page);
+    const typed = () => page.locator("#terminal-input").inputValue();
+    await eventually(async () => assert.equal(await typed(), "kubectl get"));
+  }));
+
 test("the URL alone restores the session in a fresh browser", () =>
   visit({}, async (page) => {
     for (const step of ["pods run", "a manifest is half typed", "a command is half typed"]) {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use super::persist::{STORAGE_PREFIX, Workspace, new_name, terminal_input};
+use super::persist::{STORAGE_PREFIX, Workspace, new_name, take_last_name, terminal_input};
 use super::session_storage;
 use crate::page::ToastAction;
 use crate::text::Message;
@@ -22,10 +22,11 @@ pub type OnOpened = Box<dyn FnOnce() + Send + Sync>;
 impl Workspace {
     /// Opens the document in the URL on page load.
     pub fn open_initial(self) {
-        match url::state().as_string() {
-            Some(name) => self.name.set_value(name),
-            None => self.tag_history_entry(),
+        let last_name = (!self.page.embed).then(take_last_name).flatten();
+        if let Some(name) = url::state().as_string().or(last_name) {
+            self.name.set_value(name);
         }
+        self.tag_history_entry();
         if let Some(document) = self.current_document() {
             if terminal_input().is_some_and(|input| !input.value().is_empty()) {
                 self.page.change_count.update(|count| *count += 1);

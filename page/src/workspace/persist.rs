@@ -24,6 +24,8 @@ const DEBOUNCE: Duration = Duration::from_secs(1);
 const HASH_MAX: usize = 8000;
 /// The prefix of a hash that refers to a document in session storage.
 pub const STORAGE_PREFIX: &str = "tab.";
+/// The key in session storage for the name and URL of the cluster that was last unloaded.
+const LAST_NAME: &str = "unloaded";
 
 /// Saves and restores the page's session.
 #[derive(Clone, Copy)]
@@ -85,9 +87,14 @@ impl Workspace {
         // The address bar is about to be read.
         listen("blur", Self::flush);
         listen("visibilitychange", Self::save);
-        // If the URL changes during a reload, Chromium loads the old URL without `history.state`.
-        listen("beforeunload", |workspace| _ = workspace.cancel_save());
+        listen("beforeunload", Self::remember_name);
         listen("pagehide", |workspace| drop(workspace.leave()));
+    }
+
+    /// Stores the cluster's name with the current URL. If the URL changes during a reload, Chromium
+    /// loads the old one without `history.state`.
+    fn remember_name(self) {
+        session_storage::put(LAST_NAME, &format!("{} {}", self.name.get_value(), href()));
     }
 
     fn schedule_save(self) {
@@ -192,6 +199,17 @@ impl Workspace {
         }
         Some(document)
     }
+}
+
+/// Takes the name of the cluster that was last unloaded, if it had the current URL.
+pub fn take_last_name() -> Option<String> {
+    let stored = session_storage::find(LAST_NAME)?;
+    session_storage::clear(LAST_NAME);
+    Some(stored.strip_suffix(&href())?.strip_suffix(' ')?.to_owned())
+}
+
+fn href() -> String {
+    window().location().href().unwrap_or_default()
 }
 
 /// Returns the terminal's input element.
