@@ -10,6 +10,7 @@
 // example. `return-cluster` is `first-cluster` on a second visit, from a host that allows caching.
 // `large-10000`, `large-150000` and `stress-test` run only when they are named.
 
+import { Connection } from "./lib/connection.mjs";
 import { largeBenchmarks, measureLarge } from "./lib/large-benchmarks.mjs";
 import { Playground } from "./lib/playground.mjs";
 import { measureStress } from "./lib/stress.mjs";
@@ -18,13 +19,7 @@ const timeoutMinutes = 20;
 const startupBenchmarks = ["first-cluster", "first-pod", "first-pod-example"];
 /** Number of times the page is opened; the median is reported. */
 const runs = 5;
-/** Emulated network: 10 Mbit/s (in bytes per second) with a 20 ms round trip. */
-const connection = {
-  offline: false,
-  latency: 20,
-  downloadThroughput: 10_000_000 / 8,
-  uploadThroughput: 10_000_000 / 8,
-};
+const connection = new Connection({ bitsPerSecond: 10_000_000, roundTripMs: 20 });
 
 const requested = process.argv.slice(2);
 const outside = [...startupBenchmarks, ...Object.keys(largeBenchmarks), "stress-test", "return-cluster"];
@@ -37,10 +32,10 @@ for (const name of requested.filter((name) => name in largeBenchmarks)) {
   await open(new Playground(), (playground) => measureLarge(playground, name));
 }
 if (!requested.length || requested.some((name) => startupBenchmarks.includes(name))) {
-  await open(new Playground({ compressed: true }), measureStartup);
+  await open(new Playground({ compressed: true, connection }), measureStartup);
 }
 if (!requested.length || requested.includes("return-cluster")) {
-  await open(new Playground({ compressed: true, cacheable: true }), measureReturn);
+  await open(new Playground({ compressed: true, connection, cacheable: true }), measureReturn);
 }
 if (!requested.length || inPage.length) {
   const query = { bench: inPage.join(",") };
@@ -98,12 +93,7 @@ async function measureReturn(playground) {
 /** Opens the page and calls `act`. Returns the seconds until the cluster is up and a pod runs. */
 function firstVisit(playground, act) {
   let start;
-  const prepare = async (page) => {
-    const devtools = await page.context().newCDPSession(page);
-    await devtools.send("Network.enable");
-    await devtools.send("Network.emulateNetworkConditions", connection);
-    start = Date.now();
-  };
+  const prepare = () => (start = Date.now());
   const since = () => (Date.now() - start) / 1000;
   return playground.visit({ prepare, motion: "no-preference" }, async (page) => {
     await act(page);

@@ -26,17 +26,24 @@ const types = {
 
 /**
  * Serves the directory `files` under `basePath` until `close()`. With `compressed`, it sends the
- * Brotli-compressed copies, as a production server would; `cacheable` adds a cache header. The result has the page's `url` and
- * `requests`, the path of every request so far.
+ * Brotli-compressed copies, as a production server would; `cacheable` adds a cache header, and a
+ * `connection` slows the responses. The result has the page's `url` and `requests`, the path of
+ * every request so far.
  */
-export async function startServer({ files = dist, basePath = "/a/folder/", compressed = false, cacheable = false } = {}) {
+export async function startServer({
+  files = dist,
+  basePath = "/a/folder/",
+  compressed = false,
+  cacheable = false,
+  connection = { send: (response, body) => response.end(body) },
+} = {}) {
   const requests = [];
   const server = createServer((request, response) => {
     const { pathname } = new URL(request.url, "http://host");
     requests.push(pathname);
     if (cacheable) response.setHeader("cache-control", "max-age=600");
     loadResponse(pathname, files, basePath, compressed).then(
-      ([headers, body]) => response.writeHead(200, headers).end(body),
+      ([headers, body]) => connection.send(response.writeHead(200, headers), body),
       () => response.writeHead(404).end("not found"),
     );
   });
