@@ -5,7 +5,7 @@
 //! - `lesson_pages` writes a static page for each lesson of the `library`, and `scorm` packs some;
 //! - `serve` serves the page and `size` checks its download size;
 //! - `checks` runs the tests, of which `install` uses the project from outside the checkout;
-//! - `unit_tests` wraps rustc while those are compiled;
+//! - `unit_tests` wraps rustc, to compile unit tests without optimization;
 //! - `bench` runs the benchmarks, natively or in a browser, and `instructions` compares two builds;
 //! - `schema`, `conformance` and `bindgen` are sibling packages, compiled on demand;
 //! - `tools` finds or installs external tools;
