@@ -65,21 +65,19 @@ impl WatchHub {
         self.watchers.retain(|watcher| watcher.client != client);
     }
 
-    /// Syncs all watchers to the store's current revision and returns their notifications.
-    pub(crate) fn notifications<V: StoredValue>(
+    /// Syncs all watchers to the store's current revision and passes on their notifications.
+    pub(crate) fn sync<V: StoredValue>(
         &mut self,
         now: Time,
         store: &Store<V>,
-    ) -> Vec<WatchNotification<V>> {
-        let mut notifications = Vec::new();
+        mut notify: impl FnMut(WatchNotification<V>),
+    ) {
         self.watchers.retain_mut(|watcher| {
-            let notification = watcher.catch_up(now, store);
-            let failed =
-                notification.as_ref().is_some_and(|notification| notification.events.is_err());
-            notifications.extend(notification);
-            !failed
+            let Some(notification) = watcher.catch_up(now, store) else { return true };
+            let is_open = notification.events.is_ok();
+            notify(notification);
+            is_open
         });
-        notifications
     }
 
     /// Returns progress notifications for watchers that opted in and were idle for `interval`.

@@ -32,8 +32,7 @@ impl<V: StoredValue> Member<V> {
             }
         }
         self.update_db_size();
-        let notifications = self.watches.notifications(out.now(), &self.state.store);
-        self.notify(notifications, out);
+        self.sync_watches(out);
         self.take_snapshot();
     }
 
@@ -134,7 +133,6 @@ impl<V: StoredValue> Member<V> {
         self.state = snapshot.data.clone();
         self.state.applied = snapshot.last.index;
         self.update_db_size();
-        let notifications = self.watches.notifications(out.now(), &self.state.store);
-        self.notify(notifications, out);
+        self.sync_watches(out);
     }
 }

@@ -207,6 +207,9 @@ impl<V: StoredValue> Member<V> {
 
     /// Fails proposals, reads and forwarded requests that have timed out.
     pub(super) fn time_out(&mut self, out: &mut Out<V>) {
+        if self.pending.is_empty() && self.reads.is_empty() && !self.leader_state.has_forwarded() {
+            return;
+        }
         let (now, limit) = (out.now(), self.settings.request_timeout());
         let is_timed_out = |waiting: &PendingProposal| now.since(waiting.since) > limit;
         if self.pending.values().next().is_some_and(is_timed_out) {
@@ -280,10 +283,19 @@ impl<V: StoredValue> Member<V> {
         out: &mut Out<V>,
     ) {
         for notification in notifications {
-            let message = Message::Events(notification.id, notification.events);
-            out.send_after(self.settings.costs.request, notification.client, message);
+            send_notification(notification, self.settings.costs.request, out);
         }
     }
+
+    /// Sends each watcher the events that it has not seen.
+    pub(super) fn sync_watches(&mut self, out: &mut Out<V>) {
+        let (now, after) = (out.now(), self.settings.costs.request);
+        self.watches.sync(now, &self.state.store, |it| send_notification(it, after, out));
+    }
+}
+
+fn send_notification<V: StoredValue>(it: WatchNotification<V>, after: Duration, out: &mut Out<V>) {
+    out.send_after(after, it.client, Message::Events(it.id, it.events));
 }
 
 /// Returns whether `range` is the single empty key. The all-keys range also starts at the empty key

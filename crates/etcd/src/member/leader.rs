@@ -25,8 +25,8 @@ const REVOKES_MAX: usize = 500;
 pub(super) struct LeaderState<V: StoredValue> {
     /// Each lease's expiry time and next revoke attempt. Authoritative only on the leader.
     expiries: VecMap<i64, (Time, Time)>,
-    /// Each peer's start of uninterrupted contact and time of last contact.
-    peer_activity: VecMap<u64, (Time, Time)>,
+    /// Each peer's ID, start of uninterrupted contact and time of last contact.
+    peer_activity: Vec<(u64, Time, Time)>,
     /// The time this member learned of the latest leader.
     pub elected: Time,
     /// The time since which this member has had no leader; `None` while it has one.
@@ -53,7 +53,7 @@ impl<V: StoredValue> Default for LeaderState<V> {
     fn default() -> Self {
         Self {
             expiries: VecMap::new(),
-            peer_activity: VecMap::new(),
+            peer_activity: Vec::new(),
             elected: Time::default(),
             leaderless: None,
             forwarded: VecMap::new(),
@@ -294,7 +294,10 @@ impl<V: StoredValue> Member<V> {
 
     /// Records contact with peer `id`.
     pub(super) fn mark_peer_active(&mut self, id: u64, now: Time) {
-        let (since, last) = self.leader_state.peer_activity.entry(id).or_insert((now, now));
+        let peers = &mut self.leader_state.peer_activity;
+        let Some((_, since, last)) = peers.iter_mut().find(|(peer, ..)| *peer == id) else {
+            return peers.push((id, now, now));
+        };
         // The first comparison is implied by the second, and cheaper.
         if now > *last + self.settings.heartbeat && now > *last + self.settings.election_timeout() {
             *since = now;
@@ -306,8 +309,8 @@ impl<V: StoredValue> Member<V> {
     pub(super) fn is_active_for(&self, id: u64, span: Duration, now: Time) -> bool {
         let gap_max = self.settings.election_timeout();
         id == self.node.id()
-            || self.leader_state.peer_activity.get(&id).is_some_and(|(since, last)| {
-                now.since(*last) <= gap_max && now.since(*since) >= span
+            || self.leader_state.peer_activity.iter().any(|(peer, since, last)| {
+                *peer == id && now.since(*last) <= gap_max && now.since(*since) >= span
             })
     }
 }

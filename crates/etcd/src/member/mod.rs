@@ -281,8 +281,9 @@ pub struct Member<V: StoredValue> {
     hash_checks: VecMap<u32, (HashCheckKind, KeyHash)>,
     /// The time of the leader's last hash check.
     last_hash_check: Time,
-    /// The last message received, whose allocation the next one to be sent takes over.
-    spare_peer: Option<Box<Peer<V>>>,
+    /// Received messages, whose allocations the next ones to be sent take over.
+    #[expect(clippy::vec_box, reason = "the allocations are what is kept")]
+    spare_peers: Vec<Box<Peer<V>>>,
 }
 
 /// An in-flight proposal and the client waiting for it, if any.
@@ -295,6 +296,8 @@ struct PendingProposal {
 
 /// The number of recent entries whose revision is kept for display.
 const REVISIONS: usize = 16;
+/// Maximum number of spare messages; enough for the broadcasts that a leader has in flight.
+const SPARE_PEERS_MAX: usize = 4;
 
 impl<V: StoredValue> Member<V> {
     /// Creates member `id` from its disk. With an empty disk it bootstraps a new cluster of
@@ -350,7 +353,7 @@ impl<V: StoredValue> Member<V> {
             leader_state: LeaderState::default(),
             hash_checks: VecMap::new(),
             last_hash_check: Time::default(),
-            spare_peer: None,
+            spare_peers: Vec::new(),
         }
     }
 
@@ -460,7 +463,9 @@ impl<V: StoredValue> Member<V> {
             }
             Input::Peer(peer) => {
                 self.on_peer(&peer, out);
-                self.spare_peer = Some(peer).filter(|peer| peer.message.snapshot.is_none());
+                if self.spare_peers.len() < SPARE_PEERS_MAX && peer.message.snapshot.is_none() {
+                    self.spare_peers.push(peer);
+                }
             }
             Input::Request(client, number, request) => {
                 self.on_request((client, number), request, out);

@@ -78,32 +78,40 @@ impl<V: StoredValue> Member<V> {
         }
         self.request_read_index(out.now());
         while self.persisting.is_none() && self.node.has_ready() {
-            if let Some(messages) = &mut self.node.take_only_messages() {
-                self.observe_raft(out);
-                self.send(messages, out);
-                continue;
-            }
-            let mut ready = self.node.ready();
-            self.observe_raft(out);
-            for read in &ready.read_states {
-                self.on_read_index(read.request, read.index);
-            }
-            if self.node.role() == Role::Leader {
-                // The leader writes to its disk in parallel with its followers.
-                self.send(&mut ready.messages, out);
-            }
-            if ready.must_sync {
-                let costs = &self.settings.costs;
-                let fsync = costs.fsync
-                    + self.rng.nth("fsync", out.now().as_micros()).up_to(costs.fsync_jitter);
-                out.timer(fsync + self.disk_faults.extra_fsync_latency, Timer::Persisted);
-                self.persisting = Some(ready);
-            } else {
-                self.finish_ready(&mut ready, out);
+            match &mut self.node.take_only_messages() {
+                Some(messages) => {
+                    self.observe_raft(out);
+                    self.send(messages, out);
+                }
+                None => self.begin_ready(out),
             }
         }
         self.schedule_apply(out);
         self.serve_ready_reads(out);
+    }
+
+    /// Takes the next `Ready`, and starts to persist it. Most inputs cause none, and should not pay
+    /// for this code.
+    #[inline(never)]
+    fn begin_ready(&mut self, out: &mut Out<V>) {
+        let mut ready = self.node.ready();
+        self.observe_raft(out);
+        for read in &ready.read_states {
+            self.on_read_index(read.request, read.index);
+        }
+        if self.node.role() == Role::Leader {
+            // The leader writes to its disk in parallel with its followers.
+            self.send(&mut ready.messages, out);
+        }
+        if ready.must_sync {
+            let costs = &self.settings.costs;
+            let fsync = costs.fsync
+                + self.rng.nth("fsync", out.now().as_micros()).up_to(costs.fsync_jitter);
+            out.timer(fsync + self.disk_faults.extra_fsync_latency, Timer::Persisted);
+            self.persisting = Some(ready);
+        } else {
+            self.finish_ready(&mut ready, out);
+        }
     }
 
     pub(super) fn on_persisted(&mut self, out: &mut Out<V>) {
@@ -151,7 +159,7 @@ impl<V: StoredValue> Member<V> {
     fn send_each(&mut self, messages: &mut Vec<RaftMessage<Proposal<V>>>, out: &mut Out<V>) {
         let (cluster, sender) = (self.cluster, self.address_of(self.node.id()));
         for message in messages.drain(..) {
-            let mut peer = match self.spare_peer.take() {
+            let mut peer = match self.spare_peers.pop() {
                 Some(mut peer) => {
                     (peer.message, peer.cluster, peer.sender) = (message, cluster, sender);
                     peer.causes.clear();
@@ -217,9 +225,13 @@ impl<V: StoredValue> Member<V> {
             out.record(Record::Said(Arc::new(line)));
         }
         let role = (self.node.role(), self.node.term(), self.node.leader());
-        if role == self.role {
-            return;
+        if role != self.role {
+            self.on_role_change(role, out);
         }
+    }
+
+    #[cold]
+    fn on_role_change(&mut self, role: (Role, u64, u64), out: &mut Out<V>) {
         let (current, previous) = (role, std::mem::replace(&mut self.role, role));
         let (role, term, leader) = current;
         let leader_info = self.state.membership.get(leader);
