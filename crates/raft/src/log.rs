@@ -87,6 +87,9 @@ impl<D: EntryData> RaftLog<D> {
 
     /// Returns the term of the entry at `index`, which may be `first_index() - 1`.
     pub(crate) fn term(&self, index: u64) -> Result<u64, StorageError> {
+        if index < self.unstable.offset() && self.unstable.snapshot().is_none() {
+            return self.storage.term(index);
+        }
         if let Some(term) = self.unstable.term(index) {
             return Ok(term);
         }

@@ -33,6 +33,9 @@ impl JointConfig {
     /// Returns the highest index committed in both halves.
     pub fn committed_index(&self, acked: impl Fn(u64) -> Option<u64>) -> u64 {
         let incoming = self.incoming.committed_index(&acked);
+        if self.outgoing.is_empty() {
+            return incoming;
+        }
         incoming.min(self.outgoing.committed_index(&acked))
     }
 
