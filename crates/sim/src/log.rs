@@ -66,9 +66,15 @@ impl<T: Clone> Log<T> {
         if !(self.start..self.end).contains(&index) {
             return &[];
         }
-        if let Some(at) = index.checked_sub(self.end - self.tail.len() as u64) {
-            return &self.tail[at as usize..];
+        match index.checked_sub(self.end - self.tail.len() as u64) {
+            Some(at) => self.tail.get(at as usize..).unwrap_or_default(),
+            None => self.full_chunk_from(index),
         }
+    }
+
+    /// Most reads are near the end, and can be inlined without this part.
+    #[inline(never)]
+    fn full_chunk_from(&self, index: u64) -> &[T] {
         let (chunk, at) = ((index - self.base) / Self::CHUNK, (index - self.base) % Self::CHUNK);
         &self.blocks[(chunk / BLOCK) as usize][(chunk % BLOCK) as usize][at as usize..]
     }
