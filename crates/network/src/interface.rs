@@ -1,7 +1,7 @@
 //! One host's network interface: its ports and its outgoing streams.
 
 use super::Costs;
-use orrery_sim::{Address, Duration, HostId, Rng, Time};
+use orrery_sim::{Address, HostId, Rng, Time};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Interface {
@@ -70,10 +70,12 @@ impl Interface {
         &mut self.ports[at].1
     }
 
-    /// Samples the latency of a packet that leaves at `now` for another host.
+    /// Samples the arrival of a packet that leaves at `now` for another host.
     #[inline]
-    pub(crate) fn link_latency(&mut self, now: Time, costs: &Costs) -> Duration {
-        costs.link + self.rng.at(now).up_to(costs.link_jitter)
+    pub(crate) fn link_arrival(&mut self, now: Time, costs: &Costs) -> Time {
+        // A `Duration` would be divided into seconds and multiplied back.
+        let jitter = self.rng.at(now).below(costs.link_jitter.as_micros() as u64 + 1);
+        Time::from_micros((now + costs.link).as_micros().saturating_add(jitter))
     }
 
     #[inline]

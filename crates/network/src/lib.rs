@@ -246,14 +246,14 @@ impl<P> Network<P> {
             },
         };
         let host = unshared(&mut self.hosts[usize::from(from.host.0)]);
-        let latency = match routed {
-            Some(latency) => latency,
-            None if from.host == to.host => self.costs.loopback,
-            None => host.link_latency(depart, &self.costs),
+        let arrival = match routed {
+            Some(latency) => depart + latency,
+            None if from.host == to.host => depart + self.costs.loopback,
+            None => host.link_arrival(depart, &self.costs),
         };
-        let arrival = depart + latency;
+        let refused = || Verdict::Refused(arrival + arrival.since(depart));
         if !port.open {
-            return Verdict::Refused(arrival + latency);
+            return refused();
         }
         let stream = host.stream_mut(from.port, to, port.incarnation);
         if stream.peer_incarnation != port.incarnation {
@@ -261,7 +261,7 @@ impl<P> Network<P> {
             stream.peer_incarnation = port.incarnation;
             self.half_open.retain(|pair| *pair != (from, to));
             if !lossy {
-                return Verdict::Refused(arrival + latency);
+                return refused();
             }
         }
         stream.last_arrival = arrival.max(stream.last_arrival);
@@ -408,7 +408,7 @@ impl<P> Network<P> {
             return Some(self.costs.loopback);
         }
         let host = unshared(&mut self.hosts[usize::from(from.0)]);
-        let latency = host.link_latency(now, &self.costs);
+        let latency = host.link_arrival(now, &self.costs).since(now);
         if self.rules.is_empty() { Some(latency) } else { self.apply_rules(latency, from, to) }
     }
 
