@@ -333,8 +333,8 @@ impl NodeAgent {
         let now = Some(MicroTime::at(out.now()));
         let call = match self.lease.take() {
             Some(lease) => {
+                let (resource, key) = (Resource::LEASES, lease.key());
                 let body = Payload::Object(self.renewed(lease, host, now).into());
-                let (resource, key) = (Resource::LEASES, lease_key(host));
                 Call::Update { resource, key, part: Part::Main, body }
             }
             None => {
