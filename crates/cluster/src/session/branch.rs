@@ -48,7 +48,7 @@ pub(super) struct Checkpoint {
 const CHECKPOINT_EVENTS: u64 = 2048;
 /// Events per host between checkpoints, and the cap on that interval. A checkpoint's cost grows
 /// with the number of hosts, so large clusters take them less often.
-const CHECKPOINT_EVENTS_PER_HOST: (u64, u64) = (64, 32_768);
+const CHECKPOINT_EVENTS_PER_HOST: (u64, u64) = (128, 32_768);
 /// Maximum number of checkpoints across all branches. Large clusters keep fewer, because unshared
 /// state grows with the cluster: this number times [`FULL_BUDGET_HOSTS`], divided by the number of
 /// hosts.
