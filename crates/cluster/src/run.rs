@@ -396,7 +396,8 @@ impl Cluster {
                 }
                 Effect::Send { to, after, throttled, message, cause } => {
                     let (payload, via, port) = (adapter.packet)(message);
-                    let (from, sent) = (Address::new(host, port), self.now + after);
+                    let from = Address::new(host, port);
+                    let sent = if after.is_zero() { self.now } else { self.now + after };
                     if let Payload::ToServer(ToServer::Cancel(number)) = payload
                         && self.cancel_throttled(from, number)
                     {

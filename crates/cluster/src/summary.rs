@@ -239,6 +239,7 @@ impl PayloadSummary {
 }
 
 impl Summary {
+    #[inline(always)]
     pub fn hash_into(&self, hash: &mut Fingerprint) {
         for address in [self.from, self.to] {
             hash.u64(u64::from(address.host.0) << 16 | u64::from(address.port));
