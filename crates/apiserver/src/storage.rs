@@ -19,7 +19,10 @@ const APISERVERS: u32 = 3;
 
 /// Returns the etcd key of an object, such as `/registry/pods/default/web`.
 pub fn key_of(resource: Resource, key: &Key) -> mvcc::Key {
-    [PREFIX, resource.info().storage, "/", key.as_str()].concat().into()
+    let parts = [PREFIX, resource.info().storage, "/", key.as_str()];
+    let mut text = String::with_capacity(parts.iter().map(|part| part.len()).sum());
+    text.extend(parts);
+    text.into()
 }
 
 /// Returns the key range of a resource, optionally limited to a namespace.

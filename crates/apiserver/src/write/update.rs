@@ -271,8 +271,11 @@ fn typed(
             admit_and_replace(current, current.with_body(body), part, request, ctx)
         }
         _ if skips_validation(current.resource()) => {
-            let meta = current.with_meta(|meta| copy_writable_metadata(meta, object.meta()));
-            let new = meta.with_body(object.body().clone());
+            let mut new = current.with_body(object.body().clone());
+            // A renewed Lease still has the metadata that its holder read.
+            if !object.shares_meta_with(current) {
+                new = new.with_meta(|meta| copy_writable_metadata(meta, object.meta()));
+            }
             admit_and_replace(current, new, part, request, ctx)
         }
         _ => untyped(current, part, object.to_value(), (request, None), ctx),
