@@ -84,7 +84,7 @@ pub(crate) fn ignores_events_in(namespace: &str, ctx: &WriteContext<'_>) -> bool
 
 /// Returns whether a pod that was just admitted would be again under another generated name.
 pub(crate) fn is_repeatable(ctx: &WriteContext<'_>) -> bool {
-    pod_count(ctx) < pod_limit::PODS_MAX && !is_dynamic(ctx)
+    pod_limit::has_room(pod_count(ctx)) && !is_dynamic(ctx)
 }
 
 /// Returns whether any policy or webhook is configured.

@@ -7,22 +7,28 @@ use orrery_api::{Object, Resource, Status, Value};
 /// that Kubernetes supports.
 pub const PODS_MAX: usize = 200_000;
 
+/// Returns whether a pod may join `pods` others.
+pub(crate) const fn has_room(pods: usize) -> bool {
+    pods < PODS_MAX
+}
+
 /// Rejects a workload that asks for more than [`PODS_MAX`] pods at once, and a pod that would join
 /// as many. `pods` is the number of existing pods for a create, and 0 for an update.
 pub(crate) fn validate(object: &Object, value: &Value, pods: usize) -> Result<(), PlanError> {
     let number = |field| value.at("spec").at(field).as_int();
-    let desired = match object.resource() {
-        Resource::PODS => pods as i64 + 1,
+    let fits = |desired: i64| desired <= PODS_MAX as i64;
+    let is_allowed = match object.resource() {
+        Resource::PODS => has_room(pods),
         Resource::DEPLOYMENTS
         | Resource::REPLICASETS
         | Resource::REPLICATIONCONTROLLERS
-        | Resource::STATEFULSETS => number("replicas").unwrap_or(0),
+        | Resource::STATEFULSETS => fits(number("replicas").unwrap_or(0)),
         Resource::JOBS => {
-            number("parallelism").unwrap_or(0).min(number("completions").unwrap_or(i64::MAX))
+            fits(number("parallelism").unwrap_or(0).min(number("completions").unwrap_or(i64::MAX)))
         }
-        _ => 0,
+        _ => true,
     };
-    if desired <= PODS_MAX as i64 {
+    if is_allowed {
         return Ok(());
     }
     // A generated name would make each of a controller's FailedCreate events distinct.

@@ -70,13 +70,14 @@ impl Apiserver {
         let resource = job.call.resource();
         // The object to store, if its version is not the requested one.
         let mut converted = None;
-        let planned = match Converter::of(resource, ctx.cache, ctx.webhook_results) {
-            Some(converter) => {
+        let replica = self.last_pod.as_ref().and_then(|it| it.plan_replica(&job.request, &mut ctx));
+        let is_replica = replica.is_some();
+        let planned = match (replica, Converter::of(resource, ctx.cache, ctx.webhook_results)) {
+            (Some(replica), _) => Ok(replica),
+            (None, Some(converter)) => {
                 plan_custom(&job, current.as_ref(), &converter, &mut converted, &mut ctx)
             }
-            None => (self.last_pod.as_ref())
-                .and_then(|last| last.plan_replica(&job.request, &mut ctx))
-                .map_or_else(|| plan(&job.call, &job.request, current.as_ref(), &mut ctx), Ok),
+            (None, None) => plan(&job.call, &job.request, current.as_ref(), &mut ctx),
         };
         (job.warnings, job.stages) = (ctx.warnings, ctx.stages);
         job.creates = current.is_none();
@@ -123,7 +124,9 @@ impl Apiserver {
             }
             Ok(WritePlan::Store(mut object, extra)) => {
                 self.last_written.share(&job.call, job.creates, &mut object);
-                self.remember_pod(&job, &object, &extra);
+                if !is_replica {
+                    self.remember_pod(&job, &object, &extra);
+                }
                 let stored = converted.as_ref().unwrap_or(&object);
                 let prefix = self.settings.options.encryption_of(resource);
                 let key = key_of(resource, &object.key());

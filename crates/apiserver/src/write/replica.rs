@@ -85,33 +85,47 @@ fn requested_pod(request: &Request) -> Option<&Object> {
 #[cfg(test)]
 mod tests {
     use crate::testkit::{self, TestServer};
-    use orrery_api::rpc::{Call, Payload};
+    use orrery_api::rpc::{Call, Part, Patch, Payload};
     use orrery_api::{Object, Resource, Value};
 
     const SPEC: &str = "containers: [{name: web, image: nginx}]";
 
+    fn pod(spec: &str) -> Object {
+        let text =
+            format!("{{metadata: {{generateName: web-, namespace: default}}, spec: {{{spec}}}}}");
+        Object::load(Resource::PODS, &orrery_testkit::document(&text))
+    }
+
+    fn create_pod(body: Payload) -> Call {
+        Call::Create { resource: Resource::PODS, namespace: "default".into(), body }
+    }
+
+    fn create_with_status(server: &mut TestServer, text: &str) {
+        let (object, value) = (server.create(text).unwrap(), orrery_testkit::document(text));
+        if value.at("status") != &Value::Null {
+            let (resource, key, patch) = (object.resource(), object.key(), Patch::Merge(value));
+            server.call(Call::Patch { resource, key, part: Part::Status, patch }).unwrap();
+        }
+    }
+
     /// Creates three pods, then the objects in `change`, then three more, a second apart. Asserts
     /// that typed requests get the answers of their text, and returns how many were accepted.
     fn accepted(spec: &str, change: &[&str]) -> usize {
-        let text =
-            format!("{{metadata: {{generateName: web-, namespace: default}}, spec: {{{spec}}}}}");
-        let pod = Object::load(Resource::PODS, &orrery_testkit::document(&text));
+        let pod = pod(spec);
         let answers = |body: Payload| -> Vec<(Result<Value, _>, _)> {
             let mut server = TestServer::new();
             let create = |number| {
                 if number == 3 {
-                    change.iter().for_each(|text| _ = server.create(text).unwrap());
+                    change.iter().for_each(|text| create_with_status(&mut server, text));
                 }
                 server.advance(1);
-                let (namespace, body) = ("default".into(), body.clone());
-                let call = Call::Create { resource: Resource::PODS, namespace, body };
-                let response = server.request(testkit::request(call));
+                let response = server.request(testkit::request(create_pod(body.clone())));
                 (response.result.map(|body| testkit::object(body).to_value()), response.warnings)
             };
             (0..6).map(create).collect()
         };
         let typed = answers(Payload::Object(pod.clone()));
-        assert_eq!(typed, answers(Payload::Text(pod.to_value())), "{text} {change:?}");
+        assert_eq!(typed, answers(Payload::Text(pod.to_value())), "{spec} {change:?}");
         typed.iter().filter(|(result, _)| result.is_ok()).count()
     }
 
@@ -132,6 +146,20 @@ mod tests {
     }
 
     #[test]
+    fn only_the_first_of_equal_pods_is_admitted() {
+        let mut server = TestServer::new();
+        let mut is_admitted = |spec| {
+            server.advance(1);
+            let call = create_pod(Payload::Object(pod(spec)));
+            let created = testkit::object(server.call(call).unwrap());
+            server.apiserver.last_pod.as_ref().unwrap().pod.name() == created.name()
+        };
+        let other = "containers: [{name: db, image: redis}]";
+        let admitted = [SPEC, SPEC, SPEC, other, other].map(&mut is_admitted);
+        assert_eq!(admitted, [true, false, false, true, false]);
+    }
+
+    #[test]
     fn a_replica_is_admitted_by_the_current_rules() {
         let limits = "{apiVersion: v1, kind: LimitRange, metadata: {name: a},
             spec: {limits: [{type: Container, default: {cpu: 1}}]}}";
@@ -145,6 +173,9 @@ mod tests {
         let binding = "{apiVersion: admissionregistration.k8s.io/v1, metadata: {name: a},
             kind: ValidatingAdmissionPolicyBinding,
             spec: {policyName: a, validationActions: [Deny]}}";
+        let quota = "{apiVersion: v1, kind: ResourceQuota, metadata: {name: a},
+            spec: {hard: {pods: '5'}}, status: {hard: {pods: '5'}, used: {pods: '3'}}}";
+        assert_eq!(accepted(SPEC, &[quota]), 5);
         assert_eq!(accepted(SPEC, &[limits]), 6);
         assert_eq!(accepted(SPEC, &[priority]), 6);
         assert_eq!(accepted(SPEC, &[policy, binding]), 3);
