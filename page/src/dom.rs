@@ -145,6 +145,13 @@ pub fn load(path: &'static str, callback: impl FnOnce(JsValue) + 'static) {
     let _ = call(&promise, "then", &[&done, &failed]);
 }
 
+/// Returns the `class` attribute of `block` with those modifiers that are on. One attribute is
+/// cheaper to create than one for each class.
+pub fn classes(block: &str, modifiers: &[(&str, bool)]) -> String {
+    let active = modifiers.iter().filter(|(_, is_on)| *is_on);
+    active.fold(block.to_string(), |class, (name, _)| class + " " + block + "--" + name)
+}
+
 /// Decodes a file as kubectl does, and its comments from CP949 if they are not UTF-8. Returns
 /// `None` if it is not text.
 pub fn decode(bytes: &[u8]) -> Option<String> {

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use smol_str::SmolStr;
 
 use crate::derived::memo;
+use crate::dom;
 use crate::icons::Icon;
 use crate::page::page;
 use orrery_view::stage::Rect;
@@ -57,8 +58,7 @@ fn chip(host: SmolStr, part: Part) -> AnyView {
             ("selected", selected.get()),
             ("changed", is_changed.get()),
         ];
-        let active = modifiers.into_iter().filter(|(_, is_on)| *is_on);
-        active.fold("part".to_string(), |class, (name, _)| class + " part--" + name)
+        dom::classes("part", &modifiers)
     };
     let text = move |read: fn(PartStatus) -> String| move || status.get().map(read);
     let context = {

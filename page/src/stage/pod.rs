@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use web_sys::{MouseEvent, PointerEvent};
 
 use crate::derived::memo;
+use crate::dom;
 use crate::page::page;
 use crate::text::StateIcon;
 use orrery_view::pod::{PodDisplayState, PodId, PodView};
@@ -48,16 +49,14 @@ pub fn Pod(
         let (subject, name) = (subject.clone(), name.clone());
         move |event: MouseEvent| page.open_context_menu(&event, &subject, &name)
     };
-    // One attribute is cheaper to create than five, and a rollout creates dozens of tiles.
     let class = move || {
         let modifiers = [
-            (" pod--selected", selected.get()),
-            (" pod--changed", is_changed.get()),
-            (" pod--old", is_old.get().is_some()),
-            (" pod--arriving", arrives),
+            ("selected", selected.get()),
+            ("changed", is_changed.get()),
+            ("old", is_old.get().is_some()),
+            ("arriving", arrives),
         ];
-        let active = modifiers.into_iter().filter(|(_, is_on)| *is_on);
-        active.fold("pod".to_string(), |class, (name, _)| class + name)
+        dom::classes("pod", &modifiers)
     };
     let hovered = RwSignal::new(false);
     let more = lazy_more_button(hovered, subject.clone(), name.to_string(), &key);

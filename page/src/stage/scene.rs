@@ -34,36 +34,23 @@ pub struct Scene {
     workers: Memo<BTreeMap<SmolStr, usize>>,
 }
 
-/// The part of a [`StageInput`] that is derived from pods, workloads and the workers' states.
-#[derive(Clone, Copy, PartialEq)]
-struct Contents {
-    has_components: bool,
-    master_pods_most: usize,
-    is_empty: bool,
-    workloads: usize,
-    pods_most: usize,
-    owners_most: usize,
-    has_unscheduled: bool,
-}
-
-impl Contents {
-    fn of(page: Page, uncreated: Memo<Vec<ObjectView>>, workloads: usize, is_empty: bool) -> Self {
-        let store = page.store;
-        let (masters, workers) = (store.masters.keys(), store.workers.keys());
-        let most = |count: &dyn Fn(&Vec<PodId>) -> usize| {
-            workers.iter().map(|name| store.pods_of(Some(name.clone())).with(count)).max()
-        };
-        let first = workers.first().and_then(|name| store.workers.cell(name));
-        let on_masters = masters.iter().map(|name| master_pods(page, name).len());
-        Self {
-            has_components: first.is_some_and(|cell| cell.with(|view| view.components.is_some())),
-            master_pods_most: on_masters.max().unwrap_or(0),
-            is_empty,
-            workloads,
-            pods_most: most(&Vec::len).unwrap_or(0),
-            owners_most: most(&|pods| super::pods::owners_on(page, pods).len()).unwrap_or(0),
-            has_unscheduled: store.pods_of(None).with(Vec::len) + uncreated.with(Vec::len) > 0,
-        }
+/// Returns the inputs to the layout that are counted from the hosts' pods and states.
+fn contents(page: Page, uncreated: Memo<Vec<ObjectView>>) -> StageInput {
+    let store = page.store;
+    let (masters, workers) = (store.masters.keys(), store.workers.keys());
+    let most = |count: &dyn Fn(&Vec<PodId>) -> usize| {
+        workers.iter().map(|name| store.pods_of(Some(name.clone())).with(count)).max()
+    };
+    let first = workers.first().and_then(|name| store.workers.cell(name));
+    let on_masters = masters.iter().map(|name| master_pods(page, name).len());
+    let unscheduled = store.pods_of(None).with(Vec::len) + uncreated.with(Vec::len);
+    StageInput {
+        has_components: first.is_some_and(|cell| cell.with(|view| view.components.is_some())),
+        master_pods_most: on_masters.max().unwrap_or(0),
+        pods_most: most(&Vec::len).unwrap_or(0),
+        owners_most: most(&|pods| super::pods::owners_on(page, pods).len()).unwrap_or(0),
+        unscheduled: unscheduled.min(1),
+        ..StageInput::default()
     }
 }
 
@@ -88,23 +75,20 @@ impl Scene {
         let workers = memo(move || store.workers.with_keys(indexes));
         let workloads = memo(move || store.workloads().len());
         // The layout has hundreds of readers, and most changes of pods leave it as it is.
-        let contents =
-            distinct(move || Contents::of(page, uncreated, workloads.get(), is_empty.get()));
+        let contents = distinct(move || StageInput {
+            is_empty: is_empty.get(),
+            workloads: workloads.get(),
+            ..contents(page, uncreated)
+        });
         let layout = memo(move || {
-            let ((width, height), contents) = (size.get(), contents.get());
+            let (width, height) = size.get();
             StageLayout::new(&StageInput {
                 width,
                 height,
                 masters: masters.with(BTreeMap::len),
                 workers: workers.with(BTreeMap::len),
                 name_letters: workers.with(|all| all.keys().map(SmolStr::len).max().unwrap_or(0)),
-                has_components: contents.has_components,
-                master_pods_most: contents.master_pods_most,
-                is_empty: contents.is_empty,
-                workloads: contents.workloads,
-                pods_most: contents.pods_most,
-                owners_most: contents.owners_most,
-                unscheduled: usize::from(contents.has_unscheduled),
+                ..contents.get()
             })
         });
         let waiting = store.pods_of(None);
