@@ -13,17 +13,17 @@ use orrery_api::codec::StrMap;
 use orrery_api::labels::{Operator, Selector};
 use orrery_api::types::{Node, Pod};
 use orrery_api::{Str, Typed, Uid};
-use orrery_sim::{Fingerprint, Log, Map, Set, Shared, VecMap, unshared};
+use orrery_sim::{Fingerprint, Log, Map, Set, VecMap};
 
 use super::node_info::NodeInfo;
 use super::pod::{LabelSetId, Needs, Placed, PodInfo, has_same_needs};
+use super::pod_counts::PodCounts;
 use super::services::ServiceIndex;
-use super::zones::Zones;
 
 /// Nodes and the pods on them.
 #[derive(Clone, Debug, Default)]
 pub struct Cache {
-    nodes: Log<Shared<NodeInfo>>,
+    nodes: Log<NodeInfo>,
     slots: Map<Str, u64>,
     /// The slots of the existing nodes, in evaluation order.
     order: Arc<[u32]>,
@@ -37,7 +37,7 @@ pub struct Cache {
     affinity: (u32, u32),
     /// The nodes that hold such pods.
     affinity_nodes: Set<Str>,
-    zones: Zones,
+    counts: PodCounts,
     /// The number of pods per priority.
     priorities: VecMap<i32, u32>,
     /// The index of the Services in the listers; `None` if the cache's owner keeps none.
@@ -88,12 +88,12 @@ impl Cache {
 
     /// Returns the nodes in `slots`. Nodes that are evaluated in turn are mostly stored together.
     pub(crate) fn at_each(&self, slots: &[u32]) -> impl Iterator<Item = &NodeInfo> {
-        let (mut first, mut chunk): (u32, &[Shared<NodeInfo>]) = (0, &[]);
+        let (mut first, mut chunk): (u32, &[NodeInfo]) = (0, &[]);
         slots.iter().map(move |&slot| match chunk.get(slot.wrapping_sub(first) as usize) {
-            Some(node) => &**node,
+            Some(node) => node,
             None => {
                 (first, chunk) = (slot, self.nodes.chunk_from(slot.into()));
-                &*chunk[0]
+                &chunk[0]
             }
         })
     }
@@ -158,9 +158,13 @@ impl Cache {
         self.affinity_nodes.keys().filter_map(|name| self.node(name))
     }
 
-    /// Returns the pod counts per zone.
-    pub(crate) fn zones(&self) -> &Zones {
-        &self.zones
+    pub(crate) fn counts(&self) -> &PodCounts {
+        &self.counts
+    }
+
+    /// Counts the non-terminating pods with one of the label sets `labels`, for each slot.
+    pub(crate) fn staying_by_slot(&self, labels: &[LabelSetId]) -> Vec<i32> {
+        self.counts.by_slot(labels, self.nodes.len())
     }
 
     /// Returns whether any pod has a lower priority than `priority`.
@@ -220,9 +224,9 @@ impl Cache {
         if info.labels() == Some(&node.meta().labels) {
             return info.set_node(Some(node));
         }
-        self.zones.count_node(info, -1);
+        self.counts.count_node(info, -1);
         info.set_node(Some(node));
-        self.zones.count_node(info, 1);
+        self.counts.count_node(info, 1);
         let same_zone = before.is_some_and(|zone| zone == owned_zone_key(info.zone_key()));
         self.is_arranged &= same_zone;
     }
@@ -232,7 +236,7 @@ impl Cache {
         self.drop_images(name);
         let Some(&slot) = self.slots.get(name) else { return };
         let info = info_mut(&mut self.nodes, slot);
-        self.zones.count_node(info, -1);
+        self.counts.count_node(info, -1);
         info.set_node(None);
         self.is_arranged = false;
         self.free_slot_if_unused(slot);
@@ -246,7 +250,10 @@ impl Cache {
         {
             self.take(uid, &assumed);
         }
-        self.put(PodInfo::new(pod.clone()).placed(), node.clone());
+        let placed = PodInfo::new(pod.clone()).placed();
+        if self.node(node).and_then(|node| node.pod(uid)) != Some(&placed) {
+            self.put(placed, node.clone());
+        }
     }
 
     /// Updates an assigned pod. Status-only changes, the most common kind, are a no-op.
@@ -285,12 +292,12 @@ impl Cache {
         self.count(&mut pod);
         let slot = self.slot_or_insert(node);
         let info = info_mut(&mut self.nodes, slot);
-        self.zones.count_pod(info, &pod, 1);
+        self.counts.count_pod(info, &pod, 1);
         if pod.needs.affinity.is_some() {
             self.affinity_nodes.add(info.name.clone());
         }
         if let Some(before) = info.put(pod) {
-            self.zones.count_pod(info, &before, -1);
+            self.counts.count_pod(info, &before, -1);
             self.uncount(&before);
         }
     }
@@ -300,7 +307,7 @@ impl Cache {
         let Some(&slot) = self.slots.get(node) else { return };
         let info = info_mut(&mut self.nodes, slot);
         if let Some(pod) = info.take(uid) {
-            self.zones.count_pod(info, &pod, -1);
+            self.counts.count_pod(info, &pod, -1);
             if info.affinity_counts().0 == 0 {
                 self.affinity_nodes.remove(node);
             }
@@ -351,7 +358,9 @@ impl Cache {
     /// Returns the slot of the node `name`, creating its entry if needed.
     fn slot_or_insert(&mut self, name: Str) -> u64 {
         self.slots.get(&name).copied().unwrap_or_else(|| {
-            let slot = self.nodes.push(Shared::new(NodeInfo::new(name.clone())));
+            let mut info = NodeInfo::new(name.clone());
+            info.slot = self.nodes.end() as u32;
+            let slot = self.nodes.push(info);
             self.slots.insert(name, slot);
             slot
         })
@@ -366,9 +375,12 @@ impl Cache {
         self.slots.remove(&info.name);
         let end = self.nodes.end() - 1;
         if slot != end {
-            let last = self.nodes.last().expect("`slot` is occupied").clone();
+            let mut last = self.nodes.last().expect("`slot` is occupied").clone();
+            self.counts.count_node(&last, -1);
+            last.slot = slot as u32;
+            self.counts.count_node(&last, 1);
             self.slots.insert(last.name.clone(), slot);
-            *self.nodes.get_mut(slot).expect("slots come from the cache") = last;
+            *info_mut(&mut self.nodes, slot) = last;
         }
         self.nodes.cut_back(end);
         self.is_arranged = false;
@@ -376,7 +388,7 @@ impl Cache {
 
     fn drop_images(&mut self, node: &str) {
         let Some(slot) = self.slots.get(node) else { return };
-        let info = self.nodes.get(*slot).expect("slots come from the cache").clone();
+        let info = self.nodes.get(*slot).expect("slots come from the cache");
         let named = info.node().into_iter().flat_map(|node| node.status.images.iter());
         for name in named.flat_map(|image| image.names.iter()) {
             let state = self.images.get_mut(name).expect("counted when the node was added");
@@ -397,8 +409,8 @@ fn label_bits(key: &str, value: &str) -> u64 {
     (1 << (hash % 64)) | (1 << (hash >> 58))
 }
 
-fn info_mut(nodes: &mut Log<Shared<NodeInfo>>, slot: u64) -> &mut NodeInfo {
-    unshared(nodes.get_mut(slot).expect("slots come from the cache"))
+fn info_mut(nodes: &mut Log<NodeInfo>, slot: u64) -> &mut NodeInfo {
+    nodes.get_mut(slot).expect("slots come from the cache")
 }
 
 fn owned_zone_key((region, zone): (&str, &str)) -> (Str, Str) {
@@ -442,6 +454,16 @@ mod tests {
         cache.remove_pod(&pod);
         cache.arrange();
         assert_eq!((cache.nodes.len(), cache.label_sets.len()), (1, 0));
+    }
+
+    #[test]
+    fn a_node_that_takes_a_freed_slot_keeps_its_counts() {
+        let pod = testing::pod("{metadata: {name: p}, spec: {nodeName: b, containers: [{}]}}");
+        let mut cache = cache(&[plain_node("a", ""), plain_node("b", "")], &[pod]);
+        let labels: Vec<_> = cache.label_sets().map(|(_, id, _)| id).collect();
+        assert_eq!(cache.staying_by_slot(&labels), [0, 1]);
+        cache.remove_node("a");
+        assert_eq!((cache.slot("b"), cache.staying_by_slot(&labels)), (Some(0), vec![1]));
     }
 
     #[test]
@@ -524,17 +546,29 @@ mod tests {
                     }
                 }
             }
+            built.arrange();
+            let labels: Vec<_> = built.label_sets().map(|(_, id, _)| id).take(2).collect();
+            let by_slot = built.staying_by_slot(&labels);
+            for node in built.iter() {
+                assert_eq!(i64::from(by_slot[node.slot as usize]), node.count_staying(&labels));
+            }
         }
-        built.arrange();
         let nodes: Vec<_> = nodes.values().cloned().collect();
         let pods: Vec<_> = pods.values().cloned().collect();
         let rebuilt = cache(&nodes, &pods);
         let show = |cache: &Cache| {
-            let nodes: Vec<_> = cache.iter().map(|node| format!("{node:?}")).collect();
+            // Slots depend on the order of arrival.
+            let show = |node: &NodeInfo| {
+                let mut node = node.clone();
+                node.slot = 0;
+                format!("{node:?}")
+            };
+            let by_zone = |(_, id, _)| cache.counts.by_zone(&[id]).collect::<Vec<_>>();
             (
-                nodes,
-                format!("{:?}", (&cache.label_sets, &cache.zones, &cache.priorities)),
-                cache.nodes.len(),
+                cache.iter().map(show).collect::<Vec<_>>(),
+                cache.label_sets().map(by_zone).collect::<Vec<_>>(),
+                format!("{:?}", (&cache.label_sets, &cache.priorities)),
+                (cache.counts.all_have_hostname(), cache.nodes.len()),
             )
         };
         assert_eq!(show(&built), show(&rebuilt));

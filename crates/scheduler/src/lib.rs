@@ -36,6 +36,7 @@ pub mod node_info;
 pub mod nominations;
 pub mod plugins;
 pub mod pod;
+mod pod_counts;
 pub mod queue;
 mod record;
 pub mod resources;
@@ -45,7 +46,6 @@ mod testing;
 #[cfg(test)]
 mod tests;
 mod work;
-mod zones;
 
 pub use informers::Watched;
 pub use record::{Binding, Move, Record};

@@ -5,13 +5,15 @@
 //! Invariant: every aggregate is the sum over `pods`, updated incrementally, so that plugins
 //! iterate over a node's pods only for their affinity terms.
 
+use std::num::NonZeroU64;
+
 use orrery_api::codec::{List, StrMap};
 use orrery_api::types::{Node, Taint};
 use orrery_api::{Str, Typed, Uid};
 
 use super::pod::{HostPort, LabelSetId, Placed};
 use super::resources::{CpuMemory, Resources};
-use orrery_sim::{Fingerprint, SharedSort};
+use orrery_sim::{Fingerprint, Shared, SharedSort, unshared};
 
 /// The well-known host name label.
 pub const HOSTNAME: &str = "kubernetes.io/hostname";
@@ -19,18 +21,20 @@ pub const HOSTNAME: &str = "kubernetes.io/hostname";
 pub const ZONE: &str = "topology.kubernetes.io/zone";
 /// The well-known region label.
 const REGION: &str = "topology.kubernetes.io/region";
-/// The size of a node's filter of label sets.
-const FILTER_WORDS: usize = 8;
-/// The number of label sets up to which testing each against a node's filter is always cheap.
-const FEW_LABEL_SETS: usize = 8;
 
-/// A node and its pods. The fields that every cycle reads on hundreds of nodes come first, so that
-/// they span few CPU cache lines.
+/// A node and its pods.
+///
+/// Each cycle reads hundreds of nodes. The cache stores them side by side, so this holds only what
+/// the usual plugins read, and the rest is in `details`.
 #[derive(Clone, Debug)]
-#[repr(C)]
 pub struct NodeInfo {
+    pub name: Str,
+    /// The node's place in the cache; `u32::MAX` outside one.
+    pub(crate) slot: u32,
     is_unschedulable: bool,
     taints: List<Taint>,
+    /// The length of `details.pods`.
+    pod_count: u32,
     /// The allocatable number of pods.
     pub pods_max: i64,
     /// The sum of requests used for scoring, with defaults for containers that have none.
@@ -38,17 +42,19 @@ pub struct NodeInfo {
     pub allocatable: Resources,
     /// The sum of the pods' requests.
     pub requested: Resources,
-    /// A Bloom filter of the label sets in `by_labels`, which rules out most others without reading
-    /// that list.
-    label_filter: [u64; FILTER_WORDS],
+    /// The domains of the host name and the zone.
+    domains: [Option<DomainId>; 2],
+    details: Shared<Details>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Details {
     /// The pods, sorted by UID.
     pods: Vec<Placed>,
-    /// The number of pods per label set.
+    /// The number of pods per label set, sorted.
     by_labels: Vec<LabelCount>,
-    /// The domains of `hostname` and `zone`.
-    domains: [Option<DomainId>; 2],
     /// The names of the node's images, sorted.
-    images: Vec<Str>,
+    images: List<Str>,
     /// The host ports in use, one entry per use.
     host_ports: Vec<HostPort>,
     /// The number of pods with inter-pod affinity or anti-affinity terms.
@@ -58,7 +64,6 @@ pub struct NodeInfo {
     /// The two common topology labels, cached to avoid map lookups.
     hostname: Option<Str>,
     zone: Option<Str>,
-    pub name: Str,
     /// The Node; `None` while pods are assigned to a node that is not in the cache.
     node: Option<Typed<Node>>,
 }
@@ -87,14 +92,15 @@ pub enum TopologyKey {
 
 /// A hash of a topology label's value. Each cycle compares the domains of hundreds of nodes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) struct DomainId(u64);
+pub(crate) struct DomainId(NonZeroU64);
 
 impl DomainId {
     /// The domain of the empty value.
-    pub(crate) const EMPTY: Self = Self(0);
+    pub(crate) const EMPTY: Self = Self(NonZeroU64::MIN);
 
     fn of(value: &str) -> Self {
-        if value.is_empty() { Self::EMPTY } else { Self(Fingerprint::of_str(value)) }
+        let hash = NonZeroU64::new(Fingerprint::of_str(value)).filter(|_| !value.is_empty());
+        hash.map_or(Self::EMPTY, Self)
     }
 }
 
@@ -103,52 +109,47 @@ impl NodeInfo {
     pub fn new(name: Str) -> Self {
         Self {
             name,
-            node: None,
-            allocatable: Resources::default(),
-            pods_max: 0,
-            requested: Resources::default(),
-            used: CpuMemory::default(),
-            pods: Vec::new(),
-            by_labels: Vec::new(),
-            label_filter: [0; FILTER_WORDS],
-            domains: [None; 2],
-            host_ports: Vec::new(),
-            with_affinity: 0,
-            with_anti_affinity: 0,
-            hostname: None,
-            zone: None,
-            taints: List::default(),
+            slot: u32::MAX,
             is_unschedulable: false,
-            images: Vec::new(),
+            taints: List::default(),
+            pod_count: 0,
+            pods_max: 0,
+            used: CpuMemory::default(),
+            allocatable: Resources::default(),
+            requested: Resources::default(),
+            domains: [None; 2],
+            details: Shared::default(),
         }
     }
 
     /// Updates the Node and the fields derived from it; `None` if it was deleted.
     pub fn set_node(&mut self, node: Option<Typed<Node>>) {
-        let unchanged = match (&self.node, &node) {
+        let unchanged = match (self.node(), &node) {
             (Some(a), Some(b)) => a.object().same(b.object()),
             _ => false,
         };
         if !unchanged {
-            self.node = node;
+            unshared(&mut self.details).node = node;
             self.refresh_from_node();
         }
     }
 
     fn refresh_from_node(&mut self) {
         let empty = Node::default();
-        let node = self.node.as_deref().unwrap_or(&empty);
+        let details = unshared(&mut self.details);
+        let node = details.node.as_deref().unwrap_or(&empty);
         self.allocatable = Resources::of(&node.status.allocatable);
         self.pods_max = node.status.allocatable.get("pods").map_or(0, |pods| pods.value());
         let names = node.status.images.iter().flat_map(|image| image.names.iter());
         let mut images: Vec<_> = names.cloned().collect();
         images.shared_sort();
         images.dedup();
-        self.images = images;
+        details.images = images.into();
         (self.taints, self.is_unschedulable) = (node.spec.taints.clone(), node.spec.unschedulable);
-        let label = |key| self.labels().and_then(|labels| labels.get(key)).cloned();
-        (self.hostname, self.zone) = (label(HOSTNAME), label(ZONE));
-        self.domains = [&self.hostname, &self.zone].map(|it| it.as_deref().map(DomainId::of));
+        let label = |key| details.node.as_ref()?.meta().labels.get(key).cloned();
+        let labels = [HOSTNAME, ZONE].map(label);
+        self.domains = labels.each_ref().map(|it| it.as_deref().map(DomainId::of));
+        [details.hostname, details.zone] = labels;
     }
 
     #[doc(hidden)]
@@ -156,11 +157,11 @@ impl NodeInfo {
     pub fn warm(&self) {}
 
     pub fn node(&self) -> Option<&Typed<Node>> {
-        self.node.as_ref()
+        self.details.node.as_ref()
     }
 
     pub fn labels(&self) -> Option<&StrMap> {
-        self.node.as_ref().map(|node| &node.meta().labels)
+        self.node().map(|node| &node.meta().labels)
     }
 
     /// Returns the value of the label `key`.
@@ -179,51 +180,33 @@ impl NodeInfo {
 
     /// Returns the names of the node's images, sorted.
     pub fn images(&self) -> &[Str] {
-        &self.images
+        &self.details.images
     }
 
     /// Returns the region and zone, for grouping nodes; empty for missing labels. Models
     /// component-helpers/node/topology/helpers.go GetZoneKey.
     pub fn zone_key(&self) -> (&str, &str) {
-        (self.label(REGION).unwrap_or_default(), self.zone.as_deref().unwrap_or_default())
+        (self.label(REGION).unwrap_or_default(), self.details.zone.as_deref().unwrap_or_default())
     }
 
     pub fn pods(&self) -> &[Placed] {
-        &self.pods
+        &self.details.pods
     }
 
     /// Returns the number of pods per label set.
     pub fn by_labels(&self) -> &[LabelCount] {
-        &self.by_labels
+        &self.details.by_labels
+    }
+
+    /// Returns the number of pods.
+    pub(crate) fn pod_count(&self) -> u32 {
+        self.pod_count
     }
 
     /// Counts the non-terminating pods that have one of the sorted label sets `labels`.
-    #[inline]
     pub fn count_staying(&self, labels: &[LabelSetId]) -> i64 {
-        if labels.len() > self.by_labels.len().max(FEW_LABEL_SETS) {
-            let wanted =
-                self.by_labels.iter().filter(|it| labels.binary_search(&it.labels).is_ok());
-            return wanted.map(|count| i64::from(count.staying)).sum();
-        }
-        let mut staying = 0;
-        for labels in labels {
-            let (word, bit) = filter_position(*labels);
-            if self.label_filter[word] & bit != 0 {
-                staying += self.count_of(*labels).map_or(0, |count| i64::from(count.staying));
-            }
-        }
-        staying
-    }
-
-    /// Finds the count of a label set. Hashes are spread evenly, so the search starts where this
-    /// one is likely to be, and reads few cache lines.
-    fn count_of(&self, labels: LabelSetId) -> Option<&LabelCount> {
-        let counts = &self.by_labels;
-        let mut at = (((labels.0 >> 32) * counts.len() as u64) >> 32) as usize;
-        while at > 0 && counts[at].labels > labels {
-            at -= 1;
-        }
-        counts[at..].iter().find(|count| count.labels >= labels).filter(|it| it.labels == labels)
+        let wanted = self.by_labels().iter().filter(|it| labels.binary_search(&it.labels).is_ok());
+        wanted.map(|count| i64::from(count.staying)).sum()
     }
 
     /// Returns the domain for an uncommon label. If it were inlined, callers would load the Node
@@ -235,21 +218,21 @@ impl NodeInfo {
 
     /// Returns the pods with inter-pod affinity or anti-affinity terms.
     pub fn pods_with_affinity(&self) -> impl Iterator<Item = &Placed> {
-        let any = self.with_affinity > 0;
-        self.pods.iter().filter(move |pod| any && pod.needs.affinity.is_some())
+        let any = self.details.with_affinity > 0;
+        self.pods().iter().filter(move |pod| any && pod.needs.affinity.is_some())
     }
 
     /// Returns the number of pods with inter-pod affinity terms, and of those with required
     /// anti-affinity.
     pub fn affinity_counts(&self) -> (u32, u32) {
-        (self.with_affinity, self.with_anti_affinity)
+        (self.details.with_affinity, self.details.with_anti_affinity)
     }
 
     /// Returns whether `port` conflicts with a host port in use. Models
     /// pkg/scheduler/framework/types.go HostPortInfo.
     pub fn is_taken(&self, port: &HostPort) -> bool {
         const ANY: &str = "0.0.0.0";
-        self.host_ports.iter().any(|taken| {
+        self.details.host_ports.iter().any(|taken| {
             (taken.port, &taken.protocol) == (port.port, &port.protocol)
                 && (taken.ip == port.ip || taken.ip == ANY || port.ip == ANY)
         })
@@ -257,41 +240,38 @@ impl NodeInfo {
 
     /// Adds or replaces a pod, and returns the replaced entry.
     pub fn put(&mut self, pod: Placed) -> Option<Placed> {
-        match self.pods.binary_search_by_key(&pod.uid, |existing| existing.uid) {
-            Ok(at) => {
-                let before = std::mem::replace(&mut self.pods[at], pod.clone());
-                self.uncount(&before);
-                self.count(&pod);
-                Some(before)
-            }
-            Err(at) => {
-                self.count(&pod);
-                // Doubling would leave a third of the capacity unused across all nodes.
-                self.pods.reserve_exact(1);
-                self.pods.insert(at, pod);
-                None
-            }
-        }
+        let before = self.take(pod.uid);
+        self.requested.add(&pod.needs.requests);
+        self.used.add(pod.needs.used);
+        self.pod_count += 1;
+        unshared(&mut self.details).insert(pod);
+        before
     }
 
     /// Removes the pod `uid`.
     pub fn take(&mut self, uid: Uid) -> Option<Placed> {
-        let at = self.pods.binary_search_by_key(&uid, |existing| existing.uid).ok()?;
-        let pod = self.pods.remove(at);
-        self.uncount(&pod);
+        let at = self.details.position(uid).ok()?;
+        let pod = unshared(&mut self.details).remove(at);
+        self.requested.subtract(&pod.needs.requests);
+        self.used.subtract(pod.needs.used);
+        self.pod_count -= 1;
         Some(pod)
     }
 
     /// Returns the pod `uid`, if it is on this node.
     pub fn pod(&self, uid: Uid) -> Option<&Placed> {
-        let at = self.pods.binary_search_by_key(&uid, |existing| existing.uid).ok()?;
-        Some(&self.pods[at])
+        Some(&self.pods()[self.details.position(uid).ok()?])
+    }
+}
+
+impl Details {
+    fn position(&self, uid: Uid) -> Result<usize, usize> {
+        self.pods.binary_search_by_key(&uid, |existing| existing.uid)
     }
 
-    fn count(&mut self, pod: &Placed) {
+    /// Adds a pod that is not there yet.
+    fn insert(&mut self, pod: Placed) {
         let needs = &pod.needs;
-        self.requested.add(&needs.requests);
-        self.used.add(needs.used);
         self.host_ports.extend(needs.host_ports.iter().cloned());
         let at = self.by_labels.binary_search_by_key(&needs.labels, |count| count.labels);
         let at = at.unwrap_or_else(|at| {
@@ -299,24 +279,21 @@ impl NodeInfo {
             self.by_labels.insert(at, none);
             at
         });
-        self.add_to_filter(needs.labels);
         self.by_labels[at].pods += 1;
         self.by_labels[at].staying += u32::from(!pod.terminating);
         if let Some(affinity) = &needs.affinity {
             self.with_affinity += 1;
             self.with_anti_affinity += u32::from(!affinity.required_anti.is_empty());
         }
+        let (Ok(at) | Err(at)) = self.position(pod.uid);
+        // Doubling would leave a third of the capacity unused across all nodes.
+        self.pods.reserve_exact(1);
+        self.pods.insert(at, pod);
     }
 
-    fn add_to_filter(&mut self, labels: LabelSetId) {
-        let (word, bit) = filter_position(labels);
-        self.label_filter[word] |= bit;
-    }
-
-    fn uncount(&mut self, pod: &Placed) {
+    fn remove(&mut self, at: usize) -> Placed {
+        let pod = self.pods.remove(at);
         let needs = &pod.needs;
-        self.requested.subtract(&needs.requests);
-        self.used.subtract(needs.used);
         for port in &needs.host_ports {
             if let Some(at) = self.host_ports.iter().position(|taken| taken == port) {
                 self.host_ports.swap_remove(at);
@@ -328,22 +305,13 @@ impl NodeInfo {
         self.by_labels[at].staying -= u32::from(!pod.terminating);
         if self.by_labels[at].pods == 0 {
             self.by_labels.remove(at);
-            self.label_filter = [0; FILTER_WORDS];
-            for at in 0..self.by_labels.len() {
-                self.add_to_filter(self.by_labels[at].labels);
-            }
         }
         if let Some(affinity) = &needs.affinity {
             self.with_affinity -= 1;
             self.with_anti_affinity -= u32::from(!affinity.required_anti.is_empty());
         }
+        pod
     }
-}
-
-/// Returns the word and the bit that stand for a label set in a node's filter.
-#[inline]
-fn filter_position(LabelSetId(hash): LabelSetId) -> (usize, u64) {
-    ((hash >> 6) as usize % FILTER_WORDS, 1 << (hash % 64))
 }
 
 impl TopologyKey {
@@ -359,8 +327,8 @@ impl TopologyKey {
     /// Returns the value of this label on `node`.
     pub fn value<'a>(&self, node: &'a NodeInfo) -> Option<&'a str> {
         match self {
-            Self::Hostname => node.hostname.as_deref(),
-            Self::Zone => node.zone.as_deref(),
+            Self::Hostname => node.details.hostname.as_deref(),
+            Self::Zone => node.details.zone.as_deref(),
             Self::Other(key) => node.label(key),
         }
     }
@@ -410,7 +378,7 @@ mod tests {
     }
 
     #[test]
-    fn counts_pods_of_few_and_of_many_label_sets() {
+    fn counts_the_pods_of_the_given_label_sets() {
         let pod =
             |n: usize| placed(&format!("{{metadata: {{name: p{n}, labels: {{app: a{n}}}}}}}"));
         let pods: Vec<_> = (0..200).map(pod).collect();
@@ -440,7 +408,7 @@ mod tests {
         };
         let check = |taken: HostPort, wanted: HostPort, expected: bool| {
             let mut node = NodeInfo::new("n".into());
-            node.host_ports.push(taken.clone());
+            unshared(&mut node.details).host_ports.push(taken.clone());
             assert_eq!(node.is_taken(&wanted), expected, "{taken:?} {wanted:?}");
         };
         check(port("0.0.0.0", "TCP", 80), port("10.0.0.1", "TCP", 80), true);

@@ -135,7 +135,7 @@ impl Fit<'_> {
 }
 
 fn is_full(node: &NodeInfo) -> bool {
-    node.pods().len() as i64 >= node.pods_max
+    i64::from(node.pod_count()) >= node.pods_max
 }
 
 /// Returns the resources that `node` has too little of for the requests `wanted`.

@@ -73,7 +73,13 @@ impl<'a> Constraints<'a> {
     /// Returns whether `node` takes no part, because it lacks a required topology key.
     #[inline]
     pub(super) fn ignores(&self, node: &NodeInfo) -> bool {
-        self.require_all_topologies && self.list.iter().any(|it| it.key.domain(node).is_none())
+        self.require_all_topologies && self.lacks_key(node)
+    }
+
+    /// Kept apart, so that `ignores` is inlined into the loops over nodes.
+    #[inline(never)]
+    fn lacks_key(&self, node: &NodeInfo) -> bool {
+        self.list.iter().any(|it| it.key.domain(node).is_none())
     }
 
     /// Calls `add` with numbers of pods that count for `constraint`, at least once for each domain
@@ -85,12 +91,13 @@ impl<'a> Constraints<'a> {
         add: &mut dyn FnMut(Option<DomainId>, i64),
     ) {
         if self.includes_whole_zones(cache, constraint) {
-            let zones = cache.zones().staying(&constraint.counted);
+            let zones = cache.counts().by_zone(&constraint.counted);
             let zones = zones.filter(|(zone, _)| zone.is_some() || !self.require_all_topologies);
             return zones.for_each(|(zone, pods)| add(zone, pods));
         }
+        let by_slot = cache.staying_by_slot(&constraint.counted);
         for node in cache.iter().filter(|it| !self.ignores(it) && self.includes(constraint, it)) {
-            add(constraint.key.domain(node), node.count_staying(&constraint.counted));
+            add(constraint.key.domain(node), by_slot[node.slot as usize].into());
         }
     }
 
@@ -98,7 +105,7 @@ impl<'a> Constraints<'a> {
     fn includes_whole_zones(&self, cache: &Cache, constraint: &Constraint) -> bool {
         let is_on_all_zoned_nodes = |other: &Constraint| match other.key {
             TopologyKey::Zone => true,
-            TopologyKey::Hostname => cache.zones().all_have_hostname(),
+            TopologyKey::Hostname => cache.counts().all_have_hostname(),
             TopologyKey::Other(_) => false,
         };
         constraint.key == TopologyKey::Zone

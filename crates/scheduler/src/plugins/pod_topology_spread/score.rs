@@ -22,6 +22,8 @@ struct DomainScores {
     /// The number of matching pods in each domain; empty for the hostname key, which is counted per
     /// node. Nodes with a missing or empty label form one domain. Sorted by domain.
     pods: Vec<(DomainId, i64)>,
+    /// For the hostname key, the number of matching pods on the node in each slot of the cache.
+    by_slot: Vec<i32>,
     /// The weight of one pod. It grows with the number of domains, to normalize between a few zones
     /// and many nodes.
     weight: f64,
@@ -35,7 +37,8 @@ impl<'a> SpreadScorer<'a> {
         let count = |constraint: &Constraint| {
             if constraint.key == TopologyKey::Hostname {
                 let weight = topology_weight(scored().count());
-                return DomainScores { pods: Vec::new(), weight };
+                let by_slot = ctx.cache.staying_by_slot(&constraint.counted);
+                return DomainScores { pods: Vec::new(), by_slot, weight };
             }
             // Reading the nodes first lets the reads from memory overlap.
             let mut domains = Vec::with_capacity(nodes.len());
@@ -48,13 +51,9 @@ impl<'a> SpreadScorer<'a> {
                     }
                 });
             }
-            DomainScores { weight: topology_weight(pods.len()), pods }
+            DomainScores { weight: topology_weight(pods.len()), pods, by_slot: Vec::new() }
         };
         Self { domains: constraints.list.iter().map(count).collect(), constraints }
-    }
-
-    fn is_ignored(&self, node: &NodeInfo) -> bool {
-        self.constraints.ignores(node)
     }
 }
 
@@ -73,7 +72,10 @@ impl Score for SpreadScorer<'_> {
             let each = nodes.iter().zip(&mut totals);
             if constraint.key == TopologyKey::Hostname {
                 for (node, total) in each.filter(|it| constraint.key.domain(it.0).is_some()) {
-                    *total += score(node.count_staying(&constraint.counted));
+                    *total += score(match domains.by_slot.get(node.slot as usize) {
+                        Some(pods) => i64::from(*pods),
+                        None => node.count_staying(&constraint.counted),
+                    });
                 }
                 continue;
             }
@@ -83,7 +85,7 @@ impl Score for SpreadScorer<'_> {
             }
         }
         // A total is 0 or above 0.5, for which this rounds exactly, and without a library call.
-        let round = |(node, total): (&&NodeInfo, f64)| match self.is_ignored(node) {
+        let round = |(node, total): (&&NodeInfo, f64)| match self.constraints.ignores(node) {
             true => 0,
             false => (total + 0.5) as i64,
         };
@@ -92,14 +94,17 @@ impl Score for SpreadScorer<'_> {
 
     fn normalize(&self, nodes: &[&NodeInfo], scores: &mut [i64]) {
         let (mut min, mut max) = (i64::MAX, 0);
-        for (_, score) in nodes.iter().zip(&*scores).filter(|(node, _)| !self.is_ignored(node)) {
-            (min, max) = (min.min(*score), max.max(*score));
+        for (node, score) in nodes.iter().zip(&*scores) {
+            if !self.constraints.ignores(node) {
+                (min, max) = (min.min(*score), max.max(*score));
+            }
         }
         for (node, score) in nodes.iter().zip(scores) {
             *score = match max {
-                _ if self.is_ignored(node) => 0,
+                _ if self.constraints.ignores(node) => 0,
                 0 => SCORE_MAX,
-                max => SCORE_MAX * (max + min - *score) / max,
+                // Exact for numbers this small, and much faster than a 64-bit integer division.
+                max => ((SCORE_MAX * (max + min - *score)) as f64 / max as f64) as i64,
             };
         }
     }
