@@ -9,12 +9,16 @@
 //! Invariant: an idle node sends one request per heartbeat, and computes its status only when an
 //! input has changed or a report is due.
 
+use std::sync::Arc;
+
 use super::node_context::{NodeContext, Out, Token};
 use super::node_status::{self, Transition};
 use super::record::{NodeRecord, Record};
 use super::server::UNAVAILABLE;
 use orrery_api::rpc::{Call, Part, Patch, Payload, Response, ResponseBody};
-use orrery_api::types::{Lease, LeaseSpec, Node, ObjectMeta, ObjectReference, OwnerReference, Uid};
+use orrery_api::types::{
+    Lease, LeaseSpec, Node, NodeStatus, ObjectMeta, ObjectReference, OwnerReference, Uid,
+};
 use orrery_api::{Key, List, MicroTime, Object, Resource, Str, Typed};
 use orrery_cidr::Prefix;
 use orrery_client::{Client, Identity};
@@ -46,7 +50,8 @@ pub(crate) struct NodeAgent {
     is_renewing: bool,
     /// The time since which Lease renewals have been failing.
     failing_since: Option<Time>,
-    is_reporting: bool,
+    /// The status whose patch awaits a response.
+    reporting: Option<Arc<NodeStatus>>,
     /// The time at which the status must be reported even if unchanged.
     report_due: Time,
     /// The time of the next container garbage collection.
@@ -96,7 +101,7 @@ impl NodeAgent {
             lease: None,
             is_renewing: false,
             failing_since: None,
-            is_reporting: false,
+            reporting: None,
             report_due: Time::default(),
             gc_due: Time::default(),
             last_inputs: None,
@@ -196,7 +201,7 @@ impl NodeAgent {
         if self.node.as_ref().is_none_or(is_newer) {
             self.node = node;
         }
-        if self.registration == Registration::Done && !self.is_reporting {
+        if self.registration == Registration::Done && self.reporting.is_none() {
             self.update_status(host, out);
         }
     }
@@ -264,8 +269,14 @@ impl NodeAgent {
         host: &mut NodeContext,
         out: &mut Out,
     ) {
-        self.is_reporting = false;
+        let reported = self.reporting.take();
         if let Some(Ok(ResponseBody::Object(object))) = response.map(|response| &response.result) {
+            // Computing the status again from the reported one would change nothing.
+            if let Some(inputs) = &mut self.last_inputs
+                && object.get::<Node>().map(|node| &node.status) == reported.as_ref()
+            {
+                inputs.revision = object.revision;
+            }
             self.on_node(object.typed(), host, out);
         } else {
             // The next heartbeat retries.
@@ -277,7 +288,7 @@ impl NodeAgent {
     /// due.
     pub(crate) fn update_status(&mut self, host: &mut NodeContext, out: &mut Out) {
         let now = out.now();
-        let Some(node) = self.node.clone().filter(|_| !self.is_reporting) else { return };
+        let Some(node) = self.node.clone().filter(|_| self.reporting.is_none()) else { return };
         let mut disks = Fingerprint::new();
         host.runtime.in_use.iter().for_each(|disk| disks.str(disk));
         let inputs = NodeStatusInputs {
@@ -314,9 +325,8 @@ impl NodeAgent {
             trace(host, out, NodeRecord::NotReady);
         }
         emit_transitions(&transitions, host, out);
-        self.is_reporting = true;
-        let spec = node.spec.clone();
-        let object = Object::from(node).with_body(Node { spec, status: status.into() });
+        let (spec, status) = (node.spec.clone(), self.reporting.insert(status.into()).clone());
+        let object = Object::from(node).with_body(Node { spec, status });
         let (resource, key, part) = (Resource::NODES, object.key(), Part::Status);
         let patch = Patch::Status(object);
         let call = Call::Patch { resource, key, part, patch };
