@@ -333,9 +333,9 @@ impl<D: EntryData> RawNode<D> {
     }
 
     /// Takes back the emptied `messages` of a `Ready`, so that the next one allocates nothing.
-    pub fn reuse(&mut self, messages: Vec<Message<D>>) {
+    pub fn reuse(&mut self, messages: &mut Vec<Message<D>>) {
         if messages.is_empty() && self.raft.msgs.capacity() == 0 {
-            self.raft.msgs = messages;
+            std::mem::swap(&mut self.raft.msgs, messages);
         }
     }
 

@@ -151,9 +151,7 @@ impl<V: StoredValue> Member<V> {
         if !messages.is_empty() {
             self.send_each(messages, out);
         }
-        if messages.capacity() > 0 {
-            self.node.reuse(std::mem::take(messages));
-        }
+        self.node.reuse(messages);
     }
 
     fn send_each(&mut self, messages: &mut Vec<RaftMessage<Proposal<V>>>, out: &mut Out<V>) {
