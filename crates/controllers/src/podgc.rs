@@ -177,10 +177,11 @@ impl PodGc {
         else {
             return;
         };
+        if placement(before) == placement(after) {
+            return;
+        }
         let node = caches.of(Resource::NODES).get(&Key::new("", &node));
-        if placement(before) != placement(after)
-            && node.is_none_or(|node| is_terminating && is_out_of_service(node))
-        {
+        if node.is_none_or(|node| is_terminating && is_out_of_service(node)) {
             self.schedule_gc(queue, queue.now);
         }
     }

@@ -25,9 +25,7 @@ impl StandIns {
         if let Some(before) = before.as_ref().filter(has_ended) {
             self.release_address(before);
         }
-        let Some(pod) = after.filter(|pod| self.by_name.contains_key(&pod.spec.node_name)) else {
-            return;
-        };
+        let Some(pod) = after else { return };
         let previous = before.filter(|before| before.uid() == pod.uid());
         let was_bound = previous.as_ref().is_some_and(|before| before.is_assigned());
         let was_deleting = previous.as_ref().is_some_and(|before| before.meta().is_deleting());
@@ -35,7 +33,7 @@ impl StandIns {
         let lost_readiness = was_ready && !pod.is_ready();
         if lost_readiness || pod.meta().is_deleting() && !was_deleting {
             self.sync_pod(&pod.key(), out);
-        } else if !was_bound && is_pending(&pod) {
+        } else if !was_bound && is_pending(&pod) && self.by_name.contains_key(&pod.spec.node_name) {
             out.timer(START_DELAY, Timer::Pod(pod.key()));
         }
     }
