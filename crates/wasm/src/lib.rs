@@ -8,8 +8,12 @@ use std::time::Duration;
 
 #[cfg(feature = "bench")]
 use benchmarks::suite;
+use orrery_alloc::SizeClasses;
 use orrery_presenter::Server;
 use wasm_bindgen::prelude::*;
+
+#[global_allocator]
+static ALLOCATOR: SizeClasses = SizeClasses;
 
 thread_local! {
     static SERVER: RefCell<Server> = RefCell::new(Server::new(clock, suite()));
