@@ -6,7 +6,7 @@
 
 use leptos::prelude::*;
 
-use orrery_protocol::host::Slice;
+use orrery_protocol::host::{Host, Slice};
 use orrery_protocol::pace::Pace;
 use std::time::Duration;
 
@@ -30,6 +30,16 @@ pub fn wake(page: Page, frame: StoredValue<Frame, LocalStorage>) {
     }
 }
 
+/// Boots the cluster of `engine` for as long as one frame would, before the page is connected.
+pub fn begin_boot(engine: &mut dyn Host) {
+    let start = dom::now_ms();
+    Pace::default().run(engine, &|pace, _| has_time(start, pace.share(true)));
+}
+
+fn has_time(start_ms: f64, budget: Duration) -> bool {
+    dom::now_ms() - start_ms < budget.as_secs_f64() * 1000.0
+}
+
 fn tick(page: Page, frame: StoredValue<Frame, LocalStorage>) {
     let start = dom::now_ms();
     let Some(mut state) = frame.try_update_value(std::mem::take) else {
@@ -43,9 +53,7 @@ fn tick(page: Page, frame: StoredValue<Frame, LocalStorage>) {
     if page.store.is_large.get_untracked() {
         state.pace.hurry(speed);
     }
-    let has_time = |pace: &Pace, slice: Slice| {
-        dom::now_ms() - start < pace.share(slice.is_loading).as_secs_f64() * 1000.0
-    };
+    let has_time = |pace: &Pace, slice: Slice| has_time(start, pace.share(slice.is_loading));
     let busy = page.with_host(|host| state.pace.run(host, &has_time)).has_more_work();
     let keep_running = busy || page.with_host(|host| host.speed()).is_some();
     state.last_ms = keep_running.then_some(start);

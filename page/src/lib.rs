@@ -146,7 +146,11 @@ async fn connect(page: Page, seed: u64, examples: String) {
         Err(error) if !examples.is_empty() => page.offer(&error, None),
         Err(_) => {}
     }
-    let Some(remote) = engine::start(seed, examples.clone()).await else { return };
+    let Some(mut remote) = engine::start(seed, examples.clone()).await else { return };
+    if url::document().is_none() {
+        // The descriptions are still downloading, and only commands need them.
+        frame::begin_boot(&mut remote);
+    }
     // Load descriptions before any command runs, so `kubectl explain` never prints an empty one.
     let descriptions = engine::descriptions().await.unwrap_or_default();
     remote.describe(descriptions.clone());
