@@ -29,6 +29,7 @@ async function run(page, line) {
 
 /** Applies a manifest and types commands, each of which depends on the one before. */
 async function queueWork(page) {
+  await page.locator(".editor__area").click();
   await write(page, manifest);
   await page.getByRole("button", { name: /^(Apply|적용)/ }).click();
   await run(page, "kubectl create configmap first -n early --from-literal=color=blue");
@@ -153,7 +154,7 @@ for (const file of ["engineWasm", "pageWasm"]) {
   for (const variant of variants) {
     test(`the download error is translated and accessible (${file}, ${variant.name})`, () => {
       const { options } = outage(files[file], failures["not found"]);
-      const waitFor = file === "engineWasm" ? ".cm-content" : "#download-error";
+      const waitFor = file === "engineWasm" ? ".editor__area" : "#download-error";
       return playground.visit({ ...variant, ...options, waitFor }, (page) =>
         assertDownloadError(page, variant.lang),
       );
@@ -197,16 +198,30 @@ test("a failed download of the page is not retried, nor later blamed on WebAssem
   });
 });
 
-test("the API reference is requested only once the engine has arrived", () => {
+test("the editor and the API reference are requested only once the engine has arrived", () => {
   const { prepare, release } = hold(files.engineWasm);
   const { requests } = playground.server;
   const start = requests.length;
-  const hasAsked = () => requests.slice(start).some((path) => path.endsWith("/descriptions.txt"));
-  return playground.visit({ prepare, waitFor: ".cm-content" }, async (page) => {
-    assert.equal(hasAsked(), false);
+  const asked = () => requests.slice(start).filter((path) => /\/(editor\.js|descriptions\.txt)$/.test(path));
+  return playground.visit({ prepare, cold: true }, async (page) => {
+    await assertFirstCluster(page);
+    await idle(page);
+    assert.deepEqual(asked(), []);
     release();
-    await page.locator(".page[data-booting]").waitFor({ state: "detached" });
-    assert.equal(hasAsked(), true);
+    await ready(page);
+    assert.equal(asked().length, 2);
+  });
+});
+
+test("the editor also arrives if the cluster plays from the start", () => {
+  const { prepare, release } = hold(files.engineWasm);
+  return playground.visit({ prepare, cold: true }, async (page) => {
+    await page.getByRole("button", { name: /^Apply/ }).click();
+    await page.locator(".transport").getByRole("button", { name: "Play", exact: true }).click();
+    release();
+    await page.locator(".pod__face", { hasText: "Running" }).first().waitFor();
+    await editor(page).waitFor();
+    assert.match(await editor(page).innerText(), /kind: Deployment/);
   });
 });
 

@@ -24,7 +24,7 @@ for (const variant of variants) {
       // Compilation does not depend on the size, so one size per variant starts cold.
       const cold = size === sizes.desktop;
       return playground.visit({ ...variant, size, prepare, cold }, async (page) => {
-        await page.locator(".cm-content").waitFor({ state: "attached" });
+        await page.locator(".editor__area").waitFor({ state: "attached" });
         await assertLaidOut(page, size);
         release();
         await ready(page);

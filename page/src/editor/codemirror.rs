@@ -1,4 +1,4 @@
-//! CodeMirror bindings. The `editor.js` bundle is loaded after the page has rendered.
+//! CodeMirror bindings. The `editor.js` bundle is loaded on demand.
 //!
 //! The bundle exports `create`, `setDoc`, `setDiagnostics`, `setCompletions`, `reveal`,
 //! `takeSelection`, `setLanguage`, `setYaml` and `destroy`, which are the whole interface between

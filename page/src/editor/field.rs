@@ -27,7 +27,13 @@ pub fn Field(vi: Vi) -> impl IntoView {
     let has_rich = RwSignal::new(false);
     let changed = Callback::new(move |text: String| page.type_text(text));
 
-    mount_rich(page, (parent, area), rich, has_rich, changed, on_apply);
+    // CodeMirror leaves the bandwidth and the CPU to the engine, unless the user starts to edit.
+    let had_focus = RwSignal::new(false);
+    let is_wanted = Memo::new(move |was_wanted: Option<&bool>| {
+        was_wanted == Some(&true) || had_focus.get() || has_cluster_caught_up(page)
+    });
+
+    mount_rich(page, (parent, area), rich, (is_wanted, has_rich), changed, on_apply);
     sync_editor(page, rich, has_rich);
     reveal_on_request(area, rich);
 
@@ -68,6 +74,7 @@ pub fn Field(vi: Vi) -> impl IntoView {
                     prop:value=text
                     on:input=move |event| changed.run(event_target_value(&event))
                     on:keydown=on_key
+                    on:focus=move |_| had_focus.set(true)
                 ></textarea>
             </div>
             <correction::CorrectionBar/>
@@ -75,17 +82,23 @@ pub fn Field(vi: Vi) -> impl IntoView {
     }
 }
 
-/// Loads CodeMirror after the first paint. On failure the text area stays.
+/// Returns whether the cluster is up, and has played the time that passed while it loaded.
+fn has_cluster_caught_up(page: Page) -> bool {
+    let (booting, speed) = page.store.clock.with(|clock| (clock.booting, clock.speed));
+    !booting && page.with_host(|host| host.speed()) <= Some(speed)
+}
+
+/// Loads CodeMirror once it is wanted, after a paint. On failure the text area stays.
 fn mount_rich(
     page: Page,
     (parent, area): (NodeRef<html::Div>, NodeRef<html::Textarea>),
     rich: StoredValue<Option<CodeMirror>, LocalStorage>,
-    has_rich: RwSignal<bool>,
+    (is_wanted, has_rich): (Memo<bool>, RwSignal<bool>),
     changed: Callback<String>,
     on_apply: Callback<()>,
 ) {
     Effect::new(move || {
-        let Some(element) = parent.get() else {
+        let Some(element) = parent.get().filter(|_| is_wanted.get()) else {
             return;
         };
         request_animation_frame(move || {
