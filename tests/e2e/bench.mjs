@@ -19,6 +19,8 @@ const timeoutMinutes = 20;
 const startupBenchmarks = ["first-cluster", "first-pod", "first-pod-example"];
 /** Number of times the page is opened; the median is reported. */
 const runs = 5;
+const liveCluster = { selector: ".page:not([data-booting])", text: "" };
+const runningPod = { selector: ".pod__face", text: "Running" };
 const connection = new Connection({ bitsPerSecond: 10_000_000, roundTripMs: 20 });
 
 const requested = process.argv.slice(2);
@@ -74,7 +76,7 @@ async function measureStartup(playground) {
 async function measureReturn(playground) {
   const seconds = [];
   await firstVisit(playground, async (page) => {
-    const isUp = () => page.locator(".page:not([data-booting])").waitFor();
+    const isUp = () => page.evaluate(untilShown, liveCluster);
     const url = page.url();
     await isUp();
     for (let run = 0; run < runs; run += 1) {
@@ -97,9 +99,27 @@ function firstVisit(playground, act) {
   const since = () => (Date.now() - start) / 1000;
   return playground.visit({ prepare, motion: "no-preference" }, async (page) => {
     await act(page);
-    const cluster = page.locator(".page[data-booting]").waitFor({ state: "detached" }).then(since);
-    const pod = page.locator(".pod__face", { hasText: "Running" }).first().waitFor().then(since);
-    return Promise.all([cluster, pod]);
+    return Promise.all([liveCluster, runningPod].map((it) => page.evaluate(untilShown, it).then(since)));
+  });
+}
+
+/**
+ * Runs in the page: resolves once an element matches `selector` and contains `text`. Playwright's
+ * own waiting polls twice a second, which is too coarse for these times.
+ *
+ * @param {{ selector: string, text: string }} wanted
+ * @returns {Promise<void>}
+ */
+function untilShown({ selector, text }) {
+  return new Promise((resolve) => {
+    const check = () => {
+      if (![...document.querySelectorAll(selector)].some((it) => it.textContent?.includes(text))) return;
+      observer.disconnect();
+      resolve();
+    };
+    const observer = new MutationObserver(check);
+    observer.observe(document, { subtree: true, childList: true, attributes: true, characterData: true });
+    check();
   });
 }
 
