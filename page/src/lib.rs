@@ -103,6 +103,7 @@ fn App(examples: Option<String>) -> impl IntoView {
     let document = url::document();
     let is_first_cluster =
         document.is_none() && (seed, params.masters, params.members) == (DEFAULT_SEED, None, None);
+    let examples = examples.unwrap_or_default();
     if document.is_some() {
         // The document includes its own files.
         page.files.clear(false);
@@ -116,7 +117,7 @@ fn App(examples: Option<String>) -> impl IntoView {
             page.send(Intent::Troupe(SandboxMembers::Alone(members)));
         }
     }
-    spawn_local_scoped_with_cancellation(connect(page, seed, examples.unwrap_or_default()));
+    spawn_local_scoped_with_cancellation(connect(page, seed, examples, is_first_cluster));
     page.follow_language();
     if page.embed {
         // The loading shell stays until the embed is ready to replace it.
@@ -133,7 +134,7 @@ fn App(examples: Option<String>) -> impl IntoView {
 }
 
 /// Connects the engine once it and the lessons' titles have downloaded.
-async fn connect(page: Page, seed: u64, examples: String) {
+async fn connect(page: Page, seed: u64, examples: String, is_first_cluster: bool) {
     let examples = examples + &engine::lessons().await.unwrap_or_default();
     match Library::parse(&examples) {
         // The Learn view and a lesson's summary need no engine.
@@ -147,7 +148,7 @@ async fn connect(page: Page, seed: u64, examples: String) {
         Err(_) => {}
     }
     let Some(mut remote) = engine::start(seed, examples.clone()).await else { return };
-    if url::document().is_none() {
+    if is_first_cluster {
         // The descriptions are still downloading, and only commands need them.
         frame::begin_boot(&mut remote);
     }
