@@ -505,6 +505,15 @@ mod tests {
         assert_eq!(cache.image("i"), None);
     }
 
+    /// Counts `nodes` and `pods` in a new cache that has the slots of `built`.
+    fn recount(built: &Cache, nodes: &[Typed<Node>], pods: &[Typed<Pod>]) -> PodCounts {
+        let mut cache = Cache::default();
+        built.nodes.iter().for_each(|node| _ = cache.slot_or_insert(node.name.clone()));
+        nodes.iter().for_each(|node| cache.set_node(node.clone()));
+        pods.iter().for_each(|pod| cache.add_pod(pod));
+        cache.counts
+    }
+
     /// After any sequence of operations, the cache equals one built from the final state.
     #[test]
     fn equals_a_rebuilt_cache() {
@@ -572,5 +581,6 @@ mod tests {
             )
         };
         assert_eq!(show(&built), show(&rebuilt));
+        assert_eq!(format!("{:?}", built.counts), format!("{:?}", recount(&built, &nodes, &pods)));
     }
 }
