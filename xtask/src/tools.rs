@@ -14,8 +14,11 @@ use crate::console::{output, run, step};
 use crate::files::digest;
 
 /// The source of the wasm-bindgen wrapper. Its digest is in the cache key, so a change rebuilds it.
-pub const BINDGEN_SOURCE: &str =
-    concat!(include_str!("../bindgen/src/main.rs"), include_str!("../bindgen/src/layout.rs"));
+pub const BINDGEN_SOURCE: &str = concat!(
+    include_str!("../bindgen/src/main.rs"),
+    include_str!("../bindgen/src/bodies.rs"),
+    include_str!("../bindgen/src/layout.rs")
+);
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 /// The oldest Node.js whose test runner supports the flags that xtask passes.
 const NODE_MAJOR_MIN: u32 = 20;

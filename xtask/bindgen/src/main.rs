@@ -4,6 +4,7 @@
 //! version in `Cargo.lock`, so there is no binary to download and the version always matches the
 //! module's `wasm-bindgen` crate. `--reorder` makes a stripped module compress better.
 
+mod bodies;
 mod layout;
 
 use std::fs;
@@ -23,7 +24,7 @@ fn main() -> anyhow::Result<()> {
     bindgen.web(true)?.typescript(false).out_name(name).input_path(module).generate(directory)?;
     if reorders {
         let file = Path::new(directory).join(format!("{name}_bg.wasm"));
-        fs::write(&file, layout::reorder(&fs::read(&file)?)?)?;
+        fs::write(&file, layout::reorder(&bodies::normalize(&fs::read(&file)?)?)?)?;
     }
     Ok(())
 }
