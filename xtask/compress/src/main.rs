@@ -8,6 +8,9 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::process::ExitCode;
 
+use brotli::enc::BrotliEncoderParams;
+use brotli::enc::backward_references::BrotliEncoderMode;
+
 /// The default level of gzip, which hosts such as GitHub Pages use.
 const GZIP_LEVEL: u8 = 6;
 /// The header and trailer that gzip puts around a deflate stream.
@@ -26,7 +29,12 @@ fn main() -> ExitCode {
 fn compress(file: &Path) -> io::Result<()> {
     let raw = fs::read(file)?;
     // Quality 11 of 11, and the largest window that browsers accept.
-    let mut writer = brotli::CompressorWriter::new(Vec::new(), 1 << 16, 11, 24);
+    let mut params = BrotliEncoderParams { quality: 11, lgwin: 24, ..Default::default() };
+    if file.extension().is_some_and(|extension| extension == "wasm") {
+        // Much of a module is valid UTF-8, so brotli would choose the context model for text.
+        params.mode = BrotliEncoderMode::BROTLI_FORCE_MSB_PRIOR;
+    }
+    let mut writer = brotli::CompressorWriter::with_params(Vec::new(), 1 << 16, &params);
     writer.write_all(&raw)?;
     let brotli = writer.into_inner();
     let mut name = file.as_os_str().to_owned();
