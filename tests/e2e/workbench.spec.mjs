@@ -272,3 +272,16 @@ test("Run an example keeps the focus on the map, and a link from Objects keeps i
       assert.match(await page.locator(".share__address").inputValue(), /\?view=objects&tab=usage#/),
     );
   }));
+
+test("the editor's tooltip covers the map", () =>
+  playground.visit({}, async (page) => {
+    await ready(page);
+    const manifest = `apiVersion: v1\nkind: Pod\nmetadata: {name: a}\n${"unknown".repeat(5)}: 1\n`;
+    await page.locator(".cm-content").fill(manifest);
+    await page.locator(".cm-lintRange").first().waitFor();
+    await page.keyboard.press("F8");
+    const map = await page.locator(".canvas").boundingBox();
+    const coversAt = (tooltip, x) =>
+      tooltip.contains(document.elementFromPoint(x, tooltip.getBoundingClientRect().top + 8));
+    await eventually(async () => assert.ok(await page.locator(".cm-tooltip").evaluate(coversAt, map.x + 8)));
+  }));
