@@ -225,6 +225,17 @@ test("the editor also arrives if the cluster plays from the start", () => {
   });
 });
 
+test("the caret of an untouched file is at its start, also in CodeMirror", () => {
+  const { prepare, release } = hold(/\/editor\.js$/);
+  return playground.visit({ prepare, cold: false }, async (page) => {
+    await page.locator(".editor__area").focus();
+    release();
+    await ready(page);
+    await page.keyboard.insertText("# ");
+    assert.equal(await page.locator(".cm-line").first().innerText(), "# apiVersion: apps/v1");
+  });
+});
+
 test("the selection survives when CodeMirror replaces the text area", () => {
   const { prepare, release } = hold(/\/editor\.js$/);
   return playground.visit({ prepare, cold: false }, async (page) => {

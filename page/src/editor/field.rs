@@ -42,6 +42,13 @@ pub fn Field(vi: Vi) -> impl IntoView {
         let file = page.files.active().filter(|_| !has_rich.get());
         file.map(|file| file.text.get()).unwrap_or_default()
     };
+    // Setting the text puts the caret at its end, so tabbing in would scroll down.
+    Effect::new(move || {
+        if let Some(area) = area.get().filter(|_| !had_focus.get() && !text().is_empty()) {
+            // This fails only for elements that have no text selection.
+            let _ = area.set_selection_range(0, 0);
+        }
+    });
     let placeholder = move || {
         let is_empty = page.files.active().is_some_and(|file| file.text.with(String::is_empty));
         (is_empty && !vi.is_active()).then(|| page.lang.get().editor_placeholder())
