@@ -381,7 +381,7 @@ impl Scale {
     }
 
     /// Returns the ready and desired pod counts as two stepped SVG paths for a lane of `height`
-    /// pixels.
+    /// pixels. They begin at the first point: a session that was opened has none for its past.
     pub fn ready_paths(
         &self,
         points: &[ReadyPoint],
@@ -392,18 +392,19 @@ impl Scale {
         let max_count = f64::from(max_count.unwrap_or(0).max(1));
         let y = |amount: u32| height - 1.5 - f64::from(amount) / max_count * (height - 3.0);
         let right = self.x(end).min(self.width);
+        let left = points.first().map_or(right, |point| self.x(point.at).max(0.0).min(right));
         let line = |amount: fn(&ReadyPoint) -> u32| {
             let before = points.partition_point(|point| point.at <= self.start());
             let first = points.get(before.saturating_sub(1)).map_or(0, amount);
-            let mut path = format!("M0 {:.1}", y(first));
-            let (mut last_x, mut last) = (0.0_f64, first);
+            let mut path = format!("M{left:.0} {:.1}", y(first));
+            let (mut last_x, mut last) = (left, first);
             for point in points.iter().skip(before) {
                 let x = self.x(point.at).clamp(0.0, right);
                 let value = amount(point);
                 if x >= right {
                     break;
                 }
-                if value != last && (x - last_x >= 1.0 || last_x == 0.0) {
+                if value != last && (x - last_x >= 1.0 || last_x == left) {
                     let _ = write!(path, "H{x:.1}V{:.1}", y(value));
                     (last_x, last) = (x, value);
                 }
@@ -571,6 +572,15 @@ mod tests {
         let (ready, wanted) = scale(0, 1000).ready_paths(&points, ms(800), 13.0);
         assert_eq!(ready, "M0 11.5H500.0V6.5H700.0V1.5H800.0");
         assert_eq!(wanted, "M0 1.5H800.0");
+    }
+
+    #[test]
+    fn ready_pods_are_not_drawn_before_they_were_counted() {
+        let points = [ReadyPoint { at: ms(600), ready: 2, wanted: 2 }];
+        let ready = |scale: Scale| scale.ready_paths(&points, ms(800), 13.0).0;
+        assert_eq!(ready(scale(0, 1000)), "M600 1.5H800.0");
+        assert_eq!(ready(scale(0, 500)), "M1000 1.5H1000.0");
+        assert_eq!(ready(scale(700, 800)), "M0 1.5H1000.0");
     }
 
     #[test]
