@@ -34,21 +34,10 @@ pub fn Field(vi: Vi) -> impl IntoView {
     });
 
     mount_rich(page, (parent, area), rich, (is_wanted, has_rich), changed, on_apply);
+    sync_area(page, area, has_rich, had_focus);
     sync_editor(page, rich, has_rich);
     reveal_on_request(area, rich);
 
-    // Updating a text area with thousands of lines takes milliseconds, even when it is hidden.
-    let text = move || {
-        let file = page.files.active().filter(|_| !has_rich.get());
-        file.map(|file| file.text.get()).unwrap_or_default()
-    };
-    // Setting the text puts the caret at its end, so tabbing in would scroll down.
-    Effect::new(move || {
-        if let Some(area) = area.get().filter(|_| !had_focus.get() && !text().is_empty()) {
-            // This fails only for elements that have no text selection.
-            let _ = area.set_selection_range(0, 0);
-        }
-    });
     let placeholder = move || {
         let is_empty = page.files.active().is_some_and(|file| file.text.with(String::is_empty));
         (is_empty && !vi.is_active()).then(|| page.lang.get().editor_placeholder())
@@ -78,7 +67,6 @@ pub fn Field(vi: Vi) -> impl IntoView {
                     autocapitalize="off"
                     autocomplete="off"
                     wrap="off"
-                    prop:value=text
                     on:input=move |event| changed.run(event_target_value(&event))
                     on:keydown=on_key
                     on:focus=move |_| had_focus.set(true)
@@ -125,6 +113,25 @@ fn mount_rich(
                 rich.set_value(editor);
             });
         });
+    });
+}
+
+/// Syncs the text to the text area.
+fn sync_area(
+    page: Page,
+    area: NodeRef<html::Textarea>,
+    has_rich: RwSignal<bool>,
+    had_focus: RwSignal<bool>,
+) {
+    Effect::new(move || {
+        let Some(area) = area.get() else { return };
+        // Updating a text area with thousands of lines takes milliseconds, even when it is hidden.
+        let file = page.files.active().filter(|_| !has_rich.get());
+        area.set_value(&file.map(|file| file.text.get()).unwrap_or_default());
+        if !had_focus.get_untracked() {
+            // A new text puts the caret at its end, so tabbing in would scroll down.
+            let _ = area.set_selection_range(0, 0);
+        }
     });
 }
 
