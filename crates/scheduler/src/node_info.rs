@@ -264,6 +264,12 @@ impl NodeInfo {
     }
 }
 
+/// Inserts an item. Doubling would leave a third of the capacity unused across all nodes.
+fn insert_exact<T>(items: &mut Vec<T>, at: usize, item: T) {
+    items.reserve_exact(1);
+    items.insert(at, item);
+}
+
 impl Details {
     fn position(&self, uid: Uid) -> Result<usize, usize> {
         self.pods.binary_search_by_key(&uid, |existing| existing.uid)
@@ -276,7 +282,7 @@ impl Details {
         let at = self.by_labels.binary_search_by_key(&needs.labels, |count| count.labels);
         let at = at.unwrap_or_else(|at| {
             let none = LabelCount { labels: needs.labels, pods: 0, staying: 0 };
-            self.by_labels.insert(at, none);
+            insert_exact(&mut self.by_labels, at, none);
             at
         });
         self.by_labels[at].pods += 1;
@@ -286,9 +292,7 @@ impl Details {
             self.with_anti_affinity += u32::from(!affinity.required_anti.is_empty());
         }
         let (Ok(at) | Err(at)) = self.position(pod.uid);
-        // Doubling would leave a third of the capacity unused across all nodes.
-        self.pods.reserve_exact(1);
-        self.pods.insert(at, pod);
+        insert_exact(&mut self.pods, at, pod);
     }
 
     fn remove(&mut self, at: usize) -> Placed {
