@@ -2,12 +2,15 @@
 
 use std::fmt;
 
-use super::Str;
+use arcstr::ArcStr;
 
 /// The key of an object within its resource: `namespace/name`, or `name` if it is cluster-scoped.
 /// Keys sort in the store's order.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
-pub struct Key(Str);
+pub struct Key(ArcStr);
+
+// Each cache and index has one for every object, so a key is only a pointer.
+const _: () = assert!(size_of::<Key>() == size_of::<usize>());
 
 impl Key {
     /// Creates a key. `namespace` is empty for a cluster-scoped object.

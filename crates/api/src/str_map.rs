@@ -2,9 +2,11 @@
 //!
 //! Clones share memory; keys are sorted and unique.
 
-use std::sync::Arc;
+use std::fmt;
 
-use super::codec::{Codec, List, Measure, number_len, text_len};
+use triomphe::ThinArc;
+
+use super::codec::{Codec, Measure, number_len, text_len};
 use super::{Fields, Str, Value};
 use orrery_sim::SharedSort;
 
@@ -12,16 +14,29 @@ use orrery_sim::SharedSort;
 const SCAN_MAX: usize = 12;
 
 /// An immutable string-to-string map with sorted keys.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct StrMap(List<(Str, Str)>);
+#[derive(Clone, PartialEq, Eq, Default)]
+pub struct StrMap(
+    /// `None` if the map is empty, as most are. The metadata of every object has two maps, so each
+    /// is only a pointer.
+    Option<ThinArc<(), (Str, Str)>>,
+);
 
 impl StrMap {
+    fn from_sorted(entries: Vec<(Str, Str)>) -> Self {
+        Self((!entries.is_empty()).then(|| ThinArc::from_header_and_iter((), entries.into_iter())))
+    }
+
+    fn entries(&self) -> &[(Str, Str)] {
+        self.0.as_ref().map_or(&[], |entries| &entries.slice)
+    }
+
     pub fn get(&self, key: &str) -> Option<&Str> {
-        if self.len() <= SCAN_MAX {
-            return self.0.iter().find(|(other, _)| other.as_str() == key).map(|(_, value)| value);
+        let entries = self.entries();
+        if entries.len() <= SCAN_MAX {
+            return entries.iter().find(|(other, _)| other.as_str() == key).map(|(_, value)| value);
         }
-        let at = self.0.binary_search_by(|(k, _)| crate::fields::compare_keys(k, key)).ok()?;
-        Some(&self.0[at].1)
+        let at = entries.binary_search_by(|(k, _)| crate::fields::compare_keys(k, key)).ok()?;
+        Some(&entries[at].1)
     }
 
     pub fn contains_key(&self, key: &str) -> bool {
@@ -30,34 +45,40 @@ impl StrMap {
 
     /// Iterates over the entries in key order.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = (&Str, &Str)> {
-        self.0.iter().map(|(key, value)| (key, value))
+        self.entries().iter().map(|(key, value)| (key, value))
     }
 
     pub fn len(&self) -> usize {
-        self.0.len()
+        self.entries().len()
     }
 
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.0.is_none()
     }
 
     /// Returns a copy with `key` set to `value`.
     #[must_use]
     pub fn with(&self, key: impl Into<Str>, value: impl Into<Str>) -> Self {
         let added = (key.into(), value.into());
-        let others = self.0.iter().filter(|(key, _)| *key != added.0).cloned();
+        let others = self.entries().iter().filter(|(key, _)| *key != added.0).cloned();
         others.chain([added.clone()]).collect()
     }
 
     /// Returns a copy without `key`.
     #[must_use]
     pub fn without(&self, key: &str) -> Self {
-        self.0.iter().filter(|(k, _)| k != key).cloned().collect()
+        self.entries().iter().filter(|(k, _)| k != key).cloned().collect()
     }
 
     /// Returns whether both maps share one allocation, which implies that they are equal.
     pub fn same(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.0, &other.0)
+        self.0.as_ref().map(ThinArc::as_ptr) == other.0.as_ref().map(ThinArc::as_ptr)
+    }
+}
+
+impl fmt::Debug for StrMap {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("StrMap").field(&self.entries()).finish()
     }
 }
 
@@ -72,7 +93,7 @@ impl FromIterator<(Str, Str)> for StrMap {
             }
             same
         });
-        Self(entries.into())
+        Self::from_sorted(entries)
     }
 }
 
@@ -85,29 +106,29 @@ impl<const N: usize> From<[(&'static str, &'static str); N]> for StrMap {
 impl Codec for StrMap {
     fn load(value: &Value) -> Self {
         let fields = value.as_map().into_iter().flat_map(|fields| fields.iter());
-        Self(fields.map(|(key, value)| (key.clone(), Str::load(value))).collect())
+        Self::from_sorted(fields.map(|(key, value)| (key.clone(), Str::load(value))).collect())
     }
 
     fn dump(&self) -> Value {
-        let fields: Fields = self.0.iter().map(|(k, v)| (k.clone(), v.dump())).collect();
+        let fields: Fields = self.iter().map(|(k, v)| (k.clone(), v.dump())).collect();
         fields.into()
     }
 
     fn measure(&self, measure: &mut Measure) {
-        measure.number(self.0.len() as u64);
-        for (key, value) in self.0.iter() {
+        measure.number(self.len() as u64);
+        for (key, value) in self.entries() {
             measure.text(key);
             measure.text(value);
         }
     }
 
     fn encoded_len(&self) -> usize {
-        let entries = self.0.iter().map(|(key, value)| text_len(key) + text_len(value));
-        number_len(self.0.len() as u64) + entries.sum::<usize>()
+        let entries = self.iter().map(|(key, value)| text_len(key) + text_len(value));
+        number_len(self.len() as u64) + entries.sum::<usize>()
     }
 
     fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.0.is_none()
     }
 
     fn share_with(&mut self, other: &Self) -> bool {
