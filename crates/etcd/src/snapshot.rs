@@ -70,12 +70,10 @@ impl<V: StoredValue> Backup<V> {
         let store = &self.state.store;
         let live = store.range(&KeyRange::prefix(""), store.compacted().max(1), 1);
         let kept = live.map_or(0, |found| found.count as u64);
-        let since = store.since(store.compacted().max(1));
-        let revisions = since.map_or(0, |all| all.map(|events| events.len() as u64).sum());
         BackupStatus {
             hash: self.hash,
             revision: store.revision(),
-            keys: kept + revisions,
+            keys: kept + store.events().count() as u64,
             bytes: self.bytes,
         }
     }

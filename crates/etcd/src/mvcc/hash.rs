@@ -32,8 +32,7 @@ impl<V: StoredValue> Store<V> {
         for kv in &self.range(&KeyRange::prefix(""), revision, 0)?.kvs {
             hash.u64(kv.fingerprint());
         }
-        let since = self.since(compacted.max(1))?.flat_map(|events| events.iter());
-        for event in since.take_while(|event| event.revision <= revision) {
+        for event in self.events().take_while(|event| event.revision <= revision) {
             hash.u64(event.revision);
             hash.str(event.key());
             hash.u64(event.now.as_ref().map_or(0, |kv| kv.fingerprint()));

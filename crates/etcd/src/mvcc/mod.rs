@@ -6,6 +6,7 @@
 //! Invariant: revision `r` holds the same keys and values on every member until it is compacted.
 
 mod hash;
+mod history;
 mod store;
 mod txn;
 

@@ -2,15 +2,16 @@
 
 use std::sync::Arc;
 
+use super::history::History;
 use super::{Event, EventList, Key, KeyRange, KeyValue, StoredValue};
-use orrery_sim::{Log, Map, Memo};
+use orrery_sim::{Map, Memo};
 
 /// The current keys and their history since the last compaction.
 #[derive(Clone, Debug)]
 pub struct Store<V: StoredValue> {
     keys: Map<Key, Arc<KeyValue<V>>>,
     /// The events of each revision after the compacted one.
-    history: Log<EventList<V>>,
+    history: History<V>,
     bytes: u64,
 }
 
@@ -48,7 +49,7 @@ impl std::error::Error for RangeError {}
 impl<V: StoredValue> Store<V> {
     /// Creates an empty store at revision 1.
     pub fn new() -> Self {
-        Self { keys: Map::new(), history: Log::starting_at(2), bytes: 0 }
+        Self { keys: Map::new(), history: History::starting_at(2), bytes: 0 }
     }
 
     /// Returns the revision of the last write.
@@ -121,7 +122,13 @@ impl<V: StoredValue> Store<V> {
         if revision < self.compacted() {
             return Err(RangeError::Compacted);
         }
-        Ok(self.history.range(revision + 1..self.history.end()))
+        Ok(self.history.lists_from(revision + 1))
+    }
+
+    /// Iterates over copies of all events since the last compaction, oldest first. Unlike
+    /// [`Store::since`], it leaves old revisions packed.
+    pub(crate) fn events(&self) -> impl Iterator<Item = Event<V>> {
+        self.history.events(self.history.start()..self.history.end())
     }
 
     /// Rebuilds the put events of the compacted revision, at which a watch may start. That
@@ -161,10 +168,8 @@ impl<V: StoredValue> Store<V> {
         if revision < self.history.start() {
             return Err(RangeError::Compacted);
         }
-        for events in self.history.range(self.history.start()..revision + 1) {
-            let superseded = events.iter().filter_map(|event| event.before.as_ref());
-            self.bytes -= superseded.map(|kv| kv.bytes()).sum::<u64>();
-        }
+        let events = self.history.events(self.history.start()..revision + 1);
+        self.bytes -= events.filter_map(|event| event.before).map(|kv| kv.bytes()).sum::<u64>();
         self.history.cut_front(revision + 1);
         Ok(())
     }
@@ -227,12 +232,11 @@ impl<V: StoredValue> Store<V> {
     fn rolled_back(&self, range: &KeyRange, revision: u64) -> Map<Key, Arc<KeyValue<V>>> {
         let current = self.keys.range::<_, str>(range.bounds());
         let mut keys: Map<_, _> = current.map(|(key, kv)| (key.clone(), kv.clone())).collect();
-        for events in self.history.range(revision + 1..self.history.end()).rev() {
-            for event in events.iter().rev().filter(|event| range.contains(event.key())) {
-                match &event.before {
-                    Some(before) => _ = keys.insert(before.key.clone(), before.clone()),
-                    None => _ = keys.remove(event.key()),
-                }
+        let later = self.history.events(revision + 1..self.history.end());
+        for event in later.rev().filter(|event| range.contains(event.key())) {
+            match event.before {
+                Some(before) => _ = keys.insert(before.key.clone(), before),
+                None => _ = keys.remove(event.key()),
             }
         }
         keys
