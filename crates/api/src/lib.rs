@@ -71,7 +71,7 @@ pub use http::{HttpRequest, HttpResponse};
 pub use intstr::IntOrString;
 pub use key::Key;
 pub use object::{Body, Kind, Object};
-pub use orrery_bundle::bytes;
+pub use orrery_encoding::bytes;
 pub use paging::{ListMeta, Version};
 pub use quantity::{Format, Quantity};
 pub use quote::quote;

@@ -1,11 +1,8 @@
 //! Puts several text files into one: a directory into a bundle, a lesson's texts into its script.
 //!
-//! It also decodes the files that users bring. The page, the engine and the build all need this, so
-//! the crate has no dependencies.
+//! The page, the engine and the build all need this, so the crate has no dependencies.
 
 mod archive;
-pub mod bytes;
-pub mod encoding;
 pub mod escape;
 mod markdown;
 pub mod prose;

@@ -97,7 +97,7 @@ pub use document::{
 };
 pub use manifests::{Manifests, Verdict as ManifestVerdict};
 pub use normalise::{common_lines, first_difference, normalise};
-pub use orrery_bundle::encoding::decode;
+pub use orrery_encoding::decode;
 pub use orrery_bundle::escape::{escape_token, unescape};
 pub use parse::Reader;
 pub use run::{ScriptRunner, run};

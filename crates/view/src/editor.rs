@@ -5,8 +5,8 @@ use smol_str::SmolStr;
 
 use crate::interned::Label;
 
-pub use orrery_bundle::bytes::to_text;
-pub use orrery_bundle::encoding::decode;
+pub use orrery_encoding::bytes::to_text;
+pub use orrery_encoding::decode;
 
 /// The severity of a diagnostic, worst first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
