@@ -2061,8 +2061,8 @@ Object.assign(globalThis, {
     },
     "pod-namespace": {
       title: [
-        "Typos: namepsace, port",
-        "오타: namepsace, port",
+        "Typos: namspace, port",
+        "오타: namspace, port",
       ],
       map: "3.3.0.0.0.0",
     },

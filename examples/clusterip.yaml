@@ -1,12 +1,12 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: back-end
-spec: 
+  name: cart
+spec:
   type: ClusterIP
-  ports:
-    - targetPort: 80
-      port: 80
   selector:
-    app: myapp
-    type: back-end
+    app: cart # see two-containers.yaml
+  ports:
+    - name: http
+      port: 8080
+      targetPort: 80

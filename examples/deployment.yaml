@@ -1,19 +1,19 @@
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: httpd-frontend
+  name: storefront
   labels:
-    apps: my-frontend-deployment
+    app: storefront
 spec:
+  replicas: 3
   selector:
     matchLabels:
-      apps: my-httpd
-  replicas: 3
+      app: storefront
   template:
     metadata:
       labels:
-        apps: my-httpd
+        app: storefront
     spec:
       containers:
-        - name: httpd-frontend-container
+        - name: web
           image: httpd:2.4-alpine

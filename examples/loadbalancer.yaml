@@ -1,10 +1,11 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: myapp-service
+  name: storefront-public
 spec:
   type: LoadBalancer
+  selector:
+    app: storefront # see deployment.yaml
   ports:
-    - targetPort: 80
+    - name: http
       port: 80
-      nodePort: 30008

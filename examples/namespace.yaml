@@ -2,3 +2,5 @@ apiVersion: v1
 kind: Namespace
 metadata:
   name: dev
+  labels:
+    team: shop

@@ -1,15 +1,13 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: myapp-service
-  labels:
-    app: myapp-nodeport
+  name: catalog
 spec:
   type: NodePort
-  ports:
-    - targetPort: 80
-      port: 80
-      nodePort: 30008
   selector:
-    app: myapp
-    type: front-end
+    app: catalog # see pod.yaml and rs.yaml
+  ports:
+    - name: http
+      nodePort: 31500 # on every node
+      port: 8080 # on the Service
+      targetPort: 80 # on the pod

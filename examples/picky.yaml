@@ -1,14 +1,10 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: picky
-  labels:
-    app: picky
+  name: search-index
 spec:
   nodeSelector:
-    disk: ssd
+    storage: nvme # no node has this label
   containers:
-    - name: nginx
-      image: nginx:1.25
-      ports:
-        - containerPort: 80
+    - name: index
+      image: redis:7.4

@@ -1,14 +1,11 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: my-app-pod
+  name: checkout
   namespace: dev
-  labels:
-    app: myapp
-    type: back-end
 spec:
   containers:
-    - name: backend-container
-      image: nginx:latest
+    - name: web
+      image: httpd:2.4-alpine
       ports:
         - containerPort: 80

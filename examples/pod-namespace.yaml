@@ -1,13 +1,11 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: my-app-pod
-  namepsace: dev
-  labels:
-    app: myapp
-    type: back-end
+  name: checkout
+  namspace: dev
 spec:
   containers:
-    - name: backend-container
-      image: nginx:latest
-      port: 80
+    - name: web
+      image: httpd:2.4-alpine
+      port:
+        - containerPort: 80

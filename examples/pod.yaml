@@ -1,11 +1,12 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name : myapp-pod
-  labels : # selectors match these key-value pairs
-    app : myapp
-    type : front-end
-spec: 
-  containers: # one entry per container
-    - name: nginx-container
-      image: nginx 
+  name: catalog
+  labels:
+    app: catalog # selectors match this
+spec:
+  containers:
+    - name: web
+      image: nginx:1.28
+      ports:
+        - containerPort: 80

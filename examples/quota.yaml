@@ -1,12 +1,14 @@
 apiVersion: v1
 kind: ResourceQuota
 metadata:
-  name: compute-quota
+  name: shop-budget
   namespace: dev
 spec:
   hard:
-    pods: "10"
-    requests.cpu: "4"
-    requests.memory: 5Gi
-    limits.cpu: "10"
-    limits.memory: 10Gi
+    # Each new pod must set these three.
+    requests.cpu: 1500m
+    requests.memory: 2Gi
+    limits.memory: 3Gi
+    # These limit the number of objects.
+    pods: "6"
+    services: "3"

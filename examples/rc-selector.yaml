@@ -1,16 +1,16 @@
 apiVersion: v1
 kind: ReplicationController
 metadata:
-  name: myapp-rc
+  name: reviews
 spec:
+  replicas: 2
   selector:
-    app: other
+    app: ratings
   template:
     metadata:
       labels:
-        app: myapp
+        app: reviews
     spec:
       containers:
-        - name: rc-container
-          image: nginx:latest
-  replicas: 3
+        - name: web
+          image: httpd:2.4-alpine

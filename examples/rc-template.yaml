@@ -1,13 +1,13 @@
 apiVersion: v1
 kind: ReplicationController
 metadata:
-  name: myapp-rc
-  labels:
-    app: myapp
-    type: front-end
+  name: reviews
 spec:
-  template: # every replica is created from this pod template
+  replicas: 2
+  template:
+    metadata:
+      labels:
+        app: reviews
     containers:
-      - name: rc-container
-        image: nginx:latest
-  replicas: 3
+      - name: web
+        image: httpd:2.4-alpine

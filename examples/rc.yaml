@@ -1,18 +1,15 @@
 apiVersion: v1
 kind: ReplicationController
 metadata:
-  name: myapp-rc
-  labels:
-    app: myapp
-    type: front-end
+  name: reviews
 spec:
+  replicas: 2
+  # The selector defaults to the template's labels.
   template:
     metadata:
       labels:
-        app: myapp
-        type: front-end
+        app: reviews
     spec:
       containers:
-        - name: rc-container
-          image: nginx:latest
-  replicas: 3
+        - name: web
+          image: httpd:2.4-alpine

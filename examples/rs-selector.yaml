@@ -1,14 +1,14 @@
 apiVersion: apps/v1
 kind: ReplicaSet
 metadata:
-  name: myapp-rc
+  name: wishlist
 spec:
-  replicas: 3
+  replicas: 2
   template:
     metadata:
       labels:
-        type: front-end
+        app: wishlist
     spec:
       containers:
-        - name: rc-container
-          image: nginx:latest
+        - name: web
+          image: nginx:1.28

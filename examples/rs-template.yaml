@@ -1,16 +1,14 @@
 apiVersion: apps/v1
 kind: ReplicaSet
 metadata:
-  name: myapp-rc
-  labels:
-    app: myapp
-    type: front-end
+  name: wishlist
 spec:
-  template: # every replica is created from this pod template
-    containers:
-      - name: rc-container
-        image: nginx:latest
-  replicas: 3
-  selector: 
+  replicas: 2
+  selector:
     matchLabels:
-      type: front-end
+      app: wishlist
+  template:
+    spec:
+      containers:
+        - name: web
+          image: nginx:1.28

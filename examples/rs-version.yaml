@@ -1,6 +1,17 @@
 apiVersion: v1
 kind: ReplicaSet
 metadata:
-  name: myapp-rc
+  name: wishlist
 spec:
-  replicas: 3
+  replicas: 2
+  selector:
+    matchLabels:
+      app: wishlist
+  template:
+    metadata:
+      labels:
+        app: wishlist
+    spec:
+      containers:
+        - name: web
+          image: nginx:1.28

@@ -1,21 +1,19 @@
 apiVersion: apps/v1
 kind: ReplicaSet
 metadata:
-  name: myapp-rs
-  labels:
-    app: myapp
-    type: front-end
+  name: catalog
 spec:
+  replicas: 4
+  selector: # also adopts the pod of pod.yaml
+    matchLabels:
+      app: catalog
   template:
     metadata:
       labels:
-        app: myapp
-        type: front-end
+        app: catalog
     spec:
       containers:
-        - name: rs-container
-          image: nginx:latest
-  replicas: 3
-  selector:
-    matchLabels:
-      type: front-end
+        - name: web
+          image: nginx:1.28
+          ports:
+            - containerPort: 80

@@ -1,10 +1,10 @@
 apiVersion: v1
-type: service
+type: Service
 metadata:
-  name: myapp-service
+  name: cart-cache
 spec:
-  type: LoadBalancer
+  selector:
+    app: cart
   ports:
-    - targetPort: 80
-      port: 80
-      nodePort: 30008
+    - name: redis
+      port: 6379

@@ -1,8 +1,11 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: typo-service
+  name: storefront-public
 spec:
-  type: LoadBalencer
+  type: Loadbalancer
+  selector:
+    app: storefront
   ports:
-    - port: 80
+    - name: http
+      port: 80

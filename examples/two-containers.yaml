@@ -1,13 +1,17 @@
+# The containers of a pod share localhost.
 apiVersion: v1
 kind: Pod
-metadata: 
-  name: my-pod1
+metadata:
+  name: cart
   labels:
-    app: my-pod
-    type: frontend
+    app: cart
 spec:
   containers:
-    - name: my-nginx-container
-      image: nginx
-    - name: my-busybox-container 
-      image: busybox:latest
+    - name: web
+      image: httpd:2.4-alpine
+      ports:
+        - containerPort: 80
+    - name: cache
+      image: redis:7.4
+      ports:
+        - containerPort: 6379

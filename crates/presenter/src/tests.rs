@@ -179,12 +179,12 @@ fn applied_deployment_schedules_its_pods() {
     let mut page = Page::new();
     assert_eq!(page.picture.workers.len(), 3);
     page.apply("deployment");
-    assert_eq!(page.output.last().unwrap(), "deployment.apps/httpd-frontend created");
+    assert_eq!(page.output.last().unwrap(), "deployment.apps/storefront created");
     page.play(10);
-    assert_eq!(page.ready("httpd-frontend"), 3);
+    assert_eq!(page.ready("storefront"), 3);
 
     let pods = page.picture.pods.values();
-    let pod = pods.clone().find(|pod| pod.owner.id.name == "httpd-frontend").unwrap().clone();
+    let pod = pods.clone().find(|pod| pod.owner.id.name == "storefront").unwrap().clone();
     page.send(Intent::Select(Some(pod.subject())));
     let view = page.inspector.clone().unwrap();
     let Some(Explanation::Placed(node, 3, _)) = view.answer else { panic!("{:?}", view.answer) };
@@ -223,7 +223,7 @@ fn inspector_shows_pod_logs() {
     page.apply("deployment");
     let logs = |page: &Page| {
         let pods = page.picture.pods.values();
-        let mut matching = pods.filter(|pod| pod.owner.id.name == "httpd-frontend");
+        let mut matching = pods.filter(|pod| pod.owner.id.name == "storefront");
         matching.next().map_or(String::new(), |pod| page.host.logs(&pod.subject()))
     };
     assert_eq!(logs(&page), "");
@@ -385,7 +385,7 @@ fn a_change_in_the_past_starts_a_branch() {
     page.send(Intent::Seek(SeekTo::Start));
     page.work();
     assert_eq!(page.clock.position, 0);
-    assert_eq!(page.ready("httpd-frontend"), 0);
+    assert_eq!(page.ready("storefront"), 0);
     page.send(Intent::Fault(Fault::StopHost("node-1".into())));
     page.work();
     assert_eq!(page.clock.branch.0, 1);
@@ -403,7 +403,7 @@ fn pods_move_away_from_a_node_that_is_off() {
         pods.filter(|pod| pod.node.as_deref() == Some("node-1")).count()
     };
     assert_eq!(on(&page), 0);
-    assert_eq!(page.ready("httpd-frontend"), 3);
+    assert_eq!(page.ready("storefront"), 3);
     page.send(Intent::Select(Some(Subject::Object(ObjectId::node("node-1")))));
     let view = page.inspector.unwrap();
     assert_eq!(view.answer, Some(Explanation::StoppedByYou));

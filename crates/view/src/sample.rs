@@ -160,20 +160,20 @@ pub fn teaching() -> Picture {
     for n in 1..=3 {
         worker(&mut picture, &format!("node-{n}"), 2000, 4);
     }
-    let (set, mut owners) = ("httpd-frontend-6d4b8f7c9", Owners::default());
+    let (set, mut owners) = ("order-tracking-6d4b8f7c9", Owners::default());
     for (suffix, node, status, ready) in PODS {
         let fixture = PodFixture {
             name: &format!("{set}-{suffix}"),
             node,
             status,
             ready,
-            owner: ("Deployment", "httpd-frontend"),
+            owner: ("Deployment", "order-tracking"),
             namespace: "default",
             requests: (500, 256),
         };
         pod(&mut picture, &mut owners, &fixture);
     }
-    let id = ObjectId::new("Deployment", "default", "httpd-frontend");
+    let id = ObjectId::new("Deployment", "default", "order-tracking");
     workload(&mut picture, &id, Some(set), 6);
     picture
 }

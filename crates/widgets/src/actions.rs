@@ -371,13 +371,13 @@ mod tests {
     #[test]
     fn every_item_shows_its_command() {
         let picture = sample::teaching();
-        let web = ObjectId::new("Deployment", "default", "httpd-frontend");
+        let web = ObjectId::new("Deployment", "default", "order-tracking");
         let groups = actions_for(&picture, &web.clone().into(), Lang::En);
         assert_eq!(
             commands(&groups),
             [
-                "kubectl scale deployment/httpd-frontend --replicas=…",
-                "kubectl delete deployment/httpd-frontend"
+                "kubectl scale deployment/order-tracking --replicas=…",
+                "kubectl delete deployment/order-tracking"
             ]
         );
         assert_eq!(groups[0].hands[0].act, MenuAction::AskReplicas(web, 6));

@@ -59,8 +59,8 @@ pub fn Editor() -> impl IntoView {
 }
 
 /// The commands that send traffic to the first example, once its pods are in the rules.
-const EXAMPLE_TRAFFIC: &str = "kubectl expose deployment/httpd-frontend --port=80 \
-    && kubectl rollout status deployment/httpd-frontend && sleep 2 && traffic start httpd-frontend";
+const EXAMPLE_TRAFFIC: &str = "kubectl expose deployment/storefront --port=80 \
+    && kubectl rollout status deployment/storefront && sleep 2 && traffic start storefront";
 
 /// Opens the Deployment example (or else the first one), applies it and starts playback.
 pub fn run_first_example(page: super::page::Page) {

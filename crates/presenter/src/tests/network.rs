@@ -135,7 +135,7 @@ spec:
 #[test]
 fn client_pod_is_created_if_none_exists() {
     let mut page = network_page("deployment");
-    let line = "kubectl expose deployment httpd-frontend --port=80 --name=front";
+    let line = "kubectl expose deployment storefront --port=80 --name=front";
     page.send(Intent::Run(line.into()));
     page.work();
     page.play(2);

@@ -21,7 +21,7 @@ pub fn letters(px: f64) -> usize {
 }
 
 /// Truncates `name` to `max` characters by dropping the front: `…-2xk7p` for
-/// `httpd-frontend-6d4b8f7c9-2xk7p`. A pod's prefix names its owner, which its color already shows.
+/// `order-tracking-6d4b8f7c9-2xk7p`. A pod's prefix names its owner, which its color already shows.
 pub fn short_name(name: &str, max: usize) -> String {
     let length = name.chars().count();
     if length <= max {
@@ -93,8 +93,8 @@ mod tests {
     fn short_names_keep_their_suffix() {
         let check = |name, max, expected| assert_eq!(short_name(name, max), expected);
         check("redis-0", 10, "redis-0");
-        check("httpd-frontend-6d4b8f7c9-2xk7p", 10, "…-2xk7p");
-        check("httpd-frontend-6d4b8f7c9-2xk7p", 6, "…2xk7p");
+        check("order-tracking-6d4b8f7c9-2xk7p", 10, "…-2xk7p");
+        check("order-tracking-6d4b8f7c9-2xk7p", 6, "…2xk7p");
         check("averyverylongname", 8, "…ongname");
         check("파드-하나-둘셋", 7, "…-둘셋");
     }
@@ -102,11 +102,11 @@ mod tests {
     #[test]
     fn pods_keep_their_workload_if_there_is_room() {
         let (_, mut pod) = crate::sample::teaching().pods.pop_first().expect("there are pods");
-        assert_eq!(pod_name(&pod, 22), "httpd-frontend-…2xk7p");
-        assert_eq!(pod_name(&pod, 11), "httpd…2xk7p");
+        assert_eq!(pod_name(&pod, 22), "order-tracking-…2xk7p");
+        assert_eq!(pod_name(&pod, 11), "order…2xk7p");
         assert_eq!(pod_name(&pod, 8), "…-2xk7p");
         pod.namespace = "kube-system".into();
-        assert_eq!([pod_name(&pod, 14), pod_name(&pod, 6)], ["httpd-frontend", "httpd"]);
+        assert_eq!([pod_name(&pod, 14), pod_name(&pod, 6)], ["order-tracking", "order"]);
     }
 
     #[test]
