@@ -116,6 +116,23 @@ impl SandboxPage {
         self.raft.members.iter().find(|member| member.name == name).expect("the member exists")
     }
 
+    /// Returns the name and term of each running member that has this role.
+    fn with_role(&self, role: RaftRole) -> Vec<(&str, u64)> {
+        let members = self.raft.members.iter().filter(|member| member.runs && member.role == role);
+        members.map(|member| (member.name.as_str(), member.term)).collect()
+    }
+
+    /// Returns the names of the members that do not run.
+    fn stopped(&self) -> Vec<&str> {
+        let members = self.raft.members.iter().filter(|member| !member.runs);
+        members.map(|member| member.name.as_str()).collect()
+    }
+
+    #[track_caller]
+    fn assert_printed(&self, text: &str) {
+        assert!(self.output.iter().any(|line| line.contains(text)), "{:?}", self.output);
+    }
+
     /// Returns the entry terms of each log after index `skipped`, numbered as in the Raft paper,
     /// whose term 1 is term 2 here.
     fn terms(&self, skipped: u64) -> Vec<String> {
@@ -216,6 +233,89 @@ fn every_lesson_steps_forward_and_back() {
 }
 
 #[test]
+fn first_election_makes_a_leader() {
+    let mut page = SandboxPage::lesson("first-election");
+    assert!(page.with_role(RaftRole::Leader).is_empty());
+    assert_eq!(page.with_role(RaftRole::PreCandidate).len(), 1);
+    page.advance_to(2);
+    assert_eq!(page.with_role(RaftRole::Leader), [("m3", 2)]);
+}
+
+#[test]
+fn crashed_leader_returns_as_a_follower() {
+    let mut page = SandboxPage::lesson("leader-crash");
+    assert_eq!(page.stopped(), ["m3"]);
+    page.advance_to(2);
+    assert_eq!(page.member("m1").role, RaftRole::PreCandidate);
+    page.advance_to(3);
+    assert_eq!(page.with_role(RaftRole::Leader), [("m1", 3)]);
+    page.advance_to(4);
+    assert_eq!(page.with_role(RaftRole::Follower), [("m2", 3), ("m3", 3)]);
+    assert!(page.stopped().is_empty());
+}
+
+#[test]
+fn old_leader_returns_and_learns_the_term() {
+    let mut page = SandboxPage::lesson("old-leader-returns");
+    page.advance_to(2);
+    assert_eq!(page.with_role(RaftRole::Leader).len(), 2);
+    page.advance_to(3);
+    assert_eq!(page.with_role(RaftRole::Leader), [("m1", 3)]);
+    page.advance_to(4);
+    assert_eq!(page.member("m3").term, 3);
+}
+
+#[test]
+fn pre_vote_keeps_the_term_of_an_isolated_member() {
+    let mut page = SandboxPage::lesson("pre-vote");
+    page.advance_to(2);
+    assert_eq!(page.with_role(RaftRole::PreCandidate), [("m1", 2)]);
+    page.advance_to(3);
+    assert!(page.with_role(RaftRole::PreCandidate).is_empty());
+    assert_eq!(page.with_role(RaftRole::Leader), [("m3", 2)]);
+}
+
+#[test]
+fn no_member_leads_until_quorum_is_restored() {
+    let mut page = SandboxPage::lesson("quorum-lost");
+    assert_eq!(page.stopped(), ["m1", "m2"]);
+    page.advance_to(2);
+    assert!(page.with_role(RaftRole::Leader).is_empty());
+    page.advance_to(4);
+    let leaders = page.with_role(RaftRole::Leader);
+    assert!(matches!(leaders[..], [("m3", 3..)]), "{leaders:?}");
+}
+
+#[test]
+fn split_vote_is_decided_in_a_later_term() {
+    let mut page = SandboxPage::lesson("split-vote");
+    page.advance_to(2);
+    assert_eq!(page.with_role(RaftRole::Candidate).len(), 2);
+    page.advance_to(3);
+    assert_eq!(page.with_role(RaftRole::Leader), [("m1", 4)]);
+    page.advance_to(4);
+    assert!(page.stopped().is_empty());
+}
+
+#[test]
+fn leadership_is_transferred() {
+    let mut page = SandboxPage::lesson("transfer");
+    page.advance_to(3);
+    assert_eq!(page.with_role(RaftRole::Leader), [("m1", 3)]);
+    page.assert_printed("Leadership transferred");
+}
+
+#[test]
+fn majority_side_of_a_partition_stays_available() {
+    let mut page = SandboxPage::lesson("partition");
+    assert_eq!(page.raft.members.len(), 5);
+    page.advance_to(5);
+    page.assert_printed("OK");
+    page.advance_to(6);
+    assert_eq!(page.with_role(RaftRole::Leader).len(), 1);
+}
+
+#[test]
 fn figure_7_logs_are_reproduced_and_repaired() {
     let mut page = SandboxPage::lesson("figure-7");
     let skipped = page.raft.window.1 - 3;
@@ -282,8 +382,7 @@ fn membership_lesson_adds_and_removes_members() {
     let mut page = SandboxPage::lesson("membership");
     assert_eq!((page.raft.members.len(), page.raft.quorum()), (3, 2), "{:?}", page.output);
     page.advance_to(2);
-    let refused = "can only promote a learner member which is in sync with leader";
-    assert!(page.output.iter().any(|line| line.contains(refused)), "{:?}", page.output);
+    page.assert_printed("can only promote a learner member which is in sync with leader");
     page.advance_to(3);
     assert!(page.member("m4").is_learner);
     page.advance_to(4);
