@@ -12,18 +12,39 @@ concurrency:
   group: test-${{ github.ref }}
   cancel-in-progress: true
 
+# GitHub sets CI, so a missing program or font fails a job. Third-party test data is not in the
+# repository, so the summary lists the tests that need it as skipped.
 jobs:
-  test:
-    # The image has Chrome, ChromeDriver, Firefox and kubectl.
+  native:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
         with:
-          cache: test
+          cache: native
+          npm-locks: "**/package-lock.json"
+      # The image's own kubectl follows the newest Kubernetes release.
+      - name: Install kubectl of the simulated version
+        run: |
+          curl -fsSL --retry 3 -o "$RUNNER_TEMP/kubectl" \
+            https://dl.k8s.io/release/v1.36.2/bin/linux/amd64/kubectl
+          chmod +x "$RUNNER_TEMP/kubectl"
+          echo "KUBECTL=$RUNNER_TEMP/kubectl" >> "$GITHUB_ENV"
+      - run: cargo xtask test lint native install
+
+  browser:
+    # The image has Chrome and Firefox.
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup
+        with:
+          cache: browser
+          npm-locks: "**/package-lock.json"
       - name: Install Korean fonts, which the layout tests need
         run: sudo apt-get update && sudo apt-get install -y --no-install-recommends fonts-noto-cjk
-      - run: .ci/run
+      - run: cargo xtask test wasm size replay e2e
         env:
           CHROME: /usr/bin/google-chrome

@@ -4,9 +4,15 @@ description: Installs the toolchains that `cargo xtask` needs, and restores the 
 inputs:
   cache:
     description: >-
-      The cache to use, `test` or `page`. A cache is written once, so a job that builds only the
-      page must not write the one for the tests.
+      The name of the Rust cache. A cache is written once, so jobs that build different things
+      need different names.
     required: true
+  target:
+    description: The Rust target to install besides the runner's own.
+    default: wasm32-unknown-unknown
+  npm-locks:
+    description: The lock files of the npm packages that the job installs, if it installs any.
+    default: ""
 
 runs:
   using: composite
@@ -16,8 +22,10 @@ runs:
       run: |
         version="$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)"
         rustup toolchain install "$version" --profile minimal \
-          --component clippy,rustfmt --target wasm32-unknown-unknown
+          --component clippy,rustfmt --target "$TARGET"
         rustup default "$version"
+      env:
+        TARGET: ${{ inputs.target }}
     # The key includes the compiler's version, so this comes after the toolchain.
     - uses: Swatinem/rust-cache@v2
       with:
@@ -30,5 +38,5 @@ runs:
       with:
         # The oldest version that xtask supports. The actions themselves do not run on it.
         node-version: 20
-        cache: npm
-        cache-dependency-path: ${{ inputs.cache == 'page' && 'editor' || '**' }}/package-lock.json
+        cache: ${{ inputs.npm-locks && 'npm' || '' }}
+        cache-dependency-path: ${{ inputs.npm-locks }}
