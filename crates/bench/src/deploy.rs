@@ -7,6 +7,10 @@ use orrery_cluster::{Cluster, Command, Config, Machine, Resource, Session, Style
 
 const WORKERS: usize = 100;
 const REPLICAS: usize = 1000;
+/// The time in which the work left over from the rollout finishes.
+const SETTLING: Duration = Duration::from_secs(60);
+/// The idle time that is measured.
+const IDLE: Duration = Duration::from_secs(600);
 
 /// The cluster after all its pods are running.
 #[derive(Clone, Debug)]
@@ -32,11 +36,27 @@ impl Deployed {
 
     /// Returns simulated seconds per wall-clock second for the idle cluster.
     pub(crate) fn idle(&mut self, meter: Meter) -> f64 {
-        // Work left over from the rollout finishes before the measurement starts.
-        play(&mut self.session, Duration::from_secs(60));
-        let span = Duration::from_secs(600);
-        let ((), seconds) = meter.time(|| play(&mut self.session, span));
-        span.as_secs_f64() / seconds
+        play(&mut self.session, SETTLING);
+        let ((), seconds) = meter.time(|| play(&mut self.session, IDLE));
+        IDLE.as_secs_f64() / seconds
+    }
+
+    /// Returns the time of the longest seek in the idle cluster, in milliseconds. Each seek goes
+    /// back to the last event before a checkpoint, and so replays a whole interval.
+    pub(crate) fn longest_seek_ms(&self, meter: Meter) -> f64 {
+        let mut session = self.session.clone();
+        play(&mut session, SETTLING);
+        let start = session.cluster().now();
+        play(&mut session, IDLE);
+        let idle = session.checkpoints().take_while(|checkpoint| checkpoint.now() >= start);
+        let mut targets: Vec<u64> = idle.map(|it| it.moment().position - 1).collect();
+        // The interval before the earliest checkpoint began before the cluster was idle.
+        targets.pop();
+        let seek = |target| {
+            let ((), seconds) = meter.time(|| session.seek_position(target));
+            seconds * 1000.0
+        };
+        targets.into_iter().map(seek).reduce(f64::max).expect("the idle time has two checkpoints")
     }
 }
 

@@ -26,9 +26,10 @@ pub use growth::growth_loads;
 pub use orrery_sim::percentile;
 
 /// The names of all benchmarks, in the best order to run them.
-pub const NAMES: [&str; 24] = [
+pub const NAMES: [&str; 25] = [
     "deploy-1000",
     "idle-100-nodes",
+    "seek-100-nodes",
     "events-per-second",
     "seek-10-minutes",
     "clone-150000-pods",
@@ -130,6 +131,7 @@ impl Suite {
         let (value, unit) = match name {
             "deploy-1000" => (self.deployed().seconds, "s"),
             "idle-100-nodes" => (self.deployed().idle(meter), "x"),
+            "seek-100-nodes" => (self.deployed().longest_seek_ms(meter), "ms"),
             "events-per-second" => (self.history().events_per_second, "1/s"),
             "seek-10-minutes" => (self.history().seek_ms(meter), "ms"),
             "clone-150000-pods" => (self.large().clone_ms(meter), "ms"),

@@ -44,11 +44,15 @@ pub(super) struct Checkpoint {
     pub(super) commands: usize,
 }
 
-/// Events between two checkpoints: few enough to replay within a few milliseconds.
-const CHECKPOINT_EVENTS: u64 = 2048;
-/// Events per host between checkpoints, and the cap on that interval. A checkpoint's cost grows
-/// with the number of hosts, so large clusters take them less often.
-const CHECKPOINT_EVENTS_PER_HOST: (u64, u64) = (128, 32_768);
+/// The fewest events between two checkpoints. They replay within a few milliseconds.
+const CHECKPOINT_EVENTS_MIN: u64 = 2048;
+/// The events between two checkpoints, for each worker. It trades the speed of playing against that
+/// of seeking: every kubelet is copied after a checkpoint, and a seek replays up to one interval,
+/// which is 12,800 events with 100 workers. Half this value would halve that replay
+/// (`orrery bench seek-100-nodes`) and cost the idle cluster about 3 % (`idle-100-nodes`).
+const CHECKPOINT_EVENTS_PER_WORKER: u64 = 128;
+/// The most events between two checkpoints, until old ones are thinned out.
+const CHECKPOINT_EVENTS_MAX: u64 = 32_768;
 /// Maximum number of checkpoints across all branches. Large clusters keep fewer, because unshared
 /// state grows with the cluster: this number times [`FULL_BUDGET_HOSTS`], divided by the number of
 /// hosts.
@@ -147,8 +151,8 @@ impl Branch {
     /// Returns the position at which the next checkpoint is due.
     pub(super) fn next_checkpoint(&self, cluster: &Cluster) -> u64 {
         let last = self.checkpoints.last().map_or(0, |c| c.cluster.moment().position);
-        let (per_host, cap) = CHECKPOINT_EVENTS_PER_HOST;
-        last + (cluster.config().workers.len() as u64 * per_host).clamp(CHECKPOINT_EVENTS, cap)
+        let interval = cluster.config().workers.len() as u64 * CHECKPOINT_EVENTS_PER_WORKER;
+        last + interval.clamp(CHECKPOINT_EVENTS_MIN, CHECKPOINT_EVENTS_MAX)
     }
 
     /// Takes a checkpoint if one is due. Returns whether it did.
