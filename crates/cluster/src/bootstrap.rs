@@ -16,7 +16,7 @@ use super::run::Outboxes;
 use super::throttled::Throttled;
 use super::topology::{Component, Topology, port};
 use super::traffic::Traffic;
-use super::{Cluster, Engine, Installer, Sink, addons, static_pods};
+use super::{AnySink, Cluster, Engine, Installer, Sink, addons, static_pods};
 use orrery_api::types::{HostIp, ResourceList, Taint};
 use orrery_api::{Format, List, Quantity, Str, StrMap, Value};
 use orrery_apiserver as apiserver;
@@ -41,6 +41,10 @@ const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";
 impl Cluster {
     /// Creates the machines of `config` and powers them on.
     pub fn new(config: Config, sink: &mut impl Sink) -> Self {
+        Self::create(config, &mut sink.as_any_sink())
+    }
+
+    fn create(config: Config, sink: &mut AnySink) -> Self {
         let topology = Topology::new(&config);
         let rng = Rng::new(config.seed);
         let mut network = Network::new(config.costs.network.clone());
@@ -92,7 +96,7 @@ impl Cluster {
     }
 
     /// Schedules every component's start, with jitter because machines do not boot simultaneously.
-    fn schedule_startup(&mut self, sink: &mut impl Sink) {
+    fn schedule_startup(&mut self, sink: &mut AnySink) {
         // The order of these draws decides the first etcd leader. Add new ones at the end.
         let mut rng = self.rng.split("switching on");
         let mut jittered =

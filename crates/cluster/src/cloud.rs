@@ -10,7 +10,7 @@ use super::config::{Config, Ground};
 use super::event::{Event, Process};
 use super::record::Record;
 use super::topology::{Component, Topology};
-use super::{Cluster, Sink, Timer, bootstrap};
+use super::{AnySink, Cluster, Timer, bootstrap};
 use orrery_addons::{self as addons, Input, ProgramContext, WorkItem};
 use orrery_api::{Key, Object, Quantity, Resource, Str, Value};
 use orrery_cloud::tool::{self, CommandResult, MANAGER, MachineEffect};
@@ -137,7 +137,7 @@ impl Cluster {
         host: HostId,
         (program, subject, request): (u8, WorkItem, CloudRequest),
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let (now, at) = (self.now, self.now + request.latency());
         let result = match (&mut self.cloud_state, &request) {
@@ -168,7 +168,7 @@ impl Cluster {
         request: &CloudRequest,
         delivery: &CloudReply,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let topology = self.topology.clone();
         match (request, delivery) {
@@ -222,7 +222,7 @@ impl Cluster {
         &mut self,
         host: HostId,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let cloud_state = self.cloud_state.clone().filter(|_| self.is_managed_at(host));
         for program in cloud_state.iter().flat_map(|cloud_state| &cloud_state.managed_programs) {
@@ -235,7 +235,7 @@ impl Cluster {
         &mut self,
         args: &[Str],
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> (HostResult, Duration) {
         let done =
             |text: String| (HostResult::Done(vec![(Stream::Out, text)], 0), COMMAND_DURATION);
@@ -261,7 +261,7 @@ impl Cluster {
         &mut self,
         effect: MachineEffect,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Result<(), String> {
         match effect {
             MachineEffect::Add(name) => self.add_machine(&name, true, record, sink),
@@ -304,7 +304,7 @@ impl Cluster {
         name: &Str,
         is_provisioned: bool,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Result<(), String> {
         let host = self.topology.host(name);
         if host.is_some_and(|host| self.is_there(host)) {
@@ -330,7 +330,7 @@ impl Cluster {
     }
 
     /// Powers on a new machine and schedules its kubelet to join the cluster.
-    fn boot(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
+    fn boot(&mut self, host: HostId, record: RecordId, sink: &mut AnySink) {
         if let Some(cloud_state) = &mut self.cloud_state {
             Arc::make_mut(cloud_state).absent.remove(&host);
         }
@@ -340,7 +340,7 @@ impl Cluster {
     }
 
     /// Terminates an instance and discards all its data.
-    fn terminate_instance(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
+    fn terminate_instance(&mut self, host: HostId, record: RecordId, sink: &mut AnySink) {
         self.power_off(host, record, sink);
         let (name, now) = (self.topology.name(host), self.now);
         if let Some(cloud_state) = &mut self.cloud_state {
@@ -359,7 +359,7 @@ impl Cluster {
         program: &'static str,
         on: bool,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let Some(cloud_state) = self.cloud_state.as_mut().map(Arc::make_mut) else { return };
         let changed = if on {

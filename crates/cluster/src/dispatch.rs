@@ -4,7 +4,7 @@ use super::event::{Event, Payload, Process, Timer};
 use super::record::Record;
 use super::summary::{PayloadSummary, Summary};
 use super::topology::{Component, port};
-use super::{Cluster, Sink, balancer};
+use super::{AnySink, Cluster, Sink, balancer};
 use orrery_addons as addons;
 use orrery_apiserver as apiserver;
 use orrery_cli_runtime::ProcessEvent;
@@ -20,6 +20,10 @@ use orrery_terminal as terminal;
 impl Cluster {
     /// Handles the next event if it is due at or before `until`. Returns whether there was one.
     pub fn step(&mut self, until: Time, sink: &mut impl Sink) -> bool {
+        self.handle_next_event(until, &mut sink.as_any_sink())
+    }
+
+    pub(super) fn handle_next_event(&mut self, until: Time, sink: &mut AnySink) -> bool {
         let Some((now, _, event)) = self.queue.pop_until(until) else { return false };
         self.now = now;
         match event {
@@ -44,7 +48,7 @@ impl Cluster {
         true
     }
 
-    fn on_packet(&mut self, packet: Box<Packet<Payload>>, sink: &mut impl Sink) {
+    fn on_packet(&mut self, packet: Box<Packet<Payload>>, sink: &mut AnySink) {
         let summary =
             Summary { from: packet.from, to: packet.to, said: PayloadSummary::of(&packet.payload) };
         let cause = Causes::one(packet.cause);
@@ -84,7 +88,7 @@ impl Cluster {
         from: Address,
         to: Address,
         cause: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let (sent, via, payload) = (self.now, Transport::Stream, Payload::Probed(true));
         let response = Packet { from, to, via, through: None, sent, cause, payload };
@@ -99,7 +103,7 @@ impl Cluster {
         (from, to): (Address, Address),
         delivery: (Component, Payload),
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         match delivery {
             (Component::Etcd(at), Payload::StoreRequest(id, request)) => {
@@ -189,7 +193,7 @@ impl Cluster {
         }
     }
 
-    fn on_timer(&mut self, process: Process, timer: Timer, cause: RecordId, sink: &mut impl Sink) {
+    fn on_timer(&mut self, process: Process, timer: Timer, cause: RecordId, sink: &mut AnySink) {
         let component = process.component;
         if let (Component::Addons(host), Timer::Terminal(timer)) = (component, &timer) {
             return self.wake_pod_client((host, *timer), cause, sink);
@@ -261,7 +265,7 @@ impl Cluster {
     }
 
     /// Notifies one end of a stream that it broke.
-    fn on_broken(&mut self, broken: Broken, cause: RecordId, sink: &mut impl Sink) {
+    fn on_broken(&mut self, broken: Broken, cause: RecordId, sink: &mut AnySink) {
         let Broken { end, peer } = broken;
         self.pending_breaks.retain(|pending| *pending != broken);
         let Some(component) = self.topology.component(end) else { return };

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Cluster, Installer, Sink};
+use super::{AnySink, Cluster, Installer};
 use orrery_api::types::Node;
 use orrery_api::{Key, Resource};
 use orrery_machines::diagnosis::{self, Finding, ProblemKind};
@@ -74,7 +74,7 @@ impl Cluster {
             && self.findings(host).iter().all(|it| it.kind == ProblemKind::IgnoredFlag)
     }
 
-    pub(super) fn drill(&mut self, action: &DrillAction, record: RecordId, sink: &mut impl Sink) {
+    pub(super) fn drill(&mut self, action: &DrillAction, record: RecordId, sink: &mut AnySink) {
         if *action == DrillAction::Reveal {
             return self.exercise.iter_mut().for_each(|it| Arc::make_mut(it).is_revealed = true);
         }
@@ -98,7 +98,7 @@ impl Cluster {
     /// Returns the fault that `drill any` would inject now, in the form that a session stores.
     pub(super) fn draw_drill(&self) -> DrillAction {
         let mut trial = self.clone();
-        trial.drill(&DrillAction::Any, RecordId::NONE, &mut ());
+        trial.drill(&DrillAction::Any, RecordId::NONE, &mut AnySink::Discard);
         trial.exercise.map_or(DrillAction::Any, |exercise| DrillAction::Drawn(exercise.hash))
     }
 
@@ -143,7 +143,7 @@ impl Cluster {
         host: HostId,
         effects: Vec<Effect>,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         if let Some(files) = Arc::make_mut(&mut self.terminal).host_files_mut(host) {
             files.now = self.now;

@@ -8,7 +8,7 @@
 use std::sync::Arc;
 
 use super::topology::Component;
-use super::{Cluster, Sink};
+use super::{AnySink, Cluster};
 use orrery_apiserver::Stored;
 use orrery_etcd::{self as etcd, Disk};
 use orrery_kubelet::cri::Failure;
@@ -80,7 +80,7 @@ impl Cluster {
 
     /// Restarts the apiservers after etcd starts with different data. An apiserver that cached the
     /// old history stops responding until its kubelet kills it.
-    pub(super) fn restart_apiservers(&mut self, record: RecordId, sink: &mut impl Sink) {
+    pub(super) fn restart_apiservers(&mut self, record: RecordId, sink: &mut AnySink) {
         for at in 0..self.topology.masters() {
             let component = Component::Apiserver(at);
             let started = self.container_start_time(component, "kube-apiserver");

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::config::Style;
 use super::etcd_actions::MemberAction;
 use super::topology::{Component, port};
-use super::{Cluster, Sink, bootstrap};
+use super::{AnySink, Cluster, bootstrap};
 use orrery_apiserver::Stored;
 use orrery_etcd::{self as etcd, Disk, Identity, Member, MemberInfo};
 use orrery_sim::{Address, Duration, Fingerprint, HostId, RecordId, Rng};
@@ -35,7 +35,7 @@ type MemberList = Arc<[Arc<MemberInfo>]>;
 
 impl Cluster {
     /// Starts the etcd member on a master, unless it has to join and no member was added for it.
-    pub(super) fn start_etcd(&mut self, at: u8, rng: Rng, record: RecordId, sink: &mut impl Sink) {
+    pub(super) fn start_etcd(&mut self, at: u8, rng: Rng, record: RecordId, sink: &mut AnySink) {
         let n = usize::from(at);
         let (disk, members) = match self.masters[n].etcd_disk.take() {
             None if self.masters[n].etcd_host.joins_existing => match self.join_state(at) {

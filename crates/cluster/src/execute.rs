@@ -8,7 +8,7 @@ use super::command::Command;
 use super::record::Record;
 use super::stand_ins::changes_links;
 use super::topology::Component;
-use super::{Cluster, Sink};
+use super::{AnySink, Cluster, Sink};
 use orrery_api::Str;
 use orrery_api::rpc::ToServer;
 use orrery_kubelet as kubelet;
@@ -18,8 +18,12 @@ use orrery_terminal as terminal;
 
 impl Cluster {
     /// Records and executes a user command.
-    // long: one arm for each command.
     pub fn execute(&mut self, command: &Arc<Command>, sink: &mut impl Sink) {
+        self.execute_command(command, &mut sink.as_any_sink());
+    }
+
+    // long: one arm for each command.
+    fn execute_command(&mut self, command: &Arc<Command>, sink: &mut AnySink) {
         let record = self.record(Causes::default(), Record::Command(command.clone()), sink);
         match &**command {
             Command::Type { line } => {
@@ -96,7 +100,7 @@ impl Cluster {
         }
     }
 
-    fn finish_pods(&mut self, prefix: &str, code: i32, record: RecordId, sink: &mut impl Sink) {
+    fn finish_pods(&mut self, prefix: &str, code: i32, record: RecordId, sink: &mut AnySink) {
         let prefix = Str::from(prefix);
         if self.stand_ins.get().is_some() {
             let input = kubelet::standin::Input::Finish { prefix: prefix.clone(), code };
@@ -117,7 +121,7 @@ impl Cluster {
     }
 
     /// Removes the network rules that match `lift` and resends stalled packets.
-    pub(super) fn restore_links(&mut self, lift: impl Fn(&Rule) -> bool, sink: &mut impl Sink) {
+    pub(super) fn restore_links(&mut self, lift: impl Fn(&Rule) -> bool, sink: &mut AnySink) {
         for packet in self.network.lift_rules(|_, rule| lift(rule)) {
             self.network.unstick(packet.from, packet.to);
             self.transmit(self.now, packet, sink);

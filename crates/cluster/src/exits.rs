@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use super::topology::Component;
-use super::{Cluster, Sink};
+use super::{AnySink, Cluster};
 use orrery_api::Str;
 use orrery_kubelet as kubelet;
 use orrery_kubelet::cri::Failure;
@@ -62,7 +62,7 @@ impl Cluster {
         component: Component,
         before: u32,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         self.log_leadership(component);
         let Some(name) = component.static_pod().filter(|_| self.exit_count(component) != before)
@@ -80,7 +80,7 @@ impl Cluster {
         &mut self,
         host: HostId,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let mut components = self.processes_on(host).into_iter();
         let member = components.find(|it| matches!(it, Component::Etcd(_)) && self.is_running(*it));
@@ -107,7 +107,7 @@ impl Cluster {
         component: Component,
         failure: Failure,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let Some(name) = component.static_pod() else { return };
         let host = self.topology.address(component).host;

@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use super::event::Payload;
 use super::topology::{Component, port};
-use super::{Cluster, Sink};
+use super::{AnySink, Cluster};
 use orrery_api::rpc::{Call, Request, ResponseBody, ToClient, ToServer};
 use orrery_api::{HttpRequest, HttpResponse, Str};
 use orrery_network::{Packet, Transport};
@@ -102,7 +102,7 @@ impl Cluster {
         user: &str,
         request: &Arc<HttpRequest>,
         cause: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let call = Call::Http(request.clone());
         let request = Request::new(user.into(), Str::default(), call);
@@ -116,7 +116,7 @@ impl Cluster {
         line: u16,
         message: ToServer,
         cause: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let Some(from) = self.connection_address(line) else { return };
         if !self.network.is_open(from) {

@@ -10,7 +10,7 @@ use super::event::{Event, Payload};
 use super::record::Record;
 use super::summary::{PayloadSummary, Summary};
 use super::topology::Component;
-use super::{Cluster, Sink};
+use super::{AnySink, Cluster};
 use orrery_etcd::{self as etcd, Disk, Tuning};
 use orrery_network::{Action, Ends, Packet, Rule};
 use orrery_sim::{Causes, Duration, HostId, RecordId, Time, VecSet};
@@ -33,7 +33,7 @@ impl Cluster {
         host: HostId,
         action: MemberAction,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let Some(at) = u8::try_from(host.0).ok().filter(|_| self.topology.is_master(host)) else {
             return;
@@ -82,7 +82,7 @@ impl Cluster {
     }
 
     /// Sets the election timers of all members.
-    pub(super) fn set_timers(&mut self, aligned: bool, record: RecordId, sink: &mut impl Sink) {
+    pub(super) fn set_timers(&mut self, aligned: bool, record: RecordId, sink: &mut AnySink) {
         // All members get the same time for their next tick.
         let at = self.now + Duration::from_millis(10);
         let ticks = self.tuning.election_ticks();
@@ -97,7 +97,7 @@ impl Cluster {
 
     /// Bootstraps a new etcd cluster on all masters from a restored data directory. The control
     /// plane is restarted because its caches belong to the old history.
-    pub(super) fn restore_etcd(&mut self, directory: &str, record: RecordId, sink: &mut impl Sink) {
+    pub(super) fn restore_etcd(&mut self, directory: &str, record: RecordId, sink: &mut AnySink) {
         let Some(backup) = self.terminal.backup(directory) else { return };
         let initial_members = self.initial_members();
         let disk =
@@ -147,7 +147,7 @@ impl Cluster {
     }
 
     /// Changes the flags of all members. Invalid flags are ignored.
-    pub(super) fn tune(&mut self, tuning: Tuning, record: RecordId, sink: &mut impl Sink) {
+    pub(super) fn tune(&mut self, tuning: Tuning, record: RecordId, sink: &mut AnySink) {
         if tuning.check().is_err() {
             return;
         }
@@ -161,7 +161,7 @@ impl Cluster {
     }
 
     /// Cuts every link between hosts of different groups and restores cut links within a group.
-    pub(super) fn partition(&mut self, groups: &[Vec<String>], sink: &mut impl Sink) {
+    pub(super) fn partition(&mut self, groups: &[Vec<String>], sink: &mut AnySink) {
         let hosts = |group: &Vec<String>| -> VecSet<HostId> {
             group.iter().filter_map(|name| self.topology.host(name)).collect()
         };
@@ -190,7 +190,7 @@ impl Cluster {
         number: u64,
         action: MessageAction,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let Some((at, packet)) = self.take_message(number) else { return };
         match action {

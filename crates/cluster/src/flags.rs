@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::{Cluster, Sink};
+use super::{AnySink, Cluster};
 use orrery_api::gates::Gates;
 use orrery_api::{Format, Key, Quantity, Resource, Str, parse_duration};
 use orrery_apiserver::{self as apiserver, Options, Range};
@@ -153,7 +153,7 @@ impl Cluster {
     }
 
     /// Applies the user's etcd tuning to the running members and writes it to their files.
-    pub(super) fn set_tuning(&mut self, tuning: Tuning, record: RecordId, sink: &mut impl Sink) {
+    pub(super) fn set_tuning(&mut self, tuning: Tuning, record: RecordId, sink: &mut AnySink) {
         let before = self.tuning;
         self.tune(tuning, record, sink);
         for at in 0..self.topology.masters() {

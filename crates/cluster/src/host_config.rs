@@ -7,7 +7,7 @@
 use super::hosts::StoppedKubelet;
 use super::static_pods::PROCESSES;
 use super::topology::Component;
-use super::{Cluster, Sink, bootstrap};
+use super::{AnySink, Cluster, bootstrap};
 use orrery_api::types::Pod;
 use orrery_api::{List, Str, Typed};
 use orrery_kubelet::cri::{Failure, Plugins};
@@ -96,7 +96,7 @@ impl HostState {
 
 impl Cluster {
     /// Applies file changes on every machine whose file system has been created.
-    pub(super) fn sync_host_files(&mut self, record: RecordId, sink: &mut impl Sink) {
+    pub(super) fn sync_host_files(&mut self, record: RecordId, sink: &mut AnySink) {
         for host in self.hosts.with_state() {
             if self.sync_files_of(host, record, sink) {
                 self.sync_files_to_pods(host, record, sink);
@@ -109,7 +109,7 @@ impl Cluster {
         &mut self,
         host: HostId,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> bool {
         let machine = self.terminal.host(host).map(|machine| &machine.files);
         let Some((files, state)) = machine.zip(self.hosts.state_mut(host)) else {
@@ -177,7 +177,7 @@ impl Cluster {
         &mut self,
         host: HostId,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         if !self.hosts[host].kubelet.get().is_some_and(Kubelet::has_process_requests) {
             return;
@@ -212,7 +212,7 @@ impl Cluster {
         &mut self,
         component: Component,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Result<(), Failure> {
         let (host, name) =
             (self.topology.address(component).host, component.static_pod().unwrap_or_default());

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use super::config::Config;
 use super::topology::{Component, Topology};
-use super::{Cluster, Sink, bootstrap};
+use super::{AnySink, Cluster, bootstrap};
 use orrery_api::Str;
 use orrery_kubelet as kubelet;
 use orrery_machines as machines;
@@ -36,7 +36,7 @@ impl Cluster {
         &mut self,
         host: HostId,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         if self.hosts[host].kubelet.get().is_some_and(|kubelet| kubelet.runtime().disks.has_moved())
         {
@@ -86,7 +86,7 @@ impl Cluster {
         &mut self,
         host: HostId,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let files = self.terminal.host(host).map(|machine| machine.files.all().collect());
         if let Some(files) = files.filter(|_| self.is_running(Component::Kubelet(host))) {

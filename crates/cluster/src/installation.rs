@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::config::Style;
 use super::topology::port;
-use super::{Cluster, Sink, bootstrap};
+use super::{AnySink, Cluster, bootstrap};
 use orrery_api::Str;
 use orrery_controllers as controllers;
 use orrery_machines::tools::{ToolResult, Unit};
@@ -69,7 +69,7 @@ impl Cluster {
     }
 
     /// Resets a machine's swap, modules and kernel parameters to what its files configure.
-    pub(super) fn boot_kernel(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
+    pub(super) fn boot_kernel(&mut self, host: HostId, record: RecordId, sink: &mut AnySink) {
         let Some(machine) = self.terminal.host(host) else { return };
         let result = ToolResult { effects: kernel::boot(&machine.files), ..ToolResult::default() };
         self.apply_tool_effects(result, host, record, sink);

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::hosts::StoppedKubelet;
 use super::static_pods::PROCESSES;
 use super::topology::Component;
-use super::{Cluster, Sink};
+use super::{AnySink, Cluster};
 use orrery_api::Str;
 use orrery_etcd as etcd;
 use orrery_kubelet::cri::{Plugins, Runtime};
@@ -20,7 +20,7 @@ const APISERVER_MANIFEST: &str = "/etc/kubernetes/manifests/kube-apiserver.yaml"
 
 impl Cluster {
     /// Stops everything that a machine's kubelet was running and deletes its data.
-    pub(super) fn reset_host(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
+    pub(super) fn reset_host(&mut self, host: HostId, record: RecordId, sink: &mut AnySink) {
         let in_pods = [Component::Proxy(host), Component::Addons(host)];
         for component in in_pods.into_iter().chain(self.processes_on(host)) {
             self.stop(component, record, sink);

@@ -43,6 +43,7 @@ mod record;
 mod run;
 mod services;
 mod session;
+mod sink;
 mod stand_ins;
 mod static_pods;
 mod summary;
@@ -71,9 +72,10 @@ use orrery_sim::{
     Address, Causes, Fingerprint, HostId, Map, Queue, RecordId, Rng, Shared, VecMap, unshared,
 };
 use orrery_terminal::Terminal;
-use orrery_timeline::{self as timeline, Timeline};
+use orrery_timeline as timeline;
 use process::Slot;
 use run::Outboxes;
+use sink::AnySink;
 use throttled::Throttled;
 
 pub use command::{Command, MemberAction, MessageAction};
@@ -87,6 +89,7 @@ pub use record::Record;
 pub use session::{
     Branch, BranchId, Context, IssuedCommand, Limit, NamedObject, Session, Stepped, split_names,
 };
+pub use sink::Sink;
 pub use summary::{PayloadSummary, StoreVerb, Summary};
 pub use topology::{Component, Topology, port};
 #[doc(hidden)]
@@ -100,32 +103,6 @@ pub use orrery_kubelet::cri::Engine;
 pub use orrery_machines::{Installer, is_release};
 pub use orrery_sim::Time;
 pub use orrery_timeline::{Moment, StepSize};
-
-/// A destination for records as they are produced.
-pub trait Sink {
-    /// Stores record `id`.
-    fn push(&mut self, id: RecordId, record: timeline::Record<Record>);
-}
-
-/// Discards all records, for a replay that only needs the state.
-impl Sink for () {
-    fn push(&mut self, _: RecordId, _: timeline::Record<Record>) {}
-}
-
-/// Replay produces records again: those the timeline still has are ignored, and those it has
-/// evicted are restored temporarily.
-impl Sink for Timeline<Record> {
-    // Each call that is not inlined copies the record once more.
-    #[inline(always)]
-    fn push(&mut self, id: RecordId, record: timeline::Record<Record>) {
-        if id >= self.next_id() {
-            let pushed = Timeline::push(self, record);
-            debug_assert_eq!(pushed, id, "records come in order");
-        } else {
-            self.push_replayed(id, record);
-        }
-    }
-}
 
 /// The entire cluster state at one moment. Cloning is cheap: clones share unchanged state.
 #[derive(Clone, Debug)]
@@ -368,7 +345,7 @@ impl Cluster {
     /// Advances time to `until`, handling at most `events_max` events. Returns the number handled;
     /// fewer than `events_max` means that `until` was reached.
     pub fn run_until(&mut self, until: Time, events_max: u64, sink: &mut impl Sink) -> u64 {
-        let handled = self.step_until(until, events_max, sink);
+        let handled = self.step_until(until, events_max, &mut sink.as_any_sink());
         if handled < events_max {
             self.advance_clock(until);
         }
@@ -376,9 +353,9 @@ impl Cluster {
     }
 
     /// Does what [`Cluster::run_until`] does, but leaves the clock at the last event.
-    fn step_until(&mut self, until: Time, events_max: u64, sink: &mut impl Sink) -> u64 {
+    fn step_until(&mut self, until: Time, events_max: u64, sink: &mut AnySink) -> u64 {
         let mut handled = 0;
-        while handled < events_max && self.step(until, sink) {
+        while handled < events_max && self.handle_next_event(until, sink) {
             handled += 1;
         }
         handled
@@ -396,12 +373,21 @@ impl Cluster {
 
     /// Emits a record and adds it to the record hash.
     #[inline(never)]
-    fn record(&mut self, causes: Causes, payload: Record, sink: &mut impl Sink) -> RecordId {
+    fn record(&mut self, causes: Causes, payload: Record, sink: &mut AnySink) -> RecordId {
         let id = self.next_record;
         self.next_record = RecordId(id.0 + 1);
-        let (time, position) = (self.now, self.position);
+        let Moment { time, position } = self.moment();
         timeline::hash_record(self.moment(), &causes, &payload, &mut self.hash);
-        sink.push(id, timeline::Record { time, position, causes, payload });
+        // Each arm builds its own record, so that the timeline's can be built where it is stored.
+        match sink {
+            AnySink::Discard => {}
+            AnySink::Timeline(sink) => {
+                Sink::push(*sink, id, timeline::Record { time, position, causes, payload });
+            }
+            AnySink::Custom(sink) => {
+                sink.push(id, timeline::Record { time, position, causes, payload });
+            }
+        }
         id
     }
 }

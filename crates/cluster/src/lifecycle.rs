@@ -9,7 +9,7 @@ use super::hosts::StoppedKubelet;
 use super::record::Record;
 use super::static_pods::PROCESSES;
 use super::topology::{Component, port};
-use super::{Cluster, Sink, bootstrap};
+use super::{AnySink, Cluster, bootstrap};
 use orrery_addons::Addons;
 use orrery_api::Str;
 use orrery_apiserver::{self as apiserver, Apiserver};
@@ -28,7 +28,7 @@ const BOOT_DELAY: Duration = Duration::from_secs(3);
 
 impl Cluster {
     /// Starts a process unless it is already running.
-    pub(super) fn start(&mut self, component: Component, cause: RecordId, sink: &mut impl Sink) {
+    pub(super) fn start(&mut self, component: Component, cause: RecordId, sink: &mut AnySink) {
         let is_up = self.network.is_up(self.topology.address(component).host);
         if self.is_running(component) || !is_up || self.is_unregistered_member(component) {
             return;
@@ -102,7 +102,7 @@ impl Cluster {
         at: u8,
         rng: orrery_sim::Rng,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let mut config = bootstrap::controllers(&self.config);
         self.configure_controllers(at, &mut config);
@@ -118,7 +118,7 @@ impl Cluster {
         (host, kubelet_settings): (HostId, Option<machines::kubelet::KubeletSettings>),
         rng: orrery_sim::Rng,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let mut config = bootstrap::kubelet(&self.config, &self.topology, host);
         let mut kubeconfig = Str::new_static(machines::kubelet::KUBECONFIG);
@@ -165,7 +165,7 @@ impl Cluster {
     }
 
     /// Stops a process. Its in-memory state is lost.
-    pub(super) fn stop(&mut self, component: Component, cause: RecordId, sink: &mut impl Sink) {
+    pub(super) fn stop(&mut self, component: Component, cause: RecordId, sink: &mut AnySink) {
         if !self.is_running(component) {
             return;
         }
@@ -220,7 +220,7 @@ impl Cluster {
         self.notify_kubelet(component, false, record, sink);
     }
 
-    pub(super) fn power_off(&mut self, host: HostId, cause: RecordId, sink: &mut impl Sink) {
+    pub(super) fn power_off(&mut self, host: HostId, cause: RecordId, sink: &mut AnySink) {
         if !self.network.is_up(host) {
             return;
         }
@@ -253,7 +253,7 @@ impl Cluster {
         host: HostId,
         reboots: bool,
         cause: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         if self.kubelet(host).is_some() {
             self.run_kubelet(host, kubelet::Input::Shutdown, cause, sink);
@@ -269,7 +269,7 @@ impl Cluster {
         }
     }
 
-    pub(super) fn power_on(&mut self, host: HostId, cause: RecordId, sink: &mut impl Sink) {
+    pub(super) fn power_on(&mut self, host: HostId, cause: RecordId, sink: &mut AnySink) {
         let has_stand_in = self.has_stand_in(host);
         if (self.network.is_up(host) && !has_stand_in) || !self.is_there(host) {
             return;
@@ -297,7 +297,7 @@ impl Cluster {
         component: Component,
         running: bool,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let Some(name) = component.static_pod() else { return };
         let host = self.topology.address(component).host;

@@ -14,7 +14,7 @@ pub(crate) use self::local_endpoints::LocalListener;
 use super::event::{Event, Process};
 use super::host_config::HostState;
 use super::topology::{Component, port};
-use super::{Cluster, Sink, Timer, bootstrap};
+use super::{AnySink, Cluster, Timer, bootstrap};
 use orrery_api::{Collection, Quantity, Resource, Str};
 use orrery_kubelet as kubelet;
 use orrery_machines::tools::{self, Effect, MachineContext, ToolResult, Unit};
@@ -46,7 +46,7 @@ impl Cluster {
     }
 
     /// Handles the pending host requests of terminal programs.
-    pub(super) fn run_host_requests(&mut self, record: RecordId, sink: &mut impl Sink) {
+    pub(super) fn run_host_requests(&mut self, record: RecordId, sink: &mut AnySink) {
         while self.terminal.has_host_requests() {
             for request in Arc::make_mut(&mut self.terminal).take_host_requests() {
                 let HostRequest { id, env_id: machine_id, argv: args, cwd, stdin: input } = request;
@@ -162,7 +162,7 @@ impl Cluster {
         (args, cwd, input): (&[Str], &str, Option<Str>),
         host: HostId,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> (HostResult, Duration) {
         let containers = self.hosts.state_mut(host).into_iter().flat_map(|it| &mut it.containers);
         containers.for_each(|container| container.advance(self.now));
@@ -209,7 +209,22 @@ impl Cluster {
         host: HostId,
         inspect: impl FnOnce(&MachineContext<'_>) -> T,
     ) -> Option<T> {
-        let (files, unused) = (self.files_of(host)?, HostState::default());
+        let mut inspect = Some(inspect);
+        let mut result = None;
+        self.visit_machine(host, cwd, input, &mut |ctx| result = inspect.take().map(|it| it(ctx)));
+        result
+    }
+
+    /// Calls `visit` once, if the machine has files. It is not generic, so it is compiled once.
+    fn visit_machine(
+        &self,
+        host: HostId,
+        cwd: &str,
+        input: Option<&str>,
+        visit: &mut dyn FnMut(&MachineContext<'_>),
+    ) {
+        let Some(files) = self.files_of(host) else { return };
+        let unused = HostState::default();
         let (state, machine_info, kubelet, services) = if host == self.topology.user_host() {
             let (name, ip) = (Str::new_static("workstation"), self.topology.ip(host).clone());
             let info = MachineInfo { name, ip, ..self.machine_info(self.topology.master(0)) };
@@ -217,7 +232,8 @@ impl Cluster {
         } else {
             let info = self.machine_info(host);
             let services = self.services(host, &info);
-            (self.hosts.state(host)?, info, self.last_kubelet(host), services)
+            let Some(state) = self.hosts.state(host) else { return };
+            (state, info, self.last_kubelet(host), services)
         };
         let peer = |other| {
             let prefix = self.last_kubelet(other).filter(|_| other != host)?.runtime().prefix();
@@ -261,7 +277,7 @@ impl Cluster {
             objects: &objects,
             stdin: input,
         };
-        Some(inspect(&ctx))
+        visit(&ctx);
     }
 
     /// Returns all objects of a resource, if a ready apiserver is reachable from `host`.
@@ -296,7 +312,7 @@ impl Cluster {
         ToolResult { mut output, mut code, duration, effects, script }: ToolResult,
         host: HostId,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> (HostResult, Duration) {
         for effect in effects {
             match effect {

@@ -5,7 +5,7 @@
 
 use super::event::Payload;
 use super::topology::port;
-use super::{Cluster, Sink};
+use super::{AnySink, Cluster};
 use orrery_api::rpc::{FromNode, ToNode};
 use orrery_api::{Connect, HttpResponse};
 use orrery_network::{Packet, Transport};
@@ -27,7 +27,7 @@ impl Cluster {
         &mut self,
         packet: &Packet<Payload>,
         cause: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> bool {
         let Payload::ToNode(ToNode::Ask(id, request)) = &packet.payload else { return false };
         let Connect::Proxy(options) = &*request.how else { return false };

@@ -7,7 +7,7 @@ use super::event::{Event, Payload, Process, Timer};
 use super::record::Record;
 use super::summary::{PayloadSummary, Summary};
 use super::topology::{Component, port};
-use super::{Cluster, Sink};
+use super::{AnySink, Cluster};
 use orrery_addons as addons;
 use orrery_api::rpc::{Message, ToServer};
 use orrery_apiserver::{self as apiserver, Stored};
@@ -49,7 +49,7 @@ macro_rules! run {
             $at: $At,
             $input: $Input,
             record: RecordId,
-            sink: &mut impl Sink,
+            sink: &mut AnySink,
         ) {
             let $cluster = &mut *self;
             let $out = &mut $cluster.outboxes.$outbox;
@@ -303,7 +303,7 @@ impl Cluster {
         host: HostId,
         input: kubelet::Input,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         self.run_kubelet_at(host, input, record, sink);
         if self.kubelet(host).is_some_and(kubelet::Kubelet::has_token_requests) {
@@ -326,7 +326,7 @@ impl Cluster {
         at: u8,
         input: etcd::Input<Stored>,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         self.run_etcd_at(at, input, record, sink);
         let member = self.masters[usize::from(at)].etcd.get();
@@ -339,7 +339,7 @@ impl Cluster {
         &mut self,
         input: kubelet::standin::Input,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         self.run_stand_ins_at((), input, record, sink);
     }
@@ -348,7 +348,7 @@ impl Cluster {
         &mut self,
         input: &balancer::Input,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         self.run_balancer_at((), input, record, sink);
     }
@@ -357,7 +357,7 @@ impl Cluster {
         &mut self,
         input: terminal::Input,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let processes = self.terminal.processes();
         self.set_logs_attached(true);
@@ -381,7 +381,7 @@ impl Cluster {
         component: Component,
         out: &mut Outbox<M, T, R>,
         adapter: &EffectAdapter<M, T, R>,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let host = self.topology.address(component).host;
         for effect in out.drain() {
@@ -418,7 +418,7 @@ impl Cluster {
     }
 
     /// Sends a packet, through the load balancer if it is addressed there.
-    pub(super) fn transmit(&mut self, sent: Time, packet: Packet<Payload>, sink: &mut impl Sink) {
+    pub(super) fn transmit(&mut self, sent: Time, packet: Packet<Payload>, sink: &mut AnySink) {
         self.transmit_boxed(sent, Box::new(packet), sink);
     }
 
@@ -426,7 +426,7 @@ impl Cluster {
         &mut self,
         mut sent: Time,
         mut packet: Box<Packet<Payload>>,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         if packet.to == self.balancer_address {
             match self.route(packet.from) {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use super::event::Event;
 use super::hosts::StoppedKubelet;
 use super::topology::Component;
-use super::{Cluster, Sink};
+use super::{AnySink, Cluster};
 use orrery_kubelet::{self as kubelet, Kubelet};
 use orrery_machines::systemd::{UnitFiles, unit_file_state};
 use orrery_machines::tools::{Service, ServiceFailure, Unit, journal};
@@ -138,7 +138,7 @@ impl Cluster {
         unit: Unit,
         on: bool,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let component =
             self.processes_on(host).into_iter().find(|it| self.unit_of(*it) == Some(unit));
@@ -159,7 +159,7 @@ impl Cluster {
     }
 
     /// Starts the enabled services of the container runtime on a machine that boots.
-    pub(super) fn boot_runtime(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
+    pub(super) fn boot_runtime(&mut self, host: HostId, record: RecordId, sink: &mut AnySink) {
         self.record_journal(host);
         let Some(state) = self.hosts.state_mut(host) else { return };
         // After `reboot`, the entries of the shutdown have the present time.
@@ -180,7 +180,7 @@ impl Cluster {
         (host, unit): (HostId, Unit),
         on: bool,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let on = on && self.has_package(host, self.runtime_unit(host));
         let engine = super::bootstrap::engine(&self.config, &self.topology, host);
@@ -220,7 +220,7 @@ impl Cluster {
         &mut self,
         component: Component,
         cause: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let host = self.topology.address(component).host;
         match self.unit_of(component) {
@@ -262,7 +262,7 @@ impl Cluster {
         host: HostId,
         unit: Unit,
         cause: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let failure = self.hosts.state(host).and_then(|state| state.failures.get(&unit));
         if failure.is_some_and(|failure| failure.at + RESTART_DELAY == self.now)

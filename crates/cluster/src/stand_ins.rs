@@ -1,7 +1,7 @@
 //! Faults of stand-in kubelets, which share one process: a worker's power and its link.
 
 use super::command::Command;
-use super::{Cluster, Sink};
+use super::{AnySink, Cluster};
 use orrery_kubelet::standin::Input;
 use orrery_sim::{HostId, RecordId};
 
@@ -14,7 +14,7 @@ impl Cluster {
 
     /// Tells the stand-in kubelets which workers have lost or regained their link to the load
     /// balancer. They send from the balancer's host, so the network cannot stop their packets.
-    pub(super) fn update_stand_in_links(&mut self, record: RecordId, sink: &mut impl Sink) {
+    pub(super) fn update_stand_in_links(&mut self, record: RecordId, sink: &mut AnySink) {
         let balancer = self.topology.balancer();
         for host in self.topology.workers().collect::<Vec<_>>() {
             let Some(stand_ins) = self.stand_ins.get() else { return };
@@ -33,7 +33,7 @@ impl Cluster {
         host: HostId,
         on: bool,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let name = self.topology.name(host).clone();
         let input = match on {

@@ -5,7 +5,7 @@
 //! cancels it.
 
 use super::event::{Event, Payload};
-use super::{Cluster, Sink};
+use super::{AnySink, Cluster};
 use orrery_api::rpc::ToServer;
 use orrery_network::Packet;
 use orrery_sim::{Address, Map};
@@ -24,7 +24,7 @@ impl Cluster {
     }
 
     /// Sends a throttled request, unless it was canceled.
-    pub(super) fn send_throttled(&mut self, from: Address, number: u32, sink: &mut impl Sink) {
+    pub(super) fn send_throttled(&mut self, from: Address, number: u32, sink: &mut AnySink) {
         let key = (from, number);
         // A restarted process may have reused the request ID, so the send time must match too.
         if self.throttled.get(&key).is_some_and(|packet| packet.sent == self.now)

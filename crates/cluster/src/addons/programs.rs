@@ -4,7 +4,7 @@
 use std::net::Ipv4Addr;
 
 use super::super::topology::Component;
-use super::super::{Cluster, Sink};
+use super::super::{AnySink, Cluster};
 use super::proxies::is_proxy;
 use orrery_addons::{self as addons, AddonEffect, Handshake, Input, ProgramContext};
 use orrery_api::rpc::ToNode;
@@ -15,7 +15,7 @@ use orrery_userland::net::{CertificateError, Fetch, NetResult};
 
 impl Cluster {
     /// Starts and stops the programs of the containers that have started or exited on a host.
-    pub(crate) fn sync_addons(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
+    pub(crate) fn sync_addons(&mut self, host: HostId, record: RecordId, sink: &mut AnySink) {
         let Some(kubelet) = self.hosts[host].kubelet.get_mut() else { return };
         for transition in kubelet.take_container_events() {
             match transition {
@@ -60,7 +60,7 @@ impl Cluster {
         host: HostId,
         input: Input,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         self.run_addons_at(host, input, record, sink);
         let Some(addons) = self.hosts[host].addons.get_mut() else { return };

@@ -5,7 +5,7 @@
 //! startup.
 
 use super::super::topology::Component;
-use super::super::{Cluster, Sink};
+use super::super::{AnySink, Cluster};
 use orrery_api::types::Uid;
 use orrery_api::{Key, Object, Resource, parse_duration};
 use orrery_images::proxies::mode_in;
@@ -28,7 +28,7 @@ impl Cluster {
         host: HostId,
         pod: Uid,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         self.hosts[host].proxy_pod = Some(pod);
         self.start(Component::Proxy(host), record, sink);
@@ -42,7 +42,7 @@ impl Cluster {
         host: HostId,
         pod: Uid,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         if self.hosts[host].proxy_pod == Some(pod) {
             self.hosts[host].proxy_pod = None;

@@ -2,6 +2,7 @@
 
 use super::branch::checkpoints_max;
 use super::{IssuedCommand, RECORD_BYTES_MAX, REPLAY_BATCH, Session, Target, stored};
+use crate::AnySink;
 use orrery_sim::Time;
 
 impl Session {
@@ -33,7 +34,8 @@ impl Session {
             let stop = if is_replaying { 0 } else { target.moment.position };
             let stop = stop.min(branch.next_checkpoint(&self.cluster));
             let batch = stop.saturating_sub(self.cluster.position).clamp(1, events_max - handled);
-            let stepped = self.cluster.step_until(target.moment.time, batch, &mut branch.timeline);
+            let sink = &mut AnySink::Timeline(&mut branch.timeline);
+            let stepped = self.cluster.step_until(target.moment.time, batch, sink);
             if stepped == 0 {
                 self.cluster.advance_clock(target.moment.time);
                 self.arrive(target);

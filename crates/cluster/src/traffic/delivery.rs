@@ -10,7 +10,7 @@ use super::super::event::{Event, Payload, Process};
 use super::super::record::Record;
 use super::super::summary::{PayloadSummary, Summary};
 use super::super::topology::{Component, port};
-use super::super::{Cluster, Sink, Timer};
+use super::super::{AnySink, Cluster, Timer};
 use super::connections::Connection;
 use super::request::{Next, Phase, RETRANSMISSION, Request, RequestId};
 use super::routing::dotted;
@@ -135,7 +135,7 @@ impl Cluster {
         id: RequestId,
         request: &mut Request,
         (connection, is_new): (Connection, bool),
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Next {
         let (ip, now, host) = (request.ip, self.now, connection.host);
         let round_trip = match self.round_trip(request.source.host, &connection) {
@@ -205,7 +205,7 @@ impl Cluster {
         (from, to): (HostId, HostId),
         payload: &Payload,
         cause: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> RecordId {
         let [from, to] = [from, to].map(|host| Address::new(host, port::KUBELET_API));
         let summary = Summary { from, to, said: PayloadSummary::of(payload) };
@@ -224,7 +224,7 @@ impl Cluster {
         &mut self,
         request: &mut Request,
         error: CallError,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Next {
         if request.trace.error.as_ref() != Some(&error) {
             request.trace.record_hop(Hop::Failed(error), self, sink);
@@ -237,7 +237,7 @@ impl Cluster {
         request: &mut Request,
         to: &Connection,
         refusal: Refusal,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Next {
         let (port, pod) = (to.port, to.pod_name());
         let error = match refusal {
@@ -260,7 +260,7 @@ impl Cluster {
         &mut self,
         id: RequestId,
         request: &mut Request,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Next {
         let (Some(connection), now) = (request.connection.clone(), self.now) else {
             return Next::Wait;
@@ -293,7 +293,7 @@ impl Cluster {
         &mut self,
         request: &mut Request,
         response: Arc<HttpResponse>,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Next {
         let pod = request.connection.as_ref().map(Connection::pod_name).unwrap_or_default();
         request.trace.record_hop(Hop::Answered(pod, response.code), self, sink);
@@ -306,7 +306,7 @@ impl Cluster {
         &mut self,
         host: HostId,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         if self.traffic.requests.forwarded.is_empty() {
             return;
@@ -348,7 +348,7 @@ impl Cluster {
         &mut self,
         host: HostId,
         (pod, container): (Uid, &Str),
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let is_cut = |to: &Connection, request: &Request| {
             to.pod.uid() == pod
@@ -381,7 +381,7 @@ impl Cluster {
         id: RequestId,
         request: &mut Request,
         (to, fetch): (Connection, &Fetch),
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Next {
         if let Some(result) =
             self.addon_handshake_failure((to.host, &to.pod.key(), to.port), fetch, request.ip)
@@ -409,7 +409,7 @@ impl Cluster {
         host: HostId,
         message: FromNode,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let (FromNode::Answer(number, _) | FromNode::Refused(number)) = message else { return };
         let Some(mut request) = self.take_request((host, number)) else { return };
@@ -423,7 +423,7 @@ impl Cluster {
     }
 
     /// Fails a host's requests to the add-ons of a node, because the stream between them broke.
-    pub(super) fn lose_addon_requests(&mut self, host: HostId, node: HostId, sink: &mut impl Sink) {
+    pub(super) fn lose_addon_requests(&mut self, host: HostId, node: HostId, sink: &mut AnySink) {
         let lost = self.requests_at(|to, it| to.host == node && matches!(it.phase, Phase::AtAddon));
         for id in lost.into_iter().filter(|id| id.0 == host) {
             let Some(mut request) = self.take_request(id) else { continue };

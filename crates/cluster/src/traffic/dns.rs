@@ -3,7 +3,7 @@
 
 use std::net::SocketAddrV4;
 
-use super::super::{Cluster, Sink};
+use super::super::{AnySink, Cluster};
 use super::hop::Hop;
 use super::routing::PacketSource;
 use super::{CallError, CallTrace, LOOKUP_DURATION, is_cluster_internal};
@@ -33,7 +33,7 @@ impl Cluster {
         (port, is_tcp): (u16, bool),
         question: &Question,
         trace: &mut CallTrace,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Option<DnsResponse> {
         trace.elapsed += LOOKUP_DURATION;
         source.resolver.servers.iter().find_map(|server| {
@@ -44,7 +44,7 @@ impl Cluster {
         })
     }
 
-    fn record_failure(&mut self, error: Failure, trace: &mut CallTrace, sink: &mut impl Sink) {
+    fn record_failure(&mut self, error: Failure, trace: &mut CallTrace, sink: &mut AnySink) {
         if let Some(error) = error.1 {
             trace.record_hop(Hop::Failed(error), self, sink);
         }
@@ -55,7 +55,7 @@ impl Cluster {
         source: &PacketSource,
         query: Query,
         trace: &mut CallTrace,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Result<DnsResponse, Failure> {
         let dropped = |error| (ForwardError::TimedOut, Some(error));
         let protocol = if query.is_tcp { Protocol::Tcp } else { Protocol::Udp };
@@ -106,7 +106,7 @@ impl Cluster {
         flow: Flow,
         Query { question, is_tcp, servers_left, .. }: Query,
         trace: &mut CallTrace,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Result<DnsResponse, Failure> {
         let (now, port) = (self.now, flow.port);
         let server = self.last_kubelet_mut(host).and_then(|it| it.name_server(pod.uid(), now));

@@ -14,7 +14,7 @@ use crate::event::{Event, Payload, Process};
 use crate::pod_kubectl::PodKubectl;
 use crate::record::Record;
 use crate::topology::{Component, port};
-use crate::{Cluster, Sink, Timer};
+use crate::{AnySink, Cluster, Timer};
 use orrery_api::rpc::{ToClient, ToServer};
 use orrery_api::types::Uid;
 use orrery_cli_runtime::{self as cli, Out, ProcessEvent};
@@ -68,7 +68,7 @@ impl Cluster {
         &mut self,
         (call, command): (&Call, Option<&KubectlCommand>),
         trace: &CallTrace,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Option<NetResult> {
         let (host, record) = (trace.host, trace.last);
         let pod = self.kubelet(host)?.pod(&call.pod)?.uid();
@@ -142,7 +142,7 @@ impl Cluster {
         &mut self,
         (host, timer): (HostId, cli::Timer),
         cause: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let mut running = self.traffic.pod_clients.running.iter();
         let found = running.find(|(_, client)| u64::from(client.number) == timer.0 >> 32);
@@ -158,7 +158,7 @@ impl Cluster {
         address: Address,
         event: ProcessEvent,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let Some(client) = self.traffic.pod_clients.running.remove(&address) else { return };
         if !self.is_awaited(address.host, &client) {
@@ -188,7 +188,7 @@ impl Cluster {
         &mut self,
         (from, mut client): (Address, PodClient),
         out: &mut Out,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let mut trace = CallTrace::new(from.host, out.current(), Duration::ZERO);
         for effect in out.drain() {
@@ -237,7 +237,7 @@ impl Cluster {
         &mut self,
         (from, client): (Address, &mut PodClient),
         trace: &mut CallTrace,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let (name, port) = client.kubectl.server.clone();
         let source = PacketSource::of(self, from.host, &client.call.pod, client.call.call.from);

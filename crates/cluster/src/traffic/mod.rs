@@ -34,7 +34,7 @@ use self::routing::{Destination, PacketSource, Translation};
 use super::event::{Event, Payload, Process};
 use super::record::Record;
 use super::topology::{Component, port};
-use super::{Cluster, Sink, Timer};
+use super::{AnySink, Cluster, Timer};
 use orrery_addons as addons;
 use orrery_api::rpc::{ResponseBody, ToClient, ToServer};
 use orrery_api::types::Pod;
@@ -76,7 +76,7 @@ impl CallTrace {
         Self { host, last, elapsed, is_recorded: true, error: None, translation: None }
     }
 
-    fn record_hop(&mut self, hop: Hop, cluster: &mut Cluster, sink: &mut impl Sink) {
+    fn record_hop(&mut self, hop: Hop, cluster: &mut Cluster, sink: &mut AnySink) {
         if let Hop::Failed(error) = &hop {
             self.error = Some(error.clone());
         }
@@ -96,7 +96,7 @@ impl CallTrace {
 
 impl Cluster {
     /// Routes the pending calls of the programs on a node.
-    pub(super) fn route_pod_calls(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
+    pub(super) fn route_pod_calls(&mut self, host: HostId, record: RecordId, sink: &mut AnySink) {
         let Some(kubelet) = self.hosts[host].kubelet.get_mut() else { return };
         for call in kubelet.take_calls() {
             let mut trace = CallTrace::new(host, record, call.call.want.pause());
@@ -109,7 +109,7 @@ impl Cluster {
 
     /// Routes the pending calls of programs on the user's machine, or on a machine where the user
     /// is logged in.
-    pub(super) fn route_terminal_calls(&mut self, record: RecordId, sink: &mut impl Sink) {
+    pub(super) fn route_terminal_calls(&mut self, record: RecordId, sink: &mut AnySink) {
         if !self.terminal.has_calls() {
             return;
         }
@@ -160,7 +160,7 @@ impl Cluster {
         to: addons::Upstream,
         request: HttpRequest,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let mut trace = CallTrace::new(host, record, Duration::ZERO);
         let pod_ip = self.kubelet(host).and_then(|kubelet| kubelet.pod(pod)?.get::<Pod>());
@@ -189,7 +189,7 @@ impl Cluster {
         &mut self,
         call: &Call,
         trace: &mut CallTrace,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Option<NetResult> {
         let Some(source) = PacketSource::of(self, trace.host, &call.pod, call.call.from) else {
             return Some(NetResult::UnknownHost);
@@ -223,7 +223,7 @@ impl Cluster {
         ip: Ipv4Addr,
         source: PacketSource,
         trace: &mut CallTrace,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Option<NetResult> {
         if intent.port().is_none() {
             return Some(match self.route_ping(&source, ip, trace, sink) {
@@ -256,7 +256,7 @@ impl Cluster {
         at: u8,
         ip: Ipv4Addr,
         trace: &CallTrace,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let request = self.authenticated_request(fetch);
         let to = self.topology.address(Component::Apiserver(at));
@@ -274,7 +274,7 @@ impl Cluster {
         host: HostId,
         message: &ToClient,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let ToClient::Response(number, response) = message else { return };
         let Some((ip, server)) = self.traffic.api_requests.remove(&(host, *number)) else {
@@ -310,7 +310,7 @@ impl Cluster {
         image: &str,
         source: &PacketSource,
         trace: &mut CallTrace,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> NetResult {
         let argv: Vec<&str> = argv.iter().map(Str::as_str).collect();
         let Some((program, args)) = argv.split_first() else { return NetResult::UnknownHost };
@@ -355,7 +355,7 @@ impl Cluster {
         host: HostId,
         peer: HostId,
         record: RecordId,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         self.lose_addon_requests(host, peer, sink);
         let pending = self.traffic.api_requests.iter();

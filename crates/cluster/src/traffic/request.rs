@@ -9,7 +9,7 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::super::event::Event;
-use super::super::{Cluster, Sink};
+use super::super::{AnySink, Cluster};
 use super::connections::{Connection, ConnectionKey, Connections, DatagramFlow};
 use super::routing::{Destination, PacketSource, Translation};
 use super::steady::SteadyRequest;
@@ -135,7 +135,7 @@ impl Cluster {
         &mut self,
         id: RequestId,
         mut request: Request,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let next =
             match request.connection.take().filter(|it| self.seems_open(it, request.source.host)) {
@@ -158,7 +158,7 @@ impl Cluster {
     }
 
     /// Runs the step of a request that is due.
-    pub(crate) fn on_request_due(&mut self, id: RequestId, sink: &mut impl Sink) {
+    pub(crate) fn on_request_due(&mut self, id: RequestId, sink: &mut AnySink) {
         let is_due = self.traffic.requests.all.get(&id).is_some_and(|it| it.due == self.now);
         let Some(mut request) = is_due.then(|| self.take_request(id)).flatten() else { return };
         let timeout = request.timeout();
@@ -187,7 +187,7 @@ impl Cluster {
         id: RequestId,
         mut request: Request,
         next: Next,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         self.note_upstream(&request, &next);
         let deadline = request.sent + request.timeout();
@@ -221,7 +221,7 @@ impl Cluster {
         &mut self,
         id: RequestId,
         request: &mut Request,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Next {
         let Request { intent, source, ip, trace, phase, .. } = request;
         let (ip, is_recorded) = (*ip, trace.is_recorded);
@@ -287,7 +287,7 @@ impl Cluster {
         id: RequestId,
         request: &Request,
         at: u8,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Next {
         let ip = request.ip;
         let NetRequest::Http(fetch) = &request.intent else {

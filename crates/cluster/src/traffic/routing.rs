@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::super::logins::LocalListener;
 use super::super::topology::Component;
-use super::super::{Cluster, Sink};
+use super::super::{AnySink, Cluster};
 use super::hop::Hop;
 use super::{CallError, CallTrace, is_cluster_internal};
 use orrery_api::{Collection, HttpResponse, Key, Object, Resource, Str};
@@ -106,7 +106,7 @@ impl Cluster {
         source: &PacketSource,
         name: &str,
         trace: &mut CallTrace,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Option<Ipv4Addr> {
         let query =
             &mut |question: &Question| self.query_dns(source, (53, false), question, trace, sink);
@@ -137,7 +137,7 @@ impl Cluster {
         to: Ipv4Addr,
         (protocol, port): (Protocol, u16),
         trace: &mut CallTrace,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Destination {
         let flow = source.flow(to, protocol, port);
         let Translation { ip, port, .. } = match trace.translation {
@@ -202,7 +202,7 @@ impl Cluster {
         from: HostId,
         flow: Flow,
         trace: &mut CallTrace,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Result<Translation, Fate> {
         // A packet to a loopback address comes from one. A host without rules sends it unchanged.
         let sent = Flow { from: if flow.to.is_loopback() { flow.to } else { flow.from }, ..flow };
@@ -240,7 +240,7 @@ impl Cluster {
         source: &PacketSource,
         ip: Ipv4Addr,
         trace: &mut CallTrace,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> Destination {
         let found = self.pod_at(ip);
         if !self.has_route(source, found.as_ref(), trace, sink) {
@@ -280,7 +280,7 @@ impl Cluster {
         source: &PacketSource,
         to: Option<&(HostId, Object)>,
         trace: &mut CallTrace,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) -> bool {
         let remote = to.map(|(host, _)| *host).filter(|host| *host != source.host);
         let Some((cloud, remote)) = self.cloud().zip(remote) else { return true };

@@ -21,7 +21,7 @@ pub use history::{History, Period};
 
 use self::report::Tally;
 use super::super::event::Event;
-use super::super::{Cluster, Sink};
+use super::super::{AnySink, Cluster};
 use super::connections::Connection;
 use super::request::{Next, Phase, Request};
 use super::routing::PacketSource;
@@ -195,7 +195,7 @@ impl Cluster {
     }
 
     /// Sends the request of a stream that is due, and schedules the next.
-    pub(crate) fn send_steady_request(&mut self, id: u32, sink: &mut impl Sink) {
+    pub(crate) fn send_steady_request(&mut self, id: u32, sink: &mut AnySink) {
         let Some(stream) = self.traffic.steady.stream(id).filter(|it| it.is_running) else {
             return;
         };
@@ -216,7 +216,7 @@ impl Cluster {
     }
 
     /// Sends a stream's waiting requests, as far as it has connections for them.
-    fn send_waiting(&mut self, id: u32, sink: &mut impl Sink) {
+    fn send_waiting(&mut self, id: u32, sink: &mut AnySink) {
         while let Some(stream) = self.traffic.steady.stream(id).filter(|it| it.waiting > 0) {
             let (index, plan, source) =
                 (stream.sent - stream.waiting, stream.plan.clone(), stream.source.clone());
@@ -281,7 +281,7 @@ impl Cluster {
         &mut self,
         request: Request,
         result: &NetResult,
-        sink: &mut impl Sink,
+        sink: &mut AnySink,
     ) {
         let Some(steady) = &request.steady else { return };
         let Some(plan) = self.traffic.steady.stream(steady.stream).map(|it| it.plan.clone()) else {
