@@ -13,7 +13,7 @@ use super::external_clients::Outside;
 use super::hosts::{Hosts, Master};
 use super::process::Slot;
 use super::run::Outboxes;
-use super::throttled::Throttled;
+use super::simulator::Simulator;
 use super::topology::{Component, Topology, port};
 use super::traffic::Traffic;
 use super::{AnySink, Cluster, Engine, Installer, Sink, addons, static_pods};
@@ -30,9 +30,7 @@ use orrery_machines::{self as machines, MachineInfo};
 use orrery_network::Network;
 use orrery_proxy as proxy;
 use orrery_scheduler as scheduler;
-use orrery_sim::{
-    Address, Duration, Fingerprint, HostId, Map, Queue, RecordId, Rng, Shared, VecMap,
-};
+use orrery_sim::{Address, Duration, HostId, Map, RecordId, Rng, VecMap};
 use orrery_terminal as terminal;
 use orrery_terminal::Terminal;
 
@@ -59,16 +57,9 @@ impl Cluster {
             terminal.trust(&root_ca(&config, &topology));
         }
         let mut cluster = Self {
-            now: config.start,
             rng,
-            position: 0,
-            next_record: RecordId(1),
-            hash: Fingerprint::new(),
-            queue: Queue::new(),
-            network,
-            throttled: Throttled::new(),
+            sim: Simulator::new(config.start, network, balancer, balancer_address),
             last_recorded: etcd::RecordWatermark::default(),
-            pending_breaks: Vec::new(),
             held: VecMap::new(),
             masters: (0..config.masters).map(|at| Master::new(at >= config.founders())).collect(),
             hosts: Hosts::new(topology.hosts().count()),
@@ -80,8 +71,6 @@ impl Cluster {
             exercise: None,
             logs: super::LogStore::default(),
             stand_ins: Slot::empty(),
-            balancer: Shared::new(balancer),
-            balancer_address,
             terminal: Arc::new(terminal),
             creations: orrery_apiserver::Creations::default(),
             drills_started: 0,
@@ -102,9 +91,9 @@ impl Cluster {
         let mut jittered =
             |millis: u64| Duration::from_millis(millis) + rng.up_to(Duration::from_millis(300));
         let (topology, config) = (self.topology.clone(), self.config.clone());
-        let start = self.now;
+        let start = self.sim.now;
         let mut schedule =
-            |component, after| _ = self.queue.push(start + after, Event::Start(component));
+            |component, after| _ = self.sim.queue.push(start + after, Event::Start(component));
         if config.style == Style::Etcd {
             (0..config.founders())
                 .for_each(|master| schedule(Component::Etcd(master), jittered(0)));
@@ -133,7 +122,7 @@ impl Cluster {
             schedule(Component::Addons(topology.master(0)), jittered(1600));
         }
         for host in topology.hosts().filter(|host| is_spare(&config, &topology, *host)) {
-            self.network.set_up(host, false);
+            self.sim.network.set_up(host, false);
         }
         self.start(Component::LoadBalancer, RecordId::NONE, sink);
         self.start(Component::Terminal, RecordId::NONE, sink);
@@ -361,7 +350,7 @@ pub(crate) fn proxy_node(topology: &Topology, host: HostId) -> proxy::Node {
     let (pods, services) = subnets.unwrap_or(("10.244.0.0/16", "10.96.0.0/12"));
     proxy::Node {
         name: topology.name(host).clone(),
-        ip: topology.ip(host).parse().unwrap_or(Ipv4Addr::UNSPECIFIED),
+        ip: topology.ipv4(host).unwrap_or(Ipv4Addr::UNSPECIFIED),
         zone: Str::default(),
         pods: Cidr::parse(pods),
         services: Cidr::parse(services).unwrap_or(Cidr::ALL),

@@ -125,7 +125,7 @@ impl Cluster {
 
     /// Updates the power state of a host's cloud instance, whatever caused the change.
     pub(super) fn set_instance_power(&mut self, host: HostId, on: bool) {
-        let (name, now) = (self.topology.name(host).clone(), self.now);
+        let (name, now) = (self.topology.name(host).clone(), self.sim.now);
         if let Some(cloud_state) = &mut self.cloud_state {
             Arc::make_mut(cloud_state).cloud.set_running(&name, on, now);
         }
@@ -139,7 +139,7 @@ impl Cluster {
         record: RecordId,
         sink: &mut AnySink,
     ) {
-        let (now, at) = (self.now, self.now + request.latency());
+        let (now, at) = (self.sim.now, self.sim.now + request.latency());
         let result = match (&mut self.cloud_state, &request) {
             (Some(cloud_state), _) => Arc::make_mut(cloud_state).cloud.handle(request.clone(), now),
             // A storage driver manages its own disks, so it needs no cloud.
@@ -159,7 +159,7 @@ impl Cluster {
         let component = Component::Addons(host);
         let process = Process { component, incarnation: self.incarnation(component) };
         let timer = Timer::Addons(addons::Timer::CloudResponse(number));
-        self.queue.push(at, Event::Timer(process, timer, record));
+        self.sim.queue.push(at, Event::Timer(process, timer, record));
     }
 
     /// Applies a completed cloud request to machines and volume data.
@@ -213,7 +213,7 @@ impl Cluster {
     /// Picks the backend for a new connection to the cloud load balancer at `ip`.
     pub(super) fn pick_cloud_backend(&self, ip: Ipv4Addr) -> Option<HostId> {
         let healthy = self.healthy_behind(self.cloud()?.balancer_at(ip)?);
-        let mut rng = self.rng.nth("cloud load balancer", self.now.as_micros());
+        let mut rng = self.rng.nth("cloud load balancer", self.sim.now.as_micros());
         healthy.get(rng.below(healthy.len().max(1) as u64) as usize).copied()
     }
 
@@ -246,7 +246,7 @@ impl Cluster {
         let Some(cloud_state) = &mut self.cloud_state else {
             return failed("this cluster runs on premises and has no cloud provider");
         };
-        match tool::run(args, &mut Arc::make_mut(cloud_state).cloud, self.now) {
+        match tool::run(args, &mut Arc::make_mut(cloud_state).cloud, self.sim.now) {
             CommandResult::Table(rows) => done(columns(&rows, 0)),
             CommandResult::Done => done(String::new()),
             CommandResult::Failed(reason) => failed(&reason),
@@ -310,7 +310,7 @@ impl Cluster {
         if host.is_some_and(|host| self.is_there(host)) {
             return Err(format!("there is a machine \"{name}\" already"));
         }
-        let (config, topology, now) = (self.config.clone(), self.topology.clone(), self.now);
+        let (config, topology, now) = (self.config.clone(), self.topology.clone(), self.sim.now);
         let Some((host, cloud_state)) = host.zip(self.cloud_state.as_mut().map(Arc::make_mut))
         else {
             let free = self.cloud_state.iter().flat_map(|cloud_state| &cloud_state.absent);
@@ -334,15 +334,15 @@ impl Cluster {
         if let Some(cloud_state) = &mut self.cloud_state {
             Arc::make_mut(cloud_state).absent.remove(&host);
         }
-        self.network.set_up(host, true);
-        self.record(Causes::one(record), Record::Power(host, true), sink);
-        self.queue.push(self.now + JOIN_DELAY, Event::Start(Component::Kubelet(host)));
+        self.sim.network.set_up(host, true);
+        self.sim.record(Causes::one(record), Record::Power(host, true), sink);
+        self.sim.queue.push(self.sim.now + JOIN_DELAY, Event::Start(Component::Kubelet(host)));
     }
 
     /// Terminates an instance and discards all its data.
     fn terminate_instance(&mut self, host: HostId, record: RecordId, sink: &mut AnySink) {
         self.power_off(host, record, sink);
-        let (name, now) = (self.topology.name(host), self.now);
+        let (name, now) = (self.topology.name(host), self.sim.now);
         if let Some(cloud_state) = &mut self.cloud_state {
             let cloud_state = Arc::make_mut(cloud_state);
             cloud_state.cloud.terminate(name, now);

@@ -11,7 +11,7 @@ use orrery_cli_runtime::ProcessEvent;
 use orrery_controllers as controllers;
 use orrery_etcd as etcd;
 use orrery_kubelet as kubelet;
-use orrery_network::{Arrival, Broken, Closed, Packet, Transport};
+use orrery_network::{Arrival, Broken, Packet, Transport};
 use orrery_proxy as proxy;
 use orrery_scheduler as scheduler;
 use orrery_sim::{Address, Causes, RecordId, Time};
@@ -24,16 +24,20 @@ impl Cluster {
     }
 
     pub(super) fn handle_next_event(&mut self, until: Time, sink: &mut AnySink) -> bool {
-        let Some((now, _, event)) = self.queue.pop_until(until) else { return false };
-        self.now = now;
+        let Some((now, _, event)) = self.sim.queue.pop_until(until) else { return false };
+        self.sim.now = now;
         match event {
             Event::Packet(packet) => self.on_packet(packet, sink),
             Event::Timer(process, timer, cause) => self.on_timer(process, timer, cause, sink),
             Event::Broken(broken, cause) => self.on_broken(broken, cause, sink),
-            Event::ThrottleElapsed(from, number) => self.send_throttled(from, number, sink),
+            Event::ThrottleElapsed(from, number) => {
+                if let Some(packet) = self.sim.release_throttled(from, number) {
+                    self.transmit(now, packet, sink);
+                }
+            }
             Event::StreamTimeout(from, to) => {
-                for broken in self.network.give_up(from, to) {
-                    self.break_stream(now, broken, RecordId::NONE);
+                for broken in self.sim.network.give_up(from, to) {
+                    self.sim.break_stream(now, broken, RecordId::NONE);
                 }
             }
             Event::Shutdown(host, reboots, cause) => self.shut_down(host, reboots, cause, sink),
@@ -44,7 +48,7 @@ impl Cluster {
                 self.restart_failed_service(host, unit, cause, sink)
             }
         }
-        self.position += 1;
+        self.sim.position += 1;
         true
     }
 
@@ -52,19 +56,19 @@ impl Cluster {
         let summary =
             Summary { from: packet.from, to: packet.to, said: PayloadSummary::of(&packet.payload) };
         let cause = Causes::one(packet.cause);
-        match self.network.arrive(self.now, &packet) {
+        match self.sim.network.arrive(self.sim.now, &packet) {
             Arrival::Accepted => {
-                if self.network.supersede(&packet) {
+                if self.sim.network.supersede(&packet) {
                     let broken = Broken { end: packet.to, peer: packet.from };
                     self.on_broken(broken, packet.cause, sink);
                 }
-                let record = self.record(cause, Record::Message(summary), sink);
+                let record = self.sim.record(cause, Record::Message(summary), sink);
                 if self.serve_metrics(&packet, record, sink) {
                     return;
                 }
                 let (from, to) = (packet.from, packet.to);
                 let Some(component) = self.topology.component(to) else { return };
-                match (component, self.outboxes.unpack(packet)) {
+                match (component, self.sim.packets.unpack(packet)) {
                     // Most packets are Raft's, and should not pay for the others.
                     (Component::Etcd(at), Payload::Peer(peer)) => {
                         self.run_etcd(at, etcd::Input::Peer(peer), record, sink);
@@ -73,11 +77,15 @@ impl Cluster {
                 }
             }
             Arrival::Refused => {
-                let record = self.record(cause, Record::Lost(summary), sink);
-                self.break_stream(self.now, Broken { end: packet.from, peer: packet.to }, record);
+                let record = self.sim.record(cause, Record::Lost(summary), sink);
+                self.sim.break_stream(
+                    self.sim.now,
+                    Broken { end: packet.from, peer: packet.to },
+                    record,
+                );
             }
-            Arrival::Lost => _ = self.record(cause, Record::Lost(summary), sink),
-            Arrival::Stuck(give_up) => self.buffer_stalled(*packet, give_up),
+            Arrival::Lost => _ = self.sim.record(cause, Record::Lost(summary), sink),
+            Arrival::Stuck(give_up) => self.sim.buffer_stalled(*packet, give_up),
         }
     }
 
@@ -90,7 +98,7 @@ impl Cluster {
         cause: RecordId,
         sink: &mut AnySink,
     ) {
-        let (sent, via, payload) = (self.now, Transport::Stream, Payload::Probed(true));
+        let (sent, via, payload) = (self.sim.now, Transport::Stream, Payload::Probed(true));
         let response = Packet { from, to, via, through: None, sent, cause, payload };
         self.transmit(sent, response, sink);
     }
@@ -201,7 +209,8 @@ impl Cluster {
         if process.incarnation != self.incarnation(component) || !self.is_running(component) {
             return;
         }
-        let record = self.record(Causes::one(cause), Record::Timer(component, timer.clone()), sink);
+        let record =
+            self.sim.record(Causes::one(cause), Record::Timer(component, timer.clone()), sink);
         match (component, timer) {
             (Component::Etcd(at), Timer::Etcd(timer)) => {
                 self.run_etcd(at, etcd::Input::Timer(timer), record, sink);
@@ -241,36 +250,13 @@ impl Cluster {
         }
     }
 
-    /// Schedules a broken-stream notification for one end at `at`, unless one is already pending.
-    pub(super) fn break_stream(&mut self, at: Time, broken: Broken, cause: RecordId) {
-        if !self.pending_breaks.contains(&broken) {
-            self.pending_breaks.push(broken);
-            self.queue.push(at, Event::Broken(broken, cause));
-        }
-    }
-
-    /// Closes a port, if it is open, and notifies the peers of its streams.
-    pub(super) fn close_port(&mut self, end: Address, cause: RecordId) {
-        if !self.network.is_open(end) {
-            return;
-        }
-        for (at, closed) in self.network.close(self.now, end) {
-            match closed {
-                Closed::Told(broken) => self.break_stream(at, broken, cause),
-                Closed::Silent(end, peer) => {
-                    _ = self.queue.push(at, Event::StreamTimeout(end, peer))
-                }
-            }
-        }
-    }
-
     /// Notifies one end of a stream that it broke.
     fn on_broken(&mut self, broken: Broken, cause: RecordId, sink: &mut AnySink) {
         let Broken { end, peer } = broken;
-        self.pending_breaks.retain(|pending| *pending != broken);
+        self.sim.pending_breaks.retain(|pending| *pending != broken);
         let Some(component) = self.topology.component(end) else { return };
-        let record = self.record(Causes::one(cause), Record::Broken { end, peer }, sink);
-        self.balancer_mut().disconnected(end);
+        let record = self.sim.record(Causes::one(cause), Record::Broken { end, peer }, sink);
+        self.sim.balancer_mut().disconnected(end);
         match component {
             Component::Etcd(at) => {
                 self.run_etcd(at, etcd::Input::Disconnected(peer), record, sink);

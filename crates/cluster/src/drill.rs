@@ -134,7 +134,7 @@ impl Cluster {
         let is_manual_install =
             drill.is_for_masters() && self.config.installer == Installer::Manual;
         self.topology.is_master(host) == drill.is_for_masters()
-            && self.network.is_up(host)
+            && self.sim.network.is_up(host)
             && (is_manual_install || self.kubelet(host).is_some())
     }
 
@@ -146,7 +146,7 @@ impl Cluster {
         sink: &mut AnySink,
     ) {
         if let Some(files) = Arc::make_mut(&mut self.terminal).host_files_mut(host) {
-            files.now = self.now;
+            files.now = self.sim.now;
         }
         self.apply_tool_effects(
             ToolResult { effects, ..ToolResult::default() },

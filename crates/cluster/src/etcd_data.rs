@@ -85,7 +85,7 @@ impl Cluster {
             let component = Component::Apiserver(at);
             let started = self.container_start_time(component, "kube-apiserver");
             if let Some(started) = started.filter(|_| self.is_running(component)) {
-                let after = self.now.since(started);
+                let after = self.sim.now.since(started);
                 let failure = Failure { after, code: 137, lines: Vec::new() };
                 self.fail_container(component, failure, record, sink);
             } else if self.is_running(component) && self.unit_of(component).is_some() {

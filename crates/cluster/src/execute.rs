@@ -24,7 +24,7 @@ impl Cluster {
 
     // long: one arm for each command.
     fn execute_command(&mut self, command: &Arc<Command>, sink: &mut AnySink) {
-        let record = self.record(Causes::default(), Record::Command(command.clone()), sink);
+        let record = self.sim.record(Causes::default(), Record::Command(command.clone()), sink);
         match &**command {
             Command::Type { line } => {
                 self.run_terminal(terminal::Input::Line(line.as_str().into()), record, sink);
@@ -49,7 +49,7 @@ impl Cluster {
             }
             Command::Stop { component } => self.stop(*component, record, sink),
             Command::Start { component } => {
-                if self.network.is_up(self.topology.address(*component).host) {
+                if self.sim.network.is_up(self.topology.address(*component).host) {
                     self.start(*component, record, sink);
                 }
             }
@@ -57,7 +57,7 @@ impl Cluster {
             Command::CutOneWay { from, to } => {
                 if let Some((from, to)) = self.ends(from, to) {
                     let ends = Ends::OneWay(from, to);
-                    self.network.add_rule(Rule { ends, action: Action::Cut });
+                    self.sim.network.add_rule(Rule { ends, action: Action::Cut });
                 }
             }
             Command::Worsen { a, b, loss_per_million, delay_micros, jitter_micros } => {
@@ -82,7 +82,10 @@ impl Cluster {
                 self.restore_links(|rule| ends.is_some_and(|(a, b)| is_between(rule, a, b)), sink);
             }
             Command::Isolate { host } => self.on_host(host, |cluster, host| {
-                cluster.network.add_rule(Rule { ends: Ends::Around(host), action: Action::Cut });
+                cluster
+                    .sim
+                    .network
+                    .add_rule(Rule { ends: Ends::Around(host), action: Action::Cut });
             }),
             Command::MendAll => self.restore_links(|_| true, sink),
             Command::Finish { prefix, code } => self.finish_pods(prefix, *code, record, sink),
@@ -116,15 +119,15 @@ impl Cluster {
 
     fn cut(&mut self, a: &str, b: &str) {
         if let Some((a, b)) = self.ends(a, b) {
-            self.network.add_rule(Rule { ends: Ends::Between(a, b), action: Action::Cut });
+            self.sim.network.add_rule(Rule { ends: Ends::Between(a, b), action: Action::Cut });
         }
     }
 
     /// Removes the network rules that match `lift` and resends stalled packets.
     pub(super) fn restore_links(&mut self, lift: impl Fn(&Rule) -> bool, sink: &mut AnySink) {
-        for packet in self.network.lift_rules(|_, rule| lift(rule)) {
-            self.network.unstick(packet.from, packet.to);
-            self.transmit(self.now, packet, sink);
+        for packet in self.sim.network.lift_rules(|_, rule| lift(rule)) {
+            self.sim.network.unstick(packet.from, packet.to);
+            self.transmit(self.sim.now, packet, sink);
         }
     }
 

@@ -47,7 +47,7 @@ impl Cluster {
         if self.hosts[host].kubelet.get().is_some_and(is_new)
             && self.container_start_time(component, name).is_some()
         {
-            let now = self.now;
+            let now = self.sim.now;
             self.hosts[host]
                 .kubelet
                 .get_mut()
@@ -70,7 +70,7 @@ impl Cluster {
             return;
         };
         let Some(started) = self.container_start_time(component, name) else { return };
-        let failure = components::lease_lost(name, started, self.now);
+        let failure = components::lease_lost(name, started, self.sim.now);
         self.fail_container(component, failure, record, sink);
         debug_assert!(!self.is_running(component), "{name} has exited");
     }
@@ -90,8 +90,9 @@ impl Cluster {
                 self.start_service(member, record, sink);
             }
             Some((member, None)) => {
-                let ran =
-                    self.container_start_time(member, "etcd").map(|since| self.now.since(since));
+                let ran = self
+                    .container_start_time(member, "etcd")
+                    .map(|since| self.sim.now.since(since));
                 let flags = self.launch(host, "etcd").map(|(launch, _)| launch.flags());
                 let failure = components::etcd_disk_full(&flags.unwrap_or_default());
                 let failure = Failure { after: ran.unwrap_or_default(), ..failure };

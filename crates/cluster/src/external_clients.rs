@@ -119,23 +119,23 @@ impl Cluster {
         sink: &mut AnySink,
     ) {
         let Some(from) = self.connection_address(line) else { return };
-        if !self.network.is_open(from) {
-            self.network.open(from);
+        if !self.sim.network.is_open(from) {
+            self.sim.network.open(from);
         }
         let payload = Payload::ToServer(message);
-        let (to, via, through) = (self.balancer_address, Transport::Stream, None);
-        let packet = Packet { from, to, via, through, sent: self.now, cause, payload };
-        self.transmit(self.now, packet, sink);
+        let (to, via, through) = (self.sim.balancer_address, Transport::Stream, None);
+        let packet = Packet { from, to, via, through, sent: self.sim.now, cause, payload };
+        self.transmit(self.sim.now, packet, sink);
     }
 
     /// Closes an external client's connection. The server is notified and drops its watches.
     pub(super) fn close_external(&mut self, line: u16, cause: RecordId) {
         let Some(end) = self.connection_address(line) else { return };
-        if !self.network.is_open(end) {
+        if !self.sim.network.is_open(end) {
             return;
         }
-        self.close_port(end, cause);
-        self.balancer_mut().disconnected(end);
+        self.sim.close_port(end, cause);
+        self.sim.balancer_mut().disconnected(end);
     }
 
     /// Buffers a message that arrived on the connection ending at `end`.

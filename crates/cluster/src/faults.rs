@@ -57,7 +57,7 @@ impl Cluster {
                     self.masters[n].etcd_host.loses_unsynced = true;
                     self.stop(component, record, sink);
                     if action == MemberAction::Crash {
-                        self.queue.push(self.now + CRASH_DOWNTIME, Event::Start(component));
+                        self.sim.queue.push(self.sim.now + CRASH_DOWNTIME, Event::Start(component));
                     }
                 }
                 return;
@@ -84,7 +84,7 @@ impl Cluster {
     /// Sets the election timers of all members.
     pub(super) fn set_timers(&mut self, aligned: bool, record: RecordId, sink: &mut AnySink) {
         // All members get the same time for their next tick.
-        let at = self.now + Duration::from_millis(10);
+        let at = self.sim.now + Duration::from_millis(10);
         let ticks = self.tuning.election_ticks();
         for master in 0..self.topology.masters() {
             let spread = if aligned { 0 } else { SPREAD_TICKS * u64::from(master) };
@@ -124,7 +124,7 @@ impl Cluster {
         }
         for component in all {
             let wait = if matches!(component, Component::Etcd(_)) { 0 } else { 3 };
-            self.queue.push(self.now + Duration::from_secs(wait), Event::Start(component));
+            self.sim.queue.push(self.sim.now + Duration::from_secs(wait), Event::Start(component));
         }
     }
 
@@ -138,11 +138,11 @@ impl Cluster {
         let ends = Ends::Between(a, b);
         if loss_per_million > 0 {
             let action = Action::Lose { per_million: loss_per_million };
-            self.network.add_rule(Rule { ends, action });
+            self.sim.network.add_rule(Rule { ends, action });
         }
         let (by, jitter) = delay;
         if by + jitter > Duration::ZERO {
-            self.network.add_rule(Rule { ends, action: Action::Delay { by, jitter } });
+            self.sim.network.add_rule(Rule { ends, action: Action::Delay { by, jitter } });
         }
     }
 
@@ -178,7 +178,7 @@ impl Cluster {
             {
                 for b in other.iter().filter(|b| *b != a && !group.contains(b)) {
                     let ends = Ends::Between(*a, *b);
-                    self.network.add_rule(Rule { ends, action: Action::Cut });
+                    self.sim.network.add_rule(Rule { ends, action: Action::Cut });
                 }
             }
         }
@@ -194,13 +194,13 @@ impl Cluster {
     ) {
         let Some((at, packet)) = self.take_message(number) else { return };
         match action {
-            MessageAction::Deliver => self.requeue_packet(self.now, packet),
+            MessageAction::Deliver => self.requeue_packet(self.sim.now, packet),
             MessageAction::Hold => _ = self.held.insert(number, packet),
             MessageAction::Drop => {
                 let content = PayloadSummary::of(&packet.payload);
                 let summary = Summary { from: packet.from, to: packet.to, said: content };
                 let causes = Causes::with(packet.cause, &[record]);
-                self.record(causes, Record::Lost(summary), sink);
+                self.sim.record(causes, Record::Lost(summary), sink);
             }
             MessageAction::Duplicate => {
                 self.requeue_packet(at, packet.clone());
@@ -213,20 +213,20 @@ impl Cluster {
     }
 
     fn requeue_packet(&mut self, at: Time, packet: Box<Packet<Payload>>) {
-        self.queue.push(at.max(self.now), Event::Packet(packet));
+        self.sim.queue.push(at.max(self.sim.now), Event::Packet(packet));
     }
 
     /// Removes a message between members from the queue or from the held messages.
     fn take_message(&mut self, number: u64) -> Option<(Time, Box<Packet<Payload>>)> {
         if let Some(packet) = self.held.remove(&number) {
-            return Some((self.now, packet));
+            return Some((self.sim.now, packet));
         }
         let is_peer_message = |event: &Event| match event {
             Event::Packet(packet) => matches!(packet.payload, Payload::Peer(_)),
             _ => false,
         };
-        self.queue.iter().find(|(_, seq, event)| *seq == number && is_peer_message(event))?;
-        match self.queue.take(number)? {
+        self.sim.queue.iter().find(|(_, seq, event)| *seq == number && is_peer_message(event))?;
+        match self.sim.queue.take(number)? {
             (at, Event::Packet(packet)) => Some((at, packet)),
             _ => None,
         }

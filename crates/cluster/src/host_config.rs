@@ -133,7 +133,7 @@ impl Cluster {
         let state = self.hosts.state_or_default(host);
         (state.manifests, state.plugins) = (texts, plugins.clone());
         if plugins_changed {
-            state.network_changed = self.now;
+            state.network_changed = self.sim.now;
         }
         if manifests_changed && self.topology.is_master(host) {
             self.hint_at_unsimulated_flags(host);
@@ -152,13 +152,6 @@ impl Cluster {
             self.run_kubelet(host, kubelet::Input::Manifests(pods), record, sink);
         }
         true
-    }
-
-    /// Returns whether a master's apiserver serves a certificate that components reject.
-    pub(super) fn has_invalid_certificate(&self, host: HostId) -> bool {
-        let certificate = self.hosts.state(host).and_then(|state| state.certificate.as_deref());
-        certificate
-            .is_some_and(|it| !it.is_sound || !(it.not_before..=it.not_after).contains(&self.now))
     }
 
     /// Reads a machine's static pods from its possibly edited files.
@@ -261,7 +254,7 @@ impl Cluster {
     /// Writes a warning into a component's log for each of its flags that has no effect.
     fn log_unsimulated_flags(&mut self, host: HostId, name: &'static str) {
         let Some((launch, _)) = self.launch(host, name) else { return };
-        let now = self.now;
+        let now = self.sim.now;
         for flag in launch.unsimulated_flags(name, &self.machine_info(host)) {
             let line = klog::line('W', now, 1, "orrery", &format!("{flag} is not simulated"));
             self.last_kubelet_mut(host)
@@ -289,7 +282,7 @@ impl Cluster {
         let (launch, files) = self.launch(host, name)?;
         let tuning_error =
             || self.tuning_from_flags(host).filter(|_| name == "etcd")?.check().err();
-        let failure = components::start(name, &launch.pod, files, self.now).err();
+        let failure = components::start(name, &launch.pod, files, self.sim.now).err();
         let failure = failure
             .or_else(|| components::etcd_bind_failure(&launch.flags(), self.topology.ip(host)));
         let no_space = || components::etcd_disk_full(&launch.flags());

@@ -105,6 +105,12 @@ impl Hosts {
         self[host].state.get_or_insert_default()
     }
 
+    /// Returns whether a master's apiserver serves a certificate that components reject.
+    pub(crate) fn has_invalid_certificate(&self, host: HostId, now: Time) -> bool {
+        let certificate = self.state(host).and_then(|state| state.certificate.as_deref());
+        certificate.is_some_and(|it| !it.is_sound || !(it.not_before..=it.not_after).contains(&now))
+    }
+
     /// Returns the hosts whose file system has been created.
     pub(crate) fn with_state(&self) -> Vec<HostId> {
         let hosts = (0..).map(HostId).zip(&self.0);

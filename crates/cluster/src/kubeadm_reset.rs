@@ -69,7 +69,7 @@ impl Cluster {
         let Some(state) = self.hosts.state(host) else { return };
         runtime.plugins = state.plugins().clone();
         if runtime.plugins != Plugins::Missing {
-            runtime.set_up_network(self.now);
+            runtime.set_up_network(self.sim.now);
         }
     }
 }

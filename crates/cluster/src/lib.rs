@@ -43,11 +43,11 @@ mod record;
 mod run;
 mod services;
 mod session;
+mod simulator;
 mod sink;
 mod stand_ins;
 mod static_pods;
 mod summary;
-mod throttled;
 mod topology;
 mod traffic;
 mod zones;
@@ -65,18 +65,15 @@ use orrery_etcd::mvcc::Store;
 use orrery_etcd::raft::invariants::View;
 use orrery_etcd::{self as etcd, Disk, Member, Proposal};
 use orrery_kubelet::{self as kubelet, Kubelet, StandIns};
-use orrery_network::{Broken, Network, Packet};
+use orrery_network::{Network, Packet};
 use orrery_proxy as proxy;
 use orrery_scheduler::Scheduler;
-use orrery_sim::{
-    Address, Causes, Fingerprint, HostId, Map, Queue, RecordId, Rng, Shared, VecMap, unshared,
-};
+use orrery_sim::{Fingerprint, HostId, Map, RecordId, Rng, VecMap};
 use orrery_terminal::Terminal;
-use orrery_timeline as timeline;
 use process::Slot;
 use run::Outboxes;
+use simulator::Simulator;
 use sink::AnySink;
-use throttled::Throttled;
 
 pub use command::{Command, MemberAction, MessageAction};
 pub use config::{Config, Costs, Ground, Machine, Style};
@@ -110,17 +107,8 @@ pub struct Cluster {
     config: Arc<Config>,
     topology: Arc<Topology>,
     rng: Rng,
-    now: Time,
-    /// The number of events handled.
-    position: u64,
-    next_record: RecordId,
-    hash: Fingerprint,
-    queue: Queue<Event>,
-    network: Network<Payload>,
-    throttled: Throttled,
+    sim: Simulator,
     last_recorded: etcd::RecordWatermark,
-    /// Broken streams whose ends have not been notified yet.
-    pending_breaks: Vec<Broken>,
     /// Messages held by the user, keyed by queue sequence number.
     held: VecMap<u64, Box<Packet<Payload>>>,
     /// The control plane's processes, by the number of their master.
@@ -139,8 +127,6 @@ pub struct Cluster {
     exercise: Option<Arc<Exercise>>,
     logs: LogStore,
     stand_ins: Slot<StandIns>,
-    balancer: Shared<LoadBalancer>,
-    balancer_address: Address,
     terminal: Arc<Terminal>,
     /// Lent to the apiserver that is running, so that all of them generate the same names.
     creations: orrery_apiserver::Creations,
@@ -168,34 +154,34 @@ impl Cluster {
 
     /// Returns the current simulated time.
     pub fn now(&self) -> Time {
-        self.now
+        self.sim.now
     }
 
     /// Returns the current time and the number of events handled.
     pub fn moment(&self) -> Moment {
-        Moment { position: self.position, time: self.now }
+        self.sim.moment()
     }
 
     /// Returns the ID that the next record will get.
     #[doc(hidden)]
     pub fn next_record(&self) -> RecordId {
-        self.next_record
+        self.sim.next_record()
     }
 
     /// Returns the rolling hash of all records so far.
     pub fn record_hash(&self) -> u64 {
-        self.hash.finish()
+        self.sim.record_hash()
     }
 
     /// Returns the time of the next event.
     pub fn next_event(&self) -> Option<Time> {
-        self.queue.next_time()
+        self.sim.queue.next_time()
     }
 
     /// Returns the packets in flight, each with its arrival time and queue sequence number.
     #[doc(hidden)]
     pub fn in_flight(&self) -> impl Iterator<Item = (Time, u64, &Packet<Payload>)> {
-        self.queue.iter().filter_map(|(at, seq, event)| match event {
+        self.sim.queue.iter().filter_map(|(at, seq, event)| match event {
             Event::Packet(packet) => Some((at, seq, &**packet)),
             _ => None,
         })
@@ -203,7 +189,7 @@ impl Cluster {
 
     #[doc(hidden)]
     pub fn network(&self) -> &Network<Payload> {
-        &self.network
+        &self.sim.network
     }
 
     /// Returns the etcd member on a master, if it is running.
@@ -304,7 +290,7 @@ impl Cluster {
     /// Returns the load balancer in front of the apiservers.
     #[doc(hidden)]
     pub fn balancer(&self) -> &LoadBalancer {
-        &self.balancer
+        &self.sim.balancer
     }
 
     /// Returns the user's terminal.
@@ -318,9 +304,9 @@ impl Cluster {
     #[doc(hidden)]
     pub fn state_hash(&self) -> u64 {
         let mut hash = Fingerprint::new();
-        hash.u64(self.position);
-        hash.u64(self.now.as_micros());
-        hash.u64(self.queue.len() as u64);
+        hash.u64(self.sim.position);
+        hash.u64(self.sim.now.as_micros());
+        hash.u64(self.sim.queue.len() as u64);
         for Master { etcd: slot, .. } in &self.masters {
             slot.hash_into(&mut hash);
             if let Some(member) = slot.get() {
@@ -347,7 +333,7 @@ impl Cluster {
     pub fn run_until(&mut self, until: Time, events_max: u64, sink: &mut impl Sink) -> u64 {
         let handled = self.step_until(until, events_max, &mut sink.as_any_sink());
         if handled < events_max {
-            self.advance_clock(until);
+            self.sim.advance_clock(until);
         }
         handled
     }
@@ -359,35 +345,5 @@ impl Cluster {
             handled += 1;
         }
         handled
-    }
-
-    /// Advances the clock over an interval that has no events.
-    fn advance_clock(&mut self, until: Time) {
-        debug_assert!(self.queue.next_time().is_none_or(|next| next >= until), "an event is due");
-        self.now = self.now.max(until);
-    }
-
-    fn balancer_mut(&mut self) -> &mut LoadBalancer {
-        unshared(&mut self.balancer)
-    }
-
-    /// Emits a record and adds it to the record hash.
-    #[inline(never)]
-    fn record(&mut self, causes: Causes, payload: Record, sink: &mut AnySink) -> RecordId {
-        let id = self.next_record;
-        self.next_record = RecordId(id.0 + 1);
-        let Moment { time, position } = self.moment();
-        timeline::hash_record(self.moment(), &causes, &payload, &mut self.hash);
-        // Each arm builds its own record, so that the timeline's can be built where it is stored.
-        match sink {
-            AnySink::Discard => {}
-            AnySink::Timeline(sink) => {
-                Sink::push(*sink, id, timeline::Record { time, position, causes, payload });
-            }
-            AnySink::Custom(sink) => {
-                sink.push(id, timeline::Record { time, position, causes, payload });
-            }
-        }
-        id
     }
 }

@@ -29,7 +29,7 @@ const BOOT_DELAY: Duration = Duration::from_secs(3);
 impl Cluster {
     /// Starts a process unless it is already running.
     pub(super) fn start(&mut self, component: Component, cause: RecordId, sink: &mut AnySink) {
-        let is_up = self.network.is_up(self.topology.address(component).host);
+        let is_up = self.sim.network.is_up(self.topology.address(component).host);
         if self.is_running(component) || !is_up || self.is_unregistered_member(component) {
             return;
         }
@@ -40,8 +40,8 @@ impl Cluster {
                 Err(()) => return,
             }
         }
-        let record = self.record(Causes::one(cause), Record::Started(component), sink);
-        self.ports(component).into_iter().for_each(|address| self.network.open(address));
+        let record = self.sim.record(Causes::one(cause), Record::Started(component), sink);
+        self.ports(component).into_iter().for_each(|address| self.sim.network.open(address));
         let rng = self.rng.split(&format!("{component} {}", self.incarnation(component)));
         match component {
             Component::Etcd(at) => self.start_etcd(at, rng, record, sink),
@@ -69,19 +69,19 @@ impl Cluster {
             Component::Proxy(host) => {
                 let node = bootstrap::proxy_node(&self.topology, host);
                 let mode = self.proxy_mode();
-                let mut proxy = proxy::Agent::new(mode, node, self.balancer_address, rng);
+                let mut proxy = proxy::Agent::new(mode, node, self.sim.balancer_address, rng);
                 proxy.set_min_sync_period(self.min_sync_period(mode));
                 self.hosts[host].proxy.start(proxy);
                 self.run_proxy(host, proxy::Input::Start, record, sink);
             }
             Component::Addons(host) => {
-                let addons = Addons::new(self.balancer_address, rng);
+                let addons = Addons::new(self.sim.balancer_address, rng);
                 self.hosts[host].addons.start(addons);
                 self.start_managed_programs(host, record, sink);
             }
             Component::StandIns => {
                 let profiles = bootstrap::profiles(&self.config, &self.topology);
-                let stand_ins = kubelet::StandIns::new(profiles, self.balancer_address, rng);
+                let stand_ins = kubelet::StandIns::new(profiles, self.sim.balancer_address, rng);
                 self.stand_ins.start(stand_ins);
                 self.run_stand_ins(kubelet::standin::Input::Start, record, sink);
                 self.update_stand_in_links(record, sink);
@@ -146,7 +146,7 @@ impl Cluster {
         };
         if let Some(machine) = self.terminal.host(host) {
             // The files may have changed while no kubelet was running.
-            runtime.disks.replace_machine(machine.files.all(), self.now);
+            runtime.disks.replace_machine(machine.files.all(), self.sim.now);
         }
         self.configure_cni(host, &mut runtime);
         runtime.handlers =
@@ -158,7 +158,7 @@ impl Cluster {
         }
         // Every kubelet, even on a master, uses the load balancer unless its kubeconfig overrides
         // it.
-        let server = self.kubeconfig_server(host, &kubeconfig).unwrap_or(self.balancer_address);
+        let server = self.kubeconfig_server(host, &kubeconfig).unwrap_or(self.sim.balancer_address);
         let kubelet = kubelet::Kubelet::new(config, server, rng, runtime);
         self.hosts[host].kubelet.start(kubelet);
         self.run_kubelet(host, kubelet::Input::Start, record, sink);
@@ -169,13 +169,13 @@ impl Cluster {
         if !self.is_running(component) {
             return;
         }
-        let record = self.record(Causes::one(cause), Record::Stopped(component), sink);
+        let record = self.sim.record(Causes::one(cause), Record::Stopped(component), sink);
         match component {
             Component::Etcd(at) => {
                 // A power loss discards unsynced writes.
                 let crashed =
                     std::mem::take(&mut self.masters[usize::from(at)].etcd_host.loses_unsynced);
-                let loses_unsynced = crashed || !self.network.is_up(self.topology.master(at));
+                let loses_unsynced = crashed || !self.sim.network.is_up(self.topology.master(at));
                 self.stop_etcd(at, loses_unsynced);
             }
             Component::Apiserver(at) => _ = self.masters[usize::from(at)].apiserver.stop(),
@@ -185,13 +185,13 @@ impl Cluster {
                 self.hosts[host].stopped_kubelet = self.hosts[host]
                     .kubelet
                     .stop()
-                    .map(|kubelet| StoppedKubelet { kubelet: kubelet.into(), at: self.now });
+                    .map(|kubelet| StoppedKubelet { kubelet: kubelet.into(), at: self.sim.now });
             }
             Component::Proxy(host) => {
                 let agent = self.hosts[host].proxy.stop().filter(proxy::Agent::is_ready);
                 // The rules stay in the kernel until the host powers off.
                 self.hosts[host].stale_rules =
-                    agent.map(Box::new).filter(|_| self.network.is_up(host));
+                    agent.map(Box::new).filter(|_| self.sim.network.is_up(host));
             }
             Component::Addons(host) => {
                 self.hosts[host].addons.stop();
@@ -207,12 +207,12 @@ impl Cluster {
             | Component::Outside => {}
         }
         for address in self.ports(component) {
-            self.drop_throttled(address);
-            for (at, closed) in self.network.close(self.now, address) {
+            self.sim.drop_throttled(address);
+            for (at, closed) in self.sim.network.close(self.sim.now, address) {
                 match closed {
-                    Closed::Told(broken) => self.break_stream(at, broken, record),
+                    Closed::Told(broken) => self.sim.break_stream(at, broken, record),
                     Closed::Silent(end, peer) => {
-                        self.queue.push(at, Event::StreamTimeout(end, peer));
+                        self.sim.queue.push(at, Event::StreamTimeout(end, peer));
                     }
                 }
             }
@@ -221,15 +221,15 @@ impl Cluster {
     }
 
     pub(super) fn power_off(&mut self, host: HostId, cause: RecordId, sink: &mut AnySink) {
-        if !self.network.is_up(host) {
+        if !self.sim.network.is_up(host) {
             return;
         }
-        let record = self.record(Causes::one(cause), Record::Power(host, false), sink);
+        let record = self.sim.record(Causes::one(cause), Record::Power(host, false), sink);
         if self.has_stand_in(host) {
             return self.set_stand_in_running(host, false, record, sink);
         }
         // The host goes down first, so its processes cannot close their connections cleanly.
-        self.network.set_up(host, false);
+        self.sim.network.set_up(host, false);
         self.set_instance_power(host, false);
         self.lose_requests(host);
         let in_pods = [Component::Proxy(host), Component::Addons(host)];
@@ -237,13 +237,13 @@ impl Cluster {
             self.stop(component, record, sink);
         }
         if let Some(StoppedKubelet { kubelet, .. }) = &mut self.hosts[host].stopped_kubelet {
-            Arc::make_mut(kubelet).power_off(self.now);
+            Arc::make_mut(kubelet).power_off(self.sim.now);
         }
         let containers = self.hosts.state_mut(host).into_iter().flat_map(|it| &mut it.containers);
-        containers.for_each(|container| container.lose_power(self.now));
+        containers.for_each(|container| container.lose_power(self.sim.now));
         if self.terminal.host(host).is_some() {
             Arc::make_mut(&mut self.terminal).disconnect_host(host);
-            self.wake_terminal(self.now, record);
+            self.sim.wake_terminal(self.sim.now, record);
         }
     }
 
@@ -258,10 +258,10 @@ impl Cluster {
         if self.kubelet(host).is_some() {
             self.run_kubelet(host, kubelet::Input::Shutdown, cause, sink);
         }
-        if self.kubelet(host).is_some_and(|kubelet| kubelet.delays_shutdown(self.now)) {
-            let at = self.now + Duration::from_millis(250);
-            self.queue.push(at, Event::Shutdown(host, reboots, cause));
-        } else if self.network.is_up(host) {
+        if self.kubelet(host).is_some_and(|kubelet| kubelet.delays_shutdown(self.sim.now)) {
+            let at = self.sim.now + Duration::from_millis(250);
+            self.sim.queue.push(at, Event::Shutdown(host, reboots, cause));
+        } else if self.sim.network.is_up(host) {
             self.power_off(host, cause, sink);
             if reboots {
                 self.power_on(host, cause, sink);
@@ -271,14 +271,14 @@ impl Cluster {
 
     pub(super) fn power_on(&mut self, host: HostId, cause: RecordId, sink: &mut AnySink) {
         let has_stand_in = self.has_stand_in(host);
-        if (self.network.is_up(host) && !has_stand_in) || !self.is_there(host) {
+        if (self.sim.network.is_up(host) && !has_stand_in) || !self.is_there(host) {
             return;
         }
-        let record = self.record(Causes::one(cause), Record::Power(host, true), sink);
+        let record = self.sim.record(Causes::one(cause), Record::Power(host, true), sink);
         if has_stand_in {
             return self.set_stand_in_running(host, true, record, sink);
         }
-        self.network.set_up(host, true);
+        self.sim.network.set_up(host, true);
         self.set_instance_power(host, true);
         self.boot_kernel(host, record, sink);
         self.reload_units(host);
@@ -286,8 +286,8 @@ impl Cluster {
         let mut components = self.processes_on(host);
         components.retain(|component| self.starts_at_boot(host, *component));
         for (n, component) in components.into_iter().enumerate() {
-            let at = self.now + BOOT_DELAY + Duration::from_millis(200) * n as u32;
-            self.queue.push(at, Event::Start(component));
+            let at = self.sim.now + BOOT_DELAY + Duration::from_millis(200) * n as u32;
+            self.sim.queue.push(at, Event::Start(component));
         }
     }
 
@@ -320,7 +320,7 @@ impl Cluster {
             Component::Addons(host) => self.hosts[host].addons.get().is_some(),
             Component::StandIns => self.stand_ins.get().is_some(),
             Component::LoadBalancer | Component::Terminal => {
-                self.network.is_open(self.topology.address(component))
+                self.sim.network.is_open(self.topology.address(component))
             }
             Component::Outside => true,
         }
@@ -329,7 +329,7 @@ impl Cluster {
     /// Returns the processes that are stopped although their host is powered on.
     #[doc(hidden)]
     pub fn stopped(&self) -> impl Iterator<Item = Component> {
-        let up = self.topology.hosts().filter(|host| self.network.is_up(*host));
+        let up = self.topology.hosts().filter(|host| self.sim.network.is_up(*host));
         let machines = up.filter(|host| *host < self.topology.balancer());
         let processes = machines.flat_map(|host| self.processes_on(host));
         processes.filter(|component| !self.is_running(*component))

@@ -11,15 +11,14 @@ mod ssh;
 use std::sync::Arc;
 
 pub(crate) use self::local_endpoints::LocalListener;
-use super::event::{Event, Process};
 use super::host_config::HostState;
-use super::topology::{Component, port};
-use super::{AnySink, Cluster, Timer, bootstrap};
+use super::topology::port;
+use super::{AnySink, Cluster, bootstrap};
 use orrery_api::{Collection, Quantity, Resource, Str};
 use orrery_kubelet as kubelet;
 use orrery_machines::tools::{self, Effect, MachineContext, ToolResult, Unit};
 use orrery_machines::{self as machines, LogFiles, MachineInfo};
-use orrery_sim::{Address, Duration, HostId, RecordId, Time};
+use orrery_sim::{Address, Duration, HostId, RecordId};
 use orrery_terminal::{self as terminal, Files, HostRequest, HostResult, RemoteMachine};
 use orrery_userland::{Flavour, ProcessEnv, Stream};
 
@@ -29,7 +28,7 @@ const TOOL_DURATION_MIN: Duration = Duration::from_millis(5);
 impl Cluster {
     /// Attaches or detaches the logs of the machines that a user is logged in to.
     pub(super) fn set_logs_attached(&mut self, attached: bool) {
-        let now = self.now;
+        let now = self.sim.now;
         for host in self.terminal.hosts_in_use() {
             let at = usize::from(host.0);
             let stopped = || Some(self.hosts[host].stopped_kubelet.as_ref()?.kubelet.clone());
@@ -62,19 +61,11 @@ impl Cluster {
                     }
                     _ => self.run_tool((&args, &cwd, input), from, record, sink),
                 };
-                let at = self.now + duration;
+                let at = self.sim.now + duration;
                 Arc::make_mut(&mut self.terminal).complete_host_request(id, at, result);
-                self.wake_terminal(at, record);
+                self.sim.wake_terminal(at, record);
             }
         }
-    }
-
-    /// Schedules the terminal's programs to resume at `at`.
-    pub(super) fn wake_terminal(&mut self, at: Time, record: RecordId) {
-        let component = Component::Terminal;
-        let process = Process { component, incarnation: self.incarnation(component) };
-        let timer = Timer::Terminal(terminal::MACHINE);
-        self.queue.push(at, Event::Timer(process, timer, record));
     }
 
     /// Returns the files of the workstation, or of a machine whose files have been created.
@@ -126,10 +117,10 @@ impl Cluster {
         let machine = RemoteMachine { id: host, env, files, servers };
         Arc::make_mut(&mut self.terminal).add_host(machine);
         self.write_tuning(host, orrery_etcd::Tuning::default());
-        if !machine_info.has_joined && self.network.is_up(host) {
+        if !machine_info.has_joined && self.sim.network.is_up(host) {
             // An unjoined machine's kubelet has been crash-looping for lack of a configuration.
             _ = self.load_kubelet_settings(host, RecordId::NONE);
-            let restarts = self.now.since(machine_info.installed_at).as_secs() / 10;
+            let restarts = self.sim.now.since(machine_info.installed_at).as_secs() / 10;
             let failure =
                 self.hosts.state_mut(host).and_then(|state| state.failures.get_mut(&Unit::Kubelet));
             failure.into_iter().for_each(|failure| failure.restart_count = restarts as u32);
@@ -149,7 +140,9 @@ impl Cluster {
         let all = masters.clone().map(|(own, server)| (url(self.topology.ip(own)), server));
         let balancer = self.topology.balancer();
         let all = all.chain(self.chosen_endpoint());
-        all.chain(own).chain([(url(self.topology.ip(balancer)), self.balancer_address)]).collect()
+        all.chain(own)
+            .chain([(url(self.topology.ip(balancer)), self.sim.balancer_address)])
+            .collect()
     }
 
     pub(super) fn machine_info(&self, host: HostId) -> MachineInfo {
@@ -165,7 +158,7 @@ impl Cluster {
         sink: &mut AnySink,
     ) -> (HostResult, Duration) {
         let containers = self.hosts.state_mut(host).into_iter().flat_map(|it| &mut it.containers);
-        containers.for_each(|container| container.advance(self.now));
+        containers.for_each(|container| container.advance(self.sim.now));
         if args[0].ends_with("journalctl") {
             // A line that the user has seen stays in the journal.
             self.record_journal(host);
@@ -237,7 +230,7 @@ impl Cluster {
         };
         let peer = |other| {
             let prefix = self.last_kubelet(other).filter(|_| other != host)?.runtime().prefix();
-            Some((self.topology.ip(other).parse().ok()?, prefix))
+            Some((self.topology.ipv4(other)?, prefix))
         };
         let peers = || {
             self.topology
@@ -250,7 +243,7 @@ impl Cluster {
             kubelet.and_then(|it| it.settings().capacity.get("memory").map(Quantity::value));
         let objects = |resource| self.list_from_host(host, resource);
         let ctx = MachineContext {
-            now: self.now,
+            now: self.sim.now,
             installed_at: machine_info.installed_at,
             user: self.user_on(host),
             hostname: &machine_info.name,
@@ -284,8 +277,8 @@ impl Cluster {
     fn list_from_host(&self, host: HostId, resource: Resource) -> Option<&Collection> {
         let is_available = |at: &u8| {
             let master = self.topology.master(*at);
-            let is_open = host == master || self.network.is_reachable(host, None, master);
-            is_open && self.apiserver(*at).is_some_and(|it| it.is_ready(self.now))
+            let is_open = host == master || self.sim.network.is_reachable(host, None, master);
+            is_open && self.apiserver(*at).is_some_and(|it| it.is_ready(self.sim.now))
         };
         (0..self.topology.masters()).find(is_available)?;
         self.collection(resource)
@@ -332,7 +325,7 @@ impl Cluster {
                     let Some(kubelet) = self.hosts[host].kubelet.get_mut() else {
                         continue;
                     };
-                    let (text, exit_code) = kubelet.run_in(pod, &container, &args, self.now);
+                    let (text, exit_code) = kubelet.run_in(pod, &container, &args, self.sim.now);
                     output.push((Stream::Out, text));
                     code = exit_code;
                     let timer = kubelet::Input::Timer(kubelet::Timer::Pod(pod));

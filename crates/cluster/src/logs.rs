@@ -131,7 +131,7 @@ impl Cluster {
             Some(lines_since(
                 self.kubelet(host)?,
                 self.logs.collected_until.get(&host).copied().unwrap_or_default(),
-                self.now,
+                self.sim.now,
             ))
         };
         for lines in self.topology.hosts().filter_map(on_node).flatten().take(CONTAINERS_MAX) {
@@ -151,16 +151,16 @@ impl Cluster {
     /// Ships a host's new log lines to the store on node `store`, if that node is reachable.
     pub(super) fn collect_logs(&mut self, host: HostId, store: &str) {
         let is_reachable = |store: HostId| {
-            self.network.is_up(store)
-                && (store == host || self.network.is_reachable(host, None, store))
+            self.sim.network.is_up(store)
+                && (store == host || self.sim.network.is_reachable(host, None, store))
         };
         if !self.topology.host(store).is_some_and(is_reachable) {
             return;
         }
         let Some(kubelet) = self.hosts[host].kubelet.get_mut() else { return };
-        kubelet.catch_up(self.now);
-        let since = self.logs.collected_until.insert(host, self.now).unwrap_or_default();
-        let mut lines: Vec<LogLine> = lines_since(kubelet, since, self.now).flatten().collect();
+        kubelet.catch_up(self.sim.now);
+        let since = self.logs.collected_until.insert(host, self.sim.now).unwrap_or_default();
+        let mut lines: Vec<LogLine> = lines_since(kubelet, since, self.sim.now).flatten().collect();
         lines.shared_sort_by_key(|line| line.time);
         lines.iter().for_each(|line| self.logs.push(line.time, line.pod.as_str(), &line.text));
     }

@@ -40,7 +40,7 @@ impl Cluster {
             return false;
         };
         let payload = Payload::FromNode(FromNode::Answer(*id, page.into()));
-        let (from, to, sent) = (packet.to, packet.from, self.now);
+        let (from, to, sent) = (packet.to, packet.from, self.sim.now);
         self.transmit(
             sent,
             Packet { from, to, via: Transport::Stream, through: None, sent, cause, payload },

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use super::balancer::{self, Attempt};
-use super::event::{Event, Payload, Process, Timer};
+use super::balancer;
+use super::event::{Payload, Process, Timer};
 use super::record::Record;
-use super::summary::{PayloadSummary, Summary};
+use super::simulator::EffectAdapter;
 use super::topology::{Component, port};
 use super::{AnySink, Cluster};
 use orrery_addons as addons;
@@ -14,19 +14,11 @@ use orrery_apiserver::{self as apiserver, Stored};
 use orrery_controllers as controllers;
 use orrery_etcd as etcd;
 use orrery_kubelet as kubelet;
-use orrery_network::{Broken, Packet, Transport, Verdict};
+use orrery_network::{Packet, Transport};
 use orrery_proxy as proxy;
 use orrery_scheduler as scheduler;
-use orrery_sim::{Address, Causes, Duration, Effect, HostId, Outbox, RecordId, Time, unshared};
+use orrery_sim::{HostId, Outbox, RecordId, Time};
 use orrery_terminal as terminal;
-
-/// Converts the effects of one kind of component to cluster-level types.
-struct EffectAdapter<M, T, R> {
-    /// Maps a message to its payload, transport and source port.
-    packet: fn(M) -> (Payload, Transport, u16),
-    timer: fn(T) -> Timer,
-    record: fn(Component, R) -> Record,
-}
 
 /// Maps a node process's message to the wire: requests leave from `client_port`, and responses from
 /// the kubelet API port.
@@ -38,6 +30,17 @@ fn from_node(message: Message, client_port: u16) -> (Payload, Transport, u16) {
         }
     }
 }
+
+/// The adapter for a kubelet, which pod traffic runs too.
+pub(crate) static KUBELET_EFFECTS: EffectAdapter<Message, kubelet::Timer, kubelet::Record> =
+    EffectAdapter {
+        packet: |message| from_node(message, port::KUBELET),
+        timer: Timer::Kubelet,
+        record: |component, record| match component {
+            Component::Kubelet(host) => Record::Kubelet(host, record),
+            _ => unreachable!("a kubelet's records are its own"),
+        },
+    };
 
 /// Defines the method that runs one kind of component, given its location, its outbox and its
 /// effect adapter.
@@ -53,12 +56,12 @@ macro_rules! run {
         ) {
             let $cluster = &mut *self;
             let $out = &mut $cluster.outboxes.$outbox;
-            $out.open($cluster.now, record);
+            $out.open($cluster.sim.now, record);
             $handle;
             if self.outboxes.$outbox.has_effects() {
-                let mut out = std::mem::take(&mut self.outboxes.$outbox);
-                self.apply_effects($component, &mut out, &$wrap, sink);
-                self.outboxes.$outbox = out;
+                let process = self.process($component);
+                let out = &mut self.outboxes.$outbox;
+                self.sim.apply_effects(process, out, &$wrap, &self.topology, &self.hosts, sink);
             }
         }
     };
@@ -77,35 +80,6 @@ pub(crate) struct Outboxes {
     stand_ins: Outbox<ToServer, kubelet::standin::Timer, kubelet::Record>,
     balancer: Outbox<balancer::Probe, balancer::Check, balancer::Record>,
     terminal: Outbox<terminal::Message, terminal::Timer, terminal::Record>,
-    /// Packets of the current event, sent after all its records are emitted.
-    #[expect(clippy::vec_box, reason = "a packet stays in its box until it is received")]
-    packets: Vec<Box<Packet<Payload>>>,
-    /// The boxes of received packets, for the next ones.
-    #[expect(clippy::vec_box, reason = "the allocations are what is kept")]
-    spare: Vec<Box<Packet<Payload>>>,
-}
-
-/// Maximum number of spare boxes; more than the packets that are usually in flight.
-const SPARE_MAX: usize = 64;
-
-impl Outboxes {
-    /// Adds a packet to those of the current event.
-    #[inline]
-    fn pack(&mut self, packet: Packet<Payload>) {
-        let Some(mut spare) = self.spare.pop() else { return self.packets.push(Box::new(packet)) };
-        *spare = packet;
-        self.packets.push(spare);
-    }
-
-    /// Takes the payload out of a received packet, and keeps the box.
-    #[inline]
-    pub(crate) fn unpack(&mut self, mut packet: Box<Packet<Payload>>) -> Payload {
-        let payload = std::mem::replace(&mut packet.payload, Payload::Probed(false));
-        if self.spare.len() < SPARE_MAX {
-            self.spare.push(packet);
-        }
-        payload
-    }
 }
 
 /// Outboxes are always empty between events, so a clone is a fresh set.
@@ -179,7 +153,7 @@ impl Cluster {
 
     run!(run_scheduler, scheduler, at: u8, scheduler::Input, Component::Scheduler(at),
     |cluster, input, out| {
-        let now = cluster.now;
+        let now = cluster.sim.now;
         if let Some(scheduler) = cluster.masters[usize::from(at)].scheduler.get_mut() {
             scheduler.handle(now, input, out);
         }
@@ -196,7 +170,7 @@ impl Cluster {
     run!(run_controllers, controllers, at: u8, controllers::Input,
     Component::ControllerManager(at),
     |cluster, input, out| {
-        let now = cluster.now;
+        let now = cluster.sim.now;
         if let Some(manager) = cluster.masters[usize::from(at)].manager.get_mut() {
             manager.handle(now, input, out);
         }
@@ -214,19 +188,12 @@ impl Cluster {
 
     run!(run_kubelet_at, kubelet, host: HostId, kubelet::Input, Component::Kubelet(host),
     |cluster, input, out| {
-        let now = cluster.now;
+        let now = cluster.sim.now;
         if let Some(kubelet) = cluster.hosts[host].kubelet.get_mut() {
             kubelet.handle(now, input, out);
         }
     },
-    EffectAdapter {
-        packet: |message| from_node(message, port::KUBELET),
-        timer: Timer::Kubelet,
-        record: |component, record| match component {
-            Component::Kubelet(host) => Record::Kubelet(host, record),
-            _ => unreachable!("a kubelet's records are its own"),
-        },
-    });
+    KUBELET_EFFECTS);
 
     run!(run_proxy, proxy, host: HostId, proxy::Input, Component::Proxy(host),
     |cluster, input, out| {
@@ -260,7 +227,7 @@ impl Cluster {
 
     run!(run_stand_ins_at, stand_ins, _: (), kubelet::standin::Input, Component::StandIns,
     |cluster, input, out| {
-        let now = cluster.now;
+        let now = cluster.sim.now;
         if let Some(stand_ins) = cluster.stand_ins.get_mut() {
             stand_ins.handle(now, input, out);
         }
@@ -272,7 +239,7 @@ impl Cluster {
     });
 
     run!(run_balancer_at, balancer, _: (), &balancer::Input, Component::LoadBalancer,
-    |cluster, input, out| unshared(&mut cluster.balancer).handle(input, out),
+    |cluster, input, out| cluster.sim.balancer_mut().handle(input, out),
     EffectAdapter {
         packet: |_| (Payload::Probe("readyz"), Transport::Stream, port::CHECKS),
         timer: Timer::LoadBalancer,
@@ -281,7 +248,7 @@ impl Cluster {
 
     run!(run_terminal_at, terminal, _: (), terminal::Input, Component::Terminal,
     |cluster, input, out| {
-        let now = cluster.now;
+        let now = cluster.sim.now;
         Arc::make_mut(&mut cluster.terminal).handle(now, input, out);
     },
     EffectAdapter {
@@ -367,7 +334,7 @@ impl Cluster {
             // A new process opens its own connection. Concurrent processes share one, because
             // reconnecting would drop the others' connection.
             let address = self.topology.address(Component::Terminal);
-            self.balancer_mut().disconnected(address);
+            self.sim.balancer_mut().disconnected(address);
         }
         self.answer_local_calls(record);
         self.route_terminal_calls(record, sink);
@@ -375,121 +342,9 @@ impl Cluster {
         self.sync_host_files(record, sink);
     }
 
-    /// Applies the effects in a component's outbox.
-    fn apply_effects<M, T, R>(
-        &mut self,
-        component: Component,
-        out: &mut Outbox<M, T, R>,
-        adapter: &EffectAdapter<M, T, R>,
-        sink: &mut AnySink,
-    ) {
-        let host = self.topology.address(component).host;
-        for effect in out.drain() {
-            match effect {
-                Effect::Record { causes, payload } => {
-                    self.record(causes, (adapter.record)(component, payload), sink);
-                }
-                Effect::Timer { at, token, cause } => {
-                    let event =
-                        Event::Timer(self.process(component), (adapter.timer)(token), cause);
-                    self.queue.push(at, event);
-                }
-                Effect::Send { to, after, throttled, message, cause } => {
-                    let (payload, via, port) = (adapter.packet)(message);
-                    let from = Address::new(host, port);
-                    let sent = if after.is_zero() { self.now } else { self.now + after };
-                    if let Payload::ToServer(ToServer::Cancel(number)) = payload
-                        && self.cancel_throttled(from, number)
-                    {
-                        continue;
-                    }
-                    let packet = Packet { from, to, via, through: None, sent, cause, payload };
-                    match throttled {
-                        true => self.throttle(packet),
-                        false => self.outboxes.pack(packet),
-                    }
-                }
-            }
-        }
-        self.outboxes.packets.reverse();
-        while let Some(packet) = self.outboxes.packets.pop() {
-            self.transmit_boxed(packet.sent, packet, sink);
-        }
-    }
-
     /// Sends a packet, through the load balancer if it is addressed there.
     pub(super) fn transmit(&mut self, sent: Time, packet: Packet<Payload>, sink: &mut AnySink) {
-        self.transmit_boxed(sent, Box::new(packet), sink);
-    }
-
-    fn transmit_boxed(
-        &mut self,
-        mut sent: Time,
-        mut packet: Box<Packet<Payload>>,
-        sink: &mut AnySink,
-    ) {
-        if packet.to == self.balancer_address {
-            match self.route(packet.from) {
-                Ok((backend, after)) => (packet.to, sent) = (backend, sent + after),
-                Err(after) => {
-                    let broken = Broken { end: packet.from, peer: packet.to };
-                    return self.break_stream(sent + after, broken, packet.cause);
-                }
-            }
-        }
-        if self.fails_handshake(&packet) {
-            let broken = Broken { end: packet.from, peer: packet.to };
-            return self.break_stream(sent, broken, packet.cause);
-        }
-        packet.through = self.topology.between(packet.from, packet.to);
-        match self.network.send(sent, &packet) {
-            Verdict::Deliver(at) => _ = self.queue.push(at, Event::Packet(packet)),
-            Verdict::Refused(at) => {
-                let broken = Broken { end: packet.from, peer: packet.to };
-                self.break_stream(at, broken, packet.cause);
-            }
-            Verdict::Lost => {
-                let content = PayloadSummary::of(&packet.payload);
-                let summary = Summary { from: packet.from, to: packet.to, said: content };
-                self.record(Causes::one(packet.cause), Record::Lost(summary), sink);
-            }
-            Verdict::Stuck(timeout_at) => self.buffer_stalled(*packet, timeout_at),
-        }
-    }
-
-    /// Returns whether a component is opening a connection to an apiserver whose certificate it
-    /// rejects. Open connections are unaffected, and the user's clients verify certificates
-    /// themselves.
-    fn fails_handshake(&self, packet: &Packet<Payload>) -> bool {
-        let is_user_client = |it| matches!(it, Component::Terminal | Component::Outside);
-        matches!(packet.payload, Payload::ToServer(_))
-            && (self.has_invalid_certificate(packet.to.host)
-                || self.topology.former_members.contains(&packet.from.host))
-            && !self.topology.component(packet.from).is_some_and(is_user_client)
-            && !self.network.is_connected(packet.from, packet.to)
-    }
-
-    /// Returns the load balancer backend for a client's packets; see
-    /// [`balancer::LoadBalancer::route`].
-    fn route(&mut self, client: Address) -> Result<(Address, Duration), Duration> {
-        let (network, balancer_host) = (&self.network, self.topology.balancer());
-        unshared(&mut self.balancer).route(client, |backend| {
-            if !network.is_reachable(balancer_host, None, backend.host) {
-                Attempt::TimedOut
-            } else if network.is_open(backend) {
-                Attempt::Connected
-            } else {
-                Attempt::Refused
-            }
-        })
-    }
-
-    /// Buffers a packet whose stream is stalled.
-    pub(super) fn buffer_stalled(&mut self, packet: Packet<Payload>, timeout_at: Option<Time>) {
-        if let Some(at) = timeout_at {
-            self.queue.push(at, Event::StreamTimeout(packet.from, packet.to));
-        }
-        self.network.keep(packet);
+        self.sim.transmit(sent, Box::new(packet), &self.topology, &self.hosts, sink);
     }
 
     fn process(&self, component: Component) -> Process {

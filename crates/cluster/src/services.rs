@@ -50,12 +50,12 @@ impl Cluster {
     pub fn is_booting(&self, host: HostId) -> bool {
         let kubelet = Component::Kubelet(host);
         let is_start = |event: &Event| matches!(event, Event::Start(it) if *it == kubelet);
-        self.network.is_up(host)
+        self.sim.network.is_up(host)
             && self.has_kubelet(host)
             && !self.is_running(kubelet)
             && !self.is_failing(host, Unit::Kubelet)
             && (self.last_kubelet(host).is_none()
-                || self.queue.iter().any(|(_, _, event)| is_start(event)))
+                || self.sim.queue.iter().any(|(_, _, event)| is_start(event)))
     }
 
     /// Returns whether a service exits at startup, so that systemd keeps restarting it.
@@ -75,7 +75,7 @@ impl Cluster {
     #[doc(hidden)]
     pub fn serves_cri(&self, host: HostId) -> Option<bool> {
         let state = self.hosts.state(host);
-        let runs = self.network.is_up(host)
+        let runs = self.sim.network.is_up(host)
             && state.is_none_or(|it| it.runtime_stopped.is_none() && it.helpers_stopped.is_empty());
         runs.then(|| state.is_none_or(|it| !it.lacks_cri))
     }
@@ -144,7 +144,7 @@ impl Cluster {
             self.processes_on(host).into_iter().find(|it| self.unit_of(*it) == Some(unit));
         self.record_journal(host);
         if let Some(state) = self.hosts.state_mut(host) {
-            state.last_transition.insert(unit, self.now);
+            state.last_transition.insert(unit, self.sim.now);
             state.failures.retain(|other, _| on || *other != unit);
         }
         match (unit, component) {
@@ -163,14 +163,14 @@ impl Cluster {
         self.record_journal(host);
         let Some(state) = self.hosts.state_mut(host) else { return };
         // After `reboot`, the entries of the shutdown have the present time.
-        let booted = self.now + Duration::from_micros(1);
+        let booted = self.sim.now + Duration::from_micros(1);
         state.journal.boots.push(booted);
         state.failures.clear();
         for unit in Unit::for_runtime(super::bootstrap::engine(&self.config, &self.topology, host))
         {
             self.set_daemon_running((host, unit), self.is_enabled(host, unit), record, sink);
             let started = self.hosts.state_or_default(host).last_start.get_mut(&unit);
-            started.into_iter().filter(|at| **at == self.now).for_each(|at| *at = booted);
+            started.into_iter().filter(|at| **at == self.sim.now).for_each(|at| *at = booted);
         }
     }
 
@@ -192,7 +192,7 @@ impl Cluster {
         if Unit::for_runtime(engine).next() == Some(unit) {
             started = on.then(|| machines::runtime::start(engine, &machine.files));
             let runs = matches!(started, Some(Ok(_)));
-            state.runtime_stopped = (!runs).then(|| state.runtime_stopped.unwrap_or(self.now));
+            state.runtime_stopped = (!runs).then(|| state.runtime_stopped.unwrap_or(self.sim.now));
             state.lacks_cri = started == Some(Ok(false));
             let handlers = machines::runtime::handlers(engine, &machine.files);
             state.runtime_handlers = handlers.clone();
@@ -202,7 +202,7 @@ impl Cluster {
         } else if on {
             state.helpers_stopped.remove(&unit);
         } else {
-            state.helpers_stopped.insert(unit, self.now);
+            state.helpers_stopped.insert(unit, self.sim.now);
         }
         if let Some(started) = started {
             self.record_start_result(host, unit, started.err(), record);
@@ -211,7 +211,7 @@ impl Cluster {
         if self.kubelet(host).is_some() {
             self.run_kubelet(host, kubelet::Input::Containerd(serves_cri), record, sink);
         } else if let Some(StoppedKubelet { kubelet, .. }) = &mut self.hosts[host].stopped_kubelet {
-            Arc::make_mut(kubelet).set_containerd(serves_cri, self.now);
+            Arc::make_mut(kubelet).set_containerd(serves_cri, self.sim.now);
         }
     }
 
@@ -225,7 +225,7 @@ impl Cluster {
         let host = self.topology.address(component).host;
         match self.unit_of(component) {
             Some(unit @ Unit::ControlPlane(_))
-                if !self.is_running(component) && self.network.is_up(host) =>
+                if !self.is_running(component) && self.sim.network.is_up(host) =>
             {
                 let failure = self.start_program(component, cause, sink).err();
                 let output = failure.map(|it| it.lines.into_iter().map(|(_, line)| line).collect());
@@ -249,10 +249,12 @@ impl Cluster {
         if let Some(reason) = failure {
             state
                 .failures
-                .insert(unit, ServiceFailure { reason, at: self.now, restart_count: count });
-            self.queue.push(self.now + RESTART_DELAY, Event::RestartService(host, unit, cause));
+                .insert(unit, ServiceFailure { reason, at: self.sim.now, restart_count: count });
+            self.sim
+                .queue
+                .push(self.sim.now + RESTART_DELAY, Event::RestartService(host, unit, cause));
         } else {
-            state.last_start.insert(unit, self.now);
+            state.last_start.insert(unit, self.sim.now);
         }
     }
 
@@ -265,8 +267,8 @@ impl Cluster {
         sink: &mut AnySink,
     ) {
         let failure = self.hosts.state(host).and_then(|state| state.failures.get(&unit));
-        if failure.is_some_and(|failure| failure.at + RESTART_DELAY == self.now)
-            && self.network.is_up(host)
+        if failure.is_some_and(|failure| failure.at + RESTART_DELAY == self.sim.now)
+            && self.sim.network.is_up(host)
         {
             self.set_service_running(host, unit, true, cause, sink);
         }

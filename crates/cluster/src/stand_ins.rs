@@ -19,7 +19,8 @@ impl Cluster {
         for host in self.topology.workers().collect::<Vec<_>>() {
             let Some(stand_ins) = self.stand_ins.get() else { return };
             let name = self.topology.name(host);
-            let passes = self.network.passes(host, balancer) && self.network.passes(balancer, host);
+            let passes =
+                self.sim.network.passes(host, balancer) && self.sim.network.passes(balancer, host);
             if passes != stand_ins.is_linked(name) {
                 let input = Input::Link(name.clone(), passes);
                 self.run_stand_ins(input, record, sink);

@@ -1,6 +1,7 @@
 //! Cluster topology: hosts, ports and the components that listen on them.
 
 use std::fmt;
+use std::net::Ipv4Addr;
 
 use serde::{Deserialize, Serialize};
 
@@ -91,6 +92,8 @@ pub struct Topology {
     /// The hosts in the order of their names.
     by_name: Vec<HostId>,
     addresses: Vec<Str>,
+    /// The same addresses, parsed.
+    ipv4s: Vec<Option<Ipv4Addr>>,
     /// The configuration that the user gave `kubeadm init`; `None` for the standard one.
     pub(super) installation: Option<std::sync::Arc<orrery_machines::Installation>>,
     /// The nodes of an earlier cluster that were not reset, and so reject the current CA.
@@ -114,10 +117,18 @@ impl Topology {
             names.push(Str::new_static(name));
             addresses.push(Str::new_static(address));
         }
-        let (installation, former_members) = (None, Vec::new());
+        let ipv4s = addresses.iter().map(|address| address.parse().ok()).collect();
         let mut by_name: Vec<HostId> = (0..names.len() as u16).map(HostId).collect();
         by_name.shared_sort_by_key(|host| &names[usize::from(host.0)]);
-        Self { masters: config.masters, names, by_name, addresses, installation, former_members }
+        Self {
+            masters: config.masters,
+            names,
+            by_name,
+            addresses,
+            ipv4s,
+            installation: None,
+            former_members: Vec::new(),
+        }
     }
 
     /// Returns the number of masters.
@@ -169,8 +180,19 @@ impl Topology {
         &self.names[usize::from(host.0)]
     }
 
+    /// Returns a host's address as text.
     pub fn ip(&self, host: HostId) -> &Str {
         &self.addresses[usize::from(host.0)]
+    }
+
+    /// Returns a host's address; `None` if its [`Machine::ip`] is not an IPv4 address.
+    pub(crate) fn ipv4(&self, host: HostId) -> Option<Ipv4Addr> {
+        self.ipv4s[usize::from(host.0)]
+    }
+
+    /// Returns the first host with an address.
+    pub(crate) fn host_at(&self, ip: Ipv4Addr) -> Option<HostId> {
+        self.hosts().find(|host| self.ipv4(*host) == Some(ip))
     }
 
     /// Returns the host named `name`.
@@ -275,6 +297,19 @@ mod tests {
         assert_eq!(topology.name(workers[0]), "node-1");
         assert_eq!(topology.ip(workers[0]), "192.168.1.101");
         assert_eq!(topology.host("master-2"), Some(HostId(1)));
+    }
+
+    #[test]
+    fn hosts_are_found_by_their_addresses() {
+        let mut config = Config::teaching(1);
+        config.workers[1].ip = "fd00::1".into();
+        let topology = Topology::new(&config);
+        let workers: Vec<_> = topology.workers().collect();
+        let first = Ipv4Addr::new(192, 168, 1, 101);
+        assert_eq!(topology.ipv4(workers[0]), Some(first));
+        assert_eq!(topology.host_at(first), Some(workers[0]));
+        assert_eq!(topology.ipv4(workers[1]), None);
+        assert_eq!(topology.host_at(Ipv4Addr::UNSPECIFIED), None);
     }
 
     #[test]

@@ -57,7 +57,7 @@ impl Cluster {
             Some(stand_ins) => {
                 stand_ins.is_running_at(u32::from(host.0) - u32::from(self.config.masters))
             }
-            None => self.network.is_up(host),
+            None => self.sim.network.is_up(host),
         }
     }
 }

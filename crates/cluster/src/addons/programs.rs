@@ -82,7 +82,7 @@ impl Cluster {
                 }
                 AddonEffect::Print(ctx, line) => {
                     if let Some(kubelet) = self.hosts[host].kubelet.get_mut() {
-                        kubelet.print(ctx.pod.uid(), &ctx.container, &line, self.now);
+                        kubelet.print(ctx.pod.uid(), &ctx.container, &line, self.sim.now);
                     }
                 }
                 AddonEffect::Unready(pod) => {
@@ -137,7 +137,7 @@ impl Cluster {
                 return Some(NetResult::Response(ip, addons::plain_http_error().into()));
             }
             (Handshake::Tls(pem), (true, false)) => {
-                fetch.verify_server(&pem.unwrap_or_default(), self.now).err()?
+                fetch.verify_server(&pem.unwrap_or_default(), self.sim.now).err()?
             }
             _ => return None,
         };

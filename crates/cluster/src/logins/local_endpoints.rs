@@ -31,10 +31,10 @@ impl Cluster {
                 Some((number, self.local_endpoint(from, request)?))
             })
             .collect();
-        let at = self.now + RESPONSE_DELAY;
+        let at = self.sim.now + RESPONSE_DELAY;
         for (number, result) in answers {
             Arc::make_mut(&mut self.terminal).answer_machine_call(number, at, result);
-            self.wake_terminal(at, record);
+            self.sim.wake_terminal(at, record);
         }
     }
 
@@ -56,8 +56,7 @@ impl Cluster {
         port: u16,
     ) -> Option<LocalListener> {
         let is_local = ip.is_loopback();
-        let has_ip = |host: &HostId| self.topology.ip(*host).parse() == Ok(ip);
-        let host = if is_local { from } else { self.topology.hosts().find(has_ip)? };
+        let host = if is_local { from } else { self.topology.host_at(ip)? };
         let settings = self.hosts.state(host).and_then(|state| state.kubelet.as_ref());
         let master = u8::try_from(host.0).ok().filter(|_| self.topology.is_master(host));
         let (component, has_tls) = match port {
@@ -73,7 +72,7 @@ impl Cluster {
             10_259 => (Component::Scheduler(master?), true),
             _ => return None,
         };
-        let is_reachable = host == from || self.network.is_reachable(from, None, host);
+        let is_reachable = host == from || self.sim.network.is_reachable(from, None, host);
         let is_open = self.has_kubelet(host) && self.is_running(component) && is_reachable;
         is_open.then_some(LocalListener { host, port, has_tls })
     }
@@ -96,7 +95,7 @@ impl Cluster {
             }
             _ if refusal.is_some() => refusal.unwrap_or_default(),
             (10_256, "/healthz" | "/livez") => {
-                let now = Timestamp::at(self.now);
+                let now = Timestamp::at(self.sim.now);
                 (200, format!("{{\"lastUpdated\":\"{now}\",\"currentTime\":\"{now}\"}}"))
             }
             (10_249, "/proxyMode") => {
@@ -119,7 +118,7 @@ impl Cluster {
         }
         let server = (0..self.topology.masters()).find_map(|at| self.apiserver(at));
         let token = fetch.request.header("authorization").strip_prefix(BEARER);
-        let subject = server.zip(token).and_then(|(it, token)| it.subject_of(token, self.now));
+        let subject = server.zip(token).and_then(|(it, token)| it.subject_of(token, self.sim.now));
         let Some((server, subject)) = server.zip(subject) else {
             return Some((401, "Unauthorized".to_owned()));
         };

@@ -59,10 +59,10 @@ impl Cluster {
             let duration = duration.min(invocation.timeout.unwrap_or(duration));
             Err(ToolResult { duration, ..ToolResult::failed(255, text) })
         };
-        if !self.network.is_up(host) {
+        if !self.sim.network.is_up(host) {
             return refused("No route to host", NO_ROUTE_DELAY);
         }
-        if host != from && !self.network.is_reachable(from, None, host) {
+        if host != from && !self.sim.network.is_reachable(from, None, host) {
             return refused("Connection timed out", CONNECT_TIMEOUT);
         }
         let has_sshd = ![self.topology.balancer(), self.topology.user_host()].contains(&host);

@@ -33,11 +33,12 @@ impl Session {
             let is_replaying = self.applied < branch.commands.len();
             let stop = if is_replaying { 0 } else { target.moment.position };
             let stop = stop.min(branch.next_checkpoint(&self.cluster));
-            let batch = stop.saturating_sub(self.cluster.position).clamp(1, events_max - handled);
+            let batch =
+                stop.saturating_sub(self.cluster.sim.position).clamp(1, events_max - handled);
             let sink = &mut AnySink::Timeline(&mut branch.timeline);
             let stepped = self.cluster.step_until(target.moment.time, batch, sink);
             if stepped == 0 {
-                self.cluster.advance_clock(target.moment.time);
+                self.cluster.sim.advance_clock(target.moment.time);
                 self.arrive(target);
                 return (handled, true);
             }
@@ -71,7 +72,9 @@ impl Session {
 
     /// Advances the clock to `time` or to the next event, whichever comes first.
     fn advance_clock(&mut self, time: Time) {
-        self.cluster.advance_clock(self.cluster.next_event().map_or(time, |next| next.min(time)));
+        self.cluster
+            .sim
+            .advance_clock(self.cluster.next_event().map_or(time, |next| next.min(time)));
     }
 
     /// Replays the next command if it is due here and before `target`. Returns whether it did.

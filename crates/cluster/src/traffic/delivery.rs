@@ -78,7 +78,7 @@ impl Cluster {
         let via = translation.map_or(request.source.host, |it| it.node);
         let is_on_host = pod.get::<Pod>().is_some_and(|pod| pod.spec.host_network);
         let is_own = request.source.pod.as_ref().is_some_and(|own| own.uid() == pod.uid());
-        let node_ip = || self.topology.ip(via).parse().ok();
+        let node_ip = || self.topology.ipv4(via);
         // Masquerading uses the address of the outgoing interface, which may be the pods' bridge.
         let bridge = || {
             self.last_kubelet(via)
@@ -91,7 +91,7 @@ impl Cluster {
             true => node_ip(),
             // The pod network masquerades what a pod sends to another node.
             false if via != request.source.host && request.source.pod.is_some() => {
-                self.topology.ip(request.source.host).parse().ok()
+                self.topology.ipv4(request.source.host)
             }
             false => None,
         };
@@ -110,7 +110,7 @@ impl Cluster {
         let Connection { via, host, .. } = *connection;
         let mut between = |from, to| {
             let silent = || CallError::Silent(self.topology.name(to).clone());
-            self.network.round_trip(self.now, from, to).ok_or_else(silent)
+            self.sim.network.round_trip(self.sim.now, from, to).ok_or_else(silent)
         };
         Ok(if via == from { Duration::ZERO } else { between(from, via)? } + between(via, host)?)
     }
@@ -118,7 +118,7 @@ impl Cluster {
     /// Returns whether a client takes an idle connection for open: the server has not closed it, or
     /// the client cannot have learned that.
     pub(super) fn seems_open(&mut self, connection: &Connection, from: HostId) -> bool {
-        let (Connection { host, pod, port, server, .. }, now) = (connection, self.now);
+        let (Connection { host, pod, port, server, .. }, now) = (connection, self.sim.now);
         self.round_trip(from, connection).is_err()
             || match server {
                 Some(_) => {
@@ -137,7 +137,7 @@ impl Cluster {
         (connection, is_new): (Connection, bool),
         sink: &mut AnySink,
     ) -> Next {
-        let (ip, now, host) = (request.ip, self.now, connection.host);
+        let (ip, now, host) = (request.ip, self.sim.now, connection.host);
         let round_trip = match self.round_trip(request.source.host, &connection) {
             Ok(round_trip) => round_trip,
             Err(error) if is_new => return self.drop_first_packet(request, error, sink),
@@ -209,7 +209,7 @@ impl Cluster {
     ) -> RecordId {
         let [from, to] = [from, to].map(|host| Address::new(host, port::KUBELET_API));
         let summary = Summary { from, to, said: PayloadSummary::of(payload) };
-        self.record(Causes::one(cause), Record::Message(summary), sink)
+        self.sim.record(Causes::one(cause), Record::Message(summary), sink)
     }
 
     /// Lets a pod's kubelet act on what a request has caused in it.
@@ -217,7 +217,7 @@ impl Cluster {
         let component = Component::Kubelet(host);
         let process = Process { component, incarnation: self.incarnation(component) };
         let timer = Timer::Kubelet(kubelet::Timer::Pod(pod));
-        self.queue.push(self.now + after, Event::Timer(process, timer, cause));
+        self.sim.queue.push(self.sim.now + after, Event::Timer(process, timer, cause));
     }
 
     fn drop_first_packet(
@@ -229,7 +229,7 @@ impl Cluster {
         if request.trace.error.as_ref() != Some(&error) {
             request.trace.record_hop(Hop::Failed(error), self, sink);
         }
-        request.retransmit(self.now)
+        request.retransmit(self.sim.now)
     }
 
     fn refuse(
@@ -262,7 +262,7 @@ impl Cluster {
         request: &mut Request,
         sink: &mut AnySink,
     ) -> Next {
-        let (Some(connection), now) = (request.connection.clone(), self.now) else {
+        let (Some(connection), now) = (request.connection.clone(), self.sim.now) else {
             return Next::Wait;
         };
         let is_direct = matches!(request.phase, Phase::Serving(..));
@@ -320,7 +320,7 @@ impl Cluster {
             else {
                 continue;
             };
-            let (pod, reply, now) = (connection.pod.uid(), *reply, self.now);
+            let (pod, reply, now) = (connection.pod.uid(), *reply, self.sim.now);
             if let Some(response) =
                 self.last_kubelet_mut(host).and_then(|it| it.take_reply(pod, reply, now))
                 && let Some(mut request) = self.take_request(id)
@@ -353,8 +353,8 @@ impl Cluster {
         let is_cut = |to: &Connection, request: &Request| {
             to.pod.uid() == pod
                 && to.server.as_ref().is_none_or(|server| server.container == *container)
-                && !matches!(request.phase, Phase::Serving(sent, _) if sent <= self.now)
-                && self.network.is_reachable(host, None, request.source.host)
+                && !matches!(request.phase, Phase::Serving(sent, _) if sent <= self.sim.now)
+                && self.sim.network.is_reachable(host, None, request.source.host)
         };
         for id in self.requests_at(is_cut) {
             let Some(mut request) = self.take_request(id) else { continue };
@@ -392,7 +392,7 @@ impl Cluster {
         let (from, address) =
             (self.response_address(id.0), Address::new(to.host, port::KUBELET_API));
         let (via, sent, cause) =
-            (Transport::Stream, self.now + request.trace.elapsed, request.trace.last);
+            (Transport::Stream, self.sim.now + request.trace.elapsed, request.trace.last);
         self.transmit(
             sent,
             Packet { from, to: address, via, through: None, sent, cause, payload },
@@ -429,7 +429,8 @@ impl Cluster {
             let Some(mut request) = self.take_request(id) else { continue };
             let error = CallError::Silent(self.topology.name(node).clone());
             request.trace.record_hop(Hop::Failed(error), self, sink);
-            let next = Next::Done(NetResult::NoResponse(request.ip, self.now.since(request.sent)));
+            let next =
+                Next::Done(NetResult::NoResponse(request.ip, self.sim.now.since(request.sent)));
             self.proceed(id, request, next, sink);
         }
     }

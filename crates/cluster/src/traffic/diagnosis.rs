@@ -106,7 +106,9 @@ impl Cluster {
                 let ports = ports.iter().map(|port| port.port.to_string().into()).collect();
                 CallError::NoPort(service.name().into(), flow.port, ports)
             }
-            [192, 168, ..] if self.machine_at(ip).is_none() => self.diagnose_unannounced_ip(ip),
+            [192, 168, ..] if self.topology.host_at(ip).is_none() => {
+                self.diagnose_unannounced_ip(ip)
+            }
             [192, 168, ..] => CallError::ClosedAt(flow.port, ip),
             _ => return None,
         };

@@ -108,7 +108,7 @@ impl Cluster {
         trace: &mut CallTrace,
         sink: &mut AnySink,
     ) -> Result<DnsResponse, Failure> {
-        let (now, port) = (self.now, flow.port);
+        let (now, port) = (self.sim.now, flow.port);
         let server = self.last_kubelet_mut(host).and_then(|it| it.name_server(pod.uid(), now));
         let server = server.filter(|server| server.zones().any(|(_, own)| *own == port));
         let closed = || (ForwardError::Refused, Some(CallError::Closed(port, pod.name().into())));

@@ -88,7 +88,7 @@ impl Cluster {
         }
         abandoned.into_iter().for_each(|address| self.close_pod_client(address, record));
         let mut out = Out::new();
-        out.open(self.now, record);
+        out.open(self.sim.now, record);
         let Some(command) = command else {
             let Some((address, client)) = own else {
                 return Some(failure("error: lost the connection to the server"));
@@ -115,7 +115,7 @@ impl Cluster {
         self.traffic.pod_clients.started = self.traffic.pod_clients.started.wrapping_add(1);
         let number = self.traffic.pod_clients.started;
         let client = PodClient {
-            kubectl: PodKubectl::start(command, number, self.now, &mut out),
+            kubectl: PodKubectl::start(command, number, self.sim.now, &mut out),
             number,
             pod,
             call: call.clone(),
@@ -132,7 +132,7 @@ impl Cluster {
         let runtime = self.kubelet(host).and_then(|kubelet| kubelet.runtime().pod(client.pod));
         let Some(processes) = runtime.and_then(|pod| pod.inside()) else { return false };
         match client.returned {
-            Some(at) => self.now.since(at) < RESUME_TIMEOUT,
+            Some(at) => self.sim.now.since(at) < RESUME_TIMEOUT,
             None => processes.is_waiting_for(&client.call.call),
         }
     }
@@ -148,7 +148,7 @@ impl Cluster {
         let found = running.find(|(_, client)| u64::from(client.number) == timer.0 >> 32);
         let Some(address) = found.map(|(address, _)| *address) else { return };
         let fired = Record::Timer(Component::Addons(host), Timer::Terminal(timer));
-        let record = self.record(Causes::one(cause), fired, sink);
+        let record = self.sim.record(Causes::one(cause), fired, sink);
         self.run_pod_client(address, ProcessEvent::Timer(timer.0), record, sink);
     }
 
@@ -176,9 +176,9 @@ impl Cluster {
             _ => {}
         }
         let mut out = Out::new();
-        out.open(self.now, trace.last);
+        out.open(self.sim.now, trace.last);
         if client.kubectl.output.exit.is_none() {
-            client.kubectl.handle(self.now, event, &mut out);
+            client.kubectl.handle(self.sim.now, event, &mut out);
         }
         self.apply_client_effects((address, client), &mut out, sink);
     }
@@ -196,18 +196,18 @@ impl Cluster {
                 Effect::Timer { at, token, cause } => {
                     let process =
                         Process { component: Component::Addons(from.host), incarnation: 0 };
-                    self.queue.push(at, Event::Timer(process, Timer::Terminal(token), cause));
+                    self.sim.queue.push(at, Event::Timer(process, Timer::Terminal(token), cause));
                 }
                 Effect::Send { after, throttled, message, .. } => {
                     if client.apiserver.is_none() && matches!(message, ToServer::Request(..)) {
                         self.connect_pod_client((from, &mut client), &mut trace, sink);
                     }
                     let Some(to) = client.apiserver else { continue };
-                    let (sent, cause) = (self.now + after + trace.elapsed, trace.last);
+                    let (sent, cause) = (self.sim.now + after + trace.elapsed, trace.last);
                     let (via, payload) = (Transport::Stream, Payload::ToServer(message));
                     let packet = Packet { from, to, via, through: None, sent, cause, payload };
                     if throttled {
-                        self.throttle(packet)
+                        self.sim.throttle(packet)
                     } else {
                         self.transmit(sent, packet, sink)
                     }
@@ -227,7 +227,7 @@ impl Cluster {
             if has_exited {
                 return self.close_pod_client(from, trace.last);
             }
-            client.returned = Some(self.now + trace.elapsed);
+            client.returned = Some(self.sim.now + trace.elapsed);
         }
         self.traffic.pod_clients.running.insert(from, client.into());
     }
@@ -249,8 +249,8 @@ impl Cluster {
         match self.route_packet(&source, ip, (orrery_network::Protocol::Tcp, port), trace, sink) {
             Destination::Apiserver(at) => {
                 client.apiserver = Some(self.topology.address(Component::Apiserver(at)));
-                if !self.network.is_open(from) {
-                    self.network.open(from);
+                if !self.sim.network.is_open(from) {
+                    self.sim.network.open(from);
                 }
             }
             Destination::Dropped => {
@@ -269,7 +269,7 @@ impl Cluster {
     /// Removes a process and closes its connection.
     fn close_pod_client(&mut self, address: Address, record: RecordId) {
         self.traffic.pod_clients.running.remove(&address);
-        self.drop_throttled(address);
-        self.close_port(address, record);
+        self.sim.drop_throttled(address);
+        self.sim.close_port(address, record);
     }
 }

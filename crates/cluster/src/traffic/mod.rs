@@ -82,7 +82,7 @@ impl CallTrace {
         }
         if self.is_recorded {
             let record = Record::Hop(self.host, Arc::new(hop));
-            self.last = cluster.record(Causes::one(self.last), record, sink);
+            self.last = cluster.sim.record(Causes::one(self.last), record, sink);
         }
     }
 
@@ -234,8 +234,9 @@ impl Cluster {
                 }
             });
         }
-        let mut request = Request::new(intent.clone(), source.into(), ip, trace.clone(), self.now);
-        request.use_program_connection(process, &mut self.traffic.connections, self.now);
+        let mut request =
+            Request::new(intent.clone(), source.into(), ip, trace.clone(), self.sim.now);
+        request.use_program_connection(process, &mut self.traffic.connections, self.sim.now);
         self.start_request((trace.host, number), request, sink);
         None
     }
@@ -243,8 +244,8 @@ impl Cluster {
     /// Opens and returns the address where a host's programs receive responses.
     fn response_address(&mut self, host: HostId) -> Address {
         let end = Address::new(host, port::KUBELET_API);
-        if !self.network.is_open(end) {
-            self.network.open(end);
+        if !self.sim.network.is_open(end) {
+            self.sim.network.open(end);
         }
         end
     }
@@ -263,7 +264,7 @@ impl Cluster {
         self.traffic.api_requests.insert((trace.host, number), (ip, to.host));
         let payload = Payload::ToServer(ToServer::Request(number, Arc::new(request)));
         let from = self.response_address(trace.host);
-        let (via, sent, cause) = (Transport::Stream, self.now + trace.elapsed, trace.last);
+        let (via, sent, cause) = (Transport::Stream, self.sim.now + trace.elapsed, trace.last);
         let packet = Packet { from, to, via, through: None, sent, cause, payload };
         self.transmit(sent, packet, sink);
     }
@@ -288,7 +289,7 @@ impl Cluster {
                     // The client reads only the first part of a streaming response.
                     let (from, to) =
                         (self.response_address(host), Address::new(server, port::APISERVER));
-                    let (via, sent, cause) = (Transport::Stream, self.now, trace.last);
+                    let (via, sent, cause) = (Transport::Stream, self.sim.now, trace.last);
                     let payload = Payload::ToServer(ToServer::Cancel(*number));
                     self.transmit(
                         sent,
@@ -371,13 +372,13 @@ impl Cluster {
 
     /// Delivers a call's result to the calling program.
     fn complete_call(&mut self, host: HostId, number: u32, result: NetResult, trace: &CallTrace) {
-        let at = self.now + trace.elapsed.max(Duration::from_micros(1));
+        let at = self.sim.now + trace.elapsed.max(Duration::from_micros(1));
         if host == self.topology.user_host() {
             Arc::make_mut(&mut self.terminal).complete_call(number, at, result);
             let component = Component::Terminal;
             let process = Process { component, incarnation: self.incarnation(component) };
             let timer = Timer::Terminal(terminal::MACHINE);
-            self.queue.push(at, Event::Timer(process, timer, trace.last));
+            self.sim.queue.push(at, Event::Timer(process, timer, trace.last));
             return;
         }
         let (component, timer) = if number >= addons::FIRST_PROXY_REQUEST {
@@ -390,6 +391,6 @@ impl Cluster {
             (Component::Kubelet(host), Timer::Kubelet(kubelet::Timer::Heard(number)))
         };
         let process = Process { component, incarnation: self.incarnation(component) };
-        self.queue.push(at, Event::Timer(process, timer, trace.last));
+        self.sim.queue.push(at, Event::Timer(process, timer, trace.last));
     }
 }

@@ -59,13 +59,13 @@ impl Cluster {
         let period = self.kubelet(host).and_then(|kubelet| kubelet.loop_period(number));
         let Some(period) = period else { return };
         let load = &mut self.traffic.loop_load;
-        load.advance(self.now);
+        load.advance(self.sim.now);
         let repeats = load.repeats(period);
         let is_repeated = repeats > 0
             && self.hosts[to]
                 .kubelet
                 .get_mut()
-                .is_some_and(|server| server.repeat_request(request, repeats, self.now));
+                .is_some_and(|server| server.repeat_request(request, repeats, self.sim.now));
         let repeats = if is_repeated { repeats } else { 0 };
         load.current = load.current.saturating_add(1 + repeats);
         if let Some(client) = self.hosts[host].kubelet.get_mut() {

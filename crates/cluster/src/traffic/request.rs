@@ -159,14 +159,14 @@ impl Cluster {
 
     /// Runs the step of a request that is due.
     pub(crate) fn on_request_due(&mut self, id: RequestId, sink: &mut AnySink) {
-        let is_due = self.traffic.requests.all.get(&id).is_some_and(|it| it.due == self.now);
+        let is_due = self.traffic.requests.all.get(&id).is_some_and(|it| it.due == self.sim.now);
         let Some(mut request) = is_due.then(|| self.take_request(id)).flatten() else { return };
         let timeout = request.timeout();
         let next = match request.phase {
-            Phase::Connecting(_) if self.now >= request.sent + timeout => {
+            Phase::Connecting(_) if self.sim.now >= request.sent + timeout => {
                 Next::Done(NetResult::TimedOut(request.ip, timeout))
             }
-            _ if self.now >= request.sent + timeout => {
+            _ if self.sim.now >= request.sent + timeout => {
                 if let Some(error) = request.delay.take() {
                     request.trace.record_hop(Hop::Failed(error), self, sink);
                 }
@@ -192,8 +192,8 @@ impl Cluster {
         self.note_upstream(&request, &next);
         let deadline = request.sent + request.timeout();
         request.due = match next {
-            Next::At(time) => time.min(deadline).max(self.now),
-            Next::Wait => deadline.max(self.now),
+            Next::At(time) => time.min(deadline).max(self.sim.now),
+            Next::Wait => deadline.max(self.sim.now),
             Next::HandedOver => return,
             Next::Done(result) => {
                 let is_answered = matches!(result, NetResult::Response(..));
@@ -203,7 +203,7 @@ impl Cluster {
                 if let Some((key, connection)) =
                     request.key.zip(request.connection).filter(|_| is_answered)
                 {
-                    self.traffic.connections.keep(key, connection, self.now);
+                    self.traffic.connections.keep(key, connection, self.sim.now);
                 }
                 return self.complete_call(id.0, id.1, result, &request.trace);
             }
@@ -212,7 +212,7 @@ impl Cluster {
             self.traffic.requests.forwarded.add((connection.host, id));
         }
         request.trace.elapsed = Duration::ZERO;
-        self.queue.push(request.due, Event::Request(id));
+        self.sim.queue.push(request.due, Event::Request(id));
         self.traffic.requests.all.insert(id, request.into());
     }
 
@@ -238,7 +238,7 @@ impl Cluster {
         }
         let destination = self.route_packet(source, ip, (protocol, port), trace, sink);
         if let Some((flow, translation)) = flow.zip(trace.translation) {
-            self.traffic.connections.track(flow, translation, self.now);
+            self.traffic.connections.track(flow, translation, self.sim.now);
         }
         trace.is_recorded = is_recorded;
         // A node's own processes get their errors over the loopback interface, without a limit.
@@ -246,19 +246,25 @@ impl Cluster {
         match destination {
             Destination::Rejected
                 if is_limited
-                    && !self.traffic.connections.allows_icmp(source.host, source.ip, self.now) =>
+                    && !self.traffic.connections.allows_icmp(
+                        source.host,
+                        source.ip,
+                        self.sim.now,
+                    ) =>
             {
-                request.retransmit(self.now)
+                request.retransmit(self.sim.now)
             }
             Destination::Refused | Destination::Rejected => Next::Done(NetResult::Refused(ip)),
-            Destination::Dropped => match (&request.trace.error, self.now.since(request.sent)) {
-                (Some(CallError::NoPodAt(to)), waited)
-                    if waited >= ARP_TIMEOUT && self.node_of_pod_ip(*to).is_some() =>
-                {
-                    Next::Done(NetResult::NoRoute(ip, waited))
+            Destination::Dropped => {
+                match (&request.trace.error, self.sim.now.since(request.sent)) {
+                    (Some(CallError::NoPodAt(to)), waited)
+                        if waited >= ARP_TIMEOUT && self.node_of_pod_ip(*to).is_some() =>
+                    {
+                        Next::Done(NetResult::NoRoute(ip, waited))
+                    }
+                    _ => request.retransmit(self.sim.now),
                 }
-                _ => request.retransmit(self.now),
-            },
+            }
             Destination::Immediate(http) => Next::Done(NetResult::Response(ip, http.into())),
             Destination::Local(to) => Next::Done(self.local_response(to, ip, &request.intent)),
             Destination::Apiserver(at) => self.call_apiserver(id, request, at, sink),
@@ -272,7 +278,7 @@ impl Cluster {
     /// Returns where the earlier datagrams of a flow went, unless that is no longer an endpoint.
     /// Models pkg/proxy/conntrack, which then deletes the entry.
     fn tracked_translation(&mut self, flow: DatagramFlow) -> Option<Translation> {
-        let known = self.traffic.connections.tracked(&flow, self.now)?;
+        let known = self.traffic.connections.tracked(&flow, self.sim.now)?;
         let [(from, _), (to, port)] = flow;
         let rules = self.rules_on(known.node)?;
         let service = rules.service_at(Flow { from, to, protocol: Protocol::Udp, port })?.clone();

@@ -70,14 +70,14 @@ impl PacketSource {
             (&cluster.topology, cluster.host_for_virtual_ip(to), to.to_string());
         let mut nodes = topology.hosts().filter(|host| cluster.has_kubelet(*host));
         let host = nodes.find(|host| *topology.ip(*host) == to.as_str()).or(announcer);
-        let ip = topology.ip(topology.user_host()).parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
+        let ip = topology.ipv4(topology.user_host()).unwrap_or(Ipv4Addr::UNSPECIFIED);
         let host = host.unwrap_or(topology.user_host());
         Self { host, pod: None, ip, resolver: Resolver::parse("").into() }
     }
 
     /// Returns the source for a cluster machine itself.
     pub(super) fn node(cluster: &Cluster, host: HostId) -> Self {
-        let ip = cluster.topology.ip(host).parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
+        let ip = cluster.topology.ipv4(host).unwrap_or(Ipv4Addr::UNSPECIFIED);
         Self { host, pod: None, ip, resolver: Resolver::parse("").into() }
     }
 
@@ -211,10 +211,11 @@ impl Cluster {
         let own =
             own.unwrap_or(Passage { fate: unchanged, is_masqueraded: false, hits: Vec::new() });
         let is_remote = own.fate == unchanged && !is_cluster_internal(flow.to);
-        let to = is_remote.then(|| self.machine_at(flow.to)).flatten().filter(|to| *to != from);
+        let to =
+            is_remote.then(|| self.topology.host_at(flow.to)).flatten().filter(|to| *to != from);
         let remote = to.and_then(|to| {
             // What leaves the pod network has its node's address.
-            let node_ip = self.topology.ip(from).parse().ok();
+            let node_ip = self.topology.ipv4(from);
             let from = node_ip.filter(|_| is_cluster_internal(sent.from)).unwrap_or(sent.from);
             Some((to, self.apply_rules(to, Flow { from, ..sent }, trace.is_recorded)?))
         });
@@ -301,7 +302,7 @@ impl Cluster {
         flow: Flow,
         is_traced: bool,
     ) -> Option<Passage> {
-        let now: Time = self.now;
+        let now: Time = self.sim.now;
         let rules = self.rules_on(host)?;
         Some(if is_traced { rules.pass(now, flow) } else { rules.pass_untraced(now, flow) })
     }
@@ -316,7 +317,7 @@ impl Cluster {
 
     /// Returns the pod with an address, found through each node's pod CIDR.
     pub(super) fn pod_at(&self, ip: Ipv4Addr) -> Option<(HostId, Object)> {
-        let host = self.node_of_pod_ip(ip).filter(|host| self.network.is_up(*host))?;
+        let host = self.node_of_pod_ip(ip).filter(|host| self.sim.network.is_up(*host))?;
         Some((host, self.last_kubelet(host)?.pod_at(&dotted(ip))?.clone()))
     }
 
@@ -330,19 +331,13 @@ impl Cluster {
         running.or_else(|| self.topology.hosts().find(has_ip))
     }
 
-    /// Returns the machine with an address.
-    pub(super) fn machine_at(&self, ip: Ipv4Addr) -> Option<HostId> {
-        let ip = ip.to_string();
-        self.topology.hosts().find(|host| *self.topology.ip(*host) == ip.as_str())
-    }
-
     /// Returns the pod that serves a port of a machine, and its container port.
     pub(super) fn pod_on_machine(
         &self,
         flow: Flow,
         is_loopback: bool,
     ) -> Option<(HostId, Key, u16)> {
-        let host = self.machine_at(flow.to)?;
+        let host = self.topology.host_at(flow.to)?;
         let ip = if is_loopback { Ipv4Addr::LOCALHOST } else { flow.to }.to_string();
         let protocol = flow.protocol.to_string().to_uppercase();
         let (pod, port) = self.kubelet(host)?.pod_at_socket(&ip, &protocol, flow.port)?;
@@ -351,19 +346,19 @@ impl Cluster {
 
     /// Returns the name of the machine with this address or pod address, if it is powered off.
     pub(super) fn dead_node_at(&self, ip: Ipv4Addr) -> Option<Str> {
-        let host = self.machine_at(ip).or_else(|| self.node_of_pod_ip(ip))?;
-        (!self.network.is_up(host)).then(|| self.topology.name(host).clone())
+        let host = self.topology.host_at(ip).or_else(|| self.node_of_pod_ip(ip))?;
+        (!self.sim.network.is_up(host)).then(|| self.topology.name(host).clone())
     }
 
     /// Returns the master whose apiserver serves this address and port. The load balancer passes a
     /// connection to one that it reaches, and the workstation's port leads to the load balancer.
     fn server_at(&self, ip: Ipv4Addr, port: u16) -> Option<u8> {
         let (host, balancer) =
-            (self.machine_at(ip).filter(|_| port == API_PORT)?, self.topology.balancer());
+            (self.topology.host_at(ip).filter(|_| port == API_PORT)?, self.topology.balancer());
         let is_balanced = host == balancer || host == self.topology.user_host();
         (0..self.config.masters).find(|at| {
             let master = self.topology.master(*at);
-            let is_reached = is_balanced && self.network.is_reachable(balancer, None, master);
+            let is_reached = is_balanced && self.sim.network.is_reachable(balancer, None, master);
             (master == host || is_reached) && self.is_running(Component::Apiserver(*at))
         })
     }
@@ -371,7 +366,7 @@ impl Cluster {
     /// Returns the response of kube-proxy's health check server for load balancers, if it listens
     /// on this node port.
     fn node_health_response(&mut self, ip: Ipv4Addr, port: u16) -> Option<HttpResponse> {
-        let host = self.machine_at(ip)?;
+        let host = self.topology.host_at(ip)?;
         self.rules_on(host)?.health(port)
     }
 
@@ -392,7 +387,7 @@ impl Cluster {
         let namespaces = self.collection(Resource::NAMESPACES).unwrap_or(&none);
         let from = End { ip: flow.from, pod: source.pod.as_ref() };
         let node = to.and_then(|pod| pod.field("spec.nodeName"));
-        let is_node = self.topology.ip(source.host).parse() == Ok(flow.from);
+        let is_node = self.topology.ipv4(source.host) == Some(flow.from);
         let is_from_local_node = is_node && node.as_ref() == Some(self.topology.name(source.host));
         let ends = (from, End { ip: flow.to, pod: to });
         self.traffic.policies.evaluate(namespaces, flow, ends, is_from_local_node)

@@ -57,7 +57,7 @@ impl Cluster {
         let mut names = server.names.iter().chain(&server.addresses);
         if !server.is_sound || !authorities.any(|ca| ca.is_sound && ca.name == server.issuer) {
             Some(CertificateError::UnknownIssuer)
-        } else if self.now > server.not_after {
+        } else if self.sim.now > server.not_after {
             Some(CertificateError::Expired)
         } else if !is_local && !names.any(|name| name.eq_ignore_ascii_case(&fetch.host)) {
             Some(CertificateError::WrongName)
@@ -74,7 +74,7 @@ impl Cluster {
         let valid = presented.as_ref().filter(|it| {
             it.is_sound
                 && it.issuer == CA_NAME
-                && (it.not_before..=it.not_after).contains(&self.now)
+                && (it.not_before..=it.not_after).contains(&self.sim.now)
         });
         let is_administrator = http.header("authorization") == ADMINISTRATOR.0;
         let user = match valid {

@@ -120,7 +120,7 @@ impl Cluster {
         let rules = self.rules_in_force(node).filter(|_| !plan.is_ingress);
         let endpoints = rules.map(|it| it.endpoints_of(&plan.service, plan.fetch.port, None));
         let Some(&(ip, port)) = endpoints.as_ref().and_then(|it| it.first()) else { return false };
-        let (Some((host, pod)), now) = (self.pod_at(ip), self.now) else { return false };
+        let (Some((host, pod)), now) = (self.pod_at(ip), self.sim.now) else { return false };
         self.last_kubelet_mut(host).is_some_and(|it| it.speaks_other_protocol(pod.uid(), port, now))
     }
 

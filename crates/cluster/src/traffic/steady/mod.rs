@@ -169,7 +169,7 @@ impl Cluster {
 
     fn has_rules(&self, host: HostId) -> bool {
         let node = &self.hosts[host];
-        self.network.is_up(host) && (node.proxy.get().is_some() || node.stale_rules.is_some())
+        self.sim.network.is_up(host) && (node.proxy.get().is_some() || node.stale_rules.is_some())
     }
 
     /// Starts a stream from `node`, in place of any other to the same target.
@@ -177,13 +177,13 @@ impl Cluster {
         let source = PacketSource::node(self, node).into();
         let steady = &mut self.traffic.steady;
         steady.streams.retain(|it| it.is_running && !it.plan.has_target_of(&plan));
-        Arc::make_mut(&mut steady.history).begin(self.now);
+        Arc::make_mut(&mut steady.history).begin(self.sim.now);
         steady.last_stream = steady.last_stream.wrapping_add(1);
         steady.streams.push(Stream {
             id: steady.last_stream,
             idle: vec![None; plan.connections as usize].into(),
             plan: plan.into(),
-            started: self.now,
+            started: self.sim.now,
             is_running: true,
             sent: 0,
             source,
@@ -191,7 +191,7 @@ impl Cluster {
             tally: Tally::default(),
             answers: Map::default(),
         });
-        self.queue.push(self.now, Event::SteadyTraffic(steady.last_stream));
+        self.sim.queue.push(self.sim.now, Event::SteadyTraffic(steady.last_stream));
     }
 
     /// Sends the request of a stream that is due, and schedules the next.
@@ -200,7 +200,7 @@ impl Cluster {
             return;
         };
         let (node, is_fixed) = (stream.source.host, stream.plan.from.is_some());
-        self.queue.push(stream.due(stream.sent + 1), Event::SteadyTraffic(id));
+        self.sim.queue.push(stream.due(stream.sent + 1), Event::SteadyTraffic(id));
         (stream.sent, stream.waiting) = (stream.sent + 1, stream.waiting + 1);
         if !is_fixed
             && !self.has_rules(node)
@@ -221,14 +221,14 @@ impl Cluster {
             let (index, plan, source) =
                 (stream.sent - stream.waiting, stream.plan.clone(), stream.source.clone());
             let (sent, node) = (stream.due(index), source.host);
-            let is_late = self.now >= sent + plan.timeout;
+            let is_late = self.sim.now >= sent + plan.timeout;
             if !is_late && plan.connections > 0 && stream.idle.is_empty() {
                 return;
             }
             stream.waiting -= 1;
-            if is_late || !self.network.is_up(node) {
+            if is_late || !self.sim.network.is_up(node) {
                 let cause = if is_late { Cause::NoFreeConnection } else { Cause::ClientDown };
-                let (client, ended, symptom) = (node, self.now, Symptom::ConnectTimeout);
+                let (client, ended, symptom) = (node, self.sim.now, Symptom::ConnectTimeout);
                 let (error, backend) = (None, None);
                 let failure =
                     Failure { plan, index, client, sent, ended, cause, symptom, error, backend };
@@ -252,7 +252,7 @@ impl Cluster {
             let mut request = Request::new(NetRequest::Http(fetch), source, plan.ip, trace, sent);
             (request.connection, request.steady) = (
                 connection,
-                Some(SteadyRequest { stream: id, index, started: self.now, upstream: None }),
+                Some(SteadyRequest { stream: id, index, started: self.sim.now, upstream: None }),
             );
             self.start_request((node, number), request, sink);
         }
@@ -288,7 +288,7 @@ impl Cluster {
             return;
         };
         let Attempt { error, backend, pod } = self.decisive_attempt(&request, result, &plan);
-        let (index, sent, ended) = (steady.index, request.sent, self.now);
+        let (index, sent, ended) = (steady.index, request.sent, self.sim.now);
         if matches!(result, NetResult::Response(_, response) if response.code < 400) {
             let history = Arc::make_mut(&mut self.traffic.steady.history);
             let ip = backend.map(|it| it.ip);
@@ -299,7 +299,7 @@ impl Cluster {
             let was_in_time = matches!(request.phase, Phase::Serving(at, _) if at < deadline);
             let (cause, error) =
                 match (Cause::of(result, error.as_ref()), was_in_time && steady.started > sent) {
-                    _ if !self.network.is_up(request.source.host) => (Cause::ClientDown, None),
+                    _ if !self.sim.network.is_up(request.source.host) => (Cause::ClientDown, None),
                     (Cause::SlowResponse, true) => (Cause::NoFreeConnection, None),
                     (cause, _) => (cause, error),
                 };

@@ -73,9 +73,9 @@ impl Cluster {
         let Some((host, pod)) = self.pod_at(backend.ip) else { return false };
         let responds = |kubelet: &orrery_kubelet::Kubelet| {
             // Asking a pod's programs runs them up to the present.
-            kubelet.clone().responds((pod.uid(), backend.port), plan.timeout, self.now)
+            kubelet.clone().responds((pod.uid(), backend.port), plan.timeout, self.sim.now)
         };
-        self.network.is_reachable(from, None, host)
+        self.sim.network.is_reachable(from, None, host)
             && (self.is_addon(host, &pod.key(), backend.port)
                 || self.last_kubelet(host).is_some_and(responds))
     }

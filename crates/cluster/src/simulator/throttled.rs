@@ -4,8 +4,8 @@
 //! is not on the network, holds no position in a stream, and is dropped when the process exits or
 //! cancels it.
 
-use super::event::{Event, Payload};
-use super::{AnySink, Cluster};
+use super::Simulator;
+use crate::event::{Event, Payload};
 use orrery_api::rpc::ToServer;
 use orrery_network::Packet;
 use orrery_sim::{Address, Map};
@@ -13,9 +13,9 @@ use orrery_sim::{Address, Map};
 /// Throttled requests, keyed by sender and request ID.
 pub(crate) type Throttled = Map<(Address, u32), Packet<Payload>>;
 
-impl Cluster {
+impl Simulator {
     /// Holds a request until its send time.
-    pub(super) fn throttle(&mut self, packet: Packet<Payload>) {
+    pub(crate) fn throttle(&mut self, packet: Packet<Payload>) {
         let Payload::ToServer(ToServer::Request(number, _)) = packet.payload else {
             unreachable!("only requests are throttled")
         };
@@ -23,25 +23,28 @@ impl Cluster {
         self.throttled.insert((packet.from, number), packet);
     }
 
-    /// Sends a throttled request, unless it was canceled.
-    pub(super) fn send_throttled(&mut self, from: Address, number: u32, sink: &mut AnySink) {
+    /// Takes a throttled request whose send time has come, unless it was canceled.
+    pub(crate) fn release_throttled(
+        &mut self,
+        from: Address,
+        number: u32,
+    ) -> Option<Packet<Payload>> {
         let key = (from, number);
         // A restarted process may have reused the request ID, so the send time must match too.
-        if self.throttled.get(&key).is_some_and(|packet| packet.sent == self.now)
-            && let Some(packet) = self.throttled.remove(&key)
-        {
-            self.transmit(self.now, packet, sink);
+        if self.throttled.get(&key)?.sent != self.now {
+            return None;
         }
+        self.throttled.remove(&key)
     }
 
     /// Drops a throttled request. Returns whether there was one, in which case its cancellation
     /// need not be sent.
-    pub(super) fn cancel_throttled(&mut self, from: Address, number: u32) -> bool {
+    pub(crate) fn cancel_throttled(&mut self, from: Address, number: u32) -> bool {
         self.throttled.remove(&(from, number)).is_some()
     }
 
     /// Drops the throttled requests of the stopped process at `address`.
-    pub(super) fn drop_throttled(&mut self, address: Address) {
+    pub(crate) fn drop_throttled(&mut self, address: Address) {
         let of_process = self.throttled.range((address, 0)..=(address, u32::MAX));
         for key in of_process.map(|(key, _)| *key).collect::<Vec<_>>() {
             self.throttled.remove(&key);
@@ -53,8 +56,7 @@ impl Cluster {
 mod tests {
     use std::time::Duration;
 
-    use super::super::{Command, Component, Config, Session};
-    use super::*;
+    use crate::{Cluster, Command, Component, Config, Session};
     use orrery_api::types::Lease;
     use orrery_api::{Key, Resource};
 
@@ -91,7 +93,7 @@ mod tests {
             let before = renewed(session.cluster());
             play(&mut session, 3);
             assert!(renewed(session.cluster()) > before, "renewal bypasses the backlog");
-            let waiting = session.cluster().throttled.len();
+            let waiting = session.cluster().sim.throttled.len();
             assert!(waiting > 1000, "{waiting}");
         }
     }
@@ -99,20 +101,20 @@ mod tests {
     #[test]
     fn throttled_requests_are_dropped_on_stop_and_restored_on_replay() {
         let mut session = busy(60, 3);
-        let (start, waiting) = (session.cluster().now(), session.cluster().throttled.len());
+        let (start, waiting) = (session.cluster().now(), session.cluster().sim.throttled.len());
         assert!(waiting > 20, "{waiting}");
         play(&mut session, 5);
         let hash = session.cluster().record_hash();
         session.seek(start);
         session.seek_on(u64::MAX);
-        assert_eq!(session.cluster().throttled.len(), waiting);
+        assert_eq!(session.cluster().sim.throttled.len(), waiting);
         session.seek_head();
         session.seek_on(u64::MAX);
         assert_eq!(session.cluster().record_hash(), hash);
 
         session.seek(start);
         session.execute(Command::Stop { component: Component::ControllerManager(0) });
-        assert!(session.cluster().throttled.is_empty());
+        assert!(session.cluster().sim.throttled.is_empty());
         let pods = |session: &Session| {
             session.cluster().collection(Resource::PODS).map_or(0, |pods| pods.iter().count())
         };
