@@ -3,11 +3,11 @@
 //!
 //! The cloud itself is [`orrery_cloud`]. Invariant: an on-premises cluster has no cloud.
 
-use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::config::{Config, Ground};
 use super::event::{Event, Process};
+use super::hosts::Hosts;
 use super::record::Record;
 use super::topology::{Component, Topology};
 use super::{AnySink, Cluster, Timer, bootstrap};
@@ -30,7 +30,7 @@ const ZONES: [&str; 2] = ["zone-a", "zone-b"];
 /// A cloud and the state of the cluster's machines in it.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct CloudState {
-    cloud: Cloud,
+    pub cloud: Cloud,
     /// Machines that are not provisioned yet or have been terminated.
     absent: VecSet<HostId>,
     /// The programs that the provider runs alongside the control plane.
@@ -82,6 +82,23 @@ fn instance_spec(config: &Config, topology: &Topology, host: HostId) -> Instance
         internal_ip: topology.ip(host).clone(),
         external_ip: format!("198.51.{}.{}", 100 + last / 256, last % 256).into(),
     }
+}
+
+/// Returns the backends of a cloud load balancer that pass its health check.
+pub(crate) fn healthy_backends(
+    balancer: &Balancer,
+    topology: &Topology,
+    hosts: &Hosts,
+) -> Vec<HostId> {
+    let backends = balancer.spec.nodes.iter().filter_map(|name| topology.host(name));
+    let is_healthy = |host: &HostId| {
+        let Some(proxy) = hosts[*host].proxy.get().filter(|proxy| proxy.is_ready()) else {
+            return false;
+        };
+        let port = balancer.spec.health_port;
+        port.is_none_or(|port| proxy.health(port).is_some_and(|it| it.code == 200))
+    };
+    backends.filter(is_healthy).collect()
 }
 
 impl Cluster {
@@ -197,24 +214,7 @@ impl Cluster {
     /// Returns the backends of a cloud load balancer that pass its health check.
     #[doc(hidden)]
     pub fn healthy_behind(&self, balancer: &Balancer) -> Vec<HostId> {
-        let hosts = balancer.spec.nodes.iter().filter_map(|name| self.topology.host(name));
-        let is_healthy = |host: &HostId| {
-            let Some(proxy) = self.proxy(*host).filter(|proxy| proxy.is_ready()) else {
-                return false;
-            };
-            balancer
-                .spec
-                .health_port
-                .is_none_or(|port| proxy.health(port).is_some_and(|it| it.code == 200))
-        };
-        hosts.filter(is_healthy).collect()
-    }
-
-    /// Picks the backend for a new connection to the cloud load balancer at `ip`.
-    pub(super) fn pick_cloud_backend(&self, ip: Ipv4Addr) -> Option<HostId> {
-        let healthy = self.healthy_behind(self.cloud()?.balancer_at(ip)?);
-        let mut rng = self.rng.nth("cloud load balancer", self.sim.now.as_micros());
-        healthy.get(rng.below(healthy.len().max(1) as u64) as usize).copied()
+        healthy_backends(balancer, &self.topology, &self.hosts)
     }
 
     /// Starts the provider-managed programs, if they run on this host.

@@ -41,8 +41,8 @@ impl Cluster {
                 }
             }
             Event::Shutdown(host, reboots, cause) => self.shut_down(host, reboots, cause, sink),
-            Event::Request(id) => self.on_request_due(id, sink),
-            Event::SteadyTraffic(id) => self.send_steady_request(id, sink),
+            Event::Request(id) => self.data_plane(sink).on_request_due(id),
+            Event::SteadyTraffic(id) => self.data_plane(sink).send_steady_request(id),
             Event::Start(component) => self.start_service(component, RecordId::NONE, sink),
             Event::RestartService(host, unit, cause) => {
                 self.restart_failed_service(host, unit, cause, sink)
@@ -162,12 +162,12 @@ impl Cluster {
                 self.run_kubelet(host, kubelet::Input::Asked(from, message), record, sink);
             }
             (Component::Kubelet(host), Payload::FromNode(message)) => {
-                self.on_node_response(host, message, record, sink);
+                self.data_plane(sink).on_node_response(host, message, record);
             }
             (Component::Kubelet(host), Payload::ToClient(message))
                 if to.port == port::KUBELET_API =>
             {
-                self.on_apiserver_response(host, &message, record, sink);
+                self.data_plane(sink).on_apiserver_response(host, &message, record);
             }
             (Component::Kubelet(host), Payload::ToClient(message)) => {
                 self.run_kubelet(host, kubelet::Input::Message(message), record, sink);
@@ -176,7 +176,7 @@ impl Cluster {
                 self.run_proxy(host, proxy::Input::Message(message), record, sink);
             }
             (Component::Addons(_), Payload::ToClient(message)) if to.port != port::ADDONS => {
-                self.run_pod_client(to, ProcessEvent::Message(message), record, sink);
+                self.data_plane(sink).run_pod_client(to, ProcessEvent::Message(message), record);
             }
             (Component::Addons(host), Payload::ToClient(message)) => {
                 self.run_addons(host, addons::Input::Message(message), record, sink);
@@ -204,7 +204,7 @@ impl Cluster {
     fn on_timer(&mut self, process: Process, timer: Timer, cause: RecordId, sink: &mut AnySink) {
         let component = process.component;
         if let (Component::Addons(host), Timer::Terminal(timer)) = (component, &timer) {
-            return self.wake_pod_client((host, *timer), cause, sink);
+            return self.data_plane(sink).wake_pod_client(host, *timer, cause);
         }
         if process.incarnation != self.incarnation(component) || !self.is_running(component) {
             return;
@@ -271,7 +271,7 @@ impl Cluster {
                 self.run_controllers(at, controllers::Input::Disconnected, record, sink);
             }
             Component::Kubelet(host) => {
-                self.on_calls_broken(host, peer.host, record, sink);
+                self.data_plane(sink).on_calls_broken(host, peer.host, record);
                 let input = match end.port {
                     port::KUBELET_API => kubelet::Input::HungUp(peer),
                     _ => kubelet::Input::Disconnected,
@@ -282,7 +282,7 @@ impl Cluster {
                 self.run_proxy(host, proxy::Input::Disconnected, record, sink);
             }
             Component::Addons(_) if end.port != port::ADDONS => {
-                self.run_pod_client(end, ProcessEvent::Disconnected, record, sink);
+                self.data_plane(sink).run_pod_client(end, ProcessEvent::Disconnected, record);
             }
             Component::Addons(host) => {
                 self.run_addons(host, addons::Input::Disconnected, record, sink);

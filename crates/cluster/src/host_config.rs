@@ -257,7 +257,8 @@ impl Cluster {
         let now = self.sim.now;
         for flag in launch.unsimulated_flags(name, &self.machine_info(host)) {
             let line = klog::line('W', now, 1, "orrery", &format!("{flag} is not simulated"));
-            self.last_kubelet_mut(host)
+            self.hosts
+                .last_kubelet_mut(host)
                 .into_iter()
                 .for_each(|it| it.log_for(name, now, line.clone()));
         }

@@ -7,6 +7,7 @@ use super::etcd_hosts::EtcdHost;
 use super::host_config::HostState;
 use super::process::Slot;
 use orrery_addons::Addons;
+use orrery_api::Key;
 use orrery_api::types::Uid;
 use orrery_apiserver::{Apiserver, Stored};
 use orrery_controllers::Manager;
@@ -41,6 +42,12 @@ impl Master {
             manager: Slot::empty(),
         }
     }
+}
+
+/// Returns the running apiserver with the highest revision.
+pub(crate) fn furthest_apiserver(masters: &[Master]) -> Option<&Apiserver> {
+    let running = masters.iter().filter_map(|master| master.apiserver.get());
+    running.max_by_key(|apiserver| apiserver.revision())
 }
 
 /// The processes and state that any machine can have, master or worker.
@@ -91,6 +98,42 @@ impl Hosts {
 
     pub(crate) fn iter_mut(&mut self) -> impl Iterator<Item = &mut Node> {
         self.0.iter_mut()
+    }
+
+    /// Returns the kubelet on a host, if it is running.
+    #[inline]
+    pub(crate) fn kubelet(&self, host: HostId) -> Option<&Kubelet> {
+        self[host].kubelet.get()
+    }
+
+    /// Returns a host's running kubelet, or the one that ran last.
+    pub(crate) fn last_kubelet(&self, host: HostId) -> Option<&Kubelet> {
+        self.kubelet(host).or_else(|| Some(&*self[host].stopped_kubelet.as_ref()?.kubelet))
+    }
+
+    pub(crate) fn last_kubelet_mut(&mut self, host: HostId) -> Option<&mut Kubelet> {
+        let node = &mut self[host];
+        let stopped = node.stopped_kubelet.as_mut();
+        node.kubelet.get_mut().or_else(|| Some(Arc::make_mut(&mut stopped?.kubelet)))
+    }
+
+    /// Returns the rules in force on a host: its kube-proxy's, or those left by the previous one.
+    pub(crate) fn rules(&self, host: HostId) -> Option<&proxy::Agent> {
+        let running = self[host].proxy.get().filter(|proxy| proxy.is_ready());
+        running.or(self[host].stale_rules.as_deref())
+    }
+
+    pub(crate) fn rules_mut(&mut self, host: HostId) -> Option<&mut proxy::Agent> {
+        match self[host].proxy.get().is_some_and(proxy::Agent::is_ready) {
+            true => self[host].proxy.get_mut(),
+            false => self[host].stale_rules.as_deref_mut(),
+        }
+    }
+
+    /// Returns whether an add-on listens on a pod's port.
+    pub(crate) fn is_addon(&self, host: HostId, pod: &Key, port: u16) -> bool {
+        let addons = self[host].addons.get();
+        addons.is_some_and(|addons| addons.serves_port(pod, port))
     }
 
     pub(crate) fn state(&self, host: HostId) -> Option<&HostState> {

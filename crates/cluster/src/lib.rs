@@ -237,8 +237,7 @@ impl Cluster {
     /// Returns the running apiserver with the highest revision.
     #[doc(hidden)]
     pub fn furthest_apiserver(&self) -> Option<&Apiserver> {
-        let running = self.masters.iter().filter_map(|master| master.apiserver.get());
-        running.max_by_key(|apiserver| apiserver.revision())
+        hosts::furthest_apiserver(&self.masters)
     }
 
     /// Returns the scheduler on a master, if it is running.
@@ -256,7 +255,7 @@ impl Cluster {
     /// Returns the kubelet on a host, if it is running.
     #[doc(hidden)]
     pub fn kubelet(&self, host: HostId) -> Option<&Kubelet> {
-        self.hosts[host].kubelet.get()
+        self.hosts.kubelet(host)
     }
 
     /// Returns the kube-proxy on a host, if it is running.
@@ -268,8 +267,7 @@ impl Cluster {
     /// Returns the kube-proxy whose rules are in force on a host. They outlast its process.
     #[doc(hidden)]
     pub fn rules_in_force(&self, host: HostId) -> Option<&proxy::Agent> {
-        let running = self.proxy(host).filter(|proxy| proxy.is_ready());
-        running.or(self.hosts[host].stale_rules.as_deref())
+        self.hosts.rules(host)
     }
 
     /// Returns whether a host has a kubelet, running or not.

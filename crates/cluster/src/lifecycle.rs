@@ -231,7 +231,7 @@ impl Cluster {
         // The host goes down first, so its processes cannot close their connections cleanly.
         self.sim.network.set_up(host, false);
         self.set_instance_power(host, false);
-        self.lose_requests(host);
+        self.data_plane(sink).lose_requests(host);
         let in_pods = [Component::Proxy(host), Component::Addons(host)];
         for component in self.processes_on(host).into_iter().chain(in_pods) {
             self.stop(component, record, sink);
@@ -336,6 +336,7 @@ impl Cluster {
     }
 
     /// Returns the number of times a process has been started.
+    #[inline]
     pub(super) fn incarnation(&self, component: Component) -> u16 {
         match component {
             Component::Etcd(at) => self.masters[usize::from(at)].etcd.incarnation(),

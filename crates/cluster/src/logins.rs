@@ -5,12 +5,10 @@
 //! Invariant: a machine that no user has logged in to costs nothing, and one that is not inspected
 //! costs almost nothing.
 
-mod local_endpoints;
 mod ssh;
 
 use std::sync::Arc;
 
-pub(crate) use self::local_endpoints::LocalListener;
 use super::host_config::HostState;
 use super::topology::port;
 use super::{AnySink, Cluster, bootstrap};
@@ -53,7 +51,10 @@ impl Cluster {
                 let name = args.first().and_then(|path| path.rsplit('/').next());
                 let (result, duration) = match name.unwrap_or_default() {
                     "cloud" => self.run_cloud_command(&args[1..], record, sink),
-                    "traffic" => (self.run_traffic_command(&args[1..]), Duration::from_millis(1)),
+                    "traffic" => (
+                        self.data_plane(sink).run_traffic_command(&args[1..]),
+                        Duration::from_millis(1),
+                    ),
                     name @ ("scp" | "ssh" | "ssh-copy-id") => {
                         let args: Vec<&str> = args[1..].iter().map(Str::as_str).collect();
                         let result = self.run_ssh_program((name, &args), &cwd, from);
@@ -313,10 +314,13 @@ impl Cluster {
                 Effect::Reboot => self.shut_down(host, true, record, sink),
                 Effect::DaemonReload => self.reload_units(host),
                 Effect::PullImage(name) => {
-                    self.last_kubelet_mut(host).into_iter().for_each(|it| it.add_image(&name))
+                    self.hosts.last_kubelet_mut(host).into_iter().for_each(|it| it.add_image(&name))
                 }
                 Effect::RemoveImage(name) => {
-                    self.last_kubelet_mut(host).into_iter().for_each(|it| it.remove_image(&name));
+                    self.hosts
+                        .last_kubelet_mut(host)
+                        .into_iter()
+                        .for_each(|it| it.remove_image(&name));
                 }
                 Effect::RemovePodContainer(id) => self.remove_pod_container(host, id),
                 Effect::Start(unit) => self.set_service_running(host, unit, true, record, sink),

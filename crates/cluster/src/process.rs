@@ -1,5 +1,7 @@
 //! Process slots: the state of a component that can be started and stopped.
 
+use super::event::Process;
+use super::topology::Component;
 use orrery_sim::{Fingerprint, Shared, unshared};
 
 /// A process that may or may not be running. Clones share its state copy-on-write.
@@ -29,6 +31,11 @@ impl<T: Clone> Slot<T> {
     /// Returns the number of times the process has been started.
     pub(crate) const fn incarnation(&self) -> u16 {
         self.incarnation
+    }
+
+    /// Returns the latest run of `component`, whose slot this is.
+    pub(crate) const fn process(&self, component: Component) -> Process {
+        Process { component, incarnation: self.incarnation }
     }
 
     pub(crate) fn start(&mut self, process: T) {

@@ -280,8 +280,9 @@ impl Cluster {
                 .into_iter()
                 .for_each(|it| it.bind_tokens(&accounts.clone().unwrap_or_default()));
         }
-        self.route_pod_calls(host, record, sink);
-        self.relay_forwarded_replies(host, record, sink);
+        let mut data_plane = self.data_plane(sink);
+        data_plane.route_pod_calls(host, record);
+        data_plane.relay_forwarded_replies(host, record);
         self.sync_addons(host, record, sink);
         self.sync_control_plane(host, record, sink);
         self.sync_files_from_pods(host, record, sink);
@@ -336,8 +337,8 @@ impl Cluster {
             let address = self.topology.address(Component::Terminal);
             self.sim.balancer_mut().disconnected(address);
         }
-        self.answer_local_calls(record);
-        self.route_terminal_calls(record, sink);
+        self.data_plane(sink).answer_local_calls(record);
+        self.data_plane(sink).route_terminal_calls(record);
         self.run_host_requests(record, sink);
         self.sync_host_files(record, sink);
     }
@@ -347,6 +348,7 @@ impl Cluster {
         self.sim.transmit(sent, Box::new(packet), &self.topology, &self.hosts, sink);
     }
 
+    #[inline]
     fn process(&self, component: Component) -> Process {
         Process { component, incarnation: self.incarnation(component) }
     }

@@ -21,13 +21,7 @@ impl Cluster {
     /// Returns a host's running kubelet, or the one that ran last.
     #[doc(hidden)]
     pub fn last_kubelet(&self, host: HostId) -> Option<&Kubelet> {
-        self.kubelet(host).or_else(|| Some(&*self.hosts[host].stopped_kubelet.as_ref()?.kubelet))
-    }
-
-    pub(super) fn last_kubelet_mut(&mut self, host: HostId) -> Option<&mut Kubelet> {
-        let node = &mut self.hosts[host];
-        let stopped = node.stopped_kubelet.as_mut();
-        node.kubelet.get_mut().or_else(|| Some(Arc::make_mut(&mut stopped?.kubelet)))
+        self.hosts.last_kubelet(host)
     }
 
     /// Copies the log lines of the services' current state into a machine's journal.
@@ -196,7 +190,7 @@ impl Cluster {
             state.lacks_cri = started == Some(Ok(false));
             let handlers = machines::runtime::handlers(engine, &machine.files);
             state.runtime_handlers = handlers.clone();
-            if let Some(kubelet) = self.last_kubelet_mut(host) {
+            if let Some(kubelet) = self.hosts.last_kubelet_mut(host) {
                 kubelet.set_runtime_handlers(handlers);
             }
         } else if on {

@@ -30,6 +30,17 @@ pub enum AnySink<'a> {
     Custom(&'a mut dyn Sink),
 }
 
+impl AnySink<'_> {
+    /// Returns the same sink, borrowed for a shorter time.
+    pub(crate) fn reborrow(&mut self) -> AnySink<'_> {
+        match self {
+            Self::Discard => AnySink::Discard,
+            Self::Timeline(timeline) => AnySink::Timeline(timeline),
+            Self::Custom(sink) => AnySink::Custom(*sink),
+        }
+    }
+}
+
 /// Discards all records, for a replay that only needs the state.
 impl Sink for () {
     fn push(&mut self, _: RecordId, _: timeline::Record<Record>) {}

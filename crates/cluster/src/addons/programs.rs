@@ -1,17 +1,14 @@
 //! In-cluster API clients: starts and stops them with their containers, and handles their requests
 //! to the host and network.
 
-use std::net::Ipv4Addr;
-
 use super::super::topology::Component;
 use super::super::{AnySink, Cluster};
 use super::proxies::is_proxy;
-use orrery_addons::{self as addons, AddonEffect, Handshake, Input, ProgramContext};
+use orrery_addons::{self as addons, AddonEffect, Input, ProgramContext};
 use orrery_api::rpc::ToNode;
-use orrery_api::{Connect, Key, Resource};
+use orrery_api::{Connect, Resource};
 use orrery_kubelet::{self as kubelet, ContainerEvent};
 use orrery_sim::{HostId, RecordId};
-use orrery_userland::net::{CertificateError, Fetch, NetResult};
 
 impl Cluster {
     /// Starts and stops the programs of the containers that have started or exited on a host.
@@ -30,7 +27,7 @@ impl Cluster {
                     }
                 }
                 ContainerEvent::Exited(pod, container) => {
-                    self.cut_requests(host, (pod, &container), sink);
+                    self.data_plane(sink).cut_requests(host, pod, &container);
                     self.on_proxy_exited(host, pod, record, sink);
                     if self.hosts[host].addons.get().is_some() {
                         self.run_addons(
@@ -104,7 +101,7 @@ impl Cluster {
                     );
                 }
                 AddonEffect::Fetch(number, pod, to, request, record) => {
-                    self.forward_request(host, (number, &pod), to, request, record, sink);
+                    self.data_plane(sink).forward_request(host, number, &pod, to, request, record);
                 }
             }
         }
@@ -114,40 +111,6 @@ impl Cluster {
     pub(crate) fn is_for_addons(&self, host: HostId, message: &ToNode) -> bool {
         let ToNode::Ask(_, request) = message else { return false };
         let Connect::Proxy(options) = &*request.how else { return false };
-        options.port.parse().is_ok_and(|port| self.is_addon(host, &request.pod, port))
-    }
-
-    /// Returns whether an add-on listens on a pod's port.
-    pub(crate) fn is_addon(&self, host: HostId, pod: &Key, port: u16) -> bool {
-        let addons = self.hosts[host].addons.get();
-        addons.is_some_and(|addons| addons.serves_port(pod, port))
-    }
-
-    /// Returns the result of a request to `ip` that fails in the handshake with an add-on.
-    pub(crate) fn addon_handshake_failure(
-        &self,
-        (host, pod, port): (HostId, &Key, u16),
-        fetch: &Fetch,
-        ip: Ipv4Addr,
-    ) -> Option<NetResult> {
-        let addons = self.hosts[host].addons.get()?;
-        let error = match (addons.handshake(pod, port, &fetch.host)?, fetch.tls) {
-            (Handshake::Plain, (true, _)) => CertificateError::NoTls,
-            (Handshake::Tls(_), (false, _)) => {
-                return Some(NetResult::Response(ip, addons::plain_http_error().into()));
-            }
-            (Handshake::Tls(pem), (true, false)) => {
-                fetch.verify_server(&pem.unwrap_or_default(), self.sim.now).err()?
-            }
-            _ => return None,
-        };
-        Some(NetResult::BadCertificate(ip, error))
-    }
-
-    /// Returns the host that serves a virtual IP, because an add-on announces it there or a cloud
-    /// load balancer routes to it.
-    pub(crate) fn host_for_virtual_ip(&self, ip: Ipv4Addr) -> Option<HostId> {
-        let announcers = self.traffic.announced_ips.get(&ip);
-        announcers.and_then(|all| all.last().copied()).or_else(|| self.pick_cloud_backend(ip))
+        options.port.parse().is_ok_and(|port| self.hosts.is_addon(host, &request.pod, port))
     }
 }

@@ -33,7 +33,10 @@ impl Cluster {
         self.hosts[host].proxy_pod = Some(pod);
         self.start(Component::Proxy(host), record, sink);
         let mode = if self.proxy_mode() == Mode::Nftables { "nftables" } else { "iptables" };
-        self.last_kubelet_mut(host).into_iter().for_each(|kubelet| kubelet.set_proxy_mode(mode));
+        self.hosts
+            .last_kubelet_mut(host)
+            .into_iter()
+            .for_each(|kubelet| kubelet.set_proxy_mode(mode));
     }
 
     /// Stops kube-proxy if the container that exited belongs to its pod.

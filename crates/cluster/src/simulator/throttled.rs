@@ -101,7 +101,8 @@ mod tests {
     #[test]
     fn throttled_requests_are_dropped_on_stop_and_restored_on_replay() {
         let mut session = busy(60, 3);
-        let (start, waiting) = (session.cluster().now(), session.cluster().sim.throttled.len());
+        let start = session.cluster().now();
+        let waiting = session.cluster().sim.throttled.len();
         assert!(waiting > 20, "{waiting}");
         play(&mut session, 5);
         let hash = session.cluster().record_hash();

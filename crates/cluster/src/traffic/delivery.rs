@@ -6,21 +6,20 @@
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-use super::super::event::{Event, Payload, Process};
-use super::super::record::Record;
-use super::super::summary::{PayloadSummary, Summary};
-use super::super::topology::{Component, port};
-use super::super::{AnySink, Cluster, Timer};
 use super::connections::Connection;
+use super::lookup::dotted;
 use super::request::{Next, Phase, RETRANSMISSION, Request, RequestId};
-use super::routing::dotted;
-use super::{CallError, Hop};
+use super::{CallError, DataPlane, Hop, View};
+use crate::event::{Event, Payload, Timer};
+use crate::record::Record;
+use crate::run::KUBELET_EFFECTS;
+use crate::summary::{PayloadSummary, Summary};
+use crate::topology::{Component, port};
 use orrery_api::rpc::{FromNode, NodeRequest, ToNode};
 use orrery_api::types::{Pod, Uid};
 use orrery_api::{Connect, HttpResponse, Object, ProxyOptions, Str};
 use orrery_kubelet::{self as kubelet, Accepted, Refusal, Reply};
-use orrery_network::{Packet, Transport};
-use orrery_sim::{Address, Causes, Duration, HostId, RecordId, Time};
+use orrery_sim::{Address, Causes, Duration, HostId, Outbox, RecordId, Time};
 use orrery_userland::net::{Fetch, NetResult};
 
 /// The longest wait for a kubelet to list the Services, and the interval at which it is checked.
@@ -67,12 +66,14 @@ impl Request {
     }
 }
 
-impl Cluster {
+impl View<'_> {
     /// Returns the connection that a request opens to a pod, with the source address after SNAT.
     pub(super) fn new_connection(
         &self,
         request: &Request,
-        (host, pod, port): (HostId, Object, u16),
+        host: HostId,
+        pod: Object,
+        port: u16,
     ) -> Connection {
         let translation = request.trace.translation;
         let via = translation.map_or(request.source.host, |it| it.node);
@@ -81,7 +82,8 @@ impl Cluster {
         let node_ip = || self.topology.ipv4(via);
         // Masquerading uses the address of the outgoing interface, which may be the pods' bridge.
         let bridge = || {
-            self.last_kubelet(via)
+            self.hosts
+                .last_kubelet(via)
                 .map(|it| it.runtime().prefix())
                 .map(|[a, b, c]| [a, b, c, 1].into())
         };
@@ -104,7 +106,9 @@ impl Cluster {
             server: None,
         }
     }
+}
 
+impl DataPlane<'_> {
     /// Samples the round trip on a connection. Fails with the first node that cannot be reached.
     fn round_trip(&mut self, from: HostId, connection: &Connection) -> Result<Duration, CallError> {
         let Connection { via, host, .. } = *connection;
@@ -118,14 +122,17 @@ impl Cluster {
     /// Returns whether a client takes an idle connection for open: the server has not closed it, or
     /// the client cannot have learned that.
     pub(super) fn seems_open(&mut self, connection: &Connection, from: HostId) -> bool {
-        let (Connection { host, pod, port, server, .. }, now) = (connection, self.sim.now);
+        let Connection { host, pod, port, server, .. } = connection;
+        let now = self.sim.now;
         self.round_trip(from, connection).is_err()
             || match server {
                 Some(_) => {
-                    self.last_kubelet_mut(*host).and_then(|it| it.server_at(pod.uid(), *port, now))
+                    self.hosts
+                        .last_kubelet_mut(*host)
+                        .and_then(|it| it.server_at(pod.uid(), *port, now))
                         == *server
                 }
-                None => self.is_addon(*host, &pod.key(), *port),
+                None => self.hosts.is_addon(*host, &pod.key(), *port),
             }
     }
 
@@ -134,37 +141,44 @@ impl Cluster {
         &mut self,
         id: RequestId,
         request: &mut Request,
-        (connection, is_new): (Connection, bool),
-        sink: &mut AnySink,
+        connection: Connection,
+        is_new: bool,
     ) -> Next {
-        let (ip, now, host) = (request.ip, self.sim.now, connection.host);
+        let ip = request.ip;
+        let now = self.sim.now;
+        let host = connection.host;
         let round_trip = match self.round_trip(request.source.host, &connection) {
             Ok(round_trip) => round_trip,
-            Err(error) if is_new => return self.drop_first_packet(request, error, sink),
+            Err(error) if is_new => return self.drop_first_packet(request, error),
             Err(error) => {
-                (request.phase, request.delay) = (Phase::Unanswered, Some(error));
+                request.phase = Phase::Unanswered;
+                request.delay = Some(error);
                 return Next::Wait;
             }
         };
-        if self.kubelet(host).is_some_and(|it| !it.has_services())
+        if self.hosts.kubelet(host).is_some_and(|it| !it.has_services())
             && now < request.sent + SERVICES_TIMEOUT
         {
-            self.run_kubelet_at(host, kubelet::Input::WatchServices, request.trace.last, sink);
+            self.watch_services(host, request.trace.last);
             return Next::At(now + SERVICES_POLL_INTERVAL);
         }
         request.trace.elapsed += round_trip * u32::from(is_new);
-        let (key, port) = (connection.pod.key(), connection.port);
-        let (fetch, is_addon) = (request.intent.fetch(ip), self.is_addon(host, &key, port));
-        let Some(server) = self.last_kubelet_mut(host) else { return request.retransmit(now) };
+        let key = connection.pod.key();
+        let port = connection.port;
+        let fetch = request.intent.fetch(ip);
+        let is_addon = self.hosts.is_addon(host, &key, port);
+        let Some(server) = self.hosts.last_kubelet_mut(host) else {
+            return request.retransmit(now);
+        };
         let Some(fetch) = fetch else {
             if is_addon || request.intent.is_udp() || server.is_open(&key, port, now) {
                 return Next::Done(NetResult::Reached(ip));
             }
             let refusal = server.refusal(connection.pod.uid(), port, now);
-            return self.refuse(request, &connection, refusal, sink);
+            return self.refuse(request, &connection, refusal);
         };
         if is_addon {
-            return self.send_to_addon(id, request, (connection, &fetch), sink);
+            return self.send_to_addon(id, request, connection, &fetch);
         }
         let pod = connection.pod.uid();
         if let Some(failure) = server.handshake_failure((pod, port), (&fetch, ip), now) {
@@ -187,62 +201,62 @@ impl Cluster {
         }
         if request.trace.is_recorded {
             let payload = Payload::ToNode(ToNode::Ask(id.1, connection.message(&fetch)));
-            request.trace.last =
-                self.record_message((id.0, host), &payload, request.trace.last, sink);
+            request.trace.last = self.record_message(id.0, host, &payload, request.trace.last);
         }
         if has_work {
-            self.wake_pod((host, pod), round_trip, request.trace.last);
+            self.wake_pod(host, pod, round_trip, request.trace.last);
         }
         match accepted {
             Ok(accepted) => Next::At(request.await_reply(connection, accepted, now) + round_trip),
-            Err(refusal) => self.refuse(request, &connection, refusal, sink),
+            Err(refusal) => self.refuse(request, &connection, refusal),
         }
     }
 
     /// Records the arrival of a message between the pods of two hosts.
     fn record_message(
         &mut self,
-        (from, to): (HostId, HostId),
+        from: HostId,
+        to: HostId,
         payload: &Payload,
         cause: RecordId,
-        sink: &mut AnySink,
     ) -> RecordId {
         let [from, to] = [from, to].map(|host| Address::new(host, port::KUBELET_API));
         let summary = Summary { from, to, said: PayloadSummary::of(payload) };
-        self.sim.record(Causes::one(cause), Record::Message(summary), sink)
+        self.sim.record(Causes::one(cause), Record::Message(summary), &mut self.sink)
+    }
+
+    /// Makes a kubelet list the Services, which its pods' programs need in their environment.
+    fn watch_services(&mut self, host: HostId, cause: RecordId) {
+        let slot = &mut self.hosts[host].kubelet;
+        let process = slot.process(Component::Kubelet(host));
+        let Some(kubelet) = slot.get_mut() else { return };
+        let out = &mut Outbox::new();
+        out.open(self.sim.now, cause);
+        kubelet.handle(self.sim.now, kubelet::Input::WatchServices, out);
+        let sink = &mut self.sink;
+        self.sim.apply_effects(process, out, &KUBELET_EFFECTS, self.topology, self.hosts, sink);
     }
 
     /// Lets a pod's kubelet act on what a request has caused in it.
-    fn wake_pod(&mut self, (host, pod): (HostId, Uid), after: Duration, cause: RecordId) {
-        let component = Component::Kubelet(host);
-        let process = Process { component, incarnation: self.incarnation(component) };
+    fn wake_pod(&mut self, host: HostId, pod: Uid, after: Duration, cause: RecordId) {
+        let process = self.hosts[host].kubelet.process(Component::Kubelet(host));
         let timer = Timer::Kubelet(kubelet::Timer::Pod(pod));
         self.sim.queue.push(self.sim.now + after, Event::Timer(process, timer, cause));
     }
 
-    fn drop_first_packet(
-        &mut self,
-        request: &mut Request,
-        error: CallError,
-        sink: &mut AnySink,
-    ) -> Next {
+    fn drop_first_packet(&mut self, request: &mut Request, error: CallError) -> Next {
         if request.trace.error.as_ref() != Some(&error) {
-            request.trace.record_hop(Hop::Failed(error), self, sink);
+            self.record_hop(&mut request.trace, Hop::Failed(error));
         }
         request.retransmit(self.sim.now)
     }
 
-    fn refuse(
-        &mut self,
-        request: &mut Request,
-        to: &Connection,
-        refusal: Refusal,
-        sink: &mut AnySink,
-    ) -> Next {
-        let (port, pod) = (to.port, to.pod_name());
+    fn refuse(&mut self, request: &mut Request, to: &Connection, refusal: Refusal) -> Next {
+        let port = to.port;
+        let pod = to.pod_name();
         let error = match refusal {
             Refusal::Backlog => {
-                return self.drop_first_packet(request, CallError::Overloaded(pod), sink);
+                return self.drop_first_packet(request, CallError::Overloaded(pod));
             }
             Refusal::Starting => CallError::Starting(port, pod),
             Refusal::Stopped if to.pod.meta().deletion_timestamp.is_some() => {
@@ -251,23 +265,19 @@ impl Cluster {
             Refusal::Stopped => CallError::ContainerDown(pod),
             Refusal::NoListener => CallError::Closed(port, pod),
         };
-        request.trace.record_hop(Hop::Failed(error), self, sink);
+        self.record_hop(&mut request.trace, Hop::Failed(error));
         Next::Done(NetResult::Refused(request.ip))
     }
 
     /// Gives the client the response of a pod's server, if there is one and it can arrive.
-    pub(super) fn receive_response(
-        &mut self,
-        id: RequestId,
-        request: &mut Request,
-        sink: &mut AnySink,
-    ) -> Next {
-        let (Some(connection), now) = (request.connection.clone(), self.sim.now) else {
+    pub(super) fn receive_response(&mut self, id: RequestId, request: &mut Request) -> Next {
+        let now = self.sim.now;
+        let Some(connection) = request.connection.clone() else {
             return Next::Wait;
         };
         let is_direct = matches!(request.phase, Phase::Serving(..));
         if let Phase::Forwarded(reply) = request.phase {
-            let server = self.last_kubelet_mut(connection.host);
+            let server = self.hosts.last_kubelet_mut(connection.host);
             match server.and_then(|server| server.take_reply(connection.pod.uid(), reply, now)) {
                 Some(response) => request.phase = Phase::Serving(now, response.into()),
                 None => return Next::At(now + REPLY_POLL_INTERVAL),
@@ -281,33 +291,24 @@ impl Cluster {
         if request.trace.is_recorded {
             let payload = Payload::FromNode(FromNode::Answer(id.1, response.clone()));
             request.trace.last =
-                self.record_message((connection.host, id.0), &payload, request.trace.last, sink);
+                self.record_message(connection.host, id.0, &payload, request.trace.last);
             if let Some(fetch) = request.intent.fetch(request.ip).filter(|_| is_direct) {
                 self.repeat_call(id, connection.host, &connection.message(&fetch));
             }
         }
-        self.answered(request, response, sink)
+        self.answered(request, response)
     }
 
-    fn answered(
-        &mut self,
-        request: &mut Request,
-        response: Arc<HttpResponse>,
-        sink: &mut AnySink,
-    ) -> Next {
+    fn answered(&mut self, request: &mut Request, response: Arc<HttpResponse>) -> Next {
         let pod = request.connection.as_ref().map(Connection::pod_name).unwrap_or_default();
-        request.trace.record_hop(Hop::Answered(pod, response.code), self, sink);
-        (request.trace.error, request.delay) = (None, None);
+        self.record_hop(&mut request.trace, Hop::Answered(pod, response.code));
+        request.trace.error = None;
+        request.delay = None;
         Next::Done(NetResult::Response(request.ip, response))
     }
 
     /// Sends the responses that have arrived for the requests that a host's servers forwarded.
-    pub(crate) fn relay_forwarded_replies(
-        &mut self,
-        host: HostId,
-        record: RecordId,
-        sink: &mut AnySink,
-    ) {
+    pub(crate) fn relay_forwarded_replies(&mut self, host: HostId, record: RecordId) {
         if self.traffic.requests.forwarded.is_empty() {
             return;
         }
@@ -320,18 +321,21 @@ impl Cluster {
             else {
                 continue;
             };
-            let (pod, reply, now) = (connection.pod.uid(), *reply, self.sim.now);
+            let pod = connection.pod.uid();
+            let reply = *reply;
+            let now = self.sim.now;
             if let Some(response) =
-                self.last_kubelet_mut(host).and_then(|it| it.take_reply(pod, reply, now))
+                self.hosts.last_kubelet_mut(host).and_then(|it| it.take_reply(pod, reply, now))
                 && let Some(mut request) = self.take_request(id)
             {
-                let (number, response) = (id.1, Arc::new(response));
+                let number = id.1;
+                let response = Arc::new(response);
                 if request.trace.is_recorded {
                     let payload = Payload::FromNode(FromNode::Answer(number, response.clone()));
-                    request.trace.last = self.record_message((host, id.0), &payload, record, sink);
+                    request.trace.last = self.record_message(host, id.0, &payload, record);
                 }
-                let next = self.answered(&mut request, response, sink);
-                self.proceed(id, request, next, sink);
+                let next = self.answered(&mut request, response);
+                self.proceed(id, request, next);
             }
         }
     }
@@ -344,12 +348,7 @@ impl Cluster {
     }
 
     /// Closes the connections of the requests that a container had not answered when it exited.
-    pub(crate) fn cut_requests(
-        &mut self,
-        host: HostId,
-        (pod, container): (Uid, &Str),
-        sink: &mut AnySink,
-    ) {
+    pub(crate) fn cut_requests(&mut self, host: HostId, pod: Uid, container: &Str) {
         let is_cut = |to: &Connection, request: &Request| {
             to.pod.uid() == pod
                 && to.server.as_ref().is_none_or(|server| server.container == *container)
@@ -359,9 +358,9 @@ impl Cluster {
         for id in self.requests_at(is_cut) {
             let Some(mut request) = self.take_request(id) else { continue };
             let pod = request.connection.as_ref().map(Connection::pod_name).unwrap_or_default();
-            request.trace.record_hop(Hop::Failed(CallError::Cut(pod)), self, sink);
+            self.record_hop(&mut request.trace, Hop::Failed(CallError::Cut(pod)));
             let next = Next::Done(NetResult::Closed(request.ip));
-            self.proceed(id, request, next, sink);
+            self.proceed(id, request, next);
         }
     }
 
@@ -371,7 +370,8 @@ impl Cluster {
             self.traffic.requests.forwarded.remove(&(host, id));
             if let Some(request) = self.traffic.requests.all.get_mut(&id).map(Arc::make_mut) {
                 let error = CallError::Silent(self.topology.name(host).clone());
-                (request.phase, request.delay) = (Phase::Unanswered, Some(error));
+                request.phase = Phase::Unanswered;
+                request.delay = Some(error);
             }
         }
     }
@@ -380,58 +380,45 @@ impl Cluster {
         &mut self,
         id: RequestId,
         request: &mut Request,
-        (to, fetch): (Connection, &Fetch),
-        sink: &mut AnySink,
+        to: Connection,
+        fetch: &Fetch,
     ) -> Next {
         if let Some(result) =
-            self.addon_handshake_failure((to.host, &to.pod.key(), to.port), fetch, request.ip)
+            self.view().addon_handshake_failure(to.host, &to.pod.key(), to.port, fetch, request.ip)
         {
             return Next::Done(result);
         }
         let payload = Payload::ToNode(ToNode::Ask(id.1, to.message(fetch)));
-        let (from, address) =
-            (self.response_address(id.0), Address::new(to.host, port::KUBELET_API));
-        let (via, sent, cause) =
-            (Transport::Stream, self.sim.now + request.trace.elapsed, request.trace.last);
-        self.transmit(
-            sent,
-            Packet { from, to: address, via, through: None, sent, cause, payload },
-            sink,
-        );
-        (request.phase, request.delay) = (Phase::AtAddon, Some(CallError::Slow(to.pod_name())));
+        self.send_packet(id.0, Address::new(to.host, port::KUBELET_API), payload, &request.trace);
+        request.phase = Phase::AtAddon;
+        request.delay = Some(CallError::Slow(to.pod_name()));
         request.connection = Some(to);
         Next::Wait
     }
 
     /// Handles an add-on's response to a request from a host.
-    pub(crate) fn on_node_response(
-        &mut self,
-        host: HostId,
-        message: FromNode,
-        record: RecordId,
-        sink: &mut AnySink,
-    ) {
+    pub(crate) fn on_node_response(&mut self, host: HostId, message: FromNode, record: RecordId) {
         let (FromNode::Answer(number, _) | FromNode::Refused(number)) = message else { return };
         let Some(mut request) = self.take_request((host, number)) else { return };
         request.trace.last = record;
         let next = match (message, request.connection.clone()) {
-            (FromNode::Answer(_, response), _) => self.answered(&mut request, response, sink),
-            (_, Some(to)) => self.refuse(&mut request, &to, Refusal::Stopped, sink),
+            (FromNode::Answer(_, response), _) => self.answered(&mut request, response),
+            (_, Some(to)) => self.refuse(&mut request, &to, Refusal::Stopped),
             (_, None) => Next::Wait,
         };
-        self.proceed((host, number), request, next, sink);
+        self.proceed((host, number), request, next);
     }
 
     /// Fails a host's requests to the add-ons of a node, because the stream between them broke.
-    pub(super) fn lose_addon_requests(&mut self, host: HostId, node: HostId, sink: &mut AnySink) {
+    pub(super) fn lose_addon_requests(&mut self, host: HostId, node: HostId) {
         let lost = self.requests_at(|to, it| to.host == node && matches!(it.phase, Phase::AtAddon));
         for id in lost.into_iter().filter(|id| id.0 == host) {
             let Some(mut request) = self.take_request(id) else { continue };
             let error = CallError::Silent(self.topology.name(node).clone());
-            request.trace.record_hop(Hop::Failed(error), self, sink);
+            self.record_hop(&mut request.trace, Hop::Failed(error));
             let next =
                 Next::Done(NetResult::NoResponse(request.ip, self.sim.now.since(request.sent)));
-            self.proceed(id, request, next, sink);
+            self.proceed(id, request, next);
         }
     }
 }

@@ -2,20 +2,19 @@
 
 use std::net::Ipv4Addr;
 
-use super::super::Cluster;
-use super::CallError;
+use super::{CallError, View};
 use orrery_api::labels::Selector;
 use orrery_api::types::{Pod, Service};
 use orrery_api::{Key, Object, Resource, Str};
 use orrery_network::Flow;
 use orrery_sim::HostId;
 
-impl Cluster {
+impl View<'_> {
     /// Diagnoses a name that does not resolve.
     pub(super) fn diagnose_unknown_name(&self, name: &str, namespace: &str) -> CallError {
         let mut labels = name.split('.');
-        let (service, searched) =
-            (labels.next().unwrap_or(name), labels.next().unwrap_or(namespace));
+        let service = labels.next().unwrap_or(name);
+        let searched = labels.next().unwrap_or(namespace);
         let all = self.collection(Resource::SERVICES);
         let mut others = all.into_iter().flat_map(|all| all.iter());
         if all.is_some_and(|all| all.get(&Key::new(searched, service)).is_some()) {
@@ -29,12 +28,17 @@ impl Cluster {
         }
     }
 
-    /// Diagnoses a Service port that has no endpoints.
-    pub(super) fn diagnose_no_endpoints(&mut self, flow: Flow, host: HostId) -> CallError {
-        let service = self.rules_on(host).and_then(|rules| rules.service_at(flow)).cloned();
+    /// Diagnoses a Service port that has no endpoints. `service` is the one that the rules of
+    /// `host` have at the destination.
+    pub(super) fn diagnose_no_endpoints(
+        &self,
+        flow: Flow,
+        host: HostId,
+        service: Option<&Object>,
+    ) -> CallError {
         let Some(service) = service else { return CallError::NoServiceAt(flow.to) };
         let node = self.topology.name(host).clone();
-        self.diagnose_no_ready_pods(&service)
+        self.diagnose_no_ready_pods(service)
             .unwrap_or_else(|| CallError::Lagging(node, service.name().into()))
     }
 
@@ -62,7 +66,7 @@ impl Cluster {
     }
 
     /// Diagnoses a node-network address that no machine serves.
-    fn diagnose_unannounced_ip(&self, ip: Ipv4Addr) -> CallError {
+    pub(super) fn diagnose_unannounced_ip(&self, ip: Ipv4Addr) -> CallError {
         let text = ip.to_string();
         let has_ip = |service: &&Object| {
             let service = service.get::<Service>();
@@ -75,43 +79,27 @@ impl Cluster {
         self.diagnose_no_ready_pods(service).unwrap_or_else(unannounced)
     }
 
-    /// Diagnoses a cluster address with no listener, and returns whether the connection is refused
-    /// rather than dropped; `None` for external addresses.
-    pub(super) fn diagnose_no_listener(
-        &mut self,
-        ip: Ipv4Addr,
+    /// Diagnoses a packet to a Service address that no rule of `host` has matched. `service` is the
+    /// one that those rules have at the destination.
+    pub(super) fn diagnose_no_rule(
+        &self,
         flow: Flow,
         host: HostId,
-    ) -> Option<(CallError, bool)> {
-        let is_announced = self.host_for_virtual_ip(ip).is_some();
-        let error = match ip.octets() {
-            [10, 244, ..] => CallError::NoPodAt(ip),
-            octets if is_announced || matches!(octets, [10, 96..112, ..]) => {
-                let service = self.rules_on(host).and_then(|rules| rules.service_at(flow));
-                let Some(service) = service else {
-                    let stored = self.collection(Resource::SERVICES).into_iter();
-                    let has_ip = |service: &Service| service.spec.cluster_ip == ip.to_string();
-                    let mut stored = stored.flat_map(|all| all.iter());
-                    let error = match stored.find(|it| it.get::<Service>().is_some_and(has_ip)) {
-                        Some(service) => {
-                            let node = self.topology.name(host).clone();
-                            CallError::Lagging(node, service.name().into())
-                        }
-                        None => CallError::NoServiceAt(ip),
-                    };
-                    return Some((error, false));
-                };
-                let ports = service.get::<Service>().map(|it| it.spec.ports.clone());
-                let ports = ports.unwrap_or_default();
-                let ports = ports.iter().map(|port| port.port.to_string().into()).collect();
-                CallError::NoPort(service.name().into(), flow.port, ports)
+        service: Option<&Object>,
+    ) -> CallError {
+        if let Some(service) = service {
+            let ports = service.get::<Service>().map(|it| it.spec.ports.clone());
+            let ports = ports.unwrap_or_default();
+            let ports = ports.iter().map(|port| port.port.to_string().into()).collect();
+            return CallError::NoPort(service.name().into(), flow.port, ports);
+        }
+        let has_ip = |service: &Service| service.spec.cluster_ip == flow.to.to_string();
+        let mut stored = self.collection(Resource::SERVICES).into_iter().flat_map(|all| all.iter());
+        match stored.find(|it| it.get::<Service>().is_some_and(has_ip)) {
+            Some(service) => {
+                CallError::Lagging(self.topology.name(host).clone(), service.name().into())
             }
-            [192, 168, ..] if self.topology.host_at(ip).is_none() => {
-                self.diagnose_unannounced_ip(ip)
-            }
-            [192, 168, ..] => CallError::ClosedAt(flow.port, ip),
-            _ => return None,
-        };
-        Some((error, ip.octets()[0] == 192 && !is_announced))
+            None => CallError::NoServiceAt(flow.to),
+        }
     }
 }

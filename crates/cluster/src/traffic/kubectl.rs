@@ -8,13 +8,12 @@
 
 use std::sync::Arc;
 
-use super::routing::{Destination, PacketSource};
-use super::{CallTrace, Hop};
-use crate::event::{Event, Payload, Process};
+use super::routing::Destination;
+use super::{CallTrace, DataPlane, Hop};
+use crate::event::{Event, Payload, Process, Timer};
 use crate::pod_kubectl::PodKubectl;
 use crate::record::Record;
 use crate::topology::{Component, port};
-use crate::{AnySink, Cluster, Timer};
 use orrery_api::rpc::{ToClient, ToServer};
 use orrery_api::types::Uid;
 use orrery_cli_runtime::{self as cli, Out, ProcessEvent};
@@ -31,7 +30,7 @@ const RESUME_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The kubectl processes in pods.
 #[derive(Clone, Default, Debug)]
-pub(crate) struct PodClients {
+pub(super) struct PodClients {
     /// The running processes, by the local address of their connections.
     running: Map<Address, Arc<PodClient>>,
     /// The number of processes started so far.
@@ -61,23 +60,25 @@ fn failure(message: &str) -> NetResult {
 /// The maximum number of kubectl processes in one pod.
 const PER_POD_MAX: usize = 16;
 
-impl Cluster {
+impl DataPlane<'_> {
     /// Starts kubectl or, without a command, waits for more of its output. Returns the result if
     /// the call fails.
     pub(super) fn call_kubectl(
         &mut self,
-        (call, command): (&Call, Option<&KubectlCommand>),
+        call: &Call,
+        command: Option<&KubectlCommand>,
         trace: &CallTrace,
-        sink: &mut AnySink,
     ) -> Option<NetResult> {
-        let (host, record) = (trace.host, trace.last);
-        let pod = self.kubelet(host)?.pod(&call.pod)?.uid();
+        let host = trace.host;
+        let record = trace.last;
+        let pod = self.hosts.kubelet(host)?.pod(&call.pod)?.uid();
         let on_host = self
             .traffic
             .pod_clients
             .running
             .range(Address::new(host, 0)..=Address::new(host, u16::MAX));
-        let (mut own, mut abandoned) = (None, Vec::new());
+        let mut own = None;
+        let mut abandoned = Vec::new();
         for (address, client) in on_host {
             let is_own = (client.pod, client.call.call.process) == (pod, call.call.process);
             if is_own && command.is_none() {
@@ -94,7 +95,7 @@ impl Cluster {
                 return Some(failure("error: lost the connection to the server"));
             };
             let client = PodClient { call: call.clone(), returned: None, ..client };
-            self.apply_client_effects((address, client), &mut out, sink);
+            self.apply_client_effects(address, client, &mut out);
             return None;
         };
         if self.traffic.pod_clients.running.values().filter(|it| it.pod == pod).count()
@@ -123,13 +124,14 @@ impl Cluster {
             apiserver: None,
             has_response: false,
         };
-        self.apply_client_effects((address, client), &mut out, sink);
+        self.apply_client_effects(address, client, &mut out);
         None
     }
 
     /// Returns whether the program that started a process still waits for it.
     fn is_awaited(&self, host: HostId, client: &PodClient) -> bool {
-        let runtime = self.kubelet(host).and_then(|kubelet| kubelet.runtime().pod(client.pod));
+        let runtime =
+            self.hosts.kubelet(host).and_then(|kubelet| kubelet.runtime().pod(client.pod));
         let Some(processes) = runtime.and_then(|pod| pod.inside()) else { return false };
         match client.returned {
             Some(at) => self.sim.now.since(at) < RESUME_TIMEOUT,
@@ -138,18 +140,13 @@ impl Cluster {
     }
 
     /// Passes a timer to the process that set it, unless that has exited.
-    pub(crate) fn wake_pod_client(
-        &mut self,
-        (host, timer): (HostId, cli::Timer),
-        cause: RecordId,
-        sink: &mut AnySink,
-    ) {
+    pub(crate) fn wake_pod_client(&mut self, host: HostId, timer: cli::Timer, cause: RecordId) {
         let mut running = self.traffic.pod_clients.running.iter();
         let found = running.find(|(_, client)| u64::from(client.number) == timer.0 >> 32);
         let Some(address) = found.map(|(address, _)| *address) else { return };
         let fired = Record::Timer(Component::Addons(host), Timer::Terminal(timer));
-        let record = self.sim.record(Causes::one(cause), fired, sink);
-        self.run_pod_client(address, ProcessEvent::Timer(timer.0), record, sink);
+        let record = self.sim.record(Causes::one(cause), fired, &mut self.sink);
+        self.run_pod_client(address, ProcessEvent::Timer(timer.0), record);
     }
 
     /// Passes an event to the process whose connection ends at `address`.
@@ -158,7 +155,6 @@ impl Cluster {
         address: Address,
         event: ProcessEvent,
         record: RecordId,
-        sink: &mut AnySink,
     ) {
         let Some(client) = self.traffic.pod_clients.running.remove(&address) else { return };
         if !self.is_awaited(address.host, &client) {
@@ -169,10 +165,13 @@ impl Cluster {
         match &event {
             ProcessEvent::Message(ToClient::Response(_, response)) if !client.has_response => {
                 let code = response.result.as_ref().map_or_else(|status| status.code, |_| 200);
-                trace.record_hop(Hop::Answered("kube-apiserver".into(), code), self, sink);
+                self.record_hop(&mut trace, Hop::Answered("kube-apiserver".into(), code));
                 client.has_response = true;
             }
-            ProcessEvent::Disconnected => (client.apiserver, client.has_response) = (None, false),
+            ProcessEvent::Disconnected => {
+                client.apiserver = None;
+                client.has_response = false;
+            }
             _ => {}
         }
         let mut out = Out::new();
@@ -180,16 +179,11 @@ impl Cluster {
         if client.kubectl.output.exit.is_none() {
             client.kubectl.handle(self.sim.now, event, &mut out);
         }
-        self.apply_client_effects((address, client), &mut out, sink);
+        self.apply_client_effects(address, client, &mut out);
     }
 
     /// Sends a process's messages, sets its timers and delivers its output.
-    fn apply_client_effects(
-        &mut self,
-        (from, mut client): (Address, PodClient),
-        out: &mut Out,
-        sink: &mut AnySink,
-    ) {
+    fn apply_client_effects(&mut self, from: Address, mut client: PodClient, out: &mut Out) {
         let mut trace = CallTrace::new(from.host, out.current(), Duration::ZERO);
         for effect in out.drain() {
             match effect {
@@ -200,24 +194,23 @@ impl Cluster {
                 }
                 Effect::Send { after, throttled, message, .. } => {
                     if client.apiserver.is_none() && matches!(message, ToServer::Request(..)) {
-                        self.connect_pod_client((from, &mut client), &mut trace, sink);
+                        self.connect_pod_client(from, &mut client, &mut trace);
                     }
                     let Some(to) = client.apiserver else { continue };
-                    let (sent, cause) = (self.sim.now + after + trace.elapsed, trace.last);
-                    let (via, payload) = (Transport::Stream, Payload::ToServer(message));
+                    let sent = self.sim.now + after + trace.elapsed;
+                    let cause = trace.last;
+                    let via = Transport::Stream;
+                    let payload = Payload::ToServer(message);
                     let packet = Packet { from, to, via, through: None, sent, cause, payload };
-                    if throttled {
-                        self.sim.throttle(packet)
-                    } else {
-                        self.transmit(sent, packet, sink)
-                    }
+                    if throttled { self.sim.throttle(packet) } else { self.transmit(packet) }
                 }
                 Effect::Record { .. } => {}
             }
         }
         let output = &mut client.kubectl.output;
         if client.returned.is_none() && (output.exit.is_some() || !output.printed.is_empty()) {
-            let (has_exited, output) = (output.exit.is_some(), std::mem::take(output));
+            let has_exited = output.exit.is_some();
+            let output = std::mem::take(output);
             self.complete_call(
                 from.host,
                 client.call.number,
@@ -233,20 +226,15 @@ impl Cluster {
     }
 
     /// Routes a process's connection to an apiserver, or ends the process with the error.
-    fn connect_pod_client(
-        &mut self,
-        (from, client): (Address, &mut PodClient),
-        trace: &mut CallTrace,
-        sink: &mut AnySink,
-    ) {
+    fn connect_pod_client(&mut self, from: Address, client: &mut PodClient, trace: &mut CallTrace) {
         let (name, port) = client.kubectl.server.clone();
-        let source = PacketSource::of(self, from.host, &client.call.pod, client.call.call.from);
-        let ip = source.as_ref().and_then(|source| self.resolve_name(source, &name, trace, sink));
+        let source = self.view().pod_source(from.host, &client.call.pod, client.call.call.from);
+        let ip = source.as_ref().and_then(|source| self.resolve_name(source, &name, trace));
         let Some((source, ip)) = source.zip(ip) else {
             let reason = format!("dial tcp: lookup {name}: no such host");
             return client.kubectl.fail(&format!("Unable to connect to the server: {reason}"));
         };
-        match self.route_packet(&source, ip, (orrery_network::Protocol::Tcp, port), trace, sink) {
+        match self.route_packet(&source, ip, orrery_network::Protocol::Tcp, port, trace) {
             Destination::Apiserver(at) => {
                 client.apiserver = Some(self.topology.address(Component::Apiserver(at)));
                 if !self.sim.network.is_open(from) {

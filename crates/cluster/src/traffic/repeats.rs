@@ -5,7 +5,7 @@
 //!
 //! Invariant: the server counts and logs every request whose response the loop prints.
 
-use super::super::Cluster;
+use super::DataPlane;
 use orrery_api::rpc::NodeRequest;
 use orrery_sim::{Duration, HostId, Time};
 
@@ -48,7 +48,7 @@ impl LoopLoad {
     }
 }
 
-impl Cluster {
+impl DataPlane<'_> {
     /// Repeats an answered request at its server, if a repeating loop on `host` has made it.
     pub(super) fn repeat_call(
         &mut self,
@@ -56,7 +56,7 @@ impl Cluster {
         to: HostId,
         request: &NodeRequest,
     ) {
-        let period = self.kubelet(host).and_then(|kubelet| kubelet.loop_period(number));
+        let period = self.hosts.kubelet(host).and_then(|kubelet| kubelet.loop_period(number));
         let Some(period) = period else { return };
         let load = &mut self.traffic.loop_load;
         load.advance(self.sim.now);

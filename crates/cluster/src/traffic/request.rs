@@ -8,12 +8,11 @@
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-use super::super::event::Event;
-use super::super::{AnySink, Cluster};
 use super::connections::{Connection, ConnectionKey, Connections, DatagramFlow};
 use super::routing::{Destination, PacketSource, Translation};
 use super::steady::SteadyRequest;
-use super::{CONNECT_TIMEOUT, CallError, CallTrace, Hop};
+use super::{CONNECT_TIMEOUT, CallError, CallTrace, DataPlane, Hop};
+use crate::event::Event;
 use orrery_api::HttpResponse;
 use orrery_api::types::Service;
 use orrery_network::{Flow, Protocol};
@@ -90,9 +89,19 @@ impl Request {
         trace: CallTrace,
         now: Time,
     ) -> Self {
-        let (connection, key, steady, delay) = (None, None, None, None);
-        let (sent, due, phase) = (now, now, Phase::Connecting(0));
-        Self { intent, source, ip, trace, sent, phase, due, connection, key, steady, delay }
+        Self {
+            intent,
+            source,
+            ip,
+            trace,
+            sent: now,
+            phase: Phase::Connecting(0),
+            due: now,
+            connection: None,
+            key: None,
+            steady: None,
+            delay: None,
+        }
     }
 
     /// Takes the connection that the program has open to the server, if it keeps one.
@@ -103,7 +112,9 @@ impl Request {
         now: Time,
     ) {
         let NetRequest::Http(fetch) = &self.intent else { return };
-        let (from, to, port) = (self.source.ip, self.ip, fetch.port);
+        let from = self.source.ip;
+        let to = self.ip;
+        let port = fetch.port;
         self.key = fetch.connection.map(|id| ConnectionKey { id, process, from, to, port });
         self.connection = self.key.and_then(|key| open.take(&key, now));
     }
@@ -120,7 +131,8 @@ impl Request {
     /// Notes that the first packet got no answer, and returns when it is sent again.
     pub(super) fn retransmit(&mut self, now: Time) -> Next {
         let attempts = if let Phase::Connecting(attempts) = self.phase { attempts } else { 0 };
-        (self.phase, self.connection) = (Phase::Connecting(attempts + 1), None);
+        self.phase = Phase::Connecting(attempts + 1);
+        self.connection = None;
         if self.intent.is_udp() {
             Next::Wait
         } else {
@@ -129,24 +141,19 @@ impl Request {
     }
 }
 
-impl Cluster {
+impl DataPlane<'_> {
     /// Sends a request, over its connection if it has one that is still open.
-    pub(super) fn start_request(
-        &mut self,
-        id: RequestId,
-        mut request: Request,
-        sink: &mut AnySink,
-    ) {
+    pub(super) fn start_request(&mut self, id: RequestId, mut request: Request) {
         let next =
             match request.connection.take().filter(|it| self.seems_open(it, request.source.host)) {
                 Some(connection) => {
                     let hop = Hop::Reached(connection.pod.name().into(), connection.port);
-                    request.trace.record_hop(hop, self, sink);
-                    self.deliver(id, &mut request, (connection, false), sink)
+                    self.record_hop(&mut request.trace, hop);
+                    self.deliver(id, &mut request, connection, false)
                 }
-                None => self.open_connection(id, &mut request, sink),
+                None => self.open_connection(id, &mut request),
             };
-        self.proceed(id, request, next, sink);
+        self.proceed(id, request, next);
     }
 
     pub(super) fn take_request(&mut self, id: RequestId) -> Option<Request> {
@@ -158,7 +165,7 @@ impl Cluster {
     }
 
     /// Runs the step of a request that is due.
-    pub(crate) fn on_request_due(&mut self, id: RequestId, sink: &mut AnySink) {
+    pub(crate) fn on_request_due(&mut self, id: RequestId) {
         let is_due = self.traffic.requests.all.get(&id).is_some_and(|it| it.due == self.sim.now);
         let Some(mut request) = is_due.then(|| self.take_request(id)).flatten() else { return };
         let timeout = request.timeout();
@@ -168,27 +175,19 @@ impl Cluster {
             }
             _ if self.sim.now >= request.sent + timeout => {
                 if let Some(error) = request.delay.take() {
-                    request.trace.record_hop(Hop::Failed(error), self, sink);
+                    self.record_hop(&mut request.trace, Hop::Failed(error));
                 }
                 Next::Done(NetResult::NoResponse(request.ip, timeout))
             }
-            Phase::Connecting(_) => self.open_connection(id, &mut request, sink),
-            Phase::Serving(..) | Phase::Forwarded(_) => {
-                self.receive_response(id, &mut request, sink)
-            }
+            Phase::Connecting(_) => self.open_connection(id, &mut request),
+            Phase::Serving(..) | Phase::Forwarded(_) => self.receive_response(id, &mut request),
             Phase::AtAddon | Phase::Unanswered => Next::Wait,
         };
-        self.proceed(id, request, next, sink);
+        self.proceed(id, request, next);
     }
 
     /// Schedules the next step of a request, or gives its client the result.
-    pub(super) fn proceed(
-        &mut self,
-        id: RequestId,
-        mut request: Request,
-        next: Next,
-        sink: &mut AnySink,
-    ) {
+    pub(super) fn proceed(&mut self, id: RequestId, mut request: Request, next: Next) {
         self.note_upstream(&request, &next);
         let deadline = request.sent + request.timeout();
         request.due = match next {
@@ -198,7 +197,7 @@ impl Cluster {
             Next::Done(result) => {
                 let is_answered = matches!(result, NetResult::Response(..));
                 if request.steady.is_some() {
-                    return self.on_steady_result(request, &result, sink);
+                    return self.on_steady_result(request, &result);
                 }
                 if let Some((key, connection)) =
                     request.key.zip(request.connection).filter(|_| is_answered)
@@ -217,16 +216,13 @@ impl Cluster {
     }
 
     /// Sends the first packet of a new connection. Only the first attempt records its hops.
-    fn open_connection(
-        &mut self,
-        id: RequestId,
-        request: &mut Request,
-        sink: &mut AnySink,
-    ) -> Next {
+    fn open_connection(&mut self, id: RequestId, request: &mut Request) -> Next {
         let Request { intent, source, ip, trace, phase, .. } = request;
-        let (ip, is_recorded) = (*ip, trace.is_recorded);
+        let ip = *ip;
+        let is_recorded = trace.is_recorded;
         let protocol = if intent.is_udp() { Protocol::Udp } else { Protocol::Tcp };
-        let (port, is_first) = (intent.port().unwrap_or(0), matches!(phase, Phase::Connecting(0)));
+        let port = intent.port().unwrap_or(0);
+        let is_first = matches!(phase, Phase::Connecting(0));
         trace.is_recorded &= is_first && trace.translation.is_none();
         let flow = match intent {
             NetRequest::Reach(it) if protocol == Protocol::Udp => it.source_port,
@@ -236,7 +232,7 @@ impl Cluster {
         if let Some(flow) = flow {
             trace.translation = self.tracked_translation(flow);
         }
-        let destination = self.route_packet(source, ip, (protocol, port), trace, sink);
+        let destination = self.route_packet(source, ip, protocol, port, trace);
         if let Some((flow, translation)) = flow.zip(trace.translation) {
             self.traffic.connections.track(flow, translation, self.sim.now);
         }
@@ -258,7 +254,7 @@ impl Cluster {
             Destination::Dropped => {
                 match (&request.trace.error, self.sim.now.since(request.sent)) {
                     (Some(CallError::NoPodAt(to)), waited)
-                        if waited >= ARP_TIMEOUT && self.node_of_pod_ip(*to).is_some() =>
+                        if waited >= ARP_TIMEOUT && self.view().node_of_pod_ip(*to).is_some() =>
                     {
                         Next::Done(NetResult::NoRoute(ip, waited))
                     }
@@ -266,11 +262,13 @@ impl Cluster {
                 }
             }
             Destination::Immediate(http) => Next::Done(NetResult::Response(ip, http.into())),
-            Destination::Local(to) => Next::Done(self.local_response(to, ip, &request.intent)),
-            Destination::Apiserver(at) => self.call_apiserver(id, request, at, sink),
+            Destination::Local(to) => {
+                Next::Done(self.view().local_response(to, ip, &request.intent))
+            }
+            Destination::Apiserver(at) => self.call_apiserver(id, request, at),
             Destination::Pod(host, pod, port) => {
-                let connection = self.new_connection(request, (host, pod, port));
-                self.deliver(id, request, (connection, true), sink)
+                let connection = self.view().new_connection(request, host, pod, port);
+                self.deliver(id, request, connection, true)
             }
         }
     }
@@ -280,37 +278,11 @@ impl Cluster {
     fn tracked_translation(&mut self, flow: DatagramFlow) -> Option<Translation> {
         let known = self.traffic.connections.tracked(&flow, self.sim.now)?;
         let [(from, _), (to, port)] = flow;
-        let rules = self.rules_on(known.node)?;
+        let rules = self.hosts.rules_mut(known.node)?;
         let service = rules.service_at(Flow { from, to, protocol: Protocol::Udp, port })?.clone();
         let mut ports = service.get::<Service>()?.spec.ports.iter();
         let exposed = ports.find(|it| [it.port, it.node_port].contains(&port.into()))?.port;
         let endpoints = rules.endpoints_of(&service.key(), exposed as u16, None);
         endpoints.contains(&(known.ip, known.port)).then_some(known)
-    }
-
-    fn call_apiserver(
-        &mut self,
-        id: RequestId,
-        request: &Request,
-        at: u8,
-        sink: &mut AnySink,
-    ) -> Next {
-        let ip = request.ip;
-        let NetRequest::Http(fetch) = &request.intent else {
-            return Next::Done(NetResult::Reached(ip));
-        };
-        if !fetch.tls.0 {
-            let text = "Client sent an HTTP request to an HTTPS server.\n";
-            return Next::Done(NetResult::Response(
-                ip,
-                HttpResponse::new(400, "text/plain", text).into(),
-            ));
-        }
-        let is_tunneled = request.source.host == self.topology.user_host();
-        if let Some(error) = self.certificate_error(fetch, at, is_tunneled) {
-            return Next::Done(NetResult::BadCertificate(ip, error));
-        }
-        self.send_to_apiserver((id.1, fetch), at, ip, &request.trace, sink);
-        Next::HandedOver
     }
 }

@@ -24,7 +24,7 @@ pub(crate) struct Traffic {
     /// the apiserver's host.
     pub(super) api_requests: VecMap<RequestId, (Ipv4Addr, HostId)>,
     pub(super) loop_load: LoopLoad,
-    pub pod_clients: PodClients,
+    pub(super) pod_clients: PodClients,
     /// The NetworkPolicies as of the last packet that was checked.
     pub(super) policies: Arc<orrery_network_policy::Policies>,
 }

@@ -2,8 +2,9 @@
 
 use std::net::Ipv4Addr;
 
-use super::super::super::{Cluster, Style};
 use super::{Plan, report};
+use crate::Style;
+use crate::traffic::{DataPlane, View};
 use orrery_api::types::Service;
 use orrery_api::{HttpRequest, Key, Object, Resource, Str, parse_duration, quote};
 use orrery_sim::support::Table;
@@ -59,71 +60,7 @@ fn address(object: &Object, wanted: Option<u16>) -> Result<(Ipv4Addr, u16), Stri
     Ok((ip, port.ok_or_else(|| format!("service {name} has no TCP port{wanted}"))?))
 }
 
-impl Cluster {
-    /// Runs `traffic`.
-    pub(crate) fn run_traffic_command(&mut self, args: &[Str]) -> HostResult {
-        let args: Vec<&str> = args.iter().map(Str::as_str).collect();
-        let result = match &args[..] {
-            [] | ["help"] | [.., "-h" | "--help"] => Ok(USAGE.to_owned()),
-            ["start", rest @ ..] => {
-                flags("traffic start", rest).and_then(|it| self.start_traffic(&it))
-            }
-            ["stop"] => Ok(self.stop_traffic()),
-            ["stop", ..] => Err("stop takes no arguments".to_owned()),
-            ["report", rest @ ..] => {
-                flags("traffic report", rest).and_then(|it| self.traffic_report(&it))
-            }
-            [other, ..] => {
-                Err(format!("unknown command {}; use start, stop or report", quote(other)))
-            }
-        };
-        match result {
-            Ok(text) => HostResult::Done(vec![(Stream::Out, text)], 0),
-            Err(reason) => HostResult::Done(vec![(Stream::Err, format!("traffic: {reason}\n"))], 1),
-        }
-    }
-
-    fn start_traffic(&mut self, args: &Args<'_>) -> Result<String, String> {
-        if self.config.style == Style::Bare {
-            return Err("requests are not simulated on stand-in kubelets".to_owned());
-        }
-        let plan = self.plan(args)?;
-        let streams = self.traffic.steady.streams.iter();
-        let others = streams.filter(|it| it.is_running && !it.plan.has_target_of(&plan));
-        if others.clone().count() >= STREAMS_MAX {
-            return Err(format!("at most {STREAMS_MAX} streams can run at one time"));
-        }
-        if others.map(|it| it.plan.rate).sum::<u32>() + plan.rate > RATE_MAX {
-            return Err(format!(
-                "all streams together can send at most {RATE_MAX} requests a second"
-            ));
-        }
-        let node =
-            plan.from.or_else(|| self.default_client_node()).ok_or("no node runs kube-proxy")?;
-        let Plan { target, ip, rate, fetch, .. } = &plan;
-        if self.has_other_protocol(&plan, node) {
-            return Err(format!(
-                "{target} does not speak HTTP, and other traffic is not simulated"
-            ));
-        }
-        let (from, port, plural) =
-            (self.topology.name(node), fetch.port, if *rate == 1 { "" } else { "s" });
-        let text = format!(
-            "sending {rate} request{plural} a second from {from} to {target} ({ip}:{port})\n"
-        );
-        self.start_stream(plan, node);
-        Ok(text)
-    }
-
-    /// Returns whether the first endpoint of a plan is a database, or another server without HTTP.
-    fn has_other_protocol(&mut self, plan: &Plan, node: HostId) -> bool {
-        let rules = self.rules_in_force(node).filter(|_| !plan.is_ingress);
-        let endpoints = rules.map(|it| it.endpoints_of(&plan.service, plan.fetch.port, None));
-        let Some(&(ip, port)) = endpoints.as_ref().and_then(|it| it.first()) else { return false };
-        let (Some((host, pod)), now) = (self.pod_at(ip), self.sim.now) else { return false };
-        self.last_kubelet_mut(host).is_some_and(|it| it.speaks_other_protocol(pod.uid(), port, now))
-    }
-
+impl View<'_> {
     fn plan(&self, args: &Args<'_>) -> Result<Plan, String> {
         let [target] = args.operands[..] else {
             return Err("start needs one Service, or ingress/NAME".to_owned());
@@ -157,8 +94,10 @@ impl Cluster {
             _ => return Err(format!("{} is neither a Service nor an Ingress", quote(target))),
         };
         fetch.request.headers.push(("user-agent".into(), "traffic".into()));
-        (fetch.timeout, fetch.response_timeout) = (Some(timeout), Some(timeout));
-        let (target, is_ingress) = (format!("{kind}/{name}").into(), kind == "ingress");
+        fetch.timeout = Some(timeout);
+        fetch.response_timeout = Some(timeout);
+        let target = format!("{kind}/{name}").into();
+        let is_ingress = kind == "ingress";
         let fetch = fetch.into();
         Ok(Plan { target, service, is_ingress, ip, fetch, rate, connections, timeout, from })
     }
@@ -202,19 +141,9 @@ impl Cluster {
         let host = Str::from(host.unwrap_or_else(|| ip.to_string()));
         request.headers.push(("host".into(), host.clone()));
         let mut fetch = Fetch::proxied(ip, port, request);
-        (fetch.host, fetch.tls.0) = (host, is_tls);
+        fetch.host = host;
+        fetch.tls.0 = is_tls;
         Ok((ip, fetch, backend))
-    }
-
-    fn stop_traffic(&mut self) -> String {
-        let running = self.traffic.steady.streams.iter_mut().filter(|stream| stream.is_running);
-        let stopped = running.map(|stream| {
-            stream.is_running = false;
-            format!("stopped the traffic to {}\n", stream.plan.target)
-        });
-        Some(stopped.collect::<String>())
-            .filter(|text| !text.is_empty())
-            .unwrap_or("no traffic is running\n".to_owned())
     }
 
     fn traffic_report(&self, args: &Args<'_>) -> Result<String, String> {
@@ -230,5 +159,88 @@ impl Cluster {
             }
             Some(other) => Err(format!("unknown output format {}; use json", quote(other))),
         }
+    }
+}
+
+impl DataPlane<'_> {
+    /// Runs `traffic`.
+    pub(crate) fn run_traffic_command(&mut self, args: &[Str]) -> HostResult {
+        let args: Vec<&str> = args.iter().map(Str::as_str).collect();
+        let result = match &args[..] {
+            [] | ["help"] | [.., "-h" | "--help"] => Ok(USAGE.to_owned()),
+            ["start", rest @ ..] => {
+                flags("traffic start", rest).and_then(|it| self.start_traffic(&it))
+            }
+            ["stop"] => Ok(self.stop_traffic()),
+            ["stop", ..] => Err("stop takes no arguments".to_owned()),
+            ["report", rest @ ..] => {
+                flags("traffic report", rest).and_then(|it| self.view().traffic_report(&it))
+            }
+            [other, ..] => {
+                Err(format!("unknown command {}; use start, stop or report", quote(other)))
+            }
+        };
+        match result {
+            Ok(text) => HostResult::Done(vec![(Stream::Out, text)], 0),
+            Err(reason) => HostResult::Done(vec![(Stream::Err, format!("traffic: {reason}\n"))], 1),
+        }
+    }
+
+    fn start_traffic(&mut self, args: &Args<'_>) -> Result<String, String> {
+        if self.config.style == Style::Bare {
+            return Err("requests are not simulated on stand-in kubelets".to_owned());
+        }
+        let plan = self.view().plan(args)?;
+        let streams = self.traffic.steady.streams.iter();
+        let others = streams.filter(|it| it.is_running && !it.plan.has_target_of(&plan));
+        if others.clone().count() >= STREAMS_MAX {
+            return Err(format!("at most {STREAMS_MAX} streams can run at one time"));
+        }
+        if others.map(|it| it.plan.rate).sum::<u32>() + plan.rate > RATE_MAX {
+            return Err(format!(
+                "all streams together can send at most {RATE_MAX} requests a second"
+            ));
+        }
+        let node = plan
+            .from
+            .or_else(|| self.view().default_client_node())
+            .ok_or("no node runs kube-proxy")?;
+        let Plan { target, ip, rate, fetch, .. } = &plan;
+        if self.has_other_protocol(&plan, node) {
+            return Err(format!(
+                "{target} does not speak HTTP, and other traffic is not simulated"
+            ));
+        }
+        let from = self.topology.name(node);
+        let port = fetch.port;
+        let plural = if *rate == 1 { "" } else { "s" };
+        let text = format!(
+            "sending {rate} request{plural} a second from {from} to {target} ({ip}:{port})\n"
+        );
+        self.start_stream(plan, node);
+        Ok(text)
+    }
+
+    /// Returns whether the first endpoint of a plan is a database, or another server without HTTP.
+    fn has_other_protocol(&mut self, plan: &Plan, node: HostId) -> bool {
+        let rules = self.hosts.rules(node).filter(|_| !plan.is_ingress);
+        let endpoints = rules.map(|it| it.endpoints_of(&plan.service, plan.fetch.port, None));
+        let Some(&(ip, port)) = endpoints.as_ref().and_then(|it| it.first()) else { return false };
+        let now = self.sim.now;
+        let Some((host, pod)) = self.view().pod_at(ip) else { return false };
+        self.hosts
+            .last_kubelet_mut(host)
+            .is_some_and(|it| it.speaks_other_protocol(pod.uid(), port, now))
+    }
+
+    fn stop_traffic(&mut self) -> String {
+        let running = self.traffic.steady.streams.iter_mut().filter(|stream| stream.is_running);
+        let stopped = running.map(|stream| {
+            stream.is_running = false;
+            format!("stopped the traffic to {}\n", stream.plan.target)
+        });
+        Some(stopped.collect::<String>())
+            .filter(|text| !text.is_empty())
+            .unwrap_or("no traffic is running\n".to_owned())
     }
 }

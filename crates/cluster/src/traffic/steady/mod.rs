@@ -20,12 +20,11 @@ pub use failure::{Backend, Cause, Failure, Symptom};
 pub use history::{History, Period};
 
 use self::report::Tally;
-use super::super::event::Event;
-use super::super::{AnySink, Cluster};
 use super::connections::Connection;
 use super::request::{Next, Phase, Request};
 use super::routing::PacketSource;
-use super::{CallError, CallTrace};
+use super::{CallError, CallTrace, DataPlane, View};
+use crate::event::Event;
 use orrery_api::types::Pod;
 use orrery_api::{Key, Object, Resource, Str, Value};
 use orrery_sim::{Duration, HostId, Map, RecordId, Time};
@@ -154,13 +153,7 @@ impl SteadyTraffic {
     }
 }
 
-impl Cluster {
-    /// Returns the steady traffic and its results.
-    #[doc(hidden)]
-    pub fn steady_traffic(&self) -> &SteadyTraffic {
-        &self.traffic.steady
-    }
-
+impl View<'_> {
     /// Returns the node from which traffic is sent by default: the first that is powered on and has
     /// Service rules. Masters come first, and drains and rollouts leave them alone.
     fn default_client_node(&self) -> Option<HostId> {
@@ -169,12 +162,32 @@ impl Cluster {
 
     fn has_rules(&self, host: HostId) -> bool {
         let node = &self.hosts[host];
-        self.sim.network.is_up(host) && (node.proxy.get().is_some() || node.stale_rules.is_some())
+        self.network.is_up(host) && (node.proxy.get().is_some() || node.stale_rules.is_some())
     }
 
+    /// Returns the request that decided the result: the client's own, or an ingress controller's.
+    fn decisive_attempt(&self, request: &Request, result: &NetResult, plan: &Plan) -> Attempt {
+        let own = Attempt::of(request);
+        // The ingress controller is only as slow as its backend.
+        if !plan.is_ingress || !matches!(own.error, None | Some(CallError::Slow(_))) {
+            return own;
+        }
+        if let Some(upstream) = request.steady.as_ref().and_then(|it| it.upstream.clone()) {
+            return Attempt { error: upstream.error.or(own.error), ..upstream };
+        }
+        let is_unavailable = matches!(result, NetResult::Response(_, it) if it.code == 503);
+        let service = self.collection(Resource::SERVICES).and_then(|it| it.get(&plan.service));
+        let Some(service) = service.filter(|_| is_unavailable) else { return own };
+        let lagging = CallError::Lagging("ingress-nginx".into(), service.name().into());
+        let error = Some(self.diagnose_no_ready_pods(service).unwrap_or(lagging));
+        Attempt { error, backend: None, pod: None }
+    }
+}
+
+impl DataPlane<'_> {
     /// Starts a stream from `node`, in place of any other to the same target.
     fn start_stream(&mut self, plan: Plan, node: HostId) {
-        let source = PacketSource::node(self, node).into();
+        let source = self.view().node_source(node).into();
         let steady = &mut self.traffic.steady;
         steady.streams.retain(|it| it.is_running && !it.plan.has_target_of(&plan));
         Arc::make_mut(&mut steady.history).begin(self.sim.now);
@@ -195,32 +208,36 @@ impl Cluster {
     }
 
     /// Sends the request of a stream that is due, and schedules the next.
-    pub(crate) fn send_steady_request(&mut self, id: u32, sink: &mut AnySink) {
+    pub(crate) fn send_steady_request(&mut self, id: u32) {
         let Some(stream) = self.traffic.steady.stream(id).filter(|it| it.is_running) else {
             return;
         };
-        let (node, is_fixed) = (stream.source.host, stream.plan.from.is_some());
+        let node = stream.source.host;
+        let is_fixed = stream.plan.from.is_some();
         self.sim.queue.push(stream.due(stream.sent + 1), Event::SteadyTraffic(id));
-        (stream.sent, stream.waiting) = (stream.sent + 1, stream.waiting + 1);
+        stream.sent += 1;
+        stream.waiting += 1;
         if !is_fixed
-            && !self.has_rules(node)
-            && let Some(other) = self.default_client_node()
+            && !self.view().has_rules(node)
+            && let Some(other) = self.view().default_client_node()
         {
-            let source = PacketSource::node(self, other).into();
+            let source = self.view().node_source(other).into();
             if let Some(stream) = self.traffic.steady.stream(id) {
                 stream.source = source;
                 stream.idle.iter_mut().for_each(|connection| *connection = None);
             }
         }
-        self.send_waiting(id, sink);
+        self.send_waiting(id);
     }
 
     /// Sends a stream's waiting requests, as far as it has connections for them.
-    fn send_waiting(&mut self, id: u32, sink: &mut AnySink) {
+    fn send_waiting(&mut self, id: u32) {
         while let Some(stream) = self.traffic.steady.stream(id).filter(|it| it.waiting > 0) {
-            let (index, plan, source) =
-                (stream.sent - stream.waiting, stream.plan.clone(), stream.source.clone());
-            let (sent, node) = (stream.due(index), source.host);
+            let index = stream.sent - stream.waiting;
+            let plan = stream.plan.clone();
+            let source = stream.source.clone();
+            let sent = stream.due(index);
+            let node = source.host;
             let is_late = self.sim.now >= sent + plan.timeout;
             if !is_late && plan.connections > 0 && stream.idle.is_empty() {
                 return;
@@ -228,10 +245,17 @@ impl Cluster {
             stream.waiting -= 1;
             if is_late || !self.sim.network.is_up(node) {
                 let cause = if is_late { Cause::NoFreeConnection } else { Cause::ClientDown };
-                let (client, ended, symptom) = (node, self.sim.now, Symptom::ConnectTimeout);
-                let (error, backend) = (None, None);
-                let failure =
-                    Failure { plan, index, client, sent, ended, cause, symptom, error, backend };
+                let failure = Failure {
+                    plan,
+                    index,
+                    client: node,
+                    sent,
+                    ended: self.sim.now,
+                    cause,
+                    symptom: Symptom::ConnectTimeout,
+                    error: None,
+                    backend: None,
+                };
                 self.traffic.steady.add_failure(id, failure);
                 continue;
             }
@@ -250,11 +274,10 @@ impl Cluster {
                 ..CallTrace::new(node, RecordId::NONE, Duration::ZERO)
             };
             let mut request = Request::new(NetRequest::Http(fetch), source, plan.ip, trace, sent);
-            (request.connection, request.steady) = (
-                connection,
-                Some(SteadyRequest { stream: id, index, started: self.sim.now, upstream: None }),
-            );
-            self.start_request((node, number), request, sink);
+            request.connection = connection;
+            request.steady =
+                Some(SteadyRequest { stream: id, index, started: self.sim.now, upstream: None });
+            self.start_request((node, number), request);
         }
     }
 
@@ -277,23 +300,20 @@ impl Cluster {
     }
 
     /// Counts the result of a steady request, and frees its connection.
-    pub(super) fn on_steady_result(
-        &mut self,
-        request: Request,
-        result: &NetResult,
-        sink: &mut AnySink,
-    ) {
+    pub(super) fn on_steady_result(&mut self, request: Request, result: &NetResult) {
         let Some(steady) = &request.steady else { return };
         let Some(plan) = self.traffic.steady.stream(steady.stream).map(|it| it.plan.clone()) else {
             return;
         };
-        let Attempt { error, backend, pod } = self.decisive_attempt(&request, result, &plan);
-        let (index, sent, ended) = (steady.index, request.sent, self.sim.now);
+        let Attempt { error, backend, pod } = self.view().decisive_attempt(&request, result, &plan);
+        let index = steady.index;
+        let sent = request.sent;
+        let ended = self.sim.now;
         if matches!(result, NetResult::Response(_, response) if response.code < 400) {
             let history = Arc::make_mut(&mut self.traffic.steady.history);
             let ip = backend.map(|it| it.ip);
             history.add_answer(ended, ip);
-            self.count_answer(steady.stream, (index, ended.since(sent)), ip.zip(pod));
+            self.count_answer(steady.stream, index, ended.since(sent), ip.zip(pod));
         } else {
             let deadline = steady.started + plan.timeout;
             let was_in_time = matches!(request.phase, Phase::Serving(at, _) if at < deadline);
@@ -304,7 +324,8 @@ impl Cluster {
                     (cause, _) => (cause, error),
                 };
             let symptom = Symptom::of(result);
-            let (plan, client) = (plan.clone(), request.source.host);
+            let plan = plan.clone();
+            let client = request.source.host;
             let failure =
                 Failure { plan, index, client, sent, ended, cause, symptom, error, backend };
             self.traffic.steady.add_failure(steady.stream, failure);
@@ -315,7 +336,7 @@ impl Cluster {
             stream.idle.push_back(request.connection.filter(|_| is_answered));
             // A refusal comes back at once, to the loop that has sent the request.
             if !matches!(result, NetResult::Refused(_) | NetResult::BadCertificate(..)) {
-                self.send_waiting(steady.stream, sink);
+                self.send_waiting(steady.stream);
             }
         }
     }
@@ -323,7 +344,8 @@ impl Cluster {
     fn count_answer(
         &mut self,
         id: u32,
-        (index, latency): (u64, Duration),
+        index: u64,
+        latency: Duration,
         by: Option<(Ipv4Addr, Object)>,
     ) {
         let Some(stream) = self.traffic.steady.stream(id) else { return };
@@ -332,24 +354,6 @@ impl Cluster {
         let known = stream.answers.get(&ip).filter(|(known, _)| known.uid() == pod.uid());
         let count = known.map_or(1, |(_, count)| count + 1);
         stream.answers.insert(ip, (pod, count));
-    }
-
-    /// Returns the request that decided the result: the client's own, or an ingress controller's.
-    fn decisive_attempt(&self, request: &Request, result: &NetResult, plan: &Plan) -> Attempt {
-        let own = Attempt::of(request);
-        // The ingress controller is only as slow as its backend.
-        if !plan.is_ingress || !matches!(own.error, None | Some(CallError::Slow(_))) {
-            return own;
-        }
-        if let Some(upstream) = request.steady.as_ref().and_then(|it| it.upstream.clone()) {
-            return Attempt { error: upstream.error.or(own.error), ..upstream };
-        }
-        let is_unavailable = matches!(result, NetResult::Response(_, it) if it.code == 503);
-        let service = self.collection(Resource::SERVICES).and_then(|it| it.get(&plan.service));
-        let Some(service) = service.filter(|_| is_unavailable) else { return own };
-        let lagging = CallError::Lagging("ingress-nginx".into(), service.name().into());
-        let error = Some(self.diagnose_no_ready_pods(service).unwrap_or(lagging));
-        Attempt { error, backend: None, pod: None }
     }
 }
 

@@ -3,19 +3,17 @@
 
 use std::net::Ipv4Addr;
 
-use super::super::super::Cluster;
-use super::super::CallError;
 use super::{Backend, Plan};
+use crate::traffic::{CallError, Traffic, View};
 use orrery_api::types::EndpointSlice;
 use orrery_api::{Key, Object, Resource};
 use orrery_sim::HostId;
 
 const SERVICE_LABEL: &str = "kubernetes.io/service-name";
 
-impl Cluster {
+impl View<'_> {
     /// Returns the ready endpoints of a Service.
-    #[doc(hidden)]
-    pub fn ready_endpoints(&self, service: &Key) -> Vec<Ipv4Addr> {
+    pub(crate) fn ready_endpoints(&self, service: &Key) -> Vec<Ipv4Addr> {
         let is_own = |it: &&Object| it.meta().label(SERVICE_LABEL) == Some(service.name());
         let all = self.collection(Resource::ENDPOINTSLICES).into_iter();
         let all = all.flat_map(|it| it.in_namespace(service.namespace()));
@@ -27,9 +25,8 @@ impl Cluster {
 
     /// Returns the endpoints to which the rules of a node send the requests of `plan`; `None` if an
     /// ingress controller chooses them.
-    #[doc(hidden)]
-    pub fn endpoints_in_rules(&self, plan: &Plan, node: HostId) -> Option<Vec<Ipv4Addr>> {
-        let rules = self.rules_in_force(node).filter(|_| !plan.is_ingress)?;
+    pub(crate) fn endpoints_in_rules(&self, plan: &Plan, node: HostId) -> Option<Vec<Ipv4Addr>> {
+        let rules = self.hosts.rules(node).filter(|_| !plan.is_ingress)?;
         Some(
             rules
                 .endpoints_of(&plan.service, plan.fetch.port, None)
@@ -41,42 +38,36 @@ impl Cluster {
 
     /// Returns whether the rules of a node send the requests of `plan` elsewhere than they will
     /// after a sync.
-    #[doc(hidden)]
-    pub fn has_stale_endpoints(&self, plan: &Plan, node: HostId) -> bool {
-        let (rules, slices) =
-            (self.rules_in_force(node), self.collection(Resource::ENDPOINTSLICES));
+    pub(crate) fn has_stale_endpoints(&self, plan: &Plan, node: HostId) -> bool {
+        let rules = self.hosts.rules(node);
+        let slices = self.collection(Resource::ENDPOINTSLICES);
         rules.zip(slices).is_some_and(|(rules, slices)| {
-            let (service, port) = (&plan.service, plan.fetch.port);
+            let service = &plan.service;
+            let port = plan.fetch.port;
             rules.endpoints_of(service, port, None)
                 != rules.endpoints_of(service, port, Some(slices))
         })
     }
 
-    /// Returns the addresses without a pod that steady requests are waiting to connect to.
-    #[doc(hidden)]
-    pub fn missing_backends(&self) -> impl Iterator<Item = Ipv4Addr> {
-        self.traffic.requests.all.iter().filter_map(|(_, request)| match request.trace.error {
-            Some(CallError::NoPodAt(ip)) => Some(ip),
-            _ => None,
-        })
-    }
-
-    /// Returns the pod with an address.
-    #[doc(hidden)]
-    pub fn backend_pod(&self, ip: Ipv4Addr) -> Option<Object> {
-        self.pod_at(ip).map(|(_, pod)| pod)
-    }
-
     /// Returns whether a pod would answer a request of `plan` from a node in time.
-    #[doc(hidden)]
-    pub fn is_serving(&self, backend: &Backend, plan: &Plan, from: HostId) -> bool {
+    pub(crate) fn is_serving(&self, backend: &Backend, plan: &Plan, from: HostId) -> bool {
         let Some((host, pod)) = self.pod_at(backend.ip) else { return false };
         let responds = |kubelet: &orrery_kubelet::Kubelet| {
             // Asking a pod's programs runs them up to the present.
-            kubelet.clone().responds((pod.uid(), backend.port), plan.timeout, self.sim.now)
+            kubelet.clone().responds((pod.uid(), backend.port), plan.timeout, self.now)
         };
-        self.sim.network.is_reachable(from, None, host)
-            && (self.is_addon(host, &pod.key(), backend.port)
-                || self.last_kubelet(host).is_some_and(responds))
+        self.network.is_reachable(from, None, host)
+            && (self.hosts.is_addon(host, &pod.key(), backend.port)
+                || self.hosts.last_kubelet(host).is_some_and(responds))
+    }
+}
+
+impl Traffic {
+    /// Returns the addresses without a pod that steady requests are waiting to connect to.
+    pub(crate) fn missing_backends(&self) -> impl Iterator<Item = Ipv4Addr> {
+        self.requests.all.iter().filter_map(|(_, request)| match request.trace.error {
+            Some(CallError::NoPodAt(ip)) => Some(ip),
+            _ => None,
+        })
     }
 }

@@ -3,8 +3,8 @@
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-use crate::Cluster;
-use crate::topology::Component;
+use super::{DataPlane, View};
+use crate::bootstrap::has_kubelet;
 use orrery_api::rpc::{Access, BEARER};
 use orrery_api::{HttpResponse, Timestamp};
 use orrery_machines::kubelet::HEALTHZ_PORT;
@@ -15,29 +15,13 @@ const RESPONSE_DELAY: Duration = Duration::from_millis(1);
 
 /// A port of a program on a machine.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct LocalListener {
+pub(super) struct LocalListener {
     host: HostId,
     port: u16,
     has_tls: bool,
 }
 
-impl Cluster {
-    /// Answers the pending calls from logged-in machines to these endpoints, which no rule of
-    /// kube-proxy and no NetworkPolicy affects.
-    pub(crate) fn answer_local_calls(&mut self, record: RecordId) {
-        let calls = self.terminal.machine_calls();
-        let answers: Vec<(u32, NetResult)> = calls
-            .filter_map(|(number, from, request)| {
-                Some((number, self.local_endpoint(from, request)?))
-            })
-            .collect();
-        let at = self.sim.now + RESPONSE_DELAY;
-        for (number, result) in answers {
-            Arc::make_mut(&mut self.terminal).answer_machine_call(number, at, result);
-            self.sim.wake_terminal(at, record);
-        }
-    }
-
+impl View<'_> {
     /// Answers a request that the machine `from` sends to a program on a machine. Returns `None`
     /// if none of them listens there.
     fn local_endpoint(&self, from: HostId, request: &NetRequest) -> Option<NetResult> {
@@ -49,7 +33,7 @@ impl Cluster {
     }
 
     /// Returns the program that the machine `from`, or a pod on it, reaches at an address.
-    pub(crate) fn local_listener(
+    pub(super) fn local_listener(
         &self,
         from: HostId,
         ip: Ipv4Addr,
@@ -58,48 +42,51 @@ impl Cluster {
         let is_local = ip.is_loopback();
         let host = if is_local { from } else { self.topology.host_at(ip)? };
         let settings = self.hosts.state(host).and_then(|state| state.kubelet.as_ref());
-        let master = u8::try_from(host.0).ok().filter(|_| self.topology.is_master(host));
-        let (component, has_tls) = match port {
-            10_250 => (Component::Kubelet(host), true),
-            10_256 => (Component::Proxy(host), false),
+        let node = &self.hosts[host];
+        let master = self.masters.get(usize::from(host.0));
+        let (is_running, has_tls) = match port {
+            10_250 => (node.kubelet.get().is_some(), true),
+            10_256 => (node.proxy.get().is_some(), false),
             _ if !is_local => return None,
             _ if port == settings.map_or(HEALTHZ_PORT, |it| it.healthz_port) => {
-                (Component::Kubelet(host), false)
+                (node.kubelet.get().is_some(), false)
             }
-            2381 => (Component::Etcd(master?), false),
-            10_249 => (Component::Proxy(host), false),
-            10_257 => (Component::ControllerManager(master?), true),
-            10_259 => (Component::Scheduler(master?), true),
+            2381 => (master?.etcd.get().is_some(), false),
+            10_249 => (node.proxy.get().is_some(), false),
+            10_257 => (master?.manager.get().is_some(), true),
+            10_259 => (master?.scheduler.get().is_some(), true),
             _ => return None,
         };
-        let is_reachable = host == from || self.sim.network.is_reachable(from, None, host);
-        let is_open = self.has_kubelet(host) && self.is_running(component) && is_reachable;
+        let is_reachable = host == from || self.network.is_reachable(from, None, host);
+        let is_open = has_kubelet(self.config, self.topology, host) && is_running && is_reachable;
         is_open.then_some(LocalListener { host, port, has_tls })
     }
 
     /// Returns the response of a program to a request for the address `ip`.
-    pub(crate) fn local_response(
+    pub(super) fn local_response(
         &self,
         LocalListener { host, port, has_tls }: LocalListener,
         ip: Ipv4Addr,
         request: &NetRequest,
     ) -> NetResult {
         let NetRequest::Http(fetch) = request else { return NetResult::Reached(ip) };
-        if has_tls && fetch.tls == (true, false) {
+        let (is_tls, is_insecure) = fetch.tls;
+        if has_tls && is_tls && !is_insecure {
             return NetResult::BadCertificate(ip, CertificateError::UnknownIssuer);
         }
         let refusal = (port == 10_250).then(|| self.kubelet_refusal(host, fetch)).flatten();
         let (code, body) = match (port, fetch.request.path.as_str()) {
-            _ if has_tls && !fetch.tls.0 => {
+            _ if has_tls && !is_tls => {
                 (400, "Client sent an HTTP request to an HTTPS server.\n".to_owned())
             }
             _ if refusal.is_some() => refusal.unwrap_or_default(),
             (10_256, "/healthz" | "/livez") => {
-                let now = Timestamp::at(self.sim.now);
+                let now = Timestamp::at(self.now);
                 (200, format!("{{\"lastUpdated\":\"{now}\",\"currentTime\":\"{now}\"}}"))
             }
             (10_249, "/proxyMode") => {
-                let mode = self.last_kubelet(host).and_then(|it| it.runtime().processes.proxy_mode);
+                let mode =
+                    self.hosts.last_kubelet(host).and_then(|it| it.runtime().processes.proxy_mode);
                 (200, mode.unwrap_or("iptables").to_owned())
             }
             (2381, "/livez") => (200, "ok\n".to_owned()),
@@ -116,9 +103,9 @@ impl Cluster {
         if fetch.tls_files().certificate.is_some() {
             return None;
         }
-        let server = (0..self.topology.masters()).find_map(|at| self.apiserver(at));
+        let server = self.masters.iter().find_map(|master| master.apiserver.get());
         let token = fetch.request.header("authorization").strip_prefix(BEARER);
-        let subject = server.zip(token).and_then(|(it, token)| it.subject_of(token, self.sim.now));
+        let subject = server.zip(token).and_then(|(it, token)| it.subject_of(token, self.now));
         let Some((server, subject)) = server.zip(subject) else {
             return Some((401, "Unauthorized".to_owned()));
         };
@@ -130,17 +117,38 @@ impl Cluster {
         };
         let verb = if fetch.request.method == "POST" { "create" } else { "get" };
         let is_allowed = |subresource: &&str| {
-            let (name, subresource) = (self.topology.name(host).clone(), (*subresource).into());
-            let (verb, resource) = (verb.into(), "nodes".into());
+            let name = self.topology.name(host).clone();
+            let subresource = (*subresource).into();
+            let verb = verb.into();
+            let resource = "nodes".into();
             server.allows(
                 &subject,
                 &Access { verb, resource, subresource, name, ..Access::default() },
             )
         };
-        let (user, list) = (&subject.user, subresources.join(" "));
+        let user = &subject.user;
+        let list = subresources.join(" ");
         let text = format!(
             "Forbidden (user={user}, verb={verb}, resource=nodes, subresource(s)=[{list}])\n"
         );
         (!subresources.iter().any(is_allowed)).then_some((403, text))
+    }
+}
+
+impl DataPlane<'_> {
+    /// Answers the pending calls from logged-in machines to these endpoints, which no rule of
+    /// kube-proxy and no NetworkPolicy affects.
+    pub(crate) fn answer_local_calls(&mut self, record: RecordId) {
+        let calls = self.terminal.machine_calls();
+        let answers: Vec<(u32, NetResult)> = calls
+            .filter_map(|(number, from, request)| {
+                Some((number, self.view().local_endpoint(from, request)?))
+            })
+            .collect();
+        let at = self.sim.now + RESPONSE_DELAY;
+        for (number, result) in answers {
+            Arc::make_mut(self.terminal).answer_machine_call(number, at, result);
+            self.sim.wake_terminal(at, record);
+        }
     }
 }
