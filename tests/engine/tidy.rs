@@ -80,6 +80,13 @@ fn the_tree_is_tidy() {
     assert!(findings.is_empty(), "{} findings\n{}", findings.len(), findings.join("\n"));
 }
 
+/// `core.autocrlf=true` is the default of Git for Windows.
+#[test]
+fn git_converts_no_line_endings() {
+    let rules = include_str!("../../.gitattributes").lines().filter(|line| !line.starts_with('#'));
+    assert_eq!(rules.collect::<Vec<_>>(), ["* -text"]);
+}
+
 /// Asserts that a file produces exactly these findings, each given as (line, message substring).
 #[track_caller]
 fn expect(path: &str, text: &str, expected: &[(usize, &str)]) {
