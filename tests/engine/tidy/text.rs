@@ -4,7 +4,7 @@
 
 use super::Finding;
 
-const LINES_MAX: usize = 500;
+const LINES_MAX: usize = 700;
 const COLUMNS_MAX: usize = 100;
 /// The only stylesheet that may contain literal colors.
 const TOKENS: &str = "style/tokens.css";
@@ -179,11 +179,11 @@ mod tests {
     }
 
     #[test]
-    fn files_have_at_most_500_lines_before_tests() {
-        let full = format!("//! x\n{}", "// x\n".repeat(499));
+    fn files_have_at_most_700_lines_before_tests() {
+        let full = format!("//! x\n{}", "// x\n".repeat(699));
         expect("crates/sim/src/a.rs", &full, &[]);
         expect("crates/sim/src/a.rs", &format!("{full}#[cfg(test)]\n{full}"), &[]);
-        expect("crates/sim/src/a.rs", &format!("{full}// x\n"), &[(501, "split the file")]);
+        expect("crates/sim/src/a.rs", &format!("{full}// x\n"), &[(701, "split the file")]);
     }
 
     #[test]

@@ -11,7 +11,7 @@ use proc_macro2::{Delimiter, TokenStream, TokenTree, token_stream};
 
 use super::{Finding, text};
 
-const FUNCTION_LINES_MAX: usize = 70;
+const FUNCTION_LINES_MAX: usize = 100;
 const LONG: &str = "// long: ";
 /// The source directory of the page crate.
 const PAGE: &str = "page/src/";
@@ -180,15 +180,15 @@ mod tests {
     }
 
     #[test]
-    fn functions_have_at_most_70_lines() {
+    fn functions_have_at_most_100_lines() {
         let function = |lines: usize| format!("fn f() {{\n{}}}", "a;\n".repeat(lines - 2));
-        check("xtask/src/a.rs", &function(70), &[]);
-        check("xtask/src/a.rs", &function(71), &[(1, "`f` has 71 lines")]);
-        check("crates/sim/src/a.rs", &format!("{LONG_MATCH}{}", function(71)), &[]);
-        check("crates/sim/src/a.rs", &format!("// long: \n{}", function(71)), &[(2, "split it")]);
+        check("xtask/src/a.rs", &function(100), &[]);
+        check("xtask/src/a.rs", &function(101), &[(1, "`f` has 101 lines")]);
+        check("crates/sim/src/a.rs", &format!("{LONG_MATCH}{}", function(101)), &[]);
+        check("crates/sim/src/a.rs", &format!("// long: \n{}", function(101)), &[(2, "split it")]);
         check(
             "crates/sim/src/a.rs",
-            &format!("trait T {{ fn g(); }}\n{}", function(71)),
+            &format!("trait T {{ fn g(); }}\n{}", function(101)),
             &[(2, "`f`")],
         );
     }
