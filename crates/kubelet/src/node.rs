@@ -299,6 +299,7 @@ impl NodeAgent {
             disks: disks.finish(),
         };
         if self.last_inputs == Some(inputs) && now < self.report_due {
+            debug_assert!(is_current(&node.status, host, now), "equal inputs give the same status");
             return;
         }
         self.last_inputs = Some(inputs);
@@ -416,6 +417,12 @@ impl NodeAgent {
         let patch = Patch::Metadata { from: from.into(), to };
         host.client.call(out, Call::Patch { resource, key, part, patch }, Token::Event);
     }
+}
+
+/// Returns whether computing the status again would change nothing but its heartbeats.
+fn is_current(status: &NodeStatus, host: &NodeContext, now: Time) -> bool {
+    let computed = node_status::status(status, &host.config, &host.runtime, now, &mut Vec::new());
+    node_status::is_same(status, &computed)
 }
 
 /// The namespace of node Leases. Models corev1.NamespaceNodeLease.

@@ -450,6 +450,34 @@ mod tests {
         Packet { from, to, via, through: None, sent: Time::default(), cause, payload: () }
     }
 
+    /// Any rule turns off the short path, also one that covers neither host.
+    #[test]
+    fn a_direct_link_gives_the_verdicts_of_the_general_route() {
+        let (mut direct, a, b) = two_hosts();
+        let local = Address::new(a.host, 3);
+        let closed = Address::new(b.host, 4);
+        direct.open(local);
+        let bystander = direct.add_host(Rng::new(3));
+        let mut general = direct.clone();
+        general.add_rule(Rule { ends: Ends::Around(bystander), action: Action::Cut });
+        for round in 0..200 {
+            let now = Time::from_micros(round * round);
+            if round % 50 == 49 {
+                for network in [&mut direct, &mut general] {
+                    network.close(now, b);
+                    network.open(b);
+                }
+            }
+            for (from, to) in [(a, b), (b, a), (a, local), (a, closed)] {
+                for via in [Transport::Stream, Transport::Messages] {
+                    let packet = packet(from, to, via);
+                    assert_eq!(direct.send(now, &packet), general.send(now, &packet));
+                    assert_eq!(direct.arrive(now, &packet), general.arrive(now, &packet));
+                }
+            }
+        }
+    }
+
     /// An endpoint that is only waiting for a response also detects a vanished peer.
     #[test]
     fn half_open_stream_times_out() {

@@ -3,19 +3,19 @@
 //! Invariant: this path only accepts, and stores what [`super::create`] would. That module answers
 //! every Event that could be changed or refused.
 
-use super::create::new_uid;
+use super::create::{new_uid, untyped};
 use crate::admission;
 use crate::plan::{TxnExtras, WriteContext, WritePlan};
 use orrery_api::rpc::Request;
 use orrery_api::types::{Event, EventBody, EventClass};
-use orrery_api::{Object, Timestamp};
+use orrery_api::{Object, Resource, Timestamp};
 
 /// Plans to store `object` without converting it to a `Value`, if it is a plain, valid Event.
 pub(super) fn plan(
     namespace: &str,
     object: &Object,
     request: &Request,
-    ctx: &WriteContext<'_>,
+    ctx: &mut WriteContext<'_>,
 ) -> Option<WritePlan> {
     let event = object.get::<Event>()?;
     let is_plain = object.revision == 0
@@ -31,7 +31,25 @@ pub(super) fn plan(
     });
     // Only parts that the request does not hold can be shared with the previous Event.
     let body = EventBody { rest: EventClass::clone(&event.body).into(), ..(*event.body).clone() };
-    Some(WritePlan::Store(created.with_body(Event { body: body.into() }), TxnExtras::default()))
+    let created = created.with_body(Event { body: body.into() });
+    debug_assert_eq!(
+        create_untyped(object, request, ctx).as_ref(),
+        Some(&created),
+        "both paths create the same Event"
+    );
+    Some(WritePlan::Store(created, TxnExtras::default()))
+}
+
+/// Returns the Event that the general path stores; `None` if it refuses, warns or writes more.
+fn create_untyped(event: &Object, request: &Request, ctx: &mut WriteContext<'_>) -> Option<Object> {
+    let mut value = event.to_value();
+    orrery_validation::defaults::apply(Resource::EVENTS, &mut value);
+    // A debug build must leave the same records as a release build.
+    let stages = ctx.stages.clone();
+    let plan = untyped(Resource::EVENTS, event.namespace(), value, (request, None), ctx);
+    ctx.stages = stages;
+    let Ok(WritePlan::Store(created, extra)) = plan else { return None };
+    (extra.ops.is_empty() && ctx.warnings.is_empty()).then_some(created)
 }
 
 #[cfg(test)]

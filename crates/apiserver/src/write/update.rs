@@ -276,6 +276,11 @@ fn typed(
             if !object.shares_meta_with(current) {
                 new = new.with_meta(|meta| copy_writable_metadata(meta, object.meta()));
             }
+            debug_assert_eq!(
+                new.meta(),
+                current.with_meta(|meta| copy_writable_metadata(meta, object.meta())).meta(),
+                "shared metadata needs no copy"
+            );
             admit_and_replace(current, new, part, request, ctx)
         }
         _ => untyped(current, part, object.to_value(), (request, None), ctx),
