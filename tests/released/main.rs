@@ -16,6 +16,10 @@ mod release_016989c;
 mod release_0fc4dc6;
 #[rustfmt::skip]
 #[allow(clippy::all)]
+#[path = "34af7ba8.rs"]
+mod release_34af7ba8;
+#[rustfmt::skip]
+#[allow(clippy::all)]
 #[path = "887ba909.rs"]
 mod release_887ba909;
 
