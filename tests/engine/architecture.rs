@@ -88,6 +88,7 @@ fn the_diagram_shows_the_dependencies_of_the_crates() {
 fn no_crate_uses_what_it_must_not_know() {
     let graph = graph();
     for (from, to) in [
+        ("cluster", "bundle"),
         ("kubectl", "raft"),
         ("presenter", "bench"),
         ("diagnosis", "widgets"),
@@ -130,12 +131,15 @@ fn a_crate_at_level_1_has_only_optimized_dependencies() {
 fn every_dependency_is_used() {
     let of_crates = crates().into_iter().filter(|name| name != FEATURES_ONLY);
     let mut packages: Vec<_> = of_crates.map(|name| format!("crates/{name}")).collect();
-    packages.extend([".".into(), "page".into()]);
+    packages.extend([".".into(), "page".into(), "tests/consensus".into()]);
     let mut unused = Vec::new();
     for dir in packages {
         let source = match dir.as_str() {
-            "." => source(&["src", "tests/engine", "tests/released"]) + &read("build.rs"),
-            "page" => source(&["page/src", "tests/web"]),
+            "." => {
+                source(&["src", "tests/cases", "tests/engine", "tests/released"])
+                    + &read("build.rs")
+            }
+            "page" => source(&["page/src"]),
             // Its tests include a file of `testkit`.
             "crates/api" => source(&["crates/api", "crates/testkit"]),
             dir => source(&[dir]),

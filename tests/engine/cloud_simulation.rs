@@ -6,9 +6,10 @@ use std::time::Duration;
 
 use orrery::cluster::{Resource, Session};
 
-use super::helpers::{advance, check_at_rest, run, run_script};
-use super::seeds::seeds;
+use super::at_rest::check_at_rest;
+use super::helpers::{advance, run, run_script};
 use orrery::sim::Rng;
+use orrery_testkit::seeds;
 
 const ACTIONS: [&str; 12] = [
     "cloud stop NODE",

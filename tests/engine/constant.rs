@@ -45,5 +45,5 @@ fn the_record_hash_changes_only_with_the_version() {
     assert_eq!(rows, [&(VERSION, hash)], "raise the version and add it with {hash:#x} to HASHES");
     let npm_version = format!("\"version\": \"{VERSION}\"");
     assert!(include_str!("../../page/npm/package.json").contains(&npm_version));
-    crate::wasm_cases::write("constant", runner.session(), &link::write(SCRIPT));
+    crate::wasm_cases::check("constant", runner.session(), &link::write(SCRIPT));
 }

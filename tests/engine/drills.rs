@@ -4,11 +4,11 @@
 use orrery::cluster::{Command, DrillAction, Session};
 
 use super::helpers::{advance, run, run_script};
-use super::seeds::seeds;
 use orrery::machines::diagnosis::ProblemKind;
 use orrery::machines::drills::DRILLS;
 use orrery::programs::files::FileKind;
 use orrery::sim::{HostId, Rng};
+use orrery_testkit::seeds;
 
 /// Returns whether master-1 and worker-1 become healthy and a rollout then succeeds.
 fn recovers(session: &mut Session) -> bool {
@@ -67,7 +67,7 @@ fn every_drill_is_traced_to_its_line_and_can_be_undone() {
 }
 
 #[test]
-fn cluster_recovers_after_a_corrupted_file_is_restored() {
+fn simulation_recovers_after_a_corrupted_file_is_restored() {
     let start = run_script("cluster drill\n$ ssh master-1 true; ssh worker-1 true");
     for seed in seeds("MACHINES", 24) {
         let (mut session, mut rng) = (start.clone(), Rng::new(seed));

@@ -13,8 +13,8 @@ use orrery::api::types::Service;
 use orrery::cluster::{Command, Config, Record, Session};
 use orrery::sim::Rng;
 
-use crate::helpers::check_at_rest;
-use crate::seeds::seeds;
+use crate::at_rest::check_at_rest;
+use orrery_testkit::seeds;
 
 /// Number of runs; `ORRERY_INSTALLED_RUNS` overrides it.
 const RUNS: u64 = 2;

@@ -8,10 +8,9 @@ use orrery::api::Resource;
 use orrery::cluster::{Command, DrillAction, Session};
 use orrery::scenario::{self, OpenPosition, Script, VERSION, Workspace, link};
 use orrery::sim::Duration;
-use orrery_testkit::checkout;
+use orrery_testkit::{checkout, record_hashes};
 
 use super::helpers::{advance, run, run_script};
-use super::record_hashes::{Hashes, assert_unchanged};
 
 /// Returns the name, script and checks of each stored link.
 fn stored_links() -> Vec<(String, String, String)> {
@@ -61,17 +60,18 @@ fn screen(session: &Session) -> String {
 
 #[test]
 fn stored_links_open_to_their_state() {
-    let mut hashes = Hashes::new();
+    let mut names = Vec::new();
     for (name, script, checks) in stored_links() {
         assert_plays(&name, &format!("{script}{checks}"));
         // This also asserts that the page's way of opening a link gives the same record.
         let session = run_script(&script);
-        crate::wasm_cases::write(&format!("link-{name}"), &session, &link::write(&script));
+        crate::wasm_cases::check(&format!("link-{name}"), &session, &link::write(&script));
         // A migrated session saves and opens as an ordinary one.
         assert_plays(&name, &format!("{}{checks}", save(&session)));
-        hashes.insert(name, session.cluster().record_hash());
+        record_hashes::assert_unchanged("links", &name, session.cluster().record_hash());
+        names.push(name);
     }
-    assert_unchanged("links", &hashes);
+    record_hashes::assert_no_stale_rows("links", &names);
 }
 
 #[test]
@@ -142,7 +142,7 @@ fn a_branch_that_forks_during_a_command_replays_alike() {
     advance(&mut session, 30);
     let saved = save(&session);
     assert_plays("the record hash", &saved);
-    crate::wasm_cases::write("fork", &session, &link::write(&saved));
+    crate::wasm_cases::check("fork", &session, &link::write(&saved));
 }
 
 #[test]

@@ -1,38 +1,29 @@
 //! Native integration tests of the whole engine, through its public API.
 
-mod applications;
 mod architecture;
+mod at_rest;
 mod bootstrap;
 mod cloud_simulation;
 mod cluster_simulation;
-mod conformance;
 mod constant;
 mod course;
 mod documents;
 mod drills;
-mod etcd_simulation;
 mod faults;
 mod fuzz;
 mod fuzz_parsers;
 mod helpers;
 mod installed_simulation;
-mod known_failures;
+mod kubeadm;
 mod links;
 mod manifest;
-mod manifest_conformance;
 mod manual;
 mod manual_limits;
 mod network_conformance;
 mod network_simulation;
 mod options;
-mod raft_conform;
-mod raft_differential;
-mod raft_simulation;
-mod record_hashes;
 mod replay;
-mod scenarios;
 mod scheduler_conform;
-mod seeds;
 #[cfg(feature = "serve")]
 mod serve;
 mod sessions;

@@ -12,7 +12,7 @@ use orrery::api::{Key, Resource};
 use orrery::cluster::{Cluster, Command, Config, Hop, Record, Session};
 use orrery::sim::Rng;
 
-use crate::seeds::seeds;
+use orrery_testkit::seeds;
 
 /// Number of runs; `ORRERY_NETWORK_RUNS` overrides it.
 const RUNS: u64 = 3;

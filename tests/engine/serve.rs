@@ -1,60 +1,18 @@
-//! `orrery serve`: tests over plain sockets, and with a real kubectl if one is on the `PATH`.
+//! `orrery serve`: tests over plain sockets. `tests/cases` has those with real clients.
 
 mod guards;
+mod test_server;
 
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::{SocketAddr, TcpStream};
-use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::thread::JoinHandle;
 use std::time::Duration;
 
 use orrery::api::parse_rfc3339;
-use orrery::serve::{ControlHandle, Options, Server, Setup};
-use orrery::sim::Time;
+use orrery::serve::Setup;
 
-/// The initial wall-clock time that clients see.
-const START: Time = Time::from_secs(1_767_603_600);
-
-/// A server that runs on a background thread until dropped.
-struct TestServer {
-    https: SocketAddr,
-    http: SocketAddr,
-    kubeconfig: PathBuf,
-    control: ControlHandle,
-    stop: Arc<AtomicBool>,
-    thread: Option<JoinHandle<()>>,
-}
+use test_server::{START, TestServer};
 
 impl TestServer {
-    fn start(name: &str, masters: u8) -> Self {
-        Self::start_with(name, masters, &Setup::default())
-    }
-
-    #[expect(clippy::disallowed_methods, reason = "a server runs beside its clients")]
-    fn start_with(name: &str, masters: u8, setup: &Setup) -> Self {
-        let dir = std::env::temp_dir().join(format!("orrery-{}-{name}", std::process::id()));
-        let options = Options {
-            https_port: 0,
-            http_port: 0,
-            masters,
-            // Run at 20 times real time to keep the tests short.
-            speed_thousandths: 20_000,
-            kubeconfig: dir.join("kubeconfig"),
-            ..Options::default()
-        };
-        let server = Server::start_with(&options, setup, START).unwrap();
-        let (https, http) = server.addresses();
-        let (control, stop) = (server.control(), Arc::new(AtomicBool::new(false)));
-        let thread = std::thread::spawn({
-            let stop = stop.clone();
-            move || server.run(&stop)
-        });
-        Self { https, http, kubeconfig: options.kubeconfig, control, stop, thread: Some(thread) }
-    }
-
     fn connect(&self) -> Connection {
         let stream = TcpStream::connect(self.http).unwrap();
         stream.set_read_timeout(Some(Duration::from_secs(60))).unwrap();
@@ -66,15 +24,6 @@ impl TestServer {
         let mut connection = self.connect();
         connection.send(method, target, headers, body);
         connection.response()
-    }
-}
-
-impl Drop for TestServer {
-    fn drop(&mut self) {
-        self.stop.store(true, Ordering::Relaxed);
-        let ended = self.thread.take().map(JoinHandle::join);
-        _ = std::fs::remove_dir_all(self.kubeconfig.parent().unwrap());
-        assert!(std::thread::panicking() || ended.is_some_and(|ended| ended.is_ok()));
     }
 }
 
@@ -357,109 +306,4 @@ fn stopping_the_apiserver_aborts_watches() {
     assert!(!rest.ends_with(b"0\r\n\r\n"), "the body is truncated: {rest:?}");
     assert!(server.control.execute("stop nothing").is_err());
     assert!(server.control.execute("wait 3s").is_err());
-}
-
-#[test]
-fn kubectl_is_served() {
-    let Some(kubectl) = kubectl() else {
-        println!("skipped: there is no kubectl on the path");
-        return;
-    };
-    let server = TestServer::start("kubectl", 3);
-    let run = |line: &str, stdin: &str| {
-        let output = kubectl_run(&kubectl, &server.kubeconfig, line, stdin);
-        let text = format!(
-            "{}{}",
-            String::from_utf8_lossy(&output.stdout),
-            String::from_utf8_lossy(&output.stderr)
-        );
-        (output.status.success(), text)
-    };
-    let check = |line: &str, stdin: &str, part: &str| {
-        let (_, text) = run(line, stdin);
-        assert!(text.contains(part), "kubectl {line}\n{text}");
-    };
-    let web = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  replicas: 2\n  \
-               selector: {matchLabels: {app: web}}\n  template:\n    metadata: {labels: {app: web}}\n    \
-               spec: {containers: [{name: nginx, image: nginx}]}\n";
-    check("get nodes", "", "master-3   Ready    control-plane");
-    check("apply -f -", web, "deployment.apps/web created");
-    check("rollout status deploy/web --timeout=30s", "", "successfully rolled out");
-    check("apply -f -", web, "deployment.apps/web unchanged");
-    check("apply --server-side --force-conflicts -f -", web, "serverside-applied");
-    check("get pods -o wide", "", "NOMINATED NODE");
-    check("get deploy web -o yaml", "", "kubectl.kubernetes.io/last-applied-configuration");
-    check("get deploy web -o json", "", "\"kind\": \"Deployment\"");
-    check("describe deploy web", "", "Scaled up replica set");
-    check("scale deploy/web --replicas=3", "", "deployment.apps/web scaled");
-    // Logs are available only after the container has started.
-    check("rollout status deploy/web --timeout=30s", "", "successfully rolled out");
-    check("logs deploy/web", "", "[notice] 1#1: nginx/");
-    check("logs -f deploy/web --all-pods --limit-bytes=300", "", "/nginx] /docker-entrypoint.sh");
-    check("logs nope", "", "error from server (NotFound): pods \"nope\" not found");
-    check("exec deploy/web -- cat /etc/hosts", "", "# Kubernetes-managed hosts file.");
-    check("exec deploy/web -- false", "", "command terminated with exit code 1");
-    check("exec -i deploy/web -- cat", "piped", "piped");
-    check("exec deploy/web -- nope", "", "exec: \"nope\": executable file not found in $PATH");
-    check("expose deploy web --port=80", "", "service/web exposed");
-    check("wait pod -l app=web --for=condition=Ready --timeout=30s", "", "condition met");
-    check("get --raw /api/v1/namespaces/default/services/web/proxy/", "", "Welcome to nginx!");
-    check("explain deploy.spec.strategy", "", "rollingUpdate\t<RollingUpdateDeployment>");
-    check("explain deploy.spec.strategy", "", "    The deployment strategy to use to replace");
-    check("apply -f -", WIDGETS, "widgets.example.com created");
-    check("explain widgets", "", "    What it should be.");
-    check("explain widgets.metadata.name", "", "    Name must be unique within a namespace.");
-    check("run pod --image=nginx", "", "pod/pod created");
-    check("wait pod/pod --for=condition=Ready --timeout=30s", "", "condition met");
-    check("debug pod --image=busybox -c look --profile=general -- sleep 1d", "", "");
-    check("get pod pod -o json", "", "\"ephemeralContainers\": [");
-    check("describe pod pod", "", "Ephemeral Containers:\n  look:");
-    check("api-resources", "", "deployments                         deploy");
-    check("auth can-i create pods", "", "yes");
-    check("auth can-i create pods --as=jane", "", "no");
-    check("create configmap cm --from-literal=a=b", "", "configmap/cm created");
-    // kubectl resolves the types of a List's items on the client side.
-    let list = format!("apiVersion: v1\nkind: List\nitems:\n- {}", web.replace('\n', "\n  "));
-    check("apply -f -", &list, "deployment.apps/web configured");
-    check("apply -f -", &list.replace("replicas", "replicaz"), "unknown field \"replicaz\"");
-    check("get --raw /api/v1/namespaces/default/configmaps/cm", "", "\"data\":{\"a\":\"b\"}");
-    check("get cm -w --request-timeout=1s", "", "kube-root-ca.crt");
-    check("get pods --field-selector=a=b", "", "field label not supported: a");
-    check("apply --validate=strict -f -", &web.replace("replicas", "replicaz"), "unknown field");
-    check("delete deploy web", "", "deployment.apps \"web\" deleted");
-    check("get deploy", "", "No resources found");
-}
-
-const WIDGETS: &str = "apiVersion: apiextensions.k8s.io/v1
-kind: CustomResourceDefinition
-metadata: {name: widgets.example.com}
-spec:
-  group: example.com
-  scope: Namespaced
-  names: {plural: widgets, singular: widget, kind: Widget}
-  versions:
-  - name: v1
-    served: true
-    storage: true
-    schema: {openAPIV3Schema: {type: object, properties: {
-      spec: {type: string, description: What it should be.}}}}
-";
-
-fn kubectl() -> Option<PathBuf> {
-    let path = std::env::var_os("PATH")?;
-    std::env::split_paths(&path).map(|dir| dir.join("kubectl")).find(|file| file.is_file())
-}
-
-fn kubectl_run(kubectl: &Path, kubeconfig: &Path, line: &str, stdin: &str) -> Output {
-    let mut child = Command::new(kubectl)
-        .args(line.split(' '))
-        .env("KUBECONFIG", kubeconfig)
-        .env("KUBECACHEDIR", kubeconfig.with_file_name("cache"))
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()
-        .unwrap();
-    child.stdin.take().unwrap().write_all(stdin.as_bytes()).unwrap();
-    child.wait_with_output().unwrap()
 }

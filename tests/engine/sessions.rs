@@ -210,7 +210,7 @@ pub(crate) fn check_round_trip(session: &Session) -> String {
     link::write(&text)
 }
 
-/// Round-trips `cases` deterministically generated sessions and stores them as cases for the
+/// Round-trips `cases` deterministically generated sessions and checks their cases for the
 /// WebAssembly engine.
 pub(crate) fn check_random_sessions(cases: u32) {
     let cases = Cases { cases, failure_persistence: None, ..Cases::default() };
@@ -220,7 +220,7 @@ pub(crate) fn check_random_sessions(cases: u32) {
         TestRunner::new_with_rng(cases, rng).run(&proptest::collection::vec(op(), 0..14), |ops| {
             let session = run_session(Config { masters: 3, ..Config::bare(7, 2) }, &ops);
             let name = format!("session-{}", number.replace(number.get() + 1));
-            crate::wasm_cases::write(&name, &session, &check_round_trip(&session));
+            crate::wasm_cases::check(&name, &session, &check_round_trip(&session));
             Ok(())
         });
     outcome.unwrap();

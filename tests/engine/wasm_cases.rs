@@ -1,18 +1,22 @@
-//! Writes links and their native replay results for `tests/e2e/engine.spec.mjs`, which replays them
-//! in the shipped WebAssembly engine.
+//! Keeps `tests/recordings/replays` current: links, each with the result of its native replay.
+//! `tests/replay` compares the shipped WebAssembly engine with them.
 
 use std::fs;
-use std::path::Path;
 
 use orrery::cluster::Session;
+use orrery_testkit::{checkout, is_rewriting};
 
-/// Asserts that `link` replays to the record hash of `session`, and writes the link and the result
-/// as the case `name`.
-pub(crate) fn write(name: &str, session: &Session, link: &str) {
-    let expected = orrery_presenter::replay(link).unwrap();
+/// Asserts that `link` replays to the record hash of `session`, and that the case `name` holds the
+/// link and the result.
+pub(crate) fn check(name: &str, session: &Session, link: &str) {
+    let replayed = orrery_presenter::replay(link).unwrap();
     let hash = format!("{:#x}", session.cluster().record_hash());
-    assert_eq!(expected.lines().nth(1), Some(hash.as_str()), "{name}");
-    let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).join("wasm-cases");
-    fs::create_dir_all(&directory).unwrap();
-    fs::write(directory.join(name), format!("{link}\n{expected}")).unwrap();
+    assert_eq!(replayed.lines().nth(1), Some(hash.as_str()), "{name}");
+    let file = checkout().join(format!("tests/recordings/replays/{name}.txt"));
+    let case = format!("{link}\n{replayed}");
+    if is_rewriting() {
+        fs::write(&file, &case).unwrap();
+    }
+    let stored = fs::read_to_string(file).unwrap_or_default();
+    assert_eq!(stored, case, "the case {name} is out of date; run with ORRERY_REWRITE=1");
 }

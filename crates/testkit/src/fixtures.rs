@@ -1,6 +1,5 @@
 //! Test fixtures: YAML and JSON as values, and the recorded conformance cases.
 
-use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use orrery_api::{Resource, Value};
@@ -13,21 +12,16 @@ pub fn recordings(kind: &str) -> PathBuf {
 
 /// Returns the directory of third-party test data, which is not part of the repository.
 ///
-/// It is below `$ORRERY_CONFORMANCE`, by default `../shared/conformance`;
-/// `tests/recordings/outside.sha256` lists its files. Without it, the calling test is reported as
-/// skipped, unless CI asked for the data by setting the variable.
+/// It is below `$ORRERY_CONFORMANCE`, by default `../shared/conformance`. A test that needs it
+/// belongs in `tests/cases`, which can report it as skipped.
 pub fn third_party_data(kind: &str) -> Option<PathBuf> {
     let default_dir = checkout().join("../shared/conformance").join(kind);
-    let found = conformance_override(kind).or_else(|| Some(default_dir).filter(|dir| dir.is_dir()));
-    if found.is_none() {
-        let is_set = |name: &str| std::env::var_os(name).is_some();
-        assert!(!(is_set("CI") && is_set("ORRERY_CONFORMANCE")), "ORRERY_CONFORMANCE lacks {kind}");
-        let thread = std::thread::current();
-        let test = thread.name().unwrap_or("a test");
-        // The test harness would hide the output of `eprintln!` for a test that passes.
-        _ = writeln!(std::io::stderr(), "skipped: {test} needs {kind}/ in $ORRERY_CONFORMANCE");
-    }
-    found
+    conformance_override(kind).or_else(|| Some(default_dir).filter(|dir| dir.is_dir()))
+}
+
+/// Returns whether `ORRERY_REWRITE` asks the tests to update their expectations.
+pub fn is_rewriting() -> bool {
+    std::env::var_os("ORRERY_REWRITE").is_some()
 }
 
 fn conformance_override(kind: &str) -> Option<PathBuf> {

@@ -5,6 +5,10 @@
 
 mod fake_server;
 mod fixtures;
+pub mod known_failures;
+pub mod record_hashes;
+mod seeds;
 
 pub use fake_server::*;
 pub use fixtures::*;
+pub use seeds::seeds;

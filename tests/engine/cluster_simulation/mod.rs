@@ -13,7 +13,7 @@ mod simulation;
 use orrery::cluster::Style;
 use simulation::Simulation;
 
-use crate::seeds::seeds;
+use orrery_testkit::seeds;
 
 /// Number of runs per cluster style; `ORRERY_CLUSTER_RUNS` overrides it.
 const RUNS: u64 = 4;

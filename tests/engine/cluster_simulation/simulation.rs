@@ -12,7 +12,7 @@ use orrery::sim::Rng;
 
 use super::generator::CommandGenerator;
 use super::invariants::{Invariants, are_caches_equal, objects, unmet_condition};
-use crate::helpers::check_at_rest;
+use crate::at_rest::check_at_rest;
 
 /// Duration of the fault injection phase.
 const FAULT_PHASE: Duration = Duration::from_secs(400);

@@ -1,10 +1,8 @@
-//! Manifest parsing, decoding and printing, tested against kubectl recordings, libyaml and random
-//! input.
+//! Manifest parsing, decoding and printing, tested against libyaml and random input.
 
 mod decoding;
 mod libyaml;
 mod random;
-mod recordings;
 
 use proptest::prelude::ProptestConfig;
 use proptest::test_runner::RngSeed;

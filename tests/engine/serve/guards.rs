@@ -2,22 +2,14 @@
 
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::net::TcpStream;
-use std::process::Command;
 use std::sync::Arc;
 
-use orrery::api::{base64, der};
+use orrery::api::der;
 use tokio_rustls::rustls::{ClientConfig, ClientConnection, RootCertStore, StreamOwned, crypto};
 
 use super::{CONFIG_MAPS, Connection, PODS, TestServer, UPGRADE, with_pod};
 
 impl TestServer {
-    /// Returns the PEM text in a field of the kubeconfig.
-    fn pem(&self, field: &str) -> String {
-        let config = std::fs::read_to_string(&self.kubeconfig).unwrap();
-        let (_, rest) = config.split_once(&format!("{field}: ")).unwrap();
-        String::from_utf8(base64::decode(rest.lines().next().unwrap()).unwrap()).unwrap()
-    }
-
     fn certificate(&self, field: &str) -> Vec<u8> {
         der::from_pem("CERTIFICATE", &self.pem(field)).unwrap()
     }
@@ -127,16 +119,6 @@ fn certificates_pass_strict_verification() {
         assert!(has(certificate, 15, CRITICAL), "key usage");
         assert!(has(certificate, 19, CRITICAL), "basic constraints");
         assert!(*certificate == ca || has(certificate, 35, &[]), "Authority Key Identifier");
-    }
-    const CLIENT: &str = "import socket, ssl, sys
-context = ssl.create_default_context(cadata=sys.argv[1])
-context.verify_flags |= ssl.VERIFY_X509_STRICT
-context.wrap_socket(socket.create_connection(sys.argv[2:]), server_hostname=sys.argv[2])";
-    let (ip, port) = (server.https.ip().to_string(), server.https.port().to_string());
-    let ca = server.pem("certificate-authority-data");
-    match Command::new("python3").args(["-c", CLIENT, &ca, &ip, &port]).output() {
-        Ok(output) => assert!(output.status.success(), "{output:?}"),
-        Err(_) => println!("skipped the handshake: there is no python3 on the path"),
     }
 }
 

@@ -1,4 +1,4 @@
-//! `orrery check`: its paths, formats and exit codes, the shared cases, and real applications.
+//! `orrery check`: its paths, formats and exit codes, and the cases in `tests/recordings/check`.
 
 use std::fs;
 use std::io::Write;
@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 
 use super::*;
 use orrery::api::Value;
-use orrery_testkit::third_party_data;
+use orrery_testkit::recordings;
 
 /// Runs `orrery check` in a directory. Returns its exit code, and stdout followed by stderr.
 fn check(dir: &Path, args: &str, stdin: &str) -> (i32, String) {
@@ -148,9 +148,10 @@ fn a_chart_takes_values_from_files_and_flags() {
 }
 
 /// A case's lines `# finds:` and `# clean:` name disruptions that must and must not have a finding.
+/// They are model-labelled.
 #[test]
 fn the_shared_cases_get_their_findings() {
-    let Some(dir) = third_party_data("check") else { return };
+    let dir = recordings("check");
     let files: Vec<_> = fs::read_dir(&dir).unwrap().map(|it| it.unwrap().file_name()).collect();
     assert!(files.len() >= 5);
     for file in files {
@@ -167,26 +168,5 @@ fn the_shared_cases_get_their_findings() {
         assert!(named("# finds:").all(|it| found.contains(&it)), "{file:?}: {found:?}");
         assert!(named("# clean:").all(|it| !found.contains(&it)), "{file:?}: {found:?}");
         assert_eq!(code, i32::from(!found.is_empty()), "{file:?}");
-    }
-}
-
-#[test]
-fn real_applications_come_up_and_every_failure_has_a_known_cause() {
-    let Some(dir) = third_party_data("apps") else { return };
-    let table = fs::read_to_string(dir.join("apps.tsv")).unwrap();
-    for row in table.lines().filter(|line| !line.starts_with('#')) {
-        let [name, namespace, ..] = row.split('\t').collect::<Vec<_>>()[..] else {
-            panic!("{row}")
-        };
-        let (_, report) =
-            json(&dir, &format!("{name} -n {namespace} -o json --seeds 1 --no-proposals"));
-        assert!(!report.at("findings").is_empty(), "{name}");
-        for finding in report.at("findings").items() {
-            // The one seed takes 20 s to start, which some liveness probes do not allow.
-            let is_impatient = finding.at("evidence").text().contains("`livenessProbe`");
-            let is_known =
-                !matches!(finding.at("cause").text(), "never-up" | "never-serves" | "other");
-            assert!(is_known || is_impatient, "{name}: {}", finding.to_json());
-        }
     }
 }

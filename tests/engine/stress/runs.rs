@@ -2,10 +2,10 @@
 
 use super::*;
 use crate::helpers::{advance, run, run_script};
-use crate::seeds::seeds;
 use orrery::cluster::Session;
 use orrery::sim::{Duration, Rng};
 use orrery::stress::{Mark, Range, RunId, Sigterm};
+use orrery_testkit::seeds;
 
 const FLAWS: [(&str, &str); 5] = [
     (PRE_STOP, ""),
@@ -20,7 +20,7 @@ fn failed(session: &Session) -> u64 {
 }
 
 #[test]
-fn an_opened_run_fails_exactly_as_its_mark_says() {
+fn the_simulation_of_an_opened_run_fails_exactly_as_its_mark_says() {
     let mut marks = Vec::new();
     for case in seeds("STRESS", 14) {
         let mut rng = Rng::new(case);

@@ -5,7 +5,7 @@ use super::element::Element;
 use super::shape::{ATOMIC, Shape};
 use super::*;
 use crate::schema::named;
-use crate::testkit::{document, json, third_party_data};
+use crate::testkit::{document, json};
 use crate::{Fields, Resource};
 
 fn config_maps() -> Versions<'static> {
@@ -306,12 +306,7 @@ fn atomic_types_match_openapi() {
     let element = Element::parse("k:{\"name\":\"a\"}").unwrap().unwrap();
     let containers = Shape::object(Resource::PODS.ty()).field("spec").unwrap().field("containers");
     assert!(containers.unwrap().child(&element).declares_field("image"));
-    let Some(dir) = third_party_data("openapi") else { return };
-    let text = std::fs::read_to_string(dir.join("swagger-v2.json")).unwrap();
-    let document = json(&text);
-    let definitions = document.at("definitions").as_map().unwrap().iter();
-    let is_atomic = |ty: &Value| ty.at("x-kubernetes-map-type").text() == "atomic";
-    let atomic = definitions.filter(|(_, ty)| is_atomic(ty)).map(|(name, _)| name.as_str());
+    let atomic = include_str!("../../../../tests/recordings/openapi/atomic-types.txt").lines();
     let listed = ATOMIC.iter().map(|key| {
         let ty = named(key).unwrap();
         format!("{}.{}", ty.package, ty.name)

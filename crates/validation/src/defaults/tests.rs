@@ -1,40 +1,8 @@
-//! Tests of defaulting, partly on real manifests. The engine's tests compare the results with those
-//! of a real API server.
+//! Tests of defaulting. `tests/cases` compares the results with those of a real API server.
 
 use super::*;
-use crate::testkit::decode;
 use orrery_api::Fields;
-use orrery_testkit::{document, documents, resource_of, third_party_data};
-
-/// Replaces each `List` object with its items.
-fn flatten(objects: Vec<Value>) -> Vec<Value> {
-    let parts = objects.into_iter().flat_map(|object| match object.at("items") {
-        Value::List(items) if object.at("kind").text() == "List" => items.to_vec(),
-        _ => vec![object],
-    });
-    parts.collect()
-}
-
-#[test]
-fn defaulting_is_idempotent() {
-    let Some(dir) = third_party_data("manifests") else { return };
-    for entry in std::fs::read_dir(dir).unwrap() {
-        let path = entry.unwrap().path();
-        if path.extension().is_none_or(|extension| extension != "yaml") {
-            continue;
-        }
-        for object in flatten(documents(&std::fs::read_to_string(&path).unwrap())) {
-            let Some(resource) = resource_of(&object) else {
-                continue;
-            };
-            let mut once = decode(resource, &object);
-            apply(resource, &mut once);
-            let mut twice = once.clone();
-            apply(resource, &mut twice);
-            assert_eq!(once, twice, "{}", path.display());
-        }
-    }
-}
+use orrery_testkit::document;
 
 #[test]
 fn quantities_are_rounded_up_to_milli() {

@@ -1,9 +1,8 @@
 //! Compares validation errors on create with the exact messages recorded from real API servers.
 
 use crate::testkit::create_error;
-use orrery_api::Value;
 use orrery_sim::SharedSort;
-use orrery_testkit::{documents, from_json, recordings, resource_of, steps, third_party_data};
+use orrery_testkit::{documents, recordings, resource_of, steps};
 
 /// Returns the file argument of a plain `kubectl create -f` or `kubectl apply -f`.
 fn manifest_file(command: &str) -> Option<&str> {
@@ -72,33 +71,4 @@ fn create_errors_match_recordings() {
     }
     println!("{matched} of {rejected} rejections match");
     assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
-}
-
-#[test]
-fn real_manifests_match_recorded_results() {
-    let Some(dir) = third_party_data("manifests") else { return };
-    let verdicts = std::fs::read_to_string(dir.join("verdicts.json")).unwrap();
-    let verdicts = from_json(&serde_json::from_str(&verdicts).unwrap());
-    let (mut rejected, mut total) = (0, 0);
-    for (file, recorded) in verdicts.as_map().unwrap().iter() {
-        let output = recorded.at("output").text();
-        let objects = documents(&std::fs::read_to_string(dir.join(file.as_str())).unwrap());
-        let all_known = objects.iter().all(|object| resource_of(object).is_some());
-        // Any other output is about cluster state or about parsing the manifest.
-        let accepted = *recorded.at("exit") == Value::Int(0);
-        let is_validation_result = accepted || output.starts_with("The ");
-        if !all_known
-            || objects.is_empty()
-            || !is_validation_result
-            || output.contains("failed to allocate")
-        {
-            continue;
-        }
-        let ours: Vec<_> = objects.iter().map(create_error).filter(|v| !v.is_empty()).collect();
-        let theirs = if accepted { "" } else { output.trim_end() };
-        assert_eq!(ours.join("\n"), theirs, "{file}");
-        total += 1;
-        rejected += usize::from(!accepted);
-    }
-    println!("{total} manifests match the recordings, {rejected} of them rejected");
 }
