@@ -6,11 +6,13 @@
 
 mod bodies;
 mod layout;
+#[cfg(test)]
+mod tests;
 
 use std::fs;
 use std::path::Path;
 
-use anyhow::bail;
+use anyhow::{Context, bail};
 use wasm_bindgen_cli_support::Bindgen;
 
 fn main() -> anyhow::Result<()> {
@@ -24,7 +26,14 @@ fn main() -> anyhow::Result<()> {
     bindgen.web(true)?.typescript(false).out_name(name).input_path(module).generate(directory)?;
     if reorders {
         let file = Path::new(directory).join(format!("{name}_bg.wasm"));
-        fs::write(&file, layout::reorder(&bodies::normalize(&fs::read(&file)?)?)?)?;
+        fs::write(&file, rewrite(&fs::read(&file)?)?)?;
     }
     Ok(())
+}
+
+/// Returns a valid module that does the same as `module`, and compresses better.
+fn rewrite(module: &[u8]) -> anyhow::Result<Vec<u8>> {
+    let rewritten = layout::reorder(&bodies::normalize(module)?)?;
+    wasmparser::validate(&rewritten).context("the rewritten module is invalid")?;
+    Ok(rewritten)
 }
