@@ -1,6 +1,6 @@
 // Collects the license notices of the crates and npm packages in the page from their sources: `node
 // page/notices.mjs FILE`. A release build writes them to `dist/`, and every package copies them
-// from there.
+// from there. `node page/notices.mjs FILE command` collects those of the command, for this system.
 //
 // Invariant: it fails if a dependency has no known license.
 
@@ -31,7 +31,9 @@ import { fileURLToPath } from "node:url";
 /** @typedef {{ id: string, deps: { pkg: string, dep_kinds: { kind: string | null }[] }[] }} ResolvedCrate */
 
 const root = fileURLToPath(new URL("../", import.meta.url));
-const TARGET = "wasm32-unknown-unknown";
+const [file, product = "page"] = process.argv.slice(2);
+const isPage = product === "page";
+const TARGET = isPage ? "wasm32-unknown-unknown" : "host-tuple";
 
 /**
  * Returns the texts of the license files in a source directory.
@@ -56,7 +58,7 @@ function wasmModules(packages) {
 }
 
 /**
- * Returns the third-party crates that the page and the engine depend on.
+ * Returns the third-party crates that the product depends on.
  * @returns {Dependency[]}
  */
 function crates() {
@@ -65,7 +67,8 @@ function crates() {
   /** @type {{ packages: Crate[], resolve: { nodes: ResolvedCrate[] } }} */
   const { packages, resolve } = JSON.parse(json);
   const depsById = new Map(resolve.nodes.map((node) => [node.id, node.deps]));
-  const linked = new Set(wasmModules(packages).map((pkg) => pkg.id));
+  const roots = isPage ? wasmModules(packages) : packages.filter((pkg) => pkg.name === "orrery");
+  const linked = new Set(roots.map((pkg) => pkg.id));
   // The loop also visits the entries that it adds.
   for (const id of linked) {
     for (const dep of depsById.get(id) ?? []) {
@@ -98,7 +101,7 @@ function npmPackages() {
 
 /** Lists every dependency with its license, then each distinct license text once. */
 function notices() {
-  const dependencies = [...crates(), ...npmPackages()].sort((a, b) => (a.name < b.name ? -1 : 1));
+  const dependencies = [...crates(), ...(isPage ? npmPackages() : [])].sort((a, b) => (a.name < b.name ? -1 : 1));
   const unlicensed = dependencies.filter((dep) => !dep.license && dep.texts.length === 0);
   if (unlicensed.length > 0) {
     throw new Error(`no known license for ${unlicensed.map((dep) => dep.name).join(", ")}`);
@@ -110,12 +113,11 @@ function notices() {
     for (const text of dep.texts) namesByText.set(text, [...(namesByText.get(text) ?? []), dep.name]);
   }
   const sections = [...namesByText].map(([text, names]) => `${"=".repeat(80)}\n${names.join(", ")}\n\n${text}`);
-  return `The page contains these packages:\n\n${lines.join("\n")}\n\n${sections.join("\n\n")}\n`;
+  return `The ${product} contains these packages:\n\n${lines.join("\n")}\n\n${sections.join("\n\n")}\n`;
 }
 
-const [file] = process.argv.slice(2);
 if (!file) {
-  console.error("usage: node page/notices.mjs FILE, once the packages of editor/ are installed");
+  console.error("usage: node page/notices.mjs FILE [command], once the packages of editor/ are installed");
   process.exit(2);
 }
 writeFileSync(file, notices());

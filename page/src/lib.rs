@@ -64,6 +64,7 @@ use leptos::mount::{UnmountHandle, mount_to};
 use leptos::prelude::*;
 use leptos::tachys::view::Mountable;
 use leptos::task::spawn_local_scoped_with_cancellation;
+use wasm_bindgen::closure::Closure;
 use web_sys::HtmlElement;
 
 use orrery_protocol::remote::DEFAULT_SEED;
@@ -74,12 +75,14 @@ use orrery_widgets::intent::Intent;
 
 use page::Page;
 
-/// Downloads the examples, then mounts the page permanently in the document body.
+/// Downloads the examples, then mounts the page in the document body until `orrery.unmount()`.
 pub async fn start() {
     let examples = engine::examples().await;
-    if let Some(body) = document().body() {
-        mount_with(body, examples).forget();
-    }
+    let Some(body) = document().body() else { return };
+    let mounted = mount_with(body, examples);
+    let unmount = Closure::once_into_js(move || drop(mounted));
+    // `index.html` defines this object. Without it, the page stays mounted.
+    let _ = js_sys::Reflect::set(&dom::get(&window(), "orrery"), &"unmount".into(), &unmount);
 }
 
 /// Mounts the page in `parent`, without examples.

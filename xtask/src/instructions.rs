@@ -25,7 +25,7 @@ const WALL_RUNS: usize = 5;
 /// Prints the instructions and the median wall-time result of each benchmark, for both builds.
 /// A load of `growth` is a ratio already, so only the checkout runs it.
 pub fn compare(base: &str, names: &[&str]) -> Result<()> {
-    tools::valgrind()?;
+    tools::ensure_program("valgrind")?;
     let home = tools::target()?.join("instructions");
     let (loads, names): (Vec<&str>, Vec<&str>) = match names {
         [] => (Vec::new(), DEFAULT_NAMES.into()),

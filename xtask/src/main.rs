@@ -4,8 +4,7 @@
 //! - `modules` compiles the page and the engine, `assemble` adds their files, and `page` runs both;
 //! - `lesson_pages` writes a static page for each lesson of the `library`, and `scorm` packs some;
 //! - `serve` serves the page and `size` checks its download size;
-//! - `checks` runs the tests, of which `install` uses the project from outside the checkout;
-//! - `unit_tests` wraps rustc, to compile unit tests without optimization;
+//! - `checks` runs the tests;
 //! - `bench` runs the benchmarks, natively or in a browser, and `instructions` compares two builds;
 //! - `schema`, `conformance` and `bindgen` are sibling packages, compiled on demand;
 //! - `tools` finds or installs external tools;
@@ -19,9 +18,7 @@ mod bench;
 mod checks;
 mod console;
 mod files;
-mod install;
 mod instructions;
-mod javascript;
 mod lesson_pages;
 mod library;
 mod modules;
@@ -30,7 +27,6 @@ mod scorm;
 mod serve;
 mod size;
 mod tools;
-mod unit_tests;
 
 use std::process::ExitCode;
 
@@ -46,26 +42,28 @@ cargo xtask COMMAND
   package                 build the page as an npm package in target/npm
   scorm NAME...           build these lessons as a SCORM 1.2 package in target/scorm
   test [STEP...] [-- ARG...]
-                          run all tests, or these steps: lint native wasm install size e2e
+                          run all tests, or these steps: lint native wasm install size replay e2e
                           (arguments after -- are passed to that step's runner as a filter)
+  test quick              test the changed crates, the style rules and the scenarios
   bench [NAME...] [--browser]
                           run benchmarks natively, or in a headless browser
   bench [NAME...] --instructions [--base COMMIT]
                           count their instructions with Valgrind, here and at COMMIT
   conformance PATH [FLAG...]
                           run upstream's e2e.test at PATH against orrery serve (Linux only)
+  notices FILE            write the license notices of the command's dependencies
   picture                 take the screenshots of the README again
   schema                  regenerate the API field table from the recorded OpenAPI document
 
 serve and build need only Rust; the page's code editor needs Node.js 20 or newer.
-test and bench --browser need Node.js and Chromium with ChromeDriver.";
+test and bench --browser need Node.js and Chromium.";
 
 /// A result whose error is a one-sentence message for the user.
 type Result<T> = std::result::Result<T, String>;
 
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
-    if let Some(code) = unit_tests::wrap_rustc(&args) {
+    if let Some(code) = checks::rustc_wrapper::run(&args) {
         return code;
     }
     let (command, rest) = match args.split_first() {
@@ -80,6 +78,7 @@ fn main() -> ExitCode {
         "test" => checks::run_steps(rest),
         "bench" => bench::run_benchmarks(rest),
         "conformance" => run_conformance(rest),
+        "notices" => write_notices(rest),
         "picture" => page::picture(rest),
         "schema" => write_schema(rest),
         "editor" => page::editor(rest),
@@ -97,6 +96,13 @@ fn main() -> ExitCode {
             ExitCode::FAILURE
         }
     }
+}
+
+/// Runs `cargo xtask notices`.
+fn write_notices(args: &[String]) -> Result<()> {
+    let [file] = args else { return Err("usage: cargo xtask notices FILE".to_owned()) };
+    let file = std::path::absolute(file).map_err(|error| format!("{file}: {error}"))?;
+    console::run(tools::node()?.arg("page/notices.mjs").arg(file).arg("command"))
 }
 
 /// Runs `cargo xtask schema`.

@@ -77,12 +77,6 @@ fn poster_error(files: &[PageFile]) -> Result<Option<String>> {
     Ok((!is_stated).then(|| format!("embed/index.html must state{size} in both languages")))
 }
 
-/// Prints the sizes of `dist/` and fails if a part is over its budget.
-pub fn check() -> Result<()> {
-    let errors = compress()?;
-    if errors.is_empty() { Ok(()) } else { Err(errors.join("\n")) }
-}
-
 fn measure() -> Result<Vec<PageFile>> {
     let mut paths = files_below(&dist())?;
     paths.retain(|path| path.extension().is_none_or(|extension| extension != "br"));

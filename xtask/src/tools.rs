@@ -20,10 +20,11 @@ pub const BINDGEN_SOURCE: &str = concat!(
     include_str!("../bindgen/src/layout.rs")
 );
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
+pub const NPM: &str = if cfg!(windows) { "npm.cmd" } else { "npm" };
 /// The oldest Node.js whose test runner supports the flags that xtask passes.
 const NODE_MAJOR_MIN: u32 = 20;
 /// The newest kubectl on conda-forge.
-const KUBECTL_PACKAGE: &str = "kubernetes-client=1.34";
+pub const KUBECTL_PACKAGE: &str = "kubernetes-client=1.34";
 /// The headless shell's executable names: Debian's, which is also its package, and Google's.
 const HEADLESS_SHELL_NAMES: [&str; 2] = ["chromium-headless-shell", "chrome-headless-shell"];
 /// Chromium's executable names in search order: Debian, Ubuntu, Google's packages, macOS.
@@ -39,10 +40,9 @@ const CHROMIUM_NAMES: [&str; 6] = [
 const FIREFOX_NAMES: [&str; 3] =
     ["firefox-esr", "firefox", "/Applications/Firefox.app/Contents/MacOS/firefox"];
 
-/// A browser that tests can drive.
-pub struct Browser {
-    pub chromium: PathBuf,
-    pub chromedriver: PathBuf,
+/// Returns whether this is CI, where warnings are errors and every program is required.
+pub fn is_ci() -> bool {
+    env::var_os("CI").is_some()
 }
 
 /// Returns the root of the checkout.
@@ -106,7 +106,7 @@ pub fn ensure_wasm_target() -> Result<()> {
 pub enum Bindgen {
     /// The wasm-bindgen wrapper.
     Plain,
-    /// The browser test runner.
+    /// The runner of `#[wasm_bindgen_test]` functions.
     TestRunner,
 }
 
@@ -183,8 +183,8 @@ pub fn has_node() -> bool {
 pub fn node() -> Result<Command> {
     if !has_node() {
         return Err(format!(
-            "Node.js {NODE_MAJOR_MIN} or newer is needed for this; install it from your system's \
-             packages or from nodejs.org"
+            "Node.js {NODE_MAJOR_MIN} or newer is missing. Get it from nodejs.org, or run: \
+             conda install -c conda-forge nodejs"
         ));
     }
     let mut node = Command::new("node");
@@ -196,7 +196,7 @@ pub fn node() -> Result<Command> {
 pub fn browser_script() -> Result<Command> {
     let mut node = node()?;
     install_npm_packages("tests/e2e")?;
-    node.env("CHROME", browser()?.chromium);
+    node.env("CHROME", chromium()?);
     Ok(node)
 }
 
@@ -211,8 +211,7 @@ pub fn install_npm_packages(dir: &str) -> Result<()> {
         return Ok(());
     }
     step(&format!("installing the npm packages of {}", dir.display()), || {
-        let npm = if cfg!(windows) { "npm.cmd" } else { "npm" };
-        run(Command::new(npm).current_dir(&dir).args([
+        run(Command::new(NPM).current_dir(&dir).args([
             "ci",
             // The lock file has each package's hash, so a cached copy needs no revalidation.
             "--prefer-offline",
@@ -224,26 +223,16 @@ pub fn install_npm_packages(dir: &str) -> Result<()> {
     })
 }
 
-/// Finds Chromium and ChromeDriver through the environment or `PATH`, or installs them with apt.
-pub fn browser() -> Result<Browser> {
-    if let Some(browser) = find_browser() {
-        return Ok(browser);
-    }
+/// Finds Chromium through `CHROME` or `PATH`, or installs it with apt.
+pub fn chromium() -> Result<PathBuf> {
+    let locate = || {
+        let from_env = env::var_os("CHROME").map(PathBuf::from);
+        from_env.or_else(|| CHROMIUM_NAMES.into_iter().find_map(find))
+    };
     // The CJK fonts are needed for Korean text in screenshots.
-    try_apt_install(&["chromium", "chromium-driver", "fonts-noto-cjk"])?;
-    find_browser().ok_or_else(|| {
-        "Chromium (or Chrome) and the ChromeDriver of the same version are needed for this; \
-         install them, or set CHROME and CHROMEDRIVER to their paths"
-            .to_owned()
-    })
-}
-
-fn find_browser() -> Option<Browser> {
-    let from_env = |variable: &str| env::var_os(variable).map(PathBuf::from);
-    Some(Browser {
-        chromium: from_env("CHROME").or_else(|| CHROMIUM_NAMES.into_iter().find_map(find))?,
-        chromedriver: from_env("CHROMEDRIVER").or_else(|| find("chromedriver"))?,
-    })
+    let packages = ["chromium", "fonts-noto-cjk"];
+    ensure_packages("Chromium, or its path in CHROME,", &packages, || locate().is_some())?;
+    Ok(locate().expect("it was just found"))
 }
 
 /// Finds Chromium's headless shell in `PATH`, or installs it with apt. Returns `None` if there is
@@ -268,19 +257,32 @@ pub fn firefox() -> Result<Option<PathBuf>> {
         from_env.or_else(|| FIREFOX_NAMES.into_iter().find_map(find))
     };
     let found = locate();
-    if found.is_some() || env::var_os("CI").is_none() {
+    if found.is_some() || !is_ci() {
         return Ok(found);
     }
     try_apt_install(&["firefox-esr"])?;
-    locate().map(Some).ok_or_else(|| "CI needs Firefox; install it, or set FIREFOX".to_owned())
+    Ok(locate())
 }
 
-/// Checks that Valgrind is in `PATH`, or installs it with apt.
-pub fn valgrind() -> Result<()> {
-    if find("valgrind").is_none() {
-        try_apt_install(&["valgrind"])?;
+/// Checks that a program runs, or installs the Debian package of its name.
+pub fn ensure_program(name: &str) -> Result<()> {
+    ensure_packages(name, &[name], || output(Command::new(name).arg("--version")).is_some())
+}
+
+/// Installs Debian packages unless `is_installed`. The error has the command that installs them.
+pub fn ensure_packages(
+    what: &str,
+    packages: &[&str],
+    is_installed: impl Fn() -> bool,
+) -> Result<()> {
+    if is_installed() {
+        return Ok(());
     }
-    find("valgrind").map(drop).ok_or_else(|| "Valgrind is needed for this; install it".to_owned())
+    try_apt_install(packages)?;
+    if is_installed() {
+        return Ok(());
+    }
+    Err(format!("{what} is missing. On Debian, run: sudo apt-get install {}", packages.join(" ")))
 }
 
 /// Installs Debian packages. Does nothing unless this is root on a system with apt.

@@ -120,6 +120,8 @@ unsafe impl GlobalAlloc for SizeClasses {
 #[cfg(test)]
 mod tests {
     use super::*;
+    #[cfg(target_arch = "wasm32")]
+    use wasm_bindgen_test::wasm_bindgen_test as test;
 
     /// The test harness and the tests below run on it.
     #[global_allocator]
@@ -171,6 +173,7 @@ mod tests {
         assert_ne!(free(vec![1; 105]), first);
     }
 
+    #[cfg(not(target_arch = "wasm32"))]
     #[test]
     fn a_block_can_be_freed_by_another_thread() {
         let bytes = std::thread::scope(|scope| scope.spawn(|| vec![1; 200]).join().unwrap());

@@ -1,12 +1,12 @@
 //! Replays a link and summarizes the result, so that two builds of the engine can be compared.
 
-use orrery_scenario::{OpenPosition, Script, ScriptRunner, Workspace, link, write};
+use orrery_scenario::{OpenPosition, Script, ScriptRunner, Verdict, Workspace, link, write};
 
 /// Number of events that run between two calls, as when the page opens a link in slices.
 const SLICE: u64 = 100;
 
 /// Opens a link. Returns one line each for the moment that it reaches, the record hash, the state
-/// hash and the link written again.
+/// hash and the link written again. A line follows for each step that misses its expectation.
 ///
 /// # Errors
 ///
@@ -18,11 +18,15 @@ pub fn replay(hash: &str) -> Result<String, String> {
         return Err(first_error.to_string());
     }
     let mut runner = ScriptRunner::switched_on(&script);
+    let mut differences = String::new();
     for step in &script.steps {
         while !runner.begin(step) {
             while !runner.go_on(SLICE) {}
         }
         while !runner.go_on(SLICE) {}
+        if matches!(runner.played(step).verdict, Verdict::Differs { .. }) {
+            differences += &format!("line {} differs: {}\n", step.line, step.source);
+        }
     }
     while runner.catch_up() {
         while !runner.go_on(SLICE) {}
@@ -31,7 +35,7 @@ pub fn replay(hash: &str) -> Result<String, String> {
     let workspace = Workspace { titles: script.titles, beats: script.beats, ..script.desk };
     let cluster = session.cluster();
     Ok(format!(
-        "{:?}\n{:#x}\n{:#x}\n{}\n",
+        "{:?}\n{:#x}\n{:#x}\n{}\n{differences}",
         cluster.moment(),
         cluster.record_hash(),
         cluster.state_hash(),

@@ -61,6 +61,12 @@ pub fn replay(link: &str) -> Result<String, String> {
     orrery_presenter::replay(link)
 }
 
+/// Provides the API reference, which `kubectl explain` prints, to [`replay`].
+#[wasm_bindgen]
+pub fn describe(reference: String) {
+    orrery_manifest::descriptions::provide(reference);
+}
+
 fn clock() -> Duration {
     Duration::from_secs_f64(now().max(0.0) / 1000.0)
 }

@@ -3,35 +3,33 @@
 //! Type-checks a program with a git dependency on the library, installs the binary from a git URL,
 //! and runs a real kubectl against `orrery serve`.
 
-use std::env;
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
+use super::report::Report;
 use crate::console::{output, run, step};
 use crate::files::{copy, remove_directory, write};
 use crate::{Result, tools};
 
 /// The library's root file, whose documentation starts with an example.
-const DOCUMENTATION: &str = include_str!("../../src/lib.rs");
+const DOCUMENTATION: &str = include_str!("../../../src/lib.rs");
 const SCRIPT: &str = "# A pod runs\ncluster teaching\n$ kubectl run web --image=nginx\nwait 20s\n\
                       $ kubectl get pod web --no-headers\nexpect Running\n";
 /// The manifest that kubectl applies.
 const MANIFEST: &str = "examples/deployment.yaml";
 
 /// Runs all downstream checks.
-pub fn test_downstream(_filter: &[String]) -> Result<()> {
+pub fn test_downstream(_filter: &[String], report: &mut Report) -> Result<()> {
     let home = tools::scratch_dir()?.join("install");
     remove_directory(&home)?;
     let url = create_repository(&home.join("repository"))?;
     let program = write_dependent(&home, &url)?;
-    let is_offline = is_offline(&program)?;
+    let is_offline = !super::forbids_skips() && is_offline(&program)?;
     if is_offline {
-        println!(
-            "offline: the registry's name does not resolve, so only downloaded crates are used"
-        );
+        report.skip("the newest versions of the dependencies", "connect to the crate registry");
     }
     step("type-checking a program that depends on orrery by git", || {
         run(unoptimized_cargo(&home, is_offline).current_dir(&program).args(["check", "--quiet"]))
@@ -46,9 +44,11 @@ pub fn test_downstream(_filter: &[String]) -> Result<()> {
     run(Command::new(&orrery).current_dir(&home).arg("run").arg(&script).stdout(unread))?;
     match tools::kubectl()? {
         Some(kubectl) => test_kubectl(&home, &orrery, &kubectl),
-        None if env::var_os("CI").is_some() => Err("CI needs kubectl 1.32 to 1.36".to_owned()),
         None => {
-            println!("skipped: kubectl not found; install version 1.32 to 1.36, or set KUBECTL");
+            report.skip(
+                "kubectl with the installed command",
+                "install kubectl, or set KUBECTL to its path",
+            );
             Ok(())
         }
     }
