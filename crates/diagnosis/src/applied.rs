@@ -75,7 +75,7 @@ impl Manifests {
         let undefined = || {
             let document =
                 documents.iter().find(|it| is_third_party(it) && !has_definition(ctx, it))?;
-            Some(ctx.format(texts::NO_DEFINITION, &[document.at("kind").text()]))
+            Some(ctx.format(texts::no_definition(document.at("kind").text())))
         };
         notes.next().or_else(|| undefined().filter(|_| !live.is_empty())).map(Outcome::NotSimulated)
     }

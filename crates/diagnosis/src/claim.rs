@@ -15,7 +15,7 @@ pub(crate) fn diagnose(ctx: Context<'_>, claim: &Object) -> Option<Diagnosis> {
     let volume = value.at("spec").at("volumeName").text();
     match value.at("status").at("phase").text() {
         "Bound" => return None,
-        "Lost" => return Some(ctx.diagnosis(&texts::VOLUME_LOST, &[name, volume])),
+        "Lost" => return Some(ctx.diagnosis(texts::volume_lost(name, volume))),
         _ => {}
     }
     let reasons = ["ProvisioningFailed", "FailedBinding", "VolumeMismatch", "ExternalProvisioning"];
@@ -30,26 +30,29 @@ pub(crate) fn diagnose(ctx: Context<'_>, claim: &Object) -> Option<Diagnosis> {
     let failure = event.filter(|it| it.kind == "Warning" && !it.message.contains("storageclass"));
     let found = if !volume.is_empty() {
         let is_binding = is_new && ctx.get(Resource::PERSISTENTVOLUMES, "", volume).is_some();
-        let text = if is_binding { &texts::CLAIM_BINDING } else { &texts::NAMED_VOLUME };
-        ctx.diagnosis(text, &[name, volume])
+        ctx.diagnosis(if is_binding {
+            texts::claim_binding()
+        } else {
+            texts::named_volume(name, volume)
+        })
     } else if volumes::waits_for_consumer(class.as_ref()) && user(ctx, claim).is_none() {
-        ctx.diagnosis(&texts::NO_CONSUMER, &[name])
+        ctx.diagnosis(texts::no_consumer(name))
     } else if has_volume(ctx, &value) {
-        ctx.diagnosis(&texts::CLAIM_BINDING, &[])
+        ctx.diagnosis(texts::claim_binding())
     } else if class_name.is_empty() {
-        ctx.diagnosis(&texts::NO_CLASS, &[name]).fix(ctx.lang.advice_no_class())
+        ctx.diagnosis(texts::no_class(name)).fix(ctx.lang.advice_no_class())
     } else if class.is_none() {
-        ctx.diagnosis(&texts::CLASS_MISSING, &[class_name]).fix(ctx.lang.advice_no_class())
+        ctx.diagnosis(texts::class_missing(class_name)).fix(ctx.lang.advice_no_class())
     } else if provisioner == NO_PROVISIONER {
-        ctx.diagnosis(&texts::NO_VOLUME, &[name, class_name])
+        ctx.diagnosis(texts::no_volume(name, class_name))
     } else if failure.is_some() {
-        ctx.diagnosis(&texts::PROVISIONING, &[name, provisioner]).fix(ctx.lang.advice_no_disk())
+        ctx.diagnosis(texts::provisioning(name, provisioner)).fix(ctx.lang.advice_no_disk())
     } else if is_new && (has_driver || event.is_none())
         || volumes::waits_for_consumer(class.as_ref()) && !is_selected
     {
-        ctx.diagnosis(&texts::CLAIM_BINDING, &[])
+        ctx.diagnosis(texts::claim_binding())
     } else {
-        ctx.diagnosis(&texts::NO_DRIVER, &[name, provisioner]).fix(ctx.lang.advice_no_provisioner())
+        ctx.diagnosis(texts::no_driver(name, provisioner)).fix(ctx.lang.advice_no_provisioner())
     };
     let message = event.filter(|_| found.is_fault()).map_or("", |event| &event.message);
     Some(found.evidence(message))

@@ -53,7 +53,7 @@ pub(crate) fn with_override(
     let Some((name, value)) = annotations.find(|(name, _)| applies(name) == Some(true)) else {
         return found;
     };
-    let note = ctx.format(texts::OVERRIDDEN, &[&format!("{name}={value}")]);
+    let note = ctx.format(texts::overridden(&format!("{name}={value}")));
     Diagnosis { fix: format!("{note} {}", found.fix).trim_end().to_owned(), ..found }
 }
 
@@ -93,7 +93,7 @@ fn of_container(ctx: Context<'_>, it: PodContainer<'_>) -> Option<Diagnosis> {
         return Some(exit(ctx, it, ended));
     }
     if it.is_init {
-        let found = || ctx.diagnosis(&texts::INIT_RUNNING, &[&it.spec.name]);
+        let found = || ctx.diagnosis(texts::init_running(&it.spec.name));
         return (uptime >= INIT_SECONDS).then(|| with_last_log_line(ctx, it, false, found()));
     }
     probe::failing(ctx, it)
@@ -113,15 +113,15 @@ fn not_started(ctx: Context<'_>, it: PodContainer<'_>, reason: &str, message: &s
     let (noun, name, image) = (it.noun(ctx), it.spec.name.as_str(), it.spec.image.as_str());
     let found = match reason {
         "ErrImagePull" | "ImagePullBackOff" => pull_error(ctx, it, message),
-        "InvalidImageName" => ctx.diagnosis(&texts::IMAGE_NAME, &[image]),
-        "ErrImageNeverPull" => ctx.diagnosis(&texts::IMAGE_NEVER, &[image]),
-        _ if message.contains("non-numeric user") => ctx.diagnosis(&texts::NAMED_USER, &[image]),
-        _ if message.contains("runAsNonRoot") => ctx.diagnosis(&texts::ROOT_IMAGE, &[image]),
-        _ if message.contains("non-root policy") => ctx.diagnosis(&texts::ROOT_USER, &[noun, name]),
+        "InvalidImageName" => ctx.diagnosis(texts::image_name(image)),
+        "ErrImageNeverPull" => ctx.diagnosis(texts::image_never(image)),
+        _ if message.contains("non-numeric user") => ctx.diagnosis(texts::named_user(image)),
+        _ if message.contains("runAsNonRoot") => ctx.diagnosis(texts::root_image(image)),
+        _ if message.contains("non-root policy") => ctx.diagnosis(texts::root_user(noun, name)),
         "CreateContainerConfigError" if references::is_about_missing(message) => {
             references::diagnose(ctx, it.object, message)
         }
-        "PostStartHookError" => ctx.diagnosis(&texts::POST_START, &[noun, name]),
+        "PostStartHookError" => ctx.diagnosis(texts::post_start(noun, name)),
         _ => start_error(ctx, it, message),
     };
     // The back-off prefix comes and goes with each attempt.
@@ -132,12 +132,12 @@ fn not_started(ctx: Context<'_>, it: PodContainer<'_>, reason: &str, message: &s
 fn pull_error(ctx: Context<'_>, it: PodContainer<'_>, message: &str) -> Diagnosis {
     let image = it.spec.image.as_str();
     let Ok(reference) = Reference::parse(image) else {
-        return ctx.diagnosis(&texts::IMAGE_NAME, &[image]);
+        return ctx.diagnosis(texts::image_name(image));
     };
     if message.contains("no such host") {
         let path = image.split_once('/').map_or(image, |(_, path)| path);
         let stand_in = format!("{STAND_IN_REGISTRY}/{path}");
-        let found = ctx.diagnosis(&texts::IMAGE_REGISTRY, &[&reference.domain, &stand_in]);
+        let found = ctx.diagnosis(texts::image_registry(&reference.domain, &stand_in));
         let owner = ctx.top_owner(it.object);
         let change = shell::word(&format!("{}={stand_in}", it.spec.name));
         let line = shell::kubectl("set image", owner, &change);
@@ -149,13 +149,13 @@ fn pull_error(ctx: Context<'_>, it: PodContainer<'_>, message: &str) -> Diagnosi
         return found.remedy(button.filter(|_| owner.resource() != Resource::JOBS));
     }
     match reference.tag.as_deref() {
-        _ if message.contains("authoriz") => ctx.diagnosis(&texts::IMAGE_DENIED, &[image]),
+        _ if message.contains("authoriz") => ctx.diagnosis(texts::image_denied(image)),
         Some(tag) if message.contains("not found") => {
             let repository = image.rsplit_once(':').map_or(image, |(repository, _)| repository);
             let repository = if image.ends_with(tag) { repository } else { image };
-            ctx.diagnosis(&texts::IMAGE_TAG, &[repository, tag])
+            ctx.diagnosis(texts::image_tag(repository, tag))
         }
-        _ => ctx.diagnosis(&texts::IMAGE_PULL, &[image]),
+        _ => ctx.diagnosis(texts::image_pull(image)),
     }
 }
 
@@ -163,8 +163,8 @@ fn start_error(ctx: Context<'_>, it: PodContainer<'_>, message: &str) -> Diagnos
     let is_missing = message.contains("not found") || message.contains("no such file");
     let program = message.split_once("exec: \"").and_then(|(_, rest)| rest.split('"').next());
     match program.filter(|_| is_missing) {
-        Some(program) => ctx.diagnosis(&texts::NO_EXECUTABLE, &[&it.spec.image, program]),
-        None => ctx.diagnosis(&texts::START_ERROR, &[it.noun(ctx), &it.spec.name]),
+        Some(program) => ctx.diagnosis(texts::no_executable(&it.spec.image, program)),
+        None => ctx.diagnosis(texts::start_error(it.noun(ctx), &it.spec.name)),
     }
 }
 
@@ -175,8 +175,8 @@ fn exit(ctx: Context<'_>, it: PodContainer<'_>, ended: &ContainerStateTerminated
     let found = match ended.reason.as_str() {
         "OOMKilled" => {
             let found = match it.spec.resources.limits.get("memory") {
-                Some(limit) => ctx.diagnosis(&texts::OOM_LIMIT, &[noun, name, &limit.to_string()]),
-                None => ctx.diagnosis(&texts::OOM_NODE, &[noun, name]),
+                Some(limit) => ctx.diagnosis(texts::oom_limit(noun, name, &limit.to_string())),
+                None => ctx.diagnosis(texts::oom_node(noun, name)),
             };
             match it.overrides().sets_memory() {
                 true => with_override(ctx, it.object, Some(name), "memory", found),
@@ -184,32 +184,34 @@ fn exit(ctx: Context<'_>, it: PodContainer<'_>, ended: &ContainerStateTerminated
             }
         }
         "StartError" => start_error(ctx, it, &ended.message).evidence(&ended.message),
-        "Unknown" | "ContainerStatusUnknown" => ctx.diagnosis(&texts::LOST, &[noun, name]),
+        "Unknown" | "ContainerStatusUnknown" => ctx.diagnosis(texts::lost(noun, name)),
         _ => match (probe::killed(ctx, it, ended), hook()) {
             (Some(found), _) => found,
             (None, Some(event)) if probe::is_about(event, it) => {
-                ctx.diagnosis(&texts::POST_START, &[noun, name]).evidence(&event.message)
+                ctx.diagnosis(texts::post_start(noun, name)).evidence(&event.message)
             }
             _ => own_exit(ctx, it, ended.exit_code),
         },
     };
     match it.status.restart_count {
         0 => found,
-        count => found.effect(ctx.format(texts::RESTARTS, &[&count.to_string()])),
+        count => found.effect(ctx.format(texts::restarts(count))),
     }
 }
 
 /// Diagnoses a program that exited by itself.
 fn own_exit(ctx: Context<'_>, it: PodContainer<'_>, code: i32) -> Diagnosis {
-    let text = if code == 0 { &texts::EXIT_ZERO } else { &texts::EXIT };
-    let found = ctx.diagnosis(text, &[it.noun(ctx), &it.spec.name, &code.to_string()]);
+    let found = ctx.diagnosis(match code {
+        0 => texts::exit_zero(it.noun(ctx), &it.spec.name),
+        _ => texts::exit(it.noun(ctx), &it.spec.name, code),
+    });
     let found = with_last_log_line(ctx, it, true, found);
     if it.overrides().exit().is_some_and(|(_, simulated)| simulated == code) {
         return with_override(ctx, it.object, Some(&it.spec.name), "exit-", found.fix(""));
     }
     let upstream = found.evidence.split_once("host not found in upstream \"");
     match upstream.and_then(|(_, rest)| rest.split(['"', ':']).next()) {
-        Some(host) => ctx.diagnosis(&texts::NO_UPSTREAM, &[host]).evidence(&found.evidence),
+        Some(host) => ctx.diagnosis(texts::no_upstream(host)).evidence(&found.evidence),
         None => found,
     }
 }
@@ -231,9 +233,9 @@ fn with_last_log_line(
     let lines = kubelet.lines_of(it.object.uid(), run, ctx.cluster.now());
     match lines.iter().rfind(|line| !line.text.trim().is_empty()) {
         Some(line) => {
-            let label = ctx.format(texts::LAST_LOG_LINE, &[]);
+            let label = ctx.format(texts::LAST_LOG_LINE);
             found.evidence(&format!("{label} {}", line.text))
         }
-        None => found.evidence(&ctx.format(texts::NO_LOG, &[])),
+        None => found.evidence(&ctx.format(texts::NO_LOG)),
     }
 }

@@ -6,11 +6,11 @@ use orrery_api::types::{Event, EventBody};
 use orrery_api::{Key, Object, Resource, Timestamp};
 use orrery_apiserver::key_of;
 use orrery_cluster::{Cluster, Record, Session};
-use orrery_i18n::{Lang, Texts};
+use orrery_i18n::{Lang, Message, Texts};
 use orrery_scheduler::{self as scheduler, explain::Decision};
 use orrery_sim::SharedSort;
 
-use super::texts::{self, Text};
+use super::texts::Fault;
 use super::{Diagnosis, Remedy, resource_of};
 
 /// Number of leading characters that a generated name is sure to keep of its owner's name.
@@ -27,6 +27,8 @@ pub struct Context<'a> {
     /// The source of scheduling decisions; `None` if the caller needs none.
     pub session: Option<&'a Session>,
     pub lang: Lang,
+    /// Whether long names and commands are shortened to fit a panel.
+    pub is_brief: bool,
 }
 
 impl<'a> Context<'a> {
@@ -135,18 +137,19 @@ impl<'a> Context<'a> {
         time.map_or(0, |time| Timestamp::at(self.cluster.now()).0.saturating_sub(time.0))
     }
 
-    pub fn format(self, text: Texts, args: &[&str]) -> String {
-        texts::format(text[self.lang as usize], args)
+    pub fn format(self, message: impl Into<Message>) -> String {
+        let message = message.into();
+        if self.is_brief { message.brief(self.lang) } else { message.text(self.lang) }
     }
 
-    pub(super) fn diagnosis(self, text: &Text, args: &[&str]) -> Diagnosis {
+    pub(super) fn diagnosis(self, fault: Fault) -> Diagnosis {
         Diagnosis {
-            state: text.state,
-            cause: self.format(text.cause, args),
+            state: fault.state,
+            cause: self.format(fault.cause),
             effect: String::new(),
             evidence: String::new(),
             near_matches: Vec::new(),
-            fix: self.format(text.fix, args),
+            fix: self.format(fault.fix),
             remedies: Vec::new(),
             placeholders: Vec::new(),
             origin: None,
@@ -155,7 +158,7 @@ impl<'a> Context<'a> {
 
     /// Returns a remedy with its label.
     pub(super) fn offer(self, label: Texts, remedy: Remedy) -> Option<(String, Remedy)> {
-        Some((self.format(label, &[]), remedy))
+        Some((self.format(label), remedy))
     }
 
     /// Returns a remedy that runs a command line in the terminal.

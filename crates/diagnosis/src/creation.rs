@@ -7,21 +7,24 @@ use orrery_cluster::Cluster;
 use orrery_i18n::Lang;
 
 use super::resource_of;
-use super::texts::{self, Text};
+use super::texts::{self, Fault};
 use super::{Context, Diagnosis, ObjectRef, shell, workload};
 
+/// Words a refusal, given the name of the object at fault and the namespace.
+type Refusal = fn(&str, &str) -> Fault;
+
 /// Parts of the apiserver's message. The word that follows one names the object at fault.
-static REFUSALS: [(&str, &Text); 10] = [
-    ("exceeded quota: ", &texts::QUOTA_EXCEEDED),
-    ("failed quota: ", &texts::QUOTA_NEEDS_REQUESTS),
-    ("violates PodSecurity ", &texts::POD_SECURITY),
-    (" per Container", &texts::LIMIT_RANGE),
-    (" per Pod", &texts::LIMIT_RANGE),
-    ("no PriorityClass with name ", &texts::PRIORITY_CLASS),
-    ("pod rejected: RuntimeClass ", &texts::RUNTIME_CLASS),
-    ("failed calling webhook ", &texts::WEBHOOK_DOWN),
-    ("admission webhook ", &texts::POLICY),
-    ("ValidatingAdmissionPolicy ", &texts::POLICY),
+static REFUSALS: [(&str, Refusal); 10] = [
+    ("exceeded quota: ", texts::quota_exceeded),
+    ("failed quota: ", |quota, _| texts::quota_needs_requests(quota)),
+    ("violates PodSecurity ", texts::pod_security),
+    (" per Container", |_, namespace| texts::limit_range(namespace)),
+    (" per Pod", |_, namespace| texts::limit_range(namespace)),
+    ("no PriorityClass with name ", |class, _| texts::priority_class(class)),
+    ("pod rejected: RuntimeClass ", |class, _| texts::runtime_class(class)),
+    ("failed calling webhook ", |webhook, _| texts::webhook_down(webhook)),
+    ("admission webhook ", |name, _| texts::policy(name)),
+    ("ValidatingAdmissionPolicy ", |name, _| texts::policy(name)),
 ];
 
 /// The pods that a controller fails to create.
@@ -35,7 +38,7 @@ pub struct Uncreated {
 
 /// Returns the pods that the apiserver refuses to an object that has a `FailedCreate` Event.
 pub fn uncreated(cluster: &Cluster, kind: &str, namespace: &str, name: &str) -> Option<Uncreated> {
-    let ctx = Context { cluster, session: None, lang: Lang::En };
+    let ctx = Context { cluster, session: None, lang: Lang::En, is_brief: true };
     let owner = ctx.get(resource_of(kind)?, namespace, name)?;
     let (count, message) = refusal(ctx, owner)?;
     let reason = [Lang::En, Lang::Ko].map(|lang| {
@@ -121,11 +124,10 @@ fn classify(ctx: Context<'_>, owner: &Object, message: &str) -> Diagnosis {
     let namespace = owner.namespace();
     if let Some(account) = word_after(": serviceaccount ") {
         return match ctx.get(Resource::SERVICEACCOUNTS, namespace, account) {
-            Some(_) => ctx.diagnosis(&texts::ACCOUNT_EXISTS, &[account]),
-            None => ctx.diagnosis(&texts::MISSING, &["ServiceAccount", account, namespace]),
+            Some(_) => ctx.diagnosis(texts::account_exists(account)),
+            None => ctx.diagnosis(texts::missing("ServiceAccount", account, namespace)),
         };
     }
-    let known = REFUSALS.iter().find_map(|(part, text)| Some((*text, word_after(part)?)));
-    let (text, name) = known.unwrap_or((&texts::REFUSED, ""));
-    ctx.diagnosis(text, &[name, namespace])
+    let known = REFUSALS.iter().find_map(|(part, text)| Some(text(word_after(part)?, namespace)));
+    ctx.diagnosis(known.unwrap_or_else(texts::refused))
 }

@@ -31,7 +31,7 @@ mod zones;
 
 use orrery_api::{Key, Object, Resource, Str};
 use orrery_cluster::Cluster;
-use orrery_i18n::diagnosis as texts;
+use orrery_i18n::{diagnosis as texts, shorten};
 use orrery_machines::diagnosis::ProblemKind;
 use placeholders::Placeholders;
 
@@ -42,6 +42,9 @@ pub use scheduling::{Shortage, taint};
 pub use service::{LabelComparison, LabelRow, near_matches};
 pub use unsimulated::notes;
 pub use zones::ZONE;
+
+/// The most characters shown of a program's message or log line.
+const EVIDENCE_MAX: usize = 400;
 
 /// The address of an object.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -107,7 +110,7 @@ impl Diagnosis {
     }
 
     fn evidence(self, evidence: &str) -> Self {
-        Self { evidence: format!("{:.400}", evidence.trim()), ..self }
+        Self { evidence: shorten(evidence.trim(), EVIDENCE_MAX), ..self }
     }
 
     fn effect(self, effect: String) -> Self {
@@ -150,14 +153,14 @@ pub fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
 fn finalizers(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     let finalizer = object.meta().finalizers.first()?;
     if let Some(user) = claim::user(ctx, object) {
-        return Some(ctx.diagnosis(&texts::CLAIM_IN_USE, &[object.name(), user.name()]));
+        return Some(ctx.diagnosis(texts::claim_in_use(object.name(), user.name())));
     }
     if matches!(finalizer.as_str(), "foregroundDeletion" | "orphan") {
-        return Some(ctx.diagnosis(&texts::DELETING_DEPENDENTS, &[]));
+        return Some(ctx.diagnosis(texts::deleting_dependents()));
     }
     let patch = r#"--type=merge -p '{"metadata":{"finalizers":null}}'"#;
     let remove = ctx.run(texts::REMOVE_FINALIZERS, shell::kubectl("patch", object, patch));
-    Some(ctx.diagnosis(&texts::FINALIZER, &[finalizer]).remedy(remove))
+    Some(ctx.diagnosis(texts::finalizer(finalizer)).remedy(remove))
 }
 
 /// Returns what `kubectl get` shows of a faulty object; `None` while that still looks healthy.
@@ -172,8 +175,8 @@ pub fn symptom(ctx: Context<'_>, object: &Object) -> Option<String> {
     Some(match status.map(|status| status.as_str()) {
         Some("Ready") => return None,
         Some("Running") if pod::is_ready(object) => return None,
-        Some("Running") | None => ctx.format(texts::SYMPTOM_NOT_READY, &[name]),
-        Some(status) => ctx.format(texts::SYMPTOM, &[name, status]),
+        Some("Running") | None => ctx.format(texts::symptom_not_ready(name)),
+        Some(status) => ctx.format(texts::symptom(name, status)),
     })
 }
 

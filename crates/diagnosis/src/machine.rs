@@ -1,11 +1,11 @@
 //! Describes a fault in a machine's files or services.
 
 use orrery_cluster::Cluster;
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, shorten};
 use orrery_machines::diagnosis::{Finding, ProblemKind};
 use orrery_sim::HostId;
 
-use super::{Remedy, Severity};
+use super::{EVIDENCE_MAX, Remedy, Severity};
 
 /// A finding in the user's language.
 pub struct FindingText {
@@ -30,7 +30,7 @@ pub fn describe(cluster: &Cluster, host: HostId, finding: &Finding, lang: Lang) 
     });
     let is_harmless = matches!(finding.kind, ProblemKind::IgnoredFlag | ProblemKind::NotJoined);
     let state = if is_harmless { Severity::Waiting } else { Severity::Failed };
-    FindingText { state, title, text, message: format!("{:.400}", finding.message), remedy }
+    FindingText { state, title, text, message: shorten(&finding.message, EVIDENCE_MAX), remedy }
 }
 
 /// Describes the fault of the drill in progress; `None` once it is fixed.

@@ -34,7 +34,7 @@ pub(crate) fn gateway_api(ctx: Context<'_>, document: &Value, apply: &str) -> Op
     let line = format!(
         "kubectl apply -f gateway-api.yaml && kubectl wait --for=condition=Established crd --all && {apply}"
     );
-    let found = ctx.diagnosis(&texts::NO_GATEWAY_API, &[document.at("kind").text()]);
+    let found = ctx.diagnosis(texts::no_gateway_api(document.at("kind").text()));
     Some(found.remedy(install(ctx, "Gateway API", &["gateway-api"], line)))
 }
 
@@ -54,7 +54,7 @@ fn install(
     line: String,
 ) -> Option<(String, Remedy)> {
     let can_run = ctx.cluster.topology().workers().any(|host| ctx.cluster.has_kubelet(host));
-    can_run.then(|| (ctx.format(texts::INSTALL, &[name]), Remedy::Install { examples, line }))
+    can_run.then(|| (ctx.format(texts::install(name)), Remedy::Install { examples, line }))
 }
 
 fn ingress(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
@@ -81,14 +81,14 @@ fn ingress(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     let remedy = match installed {
         Some(_) if has_address => return None,
         Some(_) if adopt.is_none() => return no_address(ctx, object, "ingress-nginx"),
-        Some(_) => Some((ctx.format(texts::USE, &["ingress-nginx"]), Remedy::Run(adopt?))),
+        Some(_) => Some((ctx.format(texts::serve_with("ingress-nginx")), Remedy::Run(adopt?))),
         None => {
             let lines: Vec<String> =
                 adopt.into_iter().chain(["kubectl apply -f ingress-nginx.yaml".into()]).collect();
             install(ctx, "ingress-nginx", &["ingress-nginx"], lines.join(" && "))
         }
     };
-    Some(ctx.diagnosis(&texts::NO_INGRESS_CONTROLLER, &[object.name()]).remedy(remedy))
+    Some(ctx.diagnosis(texts::no_ingress_controller(object.name())).remedy(remedy))
 }
 
 /// Diagnoses an Ingress or a Gateway whose controller's Service, in the namespace `addon`, waits
@@ -103,7 +103,7 @@ fn no_address(ctx: Context<'_>, object: &Object, addon: &str) -> Option<Diagnosi
         ctx.cluster.cloud().is_none() && ctx.list(Resource::SERVICES, addon).any(is_pending);
     let remedy = install_metallb(ctx).filter(|_| waits)?;
     let kind = ctx.lang.kind_name(object.resource().info().kind);
-    Some(ctx.diagnosis(&texts::NO_CONTROLLER_ADDRESS, &[object.name(), kind]).remedy(Some(remedy)))
+    Some(ctx.diagnosis(texts::no_controller_address(object.name(), kind)).remedy(Some(remedy)))
 }
 
 fn autoscaler(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
@@ -114,7 +114,7 @@ fn autoscaler(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
         return None;
     }
     let line = "kubectl apply -f metrics-server.yaml".to_owned();
-    let found = ctx.diagnosis(&texts::NO_METRICS_SERVER, &[object.name()]);
+    let found = ctx.diagnosis(texts::no_metrics_server(object.name()));
     Some(found.remedy(install(ctx, "metrics-server", &["metrics-server"], line)))
 }
 
@@ -128,8 +128,8 @@ fn gateway(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     let adopt = (class != NGINX).then(|| shell::kubectl("patch", object, &patch));
     let lines: Vec<String> = create_gateway_class(ctx).into_iter().chain(adopt).collect();
     let remedy =
-        (ctx.format(texts::USE, &["NGINX Gateway Fabric"]), Remedy::Run(lines.join(" && ")));
-    Some(ctx.diagnosis(&texts::NO_GATEWAY_CLASS, &[class]).remedy(Some(remedy)))
+        (ctx.format(texts::serve_with("NGINX Gateway Fabric")), Remedy::Run(lines.join(" && ")));
+    Some(ctx.diagnosis(texts::no_gateway_class(class)).remedy(Some(remedy)))
 }
 
 /// Diagnoses a route by its own status, and by its Gateways.
@@ -156,7 +156,7 @@ fn route(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
         }
         lines.push(create((GATEWAY_VERSION, "Gateway"), namespace, name, spec));
         Some(
-            ctx.diagnosis(&texts::NO_GATEWAY, &[name])
+            ctx.diagnosis(texts::no_gateway(name))
                 .remedy(ctx.run(texts::CREATE_GATEWAY, lines.join(" && "))),
         )
     })
@@ -175,8 +175,8 @@ fn refused_route(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
             format!(r#"--type=json -p '[{{"op":"remove","path":"/spec/parentRefs/{at}/port"}}]'"#);
         ctx.run(texts::REMOVE_PORT, shell::kubectl("patch", object, &patch))
     });
-    let args = [object.name(), refusal.at("message").text()];
-    Some(ctx.diagnosis(&texts::ROUTE_REFUSED, &args).remedy(remove_port))
+    let fault = texts::route_refused(object.name(), refusal.at("message").text());
+    Some(ctx.diagnosis(fault).remedy(remove_port))
 }
 
 /// Returns the command that creates the class of NGINX Gateway Fabric, unless it exists.

@@ -6,14 +6,17 @@ use orrery_cluster::Component;
 use orrery_machines::diagnosis::{Finding, ProblemKind};
 use orrery_sim::HostId;
 
-use super::texts::{self, Text};
+use super::texts::{self, Fault};
 use super::{Context, Diagnosis, ObjectRef, Remedy, machine, shell};
 
+/// Words the fault of the node with a name.
+type NodeFault = fn(&str) -> Fault;
+
 /// The conditions that report a fault when they are true.
-static PRESSURES: [(&str, &Text); 3] = [
-    ("DiskPressure", &texts::DISK_PRESSURE),
-    ("MemoryPressure", &texts::MEMORY_PRESSURE),
-    ("NetworkUnavailable", &texts::NO_ROUTE),
+static PRESSURES: [(&str, NodeFault); 3] = [
+    ("DiskPressure", texts::disk_pressure),
+    ("MemoryPressure", texts::memory_pressure),
+    ("NetworkUnavailable", texts::no_route),
 ];
 
 pub(crate) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
@@ -22,13 +25,13 @@ pub(crate) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
         PRESSURES.iter().find_map(|(kind, text)| {
             let mut conditions = node.status.conditions.iter();
             let condition = conditions.find(|it| it.kind == *kind && it.status == "True")?;
-            Some(ctx.diagnosis(text, &[name]).evidence(&condition.message))
+            Some(ctx.diagnosis(text(name)).evidence(&condition.message))
         })
     };
     let cordon = || {
         let uncordon = Remedy::Run(format!("kubectl uncordon {}", shell::word(name)));
-        let uncordon = Some((ctx.format(texts::UNCORDON, &[name]), uncordon));
-        node.spec.unschedulable.then(|| ctx.diagnosis(&texts::CORDONED, &[name]).remedy(uncordon))
+        let uncordon = Some((ctx.format(texts::uncordon(name)), uncordon));
+        node.spec.unschedulable.then(|| ctx.diagnosis(texts::cordoned(name)).remedy(uncordon))
     };
     outage(ctx, name)
         .or_else(|| machine_fault(ctx, name, None))
@@ -41,23 +44,22 @@ pub(crate) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
 pub(crate) fn outage(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
     let cluster = ctx.cluster;
     let Some(host) = cluster.topology().host(name) else {
-        return Some(ctx.diagnosis(&texts::NO_MACHINE, &[name]));
+        return Some(ctx.diagnosis(texts::no_machine(name)));
     };
     let is_silent = |it: &Finding| !is_one_program(it) && it.kind != ProblemKind::NoNetwork;
     let found = if !cluster.network().is_up(host) {
-        let start = Some((ctx.format(texts::START_NODE, &[name]), Remedy::StartHost(name.into())));
-        ctx.diagnosis(&texts::POWERED_OFF, &[name]).remedy(start)
+        let start = Some((ctx.format(texts::start_node(name)), Remedy::StartHost(name.into())));
+        ctx.diagnosis(texts::powered_off(name)).remedy(start)
     } else if is_cut_off(ctx, host) {
-        ctx.diagnosis(&texts::CUT_OFF, &[name]).remedy(ctx.offer(texts::HEAL, Remedy::HealAll))
+        ctx.diagnosis(texts::cut_off(name)).remedy(ctx.offer(texts::HEAL, Remedy::HealAll))
     } else if let Some(found) = finding(ctx, host, &is_silent) {
         found
     } else if cluster.has_kubelet(host) && cluster.kubelet(host).is_none() {
         let start = Remedy::StartKubelet(name.into());
-        ctx.diagnosis(&texts::KUBELET_STOPPED, &[name])
-            .remedy(ctx.offer(texts::START_KUBELET, start))
+        ctx.diagnosis(texts::kubelet_stopped(name)).remedy(ctx.offer(texts::START_KUBELET, start))
     } else {
         let ready = ready_condition(ctx, name).filter(|(status, _)| *status == "Unknown")?;
-        ctx.diagnosis(&texts::NO_HEARTBEAT, &[name]).evidence(ready.1)
+        ctx.diagnosis(texts::no_heartbeat(name)).evidence(ready.1)
     };
     Some(Diagnosis { origin: Some(ObjectRef::node(name)), ..found })
 }
@@ -65,8 +67,8 @@ pub(crate) fn outage(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
 /// Returns the fault that a node's kubelet reports in its Ready condition.
 pub(crate) fn not_ready(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
     let (_, message) = ready_condition(ctx, name).filter(|(status, _)| *status == "False")?;
-    let text = if message.contains("cni") { &texts::NO_CNI } else { &texts::NOT_READY };
-    let found = ctx.diagnosis(text, &[name]).evidence(message);
+    let text = if message.contains("cni") { texts::no_cni } else { texts::not_ready };
+    let found = ctx.diagnosis(text(name)).evidence(message);
     Some(Diagnosis { origin: Some(ObjectRef::node(name)), ..found })
 }
 
@@ -83,13 +85,13 @@ pub(crate) fn control_plane(ctx: Context<'_>, component: fn(u8) -> Component) ->
     let running = |of: fn(u8) -> Component| (0..masters).map(of).filter(works).count();
     let (members, founders) = (running(Component::Etcd), usize::from(cluster.config().founders()));
     let found = if 2 * members <= founders {
-        ctx.diagnosis(&texts::NO_QUORUM, &[&members.to_string(), &founders.to_string()])
+        ctx.diagnosis(texts::no_quorum(members, founders))
     } else if running(Component::Apiserver) == 0 {
-        ctx.diagnosis(&texts::NO_COMPONENT, &["kube-apiserver"])
+        ctx.diagnosis(texts::no_component("kube-apiserver"))
     } else if running(component) == 0 {
         let is_scheduler = component(0) == Component::Scheduler(0);
         let program = if is_scheduler { "kube-scheduler" } else { "kube-controller-manager" };
-        ctx.diagnosis(&texts::NO_COMPONENT, &[program])
+        ctx.diagnosis(texts::no_component(program))
     } else {
         return None;
     };
@@ -131,11 +133,10 @@ fn finding(
     let finding = findings.iter().find(|it| is_fault(it.kind) && is_wanted(it))?;
     let head = machine::describe(ctx.cluster, host, finding, ctx.lang);
     let name = ctx.cluster.topology().name(host);
-    let text = match finding.kind {
-        ProblemKind::Stopped => &texts::UNIT_STOPPED,
-        _ => &texts::MACHINE,
-    };
-    let found = ctx.diagnosis(text, &[&head.title, name, &finding.program]);
+    let found = ctx.diagnosis(match finding.kind {
+        ProblemKind::Stopped => texts::unit_stopped(&head.title, name, &finding.program),
+        _ => texts::machine(&head.title, name),
+    });
     let evidence = format!("{} {}", head.text, head.message);
     Some(Diagnosis { remedies: head.remedy.into_iter().collect(), ..found.evidence(&evidence) })
 }

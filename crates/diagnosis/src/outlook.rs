@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use orrery_api::types::{Lease, Node, Pod, Taint};
 use orrery_api::{Object, Resource};
 use orrery_cluster::Component;
-use orrery_i18n::Texts;
+use orrery_i18n::Message;
 use orrery_sim::{Duration, HostId};
 
 use super::{Context, is_drill_unsolved, node, texts};
@@ -42,7 +42,7 @@ fn blocked_drain(ctx: Context<'_>) -> Option<Outlook> {
     let number = screen.commands_end().checked_sub(1)?;
     screen.command(number).filter(|it| it.ended.is_none() && it.typed.contains(" drain "))?;
     let is_refused = screen.output(number).trim_end().ends_with("the pod's disruption budget.");
-    let text = is_refused.then(|| ctx.format(texts::DRAIN_BLOCKED, &[]))?;
+    let text = is_refused.then(|| ctx.format(texts::DRAIN_BLOCKED))?;
     Some(Outlook { text, shortcut: Some(Shortcut::Interrupt) })
 }
 
@@ -79,15 +79,16 @@ fn of_control_plane(ctx: Context<'_>) -> Option<Outlook> {
 /// Returns what happens next to a silent node with these pods.
 fn countdown(ctx: Context<'_>, name: &str, pods: &[&Object]) -> Option<Outlook> {
     let (cluster, node) = (ctx.cluster, ctx.get(Resource::NODES, "", name)?.get::<Node>()?);
-    let timed = |text: Texts, left: Duration, slack: Duration| {
+    let timed = |text: fn(&str, &str) -> Message, left: Duration, slack: Duration| {
         let seconds = left.as_secs().max(1);
         let left_text = format!("{}:{:02}", seconds / 60, seconds % 60);
         Outlook {
-            text: ctx.format(text, &[name, &left_text]),
+            text: ctx.format(text(name, &left_text)),
             shortcut: Some(Shortcut::Skip(left + slack)),
         }
     };
-    let untimed = |text: Texts| Outlook { text: ctx.format(text, &[name]), shortcut: None };
+    let untimed =
+        |text: fn(&str) -> Message| Outlook { text: ctx.format(text(name)), shortcut: None };
     if node.is_ready() {
         let mut managers =
             (0..cluster.topology().masters()).filter_map(|at| cluster.controller_manager(at));
@@ -99,7 +100,7 @@ fn countdown(ctx: Context<'_>, name: &str, pods: &[&Object]) -> Option<Outlook> 
         // A new leader starts the grace period again, at a time that the store does not hold.
         let is_overdue = cluster.now() > due + period + MARGIN;
         return (!is_overdue)
-            .then(|| timed(texts::UNTIL_NOT_READY, due.since(cluster.now()), period + MARGIN));
+            .then(|| timed(texts::until_not_ready, due.since(cluster.now()), period + MARGIN));
     }
     let Some(taint) = node
         .spec
@@ -107,15 +108,15 @@ fn countdown(ctx: Context<'_>, name: &str, pods: &[&Object]) -> Option<Outlook> 
         .iter()
         .find(|it| it.effect == "NoExecute" && it.key.starts_with("node.kubernetes.io/"))
     else {
-        return Some(untimed(texts::AWAITS_TAINT));
+        return Some(untimed(texts::awaits_taint));
     };
     let (evicted, staying): (Vec<&Object>, Vec<&Object>) =
         pods.iter().partition(|it| it.meta().deletion_timestamp.is_some());
     match staying.into_iter().filter_map(|pod| seconds_left(ctx, pod, taint)).min() {
         Some(seconds) => {
-            Some(timed(texts::UNTIL_EVICTION, Duration::from_secs(seconds), MARGIN * 2))
+            Some(timed(texts::until_eviction, Duration::from_secs(seconds), MARGIN * 2))
         }
-        None => (!evicted.is_empty()).then(|| untimed(texts::EVICTED_FROM)),
+        None => (!evicted.is_empty()).then(|| untimed(texts::evicted_from)),
     }
 }
 
@@ -134,7 +135,7 @@ fn rescaled(ctx: Context<'_>) -> Option<Outlook> {
         let size = event.message.strip_prefix("New size: ")?.split(';').next()?;
         let [min, max] =
             ["minReplicas", "maxReplicas"].map(|it| autoscaler.part("spec").at(it).to_json());
-        let text = ctx.format(texts::RESCALED, &[autoscaler.name(), size, &min, &max]);
+        let text = ctx.format(texts::rescaled(autoscaler.name(), size, &min, &max));
         (ctx.seconds_since(event.last_timestamp) < RESCALE_SECONDS)
             .then_some(Outlook { text, shortcut: None })
     })

@@ -52,11 +52,11 @@ impl<'a> Placeholders<'a> {
     pub(crate) fn refusal(&self) -> Option<Diagnosis> {
         let first = self.missing.first()?;
         let text = match first.resource {
-            Resource::NAMESPACES => &texts::NAMESPACE_MISSING,
-            Resource::SERVICEACCOUNTS => &texts::POD_REFUSED,
+            Resource::NAMESPACES => texts::namespace_missing,
+            Resource::SERVICEACCOUNTS => texts::pod_refused,
             _ => return None,
         };
-        Some(self.ctx.diagnosis(text, &[&first.name]))
+        Some(self.ctx.diagnosis(text(&first.name)))
     }
 
     /// Diagnoses a missing object that no pod has failed on, so far.
@@ -65,11 +65,11 @@ impl<'a> Placeholders<'a> {
             !it.namespace.is_empty() && self.ctx.get(it.resource, &it.namespace, &it.name).is_none()
         };
         let first = self.missing.iter().find(is_absent)?;
-        let args = [first.resource.info().kind, &first.name, &first.namespace];
-        let found = self.ctx.diagnosis(&texts::MISSING, &args);
+        let kind = first.resource.info().kind;
+        let found = self.ctx.diagnosis(texts::missing(kind, &first.name, &first.namespace));
         let found = Diagnosis { state: Severity::NotReady, ..found };
         Some(match first.content {
-            Content::Registry(_) => found.fix(&self.ctx.format(texts::PULL_SECRET, &[])),
+            Content::Registry(_) => found.fix(&self.ctx.format(texts::PULL_SECRET)),
             _ => found,
         })
     }

@@ -36,10 +36,10 @@ fn terminating(ctx: Context<'_>, object: &Object, pod: &Pod) -> Diagnosis {
         return found;
     }
     let Some(outage) = node::outage(ctx, &pod.spec.node_name) else {
-        return ctx.diagnosis(&texts::TERMINATING, &[&grace.to_string()]);
+        return ctx.diagnosis(texts::terminating(grace));
     };
     let force = shell::kubectl("delete", object, "--force --grace-period=0");
-    outage.effect(ctx.format(texts::STUCK_TERMINATING, &[])).remedy(ctx.run(texts::FORCE, force))
+    outage.effect(ctx.format(texts::STUCK_TERMINATING)).remedy(ctx.run(texts::FORCE, force))
 }
 
 /// Diagnoses a pod in the phase Failed, whose containers never restart.
@@ -49,12 +49,12 @@ fn failed(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
     let found = match reason {
         "" => return container::diagnose(ctx, object, pod),
         "Evicted" if message.contains("memory") || message.contains("Memory") => {
-            let found = ctx.diagnosis(&texts::EVICTED_MEMORY, &[node]);
+            let found = ctx.diagnosis(texts::evicted_memory(node));
             container::with_override(ctx, object, None, "memory", found)
         }
-        "Evicted" => ctx.diagnosis(&texts::EVICTED_DISK, &[node]).fix(ctx.lang.advice_full_disk()),
-        "DeadlineExceeded" => ctx.diagnosis(&texts::DEADLINE, &[]),
-        _ => ctx.diagnosis(&texts::REJECTED, &[node, reason]),
+        "Evicted" => ctx.diagnosis(texts::evicted_disk(node)).fix(ctx.lang.advice_full_disk()),
+        "DeadlineExceeded" => ctx.diagnosis(texts::deadline()),
+        _ => ctx.diagnosis(texts::rejected(node, reason)),
     };
     Some(found.evidence(message))
 }
@@ -64,7 +64,7 @@ fn node_fault(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis>
     let name = &pod.spec.node_name;
     if let Some(outage) = node::outage(ctx, name) {
         let effect = if pod.is_ready() { texts::STATUS_IS_STALE } else { texts::ON_LOST_NODE };
-        return Some(outage.effect(ctx.format(effect, &[])));
+        return Some(outage.effect(ctx.format(effect)));
     }
     if object.meta().controller().is_some_and(|owner| owner.kind == "Node") {
         return node::machine_fault(ctx, name, Some(object.name()));
@@ -95,19 +95,19 @@ fn setup_fault(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis
         }
         "FailedMount" if message.contains("error processing PVC") => {
             scheduling::claim_fault(ctx, object, pod)
-                .unwrap_or_else(|| ctx.diagnosis(&texts::RETRYING, &[]))
+                .unwrap_or_else(|| ctx.diagnosis(texts::retrying()))
         }
         "FailedMount" if message.contains("hostPath") || message.contains("does not exist") => {
-            ctx.diagnosis(&texts::HOST_PATH, &[volume, &pod.spec.node_name])
+            ctx.diagnosis(texts::host_path(volume, &pod.spec.node_name))
         }
         "FailedMount" if message.contains("CSI drivers") => {
-            ctx.diagnosis(&texts::NO_CSI_DRIVER, &[volume, &pod.spec.node_name])
+            ctx.diagnosis(texts::no_csi_driver(volume, &pod.spec.node_name))
         }
         "FailedAttachVolume" if message.contains("Multi-Attach") => {
-            ctx.diagnosis(&texts::MULTI_ATTACH, &[volume]).fix(ctx.lang.advice_attached())
+            ctx.diagnosis(texts::multi_attach(volume)).fix(ctx.lang.advice_attached())
         }
-        "FailedMount" | "FailedAttachVolume" => ctx.diagnosis(&texts::MOUNT, &[volume]),
-        "FailedCreatePodSandBox" => ctx.diagnosis(&texts::SANDBOX, &[&pod.spec.node_name]),
+        "FailedMount" | "FailedAttachVolume" => ctx.diagnosis(texts::mount(volume)),
+        "FailedCreatePodSandBox" => ctx.diagnosis(texts::sandbox(&pod.spec.node_name)),
         _ => return None,
     };
     Some(if found.is_fault() { found.evidence(message) } else { found })
@@ -116,6 +116,5 @@ fn setup_fault(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis
 fn readiness_gate(ctx: Context<'_>, pod: &Pod) -> Option<Diagnosis> {
     let is_true = |kind: &str| pod.condition(kind).is_some_and(|it| it.status == "True");
     let gate = pod.spec.readiness_gates.iter().find(|gate| !is_true(&gate.condition_type))?;
-    is_true("ContainersReady")
-        .then(|| ctx.diagnosis(&texts::READINESS_GATE, &[&gate.condition_type]))
+    is_true("ContainersReady").then(|| ctx.diagnosis(texts::readiness_gate(&gate.condition_type)))
 }

@@ -2,10 +2,10 @@
 
 use orrery_api::Value;
 use orrery_api::types::{ContainerStateTerminated, EventBody};
+use orrery_i18n::shorten;
 
 use super::container::{PodContainer, with_override};
-use super::texts::{self, Text};
-use super::{Context, Diagnosis};
+use super::{Context, Diagnosis, texts};
 
 /// A probe's name in a container's spec, and in the kubelet's Events.
 type Probe = (&'static str, &'static str);
@@ -16,6 +16,19 @@ const READINESS: Probe = ("readinessProbe", "Readiness probe");
 
 /// Seconds after its probe's initial delay in which a new container may fail to respond.
 const STARTUP_SECONDS: i64 = 15;
+/// The most characters that a headline shows of a probe's response.
+const DETAIL_MAX: usize = 80;
+
+/// The way in which a probe fails.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Failure {
+    Status,
+    Refused,
+    PortName,
+    Protocol,
+    Host,
+    Other,
+}
 
 /// Returns whether an Event of a pod concerns this container.
 pub(crate) fn is_about(event: &EventBody, it: PodContainer<'_>) -> bool {
@@ -28,7 +41,7 @@ pub(crate) fn failing(ctx: Context<'_>, it: PodContainer<'_>) -> Option<Diagnosi
     let spec = |probe: Probe| it.spec.other(probe.0);
     let period = spec(LIVENESS).and_then(|probe| probe.at("periodSeconds").as_int()).unwrap_or(0);
     let judge = |probe: Probe, event: &EventBody| match is_warming_up(ctx, it, probe, event) {
-        true => ctx.diagnosis(&texts::STARTING, &[probe.0, &it.spec.name]),
+        true => ctx.diagnosis(texts::starting(probe.0, &it.spec.name)),
         false => of_failure(ctx, it, probe, event),
     };
     let is_current = |event: &&EventBody| {
@@ -49,7 +62,7 @@ pub(crate) fn failing(ctx: Context<'_>, it: PodContainer<'_>) -> Option<Diagnosi
     let delay = spec(probe)?.at("initialDelaySeconds").as_int().unwrap_or(0);
     Some(match failure(ctx, it, probe) {
         Some(event) => judge(probe, event),
-        None => ctx.diagnosis(&texts::PROBE_PENDING, &[probe.0, &it.spec.name, &delay.to_string()]),
+        None => ctx.diagnosis(texts::probe_pending(probe.0, &it.spec.name, delay)),
     })
 }
 
@@ -99,13 +112,22 @@ fn of_failure(
 ) -> Diagnosis {
     let response = event.message.split_once(": ").map_or("", |(_, response)| response).trim();
     let spec = it.spec.other(probe.0).unwrap_or(Value::null());
-    let (text, detail) = classify(ctx, it, spec, response);
-    let found = ctx.diagnosis(text, &[probe.0, &it.spec.name, &detail, &action(it, spec)]);
+    let (kind, detail) = classify(ctx, it, spec, response);
+    let container = it.spec.name.as_str();
+    let action = action(it, spec);
+    let found = ctx.diagnosis(match kind {
+        Failure::Status => texts::probe_status(probe.0, container, &detail, &action),
+        Failure::Refused => texts::probe_refused(probe.0, container, &detail, &action),
+        Failure::PortName => texts::probe_port_name(probe.0, container, &detail),
+        Failure::Protocol => texts::probe_protocol(probe.0, container, &detail),
+        Failure::Host => texts::probe_host(probe.0, container, &detail),
+        Failure::Other => texts::probe_other(probe.0, container, &detail, &action),
+    });
     let overrides = it.overrides();
     let blame = |key, found| with_override(ctx, it.object, Some(&it.spec.name), key, found);
     let uptime = ctx.seconds_since(it.status.state.running.as_ref().and_then(|it| it.started_at));
     let is_slow = overrides.startup.as_secs() > uptime.max(0).unsigned_abs();
-    let found = match std::ptr::eq(text, &texts::PROBE_REFUSED) {
+    let found = match kind == Failure::Refused {
         true if overrides.ports.is_some() => blame("ports", found),
         _ if is_slow => blame("startup", found),
         true => loopback(ctx, it, spec).unwrap_or(found),
@@ -115,9 +137,9 @@ fn of_failure(
         false => found,
     };
     let effect = match probe {
-        READINESS => ctx.format(texts::READINESS_EFFECT, &[]),
+        READINESS => ctx.format(texts::READINESS_EFFECT),
         _ if is_error(event) => String::new(),
-        _ => ctx.format(texts::LIVENESS_EFFECT, &[]),
+        _ => ctx.format(texts::LIVENESS_EFFECT),
     };
     found.effect(effect).evidence(&event.message)
 }
@@ -133,28 +155,28 @@ fn classify(
     it: PodContainer<'_>,
     spec: &Value,
     response: &str,
-) -> (&'static Text, String) {
+) -> (Failure, String) {
     let host = connection(spec, "host").text();
     let has = |part: &str| response.contains(part);
     let is_node = matches!(host, "localhost" | "127.0.0.1" | "::1") && !it.pod.spec.host_network;
-    let (text, detail) = match response.split_once("statuscode: ") {
-        Some((_, code)) => return (&texts::PROBE_STATUS, format!("HTTP {code}")),
-        None if has("strconv.Atoi") => (&texts::PROBE_PORT_NAME, connection(spec, "port").text()),
+    let (kind, detail) = match response.split_once("statuscode: ") {
+        Some((_, code)) => return (Failure::Status, format!("HTTP {code}")),
+        None if has("strconv.Atoi") => (Failure::PortName, connection(spec, "port").text()),
         None if is_node || !host.is_empty() && (has("no such host") || has("not simulated")) => {
-            (&texts::PROBE_HOST, host)
+            (Failure::Host, host)
         }
-        None if has("connection refused") => (&texts::PROBE_REFUSED, "connection refused"),
-        None if has("failed to connect service") => (&texts::PROBE_REFUSED, "gRPC timeout"),
-        None if has("response to HTTPS client") => (&texts::PROBE_PROTOCOL, "HTTPS"),
-        None if has("malformed HTTP response") => (&texts::PROBE_PROTOCOL, "HTTP"),
-        None if response.is_empty() => (&texts::PROBE_OTHER, texts::NO_OUTPUT[ctx.lang as usize]),
+        None if has("connection refused") => (Failure::Refused, "connection refused"),
+        None if has("failed to connect service") => (Failure::Refused, "gRPC timeout"),
+        None if has("response to HTTPS client") => (Failure::Protocol, "HTTPS"),
+        None if has("malformed HTTP response") => (Failure::Protocol, "HTTP"),
+        None if response.is_empty() => (Failure::Other, texts::NO_OUTPUT[ctx.lang as usize]),
         None => {
             // The runtime wraps its reason in several layers of context.
             let line = response.lines().last().and_then(|line| line.rsplit("exec: ").next());
-            (&texts::PROBE_OTHER, line.unwrap_or_default())
+            (Failure::Other, line.unwrap_or_default())
         }
     };
-    (text, format!("{detail:.80}"))
+    (kind, shorten(detail, DETAIL_MAX))
 }
 
 /// Returns a field of a probe that connects to a port; null for an exec probe.
@@ -171,7 +193,7 @@ fn loopback(ctx: Context<'_>, it: PodContainer<'_>, probe: &Value) -> Option<Dia
     let mut kubelet = ctx.cluster.kubelet(host)?.clone();
     kubelet
         .is_loopback_only(&it.object.key(), port.try_into().ok()?, ctx.cluster.now())
-        .then(|| ctx.diagnosis(&texts::LOOPBACK, &[&port.to_string()]))
+        .then(|| ctx.diagnosis(texts::loopback(&port.to_string())))
 }
 
 /// Describes what a probe does: `GET :80/healthz`, `:5432` or its command.

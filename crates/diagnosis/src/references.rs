@@ -89,13 +89,15 @@ pub(crate) fn diagnose(ctx: Context<'_>, pod: &Object, message: &str) -> Diagnos
         let Some(object) = ctx.get(it.resource, namespace, it.name) else {
             let is_reported = message.contains(&format!("\"{}\" not found", it.name));
             let job = ctx.list(Resource::JOBS, namespace).find(|job| would_create(job, it.name));
-            let text = if job.is_some() { &texts::NOT_GENERATED } else { &texts::MISSING };
-            let args = [kind, it.name, namespace, job.map_or("", Object::name)];
-            return Some((is_reported, ctx.diagnosis(text, &args)));
+            let fault = match job {
+                Some(job) => texts::not_generated(kind, it.name, namespace, job.name()),
+                None => texts::missing(kind, it.name, namespace),
+            };
+            return Some((is_reported, ctx.diagnosis(fault)));
         };
         let key = it.keys.iter().find(|key| !has_key(object, key))?;
-        Some((message.contains(key), ctx.diagnosis(&texts::MISSING_KEY, &[kind, it.name, key])))
+        Some((message.contains(key), ctx.diagnosis(texts::missing_key(kind, it.name, key))))
     });
     let first = missing.min_by_key(|(is_reported, _)| !is_reported);
-    first.map_or_else(|| ctx.diagnosis(&texts::RETRYING, &[]), |(_, found)| found)
+    first.map_or_else(|| ctx.diagnosis(texts::retrying()), |(_, found)| found)
 }

@@ -6,33 +6,16 @@ use orrery_cluster::Component;
 use orrery_scheduler::explain::{Decided, Decision, OnNode};
 use smol_str::{SmolStr, format_smolstr};
 
-use super::texts::{self, Text};
-use super::{Context, Diagnosis, node, shell};
-
-/// Parts of the scheduler's message. Filters that run later come first, because a node that reached
-/// them is closer to fitting.
-static REASONS: [(&str, &Text); 11] = [
-    ("didn't match pod affinity", &texts::POD_AFFINITY),
-    ("anti-affinity", &texts::POD_ANTI_AFFINITY),
-    ("missing required label", &texts::SPREAD_LABEL),
-    ("topology spread", &texts::SPREAD),
-    ("PersistentVolume's node affinity", &texts::VOLUME_ZONE),
-    ("available persistent volumes", &texts::VOLUME_ELSEWHERE),
-    ("max volume count", &texts::VOLUME_COUNT),
-    ("ReadWriteOncePod", &texts::VOLUME_EXCLUSIVE),
-    ("Insufficient ", &texts::INSUFFICIENT),
-    ("Too many pods", &texts::TOO_MANY_PODS),
-    ("free ports", &texts::HOST_PORT),
-];
+use super::{Context, Diagnosis, node, shell, texts};
 
 pub(crate) fn diagnose(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
     if let Some(gate) = pod.spec.scheduling_gates.first() {
         let patch = r#"--type=merge -p '{"spec":{"schedulingGates":null}}'"#;
         let remove = ctx.run(texts::REMOVE_GATES, shell::kubectl("patch", object, patch));
-        return Some(ctx.diagnosis(&texts::GATED, &[gate.at("name").text()]).remedy(remove));
+        return Some(ctx.diagnosis(texts::gated(gate.at("name").text())).remedy(remove));
     }
     if !matches!(pod.spec.scheduler_name.as_str(), "" | "default-scheduler") {
-        return Some(ctx.diagnosis(&texts::UNKNOWN_SCHEDULER, &[&pod.spec.scheduler_name]));
+        return Some(ctx.diagnosis(texts::unknown_scheduler(&pod.spec.scheduler_name)));
     }
     if let Some(found) = node::control_plane(ctx, Component::Scheduler) {
         return Some(found);
@@ -42,19 +25,26 @@ pub(crate) fn diagnose(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<D
     }
     let condition = pod.condition("PodScheduled").filter(|it| it.status == "False")?;
     if !pod.status.nominated_node_name.is_empty() {
-        return Some(ctx.diagnosis(&texts::PREEMPTING, &[&pod.status.nominated_node_name]));
+        return Some(ctx.diagnosis(texts::preempting(&pod.status.nominated_node_name)));
     }
     let message = condition.message.split(" preemption:").next().unwrap_or_default();
     let message = message.trim_end_matches(" no new claims to deallocate,");
     if let Some(found) = super::zones::required(ctx, object) {
         return Some(found.evidence(message));
     }
-    let found = match REASONS.iter().find(|(part, _)| message.contains(part)) {
-        Some(("Insufficient ", _)) => insufficient(ctx, object, message),
-        Some(("PersistentVolume's node affinity", text)) => {
-            ctx.diagnosis(text, &[]).fix(ctx.lang.advice_other_zone())
-        }
-        Some(("missing required label", text)) => {
+    let found = classify(ctx, object, pod, message);
+    let found = with_autoscaler(ctx, object, found).evidence(message);
+    Some(if found.origin.is_none() { with_unavailable_node(ctx, pod, found) } else { found })
+}
+
+/// Diagnoses a pod by the scheduler's message. Filters that run later come first, because a node
+/// that reached them is closer to fitting.
+fn classify(ctx: Context<'_>, object: &Object, pod: &Pod, message: &str) -> Diagnosis {
+    let has = |part: &str| message.contains(part);
+    match () {
+        () if has("didn't match pod affinity") => ctx.diagnosis(texts::pod_affinity()),
+        () if has("anti-affinity") => ctx.diagnosis(texts::pod_anti_affinity()),
+        () if has("missing required label") => {
             let keys =
                 pod.spec.topology_spread_constraints.iter().map(|it| it.topology_key.as_str());
             let labeled = |key: &&str| {
@@ -62,16 +52,23 @@ pub(crate) fn diagnose(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<D
                     .filter(|it| it.meta().labels.contains_key(key))
                     .count()
             };
-            ctx.diagnosis(text, &[keys.min_by_key(labeled).unwrap_or_default()])
+            ctx.diagnosis(texts::spread_label(keys.min_by_key(labeled).unwrap_or_default()))
         }
-        Some((_, text)) => ctx.diagnosis(text, &[]),
-        None if message.contains("unbound immediate") => {
-            ctx.diagnosis(&texts::CLAIM_BINDING, &[]).fix(ctx.lang.advice_unbound())
+        () if has("topology spread") => ctx.diagnosis(texts::spread()),
+        () if has("PersistentVolume's node affinity") => {
+            ctx.diagnosis(texts::volume_zone()).fix(ctx.lang.advice_other_zone())
         }
-        None => no_candidate(ctx, pod).unwrap_or_else(|| ctx.diagnosis(&texts::UNSCHEDULABLE, &[])),
-    };
-    let found = with_autoscaler(ctx, object, found).evidence(message);
-    Some(if found.origin.is_none() { with_unavailable_node(ctx, pod, found) } else { found })
+        () if has("available persistent volumes") => ctx.diagnosis(texts::volume_elsewhere()),
+        () if has("max volume count") => ctx.diagnosis(texts::volume_count()),
+        () if has("ReadWriteOncePod") => ctx.diagnosis(texts::volume_exclusive()),
+        () if has("Insufficient ") => insufficient(ctx, object, message),
+        () if has("Too many pods") => ctx.diagnosis(texts::too_many_pods()),
+        () if has("free ports") => ctx.diagnosis(texts::host_port()),
+        () if has("unbound immediate") => {
+            ctx.diagnosis(texts::claim_binding()).fix(ctx.lang.advice_unbound())
+        }
+        () => no_candidate(ctx, pod).unwrap_or_else(|| ctx.diagnosis(texts::unschedulable())),
+    }
 }
 
 /// Adds the first worker that the pod selects but that is cordoned or down, with its remedies.
@@ -83,8 +80,7 @@ fn with_unavailable_node(ctx: Context<'_>, pod: &Pod, mut found: Diagnosis) -> D
     };
     let node = ctx.list(Resource::NODES, "").find(is_unavailable);
     if let Some(fault) = node.and_then(|node| node::diagnose(ctx, node)) {
-        found.fix =
-            format!("{}{} {}", fault.cause, ctx.format(texts::NOT_ELIGIBLE, &[]), found.fix);
+        found.fix = format!("{}{} {}", fault.cause, ctx.format(texts::NOT_ELIGIBLE), found.fix);
         found.remedies.extend(fault.remedies);
     }
     found
@@ -96,7 +92,7 @@ pub(crate) fn claim_fault(ctx: Context<'_>, object: &Object, pod: &Pod) -> Optio
         let name = volumes::claim_of(object.name(), volume)?;
         match ctx.get(Resource::PERSISTENTVOLUMECLAIMS, object.namespace(), &name) {
             Some(claim) => super::diagnose(ctx, claim).filter(Diagnosis::is_fault),
-            None => Some(ctx.diagnosis(&texts::CLAIM_MISSING, &[&name, object.namespace()])),
+            None => Some(ctx.diagnosis(texts::claim_missing(&name, object.namespace()))),
         }
     })
 }
@@ -106,18 +102,18 @@ fn insufficient(ctx: Context<'_>, object: &Object, message: &str) -> Diagnosis {
     if let Some(Shortage { resource, needs, node, free }) =
         ctx.decision(object).and_then(Shortage::of)
     {
-        return ctx.diagnosis(&texts::LACKING, &[&needs, &prose(&resource), &node, &free]);
+        return ctx.diagnosis(texts::lacking(&needs, &prose(&resource), &node, &free));
     }
     let resources = message.split("Insufficient ").skip(1);
     let names = resources.filter_map(|rest| rest.split([',', ' ']).next());
     let names: Vec<String> = names.map(|name| prose(name.trim_end_matches('.'))).collect();
-    ctx.diagnosis(&texts::INSUFFICIENT, &[&names.join(", ")])
+    ctx.diagnosis(texts::insufficient(&names.join(", ")))
 }
 
 /// Diagnoses a pod that selects no node, or only nodes that refuse it.
 fn no_candidate(ctx: Context<'_>, pod: &Pod) -> Option<Diagnosis> {
     if ctx.list(Resource::NODES, "").next().is_none() {
-        return Some(ctx.diagnosis(&texts::NO_NODES, &[]));
+        return Some(ctx.diagnosis(texts::no_nodes()));
     }
     let is_selected = |node: &&Object| pod.spec.selects_node(node.name(), &node.meta().labels);
     let Some(closest) =
@@ -128,8 +124,8 @@ fn no_candidate(ctx: Context<'_>, pod: &Pod) -> Option<Diagnosis> {
             selector.iter().all(|(key, value)| node.meta().labels.get(key) == Some(value))
         };
         return Some(match ctx.list(Resource::NODES, "").any(has_labels) {
-            true => ctx.diagnosis(&texts::NODE_AFFINITY, &[]),
-            false => ctx.diagnosis(&texts::NODE_SELECTOR, &[&super::service::pairs(selector)]),
+            true => ctx.diagnosis(texts::node_affinity()),
+            false => ctx.diagnosis(texts::node_selector(&super::service::pairs(selector))),
         });
     };
     let repels = |taint: &&Taint| {
@@ -139,9 +135,9 @@ fn no_candidate(ctx: Context<'_>, pod: &Pod) -> Option<Diagnosis> {
     let taint = closest.get::<Node>()?.spec.taints.iter().find(repels)?;
     let is_condition = taint.key.starts_with("node.kubernetes.io/");
     let of_node = is_condition.then(|| super::diagnose(ctx, closest)).flatten();
-    let of_node = of_node.map(|found| found.effect(ctx.format(texts::NO_OTHER_NODE, &[])));
+    let of_node = of_node.map(|found| found.effect(ctx.format(texts::NO_OTHER_NODE)));
     let taint = self::taint(taint);
-    of_node.or_else(|| Some(ctx.diagnosis(&texts::TAINT, &[&taint, closest.name()])))
+    of_node.or_else(|| Some(ctx.diagnosis(texts::taint(&taint, closest.name()))))
 }
 
 /// Replaces the fix by what the cluster autoscaler reports, if it has considered the pod.
@@ -150,7 +146,7 @@ fn with_autoscaler(ctx: Context<'_>, object: &Object, found: Diagnosis) -> Diagn
     let Some(event) = ctx.last_event(object, &reasons) else { return found };
     match event.reason.as_str() {
         "FailedToScaleUpGroup" => found.fix(ctx.lang.advice_sold_out()),
-        "TriggeredScaleUp" => found.fix(&ctx.format(texts::SCALING_UP, &[])),
+        "TriggeredScaleUp" => found.fix(&ctx.format(texts::SCALING_UP)),
         _ if event.message.contains("max node group size") => {
             found.fix(ctx.lang.advice_no_machines())
         }

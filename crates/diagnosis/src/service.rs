@@ -60,7 +60,7 @@ fn backends(ctx: Context<'_>, object: &Object, service: &Service) -> Option<Diag
             owner.is_some_and(|owner| owner == object.name())
         };
         let has_slices = ctx.list(Resource::ENDPOINTSLICES, namespace).any(is_its_slice);
-        return (!has_slices).then(|| ctx.diagnosis(&texts::NO_SELECTOR, &[object.name()]));
+        return (!has_slices).then(|| ctx.diagnosis(texts::no_selector(object.name())));
     }
     let selector = Selector::from_map(labels);
     let matching = || live_pods(ctx, namespace).filter(|it| selector.matches(&it.meta().labels));
@@ -71,14 +71,14 @@ fn backends(ctx: Context<'_>, object: &Object, service: &Service) -> Option<Diag
     let found = match (pods.is_empty(), selected_workload(ctx, labels, namespace)) {
         (false, _) => workload::worst_pod(ctx, &pods),
         (true, Some(owner)) if owner.to_value().at("spec").at("replicas").as_int() == Some(0) => {
-            let found = ctx.diagnosis(&texts::SCALED_TO_ZERO, &[owner.name()]);
+            let found = ctx.diagnosis(texts::scaled_to_zero(owner.name()));
             Some(Diagnosis { origin: Some(ObjectRef::of(owner)), ..found })
         }
         (true, Some(owner)) => super::diagnose(ctx, owner),
         (true, None) => return Some(no_match(ctx, labels, namespace)),
     };
-    let found = found.unwrap_or_else(|| ctx.diagnosis(&texts::PODS_STARTING, &[]));
-    Some(found.effect(ctx.format(texts::NO_ENDPOINTS, &[])))
+    let found = found.unwrap_or_else(|| ctx.diagnosis(texts::pods_starting()));
+    Some(found.effect(ctx.format(texts::NO_ENDPOINTS)))
 }
 
 fn live_pods<'a>(ctx: Context<'a>, namespace: &str) -> impl Iterator<Item = &'a Object> + use<'a> {
@@ -116,18 +116,18 @@ fn no_match(ctx: Context<'_>, selector: &StrMap, namespace: &str) -> Diagnosis {
         }
     }
     let other = near.first().map(|(_, pod)| pod.namespace()).filter(|it| *it != namespace);
-    let text = match other {
-        Some(_) => &texts::OTHER_NAMESPACE,
-        None if near.is_empty() => &texts::NO_MATCH,
-        None => &texts::NEAR_MATCH,
-    };
+    let wanted = pairs(selector);
+    let found = ctx.diagnosis(match other {
+        Some(other) => texts::other_namespace(&wanted, namespace, other),
+        None if near.is_empty() => texts::no_match(&wanted, namespace),
+        None => texts::near_match(&wanted),
+    });
     let best = near.first().map_or(0, |(score, _)| *score);
     near.retain(|(score, _)| *score == best);
-    let found = ctx.diagnosis(text, &[&pairs(selector), namespace, other.unwrap_or_default()]);
     Diagnosis {
         near_matches: near.iter().map(|(_, pod)| comparison(selector, pod)).collect(),
         origin: None,
-        ..found.effect(ctx.format(texts::NO_ENDPOINTS, &[]))
+        ..found.effect(ctx.format(texts::NO_ENDPOINTS))
     }
 }
 
@@ -175,7 +175,7 @@ fn target_ports(ctx: Context<'_>, ports: &[ServicePort], object: &Object) -> Opt
             IntOrString::Int(number) => *number,
             IntOrString::Str(name) => match declared().find(|it| it.name == *name) {
                 Some(named) => named.container_port,
-                None => return Some(ctx.diagnosis(&texts::PORT_NAME, &[name, object.name()])),
+                None => return Some(ctx.diagnosis(texts::port_name(name, object.name()))),
             },
         };
         targets.extend(u16::try_from(number).ok().filter(|_| port.protocol == "TCP"));
@@ -196,7 +196,7 @@ fn target_ports(ctx: Context<'_>, ports: &[ServicePort], object: &Object) -> Opt
         return None;
     }
     if is_local {
-        return Some(ctx.diagnosis(&texts::LOOPBACK, &[&first.to_string()]));
+        return Some(ctx.diagnosis(texts::loopback(&first.to_string())));
     }
     let mut candidates: Vec<u16> = Vec::new();
     for container in containers() {
@@ -205,7 +205,7 @@ fn target_ports(ctx: Context<'_>, ports: &[ServicePort], object: &Object) -> Opt
     }
     candidates.extend(declared().filter_map(|it| u16::try_from(it.container_port).ok()));
     let open = candidates.into_iter().chain(USUAL_PORTS).find(is_open)?;
-    let found = ctx.diagnosis(&texts::TARGET_PORT, &[&first.to_string(), &open.to_string()]);
+    let found = ctx.diagnosis(texts::target_port(&first.to_string(), &open.to_string()));
     Some(container::with_override(ctx, object, None, "ports", found))
 }
 
@@ -217,13 +217,13 @@ fn balancer(ctx: Context<'_>, object: &Object, service: &Service) -> Option<Diag
     let failures = ["SyncLoadBalancerFailed", "AllocationFailed", "LoadBalancerFailed"];
     Some(match ctx.last_event(object, &failures) {
         Some(event) if event.reason == failures[0] => {
-            let found = ctx.diagnosis(&texts::BALANCER_FAILED, &[]).evidence(&event.message);
+            let found = ctx.diagnosis(texts::balancer_failed()).evidence(&event.message);
             found.fix(ctx.lang.advice_no_balancer())
         }
-        Some(event) => ctx.diagnosis(&texts::NO_ADDRESS, &[]).evidence(&event.message),
+        Some(event) => ctx.diagnosis(texts::no_address()).evidence(&event.message),
         None if ctx.last_event(object, &["EnsuringLoadBalancer"]).is_some() => {
-            ctx.diagnosis(&texts::BALANCER_PENDING, &[])
+            ctx.diagnosis(texts::balancer_pending())
         }
-        None => ctx.diagnosis(&texts::NO_BALANCER, &[]).remedy(super::needs::install_metallb(ctx)),
+        None => ctx.diagnosis(texts::no_balancer()).remedy(super::needs::install_metallb(ctx)),
     })
 }

@@ -29,8 +29,7 @@ pub fn notes(ctx: Context<'_>, object: &Object) -> Vec<String> {
         }
         _ => {}
     }
-    let note = |(program, option): &addons::Unsimulated| {
-        ctx.format(texts::NOT_SIMULATED, &[option, program])
-    };
+    let note =
+        |(program, option): &addons::Unsimulated| ctx.format(texts::not_simulated(option, program));
     options.iter().take(NOTES_MAX).map(note).collect()
 }

@@ -44,12 +44,13 @@ pub(crate) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
     let stalled = || node::control_plane(ctx, Component::ControllerManager);
     let found = found.or_else(|| stalled().filter(|_| !is_observed || ready < desired));
     if found.is_none() && object.resource() == Resource::DAEMONSETS && is_observed && desired == 0 {
-        return Some(ctx.diagnosis(&texts::NO_ELIGIBLE_NODE, &[]));
+        return Some(ctx.diagnosis(texts::no_eligible_node()));
     }
     let found = found?;
     let is_rolling = ready >= desired && count("replicas") > desired;
-    let effect = if is_rolling { texts::ROLLOUT_STUCK } else { texts::READY_PODS };
-    Some(found.effect(ctx.format(effect, &[&ready.to_string(), &desired.to_string()])))
+    let effect =
+        if is_rolling { texts::ROLLOUT_STUCK.into() } else { texts::ready_pods(ready, desired) };
+    Some(found.effect(ctx.format(effect)))
 }
 
 /// Returns the worst fault among `pods`. Unready and restarted pods are examined first.
@@ -100,14 +101,14 @@ fn deployment(ctx: Context<'_>, object: &Object, value: &Value) -> Option<Diagno
     let has_ready_pods = |set: &&Object| ctx.owned(Resource::PODS, set).any(super::pod::is_ready);
     if value.at("spec").at("paused").as_bool() == Some(true) {
         let resume = ctx.run(texts::RESUME, shell::kubectl("rollout resume", object, ""));
-        return Some(ctx.diagnosis(&texts::PAUSED, &[object.name()]).remedy(resume));
+        return Some(ctx.diagnosis(texts::paused(object.name())).remedy(resume));
     }
     let undo = ctx.run(texts::ROLL_BACK, shell::kubectl("rollout undo", object, ""));
     let undo = undo.filter(|_| old.iter().any(has_ready_pods));
     let is_late = |_: &&Value| !of_newest.as_ref().is_some_and(Diagnosis::is_fault);
     let found = match condition(value, "Progressing", "False").filter(is_late) {
         Some(stuck) => of_owners(ctx, &old).filter(Diagnosis::is_fault).unwrap_or_else(|| {
-            ctx.diagnosis(&texts::NO_PROGRESS, &[]).evidence(stuck.at("message").text())
+            ctx.diagnosis(texts::no_progress()).evidence(stuck.at("message").text())
         }),
         None => of_newest?,
     };
@@ -134,11 +135,13 @@ fn job(ctx: Context<'_>, object: &Object, value: &Value) -> Option<Diagnosis> {
     };
     let reason = failed.at("reason").text();
     Some(match of_pods().filter(|_| reason != "DeadlineExceeded") {
-        Some(found) => found.effect(ctx.format(texts::JOB_GAVE_UP, &[reason])),
+        Some(found) => found.effect(ctx.format(texts::job_gave_up(reason))),
         None => {
-            let is_late = reason == "DeadlineExceeded";
-            let text = if is_late { &texts::JOB_DEADLINE } else { &texts::JOB_FAILED };
-            ctx.diagnosis(text, &[object.name(), reason]).evidence(failed.at("message").text())
+            let fault = match reason {
+                "DeadlineExceeded" => texts::job_deadline(object.name()),
+                _ => texts::job_failed(object.name(), reason),
+            };
+            ctx.diagnosis(fault).evidence(failed.at("message").text())
         }
     })
 }
@@ -148,12 +151,12 @@ fn cron_job(ctx: Context<'_>, object: &Object, value: &Value) -> Option<Diagnosi
         let jobs = ctx.owned(Resource::JOBS, object);
         let latest = jobs.max_by_key(|job| job.meta().creation_timestamp)?;
         let found = super::diagnose(ctx, latest)?;
-        Some(found.effect(ctx.format(texts::LATEST_JOB, &[latest.name()])))
+        Some(found.effect(ctx.format(texts::latest_job(latest.name()))))
     })
 }
 
 fn suspended(ctx: Context<'_>, object: &Object, value: &Value) -> Option<Diagnosis> {
     value.at("spec").at("suspend").as_bool().filter(|is_suspended| *is_suspended)?;
     let patch = shell::kubectl("patch", object, r#"-p '{"spec":{"suspend":false}}'"#);
-    Some(ctx.diagnosis(&texts::SUSPENDED, &[object.name()]).remedy(ctx.run(texts::RESUME, patch)))
+    Some(ctx.diagnosis(texts::suspended(object.name())).remedy(ctx.run(texts::RESUME, patch)))
 }

@@ -26,7 +26,7 @@ pub(crate) fn required(ctx: Context<'_>, pod: &Object) -> Option<Diagnosis> {
         return None;
     }
     let remedy = label_nodes(ctx, &named).and_then(|line| ctx.run(texts::ADD_ZONES, line));
-    Some(ctx.diagnosis(&texts::NO_ZONES, &[ZONE]).remedy(remedy))
+    Some(ctx.diagnosis(texts::no_zones(ZONE)).remedy(remedy))
 }
 
 /// Diagnoses a workload whose pods run, although their rules about zones match no node.
@@ -46,8 +46,8 @@ pub(crate) fn ignored(ctx: Context<'_>, workload: &Object) -> Option<Diagnosis> 
         .join(" && ");
     let remedy = label_nodes(ctx, &[])
         .and_then(|line| ctx.run(texts::ADD_ZONES, format!("{line} && {restart}")));
-    let warning = remedy.as_ref().map(|_| ctx.format(texts::ZONES_OUTAGE, &[]));
-    let found = ctx.diagnosis(&texts::ZONES_IGNORED, &[ZONE]);
+    let warning = remedy.as_ref().map(|_| ctx.format(texts::ZONES_OUTAGE));
+    let found = ctx.diagnosis(texts::zones_ignored(ZONE));
     Some(found.effect(warning.unwrap_or_default()).remedy(remedy))
 }
 

@@ -8,6 +8,7 @@
 //! 플레인). Prose uses one spelling per kind; less common kinds stay in English. All sentences use
 //! the polite style (…합니다); labels and buttons are short nouns.
 
+pub mod behavior;
 mod chrome;
 mod compare;
 mod course;
@@ -17,6 +18,7 @@ pub mod diagnosis;
 mod document;
 pub mod josa;
 mod manifests;
+mod message;
 mod network;
 mod operations;
 mod overview;
@@ -32,9 +34,11 @@ mod time;
 mod traffic;
 mod workspace;
 
+use message::{check_arguments, texts};
 use serde::{Deserialize, Serialize};
 
 pub use dashboards::ProblemKind;
+pub use message::{Message, shorten};
 pub use orrery_view::interned::Texts;
 
 /// A language of the page.

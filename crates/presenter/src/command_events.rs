@@ -1,12 +1,9 @@
 //! Converts the user's commands into the page's events.
 
-use std::fmt::Display;
-
 use smol_str::{SmolStr, ToSmolStr};
 
 use orrery_cluster::{Command, MemberAction, MessageAction, Topology};
-use orrery_i18n::diagnosis::format_both;
-use orrery_i18n::{Texts, raft_steps as texts};
+use orrery_i18n::{Message, Texts, raft_steps as texts};
 use orrery_view::story::{ActivityEvent, Fault};
 
 use super::names::component_location;
@@ -34,15 +31,15 @@ pub(crate) fn command_event(command: &Command, topology: &Topology) -> ActivityE
         Command::Isolate { host } => ActivityEvent::Fault(Fault::Isolate(name(host))),
         Command::MendAll => ActivityEvent::Fault(Fault::HealAll),
         Command::Member { host, deed } => member_event(host, deed),
-        Command::Message { deed, .. } => did(message_text(deed), &[]),
-        Command::CutOneWay { from, to } => did(texts::BLOCKED, &[from, to]),
-        Command::Worsen { a, b, .. } => did(texts::DEGRADED, &[a, b]),
+        Command::Message { deed, .. } => did(message_text(deed)),
+        Command::CutOneWay { from, to } => did(texts::blocked(from, to)),
+        Command::Worsen { a, b, .. } => did(texts::degraded(a, b)),
         Command::Partition { groups } => {
             let groups: Vec<String> = groups.iter().map(|group| group.join(", ")).collect();
-            did(texts::SPLIT, &[&groups.join(" | ")])
+            did(texts::split(&groups.join(" | ")))
         }
-        Command::Timers { .. } => did(texts::RESET_TIMERS, &[]),
-        Command::Tune { .. } => did(texts::TUNED, &[]),
+        Command::Timers { .. } => did(texts::RESET_TIMERS),
+        Command::Tune { .. } => did(texts::TUNED),
         // The name of a drill would give a challenge's fault away.
         Command::Drill { deed: orrery_cluster::DrillAction::Named(_) } => {
             ActivityEvent::Ran("drill".into())
@@ -57,25 +54,25 @@ pub(crate) fn command_event(command: &Command, topology: &Topology) -> ActivityE
     }
 }
 
-fn did(template: Texts, args: &[&dyn Display]) -> ActivityEvent {
-    ActivityEvent::Did(format_both(template, args))
+fn did(message: impl Into<Message>) -> ActivityEvent {
+    ActivityEvent::Did(message.into().brief_in_both())
 }
 
 fn member_event(host: &str, action: &MemberAction) -> ActivityEvent {
     let text = match action {
-        MemberAction::Pause => texts::PAUSED_MEMBER,
-        MemberAction::Resume => texts::RESUMED_MEMBER,
-        MemberAction::TimeOut => texts::EXPIRED_TIMER,
-        MemberAction::Crash | MemberAction::CrashStop => texts::CRASHED,
+        MemberAction::Pause => texts::paused_member,
+        MemberAction::Resume => texts::resumed_member,
+        MemberAction::TimeOut => texts::expired_timer,
+        MemberAction::Crash | MemberAction::CrashStop => texts::crashed,
         MemberAction::SlowDisk { micros } => {
-            return did(texts::SLOWED_DISK, &[&host, &(micros / 1000)]);
+            return did(texts::slowed_disk(host, micros / 1000));
         }
-        MemberAction::FullDisk { is_full: true } => texts::FILLED_DISK,
-        MemberAction::FullDisk { is_full: false } => texts::FREED_DISK,
-        MemberAction::CorruptData | MemberAction::CorruptSnapshot => texts::CORRUPTED,
-        MemberAction::Wipe => texts::WIPED,
+        MemberAction::FullDisk { is_full: true } => texts::filled_disk,
+        MemberAction::FullDisk { is_full: false } => texts::freed_disk,
+        MemberAction::CorruptData | MemberAction::CorruptSnapshot => texts::corrupted,
+        MemberAction::Wipe => texts::wiped,
     };
-    did(text, &[&host])
+    did(text(host))
 }
 
 const fn message_text(action: &MessageAction) -> Texts {

@@ -37,9 +37,13 @@ pub(crate) fn check(input: &Input, booted: &Driver, notes: &mut Notes) -> Result
 }
 
 fn refusal(input: &Input, item: &Item, output: &str) -> Error {
-    let lines = output.lines().filter(|line| !line.starts_with("hint:")).take(LINES_MAX);
-    let output = lines.collect::<Vec<_>>().join("\n");
-    let error = Error::new(texts::REFUSED, &[&item.label()]);
+    let mut lines: Vec<&str> = output.lines().filter(|line| !line.starts_with("hint:")).collect();
+    if lines.len() > LINES_MAX {
+        lines.truncate(LINES_MAX);
+        lines.push("…");
+    }
+    let output = lines.join("\n");
+    let error = Error::new(texts::refused(&item.label()));
     let Some(place) = &item.place else {
         return Error(in_each(|lang| format!("{} {output}", error.message(lang))));
     };

@@ -1,9 +1,9 @@
 //! The causes by which failures are grouped into findings.
 
-use orrery_i18n::stress::{self as texts, CauseText};
+use orrery_i18n::{Message, Texts, stress as texts};
 
 macro_rules! causes {
-    ($($variant:ident = $name:literal, $text:ident;)*) => {
+    ($($variant:ident = $name:literal, $title:ident;)*) => {
         /// Why a run failed.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
         pub(crate) enum Cause {
@@ -18,8 +18,8 @@ macro_rules! causes {
                 [$($name),*][self as usize]
             }
 
-            pub(crate) fn text(self) -> &'static CauseText {
-                [$(&texts::$text),*][self as usize]
+            pub(crate) fn title(self) -> Texts {
+                [$(texts::$title),*][self as usize]
             }
         }
     };
@@ -45,4 +45,30 @@ causes! {
     StopsEarly = "stops-early", STOPS_EARLY;
     OtherWorkload = "other-workload", OTHER_WORKLOAD;
     Other = "other", OTHER_FAILURE;
+}
+
+impl Cause {
+    /// Explains the cause. `lag` is the longest time that the nodes take to learn of a change.
+    pub(crate) fn explanation(self, workload: &str, lag: &str) -> Message {
+        match self {
+            Self::NeverUp => texts::never_up(workload),
+            Self::NeverServes => texts::never_serves(workload),
+            Self::BudgetBlocks => texts::budget_blocks(workload),
+            Self::DrainStuck => texts::drain_stuck(workload),
+            Self::RolloutStuck => texts::rollout_stuck(workload),
+            Self::ReplacedAtOnce => texts::replaced_at_once(workload),
+            Self::SingleReplica => texts::single_replica(workload),
+            Self::NoSpread => texts::no_spread(workload),
+            Self::NoBudget => texts::no_budget(workload),
+            Self::NoProbe => texts::no_probe(workload),
+            Self::ShallowProbe => texts::shallow_probe(workload),
+            Self::ReadyTooEarly => texts::ready_too_early(workload),
+            Self::UnreadyPublished => texts::unready_published(workload),
+            Self::Overload => texts::overload(workload),
+            Self::Restarts => texts::restarts(workload),
+            Self::StopsEarly => texts::stops_early(workload, lag),
+            Self::OtherWorkload => texts::other_workload(workload),
+            Self::Other => texts::other_failure(workload),
+        }
+    }
 }

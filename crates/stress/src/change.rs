@@ -26,21 +26,14 @@ enum Edit {
 
 /// Edits of one object.
 pub(crate) struct Change {
-    pub text: &'static ProposalText,
-    /// The argument of its sentences.
-    pub argument: String,
+    pub text: ProposalText,
     pub place: Option<Place>,
     edits: Vec<Edit>,
 }
 
 impl Change {
-    fn new(
-        text: &'static ProposalText,
-        argument: impl ToString,
-        item: &Item,
-        edits: Vec<Edit>,
-    ) -> Self {
-        Self { text, argument: argument.to_string(), place: item.place.clone(), edits }
+    fn new(text: ProposalText, item: &Item, edits: Vec<Edit>) -> Self {
+        Self { text, place: item.place.clone(), edits }
     }
 
     /// Returns the sources with the change; `None` if the text cannot take it.
@@ -160,8 +153,7 @@ impl Subject {
             Cause::RolloutStuck => vec![self.roll(false)],
             Cause::UnreadyPublished => vec![self.service().map(|service| {
                 Change::new(
-                    &texts::READY_ONLY,
-                    "",
+                    texts::ready_only(),
                     service,
                     vec![Edit::Remove("spec.publishNotReadyAddresses".into())],
                 )
@@ -212,8 +204,8 @@ impl Subject {
         );
         match has_sleep {
             _ if edits.is_empty() => None,
-            true => Some(Change::new(&texts::ADD_SLEEP, sleep, workload, edits)),
-            false => Some(Change::new(&texts::LONGER_GRACE, needed, workload, edits)),
+            true => Some(Change::new(texts::add_sleep(sleep), workload, edits)),
+            false => Some(Change::new(texts::longer_grace(needed), workload, edits)),
         }
     }
 
@@ -237,7 +229,7 @@ impl Subject {
         edits
             .extend(others.map(|it| Edit::Remove(self.in_server(&format!("readinessProbe.{it}")))));
         let path = present.at("httpGet").at("path").as_str().unwrap_or(&path);
-        Some(Change::new(&texts::ADD_PROBE, path, self.workload(), edits))
+        Some(Change::new(texts::add_probe(path), self.workload(), edits))
     }
 
     /// Holds the liveness probe back until the app has started.
@@ -254,7 +246,7 @@ impl Subject {
         probe.insert("periodSeconds", PERIOD.into());
         probe.insert("failureThreshold", attempts.into());
         let edits = vec![Edit::Set(self.in_server("startupProbe"), probe.into())];
-        Some(Change::new(&texts::ADD_STARTUP_PROBE, attempts * PERIOD, self.workload(), edits))
+        Some(Change::new(texts::add_startup_probe(attempts * PERIOD), self.workload(), edits))
     }
 
     fn scale(&self, replicas: i64) -> Option<Change> {
@@ -264,7 +256,7 @@ impl Subject {
             edits.push(Edit::Set("spec.maxReplicas".into(), replicas.into()));
         }
         let can_scale = self.workload().resource != Resource::DAEMONSETS && !self.has_state();
-        can_scale.then(|| Change::new(&texts::MORE_REPLICAS, replicas, item, edits))
+        can_scale.then(|| Change::new(texts::more_replicas(replicas), item, edits))
     }
 
     /// Returns the fields that can hold all pods on one node or in one zone.
@@ -285,7 +277,7 @@ impl Subject {
     fn unpin(&self) -> Option<Change> {
         let field = self.pins().into_iter().next()?;
         let name = field[POD.len() + 1..].to_owned();
-        Some(Change::new(&texts::UNPIN, name, self.workload(), vec![Edit::Remove(field)]))
+        Some(Change::new(texts::unpin(&name), self.workload(), vec![Edit::Remove(field)]))
     }
 
     fn spread(&self, is_strict: bool) -> Option<Change> {
@@ -309,8 +301,8 @@ impl Subject {
             None if present.is_empty() => Edit::Set(field, vec![rule].into()),
             None => Edit::Set(format!("{field}[{}]", present.len()), rule),
         };
-        let text = if is_strict { &texts::SPREAD_STRICTLY } else { &texts::SPREAD };
-        Some(Change::new(text, "", workload, vec![edit]))
+        let text = if is_strict { texts::spread_strictly() } else { texts::spread() };
+        Some(Change::new(text, workload, vec![edit]))
     }
 
     fn allow_one_eviction(&self) -> Option<Change> {
@@ -321,13 +313,13 @@ impl Subject {
             let key = Key::new(self.input.written_namespace(workload), workload.name());
             let edits =
                 vec![Edit::Append(Item::new(Resource::PODDISRUPTIONBUDGETS, &key, fields).value)];
-            return Some(Change::new(&texts::ADD_BUDGET, "", workload, edits));
+            return Some(Change::new(texts::add_budget(), workload, edits));
         };
         let mut edits = vec![Edit::Set("spec.maxUnavailable".into(), 1.into())];
         edits.extend(
             (limit_of(budget) == "minAvailable").then(|| Edit::Remove("spec.minAvailable".into())),
         );
-        Some(Change::new(&texts::CHANGE_BUDGET, "", budget, edits))
+        Some(Change::new(texts::change_budget(), budget, edits))
     }
 
     /// Makes an update start each new pod before it stops an old one, or else after.
@@ -347,8 +339,7 @@ impl Subject {
         let can_roll = workload.resource != Resource::STATEFULSETS && !(surges && self.has_state());
         can_roll.then(|| {
             Change::new(
-                if surges { &texts::ROLL } else { &texts::ROLL_IN_PLACE },
-                "",
+                if surges { texts::roll() } else { texts::roll_in_place() },
                 workload,
                 edits,
             )

@@ -138,7 +138,7 @@ pub(crate) fn note_exceptions(
     notes: &mut Notes,
 ) {
     for container in workload.containers().iter().filter(|it| known_startup(it).is_some()) {
-        notes.add(texts::KNOWN_IMAGE, &[container.at("image").text()]);
+        notes.add(texts::known_image(container.at("image").text()));
     }
     let objects = [Some(workload.spec().at("template")), service.map(|it| &it.value)];
     let annotations =
@@ -146,7 +146,7 @@ pub(crate) fn note_exceptions(
     for (key, value) in annotations.flat_map(|it| it.iter()) {
         let own = key.strip_prefix(PREFIX).and_then(|it| it.split('.').next());
         if own.is_some_and(|it| KEYS.contains(&it)) || key == DELAY_ANNOTATION {
-            notes.add(texts::FIXED, &[name, &format!("{key}: {}", value.text())]);
+            notes.add(texts::fixed(name, &format!("{key}: {}", value.text())));
         }
     }
 }

@@ -96,7 +96,7 @@ impl Driver {
     }
 
     pub(crate) fn context(&self, lang: Lang) -> Context<'_> {
-        Context { cluster: &self.cluster, session: None, lang }
+        Context { cluster: &self.cluster, session: None, lang, is_brief: false }
     }
 
     /// Returns the objects of a resource in a namespace.

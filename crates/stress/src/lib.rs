@@ -89,17 +89,16 @@ impl StressTest {
         for (index, name) in indexes.into_iter().zip(&names) {
             let subject = Subject::new(input.clone(), options.clone(), testbed.clone(), index);
             if subject.pod_count() > PODS_MAX {
-                let counts = [subject.pod_count(), PODS_MAX].map(|it| it.to_string());
-                return Err(Error::new(texts::TOO_MANY_PODS, &[name, &counts[0], &counts[1]]));
+                return Err(Error::new(texts::too_many_pods(name, subject.pod_count(), PODS_MAX)));
             }
             trials.push(Trial::new(subject));
         }
         admission::check(&input, &testbed.boot(1), &mut notes)?;
         if input.items.iter().filter(|it| it.is_workload()).count() > 1 {
-            notes.leave_out(texts::APART, &[]);
+            notes.leave_out(texts::APART);
         }
         if group::is_crowded(&input, &testbed.workers) && !trials[0].subject.is_whole() {
-            notes.leave_out(texts::CROWDED, &[]);
+            notes.leave_out(texts::CROWDED);
         }
         Ok(Self { options, names, trials, explored: 0, searches: None, notes })
     }
@@ -175,15 +174,15 @@ impl StressTest {
         let (subject, name, notes) =
             (&mut self.trials[at].subject, &self.names[at], &mut self.notes);
         let start = subject.explore();
-        start.placeholders.iter().for_each(|it| notes.add(texts::PLACEHOLDER, &[it]));
+        start.placeholders.iter().for_each(|it| notes.add(texts::placeholder(it)));
         match subject.access {
             Access::Direct => {}
-            Access::Policy => notes.add(texts::OPEN_POLICY, &[name]),
-            Access::NoService => notes.leave_out(texts::NO_SERVICE, &[name]),
-            Access::NoHttp => notes.leave_out(texts::NO_HTTP, &[name]),
+            Access::Policy => notes.add(texts::open_policy(name)),
+            Access::NoService => notes.leave_out(texts::no_service(name)),
+            Access::NoHttp => notes.leave_out(texts::no_http(name)),
         }
         for warning in subject.warnings(&start.driver) {
-            notes.leave_out(texts::REPORTED, &[name, &warning]);
+            notes.leave_out(texts::reported(name, &warning));
         }
         draw::note_exceptions(subject.workload(), subject.service(), name, notes);
         self.explored += 1;
@@ -225,17 +224,14 @@ fn choose_workloads(input: &Input, options: &Options) -> Result<Vec<(usize, Stri
     if let Some(unknown) =
         options.workloads.iter().find(|name| !chosen.iter().any(|it| is_called(it, name)))
     {
-        return Err(Error::new(texts::UNKNOWN_WORKLOAD, &[unknown]));
+        return Err(Error::new(texts::unknown_workload(unknown)));
     }
     chosen.retain(|it| {
         options.workloads.is_empty() || options.workloads.iter().any(|name| is_called(it, name))
     });
     match chosen.len() {
-        0 => Err(Error::new(texts::NO_WORKLOAD, &[])),
+        0 => Err(Error::new(texts::NO_WORKLOAD)),
         1..=WORKLOADS_MAX => Ok(chosen),
-        count => Err(Error::new(
-            texts::TOO_MANY_WORKLOADS,
-            &[&count.to_string(), &WORKLOADS_MAX.to_string()],
-        )),
+        count => Err(Error::new(texts::too_many_workloads(count, WORKLOADS_MAX))),
     }
 }

@@ -6,7 +6,7 @@ use super::cause::Cause;
 use super::words::{Error, in_each, say};
 use orrery_api::Quantity;
 use orrery_i18n::stress as texts;
-use orrery_i18n::{Lang, Texts};
+use orrery_i18n::{Message, Texts};
 use orrery_view::stress::{Options, Range};
 
 pub(crate) const OBJECTS_MAX: usize = 2_000;
@@ -21,12 +21,9 @@ const STARTUP_MAX: Duration = Duration::from_secs(180);
 const REQUEST_MAX: Duration = Duration::from_secs(25);
 const REQUEST_CPU_MAX: Duration = Duration::from_secs(1);
 
-/// Returns an error about an option. `args` words the rest of the template's arguments.
-fn error(template: Texts, option: Texts, args: impl Fn(Lang) -> [String; 2]) -> Error {
-    Error(in_each(|lang| {
-        let [first, second] = args(lang);
-        say(lang, template, &[option[lang as usize], &first, &second])
-    }))
+/// Returns an error about an option, whose name `message` is given in each language.
+fn error(option: Texts, message: &dyn Fn(&str) -> Message) -> Error {
+    Error(in_each(|lang| say(lang, message(option[lang as usize]))))
 }
 
 pub(crate) fn check(options: &Options) -> Result<(), Error> {
@@ -38,7 +35,7 @@ pub(crate) fn check(options: &Options) -> Result<(), Error> {
         (texts::RATE, options.rate, RATE_MAX),
     ] {
         if !(1..=max).contains(&value) {
-            return Err(error(texts::OUT_OF_RANGE, name, |_| [1, max].map(|it| it.to_string())));
+            return Err(error(name, &|option| texts::out_of_range(option, "1", &max.to_string())));
         }
     }
     let cpu = Range::new(Duration::ZERO, options.request_cpu);
@@ -48,30 +45,31 @@ pub(crate) fn check(options: &Options) -> Result<(), Error> {
         (texts::DELAY, options.delay, orrery_proxy::DELAY_MAX),
         (texts::REQUEST_CPU, cpu, REQUEST_CPU_MAX),
     ] {
-        let bounds = |lang: Lang| ["0".to_owned(), texts::duration(lang, max)];
         if range.max > max {
-            return Err(error(texts::OUT_OF_RANGE, name, bounds));
+            return Err(Error(in_each(|lang| {
+                let max = texts::duration(lang, max);
+                say(lang, texts::out_of_range(name[lang as usize], "0", &max))
+            })));
         }
         if range.min > range.max {
-            return Err(error(texts::REVERSED, name, bounds));
+            return Err(error(name, &texts::reversed));
         }
     }
     let is_valid = |text: &str| Quantity::parse(text).is_some_and(|it| it.milli_value() > 0);
     if let Some(text) = [&options.cpu, &options.memory].into_iter().find(|it| !is_valid(it)) {
-        let args = |_: Lang| [text.clone(), String::new()];
-        return Err(error(texts::NOT_A_QUANTITY, texts::WORKER_SIZE, args));
+        return Err(error(texts::WORKER_SIZE, &|option| texts::not_a_quantity(option, text)));
     }
     for (name, is_empty) in [
         (texts::AT_SIGTERM, options.sigterm.is_empty()),
         (texts::DISRUPTION_LIST, options.disruptions.is_empty()),
     ] {
         if is_empty {
-            return Err(error(texts::NONE_CHOSEN, name, |_| Default::default()));
+            return Err(error(name, &texts::none_chosen));
         }
     }
     let mut causes = options.accepted.iter().filter_map(|it| it.split(':').next());
     match causes.find(|name| Cause::ALL.iter().all(|it| it.name() != *name)) {
-        Some(name) => Err(Error::new(texts::UNKNOWN_CAUSE, &[name])),
+        Some(name) => Err(Error::new(texts::unknown_cause(name))),
         None => Ok(()),
     }
 }

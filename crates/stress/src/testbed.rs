@@ -40,8 +40,7 @@ impl Testbed {
     pub(crate) fn new(input: &Input, options: &Options, notes: &mut Notes) -> Result<Self, Error> {
         let (workers, mut preparation) = match options.workers {
             None if input.workers.len() > WORKERS_MAX as usize => {
-                let counts = [input.workers.len().to_string(), WORKERS_MAX.to_string()];
-                return Err(Error::new(texts::TOO_MANY_NODES, &[&counts[0], &counts[1]]));
+                return Err(Error::new(texts::too_many_nodes(input.workers.len(), WORKERS_MAX)));
             }
             None if !input.workers.is_empty() => (input.workers.clone(), Vec::new()),
             count => workers::for_input(input, count.unwrap_or(Options::WORKERS), options, notes),
@@ -50,7 +49,7 @@ impl Testbed {
         let mut addons = Vec::new();
         if has(|it| it.resource == Resource::HORIZONTALPODAUTOSCALERS) {
             addons.extend(addon("metrics-server"));
-            notes.add(texts::METRICS_SERVER, &[]);
+            notes.add(texts::METRICS_SERVER);
         }
         if has(Item::needs_disk_driver) {
             addons.extend(addon("csi-disk"));

@@ -2,19 +2,20 @@
 
 use std::fmt;
 
-use orrery_i18n::{Lang, Texts};
+use orrery_i18n::{Lang, Message};
 
 /// A sentence in English and in Korean.
 pub(crate) type Words = [String; 2];
 
-/// Fills in a template in both languages.
-pub(crate) fn both(template: Texts, args: &[&str]) -> Words {
-    template.map(|it| orrery_i18n::diagnosis::format(it, args))
+/// Returns a message in both languages, in full.
+pub(crate) fn both(message: impl Into<Message>) -> Words {
+    let message = message.into();
+    in_each(|lang| message.text(lang))
 }
 
-/// Fills in a template in one language.
-pub(crate) fn say(lang: Lang, template: Texts, args: &[&str]) -> String {
-    orrery_i18n::diagnosis::format(template[lang as usize], args)
+/// Returns a message in one language, in full.
+pub(crate) fn say(lang: Lang, message: impl Into<Message>) -> String {
+    message.into().text(lang)
 }
 
 /// Words something once for each language.
@@ -34,8 +35,8 @@ pub(crate) fn push_new<T: PartialEq>(list: &mut Vec<T>, item: T) {
 pub struct Error(pub(crate) Words);
 
 impl Error {
-    pub(crate) fn new(template: Texts, args: &[&str]) -> Self {
-        Self(both(template, args))
+    pub(crate) fn new(message: impl Into<Message>) -> Self {
+        Self(both(message))
     }
 
     /// Creates an error from a program's own message, which is never translated.

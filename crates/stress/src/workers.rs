@@ -43,7 +43,7 @@ pub(crate) fn for_input(
                 (0..count).filter(|at| turn(*at) == index).map(|at| &*names[at]).collect();
             let label = format!("{key}={value}");
             commands.push(format!("kubectl label node {} {}", nodes.join(" "), word(&label)));
-            notes.add(texts::NODE_LABEL, &[&label]);
+            notes.add(texts::node_label(&label));
         }
     }
     let worker = |(at, name): (usize, String)| {

@@ -4,8 +4,8 @@ use orrery_api::types::{Container, Pod};
 use orrery_api::{Key, Object, Resource, Str, Value};
 use orrery_cluster::steady::{Cause, Symptom};
 use orrery_cluster::{CallError, Cluster};
-use orrery_i18n::Texts;
-use orrery_i18n::diagnosis::{format, request as texts};
+use orrery_i18n::diagnosis::request as texts;
+use orrery_i18n::{Lang, Texts};
 use orrery_images::assumed::Expectations;
 use orrery_images::{ResolvedImage, overrides};
 
@@ -30,22 +30,9 @@ pub struct Explanation {
 
 /// Explains a failure.
 pub fn explain(findings: &Findings) -> Explanation {
-    let Findings { failure, cluster, pod, .. } = findings;
-    let (plan, backend) = (&failure.plan, failure.backend.as_ref());
-    let client = cluster.topology().name(failure.client).as_str();
-    let detail = match (&failure.error, failure.symptom) {
-        (Some(CallError::Silent(node)), _) => node.to_string(),
-        (_, Symptom::Status(code)) => code.to_string(),
-        _ => client.to_owned(),
-    };
-    let unnamed = backend.filter(|it| it.name.is_none()).map(|it| it.ip.to_string());
-    let name = pod.as_ref().map(Object::name).or(unnamed.as_deref()).unwrap_or(failure.server());
-    let sender = if plan.is_ingress { "ingress-nginx" } else { client };
-    let port = backend.map(|it| it.port.to_string()).unwrap_or_default();
-    let timeout = [" s", "초"].map(|unit| format!("{}{unit}", plan.timeout.as_secs_f64()));
-    let fill = |texts: Texts| {
-        [0, 1].map(|at| format(texts[at], &[name, sender, &port, &timeout[at], &detail]))
-    };
+    let Findings { failure, pod, .. } = findings;
+    let fill = |texts: Texts| texts.map(str::to_owned);
+    let of_client = |lang: Lang| texts::assumes_client(&timeout(findings, lang)).brief(lang);
     let symptom = match failure.symptom {
         Symptom::Refused => fill(texts::REFUSED),
         Symptom::NoRoute => fill(texts::NO_ROUTE),
@@ -58,31 +45,48 @@ pub fn explain(findings: &Findings) -> Explanation {
     let (fix, change) = fix(findings, workload.as_ref());
     Explanation {
         symptom,
-        cause: cause(failure.cause, failure.error.as_ref()).map(fill),
+        cause: cause(findings, Lang::En).zip(cause(findings, Lang::Ko)).map(Into::into),
         assumed_of: workload.or(pod.clone()).filter(|_| assumption.is_some()),
-        assumption: assumption.unwrap_or_else(|| fill(texts::ASSUMES_CLIENT)),
+        assumption: assumption.unwrap_or_else(|| [Lang::En, Lang::Ko].map(of_client)),
         fix: fill(fix),
         change,
     }
 }
 
-fn cause(cause: Cause, error: Option<&CallError>) -> Option<Texts> {
-    Some(match (cause, error) {
-        (Cause::StaleRule, Some(CallError::NoPodAt(_))) => texts::POD_GONE,
-        (Cause::StaleRule, _) => texts::PORT_CLOSED_AT_TERMINATION,
-        (Cause::InFlightAtExit, _) => texts::CUT,
-        (Cause::NotListeningYet, _) => texts::NOT_LISTENING,
-        (Cause::ContainerDown, _) => texts::CONTAINER_DOWN,
-        (Cause::ServerHung, _) => texts::HUNG,
-        (Cause::CpuStarved, _) => texts::CPU_STARVED,
-        (Cause::SlowResponse, _) => texts::SLOW,
-        (Cause::NodeLost, Some(CallError::Silent(_))) => texts::NODE_LOST,
-        (Cause::ErrorStatus, _) => texts::ERROR_STATUS,
-        (Cause::Tls, _) => texts::TLS,
-        (Cause::NoFreeConnection, _) => texts::NO_FREE_CONNECTION,
-        (Cause::ClientDown, _) => texts::CLIENT_DOWN,
+/// Words the time for which the client waits.
+fn timeout(findings: &Findings, lang: Lang) -> String {
+    format!("{}{}", findings.failure.plan.timeout.as_secs_f64(), lang.pick(&[" s", "초"]))
+}
+
+fn cause(findings: &Findings, lang: Lang) -> Option<String> {
+    let Findings { failure, cluster, pod, .. } = findings;
+    let backend = failure.backend.as_ref();
+    let client = cluster.topology().name(failure.client).as_str();
+    let unnamed = backend.filter(|it| it.name.is_none()).map(|it| it.ip.to_string());
+    let pod = pod.as_ref().map(Object::name).or(unnamed.as_deref()).unwrap_or(failure.server());
+    let sender = if failure.plan.is_ingress { "ingress-nginx" } else { client };
+    let port = backend.map(|it| it.port.to_string()).unwrap_or_default();
+    let timeout = timeout(findings, lang);
+    let message = match (failure.cause, &failure.error) {
+        (Cause::StaleRule, Some(CallError::NoPodAt(_))) => texts::pod_gone(pod, sender),
+        (Cause::StaleRule, _) => texts::port_closed_at_termination(pod, sender),
+        (Cause::InFlightAtExit, _) => texts::cut(pod),
+        (Cause::NotListeningYet, _) => texts::not_listening(pod, sender, &port),
+        (Cause::ContainerDown, _) => texts::container_down(pod, sender),
+        (Cause::ServerHung, _) => texts::hung(pod),
+        (Cause::CpuStarved, _) => texts::cpu_starved(pod, &timeout),
+        (Cause::SlowResponse, _) => texts::slow(pod, &timeout),
+        (Cause::NodeLost, Some(CallError::Silent(node))) => texts::node_lost(sender, node),
+        (Cause::ErrorStatus, _) => {
+            let Symptom::Status(code) = failure.symptom else { return None };
+            texts::error_status(pod, &code.to_string())
+        }
+        (Cause::Tls, _) => texts::tls(pod),
+        (Cause::NoFreeConnection, _) => texts::no_free_connection(&timeout),
+        (Cause::ClientDown, _) => texts::client_down(client),
         _ => return None,
-    })
+    };
+    Some(message.brief(lang))
 }
 
 /// Returns the pod of a failure, and its container that serves the port.
@@ -118,12 +122,12 @@ fn assumption(findings: &Findings) -> Option<[String; 2]> {
     let set = keys.iter().filter_map(|key| {
         Some(format!("{key}={}", meta.annotation(&[overrides::PREFIX, key].concat())?))
     });
-    let (texts, argument) = match set.collect::<Vec<_>>().join(", ") {
-        set if !set.is_empty() => (texts::ASSUMES_ANNOTATIONS, set),
-        _ if ResolvedImage::new(image).is_assumed() => (default?, String::new()),
-        _ => (default.and(Some(texts::ASSUMES_IMAGE))?, image.to_string()),
+    let message = match set.collect::<Vec<_>>().join(", ") {
+        set if !set.is_empty() => texts::assumes_annotations(&set),
+        _ if ResolvedImage::new(image).is_assumed() => default?.into(),
+        _ => default.map(|_| texts::assumes_image(image))?,
     };
-    Some(texts.map(|it| format(it, &[&argument])))
+    Some([Lang::En, Lang::Ko].map(|lang| message.brief(lang)))
 }
 
 fn owner_of(cluster: &Cluster, object: &Object) -> Option<Object> {

@@ -1,13 +1,14 @@
 //! The sentences about pods and their containers.
 
-super::labels! {
+crate::texts! {
     CONTAINER = "Container", "컨테이너";
     INIT_CONTAINER = "Init container", "초기화 컨테이너";
     LAST_LOG_LINE = "Last log line:", "마지막 로그:";
     NO_LOG = "The container printed nothing.", "컨테이너가 출력한 로그가 없습니다.";
     NO_OUTPUT = "non-zero exit code", "0이 아닌 종료 코드";
-    RESTARTS = "Restarts so far: {0}. The kubelet waits longer before each one.",
-        "지금까지 {0}번 재시작했습니다. kubelet은 재시작 간격을 점점 늘립니다.";
+    restarts(count: i32) =
+        "Restarts so far: {count}. The kubelet waits longer before each one.",
+        "지금까지 {count}번 재시작했습니다. kubelet은 재시작 간격을 점점 늘립니다.";
     READINESS_EFFECT = "The pod gets no traffic from Services until the probe succeeds.",
         "프로브가 성공할 때까지 이 파드는 서비스 트래픽을 받지 않습니다.";
     LIVENESS_EFFECT = "The kubelet restarts the container after `failureThreshold` failures in a row.",
@@ -20,158 +21,236 @@ super::labels! {
         "기본 설정에서는 노드가 NotReady가 되고 5분 뒤에 파드가 축출됩니다(노드 대부분이 중단된 경우는 제외).";
     PULL_SECRET = "Registry credentials are not simulated, but a real cluster needs it to pull a private image.",
         "레지스트리 인증은 시뮬레이션하지 않지만, 실제 클러스터에서 비공개 이미지를 받으려면 필요합니다.";
-    OVERRIDDEN = "The annotation `{0}` overrides the program’s behavior. Remove it to restore the default.",
-        "어노테이션 `{0}`{이} 프로그램의 동작을 바꾸고 있습니다. 지우면 원래대로 돌아갑니다.";
+    overridden(annotation: &str) =
+        "The annotation `{annotation}` overrides the program’s behavior. Remove it to restore the default.",
+        "어노테이션 `{annotation}`{이} 프로그램의 동작을 바꾸고 있습니다. 지우면 원래대로 돌아갑니다.";
     USE_STAND_IN = "Use a stand-in image", "대체 이미지 사용";
     FORCE = "Force delete the pod", "파드 강제 삭제";
     REMOVE_FINALIZERS = "Remove finalizers", "파이널라이저 제거";
 }
 
 super::fault_texts! {
-    IMAGE_TAG: Failed, "Image `{0}` has no tag `{1}`", "이미지 `{0}`에 `{1}` 태그가 없습니다",
-        "Correct the tag or the name in `image`, then apply again.", "`image`의 태그나 이름을 고친 뒤 다시 적용하세요.";
-    IMAGE_REGISTRY: Failed, "Registry `{0}` cannot be found", "레지스트리 `{0}`{을} 찾을 수 없습니다",
-        "Correct the registry in `image`. Example domains never resolve. In this simulation any other registry works, as in `{1}`.",
-        "`image`의 레지스트리 주소를 고치세요. 예시용 도메인은 조회되지 않지만, 이 시뮬레이션에서는 `{1}`처럼 다른 주소를 쓰면 모두 동작합니다.";
-    IMAGE_DENIED: Failed, "Image `{0}` does not exist or needs credentials",
-        "이미지 `{0}`{이} 없거나 인증이 필요합니다",
-        "Check the spelling. A private or locally built image needs its registry or account in front, as in `myteam/{0}`, and `imagePullSecrets` on a real cluster.",
-        "이미지 이름의 철자를 확인하세요. 비공개 이미지나 직접 빌드한 이미지는 `myteam/{0}`처럼 앞에 레지스트리나 계정을 붙여야 하고, 실제 클러스터에서는 `imagePullSecrets`도 필요합니다.";
-    IMAGE_NEVER: Failed, "Image `{0}` is not on the node, and `imagePullPolicy` is Never",
-        "노드에 이미지 `{0}`{이} 없는데 `imagePullPolicy`가 Never입니다",
+    image_tag(repository: &str, tag: &str): Failed,
+        "Image `{repository}` has no tag `{tag}`",
+        "이미지 `{repository}`에 `{tag}` 태그가 없습니다",
+        "Correct the tag or the name in `image`, then apply again.",
+        "`image`의 태그나 이름을 고친 뒤 다시 적용하세요.";
+    image_registry(registry: &str, stand_in: &str): Failed,
+        "Registry `{registry}` cannot be found",
+        "레지스트리 `{registry}`{을} 찾을 수 없습니다",
+        "Correct the registry in `image`. Example domains never resolve. In this simulation any other registry works, as in `{stand_in}`.",
+        "`image`의 레지스트리 주소를 고치세요. 예시용 도메인은 조회되지 않지만, 이 시뮬레이션에서는 `{stand_in}`처럼 다른 주소를 쓰면 모두 동작합니다.";
+    image_denied(image: &str): Failed,
+        "Image `{image}` does not exist or needs credentials",
+        "이미지 `{image}`{이} 없거나 인증이 필요합니다",
+        "Check the spelling. A private or locally built image needs its registry or account in front, as in `myteam/{image}`, and `imagePullSecrets` on a real cluster.",
+        "이미지 이름의 철자를 확인하세요. 비공개 이미지나 직접 빌드한 이미지는 `myteam/{image}`처럼 앞에 레지스트리나 계정을 붙여야 하고, 실제 클러스터에서는 `imagePullSecrets`도 필요합니다.";
+    image_never(image: &str): Failed,
+        "Image `{image}` is not on the node, and `imagePullPolicy` is Never",
+        "노드에 이미지 `{image}`{이} 없는데 `imagePullPolicy`가 Never입니다",
         "Set `imagePullPolicy: IfNotPresent`, then apply again.",
         "`imagePullPolicy: IfNotPresent`로 바꾼 뒤 다시 적용하세요.";
-    IMAGE_NAME: Failed, "`{0}` is not a valid image name", "`{0}`{은} 올바른 이미지 이름이 아닙니다",
+    image_name(image: &str): Failed,
+        "`{image}` is not a valid image name",
+        "`{image}`{은} 올바른 이미지 이름이 아닙니다",
         "Write `image` as `registry/name:tag`, with the name in lower case and no unfilled variables.",
         "`image`를 `registry/name:tag` 형식으로 쓰세요. 이름은 소문자여야 하고, 채우지 않은 변수가 없어야 합니다.";
-    IMAGE_PULL: Failed, "Image `{0}` cannot be pulled", "이미지 `{0}`{을} 내려받을 수 없습니다",
-        "Check the name and the digest in `image`.", "`image`의 이름과 다이제스트를 확인하세요.";
-    MISSING: Failed, "{0} `{1}` does not exist", "{0} `{1}`{이} 없습니다",
-        "Create it in namespace `{2}`, or correct its name in the manifest.",
-        "`{2}` 네임스페이스에 만들거나 매니페스트에서 이름을 고치세요.";
-    NOT_GENERATED: Failed, "{0} `{1}` does not exist: the program of Job `{3}` is not simulated",
-        "{0} `{1}`{이} 없습니다: 잡 `{3}`의 프로그램은 시뮬레이션하지 않습니다",
-        "The Job’s arguments name it, so on a real cluster the Job probably creates it. Here, create it yourself in namespace `{2}`.",
-        "잡의 인자에 이 이름이 있으므로 실제 클러스터에서는 잡이 만들어 줄 가능성이 높습니다. 여기서는 `{2}` 네임스페이스에 직접 만드세요.";
-    MISSING_KEY: Failed, "{0} `{1}` has no key `{2}`", "{0} `{1}`에 `{2}` 키가 없습니다",
-        "Add the key, or correct its name in the manifest.", "키를 추가하거나 매니페스트에서 키 이름을 고치세요.";
-    RETRYING: Waiting, "The missing object exists now", "빠져 있던 오브젝트가 생성되었습니다",
-        "The kubelet tries again within two minutes.", "kubelet이 2분 안에 다시 시도합니다.";
-    ROOT_IMAGE: Failed, "Image `{0}` runs as root, but `runAsNonRoot` is set",
-        "`runAsNonRoot`가 설정되었는데 이미지 `{0}`{은} root로 실행됩니다",
+    image_pull(image: &str): Failed,
+        "Image `{image}` cannot be pulled",
+        "이미지 `{image}`{을} 내려받을 수 없습니다",
+        "Check the name and the digest in `image`.",
+        "`image`의 이름과 다이제스트를 확인하세요.";
+    missing(kind: &str, name: &str, namespace: &str): Failed,
+        "{kind} `{name}` does not exist",
+        "{kind} `{name}`{이} 없습니다",
+        "Create it in namespace `{namespace}`, or correct its name in the manifest.",
+        "`{namespace}` 네임스페이스에 만들거나 매니페스트에서 이름을 고치세요.";
+    not_generated(kind: &str, name: &str, namespace: &str, job: &str): Failed,
+        "{kind} `{name}` does not exist: the program of Job `{job}` is not simulated",
+        "{kind} `{name}`{이} 없습니다: 잡 `{job}`의 프로그램은 시뮬레이션하지 않습니다",
+        "The Job’s arguments name it, so on a real cluster the Job probably creates it. Here, create it yourself in namespace `{namespace}`.",
+        "잡의 인자에 이 이름이 있으므로 실제 클러스터에서는 잡이 만들어 줄 가능성이 높습니다. 여기서는 `{namespace}` 네임스페이스에 직접 만드세요.";
+    missing_key(kind: &str, name: &str, key: &str): Failed,
+        "{kind} `{name}` has no key `{key}`",
+        "{kind} `{name}`에 `{key}` 키가 없습니다",
+        "Add the key, or correct its name in the manifest.",
+        "키를 추가하거나 매니페스트에서 키 이름을 고치세요.";
+    retrying(): Waiting,
+        "The missing object exists now",
+        "빠져 있던 오브젝트가 생성되었습니다",
+        "The kubelet tries again within two minutes.",
+        "kubelet이 2분 안에 다시 시도합니다.";
+    root_image(image: &str): Failed,
+        "Image `{image}` runs as root, but `runAsNonRoot` is set",
+        "`runAsNonRoot`가 설정되었는데 이미지 `{image}`{은} root로 실행됩니다",
         "Set a non-zero `runAsUser` in `securityContext`, or use an image built for a non-root user.",
         "`securityContext`에 0이 아닌 `runAsUser`를 지정하거나, root가 아닌 사용자로 실행되는 이미지를 쓰세요.";
-    NAMED_USER: Failed, "The user of image `{0}` is not numeric, so `runAsNonRoot` cannot be verified",
-        "이미지 `{0}`의 사용자가 숫자 UID가 아니어서 `runAsNonRoot`를 검증할 수 없습니다",
+    named_user(image: &str): Failed,
+        "The user of image `{image}` is not numeric, so `runAsNonRoot` cannot be verified",
+        "이미지 `{image}`의 사용자가 숫자 UID가 아니어서 `runAsNonRoot`를 검증할 수 없습니다",
         "Set a non-zero `runAsUser` in `securityContext`, preferably that user’s UID.",
         "`securityContext`의 `runAsUser`에 0이 아닌 UID를 지정하세요. 가능하면 그 사용자의 UID를 쓰세요.";
-    ROOT_USER: Failed, "{0} `{1}` has `runAsUser: 0`, but `runAsNonRoot` is set",
-        "`runAsNonRoot`가 설정되었는데 {0} `{1}`의 `runAsUser`가 0입니다",
+    root_user(kind: &str, container: &str): Failed,
+        "{kind} `{container}` has `runAsUser: 0`, but `runAsNonRoot` is set",
+        "`runAsNonRoot`가 설정되었는데 {kind} `{container}`의 `runAsUser`가 0입니다",
         "Set a non-zero `runAsUser`, or remove `runAsNonRoot`.",
         "`runAsUser`를 0이 아닌 값으로 바꾸거나 `runAsNonRoot`를 지우세요.";
-    NO_EXECUTABLE: Failed, "Image `{0}` has no executable `{1}`", "이미지 `{0}`에 실행 파일 `{1}`{이} 없습니다",
+    no_executable(image: &str, program: &str): Failed,
+        "Image `{image}` has no executable `{program}`",
+        "이미지 `{image}`에 실행 파일 `{program}`{이} 없습니다",
         "Correct `command`. Its first item is only the program; put each argument in an item of its own.",
         "`command`를 고치세요. 첫 항목에는 프로그램 이름만 쓰고, 인자는 항목을 나눠 적어야 합니다.";
-    START_ERROR: Failed, "{0} `{1}` cannot be started", "{0} `{1}`{을} 시작할 수 없습니다",
+    start_error(kind: &str, container: &str): Failed,
+        "{kind} `{container}` cannot be started",
+        "{kind} `{container}`{을} 시작할 수 없습니다",
         "Correct what the message names, usually `command`, `env` or `volumeMounts`.",
         "메시지가 가리키는 설정을 고치세요. 대개 `command`, `env`, `volumeMounts` 중 하나입니다.";
-    POST_START: Failed, "{0} `{1}` is killed because its postStart hook fails",
-        "postStart 훅이 실패해 {0} `{1}`{이} 종료됩니다",
-        "Correct or remove `lifecycle.postStart`.", "`lifecycle.postStart`를 고치거나 지우세요.";
-    EXIT: Failed, "{0} `{1}` exited with code {2}", "{0} `{1}`{이} 종료 코드 {2}{으로} 끝났습니다",
+    post_start(kind: &str, container: &str): Failed,
+        "{kind} `{container}` is killed because its postStart hook fails",
+        "postStart 훅이 실패해 {kind} `{container}`{이} 종료됩니다",
+        "Correct or remove `lifecycle.postStart`.",
+        "`lifecycle.postStart`를 고치거나 지우세요.";
+    exit(kind: &str, container: &str, code: i32): Failed,
+        "{kind} `{container}` exited with code {code}",
+        "{kind} `{container}`{이} 종료 코드 {code}{으로} 끝났습니다",
         "Fix what the log reports, usually in `command`, `args` or `env`. The Logs tab of the pod has the rest.",
         "로그에 나온 문제를 고치세요. 대개 `command`, `args`, `env`가 원인입니다. 전체 로그는 파드의 로그 탭에 있습니다.";
-    NO_UPSTREAM: Failed, "nginx exits because it cannot resolve upstream `{0}`",
-        "업스트림 `{0}`의 주소를 찾지 못해 nginx가 종료됩니다",
+    no_upstream(host: &str): Failed,
+        "nginx exits because it cannot resolve upstream `{host}`",
+        "업스트림 `{host}`의 주소를 찾지 못해 nginx가 종료됩니다",
         "nginx resolves upstream names at startup. Create that Service, or correct its name in the configuration.",
         "nginx는 시작할 때 업스트림의 이름을 DNS로 조회합니다. 해당 서비스를 만들거나 설정 파일에서 이름을 고치세요.";
-    EXIT_ZERO: Failed, "{0} `{1}` exits with code 0, but `restartPolicy` is Always",
-        "{0} `{1}`{이} 정상 종료(코드 0)했지만 `restartPolicy`가 Always입니다",
+    exit_zero(kind: &str, container: &str): Failed,
+        "{kind} `{container}` exits with code 0, but `restartPolicy` is Always",
+        "{kind} `{container}`{이} 정상 종료(코드 0)했지만 `restartPolicy`가 Always입니다",
         "Give it a command that keeps running, such as `sleep infinity`, or run it as a Job.",
         "`sleep infinity`처럼 계속 실행되는 명령을 지정하거나 잡으로 실행하세요.";
-    OOM_LIMIT: Failed, "{0} `{1}` exceeded its memory limit of {2} (OOMKilled)",
-        "{0} `{1}`{이} 메모리 제한({2})을 넘었습니다(OOMKilled)",
+    oom_limit(kind: &str, container: &str, limit: &str): Failed,
+        "{kind} `{container}` exceeded its memory limit of {limit} (OOMKilled)",
+        "{kind} `{container}`{이} 메모리 제한({limit})을 넘었습니다(OOMKilled)",
         "Raise `resources.limits.memory`, or make the program use less.",
         "`resources.limits.memory`를 늘리거나 프로그램의 메모리 사용량을 줄이세요.";
-    OOM_NODE: Failed, "{0} `{1}` was killed because its node ran out of memory (OOMKilled)",
-        "노드의 메모리가 부족해 {0} `{1}`{이} 강제 종료되었습니다(OOMKilled)",
+    oom_node(kind: &str, container: &str): Failed,
+        "{kind} `{container}` was killed because its node ran out of memory (OOMKilled)",
+        "노드의 메모리가 부족해 {kind} `{container}`{이} 강제 종료되었습니다(OOMKilled)",
         "Set `resources.requests.memory` to what it needs, or make the program use less.",
         "`resources.requests.memory`를 실제 필요한 만큼 지정하거나 프로그램의 메모리 사용량을 줄이세요.";
-    LOST: NotReady, "{0} `{1}` stopped when its node went down", "노드가 중단되면서 {0} `{1}`{이} 종료되었습니다",
+    lost(kind: &str, container: &str): NotReady,
+        "{kind} `{container}` stopped when its node went down",
+        "노드가 중단되면서 {kind} `{container}`{이} 종료되었습니다",
         "The kubelet restarts it unless `restartPolicy` is Never; in that case, create the pod again.",
         "kubelet이 다시 시작합니다. `restartPolicy`가 Never라면 파드를 다시 만드세요.";
-    INIT_RUNNING: NotReady, "Init container `{0}` has not finished", "초기화 컨테이너 `{0}`{이} 아직 끝나지 않았습니다",
+    init_running(container: &str): NotReady,
+        "Init container `{container}` has not finished",
+        "초기화 컨테이너 `{container}`{이} 아직 끝나지 않았습니다",
         "The other containers start after it exits with 0. If it waits for something, such as a Service, create that.",
         "이 컨테이너가 코드 0으로 끝나야 나머지가 시작됩니다. 서비스 등 다른 것을 기다리고 있다면 그것부터 만드세요.";
-    PROBE_PENDING: Waiting, "The `{0}` of `{1}` has not succeeded yet", "`{1}`의 `{0}`{이} 아직 성공하지 않았습니다",
-        "The kubelet starts to probe {2} s after the container starts.",
-        "kubelet은 컨테이너가 시작되고 {2}초 뒤부터 프로브를 실행합니다.";
-    STARTING: Waiting, "`{1}` has just started, and does not pass its `{0}` yet", "`{1}`{이} 방금 시작되어 아직 `{0}`{을} 통과하지 못했습니다",
+    probe_pending(probe: &str, container: &str, seconds: i64): Waiting,
+        "The `{probe}` of `{container}` has not succeeded yet",
+        "`{container}`의 `{probe}`{이} 아직 성공하지 않았습니다",
+        "The kubelet starts to probe {seconds} s after the container starts.",
+        "kubelet은 컨테이너가 시작되고 {seconds}초 뒤부터 프로브를 실행합니다.";
+    starting(probe: &str, container: &str): Waiting,
+        "`{container}` has just started, and does not pass its `{probe}` yet",
+        "`{container}`{이} 방금 시작되어 아직 `{probe}`{을} 통과하지 못했습니다",
         "A program needs some time before it responds. The kubelet keeps probing.",
         "프로그램이 응답하기까지는 시간이 걸립니다. kubelet이 계속 확인합니다.";
-    PROBE_STATUS: NotReady, "The `{0}` of `{1}` fails: {2}", "`{1}`의 `{0}`{이} 실패합니다: {2}",
-        "`{3}` must return a status from 200 to 399. Point the probe at a path that the program serves.",
-        "`{3}`의 응답 코드는 200~399여야 합니다. 프로그램이 실제로 제공하는 경로를 프로브에 지정하세요.";
-    PROBE_REFUSED: NotReady, "The `{0}` of `{1}` fails: {2}", "`{1}`의 `{0}`{이} 실패합니다: {2}",
-        "Nothing accepts `{3}` at the pod’s IP. Check the port and the address that the program binds. If it starts slowly, give the probe more time.",
-        "파드 IP에서 `{3}` 요청을 받는 프로세스가 없습니다. 포트와 프로그램의 바인딩 주소를 확인하세요. 기동이 느리다면 프로브의 대기 시간을 늘리세요.";
-    PROBE_PORT_NAME: NotReady, "The `{0}` of `{1}` uses port `{2}`, but no port has that name",
-        "`{1}`의 `{0}`에 지정한 `{2}` 포트가 정의되어 있지 않습니다",
+    probe_status(probe: &str, container: &str, response: &str, action: &str): NotReady,
+        "The `{probe}` of `{container}` fails: {response}",
+        "`{container}`의 `{probe}`{이} 실패합니다: {response}",
+        "`{action}` must return a status from 200 to 399. Point the probe at a path that the program serves.",
+        "`{action}`의 응답 코드는 200~399여야 합니다. 프로그램이 실제로 제공하는 경로를 프로브에 지정하세요.";
+    probe_refused(probe: &str, container: &str, response: &str, action: &str): NotReady,
+        "The `{probe}` of `{container}` fails: {response}",
+        "`{container}`의 `{probe}`{이} 실패합니다: {response}",
+        "Nothing accepts `{action}` at the pod’s IP. Check the port and the address that the program binds. If it starts slowly, give the probe more time.",
+        "파드 IP에서 `{action}` 요청을 받는 프로세스가 없습니다. 포트와 프로그램의 바인딩 주소를 확인하세요. 기동이 느리다면 프로브의 대기 시간을 늘리세요.";
+    probe_port_name(probe: &str, container: &str, port: &str): NotReady,
+        "The `{probe}` of `{container}` uses port `{port}`, but no port has that name",
+        "`{container}`의 `{probe}`에 지정한 `{port}` 포트가 정의되어 있지 않습니다",
         "Give one of the container’s `ports` this name, or use the port number. Until then, the probe cannot run.",
         "컨테이너의 `ports`에 이 이름을 붙이거나 포트 번호를 쓰세요. 그 전에는 프로브가 실행되지 않습니다.";
-    PROBE_PROTOCOL: NotReady, "The `{0}` of `{1}` uses {2}, but the server does not",
-        "`{1}`의 `{0}`{은} {2}로 요청하지만 서버는 다른 프로토콜을 씁니다",
+    probe_protocol(probe: &str, container: &str, protocol: &str): NotReady,
+        "The `{probe}` of `{container}` uses {protocol}, but the server does not",
+        "`{container}`의 `{probe}`{은} {protocol}로 요청하지만 서버는 다른 프로토콜을 씁니다",
         "Correct `scheme` or the port. If the server does not speak HTTP, use `tcpSocket`.",
         "`scheme`이나 포트를 고치세요. HTTP 서버가 아니라면 `tcpSocket`을 쓰세요.";
-    PROBE_HOST: NotReady, "The `{0}` of `{1}` connects to `{2}` instead of the pod",
-        "`{1}`의 `{0}`{이} 파드가 아닌 `{2}`에 접속합니다",
+    probe_host(probe: &str, container: &str, host: &str): NotReady,
+        "The `{probe}` of `{container}` connects to `{host}` instead of the pod",
+        "`{container}`의 `{probe}`{이} 파드가 아닌 `{host}`에 접속합니다",
         "Remove `host`. The kubelet probes from the node, where `localhost` is the node and Service names do not resolve. Probes of other hosts are not simulated.",
         "`host`를 지우세요. kubelet은 노드에서 접속하므로 `localhost`는 노드를 가리키고 서비스 이름은 조회되지 않습니다. 다른 호스트에 대한 프로브는 시뮬레이션하지 않습니다.";
-    LOOPBACK: NotReady, "Port {0} of the pod is bound to 127.0.0.1 only", "파드의 {0} 포트가 127.0.0.1에만 바인딩되어 있습니다",
+    loopback(port: &str): NotReady,
+        "Port {port} of the pod is bound to 127.0.0.1 only",
+        "파드의 {port} 포트가 127.0.0.1에만 바인딩되어 있습니다",
         "Make the server listen on 0.0.0.0. Probes and Services connect to the pod’s IP.",
         "서버가 0.0.0.0에서 수신하도록 바꾸세요. 프로브와 서비스는 파드 IP로 접속합니다.";
-    PROBE_OTHER: NotReady, "The `{0}` of `{1}` fails: {2}", "`{1}`의 `{0}`{이} 실패합니다: {2}",
-        "Make `{3}` succeed in the container within `timeoutSeconds`, or correct the probe.",
-        "컨테이너에서 `{3}`{이} `timeoutSeconds` 안에 성공하게 하거나 프로브를 고치세요.";
-    READINESS_GATE: NotReady, "Readiness gate `{0}` is not True", "준비성 게이트 `{0}`{이} True가 아닙니다",
+    probe_other(probe: &str, container: &str, response: &str, action: &str): NotReady,
+        "The `{probe}` of `{container}` fails: {response}",
+        "`{container}`의 `{probe}`{이} 실패합니다: {response}",
+        "Make `{action}` succeed in the container within `timeoutSeconds`, or correct the probe.",
+        "컨테이너에서 `{action}`{이} `timeoutSeconds` 안에 성공하게 하거나 프로브를 고치세요.";
+    readiness_gate(condition: &str): NotReady,
+        "Readiness gate `{condition}` is not True",
+        "준비성 게이트 `{condition}`{이} True가 아닙니다",
         "Install the controller that sets this condition, or remove it from `readinessGates`.",
         "이 컨디션을 설정하는 컨트롤러를 설치하거나 `readinessGates`에서 지우세요.";
-    HOST_PATH: Failed, "The path of volume `{0}` is missing on `{1}`, or has another type",
-        "`{1}`에 볼륨 `{0}`의 경로가 없거나 타입이 다릅니다",
-        "Create the path after `ssh {1}`, or set the hostPath `type` to `DirectoryOrCreate`.",
-        "`ssh {1}`{으로} 접속해 경로를 만들거나 hostPath의 `type`을 `DirectoryOrCreate`로 바꾸세요.";
-    NO_CSI_DRIVER: Failed, "The CSI driver of volume `{0}` is not installed on `{1}`",
-        "`{1}`에 볼륨 `{0}`의 CSI 드라이버가 없습니다",
+    host_path(volume: &str, node: &str): Failed,
+        "The path of volume `{volume}` is missing on `{node}`, or has another type",
+        "`{node}`에 볼륨 `{volume}`의 경로가 없거나 타입이 다릅니다",
+        "Create the path after `ssh {node}`, or set the hostPath `type` to `DirectoryOrCreate`.",
+        "`ssh {node}`{으로} 접속해 경로를 만들거나 hostPath의 `type`을 `DirectoryOrCreate`로 바꾸세요.";
+    no_csi_driver(volume: &str, node: &str): Failed,
+        "The CSI driver of volume `{volume}` is not installed on `{node}`",
+        "`{node}`에 볼륨 `{volume}`의 CSI 드라이버가 없습니다",
         "Install the driver, or use another kind of volume. Drivers other than those in Examples are not simulated.",
         "드라이버를 설치하거나 다른 종류의 볼륨을 쓰세요. 예제 목록에 없는 드라이버는 시뮬레이션하지 않습니다.";
-    MULTI_ATTACH: Failed, "Volume `{0}` is attached to another node", "볼륨 `{0}`{이} 다른 노드에 연결되어 있습니다", "", "";
-    MOUNT: Failed, "Volume `{0}` cannot be attached or mounted", "볼륨 `{0}`{을} 연결하거나 마운트할 수 없습니다",
+    multi_attach(volume: &str): Failed,
+        "Volume `{volume}` is attached to another node",
+        "볼륨 `{volume}`{이} 다른 노드에 연결되어 있습니다",
+        "", "";
+    mount(volume: &str): Failed,
+        "Volume `{volume}` cannot be attached or mounted",
+        "볼륨 `{volume}`{을} 연결하거나 마운트할 수 없습니다",
         "Correct what the message names, and check that the volume’s driver is running. The kubelet keeps trying.",
         "메시지가 가리키는 문제를 고치고, 볼륨의 드라이버가 실행 중인지 확인하세요. kubelet이 계속 재시도합니다.";
-    SANDBOX: Failed, "The runtime on `{0}` cannot create the pod’s sandbox",
-        "`{0}`의 런타임이 파드 샌드박스를 만들지 못합니다",
+    sandbox(node: &str): Failed,
+        "The runtime on `{node}` cannot create the pod’s sandbox",
+        "`{node}`의 런타임이 파드 샌드박스를 만들지 못합니다",
         "Check that the node’s network plugin (CNI) is installed and has free pod IPs.",
         "노드의 파드 네트워크(CNI) 설정과 남은 파드 IP를 확인하세요.";
-    EVICTED_MEMORY: Failed, "The pod was evicted because `{0}` was low on memory",
-        "`{0}`의 메모리가 부족해 파드가 축출되었습니다",
+    evicted_memory(node: &str): Failed,
+        "The pod was evicted because `{node}` was low on memory",
+        "`{node}`의 메모리가 부족해 파드가 축출되었습니다",
         "Set `resources.requests.memory` to what the pod uses, then delete this pod. An evicted pod never restarts.",
         "`resources.requests.memory`를 실제 사용량에 맞추고 이 파드는 삭제하세요. 축출된 파드는 다시 시작되지 않습니다.";
-    EVICTED_DISK: Failed, "The pod was evicted from `{0}` for lack of ephemeral storage",
-        "임시 스토리지가 부족해 파드가 `{0}`에서 축출되었습니다", "", "";
-    DEADLINE: Failed, "The pod ran longer than its `activeDeadlineSeconds`",
+    evicted_disk(node: &str): Failed,
+        "The pod was evicted from `{node}` for lack of ephemeral storage",
+        "임시 스토리지가 부족해 파드가 `{node}`에서 축출되었습니다",
+        "", "";
+    deadline(): Failed,
+        "The pod ran longer than its `activeDeadlineSeconds`",
         "파드가 `activeDeadlineSeconds`보다 오래 실행되었습니다",
-        "Raise or remove the deadline, and create the pod again.", "기한을 늘리거나 지운 뒤 파드를 다시 만드세요.";
-    REJECTED: Failed, "The kubelet on `{0}` rejected the pod: {1}", "`{0}`의 kubelet이 파드를 거부했습니다: {1}",
+        "Raise or remove the deadline, and create the pod again.",
+        "기한을 늘리거나 지운 뒤 파드를 다시 만드세요.";
+    rejected(node: &str, reason: &str): Failed,
+        "The kubelet on `{node}` rejected the pod: {reason}",
+        "`{node}`의 kubelet이 파드를 거부했습니다: {reason}",
         "Create the pod again without `nodeName`, so that the scheduler finds a node that fits.",
         "`nodeName` 없이 파드를 다시 만들어 스케줄러가 맞는 노드를 고르게 하세요.";
-    TERMINATING: Terminating, "The pod is shutting down", "파드가 종료되고 있습니다",
-        "Its containers have {0} s to exit before the kubelet kills them.",
-        "컨테이너가 {0}초 안에 끝나지 않으면 kubelet이 강제 종료합니다.";
-    DELETING_DEPENDENTS: Terminating, "The deletion is waiting for the garbage collector",
+    terminating(seconds: i64): Terminating,
+        "The pod is shutting down",
+        "파드가 종료되고 있습니다",
+        "Its containers have {seconds} s to exit before the kubelet kills them.",
+        "컨테이너가 {seconds}초 안에 끝나지 않으면 kubelet이 강제 종료합니다.";
+    deleting_dependents(): Terminating,
+        "The deletion is waiting for the garbage collector",
         "가비지 컬렉터의 처리를 기다리고 있습니다",
         "The object disappears once its dependents are deleted or orphaned.",
         "종속 오브젝트가 삭제되거나 소유 관계가 끊어지면 삭제가 끝납니다.";
-    FINALIZER: NotReady, "Finalizer `{0}` blocks the deletion", "파이널라이저 `{0}` 때문에 삭제가 끝나지 않습니다",
+    finalizer(name: &str): NotReady,
+        "Finalizer `{name}` blocks the deletion",
+        "파이널라이저 `{name}` 때문에 삭제가 끝나지 않습니다",
         "The controller that added it must remove it. If there is none, remove it yourself.",
         "파이널라이저를 추가한 컨트롤러가 제거해야 합니다. 그런 컨트롤러가 없다면 직접 제거하세요.";
 }

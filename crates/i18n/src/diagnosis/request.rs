@@ -1,40 +1,51 @@
 //! Why a request of steady traffic failed, what that rests on, and the fix.
-//!
-//! The arguments of the causes are the pod, the sender, the port, the timeout and a detail.
 
-use super::labels;
-
-labels! {
+crate::texts! {
     REFUSED = "Connection refused", "연결 거부";
     NO_ROUTE = "No route to host", "호스트에 도달할 수 없음";
     CONNECT_TIMEOUT = "Connect timeout", "연결 타임아웃";
     READ_TIMEOUT = "Read timeout", "응답 타임아웃";
     CLOSED = "Connection closed", "연결 끊김";
 
-    PORT_CLOSED_AT_TERMINATION = "`{0}` was terminating and had closed its port, but `{1}` was still sending it requests.",
-        "`{0}` 파드는 종료 중이라 포트를 닫았는데, `{1}`{은} 아직 이 파드로 요청을 보내고 있었습니다.";
-    POD_GONE = "`{0}` was gone, but `{1}` was still sending requests to its address.",
-        "`{0}` 파드는 이미 사라졌는데, `{1}`{은} 아직 그 주소로 요청을 보내고 있었습니다.";
-    CUT = "The process in `{0}` ended while it was handling this request.",
-        "`{0}` 파드의 프로세스가 이 요청을 처리하는 도중에 종료됐습니다.";
-    NOT_LISTENING = "`{1}` was sending requests to `{0}`, which had not opened port {2} yet.",
-        "`{0}` 파드가 아직 {2}번 포트를 열지 않았는데, `{1}`{이} 이 파드로 요청을 보냈습니다.";
-    CONTAINER_DOWN = "The server in `{0}` had stopped, but `{1}` was still sending it requests.",
-        "`{0}` 파드의 서버가 멈췄는데, `{1}`{은} 아직 이 파드로 요청을 보내고 있었습니다.";
-    HUNG = "`{0}` accepted the connection and never responded.",
-        "`{0}` 파드가 연결만 받고 응답하지 않았습니다.";
-    CPU_STARVED = "`{0}` lacked the CPU for its requests, so this one waited longer than the timeout of {3}.",
-        "`{0}` 파드의 CPU가 부족해, 이 요청이 타임아웃({3})보다 오래 기다렸습니다.";
-    SLOW = "`{0}` took longer to respond than the timeout of {3}.",
-        "`{0}`의 응답이 타임아웃({3})보다 오래 걸렸습니다.";
-    NODE_LOST = "`{4}` did not respond, and `{1}` was still sending requests to a pod there.",
-        "`{4}` 노드가 응답하지 않는데, `{1}`{은} 아직 그 노드의 파드로 요청을 보내고 있었습니다.";
-    ERROR_STATUS = "`{0}` responded with the status {4}.", "`{0}`{이} 상태 코드 {4}{으로} 응답했습니다.";
-    TLS = "The TLS handshake with `{0}` failed.", "`{0}`{과}의 TLS 핸드셰이크에 실패했습니다.";
-    NO_FREE_CONNECTION = "Every keep-alive connection was busy, and the wait for one used up the timeout of {3}.",
-        "모든 keep-alive 연결이 사용 중이어서, 차례를 기다리다 타임아웃({3})을 넘겼습니다.";
-    CLIENT_DOWN = "`{4}`, which sends the requests, was powered off.",
-        "요청을 보내는 `{4}` 노드의 전원이 꺼져 있었습니다.";
+    port_closed_at_termination(pod: &str, sender: &str) =
+        "`{pod}` was terminating and had closed its port, but `{sender}` was still sending it requests.",
+        "`{pod}` 파드는 종료 중이라 포트를 닫았는데, `{sender}`{은} 아직 이 파드로 요청을 보내고 있었습니다.";
+    pod_gone(pod: &str, sender: &str) =
+        "`{pod}` was gone, but `{sender}` was still sending requests to its address.",
+        "`{pod}` 파드는 이미 사라졌는데, `{sender}`{은} 아직 그 주소로 요청을 보내고 있었습니다.";
+    cut(pod: &str) =
+        "The process in `{pod}` ended while it was handling this request.",
+        "`{pod}` 파드의 프로세스가 이 요청을 처리하는 도중에 종료됐습니다.";
+    not_listening(pod: &str, sender: &str, port: &str) =
+        "`{sender}` was sending requests to `{pod}`, which had not opened port {port} yet.",
+        "`{pod}` 파드가 아직 {port}번 포트를 열지 않았는데, `{sender}`{이} 이 파드로 요청을 보냈습니다.";
+    container_down(pod: &str, sender: &str) =
+        "The server in `{pod}` had stopped, but `{sender}` was still sending it requests.",
+        "`{pod}` 파드의 서버가 멈췄는데, `{sender}`{은} 아직 이 파드로 요청을 보내고 있었습니다.";
+    hung(pod: &str) =
+        "`{pod}` accepted the connection and never responded.",
+        "`{pod}` 파드가 연결만 받고 응답하지 않았습니다.";
+    cpu_starved(pod: &str, timeout: &str) =
+        "`{pod}` lacked the CPU for its requests, so this one waited longer than the timeout of {timeout}.",
+        "`{pod}` 파드의 CPU가 부족해, 이 요청이 타임아웃({timeout})보다 오래 기다렸습니다.";
+    slow(pod: &str, timeout: &str) =
+        "`{pod}` took longer to respond than the timeout of {timeout}.",
+        "`{pod}`의 응답이 타임아웃({timeout})보다 오래 걸렸습니다.";
+    node_lost(sender: &str, node: &str) =
+        "`{node}` did not respond, and `{sender}` was still sending requests to a pod there.",
+        "`{node}` 노드가 응답하지 않는데, `{sender}`{은} 아직 그 노드의 파드로 요청을 보내고 있었습니다.";
+    error_status(pod: &str, status: &str) =
+        "`{pod}` responded with the status {status}.",
+        "`{pod}`{이} 상태 코드 {status}{으로} 응답했습니다.";
+    tls(pod: &str) =
+        "The TLS handshake with `{pod}` failed.",
+        "`{pod}`{과}의 TLS 핸드셰이크에 실패했습니다.";
+    no_free_connection(timeout: &str) =
+        "Every keep-alive connection was busy, and the wait for one used up the timeout of {timeout}.",
+        "모든 keep-alive 연결이 사용 중이어서, 차례를 기다리다 타임아웃({timeout})을 넘겼습니다.";
+    client_down(node: &str) =
+        "`{node}`, which sends the requests, was powered off.",
+        "요청을 보내는 `{node}` 노드의 전원이 꺼져 있었습니다.";
 
     ASSUMES_EXIT = "Assumes that the application exits right after SIGTERM.",
         "애플리케이션이 SIGTERM을 받으면 곧 종료된다고 가정했습니다.";
@@ -42,11 +53,15 @@ labels! {
         "애플리케이션이 포트를 열기까지 걸리는 시간은 가정한 값입니다.";
     ASSUMES_REQUEST = "Assumes how much time and CPU a request takes.",
         "요청 하나에 드는 시간과 CPU는 가정한 값입니다.";
-    ASSUMES_ANNOTATIONS = "Annotations set how this pod behaves: `{0}`.",
-        "이 파드의 동작은 어노테이션으로 정했습니다: `{0}`.";
-    ASSUMES_IMAGE = "Assumes the default behavior of `{0}`.", "`{0}` 이미지의 기본 동작을 가정했습니다.";
-    ASSUMES_CLIENT = "Assumes a client that waits {3} and does not retry.",
-        "클라이언트가 {3} 동안 기다리고 재시도하지 않는다고 가정했습니다.";
+    assumes_annotations(annotations: &str) =
+        "Annotations set how this pod behaves: `{annotations}`.",
+        "이 파드의 동작은 어노테이션으로 정했습니다: `{annotations}`.";
+    assumes_image(image: &str) =
+        "Assumes the default behavior of `{image}`.",
+        "`{image}` 이미지의 기본 동작을 가정했습니다.";
+    assumes_client(timeout: &str) =
+        "Assumes a client that waits {timeout} and does not retry.",
+        "클라이언트가 {timeout} 동안 기다리고 재시도하지 않는다고 가정했습니다.";
 
     FIX_SLEEP = "A `preStop` sleep holds SIGTERM back, so the pod keeps serving until nothing sends to it.",
         "`preStop` sleep으로 SIGTERM을 늦추면, 요청이 더 오지 않을 때까지 파드가 응답합니다.";

@@ -1,5 +1,5 @@
 //! The words of a stress test: `report` has the engine's sentences and `causes` those of its
-//! findings, as [templates](crate::diagnosis::format). `page` has the labels of the page.
+//! findings. `page` has the labels of the page.
 
 mod causes;
 mod page;
@@ -7,7 +7,7 @@ mod report;
 
 use std::time::Duration;
 
-use crate::{Lang, Texts};
+use crate::{Lang, Message, Texts};
 use orrery_view::stress::{Disruption, Mark, Sigterm};
 
 pub use causes::*;
@@ -59,12 +59,10 @@ pub fn duration(lang: Lang, length: Duration) -> String {
     }
 }
 
-/// Words a count with its noun: in English regular, in Korean with `{}` for the number.
-pub fn count(lang: Lang, amount: usize, [english, korean]: Texts) -> String {
-    match lang {
-        Lang::En => crate::counted(amount as u64, english),
-        Lang::Ko => korean.replace("{}", &amount.to_string()),
-    }
+/// Words a count with its noun, whose English plural is regular.
+pub fn count(lang: Lang, amount: usize, noun: fn(usize) -> Message) -> String {
+    let ending = if lang == Lang::En && amount != 1 { "s" } else { "" };
+    noun(amount).text(lang) + ending
 }
 
 #[cfg(test)]

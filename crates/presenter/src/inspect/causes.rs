@@ -13,7 +13,7 @@ use orrery_api::{Key, Resource};
 use orrery_apiserver as apiserver;
 use orrery_cluster::{Cluster, Command, Component, Record, led_to};
 use orrery_etcd as etcd;
-use orrery_i18n::diagnosis::{self as texts, format_both};
+use orrery_i18n::diagnosis as texts;
 use orrery_kubelet::{self as kubelet, PodRecord};
 use orrery_scheduler as scheduler;
 use orrery_sim::{RecordId, SharedSort};
@@ -59,7 +59,7 @@ pub(super) fn chain(ctx: InspectContext<'_>, end: RecordId) -> Vec<Step> {
     causes.reverse();
     if causes.len() > CAUSES_MAX {
         let count = causes.len() - CAUSES_MAX + 1;
-        causes[4] = omission(&causes[4], format_both(texts::CAUSES_OMITTED, &[&count]));
+        causes[4] = omission(&causes[4], texts::causes_omitted(count).brief_in_both());
         causes.drain(5..4 + count);
     }
     causes
@@ -102,7 +102,7 @@ pub(super) fn history(ctx: InspectContext<'_>, id: &ObjectId, creation: RecordId
     });
     let mut changes: Vec<Vec<Step>> = changes.take(CHANGES_MAX + 1).collect();
     if let Some(older) = changes.get_mut(CHANGES_MAX) {
-        let text = format_both(texts::CHANGES_OMITTED, &[&CHANGES_MAX]);
+        let text = texts::changes_omitted(CHANGES_MAX).brief_in_both();
         *older = Vec::from_iter(older.last().map(|step| omission(step, text)));
     }
     let mut steps = chain(ctx, creation);

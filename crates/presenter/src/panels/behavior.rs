@@ -13,23 +13,8 @@ use orrery_widgets::panel::{Block, Cell, Form, FormField, run_button};
 use crate::Presenter;
 use crate::names::resource_of;
 use orrery_diagnosis::shell;
-use orrery_i18n::diagnosis::format;
+use orrery_i18n::behavior as texts;
 
-const ASSUMED: Texts = [
-    "The behavior of `{0}` is assumed from the manifest; its code does not run. {1}",
-    "`{0}` 이미지의 코드는 실행되지 않으며, 동작은 매니페스트를 보고 가정한 것입니다. {1}",
-];
-const LISTENS: Texts =
-    ["While running, it listens on port {0}.", "실행 중에는 {0}번 포트에서 요청을 받습니다."];
-const LISTENS_ON_SEVERAL: Texts = ["While running, it listens on ports {0}.", LISTENS[1]];
-const FOLLOWS_SERVICES: Texts = [
-    "While running, it listens on the target port of any Service that selects it.",
-    "실행 중에는 이 파드를 선택한 서비스의 targetPort에서 요청을 받습니다.",
-];
-const COMPLETES: Texts =
-    ["It exits with 0 after a few seconds.", "몇 초 뒤 종료 코드 0으로 끝납니다."];
-const IS_OVERRIDDEN: Texts =
-    ["Annotations change the behavior: `{0}`", "어노테이션으로 동작을 바꿨습니다: `{0}`"];
 const CHANGE: Texts = ["Change the behavior", "동작 바꾸기"];
 const OF_POD: Texts = [
     "These annotations exist only in the simulation. They change this pod at once.",
@@ -121,7 +106,7 @@ pub(crate) fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option
     if !current.is_empty() {
         let list: Vec<String> =
             current.iter().map(|(key, value)| format!("{key}={value}")).collect();
-        blocks.push(Block::Note(format(&text(IS_OVERRIDDEN), &[&list.join(", ")])));
+        blocks.push(Block::Note(texts::is_overridden(&list.join(", ")).brief(lang)));
         let removed: Vec<(&str, &str)> = current.iter().map(|(key, _)| (*key, "")).collect();
         buttons.extend(command(cluster, id, &removed).map(|line| run_button(&text(RESET), line)));
     }
@@ -160,13 +145,12 @@ fn assumption(
     let completes = is_job && !orrery_images::is_sidecar(container)
         || assumed::runs_to_completion(container, spec, meta);
     let detail = match (completes, ports.len()) {
-        (true, _) => COMPLETES,
-        (false, 0) => FOLLOWS_SERVICES,
-        (false, 1) => LISTENS,
-        (false, _) => LISTENS_ON_SEVERAL,
+        (true, _) => texts::COMPLETES.into(),
+        (false, 0) => texts::FOLLOWS_SERVICES.into(),
+        (false, 1) => texts::listens(&ports[0]),
+        (false, _) => texts::listens_on_several(&ports.join(", ")),
     };
-    let detail = format(detail[lang as usize], &[&ports.join(", ")]);
-    Some(Block::Note(format(ASSUMED[lang as usize], &[&container.image, &detail])))
+    Some(Block::Note(texts::assumed(&container.image, &detail.text(lang)).brief(lang)))
 }
 
 /// Returns the command that sets annotations by key. An empty value removes one.

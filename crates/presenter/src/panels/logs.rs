@@ -71,7 +71,7 @@ pub(super) fn panel(session: &Session, filter: &Filter, lang: Lang) -> Panel {
                 ButtonAction::Send(Intent::Seek(to)),
             ),
             origin,
-            Cell::Text(format!("{text:.1000}")),
+            Cell::Text(orrery_i18n::shorten(&text, 1000)),
         ]
     };
     let lines = Block::Lines(found.into_iter().take(LINES_MAX).map(line).collect());

@@ -158,7 +158,7 @@ fn services(ctx: &MachineContext<'_>, lang: Lang) -> Vec<Block> {
     let unit = failing.or(ctx.services.last()).map_or(Unit::Kubelet, |it| it.unit);
     let line = |line: &str| {
         let text = line.split_once("]: ").map_or(line, |(_, text)| text);
-        let short = format!("{:.220}", text.split_once("] ").map_or(text, |(_, text)| text));
+        let short = orrery_i18n::shorten(text.split_once("] ").map_or(text, |(_, text)| text), 220);
         let cell = if text.starts_with('E') { Cell::Error } else { Cell::Text };
         [Cell::text(line.split(' ').nth(2).unwrap_or_default()), Cell::text(""), cell(short)]
     };

@@ -65,7 +65,7 @@ impl Panels {
             return cache.panel.clone();
         }
         let plain = |blocks| Panel { blocks, dropdowns: Vec::new() };
-        let ctx = Context { cluster, session: Some(session), lang };
+        let ctx = Context { cluster, session: Some(session), lang, is_brief: true };
         let panel = match topic {
             Topic::Drill => plain(machine::drill(cluster, lang).unwrap_or_default()),
             Topic::Machine => plain(machine::logged_in_host(cluster, lang).unwrap_or_default()),

@@ -16,13 +16,11 @@ impl Transition<'_> {
     pub(super) fn request(self, verb: StoreVerb, key: &str) -> Option<RaftStep> {
         let Self { cluster, name, after, .. } = self;
         let step = match (verb, after.leader()) {
-            (StoreVerb::Range, _) => return Some(RaftStep::new(texts::READS, &[&name])),
+            (StoreVerb::Range, _) => return Some(RaftStep::new(texts::reads(name))),
             _ if after.role() == Role::Leader => return self.proposal(),
-            (StoreVerb::Put | StoreVerb::Delete, 0) => {
-                RaftStep::new(texts::AWAITS_LEADER, &[&name])
-            }
+            (StoreVerb::Put | StoreVerb::Delete, 0) => RaftStep::new(texts::awaits_leader(name)),
             (StoreVerb::Put | StoreVerb::Delete, leader) => {
-                RaftStep::new(texts::FORWARDS, &[&name, &name_of(cluster, leader)])
+                RaftStep::new(texts::forwards(name, &name_of(cluster, leader)))
             }
             _ => return None,
         };
@@ -36,9 +34,9 @@ impl Transition<'_> {
         if let Payload::Data(proposal) = &entry.payload
             && let Command::Publish { name, .. } = proposal.command()
         {
-            return Some(RaftStep::new(texts::PUBLISHES, &[&self.name, &index, name]));
+            return Some(RaftStep::new(texts::publishes(self.name, index, name)));
         }
-        let step = RaftStep::new(texts::PROPOSES, &[&self.name, &index, &entry_label(entry)]);
+        let step = RaftStep::new(texts::proposes(self.name, index, &entry_label(entry)));
         Some(self.staged(step, WriteStage::Proposal, index..=index))
     }
 
@@ -47,13 +45,15 @@ impl Transition<'_> {
         let Self { name, before, after, .. } = self;
         let last = after.last_index();
         let mut uncommitted = before.commit_index() + 1..=before.last_index();
-        let (text, index) = match uncommitted.find(|it| before.term_at(*it) != after.term_at(*it)) {
-            Some(conflict) => (texts::OVERWRITES, conflict),
+        let conflict = uncommitted.find(|it| before.term_at(*it) != after.term_at(*it));
+        let text = match conflict {
+            Some(_) => texts::overwrites,
             None if last == before.last_index() => return None,
-            None if last == before.last_index() + 1 => (texts::APPENDS_ONE, last),
-            None => (texts::APPENDS, last),
+            None if last == before.last_index() + 1 => texts::appends_one,
+            None => texts::appends,
         };
-        let step = RaftStep::new(text, &[&name, &leader, &index]);
+        let index = conflict.unwrap_or(last);
+        let step = RaftStep::new(text(name, leader, index));
         Some(self.staged(step, WriteStage::Append, index.min(before.last_index() + 1)..=last))
     }
 
@@ -65,18 +65,20 @@ impl Transition<'_> {
         let term = new.term(index).ok();
         if (old.last_index(), old.term(index).ok()) == (index, term) {
             let state = new.hard_state();
-            let text = if state.vote == 0 { texts::STORES_TERM } else { texts::STORES_VOTE };
-            return RaftStep::new(text, &[&name, &state.term]);
+            return RaftStep::new(match state.vote {
+                0 => texts::stores_term(name, state.term),
+                _ => texts::stores_vote(name),
+            });
         }
         let copies = self.copies(index, term);
         let is_committed = cluster.raft_views().iter().any(|it| {
             it.node().map_or(it.storage().hard_state().commit, |it| it.commit_index()) >= index
         });
         let (text, stage) = match copies >= quorum && !is_committed {
-            true => (texts::MAJORITY, WriteStage::Majority),
-            false => (texts::STORES, WriteStage::Disk),
+            true => (texts::majority(name, index, copies, voters), WriteStage::Majority),
+            false => (texts::stores(name, index, copies, voters), WriteStage::Disk),
         };
-        let step = RaftStep::new(text, &[&name, &index, &copies, &voters]);
+        let step = RaftStep::new(text);
         self.staged(step, stage, index.min(old.last_index() + 1)..=index)
     }
 
@@ -91,23 +93,23 @@ impl Transition<'_> {
         let known = progress.filter(|(id, it)| self.is_voter(*id) && it.matched >= index).count();
         // A disk can have the entry while its confirmation is still on the way.
         let is_behind = self.copies(index, after.term_at(index)) > known;
-        let text = if is_behind { texts::COMMITS_EARLY } else { texts::COMMITS };
-        let step = RaftStep::new(text, &[&name, &index, &known, &voters]);
+        let text = if is_behind { texts::commits_early } else { texts::commits };
+        let step = RaftStep::new(text(name, index, known, voters));
         Some(self.staged(step, WriteStage::Commit, before.commit_index() + 1..=index))
     }
 
     /// Explains that a follower's commit index has advanced, if it has.
     pub(super) fn learned_commit(self, leader: &str) -> Option<RaftStep> {
         let (old, index) = (self.before.commit_index(), self.after.commit_index());
-        let step = RaftStep::new(texts::LEARNS_COMMIT, &[&self.name, &leader, &index]);
+        let step = RaftStep::new(texts::learns_commit(self.name, leader, index));
         (index > old).then(|| self.staged(step, WriteStage::Commit, old + 1..=index))
     }
 
     /// Explains that the member has applied the entries at `indexes`.
     pub(super) fn applied(self, indexes: RangeInclusive<u64>) -> Option<RaftStep> {
         let entry = self.after.entry(*indexes.end())?;
-        let text = if is_write(&entry.payload) { texts::APPLIES } else { texts::APPLIES_OWN };
-        let step = RaftStep::new(text, &[&self.name, &entry.index, &entry_label(entry)]);
+        let text = if is_write(&entry.payload) { texts::applies } else { texts::applies_own };
+        let step = RaftStep::new(text(self.name, entry.index, &entry_label(entry)));
         Some(self.staged(step, WriteStage::Apply, indexes))
     }
 
@@ -119,9 +121,9 @@ impl Transition<'_> {
         match entries.find(|it| written_key(it).is_some_and(|key| self.is_users(key))) {
             None => step,
             Some(entry) if entry.index == last => step.of_write(stage, last),
-            Some(entry) => step
-                .and(texts::ALSO_COVERS, &[&entry_label(entry), &entry.index])
-                .of_write(stage, last),
+            Some(entry) => {
+                step.and(texts::also_covers(&entry_label(entry), entry.index)).of_write(stage, last)
+            }
         }
     }
 

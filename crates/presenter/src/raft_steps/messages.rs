@@ -4,7 +4,6 @@ use super::{RaftStep, Transition, texts};
 use crate::raft::name_of;
 use orrery_cluster::{Payload, PayloadSummary};
 use orrery_etcd::raft::{MessageType, Role};
-use orrery_i18n::Texts;
 use orrery_sim::RecordId;
 
 impl Transition<'_> {
@@ -19,21 +18,19 @@ impl Transition<'_> {
         use MessageType::*;
         let PayloadSummary::Raft { kind, term, index, reject, .. } = *content else { return None };
         let Self { cluster, name, before, after, quorum, .. } = self;
-        let about = |text: Texts, number: u64| RaftStep::new(text, &[&name, &sender, &number]);
-        let tally = |text: Texts| {
-            let granted = after.votes().filter(|(_, granted)| *granted).count();
-            RaftStep::new(text, &[&name, &sender, &granted, &quorum])
-        };
+        let granted = after.votes().filter(|(_, granted)| *granted).count();
         let follows = || {
             let is_new = (before.leader(), before.term()) != (after.leader(), after.term());
-            is_new.then(|| about(texts::FOLLOWS, after.term()))
+            is_new.then(|| RaftStep::new(texts::follows(name, sender, after.term())))
         };
         let leads = after.role() == Role::Leader;
         Some(match kind {
             MsgPreVote => match self.has_rejected(MsgPreVoteResp, first) {
-                Some(false) => about(texts::GRANTS_PRE_VOTE, term),
-                Some(true) if term > before.term() => about(texts::REJECTS_PRE_VOTE, term),
-                Some(true) => about(texts::REJECTS_PRE_VOTE_TERM, term),
+                Some(false) => RaftStep::new(texts::grants_pre_vote(name, sender)),
+                Some(true) if term > before.term() => {
+                    RaftStep::new(texts::rejects_pre_vote(name, sender))
+                }
+                Some(true) => RaftStep::new(texts::rejects_pre_vote_term(name, sender, term)),
                 None if after.leader() == 0
                     || after.election_elapsed() >= after.config().election_tick =>
                 {
@@ -41,50 +38,64 @@ impl Transition<'_> {
                 }
                 None => {
                     let leader = name_of(cluster, after.leader());
-                    RaftStep::new(texts::IGNORES_PRE_VOTE, &[&name, &sender, &leader])
+                    RaftStep::new(texts::ignores_pre_vote(name, sender, &leader))
                 }
             },
-            MsgPreVoteResp if reject => about(texts::PRE_VOTE_REJECTED, term),
-            MsgPreVoteResp if after.role() == Role::PreCandidate => tally(texts::PRE_VOTE_GRANTED),
-            MsgPreVoteResp => about(texts::PRE_VOTE_LATE, term),
+            MsgPreVoteResp if reject => RaftStep::new(texts::pre_vote_rejected(name, sender)),
+            MsgPreVoteResp if after.role() == Role::PreCandidate => {
+                RaftStep::new(texts::pre_vote_granted(name, sender, granted, quorum))
+            }
+            MsgPreVoteResp => RaftStep::new(texts::pre_vote_late(name, sender)),
             // Forwarded requests carry no term.
             _ if (1..before.term()).contains(&term) => {
-                RaftStep::new(texts::STALE, &[&name, &sender, &before.term(), &term])
+                RaftStep::new(texts::stale(name, sender, before.term(), term))
             }
             MsgVote => match name_of(cluster, after.vote()) {
-                _ if after.term() != term || after.vote() == 0 => about(texts::DOES_NOT_VOTE, term),
-                chosen if chosen == sender => about(texts::VOTES, term),
-                chosen if chosen == name => about(texts::IS_RIVAL, term),
-                chosen => RaftStep::new(texts::HAS_VOTED, &[&name, &sender, &term, &chosen]),
+                _ if after.term() != term || after.vote() == 0 => {
+                    RaftStep::new(texts::does_not_vote(name, sender, term))
+                }
+                chosen if chosen == sender => RaftStep::new(texts::votes(name, sender, term)),
+                chosen if chosen == name => RaftStep::new(texts::is_rival(name, sender, term)),
+                chosen => RaftStep::new(texts::has_voted(name, sender, term, &chosen)),
             },
             MsgHeartbeat => follows()
                 .or_else(|| self.learned_commit(sender))
-                .unwrap_or_else(|| about(texts::HEARTBEAT, term)),
+                .unwrap_or_else(|| RaftStep::new(texts::heartbeat(name, sender))),
             MsgApp if self.has_rejected(MsgAppResp, first) == Some(true) => {
-                about(texts::REJECTS_APPEND, index)
+                RaftStep::new(texts::rejects_append(name, sender, index))
             }
             MsgApp => self
                 .append(sender)
                 .or_else(follows)
                 .or_else(|| self.learned_commit(sender))
-                .unwrap_or_else(|| about(texts::NOTHING_NEW, index)),
-            MsgSnap => about(texts::SNAPSHOT, index),
+                .unwrap_or_else(|| RaftStep::new(texts::nothing_new(name, sender))),
+            MsgSnap => RaftStep::new(texts::snapshot(name, sender)),
             _ if after.term() > before.term() => {
-                RaftStep::new(texts::NEWER_TERM, &[&name, &after.term()])
+                RaftStep::new(texts::newer_term(name, after.term()))
             }
-            MsgVoteResp if reject => about(texts::VOTE_REJECTED, term),
-            MsgVoteResp if after.role() == Role::Candidate => tally(texts::VOTE_GRANTED),
-            MsgVoteResp => about(texts::VOTE_LATE, term),
-            MsgHeartbeatResp if leads => about(texts::HEARTBEAT_RESPONSE, term),
-            MsgAppResp if index == 0 && !reject => about(texts::REPORTS_TERM, term),
-            MsgAppResp | MsgHeartbeatResp if !leads => about(texts::NOT_LEADER, term),
-            MsgAppResp if reject => about(texts::APPEND_REJECTED, index),
-            MsgAppResp if self.knew_match(sender, index) => about(texts::CONFIRMS_AGAIN, index),
-            MsgAppResp if index > after.commit_index() => about(texts::CONFIRMS, index),
-            MsgAppResp => about(texts::CONFIRMS_COMMITTED, index),
+            MsgVoteResp if reject => RaftStep::new(texts::vote_rejected(name, sender)),
+            MsgVoteResp if after.role() == Role::Candidate => {
+                RaftStep::new(texts::vote_granted(name, sender, granted, quorum))
+            }
+            MsgVoteResp => RaftStep::new(texts::vote_late(name, sender)),
+            MsgHeartbeatResp if leads => RaftStep::new(texts::heartbeat_response(name, sender)),
+            MsgAppResp if index == 0 && !reject => {
+                RaftStep::new(texts::reports_term(name, sender, term))
+            }
+            MsgAppResp | MsgHeartbeatResp if !leads => {
+                RaftStep::new(texts::not_leader(name, sender))
+            }
+            MsgAppResp if reject => RaftStep::new(texts::append_rejected(name, sender, index)),
+            MsgAppResp if self.knew_match(sender, index) => {
+                RaftStep::new(texts::confirms_again(name, sender, index))
+            }
+            MsgAppResp if index > after.commit_index() => {
+                RaftStep::new(texts::confirms(name, sender, index))
+            }
+            MsgAppResp => RaftStep::new(texts::confirms_committed(name, sender, index)),
             MsgProp => self.proposal()?,
-            MsgReadIndex => about(texts::READ_INDEX, index),
-            MsgReadIndexResp => RaftStep::new(texts::READ_INDEX_RESPONSE, &[&name, &index]),
+            MsgReadIndex => RaftStep::new(texts::read_index(name, sender)),
+            MsgReadIndexResp => RaftStep::new(texts::read_index_response(name, index)),
             _ => return None,
         })
     }

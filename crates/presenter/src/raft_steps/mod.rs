@@ -7,8 +7,6 @@
 mod logs;
 mod messages;
 
-use std::fmt::Display;
-
 use smol_str::{SmolStr, format_smolstr};
 
 use crate::events::label;
@@ -20,8 +18,7 @@ use orrery_cluster::{
 };
 use orrery_etcd::raft::{RawNode, Role};
 use orrery_etcd::{self as etcd, Proposal};
-use orrery_i18n::diagnosis::{format, format_both};
-use orrery_i18n::{Lang, Texts, raft_steps as texts};
+use orrery_i18n::{Lang, Message, raft_steps as texts};
 use orrery_timeline as timeline;
 use orrery_view::story::{ActivityEvent, WriteStage};
 
@@ -36,13 +33,13 @@ pub(crate) struct RaftStep {
 }
 
 impl RaftStep {
-    pub(crate) fn new(template: Texts, args: &[&dyn Display]) -> Self {
-        Self { stage: None, text: format_both(template, args) }
+    pub(crate) fn new(message: impl Into<Message>) -> Self {
+        Self { stage: None, text: message.into().brief_in_both() }
     }
 
     /// Appends another sentence.
-    fn and(self, template: Texts, args: &[&dyn Display]) -> Self {
-        let more = format_both(template, args);
+    fn and(self, message: Message) -> Self {
+        let more = message.brief_in_both();
         Self { text: [0, 1].map(|at| format_smolstr!("{} {}", self.text[at], more[at])), ..self }
     }
 
@@ -71,7 +68,7 @@ pub(crate) fn leadership(cluster: &Cluster) -> RaftStep {
     let leader = leader(cluster);
     let voters = voters(cluster, leader);
     let quorum = voters / 2 + 1;
-    let Some(leader) = leader else { return RaftStep::new(texts::NO_LEADER, &[&quorum, &voters]) };
+    let Some(leader) = leader else { return RaftStep::new(texts::no_leader(quorum, voters)) };
     let name = name_of(cluster, leader.node().id());
     let own = cluster.topology().host(&name);
     let hosts = leader.state().membership.voters().filter_map(|it| Some(it.address?.host));
@@ -79,8 +76,8 @@ pub(crate) fn leadership(cluster: &Cluster) -> RaftStep {
         cluster.etcd(host.0 as u8).is_some()
             && own.is_some_and(|own| own == *host || !crate::raft::is_cut(cluster, own, *host))
     });
-    let text = if reachable.count() >= quorum { texts::LEADS } else { texts::LEADS_MINORITY };
-    RaftStep::new(text, &[&name, &leader.node().term(), &quorum, &voters])
+    let text = if reachable.count() >= quorum { texts::leads } else { texts::leads_minority };
+    RaftStep::new(text(&name, leader.node().term(), quorum, voters))
 }
 
 /// Explains the session's last event, which is replayed on a copy to see the members before it.
@@ -119,13 +116,13 @@ pub(crate) fn explain(before: &Cluster, session: &Session) -> Option<RaftStep> {
             let (at, sender) = (message.to.host.0 as u8, name(message.from.host));
             let member = transition(at)?;
             if cluster.is_paused(Component::Etcd(at)) {
-                return Some(RaftStep::new(texts::PAUSED, &[&member.name, &sender]));
+                return Some(RaftStep::new(texts::paused(member.name, sender)));
             }
             member.election().or_else(|| member.commit()).or_else(|| match &message.said {
                 PayloadSummary::Store(StoreVerb::Maintain, _)
                     if message.to.port == port::ETCD_PEER =>
                 {
-                    Some(RaftStep::new(texts::ASKS_HASH, &[&member.name, &sender]))
+                    Some(RaftStep::new(texts::asks_hash(member.name, sender)))
                 }
                 PayloadSummary::Store(verb, key) => member.request(*verb, key),
                 content => member.message(sender, content, before.next_record()),
@@ -151,11 +148,11 @@ pub(crate) fn explain(before: &Cluster, session: &Session) -> Option<RaftStep> {
 fn lost(cluster: &Cluster, message: &Summary) -> RaftStep {
     let [to, from] = [message.to, message.from].map(|it| cluster.topology().name(it.host));
     let is_down = cluster.etcd(message.to.host.0 as u8).is_none();
-    let template = if is_down { texts::LOST_TO_STOPPED } else { texts::LOST };
+    let template = if is_down { texts::lost_to_stopped } else { texts::lost };
     let label = label(&message.said);
     let text = [Lang::En, Lang::Ko].map(|lang| {
         let kind = lang.spell_out_raft_label(&label).unwrap_or_else(|| label.to_string());
-        format(template[lang as usize], &[to, from, &kind]).into()
+        template(to, from, &kind).brief(lang).into()
     });
     RaftStep { stage: None, text }
 }
@@ -173,12 +170,12 @@ pub(crate) fn client_outcome(record: &Entry, session: &Session) -> Option<RaftSt
                 Record::Etcd(..) | Record::Timer(_, Timer::Etcd(etcd::Timer::Applied))
             );
             let member = cluster.topology().name(message.from.host);
-            let step = RaftStep::new(texts::RESPONDS, &[member, &revision]);
+            let step = RaftStep::new(texts::responds(member, revision));
             (is_write && is_last_line_a_write(cluster))
                 .then(|| step.of_write(WriteStage::Response, 0))
         }
         Record::Terminal(orrery_terminal::Record::Ended { code: 1 }) => {
-            is_last_line_a_write(cluster).then(|| RaftStep::new(texts::CLIENT_FAILS, &[]))
+            is_last_line_a_write(cluster).then(|| RaftStep::new(texts::CLIENT_FAILS))
         }
         _ => None,
     }
@@ -216,12 +213,16 @@ impl Transition<'_> {
         let Self { name, before, after, voters, quorum, .. } = self;
         let text = match (before.role(), after.role()) {
             (Role::Leader, _) => return None,
-            (_, Role::Leader) => texts::WINS,
-            (Role::PreCandidate, Role::Candidate) => texts::PASSES_PRE_VOTE,
-            (_, Role::Candidate) if after.term() > before.term() => texts::CAMPAIGNS,
+            (_, Role::Leader) => texts::wins(name, after.term(), quorum, voters),
+            (Role::PreCandidate, Role::Candidate) => {
+                texts::passes_pre_vote(name, after.term(), quorum, voters)
+            }
+            (_, Role::Candidate) if after.term() > before.term() => {
+                texts::campaigns(name, after.term())
+            }
             _ => return None,
         };
-        Some(RaftStep::new(text, &[&name, &after.term(), &quorum, &voters]))
+        Some(RaftStep::new(text))
     }
 
     fn heartbeats(self) -> RaftStep {
@@ -236,8 +237,10 @@ impl Transition<'_> {
         let mut cut_off: Vec<SmolStr> =
             after.progress().map(|(id, _)| name_of(cluster, id)).filter(is_cut_off).collect();
         orrery_view::order::sort_by(&mut cut_off, SmolStr::cmp);
-        let text = if cut_off.is_empty() { texts::SENDS_HEARTBEATS } else { texts::HEARTBEATS_CUT };
-        RaftStep::new(text, &[&name, &cut_off.join(", ")])
+        RaftStep::new(match cut_off.is_empty() {
+            true => texts::sends_heartbeats(name),
+            false => texts::heartbeats_cut(name, &cut_off.join(", ")),
+        })
     }
 
     fn tick(self) -> Option<RaftStep> {
@@ -245,9 +248,9 @@ impl Transition<'_> {
         Some(match after.role() {
             Role::Leader if after.progress().count() == 1 => return None,
             Role::Leader => self.heartbeats(),
-            _ if before.role() == Role::Leader => RaftStep::new(texts::STEPS_DOWN, &[&name]),
+            _ if before.role() == Role::Leader => RaftStep::new(texts::steps_down(name)),
             Role::PreCandidate if after.election_elapsed() == 0 => {
-                RaftStep::new(texts::PRE_CAMPAIGNS, &[&name, &(after.term() + 1)])
+                RaftStep::new(texts::pre_campaigns(name, after.term() + 1))
             }
             _ => timers(self.cluster),
         })
@@ -265,14 +268,14 @@ fn timers(cluster: &Cluster) -> RaftStep {
     });
     let timer = |node: &&Node| {
         let (name, timeout) = (name_of(cluster, node.id()), node.randomized_election_timeout());
-        format_both(texts::TIMER, &[&name, &node.election_elapsed().min(timeout), &timeout])
+        texts::timer(&name, node.election_elapsed().min(timeout), timeout).brief_in_both()
     };
     let mut timers: Vec<[SmolStr; 2]> = nodes.iter().take(LISTED_MAX).map(timer).collect();
     let unlisted = nodes.len() - timers.len();
-    timers.extend((unlisted > 0).then(|| format_both(texts::MORE_TIMERS, &[&unlisted])));
-    let text = [0, 1].map(|lang| {
-        let list: Vec<&str> = timers.iter().map(|it| it[lang].as_str()).collect();
-        format(texts::TIMERS[lang], &[&list.join(", ")]).into()
+    timers.extend((unlisted > 0).then(|| texts::more_timers(unlisted).brief_in_both()));
+    let text = [Lang::En, Lang::Ko].map(|lang| {
+        let list: Vec<&str> = timers.iter().map(|it| lang.pick(it).as_str()).collect();
+        texts::timers(&list.join(", ")).brief(lang).into()
     });
     RaftStep { stage: None, text }
 }

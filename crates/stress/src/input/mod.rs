@@ -64,11 +64,10 @@ impl Input {
         let documents = sources.iter().map(parse).collect::<Result<Vec<_>, _>>()?;
         let objects = objects(&documents);
         if objects.len() > OBJECTS_MAX {
-            let counts = [objects.len(), OBJECTS_MAX].map(|it| it.to_string());
-            return Err(Error::new(texts::TOO_MANY_OBJECTS, &[&counts[0], &counts[1]]));
+            return Err(Error::new(texts::too_many_objects(objects.len(), OBJECTS_MAX)));
         }
         if objects.is_empty() {
-            return Err(Error::new(texts::EMPTY, &[]));
+            return Err(Error::new(texts::EMPTY));
         }
         let nodes = objects.iter().map(|(_, it)| it).filter(|it| it.at("kind").text() == "Node");
         let workers = Import::of(&nodes.collect::<Vec<_>>()).nodes;
@@ -88,14 +87,14 @@ impl Input {
         let meta = value.at("metadata");
         let name = meta.at("name").as_str().unwrap_or(meta.at("generateName").text());
         if version.is_empty() || kind.is_empty() || name.is_empty() {
-            return Err(Error::new(texts::NOT_AN_OBJECT, &[]));
+            return Err(Error::new(texts::NOT_AN_OBJECT));
         }
         let Some(resource) = Resource::of_kind(version, kind) else {
             let group = version.rsplit_once('/').map_or("", |(group, _)| group);
             if !group.contains('.') || Resource::all().any(|it| it.info().group == group) {
-                return Err(Error::new(texts::UNKNOWN_KIND, &[kind, version]));
+                return Err(Error::new(texts::unknown_kind(kind, version)));
             }
-            self.notes.name(texts::CUSTOM_RESOURCE, kind, name);
+            self.notes.name(texts::custom_resource, kind, name);
             return Ok(());
         };
         if resource == Resource::SECRETS {
@@ -128,7 +127,7 @@ impl Input {
             // Its claim gets a new one.
             Some(_) if resource == Resource::PERSISTENTVOLUMES => return false,
             Some(Creator::Cluster) => {
-                self.notes.leave_out(texts::SYSTEM_OBJECTS, &[]);
+                self.notes.leave_out(texts::SYSTEM_OBJECTS);
                 return false;
             }
             _ => {}
@@ -138,21 +137,21 @@ impl Input {
         let mut maps = metas.iter().flat_map(|it| [it.at("labels"), it.at("annotations")]);
         let is_on = |it: &Value| it.as_str().is_some_and(|it| !matches!(it, "false" | "disabled"));
         if maps.any(|map| MESH_KEYS.iter().any(|key| is_on(map.at(key)))) {
-            self.notes.name(texts::MESH, kind, name);
+            self.notes.name(texts::mesh, kind, name);
         }
         let is_owned = !meta.at("ownerReferences").is_empty();
-        let (note, is_wanted) = match kind {
+        let (note, is_wanted): (Option<notes::Note>, bool) = match kind {
             "CustomResourceDefinition" => (None, false),
-            _ if EXTENSIONS.contains(&kind) => (Some(texts::EXTENSION), false),
-            "Ingress" => (Some(texts::ENTRANCE), false),
+            _ if EXTENSIONS.contains(&kind) => (Some(texts::extension), false),
+            "Ingress" => (Some(texts::entrance), false),
             "Pod" | "Job" | "CronJob" | "ReplicaSet" | "ReplicationController" => {
-                (Some(texts::NOT_A_WORKLOAD), !meta.at("name").is_null())
+                (Some(texts::not_a_workload), !meta.at("name").is_null())
             }
             "Deployment" | "StatefulSet" if value.at("spec").at("replicas").as_int() == Some(0) => {
-                (Some(texts::NO_REPLICAS), true)
+                (Some(texts::no_replicas), true)
             }
             "Deployment" | "StatefulSet" | "DaemonSet" if is_owned => {
-                (Some(texts::OPERATOR_OWNED), true)
+                (Some(texts::operator_owned), true)
             }
             _ => (None, true),
         };
@@ -166,7 +165,7 @@ impl Input {
             Some(first) if first.value == item.value => {}
             Some(first) => {
                 let at = first.place.as_ref().map(|it| self.locate(it, "")).unwrap_or_default();
-                return Err(Error::new(texts::DUPLICATE, &[&item.label(), &at]));
+                return Err(Error::new(texts::duplicate(&item.label(), &at)));
             }
         }
         Ok(())
@@ -176,7 +175,7 @@ impl Input {
     fn note_idle_selectors(&mut self) {
         for item in self.items.iter().filter(|it| it.has_target()) {
             if !self.items.iter().any(|workload| item.targets(workload)) {
-                self.notes.name(texts::SELECTS_NOTHING, item.kind(), item.name());
+                self.notes.name(texts::selects_nothing, item.kind(), item.name());
             }
         }
     }

@@ -1,28 +1,31 @@
 //! What a report lists beside its result: what the test added, and what it does not cover.
 
 use crate::words::{Words, both, push_new, say};
-use orrery_i18n::{Lang, Texts};
+use orrery_i18n::{Lang, Message};
 
 /// The most names that one note shows.
 const NAMES_MAX: usize = 3;
+
+/// Words a note, given the kind and the names of its objects.
+pub(crate) type Note = fn(&str) -> Message;
 
 #[derive(Clone, Default)]
 pub(crate) struct Notes {
     added: Vec<Words>,
     not_covered: Vec<Words>,
-    /// The notes of which there is one for all objects of a kind: its template, kind and names.
-    by_kind: Vec<(Texts, String, Vec<String>)>,
+    /// The notes of which there is one for all objects of a kind: its wording, kind and names.
+    by_kind: Vec<(Note, String, Vec<String>)>,
 }
 
 impl Notes {
     /// Notes something that the test has added or changed.
-    pub(crate) fn add(&mut self, template: Texts, args: &[&str]) {
-        push_new(&mut self.added, both(template, args));
+    pub(crate) fn add(&mut self, message: impl Into<Message>) {
+        push_new(&mut self.added, both(message));
     }
 
     /// Notes something that the result does not cover.
-    pub(crate) fn leave_out(&mut self, template: Texts, args: &[&str]) {
-        self.leave_out_words(both(template, args));
+    pub(crate) fn leave_out(&mut self, message: impl Into<Message>) {
+        self.leave_out_words(both(message));
     }
 
     pub(crate) fn leave_out_words(&mut self, words: Words) {
@@ -30,10 +33,10 @@ impl Notes {
     }
 
     /// Notes an object that the result does not cover.
-    pub(crate) fn name(&mut self, template: Texts, kind: &str, name: &str) {
-        match self.by_kind.iter_mut().find(|it| it.0 == template && it.1 == kind) {
+    pub(crate) fn name(&mut self, note: Note, kind: &str, name: &str) {
+        match self.by_kind.iter_mut().find(|it| it.1 == kind && it.0(kind) == note(kind)) {
             Some((.., names)) => push_new(names, name.to_owned()),
-            None => self.by_kind.push((template, kind.to_owned(), vec![name.to_owned()])),
+            None => self.by_kind.push((note, kind.to_owned(), vec![name.to_owned()])),
         }
     }
 
@@ -42,10 +45,10 @@ impl Notes {
     }
 
     pub(crate) fn not_covered(&self, lang: Lang) -> Vec<String> {
-        let by_kind = self.by_kind.iter().map(|(template, kind, names)| {
+        let by_kind = self.by_kind.iter().map(|(note, kind, names)| {
             let (shown, rest) = names.split_at(names.len().min(NAMES_MAX));
             let more = if rest.is_empty() { String::new() } else { format!(" (+{})", rest.len()) };
-            say(lang, *template, &[&format!("{kind} {}{more}", shown.join(", "))])
+            say(lang, note(&format!("{kind} {}{more}", shown.join(", "))))
         });
         by_kind.chain(self.not_covered.iter().map(|it| lang.pick(it).clone())).collect()
     }

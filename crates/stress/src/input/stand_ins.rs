@@ -21,7 +21,7 @@ pub(super) fn add(items: &mut Vec<Item>, notes: &mut Notes) {
             Resource::SERVICES if item.spec().at("sessionAffinity").text() == "ClientIP" => {
                 let spec = item.value.entry("spec").make_map();
                 spec.retain(|key, _| !key.starts_with("sessionAffinity"));
-                notes.add(texts::NO_AFFINITY, &[item.name()]);
+                notes.add(texts::no_affinity(item.name()));
             }
             _ if item.is_workload() => drop_unsimulated_fields(item, notes),
             _ => {}
@@ -51,7 +51,7 @@ fn mask_secret(secret: &mut Value, notes: &mut Notes) {
         if !is_encoded && field != "stringData" || values.is_empty() {
             continue;
         }
-        notes.add(texts::MASKED_SECRETS, &[]);
+        notes.add(texts::MASKED_SECRETS);
         let Value::Map(_) = values else {
             *values = "not a map".into();
             continue;
@@ -71,7 +71,7 @@ fn mask_secret(secret: &mut Value, notes: &mut Notes) {
 
 fn drop_unsimulated_fields(workload: &mut Item, notes: &mut Notes) {
     let label = workload.label();
-    let mut note = |field: &str| notes.leave_out(texts::IGNORED_FIELD, &[&label, field]);
+    let mut note = |field: &str| notes.leave_out(texts::ignored_field(&label, field));
     let Some(pod) = field_mut(&mut workload.value, &["spec", "template", "spec"]) else { return };
     for field in IGNORED_FIELDS {
         if !pod.at(field).is_empty() && pod.at(field).text() != "default-scheduler" {
@@ -140,7 +140,7 @@ fn add_cluster_ips(items: &mut Vec<Item>, notes: &mut Notes) {
         else {
             continue;
         };
-        notes.add(texts::CLUSTER_IP, &[headless.name()]);
+        notes.add(texts::cluster_ip(headless.name()));
         // It keeps the place of the headless Service, to which a finding about it applies.
         let mut twin = headless.clone();
         *twin.value.entry_path(&["metadata", "name"]) =
@@ -180,7 +180,7 @@ fn add_shared_volumes(items: &mut Vec<Item>, notes: &mut Notes) {
         added.push(Item::new(Resource::PERSISTENTVOLUMES, &Key::new("", &name), fields));
         *spec.entry("volumeName") = name.into();
         *spec.entry("storageClassName") = "".into();
-        notes.add(texts::SHARED_VOLUME, &[key.name()]);
+        notes.add(texts::shared_volume(key.name()));
     }
     items.extend(added);
 }
@@ -209,7 +209,7 @@ fn add_storage_classes(items: &mut Vec<Item>, notes: &mut Notes) {
             "rancher.io/local-path" if has_local_path => {}
             _ => {
                 if !class.value.at("allowedTopologies").is_empty() {
-                    notes.leave_out(texts::IGNORED_FIELD, &[&class.label(), "allowedTopologies"]);
+                    notes.leave_out(texts::ignored_field(&class.label(), "allowedTopologies"));
                 }
                 class
                     .value
@@ -244,7 +244,7 @@ fn add_storage_classes(items: &mut Vec<Item>, notes: &mut Notes) {
         items.push(Item::new(Resource::STORAGECLASSES, &Key::new("", name), fields));
     }
     if items.iter().any(Item::needs_disk_driver) {
-        notes.add(texts::DISK_DRIVER, &[]);
+        notes.add(texts::DISK_DRIVER);
     }
 }
 
@@ -259,7 +259,7 @@ fn add_namespaces(items: &mut Vec<Item>, notes: &mut Notes) {
         let name = items[index].namespace().to_owned();
         let exists = matches!(&*name, "" | "default" | "kube-system" | "kube-public");
         if !exists && !has(items, Resource::NAMESPACES, &name) {
-            notes.add(texts::PLACEHOLDER, &[&format!("Namespace {name}")]);
+            notes.add(texts::placeholder(&format!("Namespace {name}")));
             items.push(Item::new(Resource::NAMESPACES, &Key::new("", &name), Value::Null));
         }
     }

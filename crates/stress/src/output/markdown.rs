@@ -58,7 +58,7 @@ pub fn markdown(report: &Report, lang: Lang, watch: Watch<'_>) -> String {
     _ = writeln!(out, "\n{}", legend.join(", "));
     for (at, finding) in report.findings.iter().enumerate() {
         let title = if finding.is_accepted {
-            say(lang, texts::ACCEPTED, &[&finding.title])
+            say(lang, texts::accepted(&finding.title))
         } else {
             finding.title.clone()
         };

@@ -43,7 +43,7 @@ fn references(row: &Row) -> String {
 
 fn place(finding: &Finding, lang: Lang) -> String {
     match finding.is_rendered {
-        true => say(lang, texts::RENDERED, &[&finding.file, &finding.line.to_string()]),
+        true => say(lang, texts::rendered(&finding.file, finding.line)),
         false => format!("{}:{}", finding.file, finding.line),
     }
 }

@@ -48,7 +48,7 @@ pub fn text(report: &Report, lang: Lang, watch: Watch<'_>) -> String {
         page.line(&format!("  {name:<25} {value:<38} {flag}"));
     }
     page.line("");
-    page.line(&say(lang, texts::LEGEND, &[&report.options.seeds.to_string()]));
+    page.line(&say(lang, texts::legend(report.options.seeds)));
     let is_used =
         |mark: &&Mark| report.rows.iter().flat_map(|it| &it.runs).any(|it| it.mark == **mark);
     let legend = Mark::ALL.iter().filter(|it| **it != Mark::NeverUp || is_used(it));
@@ -106,7 +106,7 @@ fn rows(page: &mut Page, report: &Report, lang: Lang) {
 fn details(page: &mut Page, report: &Report, finding: &Finding, lang: Lang) {
     let id = format!("{}:{}", finding.cause, report.workloads[finding.worst.workload]);
     if finding.is_accepted {
-        return page.wrap("    ", &say(lang, texts::ACCEPTED, &[&id]));
+        return page.wrap("    ", &say(lang, texts::accepted(&id)));
     }
     let field = |page: &mut Page, name: orrery_i18n::Texts, text: &str| {
         page.wrap(&format!("    {:<8} ", word(lang, name)), text);

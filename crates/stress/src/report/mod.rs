@@ -6,7 +6,7 @@ mod row;
 use super::StressTest;
 use super::cause::Cause;
 use super::words::{push_new, say};
-use orrery_i18n::{Lang, Texts, stress as texts};
+use orrery_i18n::{Lang, Message, stress as texts};
 use orrery_view::stress::{Finding, Mark, Options, Range, Report, Row, RowState, RunId};
 
 pub(crate) fn build(test: &StressTest, lang: Lang) -> Report {
@@ -20,7 +20,7 @@ pub(crate) fn build(test: &StressTest, lang: Lang) -> Report {
                 .filter_map(|own| causes.iter().position(|it| *it == (at, *own)))
                 .collect();
             if own.iter().all(|cause| test.is_accepted(at, *cause)) && !own.is_empty() {
-                row.remark = say(lang, texts::ACCEPTED, &[&row.remark]);
+                row.remark = say(lang, texts::accepted(&row.remark));
             }
             rows.push(row);
         }
@@ -45,22 +45,19 @@ pub(crate) fn build(test: &StressTest, lang: Lang) -> Report {
 }
 
 fn setup(test: &StressTest, lang: Lang) -> String {
-    let count = |amount: usize, noun: Texts| texts::count(lang, amount, noun);
+    let count = |amount: usize, noun: fn(usize) -> Message| texts::count(lang, amount, noun);
     let (options, testbed) = (&test.options, &test.trials[0].subject.testbed);
-    let (disruptions, workloads, seeds) =
-        (options.disruptions.len(), test.trials.len(), options.seeds as usize);
-    let runs = [
-        count(disruptions, texts::DISRUPTIONS),
-        count(workloads, texts::WORKLOADS),
-        count(seeds, texts::SEEDS),
-    ];
-    let cluster = [
-        options.rate.to_string(),
-        count(testbed.workers.len(), texts::WORKERS),
-        count(testbed.zones(), texts::ZONES),
-    ];
-    let runs = say(lang, texts::SETUP, &[&runs[0], &runs[1], &runs[2]]);
-    format!("{runs} {}", say(lang, texts::CLUSTER, &[&cluster[0], &cluster[1], &cluster[2]]))
+    let runs = texts::setup(
+        &count(options.disruptions.len(), texts::disruptions),
+        &count(test.trials.len(), texts::workloads),
+        &count(options.seeds as usize, texts::seeds),
+    );
+    let cluster = texts::cluster(
+        options.rate,
+        &count(testbed.workers.len(), texts::workers),
+        &count(testbed.zones(), texts::zones),
+    );
+    format!("{} {}", say(lang, runs), say(lang, cluster))
 }
 
 /// Returns the name of each assumption, its value and its flag.
@@ -69,7 +66,7 @@ pub(crate) fn assumptions(
     lang: Lang,
 ) -> [(&'static str, String, &'static str); 5] {
     let range = |it: Range| {
-        say(lang, texts::RANGE, &[&texts::duration(lang, it.min), &texts::duration(lang, it.max)])
+        say(lang, texts::range(&texts::duration(lang, it.min), &texts::duration(lang, it.max)))
     };
     let sigterm = options.sigterm.iter().map(|it| texts::sigterm(*it)[lang as usize]);
     [
@@ -92,9 +89,9 @@ fn summary(rows: &[Row], lang: Lang) -> String {
             _ => 0,
         }] += 1;
     }
-    let [found, unavoidable, clean, untested] = counts.map(|it: usize| it.to_string());
-    let rows = texts::count(lang, rows.len(), texts::ROWS);
-    say(lang, texts::SUMMARY, &[&rows, &found, &unavoidable, &clean, &untested])
+    let [found, unavoidable, clean, untested] = counts;
+    let rows = texts::count(lang, rows.len(), texts::rows);
+    say(lang, texts::summary(&rows, found, unavoidable, clean, untested))
 }
 
 fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Option<Finding> {
@@ -134,12 +131,12 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
         file: file,
         line: line,
         is_rendered: is_rendered,
-        title: say(lang, cause.text().title, &[]),
-        explanation: say(lang, cause.text().explanation, &[name, &lag]),
+        title: say(lang, cause.title()),
+        explanation: say(lang, cause.explanation(name, &lag)),
         evidence: lang.pick(&incident.evidence).clone(),
-        drawn: say(lang, texts::DRAWN, &[&seed.to_string(), &times[0], &times[1], &times[2]]),
+        drawn: say(lang, texts::drawn(seed, &times[0], &times[1], &times[2])),
         is_accepted: test.is_accepted(workload, cause),
         proposal: proposal,
-        advice: advice.map(|it| say(lang, it, &[])).unwrap_or_default(),
+        advice: advice.map(|it| say(lang, it)).unwrap_or_default(),
     }))
 }

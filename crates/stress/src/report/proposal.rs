@@ -5,10 +5,10 @@ use crate::input::Input;
 use crate::search::{Search, weight};
 use crate::trial::Trial;
 use crate::words::say;
-use orrery_i18n::{Lang, stress as texts};
+use orrery_i18n::{Lang, shorten, stress as texts};
 use orrery_view::stress::{DiffLine, Proposal, Row, RunId};
 
-/// The most characters that a line of a change shows.
+/// The most characters that a line of a change shows. JSON can have a whole file on one line.
 const LINE_MAX: usize = 200;
 
 /// Returns the best change of a search. `name` is that of the workload of the `worst` run.
@@ -25,25 +25,27 @@ pub(super) fn build(
         disruptions.map(|it| row::build(trial, worst.workload, *it, lang).0).collect()
     };
     let (before, after) = (rows(original), rows(trial));
-    let counts = [original, trial].map(|it| it.runs_with(search.cause).to_string());
     let (line, diff) = diff(&original.subject.input, input, source);
     let still = trial.causes().into_iter().map(|cause| {
-        let runs = texts::count(lang, trial.runs_with(cause), texts::RUNS);
-        say(lang, texts::STILL, &[cause.text().title[lang as usize], &runs])
+        let runs = texts::count(lang, trial.runs_with(cause), texts::runs);
+        say(lang, texts::still(cause.title()[lang as usize], &runs))
     });
     let remains = Some(still.collect::<Vec<_>>().join(" ")).filter(|it| !it.is_empty());
     Some(filled!(Proposal {
-        summary: say(lang, change.text.summary, &[&change.argument]),
+        summary: change.text.summary.text(lang),
         file: input.sources[source].name.clone(),
         line: line,
         diff: diff,
         edited: input.sources[source].text.clone(),
         runs: trial.runs_with(search.cause) as u32,
-        effect: say(lang, texts::FEWER_RUNS, &[&counts[0], &counts[1]]),
+        effect: say(
+            lang,
+            texts::fewer_runs(original.runs_with(search.cause), trial.runs_with(search.cause))
+        ),
         also: also(&before, &after, (worst, name), lang),
         rows: after,
-        cost: say(lang, change.text.cost, &[&change.argument]),
-        remains: remains.unwrap_or_else(|| say(lang, texts::NOTHING_REMAINS, &[name])),
+        cost: change.text.cost.text(lang),
+        remains: remains.unwrap_or_else(|| say(lang, texts::nothing_remains(name))),
     }))
 }
 
@@ -55,18 +57,17 @@ fn also(before: &[Row], after: &[Row], (shown, name): (RunId, &str), lang: Lang)
     for (old, new) in before.iter().zip(after) {
         let title = *lang.pick(&texts::disruption(old.disruption)[0]);
         if severity(new) > severity(old) {
-            worse.push(say(lang, texts::ROW_WORSENS, &[title, &new.verdict]));
+            worse.push(say(lang, texts::row_worsens(title, &new.verdict)));
         } else if old.disruption == shown.disruption || severity(new) == severity(old) {
         } else if failing(new) < failing(old) {
-            let counts =
-                [texts::count(lang, failing(old), texts::FAILING_RUNS), failing(new).to_string()];
-            better.push(say(lang, texts::ROW_CHANGES, &[title, &counts[0], &counts[1]]));
+            let runs = texts::count(lang, failing(old), texts::failing_runs);
+            better.push(say(lang, texts::row_changes(title, &runs, failing(new))));
         } else {
-            better.push(say(lang, texts::ROW_IMPROVES, &[title]));
+            better.push(say(lang, texts::row_improves(title)));
         }
     }
     if worse.is_empty() {
-        worse.push(say(lang, texts::NO_ROW_WORSE, &[name]));
+        worse.push(say(lang, texts::no_row_worse(name)));
     }
     [better, worse].concat().join(" ")
 }
@@ -84,9 +85,10 @@ fn diff(old: &Input, new: &Input, source: usize) -> (u32, Vec<DiffLine>) {
         for (sign, range) in parts {
             let (input, texts) = if sign == '+' { (new, &new_lines) } else { (old, &old_lines) };
             let shown = range.filter(|at| !input.is_secret_line(source, *at as u32 + 1));
-            lines.extend(shown.map(|at| {
-                filled!(DiffLine { sign: sign, text: format!("{:.LINE_MAX$}", texts[at]) })
-            }));
+            lines
+                .extend(shown.map(|at| {
+                    filled!(DiffLine { sign: sign, text: shorten(texts[at], LINE_MAX) })
+                }));
         }
     }
     (blocks.iter().find(|it| !it.same).map_or(1, |it| it.old.start as u32 + 1), lines)

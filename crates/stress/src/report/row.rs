@@ -24,7 +24,7 @@ pub(super) fn build(
         None => {}
         Some(Err(reason)) => {
             row.state = RowState::NotTested;
-            (row.verdict, row.remark) = (say(lang, texts::NOT_TESTED, &[]), say(lang, reason, &[]));
+            (row.verdict, row.remark) = (say(lang, texts::NOT_TESTED), say(lang, reason));
         }
         Some(Ok(outcomes)) => {
             causes = main_causes(&outcomes);
@@ -32,7 +32,7 @@ pub(super) fn build(
             row.runs = outcomes.iter().map(|it| it.run).collect();
             row.verdict = verdict_of(&outcomes, disruption, lang);
             row.remark = match causes.first() {
-                Some(cause) => say(lang, cause.text().title, &[]),
+                Some(cause) => say(lang, cause.title()),
                 None => remark_of(trial, &outcomes, disruption, lang),
             };
         }
@@ -56,25 +56,25 @@ fn verdict_of(outcomes: &[&Outcome], disruption: Disruption, lang: Lang) -> Stri
     let mark = outcomes.iter().map(|it| it.run.mark).max().unwrap_or(Mark::NoFailure);
     let worst = || outcomes.iter().filter(|it| it.run.mark == mark);
     let (count, all) =
-        (worst().count().to_string(), texts::count(lang, outcomes.len(), texts::RUNS));
+        (worst().count().to_string(), texts::count(lang, outcomes.len(), texts::runs));
     let longest = |length: fn(&Outcome) -> Duration| {
         texts::duration(lang, worst().map(|it| length(it)).max().unwrap_or_default())
     };
     let most = worst().map(|it| it.run.failed).max().unwrap_or(0).to_string();
     let stays_down = worst().all(|it| it.stays_down);
     match mark {
-        Mark::NoFailure => say(lang, texts::NO_FAILURE, &[&all]),
+        Mark::NoFailure => say(lang, texts::no_failure(&all)),
         Mark::Unavoidable if disruption != Disruption::Crash => {
-            say(lang, texts::TIMES_OUT, &[&longest(|it| it.unavoidable)])
+            say(lang, texts::times_out(&longest(|it| it.unavoidable)))
         }
-        Mark::Unavoidable | Mark::Dropped => say(lang, texts::DROPS, &[&count, &all, &most]),
-        Mark::Stuck => say(lang, texts::NEVER_ENDS, &[&count, &all]),
+        Mark::Unavoidable | Mark::Dropped => say(lang, texts::drops(&count, &all, &most)),
+        Mark::Stuck => say(lang, texts::never_ends(&count, &all)),
         Mark::Down if stays_down && disruption == Disruption::BrokenRelease => {
-            say(lang, texts::DOWN_UNTIL_ROLLBACK, &[&count, &all])
+            say(lang, texts::down_until_rollback(&count, &all))
         }
-        Mark::Down if stays_down => say(lang, texts::STAYS_DOWN, &[&count, &all]),
-        Mark::Down => say(lang, texts::DOWN, &[&count, &all, &longest(|it| it.run.outage)]),
-        _ => say(lang, texts::FAILS_UNDISTURBED, &[&count, &all]),
+        Mark::Down if stays_down => say(lang, texts::stays_down(&count, &all)),
+        Mark::Down => say(lang, texts::down(&count, &all, &longest(|it| it.run.outage))),
+        _ => say(lang, texts::fails_undisturbed(&count, &all)),
     }
 }
 
@@ -82,22 +82,22 @@ fn verdict_of(outcomes: &[&Outcome], disruption: Disruption, lang: Lang) -> Stri
 fn remark_of(trial: &Trial, outcomes: &[&Outcome], disruption: Disruption, lang: Lang) -> String {
     let unrecovered = outcomes.iter().filter(|it| !it.is_recovered).count();
     let is_daemon_set = trial.subject.workload().resource == Resource::DAEMONSETS;
+    let runs = texts::count(lang, unrecovered, texts::runs);
     let mut remarks = Vec::new();
     if outcomes.iter().any(|it| it.run.mark == Mark::Unavoidable) {
         remarks.push(if disruption == Disruption::Crash {
-            texts::UNTIL_REMOVED
+            texts::UNTIL_REMOVED.into()
         } else {
-            texts::UNTIL_NOTICED
+            texts::UNTIL_NOTICED.into()
         });
     }
     match disruption {
-        Disruption::BrokenRelease => remarks.push(texts::STALLS),
-        Disruption::Drain if is_daemon_set => remarks.push(texts::NOT_EVICTED),
+        Disruption::BrokenRelease => remarks.push(texts::STALLS.into()),
+        Disruption::Drain if is_daemon_set => remarks.push(texts::NOT_EVICTED.into()),
         _ if unrecovered == 0 => {}
-        Disruption::RollingUpdate => remarks.push(texts::UNFINISHED),
-        _ => remarks.push(texts::UNRECOVERED),
+        Disruption::RollingUpdate => remarks.push(texts::unfinished(&runs)),
+        _ => remarks.push(texts::unrecovered(&runs)),
     }
-    remarks.extend(trial.subject.service().is_none().then_some(texts::BY_READY_PODS));
-    let runs = texts::count(lang, unrecovered, texts::RUNS);
-    remarks.into_iter().map(|it| say(lang, it, &[&runs])).collect::<Vec<_>>().join(". ")
+    remarks.extend(trial.subject.service().is_none().then(|| texts::BY_READY_PODS.into()));
+    remarks.into_iter().map(|it| say(lang, it)).collect::<Vec<_>>().join(". ")
 }

@@ -61,7 +61,7 @@ impl Replication {
             self.index = self.index.or_else(|| self.assigned_index(&before, replay.cluster()));
             let is_last = position + 1 == self.unread.end;
             let step = match is_last && !self.has_end {
-                true => Some(RaftStep::new(texts::TRACE_ENDS, &[&EVENTS_MAX])),
+                true => Some(RaftStep::new(texts::trace_ends(EVENTS_MAX))),
                 false => raft_steps::explain(&before, &replay),
             };
             let Some(step) = step else { continue };

@@ -35,7 +35,7 @@ pub(super) fn blocks(ctx: Context<'_>, subject: &Subject) -> Vec<Block> {
         let title = found.and_then(|(object, _)| diagnosis::symptom(ctx, object));
         let head =
             title.map(|title| Block::Headline(Headline { state, title, ..Headline::default() }));
-        return head.into_iter().chain([Block::Note(ctx.format(texts::DRILL, &[]))]).collect();
+        return head.into_iter().chain([Block::Note(ctx.format(texts::DRILL))]).collect();
     }
     let fault = found
         .map(|(object, found)| full(ctx, object, diagnosis::with_placeholders(ctx, object, found)));
@@ -64,7 +64,7 @@ fn with_shortcut(ctx: Context<'_>, text: String, shortcut: Option<Shortcut>) -> 
         Shortcut::Skip(wait) => (texts::SKIP_AHEAD, Intent::SkipAhead(wait)),
         Shortcut::Interrupt => (texts::INTERRUPT, Intent::Interrupt),
     });
-    let button = button.map(|(label, intent)| (ctx.format(label, &[]), ButtonAction::Send(intent)));
+    let button = button.map(|(label, intent)| (ctx.format(label), ButtonAction::Send(intent)));
     Block::Headline(Headline { text, buttons: Vec::from_iter(button), ..Headline::default() })
 }
 
@@ -113,11 +113,11 @@ fn table(ctx: Context<'_>, LabelComparison { pod, rows }: LabelComparison) -> Bl
         let actual = match actual {
             Some(label) if label == wanted => Cell::Text(label),
             Some(label) => Cell::Error(format!("≠ {label}")),
-            None => Cell::Error(format!("≠ {}", ctx.format(texts::NO_LABEL, &[]))),
+            None => Cell::Error(format!("≠ {}", ctx.format(texts::NO_LABEL))),
         };
         vec![Cell::Text(wanted), actual]
     };
-    let headers = vec![ctx.format(texts::SELECTOR, &[]), ctx.format(texts::LABELS_OF, &[&pod])];
+    let headers = vec![ctx.format(texts::SELECTOR), ctx.format(texts::labels_of(&pod))];
     Block::Table(headers, rows.into_iter().map(row).collect())
 }
 
@@ -130,14 +130,14 @@ fn full(ctx: Context<'_>, object: &Object, found: Diagnosis) -> Vec<Block> {
     let is_fault = found.is_fault();
     let fix = match found.placeholders.join(", ") {
         list if list.is_empty() => found.fix,
-        list => format!("{} {} {list}", found.fix, ctx.format(texts::PLACEHOLDERS, &[])),
+        list => format!("{} {} {list}", found.fix, ctx.format(texts::PLACEHOLDERS)),
     };
     let Diagnosis { state, cause, effect, evidence, near_matches, remedies, origin, .. } = found;
     let mut buttons: Vec<_> = remedies.into_iter().map(button).collect();
     let note = busy_note(ctx, &buttons);
     if let Some(origin) = origin.filter(|origin| *origin != ObjectRef::of(object)) {
         let origin = id_of(&origin);
-        buttons.push(select(ctx.format(texts::OPEN, &[ctx.lang.kind_name(&origin.kind)]), origin));
+        buttons.push(select(ctx.format(texts::open(ctx.lang.kind_name(&origin.kind))), origin));
     }
     let head = Headline {
         state: Some(icon(state)),
@@ -167,10 +167,10 @@ fn brief(ctx: Context<'_>, subject: Option<ObjectId>, found: Diagnosis) -> Vec<B
     };
     let is_named = |it: &String| it.split_once(' ').is_some_and(|(_, name)| cause.contains(name));
     if placeholders.len() > 1 || !placeholders.iter().all(is_named) {
-        let missing = ctx.format(texts::MISSING_OBJECTS, &[]);
+        let missing = ctx.format(texts::MISSING_OBJECTS);
         text = format!("{text} {missing} {}", placeholders.join(", "));
     }
-    buttons.extend(subject.map(|id| select(ctx.format(texts::SHOW_WHY, &[]), id)));
+    buttons.extend(subject.map(|id| select(ctx.format(texts::SHOW_WHY), id)));
     let head =
         Headline { state: Some(icon(state)), title: cause, text, buttons, ..Headline::default() };
     [Block::Headline(head)].into_iter().chain(note).collect()
@@ -190,9 +190,9 @@ fn busy_note(ctx: Context<'_>, buttons: &[(String, ButtonAction)]) -> Option<Blo
     let is_elsewhere = terminal.is_in_container() || terminal.logged_in().is_some();
     buttons.iter().find_map(|(_, it)| it.command())?;
     if is_elsewhere {
-        return Some(Block::Note(ctx.format(texts::TERMINAL_BUSY, &[])));
+        return Some(Block::Note(ctx.format(texts::TERMINAL_BUSY)));
     }
     // An embed may have no terminal in which to press Ctrl+C.
-    let text = || ctx.format(texts::COMMAND_RUNS, &[&last.typed]);
+    let text = || ctx.format(texts::command_runs(&last.typed));
     (terminal.busy() && runs_on).then(|| with_shortcut(ctx, text(), Some(Shortcut::Interrupt)))
 }

@@ -8,8 +8,8 @@
 //! - `#! LABEL` presses one of its buttons.
 
 use orrery_cluster::Session;
-use orrery_i18n::Lang;
-use orrery_i18n::diagnosis::{Text, faults};
+use orrery_i18n::diagnosis::faults;
+use orrery_i18n::{Lang, Texts};
 use orrery_scenario::{Script, ScriptRunner};
 use orrery_widgets::panel::{Block, Topic};
 
@@ -28,7 +28,7 @@ fn topic(session: &Session, subject: &str) -> Topic {
     };
     let default = if resource.info().namespaced { "default" } else { "" };
     let (namespace, name) = name.split_once('/').unwrap_or((default, name));
-    let ctx = Context { cluster: session.cluster(), session: None, lang: Lang::En };
+    let ctx = Context { cluster: session.cluster(), session: None, lang: Lang::En, is_brief: true };
     let object = ctx.list(resource, namespace).find(|object| match name.strip_suffix('*') {
         Some(prefix) => object.name().starts_with(prefix),
         None => object.name() == name,
@@ -58,9 +58,9 @@ fn each_fault_has_a_row_in_the_table() {
     let files = std::fs::read_dir(CASES).unwrap();
     let table: String =
         files.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap()).collect();
-    let has_row = |text: &Text| {
+    let has_row = |cause: Texts| {
         // Every other piece of a template is the name of an argument.
-        let literals = text.cause.iter().flat_map(|it| it.split(['{', '}']).step_by(2));
+        let literals = cause.iter().flat_map(|it| it.split(['{', '}']).step_by(2));
         let mut rows = table.lines().filter(|line| line.starts_with("#? "));
         rows.any(|row| literals.clone().all(|literal| row.contains(literal)))
     };

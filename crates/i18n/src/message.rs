@@ -1,0 +1,199 @@
+//! Messages with named arguments: the macro that defines them, and the one formatter.
+//!
+//! In a template, `{pod}` is an argument, `{이}` is a Korean particle in the form that fits the
+//! preceding word, and backticks enclose a name or a command. A `format!` for each message would
+//! add its own code to the download.
+//!
+//! Invariant: a message compiles only if each language uses exactly the declared arguments.
+
+use std::fmt::Display;
+
+use smol_str::SmolStr;
+
+use crate::josa::Josa;
+use crate::{Lang, Texts};
+
+/// The most characters that a brief message shows of an argument.
+const ARGUMENT_MAX: usize = 160;
+const PARTICLES: [(&str, Josa); 5] = [
+    ("은", Josa::Topic),
+    ("이", Josa::Subject),
+    ("을", Josa::Object),
+    ("과", Josa::With),
+    ("으로", Josa::Toward),
+];
+
+/// The templates of a message in both languages, with the values of its arguments.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Message {
+    templates: Texts,
+    /// The name of each of `values`, followed by a space.
+    names: &'static str,
+    values: Vec<String>,
+}
+
+impl Message {
+    #[inline(never)]
+    pub(crate) fn new(templates: &Texts, names: &'static str, values: &[&dyn Display]) -> Self {
+        Self {
+            templates: *templates,
+            names,
+            values: values.iter().map(ToString::to_string).collect(),
+        }
+    }
+
+    /// Returns the text with every argument in full.
+    pub fn text(&self, lang: Lang) -> String {
+        self.format(lang, usize::MAX)
+    }
+
+    /// Returns the text for a panel of the page, in which a long argument ends in `…`.
+    pub fn brief(&self, lang: Lang) -> String {
+        self.format(lang, ARGUMENT_MAX)
+    }
+
+    /// Returns the brief text in English and in Korean.
+    pub fn brief_in_both(self) -> [SmolStr; 2] {
+        [Lang::En, Lang::Ko].map(|lang| self.brief(lang).into())
+    }
+
+    /// Fills in a template. An argument is never read as a template or as markup.
+    fn format(&self, lang: Lang, argument_max: usize) -> String {
+        let mut parts = lang.pick(&self.templates).split('{');
+        let mut out = parts.next().unwrap_or_default().to_owned();
+        for part in parts {
+            let (name, rest) = part.split_once('}').unwrap_or(("", part));
+            let mut arguments = self.names.split(' ').zip(&self.values);
+            if let Some((_, value)) = arguments.find(|it| it.0 == name) {
+                out += &shorten(value, argument_max).replace('`', "'");
+                out += rest;
+            } else if let Some((_, particle)) = PARTICLES.iter().find(|it| it.0 == name) {
+                out += particle.after(&out);
+                out += rest;
+            } else {
+                out.push('{');
+                out += part;
+            }
+        }
+        out
+    }
+}
+
+impl From<Texts> for Message {
+    fn from(texts: Texts) -> Self {
+        Self::new(&texts, "", &[])
+    }
+}
+
+/// Returns the first `max` characters of a text, followed by `…` if it has more.
+pub fn shorten(text: &str, max: usize) -> String {
+    match text.char_indices().nth(max) {
+        Some((end, _)) => [&text[..end], "…"].concat(),
+        None => text.to_owned(),
+    }
+}
+
+/// Returns whether the templates together use all of `names`, and no other argument.
+pub(crate) const fn uses_exactly(mut templates: &[&str], names: &[&str]) -> bool {
+    let mut used = 0_u32;
+    while let [template, others @ ..] = templates {
+        templates = others;
+        let mut bytes = template.as_bytes();
+        while let [byte, rest @ ..] = bytes {
+            bytes = rest;
+            if *byte != b'{' || starts_with_particle(rest) {
+                continue;
+            }
+            let mut at = 0;
+            while at < names.len() && !starts_with_name(rest, names[at]) {
+                at += 1;
+            }
+            // An unknown name sets the bit after those of `names`.
+            used |= 1 << at;
+        }
+    }
+    used == (1 << names.len()) - 1
+}
+
+const fn starts_with_particle(text: &[u8]) -> bool {
+    let mut at = 0;
+    while at < PARTICLES.len() && !starts_with_name(text, PARTICLES[at].0) {
+        at += 1;
+    }
+    at < PARTICLES.len()
+}
+
+/// Returns whether a text starts with `name` and a closing brace.
+const fn starts_with_name(text: &[u8], name: &str) -> bool {
+    let name = name.as_bytes();
+    let mut at = 0;
+    while at < name.len() && at < text.len() && text[at] == name[at] {
+        at += 1;
+    }
+    at == name.len() && at < text.len() && text[at] == b'}'
+}
+
+/// Fails the build unless the templates of each language use exactly the message's arguments.
+macro_rules! check_arguments {
+    ($name:ident($($arg:ident),*), $en:expr, $ko:expr) => {
+        const _: () = assert!(
+            $crate::message::uses_exactly(&$en, &[$(stringify!($arg)),*])
+                && $crate::message::uses_exactly(&$ko, &[$(stringify!($arg)),*]),
+            concat!("the placeholders of `", stringify!($name), "` differ from its arguments"),
+        );
+    };
+}
+
+/// Defines messages. `NAME = "English", "한국어";` is a constant of type [`Texts`], and
+/// `name(pod: &str) = "{pod} runs", "{pod} 실행 중";` a function that returns a [`Message`].
+macro_rules! texts {
+    (@one $name:ident = $en:literal, $ko:literal) => {
+        $crate::check_arguments!($name(), [$en], [$ko]);
+        pub const $name: $crate::Texts = [$en, $ko];
+    };
+    (@one $name:ident($($arg:ident: $ty:ty),+) = $en:literal, $ko:literal) => {
+        $crate::check_arguments!($name($($arg),+), [$en], [$ko]);
+        pub fn $name($($arg: $ty),+) -> $crate::Message {
+            $crate::Message::new(&[$en, $ko], concat!($(stringify!($arg), " "),+), &[$(&$arg),+])
+        }
+    };
+    ($($name:ident $(($($args:tt)+))? = $en:literal, $ko:literal;)*) => {
+        $($crate::texts!(@one $name $(($($args)+))? = $en, $ko);)*
+    };
+}
+
+pub(crate) use {check_arguments, texts};
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn calls(client: &str, server: &str) -> Message {
+        let templates = ["`{client}` calls {server}", "{server}{을} `{client}`{이} 호출"];
+        Message::new(&templates, "client server ", &[&client, &server])
+    }
+
+    #[test]
+    fn particles_fit_their_arguments_and_arguments_stay_text() {
+        assert_eq!(calls("web", "api").text(Lang::Ko), "api를 `web`이 호출");
+        assert_eq!(calls("{server}`", "b").text(Lang::En), "`{server}'` calls b");
+    }
+
+    #[test]
+    fn only_a_brief_text_cuts_an_argument_and_it_marks_the_cut() {
+        let fits = "가".repeat(ARGUMENT_MAX);
+        assert_eq!(calls("a", &fits).brief(Lang::En), format!("`a` calls {fits}"));
+        let long = calls("a", &format!("{fits}나"));
+        assert_eq!(long.brief(Lang::En), format!("`a` calls {fits}…"));
+        assert_eq!(long.text(Lang::En), format!("`a` calls {fits}나"));
+    }
+
+    #[test]
+    fn a_missing_unknown_or_unclosed_placeholder_is_refused() {
+        assert!(uses_exactly(&["{pod}{이} {pod}", "{pods}"], &["pod", "pods"]));
+        for template in ["none", "{pod} {node}", "{pod} {0}", "{pod} {}", "{pods}", "{pod"] {
+            assert!(!uses_exactly(&[template], &["pod"]), "{template}");
+        }
+        assert!(!uses_exactly(&["{pod}"], &[]));
+    }
+}
