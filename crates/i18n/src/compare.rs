@@ -41,6 +41,7 @@ phrases! {
         format!("나머지 {same}개는 두 브랜치에서 같습니다.");
 }
 
+#[doc(hidden)]
 impl Lang {
     /// Returns the legend text of a difference marker.
     pub const fn sign(self, diff_mark: DiffMark) -> &'static str {

@@ -215,6 +215,7 @@ phrases! {
         format!("누적 요금은 {cost}입니다. 중지한 인스턴스는 무료지만 디스크는 과금됩니다.");
 }
 
+#[doc(hidden)]
 impl Lang {
     /// Returns the title and explanation of a problem with `program` on `host`.
     // long: one match arm per kind of problem, in two languages.

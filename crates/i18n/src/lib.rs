@@ -1,8 +1,9 @@
 //! Localization: the page's messages in English and Korean.
 //!
-//! Every message is a method of [`Lang`] with both texts side by side, so a missing translation
-//! does not compile. Kubernetes' own output is never translated: fields, commands, reasons and pod
-//! statuses.
+//! Every message has both texts side by side, so a missing translation does not compile. New ones
+//! are defined with `texts!`. Those that are methods of [`Lang`] are part of a released API: they
+//! stay, hidden from its documentation, and none is added. Kubernetes' own output is never
+//! translated: fields, commands, reasons and pod statuses.
 //!
 //! Korean follows the glossary of the Kubernetes documentation (파드, 노드, 디플로이먼트, 컨트롤
 //! 플레인). Prose uses one spelling per kind; less common kinds stay in English. All sentences use
@@ -26,6 +27,8 @@ mod panels;
 mod raft;
 pub mod raft_steps;
 pub mod raft_terms;
+#[cfg(test)]
+mod released;
 mod share;
 mod stage;
 mod story;
@@ -127,9 +130,10 @@ pub const EDITOR_PHRASES: [Texts; 26] = [
     ["Esc, then Tab leaves the editor", "편집기에서 나가려면 Esc, Tab"],
 ];
 
-/// Defines messages without arguments: `name = "English", "한국어";`.
+/// Defines released messages without arguments: `name = "English", "한국어";`.
 macro_rules! messages {
     ($($name:ident = $en:literal, $ko:literal;)*) => {
+        #[doc(hidden)]
         impl $crate::Lang {
             $(
                 #[doc = concat!("“", $en, "”")]
@@ -144,9 +148,11 @@ macro_rules! messages {
     };
 }
 
-/// Defines messages with arguments: `name(argument: Type) = English, Korean;`, both expressions.
+/// Defines released messages with arguments: `name(argument: Type) = English, Korean;`, both
+/// expressions.
 macro_rules! phrases {
     ($($(#[$doc:meta])* $name:ident($($arg:ident: $ty:ty),+) = $en:expr, $ko:expr;)*) => {
+        #[doc(hidden)]
         impl $crate::Lang {
             $(
                 #[doc = concat!("Formats the message `", stringify!($name), "`.")]

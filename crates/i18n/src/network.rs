@@ -56,6 +56,7 @@ phrases! {
         format!("파드 {count}개 더");
 }
 
+#[doc(hidden)]
 impl Lang {
     /// Formats `client → destination`. An empty `from` is the user's own machine.
     pub fn request_endpoints(self, from: &str, to: &str) -> String {

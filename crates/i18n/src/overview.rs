@@ -90,6 +90,7 @@ fn pods_en(pods: u32) -> String {
     format!("{} pod{}", grouped(pods), if pods == 1 { "" } else { "s" })
 }
 
+#[doc(hidden)]
 impl Lang {
     /// Returns the name of a zone, which nodes without a zone label lack.
     pub fn zone_name(self, name: &str) -> &str {

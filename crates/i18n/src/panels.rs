@@ -121,6 +121,7 @@ phrases! {
     close_named(file: &str) = format!("Close {file}"), format!("{file} 닫기");
 }
 
+#[doc(hidden)]
 impl Lang {
     /// Returns the name of a request stage.
     pub fn stage(self, stage: StageView) -> &'static str {
@@ -151,6 +152,7 @@ impl Lang {
     }
 }
 
+#[doc(hidden)]
 impl super::Lang {
     /// Translates the status of a process.
     pub fn process_status(self, status: &str) -> &str {

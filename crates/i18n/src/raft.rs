@@ -154,6 +154,7 @@ phrases! {
         format!("{matched} / {next}"), format!("{matched} / {next}");
 }
 
+#[doc(hidden)]
 impl super::Lang {
     /// Returns the name of a stage of a write.
     pub const fn write_stage(self, stage: WriteStage) -> &'static str {

@@ -115,6 +115,7 @@ phrases! {
         format!("{} 스케줄링 대기 중입니다. {message}", Josa::Topic.join(name));
 }
 
+#[doc(hidden)]
 impl Lang {
     /// Returns the label of a power state.
     pub const fn power(self, power: Power) -> &'static str {

@@ -78,6 +78,7 @@ phrases! {
         format!("변경을 넣고 새 브랜치에서 다시 재생했습니다. 실패한 요청은 {after}건이며, 변경 전에는 {before}건이었습니다.");
 }
 
+#[doc(hidden)]
 impl Lang {
     /// Returns the title of a lane in a failure's diagram.
     pub fn party(self, party: &Party) -> String {

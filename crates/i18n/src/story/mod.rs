@@ -87,6 +87,7 @@ fn resource_name(name: &str) -> &str {
     if name == "cpu" { "CPU" } else { name }
 }
 
+#[doc(hidden)]
 impl Lang {
     /// Spells out the short label of a Raft message; `None` for any other label.
     pub fn spell_out_raft_label(self, label: &str) -> Option<String> {

@@ -9,6 +9,7 @@ use orrery_view::walkthrough::{ObjectWrites, StepContent, TraceStep, Verb};
 
 use super::SentenceBuilder;
 
+#[doc(hidden)]
 impl Lang {
     /// Returns a step's heading.
     pub fn step(self, content: &StepContent) -> Sentence {
