@@ -39,7 +39,7 @@ pub use context::Context;
 pub use orrery_i18n::diagnosis::Severity;
 pub use placeholders::is_placeholder_secret;
 pub use scheduling::{Shortage, taint};
-pub use service::{LabelComparison, LabelRow, near_matches};
+pub use service::{LabelComparison, LabelRow, near_matches, pairs};
 pub use unsimulated::notes;
 pub use zones::ZONE;
 

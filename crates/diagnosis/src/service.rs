@@ -26,7 +26,7 @@ pub(super) fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
 }
 
 /// Formats labels as `kubectl get -l` takes them.
-pub(super) fn pairs(labels: &StrMap) -> String {
+pub fn pairs(labels: &StrMap) -> String {
     labels.iter().map(|(key, value)| format!("{key}={value}")).collect::<Vec<_>>().join(",")
 }
 

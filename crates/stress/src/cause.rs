@@ -27,6 +27,7 @@ macro_rules! causes {
 
 // Of two causes with as many runs in a row, the earlier one is the row's main cause.
 causes! {
+    SelectsNoPod = "selects-no-pod", SELECTS_NO_POD;
     NeverUp = "never-up", NEVER_UP;
     NeverServes = "never-serves", NEVER_SERVES;
     BudgetBlocks = "budget-blocks", BUDGET_BLOCKS;
@@ -51,6 +52,7 @@ impl Cause {
     /// Explains the cause. `lag` is the longest time that the nodes take to learn of a change.
     pub(crate) fn explanation(self, workload: &str, lag: &str) -> Message {
         match self {
+            Self::SelectsNoPod => texts::selects_no_pod(workload),
             Self::NeverUp => texts::never_up(workload),
             Self::NeverServes => texts::never_serves(workload),
             Self::BudgetBlocks => texts::budget_blocks(workload),

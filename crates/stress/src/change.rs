@@ -94,6 +94,9 @@ impl Subject {
             )
         };
         match (cause, budget, self.service()) {
+            (Cause::SelectsNoPod, ..) => {
+                (&self.input.items[self.dangling[0].service], "spec.selector".into())
+            }
             (Cause::BudgetBlocks | Cause::NoBudget, Some(budget), _) => {
                 (budget, format!("spec.{}", limit_of(budget)))
             }
@@ -158,7 +161,9 @@ impl Subject {
                     vec![Edit::Remove("spec.publishNotReadyAddresses".into())],
                 )
             })],
-            Cause::NeverServes | Cause::OtherWorkload | Cause::Other => Vec::new(),
+            Cause::SelectsNoPod | Cause::NeverServes | Cause::OtherWorkload | Cause::Other => {
+                Vec::new()
+            }
         };
         changes.into_iter().flatten().collect()
     }

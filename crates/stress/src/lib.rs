@@ -100,7 +100,23 @@ impl StressTest {
         if group::is_crowded(&input, &testbed.workers) && !trials[0].subject.is_whole() {
             notes.leave_out(texts::CROWDED);
         }
-        Ok(Self { options, names, trials, explored: 0, searches: None, notes })
+        let mut test = Self { options, names, trials, explored: 0, searches: None, notes };
+        test.assign_dangling_services(&input);
+        Ok(test)
+    }
+
+    /// Gives each Service that selects no pod to its nearest workload. An accepted one is only
+    /// noted, so that the workload still meets its disruptions.
+    fn assign_dangling_services(&mut self, input: &Input) {
+        let tested: Vec<usize> = self.trials.iter().map(|it| it.subject.index).collect();
+        for dangling in input.dangling_services(&self.options.namespace, &tested) {
+            match tested.iter().position(|it| *it == dangling.workload) {
+                Some(at) if !self.is_accepted(at, Cause::SelectsNoPod) => {
+                    self.trials[at].subject.add_dangling(dangling);
+                }
+                _ => self.notes.leave_out(dangling.evidence),
+            }
+        }
     }
 
     /// Plays every run that is left, on this thread.
@@ -176,6 +192,7 @@ impl StressTest {
         let start = subject.explore();
         start.placeholders.iter().for_each(|it| notes.add(texts::placeholder(it)));
         match subject.access {
+            _ if !subject.dangling.is_empty() => {}
             Access::Direct => {}
             Access::Policy => notes.add(texts::open_policy(name)),
             Access::NoService => notes.leave_out(texts::no_service(name)),

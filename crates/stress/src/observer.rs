@@ -54,6 +54,7 @@ impl Outcome {
     /// Returns the outcome of a seed whose workload fails without a disruption.
     pub(crate) fn of_trouble(trouble: &Trouble, now: Moment) -> Self {
         let (cause, evidence, failure) = match trouble {
+            Trouble::Dangling(evidence) => (Cause::SelectsNoPod, evidence.clone(), None),
             Trouble::NeverUp(evidence) => (Cause::NeverUp, evidence.clone(), None),
             Trouble::NoHttp => (Cause::NeverServes, Words::default(), None),
             Trouble::Fails(failure) => {

@@ -49,6 +49,7 @@ impl Search {
         untried.reverse();
         let needs_copies = matches!(cause, Cause::SingleReplica | Cause::ReplacedAtOnce);
         let advice = match untried.is_empty() {
+            true if cause == Cause::SelectsNoPod => texts::CORRECT_SELECTOR,
             true if needs_copies && subject.has_state() => texts::HAS_STATE,
             true => texts::NO_CHANGE,
             false => texts::CANNOT_EDIT,

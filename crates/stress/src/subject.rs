@@ -7,7 +7,7 @@ use super::census::Census;
 use super::draw::{Draw, Times};
 use super::driver::{Driver, PATIENCE};
 use super::group;
-use super::input::{Input, Item};
+use super::input::{Dangling, Input, Item};
 use super::limits::PODS_MAX;
 use super::testbed::Testbed;
 use super::words::{Words, in_each, push_new};
@@ -47,11 +47,15 @@ pub(crate) struct Subject {
     /// The indexes of the objects that are applied.
     members: Vec<usize>,
     pub access: Access,
+    /// The Services that select no pod and are nearest to this workload. They fail every run.
+    pub dangling: Vec<Dangling>,
 }
 
 /// Why a seed gets no disruption.
 #[derive(Clone)]
 pub(crate) enum Trouble {
+    /// The Services that these words name select no pod.
+    Dangling(Words),
     /// The pods are not ready, for this reason.
     NeverUp(Words),
     NoHttp,
@@ -79,7 +83,15 @@ impl Subject {
     ) -> Self {
         let (members, is_crowded) =
             (group::of(&input, index), group::is_crowded(&input, &testbed.workers));
-        let mut subject = Self { input, options, testbed, index, members, access: Access::Direct };
+        let mut subject = Self {
+            input,
+            options,
+            testbed,
+            index,
+            members,
+            access: Access::Direct,
+            dangling: Vec::new(),
+        };
         if is_crowded {
             subject.add_all();
         }
@@ -87,6 +99,16 @@ impl Subject {
             subject.access = Access::NoService;
         }
         subject
+    }
+
+    /// Makes a Service that selects no pod, and its namespace, part of every run.
+    pub(crate) fn add_dangling(&mut self, dangling: Dangling) {
+        let namespace = (Resource::NAMESPACES, "", self.input.items[dangling.service].namespace());
+        if let Some(at) = self.input.items.iter().position(|it| it.id() == namespace) {
+            push_new(&mut self.members, at);
+        }
+        push_new(&mut self.members, dangling.service);
+        self.dangling.push(dangling);
     }
 
     /// Starts the workload until it is known what else it needs. Returns the last start.
@@ -103,7 +125,7 @@ impl Subject {
                     Some((steady::Cause::Tls, _) | (_, Symptom::Status(400..500)))
                 );
             match failure {
-                _ if start.trouble.is_none() => return start,
+                _ if start.trouble.is_none() || !self.dangling.is_empty() => return start,
                 _ if is_other_protocol => self.access = Access::NoHttp,
                 Some((steady::Cause::NetworkPolicy, _)) if self.access == Access::Direct => {
                     self.access = Access::Policy;
@@ -219,6 +241,7 @@ impl Subject {
         let mut probes = self.workload().containers().iter().map(|it| it.at("readinessProbe"));
         let notices = probes.any(|it| !it.at("httpGet").is_null() || !it.at("grpc").is_null());
         Some(match disruption {
+            _ if !self.dangling.is_empty() => return None,
             Disruption::RollingUpdate | Disruption::BrokenRelease if is_manual => texts::NO_ROLLOUT,
             Disruption::BrokenRelease if !has_traffic && !notices => texts::NOTHING_NOTICES,
             Disruption::Spike if !has_traffic => texts::NO_REQUESTS,
@@ -253,7 +276,21 @@ impl Subject {
         );
         let mut start = Start { driver, times, trouble: None, placeholders: Vec::new() };
         start.trouble = self.deploy(&mut start, &draw).err();
+        if !self.dangling.is_empty() {
+            start.trouble = Some(self.show_dangling(&mut start.driver));
+        }
         start
+    }
+
+    /// Describes the Services that select no pod in the terminal, for whoever opens the run.
+    fn show_dangling(&self, driver: &mut Driver) -> Trouble {
+        for service in self.dangling.iter().map(|it| &self.input.items[it.service]) {
+            let namespace = namespace_flag(service.namespace());
+            _ = driver.run(format!("kubectl describe service {}{namespace}", word(service.name())));
+        }
+        Trouble::Dangling(in_each(|lang| {
+            self.dangling.iter().map(|it| it.evidence.text(lang)).collect::<Vec<_>>().join(" ")
+        }))
     }
 
     fn deploy(&self, start: &mut Start, draw: &Draw) -> Result<(), Trouble> {

@@ -47,7 +47,7 @@ apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: deny}\ns
 ---
 apiVersion: v1\nkind: Namespace\nmetadata: {name: mesh, labels: {istio-injection: enabled}}
 ---
-apiVersion: v1\nkind: Service\nmetadata: {name: typo}\nspec: {selector: {app: wbe}, ports: [{port: 1}]}
+apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: typo}\nspec: {maxUnavailable: 1, selector: {matchLabels: {app: wbe}}}
 ---
 apiVersion: keda.sh/v1alpha1\nkind: ScaledObject\nmetadata: {name: web}\n";
     let report = report(&text, &[Disruption::Crash], 1);
@@ -56,7 +56,7 @@ apiVersion: keda.sh/v1alpha1\nkind: ScaledObject\nmetadata: {name: web}\n";
         assert!(report.added.iter().any(|it| it.contains(added)), "{added}: {:#?}", report.added);
     }
     for left in
-        ["ScaledObject web", "service mesh", "Service typo selects no", "readinessGates", "arm64"]
+        ["ScaledObject web", "service mesh", "Budget typo selects no", "readinessGates", "arm64"]
     {
         assert!(report.not_covered.iter().any(|it| it.contains(left)), "{:#?}", report.not_covered);
     }

@@ -231,6 +231,9 @@ crate::texts! {
     PLACE = "Place", "위치";
     SEEN = "Seen", "관찰";
     ASSUMED = "Assumed", "가정";
+    dangling(service: &str, selector: &str, workload: &str, labels: &str) =
+        "Service `{service}` selects `{selector}`, which matches no pod of the input in its namespace. The nearest workload is `{workload}`, whose pods have `{labels}`.",
+        "서비스 `{service}`의 셀렉터 `{selector}`{과} 일치하는 파드가 입력의 같은 네임스페이스에 없습니다. 가장 비슷한 워크로드는 `{workload}`이며, 파드 레이블은 `{labels}`입니다.";
     drawn(seed: u32, startup: &str, request: &str, lag: &str) =
         "Seed {seed}: the app starts in {startup}, a request takes {request}, and the nodes learn within {lag}.",
         "시드 {seed}: 기동 {startup}, 요청 처리 {request}, 노드 반영 최대 {lag}";
@@ -257,6 +260,8 @@ crate::texts! {
     NOTHING_HELPS = "No small change that Orrery knows helped.", "Orrery가 아는 간단한 변경으로는 나아지지 않았습니다.";
     CANNOT_EDIT = "Orrery cannot edit this place of the file, so it has tested no change.",
         "파일의 이 부분은 자동으로 수정할 수 없어 변경안을 테스트하지 않았습니다.";
+    CORRECT_SELECTOR = "Correct the selector or the pods' labels. If the pods are defined elsewhere, add their manifest. If a program creates or labels them, accept this finding or leave the Service out.",
+        "셀렉터나 파드 레이블을 고치세요. 파드가 다른 곳에 정의되어 있다면 그 매니페스트도 함께 넣으세요. 프로그램이 파드를 만들거나 레이블을 붙이는 경우라면 이 항목을 허용하거나 서비스를 빼고 테스트하세요.";
     HAS_STATE = "A second replica would not share its data. Use the replication that the app offers, or accept this finding.",
         "레플리카를 늘려도 데이터가 공유되지는 않습니다. 앱이 제공하는 복제 기능을 사용하거나 이 발견 사항을 감수하세요.";
 }

@@ -2,9 +2,11 @@
 //!
 //! `item` is one object. `stand_ins` replaces what the test cluster lacks, and `notes` collects
 //! what the report lists beside its result. `origin` finds a rendered field in the user's files.
+//! `dangling` finds the Services that select no pod.
 //!
 //! Invariant: no item holds the value of a Secret, so neither does a run, a link or a message.
 
+mod dangling;
 mod item;
 mod notes;
 mod origin;
@@ -19,6 +21,7 @@ use orrery_i18n::stress as texts;
 use orrery_manifest::{Document, edit, read};
 use orrery_view::stress::Source;
 
+pub(crate) use dangling::Dangling;
 pub(crate) use item::{Item, Place};
 pub(crate) use notes::Notes;
 
