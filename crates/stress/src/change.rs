@@ -5,6 +5,7 @@
 use super::cause::Cause;
 use super::draw::known_startup;
 use super::input::{Item, Place};
+use super::protocol::Protocol;
 use super::subject::{Access, Subject};
 use orrery_api::{Key, Path, Resource, Value};
 use orrery_cluster::ZONE_LABEL;
@@ -141,9 +142,14 @@ impl Subject {
         let replicas = self.input.replicas(self.workload());
         let changes = match cause {
             Cause::StopsEarly => vec![self.stop_later()],
-            Cause::NoProbe | Cause::ShallowProbe | Cause::ReadyTooEarly => {
-                vec![self.probe_readiness()]
+            Cause::NoProbe | Cause::ShallowProbe | Cause::ReadyTooEarly
+                if self.protocol() == Protocol::Http =>
+            {
+                vec![self.probe_http()]
             }
+            Cause::NoProbe | Cause::ReadyTooEarly => vec![self.probe_tcp()],
+            // A broken app passes a TCP probe too.
+            Cause::ShallowProbe => Vec::new(),
             Cause::NeverUp | Cause::Restarts => vec![self.probe_startup()],
             Cause::SingleReplica => vec![self.scale(2)],
             Cause::Overload => vec![self.scale(replicas * 2), self.scale(replicas * 4)],
@@ -214,11 +220,19 @@ impl Subject {
         }
     }
 
-    fn probe_readiness(&self) -> Option<Change> {
+    /// Adds a TCP probe or corrects its port. Any other probe checks more, and is not replaced.
+    fn probe_tcp(&self) -> Option<Change> {
+        let present = self.server().1.at("readinessProbe");
+        let port = self.target_port()?.clone();
+        let edits = vec![Edit::Set(self.in_server("readinessProbe.tcpSocket.port"), port)];
+        (present.is_null() || !present.at("tcpSocket").is_null())
+            .then(|| Change::new(texts::add_tcp_probe(), self.workload(), edits))
+    }
+
+    fn probe_http(&self) -> Option<Change> {
         let server = self.server().1;
-        let known = ["livenessProbe", "startupProbe"].map(|it| server.at(it).at("httpGet"));
         let port = self.target_port()?;
-        let known = known.into_iter().find(|it| it.at("port") == port).cloned();
+        let known = self.http_probe().cloned();
         let action =
             known.unwrap_or_else(|| Value::map([("path", "/".into()), ("port", port.clone())]));
         let path = action.at("path").as_str().unwrap_or("/").to_owned();

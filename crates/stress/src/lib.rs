@@ -27,6 +27,7 @@ mod input;
 mod limits;
 mod observer;
 pub mod output;
+mod protocol;
 mod render;
 mod report;
 mod run;

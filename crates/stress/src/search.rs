@@ -9,6 +9,7 @@ use super::cause::Cause;
 use super::change::Change;
 use super::input::{Input, Notes};
 use super::limits::PODS_MAX;
+use super::protocol::Protocol;
 use super::subject::Subject;
 use super::testbed::Testbed;
 use super::trial::{Executor, Trial};
@@ -48,8 +49,11 @@ impl Search {
         let mut untried = subject.changes_for(cause);
         untried.reverse();
         let needs_copies = matches!(cause, Cause::SingleReplica | Cause::ReplacedAtOnce);
+        let needs_probe =
+            matches!(cause, Cause::NoProbe | Cause::ShallowProbe | Cause::ReadyTooEarly);
         let advice = match untried.is_empty() {
             true if cause == Cause::SelectsNoPod => texts::CORRECT_SELECTOR,
+            true if needs_probe && subject.protocol() != Protocol::Http => texts::CHOOSE_PROBE,
             true if needs_copies && subject.has_state() => texts::HAS_STATE,
             true => texts::NO_CHANGE,
             false => texts::CANNOT_EDIT,

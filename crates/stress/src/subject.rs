@@ -9,6 +9,7 @@ use super::driver::{Driver, PATIENCE};
 use super::group;
 use super::input::{Dangling, Input, Item};
 use super::limits::PODS_MAX;
+use super::protocol::Protocol;
 use super::testbed::Testbed;
 use super::words::{Words, in_each, push_new};
 use orrery_api::types::{Event, EventBody};
@@ -244,6 +245,9 @@ impl Subject {
             _ if !self.dangling.is_empty() => return None,
             Disruption::RollingUpdate | Disruption::BrokenRelease if is_manual => texts::NO_ROLLOUT,
             Disruption::BrokenRelease if !has_traffic && !notices => texts::NOTHING_NOTICES,
+            Disruption::BrokenRelease if !notices && self.protocol() == Protocol::NotHttp => {
+                texts::NO_STATUS
+            }
             Disruption::Spike if !has_traffic => texts::NO_REQUESTS,
             Disruption::ZoneLoss if self.testbed.zones() < 2 => texts::ONE_ZONE,
             _ => return None,

@@ -250,3 +250,27 @@ fn a_service_without_pods_counts_for_its_nearest_workload_unless_it_is_accepted(
         assert!(report.not_covered.iter().any(|it| it.contains("`app=wbe`")), "{report:#?}");
     }
 }
+
+/// Returns the sturdy manifest with another probe, and one port for its Service and its container.
+fn on_port(port: &str, probe: &str) -> String {
+    spoiled(&[(PROBE, probe), ("port: 80,", "port: 8080,")]).replace("8080", port)
+}
+
+const TCP_PROBE: &str = "        readinessProbe: {tcpSocket: {port: 8080}, periodSeconds: 2}\n";
+
+#[test]
+fn a_database_gets_a_tcp_probe_and_is_not_blamed_for_it() {
+    check(&on_port("5432", ""), RollingUpdate, "no-readiness-probe", "image:", Some("tcpSocket"));
+    let report = report(&on_port("5432", TCP_PROBE), &[BrokenRelease], 1);
+    assert!(report.findings.is_empty() && report.rows[0].state == RowState::NotTested);
+}
+
+#[test]
+fn an_unknown_port_gets_an_http_probe_only_if_another_probe_shows_that_it_works() {
+    let text = on_port("7000", TCP_PROBE);
+    let report = check(&text, BrokenRelease, "shallow-probe", "readinessProbe", None);
+    assert!(report.findings[0].advice.contains("appProtocol: http"));
+    let liveness =
+        "        livenessProbe: {httpGet: {path: /up, port: 8080}, initialDelaySeconds: 900}\n";
+    check(&on_port("7000", liveness), RollingUpdate, "no-readiness-probe", "image:", Some("/up"));
+}

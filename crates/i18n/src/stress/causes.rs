@@ -122,6 +122,11 @@ proposals! {
         "`{path}` 경로에 HTTP 요청을 보내 준비 상태를 확인합니다.",
         "Your app must answer `{path}` with success only while it works; choose another path if it does not. Rollouts wait for each pod.",
         "앱은 정상일 때만 `{path}`에 성공으로 응답해야 합니다. 그렇지 않다면 다른 경로를 지정하세요. 롤아웃은 파드가 준비될 때마다 기다립니다.";
+    add_tcp_probe() =
+        "Probe readiness with a TCP connection to the Service's target port.",
+        "서비스의 대상 포트에 TCP로 연결해 준비 상태를 확인합니다.",
+        "A broken app that opens its port passes this probe; use the app's own health check if it has one. Rollouts wait for each pod.",
+        "앱에 결함이 있어도 포트만 열려 있으면 통과하므로, 앱 자체의 헬스 체크가 있다면 그것을 사용하세요. 롤아웃은 파드마다 준비될 때까지 기다립니다.";
     add_startup_probe(seconds: i64) =
         "Give the app {seconds} s to start, with a startup probe.",
         "스타트업 프로브로 앱의 기동을 {seconds}초까지 기다립니다.",

@@ -189,6 +189,7 @@ crate::texts! {
     NOT_EVICTED = "A drain leaves the pods of a DaemonSet", "드레인은 데몬셋의 파드를 축출하지 않음";
     NO_REQUESTS = "It gets no requests", "요청을 받지 않는 워크로드";
     NOTHING_NOTICES = "It gets no requests and has no HTTP probe", "요청도 HTTP 프로브도 없는 워크로드";
+    NO_STATUS = "Its port does not speak HTTP", "HTTP를 쓰지 않는 포트";
     NO_ROLLOUT = "Its pods are not replaced automatically", "파드가 자동으로 교체되지 않는 워크로드";
     ONE_ZONE = "The cluster has fewer than two zones", "클러스터의 영역이 2곳 미만";
     ON_MASTER = "Its pods run only on the control plane", "파드가 컨트롤 플레인에서만 실행됨";
@@ -261,7 +262,9 @@ crate::texts! {
     CANNOT_EDIT = "Orrery cannot edit this place of the file, so it has tested no change.",
         "파일의 이 부분은 자동으로 수정할 수 없어 변경안을 테스트하지 않았습니다.";
     CORRECT_SELECTOR = "Correct the selector or the pods' labels. If the pods are defined elsewhere, add their manifest. If a program creates or labels them, accept this finding or leave the Service out.",
-        "셀렉터나 파드 레이블을 고치세요. 파드가 다른 곳에 정의되어 있다면 그 매니페스트도 함께 넣으세요. 프로그램이 파드를 만들거나 레이블을 붙이는 경우라면 이 항목을 허용하거나 서비스를 빼고 테스트하세요.";
+        "셀렉터나 파드 레이블을 고치세요. 파드가 다른 곳에 정의되어 있다면 그 매니페스트도 함께 넣으세요. 프로그램이 파드를 만들거나 레이블을 붙이는 경우라면 이 발견 사항을 허용하거나 서비스를 빼고 테스트하세요.";
+    CHOOSE_PROBE = "The manifest does not show that the port speaks plain HTTP, so Orrery proposes no HTTP probe. Probe the app's own health check, or set `appProtocol: http` on the Service's port if that is true.",
+        "매니페스트만으로는 이 포트가 평문 HTTP를 쓰는지 알 수 없어 HTTP 프로브를 제안하지 않습니다. 앱 자체의 헬스 체크를 프로브로 사용하거나, HTTP가 맞다면 서비스 포트에 `appProtocol: http`를 지정하세요.";
     HAS_STATE = "A second replica would not share its data. Use the replication that the app offers, or accept this finding.",
         "레플리카를 늘려도 데이터가 공유되지는 않습니다. 앱이 제공하는 복제 기능을 사용하거나 이 발견 사항을 감수하세요.";
 }
