@@ -119,6 +119,52 @@ async fn accept<F: Future<Output = ()> + Send + 'static>(
         // Connections over the limit are closed.
         let Some(line) = pool.take() else { continue };
         _ = stream.set_nodelay(true);
+        // If the task panics, tokio drops it, which closes the socket and frees the line.
         tokio::spawn(serve(stream, line));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+
+    use super::*;
+
+    /// Echoes one byte. At a zero it panics, and poisons the pool's lock too.
+    async fn echo(mut stream: TcpStream, line: Line) {
+        let byte = stream.read_u8().await.unwrap();
+        if byte == 0 {
+            let _guard = line.pool.free.lock();
+            panic!("a bug");
+        }
+        stream.write_u8(byte).await.unwrap();
+    }
+
+    async fn exchange(mut client: TcpStream, byte: u8) -> Option<u8> {
+        client.write_u8(byte).await.unwrap();
+        client.read_u8().await.ok()
+    }
+
+    #[tokio::test]
+    async fn a_panic_closes_one_connection_and_frees_its_line() {
+        let (sender, inbox) = std::sync::mpsc::sync_channel(3);
+        let pool = LinePool::new(sender);
+        let free = pool.free.clone();
+        let count_free = || free.lock().unwrap_or_else(PoisonError::into_inner).len();
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap();
+        tokio::spawn(async move { accept(&listener, &pool, echo).await });
+        let connect = async || TcpStream::connect(address).await.unwrap();
+        let clients = async {
+            let earlier = connect().await;
+            assert_eq!(exchange(connect().await, 0).await, None);
+            assert_eq!(exchange(earlier, 1).await, Some(1));
+            assert_eq!(exchange(connect().await, 2).await, Some(2));
+            while count_free() < usize::from(LINES_MAX) {
+                tokio::time::sleep(Duration::from_millis(1)).await;
+            }
+        };
+        timeout(Duration::from_secs(60), clients).await.expect("every line is freed");
+        assert_eq!(inbox.try_iter().filter(|it| matches!(it, BridgeMessage::HangUp(_))).count(), 3);
     }
 }

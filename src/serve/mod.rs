@@ -8,6 +8,11 @@
 //!
 //! Invariant: the wall clock affects the simulation only through the times at which commands
 //! arrive.
+//!
+//! Invariant: a panic in a connection closes only that connection. A panic in the simulation closes
+//! all connections and both ports.
+
+#![deny(clippy::print_stdout, clippy::print_stderr)]
 
 mod boot;
 mod bridge;
@@ -94,7 +99,8 @@ pub struct Server {
     control: ControlHandle,
     https: SocketAddr,
     http: SocketAddr,
-    /// Keeps the connections alive.
+    /// Keeps the connections alive. It must be dropped after `bridge`, because it waits for
+    /// hang-ups that block while the bridge's inbox is full.
     _runtime: tokio::runtime::Runtime,
 }
 
@@ -166,3 +172,50 @@ impl Server {
 
 /// The capacity of the queue from connections to the simulation thread.
 const INBOX_CAPACITY: usize = 256;
+
+#[cfg(test)]
+mod tests {
+    use std::io::{Read, Write};
+    use std::net::TcpStream;
+    use std::time::Duration;
+
+    use super::*;
+
+    const PATIENCE: Duration = Duration::from_secs(60);
+
+    #[test]
+    fn a_panic_on_the_thread_of_the_simulation_leaves_nothing_waiting() {
+        let kubeconfig = std::env::temp_dir().join(format!("orrery-panic-{}", std::process::id()));
+        let options = Options { https_port: 0, http_port: 0, kubeconfig, ..Options::default() };
+        let server = Server::start(&options, Time::from_secs(1_800_000_000)).unwrap();
+        std::fs::remove_file(options.kubeconfig).unwrap();
+        let control = server.control();
+        for _ in 0..INBOX_CAPACITY {
+            control.execute("heal all").unwrap();
+        }
+        let request = |connection: &str| {
+            let mut client = TcpStream::connect(server.http).unwrap();
+            client.set_read_timeout(Some(PATIENCE)).unwrap();
+            write!(client, "GET / HTTP/1.1\r\nHost: localhost\r\nConnection: {connection}\r\n\r\n")
+                .unwrap();
+            let mut status = [0; 12];
+            client.read_exact(&mut status).unwrap();
+            assert_eq!(&status, b"HTTP/1.1 429");
+            client
+        };
+        // The hang-up of this connection blocks on the full inbox.
+        request("close").read_to_end(&mut Vec::new()).unwrap();
+        let mut open = request("keep-alive");
+
+        let (alive, ended) = mpsc::channel::<()>();
+        let simulate = move || {
+            let _alive = alive;
+            let _server = server;
+            panic!("a bug");
+        };
+        std::thread::Builder::new().spawn::<_, ()>(simulate).unwrap();
+        assert_eq!(ended.recv_timeout(PATIENCE), Err(mpsc::RecvTimeoutError::Disconnected));
+        open.read_to_end(&mut Vec::new()).expect("the connection is closed");
+        assert_eq!(control.execute("heal all").unwrap_err(), "the cluster has stopped");
+    }
+}
