@@ -3,6 +3,8 @@
 mod architecture;
 mod at_rest;
 mod bootstrap;
+#[cfg(feature = "cli")]
+mod cli;
 mod cloud_simulation;
 mod cluster_simulation;
 mod constant;

@@ -1,38 +1,29 @@
 //! `orrery lesson check`: checks lessons, several at a time.
 
 use std::path::{Path, PathBuf};
-use std::sync::Mutex;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use orrery::scenario::{self, Script};
 
-use crate::{CommandResult, files_below, locate, read_lesson, read_text};
+use crate::script_file::ScriptFile;
+use crate::threads::{cores, in_parallel};
+use crate::{CommandResult, files_below, read_text};
 
-const USAGE: &str = "usage: orrery lesson check PATH...";
-
-/// Runs `orrery lesson ARGS...`.
-pub(crate) fn lesson(args: &[String]) -> CommandResult {
-    let [command, paths @ ..] = args else { return Err(USAGE.to_owned()) };
-    if command != "check" || paths.is_empty() {
-        return Err(USAGE.to_owned());
-    }
+/// Runs `orrery lesson check PATH...`.
+pub(crate) fn check_all(paths: &[PathBuf]) -> CommandResult {
     let mut files = Vec::new();
-    for path in paths.iter().map(Path::new) {
+    for path in paths {
         files.extend(lessons_below(path)?);
     }
-    let (queue, failed) = (Mutex::new(files.iter()), Mutex::new(0));
-    let next = || queue.lock().ok()?.next();
-    let work = || {
-        while let Some(file) = next() {
-            let (text, passed) = check(file);
-            print!("{text}");
-            _ = failed.lock().map(|mut failed| *failed += usize::from(!passed));
-        }
-    };
-    let threads = std::thread::available_parallelism().map_or(1, usize::from);
-    std::thread::scope(|scope| (0..threads).for_each(|_| _ = scope.spawn(work)));
-    let failed = failed.into_inner().unwrap_or(files.len());
-    println!("{} of {} lessons pass", files.len() - failed, files.len());
-    Ok(failed == 0)
+    let passed = AtomicUsize::new(0);
+    in_parallel(cores(), files.len(), &|at| {
+        let (text, has_passed) = check(&files[at]);
+        print!("{text}");
+        passed.fetch_add(usize::from(has_passed), Ordering::Relaxed);
+    });
+    let passed = passed.into_inner();
+    println!("{passed} of {} lessons pass", files.len());
+    Ok(passed == files.len())
 }
 
 /// Returns the file at `path`, or the scripts and Markdown lessons in that directory.
@@ -51,10 +42,12 @@ fn lessons_below(path: &Path) -> Result<Vec<PathBuf>, String> {
 
 /// Returns the report on one lesson, and whether it passed.
 fn check(file: &Path) -> (String, bool) {
-    let ((script, mut errors), warnings) = match read_lesson(file) {
-        Ok(text) => (Script::parse(&text), orrery_scenario::text_warnings(&text)),
+    let lesson = match ScriptFile::read(file) {
+        Ok(lesson) => lesson,
         Err(error) => return (format!("{error}\n"), false),
     };
+    let (script, mut errors) = Script::parse(&lesson.text);
+    let warnings = orrery_scenario::text_warnings(&lesson.text);
     if errors.is_empty() && script.beats.is_empty() {
         return (format!("{}: this script has no beat or task\n", file.display()), false);
     }
@@ -66,8 +59,8 @@ fn check(file: &Path) -> (String, bool) {
         lines.extend(report.answers.into_iter().map(answer));
         errors = report.errors;
     }
-    lines.extend(warnings.iter().map(|it| format!("warning: {}\n", locate(file, it))));
-    lines.extend(errors.iter().map(|error| format!("{}\n", locate(file, error))));
+    lines.extend(warnings.iter().map(|it| format!("warning: {}", lesson.describe(it))));
+    lines.extend(errors.iter().map(|error| lesson.describe(error)));
     let verdict = if errors.is_empty() { "ok" } else { "FAILED" };
     (format!("{verdict} {}\n{}", file.display(), lines.concat()), errors.is_empty())
 }

@@ -4,12 +4,18 @@
 //! Exit codes: 0 on success, 1 for a finding or a difference, 2 on a usage error or an unreadable
 //! file.
 
+#![deny(clippy::print_stdout, clippy::print_stderr)]
+
 #[macro_use]
 mod print;
+mod args;
 mod check;
 mod lesson_command;
 mod network;
+mod platform;
+mod script_file;
 mod serve_command;
+mod threads;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -23,70 +29,22 @@ use orrery::cluster::Config;
 use orrery::cluster::portable::Export;
 use orrery::etcd::raft::conform::{self, Suite};
 use orrery::manifest;
-use orrery::scenario::{
-    self, ManifestVerdict, Manifests, Script, ScriptError, ScriptRunner, Transcript,
-};
+use orrery::scenario::{self, ManifestVerdict, Manifests, ScriptRunner, Transcript};
 use orrery::sim::SharedSort;
+
+use args::{Command, Lesson};
+use script_file::{ScriptFile, read_script};
 
 /// A cluster makes millions of small, short-lived allocations, which mimalloc handles quickly.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-const USAGE: &str = "\
-orrery: a deterministic Kubernetes simulator
-
-  orrery check [FLAG...] PATH...
-                             stress-test manifests: run them through rollouts, drains and
-                             outages, and report what fails; see orrery check --help
-  orrery run FILE...         run scripts and print them with their actual output
-  orrery export FILE         run a script and print its cluster as kind and kubectl commands
-  orrery link FILE           encode a script, or a manifest to apply, as a playground link
-                             (prints the URL fragment, the part after #)
-  orrery open LINK           print the script that a link contains
-  orrery lesson check PATH...
-                             play lessons (files or directories) with every attempt at their
-                             tasks, and check their goals, questions and texts
-  orrery conform [--all] PATH...
-                             run recorded scripts (files or directories) and compare the output;
-                             print the first difference of each, or every one with --all
-  orrery conform-manifests DIR  submit the manifests in DIR to an apiserver; compare its verdicts
-                             and defaults with DIR/verdicts.json and DIR/defaulted.json
-  orrery conform-network DIR generate kube-proxy rules and run DNS lookups for the cases in DIR,
-                             and compare them with the recordings
-  orrery raft-conform DIR    replay the etcd-io/raft test scripts in DIR and compare the output
-  orrery bench [NAME...]     run the named benchmarks (default: all)
-  orrery serve [FLAG...] [FILE...]
-                             serve a cluster to kubectl and other real clients, applying the
-                             manifests in the files; see orrery serve --help
-";
-
 /// The result of a subcommand: `Ok(true)` exits with 0, `Ok(false)` with 1, and `Err` with 2.
 type CommandResult = Result<bool, String>;
 
 fn main() -> ExitCode {
-    let args: Vec<String> = std::env::args().skip(1).collect();
-    let result = match args.split_first() {
-        Some((command, rest)) => match command.as_str() {
-            "check" => check::check(rest),
-            "run" => run_scripts(rest),
-            "export" => export(rest),
-            "link" => link(rest),
-            "open" => open(rest),
-            "lesson" => lesson_command::lesson(rest),
-            "conform" => conform(rest),
-            "conform-manifests" => conform_manifests(rest),
-            "conform-network" => network::conform(rest),
-            "raft-conform" => raft_conform(rest),
-            "bench" => run_benchmarks(rest),
-            "serve" => serve_command::serve(rest),
-            "help" | "--help" | "-h" => {
-                print!("{USAGE}");
-                Ok(true)
-            }
-            _ => Err(format!("unknown command {command:?}\n\n{USAGE}")),
-        },
-        None => Err(USAGE.to_owned()),
-    };
+    // On Windows, the stack of the main thread has only 1 MiB.
+    let result = if cfg!(windows) { threads::with_large_stack(run) } else { run() };
     match result {
         Ok(true) => ExitCode::SUCCESS,
         Ok(false) => ExitCode::from(1),
@@ -97,12 +55,46 @@ fn main() -> ExitCode {
     }
 }
 
+fn run() -> CommandResult {
+    let (command, matches) = match args::parse(std::env::args_os().skip(1).collect()) {
+        Ok(parsed) => parsed,
+        Err(error) if error.use_stderr() => return Err(error.to_string()),
+        Err(help_or_version) => {
+            print!("{help_or_version}");
+            return Ok(true);
+        }
+    };
+    match command {
+        Command::Check(flags) => check::check(&flags, &matches),
+        Command::Serve(flags) => serve_command::serve(flags),
+        Command::Run { files } => run_scripts(&files),
+        Command::Export { file } => export(&file),
+        Command::Link { file } => link(&file),
+        Command::Open { link } => open(&link),
+        Command::Lesson(Lesson::Check { paths }) => lesson_command::check_all(&paths),
+        Command::Completions { shell } => completions(shell),
+        Command::Conform { all, paths } => conform(&paths, if all { usize::MAX } else { 1 }),
+        Command::ConformManifests { dir } => conform_manifests(&dir),
+        Command::ConformNetwork { dir } => network::conform(&dir),
+        Command::RaftConform { dir } => raft_conform(&dir),
+        Command::Bench { names } => run_benchmarks(&names),
+    }
+}
+
+/// Runs `orrery completions SHELL`.
+fn completions(shell: clap_complete::Shell) -> CommandResult {
+    // The generator panics if it cannot write, so it gets a buffer.
+    let mut script = Vec::new();
+    clap_complete::generate(shell, &mut args::definition(), "orrery", &mut script);
+    print!("{}", String::from_utf8_lossy(&script));
+    Ok(true)
+}
+
 /// Runs `orrery run FILE...`.
-fn run_scripts(files: &[String]) -> CommandResult {
-    require_args(files, "orrery run FILE...")?;
+fn run_scripts(files: &[PathBuf]) -> CommandResult {
     let mut all_match = true;
     for file in files {
-        let transcript = scenario::run(&read_script(Path::new(file))?);
+        let transcript = scenario::run(&read_script(file)?);
         print!("{transcript}");
         all_match &= transcript.differences().next().is_none();
     }
@@ -110,9 +102,8 @@ fn run_scripts(files: &[String]) -> CommandResult {
 }
 
 /// Runs `orrery export FILE`.
-fn export(files: &[String]) -> CommandResult {
-    let [file] = files else { return Err("usage: orrery export FILE".to_owned()) };
-    let script = read_script(Path::new(file))?;
+fn export(file: &Path) -> CommandResult {
+    let script = read_script(file)?;
     let mut runner = ScriptRunner::new(&script);
     script.steps.iter().for_each(|step| _ = runner.play(step));
     print!("{}", Export::of(runner.session()).script());
@@ -120,23 +111,21 @@ fn export(files: &[String]) -> CommandResult {
 }
 
 /// Runs `orrery link FILE`.
-fn link(files: &[String]) -> CommandResult {
-    let [file] = files else { return Err("usage: orrery link FILE".to_owned()) };
-    let path = Path::new(file);
-    let mut text = read_lesson(path)?;
+fn link(path: &Path) -> CommandResult {
+    let mut file = ScriptFile::read(path)?;
     if is_manifest(path) {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
-        text = scenario::cluster(&Config::teaching(7)) + &scenario::applied(&name, &text);
+        let text = scenario::cluster(&Config::teaching(7)) + &scenario::applied(&name, &file.text);
+        file = ScriptFile::generated(path, text);
     }
-    parse_script(path, &text)?;
-    println!("{}", scenario::link::write(&text));
+    file.parse()?;
+    println!("{}", scenario::link::write(&file.text));
     Ok(true)
 }
 
 /// Runs `orrery open LINK`.
-fn open(links: &[String]) -> CommandResult {
-    let [link] = links else { return Err("usage: orrery open LINK".to_owned()) };
-    let hash = link.split_once('#').map_or(link.as_str(), |(_, hash)| hash);
+fn open(link: &str) -> CommandResult {
+    let hash = link.split_once('#').map_or(link, |(_, hash)| hash);
     let decoded = scenario::link::read(hash).map_err(|error| error.to_string())?;
     print!("{}", decoded.text);
     if !decoded.is_whole {
@@ -146,15 +135,10 @@ fn open(links: &[String]) -> CommandResult {
 }
 
 /// Runs `orrery conform [--all] PATH...`.
-fn conform(args: &[String]) -> CommandResult {
-    let (differences_max, paths) = match args.split_first() {
-        Some((flag, paths)) if flag == "--all" => (usize::MAX, paths),
-        _ => (1, args),
-    };
-    require_args(paths, "orrery conform [--all] PATH...")?;
+fn conform(paths: &[PathBuf], differences_max: usize) -> CommandResult {
     let mut files = Vec::new();
     for path in paths {
-        files.extend(files_below(Path::new(path), "case")?);
+        files.extend(files_below(path, "case")?);
     }
     let (mut recorded, mut compared, mut matched) = (0, 0, 0);
     let (mut all_match, mut lines) = (true, (0, 0));
@@ -187,8 +171,7 @@ fn print_score(file: &Path, transcript: &Transcript, differences_max: usize) -> 
 }
 
 /// Runs `orrery conform-manifests DIR`.
-fn conform_manifests(args: &[String]) -> CommandResult {
-    let [dir] = args else { return Err("usage: orrery conform-manifests DIR".to_owned()) };
+fn conform_manifests(dir: &Path) -> CommandResult {
     let (verdicts, defaulted) =
         (read_json(dir, "verdicts.json")?, read_json(dir, "defaulted.json")?);
     let mut manifests = Manifests::default();
@@ -199,7 +182,7 @@ fn conform_manifests(args: &[String]) -> CommandResult {
             output: verdict.at("output").text().to_owned(),
             defaulted: defaulted.at(name).as_str().map(str::to_owned),
         };
-        let text = read_text(&Path::new(dir).join(name.as_str()))?;
+        let text = read_text(&dir.join(name.as_str()))?;
         let (verdict, defaults) = manifests.compare(name, &text, &recorded);
         all[0] += 1;
         all[1] += usize::from(recorded.defaulted.is_some());
@@ -216,15 +199,13 @@ fn conform_manifests(args: &[String]) -> CommandResult {
     Ok(all == matched)
 }
 
-fn read_json(dir: &str, name: &str) -> Result<Value, String> {
-    let text = read_text(&Path::new(dir).join(name))?;
-    manifest::parse_json(&text).map_err(|error| format!("{dir}/{name}: {error}"))
+fn read_json(dir: &Path, name: &str) -> Result<Value, String> {
+    let file = dir.join(name);
+    manifest::parse_json(&read_text(&file)?).map_err(|error| format!("{}: {error}", file.display()))
 }
 
 /// Runs `orrery raft-conform DIR`.
-fn raft_conform(args: &[String]) -> CommandResult {
-    let [dir] = args else { return Err("usage: orrery raft-conform DIR".to_owned()) };
-    let dir = Path::new(dir);
+fn raft_conform(dir: &Path) -> CommandResult {
     // `dir` is either one suite's directory or the parent of the suites' directories.
     let is_suite = |suite: &Suite| dir.ends_with(suite.dir_name());
     let suite_dir = |suite: Suite| match Suite::ALL.iter().any(is_suite) {
@@ -253,15 +234,12 @@ fn raft_conform(args: &[String]) -> CommandResult {
 /// Runs `orrery bench [NAME...]`.
 fn run_benchmarks(names: &[String]) -> CommandResult {
     // `growth` runs all its loads, so one runs alone only if it is named.
-    let loads = || bench::growth_loads().filter(|_| !names.is_empty());
-    let all =
-        || bench::NAMES.into_iter().chain(loads()).chain(check::bench::NAMES).chain([PAGE_BROTLI]);
-    if let Some(name) = names.iter().find(|name| all().all(|known| known != name.as_str())) {
-        let known = all().collect::<Vec<_>>().join(", ");
-        return Err(format!("unknown benchmark {name:?}; available: {known}"));
-    }
+    let is_wanted = |name: &&str| match names.is_empty() {
+        true => bench::growth_loads().all(|load| load != *name),
+        false => names.iter().any(|wanted| wanted == name),
+    };
     let mut figures = Figures::new(Meter { clock, memory });
-    for name in all().filter(|name| names.is_empty() || names.iter().any(|wanted| wanted == name)) {
+    for name in benchmark_names().filter(is_wanted) {
         for figure in figures.measure_all(name).into_iter().chain(check::bench::measure(name)) {
             println!("{figure}");
         }
@@ -273,6 +251,11 @@ fn run_benchmarks(names: &[String]) -> CommandResult {
         }
     }
     Ok(true)
+}
+
+fn benchmark_names() -> impl Iterator<Item = &'static str> {
+    let of_engine = bench::NAMES.into_iter().chain(bench::growth_loads());
+    of_engine.chain(check::bench::NAMES).chain([PAGE_BROTLI])
 }
 
 /// The benchmark that reports the page's brotli-compressed size, excluding lazily loaded files.
@@ -301,59 +284,9 @@ fn page_bytes(dir: &Path) -> Option<u64> {
     Some(eager.filter_map(|file| Some(fs::metadata(file).ok()?.len())).sum())
 }
 
-fn require_args(args: &[String], usage: &str) -> Result<(), String> {
-    match args.is_empty() {
-        true => Err(format!("usage: {usage}")),
-        false => Ok(()),
-    }
-}
-
-fn read_script(file: &Path) -> Result<Script, String> {
-    // Running a script does not need its lesson texts, but errors in them should be reported.
-    let with_texts = parse_script(file, &read_lesson(file)?)?;
-    if is_markdown(file) { Ok(with_texts) } else { parse_script(file, &read_text(file)?) }
-}
-
-fn is_markdown(file: &Path) -> bool {
-    file.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("md"))
-}
-
 fn is_manifest(file: &Path) -> bool {
     let extension = file.extension().unwrap_or_default();
     ["yaml", "yml", "json"].iter().any(|known| extension.eq_ignore_ascii_case(known))
-}
-
-/// Reads a script with the lesson texts beside it, or a lesson that is one Markdown file.
-fn read_lesson(file: &Path) -> Result<String, String> {
-    let text = read_text(file)?;
-    if is_markdown(file) {
-        let name = file.file_name().unwrap_or_default().to_string_lossy();
-        let error = || format!("{}: there is no ```orrery block in it", file.display());
-        return scenario::from_markdown(&name, &text).ok_or_else(error);
-    }
-    let error = std::cell::OnceCell::new();
-    let text = scenario::with_translations(&file.to_string_lossy(), &text, |name| {
-        let sibling = Some(Path::new(name)).filter(|sibling| sibling.exists())?;
-        read_text(sibling).map_err(|reason| error.set(reason)).ok()
-    });
-    error.into_inner().map_or(Ok(text), Err)
-}
-
-/// Parses `text` as a script. Errors are prefixed with the path of the file they occur in.
-fn parse_script(file: &Path, text: &str) -> Result<Script, String> {
-    let (script, problems) = Script::parse(text);
-    if problems.is_empty() {
-        return Ok(script);
-    }
-    Err(problems.iter().map(|problem| locate(file, problem)).collect::<Vec<_>>().join("\n"))
-}
-
-/// Formats an error of the script `file`, prefixed with the path of the file that it occurs in.
-fn locate(file: &Path, error: &ScriptError) -> String {
-    match error.file.is_empty() {
-        true => format!("{}:{error}", file.display()),
-        false => file.with_file_name(error.to_string()).display().to_string(),
-    }
 }
 
 /// Reads a file in any encoding that kubectl accepts.

@@ -10,9 +10,7 @@ use orrery::sim::SharedSort;
 use super::CommandResult;
 
 /// Runs `orrery conform-network DIR`.
-pub(crate) fn conform(args: &[String]) -> CommandResult {
-    let [dir] = args else { return Err("usage: orrery conform-network DIR".to_owned()) };
-    let dir = Path::new(dir);
+pub(crate) fn conform(dir: &Path) -> CommandResult {
     let cases = cases(&dir.join("kube-proxy"))?;
     let dns_dir = dir.join("dns");
     if cases.is_empty() && !dns_dir.is_dir() {

@@ -1,8 +1,8 @@
-//! Replacements for `print!` and `println!` that ignore a closed stdout. The standard macros panic
-//! on a broken pipe, as in `orrery run web.case | head`.
+//! Replacements for `print!`, `println!` and `eprintln!`. The standard macros panic on a broken
+//! pipe, as in `orrery run web.case | head`, so Clippy denies them in this program.
 
 use std::fmt::Arguments;
-use std::io::{ErrorKind, Write, stdout};
+use std::io::{ErrorKind, Write, stderr, stdout};
 
 macro_rules! print {
     ($($args:tt)*) => { $crate::print::print(format_args!($($args)*)) };
@@ -11,6 +11,15 @@ macro_rules! print {
 macro_rules! println {
     () => { print!("\n") };
     ($($args:tt)*) => { print!("{}\n", format_args!($($args)*)) };
+}
+
+macro_rules! eprintln {
+    ($($args:tt)*) => { $crate::print::print_error(format_args!($($args)*)) };
+}
+
+/// Writes a line to stderr. A failure is ignored, because there is nowhere to report it.
+pub(crate) fn print_error(args: Arguments) {
+    _ = writeln!(stderr(), "{args}");
 }
 
 /// Writes to stdout. A broken pipe is ignored, so that a served cluster keeps running and a script

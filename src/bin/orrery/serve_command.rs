@@ -1,39 +1,89 @@
-//! `orrery serve`: flag parsing and the startup message.
+//! `orrery serve`: its flags, its startup message, and the directives on stdin.
 
+use std::io::BufRead;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 
+use clap::{Args, value_parser};
 use orrery::serve::{ControlHandle, Options, Server, Setup};
 use orrery::sim::Time;
 
-const USAGE: &str = "\
-orrery serve [FLAG...] [FILE...]
+use crate::platform::{Platform, cache_dir};
 
-Serves a cluster to real API clients. Simulated time follows the wall clock. The manifests in the
-files are applied at startup. Lines typed on stdin are executed as script directives, such
-as: power off master-1, isolate node-2, stop kube-scheduler master-1. Press Ctrl-C to stop.
+const NOTES: &str = "\
+Simulated time follows the wall clock. Lines typed on stdin are executed as script directives, such
+as: power off master-1, isolate node-2, stop kube-scheduler master-1. Press Ctrl-C to stop.";
 
-  --address A     listen address (default 127.0.0.1: this machine only)
-  --port N        HTTPS port (default 6443; 0 picks a free port)
-  --http-port N   plain HTTP port (default 8001; 0 picks a free port)
-  --speed X       simulation speed (default 1; 10 is ten times as fast, 0.5 half as fast)
-  --masters N     number of masters: 1, 3 or 5 (default 3)
-  --workers N     number of workers, at most 500 (default 3)
-  --zones N       spread the workers over this many zones, at most 26 (default none)
-  --addon NAME    install an add-on, such as csi-disk or metrics-server; repeatable
-  --tls-san NAME  a further host name or address for the certificate; repeatable
-  --seed N        random seed (default 1)
-  --kubeconfig F  kubeconfig file to write (default orrery/kubeconfig in the cache directory)
-";
+/// Serve a cluster to kubectl and other real clients
+#[derive(Args)]
+#[command(after_help = NOTES)]
+pub(crate) struct Flags {
+    /// Manifests to apply at startup
+    #[arg(value_name = "FILE")]
+    files: Vec<PathBuf>,
+    /// The listen address
+    #[arg(long, value_name = "IP", default_value_t = Options::default().address)]
+    address: IpAddr,
+    /// The HTTPS port; 0 picks a free one
+    #[arg(long, value_name = "N", default_value_t = Options::default().https_port)]
+    port: u16,
+    /// The plain HTTP port; 0 picks a free one
+    #[arg(long, value_name = "N", default_value_t = Options::default().http_port)]
+    http_port: u16,
+    /// Simulated seconds per second, from 0.001 to 1000
+    #[arg(long = "speed", value_name = "X", default_value = "1", value_parser = speed)]
+    speed_thousandths: u32,
+    /// The number of masters: 1, 3 or 5
+    #[arg(long, value_name = "N", default_value_t = Options::default().masters)]
+    #[arg(value_parser = masters)]
+    masters: u8,
+    /// The number of workers, at most 500
+    #[arg(long, value_name = "N", default_value_t = Options::default().workers)]
+    #[arg(value_parser = value_parser!(u16).range(0..=500))]
+    workers: u16,
+    /// Spread the workers over this many zones, at most 26
+    #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(0..=26))]
+    zones: Option<u8>,
+    /// Install an add-on, such as csi-disk or metrics-server; repeatable
+    #[arg(long, value_name = "NAME", value_delimiter = ',')]
+    addon: Vec<String>,
+    /// A further host name or address for the certificate; repeatable
+    #[arg(long, value_name = "NAME", value_delimiter = ',')]
+    tls_san: Vec<String>,
+    /// The random seed
+    #[arg(long, value_name = "N", default_value_t = Options::default().seed)]
+    seed: u64,
+    /// The kubeconfig to write [default: orrery/kubeconfig in the cache directory]
+    #[arg(long, value_name = "FILE")]
+    kubeconfig: Option<PathBuf>,
+}
+
+impl Flags {
+    /// Reads the manifests, and returns the server's configuration.
+    fn configuration(self) -> Result<(Options, Setup), String> {
+        let options = Options {
+            address: self.address,
+            https_port: self.port,
+            http_port: self.http_port,
+            speed_thousandths: self.speed_thousandths,
+            masters: self.masters,
+            workers: self.workers,
+            seed: self.seed,
+            kubeconfig: self.kubeconfig.unwrap_or_else(default_kubeconfig),
+            manifests: self.files.iter().map(|it| read_manifest(it)).collect::<Result<_, _>>()?,
+        };
+        let mut setup = Setup::default();
+        setup.zones = self.zones.unwrap_or(0);
+        setup.addons = self.addon;
+        setup.alt_names = self.tls_san;
+        Ok((options, setup))
+    }
+}
 
 /// Runs `orrery serve [FLAG...] [FILE...]`.
-pub(crate) fn serve(args: &[String]) -> Result<bool, String> {
-    if args.iter().any(|arg| arg == "--help" || arg == "-h") {
-        print!("{USAGE}");
-        return Ok(true);
-    }
-    let (options, setup) = parse(args)?;
+pub(crate) fn serve(flags: Flags) -> crate::CommandResult {
+    let (options, setup) = flags.configuration()?;
     let server = Server::start_with(&options, &setup, now())?;
     print!("{}", server.screen());
     print_banner(&options, &server);
@@ -46,50 +96,31 @@ pub(crate) fn serve(args: &[String]) -> Result<bool, String> {
 
 /// Executes each line of stdin as a script directive.
 fn execute_stdin(control: &ControlHandle) {
-    for line in std::io::stdin().lines().map_while(Result::ok).filter(|line| !line.is_empty()) {
-        if let Err(error) = control.execute(&line) {
+    for line in std::io::stdin().lock().split(b'\n') {
+        let line = match line {
+            Ok(line) => line,
+            Err(error) => {
+                eprintln!("cannot read further directives: {error}");
+                return;
+            }
+        };
+        let result = match str::from_utf8(line.strip_suffix(b"\r").unwrap_or(&line)) {
+            Ok("") => Ok(()),
+            Ok(directive) => control.execute(directive),
+            Err(_) => Err(format!("this directive is not UTF-8: {}", line.escape_ascii())),
+        };
+        if let Err(error) = result {
             eprintln!("{error}");
         }
     }
 }
 
-fn parse(args: &[String]) -> Result<(Options, Setup), String> {
-    let mut setup = Setup::default();
-    let mut options = Options { kubeconfig: cache_dir().join("kubeconfig"), ..Options::default() };
-    let mut args = args.iter();
-    while let Some(arg) = args.next() {
-        let Some(flag) = arg.strip_prefix("--") else {
-            options.manifests.push(read_manifest(arg)?);
-            continue;
-        };
-        let (name, value) = match flag.split_once('=') {
-            Some((name, value)) => (name, Some(value)),
-            None => (flag, args.next().map(String::as_str)),
-        };
-        let value = value.ok_or_else(|| format!("--{name} needs a value\n\n{USAGE}"))?;
-        let invalid = || format!("invalid value {value:?} for --{name}\n\n{USAGE}");
-        match name {
-            "address" => options.address = value.parse::<IpAddr>().map_err(|_| invalid())?,
-            "port" => options.https_port = value.parse().map_err(|_| invalid())?,
-            "http-port" => options.http_port = value.parse().map_err(|_| invalid())?,
-            "speed" => options.speed_thousandths = parse_thousandths(value).ok_or_else(invalid)?,
-            "masters" => {
-                let masters = value.parse().ok().filter(|masters| [1, 3, 5].contains(masters));
-                options.masters = masters.ok_or_else(invalid)?;
-            }
-            "workers" => {
-                let workers = value.parse().ok().filter(|workers| *workers <= 500);
-                options.workers = workers.ok_or_else(invalid)?;
-            }
-            "zones" => setup.zones = value.parse().map_err(|_| invalid())?,
-            "addon" => setup.addons.extend(value.split(',').map(str::to_owned)),
-            "tls-san" => setup.alt_names.extend(value.split(',').map(str::to_owned)),
-            "seed" => options.seed = value.parse().map_err(|_| invalid())?,
-            "kubeconfig" => options.kubeconfig = PathBuf::from(value),
-            _ => return Err(format!("unknown flag --{name}\n\n{USAGE}")),
-        }
-    }
-    Ok((options, setup))
+fn masters(text: &str) -> Result<u8, &'static str> {
+    text.parse().ok().filter(|count| [1, 3, 5].contains(count)).ok_or("expected 1, 3 or 5")
+}
+
+fn speed(text: &str) -> Result<u32, &'static str> {
+    parse_thousandths(text).ok_or("expected a number from 0.001 to 1000")
 }
 
 /// Parses a number such as `2` or `0.5`, above 0 and at most 1000, into thousandths.
@@ -102,17 +133,15 @@ fn parse_thousandths(text: &str) -> Option<u32> {
 }
 
 /// Reads a manifest. Returns a file name that is safe in the simulated shell, and the content.
-fn read_manifest(path: &str) -> Result<(String, String), String> {
-    let text = super::read_text(Path::new(path))?;
-    let name = Path::new(path).file_name().map_or(path.into(), |name| name.to_string_lossy());
+fn read_manifest(path: &Path) -> Result<(String, String), String> {
+    let text = super::read_text(path)?;
+    let name = path.file_name().unwrap_or(path.as_os_str()).to_string_lossy();
     let sanitize = |c: char| if c.is_ascii_alphanumeric() || "-_.".contains(c) { c } else { '-' };
     Ok((name.chars().map(sanitize).collect(), text))
 }
 
-fn cache_dir() -> PathBuf {
-    let env_path = |name: &str| std::env::var_os(name).map(PathBuf::from);
-    let cache = env_path("XDG_CACHE_HOME").or_else(|| Some(env_path("HOME")?.join(".cache")));
-    cache.unwrap_or_else(std::env::temp_dir).join("orrery")
+fn default_kubeconfig() -> PathBuf {
+    cache_dir(std::env::var_os).unwrap_or_else(std::env::temp_dir).join("orrery").join("kubeconfig")
 }
 
 fn print_banner(options: &Options, server: &Server) {
@@ -134,7 +163,9 @@ fn print_banner(options: &Options, server: &Server) {
         println!("Both are open to any client that can reach {}.", options.address);
     }
     println!();
-    println!("  export KUBECONFIG={}", options.kubeconfig.display());
+    for command in Platform::HOST.set_kubeconfig(&options.kubeconfig.to_string_lossy()) {
+        println!("  {command}");
+    }
     println!("  kubectl get nodes");
 }
 
@@ -143,4 +174,35 @@ fn print_banner(options: &Options, server: &Server) {
 fn now() -> Time {
     let since = std::time::SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
     Time::from_secs(since.as_secs())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::args::{self, Command};
+
+    #[test]
+    fn lists_add_up_and_the_last_of_any_other_flag_counts() {
+        let line = "serve --address=::1 --port 1 --port=2 --http-port 3 --speed 0.25 --masters 05 \
+            --workers 0 --zones 0 --zones 26 --addon a,b --addon=c --tls-san d --tls-san e,f \
+            --seed 18446744073709551615 --kubeconfig --k";
+        let (command, _) = args::parse(line.split(' ').map(Into::into).collect()).unwrap();
+        let Command::Serve(flags) = command else { panic!("{line}") };
+        let (options, setup) = flags.configuration().unwrap();
+        let expected = Options {
+            address: "::1".parse().unwrap(),
+            https_port: 2,
+            http_port: 3,
+            speed_thousandths: 250,
+            masters: 5,
+            workers: 0,
+            seed: u64::MAX,
+            kubeconfig: "--k".into(),
+            manifests: Vec::new(),
+        };
+        assert_eq!(format!("{options:?}"), format!("{expected:?}"));
+        assert_eq!(setup.zones, 26);
+        assert_eq!(setup.addons, ["a", "b", "c"]);
+        assert_eq!(setup.alt_names, ["d", "e", "f"]);
+    }
 }

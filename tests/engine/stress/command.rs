@@ -62,10 +62,10 @@ fn the_exit_code_tells_findings_from_errors() {
         (0, 0, 1)
     );
     for (args, message) in [
-        ("", "needs a path"),
+        ("", "not provided:\n  <PATH>"),
         ("missing.yaml", "missing.yaml: "),
         ("-", "no objects"),
-        ("app --skip dran", "invalid value \"dran\" for --skip"),
+        ("app --skip dran", "invalid value 'dran' for '--skip <NAMES>'"),
         ("app --seeds 0", "from 1 to 100"),
         ("app --startup 9s..1s", "must not exceed"),
         ("app --accept typo", "No finding is called"),

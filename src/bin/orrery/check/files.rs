@@ -2,9 +2,10 @@
 
 use std::fs::{self, File};
 use std::io::{Read, stdin};
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 
 use super::flags::Flags;
+use crate::platform::Platform;
 use orrery::api::Value;
 use orrery::manifest::{self, BYTES_MAX};
 use orrery::scenario::decode;
@@ -18,12 +19,13 @@ const ENTRIES_MAX: usize = 10_000;
 /// The most bytes of all files together.
 const TOTAL_BYTES_MAX: usize = 10 * BYTES_MAX;
 
-pub(super) fn read(flags: &Flags) -> Result<Vec<Source>, String> {
-    let mut reader = Reader { flags, sources: Vec::new(), entries: 0, bytes: 0, has_chart: false };
+pub(super) fn read(flags: &Flags, sets: &[String]) -> Result<Vec<Source>, String> {
+    let mut reader =
+        Reader { flags, sets, sources: Vec::new(), entries: 0, bytes: 0, has_chart: false };
     for path in &flags.paths {
-        reader.add(Path::new(path), true)?;
+        reader.add(path, true)?;
     }
-    if !reader.has_chart && flags.values.len() + flags.sets.len() > 0 {
+    if !reader.has_chart && flags.values.len() + sets.len() > 0 {
         return Err("-f and --set give values to a Helm chart, and no path is one".to_owned());
     }
     Ok(reader.sources)
@@ -31,6 +33,8 @@ pub(super) fn read(flags: &Flags) -> Result<Vec<Source>, String> {
 
 struct Reader<'a> {
     flags: &'a Flags,
+    /// Helm's `--set` flags, each as one word.
+    sets: &'a [String],
     sources: Vec<Source>,
     entries: usize,
     bytes: usize,
@@ -119,12 +123,12 @@ impl Reader<'_> {
                 files.push(Source::new(simulated(&path), self.raw(&path)?));
             }
         }
-        let mut flags = vec![format!("--namespace={}", self.flags.options.namespace)];
-        for path in self.flags.values.iter().map(Path::new) {
+        let mut flags = vec![format!("--namespace={}", self.flags.namespace)];
+        for path in &self.flags.values {
             flags.push(format!("--values={}", simulated(path)));
             files.push(Source::new(simulated(path), self.raw(path)?));
         }
-        let flags: Vec<&str> = flags.iter().chain(&self.flags.sets).map(String::as_str).collect();
+        let flags: Vec<&str> = flags.iter().chain(self.sets).map(String::as_str).collect();
         let chart = manifest::read(&self.raw(&folder.join(CHART))?).0;
         let release = chart.first().map_or("", |it| it.value.at("name").text()).to_lowercase();
         let rendered =
@@ -181,24 +185,10 @@ fn strings(value: &Value) -> Vec<&str> {
     value.as_str().into_iter().chain(fields.chain(value.items()).flat_map(strings)).collect()
 }
 
-/// Returns the names in a path, with `..` resolved where it can be.
-fn names(path: &Path) -> Vec<String> {
-    let mut names: Vec<String> = Vec::new();
-    for part in path.components() {
-        match part {
-            Component::ParentDir if names.last().is_some_and(|it| it != "..") => _ = names.pop(),
-            Component::ParentDir | Component::Normal(_) => {
-                names.push(part.as_os_str().to_string_lossy().into())
-            }
-            _ => {}
-        }
-    }
-    names
-}
-
 /// Returns the path of a file in the simulated terminal: its absolute path, made relative.
 fn simulated(path: &Path) -> String {
-    names(&std::path::absolute(path).unwrap_or_else(|_| path.to_owned())).join("/")
+    let absolute = std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
+    Platform::HOST.without_root(&absolute.to_string_lossy())
 }
 
 /// Names a rendered source and its origins as the user would, who has named `folder`.
@@ -207,8 +197,8 @@ fn renamed(mut source: Source, folder: &Path) -> Source {
     let shared = root.split('/').zip(source.name.split('/')).take_while(|(a, b)| a == b).count();
     let parts =
         root.split('/').skip(shared).map(|_| "..").chain(source.name.split('/').skip(shared));
-    let path = names(&folder.join(parts.collect::<PathBuf>())).join("/");
-    source.name = if folder.has_root() { format!("/{path}") } else { path };
+    let path = folder.join(parts.collect::<PathBuf>());
+    source.name = Platform::HOST.normalize(&path.to_string_lossy());
     source.origins = source.origins.into_iter().map(|it| renamed(it, folder)).collect();
     source
 }

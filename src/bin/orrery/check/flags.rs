@@ -1,53 +1,26 @@
 //! The command line of `orrery check`.
 
+use std::collections::BTreeMap;
+use std::path::PathBuf;
 use std::time::Duration;
 
+use clap::builder::{NonEmptyStringValueParser, PossibleValuesParser, TypedValueParser};
+use clap::{ArgAction, ArgMatches, Args, ValueEnum};
 use orrery::api::parse_duration;
 use orrery::stress::{Disruption, Options, Range, Sigterm};
 
-pub(super) const USAGE: &str = "\
-orrery check [FLAG...] PATH...
-
-Runs manifests through rollouts, drains and outages on a simulated cluster, and reports what fails.
-A PATH is a file, a folder, a kustomization, a Helm chart, or - for standard input.
-Exits with 0, with 1 if there are findings, and with 2 if the test could not run.
-
-Input
-  -n, --namespace NAME  the namespace of objects that name none (default default)
-  -f, --values FILE     values for a Helm chart
-  --set KEY=VALUE       a value for a Helm chart; also --set-string and --set-json
-  --workload NAMES      test only these workloads
-
-Output
-  -o, --output FORMAT   text, json, markdown or sarif (default text)
-  --accept FINDINGS     findings that do not count, each as CAUSE or CAUSE:WORKLOAD
-  --no-proposals        do not search for changes, which takes most of the time
-  --link RUN            print only the link of a run, given as WORKLOAD:DISRUPTION:SEED
-  --page URL            the address of Orrery's page; with it, json and markdown have links
-
-Runs
-  --only NAMES          run only these disruptions: rolling-update, broken-release, drain,
-                        node-loss, zone-loss, crash, spike
-  --skip NAMES          leave these disruptions out
-  --seeds N             runs of each disruption (default 20)
-  --rate N              requests a second (default 10)
-  --workers N           workers (default: the Nodes of the input, or else 6)
-  --zones N             zones (default 3)
-  --cpu N, --memory N   the size of a worker (default 4 and 8Gi)
-  -j, --jobs N          threads (default: all cores); the result does not depend on it
-
-Assumptions, each a range or one value
-  --startup RANGE       until the app listens (default 2s..20s)
-  --request RANGE       the duration of a request (default 20ms..800ms)
-  --request-cpu TIME    the CPU time of a request (default 1ms)
-  --sigterm NAMES       what the app does at SIGTERM (default exit,close,serve)
-  --delay RANGE         until the nodes learn of a change of endpoints (default 100ms..2s)
-";
+const INPUT: &str = "Input";
+const OUTPUT: &str = "Output";
+const RUNS: &str = "Runs";
+const ASSUMPTIONS: &str = "Assumptions";
+const NOTES: &str = "\
+NAMES and FINDINGS are separated by commas. A RANGE is MIN..MAX, or one duration.
+The exit code is 0 without findings, 1 with findings, and 2 if the test could not run.";
 
 /// The most threads.
 const JOBS_MAX: usize = 1024;
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(super) enum Format {
     Text,
     Json,
@@ -56,134 +29,305 @@ pub(super) enum Format {
 }
 
 /// A run as `--link` names it.
+#[derive(Clone)]
 pub(super) struct RunName {
     workload: String,
     pub disruption: Disruption,
     pub seed: u32,
 }
 
-pub(super) struct Flags {
-    pub paths: Vec<String>,
-    pub options: Options,
-    pub format: Format,
-    pub jobs: usize,
-    /// The files of `--values`.
-    pub values: Vec<String>,
-    /// Helm's `--set` flags, each as one word.
-    pub sets: Vec<String>,
-    pub link: Option<RunName>,
-    pub page: String,
+/// Run manifests through rollouts, drains and outages, and report what fails
+#[derive(Args)]
+#[command(after_help = NOTES)]
+pub(crate) struct Flags {
+    /// A file, a folder, a kustomization, a Helm chart, or - for standard input
+    #[arg(value_name = "PATH", required = true)]
+    pub(super) paths: Vec<PathBuf>,
+
+    /// The namespace of objects that name none
+    #[arg(short, long, value_name = "NAME", value_parser = text(), help_heading = INPUT)]
+    #[arg(default_value_t = Options::default().namespace)]
+    pub(super) namespace: String,
+    /// Values for a Helm chart; repeatable
+    #[arg(short = 'f', long, value_name = "FILE", help_heading = INPUT)]
+    pub(super) values: Vec<PathBuf>,
+    /// A value for a Helm chart; repeatable
+    #[arg(long, value_name = "KEY=VALUE", value_parser = text(), help_heading = INPUT)]
+    set: Vec<String>,
+    /// Like --set, but the value is always a string; repeatable
+    #[arg(long, value_name = "KEY=VALUE", value_parser = text(), help_heading = INPUT)]
+    set_string: Vec<String>,
+    /// Like --set, but the value is JSON; repeatable
+    #[arg(long, value_name = "KEY=VALUE", value_parser = text(), help_heading = INPUT)]
+    set_json: Vec<String>,
+    /// Test only these workloads; repeatable
+    #[arg(long, value_name = "NAMES", value_parser = text(), help_heading = INPUT)]
+    workload: Vec<String>,
+
+    /// The report's format
+    #[arg(short, long, value_name = "FORMAT", default_value = "text", help_heading = OUTPUT)]
+    pub(super) output: Format,
+    /// Findings that do not count, each as CAUSE or CAUSE:WORKLOAD; repeatable
+    #[arg(long, value_name = "FINDINGS", value_parser = text(), help_heading = OUTPUT)]
+    accept: Vec<String>,
+    /// Do not search for changes, which takes most of the time
+    #[arg(long, help_heading = OUTPUT)]
+    no_proposals: bool,
+    /// Print only the link of a run, given as WORKLOAD:DISRUPTION:SEED
+    #[arg(long, value_name = "RUN", value_parser = run_name, help_heading = OUTPUT)]
+    pub(super) link: Option<RunName>,
+    /// The address of Orrery's page; with it, json and markdown have links
+    #[arg(long, value_name = "URL", value_parser = text(), help_heading = OUTPUT)]
+    pub(super) page: Option<String>,
+
+    /// Run only these disruptions; replaces an earlier --only or --skip
+    #[arg(long, value_name = "NAMES", value_delimiter = ',', help_heading = RUNS)]
+    #[arg(value_parser = one_of(&Disruption::ALL, Disruption::name))]
+    only: Vec<Disruption>,
+    /// Leave these disruptions out; repeatable
+    #[arg(long, value_name = "NAMES", value_delimiter = ',', help_heading = RUNS)]
+    #[arg(value_parser = one_of(&Disruption::ALL, Disruption::name))]
+    skip: Vec<Disruption>,
+    /// Runs of each disruption
+    #[arg(long, value_name = "N", default_value_t = Options::default().seeds, help_heading = RUNS)]
+    seeds: u32,
+    /// Requests a second
+    #[arg(long, value_name = "N", default_value_t = Options::default().rate, help_heading = RUNS)]
+    rate: u32,
+    /// The number of workers [default: the Nodes of the input, or else 6]
+    #[arg(long, value_name = "N", help_heading = RUNS)]
+    workers: Option<u32>,
+    /// The number of zones
+    #[arg(long, value_name = "N", default_value_t = Options::default().zones, help_heading = RUNS)]
+    zones: u32,
+    /// The CPUs of a worker
+    #[arg(long, value_name = "N", default_value_t = Options::default().cpu, help_heading = RUNS)]
+    cpu: String,
+    /// The memory of a worker
+    #[arg(long, value_name = "N", default_value_t = Options::default().memory, help_heading = RUNS)]
+    memory: String,
+    /// Threads; the result does not depend on them [default: all cores]
+    #[arg(short, long, value_name = "N", help_heading = RUNS)]
+    jobs: Option<u32>,
+
+    /// The time until the app listens
+    #[arg(long, value_name = "RANGE", value_parser = range, help_heading = ASSUMPTIONS)]
+    #[arg(default_value = "2s..20s")]
+    startup: Range,
+    /// The duration of a request
+    #[arg(long, value_name = "RANGE", value_parser = range, help_heading = ASSUMPTIONS)]
+    #[arg(default_value = "20ms..800ms")]
+    request: Range,
+    /// The CPU time of a request
+    #[arg(long, value_name = "TIME", value_parser = duration, help_heading = ASSUMPTIONS)]
+    #[arg(default_value = "1ms")]
+    request_cpu: Duration,
+    /// What the app does at SIGTERM
+    #[arg(long, value_name = "NAMES", value_delimiter = ',', help_heading = ASSUMPTIONS)]
+    #[arg(value_parser = one_of(&Sigterm::ALL, Sigterm::name), action = ArgAction::Set)]
+    #[arg(default_value = "exit,close,serve")]
+    sigterm: Vec<Sigterm>,
+    /// The time until the nodes learn of a change of endpoints
+    #[arg(long, value_name = "RANGE", value_parser = range, help_heading = ASSUMPTIONS)]
+    #[arg(default_value = "100ms..2s")]
+    delay: Range,
 }
 
 impl Flags {
-    pub(super) fn parse(args: &[String]) -> Result<Self, String> {
-        let (paths, options, values, sets, link, page) = Default::default();
-        let mut flags = Self {
-            paths,
-            options,
-            format: Format::Text,
-            jobs: super::cores(),
-            values,
-            sets,
-            link,
-            page,
+    pub(super) fn options(&self, matches: &ArgMatches) -> Options {
+        let split = |lists: &[String]| {
+            lists.iter().flat_map(|list| list.split(',')).map(str::to_owned).collect()
         };
-        let mut args = args.iter();
-        while let Some(arg) = args.next() {
-            match arg.split_once('=') {
-                _ if arg == "-" || !arg.starts_with('-') => flags.paths.push(arg.clone()),
-                _ if arg == "--no-proposals" => flags.options.proposes = false,
-                Some((name, value)) => flags.set(name, Some(value))?,
-                // A short flag may run into its value, as in `-ojson`.
-                None => match arg.split_at_checked(2).filter(|it| it.0 != "--" && !it.1.is_empty())
-                {
-                    Some((name, value)) => flags.set(name, Some(value))?,
-                    None => flags.set(arg, args.next().map(String::as_str))?,
-                },
-            }
+        let mut options = Options::default();
+        options.disruptions = self.disruptions(matches);
+        options.workloads = split(&self.workload);
+        options.accepted = split(&self.accept);
+        options.proposes = !self.no_proposals;
+        options.namespace = self.namespace.clone();
+        options.seeds = self.seeds;
+        options.rate = self.rate;
+        options.workers = self.workers;
+        options.zones = self.zones;
+        options.cpu = self.cpu.clone();
+        options.memory = self.memory.clone();
+        options.startup = self.startup;
+        options.request = self.request;
+        options.request_cpu = self.request_cpu;
+        options.sigterm = self.sigterm.clone();
+        options.delay = self.delay;
+        if let Some(run) = &self.link {
+            options.workloads = vec![run.workload.clone()];
+            options.disruptions = vec![run.disruption];
+            options.seeds = run.seed;
+            options.proposes = false;
         }
-        if let Some(RunName { workload, disruption, seed }) = &flags.link {
-            let options = &mut flags.options;
-            (options.workloads, options.disruptions) = (vec![workload.clone()], vec![*disruption]);
-            (options.seeds, options.proposes) = (*seed, false);
-        }
-        if flags.paths.is_empty() { Err("orrery check needs a path".to_owned()) } else { Ok(flags) }
+        options
     }
 
-    fn set(&mut self, name: &str, value: Option<&str>) -> Result<(), String> {
-        let (options, text) = (&mut self.options, value.unwrap_or_default());
-        let list = || text.split(',').map(str::to_owned);
-        let missing = || format!("{name} needs a value");
-        let invalid = || match text {
-            "" => missing(),
-            _ => format!("invalid value {text:?} for {name}"),
-        };
-        let number = || text.parse::<u32>().map_err(|_| invalid());
-        match name {
-            "-n" | "--namespace" => options.namespace = text.to_owned(),
-            "-f" | "--values" => self.values.push(text.to_owned()),
-            "--set" | "--set-string" | "--set-json" => self.sets.push(format!("{name}={text}")),
-            "--workload" => options.workloads.extend(list()),
-            "--accept" => options.accepted.extend(list()),
-            "--page" => self.page = text.to_owned(),
-            "--cpu" => options.cpu = text.to_owned(),
-            "--memory" => options.memory = text.to_owned(),
-            "-o" | "--output" => self.format = format(text).ok_or_else(invalid)?,
-            "--link" => self.link = Some(run_name(text).ok_or_else(invalid)?),
-            "--only" => options.disruptions = disruptions(text).ok_or_else(invalid)?,
-            "--skip" => {
-                let skipped = disruptions(text).ok_or_else(invalid)?;
-                options.disruptions.retain(|it| !skipped.contains(it));
-            }
-            "--seeds" => options.seeds = number()?,
-            "--rate" => options.rate = number()?,
-            "--workers" => options.workers = Some(number()?),
-            "--zones" => options.zones = number()?,
-            "-j" | "--jobs" => self.jobs = (number()? as usize).clamp(1, JOBS_MAX),
-            "--startup" => options.startup = range(text).ok_or_else(invalid)?,
-            "--request" => options.request = range(text).ok_or_else(invalid)?,
-            "--delay" => options.delay = range(text).ok_or_else(invalid)?,
-            "--request-cpu" => options.request_cpu = duration(text).ok_or_else(invalid)?,
-            "--sigterm" => {
-                options.sigterm = named(text, &Sigterm::ALL, Sigterm::name).ok_or_else(invalid)?
-            }
-            _ => return Err(format!("unknown flag {name}")),
+    /// Returns the disruptions of the last `--only`, without those of any later `--skip`. Warns if
+    /// there is an earlier `--only`.
+    fn disruptions(&self, matches: &ArgMatches) -> Vec<Disruption> {
+        let last = matches.get_occurrences("only").and_then(|mut lists| lists.next_back());
+        let mut chosen = last.map_or(Disruption::ALL.to_vec(), |list| list.copied().collect());
+        if chosen.len() < self.only.len() {
+            eprintln!(
+                "warning: the last --only replaces the others; to run several, use --only A,B"
+            );
         }
-        if text.is_empty() { Err(missing()) } else { Ok(()) }
+        let only_at = positions(matches, "only").max().unwrap_or(0);
+        for (skip_at, skipped) in positions(matches, "skip").zip(&self.skip) {
+            if skip_at > only_at {
+                chosen.retain(|it| it != skipped);
+            }
+        }
+        chosen
+    }
+
+    /// Returns Helm's `--set` flags in the order in which they were given, each as one word.
+    pub(super) fn helm_sets(&self, matches: &ArgMatches) -> Vec<String> {
+        let mut words = BTreeMap::new();
+        for (id, values) in
+            [("set", &self.set), ("set_string", &self.set_string), ("set_json", &self.set_json)]
+        {
+            let word = |value| format!("--{}={value}", id.replace('_', "-"));
+            words.extend(positions(matches, id).zip(values.iter().map(word)));
+        }
+        words.into_values().collect()
+    }
+
+    pub(super) fn threads(&self) -> usize {
+        self.jobs.map_or_else(super::cores, |jobs| (jobs as usize).clamp(1, JOBS_MAX))
     }
 }
 
-fn format(text: &str) -> Option<Format> {
-    match text {
-        "text" => Some(Format::Text),
-        "json" => Some(Format::Json),
-        "markdown" => Some(Format::Markdown),
-        "sarif" => Some(Format::Sarif),
-        _ => None,
-    }
+/// Returns the position on the command line of each value of a flag.
+fn positions(matches: &ArgMatches, id: &str) -> impl Iterator<Item = usize> {
+    matches.indices_of(id).into_iter().flatten()
 }
 
-/// Parses names between commas.
-fn named<T: Copy>(text: &str, all: &[T], name: fn(T) -> &'static str) -> Option<Vec<T>> {
-    text.split(',').map(|wanted| all.iter().copied().find(|it| name(*it) == wanted)).collect()
+fn text() -> NonEmptyStringValueParser {
+    NonEmptyStringValueParser::new()
 }
 
-fn disruptions(text: &str) -> Option<Vec<Disruption>> {
-    named(text, &Disruption::ALL, Disruption::name)
+/// Returns a parser of the names of `all`, which the help, errors and completions then list.
+fn one_of<T: Copy + Send + Sync>(
+    all: &'static [T],
+    name: fn(T) -> &'static str,
+) -> impl TypedValueParser<Value = T> {
+    PossibleValuesParser::new(all.iter().copied().map(name))
+        .try_map(move |text| named(&text, all, name))
 }
 
-fn run_name(text: &str) -> Option<RunName> {
-    let [workload, disruption, seed] = text.split(':').collect::<Vec<_>>()[..] else { return None };
-    let [disruption] = disruptions(disruption)?[..] else { return None };
-    Some(RunName { workload: workload.to_owned(), disruption, seed: seed.parse().ok()? })
+fn named<T: Copy>(text: &str, all: &[T], name: fn(T) -> &'static str) -> Result<T, String> {
+    all.iter().copied().find(|it| name(*it) == text).ok_or_else(|| {
+        let names: Vec<_> = all.iter().copied().map(name).collect();
+        format!("{text:?} is not one of {}", names.join(", "))
+    })
 }
 
-fn duration(text: &str) -> Option<Duration> {
-    parse_duration(text).ok().filter(|_| !text.starts_with('-'))
+fn run_name(text: &str) -> Result<RunName, String> {
+    const EXPECTED: &str = "expected WORKLOAD:DISRUPTION:SEED, such as web:drain:1";
+    let [workload, disruption, seed] = text.split(':').collect::<Vec<_>>()[..] else {
+        return Err(EXPECTED.to_owned());
+    };
+    Ok(RunName {
+        workload: workload.to_owned(),
+        disruption: named(disruption, &Disruption::ALL, Disruption::name)?,
+        seed: seed.parse().map_err(|_| EXPECTED)?,
+    })
+}
+
+fn duration(text: &str) -> Result<Duration, &'static str> {
+    let duration = parse_duration(text).ok().filter(|_| !text.starts_with('-'));
+    duration.ok_or("expected a duration such as 500ms or 2s")
 }
 
 /// Parses `2s..20s` or `2s`.
-fn range(text: &str) -> Option<Range> {
+fn range(text: &str) -> Result<Range, &'static str> {
     let (min, max) = text.split_once("..").unwrap_or((text, text));
-    Some(Range::new(duration(min)?, duration(max)?))
+    Ok(Range::new(duration(min)?, duration(max)?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::args::{self, Command};
+
+    fn parse(line: &str) -> (Box<Flags>, ArgMatches) {
+        let words = ["check", "a"].into_iter().chain(line.split_whitespace());
+        let (command, matches) = args::parse(words.map(Into::into).collect()).unwrap();
+        let Command::Check(flags) = command else { panic!("{line}") };
+        (flags, matches)
+    }
+
+    fn options(line: &str) -> Options {
+        let (flags, matches) = parse(line);
+        flags.options(&matches)
+    }
+
+    #[test]
+    fn each_flag_changes_its_own_option_from_the_default_of_the_library() {
+        const SECOND: Duration = Duration::from_secs(1);
+        let check = |line: &str, change: fn(&mut Options)| {
+            let mut expected = Options::default();
+            change(&mut expected);
+            assert_eq!(options(line), expected, "{line}");
+        };
+        check("", |_| {});
+        for line in ["-n x", "-nx", "-n=x", "--namespace=x", "-n y --namespace x"] {
+            check(line, |it| it.namespace = "x".into());
+        }
+        check("-n --seeds", |it| it.namespace = "--seeds".into());
+        check("--workload a,b --workload=c", |it| {
+            it.workloads = vec!["a".into(), "b".into(), "c".into()];
+        });
+        check("--accept a:b --accept c", |it| it.accepted = vec!["a:b".into(), "c".into()]);
+        check("--no-proposals --no-proposals", |it| it.proposes = false);
+        check("--seeds 1 --seeds +02", |it| it.seeds = 2);
+        check("--rate 2", |it| it.rate = 2);
+        check("--workers 2", |it| it.workers = Some(2));
+        check("--zones 2", |it| it.zones = 2);
+        check("--cpu 500m", |it| it.cpu = "500m".into());
+        check("--memory 1Gi", |it| it.memory = "1Gi".into());
+        check("--startup 1s", |it| it.startup = Range::new(SECOND, SECOND));
+        check("--request 0..1s", |it| it.request = Range::new(Duration::ZERO, SECOND));
+        check("--delay=1s..2s", |it| it.delay = Range::new(SECOND, 2 * SECOND));
+        check("--request-cpu 1s", |it| it.request_cpu = SECOND);
+        check("--sigterm close --sigterm serve,exit b", |it| {
+            it.sigterm = vec![Sigterm::Serve, Sigterm::Exit];
+        });
+        let run = options("--workload web --only drain --seeds 4 --no-proposals");
+        assert_eq!(options("--link web:drain:4 --seeds 9 --workload db --only crash"), run);
+    }
+
+    #[test]
+    fn only_and_skip_apply_from_left_to_right() {
+        for (line, expected) in [
+            ("--only spike,drain b", "spike drain"),
+            ("--only spike,drain --only crash", "crash"),
+            ("--skip drain,crash --only crash", "crash"),
+            ("--skip spike --only spike,drain,crash --skip drain --skip=crash", "spike"),
+            ("--only drain --skip crash --only crash", "crash"),
+            ("--skip rolling-update,broken-release,node-loss,zone-loss", "drain crash spike"),
+        ] {
+            let names: Vec<_> = options(line).disruptions.iter().map(|it| it.name()).collect();
+            assert_eq!(names.join(" "), expected, "{line}");
+        }
+    }
+
+    #[test]
+    fn paths_and_helm_values_keep_their_order() {
+        let (flags, matches) =
+            parse("--set-json a=[1,2] - --set=a=3 -f -x b --set-string a=4 -fy --set a=5 -- -c");
+        let sets = "--set-json=a=[1,2] --set=a=3 --set-string=a=4 --set=a=5";
+        assert_eq!(flags.helm_sets(&matches).join(" "), sets);
+        assert_eq!(flags.values, ["-x", "y"].map(PathBuf::from));
+        assert_eq!(flags.paths, ["a", "-", "b", "-c"].map(PathBuf::from));
+    }
+
+    #[test]
+    fn the_number_of_threads_is_clamped() {
+        assert_eq!(parse("-j0").0.threads(), 1);
+        assert_eq!(parse("--jobs 4294967295").0.threads(), JOBS_MAX);
+    }
 }
