@@ -2,6 +2,7 @@
 // docs/embedding.md.
 // Invariant: the playground is loaded only on demand, and a page stays readable without this
 // script.
+// Invariant: Vue and React find the nodes that their server rendered, whenever they hydrate.
 
 const baseUrl = new URL("../", import.meta.url);
 const pageLang = /^(en|ko)\b/.exec(document.documentElement.lang)?.[1];
@@ -114,20 +115,54 @@ customElements.define(
       if (this.cluster) return;
       const options = Object.fromEntries([...this.attributes].map(({ name, value }) => [name, value]));
       const yaml = manifestOf(this);
-      this.replaceChildren();
       const { style } = this;
       style.display ||= "block";
       style.height ||= `${parseInt(options.height) || 400}px`;
-      this.cluster = embed(this, { yaml, ...options });
+      // The shadow root hides the element's children, which hydration expects to find unchanged.
+      this.cluster = embed(this.attachShadow({ mode: "open" }), { yaml, ...options });
     }
   },
 );
 
 const seen = new WeakSet();
+/**
+ * The `<pre>` of each run button, and of each cluster that has replaced a button.
+ * @type {WeakMap<Node, Element>}
+ */
+const sources = new WeakMap();
+
+/**
+ * Makes `block.nextSibling` skip the buttons and clusters that this script adds after `block`.
+ *
+ * Vue and React hydrate by following `nextSibling`. One node too many makes Vue delete the author's
+ * text, and React render the page again. Waiting is no option, because a page does not say whether
+ * or when it will hydrate.
+ * @param {Element} block
+ */
+function hideAdditionsFromHydration(block) {
+  Object.defineProperty(block, "nextSibling", {
+    configurable: true,
+    get() {
+      let next = Reflect.get(Node.prototype, "nextSibling", block);
+      while (next && sources.has(next)) next = next.nextSibling;
+      return next;
+    },
+  });
+}
+
+/** Removes the buttons and clusters whose `<pre>` is gone, which a framework leaves behind. */
+function removeOrphans() {
+  for (const addition of document.querySelectorAll(".orrery-run, kube-orrery")) {
+    const pre = sources.get(addition);
+    if (!pre || pre.isConnected) continue;
+    addition.remove();
+    seen.delete(pre);
+  }
+}
 
 /** Adds a run button below each marked block and each highlighted manifest that has none yet. */
 function addButtons() {
-  for (const pre of document.querySelectorAll("pre:not(.no-orrery, .no-orrery *)")) {
+  for (const pre of document.querySelectorAll("pre:not(.no-orrery, .no-orrery *, kube-orrery *)")) {
     const [code, marked] = [pre.querySelector("code") ?? pre, pre.closest(".orrery")];
     const block = marked ?? pre.closest(".language-yaml") ?? (code.matches(".language-yaml") && pre);
     if (!block || seen.has(pre) || pre.closest(".linenos, .gutter")) continue;
@@ -145,14 +180,20 @@ function addButtons() {
       const options = { load: "eager", play: 1, ...block.dataset };
       Object.entries(options).forEach((pair) => cluster.setAttribute(...pair));
       cluster.textContent = manifestOf(code);
+      sources.set(cluster, pre);
       button.replaceWith(cluster);
       cluster.cluster.frame.focus();
       cluster.scrollIntoView({ block: "nearest" });
     };
+    sources.set(button, pre);
+    hideAdditionsFromHydration(block);
     block.after(button);
   }
 }
 
 addButtons();
 // Sites with instant navigation replace their content without loading this script again.
-new MutationObserver(addButtons).observe(document, { childList: true, subtree: true });
+new MutationObserver(() => {
+  removeOrphans();
+  addButtons();
+}).observe(document, { childList: true, subtree: true });
