@@ -2006,14 +2006,14 @@ Object.assign(globalThis, {
         "ReplicationController",
         "레플리케이션컨트롤러",
       ],
-      map: "3.3.0.1.1.1",
+      map: "3.3.0.0.1.1",
     },
     "rs": {
       title: [
         "ReplicaSet",
         "레플리카셋",
       ],
-      map: "3.3.0.1.1.1",
+      map: "3.3.0.1.1.2",
     },
     "nodeport": {
       title: [

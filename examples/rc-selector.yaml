@@ -1,15 +1,15 @@
 apiVersion: v1
 kind: ReplicationController
 metadata:
-  name: reviews
+  name: coupons
 spec:
   replicas: 2
   selector:
-    app: ratings
+    app: discounts
   template:
     metadata:
       labels:
-        app: reviews
+        app: coupons
     spec:
       containers:
         - name: web

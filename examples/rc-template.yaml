@@ -1,13 +1,13 @@
 apiVersion: v1
 kind: ReplicationController
 metadata:
-  name: reviews
+  name: coupons
 spec:
   replicas: 2
   template:
     metadata:
       labels:
-        app: reviews
+        app: coupons
     containers:
       - name: web
         image: httpd:2.4-alpine
