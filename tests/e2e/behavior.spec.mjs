@@ -2,11 +2,10 @@
 // override it.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
-import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
-
-const playground = usePlayground();
 
 const uiText = {
   en: {

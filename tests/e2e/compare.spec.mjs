@@ -1,13 +1,12 @@
 // The branch comparison: two branches side by side, both driven by the time bar.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { assertAccessible } from "./lib/accessibility.mjs";
 import { hidden, resize } from "./lib/fit.mjs";
 import { link } from "./lib/link.mjs";
-import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
+import { sizes, variants } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
-
-const playground = usePlayground();
 
 const uiText = {
   en: { compare: "Compare with", end: "End comparison", same: /No differences/ },

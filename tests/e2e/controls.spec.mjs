@@ -1,12 +1,13 @@
 // The page around the cluster: phones, projectors, the keyboard, the clipboard and the address.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { assertAccessible } from "./lib/accessibility.mjs";
 import { boxes, hidden } from "./lib/fit.mjs";
-import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { enter, firstVisit, press, see } from "./lib/visitor.mjs";
 
-const visit = firstVisit(usePlayground());
+const visit = firstVisit(playground);
 
 for (const lang of ["en", "ko"]) {
   test(`a phone's header has at most six controls of 44 px (${lang})`, () =>

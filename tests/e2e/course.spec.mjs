@@ -2,13 +2,12 @@
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { test } from "node:test";
+import { assertAccessible } from "./lib/accessibility.mjs";
 import { hidden } from "./lib/fit.mjs";
 import { advance, button, foot, solved, stored, type, uiText } from "./lib/player.mjs";
-import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
-
-const playground = usePlayground();
 
 const laptop = { width: 1280, height: 720 };
 

@@ -1,11 +1,11 @@
 // The code editor in isolation: its API, key bindings, Korean input and accessibility.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
-import { assertAccessible, usePlayground, variants } from "./lib/playground.mjs";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { variants } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { elapse, eventually, ready } from "./lib/wait.mjs";
 
-const playground = usePlayground();
 const manifest = "apiVersion: v1\nkind: Pod\nmetadata:\n  name: 웹\n";
 
 /** Opens the page, adds a standalone editor, and calls `body` with the page and its text box. */

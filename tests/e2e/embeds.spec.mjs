@@ -1,12 +1,10 @@
 // Embeds: refused manifests, the link to the full page, the poster, and the host page's language.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { assertAccessible } from "./lib/accessibility.mjs";
 import { embedSizes, hidden, overlapping, resize } from "./lib/fit.mjs";
-import { assertAccessible, usePlayground } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
-
-const playground = usePlayground();
 
 const languages = [
   { lang: "en", theme: "light", refused: "could not apply", lesson: "Start the lesson", title: /Commit rule/ },
@@ -86,7 +84,7 @@ test("a plain iframe speaks the language of a host page of the same origin", () 
   const body = `<!doctype html><html lang="ko"><title>Course</title><link rel="icon" href="icon.svg">
     <main><iframe src="embed/#example=spread"></iframe><iframe src="./?embed=1"></iframe></main>`;
   const prepare = (page) => page.route("**/course.html*", (route) => route.fulfill({ contentType: "text/html", body }));
-  return playground.visit({ path: "course.html", prepare, cold: false }, async (page) => {
+  return playground.visit({ path: "course.html", prepare }, async (page) => {
     await page.frameLocator("iframe").first().getByText("레슨 시작하기").waitFor();
     await page.frameLocator("iframe").last().getByRole("link", { name: "전체 보기" }).waitFor();
   });

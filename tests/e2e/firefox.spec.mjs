@@ -3,16 +3,14 @@
 // Playwright needs its own patched Firefox, so Puppeteer drives the stock one over WebDriver BiDi.
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { after, before, describe, test } from "node:test";
 import { launch } from "puppeteer-core";
 import { sizes } from "./lib/playground.mjs";
 import { startServer } from "./lib/server.mjs";
+import { assertRecordHash } from "./lib/stored-links.mjs";
+import { test } from "./lib/test.mjs";
 import { eventually, idle, TIMEOUT_MS } from "./lib/wait.mjs";
 
-const { FIREFOX: executablePath, ORRERY_WASM_CASES: cases } = process.env;
-if (!executablePath) console.log("skipped: Firefox not found; install firefox-esr, or set FIREFOX");
+const executablePath = process.env.FIREFOX;
 
 const READY = ".page:not([data-booting]) .cm-content";
 const transportButton = (icon) => `.transport__button:has(use[href="#i-${icon}"])`;
@@ -36,11 +34,13 @@ function waitForState(page, check) {
   });
 }
 
-describe("Firefox", { skip: !executablePath }, () => {
+test.describe("Firefox", () => {
+  test.skip(!executablePath, "install firefox-esr, or set FIREFOX");
+
   let server;
   let browser;
 
-  before(async () => {
+  test.beforeAll(async () => {
     server = await startServer();
     browser = await launch({
       browser: "firefox",
@@ -51,7 +51,7 @@ describe("Firefox", { skip: !executablePath }, () => {
     });
   });
 
-  after(async () => {
+  test.afterAll(async () => {
     await browser?.close();
     server?.close();
   });
@@ -96,10 +96,5 @@ describe("Firefox", { skip: !executablePath }, () => {
     }));
 
   test("a stored link replays to the same record hash as natively", () =>
-    visit(async (page) => {
-      assert.ok(cases, "run this test with `cargo xtask test e2e -- firefox`");
-      const [link, ...expected] = readFileSync(join(cases, "constant"), "utf8").split("\n");
-      const replay = async (link) => (await globalThis.orrery.files.engine()).replay(link);
-      assert.equal(await page.evaluate(replay, link), expected.join("\n"));
-    }));
+    visit((page) => assertRecordHash(page, "pod-and-node")));
 });

@@ -1,15 +1,15 @@
 // First steps, taken as a beginner takes them: by the page's buttons and the lessons' own hints.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { assertAccessible } from "./lib/accessibility.mjs";
 import { hidden } from "./lib/fit.mjs";
 import { link } from "./lib/link.mjs";
 import { failures, outage } from "./lib/network.mjs";
 import { advance, button, foot, solved, stored, uiText } from "./lib/player.mjs";
-import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
 
-const playground = usePlayground();
 const laptop = { width: 1280, height: 720 };
 const title = (page, text) => page.locator(".player__head", { hasText: text }).waitFor();
 

@@ -2,12 +2,10 @@
 
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
-import { test } from "node:test";
 import { createSSRApp } from "vue";
 import { renderToString } from "vue/server-renderer";
-import { usePlayground } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 
-const playground = usePlayground();
 const VUE = createRequire(import.meta.url).resolve("vue/dist/vue.global.prod.js");
 const RUN = "▶ Run it in a cluster";
 const pod = (name) => `apiVersion: v1\nkind: Pod\nmetadata:\n  name: ${name}`;

@@ -1,14 +1,12 @@
 // The large map: zooming, the keyboard, the search, the table, and creating a large cluster.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { lengthenBatches } from "./lib/clock.mjs";
 import { link } from "./lib/link.mjs";
-import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";
-
-const playground = usePlayground();
-/** For a test that simulates so much that V8's optimizing compiler pays off. */
-const optimizing = usePlayground(undefined, { testing: false });
 
 const script = `cluster bare qps=1000
 nodes 150 zones=3
@@ -72,9 +70,10 @@ for (const [lang, ui] of Object.entries(uiText)) {
 }
 
 test("10,000 replicas spread evenly over five zones, and rewind", () =>
-  optimizing.visit({ hash: "example=large-spread" }, async (page) => {
+  playground.visit({ hash: "example=large-spread" }, async (page) => {
     const press = (name) => page.locator(".player__foot").getByRole("button", { name }).press("Enter");
     await page.getByText("1,000 nodes · 0 pods", { exact: true }).waitFor();
+    await page.workers()[0].evaluate(lengthenBatches);
     for (const name of ["Next", "No idea", "Skip ahead"]) await press(name);
     await page.locator(".large__legend").getByText("10,000 pods ready").waitFor({ timeout: 180_000 });
     assert.equal(await page.locator(".zone__load", { hasText: "2,000 pods" }).count(), 5);
@@ -85,7 +84,7 @@ test("10,000 replicas spread evenly over five zones, and rewind", () =>
 
 test("a large cluster is refused if memory is short, and can be canceled", () => {
   const prepare = (page) => page.addInitScript(() => Object.defineProperty(navigator, "deviceMemory", { value: 2 }));
-  return playground.visit({ prepare }, async (page) => {
+  return playground.visit({ prepare, realTime: true }, async (page) => {
     await ready(page);
     await page.locator("#file-menu").click();
     await page.getByRole("menuitem", { name: /^New cluster/ }).click();

@@ -1,14 +1,17 @@
 // The static pages of the lessons.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
-import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 
-const playground = usePlayground();
 const overflow = (page) => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
 
-for (const { name, lang, theme } of variants) {
-  test(`the index leads to a lesson that is accessible on a phone and has no scripts (${name})`, () =>
+// These pages follow the system's theme, which `assertAccessible` does not switch.
+const variants = ["ko", "en"].flatMap((lang) => ["light", "dark"].map((theme) => ({ lang, theme })));
+
+for (const { lang, theme } of variants) {
+  test(`the index leads to a lesson that is accessible on a phone and has no scripts (${lang}, ${theme})`, () =>
     playground.visit({ path: `lessons/index.${lang}.html`, lang, theme, size: sizes.phone }, async (page) => {
       assert.equal(await overflow(page), 0);
       const link = page.locator(`a[href="silent-node.${lang}.html"]`);

@@ -2,11 +2,10 @@
 // embedded in another page.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
-import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { sizes, variants } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
-
-const playground = usePlayground();
 
 const uiText = {
   en: ["kubectl sends a request to the API server", "Next", "Back"],
@@ -101,7 +100,7 @@ test("lesson steps are evenly spaced in the time bar, and can be scaled by time"
   }));
 
 test("playback gives each step the same time and stops at the last", () =>
-  playground.visit({ hash: "example=spread" }, async (page) => {
+  playground.visit({ hash: "example=spread", realTime: true }, async (page) => {
     await stepButtons(page).nth(4).waitFor();
     await idle(page);
     await page.getByRole("button", { name: "Expand the time bar" }).click();

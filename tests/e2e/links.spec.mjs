@@ -1,14 +1,9 @@
 // Stored links open to their state in the shipped page, also with prose attached to them.
 
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
-import { test } from "node:test";
-import { usePlayground } from "./lib/playground.mjs";
+import { assertRecordHash, readStored } from "./lib/stored-links.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";
-
-const playground = usePlayground();
-const directory = new URL("../recordings/links/", import.meta.url);
-const read = (file) => readFileSync(new URL(file, directory), "utf8").trim();
 
 /** Splits a `.check` file into commands, each with its lines of output. */
 function checks(text) {
@@ -19,13 +14,14 @@ function checks(text) {
     .map(([command, ...output]) => ({ command, output: output.map((line) => line.slice(2)) }));
 }
 
-for (const file of readdirSync(directory).filter((name) => name.endsWith(".link"))) {
+// `cargo xtask test` checks every stored link in the shipped engine, without a browser.
+for (const file of ["pod-and-node.link", "three-branches.link", "slider-attempt.link"]) {
   test(`${file} opens to its state`, () =>
-    playground.visit({ hash: `${read(file)})에서` }, async (page) => {
+    playground.visit({ hash: `${readStored(file)})에서` }, async (page) => {
       await ready(page);
       await idle(page);
       const lines = page.locator(".terminal__line");
-      for (const { command, output } of checks(read(file.replace(".link", ".check")))) {
+      for (const { command, output } of checks(readStored(file.replace(".link", ".check")))) {
         await page.locator("#terminal-input").fill(command);
         await page.keyboard.press("Enter");
         await eventually(async () => {
@@ -38,8 +34,14 @@ for (const file of readdirSync(directory).filter((name) => name.endsWith(".link"
 }
 
 test("a link of an older version names that version and shows a replaced pod name", () =>
-  playground.visit({ hash: read("pod-and-node.link") }, async (page) => {
+  playground.visit({ hash: readStored("pod-and-node.link") }, async (page) => {
     await page.getByText("This was saved with version 0.1.0.").first().waitFor();
     const note = "# was httpd-frontend-7c8df986bf-8xsvr when this session was saved";
     await page.locator(".terminal__line", { hasText: note }).waitFor({ state: "attached" });
+  }));
+
+test("a stored link replays to the same record hash as natively", () =>
+  playground.visit({}, async (page) => {
+    await ready(page);
+    await assertRecordHash(page, "pod-and-node");
   }));

@@ -1,12 +1,11 @@
 // How the page loads: the preview shown before the engine, failed downloads, and the examples file.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { assertAccessible } from "./lib/accessibility.mjs";
 import { failures, files, hold, outage } from "./lib/network.mjs";
-import { assertAccessible, usePlayground, variants } from "./lib/playground.mjs";
+import { variants } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { elapse, idle, ready } from "./lib/wait.mjs";
-
-const playground = usePlayground();
 
 const manifest = "apiVersion: v1\nkind: Namespace\nmetadata:\n  name: early\n";
 
@@ -166,7 +165,7 @@ for (const file of ["pageWasm", "pageScript", "engineScript", "examples", "lesso
   for (const [failure, fail] of Object.entries(failures)) {
     test(`Retry recovers from a failed download (${file}, ${failure})`, () => {
       const download = outage(files[file], fail);
-      const options = { ...download.options, cold: false, waitFor: "#download-error" };
+      const options = { ...download.options, waitFor: "#download-error" };
       return playground.visit(options, async (page) => {
         await assertDownloadError(page);
         await recover(page, download);
@@ -180,7 +179,7 @@ for (const file of ["engineWasm", "pageWasm", "pageScript", "examples"]) {
   test(`Retry recovers from a failed download in an embed (${file})`, () => {
     const download = outage(files[file], failures["not found"]);
     const embed = { query: { embed: "1" }, size: { width: 600, height: 400 } };
-    const options = { ...download.options, ...embed, cold: false, waitFor: "#download-error" };
+    const options = { ...download.options, ...embed, waitFor: "#download-error" };
     return playground.visit(options, async (page) => {
       await assertDownloadError(page);
       await recover(page, download);
@@ -203,7 +202,7 @@ test("the editor and the API reference are requested only once the engine has ar
   const { requests } = playground.server;
   const start = requests.length;
   const asked = () => requests.slice(start).filter((path) => /\/(editor\.js|descriptions\.txt)$/.test(path));
-  return playground.visit({ prepare, cold: true }, async (page) => {
+  return playground.visit({ prepare }, async (page) => {
     await assertFirstCluster(page);
     await idle(page);
     assert.deepEqual(asked(), []);
@@ -215,7 +214,7 @@ test("the editor and the API reference are requested only once the engine has ar
 
 test("the editor also arrives if the cluster plays from the start", () => {
   const { prepare, release } = hold(files.engineWasm);
-  return playground.visit({ prepare, cold: true }, async (page) => {
+  return playground.visit({ prepare }, async (page) => {
     await page.getByRole("button", { name: /^Apply/ }).click();
     await page.locator(".transport").getByRole("button", { name: "Play", exact: true }).click();
     release();
@@ -227,7 +226,7 @@ test("the editor also arrives if the cluster plays from the start", () => {
 
 test("the caret of an untouched file is at its start, also in CodeMirror", () => {
   const { prepare, release } = hold(/\/editor\.js$/);
-  return playground.visit({ prepare, cold: false }, async (page) => {
+  return playground.visit({ prepare }, async (page) => {
     await page.locator(".editor__area").focus();
     release();
     await ready(page);
@@ -238,7 +237,7 @@ test("the caret of an untouched file is at its start, also in CodeMirror", () =>
 
 test("the selection survives when CodeMirror replaces the text area", () => {
   const { prepare, release } = hold(/\/editor\.js$/);
-  return playground.visit({ prepare, cold: false }, async (page) => {
+  return playground.visit({ prepare }, async (page) => {
     await page.locator(".editor__area").fill("# 한글 🙂\nkind: Pod");
     for (let letter = 0; letter < 2; letter += 1) await page.keyboard.press("Shift+ArrowLeft");
     release();
@@ -271,7 +270,7 @@ test("a lesson edited in the lessons file appears in the library", () => {
       wasFound = text.includes(title);
       await route.fulfill({ response, body: text.replaceAll(title, edited) });
     });
-  return playground.visit({ prepare, cold: false }, async (page) => {
+  return playground.visit({ prepare }, async (page) => {
     await ready(page);
     assert.ok(wasFound, `the lessons file contains "${title}"`);
     await page.locator("#library").click();
@@ -326,7 +325,7 @@ test("a cluster that is starting shows no failure", async () => {
       new MutationObserver(read).observe(document, { subtree: true, childList: true, characterData: true });
     });
   for (const hash of ["", "example=deployment"]) {
-    await playground.visit({ prepare, hash }, async (page) => {
+    await playground.visit({ prepare, hash, realTime: true }, async (page) => {
       await ready(page);
       const shown = await page.evaluate(() => [...window.shown].join(" "));
       assert.match(shown, /node-1/);

@@ -1,16 +1,13 @@
 // The main use cases, as a new user performs them: paste a Deployment, press Play, see where its
 // pods are scheduled and why, step through a Raft heartbeat, step back, stop a node, and see its
-// pods replaced. They run with the mouse in both themes, and once by keyboard alone.
+// pods replaced. They run with the mouse in both languages, and once by keyboard alone.
 
 import assert from "node:assert/strict";
-import { readFile } from "node:fs/promises";
-import { test } from "node:test";
-import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { DEFAULT_DEPLOYMENT, example } from "./lib/examples.mjs";
+import { sizes, variants } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
-
-const playground = usePlayground();
-const example = (name) =>
-  readFile(new URL(`../../examples/${name}.yaml`, import.meta.url), "utf8");
 
 /** The UI text that these tests rely on, by language. */
 const uiText = {
@@ -29,7 +26,7 @@ const uiText = {
     placed: /^Scheduled on node-\d: of \d feasible nodes, it .*\.$/,
     applied: "You applied deployment.yaml",
     off: "is powered off",
-    error: /unknown field "metadata.namepsace"/,
+    error: /unknown field "metadata.namspace"/,
   },
   ko: {
     apply: /^적용/,
@@ -46,7 +43,7 @@ const uiText = {
     placed: /노드.*node-\d에 배치했습니다\.$/,
     applied: "deployment.yaml을 적용했습니다",
     off: "전원이 꺼져 있습니다",
-    error: /unknown field "metadata.namepsace"/,
+    error: /unknown field "metadata.namspace"/,
   },
 };
 
@@ -85,9 +82,9 @@ async function playUntil(page, ui, locator) {
 for (const variant of variants) {
   test(`a new user applies a Deployment and inspects its scheduling (${variant.name})`, () =>
     visit({ ...variant, paused: false }, async (page, ui) => {
-      await paste(page, ui, await example("deployment"));
+      await paste(page, ui, example("deployment"));
       await button(page, ui.apply).click();
-      await page.locator(".terminal__line", { hasText: "httpd-frontend created" }).waitFor();
+      await page.locator(".terminal__line", { hasText: `${DEFAULT_DEPLOYMENT} created` }).waitFor();
       await runningPods(page).nth(2).waitFor();
       await timeButton(page, ui.pause).click();
       await assertAccessible(page);
@@ -152,7 +149,7 @@ for (const variant of variants) {
 
 test("a misspelled field is flagged in the editor and rejected by the API server", () =>
   visit({ lang: "en" }, async (page, ui) => {
-    await paste(page, ui, await example("pod-namespace"));
+    await paste(page, ui, example("pod-namespace"));
     await page.locator(".problems").getByText(ui.error).first().waitFor();
     await button(page, ui.apply).click();
     await page.locator(".terminal__line--error", { hasText: "strict decoding error" }).waitFor();
@@ -193,7 +190,7 @@ test("the main flow works on a phone", () =>
   }));
 
 test("the view can be switched while a message is animating", () =>
-  visit({ motion: "no-preference" }, async (page) => {
+  visit({ motion: "no-preference", realTime: true }, async (page) => {
     for (let times = 0; times < 3; times += 1) {
       await page.evaluate(async () => {
         const frame = () => new Promise(requestAnimationFrame);

@@ -3,11 +3,10 @@
 // Every request to another site is intercepted, so no test contacts a real host.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
-import { assertAccessible, usePlayground, variants } from "./lib/playground.mjs";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { variants } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";
-
-const playground = usePlayground();
 
 const RAW = "https://raw.githubusercontent.com";
 const ADDRESS = "https://files.example/dev.yaml";
@@ -41,7 +40,7 @@ function visit({ respond = serve(namespace("dev")), prepare, ...options }, body)
     );
     await prepare?.(page);
   };
-  return playground.visit({ ...options, prepare: intercept, cold: false }, async (page) => {
+  return playground.visit({ ...options, prepare: intercept }, async (page) => {
     if (!options.path && !prepare) await ready(page);
     await body(page, requests);
   });

@@ -1,13 +1,12 @@
 // The architecture on the map: each worker's components, system pods, the crown, and full nodes.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { assertAccessible } from "./lib/accessibility.mjs";
 import { hidden, resize } from "./lib/fit.mjs";
 import { link } from "./lib/link.mjs";
-import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";
-
-const playground = usePlayground();
 
 const uiText = {
   en: {

@@ -2,12 +2,11 @@
 // distribution, the matching rules, keyboard use, and phones.
 
 import assert from "node:assert/strict";
-import { readFile } from "node:fs/promises";
-import { test } from "node:test";
-import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { example } from "./lib/examples.mjs";
+import { sizes, variants } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
-
-const playground = usePlayground();
 
 const uiText = {
   en: {
@@ -38,8 +37,6 @@ const uiText = {
   },
 };
 
-const example = (name) => readFile(new URL(`../../examples/${name}.yaml`, import.meta.url), "utf8");
-
 /** Opens the Network view and waits until the cluster is up. */
 const visit = (variant, body) =>
   playground.visit({ ...variant, query: { view: "network" } }, async (page) => {
@@ -53,7 +50,7 @@ async function apply(page, ui, name) {
   const editor = page.getByRole("textbox", { name: ui.manifest });
   await editor.click();
   await page.keyboard.press("Control+a");
-  await page.keyboard.insertText(await example(name));
+  await page.keyboard.insertText(example(name));
   await page.getByRole("button", { name: ui.apply, exact: true }).click();
 }
 

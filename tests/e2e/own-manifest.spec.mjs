@@ -1,13 +1,15 @@
 // A visitor's own manifest: no dead end, operations at the object, and a map that holds still.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import { readFileSync } from "node:fs";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { DEFAULT_DEPLOYMENT } from "./lib/examples.mjs";
 import { boxes, hidden } from "./lib/fit.mjs";
-import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { enter, firstVisit, laptop, press, see, snippetAddress } from "./lib/visitor.mjs";
 
-const visit = firstVisit(usePlayground());
+const visit = firstVisit(playground);
 const operate = (page, name) => page.locator(".operations").getByRole("button", { name }).click();
 const shop = readFileSync(new URL("shop.yaml", import.meta.url), "utf8");
 
@@ -84,7 +86,7 @@ test("a workload and a node have their operations, each with its command", () =>
 test("a stopped node counts down to NotReady and to eviction", () =>
   visit({}, async (page) => {
     await runExample(page);
-    await enter(page, "kubectl expose deployment httpd-frontend --port=80");
+    await enter(page, `kubectl expose deployment ${DEFAULT_DEPLOYMENT} --port=80`);
     await page.locator(".worker .card__head").nth(1).click();
     await see(page, ".answer", /1 pod of yours and \d system pod/);
     await press(page, "Stop node-2");
@@ -121,8 +123,8 @@ test("a branch is named after its change, and its notice offers the comparison",
     await page.locator(".transport__button--main").click();
     await see(page, ".caption__text", /Ready pods: 3 of 3|started container/);
     await press(page, "Step back");
-    await enter(page, "kubectl scale deployment/httpd-frontend --replicas=5 -n default");
-    await see(page, "#branch-menu", "1: scale httpd-frontend → 5");
+    await enter(page, `kubectl scale deployment/${DEFAULT_DEPLOYMENT} --replicas=5 -n default`);
+    await see(page, "#branch-menu", `1: scale ${DEFAULT_DEPLOYMENT} → 5`);
     await page.locator(".toasts").getByRole("button", { name: "Compare" }).click();
     await page.locator("[data-comparing]").waitFor();
     await page.keyboard.press("Escape");

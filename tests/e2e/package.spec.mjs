@@ -3,25 +3,28 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, test } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { link } from "./lib/link.mjs";
-import { usePlayground } from "./lib/playground.mjs";
+import { test, usePlayground } from "./lib/test.mjs";
 
 const pack = fileURLToPath(new URL("../../page/npm/pack.mjs", import.meta.url));
-const site = mkdtempSync(join(tmpdir(), "orrery-site-"));
+const site = join(tmpdir(), `orrery-site-${randomUUID()}`);
 const installed = join(site, "node_modules/orrery-playground");
 const licenseFiles = ["LICENSE", "NOTICES.txt"];
 const built = (name) => readFileSync(new URL(`../../dist/${name}`, import.meta.url), "utf8");
 
-const tarball = execFileSync(process.execPath, [pack, site], { encoding: "utf8" }).trim();
-execFileSync("npm", ["install", "--offline", "--no-audit", "--no-fund", "--prefix", site, tarball]);
+test.beforeAll(() => {
+  mkdirSync(site);
+  const tarball = execFileSync(process.execPath, [pack, site], { encoding: "utf8" }).trim();
+  execFileSync("npm", ["install", "--offline", "--no-audit", "--no-fund", "--prefix", site, tarball]);
+});
 
 const playground = usePlayground({ files: join(installed, "page/"), basePath: "/docs/k8s/" });
-after(() => rmSync(site, { recursive: true }));
+test.afterAll(() => rmSync(site, { recursive: true }));
 
 test("the installed page runs a cluster under any base path", () =>
   playground.visit({}, async (page) => {
@@ -54,7 +57,7 @@ test("the one-file HTML opens a lesson and runs commands without a request", () 
   execFileSync(process.execPath, [fileURLToPath(new URL("../../page/single/pack.mjs", import.meta.url)), file]);
   const requests = [];
   const prepare = (page) => page.on("request", (request) => requests.push(request.url()));
-  return playground.visit({ path: pathToFileURL(file), hash: "example=spread", prepare }, async (page) => {
+  return playground.visit({ path: pathToFileURL(file), hash: "example=spread", prepare, cold: true }, async (page) => {
     await page.locator(".player__steps button").first().waitFor();
     await page.locator("#tab-terminal").click();
     const line = page.getByRole("textbox", { name: "Command", exact: true });

@@ -5,12 +5,11 @@ import assert from "node:assert/strict";
 import { mkdtemp, mkdir, readFile, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { assertAccessible, usePlayground, variants } from "./lib/playground.mjs";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { variants } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { elapse, eventually, idle, ready } from "./lib/wait.mjs";
-
-const playground = usePlayground();
 
 /** Visits the page and waits until its cluster is up. */
 function visit(variant, body) {

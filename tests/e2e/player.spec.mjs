@@ -1,12 +1,11 @@
 // One player for every kind of lesson, in the page and in small frames.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import { hidden, resize } from "./lib/fit.mjs";
-import { usePlayground } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { enter, firstVisit, press, see, snippetAddress } from "./lib/visitor.mjs";
 
-const visit = firstVisit(usePlayground());
+const visit = firstVisit(playground);
 const frames = [600, 390].map((width) => ({ width, height: 400 }));
 
 test("narrated lessons, large ones and those of the course have the same layout", async () => {

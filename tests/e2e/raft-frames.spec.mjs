@@ -1,14 +1,14 @@
 // Raft frame by frame: stepping, crashing a member, and fitting a laptop's window and embeds.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
-import { assertLessonFits, embedded, hidden, lessons, overlapping, resize, truncated } from "./lib/fit.mjs";
-import { assertAccessible, usePlayground } from "./lib/playground.mjs";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { embedded, hidden, lessons, misfits, resize, walk } from "./lib/fit.mjs";
+import { apart, inView, uncut, violations } from "./lib/layout.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 
-const playground = usePlayground();
 const laptop = { width: 1280, height: 720 };
 
 const languages = [
@@ -81,20 +81,13 @@ function frame(page) {
   });
 }
 
-/**
- * Returns the members and logs that are out of view, cut or covered.
- * @param {Page} page
- */
-async function illegible(page) {
-  const found = await Promise.all([
-    // Three members have four boxes and a row each.
-    hidden(page, ".member, .member__name, .member__role, .member__term, .logs__table tr", 15),
-    truncated(page, ".member__name, .member__role, .member__term"),
-    overlapping(page, ".member", ".member, .logs__table"),
-  ]);
-  // Every member overlaps itself.
-  return found.flat().filter((problem) => !/^(.*) covers \1$/.test(problem));
-}
+/** No member or log is out of view, cut or covered. */
+const legible = [
+  // Three members have four boxes and a row each.
+  inView(".member, .member__name, .member__role, .member__term, .logs__table tr", 15),
+  uncut(".member__name, .member__role, .member__term"),
+  apart(".member", ".member, .logs__table"),
+];
 
 for (const { lang, forward, back, heartbeats, response, crash, start, term, message, dock, one } of languages) {
   test(`every press of Step shows what happens next in etcd (${lang})`, () =>
@@ -137,12 +130,12 @@ for (const { lang, forward, back, heartbeats, response, crash, start, term, mess
         await idle(page);
         await page.locator(".member:not(.member--leader)").first().click();
         await resize(page, laptop);
-        assert.deepEqual([...(await illegible(page)), ...(await hidden(page, ".raft__hands button", 5))], []);
+        assert.deepEqual(await violations(page, [...legible, inView(".raft__hands button", 5)]), []);
       }
       await assertAccessible(page);
       await press(page, dock);
       await resize(page, laptop);
-      assert.deepEqual([...(await illegible(page)), ...(await hidden(page, ".raft__hands button", 5))], []);
+      assert.deepEqual(await violations(page, [...legible, inView(".raft__hands button", 5)]), []);
     }));
 
   test(`a lesson shows its steps in the folded time bar, and can be stepped by message (${lang})`, () =>
@@ -161,11 +154,52 @@ for (const { lang, forward, back, heartbeats, response, crash, start, term, mess
     visit(lang, { members: "1" }, (page) => page.locator(".raft__head", { hasText: one }).waitFor()));
 }
 
+/** @type {(name: string, term: number) => string} */
+const leaderOf = (name, term) => `.member--leader:has-text("${name}") .member__term:has-text("${term}")`;
+
+/**
+ * How many matches a selector has, by lesson and step. These check that the view draws each state;
+ * crates/presenter/src/raft_tests.rs checks the terms, the leaders and etcdctl's output.
+ * @type {Record<string, Record<number, Record<string, number>>>}
+ */
+const drawn = {
+  "first-election": {
+    1: { ".member--leader": 0, ".member--pre-candidate": 1 },
+    2: { [leaderOf("m3", 2)]: 1 },
+    3: { '.player .prose__text >> nth=0 >> text=/heartbeat|하트비트/': 1 },
+  },
+  "leader-crash": {
+    1: { '.member--stopped:has-text("m3")': 1 },
+    3: { [leaderOf("m1", 3)]: 1 },
+    4: { ".member--stopped": 0 },
+  },
+  "old-leader-returns": { 1: { ".way--cut": 2 }, 2: { ".member--leader": 2 }, 4: { ".way--cut": 0 } },
+  "split-vote": { 2: { ".member--candidate": 2 } },
+  partition: { 1: { ".member": 5, ".hull": 2 }, 6: { ".hull": 0, ".member--leader": 1 } },
+  "figure-7": { 15: { ".player__end": 1 } },
+  "figure-8": { 10: { ".player__end": 1 } },
+  membership: {
+    3: { ".member--learner": 1 },
+    7: { ".member": 5, '.member__role:text-matches("removed|제거")': 1 },
+  },
+  restore: { 2: { ".member--stopped": 2 }, 7: { ".member--stopped": 0, ".member--leader": 1 } },
+};
+
 // Korean and English take turns, since every lesson is opened once.
 for (const [at, name] of (await lessons("raft")).entries()) {
   const { lang } = languages[at % 2];
-  test(`the lesson ${name} fits every embed (${lang})`, () =>
-    playground.visit(embedded(name, "raft", lang), (/** @type {Page} */ page) =>
-      assertLessonFits(page, ".raft", () => illegible(page)),
-    ));
+  test(`the lesson ${name} is drawn, and fits every embed (${lang})`, () =>
+    playground.visit(embedded(name, "raft", lang), async (/** @type {Page} */ page) => {
+      const problems = [];
+      const count = await walk(page, async (step) => {
+        const expected = { ".raft .lamp": 6, ".lamp--broken": 0, ...drawn[name]?.[step] };
+        for (const [selector, matches] of Object.entries(expected)) {
+          assert.equal(await page.locator(selector).count(), matches, `step ${step}: ${selector}`);
+        }
+        problems.push(...(await misfits(page, step, ".raft", legible)));
+      });
+      assert.deepEqual(problems, []);
+      assert.deepEqual(Object.keys(drawn[name] ?? {}).filter((step) => Number(step) > count), []);
+      assert.equal(await page.locator(".player__end").count(), 1, "this is the last step");
+    }));
 }

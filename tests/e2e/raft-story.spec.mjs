@@ -1,13 +1,14 @@
 // "Step through Raft", as a visitor without a manual follows it.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { assertAccessible } from "./lib/accessibility.mjs";
 import { boxes, hidden } from "./lib/fit.mjs";
-import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { firstVisit, laptop, press, see } from "./lib/visitor.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
-const visit = firstVisit(usePlayground());
+const visit = firstVisit(playground);
 
 /** Presses the period key until the caption matches, and returns all captions on the way. */
 async function stepUntil(page, end) {

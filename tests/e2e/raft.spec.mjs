@@ -1,12 +1,12 @@
-// The Raft view and sandbox: stepping through each lesson, log entries, message stepping and fault
-// injection. The safety invariants must hold at the end of each test.
+// The Raft view and sandbox: log entries, message stepping and fault injection. The safety
+// invariants must hold at the end of each test. raft-frames.spec.mjs goes through the lessons.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
-import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { sizes, variants } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";
 
-const playground = usePlayground();
 const speedLabel = /^(Speed|속도)$/;
 const playLabel = /^(Play|재생)$/;
 const pauseLabel = /^(Pause|일시 중지)$/;
@@ -52,20 +52,10 @@ async function next(page) {
   return waitForStep(page, now + 1);
 }
 
-/** Advances to the last step and returns the number of steps. */
-async function toEnd(page) {
-  const count = await page.locator(".player__steps button").count();
-  for (let now = await currentStep(page); now < count; now += 1) await next(page);
-  assert.ok(await page.locator(".player__end").isVisible(), "this is the last step");
-  return count;
-}
-
-/** Returns the first terminal line that contains `expected`. */
-const printed = (page, expected) => page.locator(".terminal__line", { hasText: expected }).first();
-
-async function term(member) {
-  const label = await text(member.locator(".member__term"));
-  return Number(label.match(/\d+/)[0]);
+/** Goes straight to step `number` and returns its text. */
+async function goToStep(page, number) {
+  await page.locator(".player__steps button").nth(number - 1).click();
+  return waitForStep(page, number);
 }
 
 /** Waits until `read` returns a truthy value, and returns that value. */
@@ -77,17 +67,6 @@ function until(what, read) {
   });
 }
 
-/** Waits for a single leader with a term of at least `minTerm`; returns its name and term. */
-function elected(page, minTerm) {
-  return until(`a leader of term ${minTerm}`, async () => {
-    if ((await leader(page).count()) !== 1) return null;
-    const member = leader(page).first();
-    const name = await text(member.locator(".member__name"));
-    const now = await term(member);
-    return now >= minTerm ? { name, term: now } : null;
-  });
-}
-
 for (const variant of variants) {
   test(`the Raft view is accessible (${variant.name})`, () =>
     visit(variant, async (page) => {
@@ -96,98 +75,6 @@ for (const variant of variants) {
       await assertAccessible(page);
     }));
 }
-
-test("the first election", () =>
-  visit({}, async (page) => {
-    await openLesson(page, "first-election");
-    assert.equal(await leader(page).count(), 0, "no leader yet");
-    await page.locator(".member--pre-candidate").waitFor();
-    await next(page);
-    assert.deepEqual(await elected(page, 2), { name: "m3", term: 2 });
-    assert.match(await next(page), /heartbeat/);
-  }));
-
-test("a leader crashes and returns as a follower", () =>
-  visit({}, async (page) => {
-    await openLesson(page, "leader-crash");
-    await page.locator(".member--stopped", { hasText: "m3" }).waitFor();
-    await next(page);
-    await page.locator(".member--pre-candidate", { hasText: "m1" }).waitFor();
-    await next(page);
-    assert.deepEqual(await elected(page, 3), { name: "m1", term: 3 });
-    await next(page);
-    const back = page.locator(".member", { hasText: "m3" });
-    await until("it learns the term", async () => (await term(back)) === 3);
-    assert.equal(await page.locator(".member--stopped").count(), 0);
-  }));
-
-test("an old leader returns, compares terms, and follows", () =>
-  visit({}, async (page) => {
-    await openLesson(page, "old-leader-returns");
-    await page.locator(".way--cut").first().waitFor({ state: "attached" });
-    await next(page);
-    await until("there are two leaders", async () => (await leader(page).count()) === 2);
-    await next(page);
-    assert.deepEqual(await elected(page, 3), { name: "m1", term: 3 });
-    await next(page);
-    await page.locator(".way--cut").first().waitFor({ state: "detached" });
-    assert.equal(await term(page.locator(".member", { hasText: "m3" })), 3);
-  }));
-
-test("pre-vote keeps the term of a member that was cut off", () =>
-  visit({}, async (page) => {
-    await openLesson(page, "pre-vote");
-    await next(page);
-    assert.equal(await term(page.locator(".member--pre-candidate")), 2);
-    await next(page);
-    await page.locator(".member--pre-candidate").waitFor({ state: "detached" });
-    assert.deepEqual(await elected(page, 2), { name: "m3", term: 2 });
-  }));
-
-test("there is no leader until quorum is restored", () =>
-  visit({}, async (page) => {
-    await openLesson(page, "quorum-lost");
-    await until("two have stopped", async () => {
-      return (await page.locator(".member--stopped").count()) === 2;
-    });
-    await next(page);
-    await leader(page).waitFor({ state: "detached" });
-    await next(page);
-    await next(page);
-    await elected(page, 3);
-  }));
-
-test("a split vote is decided in a later round", () =>
-  visit({}, async (page) => {
-    await openLesson(page, "split-vote");
-    await next(page);
-    const candidates = page.locator(".member--candidate");
-    await until("both others are candidates", async () => (await candidates.count()) === 2);
-    await next(page);
-    assert.deepEqual(await elected(page, 4), { name: "m1", term: 4 });
-    await next(page);
-    await page.locator(".member--stopped").waitFor({ state: "detached" });
-  }));
-
-test("leadership is transferred", () =>
-  visit({}, async (page) => {
-    await openLesson(page, "transfer");
-    await toEnd(page);
-    assert.deepEqual(await elected(page, 3), { name: "m1", term: 3 });
-    await printed(page, "Leadership transferred").waitFor();
-  }));
-
-test("the majority side of a partition stays available", () =>
-  visit({}, async (page) => {
-    await openLesson(page, "partition");
-    await until("there are five members", async () => (await page.locator(".member").count()) === 5);
-    assert.equal(await page.locator(".hull").count(), 2, "two groups");
-    for (let step = 2; step <= 5; step += 1) await next(page);
-    await printed(page, "OK").waitFor();
-    await toEnd(page);
-    await page.locator(".hull").first().waitFor({ state: "detached" });
-    assert.equal(await leader(page).count(), 1);
-  }));
 
 /** Returns each log as a string of its entries' term color classes. */
 async function logs(page) {
@@ -203,12 +90,12 @@ test("figure 7: six divergent logs are repaired", () =>
   visit({}, async (page) => {
     await openLesson(page, "figure-7");
     await page.getByRole("button", { name: "Start-up entries" }).click();
-    for (let step = 1; step < 9; step += 1) await next(page);
+    await goToStep(page, 9);
     await until("the logs are as in the paper", async () => {
       const lengths = (await logs(page)).map((log) => log.length);
       return String(lengths) === "10,9,4,11,12,7,11";
     });
-    assert.equal(await toEnd(page), 15);
+    await goToStep(page, 15);
     await until("all logs match", async () => new Set(await logs(page)).size === 1);
   }));
 
@@ -242,10 +129,9 @@ test("arrow keys reach the entries visible on a phone", () =>
 test("figure 8: both outcomes, and stepping back to the first", () =>
   visit({}, async (page) => {
     await openLesson(page, "figure-8");
-    for (let step = 1; step < 7; step += 1) await next(page);
-    assert.match(await waitForStep(page, 7), /overwritten/);
+    assert.match(await goToStep(page, 7), /overwritten/);
     const overwritten = String(await logs(page));
-    assert.equal(await toEnd(page), 10);
+    await goToStep(page, 10);
     await page.locator("#branch-menu").waitFor();
     for (let step = 9; step >= 7; step -= 1) {
       await stepButton(page, "Back").click();
@@ -254,40 +140,17 @@ test("figure 8: both outcomes, and stepping back to the first", () =>
     await until("the first outcome is restored", async () => String(await logs(page)) === overwritten);
   }));
 
-test("members are added, promoted and replaced", () =>
-  visit({}, async (page) => {
-    await openLesson(page, "membership");
-    await next(page);
-    await printed(page, "can only promote a learner member which is in sync").waitFor();
-    await next(page);
-    await page.locator(".member--learner").waitFor();
-    await toEnd(page);
-    await page.locator(".member__role", { hasText: "removed" }).waitFor();
-    assert.equal(await page.locator(".member").count(), 5);
-  }));
-
 test("a slow follower gets a snapshot", () =>
   visit({}, async (page) => {
     await openLesson(page, "snapshot");
-    await next(page);
-    await next(page);
+    await goToStep(page, 3);
     const snapshot = page.locator(".ring__message", { hasText: "snapshot" });
     await snapshot.click();
     await page.locator("#tab-inspector").click();
     await page.locator(".message__value", { hasText: "MsgSnap" }).waitFor();
     await page.locator(".inspector__head").getByRole("button", { name: "Close" }).click();
     await waitForStep(page, 3);
-    await toEnd(page);
-  }));
-
-test("a backup is restored", () =>
-  visit({}, async (page) => {
-    await openLesson(page, "restore");
     await next(page);
-    await page.locator(".member--stopped").nth(1).waitFor();
-    await toEnd(page);
-    await page.locator(".member--stopped").first().waitFor({ state: "detached" });
-    assert.equal(await leader(page).count(), 1);
   }));
 
 test("a lesson continues across views, and Back returns to the user's cluster", () =>

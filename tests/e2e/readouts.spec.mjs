@@ -1,15 +1,15 @@
 // What the page reads out about a running cluster: logs, ages, charts, tables and the time bar.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import { deflateRawSync } from "node:zlib";
+import { assertAccessible } from "./lib/accessibility.mjs";
 import { boxes, hidden, resize } from "./lib/fit.mjs";
-import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 
-const playground = usePlayground();
 const laptop = { width: 1280, height: 720 };
 
 const languages = [

@@ -2,10 +2,8 @@
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { test } from "node:test";
-import { usePlayground } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 
-const playground = usePlayground();
 const article = await readFile(new URL("mkdocs.html", import.meta.url), "utf8");
 const pod = (name) =>
   `apiVersion: v1\nkind: Pod\nmetadata:\n  name: ${name}\n\nspec:\n  containers:\n    - name: web\n      image: nginx`;

@@ -2,29 +2,37 @@
 
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { sizes } from "./lib/playground.mjs";
 import { installApi } from "./lib/scorm.mjs";
+import { test, usePlayground } from "./lib/test.mjs";
 import { eventually } from "./lib/wait.mjs";
 
 const pack = fileURLToPath(new URL("../../page/scorm/pack.mjs", import.meta.url));
-const site = mkdtempSync(join(tmpdir(), "orrery-scorm-"));
+const site = join(tmpdir(), `orrery-scorm-${randomUUID()}`);
 const zip = join(site, "package.zip");
-execFileSync(process.execPath, [pack, zip, "closed-shop", "silent-node"]);
-const files = createRequire(pack)("fflate").unzipSync(readFileSync(zip));
-for (const [path, content] of Object.entries(files)) {
-  mkdirSync(dirname(join(site, path)), { recursive: true });
-  writeFileSync(join(site, path), content);
-}
-writeFileSync(join(site, "platform.html"), '<!doctype html><link rel="icon" href="data:,"><main>Platform</main>');
+/** The contents of the package, by path. */
+let files;
+
+test.beforeAll(() => {
+  mkdirSync(site);
+  execFileSync(process.execPath, [pack, zip, "closed-shop", "silent-node"]);
+  files = createRequire(pack)("fflate").unzipSync(readFileSync(zip));
+  for (const [path, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(site, path)), { recursive: true });
+    writeFileSync(join(site, path), content);
+  }
+  writeFileSync(join(site, "platform.html"), '<!doctype html><link rel="icon" href="data:,"><main>Platform</main>');
+});
 
 const playground = usePlayground({ files: join(site, "/") });
-after(() => rmSync(site, { recursive: true }));
+test.afterAll(() => rmSync(site, { recursive: true }));
 
 /** Opens the platform's page with the data of earlier sessions, and passes it to `body`. */
 const onPlatform = (options, stored, body) =>

@@ -3,12 +3,11 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
-import { after, before, test } from "node:test";
 import { gzipSync } from "node:zlib";
-import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { sizes, variants } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
-
-const playground = usePlayground();
 
 const play = (page) => page.locator(".transport").getByRole("button", { name: "Play" });
 const pause = (page) => page.locator(".transport").getByRole("button", { name: "Pause" });
@@ -139,14 +138,14 @@ test("the QR code can be enlarged to fill the window", () =>
 
 /** A third-party site on another origin, which serves the HTML that a test sets. */
 const hostSite = { html: "" };
-before(async () => {
+test.beforeAll(async () => {
   hostSite.server = createServer((_, response) => {
     response.writeHead(200, { "content-type": "text/html; charset=utf-8" }).end(hostSite.html);
   });
   await new Promise((ready) => hostSite.server.listen(0, "127.0.0.1", ready));
   hostSite.url = `http://127.0.0.1:${hostSite.server.address().port}/`;
 });
-after(() => {
+test.afterAll(() => {
   hostSite.server.close();
   hostSite.server.closeAllConnections();
 });
@@ -262,7 +261,7 @@ test("an embed survives malformed messages", () =>
     assert.match(results.at(-1), /^s1\./);
   }));
 
-test("orrery.js is at most 3 kB gzipped", () => {
-  const script = readFileSync(new URL("../../embed/orrery.js", import.meta.url));
+test("the shipped orrery.js is at most 3 kB gzipped", () => {
+  const script = readFileSync(new URL("../../dist/embed/orrery.js", import.meta.url));
   assert.ok(gzipSync(script).length <= 3000);
 });

@@ -2,12 +2,11 @@
 // viewport size. It is usable before the cluster has booted.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { assertAccessible } from "./lib/accessibility.mjs";
 import { files, hold } from "./lib/network.mjs";
-import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
-import { ready } from "./lib/wait.mjs";
-
-const playground = usePlayground();
+import { sizes, variants } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
+import { elapse, idle, ready } from "./lib/wait.mjs";
 
 async function assertLaidOut(page, size) {
   assert.match(await page.title(), /Orrery/);
@@ -21,9 +20,9 @@ for (const variant of variants) {
   for (const [sizeName, size] of Object.entries(sizes)) {
     test(`the page loads (${variant.name}, ${sizeName})`, () => {
       const { prepare, release } = hold(files.engineWasm);
-      // Compilation does not depend on the size, so one size per variant starts cold.
+      // Compilation does not depend on the size, so one size per variant starts as a first visit does.
       const cold = size === sizes.desktop;
-      return playground.visit({ ...variant, size, prepare, cold }, async (page) => {
+      return playground.visit({ ...variant, size, prepare, cold, realTime: cold }, async (page) => {
         await page.locator(".editor__area").waitFor({ state: "attached" });
         await assertLaidOut(page, size);
         release();
@@ -58,4 +57,22 @@ test("the favicon is inlined, so URL changes cause no requests", () =>
       return image.src;
     });
     assert.match(icon, /^data:image\/svg\+xml,/);
+  }));
+
+test("the page has one main heading", () =>
+  playground.visit({}, async (page) => {
+    await ready(page);
+    // The hidden dialog for a crash has a heading of its own.
+    assert.deepEqual(await page.locator("h1:not(#rescue-title)").allTextContents(), ["Orrery"]);
+  }));
+
+test("unmounting removes the page", () =>
+  playground.visit({}, async (page) => {
+    await ready(page);
+    await idle(page);
+    // The live region announces the cluster a second later, and needs the page for that.
+    await elapse(page, 1500);
+    assert.equal(await page.locator(".page").count(), 1);
+    await page.evaluate(() => globalThis.orrery.unmount());
+    assert.equal(await page.locator(".page").count(), 0);
   }));

@@ -1,16 +1,15 @@
 // The stress test: from a pasted manifest to its fix, by keyboard, on a phone, in an embed and without a worker.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { assertAccessible } from "./lib/accessibility.mjs";
 import { embedSizes } from "./lib/fit.mjs";
-import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { sizes } from "./lib/playground.mjs";
 import { ended, FRAGILE, paste, rows } from "./lib/stress.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { press, see } from "./lib/visitor.mjs";
 import { eventually, ready } from "./lib/wait.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
-
-const playground = usePlayground();
 
 /** The example with one finding: its probe checks only the port. */
 const SHALLOW = FRAGILE.replace("        ports:", "        lifecycle: {preStop: {sleep: {seconds: 10}}}\n$&");

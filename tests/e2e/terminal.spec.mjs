@@ -2,11 +2,10 @@
 // and cluster export and import.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
-import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { sizes, variants } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
-
-const playground = usePlayground();
 
 const uiText = {
   en: {

@@ -1,15 +1,14 @@
 // Steady traffic: the Users switch, the picture, a failure's details, and the replay with its fix.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { assertAccessible } from "./lib/accessibility.mjs";
 import { embedSizes, hidden } from "./lib/fit.mjs";
 import { link } from "./lib/link.mjs";
-import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
-
-const playground = usePlayground();
 
 const MANIFEST = `apiVersion: apps/v1
 kind: Deployment

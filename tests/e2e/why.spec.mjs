@@ -3,11 +3,11 @@
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { test } from "node:test";
-import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
 
-const playground = usePlayground();
 const read = (path) => readFile(new URL(path, import.meta.url), "utf8");
 const company = await read("company.yaml");
 

@@ -1,12 +1,11 @@
 // The workbench: the first screen, the layouts, the editor as `vi`, and a whole lab by keyboard.
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { assertAccessible } from "./lib/accessibility.mjs";
 import { hidden, overlapping, resize } from "./lib/fit.mjs";
-import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";
-
-const playground = usePlayground();
 
 const laptop = { width: 1280, height: 720 };
 const languages = [

@@ -2,12 +2,9 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { test } from "node:test";
 import { link } from "./lib/link.mjs";
-import { usePlayground } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";
-
-const playground = usePlayground();
 
 const script = `cluster kubeadm
 nodes 21
@@ -87,7 +84,7 @@ const obstacles = {
 
 for (const [obstacle, prepare] of Object.entries(obstacles)) {
   test(`a large cluster runs in the page if the worker ${obstacle}`, () =>
-    playground.visit({ hash: link(script), prepare, cold: true }, async (page) => {
+    playground.visit({ hash: link(script), prepare }, async (page) => {
       await shows(page, 1);
       await run(page, "kubectl get pod web");
       await page.getByRole("log").getByText(/web +1\/1 +Running/).waitFor();

@@ -1,6 +1,5 @@
-// Starts Chromium and manages its browser contexts.
+// Chromium's flags, and the browser context that tests share.
 
-import { chromium } from "playwright-core";
 import { TIMEOUT_MS } from "./wait.mjs";
 
 const flags = [
@@ -18,6 +17,11 @@ const disabledFeatures = [
   // The address bar's popups are web pages, which cost a CPU second for every new context.
   "WebUIOmniboxPopup",
   "WebUIOmniboxAimPopup",
+  // Hardening of the allocator and a spare process cost CPU time, and change nothing in a page.
+  "PartitionAllocBackupRefPtr",
+  "PartitionAllocMemoryReclaimer",
+  "PartitionAllocSchedulerLoopQuarantine",
+  "SpareRendererForSitePerProcess",
   // Chromium reads only the last --disable-features, so Playwright's own list is repeated here.
   "AimEnabled",
   "AvoidCorsURLLoaderRestartOnRedirect",
@@ -35,19 +39,30 @@ const disabledFeatures = [
   "ThirdPartyStoragePartitioning",
 ];
 
+const v8Flags = [
+  // Optimize only hot wasm functions, whose code the later tests of a worker reuse.
+  "--wasm-tiering-budget=50000000",
+  // Optimized JavaScript is lost with its tab, before it has repaid its compilation.
+  "--no-opt",
+  "--no-flush-bytecode",
+  // axe-core makes many short-lived objects. The size is in megabytes.
+  "--min-semi-space-size=32",
+];
+
 const testingFlags = [
   `--disable-features=${disabledFeatures.join(",")}`,
   // V8 shares compiled wasm within a process. See `Profile`.
   "--process-per-site",
-  // Optimize only very hot wasm functions. At the default budget a short test spends more time in
-  // the optimizing compiler than the faster code saves.
-  "--js-flags=--wasm-tiering-budget=1000000000",
+  // Downloads and frames pass through fewer processes.
+  "--enable-features=NetworkServiceInProcess2",
+  "--in-process-gpu",
+  `--js-flags=${v8Flags.join(" ")}`,
 ];
 
-/** Starts the Chromium that the environment variable CHROME names. */
-export function launch({ testing }) {
+/** Returns the options that start the Chromium that the environment variable CHROME names. */
+export function launchOptions({ testing }) {
   const args = testing ? [...flags, ...testingFlags] : flags;
-  return chromium.launch({ executablePath: process.env.CHROME, args });
+  return { executablePath: process.env.CHROME, args };
 }
 
 /**
@@ -61,8 +76,8 @@ export function launch({ testing }) {
 export class Profile {
   #holder;
 
-  static async open(browser, options) {
-    const context = await browser.newContext(options);
+  static async open(browser) {
+    const context = await browser.newContext({ locale: "en-US", viewport: { width: 1440, height: 900 } });
     context.setDefaultTimeout(TIMEOUT_MS);
     return new Profile(context);
   }
@@ -107,10 +122,11 @@ export class Profile {
   /** Clears the state that belongs to the context rather than to a tab. */
   async #reset(url) {
     await this.context.clearPermissions();
+    await this.context.clearCookies();
     const devtools = await this.context.newCDPSession(this.#holder);
     await devtools.send("Storage.clearDataForOrigin", {
       origin: new URL(url).origin,
-      storageTypes: "cookies,local_storage,indexeddb,cache_storage,service_workers",
+      storageTypes: "local_storage,indexeddb,cache_storage,service_workers",
     });
     await devtools.detach();
   }

@@ -1,15 +1,10 @@
 // Checks by the boxes of the elements that an embedded lesson fits its frame.
 //
-//   for (const name of await lessons("lessons")) {
-//     test(name, () =>
-//       playground.visit(embedded(name, "placement"), (page) =>
-//         assertLessonFits(page, ".stage", () => hidden(page, ".worker"))));
-//   }
-//
 // Each check returns a list of problems, so that one run reports every step and size that fails.
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
+import { apart, inView, violations } from "./layout.mjs";
 import { idle } from "./wait.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -62,7 +57,8 @@ export async function resize(page, size) {
 }
 
 /**
- * Goes through the open lesson and calls `visit` with the number of each step, from 1.
+ * Goes through the open lesson and calls `visit` with the number of each step, from 1. Returns the
+ * number of steps.
  * @param {Page} page
  * @param {(step: number) => Promise<void>} visit
  */
@@ -75,30 +71,30 @@ export async function walk(page, visit) {
     await idle(page);
     await visit(step);
   }
+  return count;
 }
 
 /**
- * Fails if, in any step at any size, the text overlaps `picture` or `check` returns problems.
+ * Returns the problems of the current step at every size: its text overlaps `picture`, or one of
+ * the rules is broken.
  * @param {Page} page
+ * @param {number} step
  * @param {string} picture
- * @param {(step: number) => Promise<string[]>} check
+ * @param {import("./layout.mjs").Rule[]} rules
  */
-export async function assertLessonFits(page, picture, check) {
-  /** @type {string[]} */
+export async function misfits(page, step, picture, rules) {
   const problems = [];
-  await walk(page, async (step) => {
-    for (const size of embedSizes) {
-      await resize(page, size);
-      const found = [...(await overlapping(page, TEXT, picture)), ...(await check(step))];
-      problems.push(...found.map((it) => `step ${step} at ${size.width}x${size.height}: ${it}`));
-    }
-  });
-  assert.deepEqual(problems, []);
+  // Each step starts at the size at which the one before it ended, which saves a resize.
+  for (const size of step % 2 ? embedSizes : embedSizes.toReversed()) {
+    await resize(page, size);
+    const found = await violations(page, [apart(TEXT, picture), ...rules]);
+    problems.push(...found.map((it) => `step ${step} at ${size.width}x${size.height}: ${it}`));
+  }
+  return problems;
 }
 
 /**
- * Returns the box of each element that matches, the part of it that the window and its ancestors
- * do not clip, and whether the user had to scroll to it.
+ * Returns the box of each element that matches, and whether its text is clipped.
  * @param {Page} page
  * @param {string} selector
  */
@@ -106,78 +102,24 @@ export function boxes(page, selector) {
   return page.locator(selector).evaluateAll((elements) =>
     elements.map((element) => {
       const { left, top, right, bottom } = element.getBoundingClientRect();
-      const seen = {
-        left: Math.max(left, 0),
-        top: Math.max(top, 0),
-        right: Math.min(right, innerWidth),
-        bottom: Math.min(bottom, innerHeight),
-      };
-      let isScrolled = false;
-      for (let parent = element.parentElement; parent; parent = parent.parentElement) {
-        const { overflow, display } = getComputedStyle(parent);
-        if (overflow === "visible" || display === "contents" || parent === document.body) continue;
-        const clip = parent.getBoundingClientRect();
-        seen.left = Math.max(seen.left, clip.left);
-        seen.top = Math.max(seen.top, clip.top);
-        seen.right = Math.min(seen.right, clip.right);
-        seen.bottom = Math.min(seen.bottom, clip.bottom);
-        isScrolled ||= parent.scrollTop > 0 || parent.scrollLeft > 0;
-      }
       const name = `${element.classList[0]} "${element.textContent?.slice(0, 24)}"`;
-      const isRendered = element.checkVisibility({ visibilityProperty: true });
       const isCut = element.scrollWidth > element.clientWidth;
-      return { name, box: { left, top, right, bottom }, seen, isRendered, isScrolled, isCut };
+      return { name, box: { left, top, right, bottom }, isCut };
     }),
   );
 }
 
 /**
- * Returns a problem for each match that is not wholly in view without scrolling, and one if there
- * are fewer than `least`.
+ * Returns the problems of one `inView` rule.
  * @param {Page} page
  * @param {string} selector
  */
-export async function hidden(page, selector, least = 1) {
-  const all = await boxes(page, selector);
-  const problems = all.flatMap(({ name, box, seen, isRendered, isScrolled }) => {
-    const lost = Math.max(
-      seen.left - box.left,
-      seen.top - box.top,
-      box.right - seen.right,
-      box.bottom - seen.bottom,
-    );
-    if (!isRendered) return [`${name} is not shown`];
-    if (lost > 1) return [`${name} is ${Math.round(lost)} px out of view`];
-    return isScrolled ? [`${name} is scrolled to`] : [];
-  });
-  return all.length < least ? [...problems, `only ${all.length} of ${selector}`] : problems;
-}
+export const hidden = (page, selector, least = 1) => violations(page, [inView(selector, least)]);
 
 /**
- * Returns a problem for each pair of matches whose visible parts overlap.
+ * Returns the problems of one `apart` rule.
  * @param {Page} page
  * @param {string} over
  * @param {string} under
  */
-export async function overlapping(page, over, under) {
-  const [upper, lower] = await Promise.all([boxes(page, over), boxes(page, under)]);
-  return upper.flatMap((a) =>
-    lower.flatMap((b) => {
-      const width = Math.min(a.seen.right, b.seen.right) - Math.max(a.seen.left, b.seen.left);
-      const height = Math.min(a.seen.bottom, b.seen.bottom) - Math.max(a.seen.top, b.seen.top);
-      const overlaps = a.isRendered && b.isRendered && width > 1 && height > 1;
-      return overlaps ? [`${a.name} covers ${b.name}`] : [];
-    }),
-  );
-}
-
-/**
- * Returns a problem for each visible match whose text is clipped or has an ellipsis.
- * @param {Page} page
- * @param {string} selector
- */
-export async function truncated(page, selector) {
-  const all = await boxes(page, selector);
-  const cut = all.filter(({ name, isRendered, isCut }) => isRendered && (isCut || name.includes("…")));
-  return cut.map(({ name }) => `${name} is truncated`);
-}
+export const overlapping = (page, over, under) => violations(page, [apart(over, under)]);

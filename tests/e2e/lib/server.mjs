@@ -1,8 +1,8 @@
 // A strict web server for the built page: `dist/`, or the directory that ORRERY_DIST names.
 //
 // It serves the page under a subpath and with the content security policy from docs/embedding.md,
-// so every test also checks that URLs are relative and that the page complies with the policy. It
-// sends no cache headers, so the browser cannot reuse responses.
+// so every test also checks that URLs are relative and that the page complies with the policy. By
+// default it sends no cache headers, so the browser cannot reuse responses.
 
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
@@ -38,11 +38,15 @@ export async function startServer({
   connection = { send: (response, body) => response.end(body) },
 } = {}) {
   const requests = [];
+  const responses = new Map();
   const server = createServer((request, response) => {
     const { pathname } = new URL(request.url, "http://host");
     requests.push(pathname);
     if (cacheable) response.setHeader("cache-control", "max-age=600");
-    loadResponse(pathname, files, basePath, compressed).then(
+    if (!responses.has(pathname)) {
+      responses.set(pathname, loadResponse(pathname, files, basePath, compressed));
+    }
+    responses.get(pathname).then(
       ([headers, body]) => connection.send(response.writeHead(200, headers), body),
       () => response.writeHead(404).end("not found"),
     );

@@ -1,12 +1,12 @@
 // Helpers for the stress test's dialog.
 
-import { readFileSync } from "node:fs";
+import { example } from "./examples.mjs";
 import { ready } from "./wait.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 
 /** The library's example, whose shop has findings. */
-export const FRAGILE = readFileSync(new URL("../../../examples/fragile.yaml", import.meta.url), "utf8");
+export const FRAGILE = example("fragile");
 /** The longest wait for a whole test. Only a failing one reaches it. */
 export const TEST_MS_MAX = 400_000;
 

@@ -30,6 +30,7 @@ export function idle(page) {
       do {
         if (performance.now() > deadline) throw new Error("the page never became idle");
         requested = false;
+        globalThis.testClock?.hurry();
         await new Promise((resolve) => original(resolve));
       } while (requested);
     } finally {
