@@ -191,7 +191,8 @@ fn free_percentage(used: i64, allocatable: i64) -> Option<i64> {
     match allocatable {
         0 => None,
         allocatable if used > allocatable => Some(0),
-        allocatable => Some((allocatable - used) * SCORE_MAX / allocatable),
+        // Go's int64 wraps too, for a node with exabytes of memory.
+        allocatable => Some((allocatable - used).wrapping_mul(SCORE_MAX) / allocatable),
     }
 }
 
