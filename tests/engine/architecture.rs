@@ -127,6 +127,13 @@ fn a_crate_at_level_1_has_only_optimized_dependencies() {
     }
 }
 
+fn has_word(source: &str, word: &str) -> bool {
+    let is_in_word = |c: char| c.is_alphanumeric() || c == '_';
+    source.match_indices(word).any(|(at, _)| {
+        !source[..at].ends_with(is_in_word) && !source[at + word.len()..].starts_with(is_in_word)
+    })
+}
+
 #[test]
 fn every_dependency_is_used() {
     let of_crates = crates().into_iter().filter(|name| name != FEATURES_ONLY);
@@ -144,13 +151,11 @@ fn every_dependency_is_used() {
             "crates/api" => source(&["crates/api", "crates/testkit"]),
             dir => source(&[dir]),
         };
-        let words: BTreeSet<&str> =
-            source.split(|c: char| !c.is_alphanumeric() && c != '_').collect();
         let is_table =
             |name: &str| name.ends_with("dependencies") && !name.starts_with("workspace");
         for name in dependencies(&dir, is_table) {
             let in_code = name.replace("md-5", "md5").replace('-', "_");
-            if !name.ends_with(FEATURES_ONLY) && !words.contains(in_code.as_str()) {
+            if !name.ends_with(FEATURES_ONLY) && !has_word(&source, &in_code) {
                 unused.push(format!("{dir}: {name}"));
             }
         }

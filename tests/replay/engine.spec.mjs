@@ -55,6 +55,7 @@ function checked(replayed) {
   return BigInt(hash).toString(16).padStart(16, "0");
 }
 
+const dictionary = readFileSync(url("crates/scenario/src/link/dictionary.txt"));
 const scenarios = recordHashes("scenarios");
 const links = recordHashes("links");
 const sessions = ["constant", "fork", ...Array.from({ length: RANDOM_SESSIONS }, (_, at) => `session-${at}`)];
@@ -89,7 +90,7 @@ for (const [name, hash] of links) {
     const replayed = engine.replay(`${stored})에서`);
     assert.equal(checked(replayed), hash);
     assert.equal(replayed, nativeReplay(`link-${name}`).result);
-    const script = inflateRawSync(Buffer.from(stored.split("s1.")[1], "base64url"));
+    const script = inflateRawSync(Buffer.from(stored.split("s1.")[1], "base64url"), { dictionary });
     checked(engine.replay(link(script + read(`tests/recordings/links/${name}.check`))));
   });
 }

@@ -97,8 +97,8 @@ pub use document::{
 };
 pub use manifests::{Manifests, Verdict as ManifestVerdict};
 pub use normalise::{common_lines, first_difference, normalise};
-pub use orrery_encoding::decode;
 pub use orrery_bundle::escape::{escape_token, unescape};
+pub use orrery_encoding::decode;
 pub use parse::Reader;
 pub use run::{ScriptRunner, run};
 pub use setup::written as cluster;

@@ -138,15 +138,16 @@ fn unoptimized_cargo(home: &Path, is_offline: bool) -> Command {
 /// Runs a real kubectl against `orrery serve`: applies a manifest, waits for its pods, and forwards
 /// a port.
 fn test_kubectl(home: &Path, orrery: &Path, kubectl: &Path) -> Result<()> {
+    let config = home.join("kubeconfig");
     let mut serve = Command::new(orrery);
     serve.current_dir(home).args(["serve", "--speed", "5", "--port", "0", "--http-port", "0"]);
-    serve.arg("--kubeconfig").arg(home.join("kubeconfig")).stdin(Stdio::piped());
+    serve.arg("--kubeconfig").arg(&config).stdin(Stdio::piped());
     let child = serve.stdout(Stdio::piped()).spawn().map_err(|error| error.to_string())?;
     let mut server = ChildGuard(child);
     let lines = BufReader::new(server.0.stdout.take().expect("it is piped")).lines();
-    let config = lines
+    lines
         .map_while(std::result::Result::ok)
-        .find_map(|line| Some(line.split_once("KUBECONFIG=")?.1.trim().to_owned()))
+        .find(|line| line.contains("KUBECONFIG"))
         .ok_or("`orrery serve` exited without printing its kubeconfig path")?;
     let run_kubectl = |args: &[&str]| {
         println!("-- kubectl {}", args.join(" "));

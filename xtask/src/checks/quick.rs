@@ -1,6 +1,6 @@
 //! `cargo xtask test quick`: the checks for the edit loop.
 //!
-//! It runs rustfmt and the unit tests of the changed crates, then the style rules and the scenarios.
+//! It runs rustfmt and the unit tests of the changed crates, then the scenarios and style rules.
 
 use std::collections::BTreeSet;
 
