@@ -108,6 +108,32 @@ function manifestOf(element) {
   return text.replace(RegExp(`^[ \\t]{0,${common}}`, "gm"), "").replace(/^\s*\n|\s+$/g, "");
 }
 
+/**
+ * For each node that this script adds, the element that holds its manifest.
+ * @type {WeakMap<Node, Element>}
+ */
+const sources = new WeakMap();
+
+/**
+ * Makes a property of `node` skip the nodes that this script adds.
+ *
+ * Vue and React hydrate by following these properties. One node too many makes Vue delete the
+ * author's text, and React render the page again. Waiting is no option, because a page does not say
+ * whether or when it will hydrate.
+ * @param {Node} node
+ * @param {"firstChild" | "nextSibling"} property
+ */
+function hideAdditions(node, property) {
+  Object.defineProperty(node, property, {
+    configurable: true,
+    get() {
+      let next = Reflect.get(Node.prototype, property, node);
+      while (next && sources.has(next)) next = next.nextSibling;
+      return next;
+    },
+  });
+}
+
 customElements.define(
   "kube-orrery",
   class extends HTMLElement {
@@ -118,37 +144,19 @@ customElements.define(
       const { style } = this;
       style.display ||= "block";
       style.height ||= `${parseInt(options.height) || 400}px`;
-      // The shadow root hides the element's children, which hydration expects to find unchanged.
-      this.cluster = embed(this.attachShadow({ mode: "open" }), { yaml, ...options });
+      // Hydration expects to find the element's children unchanged, so a slot shows only the frame.
+      const slot = Object.assign(document.createElement("slot"), { name: "cluster" });
+      this.attachShadow({ mode: "open" }).append(slot);
+      if (this.lastChild) hideAdditions(this.lastChild, "nextSibling");
+      else hideAdditions(this, "firstChild");
+      this.cluster = embed(this, { yaml, ...options });
+      this.cluster.frame.slot = slot.name;
+      sources.set(this.cluster.frame, this);
     }
   },
 );
 
 const seen = new WeakSet();
-/**
- * The `<pre>` of each run button, and of each cluster that has replaced a button.
- * @type {WeakMap<Node, Element>}
- */
-const sources = new WeakMap();
-
-/**
- * Makes `block.nextSibling` skip the buttons and clusters that this script adds after `block`.
- *
- * Vue and React hydrate by following `nextSibling`. One node too many makes Vue delete the author's
- * text, and React render the page again. Waiting is no option, because a page does not say whether
- * or when it will hydrate.
- * @param {Element} block
- */
-function hideAdditionsFromHydration(block) {
-  Object.defineProperty(block, "nextSibling", {
-    configurable: true,
-    get() {
-      let next = Reflect.get(Node.prototype, "nextSibling", block);
-      while (next && sources.has(next)) next = next.nextSibling;
-      return next;
-    },
-  });
-}
 
 /** Removes the buttons and clusters whose `<pre>` is gone, which a framework leaves behind. */
 function removeOrphans() {
@@ -186,7 +194,7 @@ function addButtons() {
       cluster.scrollIntoView({ block: "nearest" });
     };
     sources.set(button, pre);
-    hideAdditionsFromHydration(block);
+    hideAdditions(block, "nextSibling");
     block.after(button);
   }
 }

@@ -2092,6 +2092,7 @@ Object.assign(globalThis, {
         "Wrong apiVersion",
         "잘못된 apiVersion",
       ],
+      map: "3.3.0.0.0.0",
     },
     "rs-selector": {
       title: [
