@@ -248,6 +248,24 @@ test("the selection survives when CodeMirror replaces the text area", () => {
   });
 });
 
+test("a download that the browser's cache breaks off is repeated without the cache", () => {
+  // Chromium does this to concurrent downloads of a file that is too large for its cache.
+  const breakCachedEngine = () => {
+    const original = fetch;
+    globalThis.fetch = async (url, options) => {
+      if (!/engine-.*wasm$/.test(url) || options?.cache === "no-store") return original(url, options);
+      globalThis.wasBrokenOff = true;
+      const body = new ReadableStream({ pull: (stream) => stream.error(new TypeError("Failed to fetch")) });
+      return new Response(body, { headers: { "content-type": "application/wasm" } });
+    };
+  };
+  return playground.visit({ prepare: (page) => page.addInitScript(breakCachedEngine) }, async (page) => {
+    await ready(page);
+    assert.ok(await page.evaluate(() => globalThis.wasBrokenOff));
+    assert.ok(await page.locator("#download-error").isHidden());
+  });
+});
+
 test("the engine is downloaded once from a host that sends no cache headers", () => {
   const { requests } = playground.server;
   const start = requests.length;
