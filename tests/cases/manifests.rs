@@ -2,7 +2,7 @@
 //! byte, and decoding errors must match.
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use libtest_mimic::Trial;
 use orrery::api::decode::{cannot_be_handled, decode};
@@ -10,7 +10,7 @@ use orrery::api::{Resource, Value};
 use orrery::manifest::{parse_json, read, to_yaml};
 
 use orrery::sim::SharedSort;
-use orrery_testkit::{documents, recordings, resource_of};
+use orrery_testkit::{documents, recordings, resource_of, third_party_data};
 use orrery_validation::defaults;
 
 use crate::trials::{test, with_data};
@@ -36,6 +36,11 @@ pub(crate) fn trials() -> Vec<Trial> {
         with_data("manifests::defaulting_is_idempotent", "manifests", defaulting_is_idempotent),
         test("manifests::prints_recorded_yaml_byte_for_byte", prints_recorded_yaml_byte_for_byte),
     ]
+}
+
+/// Returns all of kubectl's recordings, or without third-party data those in the repository.
+fn kubectl_recordings() -> PathBuf {
+    third_party_data("kubectl").unwrap_or_else(|| recordings("kubectl"))
 }
 
 fn file(dir: &Path, name: &str) -> String {
@@ -71,7 +76,7 @@ fn prints_defaulted_manifests_byte_for_byte(dir: &Path) {
 }
 
 fn prints_recorded_yaml_byte_for_byte() {
-    let mut cases: Vec<_> = std::fs::read_dir(recordings("kubectl"))
+    let mut cases: Vec<_> = std::fs::read_dir(kubectl_recordings())
         .unwrap()
         .map(|entry| entry.unwrap().path())
         .collect();
@@ -90,7 +95,8 @@ fn prints_recorded_yaml_byte_for_byte() {
         }
     }
     println!("{count} outputs");
-    assert!(count >= 20, "{count}");
+    let floor = if third_party_data("kubectl").is_some() { 20 } else { 19 };
+    assert!(count >= floor, "{count}");
 }
 
 /// Returns each command of a `.case` file with its output.
@@ -145,7 +151,7 @@ fn decode_errors_match_the_api_server(dir: &Path) {
             }
         }
     }
-    for entry in std::fs::read_dir(recordings("kubectl")).unwrap() {
+    for entry in std::fs::read_dir(kubectl_recordings()).unwrap() {
         rejected += check_case(&entry.unwrap().path());
     }
     println!("{rejected} rejected");

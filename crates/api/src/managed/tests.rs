@@ -5,7 +5,7 @@ use super::element::Element;
 use super::shape::{ATOMIC, Shape};
 use super::*;
 use crate::schema::named;
-use crate::testkit::{document, json};
+use crate::testkit::document;
 use crate::{Fields, Resource};
 
 fn config_maps() -> Versions<'static> {
