@@ -91,7 +91,9 @@ impl Search {
         let is_up = self.cause == Cause::NeverUp
             || trial.runs_with(Cause::NeverUp) <= original.runs_with(Cause::NeverUp);
         if left < best.runs_with(self.cause) && severity(&trial) <= severity(original) && is_up {
-            self.untried.retain(|_| left > 0);
+            if left == 0 {
+                self.untried.clear();
+            }
             self.best = Some((change, trial));
         }
     }
