@@ -75,7 +75,9 @@ use orrery_widgets::intent::Intent;
 
 use page::Page;
 
-/// Downloads the examples, then mounts the page in the document body until `orrery.unmount()`.
+/// Downloads the examples, then mounts the page in the document body.
+///
+/// `orrery.unmount()` is for tests: it removes the page, but cancels none of its timers.
 pub async fn start() {
     let examples = engine::examples().await;
     let Some(body) = document().body() else { return };

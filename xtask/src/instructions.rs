@@ -12,7 +12,7 @@ use crate::console::{capture, output, run, step};
 use crate::files::{copy, read, remove_directory, with_path};
 use crate::{Result, tools};
 
-/// Release 0.4.0, against which the aims are stated.
+/// Release 0.4.0.
 pub const DEFAULT_BASE: &str = "887ba909";
 const DEFAULT_NAMES: [&str; 3] = ["deploy-1000", "scheduling-basic-5000", "idle-100-nodes"];
 /// What the names of the loads of `growth` begin with.

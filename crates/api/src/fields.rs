@@ -10,6 +10,8 @@ use super::{Str, Value};
 const LINEAR_SEARCH_MAX: usize = 24;
 
 /// The entries of a map, with sorted, unique keys.
+///
+/// Copies do not share their keys: that would save little memory, and slow down every apply.
 #[derive(Clone, Default)]
 pub struct Fields {
     entries: Vec<(Str, Value)>,
