@@ -121,7 +121,8 @@ test("completions come from the page and replace the word", () =>
       })),
     );
     await page.keyboard.press("Control+End");
-    await page.keyboard.type("me", { delay: 20 });
+    // One input event: after a pause between two keys, CodeMirror keeps the list for the first.
+    await page.keyboard.insertText("me");
     const option = page.getByRole("option", { name: "metadata" });
     await option.waitFor();
     const detail = new RegExp(`5:3 of ${manifest.length + 2}`);
