@@ -11,11 +11,13 @@
 //! - `stress`: the options and the report of a stress test.
 //! - `compare`: branch comparison. `player`, `progress`: lessons with tasks.
 //! - `editor`, `library`, `highlight`, `vi`: editor text; `document`: saving and opening sessions.
-//! - `stage`, `float`, `layout`, `embed`: geometry. `format`, `order`: numbers, times and names.
+//! - `stage`, `app_layout`, `float`, `layout`, `embed`: geometry.
+//! - `format`, `order`: numbers, times and names.
 //! - `sample`: fixture clusters for tests.
 //!
 //! Invariant: no Leptos, no browser and no `Lang` here, and no arithmetic in the page.
 
+pub mod app_layout;
 pub mod clock;
 pub mod compare;
 pub mod course;
