@@ -32,6 +32,7 @@ pub mod overrides;
 mod packages;
 mod pid_namespace;
 mod pod_processes;
+mod port_protocol;
 mod prediction;
 mod probe_log;
 mod processes;

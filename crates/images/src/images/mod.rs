@@ -4,86 +4,17 @@
 
 mod catalog;
 mod files;
+mod tools;
 
 pub use self::catalog::{Image, server_images};
 pub(crate) use self::catalog::{ImageBase, ServerTiming, base_name};
 pub(crate) use self::files::{BINARY, account_files};
+pub(crate) use self::tools::is_tool;
+use self::tools::{ONLY_IN_FULL_TAGS, base_has};
 use super::Reference;
 use orrery_api::Str;
 use orrery_sim::Duration;
-use orrery_userland::{self as userland, Flavour};
-
-/// BusyBox programs in addition to the common ones.
-const BUSYBOX: [&str; 29] = [
-    "ash",
-    "busybox",
-    "httpd",
-    "ifconfig",
-    "ip",
-    "killall",
-    "mount",
-    "nc",
-    "netstat",
-    "nohup",
-    "nslookup",
-    "pgrep",
-    "pidof",
-    "ping",
-    "pkill",
-    "route",
-    "sh",
-    "sleep",
-    "sysctl",
-    "tar",
-    "timeout",
-    "top",
-    "traceroute",
-    "usleep",
-    "vi",
-    "watch",
-    "wget",
-    "xargs",
-    "yes",
-];
-/// Debian programs in addition to the common ones.
-const DEBIAN: [&str; 16] = [
-    "apt", "apt-get", "bash", "dash", "dpkg", "mount", "nice", "nohup", "perl", "setsid", "sh",
-    "sleep", "tar", "timeout", "xargs", "yes",
-];
-/// Common programs that Debian's minimal images lack.
-const NOT_IN_DEBIAN: [&str; 10] =
-    ["column", "envsubst", "free", "hexdump", "jq", "less", "more", "ps", "uptime", "yq"];
-/// Common programs that BusyBox lacks.
-const NOT_IN_BUSYBOX: [&str; 5] = ["arch", "column", "envsubst", "jq", "yq"];
-
-/// The tools that `slim` and `alpine` tags lack, unless their base has them.
-const ONLY_IN_FULL_TAGS: [&str; 4] = ["curl", "git", "ps", "wget"];
-
-/// Returns whether a base layer has a program.
-fn base_has(base: ImageBase, name: &str) -> bool {
-    let is_common = || userland::names().any(|known| known == name);
-    match base {
-        ImageBase::Scratch => false,
-        ImageBase::Busybox | ImageBase::Alpine => {
-            BUSYBOX.contains(&name)
-                || name == "apk" && base == ImageBase::Alpine
-                || !NOT_IN_BUSYBOX.contains(&name) && is_common()
-        }
-        ImageBase::Debian | ImageBase::Ubuntu | ImageBase::Rhel => {
-            // Where `sh` is bash, it has `[[`.
-            DEBIAN.contains(&name)
-                || matches!(name, "[[" | "dnf" | "yum") && base == ImageBase::Rhel
-                || !NOT_IN_DEBIAN.contains(&name) && is_common()
-        }
-    }
-}
-
-/// Returns whether any base layer or well-known image has a tool of this name.
-pub(crate) fn is_tool(name: &str) -> bool {
-    base_has(ImageBase::Rhel, name)
-        || base_has(ImageBase::Alpine, name)
-        || Image::all().any(|image| image.list("tools").contains(&name))
-}
+use orrery_userland::Flavour;
 
 /// A container's image reference, parsed and looked up once.
 #[derive(Clone, Debug, Default)]
@@ -163,9 +94,7 @@ impl ResolvedImage {
     pub fn has(&self, name: &str, is_main: bool) -> bool {
         let short = base_name(name);
         let (Some(known), Some(base)) = (self.known, self.base) else {
-            return is_main
-                || matches!(short, "[[" | "curl" | "envsubst" | "wget" | "ps" | "jq")
-                || base_has(ImageBase::Debian, short);
+            return is_main || tools::is_usual(short);
         };
         let is_reduced = self.tag.contains("alpine") || self.tag.contains("slim");
         let is_left_out =
