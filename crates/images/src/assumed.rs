@@ -4,8 +4,12 @@
 //! Service. In a Job or an init container, it succeeds after a few seconds. Its image has the
 //! tools and files that the container's command and probes name.
 
-use super::container::ContainerInstance;
+mod pages;
+mod ports;
+
+pub use self::ports::{leads_to, protocol, selects};
 use super::disk::Disks;
+use super::hidden_files::{self, StartFile};
 use super::images::{BINARY, Image, ServerTiming, base_name};
 use super::is_sidecar;
 use super::listeners::{Handler, Listener, Protocol};
@@ -13,8 +17,8 @@ use super::view::View;
 use orrery_api::types::{Container, ObjectMeta, PodSpec};
 use orrery_api::{Str, Value};
 use orrery_sim::Duration;
-use orrery_userland::ProgramState;
 use orrery_userland::files::{Entry, FileKind, Files, absolute_path};
+use orrery_userland::{ProgramState, Stream};
 
 /// The timing of an unknown program. It has no SIGTERM handler.
 pub const TIMING: ServerTiming = ServerTiming {
@@ -48,6 +52,12 @@ pub struct Expectations {
     words: Vec<Str>,
     /// The files that its exec probes look for.
     probed_files: Vec<Str>,
+    /// The pages that a web server in its pod expects of it.
+    pages: Vec<Str>,
+    /// Its ports, with the protocol that the pod's spec suggests.
+    protocols: Vec<(u16, Protocol)>,
+    /// The files that it needs to start, and that a volume covers.
+    pub(super) covered_files: Vec<StartFile>,
 }
 
 /// Returns a container's probes.
@@ -132,7 +142,11 @@ impl Expectations {
         let positive = plain.filter(|it| it.clone().flat_map(words).all(|word| word != "!"));
         let is_file =
             |word: &&str| word.starts_with('/') && !PLAIN_TOOLS.contains(&base_name(word));
+        let ports = Self::ports(container, pod).into_iter().take(ITEMS_MAX);
         Self {
+            pages: pages::expected(container, pod),
+            protocols: ports.map(|port| (port, protocol(pod, port, &[]))).collect(),
+            covered_files: hidden_files::covered(container, pod),
             runs_to_completion: runs_to_completion(container, pod, meta),
             words: all.take(10 * ITEMS_MAX).map(|word| base_name(word).into()).collect(),
             probed_files: positive
@@ -175,8 +189,34 @@ impl Expectations {
     }
 }
 
-/// Starts an unknown program in the current container.
+/// Returns whether a container was started for a person to type into, as by `kubectl run -it`.
+pub(super) fn is_toolbox(container: &Container) -> bool {
+    let is_on = |field| container.other(field).and_then(Value::as_bool) == Some(true);
+    container.ports.is_empty() && container.args.is_empty() && is_on("stdinOnce") && is_on("tty")
+}
+
+impl View<'_> {
+    /// Says once in the container's log what is not simulated, unless the user describes the log.
+    pub(super) fn log_notice(&mut self, text: &str) {
+        let now = self.now;
+        let container = self.container_mut();
+        let is_first = !std::mem::replace(&mut container.has_logged_notice, true);
+        if is_first && container.overrides.0.log.is_empty() {
+            container.log(now, Stream::Err, &format!("orrery: {text}\n"));
+        }
+    }
+}
+
+/// Starts an unknown program in the current container, and says so in its log.
 pub fn start(view: &mut View<'_>) -> ProgramState {
+    let image = &*view.container().config.image;
+    let notice = format!("this program of {image} is not simulated, so its behavior is assumed");
+    view.log_notice(&notice);
+    start_silently(view)
+}
+
+/// Starts an unknown program in the current container.
+pub(super) fn start_silently(view: &mut View<'_>) -> ProgramState {
     let config = view.container().config.clone();
     if config.expected.runs_to_completion && config.overrides.exit().is_none() {
         // Its work is often to fill a volume for the pod's other containers.
@@ -191,6 +231,10 @@ pub fn start(view: &mut View<'_>) -> ProgramState {
     }
     listen_as_expected(view, view.now + TIMING.ready_after);
     view.container_mut().follows_services = config.ports.is_empty();
+    for (port, protocol) in &config.expected.protocols {
+        view.assume_protocol(*port, *protocol);
+    }
+    pages::write(view, &config.expected.pages);
     for path in config.expected.probed_files.iter().take(ITEMS_MAX) {
         add_file(view, path, Entry::text(""));
     }
@@ -212,20 +256,6 @@ pub(super) fn listen_as_expected(view: &mut View<'_>, since: orrery_sim::Time) {
 /// Returns a listener of an unknown program.
 pub(super) fn listener(port: u16, since: orrery_sim::Time) -> Listener {
     Listener { protocol: Protocol::Any, ..Listener::new(port, since, Handler::Other("app")) }
-}
-
-impl View<'_> {
-    /// Makes an unknown program whose manifest names no port listen on a Service's target port.
-    pub fn listen_for_service(&mut self, port: u16) {
-        let follows =
-            |it: &&mut ContainerInstance| it.follows_services && it.listeners.len() < ITEMS_MAX;
-        if let Some(container) = self.containers.iter_mut().flatten().find(follows)
-            && let Some(since) = container.assumed_ready_at
-            && container.listeners.iter().all(|listener| listener.port != port)
-        {
-            container.listeners.push(listener(port, since));
-        }
-    }
 }
 
 /// Adds the files that a command reads from an unknown image, and those that its script reads.

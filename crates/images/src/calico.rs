@@ -24,7 +24,7 @@ pub(crate) fn start(view: &mut View<'_>) -> ProgramState {
     {
         return failed(1, format!("[FATAL] Unable to write to {NODENAME_FILE}: {error}\n"));
     }
-    assumed::start(view)
+    assumed::start_silently(view)
 }
 
 /// Installs the CNI plugins and their configuration on the node.

@@ -111,6 +111,7 @@ impl View<'_> {
             matches!(&request, NetRequest::Http(it) if self.is_slow(it.port, &it.request));
         if let Some(here) =
             ip.filter(|ip| (ip.is_loopback() || *ip == from) && !is_shared && !is_slow)
+            && !request.port().is_some_and(|port| self.depends_on_services(port))
         {
             let result = match self.serve_locally(&request, here) {
                 Ok(result) => result,

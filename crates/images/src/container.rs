@@ -55,6 +55,8 @@ pub struct ContainerInstance {
     pub(super) assumed_ready_at: Option<Time>,
     /// True if its program listens on the target port of any Service that selects the pod.
     pub(super) follows_services: bool,
+    /// True once its log says that its program is not simulated.
+    pub(super) has_logged_notice: bool,
     /// The current overrides, and the time at which those of memory were set.
     pub(super) overrides: (Overrides, Time),
     /// The time at which the overridden exit was set.
@@ -104,6 +106,7 @@ impl ContainerInstance {
             listeners: Vec::new(),
             assumed_ready_at: None,
             follows_services: false,
+            has_logged_notice: false,
             overrides: (Overrides::default(), started),
             exit_set_at: started,
             overridden_listeners: None,

@@ -43,7 +43,7 @@ pub(crate) fn start(view: &mut View<'_>, name: &str, argv: &[Str]) -> ProgramSta
     let notice = format!("{name}: this code was not run, because running it is not simulated");
     if view.attachment.channel == 0 && RUNS_ON.iter().any(|sign| code.contains(sign)) {
         view.print(Stream::Err, &format!("{notice}; assumed to keep running\n"));
-        return assumed::start(view);
+        return assumed::start_silently(view);
     }
     failed(0, format!("{notice}; assumed to succeed\n"))
 }
@@ -58,12 +58,19 @@ fn run_script(view: &mut View<'_>, name: &str, argv: &[Str]) -> ProgramState {
         "python" | "node" if script.starts_with('-') || view.stat(&path).is_ok() => {
             assumed::start(view)
         }
-        "python" => failed(
+        "python" | "node" => missing_script(name, &path),
+        _ => start_unknown(view, argv),
+    }
+}
+
+/// Fails as Node.js or Python does when its script does not exist.
+pub(crate) fn missing_script(name: &str, path: &str) -> ProgramState {
+    match name {
+        "node" => failed(1, format!("Error: Cannot find module '{path}'\n")),
+        _ => failed(
             2,
             format!("{name}: can't open file '{path}': [Errno 2] No such file or directory\n"),
         ),
-        "node" => failed(1, format!("Error: Cannot find module '{path}'\n")),
-        _ => start_unknown(view, argv),
     }
 }
 
@@ -73,5 +80,9 @@ fn http_server(view: &mut View<'_>, args: &[Str]) -> ProgramState {
     let host = option(args, "--bind").or(option(args, "-b")).unwrap_or("0.0.0.0");
     let dir = option(args, "--directory").or(option(args, "-d")).unwrap_or(".");
     let dir = absolute_path(&view.container().config.directory, dir);
-    serve(view, &format!("{host}:{port}"), Handler::StaticFiles(dir.into(), "python"))
+    match serve(view, &format!("{host}:{port}"), Handler::StaticFiles(dir.into(), "python")) {
+        // It has no SIGTERM handler.
+        ProgramState::Running { end, .. } => ProgramState::Running { end, on_term: None },
+        failed => failed,
+    }
 }

@@ -122,6 +122,9 @@ pub(crate) fn start(
     if !view.has_installed(&argv[0], is_main) {
         return ProgramState::NotFound;
     }
+    if is_main && let Some(failure) = view.hidden_program_failure() {
+        return failure;
+    }
     if let Some(line) = hosts_entry(view, name, &args) {
         return done(0, line);
     }

@@ -16,6 +16,7 @@ mod coredns;
 mod databases;
 mod disk;
 mod flannel;
+mod hidden_files;
 mod http;
 mod images;
 mod interfaces;
@@ -44,6 +45,7 @@ mod shutdown;
 mod startup;
 mod sysctl;
 mod test_servers;
+mod throttling;
 pub mod usage;
 mod view;
 mod world;
@@ -88,6 +90,7 @@ fn argv_with(
         Some(image) if image.program().is_some() => {
             (image.list("entrypoint"), image.list("command"))
         }
+        _ if assumed::is_toolbox(container) => (&[][..], &["sh"][..]),
         // The program of an unknown image is unknown too, so it is called `app`.
         _ => (&[][..], &["app"][..]),
     };

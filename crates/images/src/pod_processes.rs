@@ -124,6 +124,9 @@ impl PodProcesses {
         if let Some(error) = self.mount_error(attachment, disks) {
             return Err(error);
         }
+        if let Some(error) = self.view(attachment, disks).0.hidden_entrypoint_error() {
+            return Err(error);
+        }
         if let Some(error) = self.exec_error(attachment, argv, true, disks) {
             return Err(error);
         }

@@ -69,7 +69,9 @@ impl Program {
         let is_enabled = |name| container.other(name).and_then(Value::as_bool) == Some(true);
         let program = argv.first()?;
         // A program on a volume may be a script, or may not be executable.
-        let is_mounted = mount_paths(container).any(|path| program.starts_with(path));
+        let is_mounted = mount_paths(container).any(|path| program.starts_with(path))
+            || has_own_mounts(container)
+                && !super::hidden_files::covered(container, pod).is_empty();
         // A probe may reach the server of another container.
         let has_others = pod.containers.len() > 1 || pod.init_containers.iter().any(is_sidecar);
         let has_probes = || assumed::probes(container).next().is_some();

@@ -7,11 +7,12 @@ use super::launch::{failed, runs};
 use super::listeners::{Handler, Listener, is_loopback};
 use super::view::View;
 use orrery_api::Str;
-use orrery_userland::ProgramState;
 use orrery_userland::files::{FileKind, Files, absolute_path};
+use orrery_userland::{ProgramState, Stream};
 
 /// httpd's document root.
 const HTTPD_ROOT: &str = "/usr/local/apache2/htdocs";
+const HTTPD_CONFIG: &str = "/usr/local/apache2/conf/httpd.conf";
 const HTTPD_PID: &str = "/usr/local/apache2/logs/httpd.pid";
 
 /// Returns the value of a flag, given as `--flag VALUE` or `--flag=VALUE`. Like Go's `flag`
@@ -58,7 +59,15 @@ pub(crate) fn start(
     if config.memory.is_some_and(|limit| limit < memory_needed(image, &config.image.tag, args)) {
         return ProgramState::OutOfMemory;
     }
-    view.log_startup(name);
+    if name == "httpd" && option(args, "-f").is_none() && view.stat(HTTPD_CONFIG).is_err() {
+        let reason = format!("{HTTPD_CONFIG}: No such file or directory");
+        return failed(1, format!("httpd: Could not open configuration file {reason}\n"));
+    }
+    let log_end = view.container().log.end();
+    view.log_startup(match image.program() {
+        Some("apache2-foreground") => "apache2",
+        _ => name,
+    });
     if name == "httpd" && view.write(HTTPD_PID, FileKind::Text("1\n".into())).is_err() {
         return failed(1, format!("AH00099: could not create {HTTPD_PID}\n"));
     }
@@ -88,6 +97,9 @@ pub(crate) fn start(
         let listener = Listener { port, is_loopback, protocol: image.protocol(at), since, handler };
         view.container_mut().listeners.push(listener);
     }
+    if view.container().log.end() == log_end {
+        log_start_line(view, image, first.or(image.ports().first().copied()));
+    }
     view.container_mut().server_args = args.to_vec();
     if image.is_configurable() {
         assumed::listen_as_expected(view, since);
@@ -95,6 +107,22 @@ pub(crate) fn start(
         view.container_mut().assumed_ready_at = Some(since);
     }
     ProgramState::Running { end: None, on_term: Some(timing.on_term) }
+}
+
+/// Logs a server's start line from the catalog, or else says that its log is not simulated.
+fn log_start_line(view: &mut View<'_>, image: Image, port: Option<u16>) {
+    let Some(port) = port.filter(|_| image.text("silent").is_none()) else { return };
+    let now = view.now;
+    match image.text("log") {
+        Some(line) => {
+            let line = line.replace("{port}", &port.to_string()) + "\n";
+            view.container_mut().log(now, Stream::Out, &line);
+        }
+        None => view.log_notice(&format!(
+            "{} starts on port {port}; its own log is not simulated",
+            image.name
+        )),
+    }
 }
 
 /// Starts an HTTP server on `address`, which is `PORT` or `HOST:PORT`.

@@ -20,7 +20,9 @@ pub(crate) fn lines(
     let or = |known| if is_number { version } else { known };
     match name {
         "nginx" => nginx(or("1.29.3"), started),
-        "httpd" => httpd(or("2.4.65"), started, address),
+        "httpd" => httpd(name, or("2.4.65"), started, address),
+        // The tag of a PHP application is not the version of its Apache.
+        "apache2" => httpd(name, "2.4.65", started, address),
         "redis" => redis(or("8.2.2"), started),
         "mysql" => mysql(or("9.5.0"), started),
         "mariadb" => mysql(or("12.0.2"), started),
@@ -86,10 +88,15 @@ fn nginx(version: &str, started: Time) -> Vec<StartupLine> {
     all
 }
 
-fn httpd(version: &str, started: Time, address: &str) -> Vec<StartupLine> {
+fn httpd(program: &str, version: &str, started: Time, address: &str) -> Vec<StartupLine> {
+    let is_debian = program == "apache2";
+    let module = if is_debian { "mpm_prefork" } else { "mpm_event" };
+    let id = if is_debian { "AH00163" } else { "AH00489" };
+    let system = if is_debian { "Debian" } else { "Unix" };
     let name = format!(
-        "AH00558: httpd: Could not reliably determine the server's fully qualified domain name, \
-         using {address}. Set the 'ServerName' directive globally to suppress this message\n"
+        "AH00558: {program}: Could not reliably determine the server's fully qualified domain \
+         name, using {address}. Set the 'ServerName' directive globally to suppress this \
+         message\n"
     );
     let moment = MicroTime::at(started + Duration::from_millis(120));
     // The format is `Sat Nov 21 23:48:43.123456 2026`.
@@ -105,9 +112,9 @@ fn httpd(version: &str, started: Time, address: &str) -> Vec<StartupLine> {
         part(12..16)
     );
     let notices = format!(
-        "[{time}] [mpm_event:notice] [pid 1:tid 1] AH00489: Apache/{version} (Unix) configured -- \
+        "[{time}] [{module}:notice] [pid 1:tid 1] {id}: Apache/{version} ({system}) configured -- \
          resuming normal operations\n\
-         [{time}] [core:notice] [pid 1:tid 1] AH00094: Command line: 'httpd -D FOREGROUND'\n"
+         [{time}] [core:notice] [pid 1:tid 1] AH00094: Command line: '{program} -D FOREGROUND'\n"
     );
     let mut all = lines_at(Stream::Err, 60, &name.repeat(2));
     all.extend(lines_at(Stream::Err, 120, &notices));

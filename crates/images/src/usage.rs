@@ -7,10 +7,11 @@
 use super::Disks;
 use super::container::ContainerInstance;
 use super::images::{ResolvedImage, base_name};
+use super::throttling::Throttling;
 use orrery_sim::{Duration, Time};
 
 /// The period of the CFS quota. A container can use the quota of one period at full speed.
-const CFS_PERIOD: Duration = Duration::from_millis(100);
+pub(super) const CFS_PERIOD: Duration = Duration::from_millis(100);
 
 /// A container's cumulative CPU time.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -26,6 +27,7 @@ pub struct Meter {
     /// The CPU time that requests asked for in the second `second`, and in the one before it.
     requested: [Duration; 2],
     second: u64,
+    pub(super) throttling: Throttling,
 }
 
 impl Meter {
@@ -44,7 +46,13 @@ impl Meter {
 
     /// Adds up the CPU time until `now`, because the load or the limit changes.
     pub(super) fn settle(&mut self, limit: Option<u64>, now: Time) {
+        self.throttling = self.throttling_at(limit, now);
         (self.spent, self.since) = (self.charged(limit, now), now);
+    }
+
+    /// Returns the throttling up to `now`, for a container that gets `rate` millicores.
+    pub(super) fn throttling_at(&self, rate: Option<u64>, now: Time) -> Throttling {
+        self.throttling.after(now.since(self.since), u64::from(self.busy) * 1000, rate)
     }
 
     /// Adds the CPU time of one request.
@@ -79,6 +87,12 @@ impl Meter {
         }
         self.throttled_until = self.throttled_until.max(now - CFS_PERIOD) + at_rate(cpu_time);
         self.rate = rate;
+        if self.throttled_until > now {
+            // Requests that wait would keep one more CPU busy.
+            let demand = (rate / 1000 + 1).saturating_mul(1000);
+            let time = at_rate(cpu_time).min(self.wait(now));
+            self.throttling = self.throttling.after(time, demand, Some(rate));
+        }
         self.wait(now).max(cpu_time)
     }
 

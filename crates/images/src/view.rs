@@ -9,6 +9,7 @@ use super::container_config::Mount;
 use super::disk::{Disks, check_capacity};
 use super::images;
 use super::mounts;
+use super::throttling::{CPU_STAT, cpu_stat};
 use orrery_api::Str;
 use orrery_sim::{SharedSort, Time};
 use orrery_userland::files::{
@@ -152,6 +153,9 @@ impl View<'_> {
         }
         if mounts::TABLES.contains(&path) {
             return Some(text(&mounts::table(self)).with_mode(0o444));
+        }
+        if path == CPU_STAT {
+            return Some(text(&cpu_stat(self.container(), self.now)).with_mode(0o444));
         }
         if DEVICES.contains(&path) {
             return Some(text("").with_mode(0o666));
@@ -334,7 +338,7 @@ impl Files for View<'_> {
             STANDARD_DIRS
                 .iter()
                 .chain(&DEVICES)
-                .chain(&[OS_RELEASE])
+                .chain(&[OS_RELEASE, CPU_STAT])
                 .chain(&mounts::TABLES)
                 .filter_map(|inner| first(inner)),
         );

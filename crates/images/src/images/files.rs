@@ -32,6 +32,9 @@ const NGINX: &[(&str, &str)] = &[
         "<!DOCTYPE html>\n<html>\n<head><title>Error</title></head>\n<body>\n<h1>An error occurred.</h1>\n\
          </body>\n</html>\n",
     ),
+    ("/etc/nginx/fastcgi_params", "fastcgi_param  QUERY_STRING  $query_string;\n"),
+    ("/etc/nginx/scgi_params", "scgi_param  QUERY_STRING  $query_string;\n"),
+    ("/etc/nginx/uwsgi_params", "uwsgi_param  QUERY_STRING  $query_string;\n"),
 ];
 
 const HTTPD: &[(&str, &str)] = &[
@@ -58,6 +61,9 @@ const UNPRIVILEGED_NGINX: &[(&str, &str)] = &[
     NGINX[1],
     NGINX[3],
     NGINX[4],
+    NGINX[5],
+    NGINX[6],
+    NGINX[7],
 ];
 
 /// Returns an image's commonly inspected files, by absolute path.

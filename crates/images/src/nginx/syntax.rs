@@ -102,10 +102,14 @@ fn expand(
             );
         }
         if name == "include" {
-            // The image has more parameter files than the simulation ships.
-            let is_shipped =
-                |path: &String| path.ends_with("mime.types") || path.ends_with("_params");
-            for path in included(files, directive.arg(1)).iter().filter(|it| !is_shipped(it)) {
+            for path in &included(files, directive.arg(1)) {
+                if files.stat(path).is_err() {
+                    return Err(format!("{} {position}", cannot_open(path)));
+                }
+                // Media types and the parameters of other protocols are not read.
+                if path.ends_with("mime.types") || path.ends_with("_params") {
+                    continue;
+                }
                 // Reading a file counts as one directive per 100 bytes.
                 let size = files.stat(path).map_or(0, |entry| entry.size() / 100);
                 *left = left.saturating_sub(u32::try_from(size).unwrap_or(u32::MAX));
@@ -126,10 +130,14 @@ fn expand(
     Ok(expanded)
 }
 
+fn cannot_open(path: &str) -> String {
+    format!("open() \"{path}\" failed (2: No such file or directory)")
+}
+
 fn read(files: &dyn Files, path: &str) -> Result<Vec<Directive>, String> {
     let text = match files.entry(path).map(|entry| entry.kind) {
         Ok(FileKind::Text(text)) => text,
-        _ => return Err(format!("open() \"{path}\" failed (2: No such file or directory)")),
+        _ => return Err(cannot_open(path)),
     };
     let tokens = tokens(&text);
     let mut at = 0;

@@ -12,6 +12,7 @@ impl PodProcesses {
             let workers = container.stress.iter().map(|(_, workers)| *workers);
             let busy = workers.fold(self.machine.busy_count(at as u16), u32::saturating_add);
             self.has_new_demand |= busy != container.meter.busy();
+            container.meter.throttling.limit = container.config.cpu;
             container.meter.note(busy, container.cpu_rate(), self.now);
         }
     }

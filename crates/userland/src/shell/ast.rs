@@ -153,7 +153,8 @@ impl Dialect {
     /// `sh`.
     pub fn of(program: &str, has_busybox: bool) -> Option<Self> {
         match program.rsplit('/').next().unwrap_or(program) {
-            "bash" => Some(Self::Bash),
+            // Of zsh, only what it shares with bash is simulated.
+            "bash" | "zsh" => Some(Self::Bash),
             "ash" => Some(Self::Ash),
             "dash" => Some(Self::Dash),
             "sh" if has_busybox => Some(Self::Ash),

@@ -23,6 +23,16 @@ fn is_endless_copy(args: &[Str]) -> bool {
     (has("if=/dev/zero") || has("if=/dev/urandom")) && has("of=/dev/null") && !has("count=")
 }
 
+/// Returns the command after the flags of `numactl`, which change nothing on one NUMA node.
+fn numactl_command(mut args: &[Str]) -> &[Str] {
+    while let Some(flag) = args.first().filter(|arg| arg.starts_with('-')) {
+        let takes_value = matches!(flag.as_str(), "-C" | "-N" | "-i" | "-m" | "-p")
+            || ["bind", "--interleave", "--preferred"].iter().any(|end| flag.ends_with(end));
+        args = args.get(1 + usize::from(takes_value)..).unwrap_or_default();
+    }
+    args
+}
+
 impl Process {
     /// Runs a blocking or wrapper program. Returns `false` if the command is neither.
     pub(crate) fn run_blocking(
@@ -67,6 +77,10 @@ impl Process {
                     false => self.run_program(&args[rest..], kernel),
                 }
             }
+            "numactl" => match numactl_command(args) {
+                [] => return false,
+                command => self.run_program(command, kernel),
+            },
             "xargs" => self.task = Some(Task::Xargs(args.into(), String::new())),
             "watch" => self.watch(options, kernel),
             "yes" => {
