@@ -70,6 +70,7 @@ mod replay;
 mod rollouts;
 mod sandbox;
 mod server;
+mod source_line;
 mod stepping;
 mod steps;
 mod stress;

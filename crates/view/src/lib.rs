@@ -47,6 +47,7 @@ pub mod progress;
 pub mod raft;
 pub mod rollout;
 pub mod sample;
+pub mod source_line;
 pub mod stage;
 pub mod story;
 pub mod stream;

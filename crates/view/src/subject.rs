@@ -181,6 +181,8 @@ pub enum Subject {
     Script,
     /// A failed request of steady traffic, by its number among the failures of the branch.
     Failure(u64),
+    /// The latest request of steady traffic in which an optional call failed.
+    Degraded,
 }
 
 impl Subject {
@@ -216,6 +218,7 @@ impl Subject {
             Self::Command(number) => format!("command {number}"),
             Self::Request(number) => format!("request {number}"),
             Self::Failure(number) => format!("failure {number}"),
+            Self::Degraded => "degraded".to_owned(),
             Self::Script => "script".to_owned(),
         }
     }
@@ -233,6 +236,7 @@ impl Subject {
             ("terminal", ..) => Some(Self::Place(Location::Terminal)),
             ("message", ..) => Some(Self::Message(MessageId::UnderWay(second.parse().ok()?))),
             ("record", ..) => Some(Self::Message(MessageId::Arrived(second.parse().ok()?))),
+            ("degraded", ..) => Some(Self::Degraded),
             ("script", ..) => Some(Self::Script),
             ("command", ..) => Some(Self::Command(second.parse().ok()?)),
             ("failure", ..) => Some(Self::Failure(second.parse().ok()?)),
@@ -304,6 +308,7 @@ mod tests {
         check(Subject::Command(3), "command 3");
         check(Subject::Request(914), "request 914");
         check(Subject::Failure(4), "failure 4");
+        check(Subject::Degraded, "degraded");
         check(Subject::Script, "script");
         for invalid in ["", "pod", "no/such/kind", "message x", "/"] {
             assert_eq!(

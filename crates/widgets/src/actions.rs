@@ -100,6 +100,7 @@ pub fn actions_for(picture: &Picture, subject: &Subject, lang: Lang) -> Vec<Menu
         | Subject::Command(_)
         | Subject::Request(_)
         | Subject::Failure(_)
+        | Subject::Degraded
         | Subject::Script => None,
     };
     let groups = groups.unwrap_or_default();

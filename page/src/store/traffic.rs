@@ -16,6 +16,7 @@ pub struct TrafficStore {
     pub is_on: RwSignal<bool>,
     pub answered: RwSignal<u64>,
     pub failed: RwSignal<u64>,
+    pub degraded: RwSignal<u64>,
     /// The number of the latest failure as of the moment shown.
     pub last_failure: RwSignal<u64>,
     pub dots: RwSignal<Vec<Dot>>,
@@ -34,6 +35,7 @@ impl TrafficStore {
     pub(super) fn set_requests(self, requests: RequestsView) {
         set_if_changed(self.answered, requests.answered);
         set_if_changed(self.failed, requests.failed);
+        set_if_changed(self.degraded, requests.degraded);
         set_if_changed(self.last_failure, requests.last_failure);
         self.dots.set(requests.dots);
     }

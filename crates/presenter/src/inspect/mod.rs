@@ -83,6 +83,7 @@ enum ViewKey {
     Script(BranchId),
     /// A failed request, whose details `traffic` sends.
     Failure(u64),
+    Degraded,
 }
 
 /// The data that inspector views are built from.
@@ -134,7 +135,7 @@ impl Inspector {
             Subject::Object(id) => object::view(ctx, id),
             Subject::Place(location) => component::view(ctx, location),
             Subject::Message(id) => message::view(ctx, *id),
-            Subject::Failure(_) => empty_view(subject, "", "", ""),
+            Subject::Failure(_) | Subject::Degraded => empty_view(subject, "", "", ""),
             Subject::Command(_) | Subject::Request(_) | Subject::Script => {
                 self.walkthrough_view(subject, session)
             }
@@ -287,6 +288,7 @@ impl Inspector {
         match &self.subject {
             None => ViewKey::Nothing,
             Some(Subject::Failure(number)) => ViewKey::Failure(*number),
+            Some(Subject::Degraded) => ViewKey::Degraded,
             Some(Subject::Object(id)) => {
                 let revision = ctx.pictures.stored(id).map_or(0, |(kv, _)| kv.mod_revision);
                 let pods = (id.kind == "Node" && !object::is_off(ctx, id))

@@ -124,7 +124,7 @@ pub(super) fn requests(cluster: &Cluster, stream: Option<&Stream>, has_dots: boo
     let failures =
         history.failures.iter().map(|it| (it.ended, it.backend.as_ref().map(|it| it.ip), true));
     let dots = answers.chain(failures).filter_map(dot).collect();
-    RequestsView { answered, failed, last_failure: history.failed, dots }
+    RequestsView { answered, failed, degraded: 0, last_failure: history.failed, dots }
 }
 
 /// Returns the time bar's lane for a history.

@@ -64,6 +64,8 @@ pub struct BackendView {
 pub struct RequestsView {
     pub answered: u64,
     pub failed: u64,
+    /// The answered requests in which an optional call failed.
+    pub degraded: u64,
     /// The number of the latest failure of any stream.
     pub last_failure: u64,
     pub dots: Vec<Dot>,
