@@ -6,11 +6,14 @@ use std::sync::Arc;
 
 use super::assumed;
 use super::container_config::ContainerConfig;
+use super::dependencies::{Dependencies, StartupGate};
 use super::listeners::Listener;
 use super::overrides::Overrides;
 use super::probe_log::HttpProbe;
+use super::profile::settings::Described;
 use super::requests::Requests;
 use super::shutdown::Drain;
+use super::template::{Context, as_lines};
 use super::usage::{Meter, memory_of};
 use orrery_api::Str;
 use orrery_sim::{Log, Map, Time};
@@ -65,6 +68,12 @@ pub struct ContainerInstance {
     overridden_listeners: Option<Vec<Listener>>,
     /// A scheduled exit of the main process.
     pub(super) exit: Option<(Time, ExitStatus)>,
+    /// The exit that follows from its start-up, which no change of the overrides cancels.
+    pub(super) own_exit: Option<(Time, ExitStatus)>,
+    pub(super) startup_gate: StartupGate,
+    pub(super) dependencies: Dependencies,
+    /// The requests since its start, or since `fail-from-request` changed.
+    pub(super) request_count: u64,
     /// The next time at which its server responds differently without outside influence.
     pub(super) changes_at: Option<Time>,
     /// The arguments its server was started with.
@@ -98,6 +107,8 @@ impl ContainerInstance {
     /// Creates a container that has not started its main process yet.
     pub(super) fn new(attempt: u32, config: ContainerConfig, previous: Option<Self>) -> Self {
         let (overrides, started) = (config.overrides.clone(), config.started);
+        let needs_calls =
+            overrides.described.as_ref().is_some_and(|it| it.startup_needs_calls.is_some());
         let mut container = Self {
             env: config.place.clone(),
             writable_layer: Map::new(),
@@ -111,6 +122,10 @@ impl ContainerInstance {
             exit_set_at: started,
             overridden_listeners: None,
             exit: None,
+            own_exit: None,
+            startup_gate: if needs_calls { StartupGate::Waiting(None) } else { StartupGate::Open },
+            dependencies: Dependencies::default(),
+            request_count: 0,
             changes_at: None,
             server_args: Vec::new(),
             probes: config.probes.clone(),
@@ -138,14 +153,17 @@ impl ContainerInstance {
         if new == self.overrides.0 {
             return;
         }
+        let described = new.described.clone().unwrap_or_default();
         if new.log != self.overrides.0.log && !new.log.is_empty() {
-            self.log(now, Stream::Out, &format!("{}\n", new.log.trim_end_matches('\n')));
+            let filled = described.fills_log.then(|| Context::new(self, now).fill(&new.log));
+            self.log(now, Stream::Out, &as_lines(filled.as_deref().unwrap_or(&new.log)));
         }
+        self.prepare_for(&described, now);
         // Without a server of its own, the container answers as an unknown program.
         let ready = self.config.started + assumed::TIMING.ready_after;
-        let listen = |port: &u16| assumed::listener(*port, ready);
+        let listen = |(port, protocol)| Listener { protocol, ..assumed::listener(port, ready) };
         self.overridden_listeners =
-            new.ports.as_ref().map(|ports| ports.iter().map(listen).collect());
+            new.ports.is_some().then(|| new.listeners().map(listen).collect());
         let (old, since) = &self.overrides;
         let has_same_memory = (old.memory, old.leak) == (new.memory, new.leak);
         let since = if has_same_memory { *since } else { now };
@@ -158,12 +176,31 @@ impl ContainerInstance {
         let idle = memory_of(&self.config.image);
         let oom = self.config.memory.and_then(|limit| new.time_to_exceed(idle, limit));
         let oom = oom.map(|after| (since + after, ExitStatus { code: 137, is_oom_killed: true }));
-        self.exit = exit.into_iter().chain(oom).min_by_key(|(at, _)| *at);
+        self.exit = [exit, oom, self.own_exit].into_iter().flatten().min_by_key(|(at, _)| *at);
         if old.hang_after != new.hang_after && !self.requests.is_hung(now) {
             self.requests.hangs_at = new.hang_after.map(|after| now + after);
             self.changes_at = self.changes_at.into_iter().chain(self.requests.hangs_at).min();
         }
         self.overrides = (new, since);
+    }
+
+    /// Brings its state in line with a profile that is about to apply.
+    fn prepare_for(&mut self, new: &Described, now: Time) {
+        if new.fail_from_request != self.described().and_then(|it| it.fail_from_request) {
+            self.request_count = 0;
+        }
+        if new.startup_needs_calls.is_none() {
+            self.finish_startup(now);
+        }
+        self.dependencies.lacks_majority &= new.needs_majority;
+        if !new.has_dependencies() {
+            self.dependencies.failed_call = None;
+        }
+    }
+
+    /// Returns what profiles say of it beyond the annotations' keys.
+    pub(super) fn described(&self) -> Option<&Described> {
+        self.overrides.0.described.as_deref()
     }
 
     /// Returns the bytes of memory that its processes use.
@@ -202,14 +239,16 @@ impl ContainerInstance {
         (self.overridden_listeners, self.follows_services) = (None, false);
     }
 
-    /// Returns the end of the start-up time that an override sets.
-    pub(super) fn started_up_at(&self) -> Time {
-        self.config.started + self.overrides.0.startup
+    /// Returns whether the start-up that an annotation or a profile describes is over.
+    pub(super) fn has_started_up(&self, now: Time) -> bool {
+        self.startup_gate == StartupGate::Open
+            && self.config.started + self.overrides.0.startup <= now
     }
 
     /// Returns the listeners that accept connections at `now`.
     pub(super) fn active_listeners(&self, now: Time) -> impl Iterator<Item = &Listener> {
-        self.all_listeners().filter(move |listener| listener.since.max(self.started_up_at()) <= now)
+        self.all_listeners()
+            .filter(move |listener| listener.since <= now && self.has_started_up(now))
     }
 
     /// Returns its listeners, including those that do not accept connections yet.

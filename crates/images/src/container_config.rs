@@ -15,6 +15,8 @@ use orrery_userland::ProcessEnv;
 pub struct ContainerConfig {
     /// The container name.
     pub name: Str,
+    #[doc(hidden)]
+    pub pod_name: Str,
     /// The container's start time.
     pub started: Time,
     /// The hostname, address, user and userland that its processes see.
@@ -43,7 +45,7 @@ pub struct ContainerConfig {
     pub message: (Str, bool),
     /// The manifest's other expectations of an unknown program.
     pub expected: Expectations,
-    /// The behavior that annotations set when it started.
+    /// The behavior that annotations and profiles set when it started.
     pub overrides: Overrides,
     /// The mask of the capabilities that it lacks.
     pub dropped_capabilities: u64,

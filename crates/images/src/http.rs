@@ -1,11 +1,10 @@
 //! HTTP requests to the servers in a pod.
 
-use std::borrow::Cow;
 use std::fmt::Write;
 
 use super::listeners::{Handler, Listener, Protocol};
 use super::nginx::AccessLog;
-use super::servers::option;
+use super::template::Context;
 use super::view::View;
 use super::{agnhost, databases, nginx, test_servers};
 use orrery_api::{HttpRequest, HttpResponse, Str, Timestamp};
@@ -163,8 +162,9 @@ fn respond(view: &mut View<'_>, listener: &Listener, request: &HttpRequest, clie
                 let image = view.container().config.image.known().filter(|it| it.like() == *name);
                 let template = image.and_then(|image| image.text("body")).unwrap_or(DEFAULT_BODY);
                 let code = image.and_then(|image| image.text("status")?.parse().ok());
-                let response =
-                    || plain(code.unwrap_or(200), &render(view, template, request, client));
+                let context =
+                    Context::new(view.container(), view.now).with_request(request, client);
+                let response = || plain(code.unwrap_or(200), &context.fill_escaped(template));
                 discovery(request).filter(|_| image.is_none()).unwrap_or_else(response)
             })
         }
@@ -184,53 +184,6 @@ fn discovery(request: &HttpRequest) -> Option<HttpResponse> {
         1 => HttpResponse::new(200, "application/json", body.to_json()),
         _ => plain(501, "the API of this image is not simulated\n"),
     })
-}
-
-/// Fills in the placeholders of a `body` of the catalog.
-fn render(view: &View<'_>, template: &str, request: &HttpRequest, client: &str) -> String {
-    let (config, args) = (&view.container().config, &view.container().server_args);
-    let header = |(name, value): &(_, _)| format!("{name}: {value}\n");
-    let setting = |source: &str| match source.split_at_checked(1)? {
-        ("=", default) => Some(default.to_owned()),
-        ("-", _) => option(args, source).map(str::to_owned),
-        _ => view.env_var(source).map(ToString::to_string),
-    };
-    let value = |name: &str| match name {
-        "host" => Some(config.place.hostname.to_string()),
-        "ip" => Some(config.place.address.to_string()),
-        "client" => Some(client.to_owned()),
-        "method" => Some(request.method.to_string()),
-        "path" => Some(request.path.to_string()),
-        "headers" => Some(
-            request
-                .headers
-                .iter()
-                .filter(|it| !it.0.starts_with("x-orrery-"))
-                .map(header)
-                .collect(),
-        ),
-        "tag" => Some(config.image.tag.to_string()),
-        "version" => Some(config.image.tag.trim_start_matches('v').replace("latest", "1.0")),
-        _ => name.split('|').filter(|_| name.contains("|=")).find_map(setting),
-    };
-    // One pass, because this runs for every request of steady traffic.
-    let (mut out, mut rest) = (String::with_capacity(2 * template.len()), template);
-    while let Some(at) = rest.bytes().position(|byte| matches!(byte, b'{' | b'\\')) {
-        let (sign, after) = rest[at..].split_at(1);
-        out += &rest[..at];
-        let name = after.bytes().position(|byte| byte == b'}').map(|end| &after[..end]);
-        let (text, length) = match (sign, after.bytes().next(), name) {
-            ("\\", Some(b'n'), _) => ("\n".into(), 1),
-            ("\\", Some(b't'), _) => ("\t".into(), 1),
-            ("{", _, Some(name)) if !name.contains('{') => {
-                value(name).map_or((sign.into(), 0), |it| (Cow::Owned(it), name.len() + 1))
-            }
-            _ => (sign.into(), 0),
-        };
-        out += &text;
-        rest = &after[length..];
-    }
-    out + rest
 }
 
 /// Returns the file that a request path names below a document root. `..` cannot leave the root.

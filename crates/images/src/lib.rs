@@ -7,13 +7,18 @@
 mod agnhost;
 mod apache_bench;
 pub mod assumed;
+#[doc(hidden)]
+pub mod behavior;
 mod calico;
 mod call;
+#[doc(hidden)]
+pub mod calls;
 pub mod capabilities;
 mod container;
 mod container_config;
 mod coredns;
 mod databases;
+mod dependencies;
 mod disk;
 mod flannel;
 mod hidden_files;
@@ -37,6 +42,8 @@ mod port_protocol;
 mod prediction;
 mod probe_log;
 mod processes;
+#[doc(hidden)]
+pub mod profile;
 pub mod proxies;
 mod reference;
 mod requests;
@@ -44,6 +51,7 @@ mod servers;
 mod shutdown;
 mod startup;
 mod sysctl;
+mod template;
 mod test_servers;
 mod throttling;
 pub mod usage;

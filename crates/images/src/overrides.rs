@@ -1,8 +1,14 @@
 //! Behavior overrides: pod annotations that make a program slow, hang, crash or leak.
 //!
 //! They exist only in the simulation. `orrery.sim/KEY` applies to the pod's regular containers, and
-//! `orrery.sim/KEY.CONTAINER` to one container of any type.
+//! `orrery.sim/KEY.CONTAINER` to one container of any type. [`crate::behavior`] merges them with
+//! what profiles say.
 
+use std::sync::Arc;
+
+use super::calls;
+use super::listeners::Protocol;
+use super::profile::settings::Described;
 use super::shutdown::OnSigterm;
 use orrery_api::types::{Container, ObjectMeta, PodSpec};
 use orrery_api::{Quantity, Str, quote};
@@ -11,7 +17,7 @@ use orrery_userland::shell::parse_duration;
 
 /// The prefix of the annotations.
 pub const PREFIX: &str = "orrery.sim/";
-/// Each key with an example of its value.
+/// Each key except `calls`, with an example of its value.
 pub const KEYS: [(&str, &str); 13] = [
     ("ports", "8080,9090"),
     ("startup", "30s"),
@@ -26,6 +32,17 @@ pub const KEYS: [(&str, &str); 13] = [
     ("request-cpu", "20ms"),
     ("on-sigterm", "drain"),
     ("hang-after", "20s"),
+];
+/// The key that declares calls, with an example of its value.
+#[doc(hidden)]
+pub const CALLS: (&str, &str) = ("calls", "api:8000, cache:6379 optional");
+/// The protocols that may follow a port.
+pub(crate) const PROTOCOLS: [(&str, Protocol); 5] = [
+    ("http", Protocol::Http),
+    ("https", Protocol::Https),
+    ("grpc", Protocol::Grpc),
+    ("tcp", Protocol::Tcp),
+    ("udp", Protocol::Udp),
 ];
 
 /// The run time of a program that has an exit code but no `exit-after`.
@@ -42,6 +59,8 @@ const PORTS_MAX: usize = 100;
 pub struct Overrides {
     /// The ports that it listens on instead of its own.
     pub ports: Option<Vec<u16>>,
+    /// The protocol of each of `ports`.
+    protocols: Vec<Protocol>,
     /// The time from the container's start until it accepts connections.
     pub startup: Duration,
     exit_code: Option<u8>,
@@ -63,6 +82,23 @@ pub struct Overrides {
     pub(crate) on_sigterm: Option<OnSigterm>,
     /// The time after which it stops answering, until it is restarted.
     pub(crate) hang_after: Option<Duration>,
+    /// What profiles say beyond the annotations' keys.
+    pub(crate) described: Option<Arc<Described>>,
+}
+
+/// An annotation that has no effect.
+#[doc(hidden)]
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct InvalidAnnotation {
+    /// The whole key, such as `orrery.sim/status.web`.
+    pub key: Str,
+    pub message: String,
+}
+
+/// Returns every key with an example of its value.
+#[doc(hidden)]
+pub fn all_keys() -> impl Iterator<Item = (&'static str, &'static str)> {
+    KEYS.into_iter().chain([CALLS])
 }
 
 /// Returns a pod's annotations as key, container name (empty for all) and value.
@@ -79,24 +115,75 @@ pub fn has_any(meta: &ObjectMeta) -> bool {
     annotations(meta).next().is_some()
 }
 
+/// Returns the known keys and their values that apply to a container, weakest first.
+pub(crate) fn of_container<'a>(
+    container: &Container,
+    pod: &PodSpec,
+    meta: &'a ObjectMeta,
+) -> Vec<(&'static str, &'a str)> {
+    let is_regular = pod.containers.iter().any(|it| it.name == container.name);
+    let shared = annotations(meta).filter(|(_, name, _)| name.is_empty() && is_regular);
+    let own = annotations(meta).filter(|(_, name, _)| container.name == *name);
+    let known = |key: &str| all_keys().find(|(known, _)| *known == key);
+    shared.chain(own).filter_map(|(key, _, value)| Some((known(key)?.0, value))).collect()
+}
+
 /// Returns a message for each of a pod's annotations that has no effect.
 pub fn errors(pod: &PodSpec, meta: &ObjectMeta) -> Vec<String> {
+    let invalid = invalid_annotations(pod, meta).into_iter();
+    invalid.map(|it| format!("Ignoring annotation {}: {}", it.key, it.message)).collect()
+}
+
+/// Returns each of a pod's annotations that has no effect, with the reason.
+#[doc(hidden)]
+pub fn invalid_annotations(pod: &PodSpec, meta: &ObjectMeta) -> Vec<InvalidAnnotation> {
     let error = |(key, name, value): (&str, &str, &str)| {
         let mut containers = pod.init_containers.iter().chain(pod.containers.iter());
-        let reason = match KEYS.iter().find(|(known, _)| *known == key) {
-            None => format!("supported keys: {}", KEYS.map(|(key, _)| key).join(", ")),
+        let message = match all_keys().find(|(known, _)| *known == key) {
+            None => {
+                let keys: Vec<&str> = all_keys().map(|(key, _)| key).collect();
+                let meant = orrery_manifest::nearest(key, keys.iter().copied());
+                let hint = meant.map(|key| format!(" (did you mean {}?)", quote(key)));
+                format!("supported keys: {}{}", keys.join(", "), hint.unwrap_or_default())
+            }
             _ if !name.is_empty() && containers.all(|it| it.name != name) => {
                 format!("container {} not found", quote(name))
             }
+            Some(CALLS) => calls::parse_list(value).err()?,
             Some((_, example)) if Overrides::default().set(key, value).is_none() => {
-                format!("invalid value {}, expected one such as {}", quote(value), quote(example))
+                invalid_value(value, example)
             }
             Some(_) => return None,
         };
         let dot = if name.is_empty() { "" } else { "." };
-        Some(format!("Ignoring annotation {PREFIX}{key}{dot}{name}: {reason}"))
+        Some(InvalidAnnotation { key: [PREFIX, key, dot, name].concat().into(), message })
     };
     annotations(meta).filter_map(error).collect()
+}
+
+pub(crate) fn invalid_value(value: &str, example: &str) -> String {
+    format!("invalid value {}, expected one such as {}", quote(value), quote(example))
+}
+
+/// Parses the status code of a final response.
+pub(crate) fn status(text: &str) -> Option<u16> {
+    text.parse().ok().filter(|code| (200..600).contains(code))
+}
+
+/// Parses `PORT` or `PORT/PROTOCOL`.
+fn port(text: &str) -> Option<(u16, Protocol)> {
+    let mut parts = text.trim().splitn(2, '/');
+    let number = parts.next()?.parse().ok().filter(|port| *port > 0)?;
+    let Some(name) = parts.next() else { return Some((number, Protocol::Any)) };
+    Some((number, PROTOCOLS.iter().find(|(known, _)| *known == name)?.1))
+}
+
+/// Writes a port as `ports` has it.
+pub(crate) fn port_text(port: u16, protocol: Protocol) -> String {
+    match PROTOCOLS.iter().find(|(_, known)| *known == protocol) {
+        Some((name, _)) => format!("{port}/{name}"),
+        None => port.to_string(),
+    }
 }
 
 /// Parses a duration as Go or `sleep` writes it.
@@ -116,24 +203,21 @@ fn bytes(text: &str) -> Option<u64> {
 impl Overrides {
     /// Reads the overrides of a container, skipping invalid annotations.
     pub fn of(container: &Container, pod: &PodSpec, meta: &ObjectMeta) -> Self {
-        let is_regular = pod.containers.iter().any(|it| it.name == container.name);
         let mut overrides = Self::default();
-        let shared = annotations(meta).filter(|(_, name, _)| name.is_empty() && is_regular);
-        let own = annotations(meta).filter(|(_, name, _)| container.name == *name);
-        for (key, _, value) in shared.chain(own) {
+        for (key, value) in of_container(container, pod, meta) {
             overrides.set(key, value);
         }
         overrides
     }
 
     /// Applies one annotation. Returns `None` if it is invalid.
-    fn set(&mut self, key: &str, value: &str) -> Option<()> {
+    pub(crate) fn set(&mut self, key: &str, value: &str) -> Option<()> {
         match key {
             "ports" => {
-                let port = |text: &str| text.trim().parse().ok().filter(|port| *port > 0);
                 let ports = value.split(',').filter(|text| !text.is_empty()).map(port);
-                let ports: Vec<u16> = ports.collect::<Option<_>>()?;
-                self.ports = Some((ports.len() <= PORTS_MAX).then_some(ports)?);
+                let ports = ports.collect::<Option<Vec<_>>>().filter(|it| it.len() <= PORTS_MAX)?;
+                self.ports = Some(ports.iter().map(|(port, _)| *port).collect());
+                self.protocols = ports.iter().map(|(_, protocol)| *protocol).collect();
             }
             "startup" => self.startup = duration(value)?,
             "exit-code" => self.exit_code = Some(value.parse().ok()?),
@@ -147,9 +231,7 @@ impl Overrides {
                 };
             }
             "log" => self.log = value.into(),
-            "status" => {
-                self.status = Some(value.parse().ok().filter(|it| (200..600).contains(it))?)
-            }
+            "status" => self.status = Some(status(value)?),
             "response" => self.response = Some(value.into()),
             "request-time" => self.request_time = request_duration(value)?,
             "request-cpu" => self.request_cpu = Some(request_duration(value)?),
@@ -158,6 +240,17 @@ impl Overrides {
             _ => return None,
         }
         Some(())
+    }
+
+    /// Returns the overridden ports with their protocols.
+    pub(crate) fn listeners(&self) -> impl Iterator<Item = (u16, Protocol)> {
+        let protocols = self.protocols.iter().copied().chain(std::iter::repeat(Protocol::Any));
+        self.ports.iter().flatten().copied().zip(protocols)
+    }
+
+    /// Returns whether a profile gives the program's ports, log or responses.
+    pub(crate) fn is_described(&self) -> bool {
+        self.described.as_ref().is_some_and(|it| it.is_known)
     }
 
     /// Returns the run time and exit code, if the program is told to exit.

@@ -78,6 +78,7 @@ pub(crate) fn build_process_env(
     let [cpu, memory] = cgroups::limits(&pod.spec, container);
     ContainerConfig {
         name: container.name.clone(),
+        pod_name: pod.meta().name.clone(),
         started,
         image: images::ResolvedImage::new(&container.image),
         directory: match setting("workingDir") {

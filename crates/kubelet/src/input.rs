@@ -7,6 +7,7 @@ use super::timer::Timer;
 use orrery_api::rpc::{ToClient, ToNode};
 use orrery_api::types::{Pod, Uid};
 use orrery_api::{List, Str, Typed, volumes};
+use orrery_images::profile::Profiles;
 use orrery_sim::Address;
 use orrery_userland::files::Entry;
 
@@ -25,6 +26,9 @@ pub enum Input {
     HungUp(Address),
     /// A request is about to reach a pod, whose programs need the Services in their environment.
     WatchServices,
+    /// The image profiles changed.
+    #[doc(hidden)]
+    Profiles(Profiles),
     /// A timer fired.
     Timer(Timer),
     /// The external process of a static pod started or stopped.

@@ -15,6 +15,7 @@ use orrery_api::rpc::Response;
 use orrery_api::types::{HostIp, ObjectReference, Uid};
 use orrery_api::{List, Str};
 use orrery_client::{Client, Identity, Recorder, Source};
+use orrery_images::profile::Profiles;
 use orrery_sim::{Address, Duration, Outbox, Rng, Time};
 
 /// The PLEG relist period. Models genericPlegRelistPeriod.
@@ -63,6 +64,7 @@ pub(crate) enum Token {
 pub(crate) struct NodeContext {
     pub config: Arc<Config>,
     pub runtime: Runtime,
+    pub profiles: Profiles,
     /// The main API client.
     pub client: Client<Token>,
     /// The watched ConfigMaps, Secrets and Services.
@@ -119,6 +121,7 @@ impl NodeContext {
             lookups: Lookups::default(),
             csi_node_state: CsiNodeState::default(),
             volumes_in_use_changed: false,
+            profiles: Profiles::default(),
             node_uid: None,
             token_requests: Vec::new(),
             puller: SerialImagePuller::default(),

@@ -1,6 +1,7 @@
 //! The assumed and overridden behavior of a pod's running containers.
 
 use super::PodProcesses;
+use crate::dependencies::Dependencies;
 use crate::disk::Disks;
 use crate::overrides::Overrides;
 use crate::probe_log;
@@ -16,6 +17,24 @@ impl PodProcesses {
         if let Some(container) = at.and_then(|at| self.containers[at].as_mut()) {
             container.set_overrides(overrides, self.now);
         }
+    }
+
+    /// Returns whether a profile makes one of the containers depend on its calls or its replicas.
+    #[doc(hidden)]
+    pub fn has_dependencies(&self) -> bool {
+        self.containers
+            .iter()
+            .flatten()
+            .filter_map(|it| it.described())
+            .any(|it| it.has_dependencies())
+    }
+
+    /// Tells a running container the state of its dependencies. Returns whether anything changed.
+    #[doc(hidden)]
+    pub fn set_dependencies(&mut self, name: &str, state: Dependencies) -> bool {
+        let at = self.at(name).filter(|_| self.is_running(name));
+        let container = at.and_then(|at| self.containers[at].as_mut());
+        container.is_some_and(|container| container.set_dependencies(state, self.now))
     }
 
     /// Applies new CPU and memory limits to a running container, with the files that show them.
@@ -46,8 +65,10 @@ impl PodProcesses {
     /// could answer, or `None` if its health is not assumed.
     pub fn assumed_health(&self, name: &str) -> Option<bool> {
         let container = self.containers[self.at(name)?].as_ref()?;
-        let ready_at = container.assumed_ready_at?.max(container.started_up_at());
-        let is_up = ready_at <= self.now && !container.requests.is_hung(self.now);
+        let ready_at = container.assumed_ready_at?;
+        let is_up = ready_at <= self.now
+            && container.has_started_up(self.now)
+            && !container.requests.is_hung(self.now);
         Some(is_up && container.overrides.0.status.is_none_or(|code| code < 400))
     }
 
