@@ -20,6 +20,7 @@
 //! time, and a new one created from the same runtime resumes its work.
 
 mod admission;
+mod assumed_ports;
 mod backoff;
 mod cgroups;
 mod config;
@@ -76,6 +77,8 @@ mod volume_expansion;
 mod volume_manager;
 mod worker;
 
+#[doc(hidden)]
+pub use assumed_ports::PortContext;
 pub use backoff::Waits;
 pub use config::{Config, Costs};
 pub use container_events::ContainerEvent;

@@ -184,6 +184,7 @@ impl Kubelet {
                 self.on_pods(deltas, out);
             }
             Some(Inbound::Events(Token::Object(number), events)) => {
+                self.keep_ports_of_changed_services(&events);
                 if let Some(object_ref) = self.host.objects.on_events(number, &events) {
                     self.on_object_changed(&object_ref, out);
                 }

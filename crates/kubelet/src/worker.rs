@@ -12,6 +12,7 @@ use std::collections::VecDeque;
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
+use super::assumed_ports::AssumedPorts;
 use super::configmap_secret;
 use super::container::{self, ContainerCache};
 use super::cri::{Ending, Pull, Reference, StoredImage};
@@ -86,6 +87,7 @@ pub(crate) struct PodWorker {
     pub(super) resource_status: Rest,
     deadline: Option<Time>,
     pub(super) has_injected_failure: bool,
+    pub(super) assumed_ports: AssumedPorts,
     /// True if the pod's program, which is simulated elsewhere, responds to `/readyz` with 500.
     pub(super) fails_readyz: bool,
     /// True until this kubelet's first sync of the pod.
@@ -188,6 +190,7 @@ impl PodWorker {
             resource_status: container::pod_resource_status(&spec),
             deadline: None,
             has_injected_failure: false,
+            assumed_ports: AssumedPorts::default(),
             fails_readyz: false,
             is_new: true,
             armed: None,
@@ -246,6 +249,11 @@ impl PodWorker {
         let is_same = old.generation == new.generation
             && old.labels == new.labels
             && old.annotations == new.annotations;
+        if old.labels != new.labels {
+            for service in super::assumed_ports::services_of(&before, host) {
+                self.assumed_ports.keep_open(service);
+            }
+        }
         let has_new_annotations = old.annotations != new.annotations;
         if is_deleting && (grace_changed || !old.is_deleting()) {
             let grace = grace(new.deletion_grace_period_seconds);

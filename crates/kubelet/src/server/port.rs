@@ -9,10 +9,9 @@ use std::sync::Arc;
 use super::{Stream, StreamKind, StreamPoll, respond};
 use crate::Kubelet;
 use crate::node_context::Out;
-use orrery_api::labels::Selector;
 use orrery_api::rpc::{FromNode, NodeRequest};
-use orrery_api::types::{ObjectMeta, Service, Uid};
-use orrery_api::{Codec, Connect, HttpRequest, Key, Object};
+use orrery_api::types::Uid;
+use orrery_api::{Connect, HttpRequest, Key, Object};
 use orrery_dns as dns;
 use orrery_images::{self as images, Accepted, Reply};
 use orrery_sim::{Duration, Time};
@@ -59,6 +58,7 @@ impl Kubelet {
         (request, from): (&HttpRequest, &str),
         out: &Out,
     ) -> Option<Reply> {
+        self.update_protocol(pod, port, out.now());
         let Accepted { reply, duration, .. } =
             self.accept((pod, port), (request, from), out.now()).ok()?;
         match reply {
@@ -154,37 +154,4 @@ impl Kubelet {
                 && self.listens(pod, (port, images::LOOPBACK), now)
         })
     }
-
-    /// Returns whether a pod accepts connections to a port from the address `client`.
-    pub(crate) fn listens(&mut self, pod: Uid, (port, client): (u16, &str), now: Time) -> bool {
-        let Some(worker) = self.workers.get(&pod).filter(|worker| !worker.has_injected_failure)
-        else {
-            return false;
-        };
-        worker.start_interpreting(&mut self.host);
-        let services = self.host.objects.services();
-        let is_target = || {
-            let mut all =
-                services.into_iter().flat_map(|all| all.in_namespace(worker.pod.namespace()));
-            all.any(|service| targets(service, worker.pod.meta(), port))
-        };
-        let listens = self.host.runtime.with_interpreter(pod, now, |inside, disks| {
-            let mut view = inside.any_view(disks)?;
-            if view.listener(port).is_none() && is_target() {
-                view.listen_for_service(port);
-            }
-            Some(view.listener_for(port, client).is_some())
-        });
-        listens.flatten() == Some(true)
-    }
-}
-
-/// Returns whether a Service sends traffic to this port of a pod.
-fn targets(service: &Object, pod: &ObjectMeta, port: u16) -> bool {
-    service.get::<Service>().is_some_and(|service| {
-        let spec = &service.spec;
-        !spec.selector.is_empty()
-            && Selector::from_map(&spec.selector).matches(&pod.labels)
-            && spec.ports.iter().any(|it| it.target_port.dump().as_int() == Some(port.into()))
-    })
 }
