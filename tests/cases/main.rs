@@ -4,6 +4,7 @@
 //! Invariant: a test that cannot run is reported as ignored, with what would enable it.
 
 mod applications;
+mod calls;
 mod conformance;
 #[path = "../engine/helpers.rs"]
 mod helpers;
@@ -26,6 +27,7 @@ use orrery::sim::SharedSort;
 fn main() -> ExitCode {
     let suites = [
         applications::trials(),
+        calls::trials(),
         conformance::trials(),
         manifest_conformance::trials(),
         manifests::trials(),
