@@ -82,6 +82,27 @@ fn namespace_rank(namespace: &str) -> usize {
     }
 }
 
+/// Returns the namespace that lists and suggested commands start with: the one with the most of the
+/// user's workloads, or else one with a pod of theirs. `default` wins a tie.
+#[doc(hidden)]
+pub fn app_namespace(objects: &mut dyn Iterator<Item = &ObjectId>) -> SmolStr {
+    let mut counts: Vec<(&str, i32)> = Vec::new();
+    for id in objects.filter(|id| !id.is_system()) {
+        let count = match id.kind.as_str() {
+            "Deployment" | "StatefulSet" | "DaemonSet" | "CronJob" => 1,
+            // Pods come and go, so their number decides nothing.
+            "Pod" => 0,
+            _ => continue,
+        };
+        match counts.iter_mut().find(|it| it.0 == id.namespace.as_str()) {
+            Some((_, sum)) => *sum += count,
+            None => counts.push((&id.namespace, count)),
+        }
+    }
+    let best = counts.into_iter().min_by_key(|&(name, count)| (-count, name != "default", name));
+    best.map_or("default", |(name, _)| name).into()
+}
+
 /// The identity of a tree row.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum NodeKey {
@@ -114,7 +135,8 @@ pub struct Leaf {
 /// of rows in `closed`.
 pub fn tree_rows(leaves: &[Leaf], closed: &[NodeKey]) -> Vec<Row<NodeKey>> {
     let mut namespaces: Vec<&SmolStr> = leaves.iter().map(|leaf| &leaf.id.namespace).collect();
-    order::sort_by_key(&mut namespaces, |namespace| (namespace_rank(namespace), *namespace));
+    let first = app_namespace(&mut leaves.iter().map(|leaf| &leaf.id));
+    order::sort_by_key(&mut namespaces, |name| (**name != first, namespace_rank(name), *name));
     namespaces.dedup();
     let mut rows = Vec::with_capacity(leaves.len());
     let count = namespaces.len();
@@ -240,6 +262,22 @@ mod tests {
              service/web\napps\n pod/lost\nkube-public\n configmap/cluster-info\n\n \
              clusterrole/admin",
         );
+    }
+
+    #[test]
+    fn the_namespace_of_the_application_comes_first() {
+        let mut leaves = vec![leaf("Service", "default", "kubernetes", None)];
+        for (kind, namespace, first) in [
+            ("Deployment", "kube-system", "default"),
+            ("Pod", "dev", "dev"),
+            ("Pod", "default", "default"),
+            ("Deployment", "shop", "shop"),
+            ("Deployment", "default", "default"),
+            ("StatefulSet", "shop", "shop"),
+        ] {
+            leaves.push(leaf(kind, namespace, "web", None));
+            assert_eq!(tree_rows(&leaves, &[])[0].key, NodeKey::Namespace(first.into()));
+        }
     }
 
     #[test]

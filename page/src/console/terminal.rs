@@ -15,7 +15,8 @@ use crate::page::{Page, page};
 use crate::text::t;
 use crate::workspace::session_storage;
 use orrery_i18n::Lang;
-use orrery_view::subject::Subject;
+use orrery_view::object::app_namespace;
+use orrery_view::subject::{ObjectId, Subject};
 use orrery_widgets::console::{Completion, History, Line, LineKind, Piece};
 use orrery_widgets::intent::Intent;
 use orrery_widgets::keys::latin_key;
@@ -282,9 +283,9 @@ fn prompt_text(page: Page) -> String {
 }
 
 /// Returns the input's placeholder.
-fn hint(page: Page) -> &'static str {
+fn hint(page: Page) -> String {
     let lang = page.lang.get();
-    match (page.store.busy.get(), page.store.in_container.get().as_deref()) {
+    let text = match (page.store.busy.get(), page.store.in_container.get().as_deref()) {
         _ if page.store.is_continued.get() => "",
         (true, _) if !page.store.playing.get() => lang.terminal_paused(),
         (true, _) => lang.terminal_busy(),
@@ -292,8 +293,20 @@ fn hint(page: Page) -> &'static str {
         (false, Some(_)) => lang.terminal_reads(),
         (false, None) if page.store.prompt.with(Option::is_some) => lang.terminal_logged_in(),
         (false, None) if page.store.has_only_etcd() => lang.terminal_hint_etcd(),
-        (false, None) => lang.terminal_hint(),
-    }
+        (false, None) => return [lang.terminal_hint(), &namespace_flag(page)].concat(),
+    };
+    text.to_owned()
+}
+
+/// Returns the flag with which `kubectl get pods` finds the user's application.
+fn namespace_flag(page: Page) -> String {
+    page.store.objects.track_keys();
+    page.store.pods.track_keys();
+    let namespace = page.store.picture.with_value(|picture| {
+        let pods: Vec<ObjectId> = picture.pods.values().map(|pod| pod.object()).collect();
+        app_namespace(&mut picture.objects.keys().chain(&pods))
+    });
+    ObjectId::pod(&namespace, "").namespace_flag()
 }
 
 /// Requests tab completion if the key calls for it, otherwise clears the completions. Returns

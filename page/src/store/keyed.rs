@@ -44,6 +44,11 @@ where
         self.order.with(Vec::len)
     }
 
+    /// Tracks insertions and removals.
+    pub fn track_keys(self) {
+        self.order.track();
+    }
+
     /// Calls `with` on the keys without copying them.
     pub fn with_keys<T>(self, with: impl FnOnce(&[K]) -> T) -> T {
         self.order.with(|keys| with(keys))

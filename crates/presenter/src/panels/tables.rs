@@ -5,8 +5,10 @@ use orrery_api::{Clock, Object, Resource};
 use orrery_cluster::{Cluster, Search};
 use orrery_i18n::Lang;
 use orrery_sim::SharedSort;
+use orrery_view::object::app_namespace;
 use orrery_view::subject::ObjectId;
 use orrery_widgets::panel::{Block, Cell, Dropdown, Filter, Panel, run_button};
+use smol_str::SmolStr;
 
 const ROWS_MAX: usize = 100;
 
@@ -27,9 +29,10 @@ pub(super) fn panel(cluster: &Cluster, filter: &Filter, lang: Lang) -> Panel {
         .find(|it| *it.qualified() == *filter.selected[0])
         .unwrap_or(Resource::PODS);
     let all = |resource| cluster.collection(resource).into_iter().flat_map(|all| all.iter());
+    let first = first_namespace(cluster);
     let namespace = match filter.selected[1].as_str() {
         _ if !resource.info().namespaced => "",
-        "" => "default",
+        "" => first.as_str(),
         chosen => chosen,
     };
     let objects = all(resource).filter(|it| namespace == "*" || it.namespace() == namespace);
@@ -76,17 +79,43 @@ pub(super) fn panel(cluster: &Cluster, filter: &Filter, lang: Lang) -> Panel {
             ]
         }
     };
-    Panel { dropdowns: choices(&kinds, all(Resource::NAMESPACES).map(Object::name), lang), blocks }
+    Panel {
+        dropdowns: choices(&kinds, &first, all(Resource::NAMESPACES).map(Object::name), lang),
+        blocks,
+    }
+}
+
+/// Returns the namespace that is shown until the user selects one.
+fn first_namespace(cluster: &Cluster) -> SmolStr {
+    let kinds = [
+        Resource::DEPLOYMENTS,
+        Resource::STATEFULSETS,
+        Resource::DAEMONSETS,
+        Resource::CRONJOBS,
+        Resource::PODS,
+    ];
+    let mut ids: Vec<ObjectId> = Vec::new();
+    for kind in kinds {
+        for object in cluster.collection(kind).into_iter().flat_map(|all| all.iter()) {
+            // One pod of a namespace is enough.
+            let is_known = ids.last().is_some_and(|id| id.namespace == object.namespace());
+            if kind != Resource::PODS || !is_known {
+                ids.push(object_id(kind, &object.key()));
+            }
+        }
+    }
+    app_namespace(&mut ids.iter())
 }
 
 fn choices<'a>(
     kinds: &[Resource],
+    first: &'a str,
     namespaces: impl Iterator<Item = &'a str>,
     lang: Lang,
 ) -> Vec<Dropdown> {
     let kinds = kinds.iter().map(|it| (it.qualified().into(), it.info().kind.to_owned()));
-    let others = namespaces.filter(|it| *it != "default");
-    let options = ["default"].into_iter().chain(others).map(|it| (it.into(), it.to_owned()));
+    let others = namespaces.filter(|it| *it != first);
+    let options = [first].into_iter().chain(others).map(|it| (it.into(), it.to_owned()));
     let options = options.chain([("*".into(), lang.dashboard_all_namespaces().into())]);
     vec![
         Dropdown { label: lang.dashboard_kind(), options: kinds.collect() },
