@@ -126,6 +126,19 @@ for (const variant of variants) {
       await assertAccessible(page);
     }));
 
+  test(`a node is drained from the menu, which then offers the repair (${variant.name})`, () =>
+    visit(variant, async (page, ui) => {
+      await page.getByRole("textbox", { name: ui.manifest }).waitFor();
+      await button(page, ui.apply).click();
+      await playUntil(page, ui, runningPods(page).nth(2));
+      await button(page, ui.breakMenu).click();
+      await page.getByRole("menuitem", { name: /Drain a node…|노드 드레인…/ }).click();
+      await page.getByRole("menuitem", { name: "kubectl drain node-2" }).click();
+      await page.getByText("node/node-2 cordoned").first().waitFor({ state: "attached" });
+      await button(page, ui.breakMenu).click();
+      await page.getByRole("menuitem", { name: "kubectl uncordon node-2" }).waitFor();
+    }));
+
   test(`pods on a stopped node are replaced on other nodes (${variant.name})`, () =>
     visit(variant, async (page, ui) => {
       await page.getByRole("textbox", { name: ui.manifest }).waitFor();

@@ -9,6 +9,7 @@ use orrery_sim::Time;
 use orrery_view::owners::{Owners, SYSTEM_COLOUR};
 use orrery_view::pod::{Owner, PodDisplayState, PodId, PodView};
 use orrery_view::subject::ObjectId;
+use orrery_widgets::app_faults::{CRASH_CODE, CRASH_KEY};
 
 use super::picture::Keys;
 
@@ -43,6 +44,11 @@ pub(crate) fn pod_view(object: &Object, pod: &Pod, keys: &Keys, owners: &mut Own
         message: unscheduled.map_or_else(SmolStr::default, |condition| condition.message.clone()),
         cpu_milli,
         memory_bytes,
+        is_made_to_crash: object
+            .meta()
+            .annotations
+            .get(CRASH_KEY)
+            .is_some_and(|it| it == CRASH_CODE),
     }
 }
 

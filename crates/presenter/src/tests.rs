@@ -1,5 +1,6 @@
 //! End-to-end tests from intents to view changes, on the teaching cluster.
 
+mod app_faults;
 mod diagnosis;
 mod editing;
 mod first_visit;

@@ -115,6 +115,9 @@ pub struct PodView {
     pub cpu_milli: u64,
     /// Memory requests in bytes.
     pub memory_bytes: u64,
+    /// Whether it has the annotation that *Crash a workload* sets.
+    #[doc(hidden)]
+    pub is_made_to_crash: bool,
 }
 
 impl PodView {

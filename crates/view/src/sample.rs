@@ -96,6 +96,7 @@ fn pod(picture: &mut Picture, owners: &mut Owners, fixture: &PodFixture<'_>) {
         look: PodDisplayState::from_status(fixture.status, fixture.ready),
         status: fixture.status.into(),
         ip: SmolStr::default(),
+        is_made_to_crash: false,
         ready: (u16::from(fixture.ready), 1),
         restarts: if fixture.status == "CrashLoopBackOff" { 4 } else { 0 },
         message: if is_unscheduled {

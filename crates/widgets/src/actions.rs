@@ -61,7 +61,7 @@ impl MenuItem {
         Self { label, command, harmful: false, act: MenuAction::Send(Intent::Fault(fault)) }
     }
 
-    const fn harmful(mut self) -> Self {
+    pub(crate) const fn harmful(mut self) -> Self {
         self.harmful = true;
         self
     }
@@ -107,7 +107,7 @@ pub fn actions_for(picture: &Picture, subject: &Subject, lang: Lang) -> Vec<Menu
     groups.into_iter().filter(|group| !group.hands.is_empty()).collect()
 }
 
-/// Returns the "Break something" menu, which is independent of the selection.
+/// Returns the faults of machines in the "Break something" menu. Those of `app_faults` come first.
 pub fn break_menu(picture: &Picture, lang: Lang) -> Vec<MenuGroup> {
     let workers = picture.workers.values().take(6);
     let hands = workers.map(|worker| power_item(&worker.name, worker.power, false, lang)).collect();

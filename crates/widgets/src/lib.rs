@@ -2,7 +2,7 @@
 //! without a browser.
 //!
 //! - `intent`: everything that a user can ask of the engine. `actions` and `keys` are the menus and
-//!   keyboard shortcuts that send intents.
+//!   keyboard shortcuts that send intents. `app_faults` breaks and repairs the application.
 //! - `panel`: machines, logs, usage, the cloud and *Why*, as blocks. `console`: the terminal.
 //! - `component_status`: a component's label on the map. `overview_paint`, `overview_table`: the
 //!   large map as layers of color, and as a table. `announce`: screen reader output.
@@ -12,6 +12,7 @@
 
 pub mod actions;
 pub mod announce;
+pub mod app_faults;
 pub mod component_status;
 pub mod console;
 pub mod drawing;

@@ -67,6 +67,9 @@ pub(crate) fn of_node(node: &WorkerView, lang: Lang) -> Vec<MenuItem> {
         true => MenuItem::run(lang.action_uncordon(), format!("kubectl uncordon {name}")),
         false => MenuItem::run(lang.action_cordon(), format!("kubectl cordon {name}")),
     };
-    let drain = format!("kubectl drain {name} --ignore-daemonsets --delete-emptydir-data");
-    vec![cordon, MenuItem::run(lang.action_drain(), drain)]
+    vec![cordon, MenuItem::run(lang.action_drain(), drain_command(name))]
+}
+
+pub(crate) fn drain_command(node: &str) -> String {
+    format!("kubectl drain {node} --ignore-daemonsets --delete-emptydir-data")
 }

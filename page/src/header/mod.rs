@@ -1,5 +1,6 @@
 //! The page header: logo, view tabs, File and fault menus, language, theme, help and sharing.
 
+mod break_menu;
 mod phone;
 
 use leptos::prelude::*;
@@ -11,7 +12,6 @@ use super::text::{Message, t};
 use super::widgets::IconButton;
 use orrery_i18n::Lang;
 use orrery_view::raft::{RaftView, SandboxMembers};
-use orrery_widgets::actions::{break_menu, large_break_menu};
 
 /// The center views, each with its icon and label.
 const VIEWS: [(Centre, &str, Message); 4] = [
@@ -141,23 +141,17 @@ fn Views() -> impl IntoView {
 fn BreakButton() -> impl IntoView {
     let page = page();
     let open = move |event: MouseEvent| {
-        let lang = page.lang.get_untracked();
-        let actions =
-            page.store.picture.with_value(|picture| match page.store.overview.get_untracked() {
-                Some(overview) => large_break_menu(picture, &overview, lang),
-                None => break_menu(picture, lang),
-            });
-        let label = lang.break_something().to_string();
-        page.open_menu_below(&event, label, page.menu_groups(actions));
+        let label = page.lang.get_untracked().break_something().to_string();
+        page.open_menu_below(&event, label, break_menu::groups(page));
     };
     view! {
         <button
             type="button"
-            id="break-menu"
+            id=break_menu::BUTTON
             class="button header__break"
             aria-haspopup="menu"
             aria-expanded=move || {
-                page.menu.with(|menu| menu.as_ref().is_some_and(|m| m.opener == "break-menu")).to_string()
+                page.menu.with(|menu| menu.as_ref().is_some_and(|m| m.opener == break_menu::BUTTON)).to_string()
             }
             on:click=open
         >
