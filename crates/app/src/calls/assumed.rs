@@ -1,0 +1,159 @@
+//! Decides which of the addresses that a container receives are calls.
+
+use orrery_api::Typed;
+use orrery_api::types::Service;
+use orrery_images::behavior::Behavior;
+use orrery_images::{Image, Reference};
+
+use super::address::{self, hinted_port, is_database_port};
+use super::inputs::Input;
+use super::mentions::{self, Mention, base_name};
+use super::{Caller, is_apiserver, nginx, resolve};
+use crate::{Call, Callee};
+
+/// The words that end the name of a database's image.
+const DATABASES: &str = "db database postgres postgresql postgis timescaledb pgvector mysql \
+    mariadb percona mssql mongo mongodb redis valkey memcached cassandra couchdb cockroach";
+
+/// Returns whether an image is a database. Its variables often come from a ConfigMap that it shares
+/// with its clients.
+fn is_database(image: &str) -> bool {
+    let Ok(reference) = Reference::parse(image) else { return false };
+    let name = reference.path.trim_end_matches("-server").trim_end_matches("/server");
+    // An application can be named after its database, as `petclinic-mysql` is.
+    name.ends_with("-db") || DATABASES.split(' ').any(|it| it == base_name(name))
+}
+
+impl Caller<'_> {
+    pub(super) fn assumed_calls(&self) -> Vec<Call> {
+        let mut calls: Vec<Call> = Vec::new();
+        for mention in self.mentions() {
+            let Some(call) = self.assume(&mention) else { continue };
+            let is_port_guessed = mention.address.is_bare() && mention.sibling_port.is_none();
+            let same = calls
+                .iter_mut()
+                .find(|it| it.has_same_callee(&call) && (it.port == call.port || is_port_guessed));
+            match same {
+                Some(known) => merge(known, call),
+                None => calls.push(call),
+            }
+        }
+        for call in &mut calls {
+            if call.on_paths.iter().any(|path| path == "/") {
+                call.on_paths.clear();
+            }
+        }
+        calls
+    }
+
+    fn mentions(&self) -> Vec<Mention> {
+        let image = &self.inputs.container.image;
+        let arguments = self.inputs.arguments();
+        let files = self.inputs.files();
+        let (proxy_files, mut files): (Vec<&Input>, Vec<&Input>) =
+            files.iter().partition(|it| nginx::is_config(it));
+        let mut inputs = Vec::new();
+        if self.behavior.may_have_unknown_calls() {
+            if !is_database(image) {
+                inputs.extend(&self.inputs.variables);
+            }
+            inputs.extend(&arguments);
+            inputs.extend(files);
+            let mut found = nginx::mentions(&proxy_files, false);
+            found.extend(mentions::in_settings(&inputs));
+            return found;
+        }
+        // A simulated program reads only the files that its command or its image names.
+        let is_named =
+            |file: &Input| arguments.iter().any(|it| it.text.contains(base_name(&file.name)));
+        files.retain(|it| is_named(it));
+        inputs.extend(&arguments);
+        inputs.extend(files);
+        let mut found = mentions::in_script(&inputs);
+        if Image::find(image).is_some_and(|it| it.like() == "nginx") {
+            let mut read = proxy_files;
+            read.retain(|it| it.name.starts_with("/etc/nginx/") || is_named(it));
+            found.extend(nginx::mentions(&read, true));
+        }
+        found
+    }
+
+    fn assume(&self, mention: &Mention) -> Option<Call> {
+        let address = &mention.address;
+        let (mut call, service) = self.call_to(&address.host, mention.source.clone());
+        call.is_made_by_program = mention.is_made_by_program;
+        call.on_paths.extend(mention.proxied_path.clone());
+        let stated = address.port.or(mention.sibling_port).or(address.scheme_port());
+        if call.callee == Callee::Loopback {
+            call.port = self.loopback_port(stated, &mention.key)?;
+        } else if let Some(service) = &service {
+            call.port = self.service_port(mention, service);
+            if self.resolver.is_own(service)
+                || is_apiserver(&service.key())
+                || resolve::is_for_datagrams(service, call.port)
+            {
+                return None;
+            }
+            call.is_required = resolve::leads_to_database(service, call.port);
+        } else {
+            // Unlike `APP_SERVER`, `DB_SERVER` always holds a host.
+            let names_database = mention.key.starts_with("DB_") && mention.key.ends_with("SERVER");
+            if !mention.is_certain && !names_database {
+                return None;
+            }
+            call.port = stated.or(hinted_port(&mention.key)).unwrap_or(0);
+            self.classify_unmatched(&mut call);
+        }
+        // The simulated nginx answers with an error if it cannot forward a request.
+        call.is_required |= is_database_port(call.port)
+            || address.scheme_port().is_some_and(is_database_port)
+            || call.is_made_by_program && mention.proxied_path.is_some();
+        Some(call)
+    }
+
+    fn service_port(&self, mention: &Mention, service: &Typed<Service>) -> u16 {
+        let address = &mention.address;
+        let of_scheme = address.scheme_port();
+        // Beside a URL, a port counts only if the Service has it. It may be the container's.
+        let sibling = mention.sibling_port;
+        let sibling = sibling.filter(|it| of_scheme.is_none() || resolve::has_port(service, *it));
+        let hint = hinted_port(&mention.key).or(hinted_port(service.name()));
+        let stated = address.port.or(sibling).or(of_scheme);
+        let last_resort = if resolve::is_alias(service) { 0 } else { 80 };
+        stated.or_else(|| self.resolver.default_port(service, hint)).or(hint).unwrap_or(last_resort)
+    }
+
+    /// Returns the port of a loopback address, if it can mean another container of the pod.
+    fn loopback_port(&self, stated: Option<u16>, key: &str) -> Option<u16> {
+        self.others().next()?;
+        let served = self.ports_of_others();
+        let is_of_database =
+            address::stem(key).is_some_and(|it| it.contains("DB") || it.contains("DATABASE"));
+        let database = served.iter().copied().find(|it| is_of_database && is_database_port(*it));
+        let port = stated.or(hinted_port(key)).or(database)?;
+        let is_own = self.behavior.ports().iter().any(|(own, _)| *own == port);
+        // Nothing is known of where a sidecar such as a database proxy listens.
+        let is_unknown = self.others().any(Behavior::is_assumed);
+        (served.contains(&port) || !is_own && !is_unknown).then_some(port)
+    }
+}
+
+/// Adds another mention of the same callee and port to a call.
+fn merge(known: &mut Call, other: Call) {
+    known.is_required |= other.is_required;
+    let without_pod = |call: &Call| call.host.split_once('.').map(|(_, rest)| rest.to_owned());
+    // A client that is given a list of replicas needs only one of them.
+    if known.host != other.host
+        && known.source.location == other.source.location
+        && let Some(service) = without_pod(known)
+        && without_pod(&other).as_ref() == Some(&service)
+        && known.service().map(|it| it.name()) == service.split('.').next()
+    {
+        known.host = service.into();
+    }
+    for path in other.on_paths {
+        if !known.on_paths.is_empty() && !known.on_paths.contains(&path) {
+            known.on_paths.push(path);
+        }
+    }
+}

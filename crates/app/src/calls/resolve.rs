@@ -1,0 +1,209 @@
+//! Resolves a host as a pod would, and finds the Service that a wrong name was meant for.
+
+use std::net::Ipv4Addr;
+
+use orrery_api::types::{Service, ServicePort};
+use orrery_api::{IntOrString, Key, Object, Resource, Typed};
+use orrery_diff::{EditCosts, edit_distance};
+
+use super::address::is_database_port;
+use crate::{Objects, Template};
+
+/// The most Services of the pod's namespace, and of the cluster, that one address is compared with.
+const COMPARED_MAX: usize = 200;
+/// The longest chain of ExternalName Services that is followed.
+const ALIASES_MAX: usize = 4;
+
+/// The view that the pods of one template have of the Services.
+#[derive(Clone, Copy)]
+pub(super) struct Resolver<'a> {
+    pub objects: &'a dyn Objects,
+    pub template: &'a Template<'a>,
+}
+
+/// Returns the part of a name before `.svc`, if the cluster's domain follows.
+fn qualified(host: &str) -> Option<&str> {
+    [".svc", ".svc.cluster.local", ".svc.cluster.local."]
+        .iter()
+        .find_map(|it| host.strip_suffix(it))
+}
+
+fn is_headless(service: &Service) -> bool {
+    service.spec.cluster_ip == "None"
+}
+
+pub(super) fn is_alias(service: &Service) -> bool {
+    service.spec.kind == "ExternalName"
+}
+
+fn is_tcp(port: &ServicePort) -> bool {
+    matches!(port.protocol.as_str(), "" | "TCP")
+}
+
+fn target_number(port: &ServicePort) -> i32 {
+    match port.target_port {
+        IntOrString::Int(number) if number > 0 => number,
+        _ => port.port,
+    }
+}
+
+pub(super) fn has_port(service: &Service, port: u16) -> bool {
+    service.spec.ports.iter().any(|it| it.port == i32::from(port))
+}
+
+/// Returns whether a Service takes only datagrams, on this port or on all.
+pub(super) fn is_for_datagrams(service: &Service, port: u16) -> bool {
+    let is_listed = has_port(service, port);
+    let mut ports = service.spec.ports.iter().filter(|it| !is_listed || it.port == i32::from(port));
+    !service.spec.ports.is_empty() && !ports.any(is_tcp)
+}
+
+/// Returns whether a Service forwards a port to that of a database.
+pub(super) fn leads_to_database(service: &Service, port: u16) -> bool {
+    let mut ports = service.spec.ports.iter().filter(|it| it.port == i32::from(port));
+    ports.any(|it| u16::try_from(target_number(it)).is_ok_and(is_database_port))
+}
+
+impl<'a> Resolver<'a> {
+    fn get(self, namespace: &str, name: &str) -> Option<Typed<Service>> {
+        self.objects.get(Resource::SERVICES, &Key::new(namespace, name))?.typed()
+    }
+
+    /// Returns the Services of the pod's namespace, then the others.
+    fn neighbors(self) -> impl Iterator<Item = &'a Object> {
+        let services = self.objects.collection(Resource::SERVICES);
+        let namespace = self.template.meta.namespace.as_str();
+        services.into_iter().flat_map(move |all| {
+            let others =
+                all.iter().take(COMPARED_MAX).filter(move |it| it.namespace() != namespace);
+            all.in_namespace(namespace).take(COMPARED_MAX).chain(others)
+        })
+    }
+
+    /// Returns the Service that a host names, or of which it names a pod.
+    pub(super) fn service(self, host: &str) -> Option<Typed<Service>> {
+        if host.parse::<Ipv4Addr>().is_ok() {
+            let mut all = self.neighbors().filter_map(Object::typed::<Service>);
+            return all.find(|it| it.spec.cluster_ip == host);
+        }
+        let own = &self.template.meta.namespace;
+        let is_short = qualified(host).is_none();
+        let of_pod = |pod: &str, name, namespace| {
+            let has_ordinal = pod.ends_with(|c: char| c.is_ascii_digit());
+            self.get(namespace, name).filter(|it| has_ordinal || is_headless(it))
+        };
+        match qualified(host).unwrap_or(host).split('.').collect::<Vec<_>>()[..] {
+            [name] if is_short => self.get(own, name),
+            [first, second] => {
+                self.get(second, first).or_else(|| of_pod(first, second, own).filter(|_| is_short))
+            }
+            [pod, name, namespace] => of_pod(pod, name, namespace),
+            _ => None,
+        }
+    }
+
+    /// Follows ExternalName Services for as long as they name other Services.
+    pub(super) fn follow(self, mut service: Typed<Service>) -> Typed<Service> {
+        for _ in 0..ALIASES_MAX {
+            // The search path does not apply to the target of a CNAME.
+            let target = &service.spec.external_name;
+            let is_inside = is_alias(&service) && target.contains(".svc.cluster.local");
+            let Some(next) = is_inside.then(|| self.service(target)).flatten() else { break };
+            service = next;
+        }
+        service
+    }
+
+    /// Returns whether only the cluster's DNS could know a host.
+    pub(super) fn is_cluster_name(self, host: &str) -> bool {
+        let Some((_, last)) = host.rsplit_once('.') else { return true };
+        let services = self.objects.collection(Resource::SERVICES);
+        let is_namespace = last == self.template.meta.namespace
+            || self.objects.get(Resource::NAMESPACES, &Key::new("", last)).is_some()
+            || !last.is_empty()
+                && services.is_some_and(|it| it.in_namespace(last).next().is_some());
+        qualified(host).is_some() || host.ends_with(".cluster.local") || is_namespace
+    }
+
+    pub(super) fn is_own(self, service: &Typed<Service>) -> bool {
+        service.namespace() == self.template.meta.namespace
+            && self.template.is_selected_by(&service.spec.selector)
+    }
+
+    /// Returns the port that a client of a Service dials if its address has none.
+    pub(super) fn default_port(self, service: &Typed<Service>, hint: Option<u16>) -> Option<u16> {
+        let ports = service.spec.ports.iter().filter(|it| is_tcp(it));
+        let best = ports.min_by_key(|it| match u16::try_from(it.port).ok() {
+            port if port == hint => 0,
+            Some(port) if port == 80 || is_database_port(port) => 1,
+            _ if it.name.contains("metrics") => 3,
+            _ => 2,
+        });
+        // The name of a headless Service resolves to its pods, so nothing translates the port.
+        let number = match best {
+            Some(port) if !is_headless(service) => Some(port.port),
+            Some(port) => match &port.target_port {
+                IntOrString::Str(name) => self.container_port(service, name).or(Some(port.port)),
+                IntOrString::Int(_) => Some(target_number(port)),
+            },
+            None if is_headless(service) && hint.is_none() => self.container_port(service, ""),
+            None => None,
+        };
+        number.and_then(|it| u16::try_from(it).ok())
+    }
+
+    /// Returns the port of this name behind a Service, or the first if the name is empty.
+    fn container_port(self, service: &Typed<Service>, name: &str) -> Option<i32> {
+        let templates = crate::workloads_behind(self.objects, service.object());
+        let containers = templates.iter().flat_map(|it| it.spec.containers.iter());
+        let mut ports = containers.flat_map(|it| it.ports.iter());
+        ports.find(|it| name.is_empty() || it.name == name).map(|it| it.container_port)
+    }
+
+    /// Returns another workload's Service that has a similar name, and `port` if that is known.
+    pub(super) fn near_miss(self, host: &str, port: Option<u16>) -> Option<Key> {
+        if !self.is_cluster_name(host) {
+            return None;
+        }
+        let name = host.split('.').next()?.replace('_', "-");
+        let scored = self.neighbors().filter_map(Object::typed::<Service>).filter_map(|service| {
+            let is_target =
+                |port: i32| service.spec.ports.iter().any(|it| target_number(it) == port);
+            let fits = port.is_none_or(|it| has_port(&service, it) || is_target(it.into()));
+            let is_in_reach = service.namespace() == self.template.meta.namespace
+                || host.split('.').nth(1) == Some(service.namespace())
+                || service.name() == name;
+            if !fits || !is_in_reach || self.is_own(&service) || super::is_apiserver(&service.key())
+            {
+                return None;
+            }
+            Some((difference(&name, service.name())?, service.key()))
+        });
+        scored.min_by_key(|(difference, _)| *difference).map(|(_, key)| key)
+    }
+}
+
+/// Removes an ending that says nothing about which Service is meant.
+fn essence(name: &str) -> &str {
+    let short = ["service", "svc", "server", "srv"].iter().find_map(|it| name.strip_suffix(it));
+    short.map(|it| it.trim_end_matches('-')).filter(|it| !it.is_empty()).unwrap_or(name)
+}
+
+/// Returns how much two names differ, if they are similar.
+fn difference(written: &str, actual: &str) -> Option<usize> {
+    let mut names = [essence(written), essence(actual)];
+    if names[0].len() > names[1].len() {
+        names.reverse();
+    }
+    let [short, long] = names;
+    let costs = EditCosts { swap: 1, ..EditCosts::LEVENSHTEIN };
+    let typos = edit_distance(written, actual, costs);
+    let typos_allowed = match short.len() {
+        0..=1 => 0,
+        2..=7 => 1,
+        _ => 2,
+    };
+    let is_part = short.split('-').all(|word| long.split('-').any(|it| it == word))
+        || short.len() >= 4 && long.starts_with(short) && long.len() <= short.len() + 2;
+    (typos <= typos_allowed || is_part).then_some(typos)
+}

@@ -1,0 +1,29 @@
+//! The graph of an application, as data: its entries, Services, workloads and their calls.
+//!
+//! It reads the objects of a cluster or plain [`Manifests`] alike. `calls` finds what a pod calls,
+//! `rules` where an Ingress or an HTTPRoute leads, and `references` what a pod spec refers to.
+//! `graph` joins them.
+//!
+//! Invariant: no label and no source holds a Secret's value.
+
+mod call;
+mod calls;
+mod graph;
+mod objects;
+mod pattern;
+pub mod references;
+mod rules;
+mod template;
+
+pub use call::{Call, CallSource, Callee, SourceKind};
+pub use calls::{calls_of, calls_of_pod};
+pub use graph::{
+    Attachment, Breakage, BrokenReference, Entry, EntryKind, Graph, Service, Workload,
+};
+pub use objects::{Location, Manifests, ObjectRef, Objects, Sources, top_owner, workload_of};
+pub use orrery_images::calls::CALLS_MAX;
+pub use rules::{Rule, broken_backends, rules_of};
+pub use template::{Template, workloads_behind};
+
+#[cfg(test)]
+mod tests;
