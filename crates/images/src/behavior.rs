@@ -149,6 +149,10 @@ impl Behavior {
                 self.calls.insert(0, (call, Origin::Annotation));
             }
         } else if self.overrides.set(key, value).is_some() {
+            if key == "status" {
+                described.fail_from_request = None;
+                self.stated.retain(|weaker| !weaker.key.starts_with("fail-"));
+            }
             described.fills_log &= key != "log";
             described.fills_response &= key != "response";
             self.stated.retain(|weaker| !replaces(key, weaker.key));
@@ -184,7 +188,11 @@ impl Behavior {
         }
         for port in Expectations::ports(container, pod) {
             if self.default_ports.iter().all(|(known, ..)| *known != port) {
-                self.default_ports.push((port, Protocol::Any, Origin::Assumption));
+                self.default_ports.push((
+                    port,
+                    assumed::protocol(pod, port, &[]),
+                    Origin::Assumption,
+                ));
             }
         }
     }

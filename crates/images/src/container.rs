@@ -162,8 +162,11 @@ impl ContainerInstance {
         // Without a server of its own, the container answers as an unknown program.
         let ready = self.config.started + assumed::TIMING.ready_after;
         let listen = |(port, protocol)| Listener { protocol, ..assumed::listener(port, ready) };
-        self.overridden_listeners =
-            new.ports.is_some().then(|| new.listeners().map(listen).collect());
+        // A server that has closed its ports to drain does not open them for an unrelated change.
+        if new.ports != self.overrides.0.ports || self.drain.is_none() {
+            self.overridden_listeners =
+                new.ports.is_some().then(|| new.listeners().map(listen).collect());
+        }
         let (old, since) = &self.overrides;
         let has_same_memory = (old.memory, old.leak) == (new.memory, new.leak);
         let since = if has_same_memory { *since } else { now };
@@ -188,6 +191,9 @@ impl ContainerInstance {
     fn prepare_for(&mut self, new: &Described, now: Time) {
         if new.fail_from_request != self.described().and_then(|it| it.fail_from_request) {
             self.request_count = 0;
+        }
+        if new.tools != self.config.image.toolset {
+            Arc::make_mut(&mut self.config).image.toolset = new.tools.clone();
         }
         if new.startup_needs_calls.is_none() {
             self.finish_startup(now);

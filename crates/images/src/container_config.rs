@@ -78,9 +78,17 @@ impl ContainerConfig {
         self.place.uid == 0 && self.dropped_capabilities & mask == 0
     }
 
+    /// Returns the address from which the kubelet's probes come.
+    pub(crate) fn probe_client(&self) -> String {
+        let [a, b, c] = self.pods;
+        format!("{a}.{b}.{c}.1")
+    }
+
     /// Returns whether the container has a program. `is_main` marks the container's command.
     pub fn has_program(&self, name: &str, is_main: bool) -> bool {
-        self.image.has(name, is_main) || self.image.base().is_none() && self.expected.names(name)
+        let is_assumed =
+            || self.image.base().is_none() && self.image.has_by_profile(name, is_main).is_none();
+        self.image.has(name, is_main) || is_assumed() && self.expected.names(name)
     }
 }
 

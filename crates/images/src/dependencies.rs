@@ -40,12 +40,12 @@ impl ContainerInstance {
             state.failed_call = None;
         }
         if state.failed_call != self.dependencies.failed_call {
-            let line = state.failed_call.as_deref().unwrap_or("The required calls connect.");
+            let line = state.failed_call.as_deref().unwrap_or("the required calls connect");
             self.log(now, Stream::Err, &format!("{line}\n"));
         }
         if state.lacks_majority != self.dependencies.lacks_majority {
             let verb = if state.lacks_majority { "cannot reach" } else { "reaches" };
-            self.log(now, Stream::Err, &format!("This replica {verb} a majority.\n"));
+            self.log(now, Stream::Err, &format!("this replica {verb} a majority\n"));
         }
         if let StartupGate::Waiting(end) = gate {
             // A script cannot be held back, and must not succeed without its calls.

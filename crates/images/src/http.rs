@@ -2,6 +2,7 @@
 
 use std::fmt::Write;
 
+use super::container::ContainerInstance;
 use super::listeners::{Handler, Listener, Protocol};
 use super::nginx::AccessLog;
 use super::template::Context;
@@ -13,7 +14,7 @@ use orrery_userland::files::{FileKind, Files, absolute_path};
 use orrery_userland::net::{DATAGRAM, STREAM, reason_phrase};
 
 /// The response body of a server whose responses are not known.
-const DEFAULT_BODY: &str = "Simulated response from {host} to {method} {path}\\n";
+const DEFAULT_BODY: &str = "Simulated response from {host} to {method} {path} ({image})\\n";
 
 /// The ID of a reply that never arrives.
 pub const NO_REPLY: u32 = 0;
@@ -54,11 +55,16 @@ pub fn serve(view: &mut View<'_>, port: u16, request: &HttpRequest, client: &str
     }
     let attachment = view.attachment;
     view.attachment.env_id = at as u16;
-    // An overridden port leads to the program's own first port, if it has one.
-    let container = view.container();
-    let own = container.listeners.first().filter(|_| container.overrides.0.ports.is_some());
-    let listener = own.cloned().unwrap_or(listener);
-    let mut reply = respond(view, &listener, request, client);
+    let container = view.container_mut();
+    container.request_count += 1;
+    let listener = own_listener(container, &listener).unwrap_or(listener);
+    let is_noticed = client.is_empty() && container.notices_probes();
+    let kubelet = is_noticed.then(|| container.config.probe_client());
+    let stated = view.stated_response(listener.protocol, request, client);
+    let client = kubelet.as_deref().unwrap_or(client);
+    let mut reply = stated.map_or_else(|| respond(view, &listener, request, client), Reply::Ready);
+    let status = if let Reply::Ready(response) = &reply { Some(response.code) } else { None };
+    view.log_request(request, client, status);
     // nginx names itself and logs as it is configured to.
     if let Reply::Ready(response) = &mut reply
         && response.server.is_empty()
@@ -71,6 +77,18 @@ pub fn serve(view: &mut View<'_>, port: u16, request: &HttpRequest, client: &str
     }
     view.attachment = attachment;
     Some(reply)
+}
+
+/// Returns the program's own listener to which an overridden port leads: that of the same port, or
+/// else its first. A stated protocol holds.
+fn own_listener(container: &ContainerInstance, overridden: &Listener) -> Option<Listener> {
+    container.overrides.0.ports.as_ref()?;
+    let same = container.listeners.iter().find(|it| it.port == overridden.port);
+    let mut own = same.or(container.listeners.first())?.clone();
+    if overridden.protocol != Protocol::Any {
+        own.protocol = overridden.protocol;
+    }
+    Some(own)
 }
 
 /// Accounts for `count` identical requests, in the server's CPU time and log. Returns `false` and
@@ -89,8 +107,10 @@ pub fn serve_repeats(
         Handler::Text(_) | Handler::StaticFiles(..) | Handler::Other(_) => true,
         Handler::Netcat(_) | Handler::Agnhost(_) | Handler::Dns(_) => false,
     };
-    // An overridden port may lead to another handler.
-    if !is_stateless || request.method != "GET" || view.container().overrides.0.ports.is_some() {
+    // An overridden port may lead to another handler, and a profile may count requests.
+    let overrides = &view.container().overrides.0;
+    let is_changed = overrides.ports.is_some() || overrides.described.is_some();
+    if !is_stateless || request.method != "GET" || is_changed {
         return false;
     }
     let (now, log_end) = (view.now, view.container().log.end());
@@ -134,12 +154,6 @@ pub(crate) fn plain(code: u16, body: &str) -> HttpResponse {
 }
 
 fn respond(view: &mut View<'_>, listener: &Listener, request: &HttpRequest, client: &str) -> Reply {
-    let (overrides, _) = &view.container().overrides;
-    if overrides.status.is_some() || overrides.response.is_some() {
-        let code = overrides.status.unwrap_or(200);
-        let body = overrides.response.as_deref().unwrap_or(reason_phrase(code));
-        return Reply::Ready(plain(code, &format!("{}\n", body.trim_end_matches('\n'))));
-    }
     Reply::Ready(match &listener.handler {
         Handler::Nginx(site) => {
             return nginx::respond(view, (site, listener.port), request, client);

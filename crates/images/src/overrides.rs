@@ -6,8 +6,10 @@
 
 use std::sync::Arc;
 
+use super::behavior::Behavior;
 use super::calls;
 use super::listeners::Protocol;
+use super::profile::Profiles;
 use super::profile::settings::Described;
 use super::shutdown::OnSigterm;
 use orrery_api::types::{Container, ObjectMeta, PodSpec};
@@ -208,6 +210,20 @@ impl Overrides {
             overrides.set(key, value);
         }
         overrides
+    }
+
+    /// Returns what annotations and profiles change in a container. It is cheap if there are none.
+    #[doc(hidden)]
+    pub fn resolve(
+        container: &Container,
+        pod: &PodSpec,
+        meta: &ObjectMeta,
+        profiles: &Profiles,
+    ) -> Self {
+        match profiles.describes(&container.image) {
+            true => Behavior::of(container, pod, meta, profiles).overrides().clone(),
+            false => Self::of(container, pod, meta),
+        }
     }
 
     /// Applies one annotation. Returns `None` if it is invalid.

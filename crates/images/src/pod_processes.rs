@@ -130,6 +130,7 @@ impl PodProcesses {
         if let Some(error) = self.exec_error(attachment, argv, true, disks) {
             return Err(error);
         }
+        self.write_profile_files(at, disks);
         let first = self.spawn(attachment, shell, argv, input);
         if let Some(container) = &mut self.containers[at] {
             container.main_pid = first;

@@ -5,6 +5,8 @@
 
 use super::assumed::{self, Expectations};
 use super::images::{self, Image, ResolvedImage, base_name};
+use super::overrides::Overrides;
+use super::profile::Profiles;
 use super::shutdown::OnSigterm;
 use super::{argv_with, is_sidecar, launch, overrides, proxies, servers};
 use orrery_api::types::{Container, ObjectMeta, PodSpec};
@@ -47,8 +49,24 @@ impl Program {
         Self::predict(container, pod, &ObjectMeta::default())
     }
 
-    /// Predicts a container's behavior. Returns `None` if it must be run.
+    /// Predicts a container's behavior in a cluster without profiles.
     pub fn predict(container: &Container, pod: &PodSpec, meta: &ObjectMeta) -> Option<Self> {
+        Self::predict_with(container, pod, meta, &Profiles::default())
+    }
+
+    /// Predicts a container's behavior. Returns `None` if it must be run.
+    #[doc(hidden)]
+    pub fn predict_with(
+        container: &Container,
+        pod: &PodSpec,
+        meta: &ObjectMeta,
+        profiles: &Profiles,
+    ) -> Option<Self> {
+        if profiles.describes(&container.image)
+            && Overrides::resolve(container, pod, meta, profiles) != Overrides::default()
+        {
+            return None;
+        }
         let is_shared = |field| pod.other(field).and_then(Value::as_bool) == Some(true);
         // Only PID 1 ignores a signal for which it has no handler.
         let is_pid1 = !is_shared("shareProcessNamespace")

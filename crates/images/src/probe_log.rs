@@ -35,8 +35,7 @@ pub(crate) fn catch_up(view: &mut View<'_>, until: Time) {
         let due = u32::try_from(due).unwrap_or(u32::MAX);
         probe.next += probe.period.saturating_mul(due.saturating_sub(BACKLOG_MAX));
     }
-    let [a, b, c] = view.container().config.pods;
-    let bridge = format!("{a}.{b}.{c}.1");
+    let bridge = view.container().config.probe_client();
     while let Some(at) = (0..probes.len()).min_by_key(|at| probes[*at].next)
         && probes[at].next <= until
     {
@@ -61,6 +60,8 @@ pub(crate) fn catch_up(view: &mut View<'_>, until: Time) {
 fn is_logged(view: &View<'_>, probe: &HttpProbe) -> bool {
     let listener = view.listener_for(probe.port, "");
     let own = listener.filter(|(at, _)| *at == usize::from(view.attachment.env_id));
+    // The kubelet skips no probe of such a container.
+    let own = own.filter(|_| !view.container().notices_probes());
     own.is_some_and(|(_, listener)| match &listener.handler {
         Handler::Nginx(site) => site.logs_probe(view, probe.port, &probe.request),
         Handler::StaticFiles(_, server) => *server == "httpd",

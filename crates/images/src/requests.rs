@@ -159,7 +159,7 @@ impl View<'_> {
 
     /// Returns whether the server on a port is told to answer with an error.
     pub fn answers_with_error(&self, port: u16) -> bool {
-        self.container_at(port).and_then(|it| it.overrides.0.status).is_some_and(|code| code >= 400)
+        self.container_at(port).is_some_and(ContainerInstance::answers_with_error)
     }
 
     /// Returns whether a request to a port takes a time that a user would notice.

@@ -139,6 +139,7 @@ impl<'a> Context<'a> {
                 }
             }
             "count" => _ = write!(out, "{}", self.container.request_count),
+            "status" if self.status.is_none() => out.push('-'),
             "status" => _ = write!(out, "{}", self.status?),
             _ if name.contains("|=") => *out += name.split('|').find_map(|it| self.setting(it))?,
             _ => return None,

@@ -246,7 +246,7 @@ impl View<'_> {
     }
 
     /// Writes the entry at `path`, or removes it for `None`.
-    fn put(&mut self, path: &str, entry: Option<Entry>) -> Result<(), FsError> {
+    pub(super) fn put(&mut self, path: &str, entry: Option<Entry>) -> Result<(), FsError> {
         match self.backing(path) {
             Backing::Disk(_, _, true) => Err(FsError::ReadOnly),
             Backing::Disk(id, path, false) => {

@@ -1,6 +1,7 @@
 //! A container as the world of its processes: their clock, output, programs and neighbors.
 
 use super::container::{ContainerInstance, ExecOutput};
+use super::dependencies::StartupGate;
 use super::view::View;
 use super::{launch, shutdown};
 use orrery_api::Str;
@@ -42,6 +43,14 @@ impl World for View<'_> {
                 if self.container().overrides.0.on_sigterm.is_some() =>
             {
                 ProgramState::Running { end, on_term: Some((Duration::ZERO, 0)) }
+            }
+            // Its run time begins once its calls connect.
+            ProgramState::Running { end: Some(end), on_term }
+                if self.container().startup_gate == StartupGate::Waiting(None)
+                    && self.container().main_pid == id =>
+            {
+                self.container_mut().startup_gate = StartupGate::Waiting(Some(end));
+                ProgramState::Running { end: None, on_term }
             }
             state => state,
         }

@@ -36,7 +36,8 @@ impl PodWorker {
                     );
                     return Err(("ErrImageNeverPull", message.into()));
                 }
-                let pulled = images.plan(&reference, Duration::ZERO, u64::MAX).result;
+                let exists = host.profiles.exists(name);
+                let pulled = images.plan_with(&reference, exists, Duration::ZERO, u64::MAX).result;
                 images.store(&reference, &*pulled.map_err(|error| ("ErrImagePull", error.0))?);
             }
             if ResolvedImage::new(name).files().is_empty() {

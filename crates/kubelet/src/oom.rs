@@ -12,7 +12,7 @@ use super::static_pods::KILLED;
 use super::sync_loop::Kubelet;
 use super::{Config, Used};
 use orrery_api::types::{Container, Pod, ResourceList};
-use orrery_images::{self as images, overrides, usage};
+use orrery_images::{self as images, usage};
 use orrery_sim::SharedSort;
 
 /// Returns a container's `oom_score_adj`.
@@ -55,7 +55,7 @@ impl Kubelet {
                 let limit = container.resources.limits.get("memory").filter(|it| it.value() > 0);
                 let limit = limit.map_or(u64::MAX, |it| it.value().unsigned_abs());
                 let overridden =
-                    used.iter().find(|it| overrides::has_any(worker.pod.meta()) && is_match(it));
+                    used.iter().find(|it| is_match(it) && worker.may_override_memory(&self.host));
                 let bytes =
                     overridden.map_or(stress + usage::memory_of(&container.image), |it| it.memory);
                 let bytes = limit.min(bytes);

@@ -1,6 +1,6 @@
-//! Behavior overrides: passes a pod's `orrery.sim/` annotations to its running programs.
+//! Behavior overrides: passes `orrery.sim/` annotations and image profiles to running programs.
 //!
-//! Models no part of the kubelet; the annotations stand for changes to the user's own program.
+//! Models no part of the kubelet; they stand for changes to the user's own program.
 
 use std::sync::Arc;
 
@@ -8,12 +8,27 @@ use super::Kubelet;
 use super::container::all_containers;
 use super::node_context::{NodeContext, Out};
 use super::worker::PodWorker;
-use orrery_api::types::{ObjectMeta, Uid};
+use orrery_api::types::{Container, ObjectMeta, Uid};
+use orrery_images::Program;
 use orrery_images::behavior::Dependencies;
 use orrery_images::overrides::{self, Overrides};
+use orrery_images::profile::Profiles;
 use orrery_sim::Time;
 
 impl Kubelet {
+    /// Applies new profiles to the running containers whose behavior they change.
+    pub(super) fn on_profiles(&mut self, profiles: Profiles, out: &mut Out) {
+        self.host.profiles = profiles;
+        let changed = self.workers.values().filter(|it| it.has_outdated_behavior(&self.host));
+        let uids: Vec<Uid> = changed.map(|worker| worker.uid()).collect();
+        for uid in uids {
+            self.update_worker(uid, out, |worker, host, out| {
+                worker.apply_behavior(host, out);
+                worker.on_container_activity(host, out);
+            });
+        }
+    }
+
     /// Returns whether a profile makes a started container of a pod depend on calls or replicas.
     #[doc(hidden)]
     pub fn has_dependencies(&self, pod: Uid) -> bool {
@@ -39,8 +54,7 @@ impl Kubelet {
             .with_interpreter(pod, now, |inside, _| inside.set_dependencies(container, state));
         let has_changed = result == Some(true);
         if has_changed && let Some(worker) = self.workers.get_mut(&pod) {
-            let caches = Arc::make_mut(worker).caches.iter_mut();
-            caches.filter_map(|cache| cache.prober.as_mut()).for_each(|prober| prober.wake(now));
+            Arc::make_mut(worker).wake_probers(now);
         }
         has_changed
     }
@@ -61,18 +75,59 @@ impl PodWorker {
         host: &mut NodeContext,
         out: &mut Out,
     ) {
-        let (spec, meta) = (&self.pod.spec, self.pod.meta());
-        if self.is_process || !overrides::has_any(before) && !overrides::has_any(meta) {
+        if self.is_process || !overrides::has_any(before) && !overrides::has_any(self.pod.meta()) {
             return;
         }
         self.report_invalid_overrides(host, out);
+        self.apply_behavior(host, out);
+        self.on_container_activity(host, out);
+    }
+
+    /// Predicts a container's behavior. Returns `None` if it must be run.
+    pub(super) fn predict(&self, container: &Container, host: &NodeContext) -> Option<Program> {
+        Program::predict_with(container, &self.pod.spec, self.pod.meta(), &host.profiles)
+    }
+
+    /// Returns what annotations and profiles now change in a container.
+    pub(super) fn overrides(&self, container: &Container, host: &NodeContext) -> Overrides {
+        Overrides::resolve(container, &self.pod.spec, self.pod.meta(), &host.profiles)
+    }
+
+    /// Returns whether an annotation or a profile may have changed the memory that the pod uses.
+    pub(super) fn may_override_memory(&self, host: &NodeContext) -> bool {
+        let inside = host.runtime.pod(self.uid()).and_then(|pod| pod.inside());
+        let mut all = self.about.containers.iter().filter_map(|name| inside?.overrides(name));
+        overrides::has_any(self.pod.meta()) || all.any(Overrides::sets_memory)
+    }
+
+    /// Returns whether a running container does not do what annotations and profiles now say.
+    pub(super) fn has_outdated_behavior(&self, host: &NodeContext) -> bool {
+        let Some(runtime) = host.runtime.pod(self.uid()).filter(|_| !self.is_process) else {
+            return false;
+        };
+        all_containers(&self.pod.spec).any(|container| {
+            let current = runtime.inside().and_then(|inside| inside.overrides(&container.name));
+            runtime.latest(&container.name).is_some_and(|latest| latest.is_running())
+                && current.cloned().unwrap_or_default() != self.overrides(container, host)
+        })
+    }
+
+    /// Makes the running containers do what annotations and profiles now say.
+    pub(super) fn apply_behavior(&self, host: &mut NodeContext, out: &mut Out) {
         host.watch_services(out);
         self.start_interpreting(host);
-        host.runtime.with_interpreter(self.uid(), out.now(), |inside, _| {
-            for container in all_containers(spec) {
-                inside.set_overrides(&container.name, Overrides::of(container, spec, meta));
-            }
-        });
-        self.on_container_activity(host, out);
+        for container in all_containers(&self.pod.spec) {
+            let overrides = self.overrides(container, host);
+            host.runtime.with_interpreter(self.uid(), out.now(), |inside, disks| {
+                inside.change_behavior(&container.name, overrides, disks);
+            });
+        }
+    }
+
+    /// Reschedules the probes that were idle because their result could not change.
+    pub(super) fn wake_probers(&mut self, now: Time) {
+        for prober in self.caches.iter_mut().filter_map(|cache| cache.prober.as_mut()) {
+            prober.wake(now);
+        }
     }
 }

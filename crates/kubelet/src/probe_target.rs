@@ -116,7 +116,7 @@ impl ProbedContainer<'_> {
             let protocol = if view.answers_without_http(port) { Protocol::Tcp } else { protocol };
             let handshake = handler.handshake(protocol);
             if matches!((handler, &handshake), (Handler::Grpc(_), Some(ProbeResponse::Success)))
-                && view.answers_with_error(port)
+                && view.is_unhealthy(port)
             {
                 let message = r#"service unhealthy (responded with "NOT_SERVING")"#;
                 return Some(ProbeResponse::Failed(message.to_owned()));
@@ -138,9 +138,21 @@ impl ProbedContainer<'_> {
         }
     }
 
+    /// Returns whether a profile says that the image lacks a probe's program, or the first one of
+    /// its script.
+    fn lacks_tool(&mut self, args: &[Str]) -> bool {
+        let name = self.name().clone();
+        let script = args.get(2).filter(|_| args[0].ends_with("sh") && args[1].ends_with('c'));
+        let mut programs =
+            args.first().into_iter().chain(script).filter_map(|it| it.split_whitespace().next());
+        self.interpret(|inside, disks| programs.find(|it| inside.lacks_program(&name, it, disks)))
+            .is_some()
+    }
+
     fn exec(&mut self, args: &[Str], timeout: Duration) -> ProbeResponse {
         if !assumed::is_plain_probe(args.iter().map(Str::as_str))
             && let Some(is_healthy) = self.assumed_health()
+            && !self.lacks_tool(args)
         {
             return ProbeResponse::from_exit((!is_healthy).into(), "the application is not ready");
         }
@@ -225,6 +237,9 @@ impl ProbeTarget for ProbedContainer<'_> {
 
     fn next_change(&self) -> Option<Time> {
         let Some(program) = self.predicted() else {
+            if self.host.runtime.pod(self.worker.uid())?.inside()?.notices_probes() {
+                return Some(self.now);
+            }
             return self.host.runtime.next_change(self.worker.uid());
         };
         let ready = self.started + program.ready_after;

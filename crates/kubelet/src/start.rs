@@ -18,7 +18,6 @@ use super::resync::Retry;
 use super::static_pods;
 use super::worker::{PodWorker, PullRequest, WorkerStep, container_at};
 use orrery_api::{Str, Value, quote};
-use orrery_images::overrides::Overrides;
 use orrery_images::{self as images, ContainerConfig, Program};
 use orrery_sim::{Duration, Time};
 use orrery_userland::Input;
@@ -58,7 +57,8 @@ impl PodWorker {
         let mut rng = host.rng.keyed("image pull", &pulling.reference.full());
         let latency = costs.registry_latency + rng.up_to(costs.registry_jitter);
         let bandwidth = costs.registry_bytes_per_second;
-        let pull = host.runtime.images.plan(&pulling.reference, latency, bandwidth);
+        let exists = host.profiles.exists(&container_at(&self.pod.spec, pulling.container).image);
+        let pull = host.runtime.images.plan_with(&pulling.reference, exists, latency, bandwidth);
         let duration = pull.takes;
         self.begin_step(WorkerStep::Pull(pulling, pull.into()), duration, out);
     }
@@ -170,7 +170,7 @@ impl PodWorker {
         }
         let known_program = match self.is_process {
             true => Some(static_pods::program(&self.process_name())),
-            false => Program::predict(container, &spec, self.pod.meta()),
+            false => self.predict(container, host),
         };
         // A server on the host's network may find its port taken.
         let host_ports = spec.host_network.then(|| host.runtime.host_ports(self.uid()));
@@ -188,7 +188,7 @@ impl PodWorker {
         } else {
             // The program may connect to the pod's other containers.
             self.start_interpreting(host);
-            let overrides = Overrides::of(container, &spec, self.pod.meta());
+            let overrides = self.overrides(container, host);
             let process_env =
                 ContainerConfig { overrides, host_ports, ..self.process_env(at, host, now) };
             let args = images::argv(container, &process_env.env);
@@ -304,8 +304,7 @@ impl PodWorker {
     ) {
         let spec = self.pod.spec.clone();
         let container = container_at(&spec, at);
-        let needs_services =
-            !self.is_process && Program::predict(container, &spec, self.pod.meta()).is_none();
+        let needs_services = !self.is_process && self.predict(container, host).is_none();
         let missing = match self.is_static {
             true => Ok(None),
             false => configmap_secret::missing_in_env(&self.pod, container, &host.objects),

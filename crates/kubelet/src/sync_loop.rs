@@ -90,7 +90,7 @@ impl Kubelet {
             Input::Asked(from, message) => self.on_node_message(from, message, out),
             Input::HungUp(peer) => self.on_node_disconnected(peer, out),
             Input::WatchServices => self.host.watch_services(out),
-            Input::Profiles(profiles) => self.host.profiles = profiles,
+            Input::Profiles(profiles) => self.on_profiles(profiles, out),
             Input::Timer(timer) => self.on_timer(timer, out),
             Input::Process { name, running } => self.on_process(&name, running, out),
             Input::Finish { prefix, code } => {

@@ -31,8 +31,8 @@ use orrery_api::codec::Rest;
 use orrery_api::types::{Container, ObjectReference, Pod, PodCondition, Uid};
 use orrery_api::{Object, Str, Typed};
 use orrery_dns::Resolver;
+use orrery_images::Serves;
 use orrery_images::assumed::Expectations;
-use orrery_images::{Program, Serves};
 use orrery_sim::{Causes, Duration, Time};
 
 /// The state of one pod on the node.
@@ -64,6 +64,8 @@ pub(crate) struct PodWorker {
     pub(super) mounted_objects: Option<Arc<[Object]>>,
     /// The time of the next volume refresh.
     pub(super) refresh_due: Option<Time>,
+    /// The time at which its containers get the behavior that changed while no kubelet ran.
+    behavior_due: Option<Time>,
     pub(super) tokens: Tokens,
     /// The number of failed mount attempts.
     pub(super) mount_failures: u32,
@@ -168,6 +170,7 @@ impl PodWorker {
             object_refs: if is_static { Vec::new() } else { configmap_secret::references(&pod) },
             mounted_objects: None,
             refresh_due: None,
+            behavior_due: None,
             tokens: Tokens::default(),
             mount_failures: 0,
             pod,
@@ -227,13 +230,17 @@ impl PodWorker {
         let spec = &self.pod.spec;
         // An unknown program without ports listens on the target ports of Services.
         let needs_services = |container: &Container| {
-            Program::predict(container, spec, self.pod.meta()).is_none_or(|program| {
+            self.predict(container, host).is_none_or(|program| {
                 program.serves == Serves::Anything
                     && Expectations::ports(container, spec).is_empty()
             })
         };
         if !self.is_process && container::all_containers(spec).any(needs_services) {
             host.watch_services(out);
+        }
+        if has_leftovers && self.has_outdated_behavior(host) {
+            // The programs need the Services and the objects that the pod references.
+            self.behavior_due = Some(out.now() + Duration::from_secs(1));
         }
         self.report_invalid_overrides(host, out);
         self.on_wake(host, out);
@@ -374,9 +381,7 @@ impl PodWorker {
     /// Rechecks hooks and probes after a change inside the containers.
     pub(crate) fn on_container_activity(&mut self, host: &mut NodeContext, out: &mut Out) {
         self.poll_hooks(host, out);
-        for prober in self.caches.iter_mut().filter_map(|cache| cache.prober.as_mut()) {
-            prober.wake(out.now());
-        }
+        self.wake_probers(out.now());
         self.on_wake(host, out);
     }
 

@@ -5,12 +5,14 @@
 mod catalog;
 mod files;
 mod tools;
+mod toolset;
 
 pub use self::catalog::{Image, server_images};
 pub(crate) use self::catalog::{ImageBase, ServerTiming, base_name};
 pub(crate) use self::files::{BINARY, account_files};
 pub(crate) use self::tools::is_tool;
 use self::tools::{ONLY_IN_FULL_TAGS, base_has};
+pub(crate) use self::toolset::Toolset;
 use super::Reference;
 use orrery_api::Str;
 use orrery_sim::Duration;
@@ -25,6 +27,7 @@ pub struct ResolvedImage {
     pub request: Duration,
     known: Option<Image>,
     base: Option<ImageBase>,
+    pub(crate) toolset: Toolset,
 }
 
 impl ResolvedImage {
@@ -41,6 +44,7 @@ impl ResolvedImage {
             tag,
             request: Duration::from_micros(micros.into()),
             known,
+            toolset: Toolset::default(),
             base: if is_alpine { Some(ImageBase::Alpine) } else { base },
         }
     }
@@ -92,6 +96,9 @@ impl ResolvedImage {
     /// Returns whether the image has a program. `is_main` marks the container's command, which an
     /// image with an unknown base layer always has.
     pub fn has(&self, name: &str, is_main: bool) -> bool {
+        if let Some(has) = self.has_by_profile(name, is_main) {
+            return has;
+        }
         let short = base_name(name);
         let (Some(known), Some(base)) = (self.known, self.base) else {
             return is_main || tools::is_usual(short);

@@ -19,6 +19,45 @@ impl PodProcesses {
         }
     }
 
+    /// Changes the overrides of a running container, and writes the files that are new in them.
+    #[doc(hidden)]
+    pub fn change_behavior(&mut self, name: &str, overrides: Overrides, disks: &mut Disks) {
+        let files = |it: &Overrides| it.described.as_ref().map(|it| it.files.clone());
+        let has_new_files = self.overrides(name).and_then(files) != files(&overrides);
+        self.set_overrides(name, overrides);
+        if let Some(at) = self.at(name).filter(|_| has_new_files && self.is_running(name)) {
+            self.write_profile_files(at, disks);
+            self.run(disks);
+        }
+    }
+
+    pub(super) fn write_profile_files(&mut self, at: usize, disks: &mut Disks) {
+        if self.containers[at].as_ref().is_some_and(|it| it.described().is_some()) {
+            self.view(Attachment { env_id: at as u16, channel: 0 }, disks).0.write_profile_files();
+        }
+    }
+
+    /// Returns the current overrides of a container.
+    #[doc(hidden)]
+    pub fn overrides(&self, name: &str) -> Option<&Overrides> {
+        Some(&self.containers[self.at(name)?].as_ref()?.overrides.0)
+    }
+
+    /// Returns whether a profile says that a container lacks a program, which nobody has installed.
+    #[doc(hidden)]
+    pub fn lacks_program(&mut self, name: &str, program: &str, disks: &mut Disks) -> bool {
+        let Some(at) = self.at(name) else { return false };
+        let (view, _) = self.view(Attachment { env_id: at as u16, channel: 0 }, disks);
+        view.container().config.image.has_by_profile(program, false) == Some(false)
+            && !view.has_installed(program, false)
+    }
+
+    /// Returns whether a container counts or logs its requests, so that no probe may be skipped.
+    #[doc(hidden)]
+    pub fn notices_probes(&self) -> bool {
+        self.containers.iter().flatten().any(|it| it.notices_probes())
+    }
+
     /// Returns whether a profile makes one of the containers depend on its calls or its replicas.
     #[doc(hidden)]
     pub fn has_dependencies(&self) -> bool {
@@ -69,7 +108,7 @@ impl PodProcesses {
         let is_up = ready_at <= self.now
             && container.has_started_up(self.now)
             && !container.requests.is_hung(self.now);
-        Some(is_up && container.overrides.0.status.is_none_or(|code| code < 400))
+        Some(is_up && !container.is_unhealthy())
     }
 
     /// Returns the ports on which the pod's programs listen, or are about to.

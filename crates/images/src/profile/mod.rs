@@ -3,8 +3,12 @@
 //! Invariant: a loaded file has no errors, so each of its settings can be applied.
 
 mod catalog;
+mod files;
 mod parse;
+mod responses;
 pub(crate) mod settings;
+#[cfg(test)]
+mod tests;
 
 use std::sync::Arc;
 
@@ -103,7 +107,7 @@ pub fn from_annotations(images: &[&str], values: &[(&str, &str)]) -> String {
 }
 
 /// Returns how closely a pattern, which may end in `*`, matches a text. Higher is closer.
-pub(crate) fn closeness(pattern: &str, text: &str) -> Option<usize> {
+fn closeness(pattern: &str, text: &str) -> Option<usize> {
     match pattern.strip_suffix('*') {
         Some(prefix) => text.starts_with(prefix).then_some(prefix.len()),
         None => (pattern == text).then_some(usize::MAX),

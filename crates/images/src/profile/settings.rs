@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use crate::calls::DeclaredCall;
+use crate::images::Toolset;
 use crate::overrides::Overrides;
 use orrery_api::Str;
 
@@ -55,13 +56,6 @@ pub(crate) struct Response {
 pub(crate) enum Startup {
     Wait,
     Exit,
-}
-
-/// The tools of an image.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Toolset {
-    pub listed: Option<Vec<Str>>,
-    pub has_shell: Option<bool>,
 }
 
 /// The behavior that only a profile can describe.

@@ -49,7 +49,18 @@ impl ImageStore {
     /// Plans a pull: `latency` to fetch the manifest, then the missing layers at
     /// `bytes_per_second`.
     pub fn plan(&self, reference: &Reference, latency: Duration, bytes_per_second: u64) -> Pull {
-        let result = registry::resolve(reference).map(Arc::new);
+        self.plan_with(reference, None, latency, bytes_per_second)
+    }
+
+    /// Plans the pull of an image of which a profile may say whether it `exists`.
+    pub(crate) fn plan_with(
+        &self,
+        reference: &Reference,
+        exists: Option<bool>,
+        latency: Duration,
+        bytes_per_second: u64,
+    ) -> Pull {
+        let result = registry::resolve_with(reference, exists).map(Arc::new);
         let is_missing = |digest: &u64| !self.layers.contains_key(digest);
         let layers = result.iter().flat_map(|image| image.layers.iter());
         let missing: u64 =

@@ -72,6 +72,18 @@ pub fn resolve(reference: &Reference) -> Result<Image, PullError> {
     Ok(build_image(reference, entry))
 }
 
+/// Resolves an image of which a profile may say whether it `exists`.
+pub(super) fn resolve_with(
+    reference: &Reference,
+    exists: Option<bool>,
+) -> Result<Image, PullError> {
+    match exists {
+        None => resolve(reference),
+        Some(true) => Ok(build_image(reference, catalog::entry(reference))),
+        Some(false) => Err(not_found(reference)),
+    }
+}
+
 impl Image {
     /// Returns the compressed size, which the kubelet reports as the image size.
     pub fn bytes(&self) -> u64 {

@@ -16,7 +16,7 @@ use crate::sync_loop::Kubelet;
 use crate::worker::{PodWorker, WorkerStage};
 use orrery_api::types::{Pod, Uid};
 use orrery_api::{Format, Key, Quantity, Str};
-use orrery_images::{MACHINE, overrides, usage};
+use orrery_images::{MACHINE, usage};
 use orrery_sim::Duration;
 
 /// The grace period of an evicted pod. Models immediateEvictionGracePeriodSeconds.
@@ -59,7 +59,7 @@ impl Kubelet {
         let written: Vec<ContainerUsage> = written.collect();
         let is_stressed = has_own_threshold
             || workers().any(|worker| {
-                overrides::has_any(worker.pod.meta())
+                worker.may_override_memory(&self.host)
                     || all_containers(&worker.pod.spec).any(|it| usage::Stress::of(it).is_some())
             });
         if memory > 0 && (is_stressed || self.host.runtime.disks.can_fill_memory()) {

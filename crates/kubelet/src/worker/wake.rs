@@ -37,6 +37,10 @@ impl PodWorker {
             self.mounted_objects = Some(host.objects.snapshot(&self.object_refs));
             self.refresh_volumes(host, now);
         }
+        if self.behavior_due.take_if(|due| *due <= now).is_some() {
+            self.apply_behavior(host, out);
+            self.wake_probers(now);
+        }
         if self.sync_due.is_some_and(|due| due <= now) && self.is_idle() {
             self.sync_due = None;
             self.sync_pod(host, out);
@@ -87,7 +91,8 @@ impl PodWorker {
         let sync_due = self.sync_due.filter(|_| self.is_idle());
         let ends = host.runtime.next_end(self.uid());
         let renewal = self.token_renewal(host).map(|due| due.max(out.now()));
-        let checks = [self.deadline, self.refresh_due, self.storage_due, renewal];
+        let checks =
+            [self.deadline, self.refresh_due, self.storage_due, self.behavior_due, renewal];
         let others = [self.step_due, sync_due, ends].into_iter().chain(checks).flatten();
         let Some(next) = probes.chain(others).min() else { return };
         if self.armed.is_none_or(|armed| next < armed) {
