@@ -201,7 +201,10 @@ impl View<'_> {
         let now = self.now;
         let container = self.container_mut();
         let is_first = !std::mem::replace(&mut container.has_logged_notice, true);
-        if is_first && container.overrides.0.log.is_empty() {
+        if is_first
+            && container.overrides.0.log.is_empty()
+            && container.described().is_none_or(|it| it.request_log.is_empty())
+        {
             container.log(now, Stream::Err, &format!("orrery: {text}\n"));
         }
     }
@@ -210,7 +213,10 @@ impl View<'_> {
 /// Starts an unknown program in the current container, and says so in its log.
 pub fn start(view: &mut View<'_>) -> ProgramState {
     let image = &*view.container().config.image;
-    let notice = format!("this program of {image} is not simulated, so its behavior is assumed");
+    let notice = match view.container().overrides.0.is_described() {
+        true => format!("the log of {image} is not simulated"),
+        false => format!("this program of {image} is not simulated, so its behavior is assumed"),
+    };
     view.log_notice(&notice);
     start_silently(view)
 }

@@ -167,6 +167,9 @@ fn respond(view: &mut View<'_>, listener: &Listener, request: &HttpRequest, clie
         // CoreDNS serves only DNS on this port.
         Handler::Dns(_) => plain(400, ""),
         Handler::StaticFiles(dir, server) => serve_file(view, dir, &request.path, server),
+        Handler::Other(name @ ("kubia-pet" | "kubia-pet-peers")) => {
+            super::kubia_pet::respond(view, name, request)
+        }
         Handler::Other("coredns") => super::coredns::respond(request),
         Handler::Other(name) => {
             let chosen = test_servers::respond(&view.container().config.image, request);

@@ -26,6 +26,7 @@ mod http;
 mod images;
 mod interfaces;
 mod interpreters;
+mod kubia_pet;
 mod launch;
 mod listeners;
 mod load;
