@@ -151,6 +151,7 @@ impl Behavior {
         } else if self.overrides.set(key, value).is_some() {
             if key == "status" {
                 described.fail_from_request = None;
+                described.fail_after = None;
                 self.stated.retain(|weaker| !weaker.key.starts_with("fail-"));
             }
             described.fills_log &= key != "log";

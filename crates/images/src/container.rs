@@ -74,6 +74,7 @@ pub struct ContainerInstance {
     pub(super) dependencies: Dependencies,
     /// The requests since its start, or since `fail-from-request` changed.
     pub(super) request_count: u64,
+    pub(super) last_request_at: Time,
     /// The next time at which its server responds differently without outside influence.
     pub(super) changes_at: Option<Time>,
     /// The arguments its server was started with.
@@ -126,6 +127,7 @@ impl ContainerInstance {
             startup_gate: if needs_calls { StartupGate::Waiting(None) } else { StartupGate::Open },
             dependencies: Dependencies::default(),
             request_count: 0,
+            last_request_at: started,
             changes_at: None,
             server_args: Vec::new(),
             probes: config.probes.clone(),

@@ -55,8 +55,10 @@ pub fn serve(view: &mut View<'_>, port: u16, request: &HttpRequest, client: &str
     }
     let attachment = view.attachment;
     view.attachment.env_id = at as u16;
+    let now = view.now;
     let container = view.container_mut();
     container.request_count += 1;
+    container.last_request_at = now;
     let listener = own_listener(container, &listener).unwrap_or(listener);
     let is_noticed = client.is_empty() && container.notices_probes();
     let kubelet = is_noticed.then(|| container.config.probe_client());
@@ -174,7 +176,7 @@ fn respond(view: &mut View<'_>, listener: &Listener, request: &HttpRequest, clie
         Handler::Other(name) => {
             let chosen = test_servers::respond(&view.container().config.image, request);
             let chosen = chosen.or_else(|| databases::serve(view, request, Some(client)));
-            let is_http = listener.protocol != Protocol::Tcp;
+            let is_http = !matches!(listener.protocol, Protocol::Tcp | Protocol::Grpc);
             chosen.or_else(|| refuse_stream(listener).filter(|_| !is_http)).unwrap_or_else(|| {
                 let image = view.container().config.image.known().filter(|it| it.like() == *name);
                 let template = image.and_then(|image| image.text("body")).unwrap_or(DEFAULT_BODY);

@@ -43,6 +43,7 @@ impl Caller<'_> {
                 self.declare(&declared, CallSource { kind, location, is_secret }, &calls.made);
             calls.overlay(call, &declared);
         }
+        calls.drop_unused_alternatives();
         calls
     }
 
@@ -85,6 +86,26 @@ impl Caller<'_> {
 }
 
 impl Calls {
+    /// Of the catalog's calls that differ only in their host, keeps those whose Service exists, or
+    /// else the first. Editions of one image name the same Service differently.
+    fn drop_unused_alternatives(&mut self) {
+        let is_missing = |call: &Call| matches!(call.callee, Callee::Missing { .. });
+        for at in (0..self.made.len()).rev() {
+            let call = &self.made[at];
+            let is_preferred = |(other_at, other): (usize, &Call)| {
+                other.port == call.port
+                    && other.path == call.path
+                    && other.on_paths == call.on_paths
+                    && (other_at < at || !is_missing(other))
+            };
+            let mut all = self.made.iter().chain(&self.removed).enumerate();
+            if call.source.kind == SourceKind::Catalog && is_missing(call) && all.any(is_preferred)
+            {
+                self.made.remove(at);
+            }
+        }
+    }
+
     /// Puts a declared call first, in place of the weaker calls to its address.
     fn overlay(&mut self, call: Call, declared: &DeclaredCall) {
         let is_removal = declared.need == Need::NoCall;

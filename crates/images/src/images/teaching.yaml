@@ -3,6 +3,8 @@
 # Every entry begins with `- image:`, so that the names can be found without parsing the file. A
 # name matches on any registry, and under the `also` paths that catalog.txt gives it. A container
 # whose command replaces the image's program gets only `tools`, `shell` and `exists`.
+#
+# Calls that differ only in their host are alternatives: the one whose Service exists is made.
 apiVersion: orrery.sim/v1
 kind: ImageProfile
 images:
@@ -34,7 +36,7 @@ images:
     body: &kiada |
       Request processed by Kiada {tag} running in pod "$(POD_NAME:-unknown)" on node "$(NODE_NAME:-unknown)".
       Pod hostname: {host}; Pod IP: $(POD_IP:-unknown); Node IP: $(NODE_IP:-unknown); Client IP: ::ffff:{client}
-      $(INITIAL_STATUS_MESSAGE:-)
+      $(INITIAL_STATUS_MESSAGE)
   - {path: /text, body: *kiada}
   - {path: /html, body: *kiada}
   - {path: /healthz/ready, body: Ready}

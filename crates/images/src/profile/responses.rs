@@ -17,14 +17,16 @@ fn text_response(code: u16, body: Option<&str>) -> HttpResponse {
 impl ContainerInstance {
     /// Returns whether it counts or logs its requests, so that no probe may be skipped.
     pub(crate) fn notices_probes(&self) -> bool {
-        self.described()
-            .is_some_and(|it| it.fail_from_request.is_some() || !it.request_log.is_empty())
+        self.described().is_some_and(|it| {
+            it.fail_from_request.is_some() || it.fail_after.is_some() || !it.request_log.is_empty()
+        })
     }
 
     fn has_begun_to_fail(&self) -> bool {
-        self.described()
-            .and_then(|it| it.fail_from_request)
-            .is_some_and(|first| first <= self.request_count)
+        let Some(described) = self.described() else { return false };
+        let age = self.last_request_at.since(self.config.started);
+        described.fail_from_request.is_some_and(|first| first <= self.request_count)
+            || described.fail_after.is_some_and(|after| after <= age)
     }
 
     /// Returns whether it is told to answer every request with an error.

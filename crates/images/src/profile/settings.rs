@@ -4,17 +4,19 @@ use std::sync::Arc;
 
 use crate::calls::DeclaredCall;
 use crate::images::Toolset;
-use crate::overrides::Overrides;
+use crate::overrides::{Overrides, duration};
 use orrery_api::Str;
+use orrery_sim::Duration;
 
 /// The keys that no annotation has, each with an example of its value.
-pub(super) const KEYS: [(&str, &str); 11] = [
+pub(super) const KEYS: [(&str, &str); 12] = [
     ("responses", "[{path: /, body: hello}]"),
     ("request-log", "{method} {path}"),
     ("files", "{/tmp/ready: ok}"),
     ("tools", "curl,dig"),
     ("shell", "false"),
     ("fail-from-request", "5"),
+    ("fail-after", "30s"),
     ("fail-response", "broken"),
     ("exists", "false"),
     ("probes-need-calls", "true"),
@@ -72,6 +74,7 @@ pub(crate) struct Described {
     pub files: Arc<[(Str, Str)]>,
     pub tools: Toolset,
     pub fail_from_request: Option<u64>,
+    pub fail_after: Option<Duration>,
     pub fail_response: Option<Str>,
     /// True if every probe fails while a required call does.
     pub probes_need_calls: bool,
@@ -118,6 +121,7 @@ impl Setting {
             ("fail-from-request", _) => {
                 described.fail_from_request = Some(text.parse().ok().filter(|it| *it > 0)?);
             }
+            ("fail-after", _) => described.fail_after = Some(duration(text)?),
             ("fail-response", _) => described.fail_response = Some(self.text.clone()),
             ("exists", _) => _ = text.parse::<bool>().ok()?,
             ("probes-need-calls", _) => match text.parse() {
