@@ -72,6 +72,21 @@ fn replaces(key: &str, other: &str) -> bool {
         )
 }
 
+impl ResolvedImage {
+    /// Returns whether its program may do more than Orrery simulates of it.
+    pub(crate) fn may_have_unknown_calls(&self) -> bool {
+        let Some(image) = self.known().filter(|_| !self.is_assumed()) else {
+            return true;
+        };
+        match image.like() {
+            "node" | "perl" | "python" | "ruby" => true,
+            "redis" | "httpbin" => false,
+            // Of an application such as Drupal, the catalog knows neither files nor answers.
+            _ => image.is_configurable() || image.base().is_none() && image.text("body").is_none(),
+        }
+    }
+}
+
 impl Behavior {
     /// Resolves the behavior of a container of a pod or a pod template.
     pub fn of(
@@ -113,6 +128,7 @@ impl Behavior {
         for (key, value) in overrides::of_container(container, pod, meta) {
             behavior.apply_annotation(key, value, &mut described);
         }
+        behavior.overrides.has_calls = !behavior.calls.is_empty();
         behavior.overrides.described =
             (described != Described::default()).then(|| Arc::new(described));
         behavior
@@ -280,15 +296,7 @@ impl Behavior {
         if self.runs_plain_tools {
             return false;
         }
-        let Some(image) = self.image.known().filter(|_| !self.image.is_assumed()) else {
-            return true;
-        };
-        match image.like() {
-            "node" | "perl" | "python" | "ruby" => true,
-            "redis" | "httpbin" => false,
-            // Of an application such as Drupal, the catalog knows neither files nor answers.
-            _ => image.is_configurable() || image.base().is_none() && image.text("body").is_none(),
-        }
+        self.image.may_have_unknown_calls()
     }
 
     pub fn needs_majority(&self) -> bool {

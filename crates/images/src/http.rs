@@ -50,8 +50,19 @@ pub fn serve(view: &mut View<'_>, port: u16, request: &HttpRequest, client: &str
         false => view.listener_for(port, client),
     };
     let (at, listener) = found.map(|(at, it)| (at, it.clone()))?;
+    Some(serve_at(view, at, listener, request, client))
+}
+
+/// Serves a request that a listener of the container with the index `at` has accepted.
+pub(crate) fn serve_at(
+    view: &mut View<'_>,
+    at: usize,
+    listener: Listener,
+    request: &HttpRequest,
+    client: &str,
+) -> Reply {
     if let Some(response) = refuse_stream(&listener).filter(|_| request.method == STREAM) {
-        return Some(Reply::Ready(response));
+        return Reply::Ready(response);
     }
     let attachment = view.attachment;
     view.attachment.env_id = at as u16;
@@ -78,7 +89,7 @@ pub fn serve(view: &mut View<'_>, port: u16, request: &HttpRequest, client: &str
         }
     }
     view.attachment = attachment;
-    Some(reply)
+    reply
 }
 
 /// Returns the program's own listener to which an overridden port leads: that of the same port, or

@@ -73,6 +73,8 @@ pub use prediction::{Program, Serves};
 pub use probe_log::HttpProbe;
 pub use reference::Reference;
 pub use requests::{Accepted, Refusal, ServerId};
+#[doc(hidden)]
+pub use requests::{Completion, Handling, HeldRequest};
 pub use sysctl::sysctl_path;
 pub use view::View;
 

@@ -84,6 +84,8 @@ pub struct Overrides {
     pub(crate) on_sigterm: Option<OnSigterm>,
     /// The time after which it stops answering, until it is restarted.
     pub(crate) hang_after: Option<Duration>,
+    /// True if an annotation or a profile declares calls.
+    pub(crate) has_calls: bool,
     /// What profiles say beyond the annotations' keys.
     pub(crate) described: Option<Arc<Described>>,
 }

@@ -6,12 +6,15 @@
 use std::sync::Arc;
 
 use super::container::ContainerInstance;
+use super::container_config::ContainerConfig;
 use super::http::{self, Reply};
+use super::listeners::{Handler, Listener, Protocol};
 use super::nginx::LastResponse;
 use super::test_servers;
 use super::view::View;
 use orrery_api::{HttpRequest, Str};
 use orrery_sim::{Duration, Time};
+use orrery_userland::Stream;
 use orrery_userland::net::DATAGRAM;
 
 /// The most requests that wait for a container's CPU: the listen backlog of nginx, httpd and node.
@@ -26,6 +29,8 @@ pub(crate) struct Requests {
     last_response: Time,
     /// True if it has accepted a request that it never answers.
     is_stuck: bool,
+    /// The number of requests for which it is making calls.
+    pub held: u32,
     /// The time from which it answers nothing.
     pub hangs_at: Option<Time>,
     /// The ports that it has listened on and closed.
@@ -46,14 +51,55 @@ pub struct ServerId {
 #[derive(Clone, PartialEq, Debug)]
 pub struct Accepted {
     pub server: ServerId,
-    /// The reply; `None` if the server hangs.
+    /// The reply; `None` if the server hangs, or holds the request.
     pub reply: Option<Reply>,
+    pub held: Option<HeldRequest>,
     /// The time until the reply is sent.
     pub duration: Duration,
     /// True if most of that time is spent waiting for the CPU.
     pub lacks_cpu: bool,
     /// True if the server has become slow enough to fail a probe.
     pub delays_probes: bool,
+}
+
+/// What the cluster network knows about a request that its server does not.
+pub struct Handling<'a> {
+    /// True if the request stands for one in the server's own protocol, where that is not HTTP.
+    pub speaks_any_protocol: bool,
+    /// Tells whether the container with a name makes calls before it responds.
+    pub makes_calls: &'a dyn Fn(&Str) -> bool,
+}
+
+/// A request that waits for its server's calls, until [`View::complete`].
+#[derive(Clone, PartialEq, Debug)]
+pub struct HeldRequest {
+    server: ServerId,
+    /// The index of the server's container.
+    at: usize,
+    /// The listener that accepted it, which a draining server may have closed since.
+    listener: Listener,
+    speaks_any_protocol: bool,
+}
+
+/// The end of a held request.
+#[derive(Clone, Copy, Debug)]
+pub enum Completion<'a> {
+    Respond,
+    /// A required call has failed, for this reason.
+    Fail(&'a str),
+    /// The client has gone.
+    Abandon,
+}
+
+impl Handling<'static> {
+    pub const PLAIN: Self = Self { speaks_any_protocol: false, makes_calls: &|_| false };
+}
+
+impl HeldRequest {
+    /// Returns the name of the container that holds it.
+    pub fn container(&self) -> &Str {
+        &self.server.container
+    }
 }
 
 /// The reason that a pod does not accept a connection.
@@ -93,23 +139,38 @@ impl ContainerInstance {
 
 impl View<'_> {
     /// Passes a request to the server on a port, which logs it and charges its CPU time.
-    pub fn accept(
+    pub fn accept(&mut self, port: u16, sent: (&HttpRequest, &str)) -> Result<Accepted, Refusal> {
+        self.accept_with(port, sent, &Handling::PLAIN)
+    }
+
+    /// Does what [`Self::accept`] does, and holds the request if the server makes calls for it.
+    #[doc(hidden)]
+    pub fn accept_with(
         &mut self,
         port: u16,
         (request, client): (&HttpRequest, &str),
+        handling: &Handling<'_>,
     ) -> Result<Accepted, Refusal> {
         let found = match request.method == DATAGRAM {
             true => self.udp_socket(port),
             false => self.listener_for(port, client),
         };
-        let at = found.map(|(at, _)| at).ok_or_else(|| self.refusal(port))?;
+        let (at, listener) = found.ok_or_else(|| self.refusal(port))?;
+        let listener = listener.clone();
         let now = self.now;
         let container = self.containers[at].as_mut().ok_or(Refusal::NoListener)?;
         let (server, cpu_time) = (container.id(), container.request_cpu());
         if container.requests.is_hung(now) {
             container.requests.is_stuck = true;
             let (duration, lacks_cpu, delays_probes) = Default::default();
-            return Ok(Accepted { server, reply: None, duration, lacks_cpu, delays_probes });
+            return Ok(Accepted {
+                server,
+                reply: None,
+                held: None,
+                duration,
+                lacks_cpu,
+                delays_probes,
+            });
         }
         if !cpu_time.is_zero() && container.meter.backlog(now) >= cpu_time * BACKLOG_MAX {
             return Err(Refusal::Backlog);
@@ -123,9 +184,68 @@ impl View<'_> {
         if delays_probes {
             requests.backlog_reported_until = now + PROBE_TIMEOUT_MIN;
         }
-        let reply = Some(http::serve(self, port, request, client).ok_or(Refusal::NoListener)?);
         let lacks_cpu = on_cpu - cpu_time > duration / 2;
-        Ok(Accepted { server, reply, duration, lacks_cpu, delays_probes })
+        let speaks_any_protocol = handling.speaks_any_protocol;
+        let held = HeldRequest { server: server.clone(), at, listener, speaks_any_protocol };
+        let mut accepted =
+            Accepted { server, reply: None, held: None, duration, lacks_cpu, delays_probes };
+        if (handling.makes_calls)(held.container()) {
+            requests.held += 1;
+            accepted.held = Some(held);
+        } else {
+            accepted.reply = Some(self.reply_to(&held, request, client));
+        }
+        Ok(accepted)
+    }
+
+    /// Ends a held request. Returns the reply, unless the client or the server has gone.
+    #[doc(hidden)]
+    pub fn complete(
+        &mut self,
+        held: &HeldRequest,
+        (request, client): (&HttpRequest, &str),
+        completion: Completion<'_>,
+    ) -> Option<Reply> {
+        let container = self.containers.get_mut(held.at)?.as_mut();
+        let container = container.filter(|it| it.attempt == held.server.attempt)?;
+        container.requests.held = container.requests.held.saturating_sub(1);
+        match completion {
+            Completion::Respond => Some(self.reply_to(held, request, client)),
+            Completion::Fail(reason) => {
+                let line = format!("{} {} 500: {reason}\n", request.method, request.path);
+                container.log(self.now, Stream::Err, &line);
+                Some(Reply::Ready(http::plain(500, &format!("Internal Server Error: {reason}\n"))))
+            }
+            Completion::Abandon => None,
+        }
+    }
+
+    fn reply_to(&mut self, held: &HeldRequest, request: &HttpRequest, client: &str) -> Reply {
+        let listener = &held.listener;
+        if held.speaks_any_protocol && matches!(listener.protocol, Protocol::Tcp | Protocol::Grpc) {
+            let code = if self.answers_with_error(listener.port) { 503 } else { 200 };
+            return Reply::Ready(http::plain(code, ""));
+        }
+        http::serve_at(self, held.at, listener.clone(), request, client)
+    }
+
+    /// Returns whether the server on a port may make calls for a request. Only the cluster network
+    /// knows them, so such a request must pass through it.
+    #[doc(hidden)]
+    pub fn may_make_calls(&self, port: u16) -> bool {
+        let Some((at, listener)) = self.listener(port) else { return false };
+        self.containers[at].as_ref().is_some_and(|container| {
+            let is_application = matches!(listener.handler, Handler::Other(_))
+                && listener.protocol != Protocol::Tcp
+                && container.config.image.may_have_unknown_calls();
+            is_application || container.overrides.0.has_calls
+        })
+    }
+
+    /// Returns the configurations with which the pod's containers have started.
+    #[doc(hidden)]
+    pub fn container_configs(&self) -> Vec<Arc<ContainerConfig>> {
+        self.containers.iter().flatten().map(|container| container.config.clone()).collect()
     }
 
     /// Returns why nothing accepts connections on a port.
@@ -162,10 +282,11 @@ impl View<'_> {
         self.container_at(port).is_some_and(ContainerInstance::answers_with_error)
     }
 
-    /// Returns whether a request to a port takes a time that a user would notice.
+    /// Returns whether a request to a port may take a time that a user would notice.
     pub(super) fn is_slow(&self, port: u16, request: &HttpRequest) -> bool {
         const NOTICEABLE: Duration = Duration::from_millis(1);
         self.is_unresponsive(port, NOTICEABLE)
+            || self.may_make_calls(port)
             || self.container_at(port).is_some_and(|it| {
                 let delay = test_servers::delay(&it.config.image, request);
                 it.overrides.0.request_time + it.request_cpu() + delay >= NOTICEABLE

@@ -86,7 +86,7 @@ impl ContainerInstance {
             self.close_ports();
         }
         self.next_drain_step().filter(|at| *at <= now)?;
-        if is_forwarding {
+        if is_forwarding || self.requests.held > 0 {
             self.drain.as_mut()?.exits_at = now + POLL_INTERVAL;
             return None;
         }

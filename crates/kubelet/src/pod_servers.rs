@@ -7,8 +7,11 @@ use std::sync::Arc;
 
 use super::Kubelet;
 use orrery_api::types::Uid;
-use orrery_api::{HttpRequest, HttpResponse};
-use orrery_images::{self as images, Accepted, Refusal, ServerId};
+use orrery_api::{Collection, HttpRequest, HttpResponse};
+use orrery_images::{
+    self as images, Accepted, Completion, ContainerConfig, Handling, HeldRequest, Refusal, Reply,
+    ServerId,
+};
 use orrery_sim::{Duration, Time};
 
 impl Kubelet {
@@ -22,8 +25,20 @@ impl Kubelet {
     #[doc(hidden)]
     pub fn accept(
         &mut self,
+        to: (Uid, u16),
+        sent: (&HttpRequest, &str),
+        now: Time,
+    ) -> Result<Accepted, Refusal> {
+        self.accept_with(to, sent, &Handling::PLAIN, now)
+    }
+
+    /// Does what [`Self::accept`] does, and holds the request if the server makes calls for it.
+    #[doc(hidden)]
+    pub fn accept_with(
+        &mut self,
         (pod, port): (Uid, u16),
         (request, client): (&HttpRequest, &str),
+        handling: &Handling<'_>,
         now: Time,
     ) -> Result<Accepted, Refusal> {
         if !self.listens(pod, (port, client), now) && request.method != images::DATAGRAM {
@@ -31,7 +46,7 @@ impl Kubelet {
         }
         self.share_cpu(now);
         let accepted = self.host.runtime.with_interpreter(pod, now, |inside, disks| {
-            Some(inside.any_view(disks)?.accept(port, (request, client)))
+            Some(inside.any_view(disks)?.accept_with(port, (request, client), handling))
         });
         let accepted = accepted.flatten().ok_or(Refusal::NoListener)??;
         if accepted.delays_probes
@@ -41,6 +56,73 @@ impl Kubelet {
             caches.filter_map(|cache| cache.prober.as_mut()).for_each(|prober| prober.wake(now));
         }
         Ok(accepted)
+    }
+
+    /// Ends a request that a pod's server has held for its calls, and returns the reply.
+    #[doc(hidden)]
+    pub fn complete_request(
+        &mut self,
+        pod: Uid,
+        held: &HeldRequest,
+        sent: (&HttpRequest, &str),
+        completion: Completion<'_>,
+        now: Time,
+    ) -> Option<Reply> {
+        self.host.runtime.with_interpreter(pod, now, |inside, disks| {
+            inside.any_view(disks)?.complete(held, sent, completion)
+        })?
+    }
+
+    /// Hands a request to the cluster network, if its server may make calls for it.
+    pub(crate) fn send_over_network(
+        &mut self,
+        (pod, port): (Uid, u16),
+        (request, client): (&HttpRequest, &str),
+        now: Time,
+    ) -> Option<Reply> {
+        if !self.listens(pod, (port, client), now) {
+            return None;
+        }
+        self.host.runtime.with_interpreter(pod, now, |inside, disks| {
+            let mut view = inside.any_view(disks)?;
+            view.may_make_calls(port).then(|| view.send_to_own_port(port, request))
+        })?
+    }
+
+    /// Returns the configurations with which a pod's containers have started.
+    #[doc(hidden)]
+    pub fn container_configs(&mut self, pod: Uid, now: Time) -> Vec<Arc<ContainerConfig>> {
+        if let Some(worker) = self.workers.get(&pod) {
+            worker.start_interpreting(&mut self.host);
+        }
+        let configs = self.host.runtime.with_interpreter(pod, now, |inside, disks| {
+            Some(inside.any_view(disks)?.container_configs())
+        });
+        configs.flatten().unwrap_or_default()
+    }
+
+    /// Tests a connection from the address `client` to a port of a pod. It takes the cluster's
+    /// Services, because this kubelet may not have listed them yet.
+    #[doc(hidden)]
+    pub fn would_accept(
+        &self,
+        (pod, port): (Uid, u16),
+        client: &str,
+        services: &Collection,
+        now: Time,
+    ) -> Result<(), Refusal> {
+        // Asking a pod's programs runs them up to the present.
+        let mut copy = self.clone();
+        if let Some(worker) = copy.workers.get_mut(&pod).map(Arc::make_mut) {
+            let all = services.in_namespace(worker.pod.namespace()).filter_map(|it| it.get());
+            for service in all.filter(|it| images::assumed::selects(it, worker.pod.meta())) {
+                worker.assumed_ports.keep_open(service);
+            }
+        }
+        match copy.listens(pod, (port, client), now) {
+            true => Ok(()),
+            false => Err(copy.refusal(pod, port, now)),
+        }
     }
 
     /// Returns why a pod does not accept connections on a port.

@@ -45,6 +45,8 @@ pub(crate) struct ServerCalls {
 enum ServerCall {
     /// A call of agnhost, with the ID of the reply that waits for it.
     Relay(u32, Relay),
+    /// A request that came through the kubelet, with the ID of its reply.
+    Tunneled(u32),
     /// The lookup of the first unresolved host of a configuration.
     Lookup(Site),
     /// A forwarded request, with its client's address, and the server's name and log for it.
@@ -163,6 +165,19 @@ fn send(view: &mut View<'_>, request: NetRequest, ip: Option<Ipv4Addr>, call: Se
     }
 }
 
+impl View<'_> {
+    /// Sends a request that came through the kubelet to the pod's own port over the cluster
+    /// network, which makes the server's calls.
+    #[doc(hidden)]
+    pub fn send_to_own_port(&mut self, port: u16, request: &HttpRequest) -> Reply {
+        let reply = self.calls.servers.next_reply();
+        let ip = Ipv4Addr::LOCALHOST;
+        let fetch = NetRequest::Http(Fetch::proxied(ip, port, request.clone()).into());
+        send(self, fetch, Some(ip), ServerCall::Tunneled(reply));
+        Reply::Pending(reply)
+    }
+}
+
 /// Makes a call for one of agnhost's servers.
 pub(crate) fn send_relayed(
     view: &mut View<'_>,
@@ -212,8 +227,9 @@ pub(super) fn forward(view: &mut View<'_>, ctx: &Context<'_>, proxy_pass: &Direc
     }
     let mut fetch = Fetch::proxied(ip, port.unwrap_or(default_port), request);
     (fetch.timeout, fetch.response_timeout) = (Some(TIMEOUT), Some(TIMEOUT));
+    let is_immediate = view.is_own(&ip.to_string()) && !view.is_slow(fetch.port, &fetch.request);
     let fetch = NetRequest::Http(fetch.into());
-    if view.is_own(&ip.to_string()) {
+    if is_immediate {
         view.calls.servers.local_hops += 1;
         let result = view.serve_locally(&fetch, ip);
         view.calls.servers.local_hops -= 1;
@@ -265,6 +281,13 @@ pub(crate) fn complete_call(
         ServerCall::Forward { reply, request, client, server: (name, log) } => {
             let mut response = response_to(view, result);
             finish(view, (&request, &client), &mut response, (&name, &log));
+            view.calls.servers.deliver(reply, response)
+        }
+        ServerCall::Tunneled(reply) => {
+            let response = match result {
+                NetResult::Response(_, response) => HttpResponse::clone(response),
+                _ => plain(502, "the server closed the connection without a response\n"),
+            };
             view.calls.servers.deliver(reply, response)
         }
         ServerCall::Relay(reply, relay) => {

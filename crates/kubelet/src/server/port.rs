@@ -59,6 +59,9 @@ impl Kubelet {
         out: &Out,
     ) -> Option<Reply> {
         self.update_protocol(pod, port, out.now());
+        if let Some(pending) = self.send_over_network((pod, port), (request, from), out.now()) {
+            return Some(pending);
+        }
         let Accepted { reply, duration, .. } =
             self.accept((pod, port), (request, from), out.now()).ok()?;
         match reply {
