@@ -64,6 +64,7 @@ impl Cluster {
             masters: (0..config.masters).map(|at| Master::new(at >= config.founders())).collect(),
             hosts: Hosts::new(topology.hosts().count()),
             traffic: Traffic::default(),
+            profiles: Default::default(),
             inactive_databases: VecMap::new(),
             tuning: etcd::Tuning::default(),
             cloud_state: CloudState::new(&config, &topology),

@@ -37,6 +37,12 @@ pub struct Config {
     pub has_network: bool,
     /// Whether the machines have their kernel settings and packages from the start.
     pub is_prepared: bool,
+    /// Whether servers make the calls that their manifests suggest or the catalog knows, besides
+    /// those that an annotation or a profile declares.
+    pub assumes_calls: bool,
+    /// Whether steady traffic enters by the way that the manifest declares. Otherwise a node sends
+    /// HTTP requests to the cluster IP, and to the first rule of an Ingress.
+    pub has_outside_users: bool,
     /// The Kubernetes version that kubeadm installed, such as `1.36.2`.
     pub version: Str,
     /// The infrastructure: on premises or in a cloud.
@@ -223,6 +229,8 @@ impl Config {
             has_dns: style == Style::Kubeadm,
             has_network: true,
             is_prepared: true,
+            assumes_calls: true,
+            has_outside_users: true,
             version: Str::new_static(machines::VERSION),
             ground: Ground::Own,
             installer: Installer::Kubeadm,

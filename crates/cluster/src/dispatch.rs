@@ -43,6 +43,7 @@ impl Cluster {
             Event::Shutdown(host, reboots, cause) => self.shut_down(host, reboots, cause, sink),
             Event::Request(id) => self.data_plane(sink).on_request_due(id),
             Event::SteadyTraffic(id) => self.data_plane(sink).send_steady_request(id),
+            Event::Dependencies => self.data_plane(sink).check_dependencies(),
             Event::Start(component) => self.start_service(component, RecordId::NONE, sink),
             Event::RestartService(host, unit, cause) => {
                 self.restart_failed_service(host, unit, cause, sink)

@@ -41,6 +41,8 @@ pub(crate) enum Event {
     Request(RequestId),
     /// The next request of the steady traffic with this ID is due.
     SteadyTraffic(u32),
+    /// The pods that depend on their calls or on their replicas are checked.
+    Dependencies,
 }
 
 /// One run of a component, from start to stop. Timers from an earlier run are ignored.

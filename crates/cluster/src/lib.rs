@@ -115,6 +115,7 @@ pub struct Cluster {
     masters: Vec<Master>,
     hosts: Hosts,
     traffic: traffic::Traffic,
+    profiles: orrery_images::profile::Profiles,
     /// Databases that etcd members left on disk when they switched data directories.
     inactive_databases: etcd_data::InactiveDatabases,
     /// The flags that all etcd members run with.

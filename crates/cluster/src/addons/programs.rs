@@ -17,6 +17,7 @@ impl Cluster {
         for transition in kubelet.take_container_events() {
             match transition {
                 ContainerEvent::Started(pod, container, record) => {
+                    self.data_plane(sink).watch_dependencies(host, pod.uid(), pod.key());
                     let ctx = ProgramContext { pod, container, user: None };
                     let Some(image) = ctx.manifest().map(|it| it.image.clone()) else { continue };
                     if is_proxy(&image) {

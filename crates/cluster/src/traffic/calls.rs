@@ -142,6 +142,7 @@ impl DataPlane<'_> {
         let mut request =
             Request::new(intent.clone(), source.into(), ip, trace.clone(), self.sim.now);
         request.use_program_connection(process, &mut self.traffic.connections, self.sim.now);
+        self.follow_forwarded((trace.host, number), &mut request);
         self.start_request((trace.host, number), request);
         None
     }

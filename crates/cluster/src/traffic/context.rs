@@ -11,8 +11,10 @@ use crate::hosts::{Hosts, Master, furthest_apiserver};
 use crate::simulator::Simulator;
 use crate::topology::{Topology, port};
 use crate::{AnySink, Config};
-use orrery_api::{Collection, Resource};
+use orrery_api::{Collection, Key, Resource};
+use orrery_app::{Objects, Sources};
 use orrery_cloud::Cloud;
+use orrery_images::profile::Profiles;
 use orrery_network::{Network, Packet, Transport};
 use orrery_sim::{Address, HostId, Rng, Time};
 use orrery_terminal::Terminal;
@@ -21,6 +23,7 @@ use orrery_terminal::Terminal;
 pub(super) struct View<'a> {
     pub now: Time,
     pub config: &'a Config,
+    pub profiles: &'a Profiles,
     pub topology: &'a Topology,
     /// The control plane, whose apiservers have the Services, pods and NetworkPolicies.
     pub masters: &'a [Master],
@@ -37,11 +40,35 @@ impl<'a> View<'a> {
     pub(super) fn collection(&self, resource: Resource) -> Option<&'a Collection> {
         furthest_apiserver(self.masters)?.collection(resource)
     }
+
+    /// Returns a custom resource in its storage version, if the cluster defines it.
+    pub(super) fn custom_resource(&self, group: &str, plural: &str) -> Option<Resource> {
+        let definitions = self.collection(Resource::CUSTOMRESOURCEDEFINITIONS)?;
+        let definition = definitions.get(&Key::new("", &format!("{plural}.{group}")))?.to_value();
+        let mut versions = definition.at_path(&["spec", "versions"]).items().iter();
+        let stored = versions.find(|version| version.at("storage").as_bool() == Some(true))?;
+        Some(Resource::defined(&definition, stored.at("name").text()))
+    }
+
+    pub(super) fn app_sources(&self) -> Sources<'_> {
+        Sources { objects: self, profiles: self.profiles, assumes_calls: self.config.assumes_calls }
+    }
+}
+
+impl Objects for View<'_> {
+    fn collection(&self, resource: Resource) -> Option<&Collection> {
+        Self::collection(self, resource)
+    }
+
+    fn custom(&self, group: &str, plural: &str) -> Option<&Collection> {
+        Self::collection(self, self.custom_resource(group, plural)?)
+    }
 }
 
 /// The access that moves traffic during one event.
 pub(crate) struct DataPlane<'a> {
     pub(super) config: &'a Config,
+    pub(super) profiles: &'a Profiles,
     pub(super) topology: &'a Topology,
     pub(super) masters: &'a [Master],
     pub(super) cloud: Option<&'a Cloud>,
@@ -61,6 +88,7 @@ impl DataPlane<'_> {
         View {
             now: self.sim.now,
             config: self.config,
+            profiles: self.profiles,
             topology: self.topology,
             masters: self.masters,
             cloud: self.cloud,

@@ -8,7 +8,10 @@ use std::sync::Arc;
 
 use super::connections::Connection;
 use super::lookup::dotted;
+use super::pod_calls::PodCalls;
 use super::request::{Next, Phase, RETRANSMISSION, Request, RequestId};
+use super::server_calls::Calling;
+use super::spans::SPAN_HEADER;
 use super::{CallError, DataPlane, Hop, View};
 use crate::event::{Event, Payload, Timer};
 use crate::record::Record;
@@ -18,9 +21,10 @@ use crate::topology::{Component, port};
 use orrery_api::rpc::{FromNode, NodeRequest, ToNode};
 use orrery_api::types::{Pod, Uid};
 use orrery_api::{Connect, HttpResponse, Object, ProxyOptions, Str};
+use orrery_images::Handling;
 use orrery_kubelet::{self as kubelet, Accepted, Refusal, Reply};
 use orrery_sim::{Address, Causes, Duration, HostId, Outbox, RecordId, Time};
-use orrery_userland::net::{Fetch, NetResult};
+use orrery_userland::net::{Fetch, NetRequest, NetResult};
 
 /// The longest wait for a kubelet to list the Services, and the interval at which it is checked.
 const SERVICES_TIMEOUT: Duration = Duration::from_secs(1);
@@ -50,19 +54,29 @@ impl Request {
     fn await_reply(&mut self, mut connection: Connection, accepted: Accepted, now: Time) -> Time {
         let Accepted { server, reply, duration, lacks_cpu, .. } = accepted;
         let pod = connection.pod_name();
+        let is_calling = self.calling.is_some();
         self.delay = Some(match reply {
-            None => CallError::Hung(pod),
-            Some(Reply::Ready(_)) if lacks_cpu => CallError::Overloaded(pod),
-            Some(_) => CallError::Slow(pod),
+            None if !is_calling => CallError::Hung(pod),
+            None | Some(Reply::Ready(_)) if lacks_cpu => CallError::Overloaded(pod),
+            _ => CallError::Slow(pod),
         });
-        self.phase = match reply {
-            None => Phase::Unanswered,
-            Some(Reply::Pending(reply)) => Phase::Forwarded(reply),
-            Some(Reply::Ready(response)) => Phase::Serving(now + duration, response.into()),
-        };
+        self.phase =
+            if is_calling { Phase::Calling } else { Phase::of_reply(reply, now + duration) };
         connection.server = Some(server);
         self.connection = Some(connection);
         now + self.trace.elapsed + duration
+    }
+}
+
+/// Returns why a pod does not accept a connection to a port.
+pub(super) fn refusal_error(refusal: Refusal, pod: &Object, port: u16) -> CallError {
+    let name = pod.name().into();
+    match refusal {
+        Refusal::Backlog => CallError::Overloaded(name),
+        Refusal::Starting => CallError::Starting(port, name),
+        Refusal::Stopped if pod.meta().is_deleting() => CallError::Terminating(port, name),
+        Refusal::Stopped => CallError::ContainerDown(name),
+        Refusal::NoListener => CallError::Closed(port, name),
     }
 }
 
@@ -141,7 +155,7 @@ impl DataPlane<'_> {
         &mut self,
         id: RequestId,
         request: &mut Request,
-        connection: Connection,
+        mut connection: Connection,
         is_new: bool,
     ) -> Next {
         let ip = request.ip;
@@ -170,7 +184,7 @@ impl DataPlane<'_> {
         let Some(server) = self.hosts.last_kubelet_mut(host) else {
             return request.retransmit(now);
         };
-        let Some(fetch) = fetch else {
+        let Some(mut fetch) = fetch else {
             if is_addon || request.intent.is_udp() || server.is_open(&key, port, now) {
                 return Next::Done(NetResult::Reached(ip));
             }
@@ -178,15 +192,72 @@ impl DataPlane<'_> {
             return self.refuse(request, &connection, refusal);
         };
         if is_addon {
+            self.mark_for_proxy(id, request, &mut fetch);
             return self.send_to_addon(id, request, connection, &fetch);
         }
         let pod = connection.pod.uid();
-        if let Some(failure) = server.handshake_failure((pod, port), (&fetch, ip), now) {
+        // A server's client library speaks whatever its callee does.
+        if !request.is_call()
+            && let Some(failure) = server.handshake_failure((pod, port), (&fetch, ip), now)
+        {
             return Next::Done(failure);
         }
+        // An annotation may have changed since the connection was opened.
+        if !is_new && let Some(current) = server.pod(&key).filter(|it| it.uid() == pod) {
+            connection.pod = current.clone();
+        }
+        self.pass_to_server(id, request, connection, fetch, round_trip)
+    }
+
+    /// Names the span of a user's request or of a call in a header, which a proxy passes on.
+    fn mark_for_proxy(&mut self, id: RequestId, request: &mut Request, fetch: &mut Arc<Fetch>) {
+        if request.steady.is_some() || request.span.is_some() {
+            self.traffic.spans.span_of(id, request).mark(fetch);
+            request.intent = NetRequest::Http(fetch.clone());
+        }
+    }
+
+    /// Returns the calls that the servers of a pod may make for a request.
+    fn calls_for(&mut self, request: &Request, to: &Connection) -> Option<Arc<PodCalls>> {
+        let NetRequest::Http(fetch) = &request.intent else { return None };
+        let calls = self.calls_of(to.host, &to.pod).filter(|calls| !calls.all.is_empty())?;
+        // Without its span, a forwarded request could be part of a cycle.
+        let has_lost_span = request.span.is_none() && !fetch.request.header(SPAN_HEADER).is_empty();
+        (!has_lost_span).then_some(calls)
+    }
+
+    fn pass_to_server(
+        &mut self,
+        id: RequestId,
+        request: &mut Request,
+        connection: Connection,
+        mut fetch: Arc<Fetch>,
+        round_trip: Duration,
+    ) -> Next {
+        let now = self.sim.now;
+        let Connection { host, port, .. } = connection;
+        let pod = connection.pod.uid();
+        let calls = self.calls_for(request, &connection);
+        if calls.as_ref().is_some_and(|calls| calls.has_proxy()) {
+            self.mark_for_proxy(id, request, &mut fetch);
+        }
+        let callers = calls.as_ref().map(|it| self.callers_of(request, it)).unwrap_or_default();
+        let makes_calls = |container: &Str| {
+            let mut all = calls.iter().flat_map(|calls| &calls.all);
+            !callers.contains(container)
+                && all.any(|it| it.is_caused_by(container, &fetch.request.path))
+        };
+        let is_user = request.steady.is_some() && self.config.has_outside_users;
+        let handling = Handling {
+            speaks_any_protocol: is_user || request.is_call(),
+            makes_calls: &makes_calls,
+        };
+        let Some(server) = self.hosts.last_kubelet_mut(host) else {
+            return request.retransmit(now);
+        };
         let next_end = server.runtime().next_end(pod);
-        let accepted =
-            server.accept((pod, port), (&fetch.request, &dotted(connection.client)), now);
+        let sent = (&fetch.request, &*dotted(connection.client));
+        let accepted = server.accept_with((pod, port), sent, &handling, now);
         let has_work = server.runtime().calls.has_queued()
             || server.runtime().next_end(pod) != next_end
             || accepted.as_ref().is_ok_and(|it| it.delays_probes);
@@ -197,7 +268,7 @@ impl DataPlane<'_> {
             && server.speaks_other_protocol(pod, port, now)
         {
             request.trace.error = Some(CallError::NotHttp(port, connection.pod_name()));
-            return Next::Done(NetResult::Closed(ip));
+            return Next::Done(NetResult::Closed(request.ip));
         }
         if request.trace.is_recorded {
             let payload = Payload::ToNode(ToNode::Ask(id.1, connection.message(&fetch)));
@@ -206,10 +277,15 @@ impl DataPlane<'_> {
         if has_work {
             self.wake_pod(host, pod, round_trip, request.trace.last);
         }
-        match accepted {
-            Ok(accepted) => Next::At(request.await_reply(connection, accepted, now) + round_trip),
-            Err(refusal) => self.refuse(request, &connection, refusal),
-        }
+        let mut accepted = match accepted {
+            Ok(accepted) => accepted,
+            Err(refusal) => return self.refuse(request, &connection, refusal),
+        };
+        let Some((held, calls)) = accepted.held.take().zip(calls) else {
+            return Next::At(request.await_reply(connection, accepted, now) + round_trip);
+        };
+        request.calling = Some(Calling::new(held, calls, round_trip).into());
+        Next::At(request.await_reply(connection, accepted, now))
     }
 
     /// Records the arrival of a message between the pods of two hosts.
@@ -238,7 +314,7 @@ impl DataPlane<'_> {
     }
 
     /// Lets a pod's kubelet act on what a request has caused in it.
-    fn wake_pod(&mut self, host: HostId, pod: Uid, after: Duration, cause: RecordId) {
+    pub(super) fn wake_pod(&mut self, host: HostId, pod: Uid, after: Duration, cause: RecordId) {
         let process = self.hosts[host].kubelet.process(Component::Kubelet(host));
         let timer = Timer::Kubelet(kubelet::Timer::Pod(pod));
         self.sim.queue.push(self.sim.now + after, Event::Timer(process, timer, cause));
@@ -252,19 +328,10 @@ impl DataPlane<'_> {
     }
 
     fn refuse(&mut self, request: &mut Request, to: &Connection, refusal: Refusal) -> Next {
-        let port = to.port;
-        let pod = to.pod_name();
-        let error = match refusal {
-            Refusal::Backlog => {
-                return self.drop_first_packet(request, CallError::Overloaded(pod));
-            }
-            Refusal::Starting => CallError::Starting(port, pod),
-            Refusal::Stopped if to.pod.meta().deletion_timestamp.is_some() => {
-                CallError::Terminating(port, pod)
-            }
-            Refusal::Stopped => CallError::ContainerDown(pod),
-            Refusal::NoListener => CallError::Closed(port, pod),
-        };
+        let error = refusal_error(refusal, &to.pod, to.port);
+        if refusal == Refusal::Backlog {
+            return self.drop_first_packet(request, error);
+        }
         self.record_hop(&mut request.trace, Hop::Failed(error));
         Next::Done(NetResult::Refused(request.ip))
     }
@@ -275,7 +342,8 @@ impl DataPlane<'_> {
         let Some(connection) = request.connection.clone() else {
             return Next::Wait;
         };
-        let is_direct = matches!(request.phase, Phase::Serving(..));
+        // The repeats of a request would not make its calls.
+        let is_direct = matches!(request.phase, Phase::Serving(..)) && request.span.is_none();
         if let Phase::Forwarded(reply) = request.phase {
             let server = self.hosts.last_kubelet_mut(connection.host);
             match server.and_then(|server| server.take_reply(connection.pod.uid(), reply, now)) {
@@ -349,6 +417,7 @@ impl DataPlane<'_> {
 
     /// Closes the connections of the requests that a container had not answered when it exited.
     pub(crate) fn cut_requests(&mut self, host: HostId, pod: Uid, container: &Str) {
+        self.traffic.pod_calls.forget_pod(host, pod);
         let is_cut = |to: &Connection, request: &Request| {
             to.pod.uid() == pod
                 && to.server.as_ref().is_none_or(|server| server.container == *container)
@@ -366,6 +435,7 @@ impl DataPlane<'_> {
 
     /// Leaves the requests to a host without a response, because it has lost power.
     pub(crate) fn lose_requests(&mut self, host: HostId) {
+        self.traffic.pod_calls.forget_host(host);
         for id in self.requests_at(|to, _| to.host == host) {
             self.traffic.requests.forwarded.remove(&(host, id));
             if let Some(request) = self.traffic.requests.all.get_mut(&id).map(Arc::make_mut) {

@@ -3,16 +3,29 @@
 use std::net::Ipv4Addr;
 
 use super::steady::{Backend, Plan, SteadyTraffic};
-use super::{DataPlane, View};
-use crate::{AnySink, Cluster};
-use orrery_api::{Key, Object};
+use super::{CallError, DataPlane, View};
+use crate::{AnySink, Cluster, Sink};
+use orrery_api::{Collection, Key, Object, Resource};
+use orrery_app::{Objects, Sources, Workload};
+use orrery_images::profile::Profiles;
 use orrery_sim::HostId;
+
+impl Objects for Cluster {
+    fn collection(&self, resource: Resource) -> Option<&Collection> {
+        Self::collection(self, resource)
+    }
+
+    fn custom(&self, group: &str, plural: &str) -> Option<&Collection> {
+        Self::collection(self, self.traffic_view().custom_resource(group, plural)?)
+    }
+}
 
 impl Cluster {
     /// Lends traffic the parts of the cluster that it needs to handle an event.
     pub(crate) fn data_plane<'a>(&'a mut self, sink: &'a mut AnySink) -> DataPlane<'a> {
         DataPlane {
             config: &self.config,
+            profiles: &self.profiles,
             topology: &self.topology,
             masters: &self.masters,
             cloud: self.cloud_state.as_deref().map(|state| &state.cloud),
@@ -29,6 +42,7 @@ impl Cluster {
         View {
             now: self.sim.now,
             config: &self.config,
+            profiles: &self.profiles,
             topology: &self.topology,
             masters: &self.masters,
             cloud: self.cloud(),
@@ -37,6 +51,44 @@ impl Cluster {
             hosts: &self.hosts,
             traffic: &self.traffic,
         }
+    }
+
+    /// Returns the image profiles that are loaded.
+    #[doc(hidden)]
+    pub fn profiles(&self) -> &Profiles {
+        &self.profiles
+    }
+
+    /// Returns what the graph of the application is read from.
+    #[doc(hidden)]
+    pub fn app_sources(&self) -> Sources<'_> {
+        Sources {
+            objects: self,
+            profiles: &self.profiles,
+            assumes_calls: self.config.assumes_calls,
+        }
+    }
+
+    /// Returns, for each call of each workload, whether it would connect now.
+    #[doc(hidden)]
+    pub fn would_connect(&self, workloads: &[Workload]) -> Vec<Vec<Result<(), CallError>>> {
+        // A packet draws from the generator of kube-proxy's rules.
+        let mut copy = self.clone();
+        let mut no_sink = ();
+        let mut sink = no_sink.as_any_sink();
+        let mut data_plane = copy.data_plane(&mut sink);
+        workloads.iter().map(|workload| data_plane.test_calls(workload)).collect()
+    }
+
+    /// Returns the endpoints to which the rules of a node send a connection to a port of a Service.
+    #[doc(hidden)]
+    pub fn service_endpoints(
+        &self,
+        service: &Key,
+        port: u16,
+        node: HostId,
+    ) -> Option<Vec<Ipv4Addr>> {
+        self.traffic_view().service_endpoints(service, port, node)
     }
 
     /// Returns the steady traffic and its results.

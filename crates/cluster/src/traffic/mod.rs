@@ -7,7 +7,8 @@
 //! Only `entry` sees the whole cluster. It lends parts of it to a [`DataPlane`], which moves
 //! traffic, or to a [`View`], which only reads. A call passes through `calls`, `dns`, `request` and
 //! `routing`, and reaches its server in `delivery`, `apiserver` or `local_endpoints`. On the way,
-//! `lookup`, `tls` and `diagnosis` answer questions from a `View`.
+//! `lookup`, `tls` and `diagnosis` answer questions from a `View`. A server may make calls of
+//! its own for a request (`server_calls`), and `spans` keeps the hops that belong together.
 //!
 //! Invariant: this module makes no decisions: CoreDNS resolves names, the rules pick endpoints, and
 //! the policies give verdicts. A pod that makes no calls costs nothing.
@@ -15,8 +16,10 @@
 mod apiserver;
 mod calls;
 mod connections;
+mod connectivity;
 mod context;
 mod delivery;
+mod dependencies;
 mod diagnosis;
 mod dns;
 mod entry;
@@ -25,9 +28,12 @@ mod hop;
 mod kubectl;
 mod local_endpoints;
 mod lookup;
+mod pod_calls;
 mod repeats;
 mod request;
 mod routing;
+mod server_calls;
+mod spans;
 mod state;
 pub mod steady;
 mod tls;

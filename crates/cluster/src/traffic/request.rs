@@ -10,11 +10,14 @@ use std::sync::Arc;
 
 use super::connections::{Connection, ConnectionKey, Connections, DatagramFlow};
 use super::routing::{Destination, PacketSource, Translation};
+use super::server_calls::{CALL_CONNECT_TIMEOUT, Calling};
+use super::spans::SpanId;
 use super::steady::SteadyRequest;
 use super::{CONNECT_TIMEOUT, CallError, CallTrace, DataPlane, Hop};
 use crate::event::Event;
 use orrery_api::HttpResponse;
 use orrery_api::types::Service;
+use orrery_images::{Completion, Reply};
 use orrery_network::{Flow, Protocol};
 use orrery_sim::{Duration, HostId, Map, Set, Time};
 use orrery_userland::net::{NetRequest, NetResult};
@@ -25,6 +28,9 @@ const RESPONSE_TIMEOUT_MAX: Duration = Duration::from_secs(3600);
 pub(super) const RETRANSMISSION: Duration = Duration::from_secs(1);
 /// The time after which a node reports that an address on its bridge does not answer ARP.
 const ARP_TIMEOUT: Duration = Duration::from_secs(3);
+/// The numbers of users' requests and servers' calls start here, between those of kubelets and of
+/// add-ons.
+const FIRST_NUMBER: u32 = 1 << 30;
 
 /// The client's host and its number for a request.
 pub(crate) type RequestId = (HostId, u32);
@@ -35,6 +41,7 @@ pub(super) struct Requests {
     pub all: Map<RequestId, Arc<Request>>,
     /// The requests that a server has forwarded, by the server's host.
     pub forwarded: Set<(HostId, RequestId)>,
+    last_number: u32,
 }
 
 #[derive(Clone, Debug)]
@@ -47,11 +54,16 @@ pub(super) struct Request {
     pub sent: Time,
     pub phase: Phase,
     /// The time of its event.
-    due: Time,
+    pub due: Time,
     pub connection: Option<Connection>,
     /// The name under which a program keeps the connection.
     key: Option<ConnectionKey>,
     pub steady: Option<SteadyRequest>,
+    /// The timeout, if it is a call that a server makes for another request.
+    pub call_timeout: Option<Duration>,
+    pub span: Option<SpanId>,
+    /// The calls that its server makes before it responds.
+    pub calling: Option<Box<Calling>>,
     /// The reason that the response is missing if the client gives up now.
     pub delay: Option<CallError>,
 }
@@ -60,6 +72,8 @@ pub(super) struct Request {
 pub(super) enum Phase {
     /// The first packet has been sent this many times without an answer.
     Connecting(u32),
+    /// The server does its own work, or waits for its calls.
+    Calling,
     /// The server sends this response at this time.
     Serving(Time, Arc<HttpResponse>),
     /// The server has forwarded the request, and has this ID for its reply.
@@ -81,6 +95,25 @@ pub(super) enum Next {
     HandedOver,
 }
 
+impl Requests {
+    /// Returns a number for a request that no program waits for.
+    pub(super) fn next_number(&mut self) -> u32 {
+        self.last_number = (self.last_number + 1) % FIRST_NUMBER;
+        FIRST_NUMBER + self.last_number
+    }
+}
+
+impl Phase {
+    /// Returns the phase of a request whose server has this reply at a time.
+    pub(super) fn of_reply(reply: Option<Reply>, time: Time) -> Self {
+        match reply {
+            None => Self::Unanswered,
+            Some(Reply::Pending(reply)) => Self::Forwarded(reply),
+            Some(Reply::Ready(response)) => Self::Serving(time, response.into()),
+        }
+    }
+}
+
 impl Request {
     pub(super) fn new(
         intent: NetRequest,
@@ -100,6 +133,9 @@ impl Request {
             connection: None,
             key: None,
             steady: None,
+            call_timeout: None,
+            span: None,
+            calling: None,
             delay: None,
         }
     }
@@ -121,11 +157,29 @@ impl Request {
 
     /// Returns the time after which the client gives up in the current phase.
     fn timeout(&self) -> Duration {
-        match (&self.phase, &self.intent) {
-            (Phase::Connecting(_), _) => self.intent.timeout().unwrap_or(CONNECT_TIMEOUT),
-            (_, NetRequest::Http(fetch)) => fetch.response_timeout.unwrap_or(RESPONSE_TIMEOUT_MAX),
-            _ => self.intent.timeout().unwrap_or(RESPONSE_TIMEOUT_MAX),
+        match (&self.phase, self.call_timeout) {
+            (Phase::Connecting(_), Some(timeout)) => timeout.min(CALL_CONNECT_TIMEOUT),
+            (Phase::Connecting(_), None) => self.intent.timeout().unwrap_or(CONNECT_TIMEOUT),
+            _ => self.response_timeout(),
         }
+    }
+
+    fn response_timeout(&self) -> Duration {
+        let own = match &self.intent {
+            NetRequest::Http(fetch) => fetch.response_timeout,
+            other => other.timeout(),
+        };
+        self.call_timeout.or(own).unwrap_or(RESPONSE_TIMEOUT_MAX)
+    }
+
+    /// Returns the time at which the client gives up on the response.
+    pub(super) fn response_deadline(&self) -> Time {
+        self.sent + self.response_timeout()
+    }
+
+    /// Returns whether it is a call that a server makes for another request.
+    pub(super) fn is_call(&self) -> bool {
+        self.call_timeout.is_some()
     }
 
     /// Notes that the first packet got no answer, and returns when it is sent again.
@@ -180,6 +234,7 @@ impl DataPlane<'_> {
                 Next::Done(NetResult::NoResponse(request.ip, timeout))
             }
             Phase::Connecting(_) => self.open_connection(id, &mut request),
+            Phase::Calling => self.continue_calls(id, &mut request),
             Phase::Serving(..) | Phase::Forwarded(_) => self.receive_response(id, &mut request),
             Phase::AtAddon | Phase::Unanswered => Next::Wait,
         };
@@ -188,31 +243,46 @@ impl DataPlane<'_> {
 
     /// Schedules the next step of a request, or gives its client the result.
     pub(super) fn proceed(&mut self, id: RequestId, mut request: Request, next: Next) {
-        self.note_upstream(&request, &next);
         let deadline = request.sent + request.timeout();
-        request.due = match next {
+        let due = match next {
             Next::At(time) => time.min(deadline).max(self.sim.now),
             Next::Wait => deadline.max(self.sim.now),
-            Next::HandedOver => return,
-            Next::Done(result) => {
-                let is_answered = matches!(result, NetResult::Response(..));
-                if request.steady.is_some() {
-                    return self.on_steady_result(request, &result);
-                }
-                if let Some((key, connection)) =
-                    request.key.zip(request.connection).filter(|_| is_answered)
-                {
-                    self.traffic.connections.keep(key, connection, self.sim.now);
-                }
-                return self.complete_call(id.0, id.1, result, &request.trace);
+            Next::HandedOver => {
+                self.end_span(&request, &NetResult::Reached(request.ip));
+                return;
             }
+            Next::Done(result) => return self.finish_request(id, request, result),
         };
         if let (Phase::Forwarded(_), Some(connection)) = (&request.phase, &request.connection) {
             self.traffic.requests.forwarded.add((connection.host, id));
         }
         request.trace.elapsed = Duration::ZERO;
-        self.sim.queue.push(request.due, Event::Request(id));
+        let is_queued = due == request.due && due > self.sim.now;
+        if !is_queued {
+            self.sim.queue.push(due, Event::Request(id));
+        }
+        request.due = due;
         self.traffic.requests.all.insert(id, request.into());
+    }
+
+    fn finish_request(&mut self, id: RequestId, mut request: Request, result: NetResult) {
+        self.release(&mut request, Completion::Abandon);
+        if request.steady.is_some() {
+            return self.on_steady_result(request, &result);
+        }
+        let waiting = self.end_span(&request, &result);
+        if request.is_call() {
+            if let Some(waiting) = waiting {
+                self.on_call_ended(waiting);
+            }
+            return;
+        }
+        let is_answered = matches!(result, NetResult::Response(..));
+        if let Some((key, connection)) = request.key.zip(request.connection).filter(|_| is_answered)
+        {
+            self.traffic.connections.keep(key, connection, self.sim.now);
+        }
+        self.complete_call(id.0, id.1, result, &request.trace);
     }
 
     /// Sends the first packet of a new connection. Only the first attempt records its hops.
@@ -265,6 +335,7 @@ impl DataPlane<'_> {
             Destination::Local(to) => {
                 Next::Done(self.view().local_response(to, ip, &request.intent))
             }
+            Destination::Apiserver(_) if request.is_call() => Next::Done(NetResult::Reached(ip)),
             Destination::Apiserver(at) => self.call_apiserver(id, request, at),
             Destination::Pod(host, pod, port) => {
                 let connection = self.view().new_connection(request, host, pod, port);

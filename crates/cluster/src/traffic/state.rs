@@ -5,9 +5,12 @@ use std::sync::Arc;
 
 use super::RequestId;
 use super::connections::Connections;
+use super::dependencies::Dependents;
 use super::kubectl::PodClients;
+use super::pod_calls::PodCallCache;
 use super::repeats::LoopLoad;
 use super::request::Requests;
+use super::spans::SpanTrees;
 use super::steady::SteadyTraffic;
 use orrery_sim::{HostId, VecMap};
 
@@ -20,6 +23,9 @@ pub(crate) struct Traffic {
     pub(super) requests: Requests,
     pub(super) connections: Connections,
     pub(super) steady: SteadyTraffic,
+    pub(super) spans: SpanTrees,
+    pub(super) pod_calls: PodCallCache,
+    pub(super) dependents: Dependents,
     /// The requests to apiservers that await a response, each with the address that was dialed and
     /// the apiserver's host.
     pub(super) api_requests: VecMap<RequestId, (Ipv4Addr, HostId)>,

@@ -29,6 +29,11 @@ impl CallTrace {
         Self { host, last, elapsed, is_recorded: true, error: None, translation: None }
     }
 
+    /// Returns a trace whose hops leave no records.
+    pub(super) fn unrecorded(host: HostId) -> Self {
+        Self { is_recorded: false, ..Self::new(host, RecordId::NONE, Duration::ZERO) }
+    }
+
     /// Times out a call that gets no response, after the program's own timeout or the default.
     pub(super) fn time_out(&mut self, intent: &NetRequest, ip: Ipv4Addr) -> NetResult {
         let timeout = intent.timeout().unwrap_or(CONNECT_TIMEOUT);

@@ -38,7 +38,7 @@ pub fn explain(findings: &Findings) -> Explanation {
         Symptom::NoRoute => fill(texts::NO_ROUTE),
         Symptom::ConnectTimeout => fill(texts::CONNECT_TIMEOUT),
         Symptom::ReadTimeout => fill(texts::READ_TIMEOUT),
-        Symptom::Closed => fill(texts::CLOSED),
+        Symptom::Closed | Symptom::UnknownHost => fill(texts::CLOSED),
         Symptom::Status(code) => [(); 2].map(|()| format!("HTTP {code}")),
     };
     let (assumption, workload) = (assumption(findings), workload_of(findings));

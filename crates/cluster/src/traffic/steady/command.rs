@@ -1,18 +1,15 @@
 //! The terminal's `traffic` command.
 
-use std::net::Ipv4Addr;
-
-use super::{Plan, report};
+use super::{Options, Plan, Way, report};
 use crate::Style;
 use crate::traffic::{DataPlane, View};
-use orrery_api::types::Service;
-use orrery_api::{HttpRequest, Key, Object, Resource, Str, parse_duration, quote};
+use orrery_api::{Key, Resource, Str, parse_duration, quote};
+use orrery_app::ObjectRef;
 use orrery_sim::support::Table;
 use orrery_sim::{Duration, HostId};
 use orrery_terminal::HostResult;
 use orrery_userland::Stream;
 use orrery_userland::getopt::{self, Args, Flags};
-use orrery_userland::net::Fetch;
 
 /// The most requests per second of all streams together.
 const RATE_MAX: u32 = 2_000;
@@ -25,10 +22,12 @@ const USAGE: &str = "\
 Sends steady requests to an application, and reports which of them fail.
 It exists only in the simulation.
 
-  traffic start SERVICE|ingress/NAME [-n NAMESPACE] [--rate N]
+  traffic start SERVICE|ingress/NAME|httproute/NAME [-n NAMESPACE]
+                [--path PATH] [--port PORT] [--rate N]
                 [--keep-alive CONNECTIONS] [--timeout DURATION] [--from NODE]
   traffic stop
   traffic report [-o json]
+  traffic calls [-n NAMESPACE | -A] [-o json]
 ";
 
 /// Parses the flags of a subcommand.
@@ -48,22 +47,18 @@ fn count(args: &Args<'_>, name: &str, max: u32) -> Result<Option<u32>, String> {
     args.value(name).map(parse).transpose()
 }
 
-/// Returns the cluster IP of a Service and its first TCP port, which is `wanted` if that is given.
-fn address(object: &Object, wanted: Option<u16>) -> Result<(Ipv4Addr, u16), String> {
-    let name = quote(object.name());
-    let spec = &object.get::<Service>().ok_or_else(|| format!("{name} is not a Service"))?.spec;
-    let ip = spec.cluster_ip.parse().map_err(|_| format!("service {name} has no cluster IP"))?;
-    let tcp = spec.ports.iter().filter(|port| port.protocol == "TCP");
-    let mut ports = tcp.filter_map(|port| u16::try_from(port.port).ok());
-    let port = ports.find(|port| wanted.is_none_or(|wanted| wanted == *port));
-    let wanted = wanted.map(|port| format!(" {port}")).unwrap_or_default();
-    Ok((ip, port.ok_or_else(|| format!("service {name} has no TCP port{wanted}"))?))
+fn wants_json(args: &Args<'_>) -> Result<bool, String> {
+    match args.value("o") {
+        None => Ok(false),
+        Some("json") => Ok(true),
+        Some(other) => Err(format!("unknown output format {}; use json", quote(other))),
+    }
 }
 
 impl View<'_> {
-    fn plan(&self, args: &Args<'_>) -> Result<Plan, String> {
+    fn options(&self, args: &Args<'_>) -> Result<Options, String> {
         let [target] = args.operands[..] else {
-            return Err("start needs one Service, or ingress/NAME".to_owned());
+            return Err("start needs one Service, ingress/NAME or httproute/NAME".to_owned());
         };
         let timeout = args.value("timeout").unwrap_or("2s");
         let timeout = parse_duration(timeout)
@@ -81,25 +76,27 @@ impl View<'_> {
         let from = args.value("from").map(|name| self.client_node(name)).transpose()?;
         let (kind, name) = target.split_once('/').unwrap_or(("service", target));
         let key = Key::new(args.value("n").unwrap_or("default"), name);
-        let (kind, (ip, mut fetch, service)) = match kind {
-            "service" | "services" | "svc" => {
-                let (ip, port) = address(self.stored(Resource::SERVICES, "service", &key)?, None)?;
-                let mut request = HttpRequest::get("/");
-                request.headers.push(("host".into(), name.into()));
-                let mut fetch = Fetch::proxied(ip, port, request);
-                fetch.tls.0 = port == 443;
-                ("service", (ip, fetch, key.clone()))
+        let resource = match kind {
+            "service" | "services" | "svc" => Resource::SERVICES,
+            "ingress" | "ingresses" | "ing" => Resource::INGRESSES,
+            "httproute" | "httproutes" => self
+                .custom_resource("gateway.networking.k8s.io", "httproutes")
+                .ok_or("the cluster does not have the Gateway API")?,
+            _ => {
+                return Err(format!(
+                    "{} is not a Service, an Ingress or an HTTPRoute",
+                    quote(target)
+                ));
             }
-            "ingress" | "ingresses" | "ing" => ("ingress", self.through_ingress(&key)?),
-            _ => return Err(format!("{} is neither a Service nor an Ingress", quote(target))),
         };
-        fetch.request.headers.push(("user-agent".into(), "traffic".into()));
-        fetch.timeout = Some(timeout);
-        fetch.response_timeout = Some(timeout);
-        let target = format!("{kind}/{name}").into();
-        let is_ingress = kind == "ingress";
-        let fetch = fetch.into();
-        Ok(Plan { target, service, is_ingress, ip, fetch, rate, connections, timeout, from })
+        let path = args.value("path").map(Str::from);
+        let is_path = |path: &str| path.starts_with('/') && !path.contains(char::is_whitespace);
+        if let Some(path) = path.as_deref().filter(|path| !is_path(path)) {
+            return Err(format!("--path takes a path such as /api, not {}", quote(path)));
+        }
+        let port = args.value("port").map(Str::from);
+        let entry = ObjectRef { resource, key };
+        Ok(Options { entry, rate, connections, timeout, from, path, port })
     }
 
     fn client_node(&self, name: &str) -> Result<HostId, String> {
@@ -108,57 +105,37 @@ impl View<'_> {
         self.has_rules(host).then_some(host).ok_or_else(|| format!("{name} runs no kube-proxy"))
     }
 
-    fn stored(&self, resource: Resource, kind: &str, key: &Key) -> Result<&Object, String> {
-        let found = self.collection(resource).and_then(|all| all.get(key));
-        found.ok_or_else(|| {
-            format!("{kind} {} not found in namespace {}", quote(key.name()), key.namespace())
-        })
-    }
-
-    /// Returns the address of ingress-nginx, a request for the first rule of an Ingress, and that
-    /// rule's Service.
-    fn through_ingress(&self, key: &Key) -> Result<(Ipv4Addr, Fetch, Key), String> {
-        let ingress = self.stored(Resource::INGRESSES, "ingress", key)?.to_value();
-        let spec = ingress.at("spec");
-        let rule = spec.at("rules").items().first().unwrap_or(spec);
-        let path = rule.at_path(&["http", "paths"]).items().first();
-        let backend = path.map_or(spec.at("defaultBackend"), |path| path.at("backend"));
-        let backend = Key::new(key.namespace(), backend.at_path(&["service", "name"]).text());
-        // A path may be a regular expression, which its literal start stands for.
-        let path = path.and_then(|it| it.at("path").text().split(['(', '[', '*', '$']).next());
-        let is_tls = !spec.at("tls").is_empty();
-        let is_controller = |service: &&Object| {
-            let selector = service.get::<Service>().map(|it| &it.spec.selector);
-            let name = selector.and_then(|it| it.get("app.kubernetes.io/name"));
-            name.is_some_and(|name| name == "ingress-nginx") && address(service, Some(80)).is_ok()
+    /// Returns what `traffic start` says about the requests that pass through a node.
+    fn announcement(&self, plans: &[Plan], node: HostId) -> String {
+        let plan = &plans[0];
+        let Plan { target, rate, .. } = plan;
+        let name = self.topology.name(node);
+        let address = format!("{}:{}", self.dialed_ip(plan, node), plan.fetch.port);
+        let way = match plan.way {
+            Way::ClusterIp => format!("from {name} to {target} ({address})"),
+            Way::NodePort(_) => format!("from outside to {target} (node port {address} of {name})"),
+            Way::LoadBalancer(_) => format!("from outside to {target} (load balancer {address})"),
         };
-        let controller =
-            self.collection(Resource::SERVICES).and_then(|all| all.iter().find(is_controller));
-        let controller = controller.ok_or("the cluster has no Service of ingress-nginx")?;
-        let (ip, port) = address(controller, Some(if is_tls { 443 } else { 80 }))?;
-        let mut request = HttpRequest::get(path.filter(|path| !path.is_empty()).unwrap_or("/"));
-        let host = Some(rule.at("host").text().replace('*', "www")).filter(|host| !host.is_empty());
-        let host = Str::from(host.unwrap_or_else(|| ip.to_string()));
-        request.headers.push(("host".into(), host.clone()));
-        let mut fetch = Fetch::proxied(ip, port, request);
-        fetch.host = host;
-        fetch.tls.0 = is_tls;
-        Ok((ip, fetch, backend))
+        let plural = if *rate == 1 { "" } else { "s" };
+        let mut text = format!("sending {rate} request{plural} a second {way}\n");
+        if plans.len() > 1 {
+            text.extend(plans.iter().map(|plan| format!("  {}\n", plan.url())));
+        }
+        text
     }
 
     fn traffic_report(&self, args: &Args<'_>) -> Result<String, String> {
         let streams = &self.traffic.steady.streams;
-        match args.value("o") {
-            _ if !args.operands.is_empty() => Err("report takes no arguments".to_owned()),
-            _ if streams.is_empty() => {
-                Err("nothing was sent; use traffic start SERVICE".to_owned())
-            }
-            None => Ok(streams.iter().map(report::to_text).collect::<Vec<_>>().join("\n")),
-            Some("json") => {
-                Ok(report::to_value(streams).to_json_pretty().trim_end().to_owned() + "\n")
-            }
-            Some(other) => Err(format!("unknown output format {}; use json", quote(other))),
+        if !args.operands.is_empty() {
+            return Err("report takes no arguments".to_owned());
         }
+        if streams.is_empty() {
+            return Err("nothing was sent; use traffic start SERVICE".to_owned());
+        }
+        Ok(match wants_json(args)? {
+            true => report::to_value(streams).to_json_pretty().trim_end().to_owned() + "\n",
+            false => streams.iter().map(report::to_text).collect::<Vec<_>>().join("\n"),
+        })
     }
 }
 
@@ -176,8 +153,11 @@ impl DataPlane<'_> {
             ["report", rest @ ..] => {
                 flags("traffic report", rest).and_then(|it| self.view().traffic_report(&it))
             }
+            ["calls", rest @ ..] => {
+                flags("traffic calls", rest).and_then(|it| self.traffic_calls(&it))
+            }
             [other, ..] => {
-                Err(format!("unknown command {}; use start, stop or report", quote(other)))
+                Err(format!("unknown command {}; use start, stop, report or calls", quote(other)))
             }
         };
         match result {
@@ -186,13 +166,32 @@ impl DataPlane<'_> {
         }
     }
 
-    fn start_traffic(&mut self, args: &Args<'_>) -> Result<String, String> {
-        if self.config.style == Style::Bare {
-            return Err("requests are not simulated on stand-in kubelets".to_owned());
+    fn check_has_kubelets(&self) -> Result<(), String> {
+        match self.config.style {
+            Style::Bare => Err("requests are not simulated on stand-in kubelets".to_owned()),
+            _ => Ok(()),
         }
-        let plan = self.view().plan(args)?;
+    }
+
+    fn traffic_calls(&mut self, args: &Args<'_>) -> Result<String, String> {
+        self.check_has_kubelets()?;
+        if !args.operands.is_empty() {
+            return Err("calls takes no arguments".to_owned());
+        }
+        if self.view().collection(Resource::SERVICES).is_none() {
+            return Err("no API server is running".to_owned());
+        }
+        let namespace = (!args.has("A")).then(|| args.value("n").unwrap_or("default"));
+        Ok(self.list_calls(namespace, wants_json(args)?))
+    }
+
+    fn start_traffic(&mut self, args: &Args<'_>) -> Result<String, String> {
+        self.check_has_kubelets()?;
+        let options = self.view().options(args)?;
+        let plans = self.view().plans(&options)?;
+        let plan = &plans[0];
         let streams = self.traffic.steady.streams.iter();
-        let others = streams.filter(|it| it.is_running && !it.plan.has_target_of(&plan));
+        let others = streams.filter(|it| it.is_running && it.plan.entry != plan.entry);
         if others.clone().count() >= STREAMS_MAX {
             return Err(format!("at most {STREAMS_MAX} streams can run at one time"));
         }
@@ -201,30 +200,25 @@ impl DataPlane<'_> {
                 "all streams together can send at most {RATE_MAX} requests a second"
             ));
         }
-        let node = plan
-            .from
-            .or_else(|| self.view().default_client_node())
-            .ok_or("no node runs kube-proxy")?;
-        let Plan { target, ip, rate, fetch, .. } = &plan;
-        if self.has_other_protocol(&plan, node) {
-            return Err(format!(
-                "{target} does not speak HTTP, and other traffic is not simulated"
-            ));
+        let node = self.view().entry_node(plan, None).ok_or("no node runs kube-proxy")?;
+        let mut text = self.view().announcement(&plans, node);
+        if self.has_other_protocol(plan, node) {
+            let target = &plan.target;
+            if !self.config.has_outside_users {
+                return Err(format!(
+                    "{target} does not speak HTTP, and other traffic is not simulated"
+                ));
+            }
+            text += &format!("{target} does not speak HTTP, so each request tests a connection\n");
         }
-        let from = self.topology.name(node);
-        let port = fetch.port;
-        let plural = if *rate == 1 { "" } else { "s" };
-        let text = format!(
-            "sending {rate} request{plural} a second from {from} to {target} ({ip}:{port})\n"
-        );
-        self.start_stream(plan, node);
+        self.start_stream(options, plans, node);
         Ok(text)
     }
 
     /// Returns whether the first endpoint of a plan is a database, or another server without HTTP.
     fn has_other_protocol(&mut self, plan: &Plan, node: HostId) -> bool {
         let rules = self.hosts.rules(node).filter(|_| !plan.is_ingress);
-        let endpoints = rules.map(|it| it.endpoints_of(&plan.service, plan.fetch.port, None));
+        let endpoints = rules.map(|it| it.endpoints_of(&plan.service, plan.port, None));
         let Some(&(ip, port)) = endpoints.as_ref().and_then(|it| it.first()) else { return false };
         let now = self.sim.now;
         let Some((host, pod)) = self.view().pod_at(ip) else { return false };

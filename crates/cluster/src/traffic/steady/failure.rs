@@ -5,7 +5,7 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::super::CallError;
-use super::Plan;
+use super::{Plan, Span};
 use orrery_api::Str;
 use orrery_sim::{HostId, Time};
 use orrery_userland::net::NetResult;
@@ -42,6 +42,8 @@ pub enum Symptom {
     Closed,
     /// A response with this status code.
     Status(u16),
+    /// The name of a call's host did not resolve.
+    UnknownHost,
 }
 
 /// The pod that a request was sent to.
@@ -53,6 +55,8 @@ pub struct Backend {
     pub name: Option<Str>,
 }
 
+/// A failed request. Its `client`, `cause`, `error` and `backend` are those of the hop that caused
+/// the failure.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Failure {
@@ -67,6 +71,10 @@ pub struct Failure {
     pub symptom: Symptom,
     pub error: Option<CallError>,
     pub backend: Option<Backend>,
+    /// Its hops in depth-first order, starting with the user's own request.
+    pub spans: Vec<Span>,
+    /// The index of the hop that caused the failure.
+    pub root: usize,
 }
 
 impl Cause {
@@ -94,13 +102,14 @@ impl Cause {
         Self::ALL[self as usize].1
     }
 
-    /// Returns the cause of a request that ended with `result`, after `error` if it had one.
-    pub(super) fn of(result: &NetResult, error: Option<&CallError>) -> Self {
+    /// Returns the cause of a hop's failure.
+    pub(super) fn of(span: &Span) -> Self {
         use CallError as E;
-        let Some(error) = error else {
-            return match result {
-                NetResult::Response(..) => Self::ErrorStatus,
-                NetResult::BadCertificate(..) => Self::Tls,
+        let Some(error) = &span.error else {
+            return match span.symptom {
+                Some(Symptom::Status(_)) => Self::ErrorStatus,
+                // Any other connection that a server closes has an error.
+                Some(Symptom::Closed) => Self::Tls,
                 _ => Self::SlowResponse,
             };
         };
@@ -118,13 +127,13 @@ impl Cause {
             | E::NoPods(..)
             | E::NotReady(..)
             | E::NoneReady(..)
+            | E::Nameless(_)
+            | E::NoDns
             | E::Lagging(..) => Self::NoEndpoints,
             E::Policy(_) | E::NoDnsFor(_) => Self::NetworkPolicy,
             E::Closed(..) | E::ClosedAt(..) | E::NotHttp(..) => Self::PortClosed,
             E::NoService(..)
             | E::Elsewhere(..)
-            | E::Nameless(_)
-            | E::NoDns
             | E::NoPort(..)
             | E::NoServiceAt(_)
             | E::NoMachineAt(_)
@@ -136,15 +145,19 @@ impl Cause {
 }
 
 impl Symptom {
-    pub(super) fn of(result: &NetResult) -> Self {
-        match result {
+    /// Returns the symptom of a result; `None` for a response with a status below `first_error`.
+    pub(in crate::traffic) fn of(result: &NetResult, first_error: u16) -> Option<Self> {
+        Some(match result {
+            NetResult::Reached(_) => return None,
+            NetResult::Response(_, response) if response.code < first_error => return None,
+            NetResult::UnknownHost => Self::UnknownHost,
             NetResult::Refused(_) => Self::Refused,
             NetResult::NoRoute(..) => Self::NoRoute,
             NetResult::TimedOut(..) => Self::ConnectTimeout,
             NetResult::NoResponse(..) => Self::ReadTimeout,
             NetResult::Response(_, response) => Self::Status(response.code),
             _ => Self::Closed,
-        }
+        })
     }
 
     /// Returns its name in a report.
@@ -156,11 +169,26 @@ impl Symptom {
             Self::ReadTimeout => "read-timeout",
             Self::Closed => "closed",
             Self::Status(_) => "error-status",
+            Self::UnknownHost => "unknown-host",
+        }
+    }
+}
+
+impl fmt::Display for Symptom {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Status(code) => write!(f, "it responded with {code}"),
+            other => f.write_str(other.name()),
         }
     }
 }
 
 impl Failure {
+    /// Returns the hop that caused the failure.
+    pub fn root_span(&self) -> &Span {
+        &self.spans[self.root]
+    }
+
     /// Returns the moment at which things went wrong. A connection that nothing answers is lost
     /// long before its client gives up.
     pub fn moment(&self) -> Time {
@@ -176,7 +204,11 @@ impl Failure {
 
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match (&self.error, self.cause, self.symptom) {
+        let hop = self.root_span();
+        if let Some((caller, call)) = hop.caller.as_ref().zip(hop.call.as_ref()) {
+            write!(f, "{} called {}: ", caller.name(), call.label())?;
+        }
+        match (&self.error, self.cause, hop.symptom.unwrap_or(self.symptom)) {
             (Some(error), ..) => error.fmt(f),
             (_, _, Symptom::Status(code)) => write!(f, "{} responded with {code}", self.server()),
             (_, Cause::Tls, _) => f.write_str("the TLS handshake failed"),

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::fmt::Write;
 use std::sync::Arc;
 
-use super::{Cause, Failure, Stream};
+use super::{Cause, Failure, Route, Stream};
 use orrery_api::Value;
 use orrery_machines::tools::text::columns;
 use orrery_sim::{Duration, VecMap};
@@ -27,6 +27,11 @@ pub(super) struct Tally {
     /// The consecutive failures that end at `settled`, and the most that there have been.
     outage: u64,
     longest_outage: u64,
+    /// The number of answered requests for which an optional call failed.
+    pub degraded: u64,
+    pub latest_degraded: Option<Arc<Failure>>,
+    /// The number of requests for which a call was left out because of a limit.
+    pub truncated: u64,
 }
 
 impl Tally {
@@ -91,6 +96,8 @@ impl Totals {
                 .iter()
                 .for_each(|(name, count)| *symptoms.entry(name).or_default() += count);
             tally.causes.values().for_each(|it| totals.tally.add_cause(it.0, it.1.clone()));
+            totals.tally.degraded += tally.degraded;
+            totals.tally.truncated += tally.truncated;
             let outage = tally.longest_outage * 1000 / u64::from(plan.rate);
             totals.longest_outage_millis = totals.longest_outage_millis.max(outage);
         }
@@ -118,6 +125,8 @@ impl Totals {
             ("requests", number(self.tally.answered() + self.tally.failed())),
             ("answered", number(self.tally.answered())),
             ("failed", number(self.tally.failed())),
+            ("degraded", number(self.tally.degraded)),
+            ("truncated", number(self.tally.truncated)),
             ("causes", causes),
             ("symptoms", symptoms),
             ("longestOutageMs", number(self.longest_outage_millis)),
@@ -126,14 +135,24 @@ impl Totals {
     }
 }
 
+fn route_value(Route { plan, meter }: &Route) -> Value {
+    Value::map([
+        ("url", plan.url().into()),
+        ("service", plan.service.name().into()),
+        ("answered", (meter.answered as i64).into()),
+        ("failed", (meter.failed as i64).into()),
+    ])
+}
+
 /// Returns the totals of all streams, and under `streams` those of each.
 pub(super) fn to_value(streams: &[Stream]) -> Value {
     let one = |stream: &Stream| {
         let mut value = Totals::of([stream]).to_value();
         *value.entry("target") = stream.plan.target.clone().into();
-        *value.entry("namespace") = stream.plan.service.namespace().into();
+        *value.entry("namespace") = stream.plan.entry.key.namespace().into();
         *value.entry("rate") = i64::from(stream.plan.rate).into();
         *value.entry("running") = stream.is_running.into();
+        *value.entry("routes") = stream.routes.iter().map(route_value).collect();
         value
     };
     let mut value = Totals::of(streams).to_value();
@@ -148,14 +167,29 @@ pub(super) fn to_text(stream: &Stream) -> String {
     let mut text = format!(
         "Target:          {} in namespace {} ({state})\n",
         plan.target,
-        plan.service.namespace()
+        plan.entry.key.namespace()
     );
     _ = writeln!(text, "Requests:        {}", totals.tally.answered() + totals.tally.failed());
     _ = writeln!(text, "Failed:          {}", totals.tally.failed());
+    if let Some(latest) = stream.latest_degraded() {
+        _ = writeln!(text, "Degraded:        {} (latest: {latest})", stream.degraded());
+    }
+    if stream.truncated() > 0 {
+        let reason = "calls beyond the limits on depth and number were not simulated";
+        _ = writeln!(text, "Truncated:       {} ({reason})", stream.truncated());
+    }
     _ = writeln!(text, "Longest outage:  {}s", totals.longest_outage_millis as f64 / 1000.0);
     let latency = |(name, at): &(&str, u64)| Some(format!("{name} {}ms", totals.latency(*at)?));
     if let Some(latencies) = PERCENTILES.iter().map(latency).collect::<Option<Vec<_>>>() {
         _ = writeln!(text, "Latency:         {}", latencies.join(", "));
+    }
+    if stream.routes.len() > 1 {
+        let mut rows = vec![["ROUTE", "SERVICE", "ANSWERED", "FAILED"].map(str::to_owned).to_vec()];
+        rows.extend(stream.routes.iter().map(|Route { plan, meter }| {
+            let service = plan.service.name().to_owned();
+            vec![plan.url(), service, meter.answered.to_string(), meter.failed.to_string()]
+        }));
+        _ = write!(text, "\n{}", columns(&rows, 0));
     }
     if totals.tally.failed() > 0 {
         let mut rows = vec![["CAUSE", "FAILED", "LATEST"].map(str::to_owned).to_vec()];

@@ -26,14 +26,18 @@ impl View<'_> {
     /// Returns the endpoints to which the rules of a node send the requests of `plan`; `None` if an
     /// ingress controller chooses them.
     pub(crate) fn endpoints_in_rules(&self, plan: &Plan, node: HostId) -> Option<Vec<Ipv4Addr>> {
-        let rules = self.hosts.rules(node).filter(|_| !plan.is_ingress)?;
-        Some(
-            rules
-                .endpoints_of(&plan.service, plan.fetch.port, None)
-                .into_iter()
-                .map(|it| it.0)
-                .collect(),
-        )
+        self.service_endpoints(&plan.service, plan.port, node).filter(|_| !plan.is_ingress)
+    }
+
+    /// Returns the endpoints to which the rules of a node send a connection to a port of a Service.
+    pub(crate) fn service_endpoints(
+        &self,
+        service: &Key,
+        port: u16,
+        node: HostId,
+    ) -> Option<Vec<Ipv4Addr>> {
+        let endpoints = self.hosts.rules(node)?.endpoints_of(service, port, None);
+        Some(endpoints.into_iter().map(|(ip, _)| ip).collect())
     }
 
     /// Returns whether the rules of a node send the requests of `plan` elsewhere than they will
@@ -43,7 +47,7 @@ impl View<'_> {
         let slices = self.collection(Resource::ENDPOINTSLICES);
         rules.zip(slices).is_some_and(|(rules, slices)| {
             let service = &plan.service;
-            let port = plan.fetch.port;
+            let port = plan.port;
             rules.endpoints_of(service, port, None)
                 != rules.endpoints_of(service, port, Some(slices))
         })
