@@ -195,6 +195,15 @@ pub(super) fn is_toolbox(container: &Container) -> bool {
     container.ports.is_empty() && container.args.is_empty() && is_on("stdinOnce") && is_on("tty")
 }
 
+/// Returns whether an image's program is simulated outside its container, as an add-on.
+#[doc(hidden)]
+pub fn is_addon(image: &str) -> bool {
+    const PARTS: &str = "cloud-controller-manager cluster-autoscaler fluent/fluent-bit \
+        ingress-nginx/ kube-scheduler local-path-provisioner metallb/ metrics-server/ \
+        nginx/nginx-gateway-fabric orrery/website-operator sig-storage/";
+    PARTS.split(' ').any(|part| image.contains(part))
+}
+
 impl View<'_> {
     /// Says once in the container's log what is not simulated, unless the user describes the log.
     pub(super) fn log_notice(&mut self, text: &str) {
@@ -202,6 +211,7 @@ impl View<'_> {
         let container = self.container_mut();
         let is_first = !std::mem::replace(&mut container.has_logged_notice, true);
         if is_first
+            && !is_addon(&container.config.image)
             && container.overrides.0.log.is_empty()
             && container.described().is_none_or(|it| it.request_log.is_empty())
         {

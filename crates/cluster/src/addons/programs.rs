@@ -115,3 +115,13 @@ impl Cluster {
         options.port.parse().is_ok_and(|port| self.hosts.is_addon(host, &request.pod, port))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn no_addon_logs_that_it_is_not_simulated() {
+        for repository in orrery_addons::REPOSITORIES {
+            assert!(orrery_images::assumed::is_addon(repository), "{repository}");
+        }
+    }
+}
