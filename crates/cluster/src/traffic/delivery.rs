@@ -181,6 +181,9 @@ impl DataPlane<'_> {
         let port = connection.port;
         let fetch = request.intent.fetch(ip);
         let is_addon = self.hosts.is_addon(host, &key, port);
+        if is_new && !is_addon {
+            self.update_port_context(host, &connection.pod, port);
+        }
         let Some(server) = self.hosts.last_kubelet_mut(host) else {
             return request.retransmit(now);
         };

@@ -14,6 +14,7 @@
 //! the policies give verdicts. A pod that makes no calls costs nothing.
 
 mod apiserver;
+mod assumed_ports;
 mod calls;
 mod connections;
 mod connectivity;

@@ -86,7 +86,7 @@ impl View<'_> {
         if container.has_begun_to_fail() {
             return Some(filled(500, described.fail_response.as_deref()));
         }
-        let is_http = protocol != Protocol::Tcp;
+        let is_http = !matches!(protocol, Protocol::Tcp | Protocol::Grpc);
         if described.fills_response {
             return is_http.then(|| filled(status, overrides.response.as_deref()));
         }

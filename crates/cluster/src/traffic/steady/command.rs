@@ -222,6 +222,7 @@ impl DataPlane<'_> {
         let Some(&(ip, port)) = endpoints.as_ref().and_then(|it| it.first()) else { return false };
         let now = self.sim.now;
         let Some((host, pod)) = self.view().pod_at(ip) else { return false };
+        self.update_port_context(host, &pod, port);
         self.hosts
             .last_kubelet_mut(host)
             .is_some_and(|it| it.speaks_other_protocol(pod.uid(), port, now))
