@@ -2,7 +2,8 @@
 
 use orrery_api::types::{Container, ContainerStateTerminated, ContainerStatus, Pod};
 use orrery_api::{Object, Resource};
-use orrery_images::overrides::{self, Overrides};
+use orrery_images::behavior::{Behavior, Origin};
+use orrery_images::overrides;
 use orrery_kubelet::cri::Reference;
 
 use super::{Context, Diagnosis, Remedy, probe, references, shell, texts};
@@ -31,13 +32,13 @@ impl PodContainer<'_> {
         (if self.is_init { texts::INIT_CONTAINER } else { texts::CONTAINER })[ctx.lang as usize]
     }
 
-    pub(crate) fn overrides(self) -> Overrides {
-        Overrides::of(self.spec, &self.pod.spec, self.object.meta())
+    pub(crate) fn behavior(self, ctx: Context<'_>) -> Behavior {
+        Behavior::of(self.spec, &self.pod.spec, self.object.meta(), ctx.cluster.profiles())
     }
 }
 
-/// Begins the fix with the pod's behavior annotation whose key starts with `key`, if it has one
-/// that is not addressed to a container other than `container`.
+/// Begins the fix with the annotation or the profile's line that sets a key starting with `key`,
+/// for `container` or else for any container of the pod.
 pub(crate) fn with_override(
     ctx: Context<'_>,
     pod: &Object,
@@ -50,11 +51,29 @@ pub(crate) fn with_override(
         Some(rest.split_once('.').zip(container).is_none_or(|((_, named), own)| named == own))
     };
     let mut annotations = pod.meta().annotations.iter();
-    let Some((name, value)) = annotations.find(|(name, _)| applies(name) == Some(true)) else {
-        return found;
-    };
-    let note = ctx.format(texts::overridden(&format!("{name}={value}")));
+    let annotation = annotations.find(|(name, _)| applies(name) == Some(true));
+    let note =
+        annotation.map(|(name, value)| ctx.format(texts::overridden(&format!("{name}={value}"))));
+    let Some(note) = note.or_else(|| profile_note(ctx, pod, container, key)) else { return found };
     Diagnosis { fix: format!("{note} {}", found.fix).trim_end().to_owned(), ..found }
+}
+
+fn profile_note(
+    ctx: Context<'_>,
+    pod: &Object,
+    container: Option<&str>,
+    key: &str,
+) -> Option<String> {
+    let spec = &pod.get::<Pod>()?.spec;
+    let all = spec.containers.iter().chain(spec.init_containers.iter());
+    let named = all.filter(|it| container.is_none_or(|name| it.name == name));
+    let facts =
+        named.flat_map(|it| Behavior::of(it, spec, pod.meta(), ctx.cluster.profiles()).facts());
+    facts.filter(|fact| fact.key.starts_with(key)).find_map(|fact| {
+        let Origin::Profile { file, line } = fact.origin else { return None };
+        let setting = format!("{}: {}", fact.key, fact.value);
+        Some(ctx.format(texts::set_by_profile(&format!("{file}:{line}"), &setting)))
+    })
 }
 
 /// Returns the fault of the first container that has one.
@@ -178,7 +197,7 @@ fn exit(ctx: Context<'_>, it: PodContainer<'_>, ended: &ContainerStateTerminated
                 Some(limit) => ctx.diagnosis(texts::oom_limit(noun, name, &limit.to_string())),
                 None => ctx.diagnosis(texts::oom_node(noun, name)),
             };
-            match it.overrides().sets_memory() {
+            match it.behavior(ctx).overrides().sets_memory() {
                 true => with_override(ctx, it.object, Some(name), "memory", found),
                 false => found,
             }
@@ -206,7 +225,7 @@ fn own_exit(ctx: Context<'_>, it: PodContainer<'_>, code: i32) -> Diagnosis {
         _ => texts::exit(it.noun(ctx), &it.spec.name, code),
     });
     let found = with_last_log_line(ctx, it, true, found);
-    if it.overrides().exit().is_some_and(|(_, simulated)| simulated == code) {
+    if it.behavior(ctx).overrides().exit().is_some_and(|(_, simulated)| simulated == code) {
         return with_override(ctx, it.object, Some(&it.spec.name), "exit-", found.fix(""));
     }
     let upstream = found.evidence.split_once("host not found in upstream \"");

@@ -8,10 +8,12 @@
 //! names no panel, button or other part of the page.
 
 pub mod applied;
+mod calls;
 mod claim;
 mod container;
 mod context;
 pub mod creation;
+mod entry;
 mod fields;
 pub mod machine;
 mod needs;
@@ -29,13 +31,15 @@ mod unsimulated;
 mod workload;
 mod zones;
 
-use orrery_api::{Key, Object, Resource, Str};
+use orrery_api::{Object, Resource, Str};
 use orrery_cluster::Cluster;
 use orrery_i18n::{diagnosis as texts, shorten};
 use orrery_machines::diagnosis::ProblemKind;
 use placeholders::Placeholders;
 
+pub use calls::{CallNote, call_notes};
 pub use context::Context;
+pub use orrery_app::ObjectRef;
 pub use orrery_i18n::diagnosis::Severity;
 pub use placeholders::is_placeholder_secret;
 pub use scheduling::{Shortage, taint};
@@ -45,23 +49,6 @@ pub use zones::ZONE;
 
 /// The most characters shown of a program's message or log line.
 const EVIDENCE_MAX: usize = 400;
-
-/// The address of an object.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct ObjectRef {
-    pub resource: Resource,
-    pub key: Key,
-}
-
-impl ObjectRef {
-    pub fn of(object: &Object) -> Self {
-        Self { resource: object.resource(), key: object.key() }
-    }
-
-    fn node(name: &str) -> Self {
-        Self { resource: Resource::NODES, key: Key::new("", name) }
-    }
-}
 
 /// Something that the user can do about a fault.
 #[derive(Clone, Debug)]
@@ -143,7 +130,9 @@ pub fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
         Resource::NODES => node::diagnose(ctx, object),
         Resource::SERVICES => service::diagnose(ctx, object),
         Resource::PERSISTENTVOLUMECLAIMS => claim::diagnose(ctx, object),
-        _ => workload::diagnose(ctx, object).or_else(|| needs::diagnose(ctx, object)),
+        _ => workload::diagnose(ctx, object)
+            .or_else(|| needs::diagnose(ctx, object))
+            .or_else(|| entry::diagnose(ctx, object)),
     }?;
     found.origin.get_or_insert_with(|| ObjectRef::of(object));
     Some(found)

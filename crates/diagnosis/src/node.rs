@@ -61,7 +61,7 @@ pub(crate) fn outage(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
         let ready = ready_condition(ctx, name).filter(|(status, _)| *status == "Unknown")?;
         ctx.diagnosis(texts::no_heartbeat(name)).evidence(ready.1)
     };
-    Some(Diagnosis { origin: Some(ObjectRef::node(name)), ..found })
+    Some(Diagnosis { origin: Some(ObjectRef::new(Resource::NODES, "", name)), ..found })
 }
 
 /// Returns the fault that a node's kubelet reports in its Ready condition.
@@ -69,7 +69,7 @@ pub(crate) fn not_ready(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
     let (_, message) = ready_condition(ctx, name).filter(|(status, _)| *status == "False")?;
     let text = if message.contains("cni") { texts::no_cni } else { texts::not_ready };
     let found = ctx.diagnosis(text(name)).evidence(message);
-    Some(Diagnosis { origin: Some(ObjectRef::node(name)), ..found })
+    Some(Diagnosis { origin: Some(ObjectRef::new(Resource::NODES, "", name)), ..found })
 }
 
 /// Returns a fault in a machine's files or services: any, or that of one static pod.

@@ -1,13 +1,14 @@
 //! Placeholders for the objects that a manifest refers to but lacks, as kubectl commands.
 
 use orrery_api::{Object, Resource, Value, volumes};
+use orrery_app::references;
 use orrery_kubelet::cri::Reference;
 use orrery_sim::Fingerprint;
 
 use super::Severity;
 use super::claim::{self, NO_PROVISIONER};
 use super::shell::{namespace_flag, word};
-use super::{Context, Diagnosis, references, texts};
+use super::{Context, Diagnosis, texts};
 
 /// The value of every key and credential.
 const VALUE: &str = "placeholder";
@@ -113,7 +114,7 @@ impl<'a> Placeholders<'a> {
             ("", spec.at("priorityClassName").text()),
             Content::Priority,
         );
-        for it in references::of(spec) {
+        for it in references::required_config(spec) {
             let existing = self.ctx.get(it.resource, namespace, it.name);
             let mounted = it.mounted_keys.iter().filter(|_| existing.is_none());
             let is_missing = |key: &&&str| existing.is_none_or(|it| !references::has_key(it, key));

@@ -123,7 +123,8 @@ fn of_failure(
         Failure::Host => texts::probe_host(probe.0, container, &detail),
         Failure::Other => texts::probe_other(probe.0, container, &detail, &action),
     });
-    let overrides = it.overrides();
+    let behavior = it.behavior(ctx);
+    let overrides = behavior.overrides();
     let blame = |key, found| with_override(ctx, it.object, Some(&it.spec.name), key, found);
     let uptime = ctx.seconds_since(it.status.state.running.as_ref().and_then(|it| it.started_at));
     let is_slow = overrides.startup.as_secs() > uptime.max(0).unsigned_abs();

@@ -3,7 +3,8 @@
 use orrery_api::labels::Selector;
 use orrery_api::types::{Pod, Service, ServicePort};
 use orrery_api::{IntOrString, Object, Resource, Str, StrMap};
-use orrery_images::overrides::Overrides;
+use orrery_app::Template;
+use orrery_images::behavior::Behavior;
 use orrery_sim::SharedSort;
 
 use super::{Context, Diagnosis, ObjectRef, container, pod, texts, workload};
@@ -52,7 +53,8 @@ pub fn near_matches(ctx: Context<'_>, namespace: &str, name: &str) -> Vec<LabelC
     found.map(|found| found.near_matches).unwrap_or_default()
 }
 
-fn backends(ctx: Context<'_>, object: &Object, service: &Service) -> Option<Diagnosis> {
+/// Diagnoses the pods behind a Service.
+pub(super) fn backends(ctx: Context<'_>, object: &Object, service: &Service) -> Option<Diagnosis> {
     let (labels, namespace) = (&service.spec.selector, object.namespace());
     if labels.is_empty() {
         let is_its_slice = |slice: &Object| {
@@ -90,10 +92,8 @@ fn live_pods<'a>(ctx: Context<'a>, namespace: &str) -> impl Iterator<Item = &'a 
 fn selected_workload<'a>(ctx: Context<'a>, labels: &StrMap, namespace: &str) -> Option<&'a Object> {
     let mut all = workload::KINDS.iter().flat_map(|kind| ctx.list(*kind, namespace));
     all.find(|owner| {
-        let value = owner.to_value();
-        let template = value.at_path(&["spec", "template", "metadata", "labels"]);
         owner.meta().controller().is_none()
-            && labels.iter().all(|(key, value)| template.at(key).as_str() == Some(value))
+            && Template::of(owner).is_some_and(|it| it.is_selected_by(labels))
     })
 }
 
@@ -200,8 +200,8 @@ fn target_ports(ctx: Context<'_>, ports: &[ServicePort], object: &Object) -> Opt
     }
     let mut candidates: Vec<u16> = Vec::new();
     for container in containers() {
-        candidates
-            .extend(Overrides::of(container, &pod.spec, object.meta()).ports.unwrap_or_default());
+        let behavior = Behavior::of(container, &pod.spec, object.meta(), ctx.cluster.profiles());
+        candidates.extend(behavior.ports().into_iter().map(|(port, _)| port));
     }
     candidates.extend(declared().filter_map(|it| u16::try_from(it.container_port).ok()));
     let open = candidates.into_iter().chain(USUAL_PORTS).find(is_open)?;

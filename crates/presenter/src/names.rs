@@ -129,3 +129,8 @@ pub(crate) fn subject(
 pub(crate) fn instant(cluster: &Cluster, time: Time) -> Duration {
     time.since(cluster.config().start)
 }
+
+/// Formats a rule's Service and port. The port is 0 if it is not known.
+pub(crate) fn backend_label(service: &Key, port: u16) -> String {
+    if port == 0 { service.name().to_owned() } else { format!("{}:{port}", service.name()) }
+}

@@ -1,5 +1,6 @@
 //! The sentences of diagnoses, in English and Korean.
 
+mod app;
 mod needs;
 mod node;
 mod pod;
@@ -14,6 +15,7 @@ use crate::{Message, Texts};
 use orrery_view::node::{bytes, cores};
 use smol_str::{SmolStr, ToSmolStr};
 
+pub use app::*;
 pub use needs::*;
 pub use node::*;
 pub use pod::*;
@@ -113,6 +115,7 @@ crate::texts! {
 /// Returns the name of every kind of fault, with the templates of its cause.
 pub fn faults() -> impl Iterator<Item = (&'static str, Texts)> {
     let all = [
+        app::FAULTS,
         needs::FAULTS,
         node::FAULTS,
         pod::FAULTS,

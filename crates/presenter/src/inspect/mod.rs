@@ -158,7 +158,7 @@ impl Inspector {
         pictures: &PictureTracker,
     ) -> Option<Vec<Section>> {
         let Some(Subject::Object(id)) = &self.subject else { return None };
-        let summary = summary::sections(&pictures.stored(id)?.1, cluster.now());
+        let summary = summary::sections(&pictures.stored(id)?.1, cluster);
         (summary != self.summary).then(|| {
             self.summary.clone_from(&summary);
             summary

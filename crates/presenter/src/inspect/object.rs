@@ -35,7 +35,7 @@ pub(super) fn view(ctx: InspectContext<'_>, id: &ObjectId) -> InspectorView {
         decision: explained.map(decision::table),
         causes,
         write: write::of(ctx, kv, &object).filter(|_| !is_off(ctx, id)),
-        summary: summary::sections(&object, cluster.now()),
+        summary: summary::sections(&object, cluster),
         yaml: yaml(&object),
         events: events(ctx, id),
         ..view

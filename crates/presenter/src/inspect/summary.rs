@@ -1,12 +1,14 @@
 //! The field sections of an object: the `kubectl get -o wide` columns for every kind, plus details
-//! from `kubectl describe` for pods, nodes and Deployments.
+//! from `kubectl describe` for pods, nodes, Deployments, Ingresses and HTTPRoutes.
 
 use smol_str::{SmolStr, format_smolstr};
 
+use crate::names::{backend_label, object_id};
 use crate::pods::owner_id;
 use orrery_api::types::{Container, ContainerStatus, Node, Pod, ResourceList};
-use orrery_api::{Body, Object, StrMap};
+use orrery_api::{Body, Object, Resource, StrMap};
 use orrery_apiserver::printers;
+use orrery_cluster::Cluster;
 use orrery_sim::Time;
 use orrery_view::inspector::{Field, Section, Value};
 use orrery_view::subject::{ObjectId, Subject};
@@ -18,8 +20,8 @@ pub(super) fn section(title: &str, fields: Vec<Field>) -> Section {
 }
 
 /// Returns the non-empty sections for an object.
-pub(super) fn sections(object: &Object, now: Time) -> Vec<Section> {
-    let mut sections = vec![section("", general(object, now))];
+pub(super) fn sections(object: &Object, cluster: &Cluster) -> Vec<Section> {
+    let mut sections = vec![section("", general(object, cluster.now()))];
     match object.body() {
         Body::Pod(pod) => {
             sections.extend(pod.spec.containers.iter().map(|it| container(it, pod)));
@@ -38,7 +40,7 @@ pub(super) fn sections(object: &Object, now: Time) -> Vec<Section> {
             let lines = conditions.map(|it| (&it.kind, &it.status, &it.reason));
             sections.push(conditions_of(lines));
         }
-        _ => {}
+        _ => sections.push(section("Rules", rules(object, cluster))),
     }
     sections.retain(|section| !section.fields.is_empty());
     sections
@@ -63,6 +65,23 @@ fn general(object: &Object, now: Time) -> Vec<Field> {
         fields.extend(taints(node));
     }
     fields.extend(chips("Labels", &object.meta().labels));
+    fields
+}
+
+/// Returns each host and path of an Ingress or an HTTPRoute, with a link to its Service.
+fn rules(entry: &Object, cluster: &Cluster) -> Vec<Field> {
+    let mut fields = Vec::new();
+    for rule in orrery_app::rules_of(cluster, entry) {
+        let name = if rule.path.is_empty() { "Default backend".to_owned() } else { rule.label() };
+        for (key, port) in &rule.backends {
+            let service = object_id(Resource::SERVICES, key);
+            fields
+                .push(field(&name, Value::Link(backend_label(key, *port).into(), service.into())));
+        }
+        if rule.backends.is_empty() {
+            fields.push(field(&name, text("<none>")));
+        }
+    }
     fields
 }
 

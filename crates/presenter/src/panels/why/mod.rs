@@ -1,5 +1,6 @@
 //! The Why tab, and the outcome of an apply: lays out `orrery_diagnosis`' data as panel blocks.
 
+mod app;
 #[cfg(test)]
 mod tests;
 
@@ -18,8 +19,8 @@ use orrery_widgets::panel::{Block, ButtonAction, Cell, Headline};
 
 use crate::names::{object_id, resource_in};
 
-/// Returns the blocks that lead the Why tab: the subject's fault, and notes on its options that are
-/// not simulated.
+/// Returns the blocks that lead the Why tab: the subject's fault, its backends or calls, and notes
+/// on its options that are not simulated.
 pub(super) fn blocks(ctx: Context<'_>, subject: &Subject) -> Vec<Block> {
     let object = match subject {
         Subject::Object(id) => {
@@ -40,7 +41,8 @@ pub(super) fn blocks(ctx: Context<'_>, subject: &Subject) -> Vec<Block> {
     let fault = found
         .map(|(object, found)| full(ctx, object, diagnosis::with_placeholders(ctx, object, found)));
     let notes = object.into_iter().flat_map(|object| diagnosis::notes(ctx, object));
-    fault.into_iter().flatten().chain(notes.map(Block::Note)).collect()
+    let related = object.into_iter().flat_map(|object| app::blocks(ctx, object));
+    fault.into_iter().flatten().chain(related).chain(notes.map(Block::Note)).collect()
 }
 
 /// Returns the blocks for the outcome of an apply; none if all is well.

@@ -153,6 +153,11 @@ fn claims_and_volumes() {
 }
 
 #[test]
+fn calls_and_backends() {
+    check("app");
+}
+
+#[test]
 fn services() {
     check("services");
 }

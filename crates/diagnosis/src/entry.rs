@@ -1,0 +1,47 @@
+//! Diagnosis of an Ingress or an HTTPRoute by the Services that its rules lead to.
+
+use orrery_api::types::Service;
+use orrery_api::{Key, Object, Resource};
+use orrery_app::{Breakage, broken_backends, rules_of};
+
+use super::{Context, Diagnosis, ObjectRef, service, texts};
+
+/// Maximum number of an entry's Services that are diagnosed.
+const SERVICES_MAX: usize = 20;
+
+/// Returns the fault of the first backend that has one; `None` for any other kind.
+pub(crate) fn diagnose(ctx: Context<'_>, entry: &Object) -> Option<Diagnosis> {
+    // Without an apiserver, every Service would seem to be missing.
+    ctx.cluster.collection(Resource::SERVICES)?;
+    if let Some(broken) = broken_backends(ctx.cluster, entry).first() {
+        let fault = match &broken.breakage {
+            Breakage::MissingObject(id) => texts::no_backend(id.key.name()),
+            Breakage::MissingPort(key, port) => texts::no_backend_port(key.name(), port),
+            _ => return None,
+        };
+        return Some(ctx.diagnosis(fault).evidence(&broken.location.path.to_string()));
+    }
+    let mut seen = Vec::new();
+    for rule in rules_of(ctx.cluster, entry) {
+        for (key, _) in &rule.backends {
+            if seen.len() >= SERVICES_MAX || seen.contains(key) {
+                continue;
+            }
+            seen.push(key.clone());
+            if let Some(found) = backend(ctx, key) {
+                return Some(
+                    found.effect(ctx.format(texts::backend_fails(key.name(), &rule.label()))),
+                );
+            }
+        }
+    }
+    None
+}
+
+fn backend(ctx: Context<'_>, key: &Key) -> Option<Diagnosis> {
+    let object = ctx.get(Resource::SERVICES, key.namespace(), key.name())?;
+    let body = object.get::<Service>().filter(|it| it.spec.kind != "ExternalName")?;
+    let mut found = service::backends(ctx, object, body).filter(Diagnosis::is_fault)?;
+    found.origin.get_or_insert_with(|| ObjectRef::of(object));
+    Some(found)
+}

@@ -1,0 +1,39 @@
+//! The sentences about a workload's calls, and about the backends of an Ingress or an HTTPRoute.
+
+crate::texts! {
+    required_call_fails(address: &str, source: &str) =
+        "The required call to `{address}` (`{source}`) would not connect now.",
+        "필수 호출 대상 `{address}`(`{source}`)에 지금 연결할 수 없습니다.";
+    call_fails(address: &str, source: &str) =
+        "The call to `{address}` (`{source}`) would not connect now.",
+        "호출 대상 `{address}`(`{source}`)에 지금 연결할 수 없습니다.";
+    CALL_IS_ASSUMED = "Orrery assumes this call from the address.",
+        "이 호출은 Orrery가 주소를 보고 가정한 것입니다.";
+    call_near_miss(address: &str, source: &str, service: &str) =
+        "`{address}` (`{source}`) matches no Service. Did you mean `{service}`?",
+        "`{address}`(`{source}`)에 해당하는 서비스가 없습니다. `{service}`{을} 잘못 쓴 것은 아닌지 확인하세요.";
+    OUTSIDE_ADDRESSES = "Orrery assumes that these addresses are outside the cluster, and that calls to them succeed:",
+        "Orrery는 다음 주소가 클러스터 외부에 있고 호출이 성공한다고 가정합니다:";
+    backend_fails(service: &str, rule: &str) =
+        "Service `{service}` cannot answer the requests for `{rule}`.",
+        "서비스 `{service}`{이} `{rule}` 요청에 응답하지 못합니다.";
+    HOST_AND_PATH = "Host and path", "호스트와 경로";
+    BACKEND = "Backend", "백엔드";
+    READY_ENDPOINTS = "Ready endpoints", "준비된 엔드포인트";
+    set_by_profile(line: &str, setting: &str) =
+        "The image profile at `{line}` sets `{setting}`.",
+        "이미지 프로파일 `{line}`에 `{setting}` 설정이 있습니다.";
+}
+
+super::fault_texts! {
+    no_backend(service: &str): NotReady,
+        "The backend Service `{service}` does not exist",
+        "백엔드 서비스 `{service}`{이} 없습니다",
+        "Create the Service, or correct its name in the rule.",
+        "서비스를 만들거나 규칙의 서비스 이름을 고치세요.";
+    no_backend_port(service: &str, port: &str): NotReady,
+        "Service `{service}` has no port `{port}`",
+        "서비스 `{service}`에 `{port}` 포트가 없습니다",
+        "Use the `port` or the `name` of one of the Service’s ports in the rule.",
+        "규칙에 서비스 포트의 `port` 또는 `name` 값을 쓰세요.";
+}
