@@ -38,6 +38,7 @@ impl Page {
             (Centre::Raft, _) if !self.layout.has_tabs() && !self.embed => {
                 self.show_view(Centre::Placement)
             }
+            (Centre::App, _) => self.layout.keeps_left.set(true),
             _ => {}
         }
         crate::store::set_if_changed(self.layout.left_open, true);

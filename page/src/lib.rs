@@ -15,6 +15,7 @@
 #![expect(unreachable_pub, reason = "`#[component]` generates `pub` items")]
 
 mod actions;
+mod app;
 mod bench;
 mod centre;
 mod compare;

@@ -11,9 +11,14 @@ use orrery_i18n::Lang;
 use orrery_protocol::host::Notice;
 use orrery_widgets::intent::Intent;
 
+const OFFER_TIMEOUT: Duration = Duration::from_secs(20);
+
 impl Page {
     /// Shows a toast. One with a result stays longer.
     pub fn notify(self, notice: Notice) {
+        if matches!(notice, Notice::SeveralWorkloads(_)) {
+            return self.offer_app_view(notice);
+        }
         let seconds = if matches!(notice, Notice::Replayed(..)) { 20 } else { 6 };
         // The notice of a new branch arrives before the clock that is on it.
         let left = self.store.clock.with_untracked(|clock| clock.branch);
@@ -29,6 +34,19 @@ impl Page {
         self.toast(notice, action, Duration::from_secs(seconds));
     }
 
+    fn offer_app_view(self, notice: Notice) {
+        let is_guided = untrack(|| self.store.is_guided());
+        if self.embed || is_guided || self.centre.get_untracked() != Centre::Placement {
+            return;
+        }
+        let show = move || {
+            self.show_view(Centre::App);
+            dom::focus_soon("stage");
+        };
+        let open: ToastAction = (|lang| orrery_i18n::app::OPEN[lang as usize], Arc::new(show));
+        self.toast(notice, Some(open), OFFER_TIMEOUT);
+    }
+
     /// Says that a remedy cannot take effect while time is paused, if it is.
     pub fn offer_play(self) {
         let is_stepped = self.centre.get_untracked() == Centre::Raft;
@@ -39,8 +57,7 @@ impl Page {
 
     /// Shows a longer-lived toast, with an optional action button.
     pub fn offer(self, text: &str, offer: Option<ToastAction>) {
-        const TIMEOUT: Duration = Duration::from_secs(20);
-        self.toast(Notice::Text(text.into()), offer, TIMEOUT);
+        self.toast(Notice::Text(text.into()), offer, OFFER_TIMEOUT);
     }
 
     fn toast(self, notice: Notice, action: Option<ToastAction>, timeout: Duration) {

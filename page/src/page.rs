@@ -37,6 +37,8 @@ use super::workspace::Workspace;
 /// The view shown in the center of the page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Centre {
+    /// The parts of the application, and their calls.
+    App,
     /// Pods on their nodes.
     #[default]
     Placement,
@@ -50,11 +52,13 @@ pub enum Centre {
 
 impl Centre {
     /// All views, in header order.
-    pub const ALL: [Self; 4] = [Self::Placement, Self::Network, Self::Raft, Self::Objects];
+    pub const ALL: [Self; 5] =
+        [Self::App, Self::Placement, Self::Network, Self::Raft, Self::Objects];
 
     /// Returns the value of the `view` query parameter; `None` for the default view.
     pub const fn slug(self) -> Option<&'static str> {
         match self {
+            Self::App => Some("app"),
             Self::Placement => None,
             Self::Network => Some("network"),
             Self::Objects => Some("objects"),
@@ -135,8 +139,10 @@ pub struct Page {
     pub centre: RwSignal<Centre>,
     /// Whether the page is embedded in another.
     pub embed: bool,
-    /// Whether the Placement view is a table instead of a map.
+    /// Whether the Placement and App views are tables instead of pictures.
     pub as_table: RwSignal<bool>,
+    /// The workload whose calls the App view is to open.
+    pub wanted_calls: RwSignal<Option<ObjectId>>,
     /// The chosen panel, in layouts where panels share a place.
     pub panel: RwSignal<LayoutPanel>,
     /// The selected tab below the editor.
@@ -207,6 +213,7 @@ impl Page {
             centre: RwSignal::new(params.centre),
             embed: params.embed,
             as_table: RwSignal::new(params.table),
+            wanted_calls: RwSignal::new(None),
             panel: RwSignal::new(LayoutPanel::Stage),
             console: RwSignal::new("terminal"),
             layout: LayoutState::new(params.embed, store),

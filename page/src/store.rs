@@ -14,6 +14,7 @@ use leptos::prelude::*;
 use smol_str::SmolStr;
 
 use orrery_protocol::host::Change;
+use orrery_view::app::AppView;
 use orrery_view::clock::{BranchView, ClockView, StepSize};
 use orrery_view::compare::Comparison;
 use orrery_view::download::DownloadRequest;
@@ -121,6 +122,8 @@ pub struct ViewStore {
     pub raft: RwSignal<Arc<RaftView>>,
     /// The Network view; updated only while visible.
     pub network: RwSignal<Arc<NetworkView>>,
+    /// The App view; it has cards only while visible.
+    pub app: RwSignal<Arc<AppView>>,
     pub traffic: TrafficStore,
     /// The revisions of pods, and the rollouts in progress.
     pub rollouts: RwSignal<Arc<Rollouts>>,
@@ -256,6 +259,7 @@ impl ViewStore {
             summary: RwSignal::default(),
             raft: RwSignal::new(Arc::default()),
             network: RwSignal::new(Arc::default()),
+            app: RwSignal::default(),
             traffic: TrafficStore::default(),
             rollouts: RwSignal::default(),
             timers: RwSignal::new(Vec::new()),
@@ -327,6 +331,7 @@ impl ViewStore {
                 set_if_changed(self.raft, raft.into());
             }
             Change::Network(network) => set_if_changed(self.network, network),
+            Change::App(app) => self.app.set(app),
             Change::Rollouts(rollouts) => self.rollouts.set(rollouts),
             Change::Traffic(view) => self.traffic.set_view(view),
             Change::Requests(requests) => self.traffic.set_requests(requests),

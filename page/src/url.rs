@@ -71,7 +71,8 @@ pub fn param(name: &str) -> String {
 
 /// Returns the parameter that chooses the present tab of one of these views; may be empty.
 pub fn view_tab(panes: &[Pane]) -> String {
-    let wanted = [(Pane::Objects, "tab"), (Pane::Placement, "as")].into_iter();
+    let picture = if panes.contains(&Pane::App) { Pane::App } else { Pane::Placement };
+    let wanted = [(Pane::Objects, "tab"), (picture, "as")].into_iter();
     let set = wanted.filter(|(pane, name)| panes.contains(pane) && !param(name).is_empty());
     let pairs =
         set.map(|(_, name)| format!("{name}={}", js_sys::encode_uri_component(&param(name))));

@@ -207,7 +207,7 @@ test("the view can be switched while a message is animating", () =>
     for (let times = 0; times < 3; times += 1) {
       await page.evaluate(async () => {
         const frame = () => new Promise(requestAnimationFrame);
-        const [, placement, , raft] = document.querySelectorAll(".header__view");
+        const [, , placement, , raft] = document.querySelectorAll(".header__view");
         document.querySelectorAll(".transport__button")[3].click();
         await frame();
         await frame();

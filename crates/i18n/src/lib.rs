@@ -9,6 +9,7 @@
 //! 플레인). Prose uses one spelling per kind; less common kinds stay in English. All sentences use
 //! the polite style (…합니다); labels and buttons are short nouns.
 
+pub mod app;
 pub mod app_faults;
 pub mod behavior;
 mod chrome;

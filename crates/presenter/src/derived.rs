@@ -10,6 +10,7 @@ use orrery_protocol::host::Change;
 use orrery_sim::RecordId;
 use orrery_widgets::intent::Intent;
 
+use super::app::AppCache;
 use super::compare::BranchComparison;
 use super::downloads::Consent;
 use super::history::History;
@@ -45,6 +46,8 @@ pub(crate) struct Derived {
     pub failure: Option<Box<SelectedFailure>>,
     /// The replay with a fix that is under way.
     pub replay: Option<Box<Replay>>,
+    pub app: AppCache,
+    pub has_offered_app: bool,
 }
 
 impl Derived {

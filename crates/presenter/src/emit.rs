@@ -59,6 +59,7 @@ impl Presenter {
         self.emit_sandbox();
         self.emit_network();
         self.emit_traffic();
+        self.emit_app();
         self.inspect();
     }
 

@@ -54,6 +54,7 @@ impl Presenter {
             return self.send_to_terminal(Command::Write { name: file.into(), text });
         }
         let line = apply_line(&file);
+        self.offer_app(&text);
         self.save_file(file, text);
         self.send_to_terminal(Command::Type { line });
         self.notify_if_paused();

@@ -47,6 +47,7 @@ impl Presenter {
         let mut settings = vec![
             Intent::Stream(self.activity.query),
             Intent::Network(self.network.open),
+            Intent::App(self.app.query),
             Intent::Rules(self.network.rules_of),
             Intent::Fold(self.sandbox.skips_heartbeats),
             Intent::Overview(self.large_map.query),

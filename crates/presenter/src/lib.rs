@@ -10,6 +10,7 @@
 //!   (`activity`).
 //! - Views: `inspect` (details of the selection), `network` (requests between pods), `console`
 //!   (terminal output) and `editor` (manifest diagnostics and completion).
+//! - `app` draws the application, with the traffic on its calls.
 //! - `traffic` shows steady traffic and its failures, and `rollouts` the revisions of pods.
 //! - Raft sandbox: `raft` (its view), `raft_log` (its entries), `raft_steps` (its captions),
 //!   `sandbox` (its members) and `raft_actions` (user actions).
@@ -27,6 +28,7 @@
 //! from the session and can be recomputed.
 
 mod activity;
+mod app;
 mod branches;
 mod command_events;
 mod compare;

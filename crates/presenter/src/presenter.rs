@@ -17,6 +17,7 @@ use orrery_widgets::intent::Intent;
 use orrery_widgets::panel::{Panel, Topic};
 
 use super::activity::ActivityLog;
+use super::app::AppState;
 use super::console::{self, Console};
 use super::derived::Derived;
 use super::memory::MemoryGuard;
@@ -42,6 +43,7 @@ pub(super) const UPDATE_CYCLE: u64 = 12;
 pub(super) enum UpdateSlot {
     Lanes = 0,
     Clock = 3,
+    App = 5,
     Activity = 6,
     Step = 9,
     Network = 11,
@@ -63,6 +65,7 @@ pub struct Presenter {
     pub(super) download: Option<DownloadRequest>,
     pub(super) sandbox: RaftSandbox,
     pub(super) network: NetworkState,
+    pub(super) app: AppState,
     pub(super) traffic: TrafficState,
     pub(super) panels: Panels,
     /// The user's cluster, while a standalone etcd cluster is displayed.
@@ -109,6 +112,7 @@ impl Presenter {
             download: None,
             sandbox: RaftSandbox::default(),
             network: NetworkState::default(),
+            app: AppState::default(),
             traffic: TrafficState::default(),
             panels: Panels::default(),
             stashed: None,
@@ -240,6 +244,10 @@ impl Presenter {
 
 impl Host for Presenter {
     fn send(&mut self, intent: Intent) {
+        // A double click must not end a replay halfway, and replay only that half.
+        if matches!(intent, Intent::SetCall(..)) && self.derived.replay.is_some() {
+            return;
+        }
         self.dirty |= intent.concerns_cluster();
         self.needs_full_update |= intent.concerns_cluster();
         self.interrupt_autoplay(&intent);
@@ -289,6 +297,8 @@ impl Host for Presenter {
             Intent::Stream(query) => self.activity.set_query(query),
             Intent::Bench(open) => self.set_sandbox_open(open),
             Intent::Network(open) => self.network = NetworkState::new(open),
+            Intent::App(query) => self.set_app_query(query),
+            Intent::SetCall(choice, drafts) => self.set_call(&choice, drafts),
             Intent::Rules(node) => self.network.rules_of = node,
             Intent::Beat { back } => self.step_walkthrough(back),
             Intent::Fold(enabled) => self.sandbox.skips_heartbeats = enabled,

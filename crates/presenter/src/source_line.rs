@@ -61,7 +61,7 @@ fn applies(line: &str, file: &str) -> bool {
 }
 
 /// Returns where a document defines an object: at its root, or in an item of a list.
-fn path_of_manifest(document: &Value, object: &Object) -> Option<Vec<Step>> {
+pub(crate) fn path_of_manifest(document: &Value, object: &Object) -> Option<Vec<Step>> {
     let defines = |manifest: &Value| {
         let meta = manifest.at("metadata");
         manifest.at("kind").text() == object.resource().info().kind

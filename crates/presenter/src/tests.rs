@@ -1,5 +1,6 @@
 //! End-to-end tests from intents to view changes, on the teaching cluster.
 
+mod app;
 mod app_faults;
 mod diagnosis;
 mod editing;
@@ -55,6 +56,7 @@ struct Page {
     paused_notices: usize,
     /// Number of diagnostics in the file that was last checked.
     diagnostics: usize,
+    app: app::Shown,
     traffic: traffic::Shown,
 }
 
@@ -81,6 +83,7 @@ impl Page {
             overview: None,
             paused_notices: 0,
             diagnostics: 0,
+            app: app::Shown::default(),
             traffic: traffic::Shown::default(),
         };
         page.work();
@@ -112,6 +115,7 @@ impl Page {
 
     fn drain(&mut self) {
         for change in self.host.changes() {
+            self.app.note(&change);
             match change {
                 Change::Picture(change) => self.picture.apply(change),
                 Change::Clock(clock) => self.clock = clock,

@@ -180,6 +180,7 @@ impl Presenter {
                 | Intent::Overview(_)
                 | Intent::Bench(_)
                 | Intent::Network(_)
+                | Intent::App(_)
                 | Intent::Rules(_)
                 | Intent::Fold(_)
                 | Intent::Compare(_)

@@ -11,6 +11,7 @@ use smol_str::SmolStr;
 
 use crate::worker::WorkerStatus;
 use orrery_i18n::Lang;
+use orrery_view::app::AppView;
 use orrery_view::clock::{BranchId, BranchView, ClockView, Speed};
 use orrery_view::compare::Comparison;
 use orrery_view::document::Imported;
@@ -156,6 +157,9 @@ pub enum Change {
     Failure(Option<Arc<FailureView>>),
     /// The new text of a file in the editor.
     Edited(FileView),
+    /// The App view, sent while it is visible.
+    #[doc(hidden)]
+    App(Arc<AppView>),
 }
 
 /// The content of a toast.
@@ -177,4 +181,7 @@ pub enum Notice {
     MemoryIsLow,
     /// A replay with a fix has ended. Holds the failed requests without the fix and with it.
     Replayed(u64, u64),
+    /// The applied manifest has this many workloads, which the App view shows best.
+    #[doc(hidden)]
+    SeveralWorkloads(usize),
 }

@@ -26,7 +26,7 @@ pub use orrery_bundle::with_translations;
 use orrery_cluster::Time;
 
 /// The page's views and panels that `show` accepts.
-const VIEWS: [&str; 6] = ["placement", "network", "raft", "objects", "terminal", "files"];
+const VIEWS: [&str; 7] = ["app", "placement", "network", "raft", "objects", "terminal", "files"];
 
 /// One step of a lesson, called a `beat` in scripts.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

@@ -22,11 +22,15 @@ pub enum Pane {
     Inspector,
     /// The playback controls and the timeline.
     Time,
+    /// The diagram of the application.
+    #[doc(hidden)]
+    App,
 }
 
 impl Pane {
     /// All panes, in the order the page offers them.
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 10] = [
+        Self::App,
         Self::Placement,
         Self::Network,
         Self::Raft,
@@ -41,6 +45,7 @@ impl Pane {
     /// Returns the pane's name in the URL.
     pub const fn slug(self) -> &'static str {
         match self {
+            Self::App => "app",
             Self::Placement => "placement",
             Self::Network => "network",
             Self::Raft => "raft",
@@ -55,7 +60,7 @@ impl Pane {
 
     /// Returns whether this is one of the views that share the center of the page.
     pub const fn is_view(self) -> bool {
-        matches!(self, Self::Placement | Self::Network | Self::Raft | Self::Objects)
+        matches!(self, Self::App | Self::Placement | Self::Network | Self::Raft | Self::Objects)
     }
 
     /// Parses the value of `view=`. A lone center pane also gets the time bar, for compatibility
@@ -84,6 +89,7 @@ mod tests {
         let check = |view, panes: &[Pane]| assert_eq!(Pane::parse(view), panes, "{view}");
         check("", &[Placement, Time]);
         check("raft", &[Raft, Time]);
+        check("app", &[Pane::App, Time]);
         check("time", &[Placement, Time]);
         check("terminal", &[Terminal]);
         check("time,yaml,placement", &[Time, Yaml, Placement]);

@@ -6,7 +6,7 @@
 //! - `subject`, `story`: selectable things and events; `walkthrough`: lessons and command traces.
 //! - `pod`, `node`, `object`, `owners`, `picture`: the cluster; `flight`: messages in flight.
 //! - `overview`: a large cluster, counted by node.
-//! - `network`: Service traffic. `raft`: etcd members.
+//! - `app`: the application. `network`: Service traffic. `raft`: etcd members.
 //! - `clock`, `lanes`: time; `stream`: the Activity log; `inspector`: the Details panel.
 //! - `stress`: the options and the report of a stress test.
 //! - `compare`: branch comparison. `player`, `progress`: lessons with tasks.
@@ -17,6 +17,7 @@
 //!
 //! Invariant: no Leptos, no browser and no `Lang` here, and no arithmetic in the page.
 
+pub mod app;
 pub mod app_layout;
 pub mod clock;
 pub mod compare;

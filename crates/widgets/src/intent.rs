@@ -9,6 +9,7 @@ use std::time::Duration;
 use smol_str::SmolStr;
 
 use orrery_i18n::Lang;
+use orrery_view::app::{AppQuery, CallChoice};
 use orrery_view::clock::SeekTo;
 use orrery_view::clock::{BranchId, Speed, StepSize};
 use orrery_view::document::NewCluster;
@@ -123,6 +124,13 @@ pub enum Intent {
     Install(Vec<SmolStr>, String),
     /// Simulates this much time as fast as possible.
     SkipAhead(Duration),
+    /// Sets whether the App view is visible, and what it needs.
+    #[doc(hidden)]
+    App(AppQuery),
+    /// Replays the branch with a call declared in the caller's manifest, as a new branch. The
+    /// editor's files get the declaration too.
+    #[doc(hidden)]
+    SetCall(CallChoice, Vec<FileView>),
 }
 
 impl Intent {
@@ -145,6 +153,7 @@ impl Intent {
                 | Self::Raft(_)
                 | Self::Drill(_)
                 | Self::ReplayWithFix(_)
+                | Self::SetCall(..)
         )
     }
 
@@ -160,6 +169,7 @@ impl Intent {
                 | Self::Compare(_)
                 | Self::Bench(_)
                 | Self::Network(_)
+                | Self::App(_)
                 | Self::Rules(_)
                 | Self::Fold(_)
                 | Self::SetGrain(_)

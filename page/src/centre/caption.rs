@@ -30,6 +30,11 @@ pub fn Caption() -> impl IntoView {
     let has_outlook = memo(move || outlook.with(|panel| !panel.blocks.is_empty()));
     let is_stepping = memo(move || page.store.step.with(|step| !step.parts.is_empty()));
     let ready = memo(move || is_unguided().then(|| ready_pods(page)).flatten());
+    let of_app = memo(move || {
+        let is_shown = page.centre.get() == Centre::App && (is_watched.get() || !is_stepping.get());
+        let text = page.store.app.with(|it| page.lang.get().pick(&it.caption).clone());
+        (is_shown && !text.is_empty()).then(|| with_names(&text))
+    });
     let sentence = move || {
         let lang = page.lang.get();
         // During a walkthrough the map shows nothing else, so its title is the caption. The Raft
@@ -46,6 +51,7 @@ pub fn Caption() -> impl IntoView {
             Some(vec![TextSpan::Text(lang.rollout_progress(&workload.name, ready, wanted).into())])
         };
         walkthrough_title
+            .or_else(|| of_app.get())
             .or_else(|| progress().filter(|_| is_watched.get()))
             .or_else(|| {
                 page.store.last_event.with(|event| event.as_ref().map(|event| lang.event(event)))
@@ -64,6 +70,15 @@ pub fn Caption() -> impl IntoView {
             </div>
         </div>
     }
+}
+
+/// Splits a text in which backticks enclose names.
+fn with_names(text: &str) -> Vec<TextSpan> {
+    let span = |(at, part): (usize, &str)| match at % 2 {
+        0 => TextSpan::Text(part.into()),
+        _ => TextSpan::Mono(part.into()),
+    };
+    text.split('`').enumerate().map(span).collect()
 }
 
 /// Returns how many of the user's pods are ready, if there are any and the map shows them all.

@@ -8,6 +8,7 @@ use leptos::prelude::*;
 
 pub use branches::name_of as branch_name;
 
+use super::app::{AppPanel, AppTools};
 use super::compare::Compare;
 use super::derived::distinct;
 use super::loading::LoadingProgress;
@@ -16,12 +17,12 @@ use super::page::{Centre, page};
 use super::panel::Dashboard;
 use super::raft::RaftSandbox;
 use super::stage::Stage;
-use super::text::t;
+use super::text::{Message, t};
 use super::traffic::UsersSwitch;
 use super::walkthrough::CreatedSoFar;
 use super::widgets::Segmented;
 use super::widgets::segmented::Choice;
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, app};
 
 #[component]
 pub fn CentrePanel() -> impl IntoView {
@@ -30,12 +31,13 @@ pub fn CentrePanel() -> impl IntoView {
     let is_comparing = distinct(move || page.store.comparison.with(Option::is_some));
     let centre = distinct(move || page.centre.get());
     let placement = move || page.centre.get() == Centre::Placement && !is_comparing.get();
+    let is_app = move || centre.get() == Centre::App && !is_comparing.get();
     let is_sampled = distinct(move || page.store.overview.get().is_some_and(|it| it.is_sampled));
     let traffic = page.store.traffic;
     let offers_traffic =
         distinct(move || !traffic.is_on.get() && traffic.targets.with(|all| !all.is_empty()));
     let is_incomplete =
-        move || is_sampled.get() && !placement() && page.centre.get() != Centre::Raft;
+        move || is_sampled.get() && !placement() && !is_app() && page.centre.get() != Centre::Raft;
     view! {
         <div class="centre" class:centre--noted=is_incomplete>
             <div class="centre__top">
@@ -47,7 +49,14 @@ pub fn CentrePanel() -> impl IntoView {
                         <UsersSwitch is_on=false/>
                     </Show>
                     <Show when=placement>
-                        <MapTableToggle/>
+                        <TableToggle title=Lang::map_or_table picture=Lang::map_view/>
+                    </Show>
+                    <Show when=is_app>
+                        <AppTools/>
+                        <TableToggle
+                            title=|lang| app::DIAGRAM_OR_TABLE[lang as usize]
+                            picture=|lang| app::DIAGRAM[lang as usize]
+                        />
                     </Show>
                 </div>
                 <Show when=is_incomplete>
@@ -58,6 +67,7 @@ pub fn CentrePanel() -> impl IntoView {
             {move || match centre.get() {
                 Centre::Raft => view! { <RaftSandbox/> }.into_any(),
                 _ if is_comparing.get() => view! { <Compare/> }.into_any(),
+                Centre::App => has_engine().then(|| view! { <AppPanel/> }).into_any(),
                 Centre::Placement => view! { <Stage/> }.into_any(),
                 Centre::Network => has_engine().then(|| view! { <Network/> }).into_any(),
                 Centre::Objects => has_engine().then(|| view! { <Dashboard/> }).into_any(),
@@ -67,9 +77,9 @@ pub fn CentrePanel() -> impl IntoView {
     }
 }
 
-/// The map/table toggle of the Placement view.
+/// The toggle between a view's picture and its table.
 #[component]
-fn MapTableToggle() -> impl IntoView {
+fn TableToggle(title: Message, picture: Message) -> impl IntoView {
     let page = page();
     let choice = |value, text: fn(Lang) -> &'static str| {
         let text = t(text);
@@ -79,12 +89,12 @@ fn MapTableToggle() -> impl IntoView {
             hint: Signal::stored(String::new()),
         }
     };
-    let label = t(Lang::map_or_table);
+    let label = t(title);
     view! {
         <Segmented
             name="stage-form"
             label=Signal::derive(move || label().to_string())
-            choices=vec![choice(0, Lang::map_view), choice(1, Lang::table_view)]
+            choices=vec![choice(0, picture), choice(1, Lang::table_view)]
             chosen=Signal::derive(move || usize::from(page.as_table.get()))
             on_choose=move |value| page.as_table.set(value == 1)
         />

@@ -168,6 +168,7 @@ fn PaneBar(
     };
     let item = move |pane: Pane| {
         let (icon, label): (_, fn(Lang) -> &'static str) = match pane {
+            Pane::App => ("app", orrery_i18n::app::title),
             Pane::Placement => ("map", Lang::view_placement),
             Pane::Network => ("network", Lang::view_network),
             Pane::Raft => ("crown", Lang::view_raft),
@@ -200,7 +201,7 @@ fn PaneBar(
 /// Returns the panel that displays `pane`.
 const fn panel_of(pane: Pane) -> LayoutPanel {
     match pane {
-        Pane::Placement | Pane::Network | Pane::Raft | Pane::Objects | Pane::Time => {
+        Pane::App | Pane::Placement | Pane::Network | Pane::Raft | Pane::Objects | Pane::Time => {
             LayoutPanel::Stage
         }
         Pane::Yaml => LayoutPanel::Editor,
@@ -216,6 +217,7 @@ fn current_pane(page: Page) -> Pane {
         (LayoutPanel::Terminal, _) => Pane::Terminal,
         (LayoutPanel::Activity, _) => Pane::Activity,
         (LayoutPanel::Inspector, _) => Pane::Inspector,
+        (LayoutPanel::Stage, Centre::App) => Pane::App,
         (LayoutPanel::Stage, Centre::Placement) => Pane::Placement,
         (LayoutPanel::Stage, Centre::Network) => Pane::Network,
         (LayoutPanel::Stage, Centre::Raft) => Pane::Raft,
@@ -240,6 +242,7 @@ fn switch_to(page: Page, pane: Pane) {
 /// Brings a pane into view.
 pub fn show(page: Page, pane: Pane) {
     let centre = match pane {
+        Pane::App => Some(Centre::App),
         Pane::Placement => Some(Centre::Placement),
         Pane::Network => Some(Centre::Network),
         Pane::Raft => Some(Centre::Raft),

@@ -14,7 +14,8 @@ use orrery_i18n::Lang;
 use orrery_view::raft::{RaftView, SandboxMembers};
 
 /// The center views, each with its icon and label.
-const VIEWS: [(Centre, &str, Message); 4] = [
+const VIEWS: [(Centre, &str, Message); 5] = [
+    (Centre::App, "app", orrery_i18n::app::title),
     (Centre::Placement, "map", Lang::view_placement),
     (Centre::Network, "network", Lang::view_network),
     (Centre::Raft, "crown", Lang::view_raft),
@@ -184,6 +185,7 @@ fn PanelToggles(shows_left: Memo<bool>, shows_right: Memo<bool>) -> impl IntoVie
     };
     let set_left = Callback::new(move |on| {
         layout.prefers_dock.set(false);
+        layout.keeps_left.set(on && page.centre.get_untracked() == Centre::App);
         match page.centre.get_untracked() {
             Centre::Raft => layout.raft_terminal.set(on),
             _ => layout.left_open.set(on),

@@ -28,6 +28,7 @@ use super::widgets::split::Axis;
 use super::widgets::toast::Toasts;
 use super::widgets::tooltip::TooltipHost;
 use orrery_i18n::Lang;
+use orrery_view::app::geometry::Form;
 use orrery_view::layout::LayoutMode;
 use orrery_view::subject::Subject;
 use panel_bar::PanelBar;
@@ -93,14 +94,22 @@ impl Visibility {
         let is_empty = memo(move || {
             !has_details.get() && !is_raft.get() && !has_player.get() && !is_opening.get()
         });
-        let shows_left =
-            memo(
-                move || {
-                    if is_raft.get() { layout.raft_terminal.get() } else { layout.left_open.get() }
-                },
-            );
-        let shows_right =
-            memo(move || layout.right_open.get() && (!is_raft.get() || has_details.get()));
+        // Where the App view's full form does not fit between the columns, they take turns.
+        let has_one_column = memo(move || {
+            let room = layout.width.get() - layout.left_width.get() - layout.right_width.get();
+            page.centre.get() == Centre::App && Form::choose(room, false) != Form::Full
+        });
+        let shows_right = memo(move || {
+            let needs_details = is_raft.get() || has_one_column.get();
+            layout.right_open.get() && (!needs_details || has_details.get())
+        });
+        let shows_left = memo(move || {
+            let yields = has_one_column.get() && shows_right.get() && !layout.keeps_left.get();
+            match is_raft.get() {
+                true => layout.raft_terminal.get(),
+                false => layout.left_open.get() && !yields,
+            }
+        });
         Self {
             has_walkthrough,
             has_player,

@@ -28,6 +28,8 @@ pub struct LayoutState {
     pub is_maximized: RwSignal<bool>,
     /// Whether the left column is shown.
     pub left_open: RwSignal<bool>,
+    /// Whether the user has asked for the left column, so that it no longer yields to the App view.
+    pub keeps_left: RwSignal<bool>,
     /// Whether the right column may be shown.
     pub right_open: RwSignal<bool>,
     /// Whether the Raft view, which otherwise takes the whole width, has the terminal beside it.
@@ -67,6 +69,7 @@ impl LayoutState {
             prefers_dock,
             is_maximized: switch(1),
             left_open: switch(2),
+            keeps_left: RwSignal::new(false),
             right_open: switch(3),
             raft_terminal: switch(4),
             left_width: size(5),

@@ -51,6 +51,7 @@ impl ShareOptions {
     fn new(workspace: Workspace) -> Self {
         let page = workspace.page;
         let view = match page.centre.get_untracked() {
+            Centre::App => Pane::App,
             Centre::Placement => Pane::Placement,
             Centre::Objects => Pane::Objects,
             Centre::Raft => Pane::Raft,
@@ -425,6 +426,7 @@ fn tab(host: EmbedTarget) -> Tab {
 fn Panes(options: ShareOptions) -> impl IntoView {
     let item = move |pane: Pane| {
         let message: fn(Lang) -> &'static str = match pane {
+            Pane::App => orrery_i18n::app::title,
             Pane::Placement => Lang::view_placement,
             Pane::Network => Lang::view_network,
             Pane::Raft => Lang::view_raft,

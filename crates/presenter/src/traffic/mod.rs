@@ -19,7 +19,7 @@ use orrery_view::traffic::{RequestsView, TrafficView};
 
 pub(crate) use failure::SelectedFailure;
 pub(crate) use picture::lane;
-pub(crate) use replay::Replay;
+pub(crate) use replay::{Edit, Replay};
 
 use super::presenter::Presenter;
 use super::rollouts;

@@ -5,9 +5,8 @@
 
 use std::collections::VecDeque;
 
-use orrery_api::Str;
+use orrery_api::{Object, Str};
 use orrery_cluster::{Cluster, Command, IssuedCommand, Session, split_names};
-use orrery_diagnosis::request::Change as Fix;
 use orrery_protocol::host::{Change, Notice};
 use orrery_sim::{Duration, Time};
 use orrery_view::editor::FileView;
@@ -27,6 +26,17 @@ pub(crate) struct Replay {
     old: Session,
     /// The generated names that have been replaced, each with its counterpart.
     names: Vec<(Str, Str)>,
+    /// Whether time plays on afterwards.
+    resumes: bool,
+}
+
+/// A change to a workload.
+pub(crate) struct Edit<'a> {
+    pub workload: &'a Object,
+    /// Returns a manifest with the change, if it defines the workload.
+    pub manifest: &'a dyn Fn(&str) -> Option<String>,
+    /// The command line that makes the change to a workload without a manifest.
+    pub command: String,
 }
 
 fn line_of(issued: &IssuedCommand) -> Option<&str> {
@@ -34,14 +44,14 @@ fn line_of(issued: &IssuedCommand) -> Option<&str> {
 }
 
 /// Returns the index of the first command that the fix changes, and the commands from there on.
-fn with_fix(commands: &[IssuedCommand], fix: &Fix) -> Option<(usize, Vec<IssuedCommand>)> {
+fn with_fix(commands: &[IssuedCommand], fix: &Edit<'_>) -> Option<(usize, Vec<IssuedCommand>)> {
     // Creation times are whole seconds.
     let created = fix.workload.meta().creation_timestamp?.time() + Duration::from_secs(1);
     let before = &commands[..commands.partition_point(|it| it.at.time <= created)];
     let (mut all, mut first) = (commands.to_vec(), None);
     for (at, issued) in all.iter_mut().enumerate() {
         if let Command::Write { name, text } = &*issued.command.clone()
-            && let Some(text) = fix.edit(text)
+            && let Some(text) = (fix.manifest)(text)
         {
             let mut lines = before.iter().skip(at).filter_map(line_of);
             first = first.or(lines.any(|line| line.contains(name.as_str())).then_some(at));
@@ -51,7 +61,7 @@ fn with_fix(commands: &[IssuedCommand], fix: &Fix) -> Option<(usize, Vec<IssuedC
     if first.is_none() {
         // No manifest created the workload, so a patch follows the last line that can have.
         first = before.iter().rposition(|it| line_of(it).is_some());
-        let command = Command::Type { line: fix.command() }.into();
+        let command = Command::Type { line: fix.command.clone() }.into();
         all.insert(first? + 1, IssuedCommand { command, context: None, at: all[first?].at });
     }
     Some((first?, all.split_off(first?)))
@@ -103,18 +113,34 @@ impl Presenter {
     /// Starts replaying the branch with the fix of the selected failure, which `drafts` get too.
     pub(crate) fn replay_with_fix(&mut self, drafts: Vec<FileView>) {
         let Some(fix) = self.derived.failure.as_ref().and_then(|it| it.fix.clone()) else { return };
-        let Some((first, commands)) = with_fix(self.session.commands(), &fix) else { return };
-        let edit = |draft: FileView| Some(FileView { text: fix.edit(&draft.text)?, ..draft });
-        self.out.extend(drafts.into_iter().filter_map(edit).map(Change::Edited));
+        let manifest = &|text: &str| fix.edit(text);
+        let edit = Edit { workload: &fix.workload, manifest, command: fix.command() };
+        if self.start_replay(&edit, false) {
+            self.edit_drafts(&edit, drafts);
+        }
+    }
+
+    pub(crate) fn edit_drafts(&mut self, edit: &Edit<'_>, drafts: Vec<FileView>) {
+        for FileView { name, text } in drafts {
+            let edited = (edit.manifest)(&text);
+            self.out.extend(edited.map(|text| Change::Edited(FileView { name, text })));
+        }
+    }
+
+    /// Starts replaying the branch with a change. Returns false if no command made the workload.
+    pub(crate) fn start_replay(&mut self, edit: &Edit<'_>, resumes: bool) -> bool {
+        let Some((first, commands)) = with_fix(self.session.commands(), edit) else { return false };
         let (mut old, start) = (self.session.clone(), commands[0].at);
         let (branch, until) = (old.active(), old.head().time);
         old.seek_head();
         let undone = old.branches()[branch].issued_by(start).saturating_sub(first);
         self.session.seek_exact(branch, start, undone);
         let (commands, names) = (commands.into(), Vec::new());
-        self.derived.replay = Some(Replay { commands, from: start.time, until, old, names }.into());
+        self.derived.replay =
+            Some(Replay { commands, from: start.time, until, old, names, resumes }.into());
         self.work = Work::Idle;
         self.select(None);
+        true
     }
 
     /// Replays for one slice. Returns whether a replay was under way.
@@ -124,6 +150,10 @@ impl Presenter {
             let failed = |it: &Session| it.cluster().steady_traffic().history.failed;
             self.out
                 .push(Change::Notice(Notice::Replayed(failed(&replay.old), failed(&self.session))));
+            if replay.resumes {
+                self.work = Work::Play;
+            }
+            self.needs_full_update = true;
             self.derived.replay = None;
         }
         self.dirty = true;

@@ -1,0 +1,124 @@
+//! Messages of the App view.
+
+use crate::{Lang, texts};
+
+texts! {
+    APP = "App", "앱";
+    DIAGRAM = "Diagram", "다이어그램";
+    DIAGRAM_OR_TABLE = "Diagram or table", "다이어그램 또는 표";
+    EMPTY = "No application yet", "아직 애플리케이션이 없습니다";
+    EMPTY_HINT = "Apply workloads and Services to see how they connect.",
+        "워크로드와 서비스를 적용하면 서로 어떻게 연결되는지 보여 줍니다.";
+    offer(count: usize) = "This file has {count} workloads. See how they connect.",
+        "이 파일에는 워크로드가 {count}개 있습니다. 연결 관계를 확인해 보세요.";
+    OPEN = "Open the App view", "앱 화면 열기";
+    USERS = "Users", "사용자";
+    USERS_OFF = "Switch on to send requests through the application.",
+        "켜면 애플리케이션에 요청을 보냅니다.";
+    NO_TARGET = "No Service can take requests from users.", "사용자 요청을 받을 서비스가 없습니다.";
+    ZOOM_IN = "Enlarge the diagram", "다이어그램 확대";
+    ZOOM_OUT = "Shrink the diagram", "다이어그램 축소";
+    FIT = "Fit the whole diagram", "다이어그램 전체 보기";
+    DECLARED = "Declared", "선언됨";
+    ASSUMED = "Assumed", "추정";
+    FAILURE_RETURNS = "Failure coming back", "되돌아오는 실패";
+    INCOMPLETE = "Programs may make calls that no manifest names.",
+        "매니페스트에 드러나지 않는 호출이 더 있을 수 있습니다.";
+    more(count: usize) = "{count} more", "{count}개 더 보기";
+    FEWER = "Show fewer", "접기";
+    ONE_WARNING = "1 warning", "경고 1개";
+    warnings(count: usize) = "{count} warnings", "경고 {count}개";
+    omitted(count: usize) = "The view is full. Cards and edges left out: {count}.",
+        "카드와 연결선이 너무 많아 {count}개는 표시하지 않습니다.";
+    ROOT_CAUSE = "Root cause", "근본 원인";
+    WHY = "Why", "이유 보기";
+
+    PART = "Part", "구성 요소";
+    PODS = "Pods", "파드";
+    SENDS_TO = "Sends requests to", "요청 대상";
+    NOTES = "Configuration and notes", "설정 및 참고";
+    ready(ready: usize, wanted: usize) = "{ready}/{wanted} ready", "{ready}/{wanted} 준비됨";
+    NO_PODS = "No pods", "파드 없음";
+    SCALED_TO_ZERO = "Scaled to 0", "레플리카 0개";
+    NO_CONTROLLER = "No controller pod", "컨트롤러 파드 없음";
+    NO_RUN = "No Job is running", "실행 중인 잡 없음";
+    restarts(reason: &str, count: i64) = "{reason} · restarts: {count}", "{reason} · 재시작 {count}회";
+
+    claim(name: &str, size: &str) = "Claim `{name}` {size}", "PVC `{name}` {size}";
+    budget_min(count: &str) = "Budget `min {count}`", "PDB `최소 {count}`";
+    budget_max(count: &str) = "Budget `max {count} down`", "PDB `최대 {count} 중단`";
+    absent(kind: &str, name: &str) = "No {kind} `{name}` (optional)", "{kind} `{name}` 없음(선택)";
+    missing(kind: &str, name: &str) = "{kind} `{name}` is missing", "{kind} `{name}` 없음";
+    missing_key(kind: &str, name: &str, key: &str) =
+        "{kind} `{name}` has no key `{key}`", "{kind} `{name}`에 `{key}` 키 없음";
+    missing_port(name: &str, port: &str) =
+        "Service `{name}` has no port `{port}`", "서비스 `{name}`에 `{port}` 포트 없음";
+    missing_target_port(port: &str) =
+        "No container port is named `{port}`", "이름이 `{port}`인 컨테이너 포트 없음";
+    selects_nothing(selector: &str) =
+        "Selector matches no pod `{selector}`", "셀렉터에 맞는 파드 없음 `{selector}`";
+    near_miss(address: &str, service: &str) =
+        "Did you mean `{service}` for `{address}`?", "`{address}` 대신 `{service}` 아닌가요?";
+    outside(address: &str) = "Outside `{address}`", "외부 `{address}`";
+
+    rate(rate: &str) = "{rate}/s", "{rate}건/초";
+    ALL_FAIL = "all fail", "모두 실패";
+    some_fail(percent: u32) = "{percent}% fail", "{percent}% 실패";
+    BLOCKED = "would fail", "연결 불가";
+    IS_OPTIONAL = "optional", "선택";
+
+    calls_of(caller: &str) = "Calls of {caller}", "{caller}의 호출";
+    call_between(caller: &str, callee: &str) =
+        "Call from {caller} to {callee}", "{caller}에서 {callee}{으로} 가는 호출";
+    question(caller: &str, callee: &str) =
+        "Does `{caller}` need `{callee}`?", "`{caller}`에 `{callee}` 호출이 꼭 필요한가요?";
+    REQUIRED = "Required", "필수";
+    OPTIONAL = "Optional", "선택";
+    NO_CALL = "Not a call", "호출 아님";
+    REQUIRED_MEANS = "Required: if this call fails, so does the request.",
+        "필수: 이 호출이 실패하면 요청도 실패합니다.";
+    OPTIONAL_MEANS = "Optional: if this call fails, the request is answered but degraded.",
+        "선택: 이 호출이 실패해도 요청에는 응답하며, 일부 실패로 집계합니다.";
+    NO_CALL_MEANS = "Not a call: no request goes to this address.",
+        "호출 아님: 이 주소로는 요청을 보내지 않습니다.";
+    CHOICE_IS_SAVED = "Your choice is saved as the annotation `orrery.sim/calls`.",
+        "선택한 내용은 `orrery.sim/calls` 어노테이션으로 저장됩니다.";
+    assumed_from(source: &str) = "Assumed from `{source}`", "`{source}`에서 추정";
+    declared_in(source: &str) = "Declared in `{source}`", "`{source}`에 선언됨";
+    FROM_CATALOG = "Known behavior of this image", "이 이미지의 알려진 동작";
+    line(file: &str, line: u32) = "{file}, line {line}", "{file} {line}행";
+    IS_OUTSIDE = "No Service has this name, so Orrery takes it for an outside address that works.",
+        "이 이름의 서비스가 없으므로 정상 동작하는 외부 주소로 간주합니다.";
+    IS_MISSING = "No Service has this name, so the call fails.",
+        "이 이름의 서비스가 없어 호출이 실패합니다.";
+    IS_LOOPBACK = "This call stays inside the pod.", "파드 안에서 이루어지는 호출입니다.";
+    IS_BY_PROGRAM = "The program's own configuration makes this call. Change it there.",
+        "프로그램 자체 설정에 따른 호출입니다. 바꾸려면 그 설정을 수정하세요.";
+    only_on(paths: &str) =
+        "Only requests to `{paths}` cause this call. A choice here applies to all paths.",
+        "`{paths}` 경로의 요청에서만 호출합니다. 여기서 선택하면 모든 경로에 적용됩니다.";
+    CANNOT_CONNECT = "This call would not connect now.", "지금은 연결할 수 없습니다.";
+    cannot_connect(reason: &str) =
+        "This call would not connect now: {reason}.", "지금은 연결할 수 없습니다. {reason}.";
+    ADD_CALL = "Add a call", "호출 추가";
+    SERVICE_TO_CALL = "Service to call", "호출할 서비스";
+
+    workloads_ready(ready: usize, all: usize) =
+        "Workloads with all pods ready: {ready} of {all}.",
+        "워크로드 {all}개 중 {ready}개의 파드가 모두 준비되었습니다.";
+    AWAITING = "Users are waiting for responses.", "사용자가 응답을 기다리고 있습니다.";
+    ANSWERED = "Requests are being answered.", "요청에 정상 응답하고 있습니다.";
+    EVERY_REQUEST_FAILS = "Every request fails.", "모든 요청이 실패합니다.";
+    requests_fail(percent: u32) = "{percent}% of requests fail.", "요청의 {percent}%가 실패합니다.";
+    JUST_FAILED = "A request has just failed.", "방금 요청이 실패했습니다.";
+    DEGRADED = "Requests are answered, but some of their calls fail.",
+        "요청에는 응답하지만 일부 호출이 실패합니다.";
+    has_no_ready_pod(name: &str) = "`{name}` has no ready pod.", "`{name}`에 준비된 파드가 없습니다.";
+    began_at(name: &str) = "The latest failure began with a request to `{name}`.",
+        "마지막 실패는 `{name}`{으로} 가는 요청에서 시작되었습니다.";
+}
+
+/// Returns the name of the view, for the lists that hold such a function for each view.
+pub fn title(lang: Lang) -> &'static str {
+    APP[lang as usize]
+}

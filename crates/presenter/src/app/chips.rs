@@ -1,0 +1,152 @@
+//! The chips of a card: what belongs with a workload, its outside addresses, and what is broken.
+//!
+//! Invariant: only the manifests decide how many chips there are, because they size the card.
+
+use orrery_api::{Object, Resource, Step, Value};
+use orrery_apiserver::printers;
+use orrery_app::{Attachment, Breakage, BrokenReference, Callee, ObjectRef, Objects, Workload};
+use orrery_i18n::{Message, app as texts};
+use orrery_sim::Time;
+use orrery_view::app::{Chip, ChipKind, Words};
+
+use super::{id_of, untranslated};
+
+const CLAIM_TEMPLATES: &str = "volumeClaimTemplates";
+
+fn kind_of(object: &ObjectRef) -> &'static str {
+    match object.resource {
+        Resource::PERSISTENTVOLUMECLAIMS => "PVC",
+        other => other.info().kind,
+    }
+}
+
+fn plain(value: &Value) -> String {
+    value.as_str().map_or_else(|| value.to_json(), str::to_owned)
+}
+
+fn claim(name: &str, claim: &Value) -> Words {
+    let size = claim.at_path(&["spec", "resources", "requests", "storage"]);
+    texts::claim(name, &plain(size)).brief_in_both()
+}
+
+/// Returns an autoscaler's range, and its load against its target as `kubectl get hpa` has it.
+fn autoscaler(object: &Object) -> Words {
+    let cells = printers::row(object, Time::default()).cells;
+    let cell = |at: usize| cells.get(at).map_or("", |cell| cell.as_str());
+    let load = cell(2).replace("<unknown>", "?");
+    untranslated(&format!("HPA `{}–{}` {load}", cell(3), cell(4)))
+}
+
+fn absent(id: &ObjectRef) -> Words {
+    texts::absent(kind_of(id), id.key.name()).brief_in_both()
+}
+
+fn attachment(workload: &Workload, Attachment { id, object, .. }: &Attachment) -> Chip {
+    let mut kind = ChipKind::Attachment;
+    let Some(object) = object else {
+        return Chip { kind, text: absent(id), object: Some(id_of(&workload.id)) };
+    };
+    let field = |name: &str| object.part("spec").at(name);
+    let text = match id.resource {
+        Resource::HORIZONTALPODAUTOSCALERS => {
+            kind = ChipKind::Autoscaler;
+            autoscaler(object)
+        }
+        Resource::PERSISTENTVOLUMECLAIMS => claim(object.name(), &object.body_value()),
+        Resource::PODDISRUPTIONBUDGETS if !field("minAvailable").is_null() => {
+            texts::budget_min(&plain(field("minAvailable"))).brief_in_both()
+        }
+        Resource::PODDISRUPTIONBUDGETS if !field("maxUnavailable").is_null() => {
+            texts::budget_max(&plain(field("maxUnavailable"))).brief_in_both()
+        }
+        _ => untranslated(&format!("{} `{}`", kind_of(id), object.name())),
+    };
+    Chip { kind, text, object: Some(id_of(id)) }
+}
+
+/// Returns the index of the claim template from which an attachment was made.
+fn template_of(attachment: &Attachment) -> Option<usize> {
+    match &attachment.location.path.0[..] {
+        [_, Step::Key(key), Step::Index(index)] if key == CLAIM_TEMPLATES => Some(*index),
+        _ => None,
+    }
+}
+
+fn add(chips: &mut Vec<Chip>, chip: Chip) {
+    if !chips.contains(&chip) {
+        chips.push(chip);
+    }
+}
+
+pub(super) fn of(workload: &Workload) -> Vec<Chip> {
+    let mut chips = Vec::new();
+    let templates = workload.object.part("spec").at(CLAIM_TEMPLATES).items();
+    for (index, template) in templates.iter().enumerate() {
+        let first = workload.attachments.iter().find(|it| template_of(it) == Some(index));
+        chips.push(Chip {
+            kind: ChipKind::Attachment,
+            text: claim(template.at("metadata").at("name").text(), template),
+            object: Some(id_of(first.map_or(&workload.id, |it| &it.id))),
+        });
+    }
+    let named = workload.attachments.iter().filter(|it| template_of(it).is_none());
+    chips.extend(named.map(|it| attachment(workload, it)));
+    for call in &workload.calls {
+        let (kind, text) = match (call.near_miss(), &call.callee) {
+            (Some(meant), _) => (ChipKind::NearMiss, near_miss(workload, &call.label(), meant)),
+            (_, Callee::Outside { .. }) => (ChipKind::Outside, texts::outside(&call.label())),
+            // Its card would show the Secret's value.
+            (_, Callee::Missing { .. }) if call.is_secret() => {
+                (ChipKind::Broken, texts::missing("Service", &call.label()))
+            }
+            _ => continue,
+        };
+        add(&mut chips, Chip { kind, text: text.brief_in_both(), object: None });
+    }
+    chips
+}
+
+pub(super) fn near_miss(caller: &Workload, address: &str, meant: &orrery_api::Key) -> Message {
+    match meant.namespace() == caller.id.key.namespace() {
+        true => texts::near_miss(address, meant.name()),
+        false => texts::near_miss(address, &format!("{}.{}", meant.name(), meant.namespace())),
+    }
+}
+
+fn broken(text: Message, referrer: &ObjectRef) -> Chip {
+    Chip { kind: ChipKind::Broken, text: text.brief_in_both(), object: Some(id_of(referrer)) }
+}
+
+pub(super) fn missing(id: &ObjectRef, referrer: &ObjectRef) -> Chip {
+    broken(texts::missing(kind_of(id), id.key.name()), referrer)
+}
+
+/// Returns the labels that a Service or a budget selects.
+fn selector(object: &Object) -> String {
+    let body = object.body_value();
+    let mut labels = body.at("spec").at("selector");
+    if object.resource() != Resource::SERVICES {
+        labels = labels.at("matchLabels");
+    }
+    let pairs = labels.as_map().into_iter().flat_map(|labels| labels.iter());
+    pairs.map(|(key, value)| format!("{key}={}", value.text())).collect::<Vec<_>>().join(",")
+}
+
+pub(super) fn add_broken(chips: &mut Vec<Chip>, reference: &BrokenReference, all: &dyn Objects) {
+    let owner = &reference.location.object;
+    let text = match &reference.breakage {
+        Breakage::MissingObject(id) => {
+            let as_optional = absent(id);
+            chips.retain(|chip| chip.text != as_optional);
+            return add(chips, missing(id, owner));
+        }
+        Breakage::MissingKey(id, key) => texts::missing_key(kind_of(id), id.key.name(), key),
+        Breakage::MissingPort(service, port) => texts::missing_port(service.name(), port),
+        Breakage::MissingTargetPort(port) => texts::missing_target_port(port),
+        Breakage::SelectsNothing => {
+            let labels = all.get(owner.resource, &owner.key).map(selector);
+            texts::selects_nothing(&labels.unwrap_or_default())
+        }
+    };
+    add(chips, broken(text, owner));
+}

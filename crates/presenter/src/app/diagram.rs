@@ -1,0 +1,315 @@
+//! The cards and the edges of an application's graph, without its traffic.
+
+use smol_str::{SmolStr, format_smolstr};
+
+use orrery_api::types::{Pod, Service};
+use orrery_api::{Key, Object, Resource};
+use orrery_app::{Call, Callee, Entry, EntryKind, Graph, ObjectRef, Objects, SourceKind, Workload};
+use orrery_i18n::app as texts;
+use orrery_sim::{SharedSort, VecMap};
+use orrery_view::app::{AppView, CardKind, CardView, EdgeKind, EdgeView};
+
+use super::{chips, id_of, tiles};
+
+const WORKLOADS_MAX: usize = 100;
+const CARDS_MAX: usize = 160;
+const EDGES_MAX: usize = 600;
+/// The index of the users' card.
+pub(super) const USERS: usize = 0;
+
+#[derive(Clone, Default)]
+pub(super) struct Diagram {
+    pub view: AppView,
+    /// The card of each object; `None` for one that was left out.
+    cards: VecMap<ObjectRef, Option<usize>>,
+}
+
+pub(super) fn drawn_workloads(graph: &Graph) -> &[Workload] {
+    &graph.workloads[..graph.workloads.len().min(WORKLOADS_MAX)]
+}
+
+fn service_ref(key: &Key) -> ObjectRef {
+    ObjectRef { resource: Resource::SERVICES, key: key.clone() }
+}
+
+/// Returns the Service that a call goes to, or would go to if it existed.
+fn called_service(caller: &Workload, call: &Call) -> Option<Key> {
+    match &call.callee {
+        Callee::Service(key) => Some(key.clone()),
+        Callee::Missing { .. } if !call.is_secret() => {
+            let mut labels = call.host.split('.');
+            let name = labels.next()?;
+            Some(Key::new(labels.next().unwrap_or(caller.id.key.namespace()), name))
+        }
+        _ => None,
+    }
+}
+
+/// Returns the pods of the controller that serves entries of a kind.
+fn controller_pods(objects: &dyn Objects, kind: EntryKind) -> Vec<Object> {
+    let image = match kind {
+        EntryKind::Ingress => "ingress-nginx/controller",
+        _ => "nginx-gateway-fabric",
+    };
+    let runs = |pod: &Pod| pod.spec.containers.iter().any(|it| it.image.contains(image));
+    let pods = objects.collection(Resource::PODS).into_iter().flat_map(|all| all.iter());
+    pods.filter(|it| it.get().is_some_and(runs)).cloned().collect()
+}
+
+fn add_name(edge: &mut EdgeView, name: SmolStr) {
+    if !edge.names.contains(&name) {
+        edge.names.push(name);
+    }
+}
+
+impl Diagram {
+    pub(super) fn of(graph: &Graph, objects: &dyn Objects) -> Self {
+        let mut diagram = Self::default();
+        diagram.view.cards.push(CardView { key: "users".into(), ..CardView::default() });
+        diagram.add_entries(graph, objects);
+        let workloads = drawn_workloads(graph);
+        diagram.view.omitted += graph.workloads.len() - workloads.len();
+        for workload in workloads {
+            diagram.add_workload(workload);
+        }
+        for service in &graph.services {
+            diagram.add_service(graph, service);
+        }
+        for entry in &graph.entries {
+            diagram.add_routes(entry, objects);
+        }
+        for workload in workloads {
+            for call in &workload.calls {
+                diagram.add_call(workload, call, objects);
+            }
+        }
+        diagram.add_broken(graph, objects);
+        if graph.entries.is_empty() {
+            diagram.add_front();
+        }
+        // Declaring a call changes its place among the calls, which must move no card.
+        diagram.view.edges.shared_sort_by_key(|edge| (edge.from, edge.to));
+        diagram.finish_cards();
+        diagram
+    }
+
+    pub(super) fn card_of(&self, object: &ObjectRef) -> Option<usize> {
+        *self.cards.get(object)?
+    }
+
+    pub(super) fn card_of_service(&self, key: &Key) -> Option<usize> {
+        self.card_of(&service_ref(key))
+    }
+
+    pub(super) fn callee(&self, caller: &Workload, call: &Call) -> Option<usize> {
+        self.card_of_service(&called_service(caller, call)?)
+    }
+
+    pub(super) fn edge_between(&self, from: usize, to: usize) -> Option<usize> {
+        self.view.edges.iter().position(|edge| edge.from == from && edge.to == to)
+    }
+
+    pub(super) fn edge_of_call(&self, caller: &Workload, call: &Call) -> Option<usize> {
+        self.edge_between(self.card_of(&caller.id)?, self.callee(caller, call)?)
+    }
+
+    /// Returns the edge between two cards, which is added if it is new.
+    pub(super) fn connect(&mut self, from: usize, to: usize, kind: EdgeKind) -> Option<usize> {
+        if let Some(edge) = self.edge_between(from, to) {
+            return Some(edge);
+        }
+        if self.view.edges.len() == EDGES_MAX {
+            self.view.omitted += 1;
+            return None;
+        }
+        self.view.edges.push(EdgeView {
+            key: format_smolstr!("{}:{}", self.view.cards[from].key, self.view.cards[to].key),
+            from,
+            to,
+            kind,
+            is_assumed: kind == EdgeKind::Call,
+            is_optional: kind == EdgeKind::Call,
+            ..EdgeView::default()
+        });
+        Some(self.view.edges.len() - 1)
+    }
+
+    /// Returns the card of an object, which is added if it is new.
+    fn add_card(&mut self, object: &ObjectRef, kind: CardKind) -> Option<usize> {
+        if let Some(known) = self.cards.get(object) {
+            return *known;
+        }
+        let at = Some(self.view.cards.len()).filter(|at| *at < CARDS_MAX);
+        self.cards.insert(object.clone(), at);
+        if at.is_none() {
+            self.view.omitted += 1;
+            return None;
+        }
+        let id = id_of(object);
+        let is_missing = kind == CardKind::Missing;
+        self.view.cards.push(CardView {
+            key: format_smolstr!("{}/{}/{}", id.kind, id.namespace, id.name),
+            kind,
+            name: id.name.clone(),
+            namespace: id.namespace.clone(),
+            subtitle: id.kind.to_string(),
+            object: (!is_missing).then_some(id),
+            ..CardView::default()
+        });
+        at
+    }
+
+    fn add_entries(&mut self, graph: &Graph, objects: &dyn Objects) {
+        for kind in [EntryKind::Ingress, EntryKind::HttpRoute] {
+            let mut controller = None;
+            for entry in graph.entries.iter().filter(|it| it.kind == kind) {
+                let Some(at) = self.add_card(&entry.id, CardKind::Entry) else { continue };
+                let card = &mut self.view.cards[at];
+                let pods = controller.get_or_insert_with(|| controller_pods(objects, kind));
+                card.tiles = tiles::of(pods);
+                if let [only] = &mut card.tiles[..] {
+                    only.suffix = "controller".into();
+                }
+                card.without_pods = texts::NO_CONTROLLER.map(SmolStr::new_static);
+            }
+        }
+    }
+
+    fn add_workload(&mut self, workload: &Workload) {
+        let Some(at) = self.add_card(&workload.id, CardKind::Workload) else { return };
+        let card = &mut self.view.cards[at];
+        let mut without_pods = texts::NO_PODS;
+        if workload.id.resource == Resource::CRONJOBS {
+            card.subtitle += " · ";
+            card.subtitle += workload.object.part("spec").at("schedule").text();
+            without_pods = texts::NO_RUN;
+        } else if workload.replicas == Some(0) {
+            without_pods = texts::SCALED_TO_ZERO;
+        }
+        card.without_pods = without_pods.map(SmolStr::new_static);
+        card.ready = tiles::ready(workload);
+        card.tiles = tiles::of(&workload.pods);
+        card.chips = chips::of(workload);
+    }
+
+    fn add_service(&mut self, graph: &Graph, service: &orrery_app::Service) {
+        let workloads = service.workloads.iter().map(|at| self.card_of(&graph.workloads[*at].id));
+        let workloads: Vec<Option<usize>> = workloads.collect();
+        let id = service_ref(&service.key);
+        if let [only] = workloads[..] {
+            self.cards.insert(id.clone(), only);
+        }
+        let Some(at) = self.add_card(&id, CardKind::Plain) else { return };
+        for workload in workloads.into_iter().flatten().filter(|it| *it != at) {
+            self.connect(at, workload, EdgeKind::Selector);
+        }
+        let ports = service.object.get::<Service>().into_iter().flat_map(|it| it.spec.ports.iter());
+        let ports = ports.filter_map(|it| u16::try_from(it.port).ok());
+        self.view.cards[at].addresses.extend(ports.map(|port| (service.key.name().into(), port)));
+    }
+
+    /// Returns the card of a Service that `referrer` names, even if the graph lacks it.
+    fn add_named(&mut self, key: &Key, referrer: &ObjectRef, all: &dyn Objects) -> Option<usize> {
+        let id = service_ref(key);
+        if all.get(Resource::SERVICES, key).is_some() {
+            return self.add_card(&id, CardKind::Plain);
+        }
+        let at = self.add_card(&id, CardKind::Missing)?;
+        self.view.cards[at].chips = vec![chips::missing(&id, referrer)];
+        Some(at)
+    }
+
+    fn add_routes(&mut self, entry: &Entry, objects: &dyn Objects) -> Option<()> {
+        let card = self.card_of(&entry.id)?;
+        let way_in = self.connect(USERS, card, EdgeKind::Route)?;
+        if let Some(Service { spec, .. }) = entry.object.get() {
+            let name = match spec.ports.first() {
+                Some(port) if entry.kind == EntryKind::NodePort => {
+                    format_smolstr!("NodePort {}", port.node_port)
+                }
+                _ => spec.kind.clone(),
+            };
+            add_name(&mut self.view.edges[way_in], name);
+            return Some(());
+        }
+        let has_hosts = entry.rules.windows(2).any(|pair| pair[0].host != pair[1].host);
+        for rule in &entry.rules {
+            let host = if has_hosts { rule.host.as_str() } else { "" };
+            let path = if rule.path.is_empty() { "/*" } else { rule.path.as_str() };
+            for (service, _) in &rule.backends {
+                let Some(to) = self.add_named(service, &entry.id, objects) else { continue };
+                let Some(edge) = self.connect(card, to, EdgeKind::Route) else { continue };
+                add_name(&mut self.view.edges[edge], format_smolstr!("{host}{path}"));
+            }
+        }
+        Some(())
+    }
+
+    fn add_call(&mut self, caller: &Workload, call: &Call, objects: &dyn Objects) -> Option<()> {
+        let from = self.card_of(&caller.id)?;
+        let to = self.add_named(&called_service(caller, call)?, &caller.id, objects)?;
+        let edge = self.connect(from, to, EdgeKind::Call)?;
+        let edge = &mut self.view.edges[edge];
+        edge.is_assumed &= call.is_assumed();
+        edge.is_optional &= !call.is_required;
+        match &call.source.kind {
+            SourceKind::Env(name) | SourceKind::File { name, .. } => add_name(edge, name.clone()),
+            SourceKind::Args => add_name(edge, "args".into()),
+            _ if !call.path.is_empty() && !call.is_secret() => add_name(edge, call.path.clone()),
+            _ => {}
+        }
+        Some(())
+    }
+
+    fn add_broken(&mut self, graph: &Graph, objects: &dyn Objects) {
+        for broken in &graph.broken {
+            let owner = &broken.location.object;
+            let is_left_out = graph.workload_index(owner).is_some_and(|at| at >= WORKLOADS_MAX);
+            let has_card = matches!(&broken.breakage,
+                orrery_app::Breakage::MissingObject(id) if self.card_of(id).is_some());
+            if is_left_out || has_card {
+                continue;
+            }
+            if let Some(at) = self.add_card(owner, CardKind::Plain) {
+                chips::add_broken(&mut self.view.cards[at].chips, broken, objects);
+            }
+        }
+    }
+
+    /// Leads the users of an application without an entry to its likeliest front: of the cards
+    /// with a Service that no other such card leads to, the one with the most edges.
+    fn add_front(&mut self) {
+        let AppView { cards, edges, .. } = &self.view;
+        let serves = |at: usize| !cards[at].addresses.is_empty();
+        let is_behind = |at: usize| edges.iter().any(|it| it.to == at && serves(it.from));
+        let fronts = (0..cards.len()).rev().filter(|at| serves(*at) && !is_behind(*at));
+        if let Some(front) =
+            fronts.max_by_key(|at| edges.iter().filter(|it| it.from == *at).count())
+        {
+            self.connect(USERS, front, EdgeKind::Route);
+        }
+    }
+
+    fn finish_cards(&mut self) {
+        let cards = &mut self.view.cards[1..];
+        let has_namespaces = cards.windows(2).any(|pair| pair[0].namespace != pair[1].namespace);
+        for card in cards {
+            card.chips.shared_sort_by_key(|chip| chip.kind);
+            let mut parts = Vec::from_iter(has_namespaces.then(|| card.namespace.to_string()));
+            if !card.addresses.is_empty() {
+                let mut services = String::from("Service");
+                let mut previous = &card.name;
+                for (name, port) in &card.addresses {
+                    let shown = if name == previous { "" } else { name.as_str() };
+                    services += &format!(" {shown}:{port}");
+                    previous = name;
+                }
+                parts.push(services);
+            }
+            if card.addresses.is_empty() || card.kind == CardKind::Workload {
+                parts.push(card.subtitle.clone());
+            }
+            card.subtitle = parts.join(" · ");
+        }
+    }
+}

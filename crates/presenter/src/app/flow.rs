@@ -1,0 +1,184 @@
+//! The traffic on the diagram: the rate of each edge, the root cause of failures, and the caption.
+
+use smol_str::{SmolStr, format_smolstr};
+
+use orrery_app::{Graph, Workload, workload_of};
+use orrery_cluster::Cluster;
+use orrery_cluster::steady::{Cause, Failure, Rates, Stream};
+use orrery_i18n::{Lang, Message, app as texts};
+use orrery_sim::{Duration, Time};
+use orrery_view::app::{AppView, CardView, EdgeKind};
+use orrery_view::pod::PodDisplayState;
+
+use super::diagram::{Diagram, USERS, drawn_workloads};
+
+/// The time for which a failure counts as current. It covers the second that the rates are of.
+const RECENT: Duration = Duration::from_secs(2);
+/// The fewest requests from which the caption takes a share.
+const SAMPLE_MIN: u32 = 5;
+
+fn sum(rates: impl Iterator<Item = Rates>) -> Rates {
+    rates.fold(Rates::default(), |sum, it| Rates {
+        sent: sum.sent + it.sent,
+        failed: sum.failed + it.failed,
+    })
+}
+
+fn failed_percent(Rates { sent, failed }: Rates) -> u32 {
+    match failed {
+        0 => 0,
+        _ if failed >= sent => 100,
+        _ => (failed * 100 / sent).max(1),
+    }
+}
+
+fn has_ready_pod(card: &CardView) -> bool {
+    card.tiles.iter().any(|tile| tile.state == PodDisplayState::Ready)
+}
+
+/// Returns the rates of a stream, each with the index of its edge.
+fn route_rates(diagram: &mut Diagram, stream: &Stream, now: Time) -> Vec<(usize, Rates)> {
+    let mut found = Vec::new();
+    let Some(entry) = diagram.card_of(&stream.plan.entry) else { return found };
+    let way_in = diagram.connect(USERS, entry, EdgeKind::Route);
+    for route in &stream.routes {
+        let rates = route.meter.rates(now);
+        found.extend(way_in.map(|edge| (edge, rates)));
+        for (service, _) in route.plan.backends.iter().filter(|_| route.plan.is_ingress) {
+            let edge =
+                diagram.card_of_service(service).and_then(|to| diagram.edge_between(entry, to));
+            // Without a controller, no request gets past the entry.
+            let Some(edge) = edge.filter(|_| has_ready_pod(&diagram.view.cards[entry])) else {
+                continue;
+            };
+            match route.plan.backends.len() {
+                1 => found.push((edge, rates)),
+                // The requests of a weighted rule are not counted by backend.
+                _ => diagram.view.edges[edge].is_active |= rates.sent > 0,
+            }
+        }
+    }
+    found
+}
+
+fn call_rates(diagram: &Diagram, caller: &Workload, cluster: &Cluster) -> Vec<(usize, Rates)> {
+    let mut found = Vec::new();
+    for (at, call) in caller.calls.iter().enumerate() {
+        // The calls to one address share a meter.
+        if caller.calls[..at].iter().any(|it| it.host == call.host && it.port == call.port) {
+            continue;
+        }
+        let meter = cluster.steady_traffic().call_meter(&caller.id, call);
+        let rates = meter.map(|it| it.rates(cluster.now()));
+        found.extend(diagram.edge_of_call(caller, call).zip(rates));
+    }
+    found
+}
+
+fn set_rates(AppView { cards, edges, .. }: &mut AppView, rates: &[(usize, Rates)]) {
+    let mut is_called = vec![false; cards.len()];
+    for (at, edge) in edges.iter_mut().enumerate() {
+        let total = sum(rates.iter().filter(|it| it.0 == at).map(|it| it.1));
+        edge.rate = total.sent;
+        edge.failed_percent = failed_percent(total);
+        edge.is_active |= total.sent > 0;
+        is_called[edge.to] |= edge.is_active;
+    }
+    for edge in edges.iter_mut().filter(|edge| edge.kind == EdgeKind::Selector) {
+        edge.is_active = is_called[edge.from] && has_ready_pod(&cards[edge.to]);
+    }
+}
+
+/// Returns the card at which a failure began.
+fn root_card(
+    diagram: &Diagram,
+    graph: &Graph,
+    cluster: &Cluster,
+    failure: &Failure,
+) -> Option<usize> {
+    if matches!(failure.cause, Cause::ClientDown | Cause::NoFreeConnection) {
+        return None;
+    }
+    let span = failure.spans.get(failure.root)?;
+    let objects = cluster.app_sources().objects;
+    let of_pod = || {
+        let pod = cluster.backend_pod(span.backend.as_ref()?.ip)?;
+        diagram.card_of(&workload_of(objects, &pod))
+    };
+    let of_call = || {
+        let caller = graph.workload(&workload_of(objects, span.caller.as_ref()?))?;
+        diagram.callee(caller, span.call.as_ref()?)
+    };
+    of_pod()
+        .or_else(|| diagram.card_of_service(span.service.as_ref()?))
+        .or_else(of_call)
+        .or_else(|| diagram.card_of(&failure.plan.entry).filter(|_| failure.root == 0))
+}
+
+fn readiness(view: &AppView) -> Option<Message> {
+    let counts = view.cards.iter().filter_map(|card| card.ready);
+    let ready = counts.clone().filter(|(ready, wanted)| *ready >= 1.max(*wanted)).count();
+    let all = counts.count();
+    (all > 0 && view.omitted == 0).then(|| texts::workloads_ready(ready, all))
+}
+
+fn failing(total: Rates, routes: usize) -> Message {
+    match failed_percent(total) {
+        _ if total.sent < SAMPLE_MIN.max(routes as u32) => texts::JUST_FAILED.into(),
+        0 => texts::JUST_FAILED.into(),
+        100 => texts::EVERY_REQUEST_FAILS.into(),
+        percent => texts::requests_fail(percent),
+    }
+}
+
+fn cause(card: &CardView) -> Message {
+    match card.ready {
+        Some((0, _)) => texts::has_no_ready_pod(&card.name),
+        _ => texts::began_at(&card.name),
+    }
+}
+
+pub(super) fn add(diagram: &mut Diagram, graph: &Graph, cluster: &Cluster, hides_causes: bool) {
+    let traffic = cluster.steady_traffic();
+    let now = cluster.now();
+    let streams: Vec<&Stream> = traffic.streams.iter().filter(|it| it.is_running).collect();
+    if streams.is_empty() {
+        diagram.view.caption =
+            readiness(&diagram.view).map(Message::brief_in_both).unwrap_or_default();
+        return;
+    }
+    let mut rates = Vec::new();
+    for stream in &streams {
+        rates.extend(route_rates(diagram, stream, now));
+    }
+    for workload in drawn_workloads(graph) {
+        rates.extend(call_rates(diagram, workload, cluster));
+    }
+    set_rates(&mut diagram.view, &rates);
+
+    let routes = streams.iter().flat_map(|it| &it.routes);
+    let total = sum(routes.clone().map(|it| it.meter.rates(now)));
+    let failed = traffic.history.failures.back().filter(|it| now <= it.ended + RECENT);
+    let degraded =
+        streams.iter().filter_map(|it| it.latest_degraded()).find(|it| now <= it.ended + RECENT);
+    let outcome = if failed.is_some() || total.failed > 0 {
+        diagram.view.failure = Some(traffic.history.failed);
+        failing(total, routes.count())
+    } else if total.sent == 0 {
+        texts::AWAITING.into()
+    } else if degraded.is_some() || rates.iter().any(|it| it.1.failed > 0) {
+        texts::DEGRADED.into()
+    } else {
+        texts::ANSWERED.into()
+    };
+    let latest = failed.or(degraded).filter(|_| !hides_causes);
+    let root = latest.and_then(|it| root_card(diagram, graph, cluster, it));
+    if let Some(root) = root {
+        diagram.view.cards[root].is_root_cause = true;
+    }
+    let cause = root.map(|at| cause(&diagram.view.cards[at]));
+    diagram.view.caption = [Lang::En, Lang::Ko].map(|lang| match &cause {
+        Some(cause) => format_smolstr!("{} {}", outcome.brief(lang), cause.brief(lang)),
+        None => SmolStr::from(outcome.brief(lang)),
+    });
+}

@@ -1,0 +1,222 @@
+//! The App view. `diagram` turns the application's graph into cards and edges, with their `tiles`,
+//! `chips` and `calls`. `flow` adds the traffic, and `choice` writes the user's decision on a call.
+//!
+//! Invariant: it costs nothing while the view is closed, and the graph is computed only when its
+//! inputs have changed.
+
+mod calls;
+mod chips;
+mod choice;
+mod diagram;
+mod flow;
+mod tiles;
+
+use std::cell::RefCell;
+use std::sync::Arc;
+
+use orrery_api::{Collection, Resource};
+use orrery_app::{Graph, ObjectRef, Objects, Sources};
+use orrery_cluster::{BranchId, CallError, Cluster};
+use orrery_protocol::host::{Change, Notice};
+use orrery_sim::{Time, VecMap};
+use orrery_view::app::{AppQuery, AppView, Words};
+use orrery_view::subject::{ObjectId, is_system_namespace};
+
+use crate::names::object_id;
+use crate::presenter::{Presenter, UPDATE_CYCLE, UpdateSlot};
+use crate::work::Work;
+use calls::Quotes;
+use diagram::Diagram;
+
+/// The frames between two runs of the costly work while time passes: the test of every call, and
+/// the graph of a large cluster.
+const SLOW_CYCLE: u64 = 5 * UPDATE_CYCLE;
+const WORKLOAD_KINDS: [&str; 4] = ["Deployment", "StatefulSet", "DaemonSet", "CronJob"];
+
+/// What the page wants and has of the view.
+#[derive(Default)]
+pub(crate) struct AppState {
+    pub query: AppQuery,
+    shown: Arc<AppView>,
+}
+
+/// What the view keeps of a session between updates.
+#[derive(Default)]
+pub(crate) struct AppCache {
+    branch: BranchId,
+    /// The number of commands that had run at the last update.
+    commands: usize,
+    inputs: Vec<(Input, Option<u64>)>,
+    profiles: u64,
+    graph: Graph,
+    diagram: Diagram,
+    /// The calls that would not connect, by caller and label, and the time of that test.
+    blocked: VecMap<(ObjectRef, String), CallError>,
+    tested: Option<Time>,
+    quotes: Quotes,
+}
+
+/// A collection that the graph has read.
+#[derive(PartialEq)]
+enum Input {
+    BuiltIn(Resource),
+    Custom { group: String, plural: String },
+}
+
+impl Input {
+    fn read<'a>(&self, objects: &'a dyn Objects) -> Option<&'a Collection> {
+        match self {
+            Self::BuiltIn(resource) => objects.collection(*resource),
+            Self::Custom { group, plural } => objects.custom(group, plural),
+        }
+    }
+}
+
+/// Notes the version of each collection that is read through it.
+struct Recorder<'a> {
+    objects: &'a dyn Objects,
+    inputs: RefCell<Vec<(Input, Option<u64>)>>,
+}
+
+impl Recorder<'_> {
+    fn read(&self, input: Input) -> Option<&Collection> {
+        let collection = input.read(self.objects);
+        let mut inputs = self.inputs.borrow_mut();
+        if inputs.iter().all(|(known, _)| *known != input) {
+            inputs.push((input, collection.map(Collection::version)));
+        }
+        collection
+    }
+}
+
+impl Objects for Recorder<'_> {
+    fn collection(&self, resource: Resource) -> Option<&Collection> {
+        self.read(Input::BuiltIn(resource))
+    }
+
+    fn custom(&self, group: &str, plural: &str) -> Option<&Collection> {
+        self.read(Input::Custom { group: group.into(), plural: plural.into() })
+    }
+}
+
+fn id_of(object: &ObjectRef) -> ObjectId {
+    object_id(object.resource, &object.key)
+}
+
+fn untranslated(text: &str) -> Words {
+    [text.into(), text.into()]
+}
+
+impl AppCache {
+    fn update_graph(&mut self, cluster: &Cluster) {
+        let sources = cluster.app_sources();
+        let is_current = |(input, version): &(Input, Option<u64>)| {
+            input.read(sources.objects).map(Collection::version) == *version
+        };
+        let is_unchanged =
+            self.profiles == sources.profiles.version() && self.inputs.iter().all(is_current);
+        // While no apiserver is running, the last known state stays.
+        let is_unknown = sources.objects.collection(Resource::PODS).is_none();
+        if !self.inputs.is_empty() && (is_unchanged || is_unknown) {
+            return;
+        }
+        let objects = Recorder { objects: sources.objects, inputs: RefCell::default() };
+        let recorded = Sources { objects: &objects, ..sources };
+        self.graph = Graph::of(&recorded, &|namespace| !is_system_namespace(namespace));
+        self.diagram = Diagram::of(&self.graph, &objects);
+        self.inputs = objects.inputs.into_inner();
+        self.profiles = sources.profiles.version();
+    }
+
+    fn test_calls(&mut self, cluster: &Cluster) {
+        if self.tested.replace(cluster.now()) == Some(cluster.now()) {
+            return;
+        }
+        let workloads = diagram::drawn_workloads(&self.graph);
+        self.blocked = VecMap::default();
+        for (workload, results) in workloads.iter().zip(cluster.would_connect(workloads)) {
+            for (call, result) in workload.calls.iter().zip(results) {
+                if let Err(error) = result {
+                    self.blocked.insert((workload.id.clone(), call.label()), error);
+                }
+            }
+        }
+    }
+}
+
+impl Presenter {
+    pub(super) fn set_app_query(&mut self, query: AppQuery) {
+        if !query.is_open {
+            self.derived.app = AppCache::default();
+            self.show_app(AppView::default());
+        }
+        self.app.query = query;
+    }
+
+    /// Emits the App view if it is open, due and changed.
+    pub(super) fn emit_app(&mut self) {
+        // A seek or a replay passes through times at which the application did not exist.
+        let is_passing =
+            self.derived.replay.is_some() || matches!(self.work, Work::Seek(_) | Work::Failure(_));
+        let is_urgent = self.needs_full_update || self.work == Work::Idle;
+        let is_due = |cycle: u64| is_urgent || self.frame % cycle == UpdateSlot::App as u64;
+        if !self.app.query.is_open || is_passing || !is_due(UPDATE_CYCLE) {
+            return;
+        }
+        let is_thorough = is_due(SLOW_CYCLE);
+        let hides_causes = self.hides_causes();
+        let cluster = self.session.cluster();
+        let cache = &mut self.derived.app;
+        // On another branch, a collection can have the same version and other contents.
+        if cache.branch != self.session.active() {
+            *cache = AppCache { branch: self.session.active(), ..AppCache::default() };
+        }
+        if cache.commands != self.session.done().len() {
+            cache.commands = self.session.done().len();
+            cache.quotes = Quotes::default();
+            cache.tested = None;
+        }
+        if is_thorough || self.pictures.loads().is_none() || cache.inputs.is_empty() {
+            cache.update_graph(cluster);
+        }
+        if hides_causes {
+            cache.blocked = VecMap::default();
+        } else if is_thorough {
+            cache.test_calls(cluster);
+        }
+        let mut diagram = cache.diagram.clone();
+        calls::add(&mut diagram, cache, &self.session, self.app.query.calls_of.as_ref());
+        flow::add(&mut diagram, &cache.graph, cluster, hides_causes);
+        for card in &mut diagram.view.cards {
+            card.color = card.object.as_ref().map(|id| self.pictures.color_of(id));
+            card.chips.retain(|chip| !(hides_causes && chip.kind.is_warning()));
+        }
+        self.show_app(diagram.view);
+    }
+
+    fn show_app(&mut self, view: AppView) {
+        if view != *self.app.shown {
+            self.app.shown = view.into();
+            self.out.push(Change::App(self.app.shown.clone()));
+        }
+    }
+
+    /// Offers the view for the session's first manifest with several workloads.
+    pub(super) fn offer_app(&mut self, manifest: &str) {
+        if self.app.query.is_open || self.derived.has_offered_app {
+            return;
+        }
+        let (documents, None) = orrery_manifest::read(manifest) else { return };
+        let values = documents.iter().map(|it| &it.value);
+        let objects = values.flat_map(|it| it.at("items").items().iter().chain([it]));
+        let workloads = objects.filter(|it| {
+            WORKLOAD_KINDS.contains(&it.at("kind").text())
+                && !is_system_namespace(it.at("metadata").at("namespace").text())
+        });
+        let count = workloads.count();
+        if count > 1 {
+            self.derived.has_offered_app = true;
+            self.out.push(Change::Notice(Notice::SeveralWorkloads(count)));
+        }
+    }
+}

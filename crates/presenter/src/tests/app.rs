@@ -1,0 +1,207 @@
+//! Tests of the App view. The expectations are model-labelled.
+
+use std::sync::Arc;
+
+use super::Page;
+use orrery_protocol::host::{Change, Notice};
+use orrery_view::app::geometry::{Form, Plan, foldable};
+use orrery_view::app::{AppQuery, AppView, CallChoice, CallNeed, CardKind, CardView, EdgeView};
+use orrery_view::clock::SeekTo;
+use orrery_view::editor::FileView;
+use orrery_widgets::intent::Intent;
+
+/// What the page has received about the application.
+#[derive(Default)]
+pub(super) struct Shown {
+    view: Arc<AppView>,
+    offers: Vec<usize>,
+    edited: String,
+}
+
+impl Shown {
+    pub(super) fn note(&mut self, change: &Change) {
+        match change {
+            Change::App(view) => self.view = view.clone(),
+            Change::Notice(Notice::SeveralWorkloads(count)) => self.offers.push(*count),
+            Change::Edited(file) => self.edited.clone_from(&file.text),
+            _ => {}
+        }
+    }
+
+    fn card(&self, name: &str) -> &CardView {
+        self.view.cards.iter().find(|it| it.name == name).expect(name)
+    }
+
+    fn edge(&self, from: &str, to: &str) -> Option<&EdgeView> {
+        let cards = &self.view.cards;
+        self.view.edges.iter().find(|it| cards[it.from].name == from && cards[it.to].name == to)
+    }
+
+    fn chips(&self, name: &str) -> Vec<&str> {
+        self.card(name).chips.iter().map(|it| it.text[0].as_str()).collect()
+    }
+
+    fn causes(&self) -> Vec<&str> {
+        self.view.cards.iter().filter(|it| it.is_root_cause).map(|it| it.name.as_str()).collect()
+    }
+
+    fn plans(&self) -> [Plan; 3] {
+        [Form::Full, Form::Compact, Form::Phone].map(|form| Plan::of(&self.view, form, true))
+    }
+}
+
+const DATABASE_DOWN: &str =
+    "$ traffic start api\nwait 2s\n$ kubectl scale deployment db --replicas=0\nwait 8s";
+
+fn tier(name: &str, port: u16, env: &str) -> String {
+    format!(
+        "---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {{name: {name}}}
+spec:
+  selector: {{matchLabels: {{app: {name}}}}}
+  template:
+    metadata:
+      labels: {{app: {name}}}
+    spec:
+      containers:
+      - name: main
+        image: acme/{name}:1
+        ports: [{{containerPort: {port}}}]
+        env: [{env}]
+---
+apiVersion: v1
+kind: Service
+metadata: {{name: {name}}}
+spec: {{selector: {{app: {name}}}, ports: [{{port: {port}}}]}}
+"
+    )
+}
+
+fn shop() -> String {
+    let api = tier("api", 8080, "{name: DB_HOST, value: db}");
+    [api, tier("db", 5432, ""), tier("search", 8080, "")].concat()
+}
+
+/// Opens the view and the calls of `api` in a session that applies a manifest and runs a script.
+fn open(manifest: &str, script: &str) -> Page {
+    let mut page = Page::new();
+    page.send(Intent::Open(format!(
+        "# app\ncluster teaching\nfile app.yaml <<EOF\n{manifest}EOF\n\
+         $ kubectl apply -f app.yaml\nwait 30s\n{script}\n"
+    )));
+    page.work();
+    page.send(Intent::Seek(SeekTo::Now));
+    page.work();
+    assert_eq!(page.app.view.cards, [], "a closed view is not built");
+    let calls_of = Some("Deployment/default/api".into());
+    page.send(Intent::App(AppQuery { is_open: true, calls_of }));
+    page
+}
+
+fn run(page: &mut Page, line: &str, seconds: u64) {
+    page.send(Intent::Run(line.into()));
+    page.work();
+    page.play(seconds);
+}
+
+fn choose(page: &mut Page, address: &str, need: CallNeed) {
+    let caller = page.app.card("api").object.clone().unwrap();
+    let choice = CallChoice { caller, address: address.into(), need };
+    let intent = Intent::SetCall(choice, vec![FileView { name: "app.yaml".into(), text: shop() }]);
+    // The second half of a double click does no harm.
+    page.send(intent.clone());
+    page.send(intent);
+    page.work();
+}
+
+#[test]
+fn a_failure_comes_back_from_its_root_cause_and_moves_no_card() {
+    let mut page = open(&shop(), "");
+    let plans = page.app.plans();
+    assert_eq!(page.app.view.caption[0], "Workloads with all pods ready: 3 of 3.");
+    assert_eq!(page.app.card("api").subtitle, "Service :8080 · Deployment");
+    assert_eq!(foldable(&page.app.view, Form::Compact), [3]);
+
+    run(&mut page, "traffic start api", 4);
+    let edge = page.app.edge("api", "db").unwrap();
+    assert!(edge.is_assumed && !edge.is_optional && (23..=27).contains(&edge.rate), "{edge:?}");
+    assert_eq!(page.app.view.caption[0], "Requests are being answered.");
+
+    run(&mut page, "kubectl scale deployment db --replicas=0", 8);
+    assert_eq!(page.app.view.caption[0], "Every request fails. `db` has no ready pod.");
+    assert_eq!(page.app.causes(), ["db"]);
+    assert!(page.app.view.edges.iter().all(|it| it.failed_percent == 100));
+    assert_eq!(page.app.plans(), plans);
+
+    run(&mut page, "kubectl scale deployment db --replicas=7", 30);
+    assert!(page.app.causes().is_empty());
+    assert_eq!(page.app.card("db").tiles[0].count, 7);
+    assert_eq!(page.app.plans(), plans);
+}
+
+#[test]
+fn a_choice_is_written_to_the_file_and_replayed() {
+    let mut page = open(&shop(), DATABASE_DOWN);
+    let time = page.clock.time;
+    let call = &page.app.card("api").calls[0];
+    assert_eq!(call.source[0], "Assumed from `env DB_HOST`");
+    assert_eq!(call.quote.as_ref().unwrap().number, 15);
+
+    choose(&mut page, "db:5432", CallNeed::Optional);
+    assert!(page.app.edited.contains("orrery.sim/calls: db:5432 optional"), "{}", page.app.edited);
+    assert_eq!(page.clock.time, time);
+    assert_eq!(page.host.session.cluster().steady_traffic().history.failed, 0);
+    assert!(page.app.view.caption[0].starts_with("Requests are answered, but"));
+    assert!(!page.app.edge("api", "db").unwrap().is_assumed);
+
+    choose(&mut page, "db:5432", CallNeed::NoCall);
+    assert_eq!(page.app.edge("api", "db"), None);
+    assert_eq!(page.app.card("api").calls[0].need, CallNeed::NoCall);
+
+    assert_eq!(page.app.view.new_addresses(&page.app.card("api").key), ["search:8080"]);
+    choose(&mut page, "search:8080", CallNeed::Required);
+    assert!(page.app.edge("api", "search").unwrap().is_active);
+    assert_eq!(page.app.edge("api", "db"), None);
+}
+
+#[test]
+fn a_workload_without_a_manifest_takes_each_choice_as_a_patch() {
+    let create = "$ kubectl create deployment api --image=acme/api:1\nwait 10s";
+    let mut page = open(&tier("db", 5432, ""), create);
+    for need in [CallNeed::Required, CallNeed::Optional] {
+        choose(&mut page, "db:5432", need);
+        assert_eq!(page.app.card("api").calls[0].need, need);
+    }
+}
+
+#[test]
+fn broken_references_and_outside_addresses_are_noted_without_a_secrets_value() {
+    let env = "{name: PAY_URL, valueFrom: {secretKeyRef: {name: pay, key: url}}}, \
+               {name: MODE, valueFrom: {configMapKeyRef: {name: gone, key: mode}}}";
+    let script = "$ kubectl create secret generic pay --from-literal=url=https://hidden.example.com
+$ kubectl create service clusterip admin --tcp=80
+$ kubectl create ingress door --rule=/api=api:8080 --rule=/old=legacy:80
+$ kubectl autoscale deployment api --min=1 --max=4
+wait 2s";
+    let app = open(&tier("api", 8080, env), script).app;
+    let chips = app.chips("api");
+    assert_eq!(chips[0], "ConfigMap `gone` is missing");
+    assert!(chips[1].starts_with("HPA `1–4`"), "{chips:?}");
+    assert_eq!(chips[2..], ["Secret `pay`", "Outside `<env PAY_URL>`"]);
+    assert_eq!(app.chips("admin"), ["Selector matches no pod `app=admin`"]);
+    assert_eq!(app.card("legacy").kind, CardKind::Missing);
+    assert_eq!(app.edge("door", "legacy").unwrap().names, ["/old"]);
+    assert!(!format!("{:?}", app.view).contains("hidden"));
+}
+
+#[test]
+fn only_a_manifest_with_several_workloads_offers_the_view_and_only_once() {
+    let mut page = Page::new();
+    for text in [tier("api", 8080, ""), shop(), shop()] {
+        page.send(Intent::Apply { file: "app.yaml".into(), text });
+        page.work();
+    }
+    assert_eq!(page.app.offers, [3]);
+}

@@ -1,0 +1,112 @@
+//! An edge of the App view: its line and label, the requests on it, and the failures coming back.
+
+use leptos::prelude::*;
+use smol_str::SmolStr;
+
+use super::diagram::Scene;
+use crate::derived::memo;
+use crate::dom;
+use crate::page::{Page, page};
+use crate::text::StateIcon;
+use orrery_i18n::{Lang, app as texts};
+use orrery_view::app::{EdgeKind, EdgeView};
+use orrery_view::format::count;
+use orrery_view::pod::PodDisplayState;
+
+#[component]
+pub(super) fn Edge(key: SmolStr, scene: Scene) -> impl IntoView {
+    let page = page();
+    let app = page.store.app;
+    let wire = {
+        let key = key.clone();
+        memo(move || scene.geometry.with(|it| it.wire(&key).unwrap_or_default()))
+    };
+    let edge = memo(move || {
+        app.with(|it| it.edges.iter().find(|edge| edge.key == key).cloned().unwrap_or_default())
+    });
+    let class = move || {
+        edge.with(|edge| {
+            let modifiers = [
+                ("assumed", edge.is_assumed),
+                ("active", edge.is_active),
+                ("failing", edge.failed_percent > 0),
+                ("blocked", edge.is_blocked),
+            ];
+            dom::classes("app-edge", &modifiers)
+        })
+    };
+    let motion = |path: &str, millis: i32| format!("offset-path:path('{path}');--trip:{millis}ms");
+    view! {
+        <div class=class data-heading=move || wire.with(|it| it.heading)>
+            <svg class="app-edge__lines" aria-hidden="true">
+                <path class="app-edge__out" marker-end="url(#app-tip)" d=move || wire.get().path/>
+                <path
+                    class="app-edge__back"
+                    marker-end="url(#app-back)"
+                    d=move || wire.get().return_path
+                />
+            </svg>
+            <i class="app-edge__dot" style=move || wire.with(|it| motion(&it.path, it.millis))></i>
+            <i
+                class="app-edge__cross"
+                style=move || wire.with(|it| motion(&it.return_path, it.millis))
+            >
+                <StateIcon state=PodDisplayState::Failed/>
+            </i>
+            {move || label(page, scene, &edge.get(), wire.get().label_style)}
+        </div>
+    }
+}
+
+pub(super) fn rate(edge: &EdgeView, lang: Lang) -> Option<String> {
+    (edge.rate > 0).then(|| texts::rate(&count(edge.rate.into())).text(lang))
+}
+
+/// Returns what goes wrong on an edge.
+pub(super) fn fault(edge: &EdgeView, lang: Lang) -> Option<String> {
+    match edge.failed_percent {
+        0 => edge.is_blocked.then(|| lang.pick(&texts::BLOCKED).to_string()),
+        100 => Some(lang.pick(&texts::ALL_FAIL).to_string()),
+        percent => Some(texts::some_fail(percent).text(lang)),
+    }
+}
+
+fn label(page: Page, scene: Scene, edge: &EdgeView, style: String) -> Option<AnyView> {
+    let lang = page.lang.get();
+    let names = (!edge.names.is_empty()).then(|| edge.names.join(", "));
+    let optional = edge.is_optional.then(|| lang.pick(&texts::IS_OPTIONAL).to_string());
+    let content = view! {
+        <span class="app-edge__above">
+            {names.clone().map(|it| view! { <span class="app-edge__name">{it}</span> })}
+            {rate(edge, lang).map(|it| view! { <b class="app-edge__rate">{it}</b> })}
+        </span>
+        {fault(edge, lang).or(optional).map(|it| view! { <span class="app-edge__state">{it}</span> })}
+    }
+    .into_any();
+    if edge.kind != EdgeKind::Call {
+        let label = view! { <p class="app-edge__label" style=style data-tip=names>{content}</p> };
+        return Some(label.into_any());
+    }
+    // The edge's key names both cards, so they cannot change while it stays.
+    let app = page.store.app.get_untracked();
+    let from = app.cards.get(edge.from)?;
+    let to = app.cards.get(edge.to)?;
+    let caller = from.key.clone();
+    let callee = to.key.clone();
+    let id = format!("app-edge-{}", edge.key);
+    let opener = id.clone();
+    let button = view! {
+        <button
+            type="button"
+            class="app-edge__label app-edge__label--call"
+            id=id
+            style=style
+            aria-haspopup="dialog"
+            on:click=move |_| scene.popover.open(&caller, Some(callee.clone()), &opener)
+        >
+            <span class="unseen">{texts::call_between(&from.name, &to.name).text(lang)}</span>
+            {content}
+        </button>
+    };
+    Some(button.into_any())
+}

@@ -1,0 +1,136 @@
+//! The App view: the application as a `diagram` of `card`s and `edge`s, or as a `table`. `calls`
+//! is the popover that changes a workload's calls.
+//!
+//! The engine computes the view only while it is visible. Cards, edges and rows are keyed, and the
+//! content of each is a plain function of its data, which Leptos rebuilds in place. So an update
+//! keeps the focus and the animations.
+
+mod calls;
+mod card;
+mod diagram;
+mod edge;
+mod table;
+
+use leptos::prelude::*;
+use smol_str::SmolStr;
+
+use crate::derived::memo;
+use crate::icons::Icon;
+use crate::page::{Page, page};
+use crate::text::{label, t};
+use crate::traffic::{UsersBar, UsersSwitch};
+use crate::widgets::Empty;
+use calls::{Popover, PopoverState};
+use orrery_i18n::{Lang, Texts, app as texts};
+use orrery_view::app::{AppQuery, CardKind, CardView};
+use orrery_widgets::intent::Intent;
+
+#[component]
+pub fn AppPanel() -> impl IntoView {
+    let page = page();
+    let app = page.store.app;
+    let popover = PopoverState::new(page);
+    page.send(Intent::App(AppQuery { is_open: true, calls_of: None }));
+    on_cleanup(move || page.send(Intent::App(AppQuery::default())));
+    let is_empty = memo(move || app.with(|it| it.cards.len() == 1));
+    let omitted = memo(move || app.with(|it| it.omitted));
+    let note = move || {
+        let text = texts::omitted(omitted.get()).text(page.lang.get());
+        (omitted.get() > 0).then(|| view! { <p class="centre__note">{text}</p> })
+    };
+    let body = move || {
+        if is_empty.get() {
+            let title = label(|lang| texts::EMPTY[lang as usize]);
+            let hint = label(|lang| texts::EMPTY_HINT[lang as usize]);
+            view! { <Empty icon="app" title=title hint=hint/> }.into_any()
+        } else if page.as_table.get() {
+            view! { <table::AppTable popover=popover/> }.into_any()
+        } else {
+            view! { <diagram::Diagram popover=popover/> }.into_any()
+        }
+    };
+    view! {
+        <section class="app" aria-label=t(texts::title)>
+            <Users/>
+            {note}
+            {body}
+            <Popover popover=popover/>
+        </section>
+    }
+}
+
+/// The controls of the traffic. They keep their row while it is off, so that no card moves.
+#[component]
+fn Users() -> impl IntoView {
+    let page = page();
+    let traffic = page.store.traffic;
+    let has_target = memo(move || traffic.targets.with(|all| !all.is_empty()));
+    move || {
+        if traffic.is_on.get() {
+            return view! { <UsersBar/> }.into_any();
+        }
+        let hint = if has_target.get() { texts::USERS_OFF } else { texts::NO_TARGET };
+        view! {
+            <div class="users">
+                {has_target.get().then(|| view! { <UsersSwitch is_on=false/> })}
+                <span class="app__hint">{localized(page, hint)}</span>
+            </div>
+        }
+        .into_any()
+    }
+}
+
+/// The view's buttons in the caption's bar: the way to the latest failure, and to the warnings.
+#[component]
+pub fn AppTools() -> impl IntoView {
+    let page = page();
+    let app = page.store.app;
+    let has_failure = memo(move || app.with(|it| it.failure.is_some()));
+    let count = memo(move || app.with(|it| it.cards.iter().flat_map(CardView::warnings).count()));
+    let warnings = move || match count.get() {
+        1 => page.lang.get().pick(&texts::ONE_WARNING).to_string(),
+        count => texts::warnings(count).text(page.lang.get()),
+    };
+    view! {
+        <Show when=move || has_failure.get()>
+            <button type="button" class="app__link" on:click=move |_| show_cause(page)>
+                {localized(page, texts::WHY)}
+            </button>
+        </Show>
+        <Show when=move || count.get() != 0>
+            <button type="button" class="app__warnings" on:click=move |_| page.as_table.set(true)>
+                <Icon name="warning"/>
+                {warnings}
+            </button>
+        </Show>
+    }
+}
+
+/// Shows the latest failure, or else the card at which optional calls fail.
+fn show_cause(page: Page) {
+    let app = page.store.app.get_untracked();
+    let cause = app.cards.iter().find(|card| card.is_root_cause);
+    if let Some(number) = app.failure {
+        page.show_failure(number);
+    } else if let Some(object) = cause.and_then(|card| card.object.clone()) {
+        page.select(object.into());
+    }
+}
+
+fn localized(page: Page, texts: Texts) -> impl Fn() -> &'static str + Copy + Send + Sync {
+    let lang = page.lang;
+    move || texts[lang.get() as usize]
+}
+
+/// Returns a memo of a card. It is blank between the card's removal and that of its element.
+fn card_memo(page: Page, key: SmolStr) -> Memo<CardView> {
+    let app = page.store.app;
+    memo(move || app.with(|it| it.card(&key).cloned().unwrap_or_default()))
+}
+
+fn name_of(card: &CardView, lang: Lang) -> String {
+    match card.kind {
+        CardKind::Users => lang.pick(&texts::USERS).to_string(),
+        _ => card.name.to_string(),
+    }
+}

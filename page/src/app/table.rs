@@ -1,0 +1,81 @@
+//! The App view as a table, with a row for each card. Unlike a card, a row leaves nothing out.
+
+use leptos::prelude::*;
+use smol_str::SmolStr;
+
+use super::calls::PopoverState;
+use super::{card, card_memo, edge, localized};
+use crate::derived::memo;
+use crate::page::{Page, page};
+use orrery_i18n::{Lang, app as texts};
+use orrery_view::app::{AppView, EdgeKind, EdgeView};
+
+#[component]
+pub(super) fn AppTable(popover: PopoverState) -> impl IntoView {
+    let page = page();
+    let keys: Memo<Vec<SmolStr>> =
+        memo(move || page.store.app.with(|it| it.cards.iter().map(|it| it.key.clone()).collect()));
+    let heads = [texts::PART, texts::PODS, texts::SENDS_TO, texts::NOTES];
+    let heads = heads.map(|text| view! { <th scope="col">{localized(page, text)}</th> });
+    view! {
+        <div class="app__table" on:pointerdown=move |_| popover.dismiss()>
+            <table>
+                <caption>{localized(page, texts::INCOMPLETE)}</caption>
+                <thead><tr>{heads.into_iter().collect_view()}</tr></thead>
+                <tbody>
+                    <For
+                        each=move || keys.get()
+                        key=|key| key.clone()
+                        children=move |key| row(page, popover, key)
+                    />
+                </tbody>
+            </table>
+        </div>
+    }
+}
+
+fn row(page: Page, popover: PopoverState, key: SmolStr) -> AnyView {
+    let card = card_memo(page, key.clone());
+    let edges: Memo<Vec<String>> = memo(move || {
+        let app = page.store.app.get();
+        let own = app.edges.iter().filter(|it| app.cards[it.from].key == key);
+        own.map(|it| describe(&app, it, page.lang.get())).collect()
+    });
+    let cells = move || {
+        let lang = page.lang.get();
+        let card = card.get();
+        let cause = card.is_root_cause.then(|| *lang.pick(&texts::ROOT_CAUSE));
+        view! {
+            <th scope="row">
+                {card::name(page, &card, lang)}
+                <p class="dim">{card.subtitle.clone()}</p>
+                <strong>{cause}</strong>
+            </th>
+            <td>
+                {card.ready.map(|(ready, wanted)| texts::ready(ready, wanted).text(lang))}
+                {card.has_tiles().then(|| card::tiles(page, &card, lang))}
+            </td>
+            <td>
+                {edges.get().into_iter().map(|it| view! { <p>{it}</p> }).collect_view()}
+                {card::calls_button(popover, &card, lang)}
+            </td>
+            <td>{card.chips.iter().map(|it| card::chip(page, popover, &card, it)).collect_view()}</td>
+        }
+        .into_any()
+    };
+    view! { <tr>{cells}</tr> }.into_any()
+}
+
+/// Returns an edge in words: `db · DB_HOST · Assumed · Required · 20/s · all fail`.
+fn describe(app: &AppView, edge: &EdgeView, lang: Lang) -> String {
+    let mut parts = vec![app.cards[edge.to].name.to_string()];
+    parts.extend(edge.names.iter().map(SmolStr::to_string));
+    if edge.kind == EdgeKind::Call {
+        let origin = if edge.is_assumed { texts::ASSUMED } else { texts::DECLARED };
+        let need = if edge.is_optional { texts::OPTIONAL } else { texts::REQUIRED };
+        parts.extend([origin, need].map(|it| lang.pick(&it).to_string()));
+    }
+    parts.extend(edge::rate(edge, lang));
+    parts.extend(edge::fault(edge, lang));
+    parts.join(" · ")
+}
