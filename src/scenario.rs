@@ -3,7 +3,7 @@
 #[doc(inline)]
 pub use orrery_scenario::{
     OpenPosition, Played, Script, ScriptError, ScriptRunner, Step, Transcript, VERSION, Verdict,
-    Workspace, run, write,
+    Workspace, diagnose_profile, run, write,
 };
 
 #[doc(hidden)]

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::{Options, Setup};
 use orrery_cluster::{Cluster, Command, Config};
-use orrery_scenario::{Action, Script};
+use orrery_scenario::{Action, Script, user_file};
 use orrery_sim::{Duration, Time};
 
 /// The time that a cluster gets until its nodes are Ready.
@@ -48,6 +48,9 @@ pub(super) fn boot(
         cluster.run_until(cluster.now() + ADDON_TIME, u64::MAX, &mut ());
     }
     for (name, text) in &options.manifests {
+        if let Some(error) = user_file::profile_error(cluster.profiles(), name, text) {
+            return Err(format!("{name}:{error}"));
+        }
         apply(&mut cluster, name.clone(), text.clone());
     }
     cluster.run_until(now, u64::MAX, &mut ());
@@ -56,7 +59,8 @@ pub(super) fn boot(
 
 fn apply(cluster: &mut Cluster, name: String, text: String) {
     let line = format!("kubectl apply -f {name}");
-    for command in [Command::Write { name, text }, Command::Type { line }] {
+    let commands = user_file::apply_commands(&name, &text, line);
+    for command in [Command::Write { name, text }].into_iter().chain(commands) {
         cluster.execute(&Arc::new(command), &mut ());
     }
 }

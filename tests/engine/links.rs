@@ -212,3 +212,24 @@ fn library_manifests_are_named_in_links() {
     assert!(link::write(&saved).len() < 500, "{saved}");
     assert_plays("the record hash", &saved);
 }
+
+#[test]
+fn a_session_from_before_calls_keeps_its_traffic_when_it_is_saved_again() {
+    let text = include_str!("../scenarios/session-before-calls.case");
+    let (old, checks) = text.split_at(text.find("\n$ traffic report").unwrap());
+    let saved = save(&run_script(old));
+    assert!(saved.contains("assumed-calls no\noutside-users no\n"), "{saved}");
+    assert_plays("saved again", &format!("{saved}{checks}"));
+    for directive in ["assumed-calls yes", "outside-users yes"] {
+        let mut session = run_script(&old.replace("seed 7", directive));
+        let fails = run(&mut session, "traffic report -o json | jq '.failed > 0'");
+        assert_eq!(fails, "true\n", "{directive}");
+    }
+}
+
+#[test]
+fn valid_invalid_and_unloaded_profiles_are_saved() {
+    let saved = save(&run_script(include_str!("../scenarios/session-with-profile.case")));
+    assert_eq!(saved.matches(" profile shop.yaml ").count(), 3, "{saved}");
+    assert_plays("the record hash", &saved);
+}

@@ -161,6 +161,14 @@ pub enum Command {
         /// The text of the file, or the reason why there is none.
         outcome: Result<String, DownloadError>,
     },
+    /// Loads a file of image profiles in place of the one with that name. A file with errors, which
+    /// `scenario::diagnose_profile` finds, changes nothing.
+    Profile {
+        /// The file name.
+        name: String,
+        /// The file contents. An empty text unloads the file.
+        text: String,
+    },
 }
 
 /// Formats the command as a shell-like line. The record hash covers this text, so a change of
@@ -174,6 +182,7 @@ impl fmt::Display for Command {
             Self::Download { url, outcome: Err(error) } => {
                 write!(f, "download {url} failed={error}")
             }
+            Self::Profile { name, .. } => write!(f, "profile {name}"),
             Self::Interrupt => f.write_str("^C"),
             Self::PowerOff { host } if host.contains('/') => write!(f, "power off {host}"),
             Self::PowerOff { host } => write!(f, "ssh {host} poweroff"),

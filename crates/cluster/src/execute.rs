@@ -40,6 +40,7 @@ impl Cluster {
                 let outcome = outcome.clone().map(Str::from);
                 self.run_terminal(terminal::Input::Download(url.into(), outcome), record, sink);
             }
+            Command::Profile { name, text } => self.load_profile(name, text, record, sink),
             Command::Interrupt => self.run_terminal(terminal::Input::Interrupt, record, sink),
             Command::PowerOff { host } => {
                 self.hosts_named(host).into_iter().for_each(|it| self.power_off(it, record, sink))
@@ -100,6 +101,18 @@ impl Cluster {
         }
         if changes_links(command) {
             self.update_stand_in_links(record, sink);
+        }
+    }
+
+    fn load_profile(&mut self, name: &str, text: &str, record: RecordId, sink: &mut AnySink) {
+        if self.profiles.load(name, text).is_err() {
+            return;
+        }
+        for host in self.topology.hosts().collect::<Vec<_>>() {
+            if self.is_running(Component::Kubelet(host)) {
+                let input = kubelet::Input::Profiles(self.profiles.clone());
+                self.run_kubelet(host, input, record, sink);
+            }
         }
     }
 

@@ -161,6 +161,9 @@ impl Cluster {
         let server = self.kubeconfig_server(host, &kubeconfig).unwrap_or(self.sim.balancer_address);
         let kubelet = kubelet::Kubelet::new(config, server, rng, runtime);
         self.hosts[host].kubelet.start(kubelet);
+        if !self.profiles.is_empty() {
+            self.run_kubelet(host, kubelet::Input::Profiles(self.profiles.clone()), record, sink);
+        }
         self.run_kubelet(host, kubelet::Input::Start, record, sink);
     }
 

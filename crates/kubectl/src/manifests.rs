@@ -183,7 +183,11 @@ fn read_text(
     read_options: ReadOptions<'_>,
     objects: &mut Vec<Result<Manifest, Error>>,
 ) {
-    let (documents, error) = manifest::read_lossy(text);
+    let (mut documents, error) = manifest::read_lossy(text);
+    // A link or an embed has one file for its manifests and their profiles. A hint says so.
+    if !documents.iter().all(manifest::Document::is_profile) {
+        documents.retain(|it| !it.is_profile());
+    }
     for document in documents {
         let before = objects.len();
         read_object(&document.value, (source, env), read_options, 0, objects);

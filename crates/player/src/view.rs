@@ -11,8 +11,8 @@ use orrery_view::subject::Subject;
 
 /// The name of the check that follows those of every task. It is shown only while it fails.
 const NO_ANNOTATIONS: [&str; 2] = [
-    "No `orrery.sim/` annotation is added: a real cluster would ignore it.",
-    "`orrery.sim/` 어노테이션을 추가하지 않습니다. 실제 클러스터는 이를 무시합니다.",
+    "No `orrery.sim/` annotation or image profile is added: a real cluster would ignore it.",
+    "`orrery.sim/` 어노테이션이나 이미지 프로파일을 추가하지 않습니다. 실제 클러스터는 이를 무시합니다.",
 ];
 
 impl Player {

@@ -17,6 +17,10 @@ pub(crate) fn command_event(command: &Command, topology: &Topology) -> ActivityE
             _ => ActivityEvent::Ran(line.into()),
         },
         Command::Write { name, .. } => ActivityEvent::Wrote(name.into()),
+        Command::Profile { name, text } if text.trim().is_empty() => {
+            did(orrery_i18n::behavior::you_unloaded(name))
+        }
+        Command::Profile { name, .. } => did(orrery_i18n::behavior::you_loaded(name)),
         Command::Interrupt => ActivityEvent::Ran("^C".into()),
         Command::PowerOff { host } => ActivityEvent::Fault(Fault::StopHost(name(host))),
         Command::PowerOn { host } => ActivityEvent::Fault(Fault::StartHost(name(host))),

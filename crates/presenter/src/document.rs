@@ -6,6 +6,7 @@ use orrery_api::Resource;
 use orrery_cluster::{Command, IssuedCommand, Session};
 use orrery_diagnosis::is_placeholder_secret;
 use orrery_protocol::worker::Snapshot;
+use orrery_scenario::user_file;
 use orrery_scenario::{self as scenario, OpenPosition, link};
 use orrery_view::document::{OpenAt, SavedSession, Workspace};
 use orrery_view::editor::FileView;
@@ -112,8 +113,10 @@ fn pending_commands(snapshot: &Snapshot) -> Vec<Command> {
             Intent::Save { file, text } if !is_explicit(file) => commands.push(write(file, text)),
             Intent::Apply { file, text } => {
                 commands.push(write(file, text));
-                commands
-                    .extend((!is_explicit(file)).then(|| Command::Type { line: apply_line(file) }));
+                let error = user_file::profile_error(&Default::default(), file, text);
+                if !is_explicit(file) && error.is_none() {
+                    commands.extend(user_file::apply_commands(file, text, apply_line(file)));
+                }
             }
             Intent::Interrupt => commands.push(Command::Interrupt),
             Intent::Fault(fault) => commands.extend(faults::host_commands(fault)),

@@ -1,5 +1,7 @@
 //! Manifest diagnostics and completion for the editor.
 
+use std::collections::BTreeSet;
+
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
 use super::hints::korean_artifact;
@@ -7,6 +9,8 @@ use orrery_api::{Collection, Value, quote};
 use orrery_i18n::josa::Josa;
 use orrery_manifest as manifest;
 use orrery_manifest::artifacts::{self, Artifact, Found};
+use orrery_scenario::{diagnose_profile, user_file};
+use orrery_sim::SharedSort;
 use orrery_view::editor::{Caret, Correction, Diagnostic, Severity, Suggestion, Suggestions};
 
 /// Maximum number of diagnostics reported.
@@ -25,12 +29,26 @@ pub(crate) fn check_against(
     text: &str,
     definitions: &Collection,
 ) -> Vec<Diagnostic> {
-    let found = artifacts::find(text);
+    let mut found = artifacts::find(text);
+    let parts = user_file::split(text);
+    if let Some(parts) = &parts {
+        // The placeholders of a profile are its own.
+        let own = artifacts::find(&parts.profile);
+        let own = own
+            .iter()
+            .filter(|it| matches!(it.artifact, Artifact::Template | Artifact::Variable(_)));
+        let own: BTreeSet<manifest::Pos> = own.map(|it| it.span.from).collect();
+        found.retain(|it| !own.contains(&it.span.from));
+    }
     let is_same_run = |a: &Found, b: &Found| {
         a.span.from.line == b.span.from.line && a.artifact.is_like(&b.artifact)
     };
     let pasted = found.chunk_by(is_same_run).take(DIAGNOSTICS_MAX / 2).map(artifact_diagnostic);
-    let mut others = diagnoser.diagnose(text);
+    let manifests = parts.as_ref().map_or(text, |it| it.manifests.as_deref().unwrap_or_default());
+    let mut others = diagnoser.diagnose(manifests);
+    others.extend(user_file::diagnose_annotations(manifests));
+    others.extend(parts.iter().flat_map(|it| diagnose_profile(&it.profile)));
+    others.shared_sort_by_key(|it| it.span.from);
     others.retain(|other| match &other.issue {
         manifest::Issue::UnknownKind { kind, api_version } => {
             !definitions.iter().any(|crd| defines(&crd.to_value(), kind, api_version))

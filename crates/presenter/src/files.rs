@@ -9,9 +9,11 @@ use super::editor;
 use super::presenter::Presenter;
 use super::work::Work;
 use orrery_api::Resource;
-use orrery_cluster::Command;
+use orrery_cluster::{Command, Style};
 use orrery_diagnosis::applied::apply_line;
+use orrery_i18n::{Lang, Message, behavior as texts};
 use orrery_protocol::host::{Change, Notice};
+use orrery_scenario::user_file;
 use orrery_view::editor::{FileView, is_on_machine};
 
 impl Presenter {
@@ -48,16 +50,46 @@ impl Presenter {
         all.map_or(0, |all| all.len())
     }
 
-    /// Applies a manifest, or saves a file that is on a machine or open in a blocked program.
+    /// Applies manifests and image profiles, or saves a file that is on a machine or open in a
+    /// blocked program.
     pub(super) fn apply(&mut self, file: SmolStr, text: String) {
         if self.needs_explicit_save(&file) {
             return self.send_to_terminal(Command::Write { name: file.into(), text });
         }
-        let line = apply_line(&file);
+        let loaded = self.session.cluster().profiles();
+        if let Some(error) = user_file::profile_error(loaded, &file, &text) {
+            return self.notify(texts::not_applied(&format!("{file}:{error}")));
+        }
+        let commands = user_file::apply_commands(&file, &text, apply_line(&file));
         self.offer_app(&text);
         self.save_file(file, text);
-        self.send_to_terminal(Command::Type { line });
-        self.notify_if_paused();
+        for command in commands {
+            if let Command::Profile { name, .. } = &command {
+                self.notify(match self.session.cluster().config().style {
+                    Style::Bare | Style::Etcd => texts::loaded_without_effect(name),
+                    _ => texts::loaded(name),
+                });
+                self.execute(command);
+            } else {
+                self.send_to_terminal(command);
+                self.notify_if_paused();
+            }
+        }
+    }
+
+    /// Unloads a file of image profiles, unless a lesson depends on it.
+    pub(super) fn unload_profile(&mut self, name: String) {
+        let is_own = self.session.cluster().terminal().file(&name).is_some();
+        if self.derived.player.is_some() && !is_own {
+            return self.notify(texts::belongs_to_lesson(&name));
+        }
+        self.execute(Command::Profile { name, text: String::new() });
+    }
+
+    /// Shows a message in a toast.
+    pub(super) fn notify(&mut self, message: Message) {
+        let texts = [Lang::En, Lang::Ko].map(|lang| message.text(lang));
+        self.out.push(Change::Notice(Notice::Message(texts)));
     }
 
     /// Runs a command line that reads these manifests of the library.

@@ -264,6 +264,7 @@ fn command_kind(command: &Command) -> Option<MarkerKind> {
         Command::Write { .. } | Command::Download { .. } | Command::Interrupt => None,
         // A repair is no fault.
         Command::Type { .. }
+        | Command::Profile { .. }
         | Command::PowerOn { .. }
         | Command::Start { .. }
         | Command::Mend { .. }

@@ -298,6 +298,11 @@ impl Presenter {
         let player = loader.lesson.map(|lesson| Player::new(origin, *lesson));
         let player = player.or_else(|| Player::restore(&script.desk, &session));
         let mut files = document::files(&session);
+        for (name, text) in session.cluster().profiles().files() {
+            if files.iter().all(|file| file.name != name) {
+                files.push(FileView { name: name.into(), text: text.to_owned() });
+            }
+        }
         // A lesson's set-up removes the files that would give its fault away.
         files
             .retain(|it| player.is_none() || session.cluster().terminal().file(&it.name).is_some());

@@ -278,6 +278,8 @@ impl Host for Presenter {
             Intent::Install(examples, line) => self.install(&examples, line),
             Intent::SkipAhead(time) => self.skip_ahead(time),
             Intent::Override(id, values) => self.set_overrides(&id, &values),
+            Intent::WriteProfile(id, values) => self.write_profile(&id, &values),
+            Intent::UnloadProfile(name) => self.unload_profile(name),
             Intent::Type(line) => self.type_line(line),
             Intent::Downloaded { url, result } => self.finish_download(url, result),
             Intent::Open(text) => self.open(&text),

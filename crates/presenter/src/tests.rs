@@ -9,6 +9,7 @@ mod large;
 mod network;
 mod player;
 mod posters;
+mod profiles;
 mod sentences;
 mod traffic;
 mod truth;

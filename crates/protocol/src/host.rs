@@ -177,6 +177,8 @@ pub enum Notice {
     Imported(Imported),
     /// An untranslated message from Kubernetes or the engine.
     Text(SmolStr),
+    /// A message in English and in Korean.
+    Message([String; 2]),
     /// The engine has paused, because its memory is nearly used up.
     MemoryIsLow,
     /// A replay with a fix has ended. Holds the failed requests without the fix and with it.

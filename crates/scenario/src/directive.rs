@@ -264,7 +264,7 @@ const DIRECTIVES: &str = "\
     isolate, partition, degrade, heal, finish, drill, etcd, timers, etcd-flags, restore, message, \
     cloud, http, send, hang-up, beat, >, show, goal, until, ask, task, keep, hold, also, wrong, \
     then, control, text, at, branch, here, context, beat-at, lesson, progress, select, draft, \
-    typing or stash";
+    typing, stash, profile, assumed-calls or outside-users";
 
 /// Returns the error for an unknown directive: the nearest name, or else all of them.
 fn unknown_directive(name: Token<'_>) -> ScriptError {

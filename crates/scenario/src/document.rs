@@ -5,9 +5,10 @@
 
 use super::directive::STANDALONE_COMPONENTS;
 use super::run::WARM_UP;
-use super::{LessonStep, VERSION, context, external, lesson, library, setup};
+use super::{LessonStep, VERSION, context, external, lesson, library, setup, user_file};
 use orrery_bundle::escape;
 use orrery_cluster::{Command, Component, Config, IssuedCommand, Moment, Session, Time, Topology};
+use orrery_images::profile::Profiles;
 
 /// The UI state saved with a session.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -123,12 +124,20 @@ pub fn write_page_state(workspace: &Workspace) -> String {
     out
 }
 
-/// Returns the script lines that write a manifest to a file and apply it.
+/// Returns the script lines that write a manifest to a file and apply it, with its image profile.
 pub fn applied(name: &str, manifest: &str) -> String {
     // The shell would split a name that contains whitespace.
     let name = name.replace(char::is_whitespace, "-");
     let text = library::serialize(manifest);
-    format!("file {} {text}\n$ kubectl apply -f {name}\n", escape::escape_token(&name))
+    let token = escape::escape_token(&name);
+    let mut script = format!("file {token} {text}\n");
+    for command in user_file::apply_commands(&name, manifest, format!("kubectl apply -f {name}")) {
+        script += &match command {
+            Command::Profile { text, .. } => format!("profile {token} {}\n", escape::text(&text)),
+            line => format!("$ {line}\n"),
+        };
+    }
+    script
 }
 
 /// Returns a lesson draft for the active branch, with one lesson step per command for the author to
@@ -147,7 +156,10 @@ pub fn lesson_draft(session: &Session) -> String {
     let (downloads, others): (Vec<_>, Vec<_>) = session.done().iter().partition(is_download);
     for given in downloads.into_iter().chain(others) {
         let command = command(&given.command, topology);
-        if !matches!(*given.command, Command::Write { .. } | Command::Download { .. }) {
+        if !matches!(
+            *given.command,
+            Command::Write { .. } | Command::Download { .. } | Command::Profile { .. }
+        ) {
             let heading = command.lines().next().unwrap_or_default().trim_start_matches("$ ");
             out += &wait(last, given.at.time);
             out += &format!("\nbeat {heading}\n> Describe what happens here, and why.\n");
@@ -205,6 +217,12 @@ pub(super) fn command(command: &Command, topology: &Topology) -> String {
         }
         Command::Write { name, text } => {
             return format!("file {} {}", escape::escape_token(name), library::serialize(text));
+        }
+        Command::Profile { name, text } => {
+            let is_valid = Profiles::default().load(name, text).is_ok();
+            let optional = if is_valid { "" } else { " optional" };
+            let name = escape::escape_token(name);
+            return format!("profile {name}{optional} {}", escape::text(text));
         }
         Command::Download { url, outcome } => {
             let outcome = match outcome {

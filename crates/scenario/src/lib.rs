@@ -75,6 +75,7 @@ mod task;
 mod tokens;
 mod transcript;
 mod translation;
+pub mod user_file;
 
 use std::time::Duration;
 
@@ -99,6 +100,7 @@ pub use manifests::{Manifests, Verdict as ManifestVerdict};
 pub use normalise::{common_lines, first_difference, normalise};
 pub use orrery_bundle::escape::{escape_token, unescape};
 pub use orrery_encoding::decode;
+pub use orrery_images::profile::diagnose as diagnose_profile;
 pub use parse::Reader;
 pub use run::{ScriptRunner, run};
 pub use setup::written as cluster;
@@ -229,11 +231,15 @@ impl std::fmt::Display for ScriptError {
 impl std::error::Error for ScriptError {}
 
 impl Action {
-    /// Returns whether the action needs no running cluster: lesson text, setup, or writing a file.
+    /// Returns whether the action needs no running cluster: lesson text, setup, or supplying a file.
     pub(crate) const fn is_preparation(&self) -> bool {
         matches!(
             self,
-            Self::Tell | Self::Beat(_) | Self::Do(Command::Write { .. } | Command::Download { .. })
+            Self::Tell
+                | Self::Beat(_)
+                | Self::Do(
+                    Command::Write { .. } | Command::Download { .. } | Command::Profile { .. }
+                )
         )
     }
 }

@@ -24,6 +24,13 @@ const GUESS_BEFORE_OTHER: Duration = Duration::from_millis(20);
 /// After a delayed command, the gap to the next one is preserved up to this length.
 const GAP_MAX: Duration = Duration::from_secs(1);
 
+/// Returns whether a script is a session of version 0.6 or earlier, which assumed no calls and
+/// sent traffic from inside the cluster.
+pub(super) fn predates_calls(script: &str) -> bool {
+    let minor = script.strip_prefix("# Orrery 0.").and_then(|rest| rest.split_once('.'));
+    minor.is_some_and(|(minor, _)| minor.parse::<u32>().is_ok_and(|minor| minor <= 6))
+}
+
 /// What the runner must do before it offers the same step again.
 pub(super) enum Pending {
     Seek,

@@ -14,11 +14,12 @@ use super::addons;
 use super::directive;
 use super::setup::{self, Setup};
 use super::tokens::{Token, Tokens};
-use super::{Action, LessonStep, Script, ScriptError, Step, Workspace, context};
+use super::{Action, LessonStep, Script, ScriptError, Step, Workspace, context, migration};
 use crate::translation::{Translation, translate};
-use heredocs::{download, file, request, text};
+use heredocs::{download, file, profile, request, text};
 use orrery_bundle::escape;
 use orrery_cluster::{Command, Context, Topology};
+use orrery_images::profile::Profiles;
 
 /// Parses a script and returns it with its errors.
 pub(crate) fn parse(text: &str) -> (Script, Vec<ScriptError>) {
@@ -50,15 +51,23 @@ pub struct Reader {
     /// The lesson text, per language.
     translations: Vec<Translation>,
     contexts: Vec<(usize, Context)>,
+    /// The image profiles of the `profile` directives so far.
+    profiles: Profiles,
 }
 
 impl Reader {
     pub fn new(text: &str) -> Self {
+        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+        let mut setup = Setup::new();
+        if migration::predates_calls(text) {
+            setup.config.assumes_calls = false;
+            setup.config.has_outside_users = false;
+        }
         Self {
-            text: text.strip_prefix('\u{feff}').unwrap_or(text).into(),
+            text: text.into(),
             at: 0,
             line: 0,
-            setup: Setup::new(),
+            setup,
             topology: None,
             steps: Vec::new(),
             workspace: Workspace::default(),
@@ -69,6 +78,7 @@ impl Reader {
             lesson_steps: Vec::new(),
             translations: Vec::new(),
             contexts: Vec::new(),
+            profiles: Profiles::default(),
         }
     }
 
@@ -270,6 +280,7 @@ impl Reader {
                 self.contexts.push((lines.line + 1, context::parse(tokens)?));
                 Action::Tell
             }
+            "profile" => Action::Do(profile(&mut self.profiles, tokens, lines)?),
             "download" => Action::Do(download(tokens, lines)?),
             "http" => Action::Do(request(tokens, lines)?),
             "at" => {
@@ -351,6 +362,8 @@ impl Reader {
         let Some(name) = tokens.next() else { return Ok(None) };
         let command = match name.text {
             "file" => file(tokens, lines)?,
+            // Each branch has profiles of its own.
+            "profile" => profile(&mut Profiles::default(), tokens, lines)?,
             "download" => download(tokens, lines)?,
             "http" => request(tokens, lines)?,
             _ => {
@@ -532,6 +545,9 @@ mod tests {
 
     #[test]
     fn errors_have_line_and_column() {
+        let profile = "seed 1\nprofile a <<EOF\napiVersion: orrery.sim/v1\nkind: ImageProfile\n\
+                       images:\n- image: a\n  startup: soon\nEOF";
+        check(profile, &["7:12: profile a: images[0].startup: invalid value"]);
         check("nodse 3", &["1:1: \"nodse\": no such directive"]);
         check("nodes\nnodes x\nnodes 9999", &["1:6: a number", "2:7: \"x\"", "3:7: \"9999\""]);
         check("node a cpu=1 disc=2", &["1:14: \"disc=2\""]);

@@ -91,6 +91,12 @@ impl Setup {
                 self.config.has_dns = true;
                 Ok(())
             }
+            "assumed-calls" => tokens.require("yes or no").and_then(is_yes).map(|is_on| {
+                self.config.assumes_calls = is_on;
+            }),
+            "outside-users" => tokens.require("yes or no").and_then(is_yes).map(|is_on| {
+                self.config.has_outside_users = is_on;
+            }),
             "seed" => tokens.require("a number").and_then(|token| {
                 self.config.seed = token.number()?;
                 Ok(())
@@ -179,6 +185,8 @@ impl Setup {
                     named: if is_named { named } else { preset.named.clone() },
                     masters: if self.named_masters { masters } else { preset.masters },
                     workers: if self.named_workers { workers } else { preset.workers },
+                    assumes_calls: self.config.assumes_calls,
+                    has_outside_users: self.config.has_outside_users,
                     ..preset
                 };
             }

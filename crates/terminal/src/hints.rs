@@ -9,7 +9,7 @@ use super::downloads::DownloadError;
 use orrery_api::Str;
 use orrery_cli_runtime::screen::{LINES_MAX, OutputChunk, Screen};
 use orrery_manifest::artifacts::{self, Artifact, Lookalike};
-use orrery_manifest::{BYTES_MAX, Pos};
+use orrery_manifest::{BYTES_MAX, Document, Pos, read};
 use orrery_sim::Log;
 
 /// The start of a hint's line on the screen.
@@ -33,6 +33,8 @@ pub enum Hint {
     GitHubPage,
     /// An edit gave this component a flag that is not simulated.
     UnsimulatedFlag(&'static str, String),
+    /// This file, which kubectl read, has an image profile.
+    Profile(Str),
 }
 
 /// The hints that wait for their command to end, and those on the screen.
@@ -56,8 +58,11 @@ impl Hints {
         }
     }
 
-    /// Queues hints for the artifacts in a manifest.
+    /// Queues hints for the artifacts and the image profiles in a manifest.
     pub(crate) fn check_manifest(&mut self, name: &Str, text: &str) {
+        if text.contains("orrery.sim/") && read(text).0.iter().any(Document::is_profile) {
+            self.add(Hint::Profile(name.clone()));
+        }
         for found in artifacts::find(text) {
             self.add(Hint::InFile(name.clone(), found.span.from, found.artifact));
         }
@@ -144,6 +149,11 @@ impl fmt::Display for Hint {
             Self::UnsimulatedFlag(component, flag) => {
                 write!(f, "{flag} of {component} is not simulated, and has no effect here.")
             }
+            Self::Profile(file) => write!(
+                f,
+                "kubectl does not load the image profile in {file}, and a real cluster refuses it. \
+                 Apply in the editor loads it, and so does the profile directive of a script."
+            ),
             Self::SavedCopy => f.write_str(
                 "Orrery used the copy that this session already has. To download the file again, \
                  change the address, such as by adding ?2.",

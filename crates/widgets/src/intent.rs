@@ -76,6 +76,10 @@ pub enum Intent {
     /// Runs the command that sets an object's behavior overrides, by key. An empty value removes
     /// one.
     Override(ObjectId, Vec<(String, String)>),
+    /// Opens an image profile in the editor that has an object's overrides, with these changes.
+    WriteProfile(ObjectId, Vec<(String, String)>),
+    /// Unloads the file of image profiles with this name.
+    UnloadProfile(String),
     /// Reports the result of a [`DownloadRequest`](orrery_view::download::DownloadRequest).
     Downloaded {
         /// The request's `url`.
@@ -148,6 +152,7 @@ impl Intent {
                 | Self::Install(..)
                 | Self::Type(_)
                 | Self::Override(..)
+                | Self::UnloadProfile(_)
                 | Self::Downloaded { .. }
                 | Self::Fault(_)
                 | Self::Raft(_)

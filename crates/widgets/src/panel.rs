@@ -125,6 +125,11 @@ pub struct Form {
     pub fields: Vec<FormField>,
     /// The label of the button that sends the changed fields as [`Intent::Override`].
     pub submit: String,
+    /// The label of the button that sends them as [`Intent::WriteProfile`].
+    pub write_profile: String,
+    /// The title of the folded blocks above the form, which say where each fact comes from.
+    pub facts_title: String,
+    pub facts: Vec<Block>,
 }
 
 /// A text field of a [`Form`].

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use super::blocks::{self, cell};
 use super::panel_memo;
-use crate::page::{Page, page};
+use crate::page::{LayoutPanel, Page, page};
 use orrery_widgets::actions::MenuAction;
 use orrery_widgets::intent::Intent;
 use orrery_widgets::panel::{Block, Form, FormField, Topic};
@@ -24,8 +24,10 @@ pub fn behavior(tab: RwSignal<&'static str>) -> AnyView {
     view! { <div class="info-panel">{shown}</div> }.into_any()
 }
 
-/// Renders the form, folded.
-pub fn form(page: Page, Form { title, hint, buttons, object, fields, submit }: Form) -> AnyView {
+/// Renders the facts and the form, folded.
+pub fn form(page: Page, form: Form) -> AnyView {
+    let Form { title, hint, buttons, object, fields, submit, write_profile, facts_title, facts } =
+        form;
     let changed = StoredValue::new(Vec::<(String, String)>::new());
     let field = move |FormField { key, label, value, example }: FormField| {
         let on_input = move |event: web_sys::Event| {
@@ -48,14 +50,23 @@ pub fn form(page: Page, Form { title, hint, buttons, object, fields, submit }: F
             </label>
         }
     };
+    let id = object.clone();
+    let on_write = move |_| {
+        page.send(Intent::WriteProfile(id.clone(), changed.get_value()));
+        page.show_left(LayoutPanel::Editor);
+    };
     let on_submit = move |event: web_sys::SubmitEvent| {
         event.prevent_default();
-        let values = changed.try_update_value(std::mem::take).unwrap_or_default();
+        let values = changed.get_value();
         if !values.is_empty() {
             page.act(MenuAction::Send(Intent::Override(object.clone(), values)));
         }
     };
     view! {
+        <details class="fold behavior-facts">
+            <summary>{facts_title}</summary>
+            {blocks::all(page, facts)}
+        </details>
         <details class="fold behavior">
             <summary>{title}</summary>
             <p class="info-panel__note">{hint}</p>
@@ -64,6 +75,7 @@ pub fn form(page: Page, Form { title, hint, buttons, object, fields, submit }: F
                 {fields.into_iter().map(field).collect_view()}
                 <button class="button">{submit}</button>
             </form>
+            <button type="button" class="button" on:click=on_write>{write_profile}</button>
         </details>
     }
     .into_any()

@@ -31,6 +31,7 @@ use orrery::etcd::raft::conform::{self, Suite};
 use orrery::manifest;
 use orrery::scenario::{self, ManifestVerdict, Manifests, ScriptRunner, Transcript};
 use orrery::sim::SharedSort;
+use orrery_scenario::user_file::profile_error;
 
 use args::{Command, Lesson};
 use script_file::{ScriptFile, read_script};
@@ -115,6 +116,9 @@ fn link(path: &Path) -> CommandResult {
     let mut file = ScriptFile::read(path)?;
     if is_manifest(path) {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
+        if let Some(error) = profile_error(&Default::default(), &name, &file.text) {
+            return Err(format!("{}:{error}", path.display()));
+        }
         let text = scenario::cluster(&Config::teaching(7)) + &scenario::applied(&name, &file.text);
         file = ScriptFile::generated(path, text);
     }

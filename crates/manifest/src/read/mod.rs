@@ -28,6 +28,12 @@ pub struct Document {
 }
 
 impl Document {
+    /// Returns whether the document is an image profile, which is for Orrery and not for a cluster.
+    #[doc(hidden)]
+    pub fn is_profile(&self) -> bool {
+        self.value.at("apiVersion").text().starts_with("orrery.sim/")
+    }
+
     /// Returns whether the document is null and has no trailing text.
     pub(super) fn is_empty(&self) -> bool {
         self.value.is_null() && self.rest.is_none()

@@ -1,15 +1,21 @@
 //! The behavior panel of a pod or workload: says what is assumed of unknown images, and writes the
-//! annotations that override it.
+//! annotations or the image profile that override it.
 
 use orrery_api::types::{Container, ObjectMeta, PodSpec};
 use orrery_api::{Codec, Key, Object, Value};
 use orrery_cluster::{Cluster, Style};
 use orrery_i18n::{Lang, Texts};
 use orrery_images::assumed::{self, Expectations};
-use orrery_images::{ResolvedImage, overrides};
+use orrery_images::behavior::{Behavior, Origin};
+use orrery_images::{overrides, profile};
+use orrery_protocol::host::Change;
+use orrery_scenario::user_file;
+use orrery_view::editor::FileView;
 use orrery_view::subject::{ObjectId, Subject};
-use orrery_widgets::panel::{Block, Cell, Form, FormField, run_button};
+use orrery_widgets::intent::Intent;
+use orrery_widgets::panel::{Block, ButtonAction, Cell, Form, FormField, run_button};
 
+use super::facts;
 use crate::Presenter;
 use crate::names::resource_of;
 use orrery_diagnosis::shell;
@@ -26,8 +32,8 @@ const OF_TEMPLATE: Texts = [
 ];
 const RESET: Texts = ["Reset", "초기화"];
 const SAVE: Texts = ["Save", "저장"];
-/// The label of each of `overrides::KEYS`.
-const LABELS: [Texts; 13] = [
+/// The label of each of `overrides::all_keys`.
+const LABELS: [Texts; 14] = [
     ["Ports", "포트"],
     ["Start-up time", "기동 시간"],
     ["Exit code", "종료 코드"],
@@ -41,6 +47,7 @@ const LABELS: [Texts; 13] = [
     ["CPU per request", "요청당 CPU 시간"],
     ["On SIGTERM", "SIGTERM 처리"],
     ["Hang after", "응답 중단까지 시간"],
+    ["Calls", "호출"],
 ];
 /// The buttons, each with the annotations that it sets. A running pod has already started, so the
 /// first is only for templates.
@@ -60,18 +67,22 @@ struct Template {
 }
 
 fn find<'a>(cluster: &'a Cluster, id: &ObjectId) -> Option<(&'a Object, Template)> {
-    let path: &[&str] = match id.kind.as_str() {
-        "Pod" => &[],
-        "Deployment" | "StatefulSet" | "DaemonSet" => &["spec", "template"],
-        "CronJob" => &["spec", "jobTemplate", "spec", "template"],
-        _ => return None,
-    };
+    if !matches!(&*id.kind, "Pod" | "Deployment" | "StatefulSet" | "DaemonSet" | "CronJob") {
+        return None;
+    }
+    let path = user_file::template_path(&id.kind);
     let object =
         cluster.collection(resource_of(&id.kind)?)?.get(&Key::new(&id.namespace, &id.name))?;
     let value = object.to_value();
     let template = value.at_path(path);
-    let (spec, meta) =
-        (PodSpec::load(template.at("spec")), ObjectMeta::load(template.at("metadata")));
+    let spec = PodSpec::load(template.at("spec"));
+    let mut meta = template.at("metadata").clone();
+    if id.kind == "CronJob" {
+        // The pods get this owner, which makes their programs run to completion.
+        let job = Value::map([("kind", "Job".into()), ("controller", true.into())]);
+        *meta.entry("ownerReferences") = vec![job].into();
+    }
+    let meta = ObjectMeta::load(&meta);
     Some((object, Template { path, spec, meta }))
 }
 
@@ -87,9 +98,18 @@ pub(crate) fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option
     }
     let text = |texts: Texts| texts[lang as usize].to_owned();
     let containers = spec.init_containers.iter().chain(spec.containers.iter());
-    let is_job = id.kind == "CronJob";
-    let mut blocks: Vec<Block> =
-        containers.filter_map(|it| assumption(it, &template, is_job, lang)).collect();
+    let mut blocks = Vec::new();
+    let mut facts = Vec::new();
+    let mut files = std::collections::BTreeSet::new();
+    for container in containers {
+        let behavior = Behavior::of(container, spec, meta, cluster.profiles());
+        blocks.extend(assumption(container, &behavior, &template, lang));
+        facts.extend(facts::blocks(container, &behavior, lang));
+        for file in facts::profile_files(&behavior) {
+            blocks.push(Block::Note(texts::is_described(&container.image, &file).brief(lang)));
+            files.insert(file);
+        }
+    }
     blocks.dedup();
     let value = |key: &str| meta.annotation(&[overrides::PREFIX, key].concat()).unwrap_or_default();
     let current = meta
@@ -110,20 +130,27 @@ pub(crate) fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option
         let removed: Vec<(&str, &str)> = current.iter().map(|(key, _)| (*key, "")).collect();
         buttons.extend(command(cluster, id, &removed).map(|line| run_button(&text(RESET), line)));
     }
+    for file in files {
+        let unload = ButtonAction::Send(Intent::UnloadProfile(file.to_string()));
+        buttons.push((texts::unload(&file).brief(lang), unload));
+    }
     blocks.extend(overrides::errors(spec, meta).into_iter().map(Block::Note));
-    let field = |((key, example), label): (&(&str, &str), Texts)| FormField {
-        key: (*key).to_owned(),
+    let field = |((key, example), label): ((&str, &str), Texts)| FormField {
+        key: key.to_owned(),
         label: text(label),
         value: value(key).to_owned(),
-        example: (*example).to_owned(),
+        example: example.to_owned(),
     };
     let form = Block::Form(Form {
         title: text(CHANGE),
         hint: text(if path.is_empty() { OF_POD } else { OF_TEMPLATE }),
         buttons: Cell::Buttons(buttons),
         object: id.clone(),
-        fields: overrides::KEYS.iter().zip(LABELS).map(field).collect(),
+        fields: overrides::all_keys().zip(LABELS).map(field).collect(),
         submit: text(SAVE),
+        write_profile: text(texts::WRITE_PROFILE),
+        facts_title: text(texts::FACTS),
+        facts,
     });
     // The notes are one block, so that the form keeps its place and the focus when they change.
     Some(vec![Block::Columns(vec![blocks]), form])
@@ -132,19 +159,20 @@ pub(crate) fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option
 /// Returns the note on what is assumed of a container, unless its image is well known.
 fn assumption(
     container: &Container,
+    behavior: &Behavior,
     template: &Template,
-    is_job: bool,
     lang: Lang,
 ) -> Option<Block> {
-    if !ResolvedImage::new(&container.image).is_assumed() {
+    if !behavior.is_assumed() {
         return None;
     }
     let Template { spec, meta, .. } = template;
     let ports: Vec<String> =
         Expectations::ports(container, spec).iter().map(u16::to_string).collect();
-    let completes = is_job && !orrery_images::is_sidecar(container)
-        || assumed::runs_to_completion(container, spec, meta);
+    let completes = assumed::runs_to_completion(container, spec, meta);
     let detail = match (completes, ports.len()) {
+        (true, _) if behavior.overrides().exit().is_some() => ["", ""].into(),
+        (false, _) if behavior.stated("ports").is_some() => ["", ""].into(),
         (true, _) => texts::COMPLETES.into(),
         (false, 0) => texts::FOLLOWS_SERVICES.into(),
         (false, 1) => texts::listens(&ports[0]),
@@ -175,8 +203,51 @@ pub(crate) fn command(cluster: &Cluster, id: &ObjectId, values: &[(&str, &str)])
 }
 
 impl Presenter {
-    /// Runs the command that sets an object's annotations by key.
+    /// Returns an object's template with changed annotations, or says which of them is invalid.
+    fn changed_template(&mut self, id: &ObjectId, values: &[(String, String)]) -> Option<Template> {
+        let (_, mut template) = find(self.session.cluster(), id)?;
+        let mut annotations = template.meta.annotations.dump();
+        for (key, value) in values {
+            let key = [overrides::PREFIX, key].concat();
+            match value.as_str() {
+                "" => _ = annotations.make_map().remove(&key),
+                value => *annotations.entry(&key) = value.into(),
+            }
+        }
+        template.meta.annotations = Codec::load(&annotations);
+        let is_changed = |key: &str| values.iter().any(|it| key[overrides::PREFIX.len()..] == it.0);
+        let invalid = overrides::invalid_annotations(&template.spec, &template.meta);
+        if let Some(error) = invalid.iter().find(|it| is_changed(&it.key)) {
+            self.notify(texts::not_applied(&format!("{}: {}", error.key, error.message)));
+            return None;
+        }
+        Some(template)
+    }
+
+    /// Opens a profile that says of an object's images what its annotations say, with `values`.
+    pub(crate) fn write_profile(&mut self, id: &ObjectId, values: &[(String, String)]) {
+        let Some(Template { spec, meta, .. }) = self.changed_template(id, values) else { return };
+        let mut documents = Vec::new();
+        for container in spec.containers.iter() {
+            let mut facts = Behavior::of(container, &spec, &meta, &Default::default()).facts();
+            facts.retain(|it| it.origin == Origin::Annotation);
+            let (calls, others): (Vec<_>, Vec<_>) =
+                facts.iter().partition(|it| it.key == overrides::CALLS.0);
+            let calls = calls.iter().map(|it| &*it.value).collect::<Vec<_>>().join(", ");
+            let mut values: Vec<_> = others.iter().map(|it| (it.key, &*it.value)).collect();
+            values.push((overrides::CALLS.0, &calls));
+            documents.push(profile::from_annotations(&[&container.image], &values));
+        }
+        let name = format!("{}-profile.yaml", id.name).into();
+        self.out.push(Change::Open(FileView { name, text: documents.join("---\n") }));
+        self.notify(texts::WROTE_PROFILE.into());
+    }
+
+    /// Runs the command that sets an object's annotations by key, unless one is invalid.
     pub(crate) fn set_overrides(&mut self, id: &ObjectId, values: &[(String, String)]) {
+        if self.changed_template(id, values).is_none() {
+            return;
+        }
         let values: Vec<(&str, &str)> =
             values.iter().map(|(key, value)| (&**key, &**value)).collect();
         if let Some(line) = command(self.session.cluster(), id, &values) {

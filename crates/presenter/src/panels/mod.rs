@@ -2,6 +2,7 @@
 
 pub(crate) mod behavior;
 mod cloud;
+mod facts;
 mod logs;
 mod machine;
 mod tables;

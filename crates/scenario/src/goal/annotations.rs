@@ -1,11 +1,12 @@
-//! Finds the `orrery.sim/` annotations that a learner has added. A real cluster ignores them, so
-//! they must not solve a task.
+//! Finds the `orrery.sim/` annotations and the image profiles that a learner has added. A real
+//! cluster ignores them, so they must not solve a task.
 
 use std::collections::BTreeSet;
 
-use crate::{Action, Script};
+use crate::{Action, Script, user_file};
 use orrery_api::{Object, Resource, Str};
 use orrery_cluster::{Cluster, Command};
+use orrery_sim::Fingerprint;
 
 const PREFIX: &str = "orrery.sim/";
 /// Maximum number of characters of a value that are compared.
@@ -26,10 +27,21 @@ fn all(cluster: &Cluster) -> impl Iterator<Item = (&Str, &Str)> {
         .filter(|(key, _)| key.strip_prefix(PREFIX).is_some_and(|it| it != "yield-node-ports"))
 }
 
-/// Returns each distinct `orrery.sim/` annotation of pods and Services, as `KEY=VALUE`.
+/// Returns a value that stands for an image profile, so that it is known as an annotation is.
+fn digest(profile: &str) -> String {
+    format!("{:x}", Fingerprint::of_str(profile.trim()))
+}
+
+fn as_annotation(profile: &str) -> String {
+    format!("{PREFIX}profile={}", digest(profile))
+}
+
+/// Returns each distinct `orrery.sim/` annotation of pods and Services, and each image profile, as
+/// `KEY=VALUE`.
 pub fn simulation_annotations(cluster: &Cluster) -> Vec<String> {
     let distinct: BTreeSet<(&Str, &Str)> = all(cluster).collect();
-    distinct.into_iter().map(|(key, value)| format!("{key}={value}")).collect()
+    let profiles = cluster.profiles().files().map(|(_, text)| as_annotation(text));
+    distinct.into_iter().map(|(key, value)| format!("{key}={value}")).chain(profiles).collect()
 }
 
 impl KnownAnnotations {
@@ -44,6 +56,14 @@ impl KnownAnnotations {
         steps
             .chain(attempts.filter(|it| it.solves).map(|it| &it.source))
             .for_each(|it| known.add(it));
+        for step in &script.steps {
+            if let Action::Do(Command::Write { text, .. } | Command::Profile { text, .. }) =
+                &step.action
+                && let Some(parts) = user_file::split(text)
+            {
+                known.add(&as_annotation(&parts.profile));
+            }
+        }
         known
     }
 
@@ -53,10 +73,12 @@ impl KnownAnnotations {
         self.0.extend(rests.map(|rest| essence(rest.chars().take(2 * COMPARED_MAX))));
     }
 
-    /// Returns the keys of the other annotations.
+    /// Returns the keys of the other annotations, and the names of the other profiles.
     pub(super) fn others<'c>(&self, cluster: &'c Cluster) -> Vec<&'c str> {
         let others = all(cluster).filter(|(key, value)| !self.has(&key[PREFIX.len()..], value));
-        others.map(|(key, _)| key.as_str()).collect()
+        let files = cluster.profiles().files();
+        let profiles = files.filter(|(_, text)| !self.has("profile", &digest(text)));
+        others.map(|(key, _)| key.as_str()).chain(profiles.map(|(name, _)| name)).collect()
     }
 
     fn has(&self, name: &str, value: &str) -> bool {
@@ -83,6 +105,19 @@ fn essence(text: impl Iterator<Item = char>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_the_profiles_of_the_lesson_are_allowed() {
+        let own =
+            "apiVersion: orrery.sim/v1\nkind: ImageProfile\nimages: [{image: a, status: 500}]\n";
+        let script = Script::parse(&format!("profile a <<EOF\n{own}EOF\n")).0;
+        let known = KnownAnnotations::of(&script);
+        let mut cluster = Cluster::new(script.config, &mut ());
+        for (name, text) in [("a", own.to_owned()), ("b", own.replace("500", "200"))] {
+            cluster.execute(&Command::Profile { name: name.into(), text }.into(), &mut ());
+        }
+        assert_eq!(known.others(&cluster), ["b"]);
+    }
 
     #[test]
     fn a_lesson_knows_the_annotations_of_all_but_its_wrong_attempts() {

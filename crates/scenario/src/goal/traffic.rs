@@ -5,10 +5,11 @@ use super::super::tokens::Tokens;
 use orrery_cluster::Cluster;
 use orrery_cluster::steady::Cause;
 
-const FIGURES: [&str; 8] = [
+const FIGURES: [&str; 9] = [
     "requests",
     "answered",
     "failed",
+    "degraded",
     "longestOutageMs",
     "latencyMs.p50",
     "latencyMs.p90",

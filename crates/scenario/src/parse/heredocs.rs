@@ -1,15 +1,44 @@
-//! Heredocs, and the actions that carry one: `file`, `download` and `http`.
+//! Heredocs, and the actions that carry one: `file`, `profile`, `download` and `http`.
 
 use super::Lines;
 use crate::tokens::{Token, Tokens};
-use crate::{ScriptError, external, library};
+use crate::{ScriptError, external, library, user_file};
 use orrery_bundle::escape;
 use orrery_cluster::Command;
+use orrery_images::profile::Profiles;
 
 /// Parses the arguments of `file NAME <<EOF` and the file's contents.
 pub(super) fn file(tokens: &mut Tokens<'_>, lines: &mut Lines<'_>) -> Result<Command, ScriptError> {
     let name = tokens.require("the name of the file")?;
     Ok(Command::Write { name: escape::unescape(name.text), text: text(name, tokens, lines)? })
+}
+
+/// Parses the arguments of `profile NAME [optional] <<EOF`, and checks that the profile can be
+/// loaded beside `loaded`.
+pub(super) fn profile(
+    loaded: &mut Profiles,
+    tokens: &mut Tokens<'_>,
+    lines: &mut Lines<'_>,
+) -> Result<Command, ScriptError> {
+    let token = tokens.require("the name of the profile")?;
+    let name = escape::unescape(token.text);
+    let is_optional = tokens.clone().next().is_some_and(|it| it.text == "optional");
+    if is_optional {
+        tokens.next();
+    }
+    let text = text(token, tokens, lines)?;
+    match user_file::load(loaded, &name, &text) {
+        Some(error) if !is_optional => {
+            let hint = error.hint.map(|it| format!(" ({it})")).unwrap_or_default();
+            Err(ScriptError {
+                file: String::new(),
+                line: token.line + error.span.from.line as usize,
+                column: error.span.from.column as usize,
+                message: format!("profile {name}: {}{hint}", error.issue),
+            })
+        }
+        _ => Ok(Command::Profile { name, text }),
+    }
 }
 
 /// Parses the arguments of `download URL <<EOF` or `download URL failed=REASON`.

@@ -56,6 +56,12 @@ pub fn written(config: &Config) -> String {
     if config.has_dns && *style != Style::Kubeadm {
         out += "dns\n";
     }
+    if !config.assumes_calls {
+        out += "assumed-calls no\n";
+    }
+    if !config.has_outside_users {
+        out += "outside-users no\n";
+    }
     if *spares > 0 {
         out += &format!("spares {spares}\n");
     }

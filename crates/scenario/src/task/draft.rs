@@ -41,7 +41,9 @@ pub fn task_draft(session: &Session, is_korean: bool) -> String {
         wanted.map(|it| command(&it.command, session.cluster().topology()) + "\n").collect()
     };
     // The files are part of the start, unless an editor such as `vi` was waiting for one.
-    let is_file = |it: &Command| matches!(it, Command::Write { .. } | Command::Download { .. });
+    let is_file = |it: &Command| {
+        matches!(it, Command::Write { .. } | Command::Download { .. } | Command::Profile { .. })
+    };
     let has_edit = solution.iter().any(|issued| {
         let is_awaited = issued.context.as_ref().is_some_and(|context| context.is_busy);
         is_awaited && matches!(*issued.command, Command::Write { .. })

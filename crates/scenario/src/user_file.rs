@@ -1,0 +1,121 @@
+//! The parts of a user's YAML file that are for Orrery: image profiles, which may stand between
+//! manifests, and `orrery.sim/` annotations.
+//!
+//! Invariant: every part keeps the line numbers of the whole file.
+
+use orrery_api::types::{ObjectMeta, PodSpec};
+use orrery_api::{Codec, Step, Value, parse_duration};
+use orrery_cluster::Command;
+use orrery_images::overrides::{self, PREFIX};
+use orrery_images::profile;
+use orrery_manifest::{Diagnostic, Issue, Severity, read};
+use orrery_proxy::DELAY_ANNOTATION;
+
+/// A file that has an image profile. Each part has empty lines in place of the other.
+pub struct Parts {
+    pub profile: String,
+    /// `None` if the file has nothing else.
+    pub manifests: Option<String>,
+}
+
+/// Separates the image profiles of a file from its manifests; `None` if it has no profile.
+pub fn split(text: &str) -> Option<Parts> {
+    if !text.contains(PREFIX) && !text.contains("ImageProfile") {
+        return None;
+    }
+    let mut profile = String::new();
+    let mut manifests = String::new();
+    let lines: Vec<&str> = text.split_inclusive('\n').collect();
+    for lines in lines.chunk_by(|_, next| !next.starts_with("---")) {
+        let document = lines.concat();
+        let gap = "\n".repeat(lines.len());
+        if profile::is_profile(&document) {
+            profile += &document;
+            manifests += &gap;
+        } else {
+            profile += &gap;
+            manifests += &document;
+        }
+    }
+    if profile.trim().is_empty() {
+        return None;
+    }
+    Some(match read(&manifests) {
+        (documents, None) if documents.is_empty() => {
+            Parts { profile: text.to_owned(), manifests: None }
+        }
+        _ => Parts { profile: format!("{}\n", profile.trim_end()), manifests: Some(manifests) },
+    })
+}
+
+/// Returns the commands that apply a file once it is written: its profile is loaded, and then
+/// `line` applies its manifests.
+pub fn apply_commands(name: &str, text: &str, line: String) -> Vec<Command> {
+    let Some(Parts { profile, manifests }) = split(text) else {
+        return vec![Command::Type { line }];
+    };
+    let mut commands = vec![Command::Profile { name: name.to_owned(), text: profile }];
+    commands.extend(manifests.map(|_| Command::Type { line }));
+    commands
+}
+
+/// Returns the first reason why a profile cannot be loaded beside `loaded`, or else loads it.
+pub fn load(loaded: &mut profile::Profiles, name: &str, text: &str) -> Option<Diagnostic> {
+    loaded.load(name, text).err()?.into_iter().next()
+}
+
+/// Returns the first reason why the profile of a file cannot be loaded beside `loaded`.
+pub fn profile_error(loaded: &profile::Profiles, name: &str, text: &str) -> Option<Diagnostic> {
+    load(&mut loaded.clone(), name, &split(text)?.profile)
+}
+
+/// Returns the path from an object to its pod template; empty for a pod.
+pub fn template_path(kind: &str) -> &'static [&'static str] {
+    match kind {
+        "Pod" => &[],
+        "CronJob" => &["spec", "jobTemplate", "spec", "template"],
+        _ => &["spec", "template"],
+    }
+}
+
+/// Returns the path of each invalid `orrery.sim/` annotation of an object, with what is wrong.
+pub fn invalid_annotations(object: &Value) -> Vec<(Vec<Step>, String)> {
+    let error = |path: &[&str], key: &str, message: &str| {
+        let keys = path.iter().copied().chain(["metadata", "annotations", key]);
+        (keys.map(|key| Step::Key(key.into())).collect(), format!("{key}: {message}"))
+    };
+    let path = template_path(object.at("kind").text());
+    let template = object.at_path(path);
+    let meta = ObjectMeta::load(template.at("metadata"));
+    let invalid = overrides::invalid_annotations(&PodSpec::load(template.at("spec")), &meta);
+    let mut found: Vec<_> = invalid.iter().map(|it| error(path, &it.key, &it.message)).collect();
+    let delay = object.at_path(&["metadata", "annotations", DELAY_ANNOTATION]).as_str();
+    if let Some(Err(message)) = delay.map(parse_duration) {
+        found.push(error(&[], DELAY_ANNOTATION, &message));
+    }
+    found
+}
+
+/// Returns an error for each invalid `orrery.sim/` annotation in a text of manifests.
+pub fn diagnose_annotations(text: &str) -> Vec<Diagnostic> {
+    let mut found = Vec::new();
+    if !text.contains(PREFIX) {
+        return found;
+    }
+    for document in read(text).0 {
+        let items = document.value.at("items").items().iter().enumerate();
+        let items =
+            items.map(|(at, item)| (vec![Step::Key("items".into()), Step::Index(at)], item));
+        for (prefix, object) in items.chain([(Vec::new(), &document.value)]) {
+            found.extend(invalid_annotations(object).into_iter().map(|(path, message)| {
+                Diagnostic {
+                    span: document.spot.key_span(&[&prefix[..], &path].concat()),
+                    severity: Severity::Error,
+                    issue: Issue::WrongType(message.into()),
+                    hint: None,
+                }
+            }));
+        }
+    }
+    found
+}
