@@ -299,6 +299,11 @@ impl Behavior {
         self.image.may_have_unknown_calls()
     }
 
+    /// Returns the start-up time of its image, if that is a server that Orrery simulates.
+    pub fn known_startup(&self) -> Option<orrery_sim::Duration> {
+        Some(self.image.known().filter(|_| !self.image.is_assumed())?.server()?.ready_after)
+    }
+
     pub fn needs_majority(&self) -> bool {
         self.overrides.described.as_ref().is_some_and(|it| it.needs_majority)
     }

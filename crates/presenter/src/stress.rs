@@ -2,8 +2,9 @@
 
 use orrery_i18n::Lang;
 use orrery_protocol::stress::{Request, Response, Results};
+use orrery_scenario::user_file;
 use orrery_sim::Duration;
-use orrery_stress::{StressTest, output};
+use orrery_stress::{Source, StressTest, output};
 
 const LANGUAGES: [Lang; 2] = [Lang::En, Lang::Ko];
 
@@ -14,7 +15,7 @@ pub(crate) fn handle(
     clock: fn() -> Duration,
 ) -> Response {
     match (request, test.as_mut()) {
-        (Request::Start(sources, options), _) => match StressTest::new(sources, *options) {
+        (Request::Start(sources, options), _) => match StressTest::new(input(sources), *options) {
             Ok(new) => progress(test.insert(new), true),
             Err(error) => Response::Refused(LANGUAGES.map(|lang| error.message(lang).to_owned())),
         },
@@ -32,6 +33,13 @@ pub(crate) fn handle(
         (Request::Script(run), Some(test)) => Response::Script(test.script(run)),
         (_, None) => Response::Script(None),
     }
+}
+
+/// Returns the last file, which is the tested one, after the image profiles of the others.
+fn input(mut files: Vec<Source>) -> Vec<Source> {
+    let tested = files.pop();
+    let profile = |it: Source| Some(Source::new(it.name, user_file::split(&it.text)?.profile));
+    files.into_iter().filter_map(profile).chain(tested).collect()
 }
 
 fn progress(test: &StressTest, has_news: bool) -> Response {

@@ -8,7 +8,7 @@ use orrery_view::stress::{Options, Progress, Report, RunId, Source};
 
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Request {
-    /// Replaces the engine's test with a new one.
+    /// Replaces the engine's test with one of the last file. The others give only image profiles.
     Start(Vec<Source>, Box<Options>),
     /// Plays runs for this long, and at least one.
     Advance(Duration),

@@ -3,7 +3,6 @@
 //! A change is only a candidate here. Its runs decide whether it is proposed.
 
 use super::cause::Cause;
-use super::draw::known_startup;
 use super::input::{Item, Place};
 use super::protocol::Protocol;
 use super::subject::{Access, Subject};
@@ -131,7 +130,7 @@ impl Subject {
             });
             claim.is_some_and(|it| it.spec().at("accessModes").to_json().contains("Many"))
         };
-        let is_database = self.access == Access::NoHttp && known_startup(self.server().1).is_some();
+        let is_database = self.access == Access::NoHttp && self.is_well_known();
         is_database
             || !workload.claims().all(is_shared)
             || !workload.spec().at("volumeClaimTemplates").is_empty()

@@ -8,7 +8,7 @@ use std::time::Duration;
 use super::input::{Item, Notes};
 use orrery_api::{Resource, Value, parse_duration};
 use orrery_i18n::stress as texts;
-use orrery_images::ResolvedImage;
+use orrery_images::behavior::{Behavior, Fact, Origin};
 use orrery_images::overrides::{self, PREFIX};
 use orrery_proxy::DELAY_ANNOTATION;
 use orrery_view::stress::{Options, Range, Sigterm};
@@ -49,10 +49,14 @@ impl Times {
     }
 }
 
-/// Returns the start-up time of a container whose image is a server that Orrery knows.
-pub(crate) fn known_startup(container: &Value) -> Option<Duration> {
-    let image = ResolvedImage::new(container.at("image").text());
-    Some(image.known().filter(|_| !image.is_assumed())?.server()?.ready_after)
+/// Returns what a profile says for a key. A drawn annotation would win over it.
+fn from_profile<'a>(behavior: &'a Behavior, key: &str) -> Option<&'a Fact> {
+    behavior.stated(key).filter(|it| it.origin != Origin::Annotation)
+}
+
+/// Returns whether a container gets the drawn value for a key.
+fn is_drawn(behavior: &Behavior, key: &str) -> bool {
+    from_profile(behavior, key).is_none() && (key == KEYS[0] || behavior.known_startup().is_none())
 }
 
 impl Draw {
@@ -92,11 +96,12 @@ impl Draw {
         let drawn = [millis(self.request), cpu, millis(self.startup), sigterm];
         let annotations = value.entry_path(&["spec", "template", "metadata", "annotations"]);
         *annotations.entry(SEED) = self.seed.to_string().into();
-        let unknown: Vec<&Value> =
-            item.containers().iter().filter(|it| known_startup(it).is_none()).collect();
-        for (at, (key, drawn)) in KEYS.iter().zip(&drawn).enumerate() {
+        for (key, drawn) in KEYS.iter().zip(&drawn) {
+            let containers = item.containers().iter().zip(&item.behaviors);
+            let unknown: Vec<&Value> =
+                containers.filter(|it| is_drawn(it.1, key)).map(|it| it.0).collect();
             let shared = format!("{PREFIX}{key}");
-            if at == 0 || unknown.len() == item.containers().len() {
+            if unknown.len() == item.containers().len() {
                 set_default(annotations, &shared, drawn);
             } else if annotations.at(&shared).is_null() {
                 let own = unknown.iter().map(|it| format!("{shared}.{}", it.at("name").text()));
@@ -116,9 +121,11 @@ impl Draw {
             let own = all.filter(|(name, _)| {
                 name.strip_prefix(PREFIX).is_some_and(|it| it.starts_with(key))
             });
-            own.filter_map(|(_, it)| overrides::duration(it.text())).max().unwrap_or_default()
+            let stated = workload.behaviors.iter().filter_map(|it| from_profile(it, key));
+            let values = own.map(|(_, it)| it.text()).chain(stated.map(|it| it.value.as_str()));
+            values.filter_map(overrides::duration).max().unwrap_or_default()
         };
-        let known = workload.containers().iter().filter_map(known_startup).max();
+        let known = workload.behaviors.iter().filter_map(Behavior::known_startup).max();
         let fixed =
             service.map(|it| it.value.at_path(&["metadata", "annotations", DELAY_ANNOTATION]));
         let delay = fixed.and_then(|it| parse_duration(it.text()).ok()).unwrap_or(self.delay);
@@ -130,15 +137,22 @@ impl Draw {
     }
 }
 
-/// Notes where a workload does not follow the ranges: its well-known images and its annotations.
+/// Notes where a workload does not follow the ranges: its images, profiles and annotations.
 pub(crate) fn note_exceptions(
     workload: &Item,
     service: Option<&Item>,
     name: &str,
     notes: &mut Notes,
 ) {
-    for container in workload.containers().iter().filter(|it| known_startup(it).is_some()) {
-        notes.add(texts::known_image(container.at("image").text()));
+    for (container, behavior) in workload.containers().iter().zip(&workload.behaviors) {
+        let stated = KEYS.map(|key| from_profile(behavior, key));
+        let is_changed = stated[2..].iter().flatten().any(|it| it.origin != Origin::Catalog);
+        if behavior.known_startup().is_some() && !is_changed {
+            notes.add(texts::known_image(container.at("image").text()));
+        }
+        for Fact { key, value, origin } in stated.into_iter().flatten() {
+            notes.add(texts::fixed_by(name, &format!("{key}: {value}"), &origin.to_string()));
+        }
     }
     let objects = [Some(workload.spec().at("template")), service.map(|it| &it.value)];
     let annotations =

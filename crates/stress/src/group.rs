@@ -1,6 +1,6 @@
 //! The objects that run with a workload.
 //!
-//! Programs that Orrery does not know call nobody, so workloads affect each other only through
+//! The runs have neither assumed nor declared calls, so workloads affect each other only through
 //! Kubernetes: selectors, volumes, quotas and the room on the nodes. Leaving the others out makes
 //! the cost of a test linear in the number of workloads.
 

@@ -1,40 +1,12 @@
 //! What a manifest tells of the protocol of the port that gets the requests.
 //!
-//! The runs cannot tell: an unknown image answers HTTP on every port, so they would confirm an
-//! HTTP probe with which the real pod is never ready.
+//! The runs cannot tell: an unknown image answers their requests on every port, so they may confirm
+//! an HTTP probe with which the real pod is never ready.
 
-use super::draw::known_startup;
 use super::input::Item;
 use super::subject::Subject;
 use orrery_api::Value;
-
-/// The ports of databases, brokers, caches and other servers that speak no HTTP, by usual name.
-const NOT_HTTP: [(&str, &[i64]); 22] = [
-    ("amqp", &[5671, 5672]),
-    ("cql", &[9042]),
-    ("dns", &[53]),
-    ("kafka", &[9092]),
-    ("ldap", &[389, 636]),
-    ("mariadb", &[]),
-    ("memcache", &[11211]),
-    ("mongo", &[27017]),
-    ("mqtt", &[1883, 8883]),
-    ("mssql", &[1433]),
-    ("mysql", &[3306]),
-    ("nats", &[4222]),
-    ("openwire", &[61616]),
-    ("oracle", &[1521]),
-    ("pgbouncer", &[6432]),
-    ("postgres", &[5432]),
-    ("pulsar", &[6650]),
-    ("redis", &[6379, 26379]),
-    ("smtp", &[25, 465, 587]),
-    ("ssh", &[22]),
-    ("valkey", &[]),
-    ("zookeeper", &[2181]),
-];
-/// The ports that are registered for HTTP.
-const HTTP_PORTS: [i64; 3] = [80, 8008, 8080];
+use orrery_images::Protocol as PortProtocol;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Protocol {
@@ -45,39 +17,28 @@ pub(crate) enum Protocol {
     Uncertain,
 }
 
-impl Protocol {
-    /// Reads a port's name or `appProtocol`, such as `tcp-postgresql` or `http-metrics`.
-    fn of_name(name: &str) -> Option<Self> {
-        let name = name.to_ascii_lowercase();
-        let words = || name.split(['-', '/']);
-        let has = |wanted: &[&str]| words().any(|it| wanted.contains(&it));
-        if has(&["grpc", "h2c", "http2", "https", "tls", "ws", "wss"]) {
-            Some(Self::Uncertain)
-        } else if has(&["http", "web", "metrics"]) {
-            Some(Self::Http)
-        } else if words().any(|word| NOT_HTTP.iter().any(|(name, _)| word.starts_with(name))) {
-            Some(Self::NotHttp)
-        } else {
-            has(&["tcp"]).then_some(Self::Uncertain)
+impl From<PortProtocol> for Protocol {
+    fn from(protocol: PortProtocol) -> Self {
+        match protocol {
+            PortProtocol::Http => Self::Http,
+            PortProtocol::Tcp => Self::NotHttp,
+            _ => Self::Uncertain,
         }
     }
+}
 
+/// Returns the numbers of a Service's port, from the container's to the Service's own.
+fn numbers(service: &Value, container: &Value) -> Vec<u16> {
+    let all = [container.at("containerPort"), service.at("targetPort"), service.at("port")];
+    all.iter().filter_map(|it| it.as_int()?.try_into().ok()).collect()
+}
+
+impl Protocol {
     /// Reads a Service's port and the container's port behind it, which is null if undeclared.
     fn of_ports(service: &Value, container: &Value) -> Option<Self> {
-        if let Some(declared) = service.at("appProtocol").as_str() {
-            return Some(Self::of_name(declared).unwrap_or(Self::Uncertain));
-        }
-        let numbers = [container.at("containerPort"), service.at("targetPort"), service.at("port")];
-        let has = |ports: &[i64]| {
-            numbers.iter().filter_map(|it| it.as_int()).any(|it| ports.contains(&it))
-        };
-        // The number comes first, because `helm create` calls every port `http`.
-        if NOT_HTTP.iter().any(|(_, ports)| has(ports)) {
-            return Some(Self::NotHttp);
-        }
-        let named = [container, service].map(|it| Self::of_name(it.at("name").text()));
-        let named = named.into_iter().flatten().min_by_key(|it| *it == Self::Http);
-        named.or(has(&HTTP_PORTS).then_some(Self::Http))
+        let names = [container, service].map(|it| it.at("name").text());
+        let numbers = numbers(service, container);
+        PortProtocol::of_port(service.at("appProtocol").text(), &names, &numbers).map(Self::from)
     }
 }
 
@@ -100,11 +61,22 @@ impl Subject {
         actions.into_iter().find(|it| !it.is_null() && ports.contains(&it.at("port")))
     }
 
+    /// Returns the protocol that an annotation or a profile gives to the target of a port.
+    fn stated_protocol(&self, port: &Value) -> Option<PortProtocol> {
+        let target = *numbers(port, self.container_port()).first()?;
+        let ports = self.behavior().filter(|it| it.stated("ports").is_some())?.ports();
+        let (_, protocol) = ports.into_iter().find(|it| it.0 == target)?;
+        (protocol != PortProtocol::Any).then_some(protocol)
+    }
+
     /// Returns the protocol of the port that gets the requests.
     pub(crate) fn protocol(&self) -> Protocol {
         let Some(port) = self.service().and_then(Item::tcp_port) else {
             return Protocol::Uncertain;
         };
+        if let Some(stated) = self.stated_protocol(port) {
+            return stated.into();
+        }
         let server = self.server().1;
         let has_grpc_probe = ["livenessProbe", "startupProbe", "readinessProbe"]
             .iter()
@@ -114,7 +86,7 @@ impl Subject {
             _ if has_grpc_probe => Protocol::Uncertain,
             Some(protocol) => protocol,
             // A well-known server gets requests only if it has answered one.
-            None if known_startup(server).is_some() => Protocol::Http,
+            None if self.is_well_known() => Protocol::Http,
             None => Protocol::Uncertain,
         }
     }

@@ -14,10 +14,12 @@ use super::testbed::Testbed;
 use super::words::{Words, in_each, push_new};
 use orrery_api::types::{Event, EventBody};
 use orrery_api::{Key, Resource, Value};
+use orrery_cluster::Command;
 use orrery_cluster::steady::{self, Failure, Symptom};
 use orrery_diagnosis::shell::{namespace_flag, word};
 use orrery_diagnosis::{Diagnosis, applied, diagnose};
 use orrery_i18n::{Lang, Texts, stress as texts};
+use orrery_images::behavior::Behavior;
 use orrery_view::stress::{Disruption, Options};
 
 /// The seed with the mildest draws, which shows best whether a workload can come up at all.
@@ -194,6 +196,16 @@ impl Subject {
         (at.unwrap_or(0), containers.get(at.unwrap_or(0)).unwrap_or(Value::null()))
     }
 
+    /// Returns the behavior of the container that answers the requests.
+    pub(crate) fn behavior(&self) -> Option<&Behavior> {
+        self.workload().behaviors.get(self.server().0)
+    }
+
+    /// Returns whether that container's image is a server that Orrery knows.
+    pub(crate) fn is_well_known(&self) -> bool {
+        self.behavior().and_then(Behavior::known_startup).is_some()
+    }
+
     pub(crate) fn times(&self, seed: u32) -> Times {
         Draw::new(&self.options, seed).times(self.workload(), self.service())
     }
@@ -308,6 +320,9 @@ impl Subject {
         };
         let (mut setup, workloads) = (annotated(false), annotated(true));
         setup.extend(self.open_policy());
+        for (name, text) in self.input.profiles.files() {
+            driver.execute(Command::Profile { name: name.to_owned(), text: text.to_owned() });
+        }
         let flags = self.input.apply_flags();
         driver.apply("stress-setup.yaml", &setup, flags).map_err(refused)?;
         let all = [&setup[..], &workloads].concat();

@@ -21,6 +21,7 @@ use crate::page::{Dialog, Page, page};
 use crate::text::{Message, t};
 use orrery_i18n::{Lang, Texts};
 use orrery_protocol::stress::Results;
+use orrery_view::library::script_of;
 use orrery_view::stress::{Options, Progress, Report, Source};
 use runner::Runner;
 
@@ -40,6 +41,8 @@ pub struct Stress {
     options: RwSignal<Options>,
     /// The file as it was tested.
     tested: RwSignal<Option<Source>>,
+    /// The other files whose image profiles the test used.
+    profiles: StoredValue<Vec<Source>>,
     results: RwSignal<Option<Arc<Results>>>,
     progress: RwSignal<Progress>,
     /// Why the test could not run, in each language.
@@ -55,6 +58,7 @@ impl Stress {
         Self {
             options: RwSignal::default(),
             tested: RwSignal::default(),
+            profiles: StoredValue::default(),
             results: RwSignal::default(),
             progress: RwSignal::default(),
             error: RwSignal::default(),
@@ -91,6 +95,18 @@ fn present_text(page: Page) -> Option<String> {
     Some(page.files.named(&name)?.text.get())
 }
 
+/// Returns the open files, other than the tested one, that may have an image profile.
+fn profile_files(page: Page) -> Vec<Source> {
+    let tested = page.stress.tested.with_untracked(|it| Some(it.as_ref()?.name.clone()));
+    let mut files = page.files.all();
+    files.retain(|(name, text)| {
+        tested.as_deref() != Some(name.as_str())
+            && text.contains("ImageProfile")
+            && script_of(name, text).is_none()
+    });
+    files.into_iter().map(|(name, text)| Source::new(name, text)).collect()
+}
+
 /// Returns whether the editor has the tested file as it was tested.
 fn is_unchanged(page: Page) -> bool {
     let text = present_text(page);
@@ -103,7 +119,9 @@ pub fn StressButton(#[prop(into)] disabled: Signal<bool>) -> impl IntoView {
     let page = page();
     let open = move |_| {
         let source = page.active_file().map(|(name, text)| Source::new(name, text));
-        if source != page.stress.tested.get_untracked() {
+        if source != page.stress.tested.get_untracked()
+            || profile_files(page) != page.stress.profiles.get_value()
+        {
             runner::reset(page, source);
         }
         page.dialog.set(Some(Dialog::Stress));

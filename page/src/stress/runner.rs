@@ -33,6 +33,7 @@ pub(super) fn reset(page: Page, source: Option<Source>) {
         .runner
         .update_value(|it| *it = Runner { generation: it.generation + 1, ..Runner::default() });
     stress.tested.set(source);
+    stress.profiles.set_value(super::profile_files(page));
     stress.results.set(None);
     stress.error.set(None);
     stress.progress.set(Progress::default());
@@ -57,7 +58,8 @@ fn connect(page: Page, worker: Option<Box<dyn Port>>) {
         let port = if is_in_worker { worker } else { engine::own_port().await };
         if stress.runner.with_value(|it| it.generation) == generation {
             stress.runner.set_value(Runner { port, is_in_worker, pending: 0, generation });
-            let sources = stress.tested.get_untracked().into_iter().collect();
+            let mut sources = stress.profiles.get_value();
+            sources.extend(stress.tested.get_untracked());
             post(page, Request::Start(sources, Box::new(stress.options.get_untracked())));
         }
     });

@@ -170,3 +170,18 @@ fn the_shared_cases_get_their_findings() {
         assert_eq!(code, i32::from(!found.is_empty()), "{file:?}");
     }
 }
+
+#[test]
+fn a_profile_comes_from_its_flag_or_from_among_the_paths() {
+    let profile = "apiVersion: orrery.sim/v1\nkind: ImageProfile\n\
+                   images: [{image: acme/web, exists: false}]\n";
+    let dir = directory("profile", &[("web.yaml", STURDY), ("images.yaml", profile)]);
+    for (paths, expected, text) in [
+        ("web.yaml --profile images.yaml", 1, "never-up"),
+        (".", 1, "never-up"),
+        ("web.yaml --profile web.yaml", 2, "needs a file with kind: ImageProfile"),
+    ] {
+        let (code, output) = check(&dir, &format!("{paths} {QUICK}"), "");
+        assert!(code == expected && output.contains(text), "{paths}: {output}");
+    }
+}

@@ -27,7 +27,7 @@ fn input_that_is_empty_refused_or_too_large_is_an_error_at_its_place() {
                 "      labels:",
                 "      annotations: {orrery.sim/startup: soon}\n      labels:",
             )]),
-            "web.yaml:2: orrery.sim/startup: invalid value",
+            "web.yaml:11: orrery.sim/startup: invalid value",
         ),
         (spoiled(&[("replicas: 3", "replicas: 2000000000")]), "takes at most 200"),
         (format!("{STURDY}---\n{}", spoiled(&[(PRE_STOP, "")])), "the first is at web.yaml:2"),

@@ -4,6 +4,7 @@
 mod command;
 mod findings;
 mod input;
+mod profiles;
 mod runs;
 
 use orrery::stress::{Disruption, Lang, Options, Report, Source, StressTest};

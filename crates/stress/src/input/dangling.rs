@@ -1,7 +1,8 @@
 //! Finds the Services that select no pod, and the workload that each was probably meant for.
 
 use super::{Input, Item, objects};
-use orrery_api::{Codec, Resource, StrMap, Value};
+use orrery_api::{Codec, Object, Resource, StrMap, Value};
+use orrery_app::Template;
 use orrery_diagnosis::pairs;
 use orrery_diff::{EditCosts, edit_distance};
 use orrery_i18n::{Message, stress as texts};
@@ -64,43 +65,22 @@ impl Input {
 
 /// Returns whether an object is a Service that gets its endpoints from its selector.
 fn needs_pods(item: &Item) -> bool {
-    item.resource == Resource::SERVICES
-        && item.has_target()
-        && item.spec().at("type").text() != "ExternalName"
+    item.resource == Resource::SERVICES && item.has_target()
 }
 
 /// Returns whether an object is a pod that matches a selector, or has a template for one.
 fn has_pods_for(object: &Value, selector: &StrMap) -> bool {
-    let kind = object.at("kind").text();
-    let name = object.at("metadata").at("name").text();
     let spec = object.at("spec");
-    let pod = match kind {
-        "Pod" => object,
-        "CronJob" => spec.at_path(&["jobTemplate", "spec", "template"]),
+    match Resource::of_kind(object.at("apiVersion").text(), object.at("kind").text()) {
         // This is an old revision of a Deployment.
-        "ReplicaSet" if spec.at("replicas").as_int() == Some(0) => return false,
-        _ => spec.at("template"),
-    };
-    let is_ordinal = |text: &str| {
-        let start = spec.at("ordinals").at("start").as_int().unwrap_or(0);
-        let end = start.saturating_add(spec.at("replicas").as_int().unwrap_or(1));
-        text.parse::<i64>().is_ok_and(|it| (start..end).contains(&it))
-    };
-    let is_added_by_controller = |key: &str, value: &str| match (kind, key) {
-        ("StatefulSet", "statefulset.kubernetes.io/pod-name") => {
-            value.rsplit_once('-').is_some_and(|(set, ordinal)| set == name && is_ordinal(ordinal))
+        Some(Resource::REPLICASETS) if spec.at("replicas").as_int() == Some(0) => false,
+        Some(resource) => Template::of(&Object::load(resource, object))
+            .is_some_and(|it| it.is_selected_by(selector)),
+        None => {
+            let labels = spec.at_path(&["template", "metadata", "labels"]);
+            selector.iter().all(|(key, value)| labels.at(key).as_str() == Some(value))
         }
-        ("StatefulSet", "apps.kubernetes.io/pod-index") => is_ordinal(value),
-        ("Job", "job-name" | "batch.kubernetes.io/job-name") => value == name,
-        ("Job", "batch.kubernetes.io/job-completion-index") => {
-            spec.at("completionMode").text() == "Indexed"
-        }
-        _ => false,
-    };
-    let labels = pod.at("metadata").at("labels");
-    selector.iter().all(|(key, value)| {
-        labels.at(key).as_str() == Some(value) || is_added_by_controller(key, value)
-    })
+    }
 }
 
 /// Returns whether a selector names a custom resource in the way that operators label their pods:

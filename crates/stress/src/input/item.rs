@@ -1,10 +1,9 @@
 //! One object of the input, and its relations to workloads.
 
 use orrery_api::labels::Selector;
-use orrery_api::types::{ObjectMeta, PodSpec};
-use orrery_api::{Codec, Key, Resource, Step, StrMap, Value, budget, parse_duration};
-use orrery_images::overrides;
-use orrery_proxy::DELAY_ANNOTATION;
+use orrery_api::{Codec, Key, Resource, Step, StrMap, Value};
+use orrery_app::ObjectRef;
+use orrery_images::behavior::Behavior;
 
 /// Where an object is written.
 #[derive(Clone, Debug)]
@@ -22,9 +21,17 @@ pub(crate) struct Item {
     pub place: Option<Place>,
     pub resource: Resource,
     pub value: Value,
+    /// The workloads of a Service, a budget or an autoscaler.
+    pub targets: Vec<ObjectRef>,
+    /// The behavior of each regular container of its pods.
+    pub behaviors: Vec<Behavior>,
 }
 
 impl Item {
+    pub(crate) fn at(place: Option<Place>, resource: Resource, value: Value) -> Self {
+        Self { place, resource, value, targets: Vec::new(), behaviors: Vec::new() }
+    }
+
     /// Creates an object that the input lacks, with `fields` beside its metadata.
     pub(crate) fn new(resource: Resource, key: &Key, mut fields: Value) -> Self {
         let info = resource.info();
@@ -35,7 +42,7 @@ impl Item {
         if !key.namespace().is_empty() {
             *fields.entry_path(&["metadata", "namespace"]) = key.namespace().into();
         }
-        Self { place: None, resource, value: fields }
+        Self::at(None, resource, fields)
     }
 
     pub(crate) fn kind(&self) -> &'static str {
@@ -107,48 +114,32 @@ impl Item {
     /// Returns whether it is a Service with a selector, a budget or an autoscaler.
     pub(crate) fn has_target(&self) -> bool {
         match self.resource {
-            Resource::SERVICES => !self.spec().at("selector").is_empty(),
+            Resource::SERVICES => {
+                !self.spec().at("selector").is_empty()
+                    && self.spec().at("type").text() != "ExternalName"
+            }
             other => {
                 matches!(other, Resource::PODDISRUPTIONBUDGETS | Resource::HORIZONTALPODAUTOSCALERS)
             }
         }
     }
 
-    /// Returns the pod selector of a Service or a budget.
+    /// Returns the pod selector of a Service.
     pub(crate) fn selector(&self) -> Selector {
-        match self.resource {
-            Resource::SERVICES => Selector::from_map(&StrMap::load(self.spec().at("selector"))),
-            _ => budget::selector(&self.value),
-        }
+        Selector::from_map(&StrMap::load(self.spec().at("selector")))
     }
 
     /// Returns whether it is a Service, budget or autoscaler of `workload`.
     pub(crate) fn targets(&self, workload: &Self) -> bool {
-        if !self.has_target() || !workload.has_pods() || self.namespace() != workload.namespace() {
-            return false;
-        }
-        match self.spec().at("scaleTargetRef") {
-            Value::Null => self.selector().matches(&workload.pod_labels()),
-            it => {
-                (it.at("kind").text(), it.at("name").text()) == (workload.kind(), workload.name())
-            }
-        }
+        self.targets
+            .iter()
+            .any(|it| (it.resource, it.key.namespace(), it.key.name()) == workload.id())
     }
 
     /// Returns the first TCP port of a Service, which is the one that traffic calls.
     pub(crate) fn tcp_port(&self) -> Option<&Value> {
         let mut ports = self.spec().at("ports").items().iter();
         ports.find(|port| matches!(port.at("protocol").text(), "" | "TCP"))
-    }
-
-    /// Returns what is wrong with an `orrery.sim/` annotation, which would leave a time unset.
-    pub(crate) fn invalid_annotation(&self) -> Option<String> {
-        let meta = ObjectMeta::load(self.spec().at("template").at("metadata"));
-        let of_pods = overrides::errors(&PodSpec::load(self.pod_spec()), &meta).into_iter().next();
-        let delay = self.value.at_path(&["metadata", "annotations", DELAY_ANNOTATION]).as_str();
-        let of_service =
-            delay.and_then(|it| Some(format!("{DELAY_ANNOTATION}: {}", parse_duration(it).err()?)));
-        of_pods.map(|it| it.replacen("Ignoring annotation ", "", 1)).or(of_service)
     }
 
     pub(crate) fn publishes_unready(&self) -> bool {

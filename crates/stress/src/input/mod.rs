@@ -2,7 +2,8 @@
 //!
 //! `item` is one object. `stand_ins` replaces what the test cluster lacks, and `notes` collects
 //! what the report lists beside its result. `origin` finds a rendered field in the user's files.
-//! `dangling` finds the Services that select no pod.
+//! `dangling` finds the Services that select no pod, and `relations` the workloads of the others.
+//! `profiles` gives each container its behavior.
 //!
 //! Invariant: no item holds the value of a Secret, so neither does a run, a link or a message.
 
@@ -10,6 +11,8 @@ mod dangling;
 mod item;
 mod notes;
 mod origin;
+mod profiles;
+mod relations;
 mod stand_ins;
 
 use super::limits::OBJECTS_MAX;
@@ -18,7 +21,9 @@ use orrery_api::{Path, Resource, Step, Value};
 use orrery_cluster::Machine;
 use orrery_cluster::portable::{Creator, Import, creator, stripped};
 use orrery_i18n::stress as texts;
+use orrery_images::profile::Profiles;
 use orrery_manifest::{Document, edit, read};
+use orrery_scenario::user_file;
 use orrery_view::stress::Source;
 
 pub(crate) use dangling::Dangling;
@@ -52,6 +57,8 @@ pub(crate) struct Input {
     /// The first line and the last of each Secret, with its source.
     secrets: Vec<(usize, u32, u32)>,
     pub notes: Notes,
+    /// The image profiles that the runs load.
+    pub profiles: Profiles,
 }
 
 impl Input {
@@ -65,21 +72,33 @@ impl Input {
             }
         };
         let documents = sources.iter().map(parse).collect::<Result<Vec<_>, _>>()?;
+        let written = profiles::load(&sources)?;
+        let profiles = profiles::without_dependencies(&written)?;
         let objects = objects(&documents);
         if objects.len() > OBJECTS_MAX {
             return Err(Error::new(texts::too_many_objects(objects.len(), OBJECTS_MAX)));
         }
         if objects.is_empty() {
-            return Err(Error::new(texts::EMPTY));
+            return Err(Error::new(if written.is_empty() {
+                texts::EMPTY
+            } else {
+                texts::NO_WORKLOAD
+            }));
         }
         let nodes = objects.iter().map(|(_, it)| it).filter(|it| it.at("kind").text() == "Node");
         let workers = Import::of(&nodes.collect::<Vec<_>>()).nodes;
         let (items, secrets, notes) = Default::default();
-        let mut input = Self { sources, documents, items, workers, is_dump: false, secrets, notes };
+        let mut input =
+            Self { sources, documents, items, workers, is_dump: false, secrets, notes, profiles };
         for (place, value) in objects {
             let at = input.locate(&place, "");
             input.add(place, value, namespace).map_err(|error| error.at(&at))?;
         }
+        input.check_annotations()?;
+        for item in input.items.iter_mut().filter(|it| it.has_pods()) {
+            profiles::describe(item, &written, &mut input.notes);
+        }
+        relations::add(&mut input.items);
         input.note_idle_selectors();
         stand_ins::add(&mut input.items, &mut input.notes);
         Ok(input)
@@ -116,9 +135,20 @@ impl Input {
             let namespace = if is_dumped { "default" } else { namespace };
             *value.entry_path(&["metadata", "namespace"]) = namespace.into();
         }
-        let item = Item { place: Some(place), resource, value };
-        item.invalid_annotation().map_or(Ok(()), |message| Err(Error::verbatim(&message)))?;
-        self.push(item)
+        self.push(Item::at(Some(place), resource, value))
+    }
+
+    /// Refuses an invalid `orrery.sim/` annotation, which would leave a time unset.
+    fn check_annotations(&self) -> Result<(), Error> {
+        for item in &self.items {
+            if let Some(place) = &item.place
+                && let Some((path, message)) = user_file::invalid_annotations(&item.value).first()
+            {
+                let place = Place { prefix: [&place.prefix[..], path].concat(), ..*place };
+                return Err(Error::verbatim(message).at(&self.locate(&place, "")));
+            }
+        }
+        Ok(())
     }
 
     /// Returns whether an object is applied, and notes what the result will not cover of it.
@@ -235,7 +265,9 @@ impl Input {
 fn objects(documents: &[Vec<Document>]) -> Vec<(Place, Value)> {
     let mut all = Vec::new();
     for (source, documents) in documents.iter().enumerate() {
-        for (document, Document { value, .. }) in documents.iter().enumerate() {
+        for (document, Document { value, .. }) in
+            documents.iter().enumerate().filter(|it| !it.1.is_profile())
+        {
             let place = |prefix: Vec<Step>| Place { source, document, prefix };
             match value.at("items") {
                 Value::List(items) => all.extend(items.iter().enumerate().map(|(index, item)| {

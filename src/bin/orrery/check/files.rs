@@ -11,6 +11,7 @@ use orrery::manifest::{self, BYTES_MAX};
 use orrery::scenario::decode;
 use orrery::sim::SharedSort;
 use orrery::stress::{Source, render_chart, render_kustomization};
+use orrery_scenario::user_file;
 
 const KUSTOMIZATIONS: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 const CHART: &str = "Chart.yaml";
@@ -24,6 +25,14 @@ pub(super) fn read(flags: &Flags, sets: &[String]) -> Result<Vec<Source>, String
         Reader { flags, sets, sources: Vec::new(), entries: 0, bytes: 0, has_chart: false };
     for path in &flags.paths {
         reader.add(path, true)?;
+    }
+    for path in &flags.profile {
+        let name = path.display().to_string();
+        let text = text(&name, &reader.file(path)?)?;
+        let Some(parts) = user_file::split(&text) else {
+            return Err(format!("{name}: --profile needs a file with kind: ImageProfile"));
+        };
+        reader.sources.push(Source::new(name, parts.profile));
     }
     if !reader.has_chart && flags.values.len() + sets.len() > 0 {
         return Err("-f and --set give values to a Helm chart, and no path is one".to_owned());

@@ -48,6 +48,9 @@ pub(crate) struct Flags {
     #[arg(short, long, value_name = "NAME", value_parser = text(), help_heading = INPUT)]
     #[arg(default_value_t = Options::default().namespace)]
     pub(super) namespace: String,
+    /// A file of image profiles, which wins over those among the paths; repeatable
+    #[arg(long, value_name = "FILE", help_heading = INPUT)]
+    pub(super) profile: Vec<PathBuf>,
     /// Values for a Helm chart; repeatable
     #[arg(short = 'f', long, value_name = "FILE", help_heading = INPUT)]
     pub(super) values: Vec<PathBuf>,

@@ -1,0 +1,81 @@
+//! The image profiles of the input, and the behavior that they give to its containers.
+//!
+//! Invariant: no run has a declared call. A workload is judged by its own pods, so it would be
+//! blamed for the failures of what it calls.
+
+use super::{Item, Notes};
+use crate::words::Error;
+use orrery_api::types::{ObjectMeta, PodSpec};
+use orrery_api::{Codec, Value};
+use orrery_i18n::stress as texts;
+use orrery_images::behavior::{Behavior, Origin};
+use orrery_images::profile::Profiles;
+use orrery_manifest::{read_with_strict_booleans, to_yaml};
+use orrery_scenario::user_file;
+use orrery_view::stress::Source;
+
+/// The keys of a profile that make a program depend on other pods.
+const DEPENDENCIES: [&str; 4] =
+    ["calls", "probes-need-calls", "startup-needs-calls", "needs-majority"];
+
+fn add(profiles: &mut Profiles, name: &str, text: &str) -> Result<(), Error> {
+    let error = user_file::load(profiles, name, text);
+    error.map_or(Ok(()), |error| Err(Error::verbatim(&format!("{name}:{error}"))))
+}
+
+/// Loads the profiles among the sources.
+pub(super) fn load(sources: &[Source]) -> Result<Profiles, Error> {
+    let mut profiles = Profiles::default();
+    for source in sources {
+        if let Some(parts) = user_file::split(&source.text) {
+            add(&mut profiles, &source.name, &parts.profile)?;
+        }
+    }
+    Ok(profiles)
+}
+
+/// Returns the profiles as the runs get them.
+pub(super) fn without_dependencies(profiles: &Profiles) -> Result<Profiles, Error> {
+    let strip = |entry: &mut Value| entry.make_map().retain(|key, _| !DEPENDENCIES.contains(&key));
+    let mut stripped = Profiles::default();
+    for (name, text) in profiles.files() {
+        let mut documents = Vec::new();
+        for mut document in read_with_strict_booleans(text).0 {
+            match document.value.entry("images") {
+                list @ Value::List(_) => list.make_list().iter_mut().for_each(strip),
+                entry => strip(entry),
+            }
+            documents.push(to_yaml(&document.value));
+        }
+        add(&mut stripped, name, &documents.join("---\n"))?;
+    }
+    Ok(stripped)
+}
+
+/// Resolves the behavior of an object's containers, and removes the calls that it declares.
+pub(super) fn describe(item: &mut Item, profiles: &Profiles, notes: &mut Notes) {
+    let path = user_file::template_path(item.kind());
+    let template = item.value.at_path(path);
+    let spec = PodSpec::load(template.at("spec"));
+    let meta = ObjectMeta::load(template.at("metadata"));
+    item.behaviors =
+        spec.containers.iter().map(|it| Behavior::of(it, &spec, &meta, profiles)).collect();
+    for fact in item.behaviors.iter().flat_map(Behavior::facts) {
+        if let Origin::Profile { file, .. } = &fact.origin {
+            notes.add(texts::profile_used(file));
+        }
+        match fact.key {
+            _ if fact.origin == Origin::Catalog => {}
+            "calls" => notes.name(texts::calls_left_out, item.kind(), item.name()),
+            "needs-majority" if fact.value == "true" => {
+                notes.name(texts::majority_left_out, item.kind(), item.name());
+            }
+            _ => {}
+        }
+    }
+    let is_calls = |key: &str| key.starts_with("orrery.sim/calls");
+    if meta.annotations.iter().any(|(key, _)| is_calls(key)) {
+        let annotations = item.value.entry_path(path).entry_path(&["metadata", "annotations"]);
+        annotations.make_map().retain(|key, _| !is_calls(key));
+    }
+}
