@@ -231,7 +231,7 @@ impl std::fmt::Display for ScriptError {
 impl std::error::Error for ScriptError {}
 
 impl Action {
-    /// Returns whether the action needs no running cluster: lesson text, setup, or supplying a file.
+    /// Returns whether the action needs no running cluster: lesson text, setup, or a file.
     pub(crate) const fn is_preparation(&self) -> bool {
         matches!(
             self,
