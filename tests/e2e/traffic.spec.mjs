@@ -103,7 +103,7 @@ test("the same by keyboard with reduced motion, and the link opens to it (ko, da
     await page.getByText(`실패 ${failed}건 중 ${failed}번째`).waitFor();
     await page.keyboard.press("Enter");
     await page.getByText(`실패 ${failed}건 중 ${failed - 1}번째`).waitFor();
-    await page.locator(".diagram", { hasText: "master-1의 규칙" }).waitFor();
+    await page.locator(".diagram", { hasText: "kube-proxy의 규칙" }).waitFor();
     await assertAccessible(page);
     await page.getByRole("button", { name: "sleep을 넣고 다시 재생" }).press("Enter");
     await assertFixed(page, new RegExp(`0건이며, 변경 전에는 ${failed}건`));

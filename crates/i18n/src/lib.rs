@@ -36,7 +36,7 @@ mod stage;
 mod story;
 pub mod stress;
 mod time;
-mod traffic;
+pub mod traffic;
 mod workspace;
 
 use message::{check_arguments, texts};

@@ -1,10 +1,13 @@
 //! Messages for the Network view.
 
-use super::{Lang, messages, phrases};
+use super::{Lang, messages, phrases, traffic};
 use orrery_view::format::span;
 use orrery_view::network::{
     Column, NoEndpoints, REQUEST_COUNT, RequestOutcome, RequestRow, RuleMatch, RulesSync,
 };
+
+/// The most reasons that a row of requests names.
+const REASONS_MAX: usize = 4;
 
 messages! {
     view_network = "Network", "네트워크";
@@ -112,14 +115,10 @@ impl Lang {
 
     /// Summarizes the outcome of a row of requests.
     pub fn outcome(self, row: &RequestRow) -> String {
-        let one = match (self, &row.outcome) {
-            (Self::En, RequestOutcome::InFlight) => "in flight".to_string(),
-            (Self::Ko, RequestOutcome::InFlight) => "진행 중".to_string(),
-            (Self::En, RequestOutcome::Succeeded(took)) => format!("succeeded in {}", span(*took)),
-            (Self::Ko, RequestOutcome::Succeeded(took)) => format!("{} 만에 응답", span(*took)),
-            (Self::En, RequestOutcome::ErrorStatus(code)) => format!("HTTP {code}"),
-            (Self::Ko, RequestOutcome::ErrorStatus(code)) => format!("HTTP {code}"),
-            (_, RequestOutcome::Failed(reason)) => reason[self as usize].to_string(),
+        let one = match &row.reasons[..] {
+            [] => outcome_text(self, &row.outcome),
+            [(reason, _)] => outcome_text(self, reason),
+            _ => return counted_reasons(self, row),
         };
         match (self, row.count, row.failed) {
             (_, 1, _) => one,
@@ -156,6 +155,32 @@ impl Lang {
     }
 }
 
+fn outcome_text(lang: Lang, outcome: &RequestOutcome) -> String {
+    match (lang, outcome) {
+        (Lang::En, RequestOutcome::InFlight) => "in flight".to_string(),
+        (Lang::Ko, RequestOutcome::InFlight) => "진행 중".to_string(),
+        (Lang::En, RequestOutcome::Succeeded(took)) => format!("succeeded in {}", span(*took)),
+        (Lang::Ko, RequestOutcome::Succeeded(took)) => format!("{} 만에 응답", span(*took)),
+        (Lang::En, RequestOutcome::ErrorStatus(code)) => format!("HTTP {code}"),
+        (Lang::Ko, RequestOutcome::ErrorStatus(code)) => format!("HTTP {code}"),
+        (_, RequestOutcome::Failed(reason)) => reason[lang as usize].to_string(),
+        (_, RequestOutcome::Connected) => (*lang.pick(&traffic::CONNECTED)).to_owned(),
+    }
+}
+
+/// Returns the number of failed requests, and then a line for each of their reasons.
+fn counted_reasons(lang: Lang, row: &RequestRow) -> String {
+    let mut lines = vec![traffic::failed_of(row.failed, row.count).text(lang)];
+    for (reason, count) in row.reasons.iter().take(REASONS_MAX) {
+        lines.push(format!("{count} × {}", outcome_text(lang, reason)));
+    }
+    let others: usize = row.reasons.iter().skip(REASONS_MAX).map(|it| it.1).sum();
+    if others > 0 {
+        lines.push(format!("{others} × {}", lang.pick(&traffic::OTHER_REASONS)));
+    }
+    lines.join("\n")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -169,6 +194,7 @@ mod tests {
             to: "web".into(),
             count,
             failed,
+            reasons: Vec::new(),
             outcome,
             at: Duration::ZERO,
             is_future: false,

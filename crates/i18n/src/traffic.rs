@@ -40,6 +40,54 @@ messages! {
         "처음부터 이 변경을 넣고 같은 시드로 다시 재생합니다. 지금의 실행은 브랜치로 남습니다.";
 }
 
+crate::texts! {
+    DEGRADED = "degraded", "일부 실패";
+    SHOW_DEGRADED = "Show which optional call failed", "실패한 선택 호출 보기";
+    HOPS = "The request and the calls that it caused", "요청과 그에 따른 호출";
+    ROOT_CAUSE = "Root cause", "근본 원인";
+    stored_value(value: &str) = "In the cluster, this field is `{value}`.",
+        "클러스터에서는 이 필드의 값이 `{value}`입니다.";
+    EDIT_LINE = "Open this line in the editor", "편집기에서 이 행 열기";
+    SHOW_WHY = "Show why", "원인 보기";
+    timing_of(service: &str) = "Service {service} around this request", "이 요청 전후의 {service} 서비스";
+    PROXY_RULES = "kube-proxy’s rules", "kube-proxy의 규칙";
+    only_connects(target: &str) = "{target} (TCP connections)", "{target} (TCP 연결)";
+    open_connections(count: u32) = "Connect {count} times", "{count}번 연결하기";
+    CONNECTED = "connected", "연결됨";
+    counts(answered: u64, failed: u64) = "{answered} answered, {failed} failed",
+        "성공 {answered}건, 실패 {failed}건";
+    counts_with_degraded(answered: u64, degraded: u64, failed: u64) =
+        "{answered} answered ({degraded} degraded), {failed} failed",
+        "성공 {answered}건(일부 실패 {degraded}건), 실패 {failed}건";
+    failed_of(failed: usize, count: usize) = "{failed} of {count} requests failed",
+        "요청 {count}개 중 {failed}개 실패";
+    OTHER_REASONS = "other reasons", "그 밖의 이유";
+
+    BY_CLUSTER_IP = "From inside the cluster, by the cluster IP", "클러스터 안에서 클러스터 IP로 접속";
+    from_node(node: &str) = "From {node}, by the cluster IP", "{node}에서 클러스터 IP로 접속";
+    by_node_port(port: u16) = "From outside, by node port {port}", "외부에서 노드 포트 {port}번으로 접속";
+    by_node_port_for_now(port: u16) =
+        "From outside, by node port {port}: the load balancer has no address",
+        "로드 밸런서에 주소가 없어 외부에서 노드 포트 {port}번으로 접속";
+    by_load_balancer(ip: &str) = "From outside, by the load balancer {ip}", "외부에서 로드 밸런서({ip})로 접속";
+    pod_on(node: &str) = "pod on {node}", "{node}의 파드";
+    NO_POD = "no pod", "파드 없음";
+    FAILING = "failing", "실패 중";
+
+    autoscaler_load(load: &str, target: &str, replicas: i64, max: i64) =
+        "CPU {load}, target {target} · replicas: {replicas} of at most {max}",
+        "CPU {load}, 목표 {target} · 레플리카 {replicas}개(최대 {max}개)";
+    NOT_MEASURED = "not measured", "측정값 없음";
+    cross_target(rate: u32) = "Cross the target: {rate} requests/s", "초당 {rate}건으로 목표 넘기기";
+    TARGET_OUT_OF_REACH = "To cross the target, raise `orrery.sim/request-cpu`.",
+        "목표를 넘기려면 `orrery.sim/request-cpu`를 높이세요.";
+}
+
+/// Returns the title of the rules of a node, whose name is empty if it stands in for the users.
+pub fn rules_title(lang: Lang, node: &str) -> String {
+    if node.is_empty() { (*lang.pick(&PROXY_RULES)).to_owned() } else { lang.rules_on(node) }
+}
+
 phrases! {
     requests_per_second(rate: u32) =
         format!("{}/s", counted(rate.into(), "request")), format!("초당 {rate}건");
@@ -85,7 +133,7 @@ impl Lang {
         match party {
             Party::Pod => (*self.pick(&["Pod", "파드"])).to_owned(),
             Party::EndpointSlice => "EndpointSlice".to_owned(),
-            Party::Rules(node) => self.rules_on(node),
+            Party::Rules(node) => rules_title(self, node),
         }
     }
 

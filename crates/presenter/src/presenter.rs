@@ -234,6 +234,10 @@ impl Presenter {
             (false, StepSize::Walkthrough) => self.step_size = StepSize::default(),
             (false, _) => {}
         }
+        // Another request may be the latest by now.
+        if subject == Some(Subject::Degraded) {
+            self.out.extend(self.derived.failure.take().map(|_| Change::Failure(None)));
+        }
         self.derived.inspector.select(subject);
         // A sampled picture lacks the subject until its next update.
         if !self.pictures.is_sampled() {

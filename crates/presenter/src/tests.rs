@@ -13,6 +13,7 @@ mod profiles;
 mod sentences;
 mod traffic;
 mod truth;
+mod users;
 mod walkthrough;
 mod workers;
 

@@ -36,7 +36,7 @@ const NAME: &str = "inspect";
 #[component]
 pub fn Inspector() -> impl IntoView {
     let page = page();
-    let is_failure = memo(move || page.selected_failure().is_some());
+    let is_failure = memo(move || page.has_selected_request());
     move || if is_failure.get() { FailureDetails().into_any() } else { Details().into_any() }
 }
 

@@ -118,6 +118,7 @@ pub fn Grid() -> impl IntoView {
                 </div>
                 {move || columns.get().into_iter().map(head).collect_view()}
             </div>
+            {super::users::clients(page)}
             <div class="net__row net__row--callers">
                 <h2 class="net__label">{t(Lang::network_clients)}</h2>
                 {move || (0..columns.with(Vec::len)).map(callers).collect_view()}

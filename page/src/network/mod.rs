@@ -7,6 +7,7 @@ mod grid;
 mod requests;
 mod rules;
 mod service;
+mod users;
 
 use leptos::prelude::*;
 

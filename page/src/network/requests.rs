@@ -26,12 +26,16 @@ pub fn Requests() -> impl IntoView {
     let page = page();
     // Rows are keyed by index, so a row keeps its element as similar requests are added.
     let rows = network_memo(page, |view| (0..view.requests.len()).collect::<Vec<usize>>());
+    let has_users = network_memo(page, |view| !view.users.is_empty());
     view! {
         <section class="asked" aria-label=t(Lang::network_requests)>
             <h2 class="zone-title">{t(Lang::network_requests)}</h2>
+            {super::users::requests(page)}
             <Show
                 when=move || rows.with(|rows| !rows.is_empty())
-                fallback=move || view! { <p class="asked__none">{t(Lang::network_no_requests)}</p> }
+                fallback=move || (!has_users.get()).then(|| view! {
+                    <p class="asked__none">{t(Lang::network_no_requests)}</p>
+                })
             >
                 <ol on:keydown=move |event| select_adjacent(page, &event)>
                     <For

@@ -7,8 +7,8 @@ use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::panel::TopicPanel;
 use crate::text::t;
-use orrery_i18n::Lang;
-use orrery_view::network::{IngressPolicy, ServiceRow};
+use orrery_i18n::{Lang, traffic};
+use orrery_view::network::{IngressPolicy, REQUEST_COUNT, ServiceRow};
 use orrery_view::subject::ObjectId;
 use orrery_widgets::actions::MenuAction;
 use orrery_widgets::intent::Intent;
@@ -40,6 +40,14 @@ pub fn Service(
         grid.path
             .with(|path| path.as_ref().and_then(|path| path.target).is_some_and(|it| it.row == row))
     };
+    let node_port =
+        field(|row| row.node_port.map(|it| format!("NodePort {it}")).unwrap_or_default());
+    let only_connects =
+        network_memo(page, move |view| view.services.get(row).is_some_and(|it| it.only_connects));
+    let send_label = move || match only_connects.get() {
+        true => traffic::open_connections(REQUEST_COUNT).text(page.lang.get()),
+        false => page.lang.get().send_test_requests(),
+    };
     let name = short_name(&id);
     let ingresses = ingresses(page, id.clone());
     let near_matches = Topic::NearMatches(id.clone());
@@ -65,10 +73,11 @@ pub fn Service(
                     </button>
                 </h3>
                 <span class="net__address">{field(|row| row.address.to_string())}</span>
+                <span class="net__address">{node_port}</span>
                 {ingresses}
                 <Show when=move || no_endpoints.with(Option::is_none)><Policies row=row/></Show>
                 <button type="button" class="button net__send" on:click=send>
-                    {move || page.lang.get().send_test_requests()}
+                    {send_label}
                 </button>
             </div>
             {move || match no_endpoints.get() {

@@ -1,9 +1,12 @@
 //! Steady traffic: the *Users* controls and the details of a failure. Its picture is part of
 //! `stage`, and its lane part of `timebar`.
 
+mod autoscalers;
 mod diagram;
 mod failure;
+mod root_cause;
 mod users;
+mod waterfall;
 
 use leptos::prelude::*;
 
@@ -24,6 +27,16 @@ impl Page {
     pub fn show_failure(self, number: u64) {
         self.select(Subject::Failure(number));
         self.send(Intent::Seek(SeekTo::Failure(number)));
+    }
+
+    /// Selects the latest degraded request, in place of any earlier one.
+    pub fn show_degraded(self) {
+        self.select(Subject::Degraded);
+    }
+
+    /// Returns whether a failed or a degraded request is selected.
+    pub fn has_selected_request(self) -> bool {
+        self.selected.with(|it| matches!(it, Some(Subject::Failure(_) | Subject::Degraded)))
     }
 
     /// Returns the number of the selected failure.

@@ -11,7 +11,7 @@ use crate::text::{Message, StateIcon, label, t};
 use crate::widgets::Segmented;
 use crate::widgets::menu::{Group, Item};
 use crate::widgets::segmented::Choice;
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, traffic as texts};
 use orrery_view::format::grouped;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::traffic::{CONNECTIONS, RATES, StreamView, Target};
@@ -20,7 +20,7 @@ use orrery_widgets::intent::Intent;
 
 const SWITCH: &str = "users-switch";
 
-fn run(page: Page, line: String) {
+pub(super) fn run(page: Page, line: String) {
     page.act(MenuAction::Send(Intent::Run(line)));
 }
 
@@ -38,7 +38,13 @@ fn start(page: Page, event: &MouseEvent) {
     }
     let group = |title: &str, needs_service: bool| {
         let targets = targets.iter().filter(|it| it.needs_service == needs_service);
-        let item = |it: &Target| command_item(page, it.id.slash(), it.start.clone(), false);
+        let item = |it: &Target| {
+            let label = match it.only_connects {
+                true => texts::only_connects(&it.id.slash()).text(lang),
+                false => it.id.slash(),
+            };
+            command_item(page, label, it.start.clone(), false)
+        };
         Group { title: title.to_owned(), items: targets.map(item).collect() }
     };
     let groups = vec![group(lang.users_target(), false), group(lang.users_need_service(), true)];
@@ -117,7 +123,8 @@ pub fn UsersBar() -> impl IntoView {
                 chosen=Signal::derive(move || usize::from(connections.get() > 0))
                 on_choose=choose_connections
             />
-            <Counters/>
+            <div class="users__counts"><Counters/></div>
+            {super::autoscalers::autoscalers(page)}
         </div>
     }
 }
@@ -127,10 +134,22 @@ fn Counters() -> impl IntoView {
     let page = page();
     let traffic = page.store.traffic;
     let number = |count: RwSignal<u64>| move || grouped(count.get().try_into().unwrap_or(u32::MAX));
+    let has_degraded = memo(move || traffic.degraded.get() > 0);
     view! {
         <span class="users__count users__count--answered">
             <b>{number(traffic.answered)}</b>" "{t(Lang::answered)}
         </span>
+        {move || has_degraded.get().then(|| view! {
+            <button
+                type="button"
+                class="users__count users__count--degraded"
+                data-tip=t(|lang| texts::SHOW_DEGRADED[lang as usize])
+                on:click=move |_| page.show_degraded()
+            >
+                <Icon name="warning"/>
+                <b>{number(traffic.degraded)}</b>" "{t(|lang| texts::DEGRADED[lang as usize])}
+            </button>
+        })}
         <button
             type="button"
             class="users__count users__count--failed"

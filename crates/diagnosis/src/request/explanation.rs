@@ -1,15 +1,16 @@
 //! Words the findings on a failure: its cause, the assumption behind it, and the fix.
 
 use orrery_api::types::{Container, Pod};
-use orrery_api::{Key, Object, Resource, Str, Value};
+use orrery_api::{Object, Resource, Str, Value};
+use orrery_cluster::CallError;
 use orrery_cluster::steady::{Cause, Symptom};
-use orrery_cluster::{CallError, Cluster};
 use orrery_i18n::diagnosis::request as texts;
-use orrery_i18n::{Lang, Texts};
-use orrery_images::assumed::Expectations;
-use orrery_images::{ResolvedImage, overrides};
+use orrery_i18n::{Lang, Message, Texts};
+use orrery_images::behavior::{Behavior, Origin};
 
-use super::{Change, Findings};
+use super::repair::needs_second_replica;
+use super::root_cause::{Outage, RootCause};
+use super::{Change, Findings, is_stand_in, result_of};
 
 /// The seconds by which a `preStop` sleep outlasts the lag that was seen.
 const SLEEP_MARGIN: i64 = 4;
@@ -18,7 +19,10 @@ const SLEEP_MARGIN: i64 = 4;
 #[derive(Clone, Debug)]
 pub struct Explanation {
     pub symptom: [String; 2],
-    /// `None` if the failure's own error says it all.
+    /// The sentence that leads from the caller to the root cause; `None` if `cause` is enough.
+    pub headline: Option<[String; 2]>,
+    pub root: RootCause,
+    /// What the failed hop met; `None` if the failure's own error says it all.
     pub cause: Option<[String; 2]>,
     pub assumption: [String; 2],
     /// The workload or the pod whose annotations change the assumption.
@@ -30,27 +34,64 @@ pub struct Explanation {
 
 /// Explains a failure.
 pub fn explain(findings: &Findings) -> Explanation {
-    let Findings { failure, pod, .. } = findings;
-    let fill = |texts: Texts| texts.map(str::to_owned);
+    let failure = &findings.failure;
     let of_client = |lang: Lang| texts::assumes_client(&timeout(findings, lang)).brief(lang);
-    let symptom = match failure.symptom {
-        Symptom::Refused => fill(texts::REFUSED),
-        Symptom::NoRoute => fill(texts::NO_ROUTE),
-        Symptom::ConnectTimeout => fill(texts::CONNECT_TIMEOUT),
-        Symptom::ReadTimeout => fill(texts::READ_TIMEOUT),
-        Symptom::Closed | Symptom::UnknownHost => fill(texts::CLOSED),
-        Symptom::Status(code) => [(); 2].map(|()| format!("HTTP {code}")),
+    let symptom = match failure.spans[0].symptom {
+        None => texts::DEGRADED.map(str::to_owned),
+        seen => result_of(seen),
     };
-    let (assumption, workload) = (assumption(findings), workload_of(findings));
-    let (fix, change) = fix(findings, workload.as_ref());
+    let root = RootCause::of(findings);
+    let assumption = assumption(findings);
+    // No change to its pods helps a workload that has none.
+    let workload = root.workload.as_ref().filter(|_| root.outage != Some(Outage::ScaledToZero));
+    let (fix, change) = fix(findings, workload.filter(|it| it.resource() != Resource::PODS));
+    let fix = match &root.diagnosis {
+        _ if needs_second_replica(findings, &root) => texts::FIX_SECOND_REPLICA.map(str::to_owned),
+        Some([english, korean])
+            if change.is_none()
+                && failure.cause != Cause::NodeLost
+                && english.is_fault()
+                && !english.fix.is_empty() =>
+        {
+            [english.fix.clone(), korean.fix.clone()]
+        }
+        _ => fix.map(str::to_owned),
+    };
     Explanation {
         symptom,
+        headline: headline(findings, &root).map(|it| it.brief_in_both().map(String::from)),
         cause: cause(findings, Lang::En).zip(cause(findings, Lang::Ko)).map(Into::into),
-        assumed_of: workload.or(pod.clone()).filter(|_| assumption.is_some()),
+        assumed_of: root.workload.clone().filter(|_| assumption.is_some()),
         assumption: assumption.unwrap_or_else(|| [Lang::En, Lang::Ko].map(of_client)),
-        fix: fill(fix),
+        root,
+        fix,
         change,
     }
+}
+
+fn headline(findings: &Findings, root: &RootCause) -> Option<Message> {
+    let failure = &findings.failure;
+    let hop = failure.root_span();
+    let callee = match failure.error {
+        Some(CallError::NoDns) => "CoreDNS".to_owned(),
+        _ => findings.callee_name(hop),
+    };
+    let caller = findings.caller_name(hop);
+    let text = match (&root.outage, failure.cause) {
+        (Some(Outage::OnlyPodOn(node)), _) => return Some(texts::only_pod_on(&callee, node)),
+        (Some(Outage::ScaledToZero), _) if caller.is_none() => {
+            return Some(texts::scaled_to_zero(root.workload.as_ref()?.name()));
+        }
+        (Some(Outage::ScaledToZero), _) => texts::callee_scaled_to_zero,
+        (Some(Outage::OutOfMemory(_)), _) => texts::callee_out_of_memory,
+        (Some(Outage::Exited(_)), _) => texts::callee_exited,
+        (Some(Outage::NoImage(_)), _) => texts::callee_lacks_image,
+        (_, Cause::NoEndpoints) => texts::callee_without_endpoints,
+        (_, Cause::NetworkPolicy) => texts::callee_blocked,
+        _ if hop.call.is_some() => texts::call_failed,
+        _ => return None,
+    };
+    Some(text(caller?, &callee))
 }
 
 /// Words the time for which the client waits.
@@ -64,7 +105,12 @@ fn cause(findings: &Findings, lang: Lang) -> Option<String> {
     let client = cluster.topology().name(failure.client).as_str();
     let unnamed = backend.filter(|it| it.name.is_none()).map(|it| it.ip.to_string());
     let pod = pod.as_ref().map(Object::name).or(unnamed.as_deref()).unwrap_or(failure.server());
-    let sender = if failure.plan.is_ingress { "ingress-nginx" } else { client };
+    let hop = failure.root_span();
+    let sender = match findings.caller_name(hop) {
+        Some(caller) => caller,
+        None if is_stand_in(cluster, &failure.plan, hop.node) => "kube-proxy",
+        None => client,
+    };
     let port = backend.map(|it| it.port.to_string()).unwrap_or_default();
     let timeout = timeout(findings, lang);
     let message = match (failure.cause, &failure.error) {
@@ -76,9 +122,14 @@ fn cause(findings: &Findings, lang: Lang) -> Option<String> {
         (Cause::ServerHung, _) => texts::hung(pod),
         (Cause::CpuStarved, _) => texts::cpu_starved(pod, &timeout),
         (Cause::SlowResponse, _) => texts::slow(pod, &timeout),
+        (Cause::NodeLost, Some(CallError::Silent(node))) if hop.depth == 0 && node == client => {
+            texts::entry_node_lost(node)
+        }
+        // A pod on the lost node sends nothing.
+        (Cause::NodeLost, Some(CallError::Silent(node))) if node == client => return None,
         (Cause::NodeLost, Some(CallError::Silent(node))) => texts::node_lost(sender, node),
         (Cause::ErrorStatus, _) => {
-            let Symptom::Status(code) = failure.symptom else { return None };
+            let Symptom::Status(code) = hop.symptom? else { return None };
             texts::error_status(pod, &code.to_string())
         }
         (Cause::Tls, _) => texts::tls(pod),
@@ -93,10 +144,10 @@ fn cause(findings: &Findings, lang: Lang) -> Option<String> {
 fn server(findings: &Findings) -> Option<(&Pod, &Container)> {
     let (pod, port) =
         (findings.pod.as_ref()?.get::<Pod>()?, findings.failure.backend.as_ref()?.port);
-    let serves = |it: &&Container| {
-        let known = ResolvedImage::new(&it.image).known();
-        Expectations::ports(it, &pod.spec).contains(&port)
-            || known.is_some_and(|image| image.ports().contains(&port))
+    let meta = findings.pod.as_ref()?.meta();
+    let serves = |container: &&Container| {
+        let behavior = Behavior::of(container, &pod.spec, meta, findings.cluster.profiles());
+        behavior.ports().iter().any(|(open, _)| *open == port)
     };
     Some((pod, pod.spec.containers.iter().find(serves).or(pod.spec.containers.first())?))
 }
@@ -114,50 +165,29 @@ fn assumption(findings: &Findings) -> Option<[String; 2]> {
         }
         Cause::ContainerDown => (&["exit-code", "exit-after", "memory", "memory-leak"], None),
         Cause::ServerHung => (&["hang-after"], None),
-        Cause::ErrorStatus => (&["status"], None),
+        Cause::ErrorStatus => (&["status", "responses"], None),
         Cause::PortClosed => (&["ports"], None),
         _ => return None,
     };
-    let (meta, image) = (findings.pod.as_ref()?.meta(), &server(findings)?.1.image);
-    let set = keys.iter().filter_map(|key| {
-        Some(format!("{key}={}", meta.annotation(&[overrides::PREFIX, key].concat())?))
-    });
-    let message = match set.collect::<Vec<_>>().join(", ") {
-        set if !set.is_empty() => texts::assumes_annotations(&set),
-        _ if ResolvedImage::new(image).is_assumed() => default?.into(),
-        _ => default.map(|_| texts::assumes_image(image))?,
+    let (pod, container) = server(findings)?;
+    let meta = findings.pod.as_ref()?.meta();
+    let behavior = Behavior::of(container, &pod.spec, meta, findings.cluster.profiles());
+    let mut annotations = Vec::new();
+    let mut profile = None;
+    for fact in keys.iter().filter_map(|key| behavior.stated(key)) {
+        match &fact.origin {
+            Origin::Annotation => annotations.push(format!("{}={}", fact.key, fact.value)),
+            Origin::Profile { file, line } => profile = Some(format!("{file}:{line}")),
+            Origin::Catalog | Origin::Assumption => {}
+        }
+    }
+    let message = match profile {
+        _ if !annotations.is_empty() => texts::assumes_annotations(&annotations.join(", ")),
+        Some(place) => texts::assumes_profile(&place),
+        None if behavior.is_assumed() => default?.into(),
+        None => default.map(|_| texts::assumes_image(&container.image))?,
     };
     Some([Lang::En, Lang::Ko].map(|lang| message.brief(lang)))
-}
-
-fn owner_of(cluster: &Cluster, object: &Object) -> Option<Object> {
-    let owner = object.meta().controller()?;
-    let resource = match owner.kind.as_str() {
-        "ReplicaSet" => Resource::REPLICASETS,
-        "Deployment" => Resource::DEPLOYMENTS,
-        "StatefulSet" => Resource::STATEFULSETS,
-        "DaemonSet" => Resource::DAEMONSETS,
-        _ => return None,
-    };
-    let found = cluster.collection(resource)?.get(&Key::new(object.namespace(), &owner.name))?;
-    owner_of(cluster, found).or_else(|| Some(found.clone()))
-}
-
-/// Returns the workload of the failure's pod, or else the Deployment that its Service selects.
-fn workload_of(Findings { failure, cluster, pod, .. }: &Findings) -> Option<Object> {
-    if let Some(pod) = pod {
-        return owner_of(cluster, pod);
-    }
-    let service = cluster.collection(Resource::SERVICES)?.get(&failure.plan.service)?;
-    let selector = service.to_value().at_path(&["spec", "selector"]).clone();
-    let is_selected = |deployment: &&Object| {
-        let value = deployment.to_value();
-        let labels = value.at_path(&["spec", "template", "metadata", "labels"]);
-        let wanted = selector.as_map();
-        wanted.is_some_and(|it| it.iter().all(|(key, value)| labels.at(key) == value))
-    };
-    let deployments = cluster.collection(Resource::DEPLOYMENTS)?;
-    deployments.in_namespace(service.namespace()).find(is_selected).cloned()
 }
 
 /// Returns the fix, and the change that makes it if one does.
@@ -177,7 +207,9 @@ fn fix(findings: &Findings, workload: Option<&Object>) -> (Texts, Option<(Change
     let sleep = sleep(findings).filter(|_| own(&["lifecycle", "preStop"]).is_none());
     let text = match (failure.cause, sleep) {
         (Cause::StaleRule | Cause::InFlightAtExit, Some(sleep))
-            if failure.cause == Cause::StaleRule || failure.plan.connections == 0 =>
+            if failure.cause == Cause::StaleRule
+                || failure.root > 0
+                || failure.plan.connections == 0 =>
         {
             return (texts::FIX_SLEEP, change(container, ("lifecycle", sleep), texts::ADD_SLEEP));
         }
@@ -190,6 +222,7 @@ fn fix(findings: &Findings, workload: Option<&Object>) -> (Texts, Option<(Change
                 change(container, ("readinessProbe", probe), texts::ADD_PROBE),
             );
         }
+        _ if failure.error == Some(CallError::NoDns) => texts::FIX_DNS,
         (Cause::NoEndpoints, _) if workload.is_some_and(|it| is_recreated(it, findings)) => {
             let strategy = ("strategy", Value::map([("type", "RollingUpdate".into())]));
             return (texts::FIX_ROLLING, change(None, strategy, texts::USE_ROLLING));
@@ -205,6 +238,7 @@ fn fix(findings: &Findings, workload: Option<&Object>) -> (Texts, Option<(Change
         (Cause::NoEndpoints, _) => texts::FIX_ENDPOINTS,
         (Cause::NetworkPolicy, _) => texts::FIX_POLICY,
         (Cause::PortClosed, _) => texts::FIX_TARGET_PORT,
+        (Cause::NoService, _) if failure.root > 0 => texts::FIX_CALL,
         (Cause::NoService, _) => texts::FIX_SERVICE,
         (Cause::ErrorStatus, _) => texts::FIX_STATUS,
         (Cause::Tls, _) => texts::FIX_TLS,

@@ -17,7 +17,8 @@ const REACH: Duration = Duration::from_secs(60);
 /// The time after a failure in which nothing may change for the samples to end.
 const QUIET: Duration = Duration::from_secs(2);
 
-/// The state of the parties from one time on. Without a pod, they are about any pod.
+/// The state of the parties to the hop that failed, from one time on. Without a pod, they are
+/// about any pod.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Sample {
     pub at: Time,
@@ -35,7 +36,7 @@ pub struct Findings {
     pub failure: Arc<Failure>,
     /// The cluster at the moment of the failure.
     pub cluster: Cluster,
-    /// The pod that the request was sent to.
+    /// The pod that the failed hop was sent to.
     pub pod: Option<Object>,
     /// The changes from the last time before the request at which the parties agreed.
     pub samples: Vec<Sample>,
@@ -49,6 +50,8 @@ pub struct Findings {
 pub struct Examination {
     session: Session,
     number: u64,
+    /// The failed call of a degraded request, which has no number.
+    degraded: Option<Arc<Failure>>,
     findings: Option<Findings>,
 }
 
@@ -81,11 +84,16 @@ impl Sample {
         let (plan, backend) = (&failure.plan, failure.backend.as_ref());
         let has = |ips: Vec<_>| backend.map_or(!ips.is_empty(), |it| ips.contains(&it.ip));
         let pod = backend.and_then(|it| cluster.backend_pod(it.ip));
+        let hop = failure.root_span();
+        let in_rules = |service| {
+            let rules = cluster.rules_in_force(hop.node).filter(|_| hop.uses_rules)?;
+            Some(rules.endpoints_of(service, hop.port, None).iter().map(|it| it.0).collect())
+        };
         Self {
             at: cluster.now(),
-            is_serving: backend.map(|it| cluster.is_serving(it, plan, failure.client)),
-            is_endpoint: has(cluster.ready_endpoints(&plan.service)),
-            is_in_rules: cluster.endpoints_in_rules(plan, failure.client).map(has),
+            is_serving: backend.map(|it| cluster.is_serving(it, plan, hop.node)),
+            is_endpoint: hop.service.as_ref().is_some_and(|it| has(cluster.ready_endpoints(it))),
+            is_in_rules: hop.service.as_ref().and_then(in_rules).map(has),
             is_deleted: pod.is_some_and(|pod| pod.meta().is_deleting()),
         }
     }
@@ -122,7 +130,7 @@ impl Findings {
             self.samples.chunk_by(|a, b| fails(a) == fails(b)).map(|it| it[0]).collect();
         let gaps = runs.windows(2).skip(1).filter(|pair| fails(&pair[0]));
         // A change shows in the first sample after it.
-        let sent = self.failure.sent;
+        let sent = self.failure.root_span().sent;
         gaps.map(|pair| [pair[0].at, pair[1].at])
             .find(|[from, to]| *from <= sent + INTERVAL && sent <= *to)
     }
@@ -142,8 +150,8 @@ impl Findings {
             self.pod = pod.or(self.pod.take());
         }
         // An ingress controller still sends to a pod for a second after all parties have let go.
-        let is_start = sample.all_are(true) || !failure.plan.is_ingress || self.pod.is_none();
-        if now < failure.sent && sample.is_settled() && is_start {
+        let is_start = sample.all_are(true) || failure.root_span().uses_rules || self.pod.is_none();
+        if now < failure.root_span().sent && sample.is_settled() && is_start {
             self.samples.clear();
             if now.as_secs() != self.until.as_secs() {
                 let present = cluster.collection(Resource::DEPLOYMENTS).cloned();
@@ -165,7 +173,16 @@ impl Examination {
     pub fn start(session: &Session, number: u64) -> Self {
         let mut session = session.clone();
         seek_before_failure(&mut session, number);
-        Self { session, number, findings: None }
+        Self { session, number, degraded: None, findings: None }
+    }
+
+    /// Starts examining the failed call of the latest degraded request, if there is one.
+    pub fn start_degraded(session: &Session) -> Option<Self> {
+        let mut streams = session.cluster().steady_traffic().streams.iter().rev();
+        let failure = streams.find_map(|stream| stream.latest_degraded())?.clone();
+        let mut session = session.clone();
+        session.seek(failure.ended);
+        Some(Self { session, number: 0, degraded: Some(failure), findings: None })
     }
 
     /// Works for one slice. Returns whether the examination has ended.
@@ -185,7 +202,8 @@ impl Examination {
     /// whether there is such a failure.
     fn rewind(&mut self) -> bool {
         let cluster = self.session.cluster().clone();
-        let Some(failure) = cluster.steady_traffic().history.failure(self.number).cloned() else {
+        let numbered = || cluster.steady_traffic().history.failure(self.number).cloned();
+        let Some(failure) = self.degraded.take().or_else(numbered) else {
             return false;
         };
         let earliest =

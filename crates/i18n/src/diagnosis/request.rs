@@ -6,6 +6,53 @@ crate::texts! {
     CONNECT_TIMEOUT = "Connect timeout", "연결 타임아웃";
     READ_TIMEOUT = "Read timeout", "응답 타임아웃";
     CLOSED = "Connection closed", "연결 끊김";
+    UNKNOWN_HOST = "Unknown host", "호스트를 찾을 수 없음";
+    ANSWERED = "answered", "성공";
+    DEGRADED = "Answered, degraded", "응답함, 일부 호출 실패";
+
+    callee_scaled_to_zero(caller: &str, callee: &str) =
+        "`{caller}` could not reach `{callee}`, which was scaled to 0.",
+        "`{callee}`의 레플리카가 0개여서 `{caller}`의 호출이 실패했습니다.";
+    callee_out_of_memory(caller: &str, callee: &str) =
+        "`{caller}` could not reach `{callee}`, whose pod ran out of memory.",
+        "`{callee}` 파드의 메모리가 부족해 `{caller}`의 호출이 실패했습니다.";
+    callee_exited(caller: &str, callee: &str) =
+        "`{caller}` could not reach `{callee}`, whose container had exited.",
+        "`{callee}`의 컨테이너가 종료되어 `{caller}`의 호출이 실패했습니다.";
+    callee_lacks_image(caller: &str, callee: &str) =
+        "`{caller}` could not reach `{callee}`, whose image could not be pulled.",
+        "`{callee}`의 이미지를 받지 못해 `{caller}`의 호출이 실패했습니다.";
+    callee_without_endpoints(caller: &str, callee: &str) =
+        "`{caller}` could not reach `{callee}`, which had no endpoint to send to.",
+        "`{callee}`에 요청을 받을 엔드포인트가 없어 `{caller}`의 호출이 실패했습니다.";
+    callee_blocked(caller: &str, callee: &str) =
+        "A NetworkPolicy kept `{caller}` from reaching `{callee}`.",
+        "네트워크 폴리시가 `{caller}`에서 `{callee}`{으로} 가는 호출을 차단했습니다.";
+    call_failed(caller: &str, callee: &str) =
+        "The call from `{caller}` to `{callee}` failed.",
+        "`{caller}`에서 `{callee}`{으로} 가는 호출이 실패했습니다.";
+    scaled_to_zero(workload: &str) =
+        "`{workload}` was scaled to 0, so no pod could answer.",
+        "`{workload}`의 레플리카가 0개여서 응답할 파드가 없었습니다.";
+    only_pod_on(workload: &str, node: &str) =
+        "The only `{workload}` pod was on `{node}`, which did not respond.",
+        "하나뿐인 `{workload}` 파드가 응답하지 않는 `{node}` 노드에 있었습니다.";
+    entry_node_lost(node: &str) =
+        "The users entered the cluster by `{node}`, which did not respond.",
+        "사용자 요청이 들어오는 `{node}` 노드가 응답하지 않았습니다.";
+
+    assumes_required(caller: &str, callee: &str, source: &str) =
+        "This result assumes that `{caller}` needs `{callee}` (`{source}`).",
+        "`{caller}`에 `{callee}` 호출이 꼭 필요하다고 가정한 결과입니다(`{source}`).";
+    assumes_optional(caller: &str, callee: &str, source: &str) =
+        "This result assumes that `{caller}` calls `{callee}` (`{source}`) and can answer without it.",
+        "`{caller}`{이} `{callee}`{을} 호출하되, 실패해도 응답할 수 있다고 가정한 결과입니다(`{source}`).";
+    declared_required(caller: &str, callee: &str, source: &str) =
+        "The call from `{caller}` to `{callee}` is declared as required (`{source}`).",
+        "`{caller}`의 `{callee}` 호출은 필수로 선언되어 있습니다(`{source}`).";
+    declared_optional(caller: &str, callee: &str, source: &str) =
+        "The call from `{caller}` to `{callee}` is declared as optional (`{source}`).",
+        "`{caller}`의 `{callee}` 호출은 선택으로 선언되어 있습니다(`{source}`).";
 
     port_closed_at_termination(pod: &str, sender: &str) =
         "`{pod}` was terminating and had closed its port, but `{sender}` was still sending it requests.",
@@ -56,6 +103,9 @@ crate::texts! {
     assumes_annotations(annotations: &str) =
         "Annotations set how this pod behaves: `{annotations}`.",
         "이 파드의 동작은 어노테이션으로 정했습니다: `{annotations}`.";
+    assumes_profile(place: &str) =
+        "A profile sets how this pod behaves: `{place}`.",
+        "이 파드의 동작은 프로필로 정했습니다: `{place}`.";
     assumes_image(image: &str) =
         "Assumes the default behavior of `{image}`.",
         "`{image}` 이미지의 기본 동작을 가정했습니다.";
@@ -82,6 +132,12 @@ crate::texts! {
         "애플리케이션을 더 빠르게 하거나, `--timeout`으로 클라이언트가 더 오래 기다리게 하세요.";
     FIX_NODE = "No manifest prevents this: a node's pods stay endpoints until it is marked not ready. Spread replicas over nodes, and let clients retry.",
         "매니페스트로는 막을 수 없습니다. 노드가 NotReady로 바뀔 때까지 그 파드는 엔드포인트에 남습니다. 레플리카를 여러 노드에 분산하고 클라이언트가 재시도하게 하세요.";
+    FIX_SECOND_REPLICA = "Run a second replica on another node, so that the loss of one node leaves a pod to answer.",
+        "다른 노드에 레플리카를 하나 더 두면, 노드 하나가 멈춰도 응답할 파드가 남습니다.";
+    FIX_CALL = "Create the Service, or correct the address that the caller uses.",
+        "서비스를 만들거나, 호출하는 쪽의 주소를 고치세요.";
+    FIX_DNS = "A call by name needs DNS. Find out why no CoreDNS pod is ready.",
+        "이름으로 호출하려면 DNS가 필요합니다. 준비된 CoreDNS 파드가 없는 원인을 찾으세요.";
     FIX_ROLLING = "`Recreate` stops all pods before it starts new ones. A rolling update keeps some running.",
         "`Recreate`는 파드를 모두 멈춘 뒤에 새 파드를 시작합니다. 롤링 업데이트는 일부를 계속 실행합니다.";
     FIX_ENDPOINTS = "At least one pod that the Service selects must be ready at all times. Run several replicas, with a PodDisruptionBudget for drains.",
@@ -101,6 +157,10 @@ crate::texts! {
     FIX_CLIENT = "Power the node on, or start the traffic without `--from`.",
         "노드의 전원을 켜거나, `--from` 없이 트래픽을 시작하세요.";
 
+    scale_to(workload: &str, replicas: i64) = "Scale {workload} to {replicas}",
+        "{workload} 레플리카를 {replicas}개로 늘리기";
+    ADD_REPLICA = "Add a second replica", "레플리카 하나 더 추가";
+    REMOVE_ANNOTATION = "Remove the annotation", "어노테이션 제거";
     ADD_SLEEP = "Add the sleep and replay", "sleep을 넣고 다시 재생";
     ADD_PROBE = "Add the probe and replay", "프로브를 넣고 다시 재생";
     USE_ROLLING = "Change the strategy and replay", "전략을 바꾸고 다시 재생";

@@ -125,6 +125,7 @@ impl Call {
         match &*last.hop {
             Hop::Answered(_, code @ 400..) => RequestOutcome::ErrorStatus(*code),
             Hop::Answered(..) => RequestOutcome::Succeeded(last.at.saturating_sub(first.at)),
+            Hop::Reached(..) if self.has_result => RequestOutcome::Connected,
             hop @ Hop::Failed(_) => match hop_step(&SmolStr::default(), hop) {
                 TraceStep::NoResponse(error) => RequestOutcome::Failed(error),
                 _ => RequestOutcome::InFlight,

@@ -49,6 +49,8 @@ pub(crate) struct Call {
     /// An id shared by all calls from one run of a program.
     pub run_id: RecordId,
     pub hops: Vec<TimedHop>,
+    /// Whether the caller got its result right after the last hop.
+    pub has_result: bool,
     /// The record of the last hop.
     last: RecordId,
 }
@@ -72,10 +74,11 @@ enum HopCause {
 }
 
 impl Call {
-    /// Returns whether the call has received a response or failed.
+    /// Returns whether the call has connected, received a response or failed.
     pub(crate) fn is_finished(&self) -> bool {
         let last = self.hops.last().map(|timed| &*timed.hop);
         matches!(last, Some(Hop::Answered(..) | Hop::Failed(_)))
+            || self.has_result && matches!(last, Some(Hop::Reached(..)))
     }
 }
 
@@ -101,6 +104,12 @@ impl Calls {
                     kubelet::Record::Pod(about, PodRecord::Added)
                     | kubelet::Record::Container(about, _, ContainerRecord::Started),
                 ) => _ = self.names.insert(about.uid, about.pod.clone()),
+                Record::Timer(_, Timer::Kubelet(kubelet::Timer::Heard(_)) | Timer::Terminal(_)) => {
+                    let first_hop = self.by_last_hop.get(&record.causes.trigger);
+                    if let Some(call) = first_hop.and_then(|id| self.all.get_mut(id)) {
+                        call.has_result = true;
+                    }
+                }
                 Record::Hop(host, hop) => self.read(id, record, (*host, hop), session),
                 _ => {}
             }
@@ -133,7 +142,10 @@ impl Calls {
                 let before = before.and_then(|before| self.all.get(&before));
                 let caller = before.map_or(pod, |before| before.caller.clone());
                 let run_id = before.map_or(run_id, |before| before.run_id);
-                self.all.insert(id, Call { host, caller, run_id, hops: Vec::new(), last: id });
+                self.all.insert(
+                    id,
+                    Call { host, caller, run_id, hops: Vec::new(), has_result: false, last: id },
+                );
                 id
             }
         };

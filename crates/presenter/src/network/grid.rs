@@ -20,6 +20,7 @@ use super::call_view::CallTarget;
 use super::calls::{Call, Calls};
 use super::rules::{self, MatchedRules};
 use super::services::{PodWithIp, ServiceBackends};
+use super::users;
 
 /// Maximum number of pods drawn per cell.
 const PODS_MAX: usize = 3;
@@ -62,6 +63,7 @@ impl<'a> GridBuilder<'a> {
         }
         let services = backends.into_iter().map(|backends| self.row(backends, &columns, &bursts));
         let mut view = NetworkView {
+            users: users::rows(self.session.cluster()),
             clients: self.cells(&callers, self.caller(), &columns, &VecMap::new()),
             services: services.collect(),
             requests: self.requests(&bursts),
@@ -198,7 +200,14 @@ impl<'a> GridBuilder<'a> {
             || bursts.iter().filter(|it| it.target.service.as_ref() == Some(&backends.id));
         let has_begun = |burst: &&Burst<'_>| burst.calls[0].1.hops[0].position <= self.position();
         let shown = service_bursts().find(is_selected).or_else(|| service_bursts().find(has_begun));
-        let received = shown.map(|burst| self.request_counts(burst)).unwrap_or_default();
+        let mut received = shown.map(|burst| self.request_counts(burst)).unwrap_or_default();
+        if !shown.is_some_and(|burst| is_selected(&burst)) {
+            for (pod, ip) in &backends.pods {
+                if let Some(answers) = users::answers_of(self.session.cluster(), pod, ip) {
+                    received.entry(pod.name.clone()).or_default().0 += answers;
+                }
+            }
+        }
         let caller = self.sender(bursts);
         // The destination pod goes first because the path enters there.
         let destination = self.selected.and_then(|(_, call)| destination(call));
@@ -218,7 +227,14 @@ impl<'a> GridBuilder<'a> {
             no_endpoints: backends.no_endpoints.clone(),
             policies: backends.ingress_policies.clone(),
             sent: received.values().map(|(received, _)| received).sum(),
-            send_command: send_command(&backends.id, backends.port, caller.as_ref()),
+            send_command: send_command(
+                &backends.id,
+                backends.port,
+                backends.only_connects,
+                caller.as_ref(),
+            ),
+            only_connects: backends.only_connects,
+            node_port: backends.node_port,
         }
     }
 
@@ -270,6 +286,7 @@ impl<'a> GridBuilder<'a> {
                 from: call.caller_name(),
                 to: burst.target.name.clone(),
                 count: burst.calls.len(),
+                reasons: count_outcomes(failed.clone().map(|(_, call)| call.outcome())),
                 failed: failed.count(),
                 outcome: call.outcome(),
                 at: first.at,
@@ -360,6 +377,19 @@ impl<'a> GridBuilder<'a> {
         });
         sender_rules.into_iter().chain(read).collect()
     }
+}
+
+/// Returns each outcome with its count, most frequent first.
+fn count_outcomes(outcomes: impl Iterator<Item = RequestOutcome>) -> Vec<(RequestOutcome, usize)> {
+    let mut counts: Vec<(RequestOutcome, usize)> = Vec::new();
+    for outcome in outcomes {
+        match counts.iter_mut().find(|(known, _)| *known == outcome) {
+            Some((_, count)) => *count += 1,
+            None => counts.push((outcome, 1)),
+        }
+    }
+    counts.shared_sort_by_key(|(_, count)| std::cmp::Reverse(*count));
+    counts
 }
 
 /// Returns the name of a call's destination pod, if known.

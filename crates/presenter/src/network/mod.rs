@@ -2,7 +2,7 @@
 //!
 //! `services` finds Services and their backends, `calls` groups hops into calls, `call_view`
 //! describes a call, `rules` summarizes kube-proxy's rules, and `grid` lays out pods and request
-//! paths.
+//! paths. `users` adds steady traffic.
 //!
 //! Invariant: it costs nothing while the view is closed.
 
@@ -11,6 +11,7 @@ pub(crate) mod calls;
 mod grid;
 mod rules;
 mod services;
+mod users;
 
 use smol_str::SmolStr;
 
@@ -97,6 +98,7 @@ impl Presenter {
 /// Removes the reasons of failures, which would give a challenge's cause away.
 fn hide_reasons(view: &mut NetworkView) {
     for row in &mut view.requests {
+        row.reasons.clear();
         if let RequestOutcome::Failed(reason) = &mut row.outcome {
             *reason = HIDDEN_REASON;
         }

@@ -22,6 +22,9 @@ pub(super) struct ServiceBackends {
     pub ip: SmolStr,
     /// The first port.
     pub port: u16,
+    pub node_port: Option<u16>,
+    /// Whether the server behind that port has no HTTP.
+    pub only_connects: bool,
     /// The backend pods, sorted by name.
     pub pods: Vec<PodWithIp>,
     /// The reason that there are no backends.
@@ -75,7 +78,10 @@ pub(super) fn all(cluster: &Cluster, picture: &Picture) -> Vec<ServiceBackends> 
         pods.dedup_by(|one, other| one.0.id == other.0.id);
         let first = pods.first().map(|(pod, _)| Key::new(&pod.namespace, &pod.name));
         let first = first.and_then(|key| of(Resource::PODS).get(&key));
+        let node_port = service.spec.ports.first().and_then(|it| it.node_port.try_into().ok());
         Some(ServiceBackends {
+            node_port: node_port.filter(|port| *port != 0),
+            only_connects: crate::traffic::lacks_http(cluster, object),
             no_endpoints: pods
                 .is_empty()
                 .then(|| no_endpoints_reason(object, service, of(Resource::PODS))),

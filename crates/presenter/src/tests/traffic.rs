@@ -16,10 +16,10 @@ use orrery_widgets::intent::Intent;
 /// What the page has received about traffic.
 #[derive(Default)]
 pub(super) struct Shown {
-    view: Arc<TrafficView>,
-    requests: RequestsView,
+    pub view: Arc<TrafficView>,
+    pub requests: RequestsView,
     rollouts: Arc<Rollouts>,
-    failure: Option<Arc<FailureView>>,
+    pub failure: Option<Arc<FailureView>>,
     in_lane: u64,
     edited: Vec<FileView>,
     replayed: Option<(u64, u64)>,
@@ -84,7 +84,7 @@ fn open(manifest: &str, flags: &str, script: &str) -> Page {
 }
 
 impl Page {
-    fn show_failure(&mut self, number: u64) -> Arc<FailureView> {
+    pub(super) fn show_failure(&mut self, number: u64) -> Arc<FailureView> {
         self.send(Intent::Select(Some(Subject::Failure(number))));
         self.send(Intent::Seek(SeekTo::Failure(number)));
         self.work();
@@ -117,7 +117,7 @@ const CAUSES: [Row; 16] = [
     (Cause::ClientDown, "", "--from node-1", "power off node-1\nwait 1s",
         ["`node-1`, which sends the requests, was powered off.", "`node-1` 노드의 전원이 꺼져"]),
     (Cause::ContainerDown, "", "--rate 100", "$ kubectl annotate FIRST orrery.sim/exit-code=1\nwait 9s",
-        ["had stopped, but `master` was still sending", "서버가 멈췄는데, `master`는"]),
+        ["had stopped, but `kube-proxy` was still sending", "서버가 멈췄는데, `kube-proxy`는"]),
     (Cause::CpuStarved, "orrery.sim/request-cpu: 900ms", "", "wait 8s",
         ["lacked the CPU for its requests", "CPU가 부족해"]),
     (Cause::ErrorStatus, "orrery.sim/status: '500'", "", "",
@@ -128,13 +128,13 @@ const CAUSES: [Row; 16] = [
         metadata: {name: deny}, spec: {podSelector: {}}}' | sed '1i ---' | kubectl apply -f -\nwait 4s",
         ["deny", "deny"]),
     (Cause::NoEndpoints, "", "", "$ kubectl scale deployment web --replicas=0\nwait 8s",
-        ["Service web selects app=web, and no pod has that label.", "일치하는 파드가 없습니다."]),
+        ["`web` was scaled to 0, so no pod could answer.", "`web`의 레플리카가 0개여서"]),
     (Cause::NoFreeConnection, "orrery.sim/request-time: 500ms", "--keep-alive 1", "wait 9s",
         ["Every keep-alive connection was busy", "모든 keep-alive 연결이 사용 중"]),
     (Cause::NoService, "", "", "$ kubectl delete service web\nwait 5s",
         ["No Service has the address 10.", "서비스가 없습니다."]),
     (Cause::NodeLost, "", "", "power off node-1\nwait 5s",
-        ["`node-1` did not respond, and `master` was still", "`node-1` 노드가 응답하지 않는데"]),
+        ["`node-1` did not respond, and `kube-proxy` was still", "`node-1` 노드가 응답하지 않는데"]),
     (Cause::NotListeningYet, "orrery.sim/startup: 3s", "", RESTART,
         ["which had not opened port 8080 yet.", "8080번 포트를 열지 않았는데"]),
     (Cause::PortClosed, "", "", "$ kubectl annotate FIRST orrery.sim/ports=9090\n\
@@ -146,7 +146,7 @@ const CAUSES: [Row; 16] = [
     (Cause::SlowResponse, "orrery.sim/request-time: 3s", "--timeout 1s", "",
         ["took longer to respond than the timeout of 1 s.", "타임아웃(1초)보다 오래"]),
     (Cause::StaleRule, "", "", RESTART,
-        ["but `master` was still sending", "`master`는 아직"]),
+        ["but `kube-proxy` was still sending", "`kube-proxy`는 아직"]),
     (Cause::Tls, "", "", "$ kubectl expose deployment web --name=tls --port=443 --target-port=8080\n\
         $ kubectl set image deployment/web web=traefik/whoami\n\
         $ kubectl set env deployment/web WHOAMI_PORT_NUMBER=8080\nwait 30s\n$ traffic start tls\nwait 1s",
@@ -178,7 +178,7 @@ fn a_stale_rule_is_drawn_on_one_clock_and_a_sleep_fixes_it() {
     let failure = page.show_failure(2);
     assert!(page.traffic.requests.failed <= 2 && page.traffic.in_lane == failed);
     let stream = page.traffic.view.stream.clone().unwrap();
-    assert_eq!(stream.rules, Some(("master".into(), true)));
+    assert_eq!(stream.rules, Some(("".into(), true)));
     assert_eq!(stream.backends.iter().filter(|it| it.is_in_rules && !it.is_endpoint).count(), 1);
     assert_eq!(stream.gone.first().map(|it| &it.0.id), failure.pod.as_ref());
     assert!(stream.gone[0].1.is_some_and(|it| it.is_old));

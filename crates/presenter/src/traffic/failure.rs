@@ -3,13 +3,17 @@
 use std::sync::Arc;
 
 use orrery_api::Object;
-use orrery_cluster::BranchId;
-use orrery_diagnosis::request::{Change as Fix, Examination, Findings, Sample, explain};
+use orrery_cluster::steady::{Cause, Symptom};
+use orrery_cluster::{BranchId, Session};
+use orrery_diagnosis::request::{
+    Change as Fix, Examination, Findings, Sample, explain, is_stand_in,
+};
 use orrery_protocol::host::Change;
 use orrery_sim::Time;
 use orrery_view::subject::Subject;
 use orrery_view::traffic::failure::{Diagram, DiagramLane, FailureView, ManifestChange, Party};
 
+use super::hops;
 use crate::inspect::HIDDEN_REASON;
 use crate::inspect::trace::error_texts;
 use crate::names::object_id;
@@ -20,7 +24,8 @@ const MARGIN_MIN: i32 = 100;
 
 pub(crate) struct SelectedFailure {
     branch: BranchId,
-    number: u64,
+    /// `None` for a degraded request.
+    number: Option<u64>,
     /// `None` once it has ended.
     examination: Option<Examination>,
     pub(super) fix: Option<Fix>,
@@ -29,14 +34,25 @@ pub(crate) struct SelectedFailure {
 impl Presenter {
     /// Examines the selected failure for one slice. Returns whether work is left.
     pub(crate) fn examine_failure(&mut self) -> bool {
-        let Some(&Subject::Failure(number)) = self.derived.inspector.selected() else {
-            self.out.extend(self.derived.failure.take().map(|_| Change::Failure(None)));
-            return false;
+        let number = match self.derived.inspector.selected() {
+            Some(Subject::Failure(number)) => Some(*number),
+            Some(Subject::Degraded) => None,
+            _ => {
+                self.out.extend(self.derived.failure.take().map(|_| Change::Failure(None)));
+                return false;
+            }
         };
         let branch = self.session.active();
         if self.derived.failure.as_ref().is_none_or(|it| (it.branch, it.number) != (branch, number))
         {
-            let examination = Some(Examination::start(&self.session, number));
+            let examination = match number {
+                Some(number) => Some(Examination::start(&self.session, number)),
+                None => Examination::start_degraded(&self.session),
+            };
+            if examination.is_none() {
+                self.select(None);
+                return true;
+            }
             self.derived.failure =
                 Some(SelectedFailure { branch, number, examination, fix: None }.into());
         }
@@ -48,7 +64,8 @@ impl Presenter {
         match ended.finish() {
             Some(findings) => {
                 let view;
-                (view, selected.fix) = self::view(number, &findings, hides_causes);
+                (view, selected.fix) =
+                    self::view(&self.session, number.unwrap_or(0), &findings, hides_causes);
                 self.out.push(Change::Failure(Some(Arc::new(view))));
             }
             None => self.select(None),
@@ -66,15 +83,25 @@ fn sentence(error: &str) -> String {
     }
 }
 
-fn view(number: u64, findings: &Findings, hides_causes: bool) -> (FailureView, Option<Fix>) {
+fn view(
+    session: &Session,
+    number: u64,
+    findings: &Findings,
+    hides_causes: bool,
+) -> (FailureView, Option<Fix>) {
     let (failure, explanation) = (&findings.failure, explain(findings));
     let id = |object: &Object| object_id(object.resource(), &object.key());
     let (request, symptom) = (failure.index + 1, explanation.symptom);
-    let head = FailureView { number, request, symptom, ..FailureView::default() };
+    let address = super::entry::address(&findings.cluster, &failure.plan);
+    let head = FailureView { number, request, address, symptom, ..FailureView::default() };
     if hides_causes {
         return (FailureView { cause: HIDDEN_REASON.map(|it| sentence(&it)), ..head }, None);
     }
-    let error = || Some(error_texts(failure.error.as_ref()?).map(|it| sentence(&it)));
+    // The error for an unknown address repeats that address.
+    let is_secret = failure.root_span().call.as_ref().is_some_and(|call| call.is_secret());
+    let error = failure.error.as_ref().filter(|_| !is_secret || failure.cause != Cause::NoService);
+    let mut met = explanation.cause.or(error.map(|it| error_texts(it).map(|it| sentence(&it))));
+    let cause = explanation.headline.or_else(|| met.take()).unwrap_or_default();
     let change = explanation.change.as_ref().map(|(change, action)| ManifestChange {
         workload: id(&change.workload),
         lines: change.lines(),
@@ -82,7 +109,11 @@ fn view(number: u64, findings: &Findings, hides_causes: bool) -> (FailureView, O
     });
     let view = FailureView {
         pod: findings.pod.as_ref().map(crate::pods::pod_id),
-        cause: explanation.cause.or_else(error).unwrap_or_default(),
+        cause,
+        hops: hops::waterfall(findings),
+        root_cause: hops::root_cause(session, findings, &explanation.root, met),
+        calls: hops::calls(session, findings),
+        repairs: hops::repairs(session, findings, &explanation.root),
         diagram: diagram(findings),
         assumption: explanation.assumption,
         assumed_of: explanation.assumed_of.as_ref().map(id),
@@ -95,9 +126,12 @@ fn view(number: u64, findings: &Findings, hides_causes: bool) -> (FailureView, O
 
 fn diagram(findings: &Findings) -> Option<Diagram> {
     let Findings { failure, cluster, samples, .. } = findings;
+    let hop = failure.root_span();
+    // Such a hop failed before it came to the endpoints of its Service.
+    let service = hop.service.as_ref().filter(|_| hop.symptom != Some(Symptom::UnknownHost))?;
     let (first, later) = samples.split_first()?;
     let deleted = findings.deleted_at().filter(|_| !first.is_deleted);
-    let zero = deleted.unwrap_or(later.first().map_or(failure.sent, |it| it.at.min(failure.sent)));
+    let zero = deleted.unwrap_or(later.first().map_or(hop.sent, |it| it.at.min(hop.sent)));
     let millis = |at: Time| {
         at.since(zero.min(at)).as_millis() as i32 - zero.since(zero.min(at)).as_millis() as i32
     };
@@ -106,18 +140,22 @@ fn diagram(findings: &Findings) -> Option<Diagram> {
         let changes = changes.map(|pair| millis(pair[1].at)).collect();
         Some(DiagramLane { party, starts_on: read(first)?, changes })
     };
-    let node = cluster.topology().name(failure.client).to_string();
+    let node = match hop.depth == 0 && is_stand_in(cluster, &failure.plan, hop.node) {
+        true => String::new(),
+        false => cluster.topology().name(hop.node).to_string(),
+    };
     let lanes = [
         lane(Party::Pod, |it| it.is_serving),
         lane(Party::EndpointSlice, |it| Some(it.is_endpoint)),
         lane(Party::Rules(node), |it| it.is_in_rules),
     ];
     let lanes: Vec<DiagramLane> = lanes.into_iter().flatten().collect();
-    let sent = millis(failure.sent);
+    let sent = millis(hop.sent);
     let times = || lanes.iter().flat_map(|lane| lane.changes.iter().copied()).chain([0, sent]);
     let (from, to) = (times().min()?, times().max()?);
     let margin = ((to - from) / 3).max(MARGIN_MIN);
     Some(Diagram {
+        service: service.name().to_owned(),
         from: from - margin,
         to: to + margin,
         starts_at_deletion: deleted.is_some(),

@@ -1,9 +1,13 @@
-//! Steady traffic on the page: its controls and picture (`targets`, `picture`), the selected
-//! failure (`failure`), and the replay with its fix (`replay`).
+//! Steady traffic on the page: its controls and picture (`targets`, `picture`, `entry`,
+//! `autoscalers`), the selected failure (`failure`, `hops`), and the replay with its fix
+//! (`replay`).
 //!
 //! Invariant: without a running stream, a frame costs only the comparison of a few versions.
 
+mod autoscalers;
+mod entry;
 mod failure;
+mod hops;
 mod picture;
 mod replay;
 mod targets;
@@ -17,9 +21,11 @@ use orrery_view::clock::Speed;
 use orrery_view::rollout::Rollouts;
 use orrery_view::traffic::{RequestsView, TrafficView};
 
+pub(crate) use entry::way_in;
 pub(crate) use failure::SelectedFailure;
 pub(crate) use picture::lane;
 pub(crate) use replay::{Edit, Replay};
+pub(crate) use targets::lacks_http;
 
 use super::presenter::Presenter;
 use super::rollouts;
@@ -39,6 +45,7 @@ pub(crate) struct TrafficState {
     /// The versions of the collections from which the targets and the rollouts were built.
     target_inputs: Vec<Option<u64>>,
     rollout_inputs: Vec<Option<u64>>,
+    other_inputs: Option<[u64; 2]>,
 }
 
 /// Stores the versions of some collections. Returns whether they have changed.
@@ -74,7 +81,11 @@ impl Presenter {
             }
         }
         if is_due || has_changed {
-            let targets = match have_changed(&mut state.target_inputs, cluster, &targets::INPUTS) {
+            let others = targets::other_versions(cluster);
+            let is_stale = have_changed(&mut state.target_inputs, cluster, &targets::INPUTS)
+                | (others.is_some()
+                    && std::mem::replace(&mut state.other_inputs, others) != others);
+            let targets = match is_stale {
                 true => targets::all(cluster),
                 false => state.traffic.targets.clone(),
             };

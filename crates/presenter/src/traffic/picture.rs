@@ -2,20 +2,22 @@
 
 use std::net::Ipv4Addr;
 
-use orrery_api::types::{Pod, Service};
+use orrery_api::types::Pod;
 use orrery_api::{Key, Resource, Str};
 use orrery_cluster::Cluster;
-use orrery_cluster::steady::{History, Stream};
+use orrery_cluster::steady::{History, Plan, Stream};
+use orrery_diagnosis::request::is_stand_in;
+use orrery_diagnosis::shell;
 use orrery_sim::{Duration, Time, VecSet};
 use orrery_view::owners::Owners;
 use orrery_view::pod::{PodDisplayState, PodView};
 use orrery_view::rollout::Revision;
-use orrery_view::subject::ObjectId;
 use orrery_view::traffic::lane::RequestsLane;
 use orrery_view::traffic::{BackendView, Dot, RequestsView, StreamView};
 
 use super::targets::start_command;
-use crate::names::instant;
+use super::{autoscalers, entry};
+use crate::names::{instant, object_id};
 use crate::picture::PictureTracker;
 use crate::pods::{pod_id, pod_view};
 use crate::rollouts;
@@ -54,77 +56,123 @@ fn gone_pods(
     ips.iter().filter_map(view).collect()
 }
 
-/// Returns the view of a stream. Without `pictures`, it has no backends.
-pub(super) fn stream(
+/// Returns the backends of a Service among `pods`. New connections go to `reached`.
+fn backends(
     cluster: &Cluster,
     stream: &Stream,
-    pictures: Option<&PictureTracker>,
-) -> StreamView {
-    let (plan, topology) = (&stream.plan, cluster.topology());
-    let ready = cluster.ready_endpoints(&plan.service);
-    let in_rules = cluster.endpoints_in_rules(plan, stream.client());
-    let reached = in_rules.as_deref().unwrap_or(&ready);
-    let service = cluster.collection(Resource::SERVICES).and_then(|all| all.get(&plan.service));
-    let selector = service.and_then(|it| it.get::<Service>()).map(|it| &it.spec.selector);
-    let backend = |pod: &PodView| {
+    service: &Key,
+    reached: Option<&[Ipv4Addr]>,
+    pods: &[&PodView],
+) -> Vec<BackendView> {
+    let ready = cluster.ready_endpoints(service);
+    let reached = reached.unwrap_or(&ready);
+    let selector = entry::selector(cluster, service);
+    let backend = |pod: &&PodView| {
         let ip = pod.ip.parse::<Ipv4Addr>().ok();
         let is_in = |ips: &[Ipv4Addr]| ip.is_some_and(|ip| ips.contains(&ip));
         let answers =
             ip.and_then(|ip| stream.answers.get(&ip)).filter(|it| pod_id(&it.0) == pod.id);
         let stored = cluster.collection(Resource::PODS)?.get(&Key::new(&pod.namespace, &pod.name));
         let meta = stored.or(answers.map(|it| &it.0))?.meta();
-        let has_label = |(key, value): (&Str, &Str)| meta.label(key) == Some(value.as_str());
-        let is_selected = selector.is_some_and(|it| !it.is_empty() && it.iter().all(has_label));
+        let is_selected = selector.as_ref().is_some_and(|it| it.matches(&meta.labels));
         (is_selected || is_in(reached)).then(|| BackendView {
             pod: pod.id.clone(),
+            route: 0,
             is_endpoint: is_in(&ready),
             is_in_rules: is_in(reached),
             answered: answers.map_or(0, |it| it.1),
         })
     };
-    let gone = pictures.map(|it| gone_pods(cluster, stream, reached, it)).unwrap_or_default();
-    let pods = pictures
-        .into_iter()
-        .flat_map(|it| it.current().pods.values())
-        .chain(gone.iter().map(|it| &it.0));
-    let backends = pods.filter(|pod| pod.namespace == plan.service.namespace()).filter_map(backend);
-    let backends = backends.collect();
-    let mut command = start_command(&plan.target, plan.service.namespace());
+    pods.iter().filter(|pod| pod.namespace == service.namespace()).filter_map(backend).collect()
+}
+
+/// Returns the command that starts a stream, without its rate and its connections.
+fn command(cluster: &Cluster, plan: &Plan) -> String {
+    let mut command = start_command(&plan.target, plan.entry.key.namespace());
     if plan.timeout != DEFAULT_TIMEOUT {
         command += &format!(" --timeout {}s", plan.timeout.as_secs_f64());
     }
-    command.extend(plan.from.map(|node| format!(" --from {}", topology.name(node))));
-    let (kind, name) = plan.target.split_once('/').unwrap_or_default();
-    let kind = if kind == "ingress" { "Ingress" } else { "Service" };
-    let is_stale = || cluster.has_stale_endpoints(plan, stream.client());
+    command.extend(plan.from.map(|node| format!(" --from {}", cluster.topology().name(node))));
+    command.extend(plan.path_flag.as_ref().map(|it| format!(" --path {}", shell::word(it))));
+    command.extend(plan.port_flag.as_ref().map(|it| format!(" --port {}", shell::word(it))));
+    command
+}
+
+/// Returns the view of a stream. Without `pictures`, it has no backends.
+pub(super) fn stream(
+    cluster: &Cluster,
+    stream: &Stream,
+    pictures: Option<&PictureTracker>,
+) -> StreamView {
+    let plan = &stream.plan;
+    let node = stream.client();
+    let in_rules = cluster.endpoints_in_rules(plan, node);
+    let in_rules = in_rules.as_deref();
+    let gone = pictures.map(|it| gone_pods(cluster, stream, in_rules.unwrap_or_default(), it));
+    let gone = gone.unwrap_or_default();
+    let stored = pictures.into_iter().flat_map(|it| it.current().pods.values());
+    let pods: Vec<&PodView> = stored.chain(gone.iter().map(|it| &it.0)).collect();
+    let mut all = Vec::new();
+    for (route, service) in entry::services(stream).into_iter().enumerate() {
+        let own = backends(cluster, stream, service, in_rules, &pods);
+        all.extend(own.into_iter().map(|backend| BackendView { route, ..backend }));
+    }
+    let node_name = || match is_stand_in(cluster, plan, node) {
+        true => Str::default(),
+        false => cluster.topology().name(node).clone(),
+    };
     StreamView {
-        target: ObjectId::new(kind, plan.service.namespace(), name),
-        command,
+        target: object_id(plan.entry.resource, &plan.entry.key),
+        way: entry::way_in(cluster, plan).brief_in_both(),
+        controller: entry::controller(cluster, plan),
+        routes: entry::routes(cluster, stream),
+        autoscalers: autoscalers::all(cluster, stream),
+        command: command(cluster, plan),
         rate: plan.rate,
         connections: plan.connections,
-        rules: in_rules.is_some().then(|| (topology.name(stream.client()).clone(), is_stale())),
-        ready_endpoints: ready.len(),
-        backends,
+        rules: in_rules.map(|_| (node_name(), cluster.has_stale_endpoints(plan, node))),
+        ready_endpoints: cluster.ready_endpoints(&plan.service).len(),
+        backends: all,
         gone,
     }
 }
 
 /// Returns the counts of a stream, and the requests to draw.
 pub(super) fn requests(cluster: &Cluster, stream: Option<&Stream>, has_dots: bool) -> RequestsView {
-    let history = &cluster.steady_traffic().history;
     let [answered, failed] = stream.map(Stream::counts).unwrap_or_default();
-    let dot = |(at, ip, has_failed): (Time, Option<Ipv4Addr>, bool)| {
+    RequestsView {
+        answered,
+        failed,
+        degraded: stream.map_or(0, Stream::degraded),
+        last_failure: cluster.steady_traffic().history.failed,
+        dots: stream.filter(|_| has_dots).map(|it| dots(cluster, it)).unwrap_or_default(),
+    }
+}
+
+fn dots(cluster: &Cluster, stream: &Stream) -> Vec<Dot> {
+    let history = &cluster.steady_traffic().history;
+    let services = entry::services(stream);
+    let dot = |at: Time, ip: Option<Ipv4Addr>| {
         let progress = cluster.now().since(at).as_secs_f64() / DRAWN_FOR.as_secs_f64();
-        let stream = stream.filter(|_| has_dots && progress < 1.0)?;
         let known = |ip| stream.answers.get(&ip).map(|it| it.0.clone());
-        let pod = ip.and_then(|ip| known(ip).or_else(|| cluster.backend_pod(ip)));
-        Some(Dot { pod: pod.as_ref().map(pod_id), progress, has_failed })
+        let pod = || ip.and_then(|ip| known(ip).or_else(|| cluster.backend_pod(ip)));
+        (progress < 1.0).then(|| Dot {
+            pod: pod().as_ref().map(pod_id),
+            route: None,
+            progress,
+            has_failed: false,
+        })
     };
-    let answers = history.answers.iter().map(|(at, ip)| (*at, Some(*ip), false));
-    let failures =
-        history.failures.iter().map(|it| (it.ended, it.backend.as_ref().map(|it| it.ip), true));
-    let dots = answers.chain(failures).filter_map(dot).collect();
-    RequestsView { answered, failed, degraded: 0, last_failure: history.failed, dots }
+    let answers = history.answers.iter().filter_map(|(at, ip)| dot(*at, Some(*ip)));
+    let failures = history.failures.iter().filter_map(|failure| {
+        // A failure comes back from the first pod of the application, wherever it began.
+        let hop = failure.spans.iter().rfind(|hop| hop.depth == u8::from(failure.plan.is_ingress));
+        let dot = dot(failure.ended, hop.and_then(|hop| Some(hop.backend.as_ref()?.ip)))?;
+        let service = hop.and_then(|hop| hop.service.as_ref());
+        let route = services.iter().position(|it| Some(*it) == service);
+        Some(Dot { route, has_failed: true, ..dot })
+    });
+    answers.chain(failures).collect()
 }
 
 /// Returns the time bar's lane for a history.

@@ -1,11 +1,12 @@
 //! What the *Users* switch can call, each with the command line that starts the traffic.
 
-use orrery_api::types::{PodSpec, Service};
-use orrery_api::{Codec, Object, Resource, Value};
+use orrery_api::types::{Container, Service};
+use orrery_api::{Collection, IntOrString, Key, Object, Resource};
+use orrery_app::{Objects, Template, rules_of, workloads_behind};
 use orrery_cluster::{Cluster, Style};
 use orrery_diagnosis::shell;
-use orrery_images::assumed::Expectations;
-use orrery_images::{Protocol, ResolvedImage};
+use orrery_images::Protocol;
+use orrery_images::behavior::Behavior;
 use orrery_sim::SharedSort;
 use orrery_view::subject::is_system_namespace;
 use orrery_view::traffic::Target;
@@ -18,13 +19,24 @@ pub(super) const INPUTS: [Resource; 4] =
 /// The most objects of one kind that are looked at.
 const OBJECTS_MAX: usize = 24;
 
-/// Returns the command that starts traffic to `service/NAME` or `ingress/NAME`.
+/// Returns the command that starts traffic to `KIND/NAME`.
 pub(super) fn start_command(target: &str, namespace: &str) -> String {
     let target = shell::word(target.strip_prefix("service/").unwrap_or(target));
     format!("traffic start {target}{}", shell::namespace_flag(namespace))
 }
 
-/// Returns the user's Ingresses and Services, and the workloads that no Service selects.
+fn http_routes(cluster: &Cluster) -> Option<&Collection> {
+    Objects::custom(cluster, "gateway.networking.k8s.io", "httproutes")
+}
+
+/// Returns the versions of the HTTPRoutes and the profiles; `None` while no apiserver is running.
+pub(super) fn other_versions(cluster: &Cluster) -> Option<[u64; 2]> {
+    cluster.collection(Resource::SERVICES)?;
+    Some([http_routes(cluster).map_or(0, Collection::version), cluster.profiles().version()])
+}
+
+/// Returns the user's Ingresses, HTTPRoutes and Services, the likeliest entry point first, and then
+/// the workloads that no Service selects.
 pub(super) fn all(cluster: &Cluster) -> Vec<Target> {
     if cluster.config().style == Style::Bare {
         return Vec::new();
@@ -37,22 +49,34 @@ pub(super) fn all(cluster: &Cluster) -> Vec<Target> {
         id: object_id(object.resource(), &object.key()),
         start,
         needs_service,
+        only_connects: lacks_http(cluster, object),
     };
-    let called = of(Resource::SERVICES).filter(|it| is_callable(it)).chain(of(Resource::INGRESSES));
-    let called = called.map(|object| {
+    let routes = http_routes(cluster).into_iter().flat_map(|all| all.iter()).take(OBJECTS_MAX);
+    let entries: Vec<&Object> = of(Resource::INGRESSES).chain(routes).collect();
+    let rules = entries.iter().flat_map(|entry| rules_of(cluster, entry));
+    let routed: Vec<Key> = rules.flat_map(|rule| rule.backends).map(|(key, _)| key).collect();
+    let mut callable: Vec<&Object> = of(Resource::SERVICES).filter(|it| is_callable(it)).collect();
+    callable.shared_sort_by_key(|it| {
+        let is_internal = it.get::<Service>().is_some_and(|it| it.spec.kind == "ClusterIP");
+        [is_internal, !routed.contains(&it.key()), it.namespace() != "default"]
+    });
+    let called = entries.into_iter().chain(callable).map(|object| {
         let name = format!("{}/{}", object.resource().info().singular, object.name());
         target(object, start_command(&name, object.namespace()), false)
     });
     let services: Vec<&Object> = of(Resource::SERVICES).collect();
     let exposed = of(Resource::DEPLOYMENTS).chain(of(Resource::PODS)).filter_map(|object| {
-        let expose =
-            shell::kubectl("expose", object, &format!("--port={}", port(object, &services)?));
+        let expose = shell::kubectl(
+            "expose",
+            object,
+            &format!("--port={}", port(cluster, object, &services)?),
+        );
         // The rules need up to a second to follow.
         let start = start_command(object.name(), object.namespace());
         Some(target(object, format!("{expose} && sleep 2 && {start}"), true))
     });
     let mut targets: Vec<Target> = called.chain(exposed).collect();
-    targets.shared_sort_by_key(|it| (it.needs_service, it.id.namespace != "default"));
+    targets.shared_sort_by_key(|it| (it.needs_service, it.only_connects));
     targets
 }
 
@@ -70,31 +94,56 @@ fn is_callable(service: &Object) -> bool {
     })
 }
 
+/// Returns whether an object is a Service whose first TCP port leads to a server without HTTP.
+pub(crate) fn lacks_http(cluster: &Cluster, object: &Object) -> bool {
+    let mut ports = object.get::<Service>().into_iter().flat_map(|it| it.spec.ports.iter());
+    ports.find(|it| it.protocol == "TCP").is_some_and(|it| lacks_http_on(cluster, object, it.port))
+}
+
+pub(super) fn lacks_http_on(cluster: &Cluster, service: &Object, port: i32) -> bool {
+    matches!(protocol(cluster, service, port), Some(Protocol::Tcp | Protocol::Grpc))
+}
+
+/// Returns the protocol of the server behind a port of a Service, whether or not it has a pod.
+fn protocol(cluster: &Cluster, service: &Object, port: i32) -> Option<Protocol> {
+    let port = service.get::<Service>()?.spec.ports.iter().find(|it| it.port == port)?;
+    let selector = super::entry::selector(cluster, &service.key())?;
+    let mut pods = cluster.collection(Resource::PODS)?.in_namespace(service.namespace());
+    let pod = pods.find(|pod| selector.matches(&pod.meta().labels)).and_then(Template::of);
+    let Template { spec, meta, .. } = pod.or_else(|| workloads_behind(cluster, service).pop())?;
+    let mut declared = spec.containers.iter().flat_map(|container| container.ports.iter());
+    let target = match &port.target_port {
+        IntOrString::Int(number) => *number,
+        IntOrString::Str(name) => declared.clone().find(|it| it.name == *name)?.container_port,
+    };
+    let profiles = cluster.profiles();
+    let open =
+        spec.containers.iter().flat_map(|it| Behavior::of(it, &spec, &meta, profiles).ports());
+    let known = open.filter(|it| it.1 != Protocol::Any).find(|it| i32::from(it.0) == target);
+    let name = declared.find(|it| it.container_port == target).map_or("", |it| &it.name);
+    let app_protocol = port.app_protocol.as_deref().unwrap_or_default();
+    let numbers = [target as u16, port.port as u16];
+    known.map(|it| it.1).or_else(|| Protocol::of_port(app_protocol, &[name, &port.name], &numbers))
+}
+
 /// Returns the port on which a Deployment or a pod serves HTTP, if it still needs a Service.
-fn port(workload: &Object, services: &[&Object]) -> Option<u16> {
-    let value = workload.to_value();
-    let is_pod = workload.resource() == Resource::PODS;
-    let template = if is_pod { &value } else { value.at_path(&["spec", "template"]) };
-    let labels = Some(template.at_path(&["metadata", "labels"])).filter(|it| !it.is_empty())?;
+fn port(cluster: &Cluster, workload: &Object, services: &[&Object]) -> Option<u16> {
+    let template = Template::of(workload).filter(|it| !it.meta.labels.is_empty())?;
     let is_in_the_way = |service: &&Object| {
-        let selects = |Service { spec, .. }: &Service| {
-            !spec.selector.is_empty()
-                && spec.selector.iter().all(|(key, it)| *labels.at(key) == Value::from(it.clone()))
-        };
+        let selects = |it: &Service| template.is_selected_by(&it.spec.selector);
         service.namespace() == workload.namespace()
             && (service.name() == workload.name() || service.get().is_some_and(selects))
     };
-    let spec = PodSpec::load(template.at("spec"));
-    let served = spec.containers.iter().find_map(|container| {
-        let declared = Expectations::ports(container, &spec).first().copied();
-        let image = ResolvedImage::new(&container.image);
-        match image.known() {
-            Some(known) if matches!(known.protocol(0), Protocol::Http | Protocol::Any) => {
-                known.ports().first().copied().or(declared)
-            }
-            Some(_) => None,
-            None => declared.or(Some(80).filter(|_| !is_pod)),
+    if services.iter().any(is_in_the_way) {
+        return None;
+    }
+    let served = |container: &Container| {
+        let behavior = Behavior::of(container, &template.spec, &template.meta, cluster.profiles());
+        match behavior.ports().first() {
+            Some((port, Protocol::Http | Protocol::Any)) => Some(*port),
+            None if behavior.is_assumed() && workload.resource() != Resource::PODS => Some(80),
+            _ => None,
         }
-    });
-    served.filter(|_| !services.iter().any(is_in_the_way))
+    };
+    template.spec.containers.iter().find_map(served)
 }

@@ -12,20 +12,27 @@ const CLIENT_POD: &str = "caller";
 /// command creates one first.
 ///
 /// The requests run in parallel with a one-second timeout, so a failure shows quickly. Repeated
-/// errors are printed once.
-pub fn send_command(service: &ObjectId, port: u16, client: Option<&ObjectId>) -> String {
+/// errors are printed once. For a server without HTTP, each one `only_connects`.
+pub fn send_command(
+    service: &ObjectId,
+    port: u16,
+    only_connects: bool,
+    client: Option<&ObjectId>,
+) -> String {
     let new_client = ObjectId::pod(&service.namespace, CLIENT_POD);
     let pod = client.unwrap_or(&new_client);
     let mut host = service.name.to_string();
     if pod.namespace != service.namespace {
         host = format!("{host}.{}", service.namespace);
     }
-    if port != 80 {
-        host = format!("{host}:{port}");
-    }
+    let request = match port {
+        _ if only_connects => format!("nc -zv -w 1 {host} {port}"),
+        80 => format!("wget -qT1 -O /dev/null {host}"),
+        _ => format!("wget -qT1 -O /dev/null {host}:{port}"),
+    };
     let namespace_flag = pod.namespace_flag();
     let send = format!(
-        "kubectl exec{namespace_flag} {} -- sh -c 'for i in $(seq {REQUEST_COUNT}); do wget -qT1 -O /dev/null {host} & \
+        "kubectl exec{namespace_flag} {} -- sh -c 'for i in $(seq {REQUEST_COUNT}); do {request} & \
          done; wait' 2>&1 | uniq -c",
         pod.name
     );
@@ -46,7 +53,7 @@ mod tests {
     fn service_name_is_relative_to_the_client_namespace() {
         let service = ObjectId::new("Service", "shop", "db");
         let check = |port, client: &ObjectId, end: &str| {
-            let line = send_command(&service, port, Some(client));
+            let line = send_command(&service, port, false, Some(client));
             assert!(
                 line.ends_with(&format!("/dev/null {end} & done; wait' 2>&1 | uniq -c")),
                 "{line}"
@@ -54,7 +61,7 @@ mod tests {
         };
         check(80, &ObjectId::pod("shop", "web"), "db");
         check(5432, &ObjectId::pod("default", "web"), "db.shop:5432");
-        let with_new_client = send_command(&service, 80, None);
+        let with_new_client = send_command(&service, 80, false, None);
         assert!(
             with_new_client.starts_with("kubectl run -n shop caller --image=busybox"),
             "{with_new_client}"

@@ -23,6 +23,8 @@ pub use grid::{Direction, GridPosition, adjacent, columns, tab_stop};
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct NetworkView {
     pub columns: Vec<Column>,
+    /// The streams of steady traffic that run.
+    pub users: Vec<UsersRow>,
     /// The client pods, by column.
     pub clients: Vec<Cell>,
     /// The Services that users created.
@@ -34,6 +36,17 @@ pub struct NetworkView {
     /// The rules to show: those that the selected request passed through, and those of the node
     /// that the user chose.
     pub rules: Vec<NodeRules>,
+}
+
+/// The users of one target of steady traffic.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct UsersRow {
+    pub target: ObjectId,
+    /// How they reach it, in English and Korean.
+    pub way: [SmolStr; 2],
+    pub answered: u64,
+    pub degraded: u64,
+    pub failed: u64,
 }
 
 /// A node, or the overflow column for all remaining nodes.
@@ -102,6 +115,10 @@ pub struct ServiceRow {
     pub sent: u32,
     /// The command line that sends the Service test requests.
     pub send_command: String,
+    /// Whether its server has no HTTP, so that the test only connects.
+    pub only_connects: bool,
+    /// The node port of its first port.
+    pub node_port: Option<u16>,
 }
 
 /// The reason that a Service has no endpoints.
@@ -140,6 +157,8 @@ pub struct RequestRow {
     pub count: usize,
     /// The number of requests with no response or an error response.
     pub failed: usize,
+    /// The outcomes of those, each with its count, most frequent first.
+    pub reasons: Vec<(RequestOutcome, usize)>,
     /// The outcome of the representative request.
     pub outcome: RequestOutcome,
     /// The start time of the representative request.
@@ -156,6 +175,8 @@ pub enum RequestOutcome {
     InFlight,
     /// Succeeded after this long.
     Succeeded(Duration),
+    /// Reached an open port, and sent no HTTP request.
+    Connected,
     /// Received this error status code.
     ErrorStatus(u16),
     /// Received no response; holds the reason in English and Korean.
@@ -250,14 +271,14 @@ pub enum RuleMatch {
 impl RequestRow {
     /// Returns whether the representative request succeeded.
     pub const fn is_success(&self) -> bool {
-        matches!(self.outcome, RequestOutcome::Succeeded(_))
+        matches!(self.outcome, RequestOutcome::Succeeded(_) | RequestOutcome::Connected)
     }
 
     /// Returns the icon for the outcome.
     pub const fn display_state(&self) -> PodDisplayState {
         match self.outcome {
             RequestOutcome::InFlight => PodDisplayState::Waiting,
-            RequestOutcome::Succeeded(_) => PodDisplayState::Ready,
+            RequestOutcome::Succeeded(_) | RequestOutcome::Connected => PodDisplayState::Ready,
             RequestOutcome::ErrorStatus(_) | RequestOutcome::Failed(_) => PodDisplayState::Failed,
         }
     }

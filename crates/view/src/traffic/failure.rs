@@ -1,21 +1,32 @@
-//! One failed request: its cause, its time diagram and its fix. Texts are in English and Korean,
-//! and backticks enclose names.
+//! One failed request: its hops, its cause, its time diagram and its fix. Texts are in English and
+//! Korean, and backticks enclose names.
+
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
 use crate::pod::PodId;
+use crate::source_line::SourceLine;
+use crate::story::Fault;
 use crate::subject::ObjectId;
 
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct FailureView {
-    /// Its number among the failures of the branch, from 1.
+    /// Its number among the failures of the branch, from 1; 0 for a degraded request.
     pub number: u64,
     /// The request's number in its stream, from 1.
     pub request: u64,
+    /// What was requested: `GET shop.example.com/api`.
+    pub address: String,
     /// What the client saw.
     pub symptom: [String; 2],
     pub pod: Option<PodId>,
     pub cause: [String; 2],
+    /// The request and the calls that it caused, in tree order; empty if it caused none.
+    pub hops: Vec<HopView>,
+    pub root_cause: Option<RootCauseView>,
+    /// The calls on the way to the root cause, each with why it is required or optional.
+    pub calls: Vec<CallBasis>,
     pub diagram: Option<Diagram>,
     /// May be empty.
     pub assumption: [String; 2],
@@ -24,6 +35,63 @@ pub struct FailureView {
     /// May be empty.
     pub fix: [String; 2],
     pub change: Option<ManifestChange>,
+    pub repairs: Vec<Repair>,
+}
+
+/// One bar of the waterfall. Times count from the start of the user's request.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct HopView {
+    pub depth: usize,
+    /// What was called.
+    pub name: String,
+    pub from: Duration,
+    pub to: Duration,
+    pub result: [String; 2],
+    pub state: HopState,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum HopState {
+    Answered,
+    /// It failed, and is not the root cause.
+    Failed,
+    RootCause,
+}
+
+/// Why the hop that failed first did so.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct RootCauseView {
+    /// The object that has the fault.
+    pub origin: Option<ObjectId>,
+    /// Sentences that lead from the fault to the failure.
+    pub steps: Vec<[String; 2]>,
+    /// A verbatim message or log line; may be empty.
+    pub evidence: [String; 2],
+    pub line: Option<SourceLine>,
+    /// The value that the line's field has in the cluster, if that is another.
+    pub stored_value: Option<String>,
+}
+
+/// A call that the result rests on.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct CallBasis {
+    pub text: [String; 2],
+    /// The workload that makes it.
+    pub caller: ObjectId,
+    pub line: Option<SourceLine>,
+}
+
+/// A button that repairs the cluster.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Repair {
+    pub label: [String; 2],
+    pub action: RepairAction,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum RepairAction {
+    Run(String),
+    Restore(Fault),
 }
 
 /// A change to a manifest with which the session can be replayed.
@@ -39,6 +107,8 @@ pub struct ManifestChange {
 /// What the parties to a request did, on one clock in milliseconds.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Diagram {
+    /// The Service of the hop that failed.
+    pub service: String,
     pub from: i32,
     pub to: i32,
     /// Whether zero is the deletion of the pod. Otherwise it is the first change, or the request.
@@ -63,7 +133,8 @@ pub enum Party {
     Pod,
     /// On while the pod is a ready endpoint. For a request without a pod, while any pod is.
     EndpointSlice,
-    /// On while the rules of this node send to the pod, or to any pod.
+    /// On while the rules of this node send to the pod, or to any pod. The name is empty if the
+    /// node only stands in for the users.
     Rules(String),
 }
 

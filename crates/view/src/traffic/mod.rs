@@ -7,12 +7,14 @@ pub mod layout;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use crate::pod::{PodId, PodView};
+use crate::pod::{PodDisplayState, PodId, PodView};
 use crate::rollout::Revision;
 use crate::subject::ObjectId;
 
 /// The rates that the page offers, in requests per second.
-pub const RATES: [u32; 5] = [1, 5, 25, 100, 1000];
+pub const RATES: [u32; 6] = [1, 5, 25, 100, 1000, RATE_MAX];
+/// The highest rate that `traffic start` takes.
+pub const RATE_MAX: u32 = 2000;
 /// The number of keep-alive connections that the page opens.
 pub const CONNECTIONS: u32 = 4;
 
@@ -23,36 +25,86 @@ pub struct TrafficView {
     pub stream: Option<StreamView>,
 }
 
-/// An Ingress, a Service, or a workload that has no Service.
+/// An Ingress, an HTTPRoute, a Service, or a workload that has no Service.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Target {
     pub id: ObjectId,
     /// The command line that starts traffic to it, after it has created any Service.
     pub start: String,
     pub needs_service: bool,
+    /// Whether its server has no HTTP, so that a request only connects.
+    pub only_connects: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct StreamView {
-    /// The Service or the Ingress that is called.
+    /// The Service, the Ingress or the HTTPRoute that is called.
     pub target: ObjectId,
+    /// How the users reach it, in English and Korean.
+    pub way: [SmolStr; 2],
+    /// The proxy that serves an Ingress or an HTTPRoute.
+    pub controller: Option<ControllerView>,
+    /// The Services to which that proxy forwards.
+    pub routes: Vec<RouteView>,
+    pub autoscalers: Vec<AutoscalerView>,
     /// The command that starts it, without the flags of the next two fields.
     pub command: String,
     pub rate: u32,
     pub connections: u32,
     /// The node whose rules choose the pods, and whether they differ from the ready endpoints.
-    /// `None` behind an Ingress.
+    /// `None` behind an Ingress. The name is empty if the node only stands in for the users.
     pub rules: Option<(SmolStr, bool)>,
     pub ready_endpoints: usize,
-    /// The pods that the Service selects; empty in a large cluster.
+    /// The pods that the Services select; empty in a large cluster.
     pub backends: Vec<BackendView>,
     /// The deleted pods among them, which still get requests or have just lost some.
     pub gone: Vec<(PodView, Option<Revision>)>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct ControllerView {
+    pub name: SmolStr,
+    pub pods: Vec<ControllerPod>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct ControllerPod {
+    pub id: ObjectId,
+    /// Empty until it is scheduled.
+    pub node: SmolStr,
+    pub state: PodDisplayState,
+}
+
+/// The hosts and paths that lead to one Service.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct RouteView {
+    pub paths: Vec<String>,
+    pub service: ObjectId,
+    pub ready_endpoints: usize,
+    /// Whether its requests have failed lately.
+    pub is_failing: bool,
+}
+
+/// A HorizontalPodAutoscaler with a target for the CPU.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct AutoscalerView {
+    pub id: ObjectId,
+    /// The load as it last measured it, in `unit`; `None` without metrics.
+    pub load: Option<i64>,
+    pub target: i64,
+    /// `%` of the pods' requests, or `m` for millicores.
+    pub unit: char,
+    pub replicas: i64,
+    pub replicas_max: i64,
+    /// A higher rate at which the load crosses the target. It may be above [`RATE_MAX`].
+    pub crossing_rate: Option<u32>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct BackendView {
     pub pod: PodId,
+    /// The index of its Service among the routes.
+    pub route: usize,
     pub is_endpoint: bool,
     /// Whether new connections can go to it.
     pub is_in_rules: bool,
@@ -76,6 +128,8 @@ pub struct RequestsView {
 pub struct Dot {
     /// `None` if it reached no pod that still exists.
     pub pod: Option<PodId>,
+    /// The index of its Service among the routes, if its pod does not tell.
+    pub route: Option<usize>,
     /// The share of its way that it has covered.
     pub progress: f64,
     pub has_failed: bool,

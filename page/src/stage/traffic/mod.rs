@@ -2,6 +2,7 @@
 
 mod cards;
 mod control_plane;
+mod entry;
 mod wires;
 
 use leptos::html;
@@ -18,10 +19,12 @@ use crate::keys::{LocalAction, press};
 use crate::page::{Page, page};
 use crate::text::t;
 use orrery_i18n::Lang;
+use orrery_i18n::traffic::rules_title;
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::rollout::Revision;
 use orrery_view::stage::roving::{MapKey, Roving};
 use orrery_view::subject::Subject;
+use orrery_view::traffic::RouteView;
 use orrery_view::traffic::layout::Layout;
 use orrery_widgets::keys::Area;
 
@@ -35,6 +38,7 @@ struct Picture {
     nodes: Memo<Vec<(SmolStr, Vec<PodId>)>>,
     /// The deleted pods that are still drawn.
     gone: Memo<Vec<(PodView, Option<Revision>)>>,
+    routes: Memo<Vec<RouteView>>,
     layout: Memo<Layout>,
 }
 
@@ -84,8 +88,13 @@ impl Picture {
             let is_rolling = store.rollouts.with(|it| !it.in_progress.is_empty());
             before.copied().filter(|_| is_rolling).unwrap_or(0).max(most)
         });
-        let layout = memo(move || Layout::new(size.get(), nodes.with(Vec::len), most.get()));
-        Self { nodes, gone, layout }
+        let routes = memo(move || {
+            store.traffic.stream.with(|it| Some(it.as_ref()?.routes.clone())).unwrap_or_default()
+        });
+        let layout = memo(move || {
+            Layout::new(size.get(), nodes.with(Vec::len), most.get(), routes.with(Vec::len))
+        });
+        Self { nodes, gone, routes, layout }
     }
 
     /// Returns the index of a pod's node, and its own index there.
@@ -129,9 +138,12 @@ pub fn TrafficPicture(is_expanded: RwSignal<bool>) -> impl IntoView {
     let style = move || picture.layout.with(|it| format!("height:{}px", it.height));
     let class = move || picture.layout.with(|it| format!("flow flow--{}", it.size.slug()));
     view! {
+        {entry::way(page)}
         <div class="stage__port" node_ref=viewport role="group" aria-label=t(Lang::traffic_picture)>
             <div class=class style=style>
                 {hub(page, picture, is_expanded)}
+                {entry::controller(page, picture)}
+                {entry::routes(page, picture)}
                 <div on:keydown=on_key>
                     <For
                         each=move || picture.nodes.get().into_iter().map(|it| it.0)
@@ -168,7 +180,7 @@ fn hub(page: Page, picture: Picture, is_expanded: RwSignal<bool>) -> AnyView {
         Some(view! {
             <span class="flow__chip" class:flow__chip--warning=is_stale>
                 {is_stale.then(|| view! { <Icon name="warning"/> })}
-                <span>{lang.rules_on(&node)}</span>
+                <span>{rules_title(lang, &node)}</span>
                 <b>{if is_stale { lang.rules_differ() } else { lang.rules_in_sync() }}</b>
             </span>
         })
@@ -180,7 +192,9 @@ fn hub(page: Page, picture: Picture, is_expanded: RwSignal<bool>) -> AnyView {
             <button type="button" class="flow__service" on:click=select>
                 <span>{move || target.get().map(|it| it.kind.to_string())}</span>" "
                 <b>{move || target.get().map(|it| it.name.to_string())}</b>" "
-                <small>{move || page.lang.get().ready_endpoints(endpoints.get())}</small>
+                {move || picture.routes.with(Vec::is_empty).then(|| view! {
+                    <small>{page.lang.get().ready_endpoints(endpoints.get())}</small>
+                })}
             </button>
             <span>{rules}</span>
         </div>

@@ -11,23 +11,27 @@ use crate::dom;
 use crate::page::Page;
 use orrery_view::pod::PodId;
 use orrery_view::stage::Point;
-use orrery_view::traffic::Dot;
+use orrery_view::traffic::{BackendView, Dot};
 
 pub fn all(page: Page, picture: Picture) -> AnyView {
     let traffic = page.store.traffic;
-    let entry = memo(move || picture.layout.with(|it| it.entry()));
-    let wire = move |pod: &PodId| {
-        picture.place(pod).map(|(node, at)| picture.layout.with(|it| it.wire(node, at)))
+    let entry = move |route: usize| picture.layout.with(|it| it.entry(route));
+    let wire = move |route: usize, pod: &PodId| {
+        picture.place(pod).map(|(node, at)| picture.layout.with(|it| it.wire(route, node, at)))
     };
+    let route_of =
+        move |pod: &PodId| traffic.stream.with(|it| Some(it.as_ref()?.backend(pod)?.route));
     let in_rules = memo(move || {
         let backends =
             traffic.stream.with(|it| it.as_ref().map(|it| it.backends.clone())).unwrap_or_default();
         let in_rules = backends.into_iter().filter(|it| it.is_in_rules);
-        in_rules.map(|it| (it.pod, it.is_endpoint)).collect::<Vec<_>>()
+        // The wires must not be drawn again for every answer.
+        in_rules.map(|it| BackendView { answered: 0, ..it }).collect::<Vec<_>>()
     });
     let wires = move |is_endpoint: bool| {
-        let pods = in_rules.get().into_iter().filter(|it| it.1 == is_endpoint);
-        let paths = pods.filter_map(|it| wire(&it.0)).chain(is_endpoint.then(|| entry.get()));
+        let pods = in_rules.get().into_iter().filter(|it| it.is_endpoint == is_endpoint);
+        let entries = (0..picture.routes.with(Vec::len).max(1)).filter(|_| is_endpoint).map(entry);
+        let paths = pods.filter_map(|it| wire(it.route, &it.pod)).chain(entries);
         paths.map(|path| path.svg(8.0)).collect::<String>()
     };
     let is_still = dom::prefers_reduced_motion();
@@ -37,16 +41,23 @@ pub fn all(page: Page, picture: Picture) -> AnyView {
         let moving = if is_still && playing { Vec::new() } else { traffic.dots.get() };
         let selected =
             traffic.failure.get().filter(|_| !playing && page.selected_failure().is_some());
-        let selected =
-            selected.map(|it| Dot { pod: it.pod.clone(), progress: 0.0, has_failed: true });
+        let selected = selected.map(|it| Dot {
+            pod: it.pod.clone(),
+            route: None,
+            progress: 0.0,
+            has_failed: true,
+        });
         for dot in moving.into_iter().chain(selected) {
             let along = if dot.has_failed { 1.0 - dot.progress } else { dot.progress };
-            let route = match dot.pod.as_ref().and_then(wire) {
-                Some(wire) => entry.get().then(&wire),
-                None if dot.has_failed => entry.get(),
+            let pod_route = dot.pod.as_ref().and_then(route_of);
+            // An index beyond the routes leads only to the Service or the Ingress.
+            let route = pod_route.or(dot.route).unwrap_or(usize::MAX);
+            let path = match pod_route.and_then(|route| wire(route, dot.pod.as_ref()?)) {
+                Some(wire) => entry(route).then(&wire),
+                None if dot.has_failed => entry(route),
                 None => continue,
             };
-            let Point { x, y } = route.at(along);
+            let Point { x, y } = path.at(along);
             _ = write!(paths[usize::from(dot.has_failed)], "M{x:.1} {y:.1}h0");
             if dot.has_failed {
                 _ = write!(paths[2], "M{x:.1} {y:.1}m-3 -3l6 6m0 -6l-6 6");

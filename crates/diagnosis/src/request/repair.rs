@@ -1,0 +1,78 @@
+//! What the user can do at once about the root cause of a failure.
+
+use orrery_api::{Resource, Value};
+use orrery_app::Template;
+use orrery_i18n::diagnosis::request as texts;
+use orrery_i18n::{Lang, Message};
+use orrery_images::Protocol;
+use orrery_images::behavior::Behavior;
+
+use super::Findings;
+use super::root_cause::{Outage, RootCause};
+use crate::{Remedy, shell};
+
+/// Returns the remedies, each with its label in English and Korean. A workload that is scaled to 0
+/// gets `replicas` again.
+pub fn repairs(findings: &Findings, root: &RootCause, replicas: i64) -> Vec<([String; 2], Remedy)> {
+    let mut all = Vec::new();
+    if let Some((label, line)) = command(findings, root, replicas) {
+        all.push(([Lang::En, Lang::Ko].map(|lang| label.brief(lang)), Remedy::Run(line)));
+    }
+    if let Some([english, korean]) = &root.diagnosis {
+        for ((label, remedy), (translated, _)) in english.remedies.iter().zip(&korean.remedies) {
+            all.push(([label.clone(), translated.clone()], remedy.clone()));
+        }
+    }
+    all
+}
+
+fn command(findings: &Findings, root: &RootCause, replicas: i64) -> Option<(Message, String)> {
+    let workload = root.workload.as_ref()?;
+    let scale = |to: i64| shell::kubectl("scale", workload, &format!("--replicas={to}"));
+    match root.outage.as_ref()? {
+        Outage::ScaledToZero => Some((texts::scale_to(workload.name(), replicas), scale(replicas))),
+        _ if needs_second_replica(findings, root) => Some((texts::ADD_REPLICA.into(), scale(2))),
+        Outage::Exited(_) => Some((texts::REMOVE_ANNOTATION.into(), stop_crashing(root)?)),
+        _ => None,
+    }
+}
+
+/// Returns whether the only pod was lost, and a copy of it would do. One of a database would not.
+pub(super) fn needs_second_replica(findings: &Findings, root: &RootCause) -> bool {
+    let deployment = root.workload.as_ref().filter(|it| it.resource() == Resource::DEPLOYMENTS);
+    let Some(Template { workload, meta, spec }) = deployment.and_then(Template::of) else {
+        return false;
+    };
+    let value = workload.to_value();
+    let volumes = value.at_path(&["spec", "template", "spec", "volumes"]).items();
+    let profiles = findings.cluster.profiles();
+    let mut ports =
+        spec.containers.iter().flat_map(|it| Behavior::of(it, &spec, &meta, profiles).ports());
+    matches!(root.outage, Some(Outage::OnlyPodOn(_)))
+        && volumes.iter().all(|volume| volume.at("persistentVolumeClaim").is_null())
+        && (findings.failure.plan.is_ingress && findings.failure.root == 0
+            || ports.all(|(_, protocol)| protocol != Protocol::Tcp))
+}
+
+/// Returns the commands that remove the annotations that make the pod exit, if it has any.
+fn stop_crashing(root: &RootCause) -> Option<String> {
+    let names = root.annotations("exit-");
+    let template = Template::of(root.workload.as_ref()?)?;
+    let pod = root.pod.as_ref()?;
+    let is_inherited = template.meta.annotation(names.first()?).is_some();
+    let removals: Vec<String> = names.iter().map(|name| shell::word(&format!("{name}-"))).collect();
+    // A StatefulSet does not replace a pod that is not ready, so the pod always loses them too.
+    let of_pod = shell::kubectl("annotate", pod, &removals.join(" "));
+    if !is_inherited || template.workload.resource() == Resource::PODS {
+        return Some(of_pod);
+    }
+    let mut patch = Value::Null;
+    for name in names {
+        *patch.entry(name) = Value::Null;
+    }
+    for key in ["annotations", "metadata", "template", "spec"] {
+        patch = Value::map([(key, patch)]);
+    }
+    let flags = format!("--type=merge -p {}", shell::word(&patch.to_json()));
+    Some(format!("{of_pod}; {}", shell::kubectl("patch", template.workload, &flags)))
+}

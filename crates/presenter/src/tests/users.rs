@@ -1,0 +1,289 @@
+//! Tests of users on an application of several tiers: their way in, and why a request fails.
+
+use std::sync::Arc;
+
+use super::Page;
+use crate::source_line;
+use orrery_api::{Key, Path, Resource};
+use orrery_i18n::Lang;
+use orrery_view::clock::SeekTo;
+use orrery_view::network::{RequestOutcome, ServiceRow};
+use orrery_view::pod::PodDisplayState;
+use orrery_view::story::Fault;
+use orrery_view::subject::Subject;
+use orrery_view::traffic::StreamView;
+use orrery_view::traffic::failure::{FailureView, HopState, Party, RepairAction};
+use orrery_widgets::intent::Intent;
+
+const INGRESS: &str = "addon ingress-nginx\n\
+    $ kubectl create ingress shop --class=nginx \
+    --rule='shop.example/api*=api:8000' --rule='shop.example/*=web:8080'\n\
+    wait 60s\n$ traffic start ingress/shop\nwait 2s";
+
+fn tier(name: &str, image: &str, port: u16, variable: &str) -> String {
+    format!(
+        "apiVersion: apps/v1
+kind: Deployment
+metadata: {{name: {name}}}
+spec:
+  replicas: 1
+  selector: {{matchLabels: {{app: {name}}}}}
+  template:
+    metadata: {{labels: {{app: {name}}}}}
+    spec:
+      containers:
+      - name: {name}
+        image: {image}
+        ports: [{{containerPort: {port}}}]
+        env:
+        - {variable}
+        resources:
+          requests: {{cpu: 20m}}
+          limits: {{memory: 256Mi}}
+---
+apiVersion: v1
+kind: Service
+metadata: {{name: {name}}}
+spec: {{selector: {{app: {name}}}, ports: [{{port: {port}}}]}}
+"
+    )
+}
+
+/// Opens a session in which `web` calls `api`, which calls `db`, and then runs `script`.
+fn shop(script: &str) -> Page {
+    let manifest = [
+        tier("db", "postgres:16", 5432, "{name: POSTGRES_PASSWORD, value: x}"),
+        tier("api", "acme/api:1", 8000, "{name: DB_ADDR, value: 'db:5432'}"),
+        tier("web", "acme/web:1", 8080, "{name: API_URL, value: 'http://api:8000'}"),
+    ]
+    .join("---\n");
+    let (addon, script) = match script.starts_with("addon") {
+        true => script.split_once('\n').unwrap(),
+        false => ("", script),
+    };
+    let mut page = Page::new();
+    page.send(Intent::Open(format!(
+        "# shop\ncluster kubeadm\nnodes 2\n{addon}\nfile shop.yaml <<EOF\n{manifest}EOF\n\
+         $ kubectl apply -f shop.yaml\nwait 60s\n{script}\n"
+    )));
+    page.work();
+    page.send(Intent::Seek(SeekTo::Now));
+    page.send(Intent::Network(true));
+    page.work();
+    page
+}
+
+fn stream(page: &Page) -> StreamView {
+    page.traffic.view.stream.clone().unwrap()
+}
+
+fn latest_failure(page: &mut Page) -> Arc<FailureView> {
+    page.show_failure(page.traffic.requests.last_failure)
+}
+
+fn row<'a>(page: &'a Page, service: &str) -> &'a ServiceRow {
+    page.network.services.iter().find(|row| row.id.name == service).unwrap()
+}
+
+/// Presses the first repair of a failure, and checks that requests stop failing.
+fn assert_repairs(page: &mut Page, failure: &FailureView) {
+    let RepairAction::Run(line) = &failure.repairs[0].action else { panic!("{failure:#?}") };
+    page.run(line);
+    page.play(60);
+    let before = page.traffic.requests.clone();
+    page.play(3);
+    assert_eq!(page.traffic.requests.failed, before.failed);
+    assert!(page.traffic.requests.answered > before.answered);
+}
+
+#[test]
+fn every_path_of_an_ingress_is_drawn_and_can_fail() {
+    let mut page = shop(INGRESS);
+    let StreamView { routes, backends, .. } = stream(&page);
+    let drawn: Vec<_> =
+        routes.iter().map(|it| format!("{} {}", it.paths[0], it.service.name)).collect();
+    assert_eq!(drawn, ["/api api", "/ web"]);
+    assert!(backends.iter().filter(|it| it.answered > 0).map(|it| it.route).eq([0, 1]));
+
+    page.run("kubectl scale deployment web --replicas=0");
+    page.play(10);
+    assert!(stream(&page).routes.iter().map(|it| it.is_failing).eq([false, true]));
+    let failure = latest_failure(&mut page);
+    assert_eq!(failure.address, "GET shop.example/");
+    assert_eq!(failure.cause[0], "`ingress-nginx` could not reach `web`, which was scaled to 0.");
+}
+
+#[test]
+fn a_failure_leads_to_the_database_its_line_and_a_repair() {
+    let mut page =
+        shop("$ traffic start api\n$ kubectl scale deployment db --replicas=0\nwait 10s");
+    let failure = latest_failure(&mut page);
+    assert_eq!(failure.cause[0], "`api` could not reach `db`, which was scaled to 0.");
+    let hops: Vec<_> = failure.hops.iter().map(|it| (it.name.as_str(), it.state)).collect();
+    assert_eq!(hops, [("api", HopState::Failed), ("db", HopState::RootCause)]);
+    let root = failure.root_cause.as_ref().unwrap();
+    let line = root.line.as_ref().unwrap();
+    assert_eq!(format!("{}:{} {}", line.file, line.number, line.text), "shop.yaml:5 replicas: 1");
+    assert_eq!(root.stored_value.as_deref(), Some("0"));
+    let call = &failure.calls[0];
+    assert_eq!(call.text[0], "This result assumes that `api` needs `db` (`env DB_ADDR`).");
+    assert_eq!(call.line.as_ref().unwrap().text, "- {name: DB_ADDR, value: 'db:5432'}");
+    assert_eq!(failure.diagram.as_ref().unwrap().service, "db");
+    assert_repairs(&mut page, &failure);
+}
+
+#[test]
+fn a_database_out_of_memory_shows_its_limit() {
+    let mut page = shop(
+        "$ kubectl annotate pods -l app=db orrery.sim/memory=1Gi\nwait 60s\n\
+         $ traffic start api\nwait 3s",
+    );
+    let failure = latest_failure(&mut page);
+    assert_eq!(failure.cause[0], "`api` could not reach `db`, whose pod ran out of memory.");
+    let root = failure.root_cause.as_ref().unwrap();
+    assert!(root.steps[0].iter().all(|text| text.contains("256Mi")), "{root:#?}");
+    assert_eq!(root.line.as_ref().unwrap().text, "limits: {memory: 256Mi}");
+}
+
+#[test]
+fn a_crash_by_an_annotation_is_repaired_by_its_removal() {
+    let mut page = shop(
+        "$ kubectl annotate pods -l app=db orrery.sim/exit-code=1\nwait 60s\n\
+         $ traffic start api\nwait 3s",
+    );
+    let failure = latest_failure(&mut page);
+    assert_eq!(failure.cause[0], "`api` could not reach `db`, whose container had exited.");
+    assert_repairs(&mut page, &failure);
+}
+
+#[test]
+fn a_degraded_request_names_its_optional_call() {
+    let mut page = shop("$ traffic start web\nwait 1s");
+    page.send(Intent::Select(Some(Subject::Degraded)));
+    page.work();
+    assert!(page.inspector.is_none() && page.traffic.requests.degraded == 0);
+
+    page.run("kubectl scale deployment api --replicas=0");
+    page.play(15);
+    assert!(page.traffic.requests.failed == 0 && page.traffic.requests.degraded > 0);
+    page.send(Intent::Select(Some(Subject::Degraded)));
+    page.work();
+    let request = page.traffic.failure.clone().unwrap();
+    assert_eq!(request.symptom[0], "Answered, degraded");
+    assert_eq!(request.cause[0], "`web` could not reach `api`, which was scaled to 0.");
+    assert!(request.calls[0].text[0].ends_with("(`env API_URL`) and can answer without it."));
+}
+
+#[test]
+fn a_lost_controller_is_the_cause_and_its_service_is_charted() {
+    let mut page = shop(INGRESS);
+    let node = stream(&page).controller.unwrap().pods[0].node.clone();
+    page.send(Intent::Fault(Fault::StopHost(node.clone())));
+    page.play(6);
+    assert_eq!(stream(&page).controller.unwrap().pods[0].state, PodDisplayState::Failed);
+    let early = page.traffic.requests.last_failure;
+    page.play(70);
+    let late = page.traffic.requests.last_failure;
+    for (number, was_ready) in [(early, true), (late, false)] {
+        let failure = page.show_failure(number);
+        let cause = format!("The only `ingress-nginx` pod was on `{node}`, which did not respond.");
+        assert_eq!(failure.cause[0], cause);
+        assert_eq!(failure.repairs[0].label[0], "Add a second replica");
+        let diagram = failure.diagram.as_ref().unwrap();
+        assert_eq!(diagram.service, "ingress-nginx-controller");
+        let lane = diagram.lanes.iter().find(|it| it.party == Party::EndpointSlice).unwrap();
+        let then = diagram.stretches(lane).into_iter().find(|it| it.to > diagram.sent).unwrap();
+        assert_eq!(then.is_on, was_ready, "{diagram:?}");
+    }
+}
+
+#[test]
+fn users_enter_by_the_node_port_and_are_a_client_in_the_network_view() {
+    let page = shop(
+        "$ kubectl expose deployment web --name=www --type=NodePort\nwait 3s\n\
+         $ traffic start www --path /cart\nwait 2s",
+    );
+    assert_eq!(page.traffic.view.targets[0].id.name, "www");
+    let stream = stream(&page);
+    let www = row(&page, "www");
+    assert_eq!(stream.way[0], format!("From outside, by node port {}", www.node_port.unwrap()));
+    assert_eq!(stream.rules, Some(("node-1".into(), false)));
+    assert_eq!(stream.restart(5, 0), "traffic start www --path /cart --rate 5");
+    let [users] = &page.network.users[..] else { panic!("{:?}", page.network.users) };
+    assert!(users.answered > 40 && users.way == stream.way, "{users:?}");
+    let pod = www.cells.iter().flat_map(|cell| &cell.pods).next().unwrap();
+    assert_eq!(u64::from(pod.received), users.answered);
+}
+
+#[test]
+fn the_network_view_counts_each_reason() {
+    let page = shop(
+        "$ kubectl scale deployment db --replicas=0\nwait 5s\n\
+         $ kubectl run box --image=busybox -- sh -c \
+         'until nc -z -w 1 db 5432; do sleep 1; done; sleep 999'\nwait 15s\n\
+         $ kubectl patch service db -p '{\"spec\":{\"selector\":{\"app\":\"web\"}}}'\nwait 6s",
+    );
+    let row = &page.network.requests[0];
+    assert_eq!(row.reasons.iter().map(|it| it.1).sum::<usize>(), row.failed);
+    let text = Lang::En.outcome(row);
+    assert!(text.contains(" × Service db selects app=db"), "{text}");
+    assert!(text.contains(" × nothing listens on 5432"), "{text}");
+}
+
+#[test]
+fn a_database_is_tested_by_connecting() {
+    let mut page = shop("");
+    assert!(row(&page, "db").only_connects && !row(&page, "api").only_connects);
+    page.run(&row(&page, "db").send_command.clone());
+    let request = &page.network.requests[0];
+    assert_eq!(request.outcome, RequestOutcome::Connected);
+    assert_eq!(Lang::En.outcome(request), "20 requests, all succeeded");
+}
+
+#[test]
+fn the_menu_has_the_entry_points_first_and_the_database_last() {
+    let mut page = shop("$ kubectl create ingress shop --rule='/*=web:8080'");
+    page.apply("gateway-api");
+    page.play(5);
+    let route = "apiVersion: gateway.networking.k8s.io/v1\nkind: HTTPRoute\n\
+        metadata: {name: site}\nspec: {rules: [{backendRefs: [{name: web, port: 8080}]}]}\n";
+    page.send(Intent::Apply { file: "route.yaml".into(), text: route.into() });
+    page.play(2);
+    let targets = page.traffic.view.targets.clone();
+    let names: Vec<_> = targets.iter().map(|it| &it.start["traffic start ".len()..]).collect();
+    assert_eq!(names, ["ingress/shop", "httproute/site", "web", "api", "db"]);
+    assert!(targets[4].only_connects);
+    page.run(&targets[4].start);
+    page.play(2);
+    assert!(page.traffic.requests.answered > 40 && page.traffic.requests.failed == 0);
+}
+
+#[test]
+fn the_offered_rate_makes_the_autoscaler_add_a_replica() {
+    let mut page = shop(
+        "addon metrics-server\n$ kubectl autoscale deployment api --cpu=70% --max=4\n\
+         $ traffic start api --rate 5\nwait 90s",
+    );
+    let before = stream(&page).autoscalers[0].clone();
+    assert!(before.target == 70 && before.load.unwrap() < 70 && before.replicas == 1, "{before:?}");
+    page.run(&stream(&page).restart(before.crossing_rate.unwrap(), 0));
+    page.play(75);
+    assert!(stream(&page).autoscalers[0].replicas > 1);
+}
+
+#[test]
+fn the_line_of_a_secret_has_no_value() {
+    let mut page = Page::new();
+    let text = "apiVersion: v1\nkind: Secret\nmetadata: {name: auth}\n\
+        stringData: {password: hunter2, url: 'db:5432'}\n";
+    page.send(Intent::Apply { file: "auth.yaml".into(), text: text.into() });
+    page.play(1);
+    let session = &page.host.session;
+    let secrets = session.cluster().collection(Resource::SECRETS).unwrap();
+    let secret = secrets.get(&Key::new("default", "auth")).unwrap();
+    let find = |path: &str| source_line::find(session, secret, &Path::parse(path).0);
+    let line = find("data.url").unwrap();
+    assert_eq!(line.number, 4);
+    assert_eq!(line.text, "url: ••••••");
+    assert_eq!(find("data.other"), None);
+}

@@ -1,0 +1,84 @@
+//! The root cause of a failed request, and the calls that it rests on, each with its line.
+
+use leptos::prelude::*;
+
+use crate::page::Page;
+use crate::panel::blocks::prose;
+use crate::text::StateIcon;
+use orrery_i18n::traffic as texts;
+use orrery_view::editor::Caret;
+use orrery_view::pod::PodDisplayState;
+use orrery_view::source_line::SourceLine;
+use orrery_view::traffic::failure::{CallBasis, RootCauseView};
+
+pub fn root_cause(page: Page, root: &RootCauseView) -> AnyView {
+    let lang = page.lang.get();
+    let origin = root.origin.clone().map(|id| {
+        let name = id.slash();
+        let select = move |_| page.select(id.clone().into());
+        view! {
+            <button type="button" data-tip={*lang.pick(&texts::SHOW_WHY)} on:click=select>
+                {name}
+            </button>
+        }
+    });
+    let step = |step: &[String; 2]| view! { <li>{prose(lang.pick(step).as_str())}</li> };
+    let evidence = Some(lang.pick(&root.evidence).clone()).filter(|it| !it.is_empty());
+    let stored = root.stored_value.as_ref().map(|it| texts::stored_value(it).brief(lang));
+    view! {
+        {(!root.steps.is_empty()).then(|| view! {
+            <div class="root-cause">
+                <div class="root-cause__head">
+                    <h3>
+                        <StateIcon state=PodDisplayState::Failed/>{*lang.pick(&texts::ROOT_CAUSE)}
+                    </h3>
+                    {origin}
+                </div>
+                <ol>{root.steps.iter().map(step).collect_view()}</ol>
+                {evidence.map(|it| view! { <samp>{it}</samp> })}
+            </div>
+        })}
+        {root.line.as_ref().map(|line| quoted_line(page, line))}
+        {stored.map(|it| view! { <p class="failure__note">{prose(&it)}</p> })}
+    }
+    .into_any()
+}
+
+/// Renders why a call is required or optional, with a link to where that can be changed.
+pub fn call_basis(page: Page, call: &CallBasis) -> AnyView {
+    let lang = page.lang.get();
+    let caller = call.caller.clone();
+    let change = move |_| page.show_calls(caller.clone());
+    view! {
+        <p class="failure__note">
+            {prose(lang.pick(&call.text).as_str())}" "
+            <button type="button" class="failure__link" on:click=change>
+                {lang.change_assumption()}
+            </button>
+        </p>
+        {call.line.as_ref().map(|line| quoted_line(page, line))}
+    }
+    .into_any()
+}
+
+/// Renders a line as a button that opens it, as long as the editor has its file.
+fn quoted_line(page: Page, line: &SourceLine) -> AnyView {
+    let file = page.files.named(&line.file);
+    let is_closed = file.is_none();
+    let at = Caret { line: line.number, col: 1 };
+    let open = move |_| {
+        if let Some(file) = &file {
+            page.files.put(file.name.clone(), file.text.get_untracked());
+            page.focus_editor(at);
+        }
+    };
+    let tip = *page.lang.get().pick(&texts::EDIT_LINE);
+    view! {
+        <button type="button" class="quoted-line" disabled=is_closed data-tip=tip on:click=open>
+            <small>{format!("{} · {} {}", line.file, line.object.kind, line.object.name)}</small>" "
+            <span>{line.number.to_string()}</span>" "
+            <code>{line.text.clone()}</code>
+        </button>
+    }
+    .into_any()
+}
