@@ -138,7 +138,9 @@ fn dialog(page: Page, popover: PopoverState, Opened { caller, callee, opener }: 
         >
             {calls}
             {adder}
-            <p class="app-calls__note">{move || prose(localized(page, texts::CHOICE_IS_SAVED)())}</p>
+            <p class="app-calls__note">
+                {move || prose(localized(page, texts::CHOICE_IS_SAVED)())}
+            </p>
             <IconButton
                 icon="close"
                 class="icon-button--small app-calls__close"
@@ -238,7 +240,9 @@ fn adder(page: Page, key: SmolStr, card: Memo<CardView>) -> AnyView {
     view! {
         <p class="app-calls__hint">{localized(page, texts::INCOMPLETE)}</p>
         <div class="app-calls__add" hidden=move || addresses.with(Vec::is_empty)>
-            <select id=NEW_CALL aria-label=localized(page, texts::SERVICE_TO_CALL)>{options}</select>
+            <select id=NEW_CALL aria-label=localized(page, texts::SERVICE_TO_CALL)>
+                {options}
+            </select>
             <button type="button" class="button" on:click=add>
                 {localized(page, texts::ADD_CALL)}
             </button>

@@ -75,12 +75,13 @@ fn label(page: Page, scene: Scene, edge: &EdgeView, style: String) -> Option<Any
     let lang = page.lang.get();
     let names = (!edge.names.is_empty()).then(|| edge.names.join(", "));
     let optional = edge.is_optional.then(|| lang.pick(&texts::IS_OPTIONAL).to_string());
+    let state = fault(edge, lang).or(optional);
     let content = view! {
         <span class="app-edge__above">
             {names.clone().map(|it| view! { <span class="app-edge__name">{it}</span> })}
             {rate(edge, lang).map(|it| view! { <b class="app-edge__rate">{it}</b> })}
         </span>
-        {fault(edge, lang).or(optional).map(|it| view! { <span class="app-edge__state">{it}</span> })}
+        {state.map(|it| view! { <span class="app-edge__state">{it}</span> })}
     }
     .into_any();
     if edge.kind != EdgeKind::Call {

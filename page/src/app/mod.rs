@@ -106,14 +106,11 @@ pub fn AppTools() -> impl IntoView {
     }
 }
 
-/// Shows the latest failure, or else the card at which optional calls fail.
+/// Shows the latest failed request, or else the latest degraded one.
 fn show_cause(page: Page) {
-    let app = page.store.app.get_untracked();
-    let cause = app.cards.iter().find(|card| card.is_root_cause);
-    if let Some(number) = app.failure {
-        page.show_failure(number);
-    } else if let Some(object) = cause.and_then(|card| card.object.clone()) {
-        page.select(object.into());
+    match page.store.app.with_untracked(|it| it.failure) {
+        Some(number) => page.show_failure(number),
+        None => page.show_degraded(),
     }
 }
 

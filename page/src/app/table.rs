@@ -59,7 +59,9 @@ fn row(page: Page, popover: PopoverState, key: SmolStr) -> AnyView {
                 {edges.get().into_iter().map(|it| view! { <p>{it}</p> }).collect_view()}
                 {card::calls_button(popover, &card, lang)}
             </td>
-            <td>{card.chips.iter().map(|it| card::chip(page, popover, &card, it)).collect_view()}</td>
+            <td>
+                {card.chips.iter().map(|it| card::chip(page, popover, &card, it)).collect_view()}
+            </td>
         }
         .into_any()
     };
