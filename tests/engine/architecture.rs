@@ -77,7 +77,7 @@ fn the_diagram_shows_the_dependencies_of_the_crates() {
     let page = read("ARCHITECTURE.md");
     let (before, rest) = page.split_once("```mermaid\n").expect("a diagram");
     let (shown, after) = rest.split_once("```").unwrap();
-    if std::env::var_os("ORRERY_REWRITE").is_some() {
+    if orrery_testkit::is_rewriting() {
         let page = format!("{before}```mermaid\n{diagram}```{after}");
         return fs::write(checkout().join("ARCHITECTURE.md"), page).unwrap();
     }

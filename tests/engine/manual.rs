@@ -113,7 +113,7 @@ fn simulated() -> String {
 #[test]
 fn the_list_of_simulated_features_is_current() {
     let path = checkout().join("docs/simulated.md");
-    if std::env::var_os("ORRERY_REWRITE").is_some() {
+    if orrery_testkit::is_rewriting() {
         fs::write(&path, simulated()).unwrap();
     }
     let stale = orrery::api::diff::unified(&fs::read_to_string(path).unwrap(), &simulated());

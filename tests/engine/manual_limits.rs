@@ -397,7 +397,7 @@ fn the_size_limits_are_current() {
     let (before, rest) = page.split_once(BEGIN).expect("docs/limits.md lacks the first marker");
     let (_, after) = rest.split_once(END).expect("docs/limits.md lacks the second marker");
     let current = format!("{before}{BEGIN}{}\n{END}{after}", tables());
-    if std::env::var_os("ORRERY_REWRITE").is_some() {
+    if orrery_testkit::is_rewriting() {
         return fs::write(path, current).unwrap();
     }
     let stale = orrery::api::diff::unified(&page, &current);

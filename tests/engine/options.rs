@@ -61,7 +61,7 @@ fn page() -> String {
 #[test]
 fn the_page_of_options_is_current() {
     let path = checkout().join("docs/options.md");
-    if std::env::var_os("ORRERY_REWRITE").is_some() {
+    if orrery_testkit::is_rewriting() {
         fs::write(&path, page()).unwrap();
     }
     let stale = orrery::api::diff::unified(&fs::read_to_string(path).unwrap(), &page());

@@ -83,7 +83,7 @@ fn posters_are_current() {
     }
     current += "  },\n});\n";
     let path = orrery_testkit::checkout().join("embed/posters.js");
-    if std::env::var_os("ORRERY_REWRITE").is_some() {
+    if orrery_testkit::is_rewriting() {
         return std::fs::write(path, current).unwrap();
     }
     let stale = orrery_diff::unified(&std::fs::read_to_string(path).unwrap(), &current);
