@@ -26,7 +26,7 @@ pub use growth::growth_loads;
 pub use orrery_sim::percentile;
 
 /// The names of all benchmarks, in the best order to run them.
-pub const NAMES: [&str; 25] = [
+pub const NAMES: [&str; 26] = [
     "deploy-1000",
     "idle-100-nodes",
     "seek-100-nodes",
@@ -46,6 +46,7 @@ pub const NAMES: [&str; 25] = [
     "requests-per-second",
     "dns-lookups",
     "steady-traffic",
+    "call-hop",
     "scheduling-basic-5000",
     "endpoint-change-5000",
     "install-3-machines",
@@ -148,6 +149,7 @@ impl Suite {
             "requests-per-second" => (self.traffic().requests_per_second(meter), "1/s"),
             "dns-lookups" => (self.traffic().lookups_per_second(meter), "1/s"),
             "steady-traffic" => (self.traffic().steady_cost(meter), "x"),
+            "call-hop" => (self.traffic().hop_cost(meter), "x"),
             "scheduling-basic-5000" => (scheduling::pods_per_second(meter), "1/s"),
             "endpoint-change-5000" => (services::change_ms(meter), "ms"),
             "install-3-machines" => (machines::install_seconds(meter), "s"),

@@ -66,6 +66,28 @@ impl TrafficBench {
         orrery_sim::percentile(&mut [0; 5].map(ratio), 50)
     }
 
+    /// Returns the cost of a server's call to the Service, as a multiple of the cost of a user's
+    /// request to it: the median of five rounds of ten minutes at 25 requests a second.
+    pub(crate) fn hop_cost(&self, meter: Meter) -> f64 {
+        let mut start = self.0.clone();
+        let line = "kubectl run alone --image=team/app --port=80 --expose; \
+                    kubectl run caller --image=team/app --port=80 --expose \
+                    --annotations=orrery.sim/calls=web:80";
+        start.execute(Command::Type { line: line.to_owned() });
+        play(&mut start, Duration::from_secs(60));
+        let seconds = |line: &str, least_answered: u64| {
+            let mut session = start.clone();
+            session.execute(Command::Type { line: line.to_owned() });
+            let ((), seconds) = meter.time(|| play(&mut session, Duration::from_secs(600)));
+            let streams = session.cluster().steady_traffic().streams.iter();
+            assert!(streams.map(|it| it.counts()[0]).sum::<u64>() >= least_answered, "{line}");
+            seconds
+        };
+        let busy = |target: &str| seconds(&format!("traffic start {target}"), 14_999);
+        let ratio = |_| (busy("caller") - busy("alone")) / (busy("web") - seconds("true", 0));
+        orrery_sim::percentile(&mut [0; 5].map(ratio), 50)
+    }
+
     /// Runs `kubectl exec` of a program that makes [`REQUESTS`] requests; returns requests per
     /// second.
     fn run(&mut self, meter: Meter, exec_args: &str) -> f64 {
