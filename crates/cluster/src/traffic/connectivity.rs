@@ -67,16 +67,17 @@ impl DataPlane<'_> {
         let Destination::Pod(host, pod, port) = destination else {
             return trace.error.map_or(Ok(()), Err);
         };
-        let silent = || CallError::Silent(self.topology.name(host).clone());
+        let silent = CallError::Silent(self.topology.name(host).clone());
         if host != source.host && !self.sim.network.is_reachable(source.host, None, host) {
-            return Err(silent());
+            return Err(silent);
         }
         if self.hosts.is_addon(host, &pod.key(), port) {
             return Ok(());
         }
+        self.update_port_context(host, &pod, port);
         let services = self.view().collection(Resource::SERVICES).cloned().unwrap_or_default();
         let client = dotted(if ip.is_loopback() { ip } else { source.ip });
-        let kubelet = self.hosts.last_kubelet(host).ok_or_else(silent)?;
+        let kubelet = self.hosts.last_kubelet(host).ok_or(silent)?;
         let result = kubelet.would_accept((pod.uid(), port), &client, &services, self.sim.now);
         result.map_err(|refusal| refusal_error(refusal, &pod, port))
     }

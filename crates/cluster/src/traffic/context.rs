@@ -44,7 +44,7 @@ impl<'a> View<'a> {
     /// Returns a custom resource in its storage version, if the cluster defines it.
     pub(super) fn custom_resource(&self, group: &str, plural: &str) -> Option<Resource> {
         let definitions = self.collection(Resource::CUSTOMRESOURCEDEFINITIONS)?;
-        let definition = definitions.get(&Key::new("", &format!("{plural}.{group}")))?.to_value();
+        let definition = definitions.get(&Key::new("", &format!("{plural}.{group}")))?.body_value();
         let mut versions = definition.at_path(&["spec", "versions"]).items().iter();
         let stored = versions.find(|version| version.at("storage").as_bool() == Some(true))?;
         Some(Resource::defined(&definition, stored.at("name").text()))
