@@ -222,6 +222,24 @@ crates/cluster/src/traffic/steady/command.rs STREAMS_MAX count
     Streams of steady traffic | `traffic start` fails
 crates/cluster/src/traffic/steady/command.rs CONNECTIONS_MAX count
     Keep-alive connections of one stream | `traffic start` fails
+crates/cluster/src/traffic/steady/plan.rs ROUTES_MAX count
+    Hosts and paths of one stream | `traffic start` fails
+crates/images/src/calls.rs CALLS_MAX count
+    Calls of a pod | A longer list is an error, and no more are assumed
+crates/app/src/calls/mentions.rs BYTES_MAX bytes
+    Variables, arguments and files of a container that are searched for addresses | No calls are assumed from the rest
+crates/cluster/src/traffic/server_calls.rs DEPTH_MAX count
+    Depth of the calls for one request | Deeper calls are not made, and the request counts as `truncated`
+crates/cluster/src/traffic/spans.rs SPANS_MAX count
+    Hops of one request; optional calls stop at half of it | The request counts as `truncated`
+crates/cluster/src/traffic/server_calls.rs IN_FLIGHT_MAX count
+    Requests and calls in flight | No calls are made, and the requests count as `truncated`
+crates/images/src/profile/mod.rs FILES_MAX count
+    Image profiles in a cluster | Error
+crates/images/src/profile/parse.rs FILE_BYTES_MAX bytes
+    Image profile | Error
+crates/images/src/profile/parse.rs ENTRIES_MAX count
+    Entries of an image profile | Error
 crates/cluster/src/traffic/connections.rs IDLE_MAX count
     Idle connections of programs in pods | The oldest are closed
 crates/images/src/requests.rs BACKLOG_MAX count
