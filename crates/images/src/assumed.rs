@@ -7,7 +7,6 @@
 mod pages;
 mod ports;
 
-pub(crate) use self::ports::is_assumed;
 pub use self::ports::{leads_to, protocol, selects};
 use super::disk::Disks;
 use super::hidden_files::{self, StartFile};

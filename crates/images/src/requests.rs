@@ -66,8 +66,6 @@ pub struct Accepted {
 pub struct Handling<'a> {
     /// True if the request stands for one in the server's own protocol, where that is not HTTP.
     pub speaks_any_protocol: bool,
-    /// True for steady traffic, which an unknown program answers in any protocol.
-    pub is_steady: bool,
     /// Tells whether the container with a name makes calls before it responds.
     pub makes_calls: &'a dyn Fn(&Str) -> bool,
 }
@@ -94,8 +92,7 @@ pub enum Completion<'a> {
 }
 
 impl Handling<'static> {
-    pub const PLAIN: Self =
-        Self { speaks_any_protocol: false, is_steady: false, makes_calls: &|_| false };
+    pub const PLAIN: Self = Self { speaks_any_protocol: false, makes_calls: &|_| false };
 }
 
 impl HeldRequest {
@@ -188,8 +185,7 @@ impl View<'_> {
             requests.backlog_reported_until = now + PROBE_TIMEOUT_MIN;
         }
         let lacks_cpu = on_cpu - cpu_time > duration / 2;
-        let speaks_any_protocol = handling.speaks_any_protocol
-            || handling.is_steady && crate::assumed::is_assumed(&listener);
+        let speaks_any_protocol = handling.speaks_any_protocol;
         let held = HeldRequest { server: server.clone(), at, listener, speaks_any_protocol };
         let mut accepted =
             Accepted { server, reply: None, held: None, duration, lacks_cpu, delays_probes };

@@ -168,15 +168,6 @@ impl Kubelet {
         is_other == Some(true)
     }
 
-    /// Returns whether an unknown program listens on a port of a pod.
-    #[doc(hidden)]
-    pub fn is_assumed_port(&mut self, pod: Uid, port: u16, now: Time) -> bool {
-        let is_assumed = self.host.runtime.with_interpreter(pod, now, |inside, disks| {
-            inside.any_view(disks).is_some_and(|view| view.is_assumed_port(port))
-        });
-        is_assumed == Some(true)
-    }
-
     /// Takes the response to a request that a pod's server has forwarded, once it has arrived.
     #[doc(hidden)]
     pub fn take_reply(&mut self, pod: Uid, id: u32, now: Time) -> Option<HttpResponse> {

@@ -253,7 +253,6 @@ impl DataPlane<'_> {
         let is_user = request.steady.is_some() && self.config.has_outside_users;
         let handling = Handling {
             speaks_any_protocol: is_user || request.is_call(),
-            is_steady: request.steady.is_some(),
             makes_calls: &makes_calls,
         };
         let Some(server) = self.hosts.last_kubelet_mut(host) else {

@@ -62,7 +62,7 @@ pub fn protocol(pod: &PodSpec, port: u16, services: &[&ServicePort]) -> Protocol
     }
 }
 
-pub(crate) fn is_assumed(listener: &Listener) -> bool {
+fn is_assumed(listener: &Listener) -> bool {
     matches!(listener.handler, Handler::Other("app"))
 }
 
@@ -100,12 +100,6 @@ impl View<'_> {
                 }
             }
         }
-    }
-
-    /// Returns whether an unknown program listens on a port.
-    #[doc(hidden)]
-    pub fn is_assumed_port(&self, port: u16) -> bool {
-        self.listener(port).is_some_and(|(_, listener)| is_assumed(listener))
     }
 
     /// Returns whether a Service may yet open a port of the pod, or make it speak HTTP.

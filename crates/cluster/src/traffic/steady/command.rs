@@ -223,11 +223,9 @@ impl DataPlane<'_> {
         let now = self.sim.now;
         let Some((host, pod)) = self.view().pod_at(ip) else { return false };
         self.update_port_context(host, &pod, port);
-        self.hosts.last_kubelet_mut(host).is_some_and(|it| {
-            // Stress tests and old sessions rely on an unknown program taking requests on any port.
-            it.speaks_other_protocol(pod.uid(), port, now)
-                && (self.config.has_outside_users || !it.is_assumed_port(pod.uid(), port, now))
-        })
+        self.hosts
+            .last_kubelet_mut(host)
+            .is_some_and(|it| it.speaks_other_protocol(pod.uid(), port, now))
     }
 
     fn stop_traffic(&mut self) -> String {
