@@ -112,6 +112,7 @@ impl Cluster {
             if self.is_running(Component::Kubelet(host)) {
                 let input = kubelet::Input::Profiles(self.profiles.clone());
                 self.run_kubelet(host, input, record, sink);
+                self.data_plane(sink).watch_dependencies_on(host);
             }
         }
     }

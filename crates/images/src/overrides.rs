@@ -277,6 +277,11 @@ impl Overrides {
         Some((after, self.exit_code.unwrap_or(0).into()))
     }
 
+    /// Returns whether the program does anything differently before it gets a request.
+    pub(crate) fn changes_program(&self) -> bool {
+        *self != Self { has_calls: self.has_calls, ..Self::default() }
+    }
+
     /// Returns whether the memory in use is overridden.
     pub fn sets_memory(&self) -> bool {
         self.memory.is_some() || self.leak > 0

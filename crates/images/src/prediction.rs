@@ -63,7 +63,7 @@ impl Program {
         profiles: &Profiles,
     ) -> Option<Self> {
         if profiles.describes(&container.image)
-            && Overrides::resolve(container, pod, meta, profiles) != Overrides::default()
+            && Overrides::resolve(container, pod, meta, profiles).changes_program()
         {
             return None;
         }

@@ -10,7 +10,7 @@ use super::connections::Connection;
 use super::lookup::dotted;
 use super::pod_calls::PodCalls;
 use super::request::{Next, Phase, RETRANSMISSION, Request, RequestId};
-use super::server_calls::Calling;
+use super::server_calls::{Calling, is_probe};
 use super::spans::SPAN_HEADER;
 use super::{CallError, DataPlane, Hop, View};
 use crate::event::{Event, Payload, Timer};
@@ -226,7 +226,7 @@ impl DataPlane<'_> {
         let calls = self.calls_of(to.host, &to.pod).filter(|calls| !calls.all.is_empty())?;
         // Without its span, a forwarded request could be part of a cycle.
         let has_lost_span = request.span.is_none() && !fetch.request.header(SPAN_HEADER).is_empty();
-        (!has_lost_span).then_some(calls)
+        (!has_lost_span && !is_probe(request, &fetch.request, to)).then_some(calls)
     }
 
     fn pass_to_server(

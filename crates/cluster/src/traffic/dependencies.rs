@@ -56,6 +56,15 @@ impl DataPlane<'_> {
         self.traffic.dependents.insert((host, pod), key);
     }
 
+    /// Starts checking the running pods of a node, to which a profile may have given dependencies.
+    pub(crate) fn watch_dependencies_on(&mut self, host: HostId) {
+        let seen = self.hosts.kubelet(host).into_iter().flat_map(|kubelet| kubelet.seen());
+        let pods: Vec<(Uid, Key)> = seen.map(|it| (it.uid(), it.pod().key())).collect();
+        for (pod, key) in pods {
+            self.watch_dependencies(host, pod, key);
+        }
+    }
+
     pub(crate) fn check_dependencies(&mut self) {
         for (&(host, pod), key) in self.traffic.dependents.clone().iter() {
             if !self.check_pod(host, pod, key) {

@@ -90,6 +90,11 @@ impl View<'_> {
         if let Some(service) = service {
             let ports = service.get::<Service>().map(|it| it.spec.ports.clone());
             let ports = ports.unwrap_or_default();
+            let protocol = flow.protocol.to_string().to_uppercase();
+            // The connection began before the rules had the Service, and keeps its destination.
+            if ports.iter().any(|it| it.port == i32::from(flow.port) && it.protocol == protocol) {
+                return CallError::Lagging(self.topology.name(host).clone(), service.name().into());
+            }
             let ports = ports.iter().map(|port| port.port.to_string().into()).collect();
             return CallError::NoPort(service.name().into(), flow.port, ports);
         }

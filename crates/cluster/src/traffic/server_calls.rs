@@ -9,13 +9,15 @@
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
+use super::connections::Connection;
 use super::lookup::dotted;
 use super::pod_calls::PodCalls;
 use super::request::{Next, Phase, Request, RequestId};
 use super::spans::{SPANS_MAX, Span, SpanId, SpanNode};
 use super::{CallTrace, DataPlane};
-use orrery_api::Str;
-use orrery_images::{Completion, HeldRequest, Reply};
+use orrery_api::types::Pod;
+use orrery_api::{HttpRequest, Str};
+use orrery_images::{Completion, HeldRequest, Reply, assumed};
 use orrery_sim::{Duration, Time};
 use orrery_userland::net::{NetRequest, NetResult};
 
@@ -61,6 +63,24 @@ impl Calling {
     pub(super) fn new(held: HeldRequest, calls: Arc<PodCalls>, round_trip: Duration) -> Self {
         Self { held, calls, round_trip, next: 0, awaited: Vec::new(), waits_until: None }
     }
+}
+
+/// Returns whether a request is a probe, which causes no calls: an HTTP probe that a proxy has
+/// forwarded, or the pod's own request for a URL that one of its exec probes names.
+pub(super) fn is_probe(request: &Request, sent: &HttpRequest, to: &Connection) -> bool {
+    if request.steady.is_some() || request.span.is_some() {
+        return false;
+    }
+    let url = [sent.header("host"), sent.path.trim_end_matches('/')].concat();
+    let is_url = |word: &str| {
+        word.trim_end_matches('/').replace(":80/", "/").trim_end_matches(":80").ends_with(&url)
+    };
+    let containers = to.pod.get::<Pod>().into_iter().flat_map(|pod| pod.spec.containers.iter());
+    let probes = containers.flat_map(assumed::probes);
+    let command = probes.flat_map(|probe| probe.at_path(&["exec", "command"]).items());
+    let mut words = command.flat_map(|arg| arg.text().split([' ', '\n', '"', '\'', ';']));
+    sent.header("user-agent").starts_with("kube-probe/")
+        || request.ip.is_loopback() && words.any(is_url)
 }
 
 /// Returns what a server says about a required call that has failed.

@@ -105,7 +105,7 @@ crate::texts! {
         "이 파드의 동작은 어노테이션으로 정했습니다: `{annotations}`.";
     assumes_profile(place: &str) =
         "A profile sets how this pod behaves: `{place}`.",
-        "이 파드의 동작은 프로필로 정했습니다: `{place}`.";
+        "이 파드의 동작은 프로파일로 정했습니다: `{place}`.";
     assumes_image(image: &str) =
         "Assumes the default behavior of `{image}`.",
         "`{image}` 이미지의 기본 동작을 가정했습니다.";

@@ -73,7 +73,7 @@ impl Row<'_> {
     fn cells(&self) -> [String; 6] {
         let Self { caller, call, result } = self;
         let mut connects = match result {
-            _ if self.is_outside() => "not tested: outside the cluster, taken to work".to_owned(),
+            _ if self.is_outside() => "taken to work: it matches no Service".to_owned(),
             Ok(()) => "yes".to_owned(),
             Err(error) => format!("no: {error}"),
         };
@@ -98,7 +98,12 @@ impl DataPlane<'_> {
         let is_listed = |name: &str| namespace.is_none_or(|wanted| wanted == name);
         let graph = Graph::of(&self.view().app_sources(), &is_listed);
         let mut rows = Vec::new();
-        for caller in graph.workloads.iter().filter(|it| is_listed(it.id.key.namespace())) {
+        // The control plane's components are simulated in full, so nothing is assumed of them.
+        let is_component = |it: &Workload| {
+            it.id.key.namespace() == "kube-system" && it.meta.label("tier") == Some("control-plane")
+        };
+        let callers = graph.workloads.iter().filter(|it| is_listed(it.id.key.namespace()));
+        for caller in callers.filter(|it| !is_component(it)) {
             let results = caller.calls.iter().zip(self.test_calls(caller));
             rows.extend(results.map(|(call, result)| Row { caller, call, result }));
         }

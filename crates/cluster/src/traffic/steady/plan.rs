@@ -99,12 +99,17 @@ fn controller_name(entry: Resource) -> &'static str {
     if entry == Resource::INGRESSES { "ingress-nginx" } else { "nginx-gateway" }
 }
 
+fn with_cluster_ip(object: &Object) -> Result<(&Service, Ipv4Addr), String> {
+    let found = object.get::<Service>().and_then(|it| Some((it, it.spec.cluster_ip.parse().ok()?)));
+    found.ok_or_else(|| format!("service {} has no cluster IP", quote(object.name())))
+}
+
 /// Returns the first TCP port of a Service, or the one with a number or a name.
 fn tcp_port<'a>(service: &'a Object, wanted: Option<&str>) -> Result<&'a ServicePort, String> {
     let is_wanted = |port: &&ServicePort| {
         wanted.is_none_or(|wanted| port.name == wanted || wanted.parse() == Ok(port.port))
     };
-    let ports = service.get::<Service>().into_iter().flat_map(|it| it.spec.ports.iter());
+    let ports = with_cluster_ip(service)?.0.spec.ports.iter();
     ports.filter(|port| port.protocol == "TCP").find(is_wanted).ok_or_else(|| {
         let wanted = wanted.map(|port| format!(" {port}")).unwrap_or_default();
         format!("service {} has no TCP port{wanted}", quote(service.name()))
@@ -208,9 +213,7 @@ impl View<'_> {
         port: &ServicePort,
         rule: Rule,
     ) -> Result<Plan, String> {
-        let no_ip = || format!("service {} has no cluster IP", quote(dialed.name()));
-        let service = dialed.get::<Service>().ok_or_else(no_ip)?;
-        let cluster_ip: Ipv4Addr = service.spec.cluster_ip.parse().map_err(|_| no_ip())?;
+        let (service, cluster_ip) = with_cluster_ip(dialed)?;
         let is_outside = self.config.has_outside_users && options.from.is_none();
         let way = if is_outside { way_into(service, port) } else { Way::ClusterIp };
         let dialed_port = port.port as u16;
