@@ -279,10 +279,11 @@ pub(crate) fn log_access(
     let (code, len) = (response.code, orrery_api::bytes::len(&response.body));
     let mut line = String::with_capacity(128);
     let (mark, query) = (if request.query.is_empty() { "" } else { "?" }, &request.query);
-    _ = write!(
-        line,
-        "{client} - - [{time}] \"{method} {path}{mark}{query} HTTP/1.1\" {code} {len}"
-    );
+    // This runs for every request, and `write!` is slow for each argument.
+    line.push_str(client);
+    _ = write!(line, " - - [{time}] \"");
+    line.extend([method, " ", path, mark, query, " HTTP/1.1\" "]);
+    _ = write!(line, "{code} {len}");
     if has_agent {
         line.extend([" \"-\" \"", agent, "\" \"-\""]);
     }

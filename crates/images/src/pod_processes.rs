@@ -317,11 +317,11 @@ impl PodProcesses {
         if let Some(ended) = self.ended.first() {
             return Some(ended.at);
         }
+        let next = self.next()?;
         let before = self.files_version(disks);
         if self.is_steady(before) {
             return None;
         }
-        let next = self.next()?;
         // A response is in flight, and its arrival triggers a new prediction.
         if !self.inflight.is_empty() && next.since(self.now) > LOOKAHEAD_WHILE_WAITING {
             return Some(next);

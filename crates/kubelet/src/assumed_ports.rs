@@ -47,7 +47,7 @@ impl AssumedPorts {
         }
     }
 
-    fn context(&self, port: u16) -> Option<&PortContext> {
+    pub(crate) fn context(&self, port: u16) -> Option<&PortContext> {
         self.contexts.iter().find(|it| it.port == port)
     }
 }

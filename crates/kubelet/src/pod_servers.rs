@@ -41,14 +41,27 @@ impl Kubelet {
         handling: &Handling<'_>,
         now: Time,
     ) -> Result<Accepted, Refusal> {
-        if !self.listens(pod, (port, client), now) && request.method != images::DATAGRAM {
-            return Err(self.refusal(pod, port, now));
-        }
-        self.share_cpu(now);
-        let accepted = self.host.runtime.with_interpreter(pod, now, |inside, disks| {
-            Some(inside.any_view(disks)?.accept_with(port, (request, client), handling))
-        });
-        let accepted = accepted.flatten().ok_or(Refusal::NoListener)??;
+        let attempt = |kubelet: &mut Self| {
+            let worker = kubelet.workers.get(&pod).filter(|worker| !worker.has_injected_failure)?;
+            worker.start_interpreting(&mut kubelet.host);
+            let context = worker.assumed_ports.context(port).copied();
+            kubelet.share_cpu(now);
+            kubelet.host.runtime.with_interpreter(pod, now, |inside, disks| {
+                let mut view = inside.any_view(disks)?;
+                if let Some(context) = context {
+                    view.assume_protocol(port, context.protocol);
+                }
+                Some(view.accept_with(port, (request, client), handling))
+            })?
+        };
+        let accepted = match attempt(self) {
+            Some(result @ (Ok(_) | Err(Refusal::Backlog))) => result?,
+            // An unknown program opens the port of its Service at the first connection.
+            _ if self.listens(pod, (port, client), now) => {
+                attempt(self).ok_or(Refusal::NoListener)??
+            }
+            _ => return Err(self.refusal(pod, port, now)),
+        };
         if accepted.delays_probes
             && let Some(worker) = self.workers.get_mut(&pod)
         {

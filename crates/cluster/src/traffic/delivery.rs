@@ -441,7 +441,7 @@ impl DataPlane<'_> {
         self.traffic.pod_calls.forget_host(host);
         for id in self.requests_at(|to, _| to.host == host) {
             self.traffic.requests.forwarded.remove(&(host, id));
-            if let Some(request) = self.traffic.requests.all.get_mut(&id).map(Arc::make_mut) {
+            if let Some(request) = self.traffic.requests.all.get_mut(&id) {
                 let error = CallError::Silent(self.topology.name(host).clone());
                 request.phase = Phase::Unanswered;
                 request.delay = Some(error);

@@ -114,9 +114,13 @@ impl View<'_> {
 pub(super) fn dotted(ip: Ipv4Addr) -> String {
     let mut text = String::with_capacity(16);
     for octet in ip.octets() {
-        for place in [100, 10, 1].into_iter().filter(|place| octet.max(1) >= *place) {
-            text.push(char::from(b'0' + octet / place % 10));
+        if octet >= 100 {
+            text.push(char::from(b'0' + octet / 100));
         }
+        if octet >= 10 {
+            text.push(char::from(b'0' + octet / 10 % 10));
+        }
+        text.push(char::from(b'0' + octet % 10));
         text.push('.');
     }
     text.pop();

@@ -38,7 +38,7 @@ pub(crate) type RequestId = (HostId, u32);
 /// The requests in flight.
 #[derive(Clone, Default, Debug)]
 pub(super) struct Requests {
-    pub all: Map<RequestId, Arc<Request>>,
+    pub all: Map<RequestId, Box<Request>>,
     /// The requests that a server has forwarded, by the server's host.
     pub forwarded: Set<(HostId, RequestId)>,
     last_number: u32,
@@ -115,14 +115,15 @@ impl Phase {
 }
 
 impl Request {
+    /// Creates a request in a box, because it is large and moves at every step.
     pub(super) fn new(
         intent: NetRequest,
         source: Arc<PacketSource>,
         ip: Ipv4Addr,
         trace: CallTrace,
         now: Time,
-    ) -> Self {
-        Self {
+    ) -> Box<Self> {
+        Box::new(Self {
             intent,
             source,
             ip,
@@ -137,7 +138,7 @@ impl Request {
             span: None,
             calling: None,
             delay: None,
-        }
+        })
     }
 
     /// Takes the connection that the program has open to the server, if it keeps one.
@@ -197,7 +198,7 @@ impl Request {
 
 impl DataPlane<'_> {
     /// Sends a request, over its connection if it has one that is still open.
-    pub(super) fn start_request(&mut self, id: RequestId, mut request: Request) {
+    pub(super) fn start_request(&mut self, id: RequestId, mut request: Box<Request>) {
         let next =
             match request.connection.take().filter(|it| self.seems_open(it, request.source.host)) {
                 Some(connection) => {
@@ -210,8 +211,8 @@ impl DataPlane<'_> {
         self.proceed(id, request, next);
     }
 
-    pub(super) fn take_request(&mut self, id: RequestId) -> Option<Request> {
-        let request = Arc::unwrap_or_clone(self.traffic.requests.all.remove(&id)?);
+    pub(super) fn take_request(&mut self, id: RequestId) -> Option<Box<Request>> {
+        let request = self.traffic.requests.all.remove(&id)?;
         if let (Phase::Forwarded(_), Some(connection)) = (&request.phase, &request.connection) {
             self.traffic.requests.forwarded.remove(&(connection.host, id));
         }
@@ -242,7 +243,7 @@ impl DataPlane<'_> {
     }
 
     /// Schedules the next step of a request, or gives its client the result.
-    pub(super) fn proceed(&mut self, id: RequestId, mut request: Request, next: Next) {
+    pub(super) fn proceed(&mut self, id: RequestId, mut request: Box<Request>, next: Next) {
         let deadline = request.sent + request.timeout();
         let due = match next {
             Next::At(time) => time.min(deadline).max(self.sim.now),
@@ -262,13 +263,13 @@ impl DataPlane<'_> {
             self.sim.queue.push(due, Event::Request(id));
         }
         request.due = due;
-        self.traffic.requests.all.insert(id, request.into());
+        self.traffic.requests.all.insert(id, request);
     }
 
-    fn finish_request(&mut self, id: RequestId, mut request: Request, result: NetResult) {
+    fn finish_request(&mut self, id: RequestId, mut request: Box<Request>, result: NetResult) {
         self.release(&mut request, Completion::Abandon);
         if request.steady.is_some() {
-            return self.on_steady_result(request, &result);
+            return self.on_steady_result(&request, &result);
         }
         let waiting = self.end_span(&request, &result);
         if request.is_call() {

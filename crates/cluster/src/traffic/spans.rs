@@ -175,7 +175,9 @@ impl SpanTrees {
             server: None,
         };
         let steady = request.steady.clone();
-        let tree = SpanTree { nodes: vec![first], in_flight: 1, steady, is_truncated: false };
+        let mut nodes = Vec::with_capacity(4);
+        nodes.push(first);
+        let tree = SpanTree { nodes, in_flight: 1, steady, is_truncated: false };
         self.last = self.last.wrapping_add(1);
         self.all.insert(self.last, tree.into());
         *request.span.insert(SpanId { tree: self.last, index: 0 })

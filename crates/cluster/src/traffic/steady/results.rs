@@ -94,17 +94,17 @@ impl View<'_> {
 
 impl DataPlane<'_> {
     /// Counts the result of a steady request, and frees its connection.
-    pub(in crate::traffic) fn on_steady_result(&mut self, request: Request, result: &NetResult) {
+    pub(in crate::traffic) fn on_steady_result(&mut self, request: &Request, result: &NetResult) {
         let Some(steady) = &request.steady else { return };
         match Symptom::of(result, 400) {
-            None => self.count_answer(steady, &request),
-            Some(symptom) => self.count_failure(&request, symptom, None),
+            None => self.count_answer(steady, request),
+            Some(symptom) => self.count_failure(request, symptom, None),
         }
-        self.end_span(&request, result);
+        self.end_span(request, result);
         let Some(stream) = self.traffic.steady.stream(steady.stream) else { return };
         if steady.plan.connections > 0 {
             let is_answered = matches!(result, NetResult::Response(..));
-            let open = request.connection.filter(|_| is_answered);
+            let open = request.connection.clone().filter(|_| is_answered);
             stream.idle.push_back(open.map(|open| (steady.plan.dialed_port, open)));
             // A refusal comes back at once, to the loop that has sent the request.
             if !matches!(result, NetResult::Refused(_) | NetResult::BadCertificate(..)) {
