@@ -9,6 +9,7 @@ use crate::{Breakage, BrokenReference, Location, ObjectRef, Objects};
 pub(crate) const GATEWAY_GROUP: &str = "gateway.networking.k8s.io";
 /// The most hosts of an HTTPRoute, as in the Gateway API.
 const HOSTNAMES_MAX: usize = 16;
+const FORCE_TLS: &str = "nginx.ingress.kubernetes.io/force-ssl-redirect";
 
 /// One host and path of an entry.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -17,7 +18,8 @@ pub struct Rule {
     pub host: Str,
     /// As written. It is empty for an Ingress's default backend and for a Service.
     pub path: Str,
-    /// A path that matches, with the query that the match needs.
+    /// A path that matches, with the query that the match needs. It is empty for a default backend
+    /// that gets no request, because every host has a rule for `/`.
     pub request_path: Str,
     /// The headers that the match needs.
     pub headers: Vec<(Str, Str)>,
@@ -90,8 +92,7 @@ impl<'a> Reader<'a> {
         let spec = self.entry.part("spec");
         for (at, rule) in spec.at("rules").items().iter().enumerate() {
             let host = rule.at("host").text();
-            let mut secured = spec.at("tls").items().iter().flat_map(|it| it.at("hosts").items());
-            let is_tls = secured.any(|it| covers(it.text(), host));
+            let is_tls = self.uses_tls(host);
             for (index, item) in rule.at("http").at("paths").items().iter().enumerate() {
                 let field = format!("spec.rules[{at}].http.paths[{index}].backend");
                 let path = absolute(item.at("path").text());
@@ -110,8 +111,39 @@ impl<'a> Reader<'a> {
         if !spec.at("defaultBackend").is_null() {
             let field = Str::new_static("spec.defaultBackend");
             let backends = self.ingress_backend(spec.at("defaultBackend"), &field);
-            self.rules.push(Rule { request_path: "/".into(), backends, field, ..Rule::default() });
+            let mut rule = Rule { backends, field, ..Rule::default() };
+            if let Some(host) = self.host_of_default_backend() {
+                rule.host = host.into();
+                rule.request_path = "/".into();
+                rule.is_tls = self.uses_tls(host);
+            }
+            self.rules.push(rule);
         }
+    }
+
+    /// Returns a host whose `/` reaches the default backend. If an Ingress has rules, ingress-nginx
+    /// uses its default backend only for their hosts.
+    fn host_of_default_backend(&self) -> Option<&'a str> {
+        let written = self.entry.part("spec").at("rules").items();
+        if written.is_empty() {
+            return Some("");
+        }
+        let mut hosts = written.iter().map(|it| it.at("host").text());
+        hosts.find(|host| !self.rules.iter().any(|it| it.host == *host && it.request_path == "/"))
+    }
+
+    /// Returns whether users reach a host by HTTPS. ingress-nginx redirects them there if any
+    /// Ingress of the host has `tls`, whichever hosts that lists.
+    fn uses_tls(&self, host: &str) -> bool {
+        let has_tls = |ingress: &Object| !ingress.part("spec").at("tls").is_empty();
+        let secures_host = |other: &Object| {
+            let mut rules = other.part("spec").at("rules").items().iter();
+            has_tls(other) && rules.any(|it| it.at("host").text() == host)
+        };
+        let neighbors = || self.objects.list(Resource::INGRESSES, self.entry.namespace());
+        has_tls(self.entry)
+            || self.entry.meta().annotations.get(FORCE_TLS).is_some_and(|it| it == "true")
+            || !host.is_empty() && neighbors().into_iter().any(secures_host)
     }
 
     fn ingress_backend(&mut self, backend: &Value, field: &str) -> Vec<(Key, u16)> {

@@ -95,12 +95,32 @@ fn entries_have_a_rule_for_each_host_and_path() {
         .map(|it| format!("{}{} {} {}", it.host, it.request_path, it.backends[0].1, it.is_tls));
     assert_eq!(
         rules.collect::<Vec<_>>(),
-        ["a.test/api/ 8000 true", "/ 80 false", "b.test/?v=2 81 false"]
+        ["a.test/api/ 8000 true", "a.test/ 80 true", "b.test/?v=2 81 false"]
     );
     assert_eq!(graph.entries[1].rules[0].headers, [("a".into(), "b".into())]);
     assert_eq!(
         broken(&graph),
         ["in spec.defaultBackend.service.name", "route spec.rules[0].backendRefs[0].port"]
+    );
+}
+
+#[test]
+fn the_request_for_a_rule_is_one_that_the_controller_forwards() {
+    let rules = |host: &str| format!("rules: [{{host: {host}, http: {{paths: [{{path: /}}]}}}}]");
+    let fallback = "defaultBackend: {service: {name: api, port: {number: 80}}}";
+    let forced = "c, annotations: {nginx.ingress.kubernetes.io/force-ssl-redirect: 'true'}";
+    let graph = graph_of(&[
+        object("Ingress", "a", &format!("spec: {{tls: [{{secretName: a}}], {}}}", rules("a"))),
+        object("Ingress", "b", &format!("spec: {{{}}}", rules("a"))),
+        object("Ingress", forced, &format!("spec: {{{}}}", rules("c"))),
+        object("Ingress", "d", &format!("spec: {{{fallback}, {}}}", rules("d"))),
+        object("Ingress", "e", &format!("spec: {{{fallback}}}")),
+    ]);
+    let found = graph.entries.iter().flat_map(|it| &it.rules);
+    let found = found.map(|it| format!("{}{} {}", it.host, it.request_path, it.is_tls));
+    assert_eq!(
+        found.collect::<Vec<_>>(),
+        ["a/ true", "a/ true", "c/ true", "d/ false", " false", "/ false"]
     );
 }
 
