@@ -12,8 +12,8 @@ const ROLE_KEYS: [&str; 8] =
 /// The parts of the keys whose address is for a browser, is a client's or is the program's own.
 const NO_CALL_KEYS: &str = "REACT_APP_ VUE_APP_ CORS ORIGIN ALLOWED TRUSTED NO_PROXY ADVERTIS \
     REDIRECT CALLBACK PUBLIC EXTERNAL LISTEN BIND XMLNS";
-/// The endings of the keys whose value can only look like `host:port`.
-const NO_ADDRESS_KEYS: [&str; 5] = ["IMAGE", "PASSWORD", "PASS", "TOKEN", "SECRET"];
+/// The endings of the keys whose value is an address only if it is a URL.
+const CREDENTIAL_KEYS: [&str; 4] = ["PASSWORD", "PASS", "TOKEN", "SECRET"];
 /// The schemes whose authority is not a host.
 const NO_HOST_SCHEMES: [&str; 9] =
     ["file", "unix", "sqlite", "classpath", "s3", "s3a", "gs", "spiffe", "udp"];
@@ -70,7 +70,12 @@ fn port_in(table: &[(&str, u16)], word: &str) -> Option<u16> {
 pub(super) fn is_ignored(key: &str) -> bool {
     NO_CALL_KEYS.split(' ').any(|part| key.contains(part))
         || key.split('_').any(|word| word == "VITE")
-        || NO_ADDRESS_KEYS.iter().any(|end| key.ends_with(end)) && !key.ends_with("PROXY_PASS")
+        || key.ends_with("IMAGE")
+}
+
+/// Returns whether a key holds a credential, which may look like `host:port`.
+pub(super) fn is_credential(key: &str) -> bool {
+    CREDENTIAL_KEYS.iter().any(|end| key.ends_with(end)) && !key.ends_with("PROXY_PASS")
 }
 
 fn strip_ending<'a>(key: &'a str, endings: &[&str]) -> Option<&'a str> {

@@ -119,6 +119,7 @@ fn addresses(setting: &Setting) -> Vec<Address> {
         }
         all.push(address);
     }
+    all.retain(|it| !it.scheme.is_empty() || !address::is_credential(key));
     if all.is_empty() || address::is_ignored(key) { Vec::new() } else { all }
 }
 

@@ -162,11 +162,18 @@ impl<'a> Resolver<'a> {
 
     /// Returns another workload's Service that has a similar name, and `port` if that is known.
     pub(super) fn near_miss(self, host: &str, port: Option<u16>) -> Option<Key> {
-        if !self.is_cluster_name(host) {
+        let is_inside = self.is_cluster_name(host) || host.contains(".svc.");
+        let (_, domain) = host.split_once('.').unwrap_or_default();
+        if !is_inside && domain.contains('.') {
             return None;
         }
         let name = host.split('.').next()?.replace('_', "-");
         let scored = self.neighbors().filter_map(Object::typed::<Service>).filter_map(|service| {
+            let has_misspelled_namespace =
+                || service.name() == name && difference(domain, service.namespace()).is_some();
+            if !is_inside && !has_misspelled_namespace() {
+                return None;
+            }
             let is_target =
                 |port: i32| service.spec.ports.iter().any(|it| target_number(it) == port);
             let fits = port.is_none_or(|it| has_port(&service, it) || is_target(it.into()));

@@ -26,7 +26,7 @@ fn join(outer: &str, inner: &str) -> String {
 pub(super) fn lines(text: &str) -> Vec<(u32, &str)> {
     let mut all = Vec::new();
     let mut comment_end = None;
-    for (number, line) in (1..).zip(text.lines()) {
+    for (number, line) in (1..).zip(text.trim_start_matches('\u{feff}').lines()) {
         let start = line.trim_start();
         for (open, close) in [("/*", "*/"), ("<!--", "-->")] {
             if start.starts_with(open) {
@@ -100,9 +100,15 @@ fn without_credentials(line: &str) -> String {
 
 fn read_line(outer: &str, text: &str, line: u32) -> Vec<Setting> {
     let mut text = without_credentials(text);
-    for (from, to) in
-        [("\":", ": "), ("':", ": "), ("=>", "="), (",", " , "), ("[::1]", "localhost")]
-    {
+    for (from, to) in [
+        ("\":", ": "),
+        ("':", ": "),
+        ("=>", "="),
+        (",", " , "),
+        ("[::1]", "localhost"),
+        ("Data Source=", "Server="),
+        (":host=", ": host="),
+    ] {
         text = text.replace(from, to);
     }
     let new =

@@ -89,6 +89,9 @@ fn addresses_have_many_forms() {
         ("X=dns:///api:8000", "api:8000"),
         ("JAVA_OPTS=-Xmx1g -Dredis.host=cache -Dname=api", "cache:6379"),
         (r#"X={"name":"api","host":"db"}"#, "db:5432!"),
+        ("X=Data Source=db,1433;Initial Catalog=api", "db:1433!"),
+        ("DSN=pgsql:host=db;dbname=api", "db:5432!"),
+        ("DB_SECRET=postgres://a:b@db/shop & PASSWORD=api:8000", "db:5432!"),
         ("PGHOST=db", "db:5432!"),
         ("NODES=api, cache", "api:8000, cache:6379"),
         ("X=auth.id.svc", "auth.id.svc:80"),
@@ -146,6 +149,9 @@ fn an_unmatched_address_is_outside_and_may_be_a_near_miss() {
         ("DB_HOST=db-service", "db-service outside near shop/db"),
         ("X=http://auth", "auth:80 outside near id/auth"),
         ("X=http://web-svc", "web-svc:80 outside"),
+        ("X=db.shpo:5432", "db.shpo:5432! outside near shop/db"),
+        ("X=db.shop.svc.local:5432", "db.shop.svc.local:5432! outside near shop/db"),
+        ("X=http://auth.com", "auth.com:80 outside"),
         ("X=mysql://rds", "rds:3306! outside"),
         ("X=http://sso", "sso:80"),
     ]);
@@ -182,6 +188,13 @@ fn files_are_read_without_comments() {
     ] {
         assert_eq!(listed(&with_file(IMAGE, &format!("/app/{name}"), text)), expected, "{text}");
     }
+}
+
+#[test]
+fn a_file_may_begin_with_a_byte_order_mark() {
+    let map = object("ConfigMap", "it", r#"data: {a.env: "\uFEFFDB_HOST=db\r\nNAME=api\r\n"}"#);
+    let container = format!("{IMAGE}, volumeMounts: [{{name: files, mountPath: /app}}]");
+    assert_eq!(listed(&web("", &container, &[map]).calls), "db:5432!");
 }
 
 #[test]
