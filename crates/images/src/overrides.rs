@@ -210,6 +210,8 @@ impl Overrides {
         let mut overrides = Self::default();
         for (key, value) in of_container(container, pod, meta) {
             overrides.set(key, value);
+            overrides.has_calls |=
+                key == CALLS.0 && calls::parse_list(value).is_ok_and(|it| !it.is_empty());
         }
         overrides
     }

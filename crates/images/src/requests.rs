@@ -223,6 +223,10 @@ impl View<'_> {
     fn reply_to(&mut self, held: &HeldRequest, request: &HttpRequest, client: &str) -> Reply {
         let listener = &held.listener;
         if held.speaks_any_protocol && matches!(listener.protocol, Protocol::Tcp | Protocol::Grpc) {
+            if let Some(container) = &mut self.containers[held.at] {
+                container.request_count += 1;
+                container.last_request_at = self.now;
+            }
             let code = if self.answers_with_error(listener.port) { 503 } else { 200 };
             return Reply::Ready(http::plain(code, ""));
         }
