@@ -52,6 +52,12 @@ impl DeclaredCall {
         let invalid = |reason: &str| format!("invalid call {}: {reason}", quote(text.trim()));
         let mut words = text.split_whitespace();
         let address = words.next().unwrap_or_default();
+        if matches!(address, "required" | "optional" | "none") {
+            return Err(invalid("expected an address before this word, without a comma"));
+        }
+        if address.parse::<u16>().is_ok() {
+            return Err(invalid("expected a host before the port"));
+        }
         let need = match words.next() {
             None | Some("required") => Need::Required,
             Some("optional") => Need::Optional,

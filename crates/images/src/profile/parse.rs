@@ -4,7 +4,7 @@ use super::settings::{self, Described, Items, Response, Setting};
 use super::{API_VERSION, Entry, KIND, Pattern};
 use crate::calls::{self, CALLS_MAX, DeclaredCall};
 use crate::overrides::{self, Overrides};
-use crate::template;
+use crate::{Protocol, template};
 use orrery_api::{Path, Step, Str, Value, quote};
 use orrery_manifest::{Diagnostic, Document, Hint, Issue, Pos, Severity, Span, nearest};
 use orrery_sim::SharedSort;
@@ -63,6 +63,14 @@ pub(super) fn file_error(message: String) -> Diagnostic {
 
 fn did_you_mean(word: &str, known: &[&str]) -> Option<Hint> {
     nearest(word, known.iter().copied()).map(|name| Hint::DidYouMean(name.into()))
+}
+
+/// Returns whether a setting lists only ports without HTTP, such as a Dockerfile's `8080/tcp`.
+fn rules_out_http(setting: &Setting) -> bool {
+    let mut overrides = Overrides::default();
+    setting.key == "ports"
+        && overrides.set(setting.key, &setting.text).is_some()
+        && overrides.listeners().all(|it| matches!(it.1, Protocol::Tcp | Protocol::Grpc))
 }
 
 impl Node<'_> {
@@ -208,7 +216,12 @@ impl<'a> Reader<'a> {
         }
         let settings =
             keys().filter_map(|(key, example)| self.setting(&node.get(key)?, key, example));
-        Some(Entry { patterns, settings: settings.collect() })
+        let settings: Vec<Setting> = settings.collect();
+        if let Some(responses) = node.get("responses").or(node.get("response")) {
+            let message = "no port of this entry speaks HTTP; write one as in 8080/http";
+            self.require(!settings.iter().any(rules_out_http), &responses, message);
+        }
+        Some(Entry { patterns, settings })
     }
 
     fn pattern(&mut self, node: &Node<'_>) -> Option<Pattern> {
