@@ -96,7 +96,23 @@ pub fn invalid_annotations(object: &Value) -> Vec<(Vec<Step>, String)> {
     found
 }
 
-/// Returns an error for each invalid `orrery.sim/` annotation in a text of manifests.
+/// Returns the path of each `orrery.sim/` annotation that a workload has in place of its pods.
+fn misplaced_annotations(object: &Value) -> Vec<(Vec<Step>, String)> {
+    let template = template_path(object.at("kind").text());
+    if template.is_empty() || object.at_path(template).is_null() {
+        return Vec::new();
+    }
+    let place = template.join(".");
+    let warning = |key: &str| {
+        let path = ["metadata", "annotations", key].map(|key| Step::Key(key.into()));
+        (path.to_vec(), format!("{key} has no effect here; move it to {place}.metadata"))
+    };
+    let meta = ObjectMeta::load(object.at("metadata"));
+    let keys = meta.annotations.iter().map(|(key, _)| key.as_str());
+    keys.filter(|key| key.starts_with(PREFIX)).map(warning).collect()
+}
+
+/// Reports each invalid or misplaced `orrery.sim/` annotation in a text of manifests.
 pub fn diagnose_annotations(text: &str) -> Vec<Diagnostic> {
     let mut found = Vec::new();
     if !text.contains(PREFIX) {
@@ -107,15 +123,33 @@ pub fn diagnose_annotations(text: &str) -> Vec<Diagnostic> {
         let items =
             items.map(|(at, item)| (vec![Step::Key("items".into()), Step::Index(at)], item));
         for (prefix, object) in items.chain([(Vec::new(), &document.value)]) {
-            found.extend(invalid_annotations(object).into_iter().map(|(path, message)| {
-                Diagnostic {
+            for (severity, problems) in [
+                (Severity::Error, invalid_annotations(object)),
+                (Severity::Warning, misplaced_annotations(object)),
+            ] {
+                found.extend(problems.into_iter().map(|(path, message)| Diagnostic {
                     span: document.spot.key_span(&[&prefix[..], &path].concat()),
-                    severity: Severity::Error,
+                    severity,
                     issue: Issue::WrongType(message.into()),
                     hint: None,
-                }
-            }));
+                }));
+            }
         }
     }
     found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_annotation_outside_the_pod_template_gets_a_warning() {
+        let text = "kind: Deployment\nmetadata:\n  annotations:\n    orrery.sim/calls: db\n\
+                    spec: {template: {spec: {}}}\n";
+        let found = diagnose_annotations(text);
+        assert_eq!(found[0].severity, Severity::Warning);
+        assert_eq!(found[0].span.from.line, 4);
+        assert_eq!(diagnose_annotations(&text.replace("Deployment", "Pod")), []);
+    }
 }
