@@ -19,6 +19,7 @@ fn a_profile_replaces_a_range_and_is_in_the_script_of_a_run() {
     let report = test.report(Lang::En);
     assert_eq!(causes(&report), [""; 0]);
     assert!(report.added.concat().contains("`on-sigterm: 10s` (profile web.yaml:4)"));
+    assert!(!report.not_covered.concat().contains("describes no image"));
     let script = test.script(RunId::new(0, update[0], 1)).unwrap();
     for part in [" profile web.yaml <<EOF", "assumed-calls no", "outside-users no"] {
         assert!(script.contains(part), "{part}");
@@ -36,6 +37,13 @@ fn a_declared_call_is_listed_as_not_covered_and_causes_no_finding() {
         assert_eq!(causes(&report), [""; 0]);
         assert!(report.not_covered.concat().contains("declared calls of Deployment web"));
     }
+}
+
+#[test]
+fn a_profile_that_matches_no_image_is_listed() {
+    let text = with_profile(STURDY, "startup: 5s").replacen("acme/web", "acme/wbe", 1);
+    let report = report(&text, &[Disruption::RollingUpdate], 1);
+    assert!(report.not_covered.concat().contains("describes no image"));
 }
 
 #[test]

@@ -103,6 +103,9 @@ crate::texts! {
     profile_used(file: &str) =
         "The runs use the image profile in `{file}`.",
         "`{file}` 파일의 이미지 프로파일을 적용해 실행했습니다.";
+    profile_unused(file: &str) =
+        "The image profile in `{file}` describes no image of your workloads, so it has no effect.",
+        "`{file}` 파일의 이미지 프로파일은 일치하는 워크로드 이미지가 없어 적용되지 않았습니다.";
     fixed_by(workload: &str, fact: &str, origin: &str) =
         "`{fact}` ({origin}) takes the place of its range for `{workload}`.",
         "`{workload}`에는 범위 대신 `{fact}` 값을 사용했습니다({origin}).";

@@ -208,6 +208,11 @@ impl Profiles {
         self.files.iter().map(|file| (file.name.as_str(), file.text.as_str()))
     }
 
+    /// Returns the names of the files that describe an image.
+    pub fn files_for(&self, image: &str) -> Vec<&str> {
+        self.layers(image).into_iter().filter_map(|layer| layer.file).map(Str::as_str).collect()
+    }
+
     /// Returns whether an image can be pulled, if a profile or the catalog's profiles say so.
     pub fn exists(&self, image: &str) -> Option<bool> {
         let mut settings = self.layers(image).into_iter().flat_map(|layer| layer.settings);

@@ -98,6 +98,7 @@ impl Input {
         for item in input.items.iter_mut().filter(|it| it.has_pods()) {
             profiles::describe(item, &written, &mut input.notes);
         }
+        profiles::note_unused(&input.items, &written, &mut input.notes);
         relations::add(&mut input.items);
         input.note_idle_selectors();
         stand_ins::add(&mut input.items, &mut input.notes);

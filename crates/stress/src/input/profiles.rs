@@ -7,6 +7,7 @@ use super::{Item, Notes};
 use crate::words::Error;
 use orrery_api::types::{ObjectMeta, PodSpec};
 use orrery_api::{Codec, Value};
+use orrery_app::references::containers;
 use orrery_i18n::stress as texts;
 use orrery_images::behavior::{Behavior, Origin};
 use orrery_images::profile::Profiles;
@@ -50,6 +51,16 @@ pub(super) fn without_dependencies(profiles: &Profiles) -> Result<Profiles, Erro
         add(&mut stripped, name, &documents.join("---\n"))?;
     }
     Ok(stripped)
+}
+
+/// Notes each profile that matches no image, as one with a misspelled name does.
+pub(super) fn note_unused(items: &[Item], profiles: &Profiles, notes: &mut Notes) {
+    let templates = items.iter().map(|it| it.value.at_path(user_file::template_path(it.kind())));
+    let all = templates.flat_map(|it| containers(it.at("spec")));
+    let used: Vec<&str> = all.flat_map(|it| profiles.files_for(it.at("image").text())).collect();
+    for (name, _) in profiles.files().filter(|(name, _)| !used.contains(name)) {
+        notes.leave_out(texts::profile_unused(name));
+    }
 }
 
 /// Resolves the behavior of an object's containers, and removes the calls that it declares.
