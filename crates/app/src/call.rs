@@ -39,7 +39,7 @@ pub enum Callee {
         /// A Service with a similar name and a fitting port.
         near_miss: Option<Key>,
     },
-    /// A declared name in the cluster that no Service has, so that the call fails.
+    /// A declared name in the cluster that no Service has, or a deleted Service. The call fails.
     Missing {
         near_miss: Option<Key>,
     },

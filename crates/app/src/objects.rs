@@ -20,6 +20,11 @@ pub struct Sources<'a> {
 pub trait Objects {
     fn collection(&self, resource: Resource) -> Option<&Collection>;
 
+    /// Returns whether a Service of this name has been deleted.
+    fn was_deleted(&self, _service: &Key) -> bool {
+        false
+    }
+
     /// Returns the objects of a custom resource whose definition is not among the objects.
     fn custom(&self, _group: &str, _plural: &str) -> Option<&Collection> {
         None

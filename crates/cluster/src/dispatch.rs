@@ -174,6 +174,7 @@ impl Cluster {
                 self.run_kubelet(host, kubelet::Input::Message(message), record, sink);
             }
             (Component::Proxy(host), Payload::ToClient(message)) => {
+                self.traffic.note_deleted_services(&message);
                 self.run_proxy(host, proxy::Input::Message(message), record, sink);
             }
             (Component::Addons(_), Payload::ToClient(message)) if to.port != port::ADDONS => {

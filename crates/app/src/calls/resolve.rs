@@ -102,6 +102,19 @@ impl<'a> Resolver<'a> {
         }
     }
 
+    /// Returns whether a host names a Service that has been deleted, or a pod of one.
+    pub(super) fn names_deleted_service(self, host: &str) -> bool {
+        let own = &self.template.meta.namespace;
+        let was_deleted =
+            |namespace: &str, name: &str| self.objects.was_deleted(&Key::new(namespace, name));
+        match qualified(host).unwrap_or(host).split('.').collect::<Vec<_>>()[..] {
+            [name] => was_deleted(own, name),
+            [first, second] => was_deleted(second, first) || was_deleted(own, second),
+            [_, name, namespace] => was_deleted(namespace, name),
+            _ => false,
+        }
+    }
+
     /// Follows ExternalName Services for as long as they name other Services.
     pub(super) fn follow(self, mut service: Typed<Service>) -> Typed<Service> {
         for _ in 0..ALIASES_MAX {

@@ -49,7 +49,7 @@ impl DataPlane<'_> {
         let test = |call: &Call| match call.callee {
             Callee::Outside { .. } => Ok(()),
             Callee::Loopback if !is_running => {
-                Err(CallError::Closed(call.port, workload.id.key.name().into()))
+                Err(CallError::Closed(call.port, workload.id.key.name().into()).redacted_for(call))
             }
             _ => self.test_call(source.as_ref().ok_or(CallError::NoDns)?, call),
         };
@@ -61,6 +61,10 @@ impl DataPlane<'_> {
         source: &PacketSource,
         call: &Call,
     ) -> Result<(), CallError> {
+        self.connect(source, call).map_err(|error| error.redacted_for(call))
+    }
+
+    fn connect(&mut self, source: &PacketSource, call: &Call) -> Result<(), CallError> {
         let mut trace = CallTrace::unrecorded(source.host);
         let ip = self.resolve_callee(source, call, &mut trace)?;
         let destination = self.route_packet(source, ip, Protocol::Tcp, call.port, &mut trace);

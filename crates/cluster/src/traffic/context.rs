@@ -60,6 +60,10 @@ impl Objects for View<'_> {
         Self::collection(self, resource)
     }
 
+    fn was_deleted(&self, service: &Key) -> bool {
+        self.traffic.deleted_services.contains_key(service)
+    }
+
     fn custom(&self, group: &str, plural: &str) -> Option<&Collection> {
         Self::collection(self, self.custom_resource(group, plural)?)
     }

@@ -17,8 +17,20 @@ impl View<'_> {
         let searched = labels.next().unwrap_or(namespace);
         let all = self.collection(Resource::SERVICES);
         let mut others = all.into_iter().flat_map(|all| all.iter());
-        if all.is_some_and(|all| all.get(&Key::new(searched, service)).is_some()) {
-            return CallError::Nameless(service.into());
+        let is_headless = |namespace: &str, name: &str| {
+            let service = all?.get(&Key::new(namespace, name))?.get::<Service>()?;
+            Some(service.spec.cluster_ip == "None")
+        };
+        match is_headless(searched, service) {
+            Some(true) => return CallError::Nameless(service.into()),
+            Some(false) => return CallError::Unresolved(service.into()),
+            None => {}
+        }
+        // In `db-0.db`, the second label is the Service.
+        if name.contains('.')
+            && is_headless(labels.next().unwrap_or(namespace), searched) == Some(true)
+        {
+            return CallError::NoSuchMember(searched.into(), service.into());
         }
         match others.find(|other| other.name() == service) {
             Some(other) => {
@@ -65,7 +77,7 @@ impl View<'_> {
         }
     }
 
-    /// Diagnoses a node-network address that no machine serves.
+    /// Diagnoses a load balancer's or a node-network address that no machine serves.
     pub(super) fn diagnose_unannounced_ip(&self, ip: Ipv4Addr) -> CallError {
         let text = ip.to_string();
         let has_ip = |service: &&Object| {
@@ -75,7 +87,10 @@ impl View<'_> {
         };
         let mut all = self.collection(Resource::SERVICES).into_iter().flat_map(|all| all.iter());
         let Some(service) = all.find(has_ip) else { return CallError::NoMachineAt(ip) };
-        let unannounced = || CallError::Unannounced(service.name().into(), ip);
+        let unannounced = || match self.cloud.and_then(|cloud| cloud.balancer_at(ip)) {
+            Some(_) => CallError::NoHealthyNode(service.name().into()),
+            None => CallError::Unannounced(service.name().into(), ip),
+        };
         self.diagnose_no_ready_pods(service).unwrap_or_else(unannounced)
     }
 

@@ -15,6 +15,10 @@ impl Objects for Cluster {
         Self::collection(self, resource)
     }
 
+    fn was_deleted(&self, service: &Key) -> bool {
+        self.traffic.deleted_services.contains_key(service)
+    }
+
     fn custom(&self, group: &str, plural: &str) -> Option<&Collection> {
         Self::collection(self, self.traffic_view().custom_resource(group, plural)?)
     }

@@ -4,6 +4,7 @@ use std::fmt;
 use std::net::Ipv4Addr;
 
 use orrery_api::Str;
+use orrery_app::Call;
 use orrery_network_policy::Refusal;
 
 /// The reason a network call failed.
@@ -70,6 +71,33 @@ pub enum CallError {
     Slow(Str),
     /// The server in this pod has another protocol than HTTP on this port.
     NotHttp(u16, Str),
+    /// The cloud load balancer of this Service has no node that passes its health check.
+    NoHealthyNode(Str),
+    /// A headless Service has no ready pod with this host name: Service, host name.
+    NoSuchMember(Str, Str),
+    /// This Service exists, but the caller's resolver does not find it.
+    Unresolved(Str),
+    /// Nothing answers at an address that cannot be shown, because it is part of a Secret.
+    SecretAddress,
+}
+
+impl CallError {
+    /// Returns the error of a call, without a host or a port that the call has from a Secret.
+    pub(super) fn redacted_for(self, call: &Call) -> Self {
+        let names_address = match self {
+            Self::NoService(..)
+            | Self::Elsewhere(..)
+            | Self::NoSuchMember(..)
+            | Self::NoPort(..)
+            | Self::NoServiceAt(_)
+            | Self::NoMachineAt(_)
+            | Self::Closed(..)
+            | Self::ClosedAt(..) => true,
+            Self::NoPodAt(ip) => call.host.parse() == Ok(ip),
+            _ => false,
+        };
+        if names_address && call.is_secret() { Self::SecretAddress } else { self }
+    }
 }
 
 impl fmt::Display for CallError {
@@ -134,6 +162,20 @@ impl fmt::Display for CallError {
             Self::Overloaded(pod) => write!(f, "{pod} lacks the CPU to respond in time"),
             Self::NotHttp(port, pod) => {
                 write!(f, "{pod} does not speak HTTP on {port}, and other traffic is not simulated")
+            }
+            Self::NoHealthyNode(name) => {
+                write!(f, "the load balancer of Service {name} has no healthy node")
+            }
+            Self::NoSuchMember(name, host) => {
+                write!(f, "Service {name} has no ready pod with the host name {host}")
+            }
+            Self::Unresolved(name) => write!(
+                f,
+                "Service {name} exists, but the name does not resolve: check its domain and the \
+                 pod's dnsPolicy"
+            ),
+            Self::SecretAddress => {
+                f.write_str("nothing answers at the host and port in the Secret")
             }
             Self::Slow(pod) => write!(f, "{pod} did not respond in time"),
         }

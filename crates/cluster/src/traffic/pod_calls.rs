@@ -118,18 +118,12 @@ impl DataPlane<'_> {
         if known.as_ref().is_some_and(|known| known.versions == versions) {
             return known;
         }
-        let calls = Arc::new(self.read_calls(host, pod, known.as_deref(), versions)?);
+        let calls = Arc::new(self.read_calls(host, pod, versions)?);
         self.traffic.pod_calls.0.insert((host, pod.uid()), calls.clone());
         Some(calls)
     }
 
-    fn read_calls(
-        &mut self,
-        host: HostId,
-        pod: &Object,
-        before: Option<&PodCalls>,
-        versions: [u64; 3],
-    ) -> Option<PodCalls> {
+    fn read_calls(&mut self, host: HostId, pod: &Object, versions: [u64; 3]) -> Option<PodCalls> {
         let ip = pod.get::<Pod>()?.status.pod_ip.parse().ok()?;
         let kubelet = self.hosts.last_kubelet_mut(host)?;
         let resolver = kubelet.resolver(pod.uid())?;
@@ -141,15 +135,7 @@ impl DataPlane<'_> {
         let view = self.view();
         let services = view.collection(Resource::SERVICES);
         let prepare = |call: Call| match call.callee {
-            // A Service that is deleted has not moved out of the cluster.
-            Callee::Outside { .. } => {
-                let is_same = |it: &&PreparedCall| it.call.host == call.host;
-                let is_deleted = |it: &&PreparedCall| match &it.call.callee {
-                    Callee::Service(key) => services.is_some_and(|all| all.get(key).is_none()),
-                    _ => false,
-                };
-                before?.all.iter().filter(is_same).find(is_deleted).cloned()
-            }
+            Callee::Outside { .. } => None,
             _ => Some(PreparedCall::new(call, services)),
         };
         let calls = orrery_app::calls_of_pod(&view.app_sources(), pod, &env);
@@ -173,13 +159,20 @@ impl DataPlane<'_> {
     ) -> Result<Ipv4Addr, CallError> {
         let now = self.sim.now;
         let prepared = &calls.all[index];
-        // CoreDNS answers from its cache while no apiserver runs.
         if let Some((expires, result)) = &prepared.lookup
-            && (now < *expires || self.view().collection(Resource::SERVICES).is_none())
+            && now < *expires
         {
             return result.clone();
         }
-        let result = self.resolve_callee(&calls.source, &prepared.call, trace);
+        // While no apiserver runs, CoreDNS answers with the Services that it has last seen.
+        let is_offline = self.view().collection(Resource::SERVICES).is_none();
+        let last = prepared.lookup.as_ref().and_then(|(_, result)| result.clone().ok());
+        let result = match self.resolve_callee(&calls.source, &prepared.call, trace) {
+            Err(error @ CallError::NoService(..)) if is_offline => {
+                prepared.cluster_ip.or(last).ok_or(error)
+            }
+            result => result,
+        };
         let key = calls.source.pod.as_ref().map(|pod| (calls.source.host, pod.uid()));
         let cached = key.and_then(|key| self.traffic.pod_calls.0.get_mut(&key));
         if let Some(cached) = cached.filter(|cached| cached.versions == calls.versions)

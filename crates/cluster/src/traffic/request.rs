@@ -332,6 +332,14 @@ impl DataPlane<'_> {
                     _ => request.retransmit(self.sim.now),
                 }
             }
+            // A load balancer that was deleted has not become a site on the internet.
+            Destination::Immediate(_)
+                if request.steady.is_some()
+                    && request.trace.translation.is_some_and(|it| it.ip == ip) =>
+            {
+                request.trace.error = Some(CallError::NoMachineAt(ip));
+                request.retransmit(self.sim.now)
+            }
             Destination::Immediate(http) => Next::Done(NetResult::Response(ip, http.into())),
             Destination::Local(to) => {
                 Next::Done(self.view().local_response(to, ip, &request.intent))

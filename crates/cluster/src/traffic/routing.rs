@@ -146,6 +146,9 @@ impl DataPlane<'_> {
                 (self.view().diagnose_unannounced_ip(ip), Destination::Refused)
             }
             [192, 168, ..] => (CallError::ClosedAt(flow.port, ip), Destination::Refused),
+            _ if self.cloud.is_some_and(|cloud| cloud.balancer_at(ip).is_some()) => {
+                (self.view().diagnose_unannounced_ip(ip), Destination::Dropped)
+            }
             _ => return Destination::Immediate(external_response(ip)),
         };
         self.record_hop(trace, Hop::Failed(error));

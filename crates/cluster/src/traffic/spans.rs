@@ -126,6 +126,9 @@ impl Span {
         self.ended = now;
         self.symptom = symptom;
         self.error = symptom.and_then(|_| request.trace.error.clone());
+        if let Some(call) = &self.call {
+            self.error = self.error.take().map(|error| error.redacted_for(call));
+        }
     }
 }
 

@@ -12,7 +12,12 @@ use super::repeats::LoopLoad;
 use super::request::Requests;
 use super::spans::SpanTrees;
 use super::steady::SteadyTraffic;
-use orrery_sim::{HostId, VecMap};
+use orrery_api::rpc::{ToClient, WatchEvent};
+use orrery_api::{Key, Resource};
+use orrery_sim::{HostId, Set, VecMap};
+
+/// The most deleted Services that are remembered.
+const DELETED_SERVICES_MAX: usize = 10_000;
 
 /// The state of the traffic between pods.
 #[derive(Clone, Default, Debug)]
@@ -25,6 +30,9 @@ pub(crate) struct Traffic {
     pub(super) steady: SteadyTraffic,
     pub(super) spans: SpanTrees,
     pub(super) pod_calls: PodCallCache,
+    /// The Services that have been deleted. An assumed call to one fails, where any other address
+    /// without a Service is taken to be outside the cluster.
+    pub(super) deleted_services: Set<Key>,
     pub(super) dependents: Dependents,
     /// The requests to apiservers that await a response, each with the address that was dialed and
     /// the apiserver's host.
@@ -33,4 +41,21 @@ pub(crate) struct Traffic {
     pub(super) pod_clients: PodClients,
     /// The NetworkPolicies as of the last packet that was checked.
     pub(super) policies: Arc<orrery_network_policy::Policies>,
+}
+
+impl Traffic {
+    /// Notes the Services whose deletion a message reports to kube-proxy.
+    pub(crate) fn note_deleted_services(&mut self, message: &ToClient) {
+        let ToClient::Events(_, events) = message else { return };
+        for event in events.iter() {
+            if let WatchEvent::Deleted(change) = event
+                && let Some(object) = &change.before
+                && object.resource() == Resource::SERVICES
+                && self.deleted_services.len() < DELETED_SERVICES_MAX
+                && self.deleted_services.add(object.key())
+            {
+                self.pod_calls = PodCallCache::default();
+            }
+        }
+    }
 }

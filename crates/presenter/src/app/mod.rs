@@ -14,7 +14,7 @@ mod tiles;
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use orrery_api::{Collection, Resource};
+use orrery_api::{Collection, Key, Resource};
 use orrery_app::{Graph, ObjectRef, Objects, Sources};
 use orrery_cluster::{BranchId, CallError, Cluster};
 use orrery_protocol::host::{Change, Notice};
@@ -92,6 +92,10 @@ impl Recorder<'_> {
 impl Objects for Recorder<'_> {
     fn collection(&self, resource: Resource) -> Option<&Collection> {
         self.read(Input::BuiltIn(resource))
+    }
+
+    fn was_deleted(&self, service: &Key) -> bool {
+        self.objects.was_deleted(service)
     }
 
     fn custom(&self, group: &str, plural: &str) -> Option<&Collection> {

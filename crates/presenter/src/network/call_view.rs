@@ -84,6 +84,9 @@ impl Call {
                 Some(CallTarget { name: name.clone(), service: None })
             }
             CallError::Nameless(name)
+            | CallError::NoHealthyNode(name)
+            | CallError::NoSuchMember(name, _)
+            | CallError::Unresolved(name)
             | CallError::NoSelector(name)
             | CallError::NoPods(name, _)
             | CallError::NotReady(name, _)
@@ -114,7 +117,7 @@ impl Call {
             CallError::Silent(node) | CallError::NoRoute(node) => {
                 Some(CallTarget { name: node.clone(), service: None })
             }
-            CallError::NoDns | CallError::NoDnsFor(_) => None,
+            CallError::SecretAddress | CallError::NoDns | CallError::NoDnsFor(_) => None,
         }
     }
 

@@ -122,12 +122,15 @@ impl Cause {
             E::Hung(_) => Self::ServerHung,
             E::Overloaded(_) => Self::CpuStarved,
             E::Slow(_) => Self::SlowResponse,
-            E::Silent(_) | E::NoRoute(_) => Self::NodeLost,
+            E::Silent(_) | E::NoRoute(_) | E::Unannounced(..) | E::NoHealthyNode(_) => {
+                Self::NodeLost
+            }
             E::NoSelector(_)
             | E::NoPods(..)
             | E::NotReady(..)
             | E::NoneReady(..)
             | E::Nameless(_)
+            | E::NoSuchMember(..)
             | E::NoDns
             | E::Lagging(..) => Self::NoEndpoints,
             E::Policy(_) | E::NoDnsFor(_) => Self::NetworkPolicy,
@@ -137,7 +140,8 @@ impl Cause {
             | E::NoPort(..)
             | E::NoServiceAt(_)
             | E::NoMachineAt(_)
-            | E::Unannounced(..)
+            | E::Unresolved(_)
+            | E::SecretAddress
             | E::NoEcho(_)
             | E::Inside(_) => Self::NoService,
         }

@@ -169,8 +169,8 @@ impl View<'_> {
         }
         let controller = self.controller_of(entry)?;
         let mut rules = orrery_app::rules_of(self, entry);
-        // A rule without a Service only redirects.
-        rules.retain(|rule| !rule.backends.is_empty());
+        // A rule without a Service only redirects, and no request reaches one without a path.
+        rules.retain(|rule| !rule.backends.is_empty() && !rule.request_path.is_empty());
         if let Some(path) = &options.path {
             rules = rules_for_path(&rules, path);
         }

@@ -158,6 +158,16 @@ fn korean(error: &CallError) -> SmolStr {
         CallError::Nameless(name) => {
             format_smolstr!("서비스 {name}에 클러스터 IP도, 준비된 파드도 없습니다")
         }
+        CallError::NoHealthyNode(name) => {
+            format_smolstr!("서비스 {name}의 로드 밸런서에 정상 노드가 없습니다")
+        }
+        CallError::NoSuchMember(name, host) => {
+            format_smolstr!("서비스 {name}에 호스트 이름이 {host}인 준비된 파드가 없습니다")
+        }
+        CallError::Unresolved(name) => format_smolstr!(
+            "{name} 서비스는 있지만 이름이 조회되지 않습니다. 도메인과 파드의 dnsPolicy를 확인하세요"
+        ),
+        CallError::SecretAddress => "시크릿에 적힌 호스트와 포트에서 응답이 없습니다".into(),
         CallError::NoDns => "준비된 CoreDNS 파드가 없어 DNS 조회에 실패했습니다".into(),
         CallError::NoDnsFor(refusal) => {
             format_smolstr!("DNS 조회에 실패했습니다. {}", policy(refusal))
