@@ -27,7 +27,7 @@ pub(super) fn layout(cards: &[Card], edges: &[Edge]) -> Layout {
             right = right.max(rect.right());
             for &edge in &slot.entries {
                 let y = columns.end_of(&columns.links[edge]);
-                layout.routes[edge].label = edges[edge].label_around(left + room / 2, y);
+                layout.routes[edge].label = edges[edge].label_around(left + (room + ARROW) / 2, y);
             }
         }
     }

@@ -90,6 +90,7 @@ impl<'a> Columns<'a> {
         columns.assign_bands();
         columns.sort_by_neighbors();
         columns.search();
+        (0..columns.links.len()).for_each(|link| columns.straighten(link));
         columns
     }
 
@@ -220,6 +221,55 @@ impl<'a> Columns<'a> {
             }
         }
         self.place();
+    }
+
+    /// Removes the jog from a link, if all that is in line with one of its ends can move.
+    fn straighten(&mut self, link: usize) {
+        let Link { from, to, .. } = self.links[link];
+        let jog = self.end_of(&self.links[link]) - self.slots[from].y;
+        if jog == 0 {
+            return;
+        }
+        for (end, shift) in [(from, jog), (to, -jog)] {
+            let run = self.in_line_with(end);
+            let has_both_ends = run.contains(&from) && run.contains(&to);
+            // A trunk may move any distance, and a card only a little.
+            let stays = |&slot: &usize| {
+                self.slots[slot].is_on_spine || (slot < self.cards.len() && jog.abs() > SLACK)
+            };
+            if has_both_ends || run.iter().any(stays) {
+                continue;
+            }
+            run.iter().for_each(|&slot| self.slots[slot].y += shift);
+            if !self.has_overlap() {
+                return;
+            }
+            run.iter().for_each(|&slot| self.slots[slot].y -= shift);
+        }
+    }
+
+    /// Returns a slot and those that straight links join to it.
+    fn in_line_with(&self, slot: usize) -> Vec<usize> {
+        let mut run = vec![slot];
+        let mut next = 0;
+        while let Some(&slot) = run.get(next) {
+            for link in self.slots[slot].links.iter().map(|&link| &self.links[link]) {
+                let other = if link.from == slot { link.to } else { link.from };
+                if self.slots[link.from].y == self.end_of(link) && !run.contains(&other) {
+                    run.push(other);
+                }
+            }
+            next += 1;
+        }
+        run
+    }
+
+    fn has_overlap(&self) -> bool {
+        self.order.iter().flat_map(|column| column.windows(2)).any(|pair| {
+            let upper = &self.slots[pair[0]];
+            let lower = &self.slots[pair[1]];
+            upper.y + upper.below > lower.y - lower.above
+        })
     }
 
     /// Weighs the height of the drawing, the length of its lines, and their bends and crossings.

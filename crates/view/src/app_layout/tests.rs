@@ -176,3 +176,21 @@ fn failures_come_back_beside_the_line() {
     assert_eq!(route.path(), "M0 0L40 0Q50 0 50 10L50 60");
     assert_eq!(route.return_path(), "M41 60L41 19Q41 9 31 9L0 9");
 }
+
+#[test]
+fn an_edge_around_a_card_has_no_jog() {
+    let mut cards = cards(4, 184);
+    cards[3].height = 168;
+    let ends = [[0, 1], [1, 2], [2, 3], [1, 3]];
+    let edges = ends.map(|[from, to]| Edge { label_height: 84, ..edge(from, to, 3) });
+    let layout = layout(&cards, &edges, Direction::Right, 1020);
+    assert_eq!(layout.routes[3].points.len(), 5, "{layout:?}");
+}
+
+#[test]
+fn a_caller_moves_into_line_with_a_shared_callee() {
+    let ends = [[0, 3], [0, 4], [3, 1], [4, 2], [5, 1], [5, 2]];
+    let edges = ends.map(|[from, to]| Edge { label_height: 84, ..edge(from, to, 3) });
+    let layout = layout(&cards(6, 184), &edges, Direction::Right, 1020);
+    assert_eq!(layout.routes[3].points.len(), 2, "{layout:?}");
+}
