@@ -192,7 +192,10 @@ wait 20s
 `);
     await playground.visit({ query, hash }, async (page) => {
       await page.locator(".app-card--workload").first().waitFor();
-      for (const [form, size] of Object.entries({ full: sizes.desktop, compact: sizes.tablet, phone: sizes.phone })) {
+      await page.setViewportSize(sizes.desktop);
+      const findOverflow = (port) => [port.scrollWidth - port.clientWidth, port.scrollHeight - port.clientHeight];
+      await eventually(async () => assert.deepEqual(await page.locator(".app__port").evaluate(findOverflow), [0, 0], name));
+      for (const [form, size] of Object.entries({ full: { width: 2560, height: 1440 }, compact: sizes.tablet, phone: sizes.phone })) {
         await page.setViewportSize(size);
         await page.locator(`.app__frame[data-form=${form}]`).waitFor();
         await idle(page);

@@ -19,6 +19,7 @@ use orrery_view::app::{AppQuery, CallChoice, CallNeed, CallView, CardView, Words
 use orrery_view::editor::{Caret, FileView};
 use orrery_view::highlight::yaml_line;
 use orrery_view::source_line::SourceLine;
+use orrery_view::stage::Rect;
 use orrery_view::subject::{ObjectId, Subject};
 use orrery_widgets::intent::Intent;
 
@@ -109,7 +110,8 @@ fn dialog(page: Page, popover: PopoverState, Opened { caller, callee, opener }: 
     let card = card_memo(page, caller.clone());
     let bounds = document().query_selector(".app").ok().flatten().map(|it| dom::rect(&it));
     let anchor = document().get_element_by_id(&opener).map(|it| dom::rect(&it));
-    let style = popover_style(anchor.unwrap_or_default(), bounds.unwrap_or_default());
+    let cards: Vec<Rect> = callee.iter().chain([&caller]).filter_map(|it| card_rect(it)).collect();
+    let style = popover_style(anchor.unwrap_or_default(), &cards, bounds.unwrap_or_default());
     let adder = callee.is_none().then(|| adder(page, caller, card));
     let calls = move || {
         let card = card.get();
@@ -150,6 +152,11 @@ fn dialog(page: Page, popover: PopoverState, Opened { caller, callee, opener }: 
         </div>
     }
     .into_any()
+}
+
+fn card_rect(key: &str) -> Option<Rect> {
+    let card = document().get_element_by_id(&name_id(key))?.closest(".app-card").ok()??;
+    Some(dom::rect(&card))
 }
 
 fn is_replaying(page: Page) -> bool {

@@ -40,9 +40,14 @@ pub(super) fn Diagram(popover: PopoverState) -> impl IntoView {
     let size = measure(frame);
     let is_folded = RwSignal::new(true);
     let zoom = RwSignal::new(Zoom::Readable);
-    let form = memo(move || Form::choose(size.get().0, page.embed));
-    let plan = memo(move || app.with(|it| Plan::of(it, form.get(), is_folded.get())));
-    let geometry = memo(move || plan.with(Plan::place));
+    let stage_form = memo(move || Form::choose(size.get().0, page.embed));
+    let plan = memo(move || app.with(|it| Plan::of(it, stage_form.get(), is_folded.get())));
+    let preferred = memo(move || plan.with(Plan::place));
+    let is_too_large = memo(move || preferred.with(|it| it.is_too_large(size.get())));
+    let compact = memo(move || app.with(|it| Plan::of(it, Form::Compact, false)));
+    let form = memo(move || if is_too_large.get() { Form::Compact } else { stage_form.get() });
+    let geometry =
+        memo(move || if is_too_large.get() { compact.with(Plan::place) } else { preferred.get() });
     let scale = memo(move || geometry.with(|it| it.scale(zoom.get(), size.get())));
     let scene = Scene { form, geometry, popover };
     let card_keys = memo(move || geometry.with(|it| it.card_keys.clone()));
@@ -88,7 +93,7 @@ pub(super) fn Diagram(popover: PopoverState) -> impl IntoView {
             </div>
         </div>
         <div class="app__foot">
-            <FoldButton form=form is_folded=is_folded/>
+            <FoldButton form=stage_form is_folded=is_folded/>
             <ul class="app__legend">
                 <li data-line="declared">{localized(page, texts::DECLARED)}</li>
                 <li data-line="assumed">{localized(page, texts::ASSUMED)}</li>

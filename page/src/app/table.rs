@@ -76,6 +76,8 @@ fn describe(app: &AppView, edge: &EdgeView, lang: Lang) -> String {
         let origin = if edge.is_assumed { texts::ASSUMED } else { texts::DECLARED };
         let need = if edge.is_optional { texts::OPTIONAL } else { texts::REQUIRED };
         parts.extend([origin, need].map(|it| lang.pick(&it).to_string()));
+    } else if edge.is_assumed {
+        parts.push(lang.pick(&texts::ASSUMED).to_string());
     }
     parts.extend(edge::rate(edge, lang));
     parts.extend(edge::fault(edge, lang));

@@ -14,8 +14,12 @@ use crate::stage::roving::Direction as Arrow;
 const CHIPS_MAX: usize = 5;
 /// The free room around the diagram.
 const MARGIN: f64 = 14.0;
-/// The smallest scale that the diagram takes by itself, below which it is hard to read.
+/// The scale below which small print is hard to read.
 const READABLE_SCALE: f64 = 0.7;
+/// The smallest scale at which a diagram opens whole. A larger diagram scrolls.
+const OVERVIEW_SCALE: f64 = 0.4;
+/// The letters for which the users' way in has room. Its name changes with a load balancer's state.
+const WAY_LETTERS: usize = "NodePort 30000".len();
 const SCALE_MIN: f64 = 0.1;
 const SCALE_MAX: f64 = 2.0;
 const ZOOM_STEP: f64 = 1.25;
@@ -57,12 +61,13 @@ impl Form {
 
     fn card_width(self, card: &CardView) -> i32 {
         let letters = card.name.chars().count().min(32) as i32;
+        let subtitle = card.subtitle.chars().count().min(64) as i32 * 11 / 2 + 28;
         match (self, card.kind) {
             (Self::Full, CardKind::Users) => 76,
             (Self::Full, CardKind::Entry) if card.chips.is_empty() => {
-                (letters * 9 + 48).clamp(116, 200)
+                (letters * 9 + 48).max(subtitle).clamp(116, 200)
             }
-            (Self::Full, _) => (letters * 9 + 72).clamp(184, 280),
+            (Self::Full, _) => (letters * 9 + 72).max(subtitle).clamp(184, 360),
             (Self::Compact, CardKind::Users) => 54,
             (Self::Compact, _) => (letters * 8 + 44).clamp(88, 220),
             (Self::Phone, _) => 256,
@@ -85,12 +90,16 @@ impl Form {
     }
 
     fn label_size(self, edge: &EdgeView) -> (i32, i32) {
-        let letters = edge.names.join(", ").chars().count().min(32) as i32;
+        let is_way_in = edge.from == 0 && !edge.names.is_empty();
+        let letters = if is_way_in { WAY_LETTERS } else { edge.names.join(", ").chars().count() };
+        let text = letters.min(32) as i32 * 27 / 4;
         match self {
             _ if edge.kind == EdgeKind::Selector => (0, 0),
-            Self::Full => ((letters * 13 / 2 + 12).clamp(52, 104), 72),
-            Self::Compact => (44, 64),
-            Self::Phone => (168, 38),
+            Self::Full => ((text + 22).clamp(62, 116), 84),
+            Self::Compact if edge.kind == EdgeKind::Call => (60, 62),
+            Self::Compact => ((text + 6).clamp(50, 100), 84),
+            Self::Phone if is_way_in => (2 * (text + 14), 44),
+            Self::Phone => (184, 44),
         }
     }
 }
@@ -181,7 +190,7 @@ pub struct Wire {
 
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Zoom {
-    /// As much of the diagram as stays readable.
+    /// The whole diagram, unless it is a phone's or would be tiny.
     Readable,
     Whole,
     Scale(f64),
@@ -241,8 +250,15 @@ impl Geometry {
             Zoom::Scale(scale) => scale,
             Zoom::Whole => across.min(down).clamp(SCALE_MIN, 1.0),
             Zoom::Readable if self.form == Form::Phone => across.clamp(READABLE_SCALE, 1.0),
-            Zoom::Readable => across.min(down).clamp(READABLE_SCALE, 1.0),
+            Zoom::Readable if across.min(down) < OVERVIEW_SCALE => READABLE_SCALE,
+            Zoom::Readable => across.min(down).min(1.0),
         }
+    }
+
+    /// Returns whether the compact form should replace this one. A stage has no height until it
+    /// is measured.
+    pub fn is_too_large(&self, stage: (f64, f64)) -> bool {
+        self.form == Form::Full && stage.1 > 0.0 && self.scale(Zoom::Whole, stage) < READABLE_SCALE
     }
 
     /// Returns the CSS variables that size the diagram.
@@ -278,13 +294,47 @@ impl Geometry {
     }
 }
 
-/// Returns the CSS variables that put a popover on the roomier side of its anchor. The stylesheet
-/// keeps it within `bounds`.
-pub fn popover_style(anchor: stage::Rect, bounds: stage::Rect) -> String {
-    let anchor = anchor.relative_to(&bounds);
-    let x = anchor.middle();
-    match anchor.y > bounds.h - anchor.bottom() {
-        true => format!("--x:{x:.0}px;--gap:{:.0}px;--top:auto", bounds.h - anchor.y),
-        false => format!("--x:{x:.0}px;--gap:{:.0}px;--bottom:auto", anchor.bottom()),
+/// Returns the CSS variables that put a popover above or below its anchor and the `cards` that it
+/// is about, on the roomier side. The stylesheet keeps it within `bounds`.
+pub fn popover_style(anchor: stage::Rect, cards: &[stage::Rect], bounds: stage::Rect) -> String {
+    let x = anchor.middle() - bounds.x;
+    let top = cards.iter().map(|card| card.y).fold(anchor.y, f64::min) - bounds.y;
+    let bottom = cards.iter().map(stage::Rect::bottom).fold(anchor.bottom(), f64::max) - bounds.y;
+    match top > bounds.h - bottom {
+        true => format!("--x:{x:.0}px;--gap:{:.0}px;--top:auto", bounds.h - top),
+        false => format!("--x:{x:.0}px;--gap:{bottom:.0}px;--bottom:auto"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn chain(length: usize, form: Form) -> Geometry {
+        let card = CardView { kind: CardKind::Workload, ..CardView::default() };
+        let edges = (1..length).map(|to| EdgeView { from: to - 1, to, ..EdgeView::default() });
+        let view =
+            AppView { cards: vec![card; length], edges: edges.collect(), ..AppView::default() };
+        Plan::of(&view, form, false).place()
+    }
+
+    #[test]
+    fn a_large_diagram_turns_compact_and_opens_whole() {
+        let stage = (1040.0, 580.0);
+        assert!(!chain(4, Form::Full).is_too_large(stage));
+        assert!(chain(12, Form::Full).is_too_large(stage));
+        let compact = chain(12, Form::Compact);
+        assert!(f64::from(compact.layout.width) * compact.scale(Zoom::Readable, stage) < stage.0);
+        assert!(chain(40, Form::Compact).scale(Zoom::Readable, stage) >= READABLE_SCALE);
+    }
+
+    #[test]
+    fn a_popover_clears_its_cards() {
+        let label = stage::Rect::new(300.0, 350.0, 60.0, 80.0);
+        let cards = [stage::Rect::new(100.0, 300.0, 200.0, 180.0)];
+        let style =
+            |height| popover_style(label, &cards, stage::Rect::new(0.0, 50.0, 900.0, height));
+        assert_eq!(style(800.0), "--x:330px;--gap:430px;--bottom:auto");
+        assert_eq!(style(500.0), "--x:330px;--gap:250px;--top:auto");
     }
 }

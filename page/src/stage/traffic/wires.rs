@@ -13,6 +13,9 @@ use orrery_view::pod::PodId;
 use orrery_view::stage::Point;
 use orrery_view::traffic::{BackendView, Dot};
 
+/// The least distance between two failures. Closer ones would smear into a bar.
+const CROSS_GAP: f64 = 16.0;
+
 pub fn all(page: Page, picture: Picture) -> AnyView {
     let traffic = page.store.traffic;
     let entry = move |route: usize| picture.layout.with(|it| it.entry(route));
@@ -47,7 +50,8 @@ pub fn all(page: Page, picture: Picture) -> AnyView {
             progress: 0.0,
             has_failed: true,
         });
-        for dot in moving.into_iter().chain(selected) {
+        let mut crosses: Vec<Point> = Vec::new();
+        for dot in selected.into_iter().chain(moving) {
             let along = if dot.has_failed { 1.0 - dot.progress } else { dot.progress };
             let pod_route = dot.pod.as_ref().and_then(route_of);
             // An index beyond the routes leads only to the Service or the Ingress.
@@ -58,8 +62,13 @@ pub fn all(page: Page, picture: Picture) -> AnyView {
                 None => continue,
             };
             let Point { x, y } = path.at(along);
+            let is_near = |it: &Point| (it.x - x).abs().max((it.y - y).abs()) < CROSS_GAP;
+            if dot.has_failed && crosses.iter().any(is_near) {
+                continue;
+            }
             _ = write!(paths[usize::from(dot.has_failed)], "M{x:.1} {y:.1}h0");
             if dot.has_failed {
+                crosses.push(Point { x, y });
                 _ = write!(paths[2], "M{x:.1} {y:.1}m-3 -3l6 6m0 -6l-6 6");
             }
         }
