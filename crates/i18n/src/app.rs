@@ -42,6 +42,8 @@ texts! {
     SCALED_TO_ZERO = "Scaled to 0", "레플리카 0개";
     NO_CONTROLLER = "No controller pod", "컨트롤러 파드 없음";
     NO_RUN = "No Job is running", "실행 중인 잡 없음";
+    node_is_off(node: &str) = "{node} is off", "{node} 꺼짐";
+    restart_count(count: i64) = "Restarts: {count}", "재시작 {count}회";
     restarts(reason: &str, count: i64) = "{reason} · restarts: {count}", "{reason} · 재시작 {count}회";
 
     claim(name: &str, size: &str) = "Claim `{name}` {size}", "PVC `{name}` {size}";

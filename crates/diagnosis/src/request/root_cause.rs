@@ -6,7 +6,8 @@ use orrery_api::{Object, Path, Resource, Str};
 use orrery_app::{Location, ObjectRef, Template, top_owner, workloads_behind};
 use orrery_cluster::CallError;
 use orrery_cluster::steady::Cause;
-use orrery_i18n::Lang;
+use orrery_i18n::diagnosis::request::exits_by_annotation;
+use orrery_i18n::{Lang, Message};
 use orrery_images::overrides;
 
 use super::Findings;
@@ -96,6 +97,12 @@ impl RootCause {
             root.fields.extend(objects.map(|it| field(it, "metadata.name")));
         }
         root
+    }
+
+    /// Names the annotation that makes the container exit, if one does.
+    pub fn trigger(&self) -> Option<Message> {
+        let name = self.annotations("exit-").pop()?;
+        matches!(self.outage, Some(Outage::Exited(_))).then(|| exits_by_annotation(name))
     }
 
     /// Returns the pod's behavior annotations whose keys start with `key`.

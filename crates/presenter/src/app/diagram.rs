@@ -5,11 +5,13 @@ use smol_str::{SmolStr, format_smolstr};
 use orrery_api::types::{Pod, Service};
 use orrery_api::{Key, Object, Resource};
 use orrery_app::{Call, Callee, Entry, EntryKind, Graph, ObjectRef, Objects, SourceKind, Workload};
+use orrery_cluster::Cluster;
 use orrery_i18n::app as texts;
 use orrery_sim::{SharedSort, VecMap};
 use orrery_view::app::{AppView, CardKind, CardView, EdgeKind, EdgeView};
 
 use super::{chips, id_of, tiles};
+use crate::traffic::likeliest_front;
 
 const WORKLOADS_MAX: usize = 100;
 const CARDS_MAX: usize = 160;
@@ -63,14 +65,19 @@ fn add_name(edge: &mut EdgeView, name: SmolStr) {
 }
 
 impl Diagram {
-    pub(super) fn of(graph: &Graph, objects: &dyn Objects) -> Self {
+    pub(super) fn of(
+        graph: &Graph,
+        objects: &dyn Objects,
+        cluster: &Cluster,
+        stopped_nodes: &[SmolStr],
+    ) -> Self {
         let mut diagram = Self::default();
         diagram.view.cards.push(CardView { key: "users".into(), ..CardView::default() });
-        diagram.add_entries(graph, objects);
+        diagram.add_entries(graph, objects, stopped_nodes);
         let workloads = drawn_workloads(graph);
         diagram.view.omitted += graph.workloads.len() - workloads.len();
         for workload in workloads {
-            diagram.add_workload(workload);
+            diagram.add_workload(workload, stopped_nodes);
         }
         for service in &graph.services {
             diagram.add_service(graph, service);
@@ -85,7 +92,7 @@ impl Diagram {
         }
         diagram.add_broken(graph, objects);
         if graph.entries.is_empty() {
-            diagram.add_front();
+            diagram.add_front(graph, cluster);
         }
         // Declaring a call changes its place among the calls, which must move no card.
         diagram.view.edges.shared_sort_by_key(|edge| (edge.from, edge.to));
@@ -127,7 +134,7 @@ impl Diagram {
             from,
             to,
             kind,
-            is_assumed: kind == EdgeKind::Call,
+            is_assumed: kind == EdgeKind::Call || from == USERS,
             is_optional: kind == EdgeKind::Call,
             ..EdgeView::default()
         });
@@ -159,14 +166,14 @@ impl Diagram {
         at
     }
 
-    fn add_entries(&mut self, graph: &Graph, objects: &dyn Objects) {
+    fn add_entries(&mut self, graph: &Graph, objects: &dyn Objects, stopped_nodes: &[SmolStr]) {
         for kind in [EntryKind::Ingress, EntryKind::HttpRoute] {
             let mut controller = None;
             for entry in graph.entries.iter().filter(|it| it.kind == kind) {
                 let Some(at) = self.add_card(&entry.id, CardKind::Entry) else { continue };
                 let card = &mut self.view.cards[at];
                 let pods = controller.get_or_insert_with(|| controller_pods(objects, kind));
-                card.tiles = tiles::of(pods);
+                card.tiles = tiles::of(pods, stopped_nodes);
                 if let [only] = &mut card.tiles[..] {
                     only.suffix = "controller".into();
                 }
@@ -175,7 +182,7 @@ impl Diagram {
         }
     }
 
-    fn add_workload(&mut self, workload: &Workload) {
+    fn add_workload(&mut self, workload: &Workload, stopped_nodes: &[SmolStr]) {
         let Some(at) = self.add_card(&workload.id, CardKind::Workload) else { return };
         let card = &mut self.view.cards[at];
         let mut without_pods = texts::NO_PODS;
@@ -188,7 +195,7 @@ impl Diagram {
         }
         card.without_pods = without_pods.map(SmolStr::new_static);
         card.ready = tiles::ready(workload);
-        card.tiles = tiles::of(&workload.pods);
+        card.tiles = tiles::of(&workload.pods, stopped_nodes);
         card.chips = chips::of(workload);
     }
 
@@ -222,9 +229,12 @@ impl Diagram {
     fn add_routes(&mut self, entry: &Entry, objects: &dyn Objects) -> Option<()> {
         let card = self.card_of(&entry.id)?;
         let way_in = self.connect(USERS, card, EdgeKind::Route)?;
-        if let Some(Service { spec, .. }) = entry.object.get() {
-            let name = match spec.ports.first() {
-                Some(port) if entry.kind == EntryKind::NodePort => {
+        self.view.edges[way_in].is_assumed = false;
+        if let Some(Service { spec, status, .. }) = entry.object.get() {
+            let port = spec.ports.iter().find(|it| it.protocol == "TCP").or(spec.ports.first());
+            let name = match port {
+                // Until a load balancer has an address, users come by its node port.
+                Some(port) if port.node_port > 0 && status.load_balancer.ingress.is_empty() => {
                     format_smolstr!("NodePort {}", port.node_port)
                 }
                 _ => spec.kind.clone(),
@@ -276,18 +286,10 @@ impl Diagram {
         }
     }
 
-    /// Leads the users of an application without an entry to its likeliest front: of the cards
-    /// with a Service that no other such card leads to, the one with the most edges.
-    fn add_front(&mut self) {
-        let AppView { cards, edges, .. } = &self.view;
-        let serves = |at: usize| !cards[at].addresses.is_empty();
-        let is_behind = |at: usize| edges.iter().any(|it| it.to == at && serves(it.from));
-        let fronts = (0..cards.len()).rev().filter(|at| serves(*at) && !is_behind(*at));
-        if let Some(front) =
-            fronts.max_by_key(|at| edges.iter().filter(|it| it.from == *at).count())
-        {
-            self.connect(USERS, front, EdgeKind::Route);
-        }
+    /// Leads the users of an application without an entry to its likeliest front.
+    fn add_front(&mut self, graph: &Graph, cluster: &Cluster) -> Option<usize> {
+        let front = self.card_of_service(likeliest_front(cluster, graph)?)?;
+        self.connect(USERS, front, EdgeKind::Route)
     }
 
     fn finish_cards(&mut self) {

@@ -14,7 +14,7 @@ mod tiles;
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use orrery_api::{Collection, Key, Resource};
+use orrery_api::{Collection, Key, Object, Resource, Str};
 use orrery_app::{Graph, ObjectRef, Objects, Sources};
 use orrery_cluster::{BranchId, CallError, Cluster};
 use orrery_protocol::host::{Change, Notice};
@@ -48,6 +48,7 @@ pub(crate) struct AppCache {
     commands: usize,
     inputs: Vec<(Input, Option<u64>)>,
     profiles: u64,
+    stopped_nodes: Vec<Str>,
     graph: Graph,
     diagram: Diagram,
     /// The calls that would not connect, by caller and label, and the time of that test.
@@ -112,13 +113,17 @@ fn untranslated(text: &str) -> Words {
 }
 
 impl AppCache {
-    fn update_graph(&mut self, cluster: &Cluster) {
+    fn update_graph(&mut self, cluster: &Cluster, hides_causes: bool) {
+        let topology = cluster.topology();
+        let stopped = topology.hosts().filter(|it| !hides_causes && !cluster.network().is_up(*it));
+        let stopped: Vec<Str> = stopped.map(|it| Str::new(topology.name(it))).collect();
         let sources = cluster.app_sources();
         let is_current = |(input, version): &(Input, Option<u64>)| {
             input.read(sources.objects).map(Collection::version) == *version
         };
-        let is_unchanged =
-            self.profiles == sources.profiles.version() && self.inputs.iter().all(is_current);
+        let is_unchanged = self.profiles == sources.profiles.version()
+            && self.stopped_nodes == stopped
+            && self.inputs.iter().all(is_current);
         // While no apiserver is running, the last known state stays.
         let is_unknown = sources.objects.collection(Resource::PODS).is_none();
         if !self.inputs.is_empty() && (is_unchanged || is_unknown) {
@@ -127,7 +132,8 @@ impl AppCache {
         let objects = Recorder { objects: sources.objects, inputs: RefCell::default() };
         let recorded = Sources { objects: &objects, ..sources };
         self.graph = Graph::of(&recorded, &|namespace| !is_system_namespace(namespace));
-        self.diagram = Diagram::of(&self.graph, &objects);
+        self.diagram = Diagram::of(&self.graph, &objects, cluster, &stopped);
+        self.stopped_nodes = stopped;
         self.inputs = objects.inputs.into_inner();
         self.profiles = sources.profiles.version();
     }
@@ -181,7 +187,7 @@ impl Presenter {
             cache.tested = None;
         }
         if is_thorough || self.pictures.loads().is_none() || cache.inputs.is_empty() {
-            cache.update_graph(cluster);
+            cache.update_graph(cluster, hides_causes);
         }
         if hides_causes {
             cache.blocked = VecMap::default();

@@ -8,6 +8,7 @@ use orrery_view::app::geometry::{Form, Plan, foldable};
 use orrery_view::app::{AppQuery, AppView, CallChoice, CallNeed, CardKind, CardView, EdgeView};
 use orrery_view::clock::SeekTo;
 use orrery_view::editor::FileView;
+use orrery_view::story::Fault;
 use orrery_widgets::intent::Intent;
 
 /// What the page has received about the application.
@@ -204,4 +205,63 @@ fn only_a_manifest_with_several_workloads_offers_the_view_and_only_once() {
         page.work();
     }
     assert_eq!(page.app.offers, [3]);
+}
+
+#[test]
+fn without_an_entry_the_menu_and_an_assumed_edge_agree_on_the_front() {
+    let by_port = [tier("metrics", 9000, ""), tier("web", 80, "")];
+    let by_call = [tier("api", 80, ""), tier("web", 3000, "{name: API_URL, value: 'http://api'}")];
+    for tiers in [by_port, by_call] {
+        let page = open(&tiers.concat(), "");
+        assert_eq!(page.traffic.view.targets[0].start, "traffic start web");
+        assert!(page.app.edge("", "web").unwrap().is_assumed);
+    }
+}
+
+#[test]
+fn a_load_balancer_without_an_address_is_entered_by_its_node_port() {
+    let expose = "$ kubectl expose deployment api --name=door --type=LoadBalancer\nwait 2s";
+    let app = open(&tier("api", 8080, ""), expose).app;
+    let edge = app.edge("", "api").unwrap();
+    assert!(!edge.is_assumed && edge.names[0].starts_with("NodePort 3"), "{edge:?}");
+}
+
+#[test]
+fn users_request_a_path_that_causes_calls() {
+    let image = "istio/examples-bookinfo-productpage-v1";
+    let others = ["details", "reviews", "ratings"].map(|name| tier(name, 9080, ""));
+    let front = tier("api", 9080, "").replace("acme/api", image);
+    let mut page = open(&(front + &others.concat()), "");
+    let start = page.traffic.view.targets[0].start.clone();
+    assert_eq!(start, "traffic start api --path /productpage");
+    run(&mut page, &start, 3);
+    assert!(page.app.edge("api", "details").unwrap().is_active);
+    let notes =
+        &page.app.card("api").calls.iter().find(|it| it.label.contains("details")).unwrap().notes;
+    assert!(notes.iter().any(|it| it[0].contains("`/productpage`")), "{notes:?}");
+}
+
+#[test]
+fn a_tile_does_not_repeat_its_status() {
+    let crash = "$ kubectl annotate pods -l app=api orrery.sim/exit-code=1\nwait 25s";
+    let app = open(&tier("api", 8080, ""), crash).app;
+    let tile = &app.card("api").tiles[0];
+    let text = format!("{} {}", tile.status, tile.detail.as_ref().unwrap()[0]);
+    assert_eq!(text.matches("Error").count(), 1, "{text}");
+}
+
+#[test]
+fn no_request_passes_a_controller_whose_node_is_off() {
+    let script = "addon ingress-nginx\nwait 60s
+$ kubectl create ingress door --class=nginx --rule=/=api:8080\nwait 5s
+$ traffic start ingress/door\nwait 3s";
+    let mut page = open(&tier("api", 8080, ""), script);
+    assert!(page.app.edge("door", "api").unwrap().is_active);
+    let controller = page.traffic.view.stream.as_ref().unwrap().controller.as_ref().unwrap();
+    let node = controller.pods[0].node.clone();
+    page.send(Intent::Fault(Fault::StopHost(node.clone())));
+    page.play(6);
+    let detail = page.app.card("door").tiles[0].detail.as_ref().unwrap();
+    assert_eq!(detail[0], format!("{node} is off"));
+    assert!(!page.app.edge("door", "api").unwrap().is_active);
 }

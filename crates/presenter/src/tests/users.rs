@@ -153,6 +153,8 @@ fn a_crash_by_an_annotation_is_repaired_by_its_removal() {
     );
     let failure = latest_failure(&mut page);
     assert_eq!(failure.cause[0], "`api` could not reach `db`, whose container had exited.");
+    let steps = &failure.root_cause.as_ref().unwrap().steps;
+    assert!(steps[0].iter().all(|text| text.contains("`orrery.sim/exit-code`")), "{steps:?}");
     assert_repairs(&mut page, &failure);
 }
 

@@ -49,6 +49,7 @@ pub(super) fn root_cause(
     let in_both =
         |read: fn(&Diagnosis) -> String| Some(root.diagnosis.as_ref()?.each_ref().map(read));
     let fault = in_both(|it| format!("{}.", it.cause.trim_end_matches('.')));
+    let trigger = root.trigger().map(|it| it.brief_in_both().map(String::from));
     let quote = |field: &Location| {
         let object = object_at(findings, field)?;
         let (line, written) = source_line::find_with_value(session, object, &field.path.0)?;
@@ -59,7 +60,7 @@ pub(super) fn root_cause(
     let origin = root.diagnosis.as_ref().and_then(|[it, _]| it.origin.as_ref());
     let view = RootCauseView {
         origin: origin.map(|it| object_id(it.resource, &it.key)),
-        steps: fault.into_iter().chain(met).collect(),
+        steps: [trigger, fault, met].into_iter().flatten().collect(),
         evidence: in_both(|it| it.evidence.clone()).unwrap_or_default(),
         line,
         stored_value: stored_value.flatten(),

@@ -1,4 +1,4 @@
-//! Steady traffic on the page: its controls and picture (`targets`, `picture`, `entry`,
+//! Steady traffic on the page: its controls and picture (`targets`, `fronts`, `picture`, `entry`,
 //! `autoscalers`), the selected failure (`failure`, `hops`), and the replay with its fix
 //! (`replay`).
 //!
@@ -7,6 +7,7 @@
 mod autoscalers;
 mod entry;
 mod failure;
+mod fronts;
 mod hops;
 mod picture;
 mod replay;
@@ -23,6 +24,7 @@ use orrery_view::traffic::{RequestsView, TrafficView};
 
 pub(crate) use entry::way_in;
 pub(crate) use failure::SelectedFailure;
+pub(crate) use fronts::likeliest_front;
 pub(crate) use picture::lane;
 pub(crate) use replay::{Edit, Replay};
 pub(crate) use targets::lacks_http;
@@ -46,6 +48,7 @@ pub(crate) struct TrafficState {
     target_inputs: Vec<Option<u64>>,
     rollout_inputs: Vec<Option<u64>>,
     other_inputs: Option<[u64; 2]>,
+    fronts: fronts::Fronts,
 }
 
 /// Stores the versions of some collections. Returns whether they have changed.
@@ -60,6 +63,7 @@ impl TrafficState {
     /// Makes the next update read everything again, because the session is another.
     pub(crate) fn reset(&mut self) {
         (self.target_inputs, self.rollout_inputs) = Default::default();
+        self.fronts = fronts::Fronts::default();
     }
 }
 
@@ -86,7 +90,7 @@ impl Presenter {
                 | (others.is_some()
                     && std::mem::replace(&mut state.other_inputs, others) != others);
             let targets = match is_stale {
-                true => targets::all(cluster),
+                true => targets::all(cluster, &mut state.fronts),
                 false => state.traffic.targets.clone(),
             };
             let stream = stream.map(|stream| picture::stream(cluster, stream, pictures));

@@ -11,11 +11,17 @@ use orrery_sim::SharedSort;
 use orrery_view::subject::is_system_namespace;
 use orrery_view::traffic::Target;
 
+use super::fronts::{Front, Fronts};
 use crate::names::object_id;
 
 /// The resources whose changes can change the targets.
-pub(super) const INPUTS: [Resource; 4] =
-    [Resource::INGRESSES, Resource::SERVICES, Resource::DEPLOYMENTS, Resource::PODS];
+pub(super) const INPUTS: [Resource; 5] = [
+    Resource::CONFIGMAPS,
+    Resource::INGRESSES,
+    Resource::SERVICES,
+    Resource::DEPLOYMENTS,
+    Resource::PODS,
+];
 /// The most objects of one kind that are looked at.
 const OBJECTS_MAX: usize = 24;
 
@@ -37,7 +43,7 @@ pub(super) fn other_versions(cluster: &Cluster) -> Option<[u64; 2]> {
 
 /// Returns the user's Ingresses, HTTPRoutes and Services, the likeliest entry point first, and then
 /// the workloads that no Service selects.
-pub(super) fn all(cluster: &Cluster) -> Vec<Target> {
+pub(super) fn all(cluster: &Cluster, fronts: &mut Fronts) -> Vec<Target> {
     if cluster.config().style == Style::Bare {
         return Vec::new();
     }
@@ -55,14 +61,21 @@ pub(super) fn all(cluster: &Cluster) -> Vec<Target> {
     let entries: Vec<&Object> = of(Resource::INGRESSES).chain(routes).collect();
     let rules = entries.iter().flat_map(|entry| rules_of(cluster, entry));
     let routed: Vec<Key> = rules.flat_map(|rule| rule.backends).map(|(key, _)| key).collect();
-    let mut callable: Vec<&Object> = of(Resource::SERVICES).filter(|it| is_callable(it)).collect();
-    callable.shared_sort_by_key(|it| {
+    let stored =
+        |front: &Front| Some((super::entry::service(cluster, &front.service)?, front.path.clone()));
+    let mut callable: Vec<_> =
+        fronts.get(cluster).iter().filter_map(stored).take(OBJECTS_MAX).collect();
+    callable.shared_sort_by_key(|(it, _)| {
         let is_internal = it.get::<Service>().is_some_and(|it| it.spec.kind == "ClusterIP");
-        [is_internal, !routed.contains(&it.key()), it.namespace() != "default"]
+        [is_internal, !routed.contains(&it.key())]
     });
-    let called = entries.into_iter().chain(callable).map(|object| {
+    let called = entries.into_iter().map(|it| (it, None)).chain(callable).map(|(object, path)| {
         let name = format!("{}/{}", object.resource().info().singular, object.name());
-        target(object, start_command(&name, object.namespace()), false)
+        let mut start = start_command(&name, object.namespace());
+        if let Some(path) = path {
+            start += &format!(" --path {}", shell::word(&path));
+        }
+        target(object, start, false)
     });
     let services: Vec<&Object> = of(Resource::SERVICES).collect();
     let exposed = of(Resource::DEPLOYMENTS).chain(of(Resource::PODS)).filter_map(|object| {
@@ -87,7 +100,10 @@ fn is_users(object: &Object) -> bool {
         && (namespace, object.name()) != ("default", "kubernetes")
 }
 
-fn is_callable(service: &Object) -> bool {
+pub(super) fn is_callable(service: &Object) -> bool {
+    if !is_users(service) || service.meta().controller().is_some() {
+        return false;
+    }
     service.get::<Service>().is_some_and(|Service { spec, .. }| {
         !matches!(spec.cluster_ip.as_str(), "" | "None")
             && spec.ports.iter().any(|port| port.protocol == "TCP")
