@@ -20,9 +20,9 @@ pub struct Sources<'a> {
 pub trait Objects {
     fn collection(&self, resource: Resource) -> Option<&Collection>;
 
-    /// Returns whether a Service of this name has been deleted.
-    fn was_deleted(&self, _service: &Key) -> bool {
-        false
+    /// Returns the last Service of this name that was deleted.
+    fn deleted_service(&self, _key: &Key) -> Option<&Object> {
+        None
     }
 
     /// Returns the objects of a custom resource whose definition is not among the objects.

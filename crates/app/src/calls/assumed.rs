@@ -80,7 +80,15 @@ impl Caller<'_> {
 
     fn assume(&self, mention: &Mention) -> Option<Call> {
         let address = &mention.address;
-        let (mut call, service) = self.call_to(&address.host, mention.source.clone());
+        let (mut call, mut service) = self.call_to(&address.host, mention.source.clone());
+        // A Service that was deleted has not moved out of the cluster.
+        if service.is_none()
+            && call.alias.is_none()
+            && let Some(deleted) = self.resolver.deleted_service(&address.host)
+        {
+            call.callee = Callee::Missing { near_miss: None };
+            service = Some(deleted);
+        }
         call.is_made_by_program = mention.is_made_by_program;
         call.on_paths.extend(mention.proxied_path.clone());
         let stated = address.port.or(mention.sibling_port).or(address.scheme_port());

@@ -171,9 +171,7 @@ impl Caller<'_> {
             return;
         }
         let is_really_dialed = !call.is_assumed() || call.is_made_by_program;
-        let is_missing = is_really_dialed && self.resolver.is_cluster_name(&call.host)
-            || self.resolver.names_deleted_service(&call.host);
-        call.callee = match is_missing {
+        call.callee = match is_really_dialed && self.resolver.is_cluster_name(&call.host) {
             true => Callee::Missing { near_miss },
             false => Callee::Outside { near_miss },
         };

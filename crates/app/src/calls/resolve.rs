@@ -102,16 +102,17 @@ impl<'a> Resolver<'a> {
         }
     }
 
-    /// Returns whether a host names a Service that has been deleted, or a pod of one.
-    pub(super) fn names_deleted_service(self, host: &str) -> bool {
+    /// Returns the deleted Service that a host names, or of which it names a pod.
+    pub(super) fn deleted_service(self, host: &str) -> Option<Typed<Service>> {
         let own = &self.template.meta.namespace;
-        let was_deleted =
-            |namespace: &str, name: &str| self.objects.was_deleted(&Key::new(namespace, name));
+        let get = |namespace: &str, name: &str| {
+            self.objects.deleted_service(&Key::new(namespace, name))?.typed()
+        };
         match qualified(host).unwrap_or(host).split('.').collect::<Vec<_>>()[..] {
-            [name] => was_deleted(own, name),
-            [first, second] => was_deleted(second, first) || was_deleted(own, second),
-            [_, name, namespace] => was_deleted(namespace, name),
-            _ => false,
+            [name] => get(own, name),
+            [first, second] => get(second, first).or_else(|| get(own, second)),
+            [_, name, namespace] => get(namespace, name),
+            _ => None,
         }
     }
 

@@ -11,7 +11,7 @@ use crate::hosts::{Hosts, Master, furthest_apiserver};
 use crate::simulator::Simulator;
 use crate::topology::{Topology, port};
 use crate::{AnySink, Config};
-use orrery_api::{Collection, Key, Resource};
+use orrery_api::{Collection, Key, Object, Resource};
 use orrery_app::{Objects, Sources};
 use orrery_cloud::Cloud;
 use orrery_images::profile::Profiles;
@@ -60,8 +60,8 @@ impl Objects for View<'_> {
         Self::collection(self, resource)
     }
 
-    fn was_deleted(&self, service: &Key) -> bool {
-        self.traffic.deleted_services.contains_key(service)
+    fn deleted_service(&self, key: &Key) -> Option<&Object> {
+        self.traffic.deleted_services.get(key)
     }
 
     fn custom(&self, group: &str, plural: &str) -> Option<&Collection> {

@@ -15,8 +15,8 @@ impl Objects for Cluster {
         Self::collection(self, resource)
     }
 
-    fn was_deleted(&self, service: &Key) -> bool {
-        self.traffic.deleted_services.contains_key(service)
+    fn deleted_service(&self, key: &Key) -> Option<&Object> {
+        self.traffic.deleted_services.get(key)
     }
 
     fn custom(&self, group: &str, plural: &str) -> Option<&Collection> {

@@ -13,8 +13,8 @@ use super::request::Requests;
 use super::spans::SpanTrees;
 use super::steady::SteadyTraffic;
 use orrery_api::rpc::{ToClient, WatchEvent};
-use orrery_api::{Key, Resource};
-use orrery_sim::{HostId, Set, VecMap};
+use orrery_api::{Key, Object, Resource};
+use orrery_sim::{HostId, Map, VecMap};
 
 /// The most deleted Services that are remembered.
 const DELETED_SERVICES_MAX: usize = 10_000;
@@ -32,7 +32,7 @@ pub(crate) struct Traffic {
     pub(super) pod_calls: PodCallCache,
     /// The Services that have been deleted. An assumed call to one fails, where any other address
     /// without a Service is taken to be outside the cluster.
-    pub(super) deleted_services: Set<Key>,
+    pub(super) deleted_services: Map<Key, Object>,
     pub(super) dependents: Dependents,
     /// The requests to apiservers that await a response, each with the address that was dialed and
     /// the apiserver's host.
@@ -52,7 +52,7 @@ impl Traffic {
                 && let Some(object) = &change.before
                 && object.resource() == Resource::SERVICES
                 && self.deleted_services.len() < DELETED_SERVICES_MAX
-                && self.deleted_services.add(object.key())
+                && self.deleted_services.insert(object.key(), object.clone()).is_none()
             {
                 self.pod_calls = PodCallCache::default();
             }

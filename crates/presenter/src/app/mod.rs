@@ -95,8 +95,8 @@ impl Objects for Recorder<'_> {
         self.read(Input::BuiltIn(resource))
     }
 
-    fn was_deleted(&self, service: &Key) -> bool {
-        self.objects.was_deleted(service)
+    fn deleted_service(&self, key: &Key) -> Option<&Object> {
+        self.objects.deleted_service(key)
     }
 
     fn custom(&self, group: &str, plural: &str) -> Option<&Collection> {
