@@ -105,7 +105,7 @@ test("a pasted shop loses its database, shows the root cause, and recovers", () 
     await page.getByRole("switch", { name: "Users" }).click();
     await page.getByRole("menu").getByText("ingress/shop", { exact: true }).click();
     await see(page, ".caption", "Requests are being answered");
-    await see(page, ".app-edge--active", "/api");
+    await see(page, ".app-edge--active .app-edge__label", "/api");
     await eventually(async () => assert.equal(await movingDots(page), 5));
 
     await enter(page, "kubectl scale deployment postgres -n shop --replicas=0");
@@ -147,7 +147,7 @@ test("by keyboard, a call becomes optional and another is added", () =>
     await page.getByRole("button", { name: "Calls of api" }).press("Enter");
     await page.locator(".app-calls:focus").waitFor();
     await page.getByRole("button", { name: "Add a call" }).press("Enter");
-    await see(page, ".app-edge--active", "Call from api to search");
+    await see(page, ".app-edge--active .app-edge__label", "Call from api to search");
     await page.keyboard.press("Escape");
     await page.getByRole("radio", { name: "Table" }).press("Enter");
     await see(page, ".app__table td", /db · Declared · Optional · \d+\/s · all fail/);

@@ -44,13 +44,11 @@ fn route_rates(diagram: &mut Diagram, stream: &Stream, now: Time) -> Vec<(usize,
     for route in &stream.routes {
         let rates = route.meter.rates(now);
         found.extend(way_in.map(|edge| (edge, rates)));
+        let rates = route.forwarded.rates(now);
         for (service, _) in route.plan.backends.iter().filter(|_| route.plan.is_ingress) {
             let edge =
                 diagram.card_of_service(service).and_then(|to| diagram.edge_between(entry, to));
-            // Without a controller, no request gets past the entry.
-            let Some(edge) = edge.filter(|_| has_ready_pod(&diagram.view.cards[entry])) else {
-                continue;
-            };
+            let Some(edge) = edge else { continue };
             match route.plan.backends.len() {
                 1 => found.push((edge, rates)),
                 // The requests of a weighted rule are not counted by backend.

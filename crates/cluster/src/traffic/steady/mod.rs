@@ -58,6 +58,8 @@ pub struct SteadyTraffic {
 pub struct Route {
     pub plan: Arc<Plan>,
     pub meter: Meter,
+    /// The requests that got past the ingress controller, if there is one.
+    pub forwarded: Meter,
 }
 
 /// The requests to one target.
@@ -98,7 +100,7 @@ pub(super) struct SteadyRequest {
 
 impl Route {
     fn new(plan: Plan) -> Self {
-        Self { plan: plan.into(), meter: Meter::default() }
+        Self { plan: plan.into(), meter: Meter::default(), forwarded: Meter::default() }
     }
 }
 
@@ -133,9 +135,12 @@ impl Stream {
         self.started + Duration::from_micros(index * 1_000_000 / u64::from(self.plan.rate))
     }
 
-    fn count_on_route(&mut self, plan: &Arc<Plan>, has_failed: bool, now: Time) {
+    fn count_on_route(&mut self, plan: &Arc<Plan>, failure: Option<&Failure>, now: Time) {
         if let Some(route) = self.routes.iter_mut().find(|route| Arc::ptr_eq(&route.plan, plan)) {
-            route.meter.count(has_failed, now);
+            route.meter.count(failure.is_some(), now);
+            if failure.is_none_or(|failure| failure.root > 0) {
+                route.forwarded.count(failure.is_some(), now);
+            }
         }
     }
 }

@@ -135,7 +135,7 @@ impl Totals {
     }
 }
 
-fn route_value(Route { plan, meter }: &Route) -> Value {
+fn route_value(Route { plan, meter, .. }: &Route) -> Value {
     Value::map([
         ("url", plan.url().into()),
         ("service", plan.service.name().into()),
@@ -185,7 +185,7 @@ pub(super) fn to_text(stream: &Stream) -> String {
     }
     if stream.routes.len() > 1 {
         let mut rows = vec![["ROUTE", "SERVICE", "ANSWERED", "FAILED"].map(str::to_owned).to_vec()];
-        rows.extend(stream.routes.iter().map(|Route { plan, meter }| {
+        rows.extend(stream.routes.iter().map(|Route { plan, meter, .. }| {
             let service = plan.service.name().to_owned();
             vec![plan.url(), service, meter.answered.to_string(), meter.failed.to_string()]
         }));

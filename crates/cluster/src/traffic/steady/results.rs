@@ -145,7 +145,7 @@ impl DataPlane<'_> {
         }
         let failure = Arc::new(failure);
         let Some(stream) = self.traffic.steady.stream(steady.stream) else { return };
-        stream.count_on_route(plan, true, self.sim.now);
+        stream.count_on_route(plan, Some(&failure), self.sim.now);
         stream.tally.add_failure(failure.clone());
         Arc::make_mut(&mut self.traffic.steady.history).add_failure(failure);
     }
@@ -166,7 +166,7 @@ impl DataPlane<'_> {
         let server = self.answering_pod(&steady.plan, request);
         let ip = server.as_ref().map(|(ip, _)| *ip);
         let Some(stream) = self.traffic.steady.stream(steady.stream) else { return };
-        stream.count_on_route(&steady.plan, false, now);
+        stream.count_on_route(&steady.plan, None, now);
         stream.tally.add_answer(steady.index, now.since(request.sent));
         if let Some((ip, pod)) = server {
             let known = stream.answers.get(&ip).filter(|(known, _)| known.uid() == pod.uid());
