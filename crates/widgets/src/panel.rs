@@ -111,7 +111,7 @@ pub enum Block {
     Columns(Vec<Vec<Block>>),
     /// A framed group.
     Card(Vec<Block>),
-    Form(Form),
+    Form(Box<Form>),
 }
 
 /// A folded form that overrides the behavior of an object's programs.

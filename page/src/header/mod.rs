@@ -152,7 +152,9 @@ fn BreakButton() -> impl IntoView {
             class="button header__break"
             aria-haspopup="menu"
             aria-expanded=move || {
-                page.menu.with(|menu| menu.as_ref().is_some_and(|m| m.opener == break_menu::BUTTON)).to_string()
+                page.menu
+                    .with(|menu| menu.as_ref().is_some_and(|it| it.opener == break_menu::BUTTON))
+                    .to_string()
             }
             on:click=open
         >

@@ -39,7 +39,7 @@ fn block(page: Page, block: Block) -> AnyView {
                 .into_any()
         }
         Block::Gauge(it) => gauge(it),
-        Block::Form(it) => super::form::form(page, it),
+        Block::Form(it) => super::form::form(page, *it),
         Block::Columns(columns) => {
             let column = |blocks| view! { <div class="info-panel">{all(page, blocks)}</div> };
             let columns = columns.into_iter().map(column).collect_view();

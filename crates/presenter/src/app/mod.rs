@@ -11,11 +11,10 @@ mod diagram;
 mod flow;
 mod tiles;
 
-use std::cell::RefCell;
 use std::sync::Arc;
 
-use orrery_api::{Collection, Key, Object, Resource, Str};
-use orrery_app::{Graph, ObjectRef, Objects, Sources};
+use orrery_api::{Collection, Resource, Str};
+use orrery_app::{Graph, ObjectRef, Objects};
 use orrery_cluster::{BranchId, CallError, Cluster};
 use orrery_protocol::host::{Change, Notice};
 use orrery_sim::{Time, VecMap};
@@ -46,7 +45,7 @@ pub(crate) struct AppCache {
     branch: BranchId,
     /// The number of commands that had run at the last update.
     commands: usize,
-    inputs: Vec<(Input, Option<u64>)>,
+    inputs: Vec<Option<u64>>,
     profiles: u64,
     stopped_nodes: Vec<Str>,
     graph: Graph,
@@ -57,51 +56,30 @@ pub(crate) struct AppCache {
     quotes: Quotes,
 }
 
-/// A collection that the graph has read.
-#[derive(PartialEq)]
-enum Input {
-    BuiltIn(Resource),
-    Custom { group: String, plural: String },
-}
-
-impl Input {
-    fn read<'a>(&self, objects: &'a dyn Objects) -> Option<&'a Collection> {
-        match self {
-            Self::BuiltIn(resource) => objects.collection(*resource),
-            Self::Custom { group, plural } => objects.custom(group, plural),
-        }
-    }
-}
-
-/// Notes the version of each collection that is read through it.
-struct Recorder<'a> {
-    objects: &'a dyn Objects,
-    inputs: RefCell<Vec<(Input, Option<u64>)>>,
-}
-
-impl Recorder<'_> {
-    fn read(&self, input: Input) -> Option<&Collection> {
-        let collection = input.read(self.objects);
-        let mut inputs = self.inputs.borrow_mut();
-        if inputs.iter().all(|(known, _)| *known != input) {
-            inputs.push((input, collection.map(Collection::version)));
-        }
-        collection
-    }
-}
-
-impl Objects for Recorder<'_> {
-    fn collection(&self, resource: Resource) -> Option<&Collection> {
-        self.read(Input::BuiltIn(resource))
-    }
-
-    fn deleted_service(&self, key: &Key) -> Option<&Object> {
-        self.objects.deleted_service(key)
-    }
-
-    fn custom(&self, group: &str, plural: &str) -> Option<&Collection> {
-        self.read(Input::Custom { group: group.into(), plural: plural.into() })
-    }
+/// Returns the versions of the collections that the graph is read from.
+fn input_versions(objects: &dyn Objects) -> Vec<Option<u64>> {
+    let built_in = [
+        Resource::CONFIGMAPS,
+        Resource::CRONJOBS,
+        Resource::DAEMONSETS,
+        Resource::DEPLOYMENTS,
+        Resource::HORIZONTALPODAUTOSCALERS,
+        Resource::INGRESSES,
+        Resource::JOBS,
+        Resource::NAMESPACES,
+        Resource::PERSISTENTVOLUMECLAIMS,
+        Resource::PODDISRUPTIONBUDGETS,
+        Resource::PODS,
+        Resource::REPLICASETS,
+        Resource::REPLICATIONCONTROLLERS,
+        Resource::SECRETS,
+        Resource::SERVICES,
+        Resource::STATEFULSETS,
+    ];
+    let custom =
+        ["gateways", "httproutes"].map(|it| objects.custom("gateway.networking.k8s.io", it));
+    let all = built_in.map(|it| objects.collection(it)).into_iter().chain(custom);
+    all.map(|it| it.map(Collection::version)).collect()
 }
 
 fn id_of(object: &ObjectRef) -> ObjectId {
@@ -118,23 +96,19 @@ impl AppCache {
         let stopped = topology.hosts().filter(|it| !hides_causes && !cluster.network().is_up(*it));
         let stopped: Vec<Str> = stopped.map(|it| Str::new(topology.name(it))).collect();
         let sources = cluster.app_sources();
-        let is_current = |(input, version): &(Input, Option<u64>)| {
-            input.read(sources.objects).map(Collection::version) == *version
-        };
+        let inputs = input_versions(sources.objects);
         let is_unchanged = self.profiles == sources.profiles.version()
             && self.stopped_nodes == stopped
-            && self.inputs.iter().all(is_current);
+            && self.inputs == inputs;
         // While no apiserver is running, the last known state stays.
         let is_unknown = sources.objects.collection(Resource::PODS).is_none();
         if !self.inputs.is_empty() && (is_unchanged || is_unknown) {
             return;
         }
-        let objects = Recorder { objects: sources.objects, inputs: RefCell::default() };
-        let recorded = Sources { objects: &objects, ..sources };
-        self.graph = Graph::of(&recorded, &|namespace| !is_system_namespace(namespace));
-        self.diagram = Diagram::of(&self.graph, &objects, cluster, &stopped);
+        self.graph = Graph::of(&sources, &|namespace| !is_system_namespace(namespace));
+        self.diagram = Diagram::of(&self.graph, sources.objects, cluster, &stopped);
         self.stopped_nodes = stopped;
-        self.inputs = objects.inputs.into_inner();
+        self.inputs = inputs;
         self.profiles = sources.profiles.version();
     }
 

@@ -141,7 +141,7 @@ pub(crate) fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option
         value: value(key).to_owned(),
         example: example.to_owned(),
     };
-    let form = Block::Form(Form {
+    let form = Block::Form(Box::new(Form {
         title: text(CHANGE),
         hint: text(if path.is_empty() { OF_POD } else { OF_TEMPLATE }),
         buttons: Cell::Buttons(buttons),
@@ -151,7 +151,7 @@ pub(crate) fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option
         write_profile: text(texts::WRITE_PROFILE),
         facts_title: text(texts::FACTS),
         facts,
-    });
+    }));
     // The notes are one block, so that the form keeps its place and the focus when they change.
     Some(vec![Block::Columns(vec![blocks]), form])
 }

@@ -279,7 +279,7 @@ impl View<'_> {
         workers.chain(masters()).filter(|it| self.has_rules(*it) && self.is_open_to_users(*it))
     }
 
-    /// Returns the node whose rules get the next request. Users stay with `current` while it serves.
+    /// Returns the node whose rules get the next request. Users keep `current` while it serves.
     pub(super) fn entry_node(&self, plan: &Plan, current: Option<HostId>) -> Option<HostId> {
         let current = current.filter(|node| self.has_rules(*node));
         match plan.way {
