@@ -1966,6 +1966,13 @@ Object.assign(globalThis, {
       ],
       map: "3.3.0.1.1.1",
     },
+    "three-tier": {
+      title: [
+        "Three-tier app: web, API and database",
+        "3티어 앱: 웹, API, 데이터베이스",
+      ],
+      map: "3.3.0.2.2.3",
+    },
     "fragile": {
       title: [
         "Shop that fails the stress test",
