@@ -23,7 +23,6 @@ pub enum Pane {
     /// The playback controls and the timeline.
     Time,
     /// The diagram of the application.
-    #[doc(hidden)]
     App,
 }
 
