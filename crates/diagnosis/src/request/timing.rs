@@ -86,8 +86,7 @@ impl Sample {
         let pod = backend.and_then(|it| cluster.backend_pod(it.ip));
         let hop = failure.root_span();
         let in_rules = |service| {
-            let rules = cluster.rules_in_force(hop.node).filter(|_| hop.uses_rules)?;
-            Some(rules.endpoints_of(service, hop.port, None).iter().map(|it| it.0).collect())
+            cluster.service_endpoints(service, hop.port, hop.node).filter(|_| hop.uses_rules)
         };
         Self {
             at: cluster.now(),

@@ -97,7 +97,7 @@ fn root_card(
     if matches!(failure.cause, Cause::ClientDown | Cause::NoFreeConnection) {
         return None;
     }
-    let span = failure.spans.get(failure.root)?;
+    let span = failure.root_span();
     let objects = cluster.app_sources().objects;
     let of_pod = || {
         let pod = cluster.backend_pod(span.backend.as_ref()?.ip)?;
