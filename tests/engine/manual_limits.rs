@@ -225,9 +225,21 @@ crates/cluster/src/traffic/steady/command.rs CONNECTIONS_MAX count
 crates/cluster/src/traffic/steady/plan.rs ROUTES_MAX count
     Hosts and paths of one stream | `traffic start` fails
 crates/images/src/calls.rs CALLS_MAX count
-    Calls of a pod | A longer list is an error, and no more are assumed
+    Calls of a pod | A longer list is an error. Beyond that many from all sources, the rest are left out
 crates/app/src/calls/mentions.rs BYTES_MAX bytes
     Variables, arguments and files of a container that are searched for addresses | No calls are assumed from the rest
+crates/app/src/calls/inputs.rs ITEMS_MAX count
+    Variables, arguments or files of a container that are searched, of each kind | No calls are assumed from the rest
+crates/app/src/calls/inputs.rs TEXT_BYTES_MAX bytes
+    One value or file that is searched for addresses | Calls in it can be missed
+crates/app/src/calls/mentions.rs MENTIONS_MAX count
+    Addresses that are read from one container | No calls are assumed from the rest
+crates/app/src/calls/resolve.rs COMPARED_MAX count
+    Services of the namespace, and of the cluster, that are searched for a near miss or a cluster IP | The rest are not found
+crates/cluster/src/traffic/state.rs DELETED_SERVICES_MAX count
+    Deleted Services that are remembered | An assumed call to a later one is taken to work
+crates/diagnosis/src/entry.rs SERVICES_MAX count
+    Backends of an Ingress or an HTTPRoute whose pods *Why* diagnoses | The rest only show their endpoints
 crates/cluster/src/traffic/server_calls.rs DEPTH_MAX count
     Depth of the calls for one request | Deeper calls are not made, and the request counts as `truncated`
 crates/cluster/src/traffic/spans.rs SPANS_MAX count
