@@ -13,21 +13,32 @@ use std::time::Duration;
 use super::dom;
 use super::page::Page;
 
+/// How long an open request waits for an animation frame. A browser gives none to an embed that is
+/// out of view.
+const FRAME_TIMEOUT: Duration = Duration::from_millis(50);
+
 /// The state of the frame loop.
 #[derive(Default)]
 pub struct Frame {
     pace: Pace,
     /// The start time of the last frame; `None` if the loop was idle.
     last_ms: Option<f64>,
-    scheduled: bool,
+    animation_frame: Option<AnimationFrameRequestHandle>,
+    timeout: Option<TimeoutHandle>,
 }
 
 /// Schedules a frame unless one is already scheduled.
 pub fn wake(page: Page, frame: StoredValue<Frame, LocalStorage>) {
-    let scheduled = frame.try_update_value(|frame| std::mem::replace(&mut frame.scheduled, true));
-    if scheduled == Some(false) {
-        request_animation_frame(move || tick(page, frame));
-    }
+    frame.try_update_value(|state| {
+        if state.animation_frame.is_none() {
+            let run = move || tick(page, frame, false);
+            state.animation_frame = request_animation_frame_with_handle(run).ok();
+        }
+        if state.timeout.is_none() && page.open_requests.get_value() > 0 {
+            let run = move || tick(page, frame, true);
+            state.timeout = set_timeout_with_handle(run, FRAME_TIMEOUT).ok();
+        }
+    });
 }
 
 /// Boots the cluster of `engine` for as long as one frame would, before the page is connected.
@@ -40,18 +51,27 @@ fn has_time(start_ms: f64, budget: Duration) -> bool {
     dom::now_ms() - start_ms < budget.as_secs_f64() * 1000.0
 }
 
-fn tick(page: Page, frame: StoredValue<Frame, LocalStorage>) {
+fn tick(page: Page, frame: StoredValue<Frame, LocalStorage>, is_unseen: bool) {
     let start = dom::now_ms();
     let Some(mut state) = frame.try_update_value(std::mem::take) else {
         return;
     };
-    state.scheduled = false;
+    if let Some(animation_frame) = state.animation_frame.take() {
+        animation_frame.cancel();
+    }
+    if let Some(timeout) = state.timeout.take() {
+        timeout.clear();
+    }
     let elapsed_ms = state.last_ms.map_or(0.0, |last| (start - last).max(0.0));
     let elapsed = Duration::from_micros((elapsed_ms * 1000.0) as u64);
     let speed = page.with_host(|host| host.speed());
-    state.pace.begin(elapsed, speed);
-    if page.store.is_large.get_untracked() {
-        state.pace.hurry(speed);
+    if is_unseen {
+        state.pace.begin_unseen(elapsed, speed);
+    } else {
+        state.pace.begin(elapsed, speed);
+        if page.store.is_large.get_untracked() {
+            state.pace.hurry(speed);
+        }
     }
     let has_time = |pace: &Pace, slice: Slice| has_time(start, pace.share(slice.is_loading));
     let busy = page.with_host(|host| state.pace.run(host, &has_time)).has_more_work();

@@ -191,6 +191,9 @@ pub struct Page {
     pub opened: RwSignal<Option<OpenResult>>,
     /// Changes when the engine's worker has a new response to a query.
     query_updates: RwSignal<u64>,
+    /// The number of the host page's requests that wait for the simulation. While there are any,
+    /// the frame loop also runs out of view.
+    pub open_requests: StoredValue<u32>,
     pub(crate) next_toast: StoredValue<u64>,
     relay: StoredValue<Rc<RefCell<Relay>>, LocalStorage>,
     frame: StoredValue<Frame, LocalStorage>,
@@ -240,6 +243,7 @@ impl Page {
             change_count: RwSignal::new(0),
             opened: RwSignal::new(None),
             query_updates: RwSignal::new(0),
+            open_requests: StoredValue::new(0),
             next_toast: StoredValue::new(0),
             relay: StoredValue::new_local(Rc::new(RefCell::new(relay))),
             frame: StoredValue::new_local(Frame::default()),

@@ -22,6 +22,8 @@ const RUSHING_SPEED: Speed = Speed { thousandths: 100_000 };
 
 /// Maximum real time to catch up on, after a hidden tab or on a slow machine.
 const OWED_MAX: Duration = Duration::from_millis(100);
+/// The same for an embed that is out of view, whose timers a browser fires once a second.
+const UNSEEN_OWED_MAX: Duration = Duration::from_secs(1);
 
 /// The real time over which the reached speed is measured.
 const MEASURE_INTERVAL: Duration = Duration::from_millis(500);
@@ -42,11 +44,22 @@ pub struct Pace {
 impl Pace {
     /// Starts a frame, `elapsed` after the previous one. `speed` is `None` while paused.
     pub fn begin(&mut self, elapsed: Duration, speed: Option<Speed>) {
-        let elapsed = elapsed.min(OWED_MAX);
+        self.begin_with_limit(elapsed, speed, OWED_MAX);
+    }
+
+    /// Starts a frame that nobody sees. Such frames are rare, so each gets the budget of loading.
+    #[doc(hidden)]
+    pub fn begin_unseen(&mut self, elapsed: Duration, speed: Option<Speed>) {
+        self.begin_with_limit(elapsed, speed, UNSEEN_OWED_MAX);
+        self.is_rushing = true;
+    }
+
+    fn begin_with_limit(&mut self, elapsed: Duration, speed: Option<Speed>, owed_max: Duration) {
+        let elapsed = elapsed.min(owed_max);
         match speed {
             Some(speed) => {
                 let owed = self.owed + speed.simulated(elapsed);
-                self.owed = owed.min(speed.simulated(OWED_MAX));
+                self.owed = owed.min(speed.simulated(owed_max));
                 self.measured_real += elapsed;
             }
             None => *self = Self::default(),
@@ -121,6 +134,14 @@ mod tests {
     use super::*;
 
     const FRAME: Duration = Duration::from_millis(16);
+
+    #[test]
+    fn an_unseen_frame_keeps_up_with_a_throttled_timer() {
+        let mut pace = Pace::default();
+        pace.begin_unseen(Duration::from_secs(1), Some(Speed::REAL));
+        assert_eq!(pace.owed(), Duration::from_secs(1));
+        assert_eq!(pace.share(false), BUDGET_LOADING);
+    }
 
     #[test]
     fn unsimulated_time_carries_over_to_the_next_frame() {

@@ -130,6 +130,7 @@ fn handle_request(workspace: Workspace, kind: &str, value: &JsValue) -> Result<J
             let pane = Pane::ALL.into_iter().find(|pane| pane.slug() == name);
             super::show(page, pane.ok_or_else(|| format!("unknown view {name:?}"))?);
         }
+        "theme" => page.dark.set(text(value)? == "dark"),
         "getState" => return Ok(workspace.document().hash.into()),
         "getShareUrl" => return Ok(crate::share::link(workspace).into()),
         _ => return Err(format!("unknown request {kind:?}")),
@@ -153,6 +154,7 @@ fn exec(page: Page, port: MessagePort, id: f64, value: &JsValue) {
         Err(error) => return post(&port, &[("id", id.into()), ("error", error.into())]),
     };
     let key = id.to_bits();
+    page.open_requests.update_value(|count| *count += 1);
     page.send(Intent::Exec(key, line));
     leptos::task::spawn_local(async move {
         let output = loop {
@@ -166,6 +168,7 @@ fn exec(page: Page, port: MessagePort, id: f64, value: &JsValue) {
                 break output;
             }
         };
+        page.open_requests.update_value(|count| *count -= 1);
         let lines = match output {
             Ok(lines) => lines,
             Err(error) => return post(&port, &[("id", id.into()), ("error", error.into())]),
