@@ -357,6 +357,7 @@ impl ViewStore {
             Change::Diagnostics(..) => {}
             Change::FixPreview(preview) => self.fix_preview.set(Some(preview)),
             Change::Download(request) => self.download.set(request),
+            Change::Tutorial(_) => {}
             Change::Examples(examples) => self.examples.set(examples),
             Change::Player(player) => self.player.set(player),
             Change::Overview(overview) => {

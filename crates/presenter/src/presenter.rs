@@ -329,6 +329,7 @@ impl Host for Presenter {
             Intent::SetPullPolicy(image, drafts) => self.set_pull_policy(&image, drafts),
             Intent::Player(action) => self.act_in_player(action),
             Intent::Raft(action) => self.act_in_sandbox(&action),
+            Intent::Tutorial(_) => {}
         }
     }
 

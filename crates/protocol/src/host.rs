@@ -34,6 +34,7 @@ use orrery_view::stream::StreamWindow;
 use orrery_view::subject::Subject;
 use orrery_view::traffic::failure::FailureView;
 use orrery_view::traffic::{RequestsView, TrafficView};
+use orrery_view::tutorial::TutorialChange;
 use orrery_widgets::console::ConsoleChange;
 use orrery_widgets::intent::Intent;
 use orrery_widgets::panel::{Panel, Topic};
@@ -171,6 +172,9 @@ pub enum Change {
     /// The App view, sent while it is visible.
     #[doc(hidden)]
     App(Arc<AppView>),
+    /// An update to the blocks of a tutorial.
+    #[doc(hidden)]
+    Tutorial(TutorialChange),
 }
 
 /// The content of a toast.

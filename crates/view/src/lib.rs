@@ -65,5 +65,7 @@ pub mod stress;
 pub mod subject;
 pub mod traffic;
 pub mod treegrid;
+#[doc(hidden)]
+pub mod tutorial;
 pub mod vi;
 pub mod walkthrough;

@@ -22,6 +22,7 @@ use orrery_view::review::FixRequest;
 use orrery_view::story::Fault;
 use orrery_view::stream::StreamQuery;
 use orrery_view::subject::{ObjectId, Subject};
+use orrery_view::tutorial::TutorialAction;
 
 use crate::shells::ShellInput;
 
@@ -159,6 +160,9 @@ pub enum Intent {
     /// editor's files get the declaration too.
     #[doc(hidden)]
     SetCall(CallChoice, Vec<FileView>),
+    /// Performs an action in a tutorial.
+    #[doc(hidden)]
+    Tutorial(TutorialAction),
 }
 
 impl Intent {
