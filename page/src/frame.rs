@@ -65,8 +65,8 @@ fn tick(page: Page, frame: StoredValue<Frame, LocalStorage>, is_unseen: bool) {
     let elapsed_ms = state.last_ms.map_or(0.0, |last| (start - last).max(0.0));
     let elapsed = Duration::from_micros((elapsed_ms * 1000.0) as u64);
     let speed = page.with_host(|host| host.speed());
-    if is_unseen {
-        state.pace.begin_unseen(elapsed, speed);
+    if is_unseen || page.is_catching_up() {
+        state.pace.begin_long(elapsed, speed);
     } else {
         state.pace.begin(elapsed, speed);
         if page.store.is_large.get_untracked() {

@@ -431,6 +431,11 @@ impl Page {
         self.with_host(|host| host.worker()).is_some_and(|worker| worker.has_pending)
     }
 
+    /// Returns whether playback is making up for the time that loading took.
+    pub fn is_catching_up(self) -> bool {
+        self.relay.with_value(|relay| relay.borrow().is_catching_up())
+    }
+
     /// Applies all pending changes from the engine.
     pub fn drain(self) {
         for change in self.with_host(|host| host.changes()) {

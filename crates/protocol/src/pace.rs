@@ -22,8 +22,8 @@ const RUSHING_SPEED: Speed = Speed { thousandths: 100_000 };
 
 /// Maximum real time to catch up on, after a hidden tab or on a slow machine.
 const OWED_MAX: Duration = Duration::from_millis(100);
-/// The same for an embed that is out of view, whose timers a browser fires once a second.
-const UNSEEN_OWED_MAX: Duration = Duration::from_secs(1);
+/// The same for a long frame. A browser fires the timers of a hidden embed once a second.
+const LONG_OWED_MAX: Duration = Duration::from_secs(1);
 
 /// The real time over which the reached speed is measured.
 const MEASURE_INTERVAL: Duration = Duration::from_millis(500);
@@ -47,10 +47,11 @@ impl Pace {
         self.begin_with_limit(elapsed, speed, OWED_MAX);
     }
 
-    /// Starts a frame that nobody sees. Such frames are rare, so each gets the budget of loading.
+    /// Starts a frame that keeps up with the clock at the cost of smoothness: out of view, or just
+    /// after loading, when the browser still compiles each function at its first call.
     #[doc(hidden)]
-    pub fn begin_unseen(&mut self, elapsed: Duration, speed: Option<Speed>) {
-        self.begin_with_limit(elapsed, speed, UNSEEN_OWED_MAX);
+    pub fn begin_long(&mut self, elapsed: Duration, speed: Option<Speed>) {
+        self.begin_with_limit(elapsed, speed, LONG_OWED_MAX);
         self.is_rushing = true;
     }
 
@@ -136,9 +137,9 @@ mod tests {
     const FRAME: Duration = Duration::from_millis(16);
 
     #[test]
-    fn an_unseen_frame_keeps_up_with_a_throttled_timer() {
+    fn a_long_frame_keeps_up_with_a_throttled_timer() {
         let mut pace = Pace::default();
-        pace.begin_unseen(Duration::from_secs(1), Some(Speed::REAL));
+        pace.begin_long(Duration::from_secs(1), Some(Speed::REAL));
         assert_eq!(pace.owed(), Duration::from_secs(1));
         assert_eq!(pace.share(false), BUDGET_LOADING);
     }

@@ -91,6 +91,12 @@ impl Relay {
         !self.preview_removals.is_empty()
     }
 
+    /// Returns whether playback is making up for the time that loading took.
+    #[doc(hidden)]
+    pub fn is_catching_up(&self) -> bool {
+        self.has_booted && !self.missed.is_zero()
+    }
+
     /// Returns the command lines that wait for the cluster, in order.
     pub fn queued_lines(&self) -> Vec<String> {
         let line = |intent: &Intent| match intent {
