@@ -8,6 +8,8 @@
  */
 
 (function () {
+  /** The longest address that is printed as text. In a PDF file, any address is a link. */
+  const PRINTED_MAX = 300;
   const query = new URLSearchParams(location.search);
   const root = document.documentElement;
 
@@ -103,9 +105,24 @@
     }
   }
 
+  /** Returns "solved" or "begun" if the embed has stored a reader's work: page/src/workspace/resume.rs. */
+  function storedState() {
+    const settings = ["view", "seed", "masters", "members", "scene"].map((key) => query.get(key) ?? "");
+    try {
+      return sessionStorage.getItem(`orrery.embed ${settings.join(" ")} ${location.hash}`)?.split(" ")[0];
+    } catch {
+      // A sandboxed frame has no storage.
+      return undefined;
+    }
+  }
+
   const theme = query.get("theme");
-  const prefersDark = theme !== "light" && matchMedia("(prefers-color-scheme: dark)").matches;
-  root.dataset.theme = theme === "dark" || prefersDark ? "dark" : "light";
+  const darkScheme = matchMedia("(prefers-color-scheme: dark)");
+  const setTheme = () => {
+    root.dataset.theme = theme === "dark" || (theme !== "light" && darkScheme.matches) ? "dark" : "light";
+  };
+  setTheme();
+  darkScheme.addEventListener("change", setTheme);
   root.lang = language();
   const isKorean = root.lang === "ko";
   for (const element of isKorean ? document.querySelectorAll("[data-ko]") : []) {
@@ -130,6 +147,9 @@
     byId("steps").textContent = isKorean ? `레슨 · ${steps}단계` : `Lesson · ${steps} steps`;
     byId("action").textContent = isKorean ? "레슨 시작하기" : "Start the lesson";
   }
+  const state = query.get("resume") === "0" ? undefined : storedState();
+  if (state) byId("action").textContent = isKorean ? "이어서 하기" : "Continue";
+  if (state === "solved") byId("steps").textContent = isKorean ? "레슨 · 해결함" : "Lesson · Solved";
   if (isRing) drawRing(map);
   else drawCluster(map);
 
@@ -140,8 +160,20 @@
   query.set("embed", "1");
   // A lesson waits for its reader at the first step.
   if (!steps) query.set("play", "1");
-  byId("run").setAttribute("href", `../?${query}${location.hash}`);
+  // A server that needs the poster's file name needs the playground's too.
+  const playground = location.pathname.endsWith(".html") ? "../index.html" : "../";
+  const target = `${playground}?${query}${location.hash}`;
+  byId("run").setAttribute("href", target);
+  byId("run").addEventListener("click", (event) => {
+    if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+    // With an entry in the history, Back would discard the cluster instead of leaving the page.
+    event.preventDefault();
+    location.replace(target);
+  });
   query.delete("embed");
   query.delete("play");
-  byId("address").textContent = String(new URL(`../?${query}`, location.href));
+  const address = String(new URL(`${playground}?${query}${location.hash}`, location.href));
+  const tooLong = isKorean ? "이 클러스터 열기 (주소가 길어 링크로만 제공합니다)" : "Open this cluster (the address is too long to print)";
+  byId("address").setAttribute("href", address);
+  byId("address").textContent = address.length <= PRINTED_MAX ? address : tooLong;
 })();

@@ -80,7 +80,7 @@ function render() {
  */
 function open(name, fragment = `example=${name}`) {
   const index = lessons.findIndex((lesson) => lesson.name === name);
-  const options = { src: `page/#${fragment}`, load: "eager", lang, title: lessons[index].title[lang] };
+  const options = { src: `page/?resume=0#${fragment}`, load: "eager", lang, title: lessons[index].title[lang] };
   cluster?.destroy();
   // Platforms serve files but not directories, so the frame gets a file name before it loads.
   cluster = embed(document.createElement("div"), options);

@@ -82,6 +82,14 @@ pub fn media(query: &str) -> bool {
     found.is_some_and(|list| list.matches())
 }
 
+/// Calls `callback` whenever a media query starts or stops matching.
+pub fn on_media_change(query: &str, callback: impl Fn() + 'static) {
+    if let Ok(Some(list)) = window().match_media(query) {
+        let listener = Closure::<dyn Fn()>::new(callback).into_js_value();
+        call(&list, "addEventListener", &[&"change".into(), &listener]);
+    }
+}
+
 pub fn prefers_reduced_motion() -> bool {
     media("(prefers-reduced-motion: reduce)")
 }

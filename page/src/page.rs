@@ -35,6 +35,8 @@ use super::url::{self, UrlParams};
 use super::widgets::menu::OpenMenu;
 use super::workspace::Workspace;
 
+const DARK_SCHEME: &str = "(prefers-color-scheme: dark)";
+
 /// The view shown in the center of the page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Centre {
@@ -249,8 +251,18 @@ impl Page {
             frame: StoredValue::new_local(Frame::default()),
         };
         page.sync_url();
+        page.follow_color_scheme();
         page.drain();
         page
+    }
+
+    /// Follows the color scheme of the system or the host page, until the URL names a theme.
+    fn follow_color_scheme(self) {
+        dom::on_media_change(DARK_SCHEME, move || {
+            if !matches!(url::param("theme").as_str(), "light" | "dark") {
+                self.dark.try_set(dom::media(DARK_SCHEME));
+            }
+        });
     }
 
     /// Keeps the root element's attributes and the URL in sync with the page state.
@@ -267,7 +279,8 @@ impl Page {
             let dark = self.dark.get();
             let theme = if dark { "dark" } else { "light" };
             dom::set_root("data-theme", theme);
-            if before.is_some_and(|before| before != dark) {
+            let is_chosen = dark != dom::media(DARK_SCHEME) || !url::param("theme").is_empty();
+            if is_chosen && before.is_some_and(|before| before != dark) {
                 url::write(&[("theme", Some(theme))], false);
             }
             dark

@@ -21,6 +21,7 @@ mod deprecated;
 pub mod diagnosis;
 mod document;
 pub mod editor;
+pub mod embed;
 pub mod focus;
 pub mod josa;
 mod manifests;

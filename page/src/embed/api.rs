@@ -17,7 +17,7 @@ use web_sys::{Event, MessageChannel, MessagePort};
 use crate::derived::distinct;
 use crate::dom::get;
 use crate::page::Page;
-use crate::workspace::Workspace;
+use crate::workspace::{Driver, Workspace};
 use orrery_view::clock::SeekTo;
 use orrery_view::clock::Speed;
 use orrery_view::embed::Pane;
@@ -54,6 +54,7 @@ pub fn start(workspace: Workspace) {
     port.start();
     // The listener lives as long as the page.
     listener.forget();
+    emit_page_keys(port.clone());
     emit_ticks(page, port.clone());
     emit_progress(page, port.clone());
     emit_pod_changes(page, port);
@@ -84,6 +85,9 @@ fn on_message(workspace: Workspace, port: &MessagePort, event: &Event) {
         return;
     };
     let value = get(&message, "value");
+    if matches!(kind.as_str(), "exec" | "apply" | "seek" | "step") {
+        workspace.note_driver(Driver::Host);
+    }
     if kind == "exec" {
         return exec(workspace.page, port.clone(), id, &value);
     }
@@ -176,6 +180,13 @@ fn exec(page: Page, port: MessagePort, id: f64, value: &JsValue) {
         let shown = lines.iter().filter(|line| line.kind.is_shown_in(page.lang.get_untracked()));
         let printed: Vec<String> = shown.map(Line::text).collect();
         post(&port, &[("id", id.into()), ("value", printed.join("\n").into())]);
+    });
+}
+
+/// Emits a `key` event for each PageDown and PageUp that the embed has no use for.
+fn emit_page_keys(port: MessagePort) {
+    super::page_keys::listen(move |key| {
+        post(&port, &[("type", "key".into()), ("value", key.into())]);
     });
 }
 

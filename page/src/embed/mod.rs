@@ -7,6 +7,7 @@
 mod api;
 mod chrome;
 mod dock;
+mod page_keys;
 mod side_panel;
 
 use leptos::prelude::*;

@@ -15,7 +15,10 @@ use orrery_widgets::intent::Intent;
 /// Renders a button. The primary one has the `id` that the focus follows.
 pub fn button(text: &'static str, is_primary: bool, on_click: impl Fn() + 'static) -> AnyView {
     let class = if is_primary { "button button--primary" } else { "button" };
-    let on_click: Box<dyn Fn()> = Box::new(on_click);
+    styled_button(text, class, Box::new(on_click))
+}
+
+fn styled_button(text: &'static str, class: &'static str, on_click: Box<dyn Fn()>) -> AnyView {
     view! { <button type="button" class=class on:click=move |_| on_click()>{text}</button> }
         .into_any()
 }
@@ -25,6 +28,12 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
     let Some(step) = state.step.get() else { return Vec::new() };
     let action = move |text, is_primary, action: PlayerAction| {
         button(text, is_primary, move || navigate(page, state, action.clone()))
+    };
+    // In an embed, PageDown presses the button of the class `player__next`.
+    let next = move |text, is_primary: bool, action: PlayerAction| {
+        let class =
+            if is_primary { "button button--primary player__next" } else { "button player__next" };
+        styled_button(text, class, Box::new(move || navigate(page, state, action.clone())))
     };
     let (current, total) = state.position.get();
     let in_exam = state.in_exam.get();
@@ -39,11 +48,7 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
     }
     match step.phase {
         Phase::Predicting => {
-            buttons.push(action(
-                lang.player_no_idea(),
-                false,
-                PlayerAction::Predict(String::new()),
-            ));
+            buttons.push(next(lang.player_no_idea(), false, PlayerAction::Predict(String::new())));
             let predict = move |_| act(page, PlayerAction::Predict(state.guess.get_untracked()));
             buttons.push(view! {
                 <button type="button" class="button button--primary" disabled=move || state.guess.with(|it| it.trim().is_empty()) on:click=predict>
@@ -51,7 +56,7 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
                 </button>
             }.into_any());
         }
-        Phase::Playing => buttons.push(action(lang.player_skip(), false, PlayerAction::Next)),
+        Phase::Playing => buttons.push(next(lang.player_skip(), false, PlayerAction::Next)),
         Phase::Working => {
             if step.hints_left > 0 && !in_exam {
                 buttons.push(action(lang.player_hint(), false, PlayerAction::Hint));
@@ -76,7 +81,7 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
             buttons.extend(
                 step.outcome.map(|_| action(lang.player_reset(), false, PlayerAction::Reset)),
             );
-            buttons.push(action(lang.step_next(), true, PlayerAction::Next));
+            buttons.push(next(lang.step_next(), true, PlayerAction::Next));
         }
         Phase::Done => {
             buttons.push(button(lang.player_keep(), false, move || {

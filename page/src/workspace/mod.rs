@@ -5,16 +5,18 @@
 //!
 //! - `persist`: when the URL is written, and what is stored on leaving a cluster.
 //! - `open`: opens the document in the URL or history entry and applies the result.
+//! - `resume`: what an embed keeps across a reload.
 //! - `session_storage`: this tab's storage, where available.
 //! - `files`: saving, picking and dropping files; `new_cluster`: the New cluster dialog.
 //!
 //! Invariant: a cluster that is replaced by another stays one step back in the browser history. An
-//! embed persists nothing.
+//! embed leaves the history alone.
 
 mod files;
 mod new_cluster;
 mod open;
 mod persist;
+mod resume;
 pub mod session_storage;
 
 use leptos::prelude::*;
@@ -26,14 +28,17 @@ use orrery_i18n::Lang;
 pub use files::{pick, save_script};
 pub use new_cluster::NewClusterDialog;
 pub use persist::Workspace;
+pub use resume::Driver;
 
 /// Opens the document in the URL and starts persisting the user's changes.
 pub fn start(page: Page) {
     let workspace = Workspace::new(page);
     page.workspace.set(Some(workspace));
     workspace.apply_opened();
-    workspace.open_initial();
-    if !page.embed {
+    if page.embed {
+        workspace.open_embed();
+    } else {
+        workspace.open_initial();
         workspace.start_autosave();
         workspace.follow_history();
         files::handle_drops(workspace);

@@ -161,7 +161,7 @@ impl Workspace {
     }
 
     /// Opens a document and calls `on_opened` if that succeeds.
-    fn open(self, document: String, on_opened: Option<OnOpened>) {
+    pub(super) fn open(self, document: String, on_opened: Option<OnOpened>) {
         self.opening.set(true);
         self.requested.update_value(|count| *count += 1);
         let (page, request) = (self.page, self.requested.get_value());

@@ -8,7 +8,7 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 
 use super::open::OnOpened;
-use super::session_storage;
+use super::{Driver, session_storage};
 use crate::console::terminal;
 use crate::derived::distinct;
 use crate::page::{Centre, Page};
@@ -46,6 +46,7 @@ pub struct Workspace {
     pub(crate) before_run: StoredValue<Option<(String, Option<String>)>>,
     /// Whether the user has been warned that the session cannot be saved.
     warned: StoredValue<bool>,
+    pub(super) driver: StoredValue<Driver>,
 }
 
 impl Workspace {
@@ -61,6 +62,7 @@ impl Workspace {
             before_lesson: StoredValue::new(None),
             before_run: StoredValue::new(None),
             warned: StoredValue::new(false),
+            driver: StoredValue::new(Driver::Nobody),
         }
     }
 
@@ -77,18 +79,19 @@ impl Workspace {
             state.track();
             self.schedule_save();
         });
-        let listen = |event: &str, handler: fn(Self)| {
-            let listener = window_event_listener_untyped(event, move |_| handler(self));
-            on_cleanup(move || listener.remove());
-        };
         // The terminal's input is a native element whose text is in no signal.
-        listen("input", |workspace| workspace.page.change_count.update(|count| *count += 1));
-        listen("focusout", Self::flush);
+        self.listen("input", |workspace| workspace.page.change_count.update(|count| *count += 1));
+        self.listen("focusout", Self::flush);
         // The address bar is about to be read.
-        listen("blur", Self::flush);
-        listen("visibilitychange", Self::save);
-        listen("beforeunload", Self::remember_name);
-        listen("pagehide", |workspace| drop(workspace.leave()));
+        self.listen("blur", Self::flush);
+        self.listen("visibilitychange", Self::save);
+        self.listen("beforeunload", Self::remember_name);
+        self.listen("pagehide", |workspace| drop(workspace.leave()));
+    }
+
+    pub(super) fn listen(self, event: &str, handler: fn(Self)) {
+        let listener = window_event_listener_untyped(event, move |_| handler(self));
+        on_cleanup(move || listener.remove());
     }
 
     /// Stores the cluster's name with the current URL. If the URL changes during a reload, Chromium
