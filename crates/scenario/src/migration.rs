@@ -194,7 +194,7 @@ impl Migration {
             // `eval` gives the old error, where the quote would swallow the lines that follow.
             Command::Type { line }
                 if self.refuses_open_quotes
-                    && cluster.terminal().selected().is_free()
+                    && cluster.terminal().selected().takes_command_next()
                     && orrery_terminal::has_open_quote(line) =>
             {
                 Command::Type { line: format!("eval '{}'", line.replace('\'', "'\\''")) }

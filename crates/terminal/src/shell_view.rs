@@ -59,7 +59,14 @@ impl<'a> ShellView<'a> {
 
     /// Returns whether the next line would start at once, as a new command on the workstation.
     pub fn is_free(self) -> bool {
-        self.terminal.machine.is_idle(self.state().pid)
+        self.terminal.machine.is_idle(self.state().pid) && self.takes_command_next()
+    }
+
+    /// Returns whether the next line would be a new command, now or after the running one.
+    pub fn takes_command_next(self) -> bool {
+        let machine = &self.terminal.machine;
+        let pid = self.state().pid;
+        (machine.is_idle(pid) || machine.awaits_input(pid).is_none())
             && self.state().queued.is_empty()
             && !self.is_continued()
             && self.clients().all(|client| client.program.awaits_input().is_none())
