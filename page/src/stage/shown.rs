@@ -120,10 +120,11 @@ pub fn hidden_pods(page: Page) -> usize {
         .count()
 }
 
-/// Returns whether one of `pods` is known to have a probe.
+/// Returns whether one of `pods` is known to be probed.
 pub fn has_probe(page: Page, pods: &[PodId]) -> bool {
-    let mut details = pods.iter().filter_map(|id| page.store.pod_details.get(id));
-    details.any(|pod| pod.containers.iter().any(|it| !it.probes.is_empty()))
+    let details = pods.iter().filter_map(|id| page.store.pod_details.get(id));
+    let mut current = details.filter(|pod| pod.last_reported.is_none());
+    current.any(|pod| pod.containers.iter().any(|it| !it.probes.is_empty()))
 }
 
 /// Returns a memo of a number of pods that does not fall during a rollout, so that the cards keep

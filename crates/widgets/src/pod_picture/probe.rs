@@ -99,7 +99,8 @@ fn distance_from_failure(probe: &ProbeDetail) -> u32 {
 /// Draws a node's kubelet with the probe nearest to failing. Among several pods it names the pod.
 pub fn kubelet_strip(cx: Context, pods: &[(PodView, Arc<PodDetail>)]) -> Option<Element> {
     // Of equals, the last pod wins: the arrow touches it.
-    let probes = pods.iter().rev().flat_map(|(pod, detail)| {
+    let probed = pods.iter().rev().filter(|(pod, _)| !pod.is_last_reported);
+    let probes = probed.flat_map(|(pod, detail)| {
         detail.containers.iter().flat_map(|it| &it.probes).map(move |probe| (pod, probe))
     });
     let (pod, probe) = probes.min_by_key(|(_, probe)| distance_from_failure(probe))?;

@@ -203,6 +203,8 @@ fn the_kubelet_shows_the_probe_nearest_to_failing() {
     assert_eq!(read(&strip, "pod-probe__verdict"), ["2 of 3 failures"]);
     assert_eq!(find(&strip, "pod-result--failed").len(), 2);
     assert_eq!(find(&strip, "pod-result--needed").len(), 1);
+    let silent = pods.map(|(pod, detail)| (PodView { is_last_reported: true, ..pod }, detail));
+    assert!(probe::kubelet_strip(at(100), &silent).is_none());
 }
 
 #[test]
