@@ -1,0 +1,148 @@
+//! Replaces the generated names of the author's cluster, and placeholders, with the reader's.
+
+use orrery_view::tutorial::Block;
+
+use crate::prompts::QUOTED;
+use crate::text::{capture, ends_word, patterns, words};
+
+/// How many of the author's names for one workload are told apart.
+const NAMES_MAX: usize = 256;
+
+patterns! {
+    /// A pod of a Deployment or a CronJob. Authors also make such names up.
+    POD_WITH_HASH = r"^(.+)-(?:[0-9a-f]{5,10}|[0-9b-df-hj-np-tv-z]{6,10}|x{3,10})-[a-z0-9]{5}$";
+    /// A pod of a DaemonSet, a Job or a ReplicaSet.
+    POD = r"^(.+)-(?:[24-9b-df-hj-np-tv-xz]{5}|abc\w\w)$";
+    /// A ReplicaSet of a Deployment, or a Job of a CronJob.
+    OWNER = r"^(.+)-[0-9bcdfx]{6,10}$";
+    PLACEHOLDER = concat!(
+        r"(?i)(?:^|[^<$\w])(<[^\s<>|&(/][^<>|&\n]*[^\s<>|&]>",
+        r"|[\[{](?:pod|파드)[ _-]?(?:name|이름|명)?[\]}])",
+    );
+    POD_PLACEHOLDER = r"(?i)(pod|파드)[ _-]?(name|id|이름|명)?[ _-]?\d?.$";
+}
+
+/// What the generated names of one workload's pods, or of its ReplicaSets or Jobs, share.
+#[derive(Clone, Copy, PartialEq)]
+enum Family<'a> {
+    Pods(&'a str),
+    Owners(&'a str),
+}
+
+fn family(name: &str) -> Option<Family<'_>> {
+    if !name.contains('-') || name.ends_with("-https") || name.ends_with("-httpd") {
+        return None;
+    }
+    let pods = capture(&POD_WITH_HASH, name).or_else(|| capture(&POD, name));
+    pods.map(Family::Pods).or_else(|| capture(&OWNER, name).map(Family::Owners))
+}
+
+/// Returns the first placeholder that the reader must fill in, such as `<pod-name>`.
+pub fn placeholder(command: &str) -> Option<&str> {
+    let head = command.split("<<").next().unwrap_or(command);
+    let mut found = QUOTED.split(head).filter_map(|part| capture(&PLACEHOLDER, part));
+    // `<in.yaml 2>` is two redirections.
+    found.find(|found| !found.ends_with(" 2>"))
+}
+
+/// Returns the command with the reader's names in place of the author's, or `None` if none changes.
+///
+/// `existing` names the reader's pods, ReplicaSets and Jobs, oldest first. Two names of one command
+/// never become the same.
+pub fn own_names(command: &str, existing: &[impl AsRef<str>], blocks: &[Block]) -> Option<String> {
+    let existing: Vec<&str> = existing.iter().map(AsRef::as_ref).collect();
+    let changed = replace_names(command, &existing, blocks);
+    (changed != command).then_some(changed)
+}
+
+fn replace_names(command: &str, existing: &[&str], blocks: &[Block]) -> String {
+    let first_line = command.lines().next().unwrap_or_default();
+    let at = blocks.iter().position(|block| block.text.contains(first_line));
+    let so_far = at.map_or(blocks, |at| &blocks[..=at]);
+    let mut changed = command.to_owned();
+    let generated = words(command).filter_map(|word| Some((word, family(word)?)));
+    for (name, family) in generated.take(NAMES_MAX) {
+        if existing.contains(&name) || is_chosen(name, so_far) {
+            continue;
+        }
+        let own = members(family, &mut existing.iter().copied());
+        let rank = rank(name, family, own.len(), so_far);
+        let mut candidates = own.iter().cycle().skip(rank).take(own.len());
+        if let Some(own) = candidates.find(|own| words(&changed).all(|word| word != **own)) {
+            changed = replace_word(&changed, name, own);
+        }
+    }
+    while let Some(blank) = placeholder(&changed).filter(|blank| POD_PLACEHOLDER.is_match(blank))
+        && let Some(pod) = pod_for(blank, &changed, existing, so_far)
+    {
+        changed = changed.replace(blank, pod);
+    }
+    changed
+}
+
+/// Returns whether the author chose a name that only looks generated.
+fn is_chosen(name: &str, blocks: &[Block]) -> bool {
+    let declarations = [format!("run {name} "), format!("\nmetadata:\n  name: {name}\n")];
+    let declares = |text: &str| declarations.iter().any(|declaration| text.contains(declaration));
+    !POD_WITH_HASH.is_match(name) && blocks.iter().any(|block| declares(&block.text))
+}
+
+/// Returns the distinct names that belong to a family, in order.
+fn members<'a>(wanted: Family, names: &mut dyn Iterator<Item = &'a str>) -> Vec<&'a str> {
+    let (Family::Pods(workload) | Family::Owners(workload)) = wanted;
+    let mut members = Vec::new();
+    for name in names.filter(|name| name.starts_with(workload)) {
+        if members.len() < NAMES_MAX && !members.contains(&name) && family(name) == Some(wanted) {
+            members.push(name);
+        }
+    }
+    members
+}
+
+/// Returns the place of `name` among the author's names of its family, by first appearance. If the
+/// author has had more than the reader's `count`, only those of the latest listing are counted.
+fn rank(name: &str, family: Family, count: usize, blocks: &[Block]) -> usize {
+    let mut names = members(family, &mut blocks.iter().flat_map(|block| words(&block.text)));
+    let mut listings = blocks.iter().rev().map(|block| members(family, &mut words(&block.text)));
+    if names.len() > count
+        && let Some(latest) =
+            listings.find(|listed| listed.len() >= count && listed.contains(&name))
+    {
+        names.retain(|name| latest.contains(name));
+    }
+    names.iter().position(|other| *other == name).unwrap_or(0)
+}
+
+fn replace_word(text: &str, from: &str, to: &str) -> String {
+    let pieces = text.split_inclusive(ends_word).flat_map(|piece| {
+        let (word, end) = piece.split_at(piece.trim_end_matches(ends_word).len());
+        [if word == from { to } else { word }, end]
+    });
+    pieces.collect()
+}
+
+/// Returns a pod of the workload that a placeholder names, or else that the page named last.
+fn pod_for<'a>(
+    blank: &str,
+    command: &str,
+    existing: &[&'a str],
+    blocks: &[Block],
+) -> Option<&'a str> {
+    let unused = existing.iter().copied().filter(|name| words(command).all(|word| word != *name));
+    let with_workload = |name: &'a str| match family(name) {
+        Some(Family::Pods(workload)) => Some((name, workload)),
+        Some(Family::Owners(_)) => None,
+        None => Some((name, name)),
+    };
+    let pods: Vec<(&str, &str)> = unused.filter_map(with_workload).take(NAMES_MAX).collect();
+    // A Job or a ReplicaSet has the name of its pods' workload, so the longer name is the pod's.
+    let find = |fits: &dyn Fn(&str) -> bool| {
+        let fitting = pods.iter().rev().filter(|(_, workload)| fits(workload));
+        fitting.map(|(name, _)| *name).max_by_key(|name| name.len())
+    };
+    let blank = blank.to_ascii_lowercase();
+    let mut hints = words(&blank).flat_map(|word| word.split('-')).filter(|hint| *hint != "pod");
+    let hinted = hints.find_map(|hint| find(&|name| name.split('-').any(|part| part == hint)));
+    let mut mentioned = blocks.iter().flat_map(|block| words(&block.text)).rev();
+    hinted.or_else(|| mentioned.find_map(|word| find(&|workload| workload == word)))
+}

@@ -1,0 +1,154 @@
+//! Says what each block of a page does, which can depend on the blocks around it.
+
+use std::ops::Range;
+
+use orrery_view::tutorial::Block;
+
+use crate::commands::{ShellBlock, ShellCommand, Step};
+use crate::file_names::{File, name_files};
+use crate::file_uses::{FileUse, uses};
+use crate::kind::{Kind, kind, stated_name};
+use crate::text::{base_name, clean, patterns};
+use crate::{Marks, shown_files};
+
+patterns! {
+    /// A program's configuration or a chart's template, which no API server accepts.
+    NOT_AN_OBJECT = r"(?m)^apiVersion: \S*(config|kubeadm|audit)\.k8s\.io|\.(Values|Release)\.";
+    PRINTS_OBJECT = r"(-o|--output)[ =]?(yaml|json)[^>|]*$|(kustomize|helm template) [^>|]*$";
+    ANNOUNCES_OUTPUT = "^$|[Oo]utput|[Rr]esult|prints|출력|결과";
+}
+
+/// What a block does when it runs.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Plan {
+    /// The block does not run in the page's cluster.
+    None,
+    Setup,
+    /// The block is saved, and applied at once if `applies` is set.
+    File {
+        name: String,
+        text: String,
+        applies: bool,
+    },
+    /// The commands are typed. A transcript has prompts or the author's output.
+    Shell {
+        commands: Vec<ShellCommand>,
+        is_transcript: bool,
+    },
+}
+
+/// Returns one plan for each block.
+pub fn plan(blocks: &[Block]) -> Vec<Plan> {
+    let mut page = Page { blocks, parts: blocks.iter().map(Part::of).collect() };
+    name_files(&mut page);
+    let plans = page.parts.iter().enumerate().map(|(at, part)| match part {
+        Part::None => Plan::None,
+        Part::Setup => Plan::Setup,
+        Part::File(file) => Plan::File {
+            name: file.name.clone(),
+            text: file.text.clone(),
+            applies: page.applies_at_once(at, file),
+        },
+        Part::Shell(shell, _) => Plan::Shell {
+            commands: shown_files::commands(&page, at, shell),
+            is_transcript: shell.is_transcript(),
+        },
+    });
+    plans.collect()
+}
+
+/// A block, parsed without regard to the others.
+pub(crate) enum Part {
+    None,
+    Setup,
+    File(File),
+    Shell(ShellBlock, Vec<FileUse>),
+}
+
+impl Part {
+    fn of(block: &Block) -> Self {
+        match kind(block) {
+            _ if Marks::parse(&block.marks).separate => Self::None,
+            Kind::None => Self::None,
+            Kind::Setup => Self::Setup,
+            Kind::File => Self::File(File::new(clean(&block.text))),
+            Kind::Shell => {
+                let shell = ShellBlock::parse(&clean(&block.text));
+                let uses = shell.steps.iter().flat_map(|step| uses(&step.command.text)).collect();
+                Self::Shell(shell, uses)
+            }
+        }
+    }
+}
+
+/// The blocks of a page, each with its parsed form.
+pub(crate) struct Page<'a> {
+    pub(crate) blocks: &'a [Block],
+    pub(crate) parts: Vec<Part>,
+}
+
+impl Page<'_> {
+    pub(crate) fn file(&self, at: usize) -> Option<&File> {
+        match self.parts.get(at)? {
+            Part::File(file) => Some(file),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn files(&self, blocks: Range<usize>) -> impl DoubleEndedIterator<Item = &File> {
+        blocks.filter_map(|at| self.file(at))
+    }
+
+    pub(crate) fn steps(&self, blocks: Range<usize>) -> impl DoubleEndedIterator<Item = &Step> {
+        self.parts[blocks].iter().flat_map(|part| match part {
+            Part::Shell(shell, _) => shell.steps.as_slice(),
+            _ => &[],
+        })
+    }
+
+    pub(crate) fn uses(&self, blocks: Range<usize>) -> impl Iterator<Item = &FileUse> {
+        self.parts[blocks].iter().flat_map(|part| match part {
+            Part::Shell(_, uses) => uses.as_slice(),
+            _ => &[],
+        })
+    }
+
+    /// Returns whether the block `at` is the object that the command before it printed.
+    pub(crate) fn is_output(&self, at: usize) -> bool {
+        let block = &self.blocks[at];
+        let last = self.steps(at.saturating_sub(1)..at).next_back();
+        last.is_some_and(|step| step.shown.is_empty() && PRINTS_OBJECT.is_match(&step.command.text))
+            && ANNOUNCES_OUTPUT.is_match(&block.lead)
+            && stated_name(block, &block.text).is_none()
+    }
+
+    fn applies_at_once(&self, at: usize, file: &File) -> bool {
+        if file.objects.is_empty()
+            || NOT_AN_OBJECT.is_match(&file.text)
+            || file.name.starts_with("/etc/")
+            || self.is_output(at)
+        {
+            return false;
+        }
+        let len = self.parts.len();
+        // Once commands have run, those after a second version no longer concern this one.
+        let commands = (at..len).find(|at| matches!(self.parts[*at], Part::Shell(..)));
+        let is_version = |at: &usize| self.file(*at).is_some_and(|other| other.name == file.name);
+        let end = (commands.unwrap_or(len)..len).find(is_version).unwrap_or(len);
+        let reads = |used: &FileUse| match used.is_kustomization {
+            true => self.kustomizations().any(|text| text.contains(base_name(&file.name))),
+            false => used.covers(&file.name),
+        };
+        !self.uses(at..end).any(|used| used.applies && reads(used))
+    }
+
+    /// Returns the text of each block or command that writes a kustomization.
+    pub(crate) fn kustomizations(&self) -> impl Iterator<Item = &String> {
+        const NAME: &str = "kustomization.y";
+        let all = 0..self.parts.len();
+        let files = self.files(all.clone()).filter(|file| file.name.contains(NAME));
+        let steps = self.steps(all).filter(|step| step.command.text.contains(NAME));
+        let typed = steps.flat_map(|step| [&step.command.text, &step.shown]);
+        files.map(|file| &file.text).chain(typed)
+    }
+}
