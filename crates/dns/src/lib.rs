@@ -19,6 +19,7 @@ mod setup;
 mod template;
 pub mod tools;
 mod upstream;
+mod wildcard;
 
 pub use corefile::{Corefile, KUBEADM, ReadFn};
 pub use kubernetes::View;
@@ -27,3 +28,4 @@ pub use resolver::{LookupResult, QueryFn, Resolver};
 pub use server::{Exchange, ForwardError, ForwardFn, Server};
 pub use setup::SUPPORT;
 pub use upstream::{is_outside_resolver, outside};
+pub use wildcard::wildcard_address;

@@ -8,6 +8,7 @@
 use std::net::Ipv4Addr;
 
 use super::message::{Code, Data, DnsResponse, Kind, Question, Record, is_within};
+use super::wildcard;
 use orrery_api::Str;
 
 /// The known zones, with their SOA data and hosts.
@@ -86,7 +87,9 @@ pub fn outside(question: &Question) -> DnsResponse {
     let record = |data| Record { name: name.clone(), ttl: 3600, data };
     let mut records: Vec<Record> =
         hosts.map(|(_, ip)| record(Data::A(Ipv4Addr::from(*ip)))).collect();
-    if records.is_empty() && is_public(name) {
+    if wildcard::subdomain(name).is_some() {
+        records.extend(wildcard::wildcard_address(name).map(|ip| record(Data::A(ip))));
+    } else if records.is_empty() && is_public(name) {
         records.push(record(Data::A(PLACEHOLDER)));
     }
     let exists = !records.is_empty() || *name == zone.name;

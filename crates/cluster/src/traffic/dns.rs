@@ -68,6 +68,7 @@ impl DataPlane<'_> {
             .ok()
             .or_else(|| lookup_hosts_file(own?, name))
             .or_else(|| lookup_hosts_file(hosts, name))
+            .or_else(|| dns::wildcard_address(name))
     }
 
     pub(super) fn run_dns_tool(
