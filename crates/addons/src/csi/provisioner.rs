@@ -142,7 +142,7 @@ impl Provisioner {
         if !options.is_null() {
             *volume.entry_path(&["spec", "mountOptions"]) = options.clone();
         }
-        if let Some(key) = &self.driver.topology {
+        if let Some(key) = self.driver.topology.as_ref().filter(|key| has_topology(key, caches)) {
             let zone = self.select_topology(key, node, caches)?;
             disk.zone = Some(zone.clone());
             let expression = Value::map([
@@ -304,6 +304,12 @@ impl Provisioner {
             work.request(call);
         }
     }
+}
+
+/// Returns whether a topology key limits a disk. A cluster without zones counts as a single zone.
+fn has_topology(key: &str, caches: &Caches) -> bool {
+    key != "topology.kubernetes.io/zone"
+        || caches.all(Resource::NODES).iter().any(|node| node.meta().labels.get(key).is_some())
 }
 
 /// Returns the disk of a snapshot with this status, if it can be restored to a volume of this size.
