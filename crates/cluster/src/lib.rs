@@ -83,6 +83,8 @@ pub use drill::{DrillAction, Exercise};
 pub use etcd_writes::{EtcdWrite, WriteState};
 pub use event::{Payload, Timer};
 pub use external_clients::{ExternalEvent, ExternalPayload, LINES_MAX, Outside};
+#[doc(hidden)]
+pub use logins::shell_word;
 pub use logs::{LogLine, LogStore, Search};
 pub use origin::{Origin, Writer, led_to, request_for};
 pub use record::Record;

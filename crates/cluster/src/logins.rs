@@ -5,7 +5,10 @@
 //! Invariant: a machine that no user has logged in to costs nothing, and one that is not inspected
 //! costs almost nothing.
 
+mod alternatives;
+mod detours;
 mod image_load;
+mod minikube;
 mod ssh;
 
 use std::sync::Arc;
@@ -23,6 +26,16 @@ use orrery_userland::{Flavour, ProcessEnv, Stream};
 
 /// The minimum run time of a tool.
 const TOOL_DURATION_MIN: Duration = Duration::from_millis(5);
+
+/// Returns `text` as one shell word, in quotes only if it needs them.
+#[doc(hidden)]
+pub fn shell_word(text: &str) -> String {
+    let is_plain = |c: char| c.is_alphanumeric() || "-_./:=@".contains(c);
+    match !text.is_empty() && text.chars().all(is_plain) {
+        true => text.to_owned(),
+        false => format!("'{}'", text.replace('\'', "'\\''")),
+    }
+}
 
 impl Cluster {
     /// Attaches or detaches the logs of the machines that a user is logged in to.
@@ -56,8 +69,21 @@ impl Cluster {
                         self.data_plane(sink).run_traffic_command(&args[1..]),
                         Duration::from_millis(1),
                     ),
-                    name @ ("kind" | "minikube") => {
-                        let result = self.run_image_load(name, &args[1..]);
+                    "minikube" => match self.run_minikube(&args[1..]) {
+                        Ok(result) => (result, TOOL_DURATION_MIN),
+                        Err(failure) => self.apply_tool_effects(failure, from, record, sink),
+                    },
+                    "docker" if machine_id > 0 => {
+                        self.run_tool((&args, &cwd, input), from, record, sink)
+                    }
+                    name @ ("docker" | "git" | "kind") => {
+                        let args: Vec<&str> = args[1..].iter().map(Str::as_str).collect();
+                        let result = match (name, &args[..]) {
+                            ("kind", ["load", "docker-image", rest @ ..]) => {
+                                self.run_image_load(name, rest)
+                            }
+                            _ => alternatives::refusal(name, &args),
+                        };
                         self.apply_tool_effects(result, from, record, sink)
                     }
                     name @ ("scp" | "ssh" | "ssh-copy-id") => {

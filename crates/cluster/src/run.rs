@@ -343,6 +343,7 @@ impl Cluster {
         }
         self.data_plane(sink).answer_local_calls(record);
         self.data_plane(sink).route_terminal_calls(record);
+        self.show_detours();
         self.run_host_requests(record, sink);
         self.sync_host_files(record, sink);
     }

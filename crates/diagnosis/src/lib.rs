@@ -17,6 +17,7 @@ mod context;
 pub mod creation;
 mod entry;
 mod fields;
+pub mod hints;
 mod lacks;
 pub mod local_image;
 pub mod machine;

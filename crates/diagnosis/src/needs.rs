@@ -118,7 +118,7 @@ fn has_metallb(ctx: Context<'_>) -> bool {
     ctx.get(Resource::NAMESPACES, "", "metallb-system").is_some()
 }
 
-fn lacks_balancer(ctx: Context<'_>) -> bool {
+pub(crate) fn lacks_balancer(ctx: Context<'_>) -> bool {
     ctx.cluster.cloud().is_none() && !has_metallb(ctx)
 }
 
@@ -127,7 +127,7 @@ fn lacks_address(service: &Value) -> bool {
         && service.at_path(&["status", "loadBalancer", "ingress"]).is_empty()
 }
 
-fn lacks_metrics(ctx: Context<'_>, autoscaler: &Value) -> bool {
+pub(crate) fn lacks_metrics(ctx: Context<'_>, autoscaler: &Value) -> bool {
     let metrics = autoscaler.at("spec").at("metrics").items();
     let reads_usage =
         metrics.is_empty() || metrics.iter().any(|it| it.at("type").text().ends_with("Resource"));

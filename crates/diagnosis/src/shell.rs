@@ -2,14 +2,7 @@
 
 use orrery_api::{Object, Value};
 
-/// Returns `text` as one shell word, in quotes only if it needs them.
-pub fn word(text: &str) -> String {
-    let is_plain = |c: char| c.is_alphanumeric() || "-_./:=@".contains(c);
-    match !text.is_empty() && text.chars().all(is_plain) {
-        true => text.to_owned(),
-        false => format!("'{}'", text.replace('\'', "'\\''")),
-    }
-}
+pub use orrery_cluster::shell_word as word;
 
 /// Returns the flag that selects a namespace, with a leading space; empty for the default one.
 pub fn namespace_flag(namespace: &str) -> String {

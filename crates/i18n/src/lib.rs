@@ -23,6 +23,7 @@ mod document;
 pub mod editor;
 pub mod embed;
 pub mod focus;
+pub mod hints;
 pub mod josa;
 mod manifests;
 mod message;

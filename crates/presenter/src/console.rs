@@ -8,6 +8,7 @@ use std::collections::VecDeque;
 use smol_str::SmolStr;
 
 use orrery_cluster::{Cluster, Session};
+use orrery_diagnosis::hints::{self, RunHint};
 use orrery_i18n::Lang;
 use orrery_protocol::host::Change;
 use orrery_terminal::{self as terminal, Run, RunStart, RunState, ShellView, Stream, Terminal};
@@ -76,14 +77,18 @@ impl Console {
         }
     }
 
-    /// Returns the changes to the shells since the last call.
-    pub(crate) fn update(&mut self, session: &Session) -> Vec<ConsoleChange> {
+    /// Returns the changes to the shells since the last call. A lesson turns `diagnoses` off,
+    /// because a hint could give its answer away.
+    pub(crate) fn update(&mut self, session: &Session, diagnoses: bool) -> Vec<ConsoleChange> {
         let terminal = session.cluster().terminal();
         let mut out = Vec::new();
         for (screen, number) in self.screens.iter_mut().zip(FIRST_SHELL..) {
             if let Some(shell) = terminal.shell(number) {
                 out.extend(
-                    screen.update(shell, session).into_iter().map(|it| in_shell(number, it)),
+                    screen
+                        .update(shell, session, diagnoses)
+                        .into_iter()
+                        .map(|it| in_shell(number, it)),
                 );
             } else if self.list.tab(number).is_some() {
                 *screen = ShellScreen { hidden: screen.hidden, ..ShellScreen::default() };
@@ -155,6 +160,8 @@ struct ShellScreen {
     pending: VecDeque<Line>,
     /// The number of the first commands, which set a lesson up and are not shown.
     hidden: u64,
+    /// The number of the last command that was examined for hints.
+    examined: Option<u64>,
     busy: bool,
     in_container: Option<String>,
     prompt: Option<String>,
@@ -165,12 +172,18 @@ struct ShellScreen {
 
 impl ShellScreen {
     /// Returns the changes to the screen since the last call.
-    fn update(&mut self, shell: ShellView<'_>, session: &Session) -> Vec<ConsoleChange> {
+    fn update(
+        &mut self,
+        shell: ShellView<'_>,
+        session: &Session,
+        diagnoses: bool,
+    ) -> Vec<ConsoleChange> {
         let screen = shell.screen();
         let mut out = Vec::new();
         if self.next > 0 && !self.continues(screen) {
             out.push(ConsoleChange::Clear);
             self.pending.clear();
+            self.examined = None;
             (self.next, self.typed_at) = (0, None);
         }
         // A partial last line is held back until it is complete.
@@ -189,6 +202,9 @@ impl ShellScreen {
             }
             // The page would discard any older lines immediately.
             self.pending.drain(..self.pending.len().saturating_sub(LINES_MAX));
+        }
+        if diagnoses {
+            self.add_hints(shell, session);
         }
         if !self.pending.is_empty() {
             let count = self.pending.len().min(LINES_PER_FRAME);
@@ -224,6 +240,16 @@ impl ShellScreen {
     /// Returns whether lines are waiting to be emitted.
     fn is_behind(&self) -> bool {
         !self.pending.is_empty()
+    }
+
+    /// Adds the hints for the last command, once it has ended.
+    fn add_hints(&mut self, shell: ShellView<'_>, session: &Session) {
+        let Some(command) = shell.screen().commands_end().checked_sub(1) else { return };
+        if command >= self.hidden && self.examined != Some(command) && !shell.is_busy() {
+            self.examined = Some(command);
+            let hints = hints::of_command(session.cluster(), shell, command);
+            self.pending.extend(hints.iter().flat_map(hint_lines));
+        }
     }
 
     /// Returns whether `screen` still holds the last line read, at the same number.
@@ -281,12 +307,22 @@ fn line_views(
     command: &dyn Fn() -> Option<u32>,
 ) -> Vec<Line> {
     match shell.hint_at(at) {
+        Some(terminal::Hint::Detour(detour)) => hint_lines(&RunHint::of_detour(detour)).into(),
         Some(hint) => vec![
             Line::plain(LineKind::Hint(Lang::En), line.text.as_str()),
             Line::plain(LineKind::Hint(Lang::Ko), &korean_hint(hint)),
         ],
         None => vec![line_view(line, command)],
     }
+}
+
+/// Returns a hint with its button, in each language.
+fn hint_lines(hint: &RunHint) -> [Line; 2] {
+    [Lang::En, Lang::Ko].map(|lang| {
+        let at = lang as usize;
+        let text = [orrery_i18n::hints::PREFIX[at], &hint.text[at]].concat();
+        Line::with_button(lang, &text, &hint.label[at], &hint.line)
+    })
 }
 
 /// Converts a screen line. A typed line links to the trace of its `command`.

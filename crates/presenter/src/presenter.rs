@@ -374,7 +374,7 @@ impl Host for Presenter {
             self.out.push(Change::Clock(self.clock()));
         }
         if dirty || self.console.is_behind() {
-            let console = self.console.update(&self.session);
+            let console = self.console.update(&self.session, self.derived.player.is_none());
             self.out.extend(console.into_iter().map(Change::Console));
         }
         self.report_presses();

@@ -7,6 +7,7 @@ mod diagnosis;
 mod editing;
 mod first_visit;
 mod focus;
+mod hints;
 mod large;
 mod network;
 mod pastes;

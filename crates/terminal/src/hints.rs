@@ -35,6 +35,8 @@ pub enum Hint {
     UnsimulatedFlag(&'static str, String),
     /// This file, which kubectl read, has an image profile.
     Profile(Str),
+    #[doc(hidden)]
+    Detour(crate::Detour),
 }
 
 /// The hints that wait for their command to end, and those on the screen.
@@ -154,6 +156,7 @@ impl fmt::Display for Hint {
                 "kubectl does not load the image profile in {file}, and a real cluster refuses it. \
                  Apply in the editor loads it, and so does the profile directive of a script."
             ),
+            Self::Detour(detour) => detour.fmt(f),
             Self::SavedCopy => f.write_str(
                 "Orrery used the copy that this session already has. To download the file again, \
                  change the address, such as by adding ?2.",

@@ -93,6 +93,9 @@ pub enum HostResult {
     /// The process continues as a shell on the machine with this environment ID. It runs the given
     /// script, or is interactive for `None`.
     Login(u16, Option<Str>),
+    /// The process continues as this command.
+    #[doc(hidden)]
+    Exec(Vec<String>),
 }
 
 /// Host requests in progress.

@@ -12,6 +12,7 @@
 mod clients;
 mod completion;
 mod curl;
+mod detours;
 mod downloads;
 mod etcd_container;
 #[cfg(test)]
@@ -49,6 +50,7 @@ pub use orrery_etcdctl::Hosts;
 pub use world::programs;
 #[doc(hidden)]
 pub use {
+    detours::{Attempt, Detour, DetourKind},
     lines::has_open_quote,
     runs::{Run, RunStart, RunState, Runs},
     shell_view::ShellView,

@@ -49,6 +49,7 @@ impl Terminal {
                     }
                     self.machine.finish(id, code);
                 }
+                HostResult::Exec(argv) => self.machine.exec(id, &argv),
                 HostResult::Login(env_id, text) => {
                     let Some(host) = self.world.hosts.get(&env_id) else { continue };
                     let name = &host.env.hostname;
@@ -130,7 +131,7 @@ impl Terminal {
         let pending_logins =
             self.world.host_requests.done.iter().filter_map(|(.., result)| match result {
                 HostResult::Login(env_id, _) => Some(*env_id),
-                HostResult::Done(..) => None,
+                HostResult::Done(..) | HostResult::Exec(_) => None,
             });
         self.machine.env_ids().into_iter().chain(pending_logins).filter_map(host::host_at).collect()
     }

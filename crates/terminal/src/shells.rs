@@ -57,6 +57,8 @@ pub(crate) struct ShellState {
     pub pid: u32,
     pub screen: Screen,
     pub hints: Hints,
+    /// The count of commands when the last detour was shown.
+    pub detoured: Option<u64>,
     /// The working directory at the last prompt.
     pub cwd: Str,
     pub queued: Log<QueuedLine>,

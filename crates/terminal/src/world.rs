@@ -23,11 +23,13 @@ use orrery_userland::shell::{Dialect, Shell};
 use orrery_userland::{self as userland, Attachment, Flavour, ProcessEnv, ProgramState};
 
 /// The programs that the terminal implements itself.
-const TERMINAL_PROGRAMS: [&str; 24] = [
+const TERMINAL_PROGRAMS: [&str; 26] = [
     "cloud",
     "curl",
+    "docker",
     "etcdctl",
     "etcdutl",
+    "git",
     "helm",
     "help",
     "history",
@@ -112,6 +114,8 @@ pub(crate) struct Workstation {
     /// The machines that the user has logged in to, by environment ID.
     pub hosts: VecMap<u16, RemoteMachine>,
     pub host_requests: HostRequests,
+    /// The network programs that have started and have not been taken yet.
+    pub attempts: Vec<crate::Attempt>,
     env: ProcessEnv,
     /// The environment ID of the process that is currently running.
     current_env_id: u16,
@@ -144,6 +148,7 @@ impl Default for Workstation {
             running: Vec::new(),
             hosts: VecMap::new(),
             host_requests: HostRequests::default(),
+            attempts: Vec::new(),
             env,
             current_env_id: 0,
         }
@@ -384,7 +389,7 @@ impl userland::World for Workstation {
             "curl" if curl::local_target(args, &self.served, env).is_some() => {}
             "curl" | "nc" | "ping" | "telnet" | "wget" => {
                 return match NetRequest::of_command(argv, env) {
-                    Some(Ok(request)) => self.call(id, request),
+                    Some(Ok(request)) => self.first_call(id, self.current_env_id, argv, request),
                     Some(Err(start)) => start,
                     None => ProgramState::NotFound,
                 };
@@ -409,7 +414,9 @@ impl userland::World for Workstation {
             _ if self.current_env_id > 0 && host::is_tool(name) => {
                 return self.request_from_host(id, argv, input);
             }
-            "kind" | "minikube" => return self.request_from_host(id, argv, input),
+            "docker" | "git" | "kind" | "minikube" => {
+                return self.request_from_host(id, argv, input);
+            }
             "history" => return done((userland::Stream::Out, self.history()), 0),
             "help" => {
                 let names = names().collect::<Vec<_>>().join(", ");

@@ -68,9 +68,26 @@ impl Line {
         Self { kind, pieces }
     }
 
+    /// Creates a hint with a button that runs a command line.
+    #[doc(hidden)]
+    pub fn with_button(lang: Lang, text: &str, label: &str, command: &str) -> Self {
+        let pieces = [text, label, command].map(|it| Piece { text: it.into(), link: None });
+        Self { kind: LineKind::Hint(lang), pieces: pieces.into() }
+    }
+
+    /// Returns the label and the command line of a hint's button.
+    #[doc(hidden)]
+    pub fn button(&self) -> Option<(&str, &str)> {
+        match (self.kind, &self.pieces[..]) {
+            (LineKind::Hint(_), [_, label, command]) => Some((&label.text, &command.text)),
+            _ => None,
+        }
+    }
+
     /// Returns the line's plain text.
     pub fn text(&self) -> String {
-        self.pieces.iter().map(|piece| piece.text.as_str()).collect()
+        let count = if self.button().is_some() { 1 } else { self.pieces.len() };
+        self.pieces[..count].iter().map(|piece| piece.text.as_str()).collect()
     }
 
     /// Returns whether wrapping would destroy the line's layout: it is indented, a row of a drawn

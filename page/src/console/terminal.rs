@@ -22,6 +22,7 @@ use orrery_view::citation;
 use orrery_view::object::app_namespace;
 use orrery_view::subject::{ObjectId, Subject};
 use orrery_widgets::console::{Completion, History, Line, LineKind, Piece};
+use orrery_widgets::intent::Intent;
 use orrery_widgets::keys::latin_key;
 use orrery_widgets::shells::ShellInput;
 
@@ -131,6 +132,19 @@ fn OutputLine(line: Line) -> impl IntoView {
         LineKind::Error => "terminal__line terminal__line--error",
         LineKind::Hint(_) => "terminal__line terminal__line--hint",
     };
+    if let Some((label, command)) = line.button() {
+        let label = label.to_owned();
+        let command = command.to_owned();
+        let text = line.text();
+        let run = move |_| page.run_command(Intent::Run(command.clone()));
+        return view! {
+            <div class=class>
+                {text}
+                <button type="button" class="terminal__remedy" on:click=run>{label}</button>
+            </div>
+        }
+        .into_any();
+    }
     let traceable = match (line.kind, line.pieces.first()) {
         (LineKind::Prompt, Some(Piece { text, link: Some(subject) })) => {
             Some((text.to_string(), subject.clone()))

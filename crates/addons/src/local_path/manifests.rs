@@ -11,6 +11,8 @@ use orrery_sim::Duration;
 pub(super) const PROVISIONED_BY: &str = "pv.kubernetes.io/provisioned-by";
 /// The annotation that names a volume's node.
 const NODE: &str = "local.path.provisioner/selected-node";
+/// Our own setting, which keeps all shared volumes on one node, as minikube's are.
+const ONLY_NODE: &str = "orrery.sim/node";
 /// The entry of `nodePathMap` for the nodes that have none of their own.
 const OTHER_NODES: &str = "DEFAULT_PATH_FOR_NON_LISTED_NODES";
 
@@ -79,7 +81,7 @@ impl Config {
                 let node = selected_node(claim)?;
                 (self.path_on_node(node, parameters.at("nodePath").text())?, node)
             }
-            shared => (shared, ""),
+            shared => (shared, self.paths.at(ONLY_NODE).text()),
         };
         let (namespace, claim_name) = (claim.namespace(), claim.name());
         let below = match parameters.at("pathPattern").text() {

@@ -2,7 +2,7 @@
 //!
 //! The workstation has no images of its own, so any valid name is taken to have been built there.
 
-use orrery_api::{Str, quote};
+use orrery_api::quote;
 use orrery_kubelet::cri::Reference;
 use orrery_machines::tools::ToolResult;
 use orrery_sim::HostId;
@@ -15,16 +15,9 @@ use crate::Cluster;
 const IMAGES_MAX: usize = 32;
 
 impl Cluster {
-    /// Runs `kind` or `minikube`.
-    pub(super) fn run_image_load(&mut self, program: &str, args: &[Str]) -> ToolResult {
-        let args: Vec<&str> = args.iter().map(Str::as_str).collect();
+    /// Runs the command of `kind` or `minikube`, with the arguments after its name.
+    pub(super) fn run_image_load(&mut self, program: &str, rest: &[&str]) -> ToolResult {
         let name = if program == "kind" { "kind load docker-image" } else { "minikube image load" };
-        let words: Vec<&str> = name.split(' ').skip(1).collect();
-        let Some(rest) = args.strip_prefix(&words[..]) else {
-            let typed = [&[program], &args[..args.len().min(2)]].concat().join(" ");
-            let message = format!("{typed} is not simulated; only {name} IMAGE is\n");
-            return ToolResult::failed(2, message);
-        };
         let tables = [Table::of(include_str!("image_load.support"), name)];
         let args = match Flags::new(program, &tables, Style::Pflag).parse(rest) {
             Ok(args) => args,

@@ -1,0 +1,82 @@
+//! Finds the way to a target that the terminal called from the wrong place.
+
+use std::net::Ipv4Addr;
+use std::sync::Arc;
+
+use orrery_api::{Key, Object, Resource};
+use orrery_terminal::{self as terminal, Attempt, Detour, DetourKind};
+use orrery_userland::net::lookup_hosts_file;
+
+use super::shell_word;
+use crate::Cluster;
+
+/// Runs a command in a temporary pod that has every network program of the terminal.
+const IN_POD: &str = "kubectl run toolbox --rm -i --restart=Never --image=nicolaka/netshoot";
+
+impl Cluster {
+    /// Gives a hint for each new call of the terminal that cannot arrive.
+    pub(crate) fn show_detours(&mut self) {
+        if !self.terminal.has_attempts() {
+            return;
+        }
+        for attempt in Arc::make_mut(&mut self.terminal).take_attempts() {
+            if let Some(detour) = self.detour(&attempt) {
+                Arc::make_mut(&mut self.terminal).show_detour(&attempt, detour);
+            }
+        }
+    }
+
+    fn detour(&self, attempt: &Attempt) -> Option<Detour> {
+        let node = self.primary_node()?;
+        let machine = terminal::host_at(attempt.env_id);
+        let words: Vec<String> = attempt.argv.iter().map(|it| shell_word(it)).collect();
+        let command = words.join(" ");
+        let target = attempt.host.clone();
+        if matches!(target.as_str(), "localhost" | "127.0.0.1") {
+            let port = attempt.port.filter(|it| machine.is_none() && self.is_node_port(*it))?;
+            let line = command.replace(target.as_str(), self.topology.ip(node));
+            return Some(Detour {
+                kind: DetourKind::NodePort,
+                target: port.to_string().into(),
+                line,
+            });
+        }
+        if let Ok(ip) = target.parse() {
+            let line = format!("ssh {} {}", self.topology.name(node), shell_word(&command));
+            let detour = Detour { kind: DetourKind::ClusterAddress, target, line };
+            return (machine.is_none() && self.is_service_or_pod(ip)).then_some(detour);
+        }
+        let is_listed = |host| lookup_hosts_file(self.files_of(host)?.get("/etc/hosts")?, &target);
+        if machine.into_iter().chain([self.topology.user_host()]).find_map(is_listed).is_some() {
+            return None;
+        }
+        let line =
+            format!("{IN_POD} -n {} -- {command}", self.service_called(&target)?.namespace());
+        Some(Detour { kind: DetourKind::ServiceName, target, line })
+    }
+
+    /// Returns whether an address is a pod's, or in the default range of Services or pods.
+    fn is_service_or_pod(&self, ip: Ipv4Addr) -> bool {
+        matches!(ip.octets(), [10, 96..=111 | 244, ..]) || self.backend_pod(ip).is_some()
+    }
+
+    fn is_node_port(&self, port: u16) -> bool {
+        let services = self.collection(Resource::SERVICES).into_iter().flat_map(|all| all.iter());
+        services.map(Object::to_value).any(|service| {
+            let mut ports = service.at("spec").at("ports").items().iter();
+            ports.any(|it| it.at("nodePort").as_int() == Some(port.into()))
+        })
+    }
+
+    /// Returns the Service that a pod in its namespace would find under a host name.
+    fn service_called(&self, host: &str) -> Option<&Object> {
+        let services = self.collection(Resource::SERVICES)?;
+        let host = host.trim_end_matches('.').trim_end_matches(".svc.cluster.local");
+        match host.trim_end_matches(".svc").split_once('.') {
+            Some((name, namespace)) => services.get(&Key::new(namespace, name)),
+            None => {
+                services.in_namespace("default").chain(services.iter()).find(|it| it.name() == host)
+            }
+        }
+    }
+}

@@ -1,0 +1,82 @@
+//! The terminal's hints for labs of other clusters: each button cures what its hint names.
+
+use orrery_diagnosis::hints::{RunHint, of_run};
+
+use super::*;
+
+fn hints(page: &mut Page, line: &str) -> Vec<RunHint> {
+    page.run(line);
+    page.play(2);
+    let cluster = page.host.session.cluster();
+    of_run(cluster, cluster.terminal().runs().newest_first().next().unwrap())
+}
+
+/// Runs a line and then its hint's button, and returns what the button printed.
+fn follow_hint(page: &mut Page, line: &str) -> String {
+    let found = hints(page, line);
+    let [hint] = &found[..] else { panic!("{line}: {found:?}") };
+    assert!(page.output.contains(&format!("hint: {}", hint.text[0])), "{:?}", page.output);
+    page.run(&hint.line);
+    page.play(60);
+    last_output(page)
+}
+
+fn last_output(page: &Page) -> String {
+    page.host.session.cluster().terminal().latest().last_output()
+}
+
+fn assert_cured(page: &mut Page, line: &str, expected: &str) {
+    assert_eq!(hints(page, line), [], "{line}");
+    assert!(last_output(page).contains(expected), "{line}: {}", last_output(page));
+}
+
+#[test]
+fn a_call_from_the_wrong_place_is_repeated_where_it_arrives() {
+    let mut page = Page::new();
+    page.run("kubectl create deployment web --image=nginx");
+    page.run("kubectl create service nodeport web --tcp=80 --node-port=31000");
+    page.play(30);
+    for target in ["localhost:31000", "web", "$(kubectl get svc web -o jsonpath={.spec.clusterIP})"]
+    {
+        let output = follow_hint(&mut page, &format!("curl -H 'A: b c' {target}"));
+        assert!(output.contains("Welcome to nginx"), "{target}: {output}");
+    }
+}
+
+#[test]
+fn an_unknown_node_is_replaced_by_its_counterpart() {
+    let mut page = Page::new();
+    assert_eq!(follow_hint(&mut page, "ssh root@k8s-master hostname").trim(), "master-1");
+    assert_eq!(
+        follow_hint(&mut page, "kubectl label node w3-k8s a=b").trim(),
+        "node/node-3 labeled"
+    );
+    for (pod, spec) in [
+        ("named", r#"{"nodeName":"node02"}"#),
+        ("selecting", r#"{"nodeSelector":{"kubernetes.io/hostname":"node02"}}"#),
+    ] {
+        let overrides = format!(r#"'{{"spec":{spec}}}'"#);
+        follow_hint(&mut page, &format!("kubectl run {pod} --image=nginx --overrides={overrides}"));
+        assert_cured(&mut page, &format!("kubectl get pod {pod} -o wide"), "node-2");
+    }
+}
+
+#[test]
+fn a_missing_addon_is_installed() {
+    let mut page = Page::new();
+    let claim = "apiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: data}\n\
+                 spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}\n";
+    page.send(Intent::Apply { file: "claim.yaml".into(), text: claim.into() });
+    page.work();
+    page.run("kubectl create service loadbalancer web --tcp=80");
+    page.run("kubectl create ingress web --rule=/=web:80");
+    for (line, expected) in [
+        ("kubectl get pvc", "Bound"),
+        ("kubectl get svc", "192.168.1.240"),
+        ("kubectl top nodes", "node-1"),
+        ("kubectl get ingress", "192.168.1.101"),
+    ] {
+        follow_hint(&mut page, line);
+        assert_cured(&mut page, line, expected);
+    }
+}
