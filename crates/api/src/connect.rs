@@ -20,7 +20,8 @@ pub enum Connect {
     Attach(ExecOptions),
     /// Sends an HTTP request to a port.
     Proxy(ProxyOptions),
-    /// Forwards connections to these ports until the client disconnects.
+    /// Forwards connections to these ports until the client disconnects. Without ports, the client
+    /// names one for each connection, as kubectl does.
     PortForward(List<u16>),
 }
 

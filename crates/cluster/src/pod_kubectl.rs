@@ -26,7 +26,7 @@ const NO_CREDENTIALS: &str = "none";
 /// A kubectl process in a container.
 #[derive(Clone, Debug)]
 pub(crate) struct PodKubectl {
-    process: Process,
+    pub process: Process,
     /// The host and port in the server's URL.
     pub server: (Str, u16),
     /// The bearer token; empty if the user has a certificate instead.
@@ -130,7 +130,13 @@ impl PodKubectl {
             (stream, chunk.text.as_str().to_owned())
         }));
         self.output.exit = step.exit;
-        self.output.listener = self.process.listener().map(|it| self.local_port(it).into());
+        match self.process.listener() {
+            Some(LocalListener::Proxy(port)) => {
+                self.output.listener = Some(self.local_port(*port).into())
+            }
+            Some(forward) => self.output.forwarded_ports = forward.ports(),
+            None => {}
+        }
         if let Some(config) = self.process.config() {
             let text = orrery_manifest::to_yaml(&config.to_value(true));
             self.output.kubeconfig = Some((self.kubeconfig.clone(), text.into()));
@@ -149,17 +155,10 @@ impl PodKubectl {
         self.output.exit = Some(1);
     }
 
-    fn local_port(&self, listener: &LocalListener) -> LocalPort {
+    fn local_port(&self, port: u16) -> LocalPort {
         LocalPort {
-            port: listener.port(),
+            port,
             server: self.server.clone(),
-            prefix: match listener {
-                LocalListener::Proxy(_) => Str::default(),
-                LocalListener::Forward(_, pod, port) => {
-                    let (namespace, name) = (pod.namespace(), pod.name());
-                    format!("/api/v1/namespaces/{namespace}/pods/{name}:{port}/proxy").into()
-                }
-            },
             authorization: format!("{BEARER}{}", self.token).into(),
         }
     }

@@ -2,7 +2,7 @@
 //!
 //! Models no program: the cluster network decides which peer is reached, and how.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
@@ -40,6 +40,10 @@ pub struct Call {
 }
 
 impl Call {
+    /// The process ID in the calls that the container runtime makes for a port-forward.
+    #[doc(hidden)]
+    pub const RUNTIME: u32 = u32::MAX;
+
     fn new(
         view: &View<'_>,
         process: u32,
@@ -67,6 +71,8 @@ pub(crate) struct OutboundCalls {
     pub servers: ServerCalls,
     /// The ports that kubectl serves in the pod, by its process ID.
     pub local_ports: BTreeMap<u32, Arc<LocalPort>>,
+    /// The ports on which a `kubectl port-forward` in the pod has listened.
+    pub forwarded_ports: BTreeSet<u16>,
 }
 
 impl View<'_> {
@@ -112,6 +118,7 @@ impl View<'_> {
         if let Some(here) =
             ip.filter(|ip| (ip.is_loopback() || *ip == from) && !is_shared && !is_slow)
             && !request.port().is_some_and(|port| self.depends_on_services(port))
+            && !request.port().is_some_and(|port| self.calls.forwarded_ports.contains(&port))
         {
             let result = match self.serve_locally(&request, here) {
                 Ok(result) => result,
@@ -132,7 +139,7 @@ impl View<'_> {
         ProgramState::External
     }
 
-    /// Redirects a request for a port of `kubectl proxy` or `port-forward` to the apiserver.
+    /// Redirects a request for a port of `kubectl proxy` to the apiserver.
     fn relay_to_kubectl(&mut self, process: u32, request: NetRequest) -> NetRequest {
         if request != NetRequest::Kubectl(None) {
             self.calls.local_ports.remove(&process);

@@ -1,15 +1,19 @@
 //! `kubectl port-forward`: exposes pod ports on the user's machine.
 //!
-//! Models kubectl/pkg/cmd/portforward/portforward.go. Runs until interrupted. `curl` can reach only
-//! the first forwarded port, and its requests go through the pod's `proxy` subresource.
+//! Models kubectl/pkg/cmd/portforward/portforward.go. It holds one request to the pod's
+//! `portforward` subresource, over which `process::tunnel` sends each connection. It runs until it
+//! is interrupted, that request ends, or the runtime cannot make a connection.
+
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use super::command::{Invocation, Subcommand};
 use super::error::Error;
 use super::flags::{Flag, FlagKind};
-use super::logs;
-use super::step::{CommandEnv, Ctx, Flow, LocalListener, Next};
+use super::step::{CommandEnv, Ctx, Flow, InboundEvent, LocalListener, Next};
 use super::task::Task;
-use orrery_api::{Key, Resource, Value, quote};
+use super::{logs, verbosity};
+use orrery_api::{Connect, Key, List, Resource, Value, quote};
+use orrery_telemetry::klog;
 
 pub const COMMAND: Subcommand = Subcommand {
     path: "port-forward",
@@ -36,8 +40,9 @@ pub struct PortForward {
     key: Key,
     /// Local and remote ports, unparsed.
     ports: Vec<(String, String)>,
-    listen_addresses: Vec<String>,
-    forward: Option<(u16, Key, u16)>,
+    listen_addresses: Vec<IpAddr>,
+    /// The local ports that are bound, each with the pod's port.
+    bound: Vec<(u16, u16)>,
 }
 
 /// The start of the ephemeral port range. The remote port is added to it, so that each forward gets
@@ -65,12 +70,11 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let addresses = invocation.flags.list("address");
     let requested: Vec<&str> = addresses.iter().map(String::as_str).collect();
     for address in if requested.is_empty() { &["localhost"][..] } else { &requested[..] } {
-        match *address {
-            "localhost" => listen_addresses.extend(["127.0.0.1".to_owned(), "[::1]".to_owned()]),
-            address if address.parse::<std::net::IpAddr>().is_ok() => {
-                listen_addresses.push(address.to_owned());
-            }
-            address => return Err(Error::plain(format!("{address} is not a valid IP"))),
+        if *address == "localhost" {
+            listen_addresses.extend([IpAddr::V4(Ipv4Addr::LOCALHOST), Ipv6Addr::LOCALHOST.into()]);
+        } else {
+            let invalid = |_| Error::plain(format!("{address} is not a valid IP"));
+            listen_addresses.push(address.parse().map_err(invalid)?);
         }
     }
     Ok(Task::from(PortForward {
@@ -79,15 +83,15 @@ fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
         key,
         ports: pairs,
         listen_addresses,
-        forward: None,
+        bound: Vec::new(),
     }))
 }
 
 impl PortForward {
-    /// Resolves the pod and binds the ports, then serves.
+    /// Connects to the pod and binds the ports, then serves.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        if let Some((port, pod, remote)) = self.forward.clone() {
-            return ctx.serve(LocalListener::Forward(port, pod, remote));
+        if !self.bound.is_empty() {
+            return self.serve(ctx);
         }
         let object = ctx.get(self.resource, &self.key)??;
         let pod = super::pod_choice::to_attach(ctx, self.resource, &self.key, self.pod_wait)?;
@@ -100,26 +104,46 @@ impl PortForward {
             .into());
         }
         let service = (self.resource == Resource::SERVICES).then(|| object.to_value());
-        let mut failed_ports = Vec::new();
+        let mut wanted = Vec::new();
         for (local, remote) in &self.ports {
             let is_same = local == remote;
             let (exposed, remote) = resolve_port(service.as_ref(), &pod, remote, self.key.name())?;
             let local = match local.as_str() {
-                "" | "0" => EPHEMERAL_PORT_BASE.wrapping_add(remote % EPHEMERAL_PORT_BASE),
+                "" => 0,
                 _ if is_same => exposed,
                 local => local.parse().map_err(|_| invalid_port("local", local))?,
             };
-            if ctx.env().ports_in_use.contains(&local) {
+            wanted.push((local, remote));
+        }
+        if let Err(error) = ctx.connect(&key, Connect::PortForward(List::default()))? {
+            let reason = format!("error upgrading connection: {}", error.message());
+            return Err(Error::plain(reason).into());
+        }
+        self.listen(ctx, &wanted)
+    }
+
+    /// Binds the local ports that are free. Port 0 stands for any.
+    fn listen(&mut self, ctx: &mut Ctx<'_>, wanted: &[(u16, u16)]) -> Flow<Next> {
+        let mut in_use = ctx.env().ports_in_use.clone();
+        let mut failed_ports = Vec::new();
+        for &(mut local, remote) in wanted {
+            if local == 0 {
+                let first = EPHEMERAL_PORT_BASE + remote % EPHEMERAL_PORT_BASE;
+                local = (first..=u16::MAX).find(|port| !in_use.contains(port)).unwrap_or(first);
+            }
+            if in_use.contains(&local) {
                 ctx.eprintln(self.port_in_use_message(local));
                 failed_ports.push(format!("{{{local} {remote}}}"));
                 continue;
             }
             for address in &self.listen_addresses {
-                ctx.println(format!("Forwarding from {address}:{local} -> {remote}"));
+                let socket = SocketAddr::new(*address, local);
+                ctx.println(format!("Forwarding from {socket} -> {remote}"));
             }
-            self.forward.get_or_insert((local, key.clone(), remote));
+            in_use.push(local);
+            self.bound.push((local, remote));
         }
-        if self.forward.is_none() {
+        if self.bound.is_empty() {
             let reason = format!(
                 "unable to listen on any of the requested ports: [{}]",
                 failed_ports.join(" ")
@@ -129,12 +153,24 @@ impl PortForward {
         Ok(Next::Again)
     }
 
+    /// Serves the ports until the tunnel fails.
+    fn serve(&self, ctx: &mut Ctx<'_>) -> Flow<Next> {
+        let addresses = self.listen_addresses.clone();
+        let listener = LocalListener::Forward { addresses, ports: self.bound.clone() };
+        if let InboundEvent::Text(_, error) = ctx.serve(listener)? {
+            let text = format!("\"Unhandled Error\" err={}", quote(&error));
+            ctx.eprint(klog::line('E', ctx.now(), verbosity::PID, "portforward.go:522", &text));
+        }
+        Err(Error::plain("lost connection to pod").into())
+    }
+
     /// Returns the error message for a port that another process has bound.
     fn port_in_use_message(&self, port: u16) -> String {
         let errors = self.listen_addresses.iter().map(|address| {
-            let version = if address.contains(':') { 6 } else { 4 };
+            let version = if address.is_ipv6() { 6 } else { 4 };
+            let socket = SocketAddr::new(*address, port);
             format!(
-                "unable to create listener: Error listen tcp{version} {address}:{port}: bind: \
+                "unable to create listener: Error listen tcp{version} {socket}: bind: \
                  address already in use"
             )
         });

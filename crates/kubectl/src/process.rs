@@ -5,6 +5,8 @@
 //! QPS with a burst of 300. Invariant: a response that arrives after the process has exited never
 //! reaches the next process.
 
+mod tunnel;
+
 use std::collections::VecDeque;
 use std::sync::{Arc, OnceLock};
 
@@ -51,7 +53,7 @@ pub struct ProcessSpec {
     pub number: u32,
     /// The delay before the first step.
     pub startup: Duration,
-    /// The `curl` request to relay, if this process runs on behalf of a proxy or port forward.
+    /// The `curl` request to relay, if this process runs on behalf of `kubectl proxy`.
     pub curl_fetch: Option<Arc<Fetch>>,
     /// Local ports that other processes have bound.
     pub ports_in_use: Vec<u16>,
@@ -81,6 +83,7 @@ pub struct Process {
     timer: u64,
     config: Option<Arc<KubeConfig>>,
     listener: Option<LocalListener>,
+    connections: tunnel::Connections,
     /// The number of streams opened so far.
     stream_count: u32,
     /// The interactive terminal session with a container, if any.
@@ -129,6 +132,7 @@ impl Process {
             timer,
             config: None,
             listener: None,
+            connections: tunnel::Connections::default(),
             stream_count: 0,
             tty: None,
         }
@@ -177,6 +181,12 @@ impl Process {
     /// Closes the connection.
     pub fn disconnect(&mut self, out: &mut Out) {
         self.client.abandon(out, |_| true);
+        self.close_ports();
+    }
+
+    /// Returns whether a process with this number would use the same request IDs.
+    pub fn shares_request_ids(&self, number: u32) -> bool {
+        self.start.number % 256 == number % 256
     }
 
     /// Returns whether the program in the container is waiting for input, or `None` if it has never
@@ -247,6 +257,9 @@ impl Process {
             Some(Inbound::Events(_, events)) => {
                 self.enqueue_event(now, InboundEvent::Events(events))
             }
+            Some(Inbound::Text(_, text)) if self.listener.is_some() => {
+                self.on_tunnel_message(now, &text)
+            }
             Some(Inbound::Text(Token::Stream(number), text)) => {
                 let visible = match &mut self.tty {
                     Some(tty) => tty.filter_output(text),
@@ -294,7 +307,8 @@ impl Process {
 
     fn enqueue_event(&mut self, now: Time, event: InboundEvent) -> bool {
         self.pending_events.push_back(event);
-        self.waiting == Some(WaitState::Events) && self.deliver_event(now)
+        matches!(self.waiting, Some(WaitState::Events | WaitState::Serve))
+            && self.deliver_event(now)
     }
 
     /// Delivers the oldest pending event to the step. Returns whether there was one.

@@ -69,7 +69,7 @@ impl Proxy {
     /// Binds the port, then serves.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         if self.is_listening {
-            return ctx.serve(LocalListener::Proxy(self.port));
+            return ctx.serve(LocalListener::Proxy(self.port)).map(|_| Next::Again);
         }
         if ctx.env().ports_in_use.contains(&self.port) {
             let message =

@@ -77,11 +77,6 @@ impl Raw {
             _ => return Err(Error::plain("unexpected response from the server").into()),
         };
         if let Some(fetch) = curl_fetch.filter(|_| !response.streams) {
-            let is_unreachable = response.body.contains("error trying to reach service");
-            if is_unreachable && self.request.path.contains("/proxy") {
-                ctx.eprintln("curl: (52) Empty reply from server");
-                return Ok(Next::Exit(52));
-            }
             return Ok(print_as_curl(&fetch, response, ctx));
         }
         if response.code >= 400 {
@@ -102,11 +97,11 @@ fn print_as_curl(fetch: &Fetch, response: Arc<HttpResponse>, ctx: &mut Ctx<'_>) 
     let (result, before) = (NetResult::Response(Ipv4Addr::LOCALHOST, response), files.version());
     let (output, next) = fetch.advance(&result, ctx.now(), &mut files);
     let net::Next::Exit(code) = next else {
-        ctx.eprintln("curl: a second request is not simulated for the ports of kubectl");
+        ctx.eprintln("curl: a second request is not simulated for kubectl proxy");
         return Next::Exit(2);
     };
     if files.version() != before {
-        ctx.eprintln("curl: -o FILE is not simulated for the ports of kubectl; use > FILE");
+        ctx.eprintln("curl: -o FILE is not simulated for kubectl proxy; use > FILE");
         return Next::Exit(23);
     }
     for (stream, text) in output {

@@ -7,6 +7,7 @@
 //! Invariant: a step is a pure function of its task, the [`CommandEnv`] and the replies so far.
 //! Every rerun prints the same output, and output that was already shown is not repeated.
 
+use std::net::{IpAddr, Ipv4Addr};
 use std::sync::{Arc, OnceLock};
 
 use super::config::KubeConfig;
@@ -27,6 +28,7 @@ use orrery_cli_runtime::files::Files;
 use orrery_cli_runtime::screen::OutputChunk;
 use orrery_cli_runtime::text::Text;
 use orrery_sim::{Duration, Time};
+use orrery_userland::net::NetRequest;
 
 /// The reason why a step returned early.
 #[derive(Clone, PartialEq, Debug)]
@@ -128,21 +130,34 @@ impl CommandEnv {
     }
 }
 
-/// A port on the user's machine that a running process listens on.
+/// The ports on the user's machine that a running process listens on.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum LocalListener {
     /// `kubectl proxy` on this port.
     Proxy(u16),
-    /// `kubectl port-forward`: the local port, the pod and the pod's port.
-    Forward(u16, Key, u16),
+    /// `kubectl port-forward`.
+    Forward {
+        addresses: Vec<IpAddr>,
+        /// Each local port with the pod's port.
+        ports: Vec<(u16, u16)>,
+    },
 }
 
 impl LocalListener {
-    /// Returns the local port.
-    pub fn port(&self) -> u16 {
+    /// Returns the local ports.
+    pub fn ports(&self) -> Vec<u16> {
         match self {
-            Self::Proxy(port) | Self::Forward(port, ..) => *port,
+            Self::Proxy(port) => vec![*port],
+            Self::Forward { ports, .. } => ports.iter().map(|(local, _)| *local).collect(),
         }
+    }
+
+    /// Returns whether a request to `ip`, an address of this machine, is forwarded to a pod.
+    pub fn forwards(&self, ip: Ipv4Addr, request: &NetRequest) -> bool {
+        let Self::Forward { addresses, ports } = self else { return false };
+        !request.is_udp()
+            && addresses.iter().any(|address| address.is_unspecified() || *address == ip)
+            && ports.iter().any(|(local, _)| request.port() == Some(*local))
     }
 }
 
@@ -157,7 +172,7 @@ pub enum WaitFor {
     Pause(Duration),
     /// The user editing this text.
     Edit(Str),
-    /// Nothing: the process serves until it is interrupted.
+    /// A stream event, while the process serves its ports.
     Serve(LocalListener),
 }
 
@@ -324,9 +339,12 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// Serves until interrupted.
-    pub fn serve(&mut self, listener: LocalListener) -> Flow<Next> {
-        self.next_reply(WaitFor::Serve(listener)).map(|_| Next::Again)
+    /// Serves until a stream fails or ends, and returns that event.
+    pub fn serve(&mut self, listener: LocalListener) -> Flow<InboundEvent> {
+        match self.next_reply(WaitFor::Serve(listener))? {
+            Reply::Events(event) => Ok(event),
+            _ => unreachable!("the reply matches the wait"),
+        }
     }
 
     /// Sends an API request and waits for the response.

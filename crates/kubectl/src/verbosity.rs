@@ -16,7 +16,7 @@ use orrery_userland::net::reason_phrase;
 /// The lowest verbosity at which requests are logged.
 pub(crate) const REQUESTS: i64 = 6;
 /// The process ID in log lines.
-const PID: u32 = 4242;
+pub(crate) const PID: u32 = 4242;
 
 /// Returns the lines that precede the first request.
 pub(crate) fn preamble(flags: &Flags, files: &Files) -> Option<OutputChunk> {

@@ -3,6 +3,7 @@
 //! Models no part of the kubelet, which pod traffic bypasses. The code is here because this crate
 //! runs the containers' programs. The cluster network does the routing.
 
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::Kubelet;
@@ -14,7 +15,8 @@ use orrery_dns::Resolver;
 use orrery_images as images;
 use orrery_images::assumed::Expectations;
 use orrery_sim::{Duration, VecMap};
-use orrery_userland::net::NetResult;
+use orrery_userland::Attachment;
+use orrery_userland::net::{NetRequest, NetResult};
 
 /// An outbound network call from a program in a container.
 #[derive(Clone, PartialEq, Debug)]
@@ -53,6 +55,22 @@ impl Calls {
             self.queued.push(self.next);
             self.pending.insert(self.next, PendingCall { pod, call, result: None });
         }
+    }
+
+    /// Queues a call of the runtime to localhost in a pod, and returns its number.
+    pub(crate) fn dial_localhost(&mut self, pod: Uid, pod_ip: Ipv4Addr, want: NetRequest) -> u32 {
+        let call = images::Call {
+            process: images::Call::RUNTIME,
+            seat: Attachment::default(),
+            number: 0,
+            want,
+            ip: Some(Ipv4Addr::LOCALHOST),
+            from: pod_ip,
+            period: None,
+            repeats: 0,
+        };
+        self.add(pod, vec![call]);
+        self.next
     }
 
     /// Returns whether a call waits to be routed.
@@ -183,6 +201,9 @@ impl Kubelet {
         else {
             return;
         };
+        if call.process == images::Call::RUNTIME {
+            return self.on_dial_result(number, &result, out);
+        }
         self.host.runtime.with_interpreter(pod, out.now(), |inside, disks| {
             inside.complete_call(&call, &result, disks)
         });

@@ -10,6 +10,7 @@ use super::etcd_container;
 use super::program::{ClientEvent, ClientProgram};
 use super::world::{ClientLaunch, Workstation};
 use super::{Out, Record};
+use crate::forwarding::Served;
 use crate::tls;
 use orrery_api::{Str, quote};
 use orrery_cli_runtime::files::{Files, HOME};
@@ -140,6 +141,7 @@ impl Clients {
             }
             step
         });
+        world.finish_forwarded(&mut client.program, machine);
         printed.iter().for_each(|piece| print(id, piece, machine, world));
         if let Some((name, text)) = edits {
             return self.edit(id, (name, text), machine, world, out);
@@ -315,9 +317,12 @@ impl Clients {
                 editor: None,
             });
         }
-        let serving = |client: &Client| client.program.serving().cloned();
+        let serving = |client: &Client| {
+            let listener = client.program.serving()?.clone();
+            Some(Served { pid: client.id, env_id: client.env_id, listener })
+        };
         world.served = self.all.iter().filter_map(serving).collect();
-        is_busy
+        self.forward_calls(machine, world, out) || is_busy
     }
 
     /// Stops a client whose process no longer waits for it.
@@ -329,20 +334,20 @@ impl Clients {
         out: &mut Out,
     ) {
         client.program.hang_up(out);
+        world.finish_forwarded(&mut client.program, machine);
         if let Some((editor, _, path)) = client.editor {
             machine.signal(editor, "KILL", false);
             _ = world.files_at_mut(client.env_id).remove(&path);
         }
     }
 
-    /// Makes the `kubectl port-forward` on `port` log a new connection.
-    fn log_forwarded_connection(&self, port: u16, machine: &mut Machine, world: &mut Workstation) {
-        let forwards =
-            |client: &&Client| client.program.serving().is_some_and(|it| it.port() == port);
-        if let Some(client) = self.all.iter().find(forwards) {
-            let line = OutputChunk::out(format!("Handling connection for {port}\n"));
-            print(client.id, &line, machine, world);
-        }
+    /// Counts a new process. It skips the numbers whose responses a running kubectl would take for
+    /// its own.
+    fn count_start(&mut self) {
+        let running = || self.all.iter().filter_map(|client| client.program.kubectl());
+        let is_free = |number: &u32| !running().any(|it| it.shares_request_ids(*number));
+        let next = self.started + 1;
+        self.started = (next..).take(self.all.len() + 1).find(is_free).unwrap_or(next);
     }
 
     fn start(
@@ -359,7 +364,7 @@ impl Clients {
         if matches!(name, "nano" | "vi" | "vim") {
             return editor(&files.path(argv.last().map_or("", Str::as_str)), env_id, world);
         }
-        self.started += 1;
+        self.count_start();
         let at = machine.channel(id) as usize;
         world.attribute(out.record(Record::Started { words: argv.join(" ").into() }), at);
         if etcdctl::is_program(name) {
@@ -382,13 +387,10 @@ impl Clients {
         let mut curls = None;
         let env = ClientEnv { files: &files, ..ClientEnv::of(world, shell, input.as_deref()) };
         if name == "curl"
-            && let Some(target) = curl::local_target(&argv[1..], &world.served, env)
+            && let Some(fetch) = curl::proxied(&argv[1..], &world.served, env)
         {
-            args = ["get", "--raw", &target.fetch.request.path].map(str::to_owned).into();
-            curls = Some(Arc::new(target.fetch));
-            if let Some(port) = target.forwarded_port {
-                self.log_forwarded_connection(port, machine, world);
-            }
+            args = ["get", "--raw", &fetch.request.path].map(str::to_owned).into();
+            curls = Some(Arc::new(fetch));
         }
         args.splice(0..0, kubeconfig_flag(&args, shell, &files).filter(|_| name == "kubectl"));
         let (config, servers) = match world.hosts.get(&env_id) {
@@ -406,7 +408,7 @@ impl Clients {
             number: self.started,
             startup: if curls.is_some() { Duration::from_millis(1) } else { STARTUP },
             curl_fetch: curls,
-            ports_in_use: world.served.iter().map(|served| served.port()).collect(),
+            ports_in_use: world.ports_in_use(env_id),
         };
         let process = out.nested(|out| match name {
             "helm" => orrery_helm::start(start, shell, now, out),

@@ -17,6 +17,7 @@ mod downloads;
 mod etcd_container;
 #[cfg(test)]
 mod etcdctl_tests;
+mod forwarding;
 mod hints;
 mod host;
 mod lines;
@@ -69,9 +70,9 @@ use orrery_etcd::rpc as store;
 use orrery_etcdctl as etcdctl;
 use orrery_etcdctl::snapshot::registry::{DATABASE, SnapshotFile};
 use orrery_sim::{Address, HostId, Log, Map, Time};
+use orrery_userland::Machine;
 use orrery_userland::files::absolute_path;
 use orrery_userland::net::{NetRequest, NetResult};
-use orrery_userland::{Attachment, Machine, World as _};
 use program::ClientEvent::{self, Etcd, Kubectl};
 use shells::{QueuedLine, ShellState};
 use world::{NetCall, Workstation};
@@ -304,23 +305,8 @@ impl Terminal {
                 && let Some(call) = self.download_call(call, out)
                 && let Some((_, result)) = &call.result
             {
-                self.finish_call(&call, result);
+                self.world.finish_call(&call, result, &mut self.machine);
             }
-        }
-    }
-
-    /// Prints the result of a call, whose program then exits or makes its next call.
-    fn finish_call(&mut self, call: &NetCall, result: &NetResult) {
-        // Output files belong on the caller's machine, whichever process ran last.
-        let env_id = self.machine.env_id(call.id);
-        self.world.enter(Attachment { env_id, ..Attachment::default() });
-        let (output, code) =
-            call.request.resume(result, &mut self.world, |world, next| world.call(call.id, next));
-        for (stream, text) in output {
-            self.machine.write_output(call.id, stream, &text, &mut self.world);
-        }
-        if let Some(code) = code {
-            self.machine.finish(call.id, code);
         }
     }
 

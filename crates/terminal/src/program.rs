@@ -82,7 +82,7 @@ impl ClientProgram {
         self.kubectl()?.config()
     }
 
-    /// Returns the local port it serves, if any. Such a program does not exit on its own.
+    /// Returns the local ports that it serves, if any.
     pub(crate) fn serving(&self) -> Option<&LocalListener> {
         self.kubectl()?.listener()
     }

@@ -10,12 +10,12 @@ use super::curl;
 use super::host::{self, HostRequest, HostRequests, RemoteMachine};
 use super::runs::Runs;
 use super::shells::{ShellState, number_at};
+use crate::forwarding::{ForwardedCall, Served, is_localhost};
 use orrery_api::Str;
 use orrery_cli_runtime::files::{Files, USER};
 use orrery_cli_runtime::screen::{OutputChunk, Stream};
 use orrery_cli_runtime::text::Text;
 use orrery_kubectl::manifests::Download;
-use orrery_kubectl::step::LocalListener;
 use orrery_sim::{HostId, RecordId, Time, VecMap};
 use orrery_userland::files::{Entry, FileKind, FsError};
 use orrery_userland::net::{ClientEnv, NetRequest, NetResult};
@@ -107,8 +107,10 @@ pub(crate) struct Workstation {
     last_call: u32,
     /// The text being printed, with its links.
     pub rich_text: Option<Text>,
-    /// The local ports that kubectl serves, which `curl` can reach.
-    pub served: Vec<LocalListener>,
+    /// The local ports that kubectl serves.
+    pub served: Vec<Served>,
+    /// The calls in flight that have yet to be handed to a `kubectl port-forward`.
+    pub forwarded: Vec<ForwardedCall>,
     /// The ID and command of each workstation process.
     pub running: Vec<userland::ProcessEntry>,
     /// The machines that the user has logged in to, by environment ID.
@@ -145,6 +147,7 @@ impl Default for Workstation {
             last_call: 0,
             rich_text: None,
             served: Vec::new(),
+            forwarded: Vec::new(),
             running: Vec::new(),
             hosts: VecMap::new(),
             host_requests: HostRequests::default(),
@@ -233,11 +236,14 @@ impl Workstation {
     }
 
     /// Blocks a process on a network call. A call to the workstation's localhost is refused at
-    /// once, unless its port is the API server's.
+    /// once, unless its port is forwarded or the API server's.
     pub(crate) fn call(&mut self, id: u32, mut request: NetRequest) -> ProgramState {
         let from = self.hosts.get(&self.current_env_id).map(|host| host.id);
-        let is_local = matches!(request.host(), Some("localhost" | "127.0.0.1" | "[::1]"));
-        if from.is_none() && is_local && request.port() != Some(SERVER_PORT) {
+        let is_local = request.host().is_some_and(is_localhost);
+        let forwarder =
+            self.forwarder(self.current_env_id, Ipv4Addr::LOCALHOST, &request).filter(|_| is_local);
+        if from.is_none() && is_local && forwarder.is_none() && request.port() != Some(SERVER_PORT)
+        {
             match request.advance_at_start(&NetResult::Refused(Ipv4Addr::LOCALHOST), self) {
                 Ok(exited) => return exited,
                 Err(next) => request = next,
@@ -245,8 +251,33 @@ impl Workstation {
         }
         self.last_call = self.last_call.wrapping_add(1);
         self.inflight.retain(|call| call.id != id);
-        self.calls.push(NetCall { id, number: self.last_call, request, from, result: None });
+        let call = NetCall { id, number: self.last_call, request, from, result: None };
+        if let Some(kubectl_pid) = forwarder {
+            self.forwarded.push(ForwardedCall { number: call.number, kubectl_pid });
+            self.inflight.push(call);
+        } else {
+            self.calls.push(call);
+        }
         ProgramState::External
+    }
+
+    /// Prints the result of a call, whose program then exits or makes its next call.
+    pub(crate) fn finish_call(
+        &mut self,
+        call: &NetCall,
+        result: &NetResult,
+        machine: &mut userland::Machine,
+    ) {
+        // Output files belong on the caller's machine, whichever process ran last.
+        self.current_env_id = machine.env_id(call.id);
+        let (output, code) =
+            call.request.resume(result, self, |world, next| world.call(call.id, next));
+        for (stream, text) in output {
+            machine.write_output(call.id, stream, &text, self);
+        }
+        if let Some(code) = code {
+            machine.finish(call.id, code);
+        }
     }
 
     /// Blocks a process on a host request.
@@ -371,6 +402,8 @@ impl userland::World for Workstation {
     }
 
     fn start(&mut self, id: u32, argv: &[Str], input: Option<&str>, shell: &Shell) -> ProgramState {
+        // The call of a program that was interrupted must not resume this one.
+        self.inflight.retain(|call| call.id != id);
         let done = |output, code| ProgramState::Exited { output: vec![output], code };
         let name = argv[0].rsplit('/').next().unwrap_or_default();
         let (args, env) = (&argv[1..], ClientEnv::of(self, shell, input));
@@ -386,7 +419,7 @@ impl userland::World for Workstation {
                 return ProgramState::NeedsStdin;
             }
             "kubectl" | "helm" | "etcdctl" | "etcdutl" => {}
-            "curl" if curl::local_target(args, &self.served, env).is_some() => {}
+            "curl" if curl::proxied(args, &self.served, env).is_some() => {}
             "curl" | "nc" | "ping" | "telnet" | "wget" => {
                 return match NetRequest::of_command(argv, env) {
                     Some(Ok(request)) => self.first_call(id, self.current_env_id, argv, request),

@@ -41,6 +41,10 @@ impl DataPlane<'_> {
         for (number, from, intent) in Arc::make_mut(self.terminal).take_calls() {
             let mut trace = CallTrace::new(host, record, intent.pause());
             let ip = intent.host().and_then(|name| self.resolve_on_machine(from, name));
+            if ip.is_some_and(|ip| Arc::make_mut(self.terminal).forward_call(number, ip)) {
+                self.sim.wake_terminal(self.sim.now, record);
+                continue;
+            }
             let result = match (ip, from) {
                 (Some(ip), Some(node)) => {
                     let source = self.view().node_source(node);
@@ -120,6 +124,9 @@ impl DataPlane<'_> {
         let Some(ip) = resolved.or_else(|| self.resolve_name(&source, name, trace)) else {
             return Some(NetResult::UnknownHost);
         };
+        if (ip.is_loopback() || ip == source.ip) && self.forward_pod_call(call, ip, trace) {
+            return None;
+        }
         self.route_call(call.number, call.call.process, intent, ip, source, trace)
     }
 

@@ -188,7 +188,11 @@ impl DataPlane<'_> {
             return request.retransmit(now);
         };
         let Some(mut fetch) = fetch else {
-            if is_addon || request.intent.is_udp() || server.is_open(&key, port, now) {
+            if is_addon
+                || request.intent.is_udp()
+                || server.is_open(&key, port, now)
+                || connection.client.is_loopback() && server.is_loopback_only(&key, port, now)
+            {
                 return Next::Done(NetResult::Reached(ip));
             }
             let refusal = server.refusal(connection.pod.uid(), port, now);

@@ -6,6 +6,7 @@
 //!
 //! Invariant: a process whose program no longer waits for it sends nothing more.
 
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::routing::Destination;
@@ -128,6 +129,41 @@ impl DataPlane<'_> {
         None
     }
 
+    /// Hands a pod's call to its own address `ip` to the `kubectl port-forward` that listens there.
+    /// Returns whether there is one.
+    pub(super) fn forward_pod_call(
+        &mut self,
+        call: &Call,
+        ip: Ipv4Addr,
+        trace: &CallTrace,
+    ) -> bool {
+        // A pod that forwards a port to itself would otherwise never reach a server.
+        if call.call.process == orrery_images::Call::RUNTIME {
+            return false;
+        }
+        let request = &call.call.want;
+        let found = self.traffic.pod_clients.running.iter().find(|(_, client)| {
+            client.call.pod == call.pod
+                && client.kubectl.process.listener().is_some_and(|it| it.forwards(ip, request))
+                && self.is_awaited(trace.host, client)
+        });
+        let Some((&address, client)) = found else { return false };
+        let mut client = PodClient::clone(client);
+        let mut out = Out::new();
+        out.open(self.sim.now, trace.last);
+        let line = client.kubectl.process.forward(call.number, request, &mut out);
+        client.kubectl.output.printed.extend(line.map(|line| (Stream::Out, line)));
+        self.apply_client_effects(address, client, &mut out);
+        true
+    }
+
+    /// Gives the results of a `kubectl port-forward` to the programs that have called it.
+    fn complete_forwarded(&mut self, client: &mut PodClient, trace: &CallTrace) {
+        for (number, result) in client.kubectl.process.take_forwarded() {
+            self.complete_call(trace.host, number, result, trace);
+        }
+    }
+
     /// Returns whether the program that started a process still waits for it.
     fn is_awaited(&self, host: HostId, client: &PodClient) -> bool {
         let runtime =
@@ -158,6 +194,7 @@ impl DataPlane<'_> {
     ) {
         let Some(client) = self.traffic.pod_clients.running.remove(&address) else { return };
         if !self.is_awaited(address.host, &client) {
+            self.traffic.pod_clients.running.insert(address, client);
             return self.close_pod_client(address, record);
         }
         let mut client = Arc::unwrap_or_clone(client);
@@ -207,6 +244,7 @@ impl DataPlane<'_> {
                 Effect::Record { .. } => {}
             }
         }
+        self.complete_forwarded(&mut client, &trace);
         let output = &mut client.kubectl.output;
         if client.returned.is_none() && (output.exit.is_some() || !output.printed.is_empty()) {
             let has_exited = output.exit.is_some();
@@ -256,7 +294,14 @@ impl DataPlane<'_> {
 
     /// Removes a process and closes its connection.
     fn close_pod_client(&mut self, address: Address, record: RecordId) {
-        self.traffic.pod_clients.running.remove(&address);
+        if let Some(client) = self.traffic.pod_clients.running.remove(&address) {
+            let mut client = Arc::unwrap_or_clone(client);
+            client.kubectl.process.close_ports();
+            self.complete_forwarded(
+                &mut client,
+                &CallTrace::new(address.host, record, Duration::ZERO),
+            );
+        }
         self.sim.drop_throttled(address);
         self.sim.close_port(address, record);
     }

@@ -166,11 +166,7 @@ impl Request {
     }
 
     fn response_timeout(&self) -> Duration {
-        let own = match &self.intent {
-            NetRequest::Http(fetch) => fetch.response_timeout,
-            other => other.timeout(),
-        };
-        self.call_timeout.or(own).unwrap_or(RESPONSE_TIMEOUT_MAX)
+        self.call_timeout.or(self.intent.response_timeout()).unwrap_or(RESPONSE_TIMEOUT_MAX)
     }
 
     /// Returns the time at which the client gives up on the response.

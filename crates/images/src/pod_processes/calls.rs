@@ -109,6 +109,7 @@ impl PodProcesses {
         }
         if let NetResult::Kubectl(kubectl) = result {
             view.calls.local_ports.extend(kubectl.listener.clone().map(|served| (id, served)));
+            view.calls.forwarded_ports.extend(&kubectl.forwarded_ports);
             if !kubectl.exec.is_empty() {
                 machine.exec(id, &kubectl.exec);
             }

@@ -1,4 +1,4 @@
-//! Port forwarding to a pod.
+//! Port forwarding to a pod, for real clients, which send bytes.
 //!
 //! Models k8s.io/kubelet/pkg/cri/streaming/portforward/websocket.go: each port has a bidirectional
 //! data channel and an error channel, and both begin with the port number.

@@ -14,6 +14,7 @@ mod log;
 mod pages;
 mod port;
 pub(super) mod stats;
+mod tunnel;
 
 pub(crate) use log::LogLine;
 
@@ -78,6 +79,7 @@ enum StreamKind {
     /// A request to a port, with the ID of the pending reply once the server has forwarded it.
     Port(Option<u32>),
     PortForward(forward::PortForwardSession),
+    Tunnel(tunnel::Tunnel),
 }
 
 /// The result of polling a stream.
@@ -109,6 +111,7 @@ impl Kubelet {
                 match &mut stream.kind {
                     StreamKind::Exec(running) => running.on_client_message(&text),
                     StreamKind::PortForward(all) => all.on_client_message(&text),
+                    StreamKind::Tunnel(tunnel) => tunnel.received.push(text),
                     StreamKind::Log(_) | StreamKind::Port(_) => {}
                 }
                 self.poll_stream(number, out);
@@ -176,7 +179,9 @@ impl Kubelet {
                 let run = log::select_instance(worker, runtime, name, options.previous)?;
                 (run.attempt, StreamKind::Log(log::LogCursor::default()))
             }
-            Connect::Exec(_) | Connect::Attach(_) if self.host.runtime.stopped_at.is_some() => {
+            Connect::Exec(_) | Connect::Attach(_) | Connect::PortForward(_)
+                if self.host.runtime.stopped_at.is_some() =>
+            {
                 return Err((500, UNAVAILABLE.to_owned()));
             }
             Connect::Exec(options) | Connect::Attach(options) => {
@@ -186,6 +191,12 @@ impl Kubelet {
                 (run.attempt, StreamKind::Exec(exec::ExecSession::new(options)))
             }
             Connect::Proxy(_) => (0, StreamKind::Port(None)),
+            Connect::PortForward(ports) if ports.is_empty() => {
+                let sandbox = runtime.and_then(|pod| pod.sandbox.as_ref()).filter(|it| it.ready);
+                let sandbox =
+                    sandbox.ok_or_else(|| (500, "sandbox container is not running".to_owned()))?;
+                (0, StreamKind::Tunnel(tunnel::Tunnel::new(sandbox.id)))
+            }
             Connect::PortForward(ports) => {
                 (0, StreamKind::PortForward(forward::PortForwardSession::new(ports)))
             }
@@ -207,6 +218,7 @@ impl Kubelet {
         let has_services = self.host.objects.services().is_some();
         let flow = match &stream.kind {
             StreamKind::Log(_) => self.poll_log(&mut stream, out),
+            StreamKind::Tunnel(_) => self.poll_tunnel(&mut stream, out),
             _ if !has_services && out.now() < stream.since + SERVICES_TIMEOUT => {
                 self.host.watch_services(out);
                 StreamPoll::Until(out.now() + CACHE_POLL_INTERVAL)
@@ -231,6 +243,7 @@ impl Kubelet {
         let inside = self.host.runtime.pod(pod).and_then(|runtime| runtime.inside());
         let needs_poll = |stream: &Stream| match &stream.kind {
             StreamKind::Exec(running) => running.needs_poll(inside, stream.next_poll),
+            StreamKind::Tunnel(_) => false,
             _ => true,
         };
         let of_pod = self.server.streams.iter();

@@ -250,7 +250,7 @@ impl Terminal {
                     Err(DownloadError::Status(code)) => response(code, Str::default()),
                     Err(_) => NetResult::UnknownHost,
                 };
-                self.finish_call(&call, &result);
+                self.world.finish_call(&call, &result, &mut self.machine);
             }
         }
     }

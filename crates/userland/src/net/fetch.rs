@@ -347,7 +347,6 @@ impl Fetch {
     /// Returns the request that kubectl makes of the apiserver when it receives this one.
     pub fn relayed(&self, through: &LocalPort) -> Self {
         let mut request = self.request.clone();
-        request.path = format!("{}{}", through.prefix, request.path).into();
         request
             .headers
             .insert(0, (Str::new_static("authorization"), through.authorization.clone()));

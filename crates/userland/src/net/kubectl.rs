@@ -33,14 +33,12 @@ pub struct KubectlCommand {
     pub namespace: Str,
 }
 
-/// A port on which `kubectl proxy` or `kubectl port-forward` listens in its pod.
+/// A port on which `kubectl proxy` listens in its pod.
 #[derive(Clone, PartialEq, Debug)]
 pub struct LocalPort {
     pub port: u16,
     /// The host and port of the apiserver.
     pub server: (Str, u16),
-    /// The apiserver path that precedes the path of each request.
-    pub prefix: Str,
     /// The `Authorization` header.
     pub authorization: Str,
 }
@@ -54,6 +52,8 @@ pub struct KubectlOutput {
     /// The path and text of the kubeconfig, if it has changed.
     pub kubeconfig: Option<(String, Str)>,
     pub listener: Option<Arc<LocalPort>>,
+    /// The ports on which `kubectl port-forward` listens.
+    pub forwarded_ports: Vec<u16>,
     /// The command that takes over after it has exited, as in `kubectl cp`; empty if none.
     pub exec: Vec<String>,
 }

@@ -14,6 +14,7 @@ mod reach;
 #[cfg(test)]
 mod tests;
 mod tls;
+mod tunnel;
 mod url;
 mod wget;
 mod write_out;
@@ -27,6 +28,7 @@ pub use headers::reason_phrase;
 pub use kubectl::{KubectlCommand, KubectlOutput, LocalPort};
 pub use reach::Reach;
 pub use tls::{CertificateError, TLS_HEADER, TlsVersion, plain_http_error};
+pub use tunnel::TunnelConnection;
 pub use url::percent_encoded;
 
 use super::files::{FileKind, Files, absolute_path};
@@ -216,6 +218,14 @@ impl NetRequest {
             Self::Http(fetch) => fetch.timeout,
             Self::Reach(reach) => reach.timeout,
             _ => None,
+        }
+    }
+
+    /// Returns the client's timeout for the whole request, if it has one.
+    pub fn response_timeout(&self) -> Option<Duration> {
+        match self {
+            Self::Http(fetch) => fetch.response_timeout,
+            other => other.timeout(),
         }
     }
 
