@@ -154,8 +154,6 @@ crates/userland/src/regex.rs CAPTURES_MAX count
     Capturing groups in a regular expression | Later groups do not capture
 crates/cli-runtime/src/printers/go_template/format.rs WIDTH_MAX characters
     Width in a Go template's `printf` | The command fails
-crates/userland/src/net/reach.rs PINGS_MAX count
-    Packets of `ping` without `-q` | The command fails
 crates/images/src/apache_bench.rs REQUESTS_MAX count
     Requests of `ab` | The command fails
 crates/images/src/apache_bench.rs CONCURRENCY_MAX count

@@ -244,7 +244,11 @@ impl Workstation {
             self.forwarder(self.current_env_id, Ipv4Addr::LOCALHOST, &request).filter(|_| is_local);
         if from.is_none() && is_local && forwarder.is_none() && request.port() != Some(SERVER_PORT)
         {
-            match request.advance_at_start(&NetResult::Refused(Ipv4Addr::LOCALHOST), self) {
+            let result = match request.port() {
+                Some(_) => NetResult::Refused(Ipv4Addr::LOCALHOST),
+                None => NetResult::Reached(Ipv4Addr::LOCALHOST),
+            };
+            match request.advance_at_start(&result, self) {
                 Ok(exited) => return exited,
                 Err(next) => request = next,
             }
@@ -270,8 +274,10 @@ impl Workstation {
     ) {
         // Output files belong on the caller's machine, whichever process ran last.
         self.current_env_id = machine.env_id(call.id);
-        let (output, code) =
-            call.request.resume(result, self, |world, next| world.call(call.id, next));
+        let (output, code) = call.request.resume(result, self, |world, next| {
+            machine.set_interrupt_text(call.id, next.interrupt_text());
+            world.call(call.id, next)
+        });
         for (stream, text) in output {
             machine.write_output(call.id, stream, &text, self);
         }

@@ -333,6 +333,13 @@ impl Machine {
         self.processes.insert(at, process);
     }
 
+    /// Sets what a program that the world runs prints on Ctrl+C.
+    pub fn set_interrupt_text(&mut self, id: u32, text: Option<Str>) {
+        if let Some(process) = self.get_mut(id) {
+            process.interrupt_text = text;
+        }
+    }
+
     /// Handles Ctrl+C.
     pub fn interrupt(&mut self, id: u32, world: &mut dyn World) {
         let Some(at) = self.processes.iter().position(|process| process.id == id) else { return };

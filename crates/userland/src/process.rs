@@ -84,6 +84,8 @@ pub(crate) struct Process {
     pub expanded_bytes: Vec<(usize, usize)>,
     /// Trapped signals whose handlers have not run yet.
     pending_signals: Vec<Str>,
+    /// What the program that the world runs prints on Ctrl+C.
+    pub interrupt_text: Option<Str>,
     /// Whether a signal has stopped the process.
     is_stopped: bool,
     /// The exit status, once the process has been killed.
@@ -151,6 +153,7 @@ impl Process {
             substitution_hash: 0,
             expanded_bytes: Vec::new(),
             pending_signals: Vec::new(),
+            interrupt_text: None,
             is_stopped: false,
             exit_status: None,
         }
@@ -260,6 +263,11 @@ impl Process {
     /// exits.
     pub(crate) fn interrupt(&mut self, kernel: &mut Kernel<'_>) {
         self.is_stopped = false;
+        if self.task == Some(Task::External)
+            && let Some(text) = self.interrupt_text.take()
+        {
+            self.print(kernel, Stream::Out, &text);
+        }
         if let Some(Task::WaitChildren(ids) | Task::WaitJobs(ids)) = self.task.take() {
             kernel.signals.extend(ids.into_iter().map(|id| (id, Str::new_static("INT"))));
         }

@@ -10,6 +10,7 @@ mod exchange;
 mod fetch;
 mod headers;
 mod kubectl;
+mod ping;
 mod reach;
 #[cfg(test)]
 mod tests;
@@ -229,6 +230,15 @@ impl NetRequest {
         }
     }
 
+    /// Returns what the program prints if Ctrl+C ends it during this request.
+    pub fn interrupt_text(&self) -> Option<Str> {
+        match self {
+            Self::Reach(reach) => Some(reach.ping.as_ref()?.statistics().into()),
+            Self::Pause(_, then) => then.1.interrupt_text(),
+            _ => None,
+        }
+    }
+
     /// Returns the length of a wait, or zero for another request.
     pub fn pause(&self) -> Duration {
         if let Self::Pause(length, _) | Self::Linger(length) = self {
@@ -253,6 +263,9 @@ impl NetRequest {
             (_, NetResult::Kubectl(output)) => output.apply(files),
             (Self::Http(fetch), result) => fetch.advance(result, now, files),
             (Self::Reach(reach), result) => {
+                if let Some(ping) = reach.ping.clone() {
+                    return ping.advance(reach, result);
+                }
                 let (mut output, code) = reach.render(result);
                 if let NetResult::Response(_, response) = result {
                     output.extend(reach.received(response, now));

@@ -1,9 +1,8 @@
 //! `ping`, `nc` and `telnet`: reachability checks.
 //!
-//! Models the BusyBox versions. Departure: `ping` requires `-c`.
+//! Models the BusyBox versions.
 
-use std::net::Ipv4Addr;
-
+use super::ping::Ping;
 use super::{NetResult, ProgramOutput, parse_flags};
 use crate::Stream;
 use orrery_api::Str;
@@ -20,8 +19,7 @@ pub struct Reach {
     pub source_port: Option<u16>,
     /// The client's timeout, or `None` for the system default.
     pub timeout: Option<Duration>,
-    /// The number of packets that `ping` sends.
-    count: u32,
+    pub(super) ping: Option<Ping>,
     is_quiet: bool,
     pub(super) is_udp: bool,
     /// Whether `nc` sends its stdin, as it does without `-z`.
@@ -29,9 +27,6 @@ pub struct Reach {
     /// The data to send.
     pub(super) data: Str,
 }
-
-/// Maximum number of replies that `ping` prints.
-const PINGS_MAX: u32 = 100_000;
 
 impl Reach {
     /// Parses the arguments, or returns an error message.
@@ -43,20 +38,18 @@ impl Reach {
             host: args.operands.first().copied().ok_or("whom?")?.into(),
             port: None,
             source_port: args.value('p').map(str::parse).transpose().map_err(|_| "bad port")?,
-            timeout: number("w|W").map(|seconds| Duration::from_secs(seconds.into())),
-            count: number("c").unwrap_or(0),
-            is_quiet: if program == "nc" { !args.has('v') } else { args.has('q') },
+            timeout: number("w").map(|seconds| Duration::from_secs(seconds.into())),
+            ping: None,
+            is_quiet: program == "nc" && !args.has('v'),
             is_udp: args.has('u'),
             sends_stdin: program == "nc" && !args.has('z'),
             data: Str::default(),
         };
         if program == "ping" {
-            return match reach.count {
-                0 => Err("endless ping is not simulated; set a count with -c"),
-                1..=PINGS_MAX => Ok(reach),
-                _ if reach.is_quiet => Ok(reach),
-                _ => Err("simulation limit exceeded: more than 100000 packets"),
-            };
+            let ping = Ping::parse(reach.host.clone(), &args)?;
+            reach.timeout = Some(ping.timeout());
+            reach.ping = Some(ping);
+            return Ok(reach);
         }
         let port =
             args.operands.get(1).copied().unwrap_or(if program == "telnet" { "23" } else { "" });
@@ -72,13 +65,13 @@ impl Reach {
         self.timeout.filter(|_| self.is_udp && matches!(result, NetResult::Response(..)))
     }
 
-    /// Returns the program's output and exit code for `result`.
+    /// Returns the output and exit code of `nc` or `telnet` for `result`.
     pub fn render(&self, result: &NetResult) -> (ProgramOutput, i32) {
         let Self { program, host, .. } = self;
         if *result == NetResult::UnknownHost {
             return (vec![(Stream::Err, format!("{program}: bad address '{host}'\n"))], 1);
         }
-        let Some(port) = self.port else { return self.render_ping(result) };
+        let port = self.port.unwrap_or_default();
         match (result, program.as_str()) {
             (NetResult::Reached(_) | NetResult::Response(..), "telnet") => {
                 (vec![(Stream::Out, format!("Connected to {host}\n"))], 0)
@@ -101,28 +94,5 @@ impl Reach {
             }
             _ => (vec![(Stream::Err, format!("{program}: timed out\n"))], 1),
         }
-    }
-
-    fn render_ping(&self, result: &NetResult) -> (ProgramOutput, i32) {
-        let (host, count) = (&self.host, self.count);
-        let (ip, received) = match result {
-            NetResult::Reached(ip) | NetResult::Response(ip, _) => (*ip, count),
-            NetResult::Refused(ip) | NetResult::TimedOut(ip, _) => (*ip, 0),
-            _ => (Ipv4Addr::UNSPECIFIED, 0),
-        };
-        let mut text = format!("PING {host} ({ip}): 56 data bytes\n");
-        if !self.is_quiet {
-            let line = |at| format!("64 bytes from {ip}: seq={at} ttl=62 time=0.100 ms\n");
-            text.extend((0..received).map(line));
-        }
-        let lost = if received == 0 { 100 } else { 0 };
-        text += &format!(
-            "\n--- {host} ping statistics ---\n{count} packets transmitted, {received} packets received, \
-             {lost}% packet loss\n"
-        );
-        if received > 0 {
-            text += "round-trip min/avg/max = 0.100/0.100/0.100 ms\n";
-        }
-        (vec![(Stream::Out, text)], i32::from(received == 0))
     }
 }

@@ -317,7 +317,10 @@ impl Process {
             ProgramState::OutOfMemory => {
                 self.task = Some(Task::OomKill(now + Duration::from_millis(100)))
             }
-            ProgramState::External => self.task = Some(Task::External),
+            ProgramState::External => {
+                self.task = Some(Task::External);
+                self.interrupt_text = None;
+            }
             ProgramState::Exec(argv) => self.work.push(Work::Commands([argv].into())),
         }
     }
