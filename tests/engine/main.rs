@@ -11,6 +11,7 @@ mod constant;
 mod course;
 mod documents;
 mod drills;
+mod event_order;
 mod faults;
 mod fuzz;
 mod fuzz_parsers;

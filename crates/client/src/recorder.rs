@@ -44,6 +44,8 @@ pub struct Recorder {
     similar: Map<u64, AggregateRecord>,
     /// The spam filter's token buckets, by object.
     spam: Map<u64, Limiter>,
+    /// The nanoseconds in the name of the latest Event.
+    last_nanos: u64,
 }
 
 #[derive(Clone, Debug)]
@@ -88,6 +90,7 @@ impl Recorder {
             order: Log::default(),
             similar: Map::new(),
             spam: Map::new(),
+            last_nanos: 0,
         }
     }
 
@@ -203,14 +206,15 @@ impl Recorder {
         self.evict_excess();
     }
 
-    fn event(&self, entry: &EventEntry<'_>, event_key: u64, now: Time) -> Object {
+    fn event(&mut self, entry: &EventEntry<'_>, event_key: u64, now: Time) -> Object {
         let namespace = match entry.object.namespace.as_str() {
             "" => Str::new_static("default"),
             _ => entry.object.namespace.clone(),
         };
         // Upstream appends the time in nanoseconds, in hex. The simulated clock has microseconds,
-        // so the event's hash supplies the last digits.
-        let nanos = now.as_micros() * 1000 + event_key % 1000;
+        // so the event's hash supplies the last digits. They increase, since lists go by name.
+        let nanos = (now.as_micros() * 1000 + event_key % 1000).max(self.last_nanos + 1);
+        self.last_nanos = nanos;
         let name = format!("{}.{nanos:x}", entry.object.name).into();
         let source = &*self.source;
         let series = source.series;

@@ -1,7 +1,7 @@
 //! `kubectl describe`: the Events section that ends a description.
 //!
-//! Models kubectl/pkg/describe searchEvents and DescribeEvents. Invariant: events are sorted oldest
-//! first.
+//! Models kubectl/pkg/describe searchEvents and DescribeEvents. Events are sorted by
+//! `lastTimestamp` alone. The scheduler's have none, so they come first.
 
 use super::prefix_writer::PrefixWriter;
 use crate::step::{Ctx, Flow};
@@ -25,7 +25,8 @@ pub fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -
     };
     // A failed list, such as a forbidden one, is shown as no events.
     let events = ctx.list(selection)?.map(|(events, _)| events).unwrap_or_default();
-    let events: Vec<Value> = sorted(events.iter().map(Object::to_value).collect());
+    let mut events: Vec<Value> = events.iter().map(Object::to_value).collect();
+    events.shared_sort_by(|a, b| a.at("lastTimestamp").text().cmp(b.at("lastTimestamp").text()));
     if events.is_empty() {
         writer.field(0, "Events", "<none>");
         return Ok(());
@@ -53,9 +54,12 @@ fn involved_uid(object: &Object) -> String {
     object.meta().annotation("kubernetes.io/config.mirror").unwrap_or(uid).to_owned()
 }
 
-/// Sorts events by the time they were last seen. Models SortableEvents.
+/// Sorts events by the second in which they were last seen, for `kubectl events`.
+///
+/// Departure: upstream compares the scheduler's microseconds with the kubelet's whole seconds, and
+/// so can list `Pulling` before `Scheduled`.
 pub fn sorted(mut events: Vec<Value>) -> Vec<Value> {
-    events.shared_sort_by_key(last_seen);
+    events.shared_sort_by_key(|event| last_seen(event).time().as_secs());
     events
 }
 
