@@ -37,13 +37,20 @@ impl Cluster {
     /// Starts the etcd member on a master, unless it has to join and no member was added for it.
     pub(super) fn start_etcd(&mut self, at: u8, rng: Rng, record: RecordId, sink: &mut AnySink) {
         let n = usize::from(at);
-        let (disk, members) = match self.masters[n].etcd_disk.take() {
+        let (mut disk, members) = match self.masters[n].etcd_disk.take() {
             None if self.masters[n].etcd_host.joins_existing => match self.join_state(at) {
                 Some(join_state) => join_state,
                 None => return,
             },
             disk => (*disk.unwrap_or_default(), self.initial_members()),
         };
+        if self.forces_new_cluster(at) {
+            disk.force_new_cluster();
+            // The member may lack writes that the others had, and then uses their revisions again.
+            let state = disk.state();
+            self.last_recorded =
+                etcd::RecordWatermark { revision: state.store.revision(), index: state.applied };
+        }
         let id = if disk.id() == 0 { self.member_id(at) } else { disk.id() };
         let identity = Identity {
             name: self.topology.name(self.topology.master(at)).clone(),

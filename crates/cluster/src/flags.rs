@@ -152,6 +152,14 @@ impl Cluster {
         flag.value.parse().ok().filter(|bytes| *bytes > 0)
     }
 
+    /// Returns whether a master's etcd starts with `--force-new-cluster`.
+    pub(super) fn forces_new_cluster(&self, at: u8) -> bool {
+        let Some((launch, _)) = self.launch(self.topology.master(at), "etcd") else { return false };
+        let flags = launch.flags();
+        let flag = flags.iter().rfind(|flag| flag.name == "force-new-cluster");
+        flag.is_some_and(|flag| ["", "1", "t", "true"].contains(&&*flag.value.to_lowercase()))
+    }
+
     /// Applies the user's etcd tuning to the running members and writes it to their files.
     pub(super) fn set_tuning(&mut self, tuning: Tuning, record: RecordId, sink: &mut AnySink) {
         let before = self.tuning;

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use super::{Exit, Member};
-use crate::command::{Proposal, State};
-use crate::membership::{MemberInfo, Membership};
+use crate::command::{Command, Proposal, State};
+use crate::membership::{MemberChange, MemberInfo, Membership};
 use crate::mvcc::StoredValue;
 use crate::snapshot::{Backup, BackupError};
-use orrery_raft::{ConfState, EntryId, HardState, Snapshot, Storage};
+use orrery_raft::{ConfChange, ConfState, Entry, EntryId, HardState, Payload, Snapshot, Storage};
 use orrery_sim::Fingerprint;
 
 /// The size of an empty database.
@@ -72,6 +72,49 @@ impl<V: StoredValue> Disk<V> {
         let (cluster, db_bytes) = (cluster.finish(), DB_BYTES_MIN + state.store.bytes());
         let (joins, starts, is_corrupt) = (false, 0, false);
         Ok(Self { id, cluster, joins, starts, storage, state, db_bytes, is_corrupt })
+    }
+
+    /// Makes this member the only one of its cluster. Models `--force-new-cluster`: committed
+    /// entries that remove the other members replace the uncommitted end of the log.
+    #[doc(hidden)]
+    pub fn force_new_cluster(&mut self) {
+        let mut hard_state = self.storage.hard_state();
+        hard_state.commit =
+            hard_state.commit.max(self.state.applied).min(self.storage.last_index());
+        let membership = self.membership_at(hard_state.commit);
+        let Some(own) = membership.get(self.id) else { return };
+        let promotion = own.is_learner.then_some(MemberChange::Promote(own.id));
+        let others = membership.iter().filter(|member| member.id != own.id);
+        for change in promotion.into_iter().chain(others.map(|it| MemberChange::Remove(it.id))) {
+            let change = ConfChange {
+                change: change.raft(),
+                // Like a bootstrap entry, it has no client.
+                context: Some(Proposal::new(change.id(), 0, Command::Member(change))),
+                id: 0,
+            };
+            hard_state.commit += 1;
+            let payload = Payload::ConfChange(change.into());
+            self.storage.append(&[Entry {
+                term: hard_state.term,
+                index: hard_state.commit,
+                payload,
+            }]);
+        }
+        self.storage.set_hard_state(hard_state);
+    }
+
+    /// Returns the membership once the log is applied up to `index`.
+    fn membership_at(&self, index: u64) -> Membership {
+        let mut membership = Membership::clone(&self.state.membership);
+        let entries = (self.state.applied + 1..=index).filter_map(|at| self.storage.entry(at));
+        for proposal in entries.filter_map(|entry| entry.payload.conf_change()?.context) {
+            if let Command::Member(change) = proposal.command()
+                && membership.check(change).is_ok()
+            {
+                membership.apply(change);
+            }
+        }
+        membership
     }
 
     /// Returns the member ID, or 0 if the disk is unused.
