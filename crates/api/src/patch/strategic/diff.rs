@@ -195,7 +195,8 @@ fn diff_lists(
 type Pair<'v> = (Option<&'v Value>, Option<&'v Value>);
 
 /// Pairs the items of both lists, sorted by merge key. Items with duplicate keys, such as one port
-/// with two protocols, are paired in list order.
+/// with two protocols, are paired from the end: upstream's comparison holds for equal keys, so its
+/// insertion sort reverses them.
 fn pair_items<'v>(
     old: &'v [Value],
     new: &'v [Value],
@@ -205,6 +206,7 @@ fn pair_items<'v>(
         let named =
             list.iter().map(|item| Ok((super::super::printed(merge_key_value(item, key)?), item)));
         let mut named = named.collect::<Result<Vec<_>, PatchError>>()?;
+        named.reverse();
         named.shared_sort_by(|(a, _), (b, _)| a.cmp(b));
         Ok(named)
     };
