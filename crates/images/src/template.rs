@@ -7,7 +7,8 @@ use std::fmt::Write;
 use super::container::ContainerInstance;
 use super::servers::option;
 use orrery_api::{HttpRequest, Str, Timestamp};
-use orrery_sim::Time;
+use orrery_sim::{SharedSort, Time};
+use orrery_userland::net::capitalized;
 
 /// The names that may stand in braces.
 pub(crate) const NAMES: [&str; 14] = [
@@ -86,6 +87,17 @@ pub(crate) fn as_lines(text: &str) -> String {
     [text.trim_end_matches('\n'), "\n"].concat()
 }
 
+/// Writes a request's headers as Go's net/http does: capitalized, and sorted but for the first few.
+fn write_go_headers(request: &HttpRequest, out: &mut String) {
+    const FIRST: [&str; 3] = ["host", "user-agent", "content-length"];
+    let rank = |name: &str| FIRST.iter().position(|it| *it == name).unwrap_or(FIRST.len());
+    let mut headers = request.headers.clone();
+    headers.shared_sort_by(|(a, _), (b, _)| rank(a).cmp(&rank(b)).then(a.cmp(b)));
+    for (name, value) in headers.iter().filter(|it| !it.0.starts_with("x-orrery-")) {
+        _ = writeln!(out, "{}: {value}", capitalized(name));
+    }
+}
+
 impl<'a> Context<'a> {
     /// Returns the context of a text that belongs to no request.
     pub(crate) fn new(container: &'a ContainerInstance, now: Time) -> Self {
@@ -138,6 +150,7 @@ impl<'a> Context<'a> {
                     _ = writeln!(out, "{name}: {value}");
                 }
             }
+            "go-headers" => write_go_headers(self.request?, out),
             "count" => _ = write!(out, "{}", self.container.request_count),
             "status" if self.status.is_none() => out.push('-'),
             "status" => _ = write!(out, "{}", self.status?),

@@ -88,6 +88,8 @@ pub struct Process {
     stream_count: u32,
     /// The interactive terminal session with a container, if any.
     tty: Option<TtySession>,
+    /// Whether stdout goes to a pipe or a file.
+    pub is_redirected: bool,
 }
 
 /// The tag that matches incoming messages to their request.
@@ -135,6 +137,7 @@ impl Process {
             connections: tunnel::Connections::default(),
             stream_count: 0,
             tty: None,
+            is_redirected: false,
         }
     }
 
@@ -401,11 +404,14 @@ impl Process {
                 }
                 let token = match &request.call {
                     Call::Connect { how, .. } => {
-                        let has_tty = match &**how {
-                            Connect::Exec(options) | Connect::Attach(options) => options.tty,
-                            _ => false,
+                        self.tty = match &**how {
+                            Connect::Exec(options) | Connect::Attach(options) if options.tty => {
+                                // The real kubectl asks for a terminal only with both -i and -t.
+                                let has_both = options.stdin && !options.stderr;
+                                Some(TtySession::new(has_both && self.is_redirected))
+                            }
+                            _ => None,
                         };
-                        self.tty = has_tty.then(TtySession::default);
                         self.stream_count += 1;
                         Token::Stream(self.stream_count - 1)
                     }

@@ -19,9 +19,15 @@ pub(crate) struct TtySession {
     is_interrupted: bool,
     /// The expected echo of the last input.
     echo: Option<String>,
+    /// Whether lines keep the CR of the remote terminal, which only a screen absorbs.
+    keeps_carriage_returns: bool,
 }
 
 impl TtySession {
+    pub(crate) fn new(keeps_carriage_returns: bool) -> Self {
+        Self { keeps_carriage_returns, ..Self::default() }
+    }
+
     /// Returns whether the program is waiting for a line, or `None` if it has never prompted.
     pub(crate) fn awaits_input(&self) -> Option<bool> {
         self.prompt.as_ref().map(|_| self.awaits_input)
@@ -60,7 +66,11 @@ impl TtySession {
         } else if output.is_empty() {
             self.expects_prompt = true;
         } else if self.echo.take_if(|echo| echo == output).is_none() {
-            return text.replace("\r\n", "\n").into();
+            return if self.keeps_carriage_returns {
+                text
+            } else {
+                text.replace("\r\n", "\n").into()
+            };
         }
         STDOUT.to_string().into()
     }

@@ -410,10 +410,11 @@ impl Clients {
             curl_fetch: curls,
             ports_in_use: world.ports_in_use(env_id),
         };
-        let process = out.nested(|out| match name {
+        let mut process = out.nested(|out| match name {
             "helm" => orrery_helm::start(start, shell, now, out),
             _ => kubectl::Process::start(start, now, out),
         });
+        process.is_redirected = machine.is_redirected(id);
         let manifests = if name == "helm" { Vec::new() } else { process.manifests() };
         manifests.iter().for_each(|(name, text)| world.shells[at].hints.check_manifest(name, text));
         ClientProgram::Kubectl(process)

@@ -318,6 +318,11 @@ impl Machine {
         }
     }
 
+    /// Returns whether the stdout of a process goes elsewhere than to its channel.
+    pub fn is_redirected(&self, id: u32) -> bool {
+        self.get(id).is_some_and(|process| !matches!(process.io.out, Sink::Out | Sink::Err))
+    }
+
     /// Writes the output of a program that the world runs to the streams of its process.
     pub fn write_output(
         &mut self,

@@ -48,7 +48,7 @@ pub fn reason_phrase(code: u16) -> &'static str {
 }
 
 /// Capitalizes each word of a header name.
-fn capitalized(name: &str) -> String {
+pub fn capitalized(name: &str) -> String {
     let before = std::iter::once('-').chain(name.chars());
     let letter = |(c, before): (char, char)| if before == '-' { c.to_ascii_uppercase() } else { c };
     name.chars().zip(before).map(letter).collect()

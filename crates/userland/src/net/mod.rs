@@ -25,7 +25,7 @@ use std::sync::{Arc, LazyLock};
 
 pub use exchange::{DATAGRAM, STREAM};
 pub use fetch::{ConnectionId, Fetch, TlsFiles};
-pub use headers::reason_phrase;
+pub use headers::{capitalized, reason_phrase};
 pub use kubectl::{KubectlCommand, KubectlOutput, LocalPort};
 pub use reach::Reach;
 pub use tls::{CertificateError, TLS_HEADER, TlsVersion, plain_http_error};
