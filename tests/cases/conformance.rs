@@ -19,12 +19,13 @@ use crate::trials::{scripts, stem, test, without_data};
 const RECORDED: [&str; 5] = ["encodings", "found/shell", "kustomize", "pods", "questions"];
 /// The directories whose expectations are model-labelled, from upstream's source, documentation and
 /// public reports.
-const MODEL_LABELLED: [&str; 9] = [
+const MODEL_LABELLED: [&str; 10] = [
     "found/app",
     "found/cluster",
     "found/control-plane",
     "found/files",
     "found/images",
+    "found/labs",
     "found/load",
     "found/machines",
     "found/pods",
@@ -42,9 +43,7 @@ pub(crate) fn trials() -> Vec<Trial> {
         recordings("kubectl")
     });
     let others = RECORDED.into_iter().chain(MODEL_LABELLED).map(|kind| (kind, recordings(kind)));
-    // `ORRERY_CONFORMANCE` does not replace these: it also has labs that are not simulated yet.
-    let labs = checkout().join("tests/recordings/found/labs");
-    for (kind, dir) in others.chain([("kubectl", kubectl), ("found/labs", labs)]) {
+    for (kind, dir) in others.chain([("kubectl", kubectl)]) {
         for file in scripts(&dir) {
             let name = format!("conformance::{kind}/{}", stem(&file));
             trials.push(test(&name, move || _ = compare(kind, &file)));
