@@ -112,8 +112,8 @@ impl UnmanagedContainer {
             }
             if !is_done(processes) {
                 let next = processes
-                    .has_calls()
-                    .then(|| self.advanced_to + RETRY_DELAY)
+                    .shortest_pause()
+                    .map(|pause| self.advanced_to + pause.max(RETRY_DELAY))
                     .or(processes.next_event());
                 let next =
                     next.filter(|_| round < ROUNDS_MAX).map_or(limit, |next| next.min(limit));

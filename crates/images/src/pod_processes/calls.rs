@@ -4,7 +4,7 @@ use super::PodProcesses;
 use crate::load::NextAction;
 use crate::{Call, Disks, nginx};
 use orrery_api::HttpResponse;
-use orrery_sim::Time;
+use orrery_sim::{Duration, Time};
 use orrery_userland::ProgramState;
 use orrery_userland::net::NetResult;
 
@@ -12,6 +12,12 @@ impl PodProcesses {
     /// Returns whether any call is waiting to be taken.
     pub fn has_calls(&self) -> bool {
         !self.calls.pending.is_empty()
+    }
+
+    /// Returns the shortest pause that a call waiting to be taken asks for, if there is a call.
+    #[doc(hidden)]
+    pub fn shortest_pause(&self) -> Option<Duration> {
+        self.calls.pending.iter().map(|call| call.want.pause()).min()
     }
 
     /// Returns whether the process that made a call still waits for its result.
