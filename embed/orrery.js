@@ -2,14 +2,11 @@
 // docs/embedding.md.
 // Invariant: the playground is loaded only on demand, and a page stays readable without this
 // script.
-// Invariant: Vue and React find the nodes that their server rendered, whenever they hydrate.
 
-const baseUrl = new URL("../", import.meta.url);
-const pageLang = /^(en|ko)\b/.exec(document.documentElement.lang)?.[1];
-const [runLabel, name] =
-  pageLang === "ko"
-    ? ["▶ 클러스터에서 실행하기", "쿠버네티스 클러스터"]
-    : ["▶ Run it in a cluster", "Kubernetes cluster"];
+import { hideFromHydration } from "./src/additions.js";
+import { PRE, textOf } from "./src/blocks.js";
+import { addButtons } from "./src/buttons.js";
+import { baseUrl, pageLanguage, serveEmbeds, themeAround } from "./src/host.js";
 
 /** The options that become query parameters. */
 const PARAMETERS = "title view lang theme seed masters members play only nodes zoom highlight";
@@ -18,9 +15,11 @@ const PARAMETERS = "title view lang theme seed masters members play only nodes z
 function frameUrl({ src, yaml, load = "click", ...options }) {
   const url = new URL(src || baseUrl, document.baseURI);
   const dir = url.pathname.replace(/(embed\/)?[^/]*$/, "");
-  url.pathname = load === "click" ? `${dir}embed/` : dir;
+  // Not every server has directory indexes.
+  url.pathname = load === "click" ? `${dir}embed/index.html` : `${dir}index.html`;
   if (yaml) url.hash = `yaml=${encodeURIComponent(yaml)}`;
   url.searchParams.set("embed", 1);
+  const pageLang = pageLanguage();
   if (pageLang && !url.searchParams.has("lang")) url.searchParams.set("lang", pageLang);
   for (const key of PARAMETERS.split(" ")) {
     if (options[key]) url.searchParams.set(key, options[key]);
@@ -91,120 +90,56 @@ class Cluster {
 /** Embeds a cluster in `target`, an element or a selector, and returns its client. */
 export function embed(target, options = {}) {
   const frame = document.createElement("iframe");
-  frame.title = options.title || name;
+  frame.title = options.title || (pageLanguage() === "ko" ? "쿠버네티스 클러스터" : "Kubernetes cluster");
   frame.allow = "clipboard-write; fullscreen";
   if (options.load !== "eager") frame.loading = "lazy";
   frame.style.cssText = "width:100%;height:100%;border:0;display:block";
-  frame.src = frameUrl(options);
-  (target.append ? target : document.querySelector(target)).append(frame);
+  const parent = target.append ? target : document.querySelector(target);
+  const url = frameUrl(options);
+  if (parent.isConnected && !url.searchParams.has("theme")) {
+    frame.dataset.followsTheme = "true";
+    // A poster takes no messages, so it is left to inherit the page's color scheme.
+    if ((options.load ?? "click") !== "click") url.searchParams.set("theme", themeAround(parent));
+  }
+  frame.src = url;
+  parent.append(frame);
   return new Cluster(frame);
 }
 
-/** Returns the text of a code block without its line numbers and its common indentation. */
+/** Returns the manifest in a `<kube-orrery>`, which may hold it as a code block. */
 function manifestOf(element) {
-  const copy = element.cloneNode(true);
-  for (const number of copy.querySelectorAll(".linenos,.lineno")) number.remove();
-  for (const lineBreak of copy.querySelectorAll("br")) lineBreak.replaceWith("\n");
-  const text = copy.textContent;
-  const indents = text.match(/^[ \t]*(?=\S)/gm) ?? [""];
-  const common = indents.reduce((least, { length }) => Math.min(least, length), Infinity);
-  return text.replace(RegExp(`^[ \\t]{0,${common}}`, "gm"), "").replace(/^\s*\n|\s+$/g, "");
+  const text = textOf(element.querySelector(PRE) ?? element);
+  if (!/^\w+: .* metadata: .*$/.test(text)) return text;
+  // Vue's compiler collapses white space outside <pre>, and indentation cannot be guessed.
+  const advice =
+    pageLanguage() === "ko"
+      ? "사이트가 줄바꿈을 지웠습니다. <kube-orrery> 안에 코드 블록을 넣으세요."
+      : "The site removed the line breaks. Put a code block inside <kube-orrery>.";
+  return `# ${advice}\n${text}`;
 }
 
-/**
- * For each node that this script adds, the element that holds its manifest.
- * @type {WeakMap<Node, Element>}
- */
-const sources = new WeakMap();
-
-/**
- * Makes a property of `node` skip the nodes that this script adds.
- *
- * Vue and React hydrate by following these properties. One node too many makes Vue delete the
- * author's text, and React render the page again. Waiting is no option, because a page does not say
- * whether or when it will hydrate.
- * @param {Node} node
- * @param {"firstChild" | "nextSibling"} property
- */
-function hideAdditions(node, property) {
-  Object.defineProperty(node, property, {
-    configurable: true,
-    get() {
-      let next = Reflect.get(Node.prototype, property, node);
-      while (next && sources.has(next)) next = next.nextSibling;
-      return next;
-    },
-  });
-}
-
-customElements.define(
-  "kube-orrery",
-  class extends HTMLElement {
-    connectedCallback() {
-      if (this.cluster) return;
-      const options = Object.fromEntries([...this.attributes].map(({ name, value }) => [name, value]));
-      const yaml = manifestOf(this);
-      const { style } = this;
-      style.display ||= "block";
-      style.height ||= `${parseInt(options.height) || 400}px`;
-      // Hydration expects to find the element's children unchanged, so a slot shows only the frame.
-      const slot = Object.assign(document.createElement("slot"), { name: "cluster" });
-      this.attachShadow({ mode: "open" }).append(slot);
-      if (this.lastChild) hideAdditions(this.lastChild, "nextSibling");
-      else hideAdditions(this, "firstChild");
-      this.cluster = embed(this, { yaml, ...options });
-      this.cluster.frame.slot = slot.name;
-      sources.set(this.cluster.frame, this);
-    }
-  },
-);
-
-const seen = new WeakSet();
-
-/** Removes the buttons and clusters whose `<pre>` is gone, which a framework leaves behind. */
-function removeOrphans() {
-  for (const addition of document.querySelectorAll(".orrery-run, kube-orrery")) {
-    const pre = sources.get(addition);
-    if (!pre || pre.isConnected) continue;
-    addition.remove();
-    seen.delete(pre);
+class ClusterElement extends HTMLElement {
+  connectedCallback() {
+    if (this.cluster) return;
+    const attributes = [...this.attributes].map(({ name, value }) => [name, value]);
+    const options = Object.fromEntries(attributes);
+    const yaml = manifestOf(this);
+    const { style } = this;
+    style.display ||= "block";
+    style.height ||= `${parseInt(options.height) || 400}px`;
+    style.breakInside ||= "avoid";
+    // Hydration expects to find the element's children unchanged, so a slot shows only the frame.
+    const slot = Object.assign(document.createElement("slot"), { name: "cluster" });
+    this.attachShadow({ mode: "open" }).append(slot);
+    this.cluster = embed(this, { yaml, ...options });
+    this.cluster.frame.slot = slot.name;
+    hideFromHydration(this.cluster.frame);
   }
 }
 
-/** Adds a run button below each marked block and each highlighted manifest that has none yet. */
-function addButtons() {
-  for (const pre of document.querySelectorAll("pre:not(.no-orrery, .no-orrery *, kube-orrery *)")) {
-    const [code, marked] = [pre.querySelector("code") ?? pre, pre.closest(".orrery")];
-    const block = marked ?? pre.closest(".language-yaml") ?? (code.matches(".language-yaml") && pre);
-    if (!block || seen.has(pre) || pre.closest(".linenos, .gutter")) continue;
-    seen.add(pre);
-    // Highlighted YAML may be another program's configuration, or only a part of a manifest.
-    const isManifest = () => [/^apiVersion:/m, /^kind:/m].every((it) => it.test(manifestOf(code)));
-    if (!marked && !isManifest()) continue;
-    const button = document.createElement("button");
-    Object.assign(button, { type: "button", className: "orrery-run", textContent: runLabel });
-    button.style.cssText =
-      "font:inherit;color:inherit;background:none;border:1px solid;border-radius:6px;" +
-      "padding:.3em .8em;margin-bottom:1em;cursor:pointer";
-    button.onclick = () => {
-      const cluster = document.createElement("kube-orrery");
-      const options = { load: "eager", play: 1, ...block.dataset };
-      Object.entries(options).forEach((pair) => cluster.setAttribute(...pair));
-      cluster.textContent = manifestOf(code);
-      sources.set(cluster, pre);
-      button.replaceWith(cluster);
-      cluster.cluster.frame.focus();
-      cluster.scrollIntoView({ block: "nearest" });
-    };
-    sources.set(button, pre);
-    hideAdditions(block, "nextSibling");
-    block.after(button);
-  }
-}
-
-addButtons();
-// Sites with instant navigation replace their content without loading this script again.
-new MutationObserver(() => {
-  removeOrphans();
+// A page may load both the module and the classic script.
+if (!customElements.get("kube-orrery")) {
+  customElements.define("kube-orrery", ClusterElement);
+  serveEmbeds();
   addButtons();
-}).observe(document, { childList: true, subtree: true });
+}

@@ -82,10 +82,7 @@ function open(name, fragment = `example=${name}`) {
   const index = lessons.findIndex((lesson) => lesson.name === name);
   const options = { src: `page/?resume=0#${fragment}`, load: "eager", lang, title: lessons[index].title[lang] };
   cluster?.destroy();
-  // Platforms serve files but not directories, so the frame gets a file name before it loads.
-  cluster = embed(document.createElement("div"), options);
-  cluster.frame.src = cluster.frame.src.replace("/?", "/index.html?");
-  byId("player").append(cluster.frame);
+  cluster = embed(byId("player"), options);
   cluster.on("lesson", (/** @type {{ id: string, outcome: "solved" | "shown" | null }} */ { id, outcome }) => {
     if (id !== name || !outcome) return;
     progress.record(name, outcome);

@@ -101,3 +101,17 @@ test("a cluster that starts before hydration stays until Vue removes its block",
       assert.equal(await page.locator("iframe").count(), 1, "only the author's element is left");
     }
   }));
+
+test("tutorial.js keeps the text too, and takes over the blocks from orrery.js", () =>
+  visit(async (page) => {
+    const withoutScript = await page.locator("main").textContent();
+    await loadScript(page);
+    await page.addScriptTag({ url: "tutorial.js" });
+    await hydrate(page);
+    assert.equal(await page.locator("main").textContent(), withoutScript);
+    await seePoster(page, "element");
+    for (const buttons of [2, 3]) {
+      await page.getByRole("button", { name: "Toggle" }).press("Enter");
+      assert.equal(await page.getByRole("button", { name: "Run" }).count(), buttons);
+    }
+  }));

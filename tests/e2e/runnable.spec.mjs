@@ -71,3 +71,47 @@ test("the classic script runs a block too, and brings its frame into view", () =
     },
     'defer src="orrery.classic.js"',
   ));
+
+test("each highlighter's markup gives one button, outside its table, and the plain manifest", () =>
+  visit("en", async (page) => {
+    const text = pod("web");
+    const lines = (wrap) => text.split("\n").map(wrap).join("");
+    const table = `<table><tr><td><pre>1\n2</pre><td><pre>${text}</pre></table>`;
+    const numbered = (line, at) => `<span style="user-select:none">${at + 1}</span>${line}\n`;
+    const rows = lines((line) => `<tr><td class="hljs-ln-numbers"><div></div><td>${line}`);
+    const blocks = [
+      `<marp-pre><code class="language-yaml">${text}</code></marp-pre>`,
+      `<pre><code class="language-yml">${text}</code></pre>`,
+      `<pre><code class="language-pod.yaml">${text}</code></pre>`,
+      `<pre>${lines(numbered)}</pre>`,
+      `<pre>${`<code><table>${rows}</table></code>`.repeat(2)}</pre>`,
+      `<div class="highlight">${table}</div>`,
+      `<figure class="highlight"><pre><code class="language-yaml" data-lang="yaml">${table}</code>
+        </pre></figure>`,
+    ];
+    const others = `<pre class="language-yaml">kind: Cluster\napiVersion: kind.x-k8s.io/v1</pre>
+      <!-- orrery: skip --><pre>${text}</pre>`;
+    await page.route("**/index.html?*", (route) => route.fulfill({ contentType: "text/html" }));
+    await navigate(page, blocks.join("") + others);
+    const buttons = page.getByRole("button");
+    await page.emulateMedia({ media: "print" });
+    assert.equal(await buttons.count(), 0);
+    await page.emulateMedia({ media: "screen" });
+    assert.equal(await page.locator("main > button").count(), blocks.length);
+    await buttons.evaluateAll((all) => all.forEach((button) => button.click()));
+    assert.deepEqual(await manifests(page), Array(blocks.length).fill(text));
+    assert.equal(await page.locator("iframe[src*='lang=en']").count(), blocks.length);
+  }));
+
+test("the tabs of a code group keep their positions, and only the open one shows its button", () =>
+  visit("en", async (page) => {
+    const tabs = `<pre>${pod("one")}</pre><pre hidden>${pod("two")}</pre>`;
+    await navigate(page, `<div class="vp-code-group"><div class="blocks">${tabs}</div></div>`);
+    await page.locator("button").nth(1).waitFor({ state: "hidden" });
+    await page.locator(".blocks").evaluate(({ children }) => {
+      children[0].hidden = true;
+      children[1].hidden = false;
+    });
+    await page.locator("button").nth(1).waitFor();
+    assert.equal(await page.getByRole("button").count(), 1);
+  }));

@@ -9,7 +9,7 @@ use std::path::Path;
 use crate::console::{run, step};
 use crate::files::{copy, copy_directory, digest, files_below, read, with_path, write};
 use crate::modules::BindgenOutput;
-use crate::{Result, lesson_pages, library, tools};
+use crate::{Result, embed_scripts, lesson_pages, library, tools};
 
 const LINK: &str = "<link data-trunk ";
 /// The `index.html` element that receives the content-hashed file names.
@@ -20,7 +20,7 @@ pub const LESSON_FILES: &str = "lazy/lessons/";
 pub const LICENSE_FILES: [&str; 2] = ["LICENSE", "NOTICES.txt"];
 
 /// Adds the engine, its preview, the examples and the lessons to the page in `dir`, and lists them
-/// in its `index.html`. Also adds the lessons' static pages.
+/// in its `index.html`. Also adds the lessons' static pages and the scripts for other sites.
 pub fn add_downloads(engine: &BindgenOutput, dir: &Path) -> Result<()> {
     copy_directory(&engine.directory, &dir.join("lazy"))?;
     let mut attributes = format!("{DOWNLOADS} data-engine=\"lazy/{}\"", engine.name);
@@ -32,6 +32,7 @@ pub fn add_downloads(engine: &BindgenOutput, dir: &Path) -> Result<()> {
     };
     let examples = library::bundle()?;
     lesson_pages::add(&examples, dir)?;
+    embed_scripts::add(dir)?;
     // The first paint does not wait for the lessons' titles, and each lesson comes when it opens.
     let (lessons, manifests): (Vec<_>, Vec<_>) =
         orrery_bundle::unpack(&examples).partition(|(path, _)| path.starts_with("lessons/"));
@@ -67,17 +68,8 @@ pub fn add_page(module: &BindgenOutput, dir: &Path) -> Result<()> {
         rest = &rest[end..];
     }
     page.push_str(rest);
-    add_classic_script(dir)?;
     let page = page.replace("</body>", &format!("{}</body>", start_script(name)));
     write(&dir.join("index.html"), page)
-}
-
-/// Writes `embed/orrery.js` again as a classic script, which another origin loads without CORS.
-fn add_classic_script(dir: &Path) -> Result<()> {
-    let module = read(&dir.join("embed/orrery.js"))?;
-    let body =
-        module.replace("import.meta.url", "document.currentScript.src").replace("\nexport ", "\n");
-    write(&dir.join("embed/orrery.classic.js"), format!("(() => {{\n{body}}})();\n"))
 }
 
 /// Adds `LICENSE_FILES` to the page in `dir`. Without Node.js it adds only the page's own license.

@@ -17,6 +17,7 @@ mod assemble;
 mod bench;
 mod checks;
 mod console;
+mod embed_scripts;
 mod files;
 mod instructions;
 mod lesson_pages;

@@ -15,7 +15,7 @@ struct Part {
     brotli_max: u64,
 }
 
-const PARTS: [Part; 8] = [
+const PARTS: [Part; 9] = [
     Part { title: "the page", prefix: "", brotli_max: 1_018_000 },
     Part { title: "editor, API reference and styles", prefix: "lazy/", brotli_max: 270_000 },
     Part { title: "the engine", prefix: "lazy/engine-", brotli_max: 3_533_000 },
@@ -23,11 +23,8 @@ const PARTS: [Part; 8] = [
     // A script and two texts for each lesson. A learner downloads two files at a time.
     Part { title: "the lessons", prefix: assemble::LESSON_FILES, brotli_max: 500_000 },
     Part { title: "files for other sites", prefix: "embed/", brotli_max: 70_000 },
-    Part {
-        title: "the script that other sites load",
-        prefix: "embed/orrery.js",
-        brotli_max: 3_000,
-    },
+    Part { title: "the script for embeds", prefix: "embed/orrery.js", brotli_max: 5_500 },
+    Part { title: "the script for tutorials", prefix: "embed/tutorial.js", brotli_max: 9_999 },
     // Two pages for each of 151 lessons, and the indexes. A reader downloads one at a time.
     Part { title: "static lesson pages", prefix: lesson_pages::DIRECTORY, brotli_max: 600_000 },
 ];

@@ -1,0 +1,77 @@
+// Makes the code blocks of a page runnable in one cluster. See docs/tutorials.md.
+// The build joins this module and its imports into one classic script.
+
+import { TUTORIAL } from "./src/additions.js";
+import { findBlocks, watchBlocks } from "./src/blocks.js";
+import { SLIDE, serveEmbeds } from "./src/host.js";
+import { hasMark } from "./src/kind.js";
+import { Session } from "./src/session.js";
+import { loadProgress } from "./src/storage.js";
+import { settings } from "./src/texts.js";
+
+/** @import { Block } from "./src/blocks.js" */
+
+/** @type {Session | undefined} */
+let shared;
+/**
+ * The session of each block that is marked `separate`, by the block's root.
+ * @type {Map<Element, Session>}
+ */
+const separate = new Map();
+
+/** Returns the parts of the address that select a page, and not a place or a setting in it. */
+function pageId() {
+  const path = location.pathname.replace(/(\/index)?\.html$|\/$/, "") || "/";
+  const query = location.search.match(/[?&](p|id|page|page_?id|title)=[^&]*/gi) ?? "";
+  const route = document.querySelector(SLIDE) ? "" : (location.hash.match(/^#\/[^?]+/) ?? "");
+  return `${path}${query}${route}`;
+}
+
+/** @param {Block[]} blocks */
+function updateSeparate(blocks) {
+  for (const [root, session] of separate) {
+    if (blocks.some((block) => block.root === root)) continue;
+    session.close();
+    separate.delete(root);
+  }
+  for (const block of blocks) {
+    const session = separate.get(block.root) ?? new Session("");
+    separate.set(block.root, session);
+    const marks = block.source.marks.replaceAll("separate", "");
+    session.show("", [{ ...block, source: { ...block.source, marks } }]);
+  }
+}
+
+function updateSessions() {
+  const blocks = findBlocks();
+  const name = settings.course ? `course ${settings.course}` : pageId();
+  if (shared?.name !== name) {
+    shared?.close();
+    shared = new Session(name);
+  }
+  shared.show(pageId(), blocks);
+  updateSeparate(blocks.filter(({ source }) => hasMark(source, "separate")));
+}
+
+/** After Back, replaces the cluster that the browser kept if the course has moved on since. */
+function catchUp() {
+  if (!shared || loadProgress(shared.name).state === shared.progress.state) return;
+  shared.close();
+  shared = undefined;
+  updateSessions();
+}
+
+// Some sites run their scripts again after each navigation.
+if (!(TUTORIAL in document)) {
+  Reflect.set(document, TUTORIAL, true);
+  serveEmbeds();
+  watchBlocks(updateSessions);
+  addEventListener("pageshow", ({ persisted }) => persisted && settings.course && catchUp());
+  // A tab that has no cluster yet follows the progress of the others.
+  addEventListener("storage", () => {
+    if (shared && !shared.isLive && !shared.isLoading) {
+      shared.progress = loadProgress(shared.name);
+      shared.draw();
+    }
+  });
+}

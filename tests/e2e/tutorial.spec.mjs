@@ -1,0 +1,150 @@
+// Tutorials: tutorial.js runs the blocks of another site's page in one cluster.
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { kindOf } from "../../embed/src/kind.js";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
+
+const POLICY = "default-src 'self'; require-trusted-types-for 'script'";
+const NAMESPACE = "apiVersion: v1\nkind: Namespace\nmetadata:\n  name: shop";
+
+const code = (text, language = "sh") => `<pre class="language-${language}">${text}</pre>`;
+const block = (page, number) => page.locator("orrery-block").nth(number - 1);
+const button = (scope, name) => scope.getByRole("button", { name, exact: true });
+const seeOutput = (panel, hasText) => panel.locator("pre", { hasText }).waitFor();
+const read = (path) => readFile(new URL(path, import.meta.url), "utf8");
+
+/** Opens a page with `content` under a strict policy, and passes it and its requests to `body`. */
+function visit({ content, attributes = "", lang = "en", ...options }, body) {
+  const html = `<!doctype html><html lang="${lang}"><meta charset="utf-8"><title>Course</title>
+    <link rel="icon" href="../icon.svg"><script src="tutorial.js" ${attributes}></script>
+    <main><h1>Course</h1>${content}</main>`;
+  const headers = { "content-type": "text/html", "content-security-policy": POLICY };
+  const requests = [];
+  const prepare = async (page) => {
+    page.on("request", (request) => {
+      if (!/course\.html|icon/.test(request.url())) requests.push(request.url().split("/").pop());
+    });
+    await page.route("**/course.html*", (route) => route.fulfill({ headers, body: html }));
+    await options.prepare?.(page);
+  };
+  const host = { path: "embed/course.html", paused: false, realTime: true, ...options, prepare };
+  return playground.visit({ ...host, waitFor: "orrery-block" }, (page) => body(page, requests));
+}
+
+test("the script and the command agree on which blocks run", async () => {
+  const rows = JSON.parse(await read("../tutorials/kinds.json"));
+  assert.deepEqual(rows.map((row) => ({ ...row, kind: kindOf(row) })), rows);
+});
+
+test("100 blocks share one engine, which loads on demand, also after a reload", () => {
+  const content =
+    code(NAMESPACE, "yaml") +
+    code("$ kubectl apply -f shop.yaml\nthe author's output") +
+    code("kubectl get namespace shop").repeat(98);
+  return visit({ content }, async (page, requests) => {
+    const text = await page.locator("body").textContent();
+    assert.equal(await button(page, "Run").count(), 100);
+    assert.deepEqual(requests, ["tutorial.js"]);
+    await button(block(page, 1), "Run").click();
+    await button(block(page, 2), "Run").press("Enter");
+    await seeOutput(block(page, 2), "namespace/shop created");
+    await button(block(page, 2), "Run again").waitFor();
+    await block(page, 3).locator(".next").waitFor();
+    assert.equal(await page.locator(".next").count(), 1);
+    assert.equal(requests.filter((name) => /^engine-.*wasm$/.test(name)).length, 1);
+    assert.equal(await page.locator("body").textContent(), text);
+    const main = await page.locator("main").boundingBox();
+    assert.ok(main.x + main.width <= (await page.locator("iframe").boundingBox()).x);
+
+    await page.locator("body").evaluate(({ style }) => (style.color = "white"));
+    await page.frameLocator("iframe").locator("html[data-theme=dark]").waitFor();
+    await page.emulateMedia({ media: "print" });
+    assert.equal(await page.locator("button:visible, iframe:visible").count(), 0);
+    await page.emulateMedia({ media: "screen" });
+
+    await page.reload();
+    await seeOutput(block(page, 2), "namespace/shop created");
+    assert.equal(page.frames().length, 1);
+    await button(block(page, 3), "Run").click();
+    await seeOutput(block(page, 3), /shop +Active/);
+  });
+});
+
+test("on a phone without storage, a block runs ahead, stops and is edited above the sheet", () => {
+  const content =
+    code("kubectl create namespace shop") + "<p>본문</p>".repeat(30) + code("kubectl get ns -w");
+  const prepare = (page) =>
+    page.addInitScript(() => {
+      Object.defineProperty(window, "localStorage", {
+        get() {
+          throw new DOMException("blocked", "SecurityError");
+        },
+      });
+    });
+  return visit({ content, prepare, lang: "ko", size: sizes.phone }, async (page) => {
+    const watch = block(page, 2);
+    await button(watch, "실행").click();
+    // The first choice follows Edit and Run.
+    await watch.getByRole("button").nth(2).click();
+    await seeOutput(watch, /shop +Active/);
+    const output = await watch.boundingBox();
+    assert.ok(output.y + output.height <= (await page.locator("iframe").boundingBox()).y + 1);
+    await button(watch, "중지").click();
+    await button(watch, "편집").click();
+    await watch.getByRole("textbox", { name: "편집" }).fill("echo '<b>text</b>'");
+    await button(watch, "다시 실행").click();
+    await seeOutput(watch, "<b>text</b>");
+  });
+});
+
+test("a course keeps its cluster on the next page, and a separate block has its own", () => {
+  const create = code("kubectl create namespace shop");
+  const content = `${create}<!-- orrery: separate -->${create}`;
+  const attributes = 'data-course="basics" data-setup="lab.case"';
+  const prepare = (page) =>
+    page.route("**/lab.case", (route) => route.fulfill({ body: "node worker-a\n" }));
+  return visit({ content, attributes, prepare }, async (page) => {
+    for (const number of [1, 2]) {
+      await button(block(page, number), "Run").click();
+      await seeOutput(block(page, number), "namespace/shop created");
+    }
+    await page.locator("main").evaluate((main) => {
+      const pre = document.createElement("pre");
+      pre.append("kubectl get nodes,namespaces");
+      history.pushState(null, "", "second.html");
+      main.replaceChildren(pre);
+    });
+    await button(page, "Run").click();
+    await seeOutput(block(page, 1), /worker-a.*shop/s);
+    assert.equal(page.frames().length, 2);
+  });
+});
+
+test("a missing set-up is reported, and nothing runs without it", () => {
+  const attributes = 'data-setup="missing.case"';
+  return visit({ content: code("ls"), attributes, failedLoads: [/missing/] }, async (page) => {
+    await button(page, "Run").click();
+    await page.getByText(/did not load: missing.case .*404/).waitFor();
+    assert.equal(page.frames().length, 1);
+    await button(page, "Edit").click();
+    await assertAccessible(page);
+  });
+});
+
+test("a presenter's remote reaches the deck after a click on Run or on the cluster", () => {
+  const slide = `<section>${code("echo hello")}${"<p>Text</p>".repeat(8)}</section>`;
+  return visit({ content: `<div class="marpit">${slide}</div>` }, async (page) => {
+    await page.locator("h1").evaluate((title) => {
+      document.onkeydown = ({ code }) => title.append(` ${code}`);
+    });
+    await button(page, "Run").click();
+    await seeOutput(block(page, 1), "hello");
+    await page.keyboard.press("Space");
+    await page.frameLocator("iframe").locator(".tutorial__logo").click();
+    await page.keyboard.press("PageDown");
+    await page.getByText("Course Space PageDown").waitFor();
+  });
+});
