@@ -4,6 +4,7 @@
 mod command;
 mod findings;
 mod input;
+mod manual;
 mod profiles;
 mod runs;
 

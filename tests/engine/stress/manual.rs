@@ -1,0 +1,46 @@
+//! Keeps `docs/findings.md` true: each example has its finding, and the fixed manifest has none.
+//! The expectations are model-labelled.
+
+use super::*;
+
+fn read(path: &str) -> String {
+    std::fs::read_to_string(orrery_testkit::checkout().join(path)).unwrap()
+}
+
+/// Returns the text from `start` to the next backtick.
+fn code_after<'a>(text: &'a str, start: &str) -> &'a str {
+    text.split_once(start).unwrap().1.split('`').next().unwrap()
+}
+
+/// Returns one side of a diff: its lines other than those with this sign.
+fn without(diff: &str, sign: char) -> String {
+    let lines = diff.split_inclusive('\n').filter(|line| !line.starts_with(sign));
+    lines.map(|line| &line[1..]).collect()
+}
+
+#[test]
+fn every_cause_has_a_section() {
+    let page = read("docs/findings.md");
+    let source = read("crates/stress/src/cause.rs");
+    let names = source.lines().filter_map(|line| line.split_once(" = \"")?.1.split('"').next());
+    let headings = page.lines().filter_map(|line| line.strip_prefix("## "));
+    assert_eq!(headings.collect::<Vec<_>>(), names.collect::<Vec<_>>());
+}
+
+#[test]
+fn each_example_has_its_finding_until_it_is_fixed() {
+    let page = read("docs/findings.md");
+    let fixed = code_after(&page, "```yaml\n");
+    assert_eq!(causes(&report(fixed, &Disruption::ALL, 1)), [""; 0]);
+    for section in page.split("\n## ").skip(1).filter(|it| !it.starts_with("other\n")) {
+        let cause = section.lines().next().unwrap();
+        let diff = code_after(section, "```diff\n");
+        let after = without(diff, '-');
+        assert_eq!(fixed.matches(&after).count(), 1, "the diff of {cause} must fit in one place");
+        let failing = fixed.replace(&after, &without(diff, '+'));
+        let name = code_after(section, "`--only ");
+        let disruption = Disruption::ALL.into_iter().find(|it| it.name() == name).unwrap();
+        let found = report(&failing, &[disruption], 1);
+        assert!(causes(&found).contains(&cause), "{cause}: {:?}", causes(&found));
+    }
+}
