@@ -5,7 +5,7 @@
 // Invariant: it fails if a dependency has no known license.
 
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -85,23 +85,27 @@ function crates() {
 }
 
 /**
- * Returns the npm packages bundled into the code editor.
+ * Returns the npm packages that a package of the checkout bundles.
+ * @param {string} dir
  * @returns {Dependency[]}
  */
-function npmPackages() {
+function npmPackages(dir) {
   /** @type {{ packages: Record<string, { version: string, license?: string, dev?: true, optional?: true }> }} */
-  const { packages } = JSON.parse(readFileSync(join(root, "editor/package-lock.json"), "utf8"));
+  const { packages } = JSON.parse(readFileSync(join(root, dir, "package-lock.json"), "utf8"));
   const bundled = Object.entries(packages).filter(([path, pkg]) => path && !pkg.dev && !pkg.optional);
   return bundled.map(([path, { version, license }]) => ({
     name: `${path.replace("node_modules/", "")} ${version}`,
     license,
-    texts: licenseTexts(join(root, "editor", path)),
+    texts: licenseTexts(join(root, dir, path)),
   }));
 }
 
 /** Lists every dependency with its license, then each distinct license text once. */
 function notices() {
-  const dependencies = [...crates(), ...(isPage ? npmPackages() : [])].sort((a, b) => (a.name < b.name ? -1 : 1));
+  const hasManual = existsSync(join(dirname(file), "docs"));
+  const bundles = hasManual ? ["editor", "manual"] : ["editor"];
+  const bundled = isPage ? bundles.flatMap(npmPackages) : [];
+  const dependencies = [...crates(), ...bundled].sort((a, b) => (a.name < b.name ? -1 : 1));
   const unlicensed = dependencies.filter((dep) => !dep.license && dep.texts.length === 0);
   if (unlicensed.length > 0) {
     throw new Error(`no known license for ${unlicensed.map((dep) => dep.name).join(", ")}`);

@@ -24,10 +24,10 @@ function fail(message) {
   process.exit(2);
 }
 
-/** Returns the paths of the built page's files, without Brotli copies and static lesson pages. */
+/** Returns the built page's paths, without Brotli copies, the manual and static lesson pages. */
 function pageFiles() {
   const paths = readdirSync(dist, { recursive: true, encoding: "utf8" }).map((path) => path.replaceAll("\\", "/"));
-  return paths.filter((path) => !/^lessons\/|\.br$/.test(path) && statSync(join(dist, path)).isFile()).sort();
+  return paths.filter((path) => !/^(docs|lessons)\/|\.br$/.test(path) && statSync(join(dist, path)).isFile()).sort();
 }
 
 /**

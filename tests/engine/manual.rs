@@ -148,6 +148,20 @@ fn every_example_script_plays() {
     assert!(played >= 10, "only {played} examples were found");
 }
 
+#[cfg(feature = "cli")]
+#[test]
+fn every_runnable_page_passes_the_tutorial_check() {
+    let list = fs::read_to_string(checkout().join("manual/src/runnable.txt")).unwrap();
+    assert!(list.contains("docs/getting-started.md"));
+    for page in list.lines().filter(|line| !line.starts_with('#')) {
+        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_orrery"));
+        command.args(["tutorial", "check", page]).current_dir(checkout());
+        let output = command.output().unwrap();
+        let printed = [output.stdout, output.stderr].concat();
+        assert!(output.status.success(), "{page}:\n{}", String::from_utf8_lossy(&printed));
+    }
+}
+
 #[test]
 fn every_example_lesson_passes_its_check() {
     let page = fs::read_to_string(checkout().join("docs/lessons.md")).unwrap();

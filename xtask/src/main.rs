@@ -3,6 +3,7 @@
 //!
 //! - `modules` compiles the page and the engine, `assemble` adds their files, and `page` runs both;
 //! - `lesson_pages` writes a static page for each lesson of the `library`, and `scorm` packs some;
+//! - `manual` adds the pages of `docs/`;
 //! - `serve` serves the page and `size` checks its download size;
 //! - `checks` runs the tests;
 //! - `bench` runs the benchmarks, natively or in a browser, and `instructions` compares two builds;
@@ -22,6 +23,7 @@ mod files;
 mod instructions;
 mod lesson_pages;
 mod library;
+mod manual;
 mod modules;
 mod page;
 mod scorm;
@@ -56,7 +58,7 @@ cargo xtask COMMAND
   picture                 take the screenshots of the README again
   schema                  regenerate the API field table from the recorded OpenAPI document
 
-serve and build need only Rust; the page's code editor needs Node.js 20 or newer.
+serve and build need only Rust; the code editor and the manual need Node.js 20 or newer.
 test and bench --browser need Node.js and Chromium.";
 
 /// A result whose error is a one-sentence message for the user.

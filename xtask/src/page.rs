@@ -12,7 +12,7 @@ use crate::console::{run, step};
 use crate::files::{self, with_path};
 use crate::modules::{self, Module, Profile};
 use crate::tools::Bindgen;
-use crate::{Result, assemble, size, tools, unknown_argument};
+use crate::{Result, assemble, manual, size, tools, unknown_argument};
 
 /// Runs `cargo xtask build`.
 pub fn build(args: &[String]) -> Result<()> {
@@ -66,7 +66,7 @@ pub fn editor(args: &[String]) -> Result<()> {
 }
 
 /// Runs `cargo xtask engine`, Trunk's post-build hook, which adds the engine and the examples to
-/// Trunk's staging directory.
+/// Trunk's staging directory. A release build also gets the manual.
 pub fn engine(args: &[String]) -> Result<()> {
     if let Some(argument) = args.first() {
         return Err(unknown_argument("engine", argument));
@@ -76,7 +76,8 @@ pub fn engine(args: &[String]) -> Result<()> {
     let is_release = env::var_os("TRUNK_PROFILE").is_some_and(|profile| profile == "release");
     let profile = if is_release { Profile::Release } else { Profile::Dev };
     run(&mut modules::compile(profile, &[Module::Engine])?)?;
-    assemble::add_downloads(&modules::bind(profile, Module::Engine)?, Path::new(&staging))
+    assemble::add_downloads(&modules::bind(profile, Module::Engine)?, Path::new(&staging))?;
+    if is_release { manual::add(Path::new(&staging)) } else { Ok(()) }
 }
 
 /// Compiles the page and assembles it in `directory`.
@@ -93,6 +94,7 @@ pub struct Build {
     cargo: Child,
     /// The file that captures cargo's output; `None` for a foreground build.
     log: Option<PathBuf>,
+    has_manual: bool,
 }
 
 impl Build {
@@ -114,7 +116,7 @@ impl Build {
             log = Some(path);
         }
         let cargo = cargo.spawn().map_err(|error| format!("cannot start cargo: {error}"))?;
-        Ok(Self { profile, cargo, log })
+        Ok(Self { profile, cargo, log, has_manual: true })
     }
 
     /// Prepares the editor and wasm-bindgen, then waits for cargo.
@@ -130,6 +132,11 @@ impl Build {
         prepared.map(drop)
     }
 
+    /// Leaves out the manual, for a caller that adds it later.
+    pub fn without_manual(self) -> Self {
+        Self { has_manual: false, ..self }
+    }
+
     /// Waits for the modules and assembles the page in `directory`.
     pub fn finish(mut self, directory: &Path) -> Result<()> {
         self.wait()?;
@@ -139,6 +146,9 @@ impl Build {
         assemble::add_downloads(&modules::bind(self.profile, Module::Engine)?, &staging)?;
         if self.profile != Profile::Dev && tools::has_node() {
             step("minifying", || run(tools::node()?.arg("editor/shorten.mjs").arg(&staging)))?;
+        }
+        if self.has_manual {
+            manual::add(&staging)?;
         }
         if self.profile != Profile::Dev {
             assemble::add_licenses(&staging)?;

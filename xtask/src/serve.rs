@@ -16,8 +16,8 @@ use std::time::{Duration, SystemTime};
 
 use crate::files::files_below;
 use crate::modules::Profile;
-use crate::page::build_page;
-use crate::{Result, tools, unknown_argument};
+use crate::page::Build;
+use crate::{Result, manual, tools, unknown_argument};
 
 /// The default port. If it is in use, the following ports are tried, `PORTS_TRIED` in all.
 const PORT: u16 = 8080;
@@ -69,8 +69,9 @@ pub fn serve(args: &[String]) -> Result<()> {
     println!("-- the playground will be at {url} once it is compiled");
     // A separate directory keeps this from overwriting a concurrent build or test.
     let dir = tools::scratch_dir()?.join("served");
-    let mut seen = modified_times()?;
-    build_page(profile, &dir)?;
+    let mut seen = modified_times(&WATCHED)?;
+    let build_page = || Build::start(profile, false)?.without_manual().finish(&dir);
+    build_page()?;
     println!("-- the playground is at {url} (Ctrl-C to stop)");
     if may_open {
         open_browser(&url);
@@ -78,28 +79,39 @@ pub fn serve(args: &[String]) -> Result<()> {
     let rebuilds = Arc::new(Rebuilds::default());
     let (server_rebuilds, server_dir) = (rebuilds.clone(), dir.clone());
     thread::spawn(move || accept(&listener, &server_dir, &server_rebuilds));
+    let mut manual_seen = BTreeMap::new();
     loop {
+        // The playground is already being served, so it does not wait for the manual.
+        let manual_now = modified_times(&manual::SOURCES)?;
+        if manual_now != manual_seen {
+            manual_seen = manual_now;
+            if let Err(error) = manual::add(&dir) {
+                eprintln!("error: {error}");
+            }
+        }
         thread::sleep(POLL_INTERVAL);
-        let now = modified_times()?;
+        let now = modified_times(&WATCHED)?;
         if now == seen {
             continue;
         }
         seen = now;
-        match build_page(profile, &dir) {
+        match build_page() {
             Ok(()) => {
                 println!("-- the page is up to date");
                 *rebuilds.count.lock().expect("the lock is not poisoned") += 1;
                 rebuilds.changed.notify_all();
+                // The build has replaced the directory that held the manual.
+                manual_seen.clear();
             }
             Err(error) => eprintln!("error: {error}"),
         }
     }
 }
 
-/// Returns the modification time of each watched file.
-fn modified_times() -> Result<BTreeMap<PathBuf, SystemTime>> {
+/// Returns the modification time of each of these files, and of those in these directories.
+fn modified_times(names: &[&str]) -> Result<BTreeMap<PathBuf, SystemTime>> {
     let mut modified_times = BTreeMap::new();
-    for name in WATCHED {
+    for name in names {
         let path = tools::root().join(name);
         let files = if path.is_dir() { files_below(&path)? } else { vec![path] };
         for file in files {
@@ -142,7 +154,10 @@ fn handle_request(mut stream: &TcpStream, dir: &Path, rebuilds: &Rebuilds) -> st
             ("200 OK", "text/html; charset=utf-8", format!("{page}{RELOAD_SCRIPT}").into_bytes())
         }
         Some(path) if path.split('/').all(|part| part != "..") => {
-            let file = dir.join(path.trim_start_matches('/'));
+            let mut file = dir.join(path.trim_start_matches('/'));
+            if path.ends_with('/') {
+                file.push("index.html");
+            }
             match fs::read(&file) {
                 Ok(body) => ("200 OK", media_type(&file), body),
                 Err(_) => ("404 Not Found", "text/plain", b"file not found".to_vec()),

@@ -150,6 +150,7 @@ fn lint(_filter: &[String], report: &mut Report) -> Result<()> {
     javascript::check()?;
     // The page is linted for wasm only, everything else natively only.
     native::lint(report)?;
+    native::document()?;
     native::clippy(&["--target", tools::WASM_TARGET, "--package", "playground"], report)
 }
 

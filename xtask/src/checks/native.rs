@@ -33,6 +33,16 @@ pub fn lint(report: &mut Report) -> Result<()> {
     })
 }
 
+/// Builds the library's API documentation. As with Clippy, warnings are errors only in CI.
+pub fn document() -> Result<()> {
+    let mut doc = tools::cargo();
+    doc.args(["doc", "--package", "orrery", "--lib", "--no-deps"]);
+    if tools::is_ci() {
+        doc.env("RUSTDOCFLAGS", "--deny warnings");
+    }
+    step("documenting the library", || run(&mut doc))
+}
+
 /// Runs Clippy. Its warnings are errors only in CI, because each new Rust has new lints.
 pub fn clippy(args: &[&str], report: &mut Report) -> Result<()> {
     let mut clippy = tools::cargo();
