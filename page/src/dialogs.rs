@@ -12,7 +12,7 @@ use crate::share::ShareDialog;
 use crate::stress::StressDialog;
 use crate::text::t;
 use crate::url;
-use crate::widgets::Modal;
+use crate::widgets::{Button, Modal};
 use crate::workspace::NewClusterDialog;
 use orrery_i18n::Lang;
 
@@ -101,6 +101,9 @@ fn HelpDialog() -> impl IntoView {
             title=Signal::derive(move || title().to_string())
             on_close=move |()| page.dialog.set(None)
         >
+            <Button on_click=move |_| crate::manual::open(page)>
+                {t(|lang| orrery_i18n::manual::OPEN[lang as usize])}
+            </Button>
             <Switch id="large-text" label=Lang::large_text state=large/>
             <p class="keys__note">{t(Lang::keys_scope)}</p>
             <dl class="keys">{SHORTCUTS.iter().map(line).collect_view()}</dl>

@@ -40,6 +40,7 @@ mod layout;
 mod learn;
 mod live;
 mod loading;
+mod manual;
 mod network;
 mod notices;
 mod objects;

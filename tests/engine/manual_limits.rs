@@ -122,6 +122,8 @@ crates/scenario/src/migration.rs WAIT_MAX seconds
     Wait for the previous line, in a session of another version | The next action runs anyway
 crates/cluster/src/session/context.rs NAMES_MAX count
     Generated names recorded for one saved command | Another version does not bind the rest
+page/src/manual.rs TUTORIAL_BYTES_MAX bytes
+    Markdown for **Run as a tutorial** | Not opened
 page/src/embed/api.rs TEXT_MAX bytes
     Text passed to an embedded cluster | Error
 page/src/embed/api.rs STEPS_MAX count

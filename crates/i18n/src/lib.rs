@@ -26,6 +26,7 @@ pub mod focus;
 pub mod hints;
 pub mod josa;
 mod manifests;
+pub mod manual;
 mod message;
 mod network;
 mod operations;

@@ -149,6 +149,18 @@ pub fn script_of(name: &str, text: &str) -> Option<String> {
     }
 }
 
+/// Returns whether a file is Markdown other than a lesson. Pasted text has no name to go by, so a
+/// fence counts too, unless it is indented as far as a value in a manifest.
+#[doc(hidden)]
+pub fn is_tutorial(name: &str, text: &str) -> bool {
+    let is_fence = |line: &str| {
+        let start = line.trim_start();
+        !line.starts_with("    ") && (start.starts_with("```") || start.starts_with("~~~"))
+    };
+    let is_named = [".md", ".mdx", ".markdown"].iter().any(|suffix| name.ends_with(suffix));
+    (is_named || text.lines().any(is_fence)) && script_of(name, text).is_none()
+}
+
 fn entry(path: &str, title: [SmolStr; 2], text: String) -> ExampleView {
     let file = path.rsplit('/').next().unwrap_or(path);
     let id = file.rsplit_once('.').map_or(file, |(stem, _)| stem);
@@ -184,6 +196,16 @@ mod tests {
             ("lessons/a.ko.md", "# 가\n\n## 하나\n"),
             ("lessons/b.case", "beat\n"),
         ]))
+    }
+
+    #[test]
+    fn markdown_is_a_tutorial_unless_it_is_a_lesson() {
+        let post = "1. Run:\n   ```sh\n   kubectl get pods\n   ```\n";
+        assert!(is_tutorial("untitled.yaml", post));
+        assert!(is_tutorial("lab.md", "Run:\n\n    kubectl get pods\n"));
+        assert!(!is_tutorial("lab.case", post));
+        assert!(!is_tutorial("lesson.md", "# Title\n\n```orrery\nwait 1s\n```\n"));
+        assert!(!is_tutorial("map.yaml", "data:\n  README: |\n    ```sh\n    ls\n    ```\n"));
     }
 
     #[test]

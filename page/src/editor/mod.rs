@@ -16,7 +16,9 @@ use leptos::prelude::*;
 use super::console::apply_output::{ApplyReport, apply_output};
 use super::derived::memo;
 use super::page::{Centre, page};
+use super::text::t;
 use orrery_view::layout::LayoutMode;
+use orrery_view::library::is_tutorial;
 use orrery_view::review::Review;
 use orrery_widgets::intent::Intent;
 
@@ -49,12 +51,24 @@ pub fn Editor() -> impl IntoView {
         page.show_view(Centre::Placement);
         super::dom::focus("stage");
     };
+    let offers_tutorial = memo(move || {
+        let file = page.files.active().filter(|_| !page.embed && !vi.is_active());
+        file.is_some_and(|file| file.text.with(|text| is_tutorial(&file.name, text)))
+    });
     view! {
         <div class="editor">
             <files::FileBar/>
             <field::Field vi=vi history=history/>
             <div class="editor__foot">
                 <Show when=move || vi.is_active()><vi::ViBar vi=vi/></Show>
+                <button
+                    type="button"
+                    class="button button--primary editor__tutorial"
+                    hidden=move || !offers_tutorial.get()
+                    on:click=move |_| crate::manual::run_as_tutorial(page)
+                >
+                    {t(|lang| orrery_i18n::manual::RUN_AS_TUTORIAL[lang as usize])}
+                </button>
                 <problems::Problems vi=vi history=history/>
                 <ApplyReport output=error/>
                 <Show when=move || hides_pods.get()>
