@@ -5,7 +5,7 @@
 use crate::console::{capture, step};
 use crate::files::{files_below, read};
 use crate::page::dist;
-use crate::{Result, assemble, lesson_pages, tools};
+use crate::{Result, assemble, lesson_pages, manual, tools};
 
 /// A group of files in `dist/` with a budget.
 struct Part {
@@ -15,7 +15,7 @@ struct Part {
     brotli_max: u64,
 }
 
-const PARTS: [Part; 9] = [
+const PARTS: [Part; 10] = [
     Part { title: "the page", prefix: "", brotli_max: 1_018_000 },
     Part { title: "editor, API reference and styles", prefix: "lazy/", brotli_max: 270_000 },
     Part { title: "the engine", prefix: "lazy/engine-", brotli_max: 3_533_000 },
@@ -27,6 +27,8 @@ const PARTS: [Part; 9] = [
     Part { title: "the script for tutorials", prefix: "embed/tutorial.js", brotli_max: 9_999 },
     // Two pages for each of 151 lessons, and the indexes. A reader downloads one at a time.
     Part { title: "static lesson pages", prefix: lesson_pages::DIRECTORY, brotli_max: 600_000 },
+    // Its pages and pictures, the text to search, and the Markdown reader.
+    Part { title: "the manual", prefix: manual::DIRECTORY, brotli_max: 800_000 },
 ];
 /// The number of files listed for each part, largest first.
 const ROWS_MAX: usize = 20;
@@ -64,7 +66,7 @@ pub fn compress() -> Result<Vec<String>> {
 /// Returns an error message if the poster of an embed states another size than a click downloads.
 fn poster_error(files: &[PageFile]) -> Result<Option<String>> {
     let is_loaded = |name: &str| {
-        let others = ["embed/", assemble::LESSON_FILES, lesson_pages::DIRECTORY];
+        let others = ["embed/", assemble::LESSON_FILES, lesson_pages::DIRECTORY, manual::DIRECTORY];
         !others.iter().any(|prefix| name.starts_with(prefix))
     };
     let loaded = files.iter().filter(|file| is_loaded(&file.name));
