@@ -93,6 +93,12 @@ impl Page {
         self.centre.get_untracked() == Centre::Raft && !self.store.has_player()
     }
 
+    /// Forgets the pauses and seeks since `playback` was read, which were not the user's.
+    pub(crate) fn restore_playback(self, playback: Playback) {
+        self.playback.set_value(playback);
+        self.set_paused(playback.is_paused);
+    }
+
     fn set_paused(self, is_paused: bool) {
         self.playback.update_value(|playback| playback.is_paused = is_paused);
         match (self.embed, is_paused) {

@@ -7,7 +7,7 @@ import { gzipSync } from "node:zlib";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { sizes, variants } from "./lib/playground.mjs";
 import { playground, test } from "./lib/test.mjs";
-import { ready } from "./lib/wait.mjs";
+import { idle, ready } from "./lib/wait.mjs";
 
 const play = (page) => page.locator(".transport").getByRole("button", { name: "Play" });
 const pause = (page) => page.locator(".transport").getByRole("button", { name: "Pause" });
@@ -17,7 +17,7 @@ async function share(page) {
   await ready(page);
   await page.locator("#share-button").click();
   const dialog = page.getByRole("dialog");
-  await dialog.waitFor();
+  await dialog.getByRole("button", { name: "PNG" }).waitFor();
   return dialog;
 }
 
@@ -110,19 +110,88 @@ test("the options change the link and every embed snippet", () =>
     }
   }));
 
-test("exported images are self-contained", () =>
-  playground.visit({}, async (page) => {
+/** Presses a button of the share dialog and returns the file that it saves. */
+async function saved(page, name) {
+  const download = page.waitForEvent("download");
+  await page.getByRole("dialog").getByRole("button", { name, exact: true }).click();
+  return readFileSync(await (await download).path());
+}
+
+/** Returns the text that an SVG draws, without white space. */
+const drawnText = (svg) => String(svg).replace(/<title>.*?<\/title>|<[^>]*>|\s/g, "");
+
+test("a picture shows the view on the screen, and is self-contained", () =>
+  playground.visit({ size: { width: 1440, height: 600 } }, async (page) => {
+    await run(page, "kubectl create deployment web --image=nginx", "deployment.apps/web created");
+    for (const [view, part] of [
+      ["Placement", ".legend__name"],
+      ["Objects", ".objects__kind"],
+      ["Raft", ".lamp__name"],
+    ]) {
+      await page.locator(".header").getByText(view, { exact: true }).click();
+      const shown = await page.locator(`.centre ${part}:visible`).first().innerText();
+      const size = await page.locator(".centre").boundingBox();
+      await share(page);
+      const svg = String(await saved(page, "SVG"));
+      assert.ok(drawnText(svg).startsWith(`${view}·`), view);
+      assert.ok(drawnText(svg).includes(shown.replace(/\s/g, "")), `${view} shows ${shown}`);
+      assert.doesNotMatch(svg, /var\(|<script|href=|foreignObject|NaN/);
+      const png = await saved(page, "PNG");
+      assert.equal(png.readUInt32BE(16), 2 * Number(/ width="(\d+)"/.exec(svg)[1]));
+      await page.keyboard.press("Escape");
+      assert.deepEqual(await page.locator(".centre").boundingBox(), size);
+    }
+  }));
+
+test("a picture can be copied, and its Markdown links to its view and moment", async () => {
+  const sent = await playground.visit({ query: { view: "objects" } }, async (page) => {
+    await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+    await run(page, "kubectl create deployment web --image=nginx", "deployment.apps/web created");
     const dialog = await share(page);
-    const saved = async (name) => {
-      const download = page.waitForEvent("download");
-      await dialog.getByRole("button", { name }).click();
-      return readFileSync(await (await download).path());
+    await dialog.getByRole("button", { name: "Copy image" }).click();
+    await dialog.getByText("Copied").waitFor();
+    assert.deepEqual(await page.evaluate(async () => (await navigator.clipboard.read())[0].types), ["image/png"]);
+    await dialog.getByRole("radio", { name: "Start" }).click();
+    await saved(page, "PNG");
+    return {
+      snippet: await dialog.getByRole("textbox", { name: "Markdown" }).inputValue(),
+      time: await page.locator(".position__time").innerText(),
     };
-    const svg = String(await saved("SVG"));
-    assert.match(svg, /^<svg xmlns.*master-1.*<\/svg>/s);
-    assert.doesNotMatch(svg, /var\(|<script|href=/);
-    assert.equal((await saved("PNG")).subarray(1, 4).toString(), "PNG");
-    assert.match(String(await saved("Animation")), /^<svg xmlns.*<\/svg>/s);
+  });
+  const link = new URL(/^\[!\[Objects\]\(objects-[\w-]+\.png\)\]\((.*)\)$/.exec(sent.snippet)[1]);
+  assert.equal(link.searchParams.get("view"), "objects");
+  await playground.visit({ hash: link.hash }, (page) => page.locator(".position__time", { hasText: sent.time }).waitFor());
+});
+
+test("a lesson is saved as steps, an animation and a video, and stays where it was", () =>
+  playground.visit({ hash: "example=lost-node", realTime: true }, async (page) => {
+    await ready(page);
+    await page.locator(".player__foot .button--primary").click();
+    await page.locator(".player__progress", { hasText: "2 /" }).waitFor();
+    await idle(page);
+    const place = () => page.locator(".player__clock, .player__progress").allTextContents();
+    const before = await place();
+    const dialog = await share(page);
+
+    const snippets = String(await saved(page, "All steps (ZIP)")).match(/\]\(step-\d+\.png\)\]\(http/g);
+    assert.equal(`2 / ${snippets.length}`, before[1]);
+    assert.deepEqual(await place(), before);
+
+    const video = dialog.getByRole("button", { name: "Video" });
+    await dialog.getByLabel("from (s)").fill("0");
+    await dialog.getByLabel("to (s)").fill("soon");
+    await video.click();
+    await dialog.getByText("The span must start before it ends").waitFor();
+    await dialog.getByLabel("to (s)").fill("30");
+    await video.click();
+    await dialog.getByRole("button", { name: "Cancel" }).click();
+    await dialog.getByText("You canceled").waitFor();
+    assert.deepEqual(await place(), before);
+
+    await dialog.getByLabel("to (s)").fill("1");
+    assert.match(String(await saved(page, "Animated SVG")), /^<svg xmlns.*@keyframes.*master-1.*<\/svg>/s);
+    assert.match(String((await saved(page, "Video")).subarray(0, 64)), /ftyp|webm/);
+    assert.deepEqual(await place(), before);
   }));
 
 test("the QR code can be enlarged to fill the window", () =>

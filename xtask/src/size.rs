@@ -15,9 +15,10 @@ struct Part {
     brotli_max: u64,
 }
 
-const PARTS: [Part; 10] = [
+const PARTS: [Part; 11] = [
     Part { title: "the page", prefix: "", brotli_max: 1_018_000 },
     Part { title: "editor, API reference and styles", prefix: "lazy/", brotli_max: 270_000 },
+    Part { title: "picture and video export", prefix: "lazy/pictures", brotli_max: 75_000 },
     Part { title: "the engine", prefix: "lazy/engine-", brotli_max: 3_533_000 },
     Part { title: "the lessons' titles", prefix: "lazy/lessons-", brotli_max: 20_000 },
     // A script and two texts for each lesson. A learner downloads two files at a time.

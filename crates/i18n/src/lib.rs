@@ -32,6 +32,7 @@ mod network;
 mod operations;
 mod overview;
 mod panels;
+pub mod pictures;
 pub mod pod_card;
 pub mod pod_state;
 mod raft;

@@ -7,7 +7,7 @@
 //! - `component_status`: a component's label on the map. `overview_paint`, `overview_table`: the
 //!   large map as layers of color, and as a table. `announce`: screen reader output.
 //! - `pod_picture`: a pod, from its tile to its close-up.
-//! - `share`, `drawing`: links, embed snippets and standalone SVG images.
+//! - `share`, `drawing`: links, embed snippets and the maps of a comparison.
 //!
 //! Invariant: no Leptos and no browser here.
 

@@ -1,82 +1,65 @@
-//! The Share dialog's image export controls.
-
-use std::time::Duration;
+//! The Share dialog's section for pictures, which the bundle of `editor/src/pictures` fills.
 
 use leptos::prelude::*;
+use wasm_bindgen::JsValue;
 
 use crate::dom;
-use crate::page::page;
 use crate::text::t;
-use crate::widgets::Button;
-use orrery_i18n::Lang;
+use crate::workspace::Workspace;
+use orrery_i18n::{Lang, pictures as texts};
 
-use super::image;
+const ID: &str = "share-pictures";
 
-/// The buttons that save the map as an image or a time range as an animation.
 #[component]
-pub fn ImageButtons() -> impl IntoView {
-    let page = page();
-    let (now, end) = page.store.clock.with_untracked(|clock| (clock.time, clock.time_end));
-    // The default range starts at the latest marker, which is usually the user's last action.
-    let begin = page.store.lanes.with_untracked(|lanes| {
-        let before = lanes.markers.iter().rev().find(|marker| marker.at < now);
-        before.map_or(now.saturating_sub(Duration::from_secs(10)), |marker| marker.at)
-    });
-    let seconds = |at: Duration| format!("{:.1}", at.as_secs_f64());
-    let (from, to) = (RwSignal::new(seconds(begin)), RwSignal::new(seconds(now)));
-    let busy = RwSignal::new(false);
-    let on_png = move |_| {
-        leptos::task::spawn_local(async move {
-            if let Some(png) = image::png(image::svg(page)).await {
-                dom::save("cluster.png", &png);
-            }
-        });
-    };
-    let on_animation = move |_| {
-        let read = |text: RwSignal<String>| {
-            let seconds = text.with_untracked(|text| text.trim().parse().unwrap_or(0.0));
-            Duration::try_from_secs_f64(seconds).unwrap_or_default().min(end)
+pub fn ImageButtons(workspace: Workspace) -> impl IntoView {
+    let is_open = StoredValue::new(());
+    leptos::task::spawn_local(async move {
+        let loader = dom::get(&window(), "orrery");
+        let loading = dom::call(&loader, "load", &[&"./lazy/pictures.js".into()]);
+        let module = dom::await_promise(loading.unwrap_or_default()).await;
+        let parent = is_open.try_get_value().and(document().get_element_by_id(ID));
+        let Some(parent) = parent else { return };
+        let lang = workspace.page.lang.get_untracked();
+        let Some(module) = module else {
+            return parent.set_text_content(Some(*lang.pick(&texts::UNAVAILABLE)));
         };
-        let (from, to) = (read(from), read(to));
-        busy.set(true);
-        leptos::task::spawn_local(async move {
-            let animation = image::animation(page, from.min(to), to.max(from)).await;
-            dom::save("cluster.svg", &image::data_url(&animation));
-            busy.set(false);
-        });
-    };
-    let field = |value: RwSignal<String>, title: fn(Lang) -> &'static str| {
-        view! {
-            <label class="share__second">
-                {t(title)}
-                <input
-                    inputmode="decimal"
-                    prop:value=value
-                    on:input=move |event| value.set(event_target_value(&event))
-                />
-            </label>
-        }
-    };
+        dom::call(&module, "mount", &[&parent, &super::session::new(workspace), &labels(lang)]);
+    });
     view! {
-        <section class="share__part share__pictures">
+        <section class="share__part">
             <h3 class="share__title">{t(Lang::share_image)}</h3>
-            <Button on_click=move |_| dom::save("cluster.svg", &image::data_url(&image::svg(page)))>
-                "SVG"
-            </Button>
-            <Button on_click=on_png>"PNG"</Button>
-            <span
-                class="share__film"
-                style:display=move || page.store.is_large.get().then_some("none")
-            >
-                <Button disabled=busy on_click=on_animation>
-                    {move || {
-                        let lang = page.lang.get();
-                        if busy.get() { lang.share_rendering() } else { lang.share_animation() }
-                    }}
-                </Button>
-                {field(from, Lang::share_from)}
-                {field(to, Lang::share_to)}
-            </span>
+            <div class="share__pictures" id=ID></div>
         </section>
     }
+}
+
+fn labels(lang: Lang) -> JsValue {
+    let labels = [
+        ("from", lang.share_from()),
+        ("to", lang.share_to()),
+        ("rendering", lang.share_rendering()),
+        ("copied", lang.copied()),
+        ("textDenied", lang.copy_denied()),
+        ("copyImage", *lang.pick(&texts::COPY_IMAGE)),
+        ("copyMarkdown", *lang.pick(&texts::COPY_MARKDOWN)),
+        ("steps", *lang.pick(&texts::STEPS)),
+        ("video", *lang.pick(&texts::VIDEO)),
+        ("animation", *lang.pick(&texts::ANIMATION)),
+        ("cancel", *lang.pick(&texts::CANCEL)),
+        ("canceled", *lang.pick(&texts::CANCELED)),
+        ("saved", *lang.pick(&texts::SAVED)),
+        ("webm", *lang.pick(&texts::WEBM)),
+        ("noVideo", *lang.pick(&texts::NO_VIDEO)),
+        ("noView", *lang.pick(&texts::NO_VIEW)),
+        ("badSpan", *lang.pick(&texts::BAD_SPAN)),
+        ("tooLarge", *lang.pick(&texts::TOO_LARGE)),
+        ("imageDenied", *lang.pick(&texts::IMAGE_DENIED)),
+        ("failed", *lang.pick(&texts::FAILED)),
+    ];
+    let object = dom::object(&[]);
+    for (name, text) in labels {
+        // Setting a property on a new object cannot fail.
+        let _ = js_sys::Reflect::set(&object, &name.into(), &text.into());
+    }
+    object
 }

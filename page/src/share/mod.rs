@@ -1,12 +1,12 @@
 //! Sharing: links, embed snippets and images. Available once the engine has loaded.
 //!
 //! - `dialog`: the Share dialog; `qr`: the QR code.
-//! - `image`: renders the map to a file; `image_buttons`: the controls for that.
+//! - `image_buttons`: loads the bundle that saves pictures; `session`: its access to the page.
 
 mod dialog;
-mod image;
 mod image_buttons;
 mod qr;
+mod session;
 
 use leptos::prelude::*;
 

@@ -24,6 +24,7 @@ pub fn check() -> Result<()> {
     scripts.retain(|script| !unchecked.contains(&script.as_str()));
     tools::install_npm_packages(PACKAGE)?;
     tools::install_npm_packages("tests/e2e")?;
+    tools::install_npm_packages("editor")?;
     tools::install_npm_packages(scorm::PACKAGE)?;
     tools::install_npm_packages(manual::PACKAGE)?;
 

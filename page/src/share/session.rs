@@ -1,0 +1,182 @@
+//! The `Session` of `editor/src/pictures/index.js`: how that bundle reads and moves the cluster.
+
+use std::pin::Pin;
+use std::rc::Rc;
+use std::time::Duration;
+
+use js_sys::Promise;
+use leptos::prelude::*;
+use wasm_bindgen::JsValue;
+use wasm_bindgen::prelude::Closure;
+
+use super::dialog::{pane_title, shown_pane};
+use crate::dom;
+use crate::page::{Centre, LayoutPanel, Page};
+use crate::playback::Playback;
+use crate::store::set_if_changed;
+use crate::workspace::Workspace;
+use orrery_view::clock::{ClockView, SeekTo};
+use orrery_view::document::OpenAt;
+use orrery_view::format::instant;
+use orrery_view::subject::{ObjectId, Subject};
+use orrery_widgets::intent::Intent;
+use orrery_widgets::share::DisplayOptions;
+
+/// The frames that a view takes to measure itself and draw.
+const FRAMES_TO_DRAW: u32 = 2;
+/// The large map spreads its zones over frames.
+const FRAMES_TO_DRAW_LARGE: u32 = 8;
+
+pub fn new(workspace: Workspace) -> JsValue {
+    let page = workspace.page;
+    let clock = page.store.clock;
+    let now = clock.with_untracked(|clock| clock.time);
+    // The span starts at the latest marker, which is usually the user's last action.
+    let from = page.store.lanes.with_untracked(|lanes| {
+        let before = lanes.markers.iter().rev().find(|it| it.at + Duration::from_secs(1) < now);
+        before.map_or(now.saturating_sub(Duration::from_secs(10)), |marker| marker.at)
+    });
+    let narrated = page.store.lesson.get_untracked().filter(|_| !page.store.has_player());
+    let end = move |_| clock.with_untracked(|clock| clock.time_end.as_secs_f64()).into();
+    let seek = move |seconds| {
+        let time = Duration::try_from_secs_f64(seconds).unwrap_or_default();
+        page.send(Intent::Seek(SeekTo::Time(time)));
+        promise(Box::pin(drawn(page)))
+    };
+    let show_step = move |step: f64| {
+        page.send(Intent::Select(Some(Subject::Script)));
+        page.send(Intent::Seek(SeekTo::Step(step as usize)));
+        promise(Box::pin(drawn(page)))
+    };
+    dom::object(&[
+        ("from", &from.as_secs_f64().into()),
+        ("to", &now.as_secs_f64().into()),
+        ("steps", &narrated.map_or(0, |lesson| lesson.total as u32).into()),
+        ("end", &function(Box::new(end))),
+        ("describe", &function(Box::new(move |_| describe(page)))),
+        ("link", &function(Box::new(move |_| link(workspace).into()))),
+        ("hold", &function(Box::new(move |_| promise(Box::pin(hold(page)))))),
+        ("seek", &function(Box::new(seek))),
+        ("showStep", &function(Box::new(show_step))),
+    ])
+}
+
+/// Returns a JavaScript function of one optional number.
+fn function(body: Box<dyn Fn(f64) -> JsValue>) -> JsValue {
+    let call = move |number: JsValue| untrack(|| body(number.as_f64().unwrap_or_default()));
+    Closure::<dyn Fn(JsValue) -> JsValue>::new(call).into_js_value()
+}
+
+fn promise(work: Pin<Box<dyn Future<Output = JsValue>>>) -> JsValue {
+    js_sys::futures::future_to_promise(async { Ok(work.await) }).into()
+}
+
+/// Returns the picture's title and time.
+fn describe(page: Page) -> JsValue {
+    let lang = page.lang.get_untracked();
+    let mut title = pane_title(shown_pane(page))(lang).to_owned();
+    if let Some(lesson) = page.store.lesson.get_untracked() {
+        let heading = lesson.headings.get(lesson.current).map_or("", |it| lang.pick(it).as_str());
+        let name = lang.pick(&lesson.title);
+        title = format!("{name} ({}/{}) {heading}", lesson.current + 1, lesson.total);
+        title.retain(|char| char != '`');
+    }
+    let time = page.store.clock.with_untracked(|clock| instant(clock.time));
+    dom::object(&[("title", &title.trim().into()), ("time", &time.as_str().into())])
+}
+
+/// Returns the link to what is on the screen, whatever the dialog's options are.
+fn link(workspace: Workspace) -> String {
+    let page = workspace.page;
+    let panes = vec![shown_pane(page)];
+    let options = DisplayOptions {
+        lang: Some(page.lang.get_untracked()),
+        dark: None,
+        tab: crate::url::view_params(&panes, crate::picture_choice::params(page)),
+        panes,
+        placeholder: String::new(),
+        lesson: None,
+    };
+    let saved = workspace.document_at(OpenAt::Current, page.selected.get_untracked());
+    options.link(&super::base_url(), &saved.hash)
+}
+
+/// Waits until the engine has done what was sent, and the view shows it.
+async fn drawn(page: Page) -> JsValue {
+    let is_large = page.store.is_large.get_untracked();
+    let wanted = if is_large { FRAMES_TO_DRAW_LARGE } else { FRAMES_TO_DRAW };
+    let mut idle_frames = 0;
+    while idle_frames < wanted {
+        let frame = Promise::new(&mut |resolve, _| _ = window().request_animation_frame(&resolve));
+        dom::await_promise(frame.into()).await;
+        let is_seeking = page.store.clock.with_untracked(|clock| clock.seeking_percent.is_some());
+        idle_frames = if is_seeking || page.waits_for_worker() { 0 } else { idle_frames + 1 };
+    }
+    JsValue::UNDEFINED
+}
+
+/// What seeking and a lesson's steps can change.
+struct Bookmark {
+    clock: ClockView,
+    was_playing: bool,
+    playback: Playback,
+    selected: Option<Subject>,
+    centre: Centre,
+    panel: LayoutPanel,
+    close_up: Option<ObjectId>,
+}
+
+fn zoomed_pod(page: Page) -> Option<ObjectId> {
+    page.store.close_up.get_untracked().map(|it| it.pod.object())
+}
+
+/// Pauses, and returns the function that puts the session back.
+async fn hold(page: Page) -> JsValue {
+    let was_playing = page.store.playing.get_untracked();
+    let playback = page.playback.get_value();
+    page.send(Intent::Pause);
+    drawn(page).await;
+    let bookmark = Rc::new(Bookmark {
+        clock: page.store.clock.get_untracked(),
+        was_playing,
+        playback,
+        selected: page.selected.get_untracked(),
+        centre: page.centre.get_untracked(),
+        panel: page.panel.get_untracked(),
+        close_up: zoomed_pod(page),
+    });
+    function(Box::new(move |_| promise(Box::pin(restore(page, Rc::clone(&bookmark))))))
+}
+
+async fn restore(page: Page, bookmark: Rc<Bookmark>) -> JsValue {
+    let clock = &bookmark.clock;
+    if page.selected.get_untracked() != bookmark.selected {
+        page.send(Intent::Select(bookmark.selected.clone()));
+    }
+    // Steps can share a position, and a position lasts until the next event. So each target is
+    // tried until one gives both the position and the time.
+    let step = clock.step.map(SeekTo::Step);
+    let present = (!clock.is_rewound()).then_some(SeekTo::Now);
+    let position = SeekTo::OnBranch(clock.branch, clock.position);
+    for target in
+        [step, present, Some(position), Some(SeekTo::Time(clock.time))].into_iter().flatten()
+    {
+        page.send(Intent::Seek(target));
+        drawn(page).await;
+        let now = page.store.clock.get_untracked();
+        if now.branch == clock.branch && now.position == clock.position && now.time == clock.time {
+            break;
+        }
+    }
+    set_if_changed(page.centre, bookmark.centre);
+    set_if_changed(page.panel, bookmark.panel);
+    if zoomed_pod(page) != bookmark.close_up {
+        page.send(Intent::Zoom(bookmark.close_up.clone()));
+    }
+    drawn(page).await;
+    if bookmark.was_playing {
+        page.send(Intent::Play);
+    }
+    page.restore_playback(bookmark.playback);
+    JsValue::UNDEFINED
+}
