@@ -57,6 +57,8 @@ export class Session {
   #layout = "";
   /** Whether to keep the current block in view. That ends when the reader moves on. */
   #isFollowing = false;
+  /** Where the current block ended when it was last brought into view. */
+  #followedEnd = 0;
   #loadTimer = 0;
   #saveTimer = 0;
 
@@ -117,7 +119,12 @@ export class Session {
     // The frame takes its theme from the color around it.
     const text = this.#panels[0]?.element ?? document.body;
     this.#dock.element.style.color = getComputedStyle(text).color;
-    if (this.current && this.#isFollowing) this.#dock.uncover(this.current.element);
+    if (this.current && this.#isFollowing) {
+      const { element } = this.current;
+      const end = element.offsetTop + element.offsetHeight;
+      if (end !== this.#followedEnd) this.#dock.uncover(element);
+      this.#followedEnd = end;
+    }
     const layout = this.#dock.arrange();
     if (layout !== this.#layout) this.#send({ action: "layout", layout });
     this.#layout = layout;
@@ -132,6 +139,7 @@ export class Session {
     for (const other of this.#panels) other.error = "";
     this.current = panel;
     this.#isFollowing = true;
+    this.#followedEnd = 0;
     if (action) this.#queue.set(panel, action);
     if (this.#port) this.#flush();
     else if (!this.isLoading) this.#load(panel);
