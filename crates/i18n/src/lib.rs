@@ -19,6 +19,8 @@ mod course;
 mod dashboards;
 mod deprecated;
 pub mod diagnosis;
+#[doc(hidden)]
+pub mod dock;
 mod document;
 pub mod editor;
 pub mod embed;

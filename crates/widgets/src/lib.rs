@@ -16,6 +16,8 @@ pub mod announce;
 pub mod app_faults;
 pub mod component_status;
 pub mod console;
+#[doc(hidden)]
+pub mod dock;
 pub mod drawing;
 pub mod intent;
 pub mod keys;
