@@ -60,6 +60,7 @@ mod stress;
 mod text;
 mod timebar;
 mod traffic;
+mod tutorial;
 mod url;
 mod walkthrough;
 mod widgets;

@@ -8,6 +8,7 @@ mod pod_details;
 mod shells;
 mod slots;
 mod traffic;
+mod tutorial;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -50,6 +51,7 @@ pub use pod_details::PodDetails;
 pub use shells::{Shell, Shells};
 pub use slots::{Slot, Slots};
 pub use traffic::TrafficStore;
+pub use tutorial::TutorialStore;
 
 /// The sort key of a pod within its node, which groups pods by workload, with system pods last.
 type PodOrder = (bool, ObjectId, SmolStr, PodId);
@@ -141,6 +143,7 @@ pub struct ViewStore {
     /// The App view; it has cards only while visible.
     pub app: RwSignal<Arc<AppView>>,
     pub traffic: TrafficStore,
+    pub tutorial: TutorialStore,
     /// The revisions of pods, and the rollouts in progress.
     pub rollouts: RwSignal<Arc<Rollouts>>,
     /// The elapsed percentage of each member's election timer, which changes every frame.
@@ -276,6 +279,7 @@ impl ViewStore {
             network: RwSignal::new(Arc::default()),
             app: RwSignal::default(),
             traffic: TrafficStore::default(),
+            tutorial: TutorialStore::default(),
             rollouts: RwSignal::default(),
             timers: RwSignal::new(Vec::new()),
             stream: RwSignal::new(StreamWindow::default()),
@@ -357,7 +361,7 @@ impl ViewStore {
             Change::Diagnostics(..) => {}
             Change::FixPreview(preview) => self.fix_preview.set(Some(preview)),
             Change::Download(request) => self.download.set(request),
-            Change::Tutorial(_) => {}
+            Change::Tutorial(change) => self.tutorial.apply(change),
             Change::Examples(examples) => self.examples.set(examples),
             Change::Player(player) => self.player.set(player),
             Change::Overview(overview) => {

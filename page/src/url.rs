@@ -85,7 +85,7 @@ pub fn full_page_url(centre: Centre, document: Option<String>) -> String {
     let path = location.pathname().unwrap_or_default();
     let hash = document.map_or_else(|| location.hash().unwrap_or_default(), |it| format!("#{it}"));
     let query = query().map_or_else(String::new, |query| {
-        ["embed", "play", "view"].iter().for_each(|name| query.delete(name));
+        ["embed", "tutorial", "play", "view"].iter().for_each(|name| query.delete(name));
         centre.slug().into_iter().for_each(|view| query.set("view", view));
         query.to_string().into()
     });

@@ -29,7 +29,10 @@ pub fn Caption() -> impl IntoView {
     let outlook = panel_memo(page, move || is_unguided().then_some(Topic::Outlook));
     let has_outlook = memo(move || outlook.with(|panel| !panel.blocks.is_empty()));
     let is_stepping = memo(move || page.store.step.with(|step| !step.parts.is_empty()));
-    let ready = memo(move || is_unguided().then(|| ready_pods(page)).flatten());
+    let ready = memo(move || {
+        let (ready, all) = is_unguided().then(|| ready_pods(page))??;
+        Some(page.lang.get().ready_pods(ready, all))
+    });
     let of_app = memo(move || {
         let is_shown = page.centre.get() == Centre::App && (is_watched.get() || !is_stepping.get());
         let text = page.store.app.with(|it| page.lang.get().pick(&it.caption).clone());
@@ -73,7 +76,7 @@ pub fn Caption() -> impl IntoView {
 }
 
 /// Splits a text in which backticks enclose names.
-fn with_names(text: &str) -> Vec<TextSpan> {
+pub fn with_names(text: &str) -> Vec<TextSpan> {
     let span = |(at, part): (usize, &str)| match at % 2 {
         0 => TextSpan::Text(part.into()),
         _ => TextSpan::Mono(part.into()),
@@ -81,8 +84,8 @@ fn with_names(text: &str) -> Vec<TextSpan> {
     text.split('`').enumerate().map(span).collect()
 }
 
-/// Returns how many of the user's pods are ready, if there are any and the map shows them all.
-fn ready_pods(page: Page) -> Option<String> {
+/// Counts the user's ready pods and all of them, if there are any and the map shows them all.
+pub fn ready_pods(page: Page) -> Option<(u32, u32)> {
     page.store.revision.track();
     let [mut ready, mut all] = [0, 0];
     page.store.picture.with_value(|picture| {
@@ -94,7 +97,7 @@ fn ready_pods(page: Page) -> Option<String> {
             ));
         }
     });
-    (all > 0 && !page.store.is_large.get()).then(|| page.lang.get().ready_pods(ready, all))
+    (all > 0 && !page.store.is_large.get()).then_some((ready, all))
 }
 
 /// The playback state (booting, seeking, playing or paused) as a label and a shape.

@@ -1,7 +1,7 @@
 //! The center panel: a caption for the latest event above the selected view.
 
 mod branches;
-mod caption;
+pub(crate) mod caption;
 mod machine;
 
 use leptos::prelude::*;

@@ -13,6 +13,9 @@ use orrery_view::editor::is_on_machine;
 
 use super::library::LibraryButton;
 
+/// The name of a new, empty file.
+pub const UNTITLED: &str = "untitled.yaml";
+
 #[derive(Clone)]
 pub struct OpenFile {
     /// A stable ID.
@@ -84,7 +87,7 @@ impl Files {
     pub fn close(self, id: u64) {
         self.list.update(|list| list.retain(|file| file.id != id));
         if self.list.with_untracked(Vec::is_empty) {
-            self.open("untitled.yaml".into(), String::new());
+            self.open(UNTITLED.into(), String::new());
         } else if self.active.get_untracked() == id {
             let last = self.list.with_untracked(|list| list.last().map(|file| file.id));
             self.active.set(last.unwrap_or(0));
@@ -147,7 +150,7 @@ pub fn FileBar() -> impl IntoView {
                 icon="plus"
                 class="icon-button--small"
                 label=Signal::derive(move || new_file().to_string())
-                on_click=move |_| files.open("untitled.yaml".into(), String::new())
+                on_click=move |_| files.open(UNTITLED.into(), String::new())
             />
             <span class="file-bar__space"></span>
             <LibraryButton/>

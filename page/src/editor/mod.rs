@@ -22,7 +22,7 @@ use orrery_view::library::is_tutorial;
 use orrery_view::review::Review;
 use orrery_widgets::intent::Intent;
 
-pub use files::Files;
+pub use files::{Files, UNTITLED};
 
 /// Returns the last review of the active file. A worker may not have seen its latest text yet.
 fn active_review(page: super::page::Page) -> Option<Arc<Review>> {

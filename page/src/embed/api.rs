@@ -1,5 +1,5 @@
 //! The embed's `postMessage` API: requests from the host page and events to it. `embed/orrery.js`
-//! is the client.
+//! and `embed/tutorial.js` are the clients.
 //!
 //! Invariant: incoming messages are untrusted data. A message that is not a request is ignored; a
 //! request that fails gets an error message in response.
@@ -17,6 +17,7 @@ use web_sys::{Event, MessageChannel, MessagePort};
 use crate::derived::distinct;
 use crate::dom::get;
 use crate::page::Page;
+use crate::tutorial::Tutorial;
 use crate::workspace::{Driver, Workspace};
 use orrery_view::clock::SeekTo;
 use orrery_view::clock::Speed;
@@ -36,7 +37,7 @@ const STEPS_MAX: f64 = 1000.0;
 const POLL_INTERVAL: Duration = Duration::from_millis(30);
 
 /// Sends the host page a `ready` message with the port for all further messages.
-pub fn start(workspace: Workspace) {
+pub fn start(workspace: Workspace, tutorial: Option<Tutorial>) {
     let page = workspace.page;
     let (Ok(channel), Ok(Some(parent))) = (MessageChannel::new(), window().parent()) else {
         return;
@@ -44,7 +45,7 @@ pub fn start(workspace: Workspace) {
     let port = channel.port1();
     let reply_port = port.clone();
     let listener = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
-        on_message(workspace, &reply_port, &event)
+        on_message(workspace, tutorial, &reply_port, &event)
     });
     let listened =
         port.add_event_listener_with_callback("message", listener.as_ref().unchecked_ref());
@@ -55,16 +56,20 @@ pub fn start(workspace: Workspace) {
     // The listener lives as long as the page.
     listener.forget();
     emit_page_keys(port.clone());
-    emit_ticks(page, port.clone());
-    emit_progress(page, port.clone());
-    emit_pod_changes(page, port);
+    if let Some(tutorial) = tutorial {
+        tutorial.connect(port);
+    } else {
+        emit_ticks(page, port.clone());
+        emit_progress(page, port.clone());
+        emit_pod_changes(page, port);
+    }
     let hello = object(&[("orrery", 1.into()), ("type", "ready".into())]);
     // Any origin may embed the page, and this message holds nothing secret.
     let _ = parent.post_message_with_transfer(&hello, "*", &Array::of1(&channel.port2()));
 }
 
 /// Builds a JavaScript object from `properties`.
-fn object(properties: &[(&str, JsValue)]) -> JsValue {
+pub fn object(properties: &[(&str, JsValue)]) -> JsValue {
     let object = Object::new();
     for (name, value) in properties {
         // Setting a property on a new object cannot fail.
@@ -73,12 +78,12 @@ fn object(properties: &[(&str, JsValue)]) -> JsValue {
     object.into()
 }
 
-fn post(port: &MessagePort, message: &[(&str, JsValue)]) {
+pub fn post(port: &MessagePort, message: &[(&str, JsValue)]) {
     // A failure means the receiver is gone, so it is ignored.
     let _ = port.post_message(&object(message));
 }
 
-fn on_message(workspace: Workspace, port: &MessagePort, event: &Event) {
+fn on_message(workspace: Workspace, tutorial: Option<Tutorial>, port: &MessagePort, event: &Event) {
     let message = get(event, "data");
     let (Some(id), Some(kind)) = (get(&message, "id").as_f64(), get(&message, "type").as_string())
     else {
@@ -91,7 +96,13 @@ fn on_message(workspace: Workspace, port: &MessagePort, event: &Event) {
     if kind == "exec" {
         return exec(workspace.page, port.clone(), id, &value);
     }
-    match handle_request(workspace, &kind, &value) {
+    let result = match tutorial {
+        Some(tutorial) if kind == "tutorial" => {
+            tutorial.handle(&value).map(|()| JsValue::UNDEFINED)
+        }
+        _ => handle_request(workspace, &kind, &value),
+    };
+    match result {
         Ok(value) => post(port, &[("id", id.into()), ("value", value)]),
         Err(error) => post(port, &[("id", id.into()), ("error", error.into())]),
     }
@@ -142,12 +153,12 @@ fn handle_request(workspace: Workspace, kind: &str, value: &JsValue) -> Result<J
     Ok(JsValue::UNDEFINED)
 }
 
-fn text(value: &JsValue) -> Result<String, String> {
+pub fn text(value: &JsValue) -> Result<String, String> {
     let text = value.as_string().ok_or("expected a string")?;
     if text.len() > TEXT_MAX { Err(format!("at most {TEXT_MAX} bytes of text")) } else { Ok(text) }
 }
 
-fn number(value: &JsValue) -> Result<f64, String> {
+pub fn number(value: &JsValue) -> Result<f64, String> {
     value.as_f64().filter(|number| number.is_finite()).ok_or_else(|| "expected a number".into())
 }
 

@@ -4,8 +4,8 @@
 //! Invariant: until the user clicks it, the embed captures no focus, keys or wheel events from the
 //! host page (`style/embed.css`). Escape releases them again.
 
-mod api;
-mod chrome;
+pub mod api;
+pub mod chrome;
 mod dock;
 mod page_keys;
 mod side_panel;
@@ -39,7 +39,10 @@ use side_panel::SidePanel;
 /// Starts the embed API and renders the embed.
 pub fn embed(workspace: Workspace) -> AnyView {
     dom::remove("shell");
-    api::start(workspace);
+    if url::param("tutorial") == "1" {
+        return crate::tutorial::start(workspace);
+    }
+    api::start(workspace, None);
     if url::param("play") == "1" {
         workspace.page.send(Intent::Play);
     }
@@ -269,7 +272,7 @@ pub fn show(page: Page, pane: Pane) {
     page.panel.set(if pane == Pane::Activity { LayoutPanel::Activity } else { panel_of(pane) });
 }
 
-fn release_focus_on_escape() {
+pub fn release_focus_on_escape() {
     let escape = window_event_listener(leptos::ev::keydown, |event| {
         if event.key() == "Escape" && !event.default_prevented() {
             release_focus();
@@ -279,7 +282,7 @@ fn release_focus_on_escape() {
 }
 
 /// Returns the keyboard focus to the host page.
-fn release_focus() {
+pub fn release_focus() {
     if let Some(element) = document().active_element() {
         let _ = dom::call(&element, "blur", &[]);
     }

@@ -22,7 +22,7 @@ const VIEWS: [(Centre, &str, Message); 5] = [
     (Centre::Objects, "tree", Lang::view_objects),
 ];
 /// The logo, a reference into the icon sprite.
-const LOGO: &str = r##"<use href="#orrery"/>"##;
+pub const LOGO: &str = r##"<use href="#orrery"/>"##;
 
 #[component]
 pub fn Header(

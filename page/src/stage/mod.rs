@@ -3,7 +3,7 @@
 
 mod balancer;
 mod header;
-mod lane;
+pub(crate) mod lane;
 mod large;
 mod legend;
 mod map;
@@ -19,7 +19,7 @@ mod step_badge;
 mod system_pods;
 mod table;
 mod traffic;
-mod uncreated;
+pub(crate) mod uncreated;
 mod wires;
 mod worker;
 

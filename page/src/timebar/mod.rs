@@ -12,6 +12,7 @@ mod transport;
 use leptos::prelude::*;
 
 pub use steps::Steps;
+pub use transport::Buttons;
 
 use super::text::t;
 use super::widgets::IconButton;

@@ -31,7 +31,7 @@ pub fn Transport() -> impl IntoView {
 }
 
 #[component]
-fn Buttons() -> impl IntoView {
+pub fn Buttons() -> impl IntoView {
     let page = page();
     let clock = page.store.clock;
     let playing = page.store.playing;

@@ -1,0 +1,118 @@
+//! The events for the host page: its blocks, the session to store, and when to unfold the dock.
+
+use std::sync::Arc;
+
+use js_sys::Array;
+use leptos::prelude::*;
+use wasm_bindgen::JsValue;
+use web_sys::MessagePort;
+
+use super::Tutorial;
+use crate::derived::{distinct, memo};
+use crate::dom;
+use crate::embed::api::{object, post};
+use orrery_i18n::Lang;
+use orrery_view::tutorial::{BlockState, BlockView};
+
+/// The interval at which a session is saved while it plays.
+const SAVE_INTERVAL_MS: u64 = 3000;
+
+impl Tutorial {
+    /// Starts sending events to `port`.
+    pub fn connect(self, port: MessagePort) {
+        self.port.set_value(Some(port));
+        self.emit_blocks();
+        self.emit_state();
+        let page = self.page();
+        Effect::new(move || {
+            if let Some(error) = page.store.tutorial.error.get() {
+                self.emit("error", page.lang.get().pick(&error).into());
+            }
+        });
+        let needs_reader = memo(move || {
+            page.store.download.get().is_some_and(|download| !download.is_confirmed)
+                || page.store.editing.with(Option::is_some)
+        });
+        Effect::new(move || {
+            if needs_reader.get() {
+                self.emit("fold", false.into());
+            }
+        });
+    }
+
+    pub(super) fn emit(self, kind: &str, value: JsValue) {
+        if let Some(port) = self.port.get_value() {
+            post(&port, &[("type", kind.into()), ("value", value)]);
+        }
+    }
+
+    /// Emits each view that the engine has sent, even an equal one: it answers a request.
+    fn emit_blocks(self) {
+        Effect::new(move |sent: Option<Vec<Arc<BlockView>>>| {
+            let page = self.page();
+            let sent = sent.unwrap_or_default();
+            let blocks = page.store.tutorial.blocks.get();
+            for (at, block) in blocks.iter().enumerate() {
+                if !sent.get(at).is_some_and(|old| Arc::ptr_eq(old, block)) {
+                    self.emit("block", block_event(block, page.lang.get_untracked()));
+                }
+            }
+            blocks
+        });
+    }
+
+    /// Emits the session after each action, when a block starts or ends, and at intervals.
+    fn emit_state(self) {
+        let page = self.page();
+        let clock = page.store.clock;
+        let blocks = page.store.tutorial.blocks;
+        let progress = distinct(move || {
+            blocks.get().iter().map(|block| (block.state, block.time)).collect::<Vec<_>>()
+        });
+        let interval = distinct(move || clock.with(|_| dom::now_ms() as u64 / SAVE_INTERVAL_MS));
+        let is_seeking = distinct(move || clock.with(|clock| clock.seeking_percent.is_some()));
+        Effect::new(move || {
+            progress.track();
+            interval.track();
+            if page.change_count.get() > self.count_at_reset.get_value()
+                && !self.is_opening.get()
+                && !is_seeking.get()
+                && let Some(saved) = untrack(|| self.workspace.get_value().saveable_document())
+            {
+                self.emit("state", saved.hash.into());
+            }
+        });
+    }
+}
+
+fn block_event(block: &BlockView, lang: Lang) -> JsValue {
+    let translated = |texts: &[[String; 2]]| -> Array {
+        texts.iter().map(|text| JsValue::from(lang.pick(text))).collect()
+    };
+    object(&[
+        ("block", block.block.into()),
+        ("number", block.number.into()),
+        ("state", state_name(block.state).into()),
+        ("label", block.label.as_str().into()),
+        ("status", lang.pick(&block.status).into()),
+        ("output", block.output.as_str().into()),
+        ("notes", translated(&block.notes).into()),
+        ("choices", translated(&block.choices).into()),
+        ("prompt", block.prompt.as_str().into()),
+        ("pods", block.pods.iter().map(JsValue::from).collect::<Array>().into()),
+    ])
+}
+
+/// Returns the name of a state in events and in `data-state`.
+pub const fn state_name(state: BlockState) -> &'static str {
+    match state {
+        BlockState::Idle => "idle",
+        BlockState::Asking => "asking",
+        BlockState::Waiting => "waiting",
+        BlockState::Running => "running",
+        BlockState::Done => "done",
+        BlockState::Failed => "failed",
+        BlockState::NotSimulated => "not-simulated",
+        BlockState::Stopped => "stopped",
+    }
+}

@@ -1,0 +1,145 @@
+//! The dock of a runnable tutorial: the frame that `embed/tutorial.js` puts beside a page's text.
+//!
+//! `requests` and `events` talk to that script. `dock` arranges the views of the other modules.
+//!
+//! Invariant: the dock adds no history entry, and takes the focus only for a command that waits
+//! for the reader: a download or an edit.
+
+mod blocks;
+mod caption;
+mod dock;
+mod events;
+mod nodes;
+mod pods;
+mod prompt;
+mod requests;
+mod timeline;
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use smol_str::SmolStr;
+use web_sys::MessagePort;
+
+use crate::derived::{distinct, memo};
+use crate::editor::UNTITLED;
+use crate::page::Page;
+use crate::workspace::Workspace;
+use orrery_i18n::Texts;
+use orrery_protocol::host::Notice;
+use orrery_view::clock::StepSize;
+use orrery_view::tutorial::{BlockState, BlockView};
+use orrery_widgets::dock::caption::Replicas;
+use orrery_widgets::intent::Intent;
+
+/// The values of `data-dock`. The host page chooses one, because it sizes the frame.
+const LAYOUTS: [&str; 3] = ["side", "sheet", FOLDED];
+const FOLDED: &str = "folded";
+
+/// The state of the dock.
+#[derive(Clone, Copy)]
+pub struct Tutorial {
+    /// Boxed in a handle, because every closure of the dock copies this struct.
+    workspace: StoredValue<Workspace>,
+    port: StoredValue<Option<MessagePort>, LocalStorage>,
+    layout: RwSignal<&'static str>,
+    /// The block that started last.
+    current: Memo<Option<Arc<BlockView>>>,
+    is_opening: ReadSignal<bool>,
+    has_terminal: RwSignal<bool>,
+    /// The block that the reader has just run by itself, and the replicas before it.
+    before_run: StoredValue<Option<(usize, Replicas)>>,
+    /// The page's `change_count` after the last reset. There is nothing to save until it grows.
+    count_at_reset: StoredValue<u64>,
+}
+
+/// Starts the API of a tutorial and renders its dock.
+pub fn start(workspace: Workspace) -> AnyView {
+    // The caller would render another dock whenever a signal that is read here changes.
+    untrack(|| {
+        let page = workspace.page;
+        let blocks = page.store.tutorial.blocks;
+        let current = memo(move || {
+            let started = blocks.get().into_iter().filter(|block| block.time.is_some());
+            started.max_by_key(|block| block.time)
+        });
+        let tutorial = Tutorial {
+            workspace: StoredValue::new(workspace),
+            port: StoredValue::new_local(None),
+            layout: RwSignal::new(LAYOUTS[0]),
+            current,
+            is_opening: distinct(move || workspace.is_in_transition()),
+            has_terminal: RwSignal::new(false),
+            before_run: StoredValue::new(None),
+            count_at_reset: StoredValue::new(0),
+        };
+        tutorial.run_out_of_view();
+        close_drafts(page);
+        dismiss_branch_notices(page);
+        page.send(Intent::SetGrain(StepSize::Action));
+        crate::embed::api::start(workspace, Some(tutorial));
+        dock::dock(tutorial)
+    })
+}
+
+impl Tutorial {
+    fn page(self) -> Page {
+        self.workspace.with_value(|workspace| workspace.page)
+    }
+
+    fn text(self, texts: &'static Texts) -> Signal<String> {
+        let lang = self.page().lang;
+        Signal::derive(move || lang.get().pick(texts).to_string())
+    }
+
+    fn current_number(self) -> Option<usize> {
+        self.current.get().map(|block| block.number)
+    }
+
+    /// Returns whether the reader waits for the simulation.
+    fn is_busy(self) -> bool {
+        let store = self.page().store;
+        let is_open =
+            |it: &Arc<BlockView>| matches!(it.state, BlockState::Waiting | BlockState::Running);
+        self.is_opening.get()
+            || store.clock.with(|clock| clock.seeking_percent.is_some())
+            || store.tutorial.blocks.with(|blocks| blocks.iter().any(is_open))
+    }
+
+    /// Keeps the frame loop running in a hidden frame for as long as the reader waits.
+    fn run_out_of_view(self) {
+        let is_busy = distinct(move || self.is_busy());
+        Effect::new(move |was_busy: Option<bool>| {
+            let page = self.page();
+            let is_busy = is_busy.get();
+            let others = page.open_requests.get_value() - u32::from(was_busy == Some(true));
+            page.open_requests.set_value(others + u32::from(is_busy));
+            page.wake();
+            is_busy
+        });
+    }
+}
+
+/// Keeps the editor empty between edits. A typed command saves the editor's files first, and
+/// would overwrite a block's file of the same name.
+fn close_drafts(page: Page) {
+    page.first_file.set_value(None);
+    Effect::new(move || {
+        let is_draft = |(name, text): &(SmolStr, String)| name != UNTITLED || !text.is_empty();
+        let has_draft = page.files.active().is_some() && page.files.all().iter().any(is_draft);
+        if has_draft && page.store.editing.with(Option::is_none) {
+            page.files.clear(false);
+        }
+    });
+}
+
+/// Dismisses the offer to compare branches, which the dock does not show.
+fn dismiss_branch_notices(page: Page) {
+    Effect::new(move || {
+        for toast in page.toasts.get() {
+            if matches!(toast.notice, Notice::Branched(_)) {
+                page.dismiss(toast.id);
+            }
+        }
+    });
+}

@@ -1,0 +1,56 @@
+//! The dock's playback buttons, and its timeline with the numbers of the blocks that have run.
+
+use std::time::Duration;
+
+use leptos::prelude::*;
+
+use super::Tutorial;
+use crate::derived::{distinct, memo};
+use crate::text::label;
+use crate::timebar::Buttons;
+use crate::widgets::Slider;
+use orrery_i18n::Lang;
+use orrery_view::clock::SeekTo;
+use orrery_view::{format, order};
+use orrery_widgets::dock::marks::{Mark, marks, percent};
+use orrery_widgets::intent::Intent;
+
+pub fn timeline(tutorial: Tutorial) -> AnyView {
+    let store = tutorial.page().store;
+    let clock = store.clock;
+    let blocks = store.tutorial.blocks;
+    let starts = memo(move || {
+        let mut starts = blocks.get().iter().filter_map(|it| Some((it.time?, it.number))).collect();
+        order::sort_by(&mut starts, |one: &(Duration, usize), other| other.cmp(one));
+        starts
+    });
+    let marks = distinct(move || marks(&starts.get(), clock.with(|clock| clock.time_end)));
+    let head = distinct(move || clock.with(|clock| percent(clock.time, clock.time_end)));
+    let time =
+        distinct(move || format::axis(Duration::from_secs(clock.with(|it| it.time.as_secs()))));
+    let seek = move |percent: usize| {
+        let page = tutorial.page();
+        page.send(Intent::Pause);
+        page.send(Intent::Seek(match percent {
+            100 => SeekTo::Now,
+            _ => SeekTo::Time(clock.with_untracked(|clock| clock.time_end) * percent as u32 / 100),
+        }));
+    };
+    let mark = |Mark { number, percent }| {
+        let class = if number.is_some() { "tutorial__number" } else { "tutorial__tick" };
+        view! { <span class=class style=format!("left:{percent}%")>{number}</span> }.into_any()
+    };
+    view! {
+        <div class="tutorial__time">
+            <Buttons/>
+            <span class="tutorial__clock">{time}</span>
+            <div class="tutorial__track">
+                <Slider label=label(Lang::timeline) last=100 value=head text=time on_input=seek/>
+                <div class="tutorial__marks" aria-hidden="true">
+                    {move || marks.get().into_iter().rev().map(mark).collect_view()}
+                </div>
+            </div>
+        </div>
+    }
+    .into_any()
+}
