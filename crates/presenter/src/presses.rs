@@ -105,8 +105,11 @@ impl Presenter {
                 press.is_delay_reported = press.is_delay_reported || self.report_delay(&run);
                 self.presses.open.push(press);
             } else if let Some(id) = press.exec {
-                let output = console::output_of(terminal, &run);
-                self.out.push(Change::Console(ConsoleChange::Executed(id, Ok(output))));
+                let output = match run.state {
+                    RunState::Discarded => Err("the command was canceled before it ran".to_owned()),
+                    _ => Ok(console::output_of(terminal, &run)),
+                };
+                self.out.push(Change::Console(ConsoleChange::Executed(id, output)));
             } else {
                 self.report_result(&run, press.offers_play);
             }

@@ -17,6 +17,7 @@ use orrery_view::editor::{Caret, Suggestions};
 use orrery_view::library::Library;
 use orrery_view::picture::PictureChange;
 use orrery_view::subject::Subject;
+use orrery_widgets::console::ConsoleChange;
 use orrery_widgets::intent::Intent;
 use orrery_widgets::panel::{Panel, Topic};
 
@@ -127,6 +128,9 @@ impl Relay {
             if changes_clock {
                 self.out.push(Change::Clock(self.pending_clock()));
             }
+        } else if let Intent::Exec(id, _) = intent {
+            let reason = format!("more than {QUEUE_MAX} requests wait for the cluster to start");
+            self.out.push(Change::Console(ConsoleChange::Executed(id, Err(reason))));
         }
     }
 
@@ -326,5 +330,8 @@ mod tests {
         assert_eq!(relay.queue, [Intent::Check { file: "a.yaml".into(), text: "abc".into() }]);
         (0..2 * QUEUE_MAX).for_each(|_| relay.send(Intent::Interrupt));
         assert_eq!(relay.queue.len(), QUEUE_MAX);
+        relay.send(Intent::Exec(3, "ls".into()));
+        let response = relay.changes().pop();
+        assert!(matches!(response, Some(Change::Console(ConsoleChange::Executed(3, Err(_))))));
     }
 }
