@@ -38,5 +38,6 @@ crate::texts! {
         "시간이 멈춰 있습니다. 재생을 누르면 이어지는 과정을 볼 수 있습니다.";
     selected(number: u8) = "You switched to shell {number}", "{number}번 셸로 전환했습니다";
     closed(number: u8) = "You closed shell {number}", "{number}번 셸을 닫았습니다";
+    COPIED = "The next commands run in another shell", "다음 명령부터는 다른 셸에서 실행됩니다";
     SEEKS_FREE = "The next command goes to a free shell", "다음 명령은 비어 있는 셸에서 실행됩니다";
 }

@@ -51,6 +51,7 @@ pub(crate) fn command_event(command: &Command, topology: &Topology) -> ActivityE
         Command::Type { line } => ActivityEvent::Ran(line.into()),
         Command::Shell(ShellAction::Select(number)) => did(shells::selected(*number)),
         Command::Shell(ShellAction::Close(number)) => did(shells::closed(*number)),
+        Command::Shell(ShellAction::Copy) => did(shells::COPIED),
         Command::Shell(ShellAction::Free) => did(shells::SEEKS_FREE),
         Command::Write { name, .. } => ActivityEvent::Wrote(name.into()),
         Command::Profile { name, text } if text.trim().is_empty() => {

@@ -50,9 +50,10 @@ fn shell_action(tokens: &mut Tokens<'_>, is_optional: bool) -> Result<ShellActio
         let error = || token.error(format!("expected a shell from 1 to {SHELLS_MAX}"));
         token.text.parse().ok().filter(is_valid).ok_or_else(error)
     };
-    let token = tokens.require("the number of a shell, free or close")?;
+    let token = tokens.require("the number of a shell, free, copy or close")?;
     match token.text {
         "free" => Ok(ShellAction::Free),
+        "copy" => Ok(ShellAction::Copy),
         "close" => number(tokens.require("the number of a shell")?).map(ShellAction::Close),
         _ => number(token).map(ShellAction::Select),
     }
@@ -276,7 +277,7 @@ pub(crate) const STANDALONE_COMPONENTS: [(&str, Component); 4] = [
 
 const DIRECTIVES: &str = "\
     cluster, masters, master, spares, nodes, node, image, dns, seed, started, addon, $, |, ~, \
-    expect, file, download, on, type, interrupt, shell, output, \
+    expect, file, download, on, terminal, type, interrupt, shell, output, \
     wait, step, back, power, stop, start, cut, \
     isolate, partition, degrade, heal, finish, drill, etcd, timers, etcd-flags, restore, message, \
     cloud, http, send, hang-up, beat, >, show, goal, until, ask, task, keep, hold, also, wrong, \

@@ -7,6 +7,7 @@
 mod heredocs;
 pub(crate) mod lesson_directives;
 mod task_directives;
+mod terminal;
 
 use std::sync::Arc;
 
@@ -43,6 +44,8 @@ pub struct Reader {
     errors: Vec<ScriptError>,
     /// The machine on which commands run; `None` for the user's own.
     on: Option<String>,
+    /// The machine on which the user types after the script; `None` for their own.
+    terminal: Option<String>,
     /// Whether an action that needs the running cluster has been parsed.
     acted: bool,
     /// Number of branches so far.
@@ -73,6 +76,7 @@ impl Reader {
             workspace: Workspace::default(),
             errors: Vec::new(),
             on: None,
+            terminal: None,
             acted: false,
             branches: 1,
             lesson_steps: Vec::new(),
@@ -102,6 +106,9 @@ impl Reader {
     /// Finishes parsing and returns the script with its errors.
     pub fn end(mut self) -> (Script, Vec<ScriptError>) {
         self.conclude_lesson_step();
+        if let Some(host) = &self.terminal {
+            self.steps.extend(terminal::closing_steps(host, &self.steps));
+        }
         let title = self.text.lines().next().and_then(|line| line.strip_prefix('#'));
         let title = title.unwrap_or_default().trim().to_owned();
         let mut titles = [title.clone(), title.clone()];
@@ -271,13 +278,16 @@ impl Reader {
                     (_, file) => file,
                 })
             }
-            "on" => {
+            keyword @ ("on" | "terminal") => {
                 let config = &self.setup.config;
                 let topology = self.topology.get_or_insert_with(|| Topology::new(config));
                 let name = tokens.require("the name of a machine")?;
                 let host = topology.host(name.text);
                 let host = host.ok_or_else(|| name.error("there is no such machine"))?;
                 self.on = (host != topology.user_host()).then(|| name.text.to_owned());
+                if keyword == "terminal" {
+                    self.terminal.clone_from(&self.on);
+                }
                 Action::Tell
             }
             "context" => {

@@ -11,6 +11,7 @@
 
 mod clients;
 mod completion;
+mod copies;
 mod curl;
 mod detours;
 mod downloads;

@@ -29,6 +29,8 @@ pub enum ShellAction {
     Free,
     /// Ends this shell and its programs, unless it is the only one.
     Close(u8),
+    /// Opens and selects a shell with the selected one's variables, directory and logins.
+    Copy,
 }
 
 /// Formats the action as the arguments of a script's `shell`.
@@ -37,6 +39,7 @@ impl fmt::Display for ShellAction {
         match self {
             Self::Select(number) => write!(f, "{number}"),
             Self::Free => f.write_str("free"),
+            Self::Copy => f.write_str("copy"),
             Self::Close(number) => write!(f, "close {number}"),
         }
     }
@@ -154,6 +157,7 @@ impl Terminal {
                 }
             }
             ShellAction::Close(number) => self.close_shell(number, record),
+            ShellAction::Copy => self.copy_shell(),
             ShellAction::Select(_) | ShellAction::Free => {}
         }
         self.world.files.cwd = self.selected().state().cwd.clone();

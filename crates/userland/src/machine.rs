@@ -177,6 +177,16 @@ impl Machine {
         self.spawn(attachment, shell, Work::AwaitScript, &Input::Open, command)
     }
 
+    /// Gives a newly opened shell the state and the logins of another, without its command.
+    #[doc(hidden)]
+    pub fn copy_shell(&mut self, from: u32, to: u32) {
+        if let Some(original) = self.get(from).cloned()
+            && let Some(copy) = self.get_mut(to)
+        {
+            copy.copy_prompt(original);
+        }
+    }
+
     /// Returns whether a shell is waiting for [`Self::submit`].
     pub fn is_idle(&self, id: u32) -> bool {
         self.get(id).is_some_and(|process| {

@@ -32,6 +32,33 @@ impl Process {
         });
     }
 
+    /// Takes on the state that `original` has at its innermost prompt, and the way out of that.
+    pub(crate) fn copy_prompt(&mut self, mut original: Self) {
+        while let Some(work) = original.work.pop_if(|work| !work.is_prompt()) {
+            match work {
+                Work::RestoreShell(shell) => original.shell = *shell,
+                Work::LeaveRemote(attachment, _) => original.attachment = attachment,
+                _ => {}
+            }
+        }
+        self.shell = Shell { id: self.id, ..original.shell };
+        self.attachment.env_id = original.attachment.env_id;
+        for work in original.work {
+            self.work.push(match work {
+                Work::ReadLines { .. } => {
+                    Work::ReadLines { text: String::new(), has_prompted: false }
+                }
+                Work::RestoreShell(shell) => {
+                    Work::RestoreShell(Shell { id: self.id, ..*shell }.into())
+                }
+                Work::LeaveRemote(Attachment { env_id, .. }, message) => {
+                    Work::LeaveRemote(Attachment { env_id, ..self.attachment }, message)
+                }
+                _ => continue,
+            });
+        }
+    }
+
     /// Aborts the remote session because its host is gone, with `reason` as the close message.
     /// Returns `false` if the process has no session to return from.
     pub(crate) fn disconnect(&mut self, reason: &str, kernel: &mut Kernel<'_>) -> bool {
