@@ -13,6 +13,8 @@ pub mod app;
 pub mod app_faults;
 pub mod application;
 pub mod behavior;
+#[doc(hidden)]
+pub mod blocks;
 mod chrome;
 mod compare;
 mod course;

@@ -10,6 +10,7 @@ mod marks;
 mod names;
 mod plan;
 mod prompts;
+pub mod runner;
 mod shown_files;
 #[cfg(test)]
 mod tests;

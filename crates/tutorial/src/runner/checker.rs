@@ -1,0 +1,89 @@
+//! Runs whole pages without a reader, for `orrery tutorial check`.
+
+use orrery_cluster::{Command, Session};
+use orrery_terminal::DownloadError;
+use orrery_view::tutorial::TutorialPage;
+
+use super::{Outcome, Runner, Setup, SetupError};
+
+const SEED: u64 = 7;
+
+/// What the commands of a block did.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct BlockReport {
+    /// The block's index in its page.
+    pub block: usize,
+    pub commands: Vec<CommandReport>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct CommandReport {
+    /// The line in the block, from 0.
+    pub line: usize,
+    /// The command as it ran; empty for saving a file.
+    pub text: String,
+    pub outcome: Outcome,
+    /// The output, followed by the terminal's hints.
+    pub output: String,
+}
+
+/// A cluster on which pages run one after the other.
+pub struct Checker {
+    session: Session,
+    runner: Runner,
+}
+
+impl Checker {
+    /// Creates the cluster of a set-up script, such as [`setup_of`](super::setup_of) returns.
+    pub fn new(script: &str) -> Result<Self, SetupError> {
+        let mut setup = Setup::new(script, SEED)?;
+        while !setup.go_on()? {}
+        let mut runner = Runner::default();
+        runner.start_over(script);
+        Ok(Self { session: setup.into_session(), runner })
+    }
+
+    /// Runs every block that has a button. `download` returns the text at an address.
+    pub fn run_page(
+        &mut self,
+        page: &TutorialPage,
+        download: &dyn Fn(&str) -> Result<String, String>,
+    ) -> Vec<BlockReport> {
+        self.runner.entries.clear();
+        self.runner.keeps_all_entries = true;
+        self.runner.show(page.clone());
+        let blocks = self.runner.runnable();
+        for block in &blocks {
+            self.runner.enqueue(*block, None, true);
+        }
+        while !self.runner.jobs.is_empty() {
+            self.runner.advance(&mut self.session);
+            if let Some(url) = self.session.cluster().terminal().awaited_download() {
+                let outcome = download(url).map_err(|_| DownloadError::Offline);
+                self.session.execute(Command::Download { url: url.to_string(), outcome });
+            }
+            self.session.play(self.runner.next_turn(&self.session), u64::MAX);
+        }
+        self.runner.collect(&mut self.session);
+        for at in self.runner.open_entries(&self.session) {
+            let is_endless = super::lines::is_endless(&self.runner.entries[at].text);
+            let outcome = if is_endless { Outcome::Stopped } else { Outcome::TimedOut };
+            self.runner.interrupt(at, outcome, &mut self.session);
+        }
+        blocks.into_iter().map(|block| self.report(block)).collect()
+    }
+
+    fn report(&self, block: usize) -> BlockReport {
+        let entries = self.runner.entries_of(block, &self.session).into_iter();
+        let commands = entries.map(|entry| {
+            let reading = entry.read(&self.session);
+            CommandReport {
+                line: entry.line,
+                text: entry.text.clone(),
+                outcome: reading.outcome.unwrap_or(Outcome::TimedOut),
+                output: reading.output + &reading.hints,
+            }
+        });
+        BlockReport { block, commands: commands.collect() }
+    }
+}

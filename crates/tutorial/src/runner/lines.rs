@@ -1,0 +1,137 @@
+//! What a command's text tells about how to run it.
+
+use std::time::Duration;
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    // A here-document is data.
+    let end = text.find("<<").and_then(|at| Some(at + text[at..].find('\n')?));
+    let lines = text[..end.unwrap_or(text.len())].lines();
+    let code = lines.map(|line| line.split(" # ").next().unwrap_or(line));
+    let is_separator = |c: char| c.is_whitespace() || ";|&()`'\"".contains(c);
+    code.flat_map(move |line| line.split(is_separator)).filter(|word| !word.is_empty())
+}
+
+fn has(text: &str, any: &[&str]) -> bool {
+    words(text).any(|word| any.contains(&word.strip_suffix("=true").unwrap_or(word)))
+}
+
+fn program(text: &str) -> &str {
+    words(text).find(|word| *word != "sudo" && !word.contains('=')).unwrap_or_default()
+}
+
+fn is_watch(text: &str) -> bool {
+    let first = text.split('|').next().unwrap_or(text);
+    program(text) == "watch"
+        || has(first, &["get", "events"]) && has(first, &["-w", "-Aw", "--watch", "--watch-only"])
+}
+
+/// Returns whether a command only shows something, until it is stopped.
+pub(super) fn only_observes(text: &str) -> bool {
+    let follows = |part: &str| {
+        has(part, &["logs", "tail", "journalctl"]) && has(part, &["-f", "-F", "-fu", "--follow"])
+    };
+    let pings = has(text, &["ping"]) && !words(text).any(|word| word.starts_with("-c"));
+    let watches = is_watch(text) || program(text) == "etcdctl" && has(text, &["watch"]);
+    !has(text, &["timeout"]) && (watches || pings || text.split(['|', ';', '&']).any(follows))
+}
+
+/// Returns whether a command is written to run until it is stopped.
+pub(super) fn is_endless(text: &str) -> bool {
+    let mut condition = words(text).skip_while(|word| *word != "while").skip(1);
+    let loops = matches!(condition.find(|it| *it != "["), Some("true" | ":" | "sleep" | "1"));
+    let serves = has(text, &["port-forward"])
+        || matches!(words(text).nth(1), Some("proxy" | "tunnel" | "attach"));
+    only_observes(text) || (serves || loops) && !has(text, &["timeout", "break"])
+}
+
+/// Returns how long later commands wait for a command, before they go on beside it.
+pub(super) fn patience(text: &str) -> Duration {
+    let states_wait =
+        has(text, &["sleep", "wait", "--wait", "rollout"]) || text.contains("timeout");
+    Duration::from_secs(match is_endless(text) {
+        // A new pod has to start first.
+        true if has(text, &["run", "debug"]) => 15,
+        true => 2,
+        // A rollout's progress deadline is 600 s, and a connection times out after about 130 s.
+        false if states_wait => 660,
+        false => 150,
+    })
+}
+
+pub(super) fn calls_network(text: &str) -> bool {
+    has(text, &["curl", "wget", "nc", "ping", "telnet", "nslookup", "dig", "ab", "traffic"])
+}
+
+/// Returns whether a command needs a running pod or an endpoint.
+pub(super) fn needs_pods(text: &str) -> bool {
+    let verbs = ["exec", "logs", "attach", "port-forward", "cp", "debug", "top"];
+    calls_network(text)
+        || is_for_host(text) && has(text, &verbs)
+        || has(text, &["minikube"]) && has(text, &["service"])
+        || opens_container(text)
+        || text.contains(".podIP")
+}
+
+/// Returns whether a command is meant to meet a change while it is under way.
+pub(super) fn follows_change(text: &str) -> bool {
+    is_watch(text) || has(text, &["rollout"]) && has(text, &["status", "pause"])
+}
+
+/// Returns whether a command runs a program that belongs on the reader's machine.
+pub(super) fn is_for_host(text: &str) -> bool {
+    has(text, &["kubectl", "minikube"])
+        || matches!(program(text), "k" | "helm" | "kind" | "docker" | "ssh" | "kubeadm")
+}
+
+pub(super) fn opens_container(text: &str) -> bool {
+    has(text, &["exec", "run", "attach", "debug"])
+        && has(text, &["-it", "-ti", "-i", "--stdin", "--tty"])
+}
+
+pub(super) fn logs_in(text: &str) -> bool {
+    has(text, &["ssh"])
+}
+
+pub(super) fn is_exit(text: &str) -> bool {
+    matches!(program(text), "exit" | "logout" | "quit" | "\\q" | "^D")
+}
+
+/// Returns whether a command prints stored text, which says nothing about the command itself.
+pub(super) fn quotes_text(text: &str) -> bool {
+    matches!(program(text), "echo" | "printf")
+        || !needs_pods(text) && has(text, &["get", "describe", "events", "help", "--help", "-h"])
+}
+
+/// Returns the local port of a `port-forward`.
+pub(super) fn forwarded_port(text: &str) -> Option<u16> {
+    let mut arguments = words(text).skip_while(|word| *word != "port-forward");
+    arguments.find_map(|word| word.split(':').next()?.parse().ok())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_commands_without_an_end_are_endless() {
+        for text in [
+            "kubectl get pods -w",
+            "kubectl logs -f web | grep GET",
+            "watch -n1 kubectl get pods",
+            "kubectl -n a port-forward svc/web 8080:80",
+            "while true; do curl web; done",
+        ] {
+            assert!(is_endless(text), "{text}");
+        }
+        for text in [
+            "kubectl get pods | grep -w web",
+            "kubectl apply -f a.yaml && kubectl logs web",
+            "timeout 9 kubectl get pods -w",
+            "while read a; do sleep 1; done < list",
+            "ping -c3 web",
+            "kubectl apply -f - <<EOF\nargs: while true\nEOF",
+        ] {
+            assert!(!is_endless(text), "{text}");
+        }
+    }
+}

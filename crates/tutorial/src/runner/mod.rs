@@ -1,0 +1,239 @@
+//! Runs the blocks of a page on a session, for the reader and for the [`Checker`] alike.
+//!
+//! A press of Run queues a job of `steps`. In its `turns`, the runner waits for `settling`, offers
+//! the reader's `own_values`, picks one of the `shells` and types. Each step leaves an `entry`,
+//! from which `views` describes the blocks and which `saved` stores with the session.
+//!
+//! Invariant: the runner acts only through commands, so its session replays without it.
+
+mod checker;
+mod entry;
+mod lines;
+mod own_values;
+mod saved;
+mod settling;
+mod setup;
+mod shells;
+mod steps;
+mod turns;
+mod views;
+
+use std::collections::VecDeque;
+
+use orrery_cluster::{Command, Session, Time};
+use orrery_terminal::Run;
+use orrery_view::tutorial::TutorialPage;
+
+use crate::{Plan, plan};
+use entry::Entry;
+use steps::Step;
+use turns::{Job, Question};
+
+pub use checker::{BlockReport, Checker, CommandReport};
+pub use entry::{OUTPUT_MAX, Outcome};
+pub use setup::{Setup, SetupError, setup_of};
+pub use views::in_both;
+
+/// The blocks of the page shown, and what those of all pages have done.
+#[derive(Default)]
+pub struct Runner {
+    page: TutorialPage,
+    plans: Vec<Plan>,
+    /// What identifies each block, also after its author has added or removed others.
+    keys: Vec<u64>,
+    /// The script that built the cluster.
+    setup: String,
+    /// The machine on which commands are typed, unless that is the workstation.
+    home: Option<String>,
+    entries: Vec<Entry>,
+    keeps_all_entries: bool,
+    jobs: VecDeque<Job>,
+    next_turn: Option<Time>,
+    is_hurrying: bool,
+}
+
+impl Runner {
+    /// Forgets all runs, for a new cluster that this script builds.
+    pub fn start_over(&mut self, setup: &str) {
+        self.setup = setup.to_owned();
+        self.home = setup::argument_of("terminal", setup).filter(|host| host != "you");
+        self.entries.clear();
+        self.cancel();
+    }
+
+    pub fn setup(&self) -> &str {
+        &self.setup
+    }
+
+    pub fn has_run(&self) -> bool {
+        !self.entries.is_empty()
+    }
+
+    /// Takes another page, or another version of the page.
+    pub fn show(&mut self, page: TutorialPage) {
+        self.plans = plan(&page.blocks);
+        self.keys = saved::keys(&page);
+        self.page = page;
+        self.jobs.retain(|job| self.keys.contains(&job.key));
+    }
+
+    /// Drops the commands that have not started, as a move in time must.
+    pub fn cancel(&mut self) {
+        self.jobs.clear();
+        self.next_turn = None;
+        self.is_hurrying = false;
+    }
+
+    /// Returns whether a block has commands to run, and needs no answer first.
+    pub fn has_work(&self) -> bool {
+        self.jobs.front().is_some_and(|job| job.question.is_none())
+    }
+
+    /// Returns the blocks that have a button.
+    fn runnable(&self) -> Vec<usize> {
+        let has_button = |at: &usize| !matches!(self.plans[*at], Plan::None | Plan::Setup);
+        (0..self.plans.len()).filter(has_button).collect()
+    }
+
+    fn job_of(&self, block: usize) -> Option<usize> {
+        self.jobs.iter().position(|job| Some(&job.key) == self.keys.get(block))
+    }
+
+    /// Returns the entries of a block's latest run, as of the moment shown.
+    fn entries_of(&self, block: usize, session: &Session) -> Vec<&Entry> {
+        let own = self.entries.iter().filter(|it| Some(&it.key) == self.keys.get(block));
+        let mut past: Vec<&Entry> = own.filter(|it| it.at.is_past(session)).collect();
+        past.split_off(past.iter().rposition(|it| it.is_first).unwrap_or(past.len()))
+    }
+
+    /// Returns the terminal's runs of a block.
+    pub fn runs_of<'a>(&self, block: usize, session: &'a Session) -> Vec<&'a Run> {
+        self.entries_of(block, session).iter().filter_map(|it| it.terminal_run(session)).collect()
+    }
+
+    fn open_entries(&self, session: &Session) -> Vec<usize> {
+        let is_open = |it: &Entry| it.at.is_past(session) && it.past_end(session).is_none();
+        (0..self.entries.len()).filter(|at| is_open(&self.entries[*at])).collect()
+    }
+
+    /// Returns the blocks between this one and the last one before it that has run.
+    fn skipped_before(&self, block: usize, session: &Session) -> Vec<usize> {
+        let mut earlier = self.runnable();
+        earlier.retain(|at| *at < block);
+        let has_run =
+            |at: &usize| self.job_of(*at).is_some() || !self.entries_of(*at, session).is_empty();
+        earlier.split_off(earlier.iter().rposition(has_run).map_or(0, |at| at + 1))
+    }
+
+    /// Queues a block, with the reader's text if it is edited.
+    pub fn run(&mut self, block: usize, text: Option<String>, session: &mut Session) {
+        if !self.runnable().contains(&block) {
+            return;
+        }
+        self.jobs.retain(|job| job.question.is_none());
+        // A double click runs a block once.
+        if self.job_of(block).is_some() {
+            return;
+        }
+        self.stop(block, session);
+        let is_ahead = self.entries_of(block, session).is_empty()
+            && !self.skipped_before(block, session).is_empty();
+        self.enqueue(block, text, false);
+        if let Some(at) = self.job_of(block).filter(|_| is_ahead) {
+            self.jobs[at].question = Some(Question::RunEarlier);
+        }
+    }
+
+    fn enqueue(&mut self, block: usize, text: Option<String>, is_unattended: bool) {
+        let edited = text.map(|text| self.plans_with_edit(block, text));
+        let plans = edited.as_ref().unwrap_or(&self.plans);
+        let mut job = Job::new(self.keys[block], steps::steps(plans, block));
+        job.is_transcript = matches!(plans[block], Plan::Shell { is_transcript: true, .. });
+        job.is_unattended = is_unattended;
+        job.settles_first = is_unattended;
+        job.adapts = is_unattended.then_some(true);
+        self.jobs.push_back(job);
+    }
+
+    /// An edited file keeps its name and its role, even if it is no longer a valid manifest.
+    fn plans_with_edit(&self, block: usize, edited: String) -> Vec<Plan> {
+        let mut plans = self.plans.clone();
+        let mut blocks = self.page.blocks.clone();
+        blocks[block].text.clone_from(&edited);
+        if matches!(plans[block], Plan::Shell { is_transcript: false, .. }) {
+            blocks[block].language = "bash".to_owned();
+        }
+        match (&mut plans[block], plan(&blocks).swap_remove(block)) {
+            (Plan::File { text, .. }, Plan::File { text: new, .. }) => *text = new,
+            (Plan::File { text, .. }, _) => *text = edited + "\n",
+            (old, new) => *old = new,
+        }
+        plans
+    }
+
+    /// Answers a block's question, and returns whether it had one.
+    pub fn answer(&mut self, block: usize, choice: usize, session: &Session) -> bool {
+        let Some(at) = self.job_of(block) else { return false };
+        let Some(question) = self.jobs[at].question.take_if(|_| choice < 2) else { return false };
+        match question {
+            Question::OwnValues(_) => self.jobs[at].adapts = Some(choice == 0),
+            Question::RunEarlier if choice == 0 => {
+                self.jobs[at].settles_first = true;
+                let rest = self.jobs.split_off(at);
+                for earlier in self.skipped_before(block, session) {
+                    self.enqueue(earlier, None, true);
+                }
+                self.jobs.extend(rest);
+            }
+            Question::RunEarlier => {}
+        }
+        true
+    }
+
+    /// Runs the command of a hint in place of a block's running one, below its output.
+    pub fn run_hint(&mut self, block: usize, line: String, session: &mut Session) {
+        let Some(&key) = self.keys.get(block) else { return };
+        self.interrupt_block(key, session);
+        self.jobs.retain(|job| job.question.is_none());
+        let mut job = Job::new(key, vec![Step::on_host(Command::Type { line })]);
+        job.is_addition = true;
+        job.adapts = Some(false);
+        self.jobs.insert(self.job_of(block).unwrap_or(self.jobs.len()), job);
+    }
+
+    /// Stops a block's commands. The blocks that wait for it do not start.
+    pub fn stop(&mut self, block: usize, session: &mut Session) {
+        let Some(&key) = self.keys.get(block) else { return };
+        self.jobs.truncate(self.job_of(block).unwrap_or(usize::MAX));
+        self.interrupt_block(key, session);
+    }
+
+    fn interrupt_block(&mut self, key: u64, session: &mut Session) {
+        for at in self.open_entries(session) {
+            if self.entries[at].key == key && self.entries[at].exit(session).is_none() {
+                self.interrupt(at, Outcome::Stopped, session);
+            }
+        }
+    }
+
+    /// Starts a seek to the moment before the block that ran after this one. Returns whether the
+    /// block has run on this branch.
+    pub fn rewind(&mut self, block: usize, session: &mut Session) -> bool {
+        let starts =
+            || self.entries.iter().filter(|it| it.is_first && it.at.find(session).is_some());
+        let shown = self.entries_of(block, session).first().copied();
+        let own = shown.or_else(|| starts().find(|it| Some(&it.key) == self.keys.get(block)));
+        let Some(own) = own else { return false };
+        let next = starts().map(|it| it.at.index).find(|index| *index > own.at.index);
+        match next {
+            Some(index) => {
+                let moment = session.commands()[index].at;
+                let issued = session.branches()[session.active()].issued_by(moment);
+                session.seek_exact(session.active(), moment, issued.saturating_sub(index));
+            }
+            None => session.seek_head(),
+        }
+        self.cancel();
+        true
+    }
+}

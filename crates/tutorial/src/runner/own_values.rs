@@ -1,0 +1,82 @@
+//! Replaces the author's generated names and addresses in a command with the reader's.
+
+use std::net::Ipv4Addr;
+
+use orrery_api::Resource;
+use orrery_cluster::Cluster;
+use orrery_sim::SharedSort;
+use orrery_view::tutorial::Block;
+
+use super::lines;
+use super::settling::objects;
+use crate::own_names;
+
+/// Returns the command for this cluster, if that differs from the author's.
+pub(super) fn adapt(command: &str, cluster: &Cluster, blocks: &[Block]) -> Option<String> {
+    let kinds = [Resource::PODS, Resource::REPLICASETS, Resource::JOBS];
+    let all = kinds.into_iter().flat_map(|kind| objects(cluster, kind));
+    let mut all: Vec<_> = all.collect();
+    all.retain(|it| !it.meta().is_deleting() || command.contains(it.name()));
+    all.shared_sort_by_key(|it| it.meta().creation_timestamp);
+    let names: Vec<&str> = all.iter().map(|it| it.name()).collect();
+    let named = own_names(command, &names, blocks);
+    if !lines::calls_network(command) {
+        return named;
+    }
+    let is_separator = |c: char| !c.is_ascii_alphanumeric() && c != '.';
+    let mut adapted = String::new();
+    for piece in named.as_deref().unwrap_or(command).split_inclusive(is_separator) {
+        let word = piece.trim_end_matches(is_separator);
+        adapted += own_address(word, cluster, &names, blocks).as_deref().unwrap_or(word);
+        adapted += &piece[word.len()..];
+    }
+    (adapted != command).then_some(adapted)
+}
+
+fn is_address(word: &str) -> bool {
+    word.parse::<Ipv4Addr>().is_ok()
+}
+
+fn own_address(word: &str, cluster: &Cluster, names: &[&str], blocks: &[Block]) -> Option<String> {
+    if !is_address(word) {
+        return None;
+    }
+    let mut owners = blocks.iter().flat_map(|block| owners(word, &block.text));
+    let (resource, name) = owners.next()?;
+    if owners.any(|other| other != (resource, name)) {
+        return None;
+    }
+    let renamed = own_names(&format!("kubectl get pod {name}"), names, blocks);
+    let renamed = renamed.filter(|_| resource == Resource::PODS);
+    let name = renamed.as_deref().and_then(|it| it.rsplit(' ').next()).unwrap_or(name);
+    let mut found = objects(cluster, resource).filter(|it| it.name() == name);
+    let object = found.next().filter(|_| found.next().is_none())?;
+    let path = if resource == Resource::PODS { ["status", "podIP"] } else { ["spec", "clusterIP"] };
+    Some(object.body_value().at_path(&path).text().to_owned()).filter(|it| is_address(it))
+}
+
+/// Returns the pods and Services that have an address in the output of `get` or `describe`.
+fn owners<'a>(address: &str, output: &'a str) -> Vec<(Resource, &'a str)> {
+    let mut owners = Vec::new();
+    let mut described = None;
+    for line in output.lines() {
+        let words: Vec<&str> = line.split_whitespace().collect();
+        match words[..] {
+            ["Name:", name] if line.starts_with('N') => described = Some((Resource::PODS, name)),
+            ["Selector:", ..] => described = described.map(|(_, name)| (Resource::SERVICES, name)),
+            ["IP:", found] if found == address => owners.extend(described),
+            _ if words.iter().find(|word| is_address(word)) == Some(&address) => {
+                owners.extend(words.windows(3).find_map(|cells| {
+                    let resource = match cells[1] {
+                        "ClusterIP" | "NodePort" | "LoadBalancer" => Resource::SERVICES,
+                        ready if ready.contains('/') && cells[2] == "Running" => Resource::PODS,
+                        _ => return None,
+                    };
+                    Some((resource, cells[0].rsplit('/').next()?))
+                }));
+            }
+            _ => {}
+        }
+    }
+    owners
+}

@@ -1,0 +1,120 @@
+//! The runner's part of a saved session: `progress` lines, which `docs/scripts.md` describes.
+
+use orrery_cluster::{Session, Time};
+use orrery_scenario::{escape_token, unescape};
+use orrery_view::tutorial::TutorialPage;
+
+use super::Runner;
+use super::entry::{Anchor, End, Entry, Outcome, Reading};
+
+/// The keywords of the outcomes. A failure is written as its exit code.
+const OUTCOMES: [(&str, Outcome); 7] = [
+    ("done", Outcome::Done),
+    ("not-simulated", Outcome::NotSimulated),
+    ("stopped", Outcome::Stopped),
+    ("timed-out", Outcome::TimedOut),
+    ("not-run", Outcome::NotRun),
+    ("no-shell", Outcome::NoShell),
+    ("incomplete", Outcome::Incomplete),
+];
+
+/// Returns each block's key: the FNV-1a hash of the page's ID and its text, plus the number of
+/// equal blocks before it. Saved sessions hold these keys, so the hash must never change.
+pub(super) fn keys(page: &TutorialPage) -> Vec<u64> {
+    let mix = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
+    let mut hashes = Vec::new();
+    let mut keys = Vec::new();
+    for block in &page.blocks {
+        let bytes = page.id.bytes().chain([0]).chain(block.text.trim().bytes());
+        let hash = bytes.fold(0xcbf2_9ce4_8422_2325, mix);
+        keys.push(hash.wrapping_add(hashes.iter().filter(|it| **it == hash).count() as u64));
+        hashes.push(hash);
+    }
+    keys
+}
+
+/// Returns the value of `NAME=VALUE` in a line, which is empty for a bare `NAME`.
+fn field<'a>(line: &'a str, name: &str) -> Option<&'a str> {
+    let mut fields = line.split(' ').map(|it| it.split_once('=').unwrap_or((it, "")));
+    fields.find(|it| it.0 == name).map(|it| it.1)
+}
+
+fn anchor(text: &str) -> Option<Anchor> {
+    let (branch, index) = text.split_once('/')?;
+    Some(Anchor { branch: branch.parse().ok()?, index: index.parse().ok()? })
+}
+
+fn write_entry(entry: &Entry, start: Time) -> String {
+    let Anchor { branch, index } = entry.at;
+    let text = escape_token(&entry.text);
+    let mut line = format!("command block={:x} at={branch}/{index} text={text}", entry.key);
+    line.extend(entry.run.map(|run| format!(" run={run}")));
+    line.extend(entry.is_first.then_some(" first"));
+    line.extend(entry.is_last.then_some(" last"));
+    line.extend(entry.is_adapted.then_some(" adapted"));
+    line.extend(entry.is_in_container.then_some(" container"));
+    if let Some(End { after, time, reading }) = &entry.end {
+        let micros = time.since(start).as_micros() as u64;
+        line += &format!(" after={}/{} time={micros} outcome=", after.branch, after.index);
+        match reading.outcome {
+            Some(Outcome::Failed(code)) => line += &code.to_string(),
+            other => line.extend(OUTCOMES.iter().find(|it| Some(it.1) == other).map(|it| it.0)),
+        }
+        line.extend(reading.is_cut.then_some(" cut"));
+        line += &format!(" output={}", escape_token(&reading.output));
+    }
+    line
+}
+
+fn read_end(line: &str, start: Time) -> Option<End> {
+    let outcome = field(line, "outcome")?;
+    let outcome = match OUTCOMES.iter().find(|it| it.0 == outcome) {
+        Some((_, named)) => *named,
+        None => Outcome::Failed(outcome.parse().ok()?),
+    };
+    Some(End {
+        after: anchor(field(line, "after")?)?,
+        time: Time::from_micros(start.as_micros().checked_add(field(line, "time")?.parse().ok()?)?),
+        reading: Reading {
+            outcome: Some(outcome),
+            output: unescape(field(line, "output")?),
+            is_cut: field(line, "cut").is_some(),
+            hints: String::new(),
+        },
+    })
+}
+
+fn read_entry(line: &str, start: Time) -> Option<Entry> {
+    Some(Entry {
+        key: u64::from_str_radix(field(line, "block")?, 16).ok()?,
+        at: anchor(field(line, "at")?)?,
+        line: 0,
+        text: unescape(field(line, "text")?),
+        run: field(line, "run").and_then(|it| it.parse().ok()),
+        is_first: field(line, "first").is_some(),
+        is_last: field(line, "last").is_some(),
+        is_adapted: field(line, "adapted").is_some(),
+        is_in_container: field(line, "container").is_some(),
+        end: read_end(line, start),
+    })
+}
+
+impl Runner {
+    /// Returns the arguments of the `progress` lines that [`Self::restore`] reads.
+    pub fn save(&self, session: &Session) -> Vec<String> {
+        let start = session.cluster().config().start;
+        let mut lines = vec![format!("tutorial setup={}", escape_token(&self.setup))];
+        lines.extend(self.entries.iter().map(|entry| write_entry(entry, start)));
+        lines
+    }
+
+    /// Returns the runner of a saved session, if that is a tutorial's. It has no page yet.
+    pub fn restore(progress: &[String], session: &Session) -> Option<Self> {
+        let (first, lines) = progress.split_first()?;
+        let start = session.cluster().config().start;
+        let mut runner = Self::default();
+        runner.start_over(&unescape(field(first.strip_prefix("tutorial ")?, "setup")?));
+        runner.entries = lines.iter().filter_map(|line| read_entry(line, start)).collect();
+        Some(runner)
+    }
+}

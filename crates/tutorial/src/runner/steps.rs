@@ -1,0 +1,102 @@
+//! The steps of a block, and whether its author typed each in a container or outside.
+
+use orrery_cluster::Command;
+use orrery_diagnosis::applied::apply_line;
+use orrery_scenario::user_file;
+
+use super::lines;
+use crate::{Plan, ShellCommand};
+
+/// Where a command belongs.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Place {
+    Host,
+    Container,
+    /// Wherever the command before it left the shell.
+    Current,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Step {
+    pub command: Command,
+    /// The line in the block, from 0.
+    pub line: usize,
+    pub place: Place,
+}
+
+impl Step {
+    pub(super) fn on_host(command: Command) -> Self {
+        Self { command, line: 0, place: Place::Host }
+    }
+
+    /// Returns the command line, which is empty for a file.
+    pub(super) fn text(&self) -> &str {
+        if let Command::Type { line } = &self.command { line } else { "" }
+    }
+}
+
+fn commands(plan: &Plan) -> &[ShellCommand] {
+    if let Plan::Shell { commands, .. } = plan { commands } else { &[] }
+}
+
+/// Returns the steps of one of a page's blocks.
+pub(super) fn steps(plans: &[Plan], block: usize) -> Vec<Step> {
+    if let Plan::File { name, text, applies } = &plans[block] {
+        let mut all = vec![Command::Write { name: name.clone(), text: text.clone() }];
+        if *applies {
+            all.extend(user_file::apply_commands(name, text, apply_line(name)));
+        }
+        return all.into_iter().map(Step::on_host).collect();
+    }
+    let all: Vec<&ShellCommand> = plans.iter().flat_map(commands).collect();
+    let before = plans[..block].iter().flat_map(commands).count();
+    let placed = commands(&plans[block]).iter().zip(places(&all).into_iter().skip(before));
+    let step = |(it, place): (&ShellCommand, Place)| Step {
+        command: Command::Type { line: it.text.clone() },
+        line: it.line,
+        place,
+    };
+    placed.map(step).collect()
+}
+
+/// Returns the part of a prompt that stays when the directory changes.
+fn speaker(command: &ShellCommand) -> &str {
+    command.prompt.trim().split([':', ' ']).next().unwrap_or_default()
+}
+
+fn places(all: &[&ShellCommand]) -> Vec<Place> {
+    let mut host_prompts = vec!["$"];
+    // Whether the author has opened a container and not left it.
+    let mut is_open = false;
+    // Whether an `exit` follows, with no command for the host before it.
+    let mut exit_follows = false;
+    let mut places = Vec::new();
+    for (at, command) in all.iter().enumerate() {
+        let later = all[at + 1..].iter().map(|it| it.text.as_str());
+        let mut later = later.take_while(|text| !lines::is_for_host(text));
+        let prompt = speaker(command);
+        places.push(if lines::is_for_host(&command.text) {
+            if !host_prompts.contains(&prompt) {
+                host_prompts.push(prompt);
+            }
+            let opens = lines::opens_container(&command.text);
+            is_open = opens || is_open && !lines::logs_in(&command.text);
+            exit_follows = opens && later.any(lines::is_exit);
+            Place::Host
+        } else if is_open && lines::is_exit(&command.text) {
+            exit_follows = later.any(lines::is_exit);
+            // A database's client returns to the container's shell.
+            is_open = exit_follows || prompt.ends_with('>');
+            Place::Container
+        } else if exit_follows {
+            Place::Container
+        } else if prompt.is_empty() {
+            Place::Current
+        } else if is_open && !host_prompts.contains(&prompt) {
+            Place::Container
+        } else {
+            Place::Host
+        });
+    }
+    places
+}

@@ -1,0 +1,305 @@
+//! The runner's turns: it collects results, waits as a reader would, and starts the next step.
+
+use std::time::Duration;
+
+use orrery_cluster::{Command, Session, Time};
+use orrery_scenario::user_file;
+use orrery_terminal::{ShellAction, has_open_quote};
+
+use super::entry::{Anchor, CODE_QUERY, Entry, Outcome};
+use super::settling::Settling;
+use super::shells::{self, execute_in};
+use super::steps::{Place, Step};
+use super::{Runner, lines, own_values};
+
+/// The simulated time between turns.
+const TURN: Duration = Duration::from_millis(100);
+/// For this long, a command is played fast. A longer one is there to be watched.
+const PROMPT_ANSWER: Duration = Duration::from_secs(2);
+/// The longest wait for a shell to prompt, after a login or Ctrl+C.
+const SHELL_WAIT: Duration = Duration::from_secs(3);
+/// The oldest entries are forgotten beyond this number, and beyond this many bytes of output.
+const ENTRIES_MAX: usize = 2000;
+const BYTES_MAX: usize = 1 << 20;
+
+pub(super) enum Question {
+    RunEarlier,
+    /// Whether to run this command instead of the author's.
+    OwnValues(String),
+}
+
+/// How far the next step of a job has come.
+#[derive(Clone, Copy, Default)]
+enum Phase {
+    #[default]
+    New,
+    Settling(Settling),
+    Settled,
+    /// Its shell has until this time to prompt.
+    AwaitingShell(Time),
+    Running,
+}
+
+/// A block that runs or waits to.
+#[derive(Default)]
+pub(super) struct Job {
+    pub key: u64,
+    steps: Vec<Step>,
+    /// The number of steps that have started.
+    pub started: usize,
+    phase: Phase,
+    pub question: Option<Question>,
+    /// Whether commands get the reader's names and addresses, once that is decided.
+    pub adapts: Option<bool>,
+    pub is_transcript: bool,
+    /// Whether nobody watches or answers it, as when running ahead or checking.
+    pub is_unattended: bool,
+    pub settles_first: bool,
+    /// Whether it adds to the block's last run.
+    pub is_addition: bool,
+}
+
+impl Job {
+    pub(super) fn new(key: u64, steps: Vec<Step>) -> Self {
+        Self { key, steps, ..Self::default() }
+    }
+
+    fn settles_before(&self, text: &str) -> bool {
+        let is_slow = if self.started == 0 { self.settles_first } else { self.is_transcript };
+        lines::needs_pods(text) || is_slow && !lines::follows_change(text)
+    }
+}
+
+/// What follows a phase's work.
+enum Next {
+    Phase(Phase),
+    /// Time must pass, as fast as it can.
+    Hurry,
+    /// Time must pass, at the reader's speed.
+    Wait,
+    Finished,
+}
+
+impl Runner {
+    /// Returns the time at which [`Self::advance`] has more to do.
+    pub fn next_turn(&self, session: &Session) -> Time {
+        self.next_turn.unwrap_or(session.cluster().now())
+    }
+
+    /// Returns whether the time until the next turn should pass as fast as it can.
+    pub fn is_hurrying(&self) -> bool {
+        self.has_work() && self.is_hurrying
+    }
+
+    /// Makes the next turn due, after the reader has acted.
+    pub fn wake(&mut self) {
+        self.next_turn = None;
+    }
+
+    /// Takes a turn if one is due, and returns whether it did. In the past, a job starts a branch.
+    pub fn advance(&mut self, session: &mut Session) -> bool {
+        if self.has_work() {
+            session.fork();
+        }
+        let now = session.cluster().now();
+        if !session.is_at_head() || now < self.next_turn(session) {
+            return false;
+        }
+        self.next_turn = Some(now + TURN);
+        self.collect(session);
+        while self.has_work()
+            && let Some(mut job) = self.jobs.pop_front()
+        {
+            let mut next = self.work_on(&mut job, session);
+            while let Next::Phase(phase) = next {
+                job.phase = phase;
+                next = self.work_on(&mut job, session);
+            }
+            if !matches!(next, Next::Finished) {
+                self.is_hurrying = matches!(next, Next::Hurry);
+                self.jobs.push_front(job);
+                break;
+            }
+        }
+        true
+    }
+
+    /// Keeps the results of the commands that have ended.
+    pub(super) fn collect(&mut self, session: &mut Session) {
+        for at in self.open_entries(session) {
+            let entry = &mut self.entries[at];
+            // An end that lies ahead of the head belongs to another branch.
+            entry.end = None;
+            if let Some(shell) = entry.shell(session).filter(|_| entry.needs_code_query(session)) {
+                execute_in(shell.number(), Command::Type { line: CODE_QUERY.to_owned() }, session);
+            }
+            match entry.exit(session) {
+                Some(Outcome::Incomplete) => self.interrupt(at, Outcome::Incomplete, session),
+                Some(outcome) => entry.finish(outcome, session),
+                None => {}
+            }
+        }
+    }
+
+    fn work_on(&mut self, job: &mut Job, session: &mut Session) -> Next {
+        let now = session.cluster().now();
+        match (job.phase, job.steps.get(job.started)) {
+            (Phase::Running, _) => self.follow(job, session),
+            (_, None) => Next::Finished,
+            (Phase::New, Some(step)) if job.settles_before(step.text()) => {
+                Next::Phase(Phase::Settling(Settling::new(now)))
+            }
+            (Phase::New, _) => Next::Phase(Phase::Settled),
+            (Phase::Settling(mut settling), _) => {
+                let is_over = settling.is_over(session.cluster());
+                job.phase = Phase::Settling(settling);
+                if is_over { Next::Phase(Phase::Settled) } else { Next::Hurry }
+            }
+            (Phase::Settled, Some(step)) => {
+                if job.adapts.is_none()
+                    && let Some(own) = self.adapt(step, session)
+                {
+                    job.question = Some(Question::OwnValues(own));
+                    return Next::Wait;
+                }
+                self.prepare_shell(step, session);
+                Next::Phase(Phase::AwaitingShell(now + SHELL_WAIT))
+            }
+            (Phase::AwaitingShell(until), Some(_)) => {
+                if now >= until || !session.cluster().terminal().busy() {
+                    self.start_step(job, session);
+                    job.phase = Phase::Running;
+                }
+                Next::Hurry
+            }
+        }
+    }
+
+    fn adapt(&self, step: &Step, session: &Session) -> Option<String> {
+        own_values::adapt(step.text(), session.cluster(), &self.page.blocks)
+    }
+
+    /// Waits for a job's latest command, or leaves it running.
+    fn follow(&mut self, job: &Job, session: &mut Session) -> Next {
+        let latest = self.entries.iter().rposition(|it| it.key == job.key);
+        let Some(at) = latest.filter(|at| self.entries[*at].end.is_none()) else {
+            return Next::Phase(Phase::New);
+        };
+        let entry = &self.entries[at];
+        let age = entry.age(session);
+        let is_pressed = job.is_unattended || self.has_work();
+        if entry.shell(session).is_some_and(|it| it.is_editing() || it.awaits_data()) {
+            if !is_pressed {
+                return Next::Wait;
+            }
+            self.interrupt(at, Outcome::NotRun, session);
+        } else if age < lines::patience(&entry.text) {
+            return if is_pressed || age < PROMPT_ANSWER { Next::Hurry } else { Next::Wait };
+        } else if job.is_unattended && lines::only_observes(&entry.text) {
+            self.interrupt(at, Outcome::Stopped, session);
+        } else if !entry.is_in_container && session.cluster().terminal().selected().is_occupied() {
+            self.open_copy(session);
+        }
+        Next::Phase(Phase::New)
+    }
+
+    /// Returns the outcome of a step that must not be given to the selected shell.
+    fn refusal(&self, step: &Step, session: &Session) -> Option<Outcome> {
+        let shell = session.cluster().terminal().selected();
+        if shell.container_prompt().is_some() {
+            None
+        } else if step.place == Place::Container {
+            Some(if lines::is_exit(step.text()) { Outcome::Done } else { Outcome::NoShell })
+        } else if self.home.is_some() && shell.login().is_none() {
+            Some(Outcome::NoShell)
+        } else {
+            has_open_quote(step.text()).then_some(Outcome::Incomplete)
+        }
+    }
+
+    fn start_step(&mut self, job: &mut Job, session: &mut Session) {
+        let mut step = job.steps[job.started].clone();
+        job.started += 1;
+        let own = if job.adapts == Some(true) { self.adapt(&step, session) } else { None };
+        let is_adapted = own.is_some() || job.is_addition;
+        if let Some(line) = own {
+            step.command = Command::Type { line };
+        }
+        if session.cluster().terminal().selected().is_occupied() {
+            self.open_copy(session);
+        }
+        let refusal = self.refusal(&step, session);
+        self.add(Entry {
+            is_first: job.started == 1 && !job.is_addition,
+            is_last: job.started == job.steps.len() && !job.is_addition,
+            is_adapted,
+            ..execute(job.key, step, refusal, session)
+        });
+    }
+
+    /// Types the reader's line at a block's prompt.
+    pub fn input(&mut self, block: usize, line: String, session: &mut Session) {
+        let Some((shell, _)) = self.prompt_of(block, session) else { return };
+        shells::select(shell, session);
+        let step = Step { command: Command::Type { line }, line: 0, place: Place::Current };
+        self.add(execute(self.keys[block], step, None, session));
+        if self.job_of(block).is_none() {
+            let job = Job::new(self.keys[block], Vec::new());
+            self.jobs.push_front(Job { phase: Phase::Running, is_addition: true, ..job });
+        }
+    }
+
+    fn add(&mut self, entry: Entry) {
+        self.entries.push(entry);
+        if self.keeps_all_entries {
+            return;
+        }
+        let mut bytes = 0;
+        let kept = self.entries.iter().rev().take(ENTRIES_MAX).take_while(|entry| {
+            bytes += entry.end.as_ref().map_or(0, |end| end.reading.output.len());
+            bytes <= BYTES_MAX
+        });
+        let excess = self.entries.len() - kept.count();
+        self.entries.drain(..excess);
+    }
+}
+
+/// Executes a step in the selected shell, unless it is refused.
+fn execute(key: u64, step: Step, refusal: Option<Outcome>, session: &mut Session) -> Entry {
+    let cluster = session.cluster();
+    let shell = cluster.terminal().selected();
+    let is_in_container = shell.container_prompt().is_some();
+    let text = step.text().to_owned();
+    let error = match &step.command {
+        Command::Profile { name, text } => user_file::profile_error(cluster.profiles(), name, text),
+        _ => None,
+    };
+    let refusal = refusal.or(error.as_ref().map(|_| Outcome::Failed(1)));
+    let command = match step.command {
+        // This changes nothing, and gives the entry its place in the session.
+        _ if refusal.is_some() => Command::Shell(ShellAction::Select(shell.number())),
+        Command::Write { name, text } => Command::Write { name: shell.file_name(&name), text },
+        other => other,
+    };
+    let run = matches!(command, Command::Type { .. }).then(|| cluster.terminal().runs().end());
+    session.execute(command);
+    let mut entry = Entry {
+        key,
+        at: Anchor::latest(session),
+        line: step.line,
+        text,
+        run,
+        is_first: false,
+        is_last: false,
+        is_adapted: false,
+        is_in_container,
+        end: None,
+    };
+    if run.is_none() {
+        entry.finish(refusal.unwrap_or(Outcome::Done), session);
+    }
+    if let (Some(end), Some(error)) = (&mut entry.end, error) {
+        end.reading.output = format!("{error}\n");
+    }
+    entry
+}

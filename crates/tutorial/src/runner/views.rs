@@ -1,0 +1,166 @@
+//! Describes each block as of the moment shown.
+
+use orrery_cluster::Session;
+use orrery_i18n::{Lang, Message, blocks as texts, shorten};
+use orrery_view::tutorial::{BlockState, BlockView};
+
+use super::Runner;
+use super::entry::{Entry, OUTPUT_MAX, Outcome, cut};
+use super::turns::Question;
+use crate::{Marks, Plan, placeholder};
+
+/// Maximum number of characters in a block's summary.
+const SUMMARY_MAX: usize = 80;
+
+/// Returns a message in English and Korean.
+pub fn in_both(message: impl Into<Message>) -> [String; 2] {
+    let message = message.into();
+    [Lang::En, Lang::Ko].map(|lang| message.text(lang))
+}
+
+fn summary(plan: &Plan) -> String {
+    match plan {
+        Plan::File { name, applies: true, .. } => format!("apply -f {name}"),
+        Plan::File { name, .. } => name.clone(),
+        Plan::Shell { commands, .. } => {
+            let first = commands.first().and_then(|it| it.text.lines().next()).unwrap_or_default();
+            let first = first.trim_start_matches("kubectl ").trim_end_matches(['\\', ' ']);
+            shorten(first, SUMMARY_MAX)
+        }
+        Plan::None | Plan::Setup => String::new(),
+    }
+}
+
+/// A block has the outcome of its first command with the lowest rank.
+fn rank(outcome: &Option<Outcome>) -> u8 {
+    match outcome {
+        None => 0,
+        Some(Outcome::NotSimulated) => 1,
+        Some(Outcome::Failed(_) | Outcome::NoShell | Outcome::Incomplete) => 2,
+        Some(Outcome::Stopped | Outcome::TimedOut | Outcome::NotRun) => 3,
+        Some(Outcome::Done) => 4,
+    }
+}
+
+fn state_and_status(outcome: Option<Outcome>, plan: &Plan) -> (BlockState, [String; 2]) {
+    let (state, status) = match outcome {
+        None => (BlockState::Running, texts::RUNNING),
+        Some(Outcome::Failed(code)) => {
+            return (BlockState::Failed, in_both(texts::exit_code(code)));
+        }
+        Some(Outcome::NoShell | Outcome::Incomplete) => (BlockState::Failed, texts::FAILED),
+        Some(Outcome::NotSimulated) => (BlockState::NotSimulated, texts::NOT_SIMULATED),
+        Some(Outcome::Stopped | Outcome::TimedOut | Outcome::NotRun) => {
+            (BlockState::Stopped, texts::STOPPED)
+        }
+        Some(Outcome::Done) => match plan {
+            Plan::File { applies: true, .. } => (BlockState::Done, texts::APPLIED),
+            Plan::File { .. } => (BlockState::Done, texts::SAVED),
+            _ => (BlockState::Done, texts::DONE),
+        },
+    };
+    (state, in_both(status))
+}
+
+fn note(entry: &Entry, outcome: Option<Outcome>, session: &Session) -> Option<Message> {
+    let line = entry.text.lines().next().unwrap_or_default();
+    match outcome {
+        Some(Outcome::NotRun) => Some(texts::needs_reader(line)),
+        Some(Outcome::NoShell) => Some(texts::no_shell(line)),
+        Some(Outcome::Incomplete) => {
+            Some(placeholder(line).map_or_else(|| texts::incomplete(line), texts::placeholder))
+        }
+        Some(Outcome::Failed(_)) if !entry.is_adapted => placeholder(line).map(texts::placeholder),
+        None if entry.shell(session).is_some_and(|it| it.is_editing()) => {
+            Some(texts::EDITING.into())
+        }
+        _ => entry.is_adapted.then(|| texts::ran_as(&entry.text)),
+    }
+}
+
+impl Runner {
+    /// Describes the blocks that have a button, without their pods and hints.
+    pub fn views(&self, session: &Session) -> Vec<BlockView> {
+        let mut views = Vec::new();
+        for block in self.runnable() {
+            let plan = &self.plans[block];
+            let mut view = BlockView {
+                block,
+                number: views.len() + 1,
+                label: if let Plan::File { name, .. } = plan {
+                    name.clone()
+                } else {
+                    String::new()
+                },
+                summary: summary(plan),
+                ..BlockView::default()
+            };
+            let job = self.job_of(block);
+            if job.is_none_or(|at| self.jobs[at].started > 0 || self.jobs[at].is_addition) {
+                self.describe_run(&mut view, session);
+            }
+            if let Some(at) = job {
+                self.describe_job(&mut view, at, session);
+            }
+            views.push(view);
+        }
+        views
+    }
+
+    fn describe_run(&self, view: &mut BlockView, session: &Session) {
+        let entries = self.entries_of(view.block, session);
+        let Some(first) = entries.first() else { return };
+        let start = session.cluster().config().start;
+        view.time = first.at.find(session).map(|it| it.at.time.since(start));
+        let mut outcomes = Vec::new();
+        let mut is_cut = false;
+        for entry in &entries {
+            let reading = entry.read(session);
+            view.output += &reading.output;
+            is_cut |= cut(&mut view.output) || reading.is_cut;
+            view.notes.extend(note(entry, reading.outcome, session).map(in_both));
+            outcomes.push(reading.outcome);
+        }
+        if !entries.iter().any(|it| it.is_last) {
+            let mut own = self.entries.iter().filter(|it| it.key == first.key);
+            let next = own.find(|it| it.at.find(session).is_some() && !it.at.is_past(session));
+            outcomes.push(next.is_none_or(|it| it.is_first).then_some(Outcome::Stopped));
+        }
+        let outcome = outcomes.into_iter().min_by_key(rank).flatten();
+        (view.state, view.status) = state_and_status(outcome, &self.plans[view.block]);
+        if is_cut {
+            let lines = orrery_terminal::LINES_MAX;
+            view.notes.push(in_both(texts::output_cut(OUTPUT_MAX / 1000, lines)));
+        }
+        let marks = &self.page.blocks[view.block].marks;
+        if view.state == BlockState::Failed && Marks::parse(marks).fails {
+            view.notes.push(in_both(texts::MEANT_TO_FAIL));
+        }
+        view.prompt = self.prompt_of(view.block, session).map(|it| it.1).unwrap_or_default();
+    }
+
+    fn describe_job(&self, view: &mut BlockView, at: usize, session: &Session) {
+        let (note, choices) = match &self.jobs[at].question {
+            None => {
+                view.state = if at == 0 { BlockState::Running } else { BlockState::Waiting };
+                view.status = in_both(if at == 0 { texts::RUNNING } else { texts::WAITING });
+                return;
+            }
+            Some(Question::OwnValues(line)) => {
+                (texts::own_values(line), [texts::RUN_OWN, texts::RUN_AS_WRITTEN])
+            }
+            Some(Question::RunEarlier) => {
+                let last = view.number - 1;
+                let note = match self.skipped_before(view.block, session).len() {
+                    0 | 1 => texts::one_skipped(last),
+                    count => texts::several_skipped(view.number - count, last),
+                };
+                (note, [texts::RUN_EARLIER, texts::RUN_ONLY_THIS])
+            }
+        };
+        view.state = BlockState::Asking;
+        view.status = Default::default();
+        view.notes.push(in_both(note));
+        view.choices = choices.map(in_both).into();
+    }
+}
