@@ -8,6 +8,7 @@ use orrery_cluster::Session;
 use orrery_player::Player;
 use orrery_protocol::host::Change;
 use orrery_sim::RecordId;
+use orrery_view::tutorial::TutorialChange;
 use orrery_widgets::intent::Intent;
 
 use super::app::AppCache;
@@ -18,6 +19,7 @@ use super::history::History;
 use super::inspect::Inspector;
 use super::presenter::Presenter;
 use super::traffic::{Replay, ReplayResult, SelectedFailure};
+use super::tutorial::Tutorial;
 use super::walkthrough::WalkthroughState;
 
 /// What means nothing in another session. A new session gets a new value, so a field that is added
@@ -44,6 +46,7 @@ pub(crate) struct Derived {
     pub example: SmolStr,
     /// The lesson with predictions or tasks that is being taken.
     pub player: Option<Box<Player>>,
+    pub tutorial: Option<Box<Tutorial>>,
     pub comparison: Option<Box<BranchComparison>>,
     /// The intents that wait for the end of the lesson's step.
     pub deferred: Vec<Intent>,
@@ -63,6 +66,7 @@ impl Derived {
             Some(Change::Inspector(None)),
             self.comparison.map(|_| Change::Comparison(None)),
             self.failure.map(|_| Change::Failure(None)),
+            self.tutorial.map(|_| Change::Tutorial(TutorialChange::Cleared)),
             self.player.map(|_| Change::Player(None)),
         ];
         removals.into_iter().flatten()

@@ -31,6 +31,7 @@ impl Presenter {
         let mut lesson = scenario::Workspace::default();
         self.derived.inspector.lesson.iter().for_each(|it| it.write(&mut lesson));
         self.derived.player.iter().for_each(|player| player.write(session, &mut lesson));
+        lesson.progress.extend(self.derived.tutorial.iter().flat_map(|it| it.save(session)));
         let header =
             self.derived.header.get_or_init(|| scenario::write_header(session.cluster().config()));
         let origin = self.derived.player.as_ref().and_then(|player| player.origin());

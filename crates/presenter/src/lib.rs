@@ -20,6 +20,7 @@
 //!   worker.
 //! - Step-by-step playback: `walkthrough`, with the steps of a lesson in `lesson`; `player`
 //!   connects the lesson player.
+//! - `tutorial` connects the runner of a page's code blocks.
 //! - `derived` holds the state that is replaced with the session.
 //!
 //! [`Server`] exposes the presenter to the page's module, and [`replay`] compares builds of the
@@ -82,6 +83,7 @@ mod steps;
 mod stress;
 mod throttle;
 mod traffic;
+mod tutorial;
 mod wake_reasons;
 mod walkthrough;
 mod work;

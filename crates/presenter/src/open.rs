@@ -327,6 +327,7 @@ impl Presenter {
             self.switch_session(session);
             self.derived.history = loader.history;
             self.derived.example = loader.name;
+            self.restore_tutorial(&script.desk.progress);
             let is_saved_session =
                 script.steps.iter().any(|it| matches!(it.action, Action::Stand { .. }));
             self.start_lesson(
@@ -376,7 +377,7 @@ impl Presenter {
     }
 
     /// Switches to `session`, stashing the user's cluster if the new one is standalone etcd.
-    fn switch_session(&mut self, session: Session) {
+    pub(super) fn switch_session(&mut self, session: Session) {
         if !is_standalone_etcd(session.cluster()) {
             self.stashed = None;
         } else if !self.is_in_sandbox() {

@@ -164,7 +164,7 @@ impl Presenter {
     }
 
     /// Tracks the seek that the session has started, and runs its first slice immediately.
-    fn start_seek(&mut self) {
+    pub(super) fn start_seek(&mut self) {
         self.work = Work::Seek(self.session.cluster().now());
         self.derived.step_from = None;
         self.work.run_slice(&mut self.session, Duration::ZERO);
@@ -261,6 +261,7 @@ impl Host for Presenter {
         let moves = matches!(intent, Intent::Seek(_) | Intent::Step { .. } | Intent::Branch(_));
         self.follow_caption(&intent);
         self.derived.replay.take_if(|_| moves || intent.is_command());
+        let Some(intent) = self.interrupt_tutorial(intent, moves) else { return };
         let Some(intent) = self.interrupt_playback(intent) else { return };
         match intent {
             Intent::Play if self.start_autoplay() => {}
@@ -329,7 +330,7 @@ impl Host for Presenter {
             Intent::SetPullPolicy(image, drafts) => self.set_pull_policy(&image, drafts),
             Intent::Player(action) => self.act_in_player(action),
             Intent::Raft(action) => self.act_in_sandbox(&action),
-            Intent::Tutorial(_) => {}
+            Intent::Tutorial(action) => self.act_in_tutorial(action),
         }
     }
 
@@ -343,14 +344,15 @@ impl Host for Presenter {
         if let Some(loader) = self.loader.take() {
             return self.run_load_slice(loader);
         }
-        if self.continue_replay() {
+        if self.continue_replay() || self.continue_setup() {
             return Slice { busy: true, ..Slice::default() };
         }
         if self.wanted_download().is_some() {
             return Slice { simulated: budget, ..Slice::default() };
         }
         let before = (self.work, self.session.cluster().moment());
-        let slice = self.run_playback(budget).or_else(|| self.advance_autoplay(budget));
+        let slice = self.run_tutorial(budget).or_else(|| self.run_playback(budget));
+        let slice = slice.or_else(|| self.advance_autoplay(budget));
         let slice = slice.unwrap_or_else(|| self.run_slice(budget));
         let seeks = self.send_deferred()
             | self.stop_at_awaited_step()
@@ -376,6 +378,9 @@ impl Host for Presenter {
         if dirty || self.console.is_behind() {
             let console = self.console.update(&self.session, self.derived.player.is_none());
             self.out.extend(console.into_iter().map(Change::Console));
+        }
+        if dirty {
+            self.emit_blocks();
         }
         self.report_presses();
         let read = self.activity.is_behind(&self.session);

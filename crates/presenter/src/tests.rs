@@ -22,6 +22,7 @@ mod shells;
 mod traffic;
 mod traffic_truth;
 mod truth;
+mod tutorial;
 mod users;
 mod verdict;
 mod walkthrough;

@@ -66,6 +66,19 @@ pub(super) fn chain(ctx: InspectContext<'_>, end: RecordId) -> Vec<Step> {
     causes
 }
 
+/// Returns the record of the command that led to `end`, if one did.
+pub(crate) fn command_behind(ctx: InspectContext<'_>, end: RecordId) -> Option<RecordId> {
+    let mut at = end;
+    for _ in 0..HOPS_MAX {
+        let record = ctx.session.timeline().get(at)?;
+        if matches!(record.payload, Record::Command(_)) {
+            return Some(at);
+        }
+        at = cause_of(at, record, ctx);
+    }
+    None
+}
+
 /// Returns the step that says what is left out from the moment of `first` on.
 fn omission(first: &Step, text: [SmolStr; 2]) -> Step {
     Step::from_event(first.at, first.position, ActivityEvent::Explained(None, text))

@@ -1,7 +1,7 @@
 //! The inspector (Details panel): builds the view of the selection, again only when its inputs
 //! change.
 
-mod causes;
+pub(crate) mod causes;
 mod component;
 mod decision;
 pub(crate) mod logs;

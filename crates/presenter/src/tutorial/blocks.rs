@@ -1,0 +1,108 @@
+//! Sends the views of the blocks that have changed, with their pods and hints.
+
+use orrery_diagnosis::hints;
+use orrery_i18n::blocks as texts;
+use orrery_protocol::host::Change;
+use orrery_sim::{Duration, Time};
+use orrery_terminal::{Hint, Run, Terminal};
+use orrery_tutorial::runner::in_both;
+use orrery_view::tutorial::{BlockState, BlockView, TutorialChange};
+
+use crate::hints::korean_hint;
+use crate::inspect::InspectContext;
+use crate::presenter::Presenter;
+
+/// The simulated time between updates while no block starts or ends.
+const INTERVAL: Duration = Duration::from_millis(250);
+
+/// What the page has of the blocks.
+#[derive(Default)]
+pub(super) struct Shown {
+    views: Vec<BlockView>,
+    /// The command of each hint's button, with its block.
+    remedies: Vec<(usize, String)>,
+    valid_until: Option<Time>,
+}
+
+impl Shown {
+    pub(super) fn invalidate(&mut self) {
+        self.valid_until = None;
+    }
+
+    pub(super) fn remedy(&self, block: usize, choice: usize) -> Option<String> {
+        self.remedies.iter().filter(|it| it.0 == block).nth(choice).map(|it| it.1.clone())
+    }
+}
+
+/// A hint without a button that the terminal has printed.
+struct PrintedHint {
+    shell: u8,
+    command: u64,
+    text: [String; 2],
+}
+
+impl PrintedHint {
+    fn is_of(&self, run: &Run) -> bool {
+        run.start.is_some_and(|it| it.shell == self.shell && it.command == self.command)
+    }
+}
+
+fn printed_hints(terminal: &Terminal) -> Vec<PrintedHint> {
+    let mut all = Vec::new();
+    for shell in terminal.shells() {
+        for (at, line) in shell.screen().lines() {
+            if let Some(hint) = shell.hint_at(at).filter(|it| !matches!(it, Hint::Detour(_))) {
+                let text = [line.text.as_str().to_owned(), korean_hint(hint)];
+                all.push(PrintedHint { shell: shell.number(), command: line.command, text });
+            }
+        }
+    }
+    all
+}
+
+impl Presenter {
+    pub(crate) fn emit_blocks(&mut self) {
+        let is_full_update = self.is_full_update();
+        let Some(tutorial) = &mut self.derived.tutorial else { return };
+        let session = &self.session;
+        let cluster = session.cluster();
+        let is_valid = tutorial.shown.valid_until.is_some_and(|until| cluster.now() < until);
+        if session.is_seeking() || is_valid && !is_full_update {
+            return;
+        }
+        let mut views = tutorial.runner.views(session);
+        // The playground opens a tutorial's session without its page.
+        if views.is_empty() {
+            return;
+        }
+        let history = &self.derived.history;
+        tutorial.pods.update(InspectContext { session, pictures: &self.pictures, history });
+        if tutorial.wants_other_setup() {
+            views[0].notes.push(in_both(texts::OTHER_SETUP));
+        }
+        let printed = printed_hints(cluster.terminal());
+        let mut remedies = Vec::new();
+        for view in views.iter_mut().filter(|view| view.time.is_some()) {
+            let runs = tutorial.runner.runs_of(view.block, session);
+            view.pods = tutorial.pods.made_by(&runs, session);
+            if view.state == BlockState::Asking {
+                continue;
+            }
+            let own = printed.iter().filter(|hint| runs.iter().any(|run| hint.is_of(run)));
+            view.notes.extend(own.map(|hint| hint.text.clone()));
+            for hint in runs.iter().flat_map(|run| hints::of_run(cluster, run)) {
+                if !view.notes.contains(&hint.text) {
+                    view.notes.push(hint.text);
+                    view.choices.push(hint.label);
+                    remedies.push((view.block, hint.line));
+                }
+            }
+        }
+        for (at, view) in views.iter().enumerate() {
+            if tutorial.shown.views.get(at) != Some(view) {
+                self.out.push(Change::Tutorial(TutorialChange::Block(view.clone().into())));
+            }
+        }
+        tutorial.shown = Shown { views, remedies, valid_until: Some(cluster.now() + INTERVAL) };
+    }
+}
