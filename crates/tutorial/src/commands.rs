@@ -84,11 +84,12 @@ impl ShellBlock {
         let mut at = 0;
         while let Some(whole) = lines.get(at) {
             let line = whole.trim();
-            let is_indented = whole.starts_with("  ") && block.is_in_output();
+            let is_plain_command = line.starts_with("kubectl ") || PROMPT.is_match(line);
+            let is_output = whole.starts_with("  ") && block.is_in_output() && !is_plain_command;
             let len = prompt_len(line, is_inner)
                 .or_else(|| block.repeated_prompt_len(line))
                 .or_else(|| (!needs_prompt && block.is_command(line)).then_some(0))
-                .filter(|_| !is_indented);
+                .filter(|_| !is_output && (needs_prompt || !is_comment(line)));
             let Some(len) = len else {
                 let shown = block.steps.last_mut().map(|step| &mut step.shown);
                 shown.unwrap_or(&mut block.preamble).extend([*whole, "\n"]);

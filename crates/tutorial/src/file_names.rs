@@ -215,7 +215,9 @@ fn rating(page: &Page, at: usize, reader: usize, path: &str) -> usize {
     let fits = match page.files(0..at).rfind(|earlier| earlier.name == path) {
         Some(earlier) if earlier.objects == file.objects => return likeness + 4,
         Some(earlier) => between == 0 && (earlier.kind() == file.kind() || reader == at + 1),
-        None if path.contains("://") => between == 0 && likeness > 0,
+        // The manual of Kubernetes shows each example above the command that downloads it.
+        None if path.contains("k8s.io/examples/") => between == 0,
+        None if path.contains("://") => between == 0 && likeness > 2,
         None => between <= 1 || likeness > 0,
     };
     if fits { likeness + 1 } else { 0 }

@@ -3,10 +3,12 @@
 use orrery_view::tutorial::Block;
 
 use crate::prompts::QUOTED;
-use crate::text::{capture, ends_word, patterns, words};
+use crate::text::{capture, ends_word, is_listed, patterns, words};
 
 /// How many of the author's names for one workload are told apart.
 const NAMES_MAX: usize = 256;
+/// The words of a placeholder that name no workload.
+const GENERAL_WORDS: &str = "pod podname name id your my the of any one new first second";
 
 patterns! {
     /// A pod of a Deployment or a CronJob. Authors also make such names up.
@@ -47,7 +49,7 @@ pub fn placeholder(command: &str) -> Option<&str> {
 
 /// Returns the command with the reader's names in place of the author's, or `None` if none changes.
 ///
-/// `existing` names the reader's pods, ReplicaSets and Jobs, oldest first. Two names of one command
+/// `existing` names the reader's pods, ReplicaSets and Jobs. Two names of one command
 /// never become the same.
 pub fn own_names(command: &str, existing: &[impl AsRef<str>], blocks: &[Block]) -> Option<String> {
     let existing: Vec<&str> = existing.iter().map(AsRef::as_ref).collect();
@@ -141,8 +143,12 @@ fn pod_for<'a>(
         fitting.map(|(name, _)| *name).max_by_key(|name| name.len())
     };
     let blank = blank.to_ascii_lowercase();
-    let mut hints = words(&blank).flat_map(|word| word.split('-')).filter(|hint| *hint != "pod");
-    let hinted = hints.find_map(|hint| find(&|name| name.split('-').any(|part| part == hint)));
+    let is_hint = |word: &&str| word.len() > 1 && !is_listed(GENERAL_WORDS, word);
+    let hints: Vec<&str> =
+        blank.split(|c: char| !c.is_ascii_alphabetic()).filter(is_hint).collect();
+    if !hints.is_empty() {
+        return find(&|workload| hints.iter().all(|hint| workload.contains(hint)));
+    }
     let mut mentioned = blocks.iter().flat_map(|block| words(&block.text)).rev();
-    hinted.or_else(|| mentioned.find_map(|word| find(&|workload| workload == word)))
+    mentioned.find_map(|word| find(&|workload| workload == word))
 }

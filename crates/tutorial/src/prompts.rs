@@ -21,8 +21,10 @@ patterns! {
     /// Quoted text, or a comment at the end of a line.
     QUOTED = r#""[^"]*"|'[^']*'|\s#.*"#;
     /// A command after which the reader types into another program.
-    OPENS_SHELL =
-        r" -(it|ti|-tty|i -t)\b|^((minikube|vagrant) )?ssh\b|^(sudo )?su\b|^sudo -[is]$";
+    OPENS_SHELL = concat!(
+        r"(?s) -(it|ti|-tty|i -t)\b.*(sh$|(-cli|sql|mongo|mongosh)( |$))",
+        r"|^((minikube|vagrant) )?ssh\b|^(sudo )?su\b|^sudo -[is]$",
+    );
     /// The prompt of such a program, as in `/app #` or `127.0.0.1:6379>`.
     INNER_PROMPT = r"^(/\S* #|[\w.:-]+( ?\[\S+\])?>|\w+=#) +";
     /// A command whose output can be any text.
@@ -42,7 +44,7 @@ pub(crate) fn prompt_len(line: &str, is_inner: bool) -> Option<usize> {
     let rest = &line[len..];
     let is_typed = match line.starts_with('#') {
         true => is_inner && is_root_command(rest),
-        false => is_known_command(rest),
+        false => is_known_command(rest) && !ASSIGNMENT.is_match(line),
     };
     is_typed.then_some(len)
 }

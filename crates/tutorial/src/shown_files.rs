@@ -62,11 +62,8 @@ fn shown_text(
     let step = &shell.steps[index];
     let opening = shell.steps[index..].iter().take(2);
     let mut opening = opening.filter(|step| opened_file(&step.command.text) == Some(name));
-    let beside = || {
-        let mut beside = [at + 1, at.saturating_sub(1)].into_iter();
-        beside.find_map(|at| Some(page.file(at).filter(|file| file.name == name)?.text.clone()))
-    };
-    let text = opening.find_map(|step| whole_file(&step.shown)).or_else(beside)?;
+    let next_block = || Some(page.file(at + 1).filter(|file| file.name == name)?.text.clone());
+    let text = opening.find_map(|step| whole_file(&step.shown)).or_else(next_block)?;
     let prints = only_prints(&step.command.text);
     let mut earlier = page.steps(0..at).chain(&shell.steps[..index]);
     let is_own = name.starts_with('/') || earlier.any(|step| writes(&step.command.text, name));

@@ -103,6 +103,7 @@ fn a_comment_is_not_a_prompt() {
 fn lines_for_an_inner_shell_run() {
     let exec = "kubectl exec -it web -- sh";
     runs(&format!("$ {exec}\n# ls\nbin\n# exit\n$ pwd"), &[exec, "ls", "exit", "pwd"]);
+    runs(&format!("{exec}\n# cat /etc/hosts"), &[exec]);
     runs(&format!("{exec}\n/ # ls\nbin\n/ # exit\npwd"), &[exec, "ls", "exit", "pwd"]);
     runs(&format!("$ {exec}\n127.0.0.1:6379> GET a\n(nil)"), &[exec, "GET a"]);
 }
@@ -177,8 +178,8 @@ fn a_file_has_the_name_that_the_page_gives_it() {
     names(&[yaml(POD), sh("kubectl logs -f web")], "web-pod.yaml!");
     names(&[yaml(POD), sh("cat a.yaml | kubectl apply -f -")], "a.yaml");
     names(&[yaml(POD), apply("a.yaml --dry-run=client")], "a.yaml!");
-    names(&[yaml(POD), apply("https://example.com/pod.yaml")], "pod.yaml");
-    names(&[yaml(POD), apply("https://example.com/mesh.yaml")], "web-pod.yaml!");
+    names(&[yaml(POD), apply("https://example.com/pod-web.yaml")], "pod-web.yaml");
+    names(&[yaml(POD), apply("https://example.com/mesh/pod.yaml")], "web-pod.yaml!");
 }
 
 #[test]
@@ -224,6 +225,7 @@ fn the_authors_generated_names_become_the_readers() {
         ("<파드 이름>", Some("web-7d4b9c8f55-bbbbb")),
         ("<pi-pod>", Some("pi-fffff")),
         ("<pod-ip>", None),
+        ("<cache-pod>", None),
         ("web-7d4b9c8f55-ccccc db-1 web-https web-admin api-6c9d8b7f54-4kq2x", None),
     ] {
         let command = format!("kubectl get {authors}");
