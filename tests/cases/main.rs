@@ -18,6 +18,7 @@ mod scenarios;
 #[path = "../engine/serve/test_server.rs"]
 mod test_server;
 mod trials;
+mod tutorials;
 
 use std::process::ExitCode;
 
@@ -35,6 +36,7 @@ fn main() -> ExitCode {
         raft_conform::trials(),
         real_clients::trials(),
         scenarios::trials(),
+        tutorials::trials(),
     ];
     let mut trials: Vec<Trial> = suites.into_iter().flatten().collect();
     // `cargo xtask test` times the tests by this order, which is also the standard harness's.

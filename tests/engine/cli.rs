@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-const FOR_USERS: [&str; 8] =
-    ["check", "serve", "run", "export", "link", "open", "lesson", "completions"];
+const FOR_USERS: [&str; 9] =
+    ["check", "serve", "run", "export", "link", "open", "lesson", "tutorial", "completions"];
 const FOR_MAINTAINERS: [&str; 5] =
     ["conform", "conform-manifests", "conform-network", "raft-conform", "bench"];
 const SERVE: &str = "serve --port 0 --http-port=0 --kubeconfig config --masters 1 --workers 1";

@@ -7,7 +7,7 @@ use clap::builder::PossibleValuesParser;
 use clap::{Arg, ArgMatches, CommandFactory, FromArgMatches, Parser, Subcommand};
 use clap_complete::Shell;
 
-use crate::{check, serve_command};
+use crate::{check, serve_command, tutorial};
 
 /// A deterministic Kubernetes simulator
 #[derive(Parser)]
@@ -40,6 +40,9 @@ pub(crate) enum Command {
     /// Work with lessons
     #[command(subcommand)]
     Lesson(Lesson),
+    /// Work with tutorials
+    #[command(subcommand)]
+    Tutorial(Tutorial),
     /// Print a completion script for a shell
     Completions {
         /// The shell that loads the script
@@ -93,6 +96,11 @@ pub(crate) enum Lesson {
     },
 }
 
+#[derive(Subcommand)]
+pub(crate) enum Tutorial {
+    Check(tutorial::Flags),
+}
+
 /// Returns the definition of the command line. As with kubectl, the argument after a flag is its
 /// value even if it starts with a hyphen.
 pub(crate) fn definition() -> clap::Command {
@@ -143,7 +151,7 @@ fn escape_file_names(mut args: Vec<OsString>) -> Vec<OsString> {
     for arg in rest.iter_mut().take_while(|arg| **arg != "--") {
         let text = arg.to_string_lossy();
         let may_be_flag = match subcommand.to_str() {
-            Some("check") => true,
+            Some("check" | "tutorial") => true,
             Some("serve") => text.starts_with("--"),
             Some("conform") => text == "--all",
             _ => false,

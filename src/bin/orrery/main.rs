@@ -16,6 +16,7 @@ mod platform;
 mod script_file;
 mod serve_command;
 mod threads;
+mod tutorial;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -33,7 +34,7 @@ use orrery::scenario::{self, ManifestVerdict, Manifests, ScriptRunner, Transcrip
 use orrery::sim::SharedSort;
 use orrery_scenario::user_file::profile_error;
 
-use args::{Command, Lesson};
+use args::{Command, Lesson, Tutorial};
 use script_file::{ScriptFile, read_script};
 
 /// A cluster makes millions of small, short-lived allocations, which mimalloc handles quickly.
@@ -73,6 +74,7 @@ fn run() -> CommandResult {
         Command::Link { file } => link(&file),
         Command::Open { link } => open(&link),
         Command::Lesson(Lesson::Check { paths }) => lesson_command::check_all(&paths),
+        Command::Tutorial(Tutorial::Check(flags)) => tutorial::check(&flags),
         Command::Completions { shell } => completions(shell),
         Command::Conform { all, paths } => conform(&paths, if all { usize::MAX } else { 1 }),
         Command::ConformManifests { dir } => conform_manifests(&dir),

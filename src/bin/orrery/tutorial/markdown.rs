@@ -1,0 +1,220 @@
+//! Finds the code blocks of a Markdown file, as the page's script finds them in its HTML.
+
+use orrery_view::tutorial::Block;
+use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag, TagEnd};
+
+use super::dialects::to_commonmark;
+
+const LEAD_CHARS_MAX: usize = 300;
+
+/// The code blocks of a file.
+#[derive(Default)]
+pub(super) struct Document {
+    pub blocks: Vec<Block>,
+    /// The line of each block's first line of code, from 1.
+    pub lines: Vec<usize>,
+}
+
+pub(super) fn read(source: &str) -> Document {
+    let source = to_commonmark(source);
+    let line_ends: Vec<usize> = source.match_indices('\n').map(|(at, _)| at).collect();
+    let mut reader = Reader::default();
+    let mut info = String::new();
+    let mut code: Option<String> = None;
+    let mut code_line = 0;
+    for (event, range) in Parser::new(&source).into_offset_iter() {
+        let line = line_ends.partition_point(|end| *end < range.start) + 1;
+        match event {
+            Event::Start(Tag::CodeBlock(kind)) => {
+                code = Some(String::new());
+                code_line = line + usize::from(kind.is_fenced());
+                info = match kind {
+                    CodeBlockKind::Fenced(info) => info.into_string(),
+                    CodeBlockKind::Indented => String::new(),
+                };
+            }
+            Event::End(TagEnd::CodeBlock) => {
+                reader.add(&info, code.take().unwrap_or_default(), code_line);
+                reader.last_end = line_ends.partition_point(|end| end + 1 < range.end) + 1;
+            }
+            Event::Text(text) | Event::Code(text) => match &mut code {
+                Some(code) => code.push_str(&text),
+                None => reader.text(&text, line),
+            },
+            Event::Start(Tag::HtmlBlock) | Event::InlineHtml(_) => {
+                reader.html(&source[range], line)
+            }
+            Event::Start(Tag::Paragraph | Tag::Heading { .. } | Tag::Item) => reader.lead.clear(),
+            Event::SoftBreak | Event::HardBreak => reader.lead.push(' '),
+            _ => {}
+        }
+    }
+    reader.document
+}
+
+#[derive(Default)]
+struct Reader {
+    document: Document,
+    lead: String,
+    /// The marks for the next block.
+    marks: Vec<String>,
+    /// The marks of each open `<div>`.
+    wrappers: Vec<Vec<String>>,
+    /// The line on which the last block ended.
+    last_end: usize,
+}
+
+impl Reader {
+    fn add(&mut self, info: &str, text: String, line: usize) {
+        let marks = [self.wrappers.concat(), std::mem::take(&mut self.marks), marks(info)].concat();
+        let lead = std::mem::take(&mut self.lead);
+        let surplus = lead.chars().count().saturating_sub(LEAD_CHARS_MAX);
+        let first = info.trim_start_matches(['{', ' ', '.']).split([' ', '{', '}', ',']).next();
+        let first = first.unwrap_or_default();
+        let (language, suffix) = first.split_once(':').unwrap_or((first, ""));
+        let title = attribute(info, "title").or(attribute(info, "filename"));
+        let title = title.or(between(info, " [", "]")).unwrap_or(suffix);
+        self.document.lines.push(line);
+        self.document.blocks.push(Block {
+            language: language.to_owned(),
+            title: title.to_owned(),
+            lead: lead.chars().skip(surplus).collect(),
+            marks: marks.join(" "),
+            text,
+        });
+    }
+
+    /// Reads prose, or kramdown's attributes for the block above or below.
+    fn text(&mut self, text: &str, line: usize) {
+        if !text.starts_with("{:") {
+            self.marks.clear();
+            self.lead += text;
+        } else if line == self.last_end + 1
+            && let Some(block) = self.document.blocks.last_mut()
+        {
+            block.marks = format!("{} {}", block.marks, marks(text).join(" ")).trim().to_owned();
+            if let Some(title) = attribute(text, "title").or(attribute(text, "file")) {
+                block.title = title.to_owned();
+            }
+        } else {
+            self.marks.extend(marks(text));
+        }
+    }
+
+    fn html(&mut self, mut html: &str, mut line: usize) {
+        while let Some(start) = html.find('<') {
+            let rest = &html[start..];
+            let name = rest[1..].split([' ', '\n', '>']).next().unwrap_or_default();
+            let close = match name {
+                "pre" => "</pre>",
+                _ if name.starts_with("!--") => "-->",
+                _ => ">",
+            };
+            let (element, after) = rest.split_once(close).unwrap_or((rest, ""));
+            line += html[..start].matches('\n').count();
+            match name {
+                "div" => self.wrappers.push(marks(element)),
+                "/div" => _ = self.wrappers.pop(),
+                "pre" => self.add_preformatted(element, line),
+                _ => {
+                    let comment = element.trim_start_matches("<!--").trim();
+                    self.marks.extend(comment.strip_prefix("orrery:").map(|it| it.trim().into()));
+                }
+            }
+            line += element.matches('\n').count();
+            html = after;
+        }
+    }
+
+    fn add_preformatted(&mut self, element: &str, line: usize) {
+        let mut text = String::new();
+        for piece in element.split('<') {
+            let (tag, after) = piece.split_once('>').unwrap_or(("", piece));
+            self.marks.extend(marks(tag));
+            text += after;
+        }
+        for (entity, plain) in
+            [("&lt;", "<"), ("&gt;", ">"), ("&quot;", "\""), ("&#39;", "'"), ("&amp;", "&")]
+        {
+            text = text.replace(entity, plain);
+        }
+        self.add(between(element, "language-", "\"").unwrap_or_default(), text, line);
+    }
+}
+
+/// Returns the marks among the attributes and classes of an element or a fence.
+fn marks(attributes: &str) -> Vec<String> {
+    let words = attributes.split([' ', '"', '\'', '{', '}', ':', ',']);
+    let classes = words.filter_map(|word| match word.trim_start_matches('.') {
+        "no-orrery" => Some("skip"),
+        class => class.strip_prefix("orrery-"),
+    });
+    classes.chain(attribute(attributes, "data-orrery")).map(str::to_owned).collect()
+}
+
+fn attribute<'a>(attributes: &'a str, name: &str) -> Option<&'a str> {
+    let (_, value) = attributes.split_once(&format!("{name}="))?;
+    match value.chars().next()? {
+        quote @ ('"' | '\'') => value[1..].split(quote).next(),
+        _ => value.split([' ', '}', ',']).next(),
+    }
+}
+
+fn between<'a>(text: &'a str, open: &str, close: &str) -> Option<&'a str> {
+    Some(text.split_once(open)?.1.split_once(close)?.0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::read;
+
+    #[test]
+    fn blocks_are_found_with_their_lines() {
+        for (source, line) in [
+            ("---\nmenu:\n\n    a: b\n---\n```sh\nls\n```", 7),
+            ("1. 목록\r\n\r\n    ```sh\r\n    ls\r\n    ```\r\n", 4),
+            ("> ```sh\n> ls\n> ```", 2),
+            (
+                "!!! tip\n\n    === \"A\"\n\n        Do\n\n        ```sh\n        ls\n        ```",
+                8,
+            ),
+            ("{% highlight sh linenos %}\n{% raw %}ls{% endraw %}\n{% endhighlight %}", 2),
+            ("{{< highlight sh \"linenos=table\" >}}\nls\n{{< /highlight >}}", 2),
+            ("<details><summary>Answer</summary>\n```{ .sh }\nls\n```\n</details>", 3),
+            ("::: tip\n```sh:line-numbers {1}\nls\n```\n:::", 3),
+            ("```sh\nls\n```{{exec}}\nText", 2),
+            ("Text\n\n<pre><code class=\"language-sh\">ls\n</code></pre>", 3),
+            ("<!--\n```sh\npwd\n```\n-->\n```sh\nls\n```", 7),
+        ] {
+            let document = read(source);
+            assert_eq!(document.lines, [line], "{source}");
+            assert_eq!(document.blocks[0].language, "sh", "{source}");
+            assert_eq!(document.blocks[0].text, "ls\n", "{source}");
+        }
+    }
+
+    #[test]
+    fn a_mark_belongs_to_one_block() {
+        for source in [
+            "<!-- orrery: fails -->\n```sh\nls\n```",
+            "<div data-orrery=\"fails\" markdown>\n```sh\nls\n```\n</div>",
+            "```sh {.orrery-fails}\nls\n```",
+            "```{ .sh data-orrery='fails' }\nls\n```",
+            "```sh\nls\n```\n{: .orrery-fails}",
+            "{: data-orrery=\"fails\"}\n```sh\nls\n```",
+        ] {
+            let blocks = read(&format!("{source}\n\n```sh\npwd\n```\n")).blocks;
+            let marks: Vec<&str> = blocks.iter().map(|block| block.marks.as_str()).collect();
+            assert_eq!(marks, ["fails", ""], "{source}");
+        }
+    }
+
+    #[test]
+    fn a_block_has_its_title_and_the_paragraph_before_it() {
+        for info in ["yaml title=\"a.yaml\"", "yaml [a.yaml]", "yaml:a.yaml"] {
+            let blocks = read(&format!("Old.\n\nSave\n`b.yaml`:\n\n```{info}\na: b\n```")).blocks;
+            assert_eq!(blocks[0].title, "a.yaml");
+            assert_eq!(blocks[0].lead, "Save b.yaml:");
+        }
+    }
+}

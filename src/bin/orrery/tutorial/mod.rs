@@ -1,0 +1,164 @@
+//! `orrery tutorial check`: runs the code blocks of Markdown files as a reader's page does.
+//!
+//! Invariant: a block passes only if it ran, and a file only if it has such a block.
+
+mod dialects;
+mod markdown;
+mod report;
+mod supplies;
+
+use std::cell::RefCell;
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use orrery_tutorial::runner::{Checker, setup_of};
+use orrery_tutorial::{Kind, Marks, kind};
+use orrery_view::tutorial::{Block, TutorialPage};
+
+use crate::{CommandResult, read_text};
+use markdown::Document;
+use report::Report;
+use supplies::Download;
+
+/// Run the code blocks of tutorials, and name each one that fails or is not simulated
+#[derive(Args)]
+pub(crate) struct Flags {
+    /// Markdown files
+    #[arg(value_name = "FILE", required = true)]
+    pages: Vec<PathBuf>,
+    /// A script that sets up the cluster, as data-setup does in a page
+    #[arg(long, value_name = "FILE")]
+    setup: Option<PathBuf>,
+    /// Keep one cluster from file to file, as data-course does
+    #[arg(long)]
+    course: bool,
+    /// Copy the text files below DIR to the terminal's working directory
+    #[arg(long, value_name = "DIR")]
+    files: Option<PathBuf>,
+    /// Answer URL with a file, or the addresses below URL with a directory; repeatable
+    #[arg(long, value_name = "URL=PATH", value_parser = Download::parse)]
+    download: Vec<Download>,
+    /// Print each command with its output
+    #[arg(short, long)]
+    verbose: bool,
+}
+
+/// Checks every file, also after one that cannot be checked.
+pub(crate) fn check(flags: &Flags) -> CommandResult {
+    let setup = flags.setup.as_deref().map(read_text).transpose()?.unwrap_or_default();
+    let files = flags.files.as_deref().map(supplies::file_directives).transpose()?;
+    let mut check = Check { flags, setup, files: files.unwrap_or_default(), course: None };
+    let mut all_pass = true;
+    let mut errors = Vec::new();
+    for path in &flags.pages {
+        match check.file(path) {
+            Ok(passes) => all_pass &= passes,
+            Err(error) if errors.contains(&error) => {}
+            Err(error) => errors.push(error),
+        }
+    }
+    if errors.is_empty() { Ok(all_pass) } else { Err(errors.join("\n")) }
+}
+
+struct Check<'a> {
+    flags: &'a Flags,
+    /// The script of `--setup`.
+    setup: String,
+    /// The directives that write `--files`.
+    files: String,
+    /// The cluster of the previous file, with `--course`.
+    course: Option<Cluster>,
+}
+
+struct Cluster {
+    checker: Checker,
+    setup: String,
+}
+
+impl Check<'_> {
+    fn file(&mut self, path: &Path) -> CommandResult {
+        let document = markdown::read(&read_text(path)?);
+        let id = path.display().to_string();
+        validate(&id, &document)?;
+        let page = TutorialPage { id, setup: self.setup.clone(), blocks: document.blocks.clone() };
+        let mut cluster = self.cluster_for(&page, &document)?;
+        let missing = RefCell::new(Vec::new());
+        let download = |url: &str| {
+            let text = supplies::download(&self.flags.download, url);
+            text.inspect_err(|_| missing.borrow_mut().push(url.to_owned()))
+        };
+        let mut results = cluster.checker.run_page(&page, &download);
+        for (at, block) in page.blocks.iter().enumerate() {
+            if is_runnable(block) && Marks::parse(&block.marks).separate {
+                let blocks = vec![Block { marks: String::new(), ..block.clone() }];
+                let alone = TutorialPage { blocks, ..TutorialPage::default() };
+                let mut checker = Checker::new("").map_err(|error| error.to_string())?;
+                for mut result in checker.run_page(&alone, &download) {
+                    result.block = at;
+                    results.push(result);
+                }
+            }
+        }
+        self.course = self.flags.course.then_some(cluster);
+        let report = Report {
+            file: &page.id,
+            missing_downloads: missing.into_inner(),
+            is_verbose: self.flags.verbose,
+        };
+        Ok(report.print(&document, &results))
+    }
+
+    fn cluster_for(&mut self, page: &TutorialPage, document: &Document) -> Result<Cluster, String> {
+        let setup = setup_of(page);
+        if self.course.as_ref().is_some_and(|cluster| cluster.setup != setup)
+            && let Some((_, line)) = setup_blocks(document).next()
+        {
+            let message = "this set-up differs from the one that started the course's cluster";
+            return Err(format!("{}:{line}: {message}", page.id));
+        }
+        if let Some(cluster) = self.course.take() {
+            return Ok(cluster);
+        }
+        let checker = Checker::new(&format!("{setup}{}", self.files)).map_err(|error| {
+            format!("{}: {}", self.setup_position(&page.id, document, error.line), error.message)
+        })?;
+        Ok(Cluster { checker, setup })
+    }
+
+    /// Returns the `FILE:LINE` from which a line of the joined set-up comes.
+    fn setup_position(&self, file: &str, document: &Document, mut line: usize) -> String {
+        let len = |text: &str| text.trim_end().lines().count();
+        if let Some(path) = self.flags.setup.as_ref().filter(|_| line <= len(&self.setup)) {
+            return format!("{}:{line}", path.display());
+        }
+        line -= len(&self.setup);
+        for (block, start) in setup_blocks(document) {
+            if line <= len(&block.text) {
+                return format!("{file}:{}", start + line - 1);
+            }
+            line -= len(&block.text);
+        }
+        "--files".to_owned()
+    }
+}
+
+fn setup_blocks(document: &Document) -> impl Iterator<Item = (&Block, &usize)> {
+    document.blocks.iter().zip(&document.lines).filter(|(block, _)| kind(block) == Kind::Setup)
+}
+
+fn is_runnable(block: &Block) -> bool {
+    matches!(kind(block), Kind::File | Kind::Shell)
+}
+
+fn validate(file: &str, document: &Document) -> Result<(), String> {
+    for (block, line) in document.blocks.iter().zip(&document.lines) {
+        if let Some(mark) = Marks::parse(&block.marks).unknown.first() {
+            let known = "skip, fails, separate, setup and file=NAME";
+            return Err(format!("{file}:{line}: unknown mark {mark:?}; the marks are {known}"));
+        }
+    }
+    match document.blocks.iter().any(is_runnable) {
+        true => Ok(()),
+        false => Err(format!("{file}: the file has no block that can run")),
+    }
+}
