@@ -18,14 +18,17 @@ pub fn in_both(message: impl Into<Message>) -> [String; 2] {
     [Lang::En, Lang::Ko].map(|lang| message.text(lang))
 }
 
+fn command_summary(command: &str) -> String {
+    let line = command.lines().next().unwrap_or_default();
+    shorten(line.trim_start_matches("kubectl ").trim_end_matches(['\\', ' ']), SUMMARY_MAX)
+}
+
 fn summary(plan: &Plan) -> String {
     match plan {
         Plan::File { name, applies: true, .. } => format!("apply -f {name}"),
         Plan::File { name, .. } => name.clone(),
         Plan::Shell { commands, .. } => {
-            let first = commands.first().and_then(|it| it.text.lines().next()).unwrap_or_default();
-            let first = first.trim_start_matches("kubectl ").trim_end_matches(['\\', ' ']);
-            shorten(first, SUMMARY_MAX)
+            commands.first().map(|it| command_summary(&it.text)).unwrap_or_default()
         }
         Plan::None | Plan::Setup => String::new(),
     }
@@ -110,6 +113,10 @@ impl Runner {
     fn describe_run(&self, view: &mut BlockView, session: &Session) {
         let entries = self.entries_of(view.block, session);
         let Some(first) = entries.first() else { return };
+        if matches!(self.plans[view.block], Plan::Shell { .. }) {
+            // The reader may have edited the command.
+            view.summary = command_summary(&first.text);
+        }
         let start = session.cluster().config().start;
         view.time = first.at.find(session).map(|it| it.at.time.since(start));
         let mut outcomes = Vec::new();
