@@ -3,7 +3,7 @@
 use std::sync::{Arc, LazyLock};
 
 use orrery_view::node::{NodeCondition, Power};
-use orrery_view::pod::PodDisplayState;
+use orrery_view::pod::{PodDisplayState, PodView};
 use orrery_view::pod_card::{CardSize, PodTraffic};
 use orrery_view::pod_detail::*;
 
