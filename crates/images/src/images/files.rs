@@ -72,6 +72,10 @@ pub(super) fn files(image: Image) -> &'static [(&'static str, &'static str)] {
         "nginx" => NGINX,
         "nginxinc/nginx-unprivileged" => UNPRIVILEGED_NGINX,
         "httpd" => HTTPD,
+        "gcr.io/google-samples/kubernetes-bootcamp" | "jocatalin/kubernetes-bootcamp" => &[(
+            "/server.js",
+            "// Orrery lacks this source. The server answers on port 8080 with its host name.\n",
+        )],
         "registry.k8s.io/e2e-test-images/kitten" => {
             &[("/data.json", "{\n  \"image\": \"kitten.jpg\"\n}\n"), ("/kitten.jpg", "JFIF")]
         }
