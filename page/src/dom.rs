@@ -56,7 +56,23 @@ pub fn no_autocorrect() -> impl leptos::attr::Attribute {
 /// Returns an element's bounding box in viewport coordinates.
 pub fn rect(element: &Element) -> Rect {
     let rect = element.get_bounding_client_rect();
-    Rect::new(rect.x(), rect.y(), rect.width(), rect.height())
+    let zoom = if root_is("data-text", "large") { unreported_zoom(element) } else { 1.0 };
+    Rect::new(rect.x() * zoom, rect.y() * zoom, rect.width() * zoom, rect.height() * zoom)
+}
+
+/// Returns the CSS `zoom` that is missing from an element's bounding box. WebKit divides the box by
+/// the zoom, but not the pointer's position.
+fn unreported_zoom(element: &Element) -> f64 {
+    let own_zoom = |element: Element| {
+        let style = call(&window(), "getComputedStyle", &[&element])?;
+        let zoom = js_sys::parse_float(&get(&style, "zoom").as_string()?);
+        let unzoomed_width = get(&element, "offsetWidth").as_f64()?;
+        let reported = element.get_bounding_client_rect().width() / unzoomed_width;
+        // Widths are rounded, so the nearer of 1 and `zoom` counts.
+        (reported < (1.0 + zoom) / 2.0).then_some(zoom)
+    };
+    let ancestors = std::iter::successors(Some(element.clone()), |it| it.parent_element());
+    ancestors.filter_map(own_zoom).product()
 }
 
 /// Returns the viewport size in pixels.
