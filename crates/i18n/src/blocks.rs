@@ -38,6 +38,11 @@ crate::texts! {
     incomplete(line: &str) =
         "This command did not run, because it lacks its end, such as a closing quote: {line}",
         "닫는 따옴표 등 명령의 끝부분이 없어 실행하지 않았습니다: {line}";
+    taken_for_output(lines: &str) =
+        "Orrery took these lines for output. To run one, edit the block and put $ and a space \
+         before it: {lines}",
+        "다음 줄은 출력으로 판단해 실행하지 않았습니다. 실행하려면 블록을 편집해 줄 앞에 $와 \
+         공백을 넣으세요: {lines}";
     output_cut(kilobytes: usize, lines: usize) =
         "Only the end of the output is shown: at most {kilobytes} kB, and {lines} lines a command.",
         "출력의 끝부분만 표시합니다(최대 {kilobytes} kB, 명령당 {lines}줄).";

@@ -3,7 +3,9 @@
 use orrery_userland::shell::{Dialect, parse_interactive};
 
 use crate::kind::{COMMAND_LIKE, PROMPT, file_names};
-use crate::prompts::{INNER_PROMPT, OPENS_SHELL, is_known_command, is_other_command, prompt_len};
+use crate::prompts::{
+    INNER_PROMPT, OPENS_SHELL, is_known_command, is_other_command, may_be_command, prompt_len,
+};
 use crate::shown_files::opened_file;
 use crate::text::{capture, is_comment, patterns};
 
@@ -38,6 +40,8 @@ pub(crate) struct ShellBlock {
     /// The lines before the first command.
     pub(crate) preamble: String,
     pub(crate) steps: Vec<Step>,
+    /// The lines that were taken for output, but could be commands.
+    pub(crate) doubtful: Vec<ShellCommand>,
 }
 
 impl ShellBlock {
@@ -91,6 +95,10 @@ impl ShellBlock {
                 .or_else(|| (!needs_prompt && block.is_command(line)).then_some(0))
                 .filter(|_| !is_output && (needs_prompt || !is_comment(line)));
             let Some(len) = len else {
+                if !needs_prompt && block.is_doubtful(whole) {
+                    let text = line.to_owned();
+                    block.doubtful.push(ShellCommand { text, line: at, prompt: String::new() });
+                }
                 let shown = block.steps.last_mut().map(|step| &mut step.shown);
                 shown.unwrap_or(&mut block.preamble).extend([*whole, "\n"]);
                 at += 1;
@@ -112,6 +120,14 @@ impl ShellBlock {
             block.steps.push(Step { command, shown: String::new() });
         }
         block
+    }
+
+    /// Returns whether the next line, which does not run, may have been meant to.
+    fn is_doubtful(&self, line: &str) -> bool {
+        let above = self.steps.last().map(|step| &step.command);
+        above.is_none_or(|command| command.prompt.is_empty())
+            && !is_comment(line)
+            && may_be_command(line, above.map_or("", |command| &command.text))
     }
 
     /// Finds the last command's prompt again, before a program that is not known.

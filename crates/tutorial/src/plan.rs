@@ -34,7 +34,15 @@ pub enum Plan {
     Shell {
         commands: Vec<ShellCommand>,
         is_transcript: bool,
+        /// The lines that do not run, although they are not plainly output.
+        doubtful: Vec<ShellCommand>,
     },
+}
+
+impl Plan {
+    pub(crate) fn doubtful(&self) -> &[ShellCommand] {
+        if let Self::Shell { doubtful, .. } = self { doubtful } else { &[] }
+    }
 }
 
 /// Returns one plan for each block.
@@ -52,6 +60,7 @@ pub fn plan(blocks: &[Block]) -> Vec<Plan> {
         Part::Shell(shell, _) => Plan::Shell {
             commands: shown_files::commands(&page, at, shell),
             is_transcript: shell.is_transcript(),
+            doubtful: shell.doubtful.clone(),
         },
     });
     plans.collect()

@@ -31,6 +31,13 @@ patterns! {
     PRINTS_TEXT = r"\b(echo|cat|curl|wget|logs|exec|ls|pwd|base64)\b[^>]*$";
     PRINTS_VARIABLES = r" (env|printenv)( *\||$)|^(env|printenv)$";
     ASSIGNMENT = r"^\w+=";
+    /// A first word that a shell could run, or a cmdlet of PowerShell.
+    PROGRAM_LIKE = r#"^([.~/$"{(]*[a-z_][^\s:]*|"?\$\S+|[A-Z][a-z]+-[A-Z]\w+)( |$)|^\w+="#;
+    /// An answer, a report on an object, a row of two columns, or a line of a configuration file.
+    PLAIN_OUTPUT = concat!(
+        r"^(yes|no|ok|true|false)$|^\w[\w.-]*/\S+ [a-z -]*(ed|met|back)( \(.*\))?$",
+        r"|^\S+ {3,}[^\s#]|[^)] \{$",
+    );
 }
 
 /// Returns the length of the prompt that begins `line`. With `is_inner`, a root shell or another
@@ -115,4 +122,16 @@ pub(crate) fn is_other_command(line: &str, above: Option<&str>) -> bool {
     COMMAND_LIKE.is_match(line)
         && !OUTPUT.is_match(line)
         && (line.contains(" -") || (has_arguments && !PRINTS_TEXT.is_match(above)))
+}
+
+/// Returns whether a line that was taken for the output of `above` could also be a command.
+pub(crate) fn may_be_command(line: &str, above: &str) -> bool {
+    let is_nested = line.starts_with("  ");
+    let line = line.trim();
+    if is_nested {
+        return COMMAND.is_match(line);
+    }
+    let is_variable = ASSIGNMENT.is_match(line) && PRINTS_VARIABLES.is_match(above);
+    let is_output = is_variable || OUTPUT.is_match(line) || PLAIN_OUTPUT.is_match(line);
+    PROGRAM_LIKE.is_match(line) && !is_output
 }

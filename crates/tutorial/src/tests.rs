@@ -78,7 +78,7 @@ fn only_prompted_lines_run() {
         let text =
             format!("# 노드 확인\n{prompt} kubectl get no\n{TABLE}\n{prompt} ls\n{prompt}\n");
         runs(&text, &["kubectl get no", "ls"]);
-        let Plan::Shell { commands, is_transcript } = &plan(&[sh(&text)])[0] else { panic!() };
+        let Plan::Shell { commands, is_transcript, .. } = &plan(&[sh(&text)])[0] else { panic!() };
         assert_eq!(commands[1].prompt, prompt);
         assert_eq!(commands[1].line, 6);
         assert!(is_transcript);
@@ -146,6 +146,20 @@ fn output_without_prompts_does_not_run() {
 fn an_unknown_program_is_not_taken_for_output() {
     let script = ["kubectl get ns", "meshctl install", "A=1", "./load.sh", "bench -n 5 web"];
     runs(&script.join("\n"), &script);
+}
+
+#[test]
+fn a_skipped_line_is_doubtful_unless_it_is_plainly_output() {
+    let lines = |text: String| -> Vec<usize> {
+        plan(&[sh(&text)])[0].doubtful().iter().map(|it| it.line).collect()
+    };
+    for line in ["meshctl install", "meshctl", "bin/load.sh", "python3.12 부하.py", "Get-Date"] {
+        assert_eq!(lines(format!("ls\n{line}")), [1], "{line}");
+        assert!(lines(format!("$ ls\n{line}")).is_empty(), "{line}");
+    }
+    for output in [TABLE, POD, "pod/a created", "yes", "...", "# note", "결과 확인"] {
+        assert!(lines(format!("kubectl get all\n{output}")).is_empty(), "{output}");
+    }
 }
 
 #[test]

@@ -4,7 +4,8 @@ use orrery_cluster::{Command, Session};
 use orrery_terminal::DownloadError;
 use orrery_view::tutorial::TutorialPage;
 
-use super::{Outcome, Runner, Setup, SetupError};
+use super::{Outcome, Runner, Setup, SetupError, lines};
+use crate::ShellCommand;
 
 const SEED: u64 = 7;
 
@@ -14,6 +15,8 @@ pub struct BlockReport {
     /// The block's index in its page.
     pub block: usize,
     pub commands: Vec<CommandReport>,
+    /// The lines that did not run, although they are not plainly output.
+    pub doubtful: Vec<ShellCommand>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -66,7 +69,7 @@ impl Checker {
         }
         self.runner.collect(&mut self.session);
         for at in self.runner.open_entries(&self.session) {
-            let is_endless = super::lines::is_endless(&self.runner.entries[at].text);
+            let is_endless = lines::is_endless(&self.runner.entries[at].text);
             let outcome = if is_endless { Outcome::Stopped } else { Outcome::TimedOut };
             self.runner.interrupt(at, outcome, &mut self.session);
         }
@@ -84,6 +87,7 @@ impl Checker {
                 output: reading.output + &reading.hints,
             }
         });
-        BlockReport { block, commands: commands.collect() }
+        let doubtful = self.runner.plans[block].doubtful().to_vec();
+        BlockReport { block, commands: commands.collect(), doubtful }
     }
 }

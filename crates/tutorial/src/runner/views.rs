@@ -11,6 +11,8 @@ use crate::{Marks, Plan, placeholder};
 
 /// Maximum number of characters in a block's summary.
 const SUMMARY_MAX: usize = 80;
+/// Maximum number of characters that a note quotes of the lines that did not run.
+const QUOTE_MAX: usize = 300;
 
 /// Returns a message in English and Korean.
 pub fn in_both(message: impl Into<Message>) -> [String; 2] {
@@ -81,6 +83,13 @@ fn note(entry: &Entry, outcome: Option<Outcome>, session: &Session) -> Option<Me
     }
 }
 
+/// Names the lines that may be commands, unless the reader has made them run.
+fn doubt(plan: &Plan, entries: &[&Entry]) -> Option<Message> {
+    let lines = plan.doubtful().iter().take(QUOTE_MAX).map(|it| it.text.as_str());
+    let lines: Vec<&str> = lines.filter(|line| entries.iter().all(|it| it.text != *line)).collect();
+    (!lines.is_empty()).then(|| texts::taken_for_output(&shorten(&lines.join(" · "), QUOTE_MAX)))
+}
+
 impl Runner {
     /// Describes the blocks that have a button, without their pods and hints.
     pub fn views(&self, session: &Session) -> Vec<BlockView> {
@@ -135,6 +144,7 @@ impl Runner {
         }
         let outcome = outcomes.into_iter().min_by_key(rank).flatten();
         (view.state, view.status) = state_and_status(outcome, &self.plans[view.block]);
+        view.notes.extend(doubt(&self.plans[view.block], &entries).map(in_both));
         if is_cut {
             let lines = orrery_terminal::LINES_MAX;
             view.notes.push(in_both(texts::output_cut(OUTPUT_MAX / 1000, lines)));

@@ -30,6 +30,13 @@ impl Report<'_> {
                 let commands = result.map(|result| result.commands.as_slice()).unwrap_or_default();
                 checked += 1;
                 passed += usize::from(self.print_block(*line, commands, marks.fails));
+                for skipped in result.iter().flat_map(|result| &result.doubtful) {
+                    let line = line + skipped.line;
+                    println!(
+                        "{file}:{line}: warning: taken for output and not run: {}",
+                        skipped.text
+                    );
+                }
             } else if kind(block) == Kind::None {
                 left_out.push(line.to_string());
             }

@@ -121,3 +121,12 @@ fn actions_on_unknown_blocks_change_nothing() {
     }
     assert!(reader.host.session.commands().is_empty());
 }
+
+#[test]
+fn the_reader_is_told_of_a_line_that_may_be_a_command() {
+    let mut reader = Reader::new(&["ls\nmeshctl install"]);
+    assert!(reader.run(0).notes[0][0].ends_with(": meshctl install"));
+    reader.act(TutorialAction::Run { block: 0, text: Some("ls\n$ meshctl install".into()) });
+    assert!(reader.blocks[&0].output.contains("meshctl: command not found"));
+    assert!(reader.blocks[&0].notes.is_empty());
+}
