@@ -80,10 +80,13 @@ impl Checker {
         let entries = self.runner.entries_of(block, &self.session).into_iter();
         let commands = entries.map(|entry| {
             let reading = entry.read(&self.session);
+            // A command that lost its shell was stopped too, but must not pass.
+            let may_stop = lines::is_endless(&entry.text) || lines::is_exit(&entry.text);
+            let outcome = reading.outcome.filter(|it| may_stop || *it != Outcome::Stopped);
             CommandReport {
                 line: entry.line,
                 text: entry.text.clone(),
-                outcome: reading.outcome.unwrap_or(Outcome::TimedOut),
+                outcome: outcome.unwrap_or(Outcome::TimedOut),
                 output: reading.output + &reading.hints,
             }
         });

@@ -9,7 +9,7 @@ use std::time::Duration;
 use orrery_cluster::{IssuedCommand, Session, Time};
 use orrery_terminal::{Run, RunState, ShellView, Stream};
 
-use super::lines;
+use super::{lines, unsimulated};
 
 /// Maximum number of bytes of a block's output. The last ones are kept.
 pub const OUTPUT_MAX: usize = 32_000;
@@ -17,14 +17,6 @@ pub const OUTPUT_MAX: usize = 32_000;
 pub(super) const CODE_QUERY: &str = "(code=$?; echo $code; exit $code)";
 /// The time that a background command gets to start.
 const BACKGROUND: Duration = Duration::from_secs(1);
-/// The words with which the simulated programs decline something.
-const NOT_SIMULATED: [&str; 5] = [
-    "not simulated",
-    "does not simulate",
-    "not part of the simulation",
-    "not part of this simulation",
-    "simulation limit exceeded",
-];
 
 /// How a command ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -202,8 +194,16 @@ impl Entry {
             |run: Option<&Run>| run.and_then(|it| it.start).map_or(u64::MAX, |it| it.command);
         let own = start_of(self.terminal_run(session))..start_of(self.next_run(session));
         let quotes = lines::quotes_text(&self.text);
-        // A database's client has no exit code for each statement.
-        let is_statement = self.is_in_container && !has_container_shell(shell);
+        // Neither a database's statement nor a background command gives its exit code.
+        let error_starts: &[&str] = if self.is_in_container && !has_container_shell(shell) {
+            &["ERROR", "(error)"]
+        } else if self.text.ends_with('&') {
+            &["error: ", "Error from server"]
+        } else {
+            &[]
+        };
+        // An image lacks a program just as the real one does.
+        let is_on_machine = !self.is_in_container && !lines::shows_container(&self.text);
         let mut count = 0;
         for (number, line) in shell.screen().lines().filter(|(_, it)| own.contains(&it.command)) {
             count += 1;
@@ -212,11 +212,12 @@ impl Entry {
             }
             let text = line.text.as_str();
             let may_decline = outcome.is_some() && (line.stream == Stream::Err || !quotes);
-            if may_decline && NOT_SIMULATED.iter().any(|words| text.contains(words)) {
+            let is_missing = is_on_machine && unsimulated::misses_program(text);
+            if may_decline && (is_missing || unsimulated::is_declined(text)) {
                 reading.outcome = Some(Outcome::NotSimulated);
             }
-            let is_error = text.starts_with("ERROR") || text.starts_with("(error)");
-            if is_statement && is_error && reading.outcome == Some(Outcome::Done) {
+            let is_error = error_starts.iter().any(|start| text.starts_with(start));
+            if is_error && reading.outcome == Some(Outcome::Done) {
                 reading.outcome = Some(Outcome::Failed(1));
             }
             let is_hint = shell.hint_at(number).is_some();

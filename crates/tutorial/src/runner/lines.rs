@@ -88,6 +88,11 @@ pub(super) fn opens_container(text: &str) -> bool {
         && has(text, &["-it", "-ti", "-i", "--stdin", "--tty"])
 }
 
+/// Returns whether a command prints what a container's programs print.
+pub(super) fn shows_container(text: &str) -> bool {
+    is_for_host(text) && has(text, &["exec", "run", "attach", "debug", "logs"])
+}
+
 pub(super) fn logs_in(text: &str) -> bool {
     has(text, &["ssh"])
 }
@@ -98,8 +103,9 @@ pub(super) fn is_exit(text: &str) -> bool {
 
 /// Returns whether a command prints stored text, which says nothing about the command itself.
 pub(super) fn quotes_text(text: &str) -> bool {
-    matches!(program(text), "echo" | "printf")
-        || !needs_pods(text) && has(text, &["get", "describe", "events", "help", "--help", "-h"])
+    let quotes = matches!(program(text), "echo" | "printf")
+        || has(text, &["get", "describe", "events", "help", "--help", "-h"]);
+    quotes && !needs_pods(text)
 }
 
 /// Returns the local port of a `port-forward`.

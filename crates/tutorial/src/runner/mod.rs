@@ -16,6 +16,7 @@ mod setup;
 mod shells;
 mod steps;
 mod turns;
+mod unsimulated;
 mod views;
 
 use std::collections::VecDeque;

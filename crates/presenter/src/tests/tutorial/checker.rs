@@ -15,6 +15,11 @@ fn the_checker_ends_every_command_and_says_how() {
         ("kubectl edit deploy web", Outcome::NotRun),
         ("kubectl apply -f https://example.org/a.yaml", Outcome::Done),
         ("git status", Outcome::NotSimulated),
+        ("istioctl version | head -1", Outcome::NotSimulated),
+        ("sudo apt install tree", Outcome::NotSimulated),
+        ("kubctl get pods", Outcome::Failed(127)),
+        ("kubectl exec deploy/web -- bash -c absent", Outcome::Failed(127)),
+        ("kubectl port-forward svc/none 8081:80 &", Outcome::Failed(1)),
         ("kubectl get pod none", Outcome::Failed(1)),
     ];
     let page = page("", &cases.map(|it| it.0));
