@@ -21,6 +21,7 @@ patterns! {
         r"(?i)(?:^|[^<$\w])(<[^\s<>|&(/][^<>|&\n]*[^\s<>|&]>",
         r"|[\[{](?:pod|파드)[ _-]?(?:name|이름|명)?[\]}])",
     );
+    AGE = r"^(\d{1,4}[smhdy]){1,2}$";
     POD_PLACEHOLDER = r"(?i)(pod|파드)[ _-]?(name|id|이름|명)?[ _-]?\d?.$";
 }
 
@@ -49,7 +50,7 @@ pub fn placeholder(command: &str) -> Option<&str> {
 
 /// Returns the command with the reader's names in place of the author's, or `None` if none changes.
 ///
-/// `existing` names the reader's pods, ReplicaSets and Jobs. Two names of one command
+/// `existing` names the reader's pods, ReplicaSets and Jobs, oldest first. Two names of one command
 /// never become the same.
 pub fn own_names(command: &str, existing: &[impl AsRef<str>], blocks: &[Block]) -> Option<String> {
     let existing: Vec<&str> = existing.iter().map(AsRef::as_ref).collect();
@@ -112,7 +113,35 @@ fn rank(name: &str, family: Family, count: usize, blocks: &[Block]) -> usize {
     {
         names.retain(|name| latest.contains(name));
     }
-    names.iter().position(|other| *other == name).unwrap_or(0)
+    let by_age = matches!(family, Family::Owners(_)).then(|| rank_by_age(name, &names, blocks));
+    by_age.flatten().or(names.iter().position(|other| *other == name)).unwrap_or(0)
+}
+
+/// Returns how many of `names` are older than `name` in the latest table that has them all. kubectl
+/// sorts by name, so a new ReplicaSet can appear before the old one.
+fn rank_by_age(name: &str, names: &[&str], blocks: &[Block]) -> Option<usize> {
+    let mut tables = blocks.iter().rev().flat_map(|block| block.text.rsplit("NAME "));
+    tables.find_map(|table| {
+        let own = seniority(name, table)?;
+        let all = names.iter().map(|other| seniority(other, table)).collect::<Option<Vec<_>>>()?;
+        let is_distinct = all.iter().filter(|other| **other == own).count() == 1;
+        is_distinct.then(|| all.iter().filter(|other| **other > own).count())
+    })
+}
+
+/// Returns the age of a table's row in seconds, and whether it is scaled to zero, which breaks ties.
+fn seniority(name: &str, table: &str) -> Option<(u64, bool)> {
+    table.lines().rev().find_map(|row| {
+        let cells = row.split_once(name)?.1.strip_prefix("  ")?.trim_start();
+        let age = cells.split(' ').rfind(|cell| AGE.is_match(cell))?;
+        let seconds = age.split_inclusive(char::is_alphabetic).filter_map(|part| {
+            let units = [('s', 1), ('m', 60), ('h', 3600), ('d', 86_400), ('y', 365 * 86_400)];
+            units.iter().find_map(|(unit, seconds)| {
+                Some(part.strip_suffix(*unit)?.parse::<u64>().ok()? * seconds)
+            })
+        });
+        Some((seconds.sum(), cells.starts_with("0 ")))
+    })
 }
 
 fn replace_word(text: &str, from: &str, to: &str) -> String {

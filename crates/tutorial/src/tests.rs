@@ -249,6 +249,20 @@ fn the_authors_generated_names_become_the_readers() {
 }
 
 #[test]
+fn the_old_replica_set_stays_the_old_one() {
+    let existing = ["web-7777777777", "web-4444444444"];
+    for (new_age, old_age) in [("45s", "2m10s"), ("12m", "12m")] {
+        let table = [sh(&format!(
+            "NAME   DESIRED   AGE\nweb-5555555555   3   {new_age}\nweb-9999999999   0   {old_age}"
+        ))];
+        for (authors, own) in ["web-9999999999", "web-5555555555"].iter().zip(existing) {
+            let changed = own_names(&format!("kubectl get rs {authors}"), &existing, &table);
+            assert_eq!(changed, Some(format!("kubectl get rs {own}")));
+        }
+    }
+}
+
+#[test]
 fn redirections_and_markup_are_not_placeholders() {
     assert_eq!(placeholder("curl http://<node ip>:80"), Some("<node ip>"));
     for command in ["sort <in >out", "echo '<h1>a</h1>' ${POD}", "cat <<EOF>a\n<html>\nEOF"] {

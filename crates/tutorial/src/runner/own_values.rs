@@ -2,7 +2,7 @@
 
 use std::net::Ipv4Addr;
 
-use orrery_api::Resource;
+use orrery_api::{Object, Resource};
 use orrery_cluster::Cluster;
 use orrery_sim::SharedSort;
 use orrery_view::tutorial::Block;
@@ -17,7 +17,7 @@ pub(super) fn adapt(command: &str, cluster: &Cluster, blocks: &[Block]) -> Optio
     let all = kinds.into_iter().flat_map(|kind| objects(cluster, kind));
     let mut all: Vec<_> = all.collect();
     all.retain(|it| !it.meta().is_deleting() || command.contains(it.name()));
-    all.shared_sort_by_key(|it| it.meta().creation_timestamp);
+    all.shared_sort_by_key(|it| (it.meta().creation_timestamp, revision(it)));
     let names: Vec<&str> = all.iter().map(|it| it.name()).collect();
     let named = own_names(command, &names, blocks);
     if !lines::calls_network(command) {
@@ -31,6 +31,11 @@ pub(super) fn adapt(command: &str, cluster: &Cluster, blocks: &[Block]) -> Optio
         adapted += &piece[word.len()..];
     }
     (adapted != command).then_some(adapted)
+}
+
+/// Returns a ReplicaSet's revision, which orders those of the same second.
+fn revision(object: &Object) -> Option<u64> {
+    object.meta().annotations.get("deployment.kubernetes.io/revision")?.parse().ok()
 }
 
 fn is_address(word: &str) -> bool {
