@@ -46,6 +46,8 @@ crate::texts! {
     output_cut(kilobytes: usize, lines: usize) =
         "Only the end of the output is shown: at most {kilobytes} kB, and {lines} lines a command.",
         "출력의 끝부분만 표시합니다(최대 {kilobytes} kB, 명령당 {lines}줄).";
+    READ_EXIT_CODE =
+        "Orrery read the command's exit code", "Orrery가 명령의 종료 코드를 확인했습니다";
     MEANT_TO_FAIL = "The author expects this block to fail.", "작성자가 의도한 실패입니다.";
     bad_setup(line: usize, reason: &str) =
         "The tutorial's set-up failed at line {line}: {reason}",

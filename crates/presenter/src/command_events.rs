@@ -3,8 +3,9 @@
 use smol_str::{SmolStr, ToSmolStr};
 
 use orrery_cluster::{Command, MemberAction, MessageAction, Topology};
-use orrery_i18n::{Message, Texts, raft_steps as texts, shells, shorten};
+use orrery_i18n::{Message, Texts, blocks, raft_steps as texts, shells, shorten};
 use orrery_terminal::{Run, RunState, ShellAction};
+use orrery_tutorial::runner::CODE_QUERY;
 use orrery_view::story::{ActivityEvent, Fault};
 
 use super::names::component_location;
@@ -23,10 +24,16 @@ pub(crate) fn applied_file(line: &str) -> Option<&str> {
     }
 }
 
+/// Returns whether a tutorial, and not its reader, typed this to learn an exit code.
+pub(crate) fn is_code_query(command: &Command) -> bool {
+    matches!(command, Command::Type { line } if line == CODE_QUERY)
+}
+
 /// Returns the event that says what a command line did.
 pub(crate) fn run_event(run: &Run) -> ActivityEvent {
     let line = brief_line(&run.line);
     match (run.state, applied_file(&run.line)) {
+        _ if run.line == CODE_QUERY => did(blocks::READ_EXIT_CODE),
         (RunState::Waiting, _) => did(shells::waits(&line)),
         (RunState::Discarded, _) => did(shells::discarded(&line)),
         (RunState::Interrupted, _) => did(shells::interrupted(&line)),
@@ -48,6 +55,7 @@ pub(crate) fn run_event(run: &Run) -> ActivityEvent {
 pub(crate) fn command_event(command: &Command, topology: &Topology) -> ActivityEvent {
     let name = |host: &str| SmolStr::from(host);
     match command {
+        _ if is_code_query(command) => did(blocks::READ_EXIT_CODE),
         Command::Type { line } => ActivityEvent::Ran(line.into()),
         Command::Shell(ShellAction::Select(number)) => did(shells::selected(*number)),
         Command::Shell(ShellAction::Close(number)) => did(shells::closed(*number)),

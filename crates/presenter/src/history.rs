@@ -20,7 +20,7 @@ use orrery_view::lanes::{LanesView, Marker, MarkerKind, ReadyPoint, TermBand};
 use orrery_view::story::ActivityEvent;
 use orrery_view::subject::is_system_namespace;
 
-use super::command_events::{command_event, run_event};
+use super::command_events::{command_event, is_code_query, run_event};
 use super::events;
 use super::names::instant;
 use super::picture::{PictureTracker, is_large};
@@ -74,7 +74,9 @@ impl History {
             if let Record::Controllers(_, controllers::Record::Line(_)) = &record.payload {
                 lanes.controller_actions.push(id);
             }
-            if let Record::Command(command) = &record.payload {
+            if let Record::Command(command) = &record.payload
+                && !is_code_query(command)
+            {
                 lanes.commands.push(id);
                 if let Command::Type { .. } = **command {
                     lanes.open_lines.push((id, lanes.view.markers.len() - 1));
@@ -301,6 +303,7 @@ fn command_kind(command: &Command) -> Option<MarkerKind> {
     match command {
         Command::Write { .. } | Command::Download { .. } | Command::Interrupt => None,
         Command::Shell(_) => None,
+        _ if is_code_query(command) => None,
         // A repair is no fault.
         Command::Type { .. }
         | Command::Profile { .. }

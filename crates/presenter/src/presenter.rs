@@ -188,7 +188,7 @@ impl Presenter {
                 (_, Some(replay)) => Some(replay.percent(here.time)),
                 _ => self.work.percent(&self.session),
             },
-            booting: self.work == Work::Boot,
+            booting: self.work == Work::Boot || self.is_setting_up(),
         }
     }
 

@@ -10,6 +10,7 @@ use orrery_view::flight::StepView;
 use orrery_view::story::{ActivityEvent, Actor, WakeReason};
 use orrery_view::subject::{Location, Subject};
 
+use super::command_events::is_code_query;
 use super::events::{RecordView, Records, describe};
 use super::names::id_from_store_key;
 
@@ -125,7 +126,7 @@ pub(crate) fn last(records: &Records, cluster: &Cluster) -> StepView {
 pub(crate) fn latest(records: &Records, cluster: &Cluster) -> StepView {
     let last = RecordId(cluster.next_record().0.saturating_sub(1));
     let recent = records.back_from(last).take(LATEST_MAX).map(|(_, record)| record);
-    let recent = recent.filter(|it| !chooses_shell(&it.payload));
+    let recent = recent.filter(|it| !is_housekeeping(&it.payload));
     let described =
         recent.filter(|it| it.payload.is_of_story()).map(|it| describe(it, records, cluster));
     let is_system =
@@ -134,8 +135,9 @@ pub(crate) fn latest(records: &Records, cluster: &Cluster) -> StepView {
     StepView { deed: event, ..StepView::default() }
 }
 
-fn chooses_shell(record: &Record) -> bool {
-    matches!(record, Record::Command(command) if matches!(**command, Command::Shell(_)))
+fn is_housekeeping(record: &Record) -> bool {
+    matches!(record, Record::Command(command)
+        if matches!(**command, Command::Shell(_)) || is_code_query(command))
 }
 
 /// Returns whether an event is the user's own, or changes what the map shows.

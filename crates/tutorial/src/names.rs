@@ -129,7 +129,7 @@ fn rank_by_age(name: &str, names: &[&str], blocks: &[Block]) -> Option<usize> {
     })
 }
 
-/// Returns the age of a table's row in seconds, and whether it is scaled to zero, which breaks ties.
+/// Returns a row's age in seconds, and whether it is scaled to zero, which breaks ties.
 fn seniority(name: &str, table: &str) -> Option<(u64, bool)> {
     table.lines().rev().find_map(|row| {
         let cells = row.split_once(name)?.1.strip_prefix("  ")?.trim_start();

@@ -55,6 +55,10 @@ impl Tutorial {
 }
 
 impl Presenter {
+    pub(super) fn is_setting_up(&self) -> bool {
+        self.derived.tutorial.as_ref().is_some_and(|it| matches!(it.setup, SetupState::Running(_)))
+    }
+
     pub(super) fn restore_tutorial(&mut self, progress: &[String]) {
         let runner = Runner::restore(progress, &self.session);
         self.derived.tutorial =

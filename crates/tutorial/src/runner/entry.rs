@@ -14,7 +14,7 @@ use super::{lines, unsimulated};
 /// Maximum number of bytes of a block's output. The last ones are kept.
 pub const OUTPUT_MAX: usize = 32_000;
 /// Prints the last exit code in a container's shell, which tells it to nobody else, and keeps it.
-pub(super) const CODE_QUERY: &str = "(code=$?; echo $code; exit $code)";
+pub const CODE_QUERY: &str = "(code=$?; echo $code; exit $code)";
 /// The time that a background command gets to start.
 const BACKGROUND: Duration = Duration::from_secs(1);
 

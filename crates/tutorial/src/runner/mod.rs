@@ -31,7 +31,7 @@ use steps::Step;
 use turns::{Job, Question};
 
 pub use checker::{BlockReport, Checker, CommandReport};
-pub use entry::{OUTPUT_MAX, Outcome};
+pub use entry::{CODE_QUERY, OUTPUT_MAX, Outcome};
 pub use setup::{Setup, SetupError, setup_of};
 pub use views::in_both;
 

@@ -90,3 +90,13 @@ fn a_bad_set_up_names_its_line_and_runs_nothing() {
         assert_eq!(reader.run(0).state, Done);
     }
 }
+
+#[test]
+fn the_cluster_counts_as_booting_during_its_set_up() {
+    let mut reader = Reader::new(&["ls"]);
+    reader.host.send(Intent::Tutorial(TutorialAction::Page(page("nodes 1", &["ls"]))));
+    let changes = reader.host.changes();
+    assert!(changes.iter().any(|it| matches!(it, Change::Clock(clock) if clock.booting)));
+    reader.run(0);
+    assert!(!reader.host.clock().booting);
+}

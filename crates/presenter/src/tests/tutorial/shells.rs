@@ -85,3 +85,16 @@ fn a_block_waits_for_its_editor_and_for_input() {
     reader.act(TutorialAction::Input { block: 0, line: "you".into() });
     check(&reader.blocks[&0], Done, "hello you\n");
 }
+
+#[test]
+fn no_event_quotes_the_query_for_an_exit_code() {
+    use crate::command_events::{command_event, is_code_query, run_event};
+
+    let mut reader = Reader::new(&[&format!("{POD}\nkubectl exec -it box -- sh\nls /none")]);
+    reader.run(0);
+    let session = &reader.host.session;
+    let query = &session.done().iter().find(|it| is_code_query(&it.command)).unwrap().command;
+    let topology = session.cluster().topology();
+    let events = [command_event(query, topology), run_event(session.run_of(query).unwrap())];
+    assert!(!format!("{events:?}").contains("code=$?"), "{events:?}");
+}
