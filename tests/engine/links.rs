@@ -250,3 +250,9 @@ fn an_open_quote_of_an_old_session_swallows_no_command() {
     let behind = old.replace("at 20s $", "at 20s $ sleep 5\nat 20s $");
     assert_plays("behind a command", &format!("{behind}wait 9s\n$ cat a\n| kept\n"));
 }
+
+#[test]
+fn a_ping_of_an_old_session_swallows_no_command() {
+    let old = "# Orrery 0.8.0\ncluster bare\nat 20s $ ping localhost\nat 21s $ echo kept > a\n";
+    assert_plays("the next command", &format!("{old}$ cat a\n| kept\n"));
+}

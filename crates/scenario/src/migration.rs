@@ -5,6 +5,8 @@
 //!
 //! Invariant: the result is an ordinary session, which saves and replays like any other.
 
+mod endless;
+
 use std::time::Duration;
 
 use super::Action;
@@ -45,6 +47,8 @@ pub(super) struct Migration {
     has_contexts: bool,
     /// Whether a line with an open quote was an error, as it was before version 0.8.
     refuses_open_quotes: bool,
+    /// Whether the commands in [`endless`] were errors.
+    refuses_endless: bool,
     /// One entry per branch of the session.
     branches: Vec<SavedBranch>,
     /// The number of the current step's phases that are done.
@@ -67,7 +71,15 @@ impl Migration {
     pub(crate) fn new(version: &str) -> Self {
         let (has_contexts, branches) = (version != WITHOUT_CONTEXTS, vec![SavedBranch::default()]);
         let refuses_open_quotes = matches!(version.as_bytes(), [b'0', b'.', b'0'..=b'7', b'.', ..]);
-        Self { has_contexts, refuses_open_quotes, branches, phase: 0, redraws_drill: false }
+        let refuses_endless = refuses_open_quotes || version.starts_with("0.8.");
+        Self {
+            has_contexts,
+            refuses_open_quotes,
+            refuses_endless,
+            branches,
+            phase: 0,
+            redraws_drill: false,
+        }
     }
 
     /// Advances an `at`, `branch` or `here` step. Returns `Ok(None)` when it is complete, and an
@@ -201,6 +213,9 @@ impl Migration {
             }
             Command::Type { line } => {
                 let (mut new, mut stale) = self.rebind(line, branch, cluster, context);
+                if self.refuses_endless && !cluster.terminal().selected().is_continued() {
+                    new = endless::bounded(&new);
+                }
                 if !self.has_contexts {
                     for (old, address) in self.rebind_addresses(line, cluster) {
                         new = new.replace(old, &address);
