@@ -13,6 +13,11 @@ use crate::Cluster;
 /// Runs a command in a temporary pod that has every network program of the terminal.
 const IN_POD: &str = "kubectl run toolbox --rm -i --restart=Never --image=nicolaka/netshoot";
 
+/// Returns whether an address is in the default range of Services.
+fn is_service_address(ip: Ipv4Addr) -> bool {
+    matches!(ip.octets(), [10, 96..=111, ..])
+}
+
 impl Cluster {
     /// Gives a hint for each new call of the terminal that cannot arrive.
     pub(crate) fn show_detours(&mut self) {
@@ -44,7 +49,10 @@ impl Cluster {
         if let Ok(ip) = target.parse() {
             let line = format!("ssh {} {}", self.topology.name(node), shell_word(&command));
             let detour = Detour { kind: DetourKind::ClusterAddress, target, line };
-            return (machine.is_none() && self.is_service_or_pod(ip)).then_some(detour);
+            // A Service's address answers no ping, wherever that comes from.
+            let would_answer =
+                self.is_pod_address(ip) || attempt.port.is_some() && is_service_address(ip);
+            return (machine.is_none() && would_answer).then_some(detour);
         }
         let is_listed = |host| lookup_hosts_file(self.files_of(host)?.get("/etc/hosts")?, &target);
         if machine.into_iter().chain([self.topology.user_host()]).find_map(is_listed).is_some() {
@@ -55,9 +63,9 @@ impl Cluster {
         Some(Detour { kind: DetourKind::ServiceName, target, line })
     }
 
-    /// Returns whether an address is a pod's, or in the default range of Services or pods.
-    fn is_service_or_pod(&self, ip: Ipv4Addr) -> bool {
-        matches!(ip.octets(), [10, 96..=111 | 244, ..]) || self.backend_pod(ip).is_some()
+    /// Returns whether an address is a pod's, or in the default range of pods.
+    fn is_pod_address(&self, ip: Ipv4Addr) -> bool {
+        matches!(ip.octets(), [10, 244, ..]) || self.backend_pod(ip).is_some()
     }
 
     fn is_node_port(&self, port: u16) -> bool {
