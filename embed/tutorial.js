@@ -6,7 +6,7 @@ import { findBlocks, watchBlocks } from "./src/blocks.js";
 import { SLIDE, serveEmbeds } from "./src/host.js";
 import { hasMark } from "./src/kind.js";
 import { Session } from "./src/session.js";
-import { loadProgress } from "./src/storage.js";
+import { STORAGE_KEY, loadProgress } from "./src/storage.js";
 import { settings } from "./src/texts.js";
 
 /** @import { Block } from "./src/blocks.js" */
@@ -55,7 +55,10 @@ function updateSessions() {
 
 /** After Back, replaces the cluster that the browser kept if the course has moved on since. */
 function catchUp() {
-  if (!shared || loadProgress(shared.name).state === shared.progress.state) return;
+  if (!shared) return;
+  const stored = loadProgress(shared.name);
+  // If the storage is blocked or full, the kept cluster is the only one.
+  if (!stored || stored.state === shared.progress.state) return;
   shared.close();
   shared = undefined;
   updateSessions();
@@ -68,9 +71,9 @@ if (!(TUTORIAL in document)) {
   watchBlocks(updateSessions);
   addEventListener("pageshow", ({ persisted }) => persisted && settings.course && catchUp());
   // A tab that has no cluster yet follows the progress of the others.
-  addEventListener("storage", () => {
-    if (shared && !shared.isLive && !shared.isLoading) {
-      shared.progress = loadProgress(shared.name);
+  addEventListener("storage", ({ key }) => {
+    if (key === STORAGE_KEY && shared && !shared.isLive && !shared.isLoading) {
+      shared.progress = loadProgress(shared.name) ?? shared.progress;
       shared.draw();
     }
   });

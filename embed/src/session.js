@@ -65,7 +65,7 @@ export class Session {
   /** @param {string} name The name of the stored progress. A separate block has none. */
   constructor(name) {
     this.name = name;
-    this.progress = loadProgress(name);
+    this.progress = loadProgress(name) ?? { state: "", views: {}, edits: {} };
     sessions.add(this);
     const options = { signal: this.#listeners.signal, capture: true };
     addEventListener("message", (event) => this.#connect(event), options);

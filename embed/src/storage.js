@@ -17,7 +17,7 @@
  * @property {Record<string, string | undefined>} edits By the key of each block.
  */
 
-const STORAGE_KEY = "orrery.tutorials";
+export const STORAGE_KEY = "orrery.tutorials";
 /** The most characters to store for all of a site's tutorials. The site needs its storage too. */
 const STORED_MAX = 1e6;
 
@@ -36,10 +36,10 @@ function readStored() {
 
 /**
  * @param {string} name
- * @returns {Progress}
+ * @returns {Progress | undefined}
  */
 export function loadProgress(name) {
-  return new Map(readStored()).get(name) ?? { state: "", views: {}, edits: {} };
+  return new Map(readStored()).get(name);
 }
 
 /** @param {unknown[]} tutorials */

@@ -30,6 +30,9 @@ fn storage_name() -> String {
 impl Workspace {
     pub fn note_driver(self, driver: Driver) {
         self.driver.update_value(|known| *known = driver.max(*known));
+        if driver == Driver::Host {
+            session_storage::clear(&self.name.get_value());
+        }
     }
 
     /// Opens the stored work, or else the document in the URL, and stores the work on leaving.
@@ -69,9 +72,8 @@ impl Workspace {
     fn offer_start_over(self) {
         self.note_driver(Driver::Reader);
         let start_over = Arc::new(move || {
-            // Only a reader's cluster is stored on leaving.
+            // Only a reader's cluster is kept.
             self.note_driver(Driver::Host);
-            session_storage::clear(&self.name.get_value());
             _ = window().location().reload();
         });
         let text = self.page.lang.get_untracked().pick(&texts::RESUMED);
