@@ -1,7 +1,7 @@
 // Rewrites the syntax of site generators as CommonMark, so that the reader finds the blocks that
-// `orrery tutorial check` finds.
+// `orrery tutorial check` finds. tests/tutorials/dialects.json tests both.
 
-const FRONT_MATTER = /^(---|\+\+\+)\n(?:(?!```|~~~).*\n)*?\1\n/;
+const FRONT_MATTER = /^(---|\+\+\+) *\n(?:(?!```|~~~).*\n)*?\1 *\n/;
 /** The header of an admonition or a tab of MkDocs, whose content is indented. */
 const HEADER = /^(?:!!!|\?\?\?\+?|===[+!]?) (.+)/;
 /** Jekyll's and Hugo's highlight tags, and the fence that replaces them. */

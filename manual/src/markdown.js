@@ -4,7 +4,7 @@
 
 import Slugger from "github-slugger";
 import MarkdownIt from "markdown-it";
-import { markCodeBlocks, markupRule } from "./marks.js";
+import { markCodeBlocks, markupRule, preRule } from "./marks.js";
 
 /** @typedef {import("markdown-it").Token} Token */
 
@@ -14,6 +14,7 @@ const markdown = new MarkdownIt({ html: false });
 export const { escapeHtml } = markdown.utils;
 
 markdown.block.ruler.before("fence", "markup", markupRule, { alt: ["paragraph"] });
+markdown.block.ruler.before("fence", "pre", preRule, { alt: ["paragraph"] });
 /** @type {Record<string, import("markdown-it").RendererRule>} */
 const rules = markdown.renderer.rules;
 rules.markup = () => "";

@@ -11,6 +11,11 @@ const MARK =
   /^<!--\s*orrery:([^]*?)-->|data-orrery=("[^"]*"|'[^']*'|[^\s>}]+)|[\s."']orrery-(\w+)/g;
 const TITLE =
   /\b(?:title|file|filename)=("[^"]*"|'[^']*'|[^\s}]+)| \[([^[\]]+)\]|^\w+:(\S+\.\w+)/;
+const HTML_TAG = /<\/?[a-z][^<>]*>/g;
+
+/** @type {(state: import("markdown-it").StateBlock, at: number) => string} */
+const lineAt = (state, at) =>
+  state.src.slice(state.bMarks[at] + state.tShift[at], state.eMarks[at]);
 
 /**
  * A block rule that turns a comment or a `MARKUP_LINE` into a `markup` token.
@@ -21,7 +26,7 @@ const TITLE =
  */
 export function markupRule(state, first, end, silent) {
   /** @param {number} at */
-  const line = (at) => state.src.slice(state.bMarks[at] + state.tShift[at], state.eMarks[at]);
+  const line = (at) => lineAt(state, at);
   const isComment = line(first).startsWith("<!--");
   if (!isComment && !MARKUP_LINE.test(line(first))) return false;
   if (silent) return true;
@@ -33,6 +38,26 @@ export function markupRule(state, first, end, silent) {
   token.map = [first, state.line];
   const rest = isComment && /-->(.+)/.exec(token.content);
   if (rest) state.push("text", "", 0).content = rest[1];
+  return true;
+}
+
+/**
+ * A block rule that turns a `<pre>` element into a code block of its text.
+ * @type {typeof markupRule}
+ */
+export function preRule(state, first, end, silent) {
+  if (!/^<pre[ >]/.test(lineAt(state, first))) return false;
+  if (silent) return true;
+  let last = first;
+  while (last + 1 < end && !lineAt(state, last).includes("</pre>")) last++;
+  state.line = last + 1;
+  const [html, ...rest] = state.getLines(first, state.line, state.blkIndent, false).split("</pre>");
+  const token = state.push("fence", "code", 0);
+  const tags = html.match(HTML_TAG)?.join(" ") ?? "";
+  token.info = `${/language-([\w+-]+)/.exec(tags)?.[1] ?? ""} ${tags}`;
+  token.content = html.replace(HTML_TAG, "").replace(/&#?\w+;/g, state.md.utils.unescapeAll);
+  token.map = [first, state.line];
+  if (rest.join("")) state.push("text", "", 0).content = rest.join("</pre>");
   return true;
 }
 

@@ -1,6 +1,7 @@
 // The manual, and the reader that runs the playground's Markdown as a tutorial.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { sizes } from "./lib/playground.mjs";
 import { playground, test } from "./lib/test.mjs";
@@ -57,6 +58,20 @@ test("an example script opens in the playground", () =>
     await page.getByRole("link", { name: "Open in the playground" }).first().click();
     await page.waitForURL(/index\.html/);
     await page.getByText(/^\$ (.*)/m.exec(script)[1]).first().waitFor({ state: "attached" });
+  }));
+
+test("the reader and the command find the same blocks", () =>
+  playground.visit({ path: "docs/reader.html", waitFor: "blockquote" }, async (page) => {
+    const table = await readFile(new URL("../tutorials/dialects.json", import.meta.url), "utf8");
+    for (const [source] of JSON.parse(table)) {
+      await page.evaluate((text) => sessionStorage.setItem("orrery.markdown", text), source);
+      await page.reload();
+      await button(page, "Run").waitFor();
+      const found = await page
+        .locator("pre > code")
+        .evaluateAll((all) => all.map((code) => [code.className, code.textContent]));
+      assert.deepEqual(found, [["language-sh", "ls\n"]], source);
+    }
   }));
 
 test("the reader shows HTML as text, loads no image and keeps the marks", () =>

@@ -170,23 +170,9 @@ mod tests {
 
     #[test]
     fn blocks_are_found_with_their_lines() {
-        for (source, line) in [
-            ("---\nmenu:\n\n    a: b\n---\n```sh\nls\n```", 7),
-            ("1. 목록\r\n\r\n    ```sh\r\n    ls\r\n    ```\r\n", 4),
-            ("> ```sh\n> ls\n> ```", 2),
-            (
-                "!!! tip\n\n    === \"A\"\n\n        Do\n\n        ```sh\n        ls\n        ```",
-                8,
-            ),
-            ("{% highlight sh linenos %}\n{% raw %}ls{% endraw %}\n{% endhighlight %}", 2),
-            ("{{< highlight sh \"linenos=table\" >}}\nls\n{{< /highlight >}}", 2),
-            ("<details><summary>Answer</summary>\n```{ .sh }\nls\n```\n</details>", 3),
-            ("::: tip\n```sh:line-numbers {1}\nls\n```\n:::", 3),
-            ("```sh\nls\n```{{exec}}\nText", 2),
-            ("Text\n\n<pre><code class=\"language-sh\">ls\n</code></pre>", 3),
-            ("<!--\n```sh\npwd\n```\n-->\n```sh\nls\n```", 7),
-        ] {
-            let document = read(source);
+        let table = include_str!("../../../../tests/tutorials/dialects.json");
+        for (source, line) in serde_json::from_str::<Vec<(String, usize)>>(table).unwrap() {
+            let document = read(&source);
             assert_eq!(document.lines, [line], "{source}");
             assert_eq!(document.blocks[0].language, "sh", "{source}");
             assert_eq!(document.blocks[0].text, "ls\n", "{source}");
