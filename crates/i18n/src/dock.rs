@@ -24,7 +24,7 @@ crate::texts! {
     FAILED = "A command in this block failed", "이 블록의 명령이 실패했습니다";
     NOT_SIMULATED = "This block uses something that is not simulated",
         "이 블록에는 시뮬레이션하지 않는 기능이 있습니다";
-    STOPPED = "This block was stopped", "이 블록의 실행이 중단되었습니다";
+    STOPPED = "This block was stopped", "이 블록의 실행이 중지되었습니다";
     ran(line: &str) = "You ran `{line}`", "`{line}` 명령을 실행했습니다";
     saved(file: &str) = "You saved `{file}`", "`{file}` 파일을 저장했습니다";
     created(name: &str) = "You created `{name}`", "`{name}`{을} 생성했습니다";

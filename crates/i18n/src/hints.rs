@@ -23,7 +23,7 @@ crate::texts! {
     unknown_node(name: &str, nodes: &str, directive: &str) =
         "This cluster has no node called {name}. It has {nodes}. In a set-up script, the line \
          \"{directive} {name}\" creates one.",
-        "이 클러스터에는 {name} 노드가 없습니다(현재 노드: {nodes}). 설정 스크립트에 \
+        "이 클러스터에는 {name} 노드가 없습니다(현재 노드: {nodes}). 초기 설정 스크립트에 \
          \"{directive} {name}\" 줄을 넣으면 만들 수 있습니다.";
     use_node(name: &str) = "Use {name} instead", "대신 {name} 사용";
     recreate_on(name: &str) = "Recreate it for {name}", "{name} 노드로 바꿔 다시 생성";
@@ -39,7 +39,7 @@ crate::texts! {
     NO_METRICS = "This cluster has no metrics-server to report CPU and memory usage.",
         "이 클러스터에는 CPU와 메모리 사용량을 알려 줄 metrics-server가 없습니다.";
     ADD_METRICS = "Install metrics-server", "metrics-server 설치";
-    NO_INGRESS = "An Ingress needs a controller, and this cluster has no IngressClass of one.",
+    NO_INGRESS = "An Ingress needs a controller, and this cluster has no IngressClass.",
         "인그레스에는 컨트롤러가 필요한데, 이 클러스터에는 등록된 IngressClass가 없습니다.";
     ADD_INGRESS = "Install ingress-nginx", "ingress-nginx 설치";
 }
