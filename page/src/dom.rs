@@ -110,24 +110,40 @@ pub fn prefers_reduced_motion() -> bool {
     media("(prefers-reduced-motion: reduce)")
 }
 
-/// Calls `callback` with the inner width and height of `element`, initially and on every resize,
-/// until the calling component is unmounted.
+/// Calls `callback` with the inner width and height of `element`, initially, on every resize and
+/// for printing, until the calling component is unmounted.
 pub fn on_resize(element: &Element, callback: impl Fn(f64, f64) + 'static) {
     let watched = element.clone();
     let report = Closure::<dyn Fn()>::new(move || {
         callback(f64::from(watched.client_width()), f64::from(watched.client_height()));
     });
-    let observer = web_sys::ResizeObserver::new(report.as_ref().unchecked_ref());
-    if let Ok(observer) = observer {
-        observer.observe(element);
-        // The observer and its closure must live as long as the component.
-        let handles = StoredValue::new_local(Some((observer, report)));
-        on_cleanup(move || {
-            if let Some((observer, _)) = handles.try_update_value(Option::take).flatten() {
-                observer.disconnect();
-            }
-        });
-    }
+    observe_size(element.clone(), report);
+}
+
+fn observe_size(element: Element, report: Closure<dyn Fn()>) {
+    let Ok(observer) = web_sys::ResizeObserver::new(report.as_ref().unchecked_ref()) else {
+        return;
+    };
+    observer.observe(&element);
+    // A page is laid out for paper without notice to its observers.
+    let restarted = observer.clone();
+    let on_print = Closure::<dyn Fn()>::new(move || {
+        call(report.as_ref(), "call", &[]);
+        // A restarted observer reports the size on screen again, although that has not changed.
+        restarted.disconnect();
+        restarted.observe(&element);
+    });
+    let print = JsValue::from(window().match_media("print").ok().flatten());
+    call(&print, "addEventListener", &[&"change".into(), on_print.as_ref()]);
+    // The observer and the closures must live as long as the component.
+    let handles = StoredValue::new_local(Some((observer, print, on_print)));
+    on_cleanup(move || {
+        if let Some((observer, print, on_print)) = handles.try_update_value(Option::take).flatten()
+        {
+            observer.disconnect();
+            call(&print, "removeEventListener", &[&"change".into(), on_print.as_ref()]);
+        }
+    });
 }
 
 /// Downloads `url` as a file called `name`.

@@ -1,8 +1,9 @@
 // An embed as a guest: reloads, the host's history and theme, a presenter's remote, and print.
 
+import assert from "node:assert/strict";
 import { expect } from "@playwright/test";
 import { playground, test } from "./lib/test.mjs";
-import { ready } from "./lib/wait.mjs";
+import { eventually, ready } from "./lib/wait.mjs";
 
 const size = { width: 960, height: 540 };
 
@@ -51,6 +52,33 @@ test("a printed poster has the address of its own cluster", () =>
     await page.emulateMedia({ media: "print" });
     await expect(page.getByRole("link")).toHaveText(/#example=deployment$/);
     await expect(page.locator(".pod").first()).toHaveCSS("print-color-adjust", "exact");
+  }));
+
+test("a running embed is laid out for the paper, and then for the screen again", () =>
+  playground.visit({ path: "embed/", size }, async (page) => {
+    await page.evaluate(async () => {
+      const { embed } = await import("./orrery.js");
+      const target = document.createElement("div");
+      target.style.cssText = "position: fixed; top: 0; width: 100%; height: 420px";
+      document.body.replaceChildren(target);
+      embed(target, { load: "eager", view: "placement" });
+    });
+    const frame = page.frameLocator("iframe");
+    const canvas = frame.locator(".canvas");
+    await ready(frame);
+    const fillsScreen = () =>
+      eventually(async () => assert.ok((await canvas.boundingBox()).width > 900));
+    await fillsScreen();
+    await canvas.evaluate((element) => {
+      matchMedia("print").addEventListener("change", ({ matches }) => {
+        if (matches) globalThis.printed = { map: element.offsetWidth, frame: innerWidth };
+      });
+    });
+    await page.pdf({ width: 600, height: 800 });
+    const printed = await canvas.evaluate(() => globalThis.printed);
+    expect(printed.frame).toBeLessThan(900);
+    expect(printed.map).toBeLessThanOrEqual(printed.frame);
+    await fillsScreen();
   }));
 
 test("Open full gives its link as text where new tabs are blocked", () =>
