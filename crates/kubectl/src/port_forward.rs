@@ -45,6 +45,9 @@ pub struct PortForward {
     bound: Vec<(u16, u16)>,
 }
 
+/// The time that kubectl takes to close its streams, so it exits after the client that it dropped.
+const TEARDOWN: orrery_sim::Duration = orrery_sim::Duration::from_millis(20);
+
 /// The start of the ephemeral port range. The remote port is added to it, so that each forward gets
 /// a different local port.
 const EPHEMERAL_PORT_BASE: u16 = 32768;
@@ -161,7 +164,9 @@ impl PortForward {
             let text = format!("\"Unhandled Error\" err={}", quote(&error));
             ctx.eprint(klog::line('E', ctx.now(), verbosity::PID, "portforward.go:522", &text));
         }
-        Err(Error::plain("lost connection to pod").into())
+        ctx.eprintln("error: lost connection to pod");
+        ctx.pause(TEARDOWN)?;
+        Err(Error::Silent.into())
     }
 
     /// Returns the error message for a port that another process has bound.
