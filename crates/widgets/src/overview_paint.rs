@@ -1,6 +1,6 @@
 //! The drawing of one zone of the large map, as one layer for each color.
 //!
-//! The page fills the layers on a canvas. Trouble has a shape
+//! The page fills the layers on a canvas, and `drawing` puts them into an SVG. Trouble has a shape
 //! as well as a color, and is drawn larger where it is rare.
 
 use std::fmt::Write as _;
@@ -49,10 +49,9 @@ pub struct Layer {
     pub path: String,
 }
 
-#[cfg(test)]
 impl Layer {
     /// Returns all shapes as SVG path data.
-    fn svg_path(&self) -> String {
+    pub fn svg_path(&self) -> String {
         let rect = |(x, y, width, height): &Bounds| format!("M{x} {y}h{width}v{height}h-{width}z");
         self.rects.iter().map(rect).collect::<String>() + &self.path
     }

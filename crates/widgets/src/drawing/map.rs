@@ -23,17 +23,23 @@ use orrery_view::stage::tiles::TileSize;
 use orrery_view::stage::workers::BAR_H;
 use orrery_view::subject::{Location, Part, Subject};
 
-use super::{DrawStyle, escape, finish};
+use super::{DrawStyle, SIZE, escape, finish};
 
 /// The corner radius of wires.
 const RADIUS: f64 = 7.0;
 
 /// The context for drawing one map.
-struct Canvas<'a> {
-    layout: StageLayout,
-    style: &'a DrawStyle<'a>,
+pub(super) struct Canvas<'a> {
+    pub layout: StageLayout,
+    pub style: &'a DrawStyle<'a>,
     /// The difference markers to draw.
-    marks: BTreeMap<&'a Subject, DiffMark>,
+    pub marks: BTreeMap<&'a Subject, DiffMark>,
+}
+
+/// Renders one picture as a static SVG.
+pub fn still(picture: &Picture, style: &DrawStyle<'_>) -> String {
+    let layout = layout([picture].into_iter(), SIZE);
+    draw(picture, &Canvas { layout, style, marks: BTreeMap::new() })
 }
 
 /// Renders both branches of a comparison at `size`, with one shared layout and their differences
@@ -59,7 +65,7 @@ fn draw(picture: &Picture, canvas: &Canvas<'_>) -> String {
 }
 
 /// Computes a layout of this size that fits each of `pictures`.
-fn layout<'a>(
+pub(super) fn layout<'a>(
     pictures: impl Iterator<Item = &'a Picture>,
     (width, height): (f64, f64),
 ) -> StageLayout {
@@ -80,8 +86,9 @@ fn layout<'a>(
     StageLayout::new(&input)
 }
 
-/// Returns a picture's shapes, back to front.
-fn shapes(picture: &Picture, canvas: &Canvas<'_>) -> Vec<String> {
+/// Returns a picture's shapes, back to front. An element that is unchanged between two pictures
+/// yields the same string.
+pub(super) fn shapes(picture: &Picture, canvas: &Canvas<'_>) -> Vec<String> {
     let Canvas { layout, style, .. } = canvas;
     let mut out = vec![wires(layout)];
     let title = |at: Rect, content| text(at.x, at.y + 13.0, "opacity=\".75\"", content);

@@ -1,13 +1,19 @@
-//! The maps of two branches as SVG, for their comparison.
+//! SVG export: the cluster as a standalone image with inlined colors, for slides, papers and pages
+//! without scripts. A time range becomes a CSS-only animation. The page uses only [`pair`]; the
+//! others are released functions, for programs without a browser.
 //!
 //! Invariant: shapes refer to the page's color variables (`var(--ok)`), but none remains in the
 //! finished SVG, and cluster data is always escaped as text, never markup.
 
+mod animation;
 mod map;
+mod overview;
 
 use orrery_i18n::Lang;
 
-pub use map::{badge, pair};
+pub use animation::{Frame, animate};
+pub use map::{badge, pair, still};
+pub use overview::large_map;
 
 /// The colors, icons and language that a drawing takes from the page.
 pub struct DrawStyle<'a> {
@@ -17,6 +23,9 @@ pub struct DrawStyle<'a> {
     pub symbol: &'a dyn Fn(&str) -> String,
     pub lang: Lang,
 }
+
+/// The width and minimum height of a standalone drawing.
+const SIZE: (f64, f64) = (760.0, 390.0);
 
 /// Wraps `shapes` in an SVG document and resolves its color variables.
 fn finish((width, height): (f64, f64), title: &str, shapes: &str, style: &DrawStyle<'_>) -> String {
@@ -67,9 +76,7 @@ mod tests {
             symbol: &|name| format!("<path id=\"{name}\" fill=\"var(--ok)\"/>"),
             lang: Lang::En,
         };
-        let compared = Comparison::default().with([picture, picture]);
-        let [svg, _] = pair(&compared, (760.0, 390.0), &style).expect("both pictures are set");
-        svg
+        still(picture, &style)
     }
 
     #[test]
