@@ -199,6 +199,7 @@ impl Terminal {
         let detached = self.machine.send_to_background(pid, line, &mut self.world);
         if let (Some(id), Some(client)) = (detached, self.clients.get(pid)) {
             client.id = id;
+            self.world.served.iter_mut().filter(|it| it.pid == pid).for_each(|it| it.pid = id);
         }
         self.world.shells[at].background.extend(detached);
         true

@@ -54,6 +54,7 @@ impl Process {
             Some((TunnelConnection { local_port, pod_port, .. }, Err(reason))) => {
                 let error =
                     format!("an error occurred forwarding {local_port} -> {pod_port}: {reason}");
+                self.close_ports();
                 self.enqueue_event(now, InboundEvent::Text(0, error.into()))
             }
             None => false,
