@@ -10,6 +10,7 @@ use super::process::ProcessSpec;
 use crate::tls;
 use orrery_api::rpc::{BEARER, Subject};
 use orrery_api::{Str, quote};
+use orrery_cli_runtime::files::Files;
 use orrery_sim::{Address, Duration};
 
 /// The flags every command accepts.
@@ -152,8 +153,8 @@ impl Globals {
         })
     }
 
-    /// Simulates mutual TLS: takes the identity from the client certificate and verifies the
-    /// server's.
+    /// Simulates mutual TLS: takes the identity from the client certificate, or else from the
+    /// user's token, and verifies the server's certificate.
     ///
     /// # Errors
     ///
@@ -196,6 +197,7 @@ impl Globals {
         let config = &config;
         if flags.text("token").is_empty()
             && let Some((user, groups)) = tls::identity(&self.user, config, files, files.now)
+                .or_else(|| stored_token_identity(&self.user, config, files))
         {
             (self.user, self.groups) = (user, groups);
         }
@@ -210,6 +212,28 @@ impl Globals {
             self.tls_error = reason.map(Str::from);
         }
         Ok(())
+    }
+}
+
+/// Returns the user and groups that the token of a kubeconfig `user` stands for, if it has one.
+fn stored_token_identity(
+    user: &Str,
+    config: &KubeConfig,
+    files: &Files,
+) -> Option<(Str, Vec<Str>)> {
+    let Some(entry) = config.users.iter().find(|entry| entry.name == *user) else {
+        // A name that only a context mentions authenticates nobody.
+        return (!user.is_empty()).then(|| token_identity("none"));
+    };
+    let in_file = entry
+        .fields
+        .get("tokenFile")
+        .and_then(|path| files.get(path.text()))
+        .map(|text| text.trim());
+    match in_file.unwrap_or(entry.text("token")) {
+        "" => None,
+        "admin" => Some((tls::ADMIN_USER.into(), Vec::new())),
+        token => Some(token_identity(token)),
     }
 }
 

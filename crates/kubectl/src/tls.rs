@@ -14,7 +14,7 @@ use orrery_sim::{HostId, Time};
 /// The common name of the CA that signs client and API server certificates.
 const CA_NAME: &str = "kubernetes";
 /// The user that every API server treats as an administrator.
-const ADMIN_USER: &str = "kubernetes-admin";
+pub(crate) const ADMIN_USER: &str = "kubernetes-admin";
 
 /// Loads a kubeconfig field from its inline `-data` form or from the file it names.
 fn load_data_or_file(
