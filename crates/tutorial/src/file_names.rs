@@ -39,6 +39,8 @@ pub(crate) struct File {
     pub(crate) text: String,
     /// The objects of a manifest. They are found without parsing, as it may be wrong on purpose.
     pub(crate) objects: Vec<Object>,
+    /// Whether the page shows it right below the command that reads it.
+    pub(crate) follows_command: bool,
 }
 
 impl File {
@@ -52,7 +54,7 @@ impl File {
             true => text.split("\n---").filter_map(object).collect(),
             false => Vec::new(),
         };
-        Self { name: String::new(), text, objects }
+        Self { name: String::new(), text, objects, follows_command: false }
     }
 
     /// Rates how well a path describes the file. Zero means that they have nothing in common.
@@ -87,6 +89,12 @@ pub(crate) fn name_files(page: &mut Page) {
         // A section has some files, and then the commands that read files.
         let reader = (start..len).find(|at| page.uses(*at..at + 1).next().is_some()).unwrap_or(len);
         let end = (reader..len).find(|at| page.file(*at).is_some()).unwrap_or(len);
+        if let Some(name) = name_from_above(page, start, reader..end)
+            && let Part::File(file) = &mut page.parts[start]
+        {
+            file.name = name;
+            file.follows_command = true;
+        }
         name_by_commands(page, start..reader, reader..end);
         for at in start..reader {
             if let Some(name) = remaining_name(page, at) {
@@ -152,6 +160,31 @@ fn is_manifest_name(name: &str) -> bool {
     name.rsplit_once('.').is_some_and(|(_, extension)| is_listed("yaml yml json", extension))
 }
 
+/// Returns the path that the block right above the file `at` applies, if nothing else supplies it
+/// and it fits better than those of the later `readers`.
+fn name_from_above(page: &Page, at: usize, readers: Range<usize>) -> Option<String> {
+    let file = page.file(at).filter(|file| file.name.is_empty())?;
+    if !page.blocks[at].lead.is_empty() || page.is_output(at) {
+        return None;
+    }
+    let above = page.uses(at.checked_sub(1)?..at).filter(|used| used.applies && !used.is_url());
+    let path = above.map(|used| used.path.as_str()).max_by_key(|path| file.likeness(path))?;
+    let later = page.uses(readers).map(|used| file.likeness(&used.path)).max().unwrap_or(0);
+    let is_free = is_manifest_name(path)
+        && !path.contains(['*', '$'])
+        && !is_typed(page, 0..at, path)
+        && page.files(0..at).all(|earlier| earlier.name != path);
+    (is_free && file.likeness(path) > later).then(|| path.to_owned())
+}
+
+/// Returns whether one of `commands` writes a file or shows its text.
+fn is_typed(page: &Page, commands: Range<usize>, path: &str) -> bool {
+    page.steps(commands).any(|step| {
+        let is_opened = opened_file(&step.command.text) == Some(path);
+        (is_opened && is_manifest(&step.shown)) || writes(&step.command.text, path)
+    })
+}
+
 /// Matches the unnamed files of a section with the paths that its commands read.
 fn name_by_commands(page: &mut Page, files: Range<usize>, readers: Range<usize>) {
     let is_unnamed = |at: &usize| page.file(*at).is_some_and(|file| file.name.is_empty());
@@ -191,10 +224,7 @@ fn free_paths(page: &Page, files: Range<usize>, commands: Range<usize>) -> Vec<S
             false => vec![&used.path],
         };
         for path in read.into_iter().filter(|path| is_manifest_name(path)) {
-            let is_typed = page.steps(commands.clone()).any(|step| {
-                let is_opened = opened_file(&step.command.text) == Some(path);
-                writes(&step.command.text, path) || (is_opened && is_manifest(&step.shown))
-            });
+            let is_typed = is_typed(page, commands.clone(), path);
             let mut names = page.files(files.clone()).map(|file| &file.name).chain(&paths);
             let is_taken = names.any(|name| name == path || name.ends_with(&format!("/{path}")));
             if !is_typed && !is_taken && !path.contains(['*', '$']) && paths.len() < MATCHED_MAX {

@@ -133,6 +133,7 @@ impl Page<'_> {
 
     fn applies_at_once(&self, at: usize, file: &File) -> bool {
         if file.objects.is_empty()
+            || file.follows_command
             || NOT_AN_OBJECT.is_match(&file.text)
             || file.name.starts_with("/etc/")
             || self.is_output(at)

@@ -35,6 +35,12 @@ pub(crate) fn commands(page: &Page, at: usize, shell: &ShellBlock) -> Vec<ShellC
                 continue;
             }
         }
+        if let Some(file) = page.file(at + 1).filter(|file| file.follows_command)
+            && uses(&command.text).iter().any(|used| used.path == file.name)
+        {
+            let text = write_command(&file.name, &file.text);
+            commands.push(ShellCommand { text, ..command.clone() });
+        }
         commands.push(command.clone());
     }
     commands

@@ -70,6 +70,14 @@ fn marks_keep_the_words_that_they_do_not_know() {
 }
 
 #[test]
+fn a_manifest_below_its_command_is_the_file_of_that_command() {
+    let blocks = [apply("web-pod.yml"), yaml(POD), apply("web-svc.yml"), yaml(SERVICE)];
+    names(&blocks, "web-pod.yml web-svc.yml");
+    assert_eq!(commands(&blocks)[0], format!("cat > web-pod.yml <<'EOF'\n{POD}EOF"));
+    names(&[apply("web-svc.yml"), yaml(POD), apply("web-pod.yml")], "web-pod.yml");
+}
+
+#[test]
 fn only_prompted_lines_run() {
     let prompts = "$|#|%|>|❯|ana@laptop:~$|ana@laptop lab %|[root@master ~]#|[ana@cp lab]$\
         |(lab:default) root@k8s:~#|controlplane $|controlplane:~$|controlplane ~ ➜|master#|/ #\
