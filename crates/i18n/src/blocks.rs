@@ -26,6 +26,12 @@ crate::texts! {
     placeholder(text: &str) =
         "{text} looks like a placeholder. Edit the block to fill it in.",
         "{text} 부분은 플레이스홀더로 보입니다. 블록을 편집해 실제 값으로 바꾸세요.";
+    MERGED =
+        "This block is an excerpt, so Orrery merged its fields into the file.",
+        "이 블록은 파일의 일부이므로 기존 파일에 필드를 병합했습니다.";
+    NOT_MERGED =
+        "Orrery cannot tell where this excerpt belongs in the file. Edit the file yourself.",
+        "이 내용을 파일의 어느 위치에 넣을지 알 수 없습니다. 파일을 직접 편집하세요.";
     EDITING =
         "The file is open in the cluster's panel. Save or close it to go on.",
         "클러스터 패널에 파일이 열려 있습니다. 저장하거나 닫으면 계속 진행합니다.";

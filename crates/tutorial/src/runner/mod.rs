@@ -8,6 +8,7 @@
 
 mod checker;
 mod entry;
+mod excerpts;
 mod lines;
 mod own_values;
 mod saved;

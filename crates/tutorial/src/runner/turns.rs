@@ -10,7 +10,7 @@ use super::entry::{Anchor, CODE_QUERY, Entry, Outcome};
 use super::settling::Settling;
 use super::shells::{self, execute_in};
 use super::steps::{Place, Step};
-use super::{Runner, lines, own_values};
+use super::{Runner, excerpts, lines, own_values};
 
 /// The simulated time between turns.
 const TURN: Duration = Duration::from_millis(100);
@@ -221,14 +221,25 @@ impl Runner {
         let mut step = job.steps[job.started].clone();
         job.started += 1;
         let own = if job.adapts == Some(true) { self.adapt(&step, session) } else { None };
-        let is_adapted = own.is_some() || job.is_addition;
+        let mut is_adapted = own.is_some() || job.is_addition;
         if let Some(line) = own {
             step.command = Command::Type { line };
         }
         if session.cluster().terminal().selected().is_occupied() {
             self.open_copy(session);
         }
-        let refusal = self.refusal(&step, session);
+        let mut refusal = self.refusal(&step, session);
+        let terminal = session.cluster().terminal();
+        if let Command::Write { name, text } = &mut step.command
+            && let Some(file) = terminal.file(&terminal.selected().file_name(name))
+            && excerpts::is_excerpt(text, file)
+        {
+            is_adapted = true;
+            match excerpts::merge(text, file) {
+                Some(merged) => *text = merged,
+                None => refusal = Some(Outcome::NotRun),
+            }
+        }
         self.add(Entry {
             is_first: job.started == 1 && !job.is_addition,
             is_last: job.started == job.steps.len() && !job.is_addition,

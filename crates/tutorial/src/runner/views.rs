@@ -70,6 +70,8 @@ fn state_and_status(outcome: Option<Outcome>, plan: &Plan) -> (BlockState, [Stri
 fn note(entry: &Entry, outcome: Option<Outcome>, session: &Session) -> Option<Message> {
     let line = entry.text.lines().next().unwrap_or_default();
     match outcome {
+        Some(Outcome::Done) if line.is_empty() && entry.is_adapted => Some(texts::MERGED.into()),
+        Some(Outcome::NotRun) if line.is_empty() => Some(texts::NOT_MERGED.into()),
         Some(Outcome::NotRun) => Some(texts::needs_reader(line)),
         Some(Outcome::NoShell) => Some(texts::no_shell(line)),
         Some(Outcome::Incomplete) => {

@@ -2,6 +2,7 @@
 
 mod blocks;
 mod checker;
+mod implied;
 mod sessions;
 mod shells;
 
