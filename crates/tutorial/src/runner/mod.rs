@@ -149,7 +149,8 @@ impl Runner {
     fn enqueue(&mut self, block: usize, text: Option<String>, is_unattended: bool) {
         let edited = text.map(|text| self.plans_with_edit(block, text));
         let plans = edited.as_ref().unwrap_or(&self.plans);
-        let mut job = Job::new(self.keys[block], steps::steps(plans, block));
+        let mut job =
+            Job::new(self.keys[block], steps::steps(plans, block, &self.page.blocks[block].lead));
         job.is_transcript = matches!(plans[block], Plan::Shell { is_transcript: true, .. });
         job.is_unattended = is_unattended;
         job.settles_first = is_unattended;

@@ -2,14 +2,46 @@
 
 use std::net::Ipv4Addr;
 
+use orrery_api::types::Pod;
 use orrery_api::{Object, Resource};
-use orrery_cluster::Cluster;
+use orrery_cluster::{Cluster, Session};
 use orrery_sim::SharedSort;
 use orrery_view::tutorial::Block;
 
+use super::entry::Entry;
 use super::lines;
 use super::settling::objects;
-use crate::own_names;
+use super::steps::NODE_LOGIN;
+use crate::text::{patterns, words};
+use crate::{own_names, placeholder};
+
+patterns! {
+    TOKEN_PLACEHOLDER = "(?i)token|토큰";
+    TOKEN = r"eyJ[\w-]+\.[\w-]+\.[\w-]+";
+}
+
+/// Returns the command with what a reader would copy from the earlier commands: the token that was
+/// printed last, or the node of the pod that was named last.
+pub(super) fn recall(command: &str, entries: &[Entry], session: &Session) -> Option<String> {
+    let mut past = entries.iter().rev().filter(|it| it.at.is_past(session));
+    if command == NODE_LOGIN {
+        let pod = past.find_map(|entry| {
+            let mut pods = objects(session.cluster(), Resource::PODS);
+            pods.find(|pod| words(&entry.text).any(|word| word == pod.name()))
+        })?;
+        let node = &pod.get::<Pod>()?.spec.node_name;
+        return (!node.is_empty()).then(|| format!("ssh {node}"));
+    }
+    let blank = placeholder(command).filter(|blank| TOKEN_PLACEHOLDER.is_match(blank))?;
+    let before = command.split(blank).next()?.trim_end_matches(['=', ' ']);
+    if !before.ends_with("--token") || before.contains("kubeadm") {
+        return None;
+    }
+    let mut outputs = past.filter_map(|it| Some(&it.past_end(session)?.reading.output));
+    let mut tokens = TOKEN.find_iter(outputs.find(|output| TOKEN.is_match(output))?);
+    let token = tokens.next().filter(|_| tokens.next().is_none())?;
+    Some(command.replace(blank, token.as_str()))
+}
 
 /// Returns the command for this cluster, if that differs from the author's.
 pub(super) fn adapt(command: &str, cluster: &Cluster, blocks: &[Block]) -> Option<String> {

@@ -70,7 +70,7 @@ impl Runner {
         }
         let selected = session.cluster().terminal().selected();
         let container = match step.place {
-            Place::Host => None,
+            Place::Host | Place::Node => None,
             Place::Current => Some(selected),
             Place::Container => self.latest_container(session).or(Some(selected)),
         };

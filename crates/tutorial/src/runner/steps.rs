@@ -5,13 +5,27 @@ use orrery_diagnosis::applied::apply_line;
 use orrery_scenario::user_file;
 
 use super::lines;
+use crate::text::patterns;
 use crate::{Plan, ShellCommand};
+
+/// The login that a page asks for in words. The reader is offered it with the node's name.
+pub(super) const NODE_LOGIN: &str = "ssh <node>";
+
+patterns! {
+    SENDS_TO_NODE = concat!(
+        r"(?i)(확인한|해당|그|[된는]) (워커 ?)?(노드|node) ?(의 터미널|에서|(에|로) (접속|이동))",
+        r"|\b(on|log ?in ?to|ssh (in)?to|terminal of) (that|the pod's) (worker|node)\b",
+    );
+    SHOWS_NODE = r"get po.*(-o[ =]?wide|nodeName)";
+}
 
 /// Where a command belongs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Place {
     Host,
     Container,
+    /// The node of the [`NODE_LOGIN`] with which its block begins.
+    Node,
     /// Wherever the command before it left the shell.
     Current,
 }
@@ -39,8 +53,8 @@ fn commands(plan: &Plan) -> &[ShellCommand] {
     if let Plan::Shell { commands, .. } = plan { commands } else { &[] }
 }
 
-/// Returns the steps of one of a page's blocks.
-pub(super) fn steps(plans: &[Plan], block: usize) -> Vec<Step> {
+/// Returns the steps of one of a page's blocks, which follows the paragraph `lead`.
+pub(super) fn steps(plans: &[Plan], block: usize, lead: &str) -> Vec<Step> {
     if let Plan::File { name, text, applies } = &plans[block] {
         let mut all = vec![Command::Write { name: name.clone(), text: text.clone() }];
         if *applies {
@@ -56,7 +70,22 @@ pub(super) fn steps(plans: &[Plan], block: usize) -> Vec<Step> {
         line: it.line,
         place,
     };
-    placed.map(step).collect()
+    let steps: Vec<Step> = placed.map(step).collect();
+    let is_for_node = SENDS_TO_NODE.is_match(lead)
+        && all[..before].last().is_some_and(|it| SHOWS_NODE.is_match(&it.text))
+        && !steps.iter().any(|it| lines::is_for_host(it.text()));
+    if is_for_node { on_node(steps) } else { steps }
+}
+
+/// Puts steps between a login to a pod's node and its `exit`.
+fn on_node(mut steps: Vec<Step>) -> Vec<Step> {
+    let typed = |line: &str| Step::on_host(Command::Type { line: line.to_owned() });
+    if let Some(last) = steps.last().filter(|it| !lines::is_exit(it.text())) {
+        steps.push(Step { line: last.line, ..typed("exit") });
+    }
+    steps.iter_mut().for_each(|step| step.place = Place::Node);
+    steps.insert(0, typed(NODE_LOGIN));
+    steps
 }
 
 /// Returns the part of a prompt that stays when the directory changes.

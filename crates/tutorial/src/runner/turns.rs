@@ -176,7 +176,8 @@ impl Runner {
     }
 
     fn adapt(&self, step: &Step, session: &Session) -> Option<String> {
-        own_values::adapt(step.text(), session.cluster(), &self.page.blocks)
+        own_values::recall(step.text(), &self.entries, session)
+            .or_else(|| own_values::adapt(step.text(), session.cluster(), &self.page.blocks))
     }
 
     /// Waits for a job's latest command, or leaves it running.
@@ -210,11 +211,19 @@ impl Runner {
             None
         } else if step.place == Place::Container {
             Some(if lines::is_exit(step.text()) { Outcome::Done } else { Outcome::NoShell })
-        } else if self.home.is_some() && shell.login().is_none() {
+        } else if self.home.is_some() && shell.login().is_none()
+            || step.place == Place::Node && !self.has_logged_in(session)
+        {
             Some(Outcome::NoShell)
         } else {
             has_open_quote(step.text()).then_some(Outcome::Incomplete)
         }
+    }
+
+    /// Returns whether the login with which the running block began has succeeded.
+    fn has_logged_in(&self, session: &Session) -> bool {
+        let login = self.entries.iter().rfind(|it| it.is_first);
+        login.is_some_and(|it| it.read(session).outcome == Some(Outcome::Done))
     }
 
     fn start_step(&mut self, job: &mut Job, session: &mut Session) {
