@@ -72,6 +72,14 @@ pub(super) fn needs_pods(text: &str) -> bool {
         || text.contains(".podIP")
 }
 
+/// Returns whether a command would undo or overtake what the commands up to `previous` have begun.
+pub(super) fn overtakes(text: &str, previous: &str) -> bool {
+    let is = |text: &str, verbs: &[&str]| is_for_host(text) && has(text, verbs);
+    is(text, &["scale", "set", "undo", "taint", "drain"])
+        || is(text, &["delete"]) && !is(previous, &["delete"])
+        || is(text, &["apply"]) && is(previous, &["scale", "set"])
+}
+
 /// Returns whether a command is meant to meet a change while it is under way.
 pub(super) fn follows_change(text: &str) -> bool {
     is_watch(text) || has(text, &["rollout"]) && has(text, &["status", "pause"])

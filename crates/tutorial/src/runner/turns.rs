@@ -66,7 +66,9 @@ impl Job {
 
     fn settles_before(&self, text: &str) -> bool {
         let is_slow = if self.started == 0 { self.settles_first } else { self.is_transcript };
-        lines::needs_pods(text) || is_slow && !lines::follows_change(text)
+        let previous = self.steps[..self.started].last();
+        let overtakes = previous.is_some_and(|it| lines::overtakes(text, it.text()));
+        overtakes || lines::needs_pods(text) || is_slow && !lines::follows_change(text)
     }
 }
 

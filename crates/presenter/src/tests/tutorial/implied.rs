@@ -42,3 +42,9 @@ fn a_block_for_the_node_of_a_pod_runs_there_or_nowhere() {
         assert!(declined.state == Failed && !declined.output.contains("at workstation"));
     }
 }
+
+#[test]
+fn pods_start_before_the_same_block_replaces_them() {
+    let text = format!("{WEB}\nkubectl set image deploy/web nginx=nginx:absent\nkubectl get pods");
+    assert_eq!(Reader::new(&[&text]).run(0).output.matches("Running").count(), 3);
+}
