@@ -43,8 +43,10 @@ jobs:
         with:
           cache: browser
           npm-locks: "**/package-lock.json"
-      - name: Install Korean fonts, which the layout tests need
-        run: sudo apt-get update && sudo apt-get install -y --no-install-recommends fonts-noto-cjk
+      - name: Install WebKitGTK, and the Korean fonts that the layout tests need
+        run: |
+          sudo apt-get update
+          sudo apt-get install -y --no-install-recommends webkit2gtk-driver xvfb fonts-noto-cjk
       - run: cargo xtask test wasm size replay e2e
         env:
           CHROME: /usr/bin/google-chrome

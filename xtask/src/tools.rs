@@ -25,6 +25,8 @@ pub const NPM: &str = if cfg!(windows) { "npm.cmd" } else { "npm" };
 const NODE_MAJOR_MIN: u32 = 20;
 /// The newest kubectl on conda-forge.
 pub const KUBECTL_PACKAGE: &str = "kubernetes-client=1.34";
+/// The Debian packages of WebKitGTK's WebDriver server, and of a display for its browser.
+pub const WEBKIT_PACKAGES: [&str; 2] = ["webkit2gtk-driver", "xvfb"];
 /// The headless shell's executable names: Debian's, which is also its package, and Google's.
 const HEADLESS_SHELL_NAMES: [&str; 2] = ["chromium-headless-shell", "chrome-headless-shell"];
 /// Chromium's executable names in search order: Debian, Ubuntu, Google's packages, macOS.
@@ -261,6 +263,15 @@ pub fn firefox() -> Result<Option<PathBuf>> {
         return Ok(found);
     }
     try_apt_install(&["firefox-esr"])?;
+    Ok(locate())
+}
+
+/// Finds WebKitGTK's WebDriver server, if Xvfb is there too. In CI, installs both with apt.
+pub fn webkit_driver() -> Result<Option<PathBuf>> {
+    let locate = || find("Xvfb").and_then(|_| find("WebKitWebDriver"));
+    if locate().is_none() && is_ci() {
+        try_apt_install(&WEBKIT_PACKAGES)?;
+    }
     Ok(locate())
 }
 

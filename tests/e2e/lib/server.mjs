@@ -28,13 +28,14 @@ const types = {
  * Serves the directory `files` under `basePath` until `close()`. With `compressed`, it sends the
  * Brotli-compressed copies, as a production server would; `cacheable` adds a cache header, and a
  * `connection` slows the responses. The result has the page's `url` and `requests`, the path of
- * every request so far.
+ * every request so far. A `plain` server sends neither the policy nor a CORS header.
  */
 export async function startServer({
   files = dist,
   basePath = "/a/folder/",
   compressed = false,
   cacheable = false,
+  plain = false,
   connection = { send: (response, body) => response.end(body) },
 } = {}) {
   const requests = [];
@@ -44,7 +45,7 @@ export async function startServer({
     requests.push(pathname);
     if (cacheable) response.setHeader("cache-control", "max-age=600");
     if (!responses.has(pathname)) {
-      responses.set(pathname, loadResponse(pathname, files, basePath, compressed));
+      responses.set(pathname, loadResponse(pathname, { files, basePath, compressed, plain }));
     }
     responses.get(pathname).then(
       ([headers, body]) => connection.send(response.writeHead(200, headers), body),
@@ -62,13 +63,14 @@ export async function startServer({
   };
 }
 
-async function loadResponse(path, files, basePath, compressed) {
+async function loadResponse(path, { files, basePath, compressed, plain }) {
   if (!path.startsWith(basePath)) throw new Error("outside the base path");
   const name = path.slice(basePath.length);
   const file = join(files, normalize(/(^|\/)$/.test(name) ? `${name}index.html` : name));
   if (!file.startsWith(files)) throw new Error("outside the page");
   const body = await readFile(file);
   const headers = { "content-type": types[extname(file)] ?? "application/octet-stream" };
+  if (plain) return [headers, body];
   // Requests from sandboxed frames and other sites are cross-origin.
   headers["access-control-allow-origin"] = "*";
   if (extname(file) === ".html") headers["content-security-policy"] = policyFor(String(body));

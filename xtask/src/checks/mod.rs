@@ -5,6 +5,7 @@
 
 #[cfg(test)]
 mod features;
+mod generators;
 mod install;
 mod javascript;
 mod libtest;
@@ -22,7 +23,7 @@ use crate::modules::Profile;
 use crate::{Result, page, size, tools, unknown_argument};
 use report::Report;
 use requirements::Tool::{
-    self, Chromium, Firefox, Fonts, Git, Kubectl, Linters, Node, Python, Wasm,
+    self, Chromium, Firefox, Fonts, Generators, Git, Kubectl, Linters, Node, Python, Wasm, WebKit,
 };
 
 /// One kind of test.
@@ -91,7 +92,7 @@ const STEPS: [Step; 8] = [
     Step {
         name: "e2e",
         title: "end-to-end tests",
-        tools: &[Node, Wasm, Chromium, Fonts, Firefox],
+        tools: &[Node, Wasm, Chromium, Fonts, Firefox, WebKit, Generators],
         needs_page: true,
         run: web::e2e,
     },

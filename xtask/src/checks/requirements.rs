@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 use std::process::Command;
 
+use super::generators;
 use crate::console::{output, run};
 use crate::{Result, tools};
 
@@ -21,14 +22,17 @@ pub enum Tool {
     /// The Korean font with which the layout tests measure text.
     Fonts,
     Firefox,
+    WebKit,
     Kubectl,
     Python,
+    /// MkDocs Material and VitePress.
+    Generators,
 }
 
 impl Tool {
     /// Returns whether its tests are skipped without it, outside CI.
     fn is_optional(self) -> bool {
-        matches!(self, Self::Firefox | Self::Kubectl | Self::Python)
+        matches!(self, Self::Firefox | Self::WebKit | Self::Kubectl | Self::Python)
     }
 
     /// Finds or installs the tool.
@@ -47,12 +51,17 @@ impl Tool {
             Self::Firefox => tools::firefox()?.map(drop).ok_or_else(|| {
                 "Firefox is missing. Set FIREFOX, or run: sudo apt-get install firefox-esr".into()
             }),
+            Self::WebKit => tools::webkit_driver()?.map(drop).ok_or_else(|| {
+                let packages = tools::WEBKIT_PACKAGES.join(" ");
+                format!("WebKitGTK is missing. On Debian, run: sudo apt-get install {packages}")
+            }),
             Self::Kubectl => tools::kubectl()?.map(drop).ok_or_else(|| {
                 let package = tools::KUBECTL_PACKAGE;
                 format!("kubectl is missing. Set KUBECTL, or run: conda install -c conda-forge {package}")
             }),
             Self::Python if std::env::var_os("PYTHON").is_some() => Ok(()),
             Self::Python => tools::ensure_program("python3"),
+            Self::Generators => generators::install().map(drop),
         }
     }
 }

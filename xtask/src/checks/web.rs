@@ -2,6 +2,7 @@
 
 use std::process::Command;
 
+use super::generators;
 use super::report::Report;
 use crate::console::run;
 use crate::tools::Bindgen;
@@ -28,6 +29,8 @@ pub fn e2e(filter: &[String], report: &mut Report) -> Result<()> {
     tools::install_npm_packages(scorm::PACKAGE)?;
     let mut node = tools::browser_script()?;
     node.envs(tools::firefox()?.map(|program| ("FIREFOX", program)));
+    node.envs(tools::webkit_driver()?.map(|program| ("WEBKIT_DRIVER", program)));
+    node.envs(generators::install()?.map(|packages| ("MKDOCS_PACKAGES", packages)));
     // The shell renders as Chromium does, but has no browser window to maintain and draw.
     node.envs(tools::headless_shell().map(|program| ("CHROME", program)));
     node.current_dir(tools::root().join("tests/e2e"));
