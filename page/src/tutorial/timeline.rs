@@ -24,16 +24,29 @@ pub fn timeline(tutorial: Tutorial) -> AnyView {
         order::sort_by(&mut starts, |one: &(Duration, usize), other| other.cmp(one));
         starts
     });
-    let marks = distinct(move || marks(&starts.get(), clock.with(|clock| clock.time_end)));
-    let head = distinct(move || clock.with(|clock| percent(clock.time, clock.time_end)));
+    // The timeline begins at the first run, also after that block is rewound or run again.
+    let first_run = StoredValue::new(Duration::MAX);
+    let span = move || {
+        if let Some(&(time, _)) = starts.get().last() {
+            first_run.set_value(time.min(first_run.get_value()));
+        }
+        let start = first_run.get_value();
+        let end = clock.with(|clock| clock.time_end);
+        if start <= end { start..end } else { Duration::ZERO..end }
+    };
+    let marks = distinct(move || marks(&starts.get(), &span()));
+    let head = distinct(move || percent(clock.with(|clock| clock.time), &span()));
     let time =
         distinct(move || format::axis(Duration::from_secs(clock.with(|it| it.time.as_secs()))));
     let seek = move |percent: usize| {
         let page = tutorial.page();
+        let span = untrack(span);
         page.send(Intent::Pause);
         page.send(Intent::Seek(match percent {
             100 => SeekTo::Now,
-            _ => SeekTo::Time(clock.with_untracked(|clock| clock.time_end) * percent as u32 / 100),
+            _ => SeekTo::Time(
+                span.start + span.end.saturating_sub(span.start) * percent as u32 / 100,
+            ),
         }));
     };
     let mark = |Mark { number, percent }| {

@@ -2,9 +2,12 @@
 //!
 //! Invariant: the sentence names a change only if kubectl has reported it.
 
-use orrery_i18n::{Message, dock as texts};
+use orrery_i18n::{Message, dock as texts, shorten};
 use orrery_view::subject::ObjectId;
 use orrery_view::tutorial::{BlockState, BlockView};
+
+/// Maximum number of characters quoted of a command. A Korean sentence has its verb after them.
+const COMMAND_MAX: usize = 36;
 
 /// The desired number of pods of each workload.
 pub type Replicas = Vec<(ObjectId, u32)>;
@@ -14,7 +17,7 @@ pub fn caption(block: &BlockView, before: &Replicas) -> Message {
     match block.state {
         BlockState::Idle => texts::INVITATION.into(),
         BlockState::Asking => texts::ASKING.into(),
-        BlockState::Waiting | BlockState::Running => texts::started(&block.summary),
+        BlockState::Waiting | BlockState::Running => texts::started(&command(block)),
         BlockState::Failed => texts::FAILED.into(),
         BlockState::NotSimulated => texts::NOT_SIMULATED.into(),
         BlockState::Stopped => texts::STOPPED.into(),
@@ -22,9 +25,13 @@ pub fn caption(block: &BlockView, before: &Replicas) -> Message {
             texts::saved(&block.label)
         }
         BlockState::Done => {
-            only_change(block, before).unwrap_or_else(|| texts::ran(&block.summary))
+            only_change(block, before).unwrap_or_else(|| texts::ran(&command(block)))
         }
     }
+}
+
+fn command(block: &BlockView) -> String {
+    shorten(&block.summary, COMMAND_MAX)
 }
 
 /// Describes the change that a block reports, if there is exactly one.
@@ -37,7 +44,7 @@ fn only_change(block: &BlockView, before: &Replicas) -> Option<Message> {
             "created" | "exposed" => Some(texts::created(&object)),
             "configured" | "patched" | "edited" | "image updated" => Some(texts::changed(&object)),
             "drained" => Some(texts::drained(name)),
-            "scaled" => scaled(block, name, before).or_else(|| Some(texts::ran(&block.summary))),
+            "scaled" => scaled(block, name, before).or_else(|| Some(texts::ran(&command(block)))),
             _ => None,
         }
     };

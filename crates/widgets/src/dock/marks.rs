@@ -1,5 +1,6 @@
 //! The places of the blocks' numbers on the timeline.
 
+use std::ops::Range;
 use std::time::Duration;
 
 /// The least distance between two numbers, in percent of the timeline.
@@ -12,16 +13,17 @@ pub struct Mark {
     pub percent: usize,
 }
 
-/// Returns the place of `time` on a timeline that ends at `end`.
-pub fn percent(time: Duration, end: Duration) -> usize {
-    (time.as_secs_f64() * 100.0 / end.as_secs_f64().max(0.001)).round().min(100.0) as usize
+/// Returns the place of `time` on a timeline that shows `span`.
+pub fn percent(time: Duration, span: &Range<Duration>) -> usize {
+    let offset = |time: Duration| time.saturating_sub(span.start).as_secs_f64();
+    (offset(time) * 100.0 / offset(span.end).max(0.001)).round().min(100.0) as usize
 }
 
 /// Places the start times and numbers of blocks, which come latest first.
-pub fn marks(starts: &[(Duration, usize)], end: Duration) -> Vec<Mark> {
+pub fn marks(starts: &[(Duration, usize)], span: &Range<Duration>) -> Vec<Mark> {
     let mut marks: Vec<Mark> = Vec::new();
     for &(time, number) in starts {
-        let percent = percent(time, end);
+        let percent = percent(time, span);
         let neighbor = marks.iter().rfind(|mark| mark.number.is_some());
         let has_room = neighbor.is_none_or(|mark| mark.percent >= percent + DISTANCE_MIN);
         marks.push(Mark { number: has_room.then_some(number), percent });
@@ -36,7 +38,7 @@ mod tests {
     #[test]
     fn of_two_close_blocks_the_later_keeps_its_number() {
         let at = Duration::from_secs;
-        let marks = marks(&[(at(49), 3), (at(48), 2), (at(0), 1)], at(50));
+        let marks = marks(&[(at(69), 3), (at(68), 2), (at(20), 1)], &(at(20)..at(70)));
         let places: Vec<_> = marks.iter().map(|mark| (mark.number, mark.percent)).collect();
         assert_eq!(places, [(Some(3), 98), (None, 96), (Some(1), 0)]);
     }
