@@ -84,12 +84,15 @@ export class Session {
     const unused = new Map(this.#panels.map((panel) => [panel.block.root, panel]));
     this.#panels = blocks.flatMap((block, index) => {
       if (!isRunnable(block) || hasMark(block.source, "separate")) return [];
-      const panel = unused.get(block.root) ?? new Panel(block, this);
-      unused.delete(block.root);
+      const key = `${id} ${index} ${hashOf(block.source.text)}`;
+      // Docusaurus replaces its blocks after hydration, when the reader may have pressed Run.
+      const replaced = this.#panels.find((it) => it.key === key && !it.block.root.isConnected);
+      const panel = unused.get(block.root) ?? replaced ?? new Panel(block, this);
+      if (panel === replaced) sizes.unobserve(panel.block.root);
+      unused.delete(panel.block.root);
       placeAfter(block.root, panel.element);
       sizes.observe(block.root);
       sizes.observe(panel.element);
-      const key = `${id} ${index} ${hashOf(block.source.text)}`;
       return Object.assign(panel, { block, index, key });
     });
     for (const [root, panel] of unused) {

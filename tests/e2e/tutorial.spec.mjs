@@ -123,6 +123,16 @@ test("a course keeps its cluster on the next page, and a separate block has its 
   });
 });
 
+test("a block runs although the site replaces it while the cluster loads", () =>
+  visit({ content: code("echo hello") }, async (page) => {
+    await button(page, "Run").evaluate((run) => {
+      run.click();
+      const pre = document.querySelector("pre");
+      pre.replaceWith(pre.cloneNode(true));
+    });
+    await seeOutput(block(page, 1), "hello");
+  }));
+
 test("a missing set-up is reported, and nothing runs without it", () => {
   const attributes = 'data-setup="missing.case"';
   return visit({ content: code("ls"), attributes, failedLoads: [/missing/] }, async (page) => {
