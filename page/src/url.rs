@@ -82,14 +82,15 @@ pub fn view_params(panes: &[Pane], others: Vec<(&'static str, String)>) -> Strin
 /// Returns the URL of the full page with this view. `document` replaces the hash, if there is one.
 pub fn full_page_url(centre: Centre, document: Option<String>) -> String {
     let location = window().location();
-    let path = location.pathname().unwrap_or_default();
+    let address = location.href().unwrap_or_default();
+    let page = address.split(['?', '#']).next().unwrap_or_default();
     let hash = document.map_or_else(|| location.hash().unwrap_or_default(), |it| format!("#{it}"));
     let query = query().map_or_else(String::new, |query| {
         ["embed", "tutorial", "play", "view"].iter().for_each(|name| query.delete(name));
         centre.slug().into_iter().for_each(|view| query.set("view", view));
         query.to_string().into()
     });
-    format!("{path}?{query}{hash}")
+    format!("{page}?{query}{hash}")
 }
 
 /// Sets query parameters; `None` removes one. Adds a history entry if `push` is set.
