@@ -2,8 +2,8 @@
 // `.code`; `Panel.measure` supplies the lengths.
 
 export const PANEL_CSS = `
-:host { all: initial; display: flow-root; font-family: inherit; color: inherit; }
-:host { margin: 0 0 20px !important; contain: inline-size; }
+:host { all: initial; display: flow-root; color: inherit; }
+:host { margin: 0 0 20px !important; contain: inline-size; scroll-margin: 16px; }
 [hidden], p:empty, pre:empty { display: none !important; }
 * { box-sizing: border-box; }
 .card {
@@ -11,13 +11,15 @@ export const PANEL_CSS = `
   --accent: #2f54d1; --ok: #00714a; --wait: #7a5d00; --bad: #8b0709;
   position: relative; z-index: 2; display: flex; flex-direction: column; overflow: hidden;
   border-radius: 6px; box-shadow: 0 0 0 1px var(--line);
-  font-size: 13px; line-height: 1.5; color-scheme: light; pointer-events: none;
+  font: 13px/1.5 -apple-system, "Segoe UI", "Noto Sans CJK KR", system-ui, sans-serif;
+  color-scheme: light; pointer-events: none;
 }
 .dark {
   --surface: #171c28; --sunken: #10141d; --line: #465068; --ink: #d5dbe8;
   --accent: #7f9dff; --ok: #4afaa5; --wait: #efca1c; --bad: #ff8a9a;
   color-scheme: dark;
 }
+::slotted(*) { margin-top: 8px; overflow: hidden; border-radius: 6px; outline: 1px solid #8886; }
 .slide { font-size: 20px; }
 .slide pre { flex: 0 .1 auto; }
 .current { box-shadow: 0 0 0 2px var(--accent); }
@@ -29,16 +31,27 @@ p, pre, textarea {
 p { display: flex; flex-wrap: wrap; align-items: center; gap: .5em; overflow-wrap: anywhere; }
 pre, textarea, label, input { font: 1em/1.5 ui-monospace, Menlo, Consolas, monospace; }
 pre, textarea { overflow: auto; white-space: pre; outline-offset: -2px; }
-pre { max-height: min(26em, 36vh); background: var(--sunken); }
+pre { max-height: min(26em, 36vh); padding-block: .7em; }
+pre, .input { background: var(--sunken); }
+.prose { white-space: pre-wrap; overflow-wrap: anywhere; }
+:focus-visible { outline: 2px solid var(--accent); }
+button:focus-visible { outline-offset: 1px; }
 textarea { flex: auto; height: calc(var(--height) + 3em); resize: none; }
+textarea { border-bottom: 1px dashed var(--accent); }
 label { display: flex; flex: 1; align-items: center; gap: .5em; }
-input { flex: 1; width: 6em; }
+input {
+  flex: 1; width: 6em; padding: .2em .5em; border: 1px solid var(--line); border-radius: 4px;
+  background: var(--surface); color: inherit;
+}
 mark { border-radius: 3px; background: #7f9dff44; color: inherit; }
 b { min-width: 1.7em; border: 1px solid var(--line); border-radius: 1em; text-align: center; }
 .name { flex: 1; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
-.notes { white-space: pre-line; }
+.notes { white-space: pre-line; word-break: keep-all; }
 .done { color: var(--ok); }
-.done::before { content: "✓ " / ""; }
+.done::before {
+  content: ""; display: inline-block; width: .3em; height: .6em; margin: 0 .6em .1em;
+  border: solid; border-width: 0 2px 2px 0; rotate: 45deg;
+}
 .failed { color: var(--bad); }
 .not-simulated, .notes { color: var(--wait); }
 button {
@@ -52,7 +65,7 @@ button:hover { border-color: var(--accent); }
 }
 .run::before { clip-path: polygon(0 0, 100% 50%, 0 100%); }
 .again::before { content: "↻ " / ""; }
-.next, .current b {
+.next, .current b, .question :first-child {
   border-color: var(--accent); background: var(--accent); color: var(--surface); font-weight: 600;
 }
 @media (max-width: 600px) {
@@ -62,7 +75,7 @@ button:hover { border-color: var(--accent); }
 }
 @media print {
   :host, .card { display: contents; }
-  p, .code { display: none; }
+  p, .code, slot { display: none; }
   pre, textarea { width: 100%; max-height: none; white-space: pre-wrap; }
-  pre, textarea { background: none; color: inherit; }
+  pre, textarea { border-left: 2px solid #888; background: none; color: inherit; }
 }`;

@@ -10,6 +10,9 @@ import { translate } from "./texts.js";
 /** @import { Session } from "./session.js" */
 /** @import { View } from "./storage.js" */
 
+/** Output with columns scrolls sideways. Any other wraps. */
+const COLUMNS = /\S( {2}|\t)/;
+
 const panelSheet = styleSheet(PANEL_CSS);
 
 /**
@@ -43,7 +46,7 @@ export class Panel {
   #edit = addChild(this.#bar, "button", "quiet");
   #run = addChild(this.#bar, "button");
   #output = addChild(this.#card, "pre");
-  #inputRow = addChild(this.#card, "p");
+  #inputRow = addChild(this.#card, "p", "input");
   #label = addChild(this.#inputRow, "label");
   #prompt = addChild(this.#label, "span");
   #input = addChild(this.#label, "input");
@@ -118,6 +121,7 @@ export class Panel {
     if (isTyping ? !key.startsWith("Page") : /^( |Enter)$/.test(key)) event.stopPropagation();
     if (key !== "Enter" || event.isComposing) return;
     if (target === this.#input) {
+      if (!this.view?.prompt) return;
       this.#session.act(this, { action: "input", line: this.#input.value });
       this.#input.value = "";
     } else if (isTyping && (event.ctrlKey || event.metaKey)) {
@@ -154,11 +158,26 @@ export class Panel {
 
     this.#renderEditor(progress.edits[this.key]);
     this.#renderOutput(view);
-    setText(this.#prompt, shown?.prompt);
-    this.#inputRow.hidden = !shown?.prompt;
+    this.#renderInput(shown?.prompt);
     setText(this.#notes, this.error || shown?.notes.join("\n"));
     this.#renderChoices((isLive && view?.choices) || []);
-    if (focused && !focused.clientHeight) this.#run.focus({ preventScroll: true });
+    this.#choices.className = shown?.state === "asking" ? "question" : "";
+    if (focused && !this.#shadow.activeElement?.clientHeight) {
+      this.#run.focus({ preventScroll: true });
+    }
+  }
+
+  /** @param {string} [prompt] */
+  #renderInput(prompt) {
+    const focused = this.#shadow.activeElement;
+    // The prompt is away while a typed command runs, and the reader types on.
+    if (focused === this.#input && this.#isBusy && !prompt) return;
+    const wasHidden = this.#inputRow.hidden;
+    setText(this.#prompt, prompt);
+    this.#inputRow.hidden = !prompt;
+    if (prompt && wasHidden && focused instanceof HTMLButtonElement) {
+      this.#input.focus({ preventScroll: true });
+    }
   }
 
   /** @param {string} [text] */
@@ -178,6 +197,7 @@ export class Panel {
     const pre = this.#output;
     const isAtEnd = pre.scrollHeight - pre.scrollTop - pre.clientHeight < 8;
     pre.ariaLabel = translate("output");
+    pre.className = COLUMNS.test(output) ? "" : "prose";
     pre.textContent = "";
     for (const part of output.split(/^(\S+)/m)) {
       (pods.includes(part) ? addChild(pre, "mark") : pre).append(part);

@@ -10,6 +10,7 @@ import { loadProgress, saveProgress } from "./storage.js";
 import { readerLanguage, settings, translate } from "./texts.js";
 
 /** @import { Block, Source } from "./blocks.js" */
+/** @import { View } from "./storage.js" */
 
 /** How long the frame may stay silent before the reader is told, in milliseconds. */
 const LOAD_TIMEOUT = 15_000;
@@ -204,6 +205,8 @@ export class Session {
     this.isLoading = true;
     if (this.current) this.current.error = "";
     this.draw();
+    // A stored session opens paused, which would leave a running command without its output.
+    if (this.#panels.some(({ view }) => view?.state === "running")) this.#send({}, "play");
     this.#flush();
   }
 
@@ -211,9 +214,9 @@ export class Session {
    * Sends a request if the frame is ready, and returns its id.
    * @param {object} value
    */
-  #send(value) {
+  #send(value, type = "tutorial") {
     this.#lastId += 1;
-    this.#port?.postMessage({ id: this.#lastId, type: "tutorial", value });
+    this.#port?.postMessage({ id: this.#lastId, type, value });
     return this.#lastId;
   }
 
@@ -231,12 +234,15 @@ export class Session {
     } else if (type === "block" && panel && !this.#pageRequest) {
       this.isLive = true;
       this.isLoading = false;
-      this.progress.views[panel.key] = value;
+      this.#setView(panel, value);
       this.#saveSoon();
       redraw();
     } else if (type === "state") {
       this.progress.state = value;
-      if (!value) this.progress.views = {};
+      if (!value) {
+        this.progress.views = {};
+        this.current = undefined;
+      }
       this.#saveSoon();
       redraw();
     } else if (type === "fold" && this.#dock) {
@@ -247,6 +253,19 @@ export class Session {
       this.#isFollowing = false;
       panel.element.scrollIntoView({ block: "center" });
     }
+  }
+
+  /**
+   * @param {Panel} panel
+   * @param {View} view
+   */
+  #setView(panel, view) {
+    const hadRun = panel.hasRun;
+    this.progress.views[panel.key] = view;
+    if (hadRun === panel.hasRun || document.activeElement !== this.#frame) return;
+    // The reader has moved through time in the dock.
+    this.#isFollowing = false;
+    this.current = this.#panels.findLast((other) => other.hasRun);
   }
 
   /** @param {string} error */

@@ -133,6 +133,38 @@ test("a block runs although the site replaces it while the cluster loads", () =>
     await seeOutput(block(page, 1), "hello");
   }));
 
+test("the reader types on in a container, and a rewind moves the page's current block", () => {
+  const content = code("kubectl run web --image=nginx") + code("kubectl exec -it web -- sh");
+  return visit({ content }, async (page) => {
+    await button(block(page, 1), "Run").click();
+    await seeOutput(block(page, 1), "pod/web created");
+    const shell = block(page, 2);
+    await button(shell, "Run").click();
+    await shell.locator("input:focus").waitFor();
+    await page.keyboard.type("sleep 4; hostname\n");
+    await seeOutput(shell, /^web$/m);
+    await button(shell, "Run again").waitFor();
+    await page.keyboard.type("echo again\n");
+    await seeOutput(shell, /^web$.*^again$/ms);
+
+    await button(page.frameLocator("iframe"), "Rewind to here").click();
+    await block(page, 1).locator(".current").waitFor();
+    await shell.locator(".next").waitFor();
+  });
+});
+
+test("a command that ran during a reload goes on, and Reset leaves no block current", () =>
+  visit({ content: code("echo begun; sleep 12; echo ended") }, async (page) => {
+    await button(page, "Run").click();
+    await seeOutput(block(page, 1), "begun");
+    await page.reload();
+    await button(page, "Resume cluster").click();
+    await seeOutput(block(page, 1), "ended");
+    await button(page.frameLocator("iframe"), "Reset").click();
+    await button(page, "Run").waitFor();
+    assert.equal(await page.locator(".current").count(), 0);
+  }));
+
 test("a missing set-up is reported, and nothing runs without it", () => {
   const attributes = 'data-setup="missing.case"';
   return visit({ content: code("ls"), attributes, failedLoads: [/missing/] }, async (page) => {
