@@ -44,6 +44,18 @@ async function run(page, line, text) {
   await line.press("Enter");
 }
 
+test("a hint's button repeats the command so that it works on this cluster", () =>
+  visit({ paused: false }, async (page, line) => {
+    for (const [command, name, hasText] of [
+      ["kubectl cordon node01", "Use node-1 instead", "node/node-1 cordoned"],
+      ["curl -k https://10.96.0.1/version", "Run on a node", "gitVersion"],
+    ]) {
+      await run(page, line, command);
+      await page.getByRole("button", { name }).click();
+      await page.locator(".terminal__line", { hasText }).waitFor();
+    }
+  }));
+
 test("Tab completes input, and moves focus when the line is empty", () =>
   visit({}, async (page, line) => {
     await line.click();
