@@ -44,7 +44,8 @@ test("a link opens the same cluster at the same time in a new session", async ()
   const sent = await playground.visit({}, async (page) => {
     await run(page, "kubectl create deployment web --image=nginx --replicas=2", "deployment.apps/web created");
     const dialog = await share(page);
-    assert.match(await dialog.locator(".share__note").innerText(), /\d+ characters.* 1 command/);
+    const note = dialog.locator(".share__note").first();
+    assert.match(await note.innerText(), /\d+ characters.* 1 command/);
     return {
       link: await dialog.getByRole("textbox", { name: "Link" }).inputValue(),
       time: await page.locator(".position__time").innerText(),

@@ -79,8 +79,10 @@ class Controls {
       this.#action(texts.animation, () =>
         this.#save(animation(session, this.#span(), this.#report)),
       ),
-      create("label", { className: "share__second" }, texts.from, this.from),
-      create("label", { className: "share__second" }, texts.to, this.to),
+      row(
+        create("label", { className: "share__second" }, texts.from, this.from),
+        create("label", { className: "share__second" }, texts.to, this.to),
+      ),
     );
     return [pictures, spans, this.progress, this.status, this.snippet];
   }
