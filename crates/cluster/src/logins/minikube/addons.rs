@@ -10,12 +10,14 @@ use super::{Outcome, echo, exiting, printed, run_script, table};
 use crate::Cluster;
 
 const INGRESS: &str = include_str!("../../../../../examples/ingress-nginx.yaml");
+const ADMISSION: &str = include_str!("ingress-admission.yaml");
 const METRICS: &str = include_str!("../../../../../examples/metrics-server.yaml");
 const METALLB: &str = include_str!("../../../../../examples/metallb.yaml");
 const POOL: &str = include_str!("../../../../../examples/metallb-pool.yaml");
 
 /// The edits that make the library's ingress-nginx serve every Ingress at the primary node.
-const INGRESS_EDITS: [(&str, &str); 7] = [
+const INGRESS_EDITS: [(&str, &str); 8] = [
+    ("- --ingress-class=nginx", "- --ingress-class=nginx\n        - --validating-webhook=:8443"),
     ("type: LoadBalancer", "type: NodePort"),
     (
         "--publish-service=$(POD_NAMESPACE)/ingress-nginx-controller",
@@ -79,7 +81,7 @@ impl Addon {
         let edit = |text: String, (old, new): &(&str, &str)| text.replace(old, new);
         let text = match self {
             Self::StorageClass => include_str!("storage-class.yaml").into(),
-            Self::Ingress => INGRESS_EDITS.iter().fold(INGRESS.into(), edit),
+            Self::Ingress => INGRESS_EDITS.iter().fold(INGRESS.to_owned(), edit) + ADMISSION,
             Self::MetalLb => METALLB.into(),
             Self::Metrics => METRICS.into(),
             Self::Provisioner => include_str!("storage-provisioner.yaml").into(),
