@@ -9,6 +9,7 @@ use super::capabilities::NET_ADMIN;
 use super::launch::{done, failed, not_simulated};
 use super::listeners::Protocol;
 use super::view::View;
+use orrery_userland::pgrep::program_of;
 use orrery_userland::{ProgramState, World};
 
 const LOOPBACK: &str = "1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536 qdisc noqueue qlen 1000\n    \
@@ -133,12 +134,6 @@ fn listening(view: &View<'_>, args: &[&str]) -> Vec<(String, Option<String>)> {
             (format!("{}:{}", host(it.is_loopback), it.port), first.clone().filter(|_| is_here(at)))
         })
         .collect()
-}
-
-/// Returns the base name of the program in a command line.
-pub(crate) fn program_of(command: &str) -> &str {
-    let path = command.split([' ', ':']).next().unwrap_or_default();
-    path.rsplit('/').next().unwrap_or_default()
 }
 
 /// Runs `netstat [-r] [-altunp]`.

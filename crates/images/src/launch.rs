@@ -187,7 +187,9 @@ pub(crate) fn start(
         "sysctl" => super::sysctl::sysctl(view, &args),
         "mount" => super::mounts::list(view, &args),
         "top" => processes::top(view, &args),
-        "pidof" | "pgrep" | "pkill" | "killall" => processes::find(view, name, &args),
+        "pidof" | "pgrep" | "pkill" | "killall" => {
+            orrery_userland::pgrep::find(&view.processes(), name, &args)
+        }
         "hello" if like == "hello-world" => done(0, startup::hello_world()),
         "http-echo" => {
             let text = option(rest, "-text").unwrap_or("hello-world").to_owned() + "\n";

@@ -18,6 +18,8 @@ use orrery_sim::Map;
 #[derive(Clone, Debug)]
 pub struct WatchPrinter {
     selection: Selection,
+    /// The object that was named, which must exist at the start.
+    named: Option<Key>,
     watch_only: bool,
     output_watch_events: bool,
     phase: WatchPhase,
@@ -45,6 +47,11 @@ impl WatchPrinter {
         let [target] = &targets.list[..] else {
             return Err(Error::plain("you may only specify a single resource type"));
         };
+        let named = match target.clone()? {
+            Target::Selected(_) => None,
+            Target::Named(_, key) => Some(key),
+            Target::File(manifest) => Some(manifest.key.clone()),
+        };
         let selection = match target.clone()? {
             Target::Selected(selection) => selection,
             Target::Named(resource, key) => select_by_name(resource, &key),
@@ -52,6 +59,7 @@ impl WatchPrinter {
         };
         Ok(Self {
             selection,
+            named,
             watch_only,
             output_watch_events,
             phase: WatchPhase::Listing,
@@ -71,6 +79,9 @@ impl WatchPrinter {
         match self.phase {
             WatchPhase::Listing => {
                 let (objects, revision) = ctx.list(self.selection.clone())??;
+                if let Some(key) = self.named.as_ref().filter(|_| objects.is_empty()) {
+                    ctx.get(self.selection.resource, key)??;
+                }
                 if format.is_human() {
                     let table = (*ctx.table(Call::List(self.selection.clone()))??).clone();
                     self.print_table(ctx, table, options, self.watch_only);

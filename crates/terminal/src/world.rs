@@ -23,7 +23,7 @@ use orrery_userland::shell::{Dialect, Shell};
 use orrery_userland::{self as userland, Attachment, Flavour, ProcessEnv, ProgramState};
 
 /// The programs that the terminal implements itself.
-const TERMINAL_PROGRAMS: [&str; 26] = [
+const TERMINAL_PROGRAMS: [&str; 30] = [
     "cloud",
     "curl",
     "docker",
@@ -33,13 +33,17 @@ const TERMINAL_PROGRAMS: [&str; 26] = [
     "helm",
     "help",
     "history",
+    "killall",
     "kind",
     "kubectl",
     "minikube",
     "nano",
     "nc",
     "openssl",
+    "pgrep",
+    "pidof",
     "ping",
+    "pkill",
     "scp",
     "ssh",
     "ssh-copy-id",
@@ -455,6 +459,16 @@ impl userland::World for Workstation {
             }
             "docker" | "git" | "kind" | "minikube" => {
                 return self.request_from_host(id, argv, input);
+            }
+            "killall" | "pgrep" | "pidof" | "pkill" => {
+                if self.current_env_id > 0 {
+                    let text = format!("{name}: not simulated on a node; use ps or systemctl\n");
+                    return done((userland::Stream::Err, text), 2);
+                }
+                let mut others = self.processes();
+                others.retain(|(pid, _)| *pid != id);
+                let args: Vec<&str> = args.iter().map(Str::as_str).collect();
+                return userland::pgrep::find(&others, name, &args);
             }
             "history" => return done((userland::Stream::Out, self.history()), 0),
             "help" => {

@@ -14,6 +14,8 @@ pub mod glob;
 pub mod gzip;
 mod machine;
 pub mod net;
+#[doc(hidden)]
+pub mod pgrep;
 mod pipe;
 mod process;
 pub mod regex;

@@ -167,7 +167,8 @@ pub(super) fn endpoints(object: &Value, _: Time) -> String {
             all.extend(addresses.clone().map(|address| format!("{address}:{port}")));
         }
     }
-    list_with_more(&all, "<none>")
+    // Addresses that are not ready leave the cell empty.
+    list_with_more(&all, if object.at("subsets").items().is_empty() { "<none>" } else { "" })
 }
 
 /// Formats a binding's `roleRef` as `Kind/name`.
