@@ -10,6 +10,8 @@
 
 pub mod application;
 pub mod applied;
+#[doc(hidden)]
+pub mod assumed_probes;
 mod calls;
 mod claim;
 mod container;

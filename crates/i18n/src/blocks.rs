@@ -52,6 +52,11 @@ crate::texts! {
     output_cut(kilobytes: usize, lines: usize) =
         "Only the end of the output is shown: at most {kilobytes} kB, and {lines} lines a command.",
         "출력의 끝부분만 표시합니다(최대 {kilobytes} kB, 명령당 {lines}줄).";
+    assumed_probes(image: &str) =
+        "Orrery does not know the image {image}, and assumes that it answers 200 on every path. \
+         A probe with a wrong path passes, unless an image profile lists the real paths.",
+        "{image} 이미지는 Orrery에 정보가 없어 모든 경로에 200으로 응답한다고 가정합니다. \
+         이미지 프로파일에 실제 경로를 지정하지 않으면 경로가 잘못된 프로브도 성공합니다.";
     READ_EXIT_CODE =
         "Orrery read the command's exit code", "Orrery가 명령의 종료 코드를 확인했습니다";
     MEANT_TO_FAIL = "The author expects this block to fail.", "작성자가 의도한 실패입니다.";

@@ -21,6 +21,8 @@ patterns! {
         r"(?i)(?:^|[^<$\w])(<[^\s<>|&(/][^<>|&\n]*[^\s<>|&]>",
         r"|[\[{](?:pod|파드)[ _-]?(?:name|이름|명)?[\]}])",
     );
+    /// A name whose generated end is left to the reader, such as `web-<hash>-<id>`.
+    OPEN_ENDED = r"[a-z0-9][a-z0-9-]*(?:-<(?i:[\w -]*(?:pod|id|hash|suffix|random|xxx)[\w -]*)>)+";
     AGE = r"^(\d{1,4}[smhdy]){1,2}$";
     POD_PLACEHOLDER = r"(?i)(pod|파드)[ _-]?(name|id|이름|명)?[ _-]?\d?.$";
 }
@@ -62,13 +64,21 @@ fn replace_names(command: &str, existing: &[&str], blocks: &[Block]) -> String {
     let first_line = command.lines().next().unwrap_or_default();
     let at = blocks.iter().position(|block| block.text.contains(first_line));
     let so_far = at.map_or(blocks, |at| &blocks[..=at]);
-    let mut changed = command.to_owned();
+    let mut changed = complete_names(command, existing);
     let generated = words(command).filter_map(|word| Some((word, family(word)?)));
     for (name, family) in generated.take(NAMES_MAX) {
         if existing.contains(&name) || is_chosen(name, so_far) {
             continue;
         }
-        let own = members(family, &mut existing.iter().copied());
+        let mut own = members(family, &mut existing.iter().copied());
+        // `kubectl run` once made a Deployment, and now makes a pod of that very name.
+        if let Family::Pods(workload) = family
+            && own.is_empty()
+            && existing.contains(&workload)
+            && so_far.iter().any(|block| block.text.contains(&format!("run {workload} ")))
+        {
+            own.push(workload);
+        }
         let rank = rank(name, family, own.len(), so_far);
         let mut candidates = own.iter().cycle().skip(rank).take(own.len());
         if let Some(own) = candidates.find(|own| words(&changed).all(|word| word != **own)) {
@@ -76,9 +86,26 @@ fn replace_names(command: &str, existing: &[&str], blocks: &[Block]) -> String {
         }
     }
     while let Some(blank) = placeholder(&changed).filter(|blank| POD_PLACEHOLDER.is_match(blank))
+        && !changed.contains(&format!("-{blank}"))
         && let Some(pod) = pod_for(blank, &changed, existing, so_far)
     {
         changed = changed.replace(blank, pod);
+    }
+    changed
+}
+
+/// Fills in the names that end in a placeholder.
+fn complete_names(command: &str, existing: &[&str]) -> String {
+    let wants_owner = words(command).any(|it| is_listed("rs replicaset replicasets job jobs", it));
+    let mut changed = command.to_owned();
+    for found in OPEN_ENDED.find_iter(command).take(NAMES_MAX) {
+        let start = found.as_str().split("-<").next().unwrap_or_default();
+        let workload = capture(&OWNER, start).unwrap_or(start);
+        let family = if wants_owner { Family::Owners(workload) } else { Family::Pods(workload) };
+        let own = members(family, &mut existing.iter().copied());
+        if let Some(own) = own.iter().find(|own| words(&changed).all(|word| word != **own)) {
+            changed = changed.replacen(found.as_str(), own, 1);
+        }
     }
     changed
 }

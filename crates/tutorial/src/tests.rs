@@ -246,6 +246,11 @@ fn the_authors_generated_names_become_the_readers() {
         ("<pod-name>", Some("web-7d4b9c8f55-bbbbb")),
         ("<파드 이름>", Some("web-7d4b9c8f55-bbbbb")),
         ("<pi-pod>", Some("pi-fffff")),
+        ("pi-<pod-id>", Some("pi-fffff")),
+        ("web-<hash>-<ID>", Some("web-7d4b9c8f55-bbbbb")),
+        ("web-6c9d8b7f54-<suffix>", Some("web-7d4b9c8f55-bbbbb")),
+        ("rs web-<hash>", Some("rs web-7d4b9c8f55")),
+        ("cache-<pod-id>", None),
         ("<pod-ip>", None),
         ("<cache-pod>", None),
         ("web-7d4b9c8f55-ccccc db-1 web-https web-admin api-6c9d8b7f54-4kq2x", None),
@@ -254,6 +259,14 @@ fn the_authors_generated_names_become_the_readers() {
         let changed = own_names(&command, &existing, &[listing.clone(), sh(&command)]);
         assert_eq!(changed, own.map(|own| format!("kubectl get {own}")), "{command}");
     }
+}
+
+#[test]
+fn a_pod_of_an_old_kubectl_run_loses_its_suffix() {
+    let command = "kubectl logs shop-6c9d8b7f54-4kq2x";
+    let own = own_names(command, &["shop"], &[sh("kubectl run shop --image=nginx")]);
+    assert_eq!(own.as_deref(), Some("kubectl logs shop"));
+    assert_eq!(own_names(command, &["shop"], &[]), None);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Sends the views of the blocks that have changed, with their pods and hints.
 
-use orrery_diagnosis::hints;
+use orrery_diagnosis::{assumed_probes, hints};
 use orrery_i18n::blocks as texts;
 use orrery_protocol::host::Change;
 use orrery_sim::{Duration, Time};
@@ -87,6 +87,12 @@ impl Presenter {
             view.pods = tutorial.pods.made_by(&runs, session);
             if view.state == BlockState::Asking {
                 continue;
+            }
+            if !view.pods.is_empty() {
+                let images = assumed_probes::images(cluster, &|pod| {
+                    view.pods.iter().any(|it| it == pod.name())
+                });
+                view.notes.extend(images.iter().map(|it| in_both(texts::assumed_probes(it))));
             }
             let own = printed.iter().filter(|hint| runs.iter().any(|run| hint.is_of(run)));
             view.notes.extend(own.map(|hint| hint.text.clone()));

@@ -1,6 +1,10 @@
 //! Runs whole pages without a reader, for `orrery tutorial check`.
 
+use std::collections::BTreeMap;
+
 use orrery_cluster::{Command, Session};
+use orrery_diagnosis::assumed_probes;
+use orrery_i18n::{Lang, blocks as texts};
 use orrery_terminal::DownloadError;
 use orrery_view::tutorial::TutorialPage;
 
@@ -17,6 +21,8 @@ pub struct BlockReport {
     pub commands: Vec<CommandReport>,
     /// The lines that did not run, although they are not plainly output.
     pub doubtful: Vec<ShellCommand>,
+    /// The assumptions that first applied while it ran.
+    pub warnings: Vec<String>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -59,8 +65,14 @@ impl Checker {
         for block in &blocks {
             self.runner.enqueue(*block, None, true);
         }
-        while !self.runner.jobs.is_empty() {
+        let mut assumed = BTreeMap::new();
+        while let Some(key) = self.runner.jobs.front().map(|job| job.key) {
             self.runner.advance(&mut self.session);
+            if self.runner.jobs.front().is_none_or(|job| job.key != key) {
+                for image in assumed_probes::images(self.session.cluster(), &|_| true) {
+                    assumed.entry(image).or_insert(key);
+                }
+            }
             if let Some(url) = self.session.cluster().terminal().awaited_download() {
                 let outcome = download(url).map_err(|_| DownloadError::Offline);
                 self.session.execute(Command::Download { url: url.to_string(), outcome });
@@ -73,10 +85,11 @@ impl Checker {
             let outcome = if is_endless { Outcome::Stopped } else { Outcome::TimedOut };
             self.runner.interrupt(at, outcome, &mut self.session);
         }
-        blocks.into_iter().map(|block| self.report(block)).collect()
+        blocks.into_iter().map(|block| self.report(block, &assumed)).collect()
     }
 
-    fn report(&self, block: usize) -> BlockReport {
+    /// `assumed` has the key of the block after which each unknown image was first probed.
+    fn report(&self, block: usize, assumed: &BTreeMap<String, u64>) -> BlockReport {
         let entries = self.runner.entries_of(block, &self.session).into_iter();
         let commands = entries.map(|entry| {
             let reading = entry.read(&self.session);
@@ -91,6 +104,8 @@ impl Checker {
             }
         });
         let doubtful = self.runner.plans[block].doubtful().to_vec();
-        BlockReport { block, commands: commands.collect(), doubtful }
+        let own = assumed.iter().filter(|(_, key)| **key == self.runner.keys[block]);
+        let warnings = own.map(|(image, _)| texts::assumed_probes(image).text(Lang::En)).collect();
+        BlockReport { block, commands: commands.collect(), doubtful, warnings }
     }
 }

@@ -19,7 +19,7 @@ fn program(text: &str) -> &str {
     words(text).find(|word| *word != "sudo" && !word.contains('=')).unwrap_or_default()
 }
 
-fn is_watch(text: &str) -> bool {
+pub(super) fn is_watch(text: &str) -> bool {
     let first = text.split('|').next().unwrap_or(text);
     program(text) == "watch"
         || has(first, &["get", "events"]) && has(first, &["-w", "-Aw", "--watch", "--watch-only"])
@@ -99,6 +99,13 @@ pub(super) fn opens_container(text: &str) -> bool {
 /// Returns whether a command prints what a container's programs print.
 pub(super) fn shows_container(text: &str) -> bool {
     is_for_host(text) && has(text, &["exec", "run", "attach", "debug", "logs"])
+}
+
+/// Returns whether a placeholder stands for the value of a variable or a flag. The terminal would
+/// take it literally, and later commands would inherit it.
+pub(super) fn lacks_value(text: &str) -> bool {
+    crate::placeholder(text)
+        .is_some_and(|it| it.starts_with('<') && text.contains(&format!("={it}")))
 }
 
 pub(super) fn logs_in(text: &str) -> bool {

@@ -11,6 +11,7 @@ mod entry;
 mod excerpts;
 mod lines;
 mod own_values;
+mod pauses;
 mod saved;
 mod settling;
 mod setup;
@@ -154,6 +155,9 @@ impl Runner {
         job.is_transcript = matches!(plans[block], Plan::Shell { is_transcript: true, .. });
         job.is_unattended = is_unattended;
         job.settles_first = is_unattended;
+        if is_unattended {
+            job.pause = pauses::before(&self.page.blocks[block]);
+        }
         job.adapts = is_unattended.then_some(true);
         self.jobs.push_back(job);
     }

@@ -39,6 +39,20 @@ pub(super) fn objects(cluster: &Cluster, resource: Resource) -> impl Iterator<It
     cluster.collection(resource).into_iter().flat_map(|all| all.iter())
 }
 
+/// Returns whether a watch of this age has yet to show how starting pods and Jobs turn out.
+pub(super) fn is_worth_watching(age: Duration, cluster: &Cluster) -> bool {
+    let is_active = |job: &Object| {
+        let mut conditions = job.part("status").at("conditions").items().iter();
+        !conditions.any(|it| {
+            matches!(it.at("type").text(), "Complete" | "Failed" | "Suspended")
+                && it.at("status").text() == "True"
+        })
+    };
+    age < WAIT_MAX
+        && (objects(cluster, Resource::JOBS).any(is_active)
+            || objects(cluster, Resource::PODS).any(|pod| is_changing(pod, cluster.now())))
+}
+
 fn awaits_availability(object: &Object) -> bool {
     let deployment = object.get::<Deployment>();
     deployment.is_some_and(|it| it.status.available_replicas < it.status.ready_replicas)
@@ -51,16 +65,19 @@ fn is_changing(object: &Object, now: Time) -> bool {
         return now < deadline.time() + QUIET;
     }
     let age_max = if pod.spec.node_name.is_empty() { SCHEDULING_MAX } else { WAIT_MAX };
-    if pod.is_ready() || object.meta().creation_timestamp.is_none_or(|it| now > it.time() + age_max)
+    if pod.is_ready()
+        || pod.is_terminal()
+        || object.meta().creation_timestamp.is_none_or(|it| now > it.time() + age_max)
     {
         return false;
     }
-    let status = object.part("status");
+    let body = object.body_value();
+    let status = body.at("status");
     let lists = ["initContainerStatuses", "containerStatuses"];
     let has_error = lists.iter().flat_map(|list| status.at(list).items()).any(|container| {
         let reason = container.at_path(&["state", "waiting", "reason"]).text();
         !matches!(reason, "" | "ContainerCreating" | "PodInitializing")
             || container.at("restartCount").as_int() > Some(0)
     });
-    !has_error && !matches!(status.at("phase").text(), "Succeeded" | "Failed")
+    !has_error
 }

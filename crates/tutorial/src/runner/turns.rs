@@ -7,7 +7,7 @@ use orrery_scenario::user_file;
 use orrery_terminal::{ShellAction, has_open_quote};
 
 use super::entry::{Anchor, CODE_QUERY, Entry, Outcome};
-use super::settling::Settling;
+use super::settling::{Settling, is_worth_watching};
 use super::shells::{self, execute_in};
 use super::steps::{Place, Step};
 use super::{Runner, excerpts, lines, own_values};
@@ -33,6 +33,8 @@ pub(super) enum Question {
 enum Phase {
     #[default]
     New,
+    /// The author asks the reader to wait until this time.
+    Pausing(Time),
     Settling(Settling),
     Settled,
     /// Its shell has until this time to prompt.
@@ -55,6 +57,8 @@ pub(super) struct Job {
     /// Whether nobody watches or answers it, as when running ahead or checking.
     pub is_unattended: bool,
     pub settles_first: bool,
+    /// The time that passes before its first step.
+    pub pause: Duration,
     /// Whether it adds to the block's last run.
     pub is_addition: bool,
 }
@@ -148,6 +152,11 @@ impl Runner {
         match (job.phase, job.steps.get(job.started)) {
             (Phase::Running, _) => self.follow(job, session),
             (_, None) => Next::Finished,
+            (Phase::New, _) if !job.pause.is_zero() => {
+                Next::Phase(Phase::Pausing(now + std::mem::take(&mut job.pause)))
+            }
+            (Phase::Pausing(until), _) if now < until => Next::Hurry,
+            (Phase::Pausing(_), _) => Next::Phase(Phase::New),
             (Phase::New, Some(step)) if job.settles_before(step.text()) => {
                 Next::Phase(Phase::Settling(Settling::new(now)))
             }
@@ -199,6 +208,9 @@ impl Runner {
         } else if age < lines::patience(&entry.text) {
             return if is_pressed || age < PROMPT_ANSWER { Next::Hurry } else { Next::Wait };
         } else if job.is_unattended && lines::only_observes(&entry.text) {
+            if lines::is_watch(&entry.text) && is_worth_watching(age, session.cluster()) {
+                return Next::Hurry;
+            }
             self.interrupt(at, Outcome::Stopped, session);
         } else if !entry.is_in_container && session.cluster().terminal().selected().is_occupied() {
             self.open_copy(session);
@@ -218,7 +230,8 @@ impl Runner {
         {
             Some(Outcome::NoShell)
         } else {
-            has_open_quote(step.text()).then_some(Outcome::Incomplete)
+            let is_incomplete = has_open_quote(step.text()) || lines::lacks_value(step.text());
+            is_incomplete.then_some(Outcome::Incomplete)
         }
     }
 

@@ -30,6 +30,9 @@ impl Report<'_> {
                 let commands = result.map(|result| result.commands.as_slice()).unwrap_or_default();
                 checked += 1;
                 passed += usize::from(self.print_block(*line, commands, marks.fails));
+                for warning in result.iter().flat_map(|result| &result.warnings) {
+                    println!("{file}:{line}: warning: {warning}");
+                }
                 for skipped in result.iter().flat_map(|result| &result.doubtful) {
                     let line = line + skipped.line;
                     println!(

@@ -1,6 +1,6 @@
 //! The same runner without a reader.
 
-use orrery_tutorial::runner::{Checker, Outcome};
+use orrery_tutorial::runner::{BlockReport, Checker, Outcome};
 
 use super::*;
 
@@ -17,6 +17,7 @@ fn the_checker_ends_every_command_and_says_how() {
         ("git status", Outcome::NotSimulated),
         ("istioctl version | head -1", Outcome::NotSimulated),
         ("sudo apt install tree", Outcome::NotSimulated),
+        ("export TEAM=<your-team>", Outcome::Incomplete),
         ("kubctl get pods", Outcome::Failed(127)),
         ("kubectl exec deploy/web -- bash -c absent", Outcome::Failed(127)),
         ("kubectl port-forward svc/none 8081:80 &", Outcome::Failed(1)),
@@ -26,4 +27,39 @@ fn the_checker_ends_every_command_and_says_how() {
     let reports = Checker::new("").unwrap().run_page(&page, &|_| Ok(SETTINGS.into()));
     let outcomes: Vec<_> = reports.iter().map(|it| it.commands[0].outcome).collect();
     assert_eq!(outcomes, cases.map(|it| it.1), "{reports:#?}");
+}
+
+fn check_all(texts: &[&str]) -> Vec<BlockReport> {
+    Checker::new("").unwrap().run_page(&page("", texts), &|_| Err(String::new()))
+}
+
+#[test]
+fn the_checker_waits_as_long_as_a_reader_would() {
+    let reports = check_all(&[
+        "kubectl create job nap --image=busybox -- sleep 20\nkubectl get job nap -w",
+        "kubectl get job nap",
+        "date +%s",
+        "kubectl run typo --image=ngnix",
+        "date +%s",
+        "# Wait 3 minutes.\ndate +%s",
+    ]);
+    let output = |block: usize| reports[block].commands[0].output.trim();
+    let time = |block| output(block).parse::<u64>().unwrap();
+    assert!(output(1).contains("1/1"), "{reports:#?}");
+    assert!(time(4) - time(2) < 30, "finished and broken pods are not waited for");
+    assert!((180..200).contains(&(time(5) - time(4))));
+}
+
+#[test]
+fn a_probe_of_an_unknown_image_is_said_to_be_assumed() {
+    let pod = "# shop.yaml\napiVersion: v1\nkind: Pod\nmetadata:\n  name: shop\nspec:\n  \
+        containers:\n  - name: shop\n    image: acme/shop\n    \
+        readinessProbe: {httpGet: {path: /typo, port: 80}}\n";
+    let known = pod.replace("acme/shop", "nginx").replace("shop", "web");
+    let reports = check_all(&[&known, pod, "kubectl get pods"]);
+    assert_eq!(reports.iter().map(|it| it.warnings.len()).collect::<Vec<_>>(), [0, 1, 0]);
+    let mut reader = Reader::new(&[pod]);
+    reader.run(0);
+    reader.wait(5);
+    assert!(reader.blocks[&0].notes.iter().any(|note| note[0] == reports[1].warnings[0]));
 }
