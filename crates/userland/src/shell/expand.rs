@@ -179,7 +179,7 @@ impl Expander<'_> {
             self.array_literal(&name, appends, words)?
         } else {
             let before = if appends { self.shell.get(&name) } else { String::new() };
-            Var::from((before + &self.expand_single(&value)?).as_str())
+            Var::from((before + &self.expand_assigned(&value)?).as_str())
         };
         Ok(Some((name, var)))
     }
@@ -188,8 +188,11 @@ impl Expander<'_> {
     pub(super) fn words(&mut self, words: &[Word]) -> Result<Vec<Str>> {
         let (mut all, mut budget): (Vec<Str>, _) = (Vec::new(), Budget::default());
         for word in words {
-            if is_declaration(&words[0]) && assignment(word).is_some() {
-                all.push(self.expand_single(word)?.into());
+            if is_declaration(&words[0])
+                && let Some((name, appends, value)) = assignment(word)
+            {
+                let operator = if appends { "+=" } else { "=" };
+                all.push(format!("{name}{operator}{}", self.expand_assigned(&value)?).into());
                 continue;
             }
             let expanded = match self.shell.dialect.is_bash() {
@@ -287,6 +290,23 @@ impl Expander<'_> {
     fn expand_tilde(&self, text: &str) -> String {
         let rest = text.strip_prefix('~').filter(|rest| rest.is_empty() || rest.starts_with('/'));
         rest.map_or_else(|| text.to_owned(), |rest| self.shell.get("HOME") + rest)
+    }
+
+    /// Expands the value of an assignment, in which a tilde can also follow a colon.
+    fn expand_assigned(&mut self, value: &Word) -> Result<String> {
+        let mut value = value.clone();
+        for (at, part) in value.iter_mut().enumerate() {
+            let Part::Plain(text) = part else { continue };
+            let mut paths = Vec::new();
+            for path in text.split(':') {
+                let is_start = at == 0 || !paths.is_empty();
+                let expanded = if is_start { self.expand_tilde(path) } else { path.to_owned() };
+                self.allocate(expanded.len().saturating_sub(path.len()))?;
+                paths.push(expanded);
+            }
+            *part = Part::Quoted(paths.join(":").into());
+        }
+        self.expand_single(&value)
     }
 
     /// Expands a word to a single string, without field splitting or globbing.

@@ -2,6 +2,7 @@
 
 use super::Work;
 use crate::process::{Kernel, Process, Task};
+use crate::shell::Dialect;
 use crate::shell::parse::{parse, parse_interactive};
 use crate::{BYTES_MAX, Stream};
 use orrery_api::channel;
@@ -36,12 +37,16 @@ impl Process {
         text.push_str(&line.replace('\r', "\n"));
         let is_closed = kernel.pipes.is_closed(id);
         let parser = if is_closed { parse } else { parse_interactive };
+        let may_continue = !is_closed && text.len() < BYTES_MAX;
         match parser(&text, self.shell.dialect) {
+            Ok(_) if may_continue && is_continued(&text, self.shell.dialect) => {
+                self.work.push(Work::ReadLines { text, has_prompted: false });
+            }
             Ok(script) => {
                 self.work.push(Work::ReadLines { text: String::new(), has_prompted: false });
                 self.work.push(Work::Run(script));
             }
-            Err(error) if error.is_incomplete() && !is_closed && text.len() < BYTES_MAX => {
+            Err(error) if error.is_incomplete() && may_continue => {
                 self.work.push(Work::ReadLines { text, has_prompted: false });
             }
             Err(error) => {
@@ -52,4 +57,10 @@ impl Process {
             }
         }
     }
+}
+
+/// Returns whether a complete command ends in a backslash that joins the next line to it.
+fn is_continued(text: &str, dialect: Dialect) -> bool {
+    // A pipe cannot begin a line, so it is an error after a comment or an escaped backslash.
+    text.ends_with("\\\n") && parse(&format!("{text}| :"), dialect).is_ok()
 }
