@@ -67,7 +67,9 @@ impl PacketSource {
 fn external_response(ip: Ipv4Addr) -> HttpResponse {
     let body =
         format!("<!doctype html><title>{ip}</title><h1>The internet is not simulated</h1>\n");
-    HttpResponse::new(200, "text/html", body)
+    // `curl -I` shows no body.
+    let server = "the internet is not simulated".into();
+    HttpResponse { server, ..HttpResponse::new(200, "text/html", body) }
 }
 
 impl DataPlane<'_> {
