@@ -11,7 +11,7 @@ const PROMPT = RegExp(
     String.raw`|[\w.-]+(@[\w.-]+|:[~/])[^\s$#]*( [^\s$#]+)?? ?[$#%]` +
     String.raw`|[~/]\S* ?\$|[~/] #|\w*sh-[\d.]+[$#]|(PS|PS /[^>]*|(PS )?[A-Z]:\\[^>]*)>)( +|$)`,
 );
-const WEAK_PROMPT = /^(\S*[$%>❯]|#|[^\s#]+#|\/\S* #|[\w ~/-]*➜( +~\S*)?) */;
+const WEAK_PROMPT = /^(\S*[$%>❯➤»λ]|╰─|#|[^\s#]+#|\/\S* #|[\w ~/-]*➜( +~\S*)?) */;
 const COMMAND = RegExp(
   "^(kubectl|k|helm|minikube|kubeadm|etcdctl|crictl|docker|git|kind|sudo|ssh|curl|wget" +
     "|cat|vim?|nano|echo|export|cd|ls|mkdir|watch|systemctl)( +[!-9;<>-~]|$)",

@@ -63,6 +63,7 @@ fn problems_have_their_lines() {
         block("", "kubectl describe node <node-name>"),
         block("separate", "kubectl create namespace lab"),
         block("", "kubectl create namespace lab\nmeshctl"),
+        "Finish with `kubectl delete ns lab`.\n".to_owned(),
     ];
     let page = format!("\u{feff}{}", page.concat().replace('\n', "\r\n"));
     let parts = [
@@ -71,6 +72,7 @@ fn problems_have_their_lines() {
         "a.md:15: not simulated: docker build",
         "a.md:23: the reader must fill in <node-name>",
         "a.md:32: warning: taken for output and not run: meshctl",
+        "a.md:34: warning: not in a code block, so not run: kubectl delete ns lab",
         "a.md: 3 of 7 blocks passed; the block at line 19 has no Run button",
     ];
     expect(&dir_with("problems", &[("a.md", &page)]), "a.md", 1, &parts);

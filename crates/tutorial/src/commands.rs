@@ -58,7 +58,8 @@ impl ShellBlock {
 
     /// Returns whether the block has prompts or output.
     pub(crate) fn is_transcript(&self) -> bool {
-        let is_output = |line: &str| !line.is_empty() && !is_comment(line);
+        let is_output =
+            |line: &str| !line.is_empty() && !is_comment(line) || line.starts_with("# NAME  ");
         self.steps.iter().any(|step| {
             !step.command.prompt.is_empty() || step.shown.lines().map(str::trim).any(is_output)
         })

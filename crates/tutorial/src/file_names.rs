@@ -14,6 +14,8 @@ use crate::text::{base_name, capture, is_listed, patterns};
 
 /// How many files and paths of one section are matched with each other.
 const MATCHED_MAX: usize = 32;
+/// The most blocks from a file to a command that gives it an unlike name.
+const DISTANCE_MAX: usize = 12;
 /// How file names abbreviate kinds.
 const SHORT_KINDS: &str = "service:svc deployment:deploy deployment:dep namespace:ns configmap:cm \
     configmap:config persistentvolume:pv persistentvolumeclaim:pvc persistentvolumeclaim:claim \
@@ -242,13 +244,15 @@ fn rating(page: &Page, at: usize, reader: usize, path: &str) -> usize {
     let likeness = file.likeness(path);
     let between = page.parts[at..reader].iter().filter(|part| matches!(part, Part::Shell(..)));
     let between = between.count();
+    let near = reader..page.parts.len().min(reader + DISTANCE_MAX);
+    let is_near = || page.uses(near).any(|used| used.path == path || used.is_kustomization);
     let fits = match page.files(0..at).rfind(|earlier| earlier.name == path) {
         Some(earlier) if earlier.objects == file.objects => return likeness + 4,
         Some(earlier) => between == 0 && (earlier.kind() == file.kind() || reader == at + 1),
         // The manual of Kubernetes shows each example above the command that downloads it.
         None if path.contains("k8s.io/examples/") => between == 0,
         None if path.contains("://") => between == 0 && likeness > 2,
-        None => between <= 1 || likeness > 0,
+        None => likeness > 0 || between <= 1 && is_near(),
     };
     if fits { likeness + 1 } else { 0 }
 }

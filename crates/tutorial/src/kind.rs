@@ -27,7 +27,7 @@ patterns! {
         r"|[~/]\S* ?\$|[~/] #|\w*sh-[\d.]+[$#]|(PS|PS /[^>]*|(PS )?[A-Z]:\\[^>]*)>)( +|$)",
     );
     /// A prompt only if a known command follows it.
-    WEAK_PROMPT = r"^(\S*[$%>❯]|#|[^\s#]+#|/\S* #|[\w ~/-]*➜( +~\S*)?) *";
+    WEAK_PROMPT = r"^(\S*[$%>❯➤»λ]|╰─|#|[^\s#]+#|/\S* #|[\w ~/-]*➜( +~\S*)?) *";
     COMMAND = concat!(
         "^(kubectl|k|helm|minikube|kubeadm|etcdctl|crictl|docker|git|kind|sudo|ssh|curl|wget",
         "|cat|vim?|nano|echo|export|cd|ls|mkdir|watch|systemctl)( +[!-9;<>-~]|$)",

@@ -8,7 +8,8 @@ use crate::text::{capture, ends_word, is_listed, patterns, words};
 /// How many of the author's names for one workload are told apart.
 const NAMES_MAX: usize = 256;
 /// The words of a placeholder that name no workload.
-const GENERAL_WORDS: &str = "pod podname name id your my the of any one new first second";
+const GENERAL_WORDS: &str = "pod podname name id your my the of any one new old first second \
+    from in above previous earlier last step section output created deployed running here";
 
 patterns! {
     /// A pod of a Deployment or a CronJob. Authors also make such names up.
@@ -24,7 +25,13 @@ patterns! {
     /// A name whose generated end is left to the reader, such as `web-<hash>-<id>`.
     OPEN_ENDED = r"[a-z0-9][a-z0-9-]*(?:-<(?i:[\w -]*(?:pod|id|hash|suffix|random|xxx)[\w -]*)>)+";
     AGE = r"^(\d{1,4}[smhdy]){1,2}$";
-    POD_PLACEHOLDER = r"(?i)(pod|파드)[ _-]?(name|id|이름|명)?[ _-]?\d?.$";
+    POD_PLACEHOLDER = concat!(
+        r"(?i)(pod|파드)[ _-]?(name|id|이름|명)?",
+        r"([ _-]?\d?|[ _-](from|above|created|deployed|here)[\w -]*).$",
+    );
+    WANTS_NEW = r"(?i)\bnew\b|새";
+    WANTS_OLD = r"(?i)\bold\b|기존";
+    DELETES_POD = r"delete po(ds?)? [<\[{]";
 }
 
 /// What the generated names of one workload's pods, or of its ReplicaSets or Jobs, share.
@@ -62,7 +69,7 @@ pub fn own_names(command: &str, existing: &[impl AsRef<str>], blocks: &[Block]) 
 
 fn replace_names(command: &str, existing: &[&str], blocks: &[Block]) -> String {
     let first_line = command.lines().next().unwrap_or_default();
-    let at = blocks.iter().position(|block| block.text.contains(first_line));
+    let at = blocks.iter().rposition(|block| block.text.contains(first_line));
     let so_far = at.map_or(blocks, |at| &blocks[..=at]);
     let mut changed = complete_names(command, existing);
     let generated = words(command).filter_map(|word| Some((word, family(word)?)));
@@ -192,7 +199,12 @@ fn pod_for<'a>(
         Some(Family::Owners(_)) => None,
         None => Some((name, name)),
     };
-    let pods: Vec<(&str, &str)> = unused.filter_map(with_workload).take(NAMES_MAX).collect();
+    let mut pods: Vec<(&str, &str)> = unused.filter_map(with_workload).take(NAMES_MAX).collect();
+    // A reader who has deleted a pod looks at its replacement.
+    let has_deleted = blocks.iter().rev().skip(1).any(|block| DELETES_POD.is_match(&block.text));
+    if WANTS_NEW.is_match(blank) || has_deleted && !WANTS_OLD.is_match(blank) {
+        pods.reverse();
+    }
     // A Job or a ReplicaSet has the name of its pods' workload, so the longer name is the pod's.
     let find = |fits: &dyn Fn(&str) -> bool| {
         let fitting = pods.iter().rev().filter(|(_, workload)| fits(workload));

@@ -33,6 +33,8 @@ patterns! {
     ASSIGNMENT = r"^\w+=";
     /// A first word that a shell could run, or a cmdlet of PowerShell.
     PROGRAM_LIKE = r#"^([.~/$"{(]*[a-z_][^\s:]*|"?\$\S+|[A-Z][a-z]+-[A-Z]\w+)( |$)|^\w+="#;
+    /// A step that the reader is to do by hand.
+    INSTRUCTION = "^(Add|Change|Delete|Modify|Remove|Replace) [a-z]";
     /// An answer, a report on an object, a row of two columns, or a line of a configuration file.
     PLAIN_OUTPUT = concat!(
         r"^(yes|no|ok|true|false)$|^\w[\w.-]*/\S+ [a-z -]*(ed|met|back)( \(.*\))?$",
@@ -133,5 +135,5 @@ pub(crate) fn may_be_command(line: &str, above: &str) -> bool {
     }
     let is_variable = ASSIGNMENT.is_match(line) && PRINTS_VARIABLES.is_match(above);
     let is_output = is_variable || OUTPUT.is_match(line) || PLAIN_OUTPUT.is_match(line);
-    PROGRAM_LIKE.is_match(line) && !is_output
+    (PROGRAM_LIKE.is_match(line) || INSTRUCTION.is_match(line)) && !is_output
 }

@@ -79,7 +79,7 @@ fn a_manifest_below_its_command_is_the_file_of_that_command() {
 
 #[test]
 fn only_prompted_lines_run() {
-    let prompts = "$|#|%|>|❯|ana@laptop:~$|ana@laptop lab %|[root@master ~]#|[ana@cp lab]$\
+    let prompts = "$|#|%|>|❯|╰─|╰─➤|λ|ana@laptop:~$|ana@laptop lab %|[root@master ~]#|[ana@cp lab]$\
         |(lab:default) root@k8s:~#|controlplane $|controlplane:~$|controlplane ~ ➜|master#|/ #\
         |/app #|bash-5.2#|PS C:\\>|PS C:\\My Labs>|C:\\lab>";
     for prompt in prompts.split('|') {
@@ -165,6 +165,7 @@ fn a_skipped_line_is_doubtful_unless_it_is_plainly_output() {
         assert_eq!(lines(format!("ls\n{line}")), [1], "{line}");
         assert!(lines(format!("$ ls\n{line}")).is_empty(), "{line}");
     }
+    assert_eq!(lines("ls\nRemove the probe".into()), [1]);
     for output in [TABLE, POD, "pod/a created", "yes", "...", "# note", "결과 확인"] {
         assert!(lines(format!("kubectl get all\n{output}")).is_empty(), "{output}");
     }
@@ -245,6 +246,9 @@ fn the_authors_generated_names_become_the_readers() {
         ("tick-28000001-q2w4z tick-28000001", Some("tick-29460060-ggggg tick-29460060")),
         ("<pod-name>", Some("web-7d4b9c8f55-bbbbb")),
         ("<파드 이름>", Some("web-7d4b9c8f55-bbbbb")),
+        ("<pod name from the last step>", Some("web-7d4b9c8f55-bbbbb")),
+        ("<new-pod>", Some("web-7d4b9c8f55-ccccc")),
+        ("<pod ip from above>", None),
         ("<pi-pod>", Some("pi-fffff")),
         ("pi-<pod-id>", Some("pi-fffff")),
         ("web-<hash>-<ID>", Some("web-7d4b9c8f55-bbbbb")),
@@ -295,4 +299,22 @@ fn redirections_and_markup_are_not_placeholders() {
 fn an_open_quote_takes_the_rest_of_a_long_block() {
     let text = format!("echo '{}", "\n가 b".repeat(5_000));
     assert_eq!(commands(&[sh(&text)]), [text]);
+}
+
+#[test]
+fn a_deleted_pod_is_followed_by_its_replacement() {
+    for (blank, own) in [("<pod>", "web-ccccc"), ("<old pod>", "web-bbbbb")] {
+        let command = format!("kubectl logs {blank}");
+        let page = [&command, "kubectl get ds web", "kubectl delete pod <pod>", &command].map(sh);
+        let changed = own_names(&command, &["web-bbbbb", "web-ccccc"], &page);
+        assert_eq!(changed, Some(format!("kubectl logs {own}")));
+    }
+}
+
+#[test]
+fn a_distant_command_does_not_name_an_unlike_file() {
+    let mut blocks = vec![yaml(POD), apply("https://example.com/mesh.yaml")];
+    blocks.extend(vec![sh("ls"); 20]);
+    blocks.push(apply("quota.yaml"));
+    names(&blocks, "web-pod.yaml!");
 }

@@ -44,6 +44,11 @@ pub(super) fn is_endless(text: &str) -> bool {
     only_observes(text) || (serves || loops) && !has(text, &["timeout", "break"])
 }
 
+/// Returns whether a command is an endless loop on the reader's machine that never sleeps.
+pub(super) fn spins(text: &str) -> bool {
+    program(text) == "while" && is_endless(text) && !has(text, &["sleep"])
+}
+
 /// Returns how long later commands wait for a command, before they go on beside it.
 pub(super) fn patience(text: &str) -> Duration {
     let states_wait =
@@ -101,11 +106,12 @@ pub(super) fn shows_container(text: &str) -> bool {
     is_for_host(text) && has(text, &["exec", "run", "attach", "debug", "logs"])
 }
 
-/// Returns whether a placeholder stands for the value of a variable or a flag. The terminal would
-/// take it literally, and later commands would inherit it.
+/// Returns whether a placeholder is left. The shell would take it literally or for redirections,
+/// and the command could seem to succeed.
 pub(super) fn lacks_value(text: &str) -> bool {
-    crate::placeholder(text)
-        .is_some_and(|it| it.starts_with('<') && text.contains(&format!("={it}")))
+    let Some(blank) = crate::placeholder(text) else { return false };
+    // `<in.txt>out.txt` is two redirections.
+    blank.starts_with('<') && (!blank.contains('.') || text.contains(&format!("={blank}")))
 }
 
 pub(super) fn logs_in(text: &str) -> bool {

@@ -10,8 +10,10 @@ mod checker;
 mod entry;
 mod excerpts;
 mod lines;
+mod own_endpoints;
 mod own_values;
 mod pauses;
+mod pod_kubectl;
 mod saved;
 mod settling;
 mod setup;
@@ -156,6 +158,7 @@ impl Runner {
         job.is_unattended = is_unattended;
         job.settles_first = is_unattended;
         if is_unattended {
+            job.stops_load = pauses::stops_load(&self.page.blocks[block]);
             job.pause = pauses::before(&self.page.blocks[block]);
         }
         job.adapts = is_unattended.then_some(true);

@@ -9,9 +9,9 @@ use orrery_sim::SharedSort;
 use orrery_view::tutorial::Block;
 
 use super::entry::Entry;
-use super::lines;
 use super::settling::objects;
 use super::steps::NODE_LOGIN;
+use super::{lines, own_endpoints};
 use crate::text::{patterns, words};
 use crate::{own_names, placeholder};
 
@@ -43,21 +43,28 @@ pub(super) fn recall(command: &str, entries: &[Entry], session: &Session) -> Opt
     Some(command.replace(blank, token.as_str()))
 }
 
-/// Returns the command for this cluster, if that differs from the author's.
-pub(super) fn adapt(command: &str, cluster: &Cluster, blocks: &[Block]) -> Option<String> {
+/// Returns a command of the block `at` for this cluster, if that differs from the author's.
+pub(super) fn adapt(
+    command: &str,
+    cluster: &Cluster,
+    blocks: &[Block],
+    at: usize,
+) -> Option<String> {
+    let so_far = blocks.get(..=at)?;
     let kinds = [Resource::PODS, Resource::REPLICASETS, Resource::JOBS];
     let all = kinds.into_iter().flat_map(|kind| objects(cluster, kind));
     let mut all: Vec<_> = all.collect();
     all.retain(|it| !it.meta().is_deleting() || command.contains(it.name()));
     all.shared_sort_by_key(|it| (it.meta().creation_timestamp, revision(it)));
     let names: Vec<&str> = all.iter().map(|it| it.name()).collect();
-    let named = own_names(command, &names, blocks);
+    let named = own_names(command, &names, so_far);
     if !lines::calls_network(command) {
         return named;
     }
     let is_separator = |c: char| !c.is_ascii_alphanumeric() && c != '.';
     let mut adapted = String::new();
-    for piece in named.as_deref().unwrap_or(command).split_inclusive(is_separator) {
+    let entered = own_endpoints::adapt(named.as_deref().unwrap_or(command), cluster, so_far);
+    for piece in entered.split_inclusive(is_separator) {
         let word = piece.trim_end_matches(is_separator);
         adapted += own_address(word, cluster, &names, blocks).as_deref().unwrap_or(word);
         adapted += &piece[word.len()..];

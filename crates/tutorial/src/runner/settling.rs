@@ -11,7 +11,7 @@ const WAIT_MAX: Duration = Duration::from_secs(120);
 /// The age from which a pod without a node counts as unschedulable.
 const SCHEDULING_MAX: Duration = Duration::from_secs(15);
 /// The time without a change after which controllers and kube-proxy have caught up.
-const QUIET: Duration = Duration::from_secs(2);
+pub(super) const QUIET: Duration = Duration::from_secs(2);
 
 #[derive(Clone, Copy)]
 pub(super) struct Settling {
@@ -39,8 +39,12 @@ pub(super) fn objects(cluster: &Cluster, resource: Resource) -> impl Iterator<It
     cluster.collection(resource).into_iter().flat_map(|all| all.iter())
 }
 
-/// Returns whether a watch of this age has yet to show how starting pods and Jobs turn out.
-pub(super) fn is_worth_watching(age: Duration, cluster: &Cluster) -> bool {
+pub(super) fn has_autoscaler(cluster: &Cluster) -> bool {
+    objects(cluster, Resource::HORIZONTALPODAUTOSCALERS).next().is_some()
+}
+
+/// Returns whether a watch of this age has yet to show how pods, Jobs and autoscalers turn out.
+pub(super) fn is_worth_watching(command: &str, age: Duration, cluster: &Cluster) -> bool {
     let is_active = |job: &Object| {
         let mut conditions = job.part("status").at("conditions").items().iter();
         !conditions.any(|it| {
@@ -50,6 +54,7 @@ pub(super) fn is_worth_watching(age: Duration, cluster: &Cluster) -> bool {
     };
     age < WAIT_MAX
         && (objects(cluster, Resource::JOBS).any(is_active)
+            || command.contains(" hpa") && has_autoscaler(cluster)
             || objects(cluster, Resource::PODS).any(|pod| is_changing(pod, cluster.now())))
 }
 

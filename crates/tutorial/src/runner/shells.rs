@@ -4,7 +4,7 @@ use orrery_cluster::{Command, Session};
 use orrery_terminal::{ShellAction, ShellView};
 
 use super::steps::{Place, Step};
-use super::{Outcome, Runner, lines};
+use super::{Entry, Outcome, Runner, lines, pod_kubectl};
 
 pub(super) fn select(number: u8, session: &mut Session) {
     if session.cluster().terminal().selected().number() != number {
@@ -33,6 +33,15 @@ impl Runner {
             execute_in(shell.number(), command, session);
         }
         self.entries[at].finish(outcome, session);
+    }
+
+    pub(super) fn interrupt_loops(&mut self, session: &mut Session) {
+        for at in self.open_entries(session) {
+            let text = &self.entries[at].text;
+            if text.contains("while ") && lines::is_endless(text) {
+                self.interrupt(at, Outcome::Stopped, session);
+            }
+        }
     }
 
     fn interrupt_shell(&mut self, number: u8, session: &mut Session) {
@@ -70,7 +79,8 @@ impl Runner {
         }
         let selected = session.cluster().terminal().selected();
         let container = match step.place {
-            Place::Host | Place::Node => None,
+            Place::Either if self.container_has_kubectl(session) => self.latest_container(session),
+            Place::Host | Place::Either | Place::Node => None,
             Place::Current => Some(selected),
             Place::Container => self.latest_container(session).or(Some(selected)),
         };
@@ -88,10 +98,21 @@ impl Runner {
         }
     }
 
-    /// Returns the shell of the latest command that was to open a container.
-    fn latest_container<'a>(&self, session: &'a Session) -> Option<ShellView<'a>> {
+    /// Returns the latest command that was to open a container.
+    fn latest_opener(&self, session: &Session) -> Option<&Entry> {
         let mut past = self.entries.iter().rev().filter(|it| it.at.is_past(session));
-        past.find(|it| lines::opens_container(&it.text))?.shell(session)
+        past.find(|it| lines::opens_container(&it.text))
+    }
+
+    fn latest_container<'a>(&self, session: &'a Session) -> Option<ShellView<'a>> {
+        self.latest_opener(session)?.shell(session)
+    }
+
+    /// Returns whether the latest container is still open, and has a kubectl of its own.
+    fn container_has_kubectl(&self, session: &Session) -> bool {
+        let Some(opener) = self.latest_opener(session) else { return false };
+        self.latest_container(session).is_some_and(ShellView::is_in_container)
+            && pod_kubectl::is_present(&opener.text, session.cluster())
     }
 
     /// Returns the number and the prompt of the shell in which a block's program waits for input.

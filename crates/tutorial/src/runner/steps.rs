@@ -5,7 +5,7 @@ use orrery_diagnosis::applied::apply_line;
 use orrery_scenario::user_file;
 
 use super::lines;
-use crate::text::patterns;
+use crate::text::{patterns, words};
 use crate::{Plan, ShellCommand};
 
 /// The login that a page asks for in words. The reader is offered it with the node's name.
@@ -24,6 +24,8 @@ patterns! {
 pub(super) enum Place {
     Host,
     Container,
+    /// The open container if it has kubectl, or else the host.
+    Either,
     /// The node of the [`NODE_LOGIN`] with which its block begins.
     Node,
     /// Wherever the command before it left the shell.
@@ -93,39 +95,63 @@ fn speaker(command: &ShellCommand) -> &str {
     command.prompt.trim().split([':', ' ']).next().unwrap_or_default()
 }
 
+fn opens_shell(command: &ShellCommand) -> bool {
+    lines::opens_container(&command.text) || lines::logs_in(&command.text)
+}
+
+/// Returns whether a prompt is BusyBox's, or names the pod that `opener` entered.
+fn is_inner(prompt: &str, opener: &str) -> bool {
+    let host = prompt.split_once('@').map(|(_, host)| host);
+    prompt.starts_with('/') || words(opener).any(|word| Some(word) == host)
+}
+
 fn places(all: &[&ShellCommand]) -> Vec<Place> {
     let mut host_prompts = vec!["$"];
     // Whether the author has opened a container and not left it.
     let mut is_open = false;
     // Whether an `exit` follows, with no command for the host before it.
     let mut exit_follows = false;
+    let mut opener = "";
     let mut places = Vec::new();
     for (at, command) in all.iter().enumerate() {
         let later = all[at + 1..].iter().map(|it| it.text.as_str());
         let mut later = later.take_while(|text| !lines::is_for_host(text));
         let prompt = speaker(command);
-        places.push(if lines::is_for_host(&command.text) {
-            if !host_prompts.contains(&prompt) {
-                host_prompts.push(prompt);
-            }
-            let opens = lines::opens_container(&command.text);
-            is_open = opens || is_open && !lines::logs_in(&command.text);
-            exit_follows = opens && later.any(lines::is_exit);
-            Place::Host
-        } else if is_open && lines::is_exit(&command.text) {
-            exit_follows = later.any(lines::is_exit);
-            // A database's client returns to the container's shell.
-            is_open = exit_follows || prompt.ends_with('>');
-            Place::Container
-        } else if exit_follows {
-            Place::Container
-        } else if prompt.is_empty() {
-            Place::Current
-        } else if is_open && !host_prompts.contains(&prompt) {
-            Place::Container
-        } else {
-            Place::Host
-        });
+        let may_be_inside = is_open && !opens_shell(command);
+        let has_host_prompt = !prompt.is_empty() && host_prompts.contains(&prompt);
+        let mut rest = all[at + 1..].iter().take_while(|it| !opens_shell(it));
+        let stays = may_be_inside && (!has_host_prompt || rest.any(|it| lines::is_exit(&it.text)));
+        let outside = if stays { Place::Either } else { Place::Host };
+        let is_for_host = lines::is_for_host(&command.text);
+        places.push(
+            if is_for_host && may_be_inside && !has_host_prompt && is_inner(prompt, opener) {
+                Place::Container
+            } else if is_for_host {
+                if !host_prompts.contains(&prompt) {
+                    host_prompts.push(prompt);
+                }
+                let opens = lines::opens_container(&command.text);
+                is_open = opens || is_open && !lines::logs_in(&command.text);
+                exit_follows = opens && later.any(lines::is_exit);
+                if opens {
+                    opener = &command.text;
+                }
+                outside
+            } else if is_open && lines::is_exit(&command.text) {
+                exit_follows = later.any(lines::is_exit);
+                // A database's client returns to the container's shell.
+                is_open = exit_follows || prompt.ends_with('>');
+                Place::Container
+            } else if exit_follows {
+                Place::Container
+            } else if prompt.is_empty() {
+                Place::Current
+            } else if is_open && !host_prompts.contains(&prompt) {
+                Place::Container
+            } else {
+                outside
+            },
+        );
     }
     places
 }

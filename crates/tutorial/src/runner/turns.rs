@@ -7,10 +7,10 @@ use orrery_scenario::user_file;
 use orrery_terminal::{ShellAction, has_open_quote};
 
 use super::entry::{Anchor, CODE_QUERY, Entry, Outcome};
-use super::settling::{Settling, is_worth_watching};
+use super::settling::{QUIET, Settling, has_autoscaler, is_worth_watching};
 use super::shells::{self, execute_in};
 use super::steps::{Place, Step};
-use super::{Runner, excerpts, lines, own_values};
+use super::{Runner, excerpts, lines, own_values, pod_kubectl};
 
 /// The simulated time between turns.
 const TURN: Duration = Duration::from_millis(100);
@@ -59,13 +59,31 @@ pub(super) struct Job {
     pub settles_first: bool,
     /// The time that passes before its first step.
     pub pause: Duration,
+    /// Whether the endless loops of earlier blocks end before that.
+    pub stops_load: bool,
     /// Whether it adds to the block's last run.
     pub is_addition: bool,
+    /// When its watch last had something to wait for.
+    last_change: Option<Time>,
 }
 
 impl Job {
     pub(super) fn new(key: u64, steps: Vec<Step>) -> Self {
         Self { key, steps, ..Self::default() }
+    }
+
+    /// Returns whether a watch has yet to show the end of a change.
+    fn keeps_watching(&mut self, entry: &Entry, session: &Session) -> bool {
+        let now = session.cluster().now();
+        let age = entry.age(session);
+        if is_worth_watching(&entry.text, age, session.cluster()) {
+            self.last_change = Some(now);
+        }
+        let quiet = self.last_change.map_or(age, |it| now.since(it).min(age));
+        // `watch` clears the screen before each run of its command.
+        let is_blank =
+            || entry.read(session).output.trim().lines().all(|it| it.starts_with("Every "));
+        quiet < QUIET || quiet < 2 * QUIET && is_blank()
     }
 
     fn settles_before(&self, text: &str) -> bool {
@@ -152,6 +170,11 @@ impl Runner {
         match (job.phase, job.steps.get(job.started)) {
             (Phase::Running, _) => self.follow(job, session),
             (_, None) => Next::Finished,
+            (Phase::New, _) if job.stops_load => {
+                job.stops_load = false;
+                self.interrupt_loops(session);
+                Next::Hurry
+            }
             (Phase::New, _) if !job.pause.is_zero() => {
                 Next::Phase(Phase::Pausing(now + std::mem::take(&mut job.pause)))
             }
@@ -168,7 +191,7 @@ impl Runner {
             }
             (Phase::Settled, Some(step)) => {
                 if job.adapts.is_none()
-                    && let Some(own) = self.adapt(step, session)
+                    && let Some(own) = self.adapt(job.key, step, session)
                 {
                     job.question = Some(Question::OwnValues(own));
                     return Next::Wait;
@@ -186,13 +209,14 @@ impl Runner {
         }
     }
 
-    fn adapt(&self, step: &Step, session: &Session) -> Option<String> {
+    fn adapt(&self, key: u64, step: &Step, session: &Session) -> Option<String> {
+        let at = self.keys.iter().position(|it| *it == key)?;
         own_values::recall(step.text(), &self.entries, session)
-            .or_else(|| own_values::adapt(step.text(), session.cluster(), &self.page.blocks))
+            .or_else(|| own_values::adapt(step.text(), session.cluster(), &self.page.blocks, at))
     }
 
     /// Waits for a job's latest command, or leaves it running.
-    fn follow(&mut self, job: &Job, session: &mut Session) -> Next {
+    fn follow(&mut self, job: &mut Job, session: &mut Session) -> Next {
         let latest = self.entries.iter().rposition(|it| it.key == job.key);
         let Some(at) = latest.filter(|at| self.entries[*at].end.is_none()) else {
             return Next::Phase(Phase::New);
@@ -208,9 +232,14 @@ impl Runner {
         } else if age < lines::patience(&entry.text) {
             return if is_pressed || age < PROMPT_ANSWER { Next::Hurry } else { Next::Wait };
         } else if job.is_unattended && lines::only_observes(&entry.text) {
-            if lines::is_watch(&entry.text) && is_worth_watching(age, session.cluster()) {
+            if lines::is_watch(&entry.text) && job.keeps_watching(entry, session) {
                 return Next::Hurry;
             }
+            self.interrupt(at, Outcome::Stopped, session);
+        } else if job.is_unattended
+            && lines::spins(&entry.text)
+            && !has_autoscaler(session.cluster())
+        {
             self.interrupt(at, Outcome::Stopped, session);
         } else if !entry.is_in_container && session.cluster().terminal().selected().is_occupied() {
             self.open_copy(session);
@@ -244,7 +273,7 @@ impl Runner {
     fn start_step(&mut self, job: &mut Job, session: &mut Session) {
         let mut step = job.steps[job.started].clone();
         job.started += 1;
-        let own = if job.adapts == Some(true) { self.adapt(&step, session) } else { None };
+        let own = if job.adapts == Some(true) { self.adapt(job.key, &step, session) } else { None };
         let mut is_adapted = own.is_some() || job.is_addition;
         if let Some(line) = own {
             step.command = Command::Type { line };
@@ -314,6 +343,9 @@ fn execute(key: u64, step: Step, refusal: Option<Outcome>, session: &mut Session
         // This changes nothing, and gives the entry its place in the session.
         _ if refusal.is_some() => Command::Shell(ShellAction::Select(shell.number())),
         Command::Write { name, text } => Command::Write { name: shell.file_name(&name), text },
+        Command::Type { line } if is_in_container => {
+            Command::Type { line: pod_kubectl::keep_inside(&line) }
+        }
         other => other,
     };
     let run = matches!(command, Command::Type { .. }).then(|| cluster.terminal().runs().end());

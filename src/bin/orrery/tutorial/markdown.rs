@@ -13,6 +13,8 @@ pub(super) struct Document {
     pub blocks: Vec<Block>,
     /// The line of each block's first line of code, from 1.
     pub lines: Vec<usize>,
+    /// The commands in sentences that would change the cluster or watch it, with their lines.
+    pub inline_commands: Vec<(usize, String)>,
 }
 
 pub(super) fn read(source: &str) -> Document {
@@ -24,6 +26,11 @@ pub(super) fn read(source: &str) -> Document {
     let mut code_line = 0;
     for (event, range) in Parser::new(&source).into_offset_iter() {
         let line = line_ends.partition_point(|end| *end < range.start) + 1;
+        if let Event::Code(text) = &event
+            && is_step(text)
+        {
+            reader.document.inline_commands.push((line, text.to_string()));
+        }
         match event {
             Event::Start(Tag::CodeBlock(kind)) => {
                 code = Some(String::new());
@@ -50,6 +57,15 @@ pub(super) fn read(source: &str) -> Document {
         }
     }
     reader.document
+}
+
+/// Returns whether inline code is a step to do, and not just the name of a command.
+fn is_step(code: &str) -> bool {
+    const VERBS: [&str; 9] =
+        ["apply", "create", "delete", "expose", "label", "patch", "run", "scale", "set"];
+    let words: Vec<&str> = code.split_whitespace().collect();
+    let ["kubectl", verb, _, _, ..] = words[..] else { return false };
+    VERBS.contains(&verb) || words.contains(&"-w")
 }
 
 #[derive(Default)]

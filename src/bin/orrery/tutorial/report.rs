@@ -44,6 +44,11 @@ impl Report<'_> {
                 left_out.push(line.to_string());
             }
         }
+        for (line, command) in &document.inline_commands {
+            if !document.blocks.iter().any(|block| block.text.contains(command)) {
+                println!("{file}:{line}: warning: not in a code block, so not run: {command}");
+            }
+        }
         for url in &self.missing_downloads {
             println!("{file}: nothing supplies {url}; add --download {url}=FILE");
         }

@@ -18,6 +18,8 @@ fn the_checker_ends_every_command_and_says_how() {
         ("istioctl version | head -1", Outcome::NotSimulated),
         ("sudo apt install tree", Outcome::NotSimulated),
         ("export TEAM=<your-team>", Outcome::Incomplete),
+        ("kubectl get cm <name> -o yaml | cat", Outcome::Incomplete),
+        ("ssh node-1 curl -I 203.0.113.5", Outcome::NotSimulated),
         ("kubctl get pods", Outcome::Failed(127)),
         ("kubectl exec deploy/web -- bash -c absent", Outcome::Failed(127)),
         ("kubectl port-forward svc/none 8081:80 &", Outcome::Failed(1)),
@@ -62,4 +64,55 @@ fn a_probe_of_an_unknown_image_is_said_to_be_assumed() {
     reader.run(0);
     reader.wait(5);
     assert!(reader.blocks[&0].notes.iter().any(|note| note[0] == reports[1].warnings[0]));
+}
+
+#[test]
+fn kubectl_runs_in_an_open_container_that_has_it() {
+    for (image, user) in [("alpine/k8s:1.33.1", "serviceaccount:default"), ("nginx", "admin")] {
+        let reports = check_all(&[
+            &format!("kubectl run box --image={image} --command -- sleep 999"),
+            "kubectl exec -it box -- sh\nkubectl auth \\\n  whoami\nexit\nkubectl auth whoami",
+        ]);
+        assert!(reports[1].commands[1].output.contains(user), "{reports:#?}");
+        assert!(reports[1].commands[3].output.contains("admin"), "{reports:#?}");
+    }
+}
+
+#[test]
+fn a_machine_joins_continued_lines_and_expands_tildes() {
+    let reports =
+        check_all(&["ssh node-1", "echo one \\\n  two", "export DIRS=~/a:~/b:'~/c'; echo $DIRS"]);
+    assert_eq!(reports[1].commands[0].output, "one two\n");
+    assert_eq!(reports[2].commands[0].output, "/root/a:/root/b:~/c\n");
+}
+
+#[test]
+fn the_authors_node_port_and_external_address_become_the_readers() {
+    let reports = check_all(&[
+        &format!("minikube tunnel\n{POD}\nkubectl expose pod box --port=80 --type=LoadBalancer"),
+        "$ kubectl get svc\nbox   LoadBalancer   10.0.0.9   203.0.113.5   80:31111/TCP",
+        "curl -s 203.0.113.5\ncurl -s http://198.51.100.2:31111/\ncurl a.203.0.113.5.nip.io",
+    ]);
+    for command in &reports[2].commands {
+        assert!(command.output.contains("Welcome to nginx"), "{reports:#?}");
+    }
+}
+
+#[test]
+fn a_watch_ends_on_its_result_and_a_busy_loop_ends_early() {
+    let reports = check_all(&[
+        &format!("{WEB}\nwatch -n 1 kubectl get deploy"),
+        "while true; do kubectl get ns default -o name; done",
+        "sleep 60",
+    ]);
+    assert!(reports[0].commands[1].output.contains("3/3"), "{reports:#?}");
+    assert!(reports[1].commands[0].output.lines().count() < 100);
+}
+
+#[test]
+fn the_load_stops_when_the_page_says_so() {
+    let mut page = page("", &["while true; do echo hit; sleep 1; done", "sleep 20", "sleep 60"]);
+    page.blocks[2].lead = "Now stop the load.".into();
+    let reports = Checker::new("").unwrap().run_page(&page, &|_| Err(String::new()));
+    assert!((20..40).contains(&reports[0].commands[0].output.lines().count()), "{reports:#?}");
 }
