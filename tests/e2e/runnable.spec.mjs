@@ -103,6 +103,22 @@ test("each highlighter's markup gives one button, outside its table, and the pla
     assert.equal(await page.locator("iframe[src*='lang=en']").count(), blocks.length);
   }));
 
+test("on a scaled slide, the cluster replaces its block and ends with the slide", () =>
+  visit("en", async (page) => {
+    await navigate(
+      page,
+      `<div class="reveal"><div class="slides" style="height:360px;scale:.8">
+      <h1>A pod</h1><pre data-load="click">${pod("slide")}</pre></div></div>`,
+    );
+    await page.getByRole("button", { name: "Run it in a cluster" }).click();
+    await page.frameLocator("iframe").getByText("Pod slide").waitFor();
+    assert.equal(await page.locator("pre").isVisible(), false);
+    const slide = await page.locator(".slides").boundingBox();
+    const frame = await page.locator("iframe").boundingBox();
+    const gap = slide.y + slide.height - (frame.y + frame.height);
+    assert.ok(gap >= 0 && gap < 8, `the cluster ends ${gap} pixels above the slide's end`);
+  }));
+
 test("the tabs of a code group keep their positions, and only the open one shows its button", () =>
   visit("en", async (page) => {
     const tabs = `<pre>${pod("one")}</pre><pre hidden>${pod("two")}</pre>`;
