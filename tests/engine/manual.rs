@@ -191,7 +191,9 @@ fn every_directive_has_a_row_and_an_example() {
 #[test]
 fn links_between_pages_lead_to_files() {
     for (path, page) in pages() {
-        let targets = page.split("](").skip(1).filter_map(|rest| rest.split([')', '#']).next());
+        // A code block's links are examples.
+        let prose: String = page.split("\n```").step_by(2).collect();
+        let targets = prose.split("](").skip(1).filter_map(|rest| rest.split([')', '#']).next());
         for target in targets.filter(|target| !target.contains(':') && !target.starts_with("HOST"))
         {
             assert!(path.with_file_name(target).exists(), "{}: {target}", path.display());
