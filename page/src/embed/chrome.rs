@@ -42,7 +42,12 @@ pub fn OpenFull(workspace: Workspace) -> impl IntoView {
         view! {
             <label class="embed__address" role="alert">
                 {move || *page.lang.get().pick(&orrery_i18n::embed::NO_NEW_TAB)}
-                <input readonly value=address on:focus=dom::select_text on:blur=move |_| blocked_link.set(None)/>
+                <input
+                    readonly
+                    value=address
+                    on:focus=dom::select_text
+                    on:blur=move |_| blocked_link.set(None)
+                />
             </label>
         }
     };
