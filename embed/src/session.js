@@ -206,13 +206,14 @@ export class Session {
     if (this.current) this.current.error = "";
     this.draw();
     // A stored session opens paused, which would leave a running command without its output.
-    if (this.#panels.some(({ view }) => view?.state === "running")) this.#send({}, "play");
+    const wasRunning = this.#panels.some(({ view }) => view?.state === "running");
+    if (wasRunning) this.#send(undefined, "play");
     this.#flush();
   }
 
   /**
    * Sends a request if the frame is ready, and returns its id.
-   * @param {object} value
+   * @param {object | undefined} value
    */
   #send(value, type = "tutorial") {
     this.#lastId += 1;
