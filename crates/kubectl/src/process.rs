@@ -408,7 +408,8 @@ impl Process {
                             Connect::Exec(options) | Connect::Attach(options) if options.tty => {
                                 // The real kubectl asks for a terminal only with both -i and -t.
                                 let has_both = options.stdin && !options.stderr;
-                                Some(TtySession::new(has_both && self.is_redirected))
+                                let is_attached = has_both && matches!(&**how, Connect::Attach(_));
+                                Some(TtySession::new(has_both && self.is_redirected, is_attached))
                             }
                             _ => None,
                         };

@@ -21,11 +21,13 @@ pub(crate) struct TtySession {
     echo: Option<String>,
     /// Whether lines keep the CR of the remote terminal, which only a screen absorbs.
     keeps_carriage_returns: bool,
+    /// Whether input goes to the container's main process, which outlives the connection.
+    is_attached: bool,
 }
 
 impl TtySession {
-    pub(crate) fn new(keeps_carriage_returns: bool) -> Self {
-        Self { keeps_carriage_returns, ..Self::default() }
+    pub(crate) fn new(keeps_carriage_returns: bool, is_attached: bool) -> Self {
+        Self { keeps_carriage_returns, is_attached, ..Self::default() }
     }
 
     /// Returns whether the program is waiting for a line, or `None` if it has never prompted.
@@ -47,9 +49,9 @@ impl TtySession {
     }
 
     /// Handles Ctrl+C and returns the message to send to the container. Returns `None` if the
-    /// program has never prompted, or has not prompted since the last Ctrl+C.
+    /// program of an `exec` has never prompted, or if it has not prompted since the last Ctrl+C.
     pub(crate) fn interrupt(&mut self) -> Option<String> {
-        if self.prompt.is_none() || self.is_interrupted {
+        if self.prompt.is_none() && !self.is_attached || self.is_interrupted {
             return None;
         }
         (self.awaits_input, self.is_interrupted) = (false, true);

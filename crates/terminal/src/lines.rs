@@ -215,7 +215,11 @@ impl Terminal {
         let front = self.machine.foreground_pids(pid);
         let prompt = self.view(at).container_prompt().cloned().unwrap_or_default();
         let mut in_front = self.clients.all.iter_mut().filter(|it| front.contains(&it.id));
-        if !is_idle && in_front.any(|it| it.program.guest().is_some_and(|it| it.interrupt())) {
+        let ends_by_itself = |client: &mut Client| {
+            client.program.guest().is_some_and(|it| it.interrupt())
+                || client.program.awaits_input().is_none() && client.program.interrupt(out)
+        };
+        if !is_idle && in_front.any(ends_by_itself) {
             return self.world.shells[at].screen.interrupted();
         }
         let mut clients = self.clients.all.iter_mut().filter(|client| client.shell == at);
