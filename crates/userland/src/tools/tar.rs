@@ -149,30 +149,52 @@ fn append_member(text: &mut String, name: &str, entry: &Entry) -> Result<(), Str
     check_size(text.len()).map_err(|limit| limit.to_string())
 }
 
-/// Parses an archive into the name, mode and content of each file and directory. Returns `None` if
-/// it ends within a file.
-pub fn members(bytes: &[u8]) -> Option<Vec<(String, u16, FileKind)>> {
-    let (mut rest, mut all) = (bytes, Vec::new());
-    while let Some((header, data)) =
-        rest.split_at_checked(BLOCK).filter(|(header, _)| header[0] != 0)
-    {
-        let field = |from: usize, width: usize| {
-            let bytes = &header[from..from + width];
-            let end = bytes.iter().position(|byte| *byte == 0).unwrap_or(width);
-            String::from_utf8_lossy(&bytes[..end]).trim().to_owned()
-        };
-        let octal = |from, width| usize::from_str_radix(&field(from, width), 8).unwrap_or(0);
-        let size = octal(124, 12);
-        let (prefix, name) = (field(345, 155), field(0, 100));
-        let name = if prefix.is_empty() { name } else { format!("{prefix}/{name}") };
-        let body = to_text(data.get(..size)?);
-        match header[156] {
-            b'5' => all.push((name, octal(100, 8) as u16, FileKind::Dir)),
-            b'0' | 0 => all.push((name, octal(100, 8) as u16, FileKind::Text(body.into()))),
-            // Other entry types carry metadata that is not simulated.
-            _ => {}
+/// Returns the text before the first NUL.
+fn until_nul(bytes: &[u8]) -> String {
+    String::from_utf8_lossy(bytes.split(|byte| *byte == 0).next().unwrap_or_default()).into_owned()
+}
+
+/// Returns the `path` of a PAX header, whose records are `LENGTH KEY=VALUE\n`.
+fn pax_path(mut records: &[u8]) -> Option<String> {
+    loop {
+        let space = records.iter().position(|byte| *byte == b' ')?;
+        let (record, rest) =
+            records.split_at_checked(until_nul(&records[..space]).parse().ok()?)?;
+        if let Some(path) = record.get(space + 1..)?.strip_prefix(b"path=") {
+            return path.strip_suffix(b"\n").map(until_nul);
         }
-        rest = data.get(size.next_multiple_of(BLOCK)..).unwrap_or_default();
+        records = rest;
+    }
+}
+
+/// Parses a ustar, PAX or GNU archive into the name, mode and content of each file and directory.
+/// Returns `None` if it ends within a file.
+pub fn members(bytes: &[u8]) -> Option<Vec<(String, u16, FileKind)>> {
+    let mut rest = bytes;
+    let mut all = Vec::new();
+    let mut long_name = None;
+    while let Some((header, data)) = rest.split_at_checked(BLOCK)
+        && header.iter().any(|byte| *byte != 0)
+    {
+        let field = |from: usize, width: usize| until_nul(&header[from..from + width]);
+        let octal = |from, width| usize::from_str_radix(field(from, width).trim(), 8).unwrap_or(0);
+        let body = data.get(..octal(124, 12))?;
+        let name = match field(345, 155) {
+            // GNU's format has times in place of the prefix.
+            prefix if prefix.is_empty() || field(257, 6) != "ustar" => field(0, 100),
+            prefix => format!("{prefix}/{}", field(0, 100)),
+        };
+        let mode = octal(100, 8) as u16;
+        let mut add = |kind| all.push((long_name.take().unwrap_or(name.clone()), mode, kind));
+        match header[156] {
+            b'5' => add(FileKind::Dir),
+            b'0' | 0 => add(FileKind::Text(to_text(body).into())),
+            b'x' => long_name = pax_path(body),
+            b'L' => long_name = Some(until_nul(body)),
+            // Links and devices are not simulated.
+            _ => long_name = None,
+        }
+        rest = data.get(body.len().next_multiple_of(BLOCK)..).unwrap_or_default();
     }
     Some(all)
 }
@@ -227,4 +249,34 @@ fn unpack(call: &mut Call<'_>, args: &Args<'_>, cwd: &str, bytes: &[u8]) -> Tool
         _ = call.world.set_mode(&path, mode);
     }
     Ok(code)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_name_belongs_to_the_next_member_only() {
+        let mut archive = Vec::new();
+        for (kind, body) in [
+            (b'x', "11 mtime=1\n15 path=캐시\n"),
+            (b'0', ""),
+            (b'0', ""),
+            (b'L', "long\0"),
+            (b'0', ""),
+            (b'L', "link\0"),
+            (b'2', ""),
+            (b'0', ""),
+            (b'x', "0 path=broken\n"),
+            (b'0', ""),
+        ] {
+            let mut text = String::new();
+            append_member(&mut text, "short", &Entry::text(body)).unwrap();
+            let mut member = text.into_bytes();
+            member[156] = kind;
+            archive.extend(member);
+        }
+        let names: Vec<String> = members(&archive).unwrap().into_iter().map(|it| it.0).collect();
+        assert_eq!(names, ["캐시", "short", "long", "short", "short"]);
+    }
 }
