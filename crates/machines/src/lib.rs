@@ -5,7 +5,6 @@
 //! Invariant: everything here is derived on demand from existing simulation state; a machine that
 //! is never inspected stores none of it.
 
-mod certificate;
 pub mod components;
 pub mod containers;
 pub mod diagnosis;
@@ -31,6 +30,7 @@ pub use self::logs::LogFiles;
 pub use self::packages::is_release;
 use orrery_api::Str;
 use orrery_kubelet::cri::Engine;
+use orrery_pki::issue as certificate;
 use orrery_sim::{Map, Rng, Time};
 use orrery_userland::files::{Entry, FileKind, Files};
 

@@ -4,6 +4,7 @@
 
 pub mod certificate;
 pub mod der;
+pub mod issue;
 pub mod key;
 mod signing_request;
 

@@ -1,16 +1,16 @@
-//! X.509 certificates and RSA keys as kubeadm generates them.
+//! X.509 certificates and RSA keys as kubeadm and Helm generate them.
 //!
 //! Models cmd/kubeadm/app/util/pkiutil and crypto/x509. Structure and lengths are correct, so
 //! `openssl` parses them, but the key material is random bytes and useless for encryption.
 
-use orrery_pki::certificate::{encode_time, instant, signature};
-use orrery_pki::der::{self, tag};
+use super::certificate::{encode_time, instant, signature};
+use super::der::{self, tag};
 use orrery_sim::{Duration, Rng, Time};
 
 /// The OID of sha256WithRSAEncryption, the signature algorithm of kubeadm's RSA keys.
-pub(crate) const SHA256_RSA: [u8; 9] = [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x0b];
+pub const SHA256_RSA: [u8; 9] = [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x0b];
 /// The OID of rsaEncryption.
-pub(crate) const RSA: [u8; 9] = [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x01];
+pub const RSA: [u8; 9] = [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x01];
 const COMMON_NAME: [u8; 3] = [0x55, 0x04, 0x03];
 const ORGANIZATION: [u8; 3] = [0x55, 0x04, 0x0a];
 const ALTERNATIVE_NAMES: [u8; 3] = [0x55, 0x1d, 0x11];
@@ -95,7 +95,7 @@ impl DistinguishedName {
 }
 
 /// Returns the label that seeds a certificate's key, given kubeadm's name for the certificate.
-pub(crate) fn key_label(name: &str, hostname: &str) -> String {
+pub fn key_label(name: &str, hostname: &str) -> String {
     match name.strip_suffix(".conf") {
         Some(user) => user.to_owned(),
         None => format!("{} of {hostname}", name.replacen("etcd-", "etcd/", 1)),
@@ -115,7 +115,7 @@ fn modulus(rng: &Rng, label: &str) -> Vec<u8> {
 }
 
 /// Returns the private key seeded by `label`, as PEM.
-pub(crate) fn private_key_pem(rng: &Rng, label: &str) -> String {
+pub fn private_key_pem(rng: &Rng, label: &str) -> String {
     let mut stream = rng.split(&format!("{label}, secret"));
     let lengths = [256, 128, 128, 128, 128, 128];
     let mut parts = vec![der::integer(&[]), der::integer(&modulus(rng, label))];
@@ -125,23 +125,23 @@ pub(crate) fn private_key_pem(rng: &Rng, label: &str) -> String {
 }
 
 /// Returns the public key seeded by `label`, as PEM.
-pub(crate) fn public_key_pem(rng: &Rng, label: &str) -> String {
+pub fn public_key_pem(rng: &Rng, label: &str) -> String {
     der::to_pem("PUBLIC KEY", &public_key_der(&modulus(rng, label)))
 }
 
 /// Encodes an AlgorithmIdentifier.
-pub(crate) fn algorithm(oid: &[u8]) -> Vec<u8> {
+pub fn algorithm(oid: &[u8]) -> Vec<u8> {
     der::sequence(&[der::value(tag::OID, oid), der::value(tag::NULL, &[])])
 }
 
 /// Encodes the SubjectPublicKeyInfo of the key with this modulus.
-pub(crate) fn public_key_der(modulus: &[u8]) -> Vec<u8> {
+pub fn public_key_der(modulus: &[u8]) -> Vec<u8> {
     let numbers = der::sequence(&[der::integer(modulus), der::integer(&EXPONENT)]);
     der::sequence(&[algorithm(&RSA), der::bits(&numbers)])
 }
 
 /// Encodes the SubjectPublicKeyInfo of the key seeded by `label`.
-pub(crate) fn public_key_der_for(rng: &Rng, label: &str) -> Vec<u8> {
+pub fn public_key_der_for(rng: &Rng, label: &str) -> Vec<u8> {
     public_key_der(&modulus(rng, label))
 }
 
@@ -191,8 +191,15 @@ impl Certificate {
         der::value(0xa3, &der::sequence(&all))
     }
 
-    /// Encodes the certificate as PEM, with the public key seeded by `label`.
+    /// Encodes the certificate as PEM, with the public key seeded by `label`, signed by a CA of the
+    /// cluster.
     pub fn to_pem(&self, rng: &Rng, label: &str) -> String {
+        self.to_signed_pem(rng, label, &public_key_der_for(rng, label), &[])
+    }
+
+    /// Encodes the certificate as PEM. `key` and `signer` are its own public key and the issuer's,
+    /// as DER, and `label` seeds its serial number.
+    pub fn to_signed_pem(&self, rng: &Rng, label: &str, key: &[u8], signer: &[u8]) -> String {
         let mut stream = rng.split(&format!("{label}, signed {}", self.not_before.as_micros()));
         let serial: Vec<u8> =
             random_bytes(&mut stream, 8).into_iter().map(|byte| byte & 0x7f).collect();
@@ -206,10 +213,10 @@ impl Certificate {
             self.issuer.to_der(),
             der::sequence(&[encode_time(self.not_before), encode_time(self.not_after)]),
             self.subject.to_der(),
-            public_key_der(&modulus(rng, label)),
+            key.to_vec(),
             self.extensions(&hash(&self.subject), &hash(&self.issuer)),
         ]);
-        let signature = der::bits(&signature(&tbs, &[]));
+        let signature = der::bits(&signature(&tbs, signer));
         let outer = der::sequence(&[tbs, algorithm(&SHA256_RSA), signature]);
         der::to_pem("CERTIFICATE", &outer)
     }
