@@ -136,7 +136,11 @@ impl Files {
     }
 
     /// Resolves the symlinks in `path`.
-    fn resolve_links(&self, path: &str) -> Result<String, FsError> {
+    ///
+    /// # Errors
+    ///
+    /// Fails if the links form a loop.
+    pub fn resolve_links(&self, path: &str) -> Result<String, FsError> {
         resolve_symlinks(path, |path| match self.entry_no_follow(path)?.kind {
             FileKind::Link(target) => Some(target),
             _ => None,

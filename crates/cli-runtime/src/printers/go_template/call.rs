@@ -93,9 +93,7 @@ impl<'a> ExecState<'a> {
     /// Implements `index` so that the result is the map or list itself, and no copy.
     fn index(&self, args: &[TemplateValue]) -> Result<TemplateValue> {
         args[1..].iter().try_fold(args[0].clone(), |found, key| match (&found, key.go_type()) {
-            (TemplateValue::Dict(_), "string") => {
-                Ok(self.runtime.get(&found, key.text()).unwrap_or(NIL))
-            }
+            (TemplateValue::Dict(_), "string") => Ok(self.runtime.get_or_zero(&found, key.text())),
             (TemplateValue::Dict(_), _) => {
                 let empty = TemplateValue::Data(Value::map::<&str, 0>([]));
                 functions::call("index", &[empty, key.clone()])

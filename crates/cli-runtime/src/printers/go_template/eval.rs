@@ -364,7 +364,7 @@ impl<'a> ExecState<'a> {
                     let (method, at) = (format!("Values.{name}"), self.location);
                     self.eval_call((&method, Some(found)), &[], None, &NIL, at)?
                 }
-                TemplateValue::Dict(_) => self.runtime.get(&found, name).unwrap_or(NIL),
+                TemplateValue::Dict(_) => self.runtime.get_or_zero(&found, name),
                 TemplateValue::Object(..) => {
                     let (method, at) = (self.method(&found, name)?, self.location);
                     self.eval_call((&method, Some(found)), &[], None, &NIL, at)?

@@ -54,6 +54,8 @@ struct Verb {
     zero: bool,
     width: usize,
     precision: Option<usize>,
+    /// The number of its argument, from 1, as in `%[2]s`.
+    index: Option<usize>,
     letter: char,
 }
 
@@ -62,6 +64,7 @@ pub(super) fn sprintf(format: &str, items: &[TemplateValue]) -> Result<String, S
     let mut out = String::new();
     let mut next = 0;
     let mut rest = format;
+    let mut is_reordered = false;
     while let Some((before, after)) = rest.split_once('%') {
         out.push_str(before);
         let (verb, after) = verb(after, items, &mut next);
@@ -69,6 +72,15 @@ pub(super) fn sprintf(format: &str, items: &[TemplateValue]) -> Result<String, S
         let width = verb.width.max(verb.precision.unwrap_or(0));
         if width > WIDTH_MAX {
             return Err(format!("simulation limit exceeded: a width of more than {WIDTH_MAX}"));
+        }
+        is_reordered |= verb.index.is_some();
+        match verb.index {
+            Some(index) if (1..=items.len()).contains(&index) => next = index - 1,
+            Some(_) => {
+                out += &format!("%!{}(BADINDEX)", verb.letter);
+                continue;
+            }
+            None => {}
         }
         match (verb.letter, items.get(next)) {
             ('\0', _) => {
@@ -94,7 +106,7 @@ pub(super) fn sprintf(format: &str, items: &[TemplateValue]) -> Result<String, S
         }
     }
     out.push_str(rest);
-    if next < items.len() {
+    if next < items.len() && !is_reordered {
         let extra = items[next..].iter().map(|item| match item.value() {
             Value::Null => "<nil>".to_owned(),
             value => format!("{}={}", item.go_type(), printed(&value)),
@@ -137,32 +149,44 @@ fn verb<'a>(text: &'a str, items: &[TemplateValue], next: &mut usize) -> (Verb, 
         rest = after;
         verb.precision = Some(number(&mut rest));
     }
+    if let Some(after) = rest.strip_prefix('[') {
+        rest = after;
+        verb.index = Some(number(&mut rest));
+        rest = rest.strip_prefix(']').unwrap_or(rest);
+    }
     let mut chars = rest.chars();
     verb.letter = chars.next().unwrap_or('\0');
     (verb, chars.as_str())
 }
 
 fn format_value(value: &Value, kind: &str, verb: Verb) -> String {
-    let inner =
-        |value: &Value| format_value(value, TemplateValue::Data(value.clone()).go_type(), verb);
+    let inner = |value: &Value| match value {
+        Value::Null => "<nil>".to_owned(),
+        _ => format_value(value, TemplateValue::Data(value.clone()).go_type(), verb),
+    };
     let letter = verb.letter;
+    let is_go_syntax = verb.sharp && letter == 'v';
+    let enclose = |start: &str, members: Vec<String>| match is_go_syntax {
+        true => format!("{kind}{{{}}}", members.join(", ")),
+        false => format!("{start}[{}]", members.join(" ")),
+    };
     let text = match (value, letter) {
         (Value::List(items), _) => {
-            return format!("[{}]", items.iter().map(inner).collect::<Vec<_>>().join(" "));
+            return enclose("", items.iter().map(inner).collect());
         }
         (Value::Map(fields), _) => {
             let entry = |(key, value): (&orrery_api::Str, &Value)| {
                 format!("{}:{}", inner(&key.clone().into()), inner(value))
             };
             let entries = fields.iter().map(|(key, value)| entry((key, value)));
-            return format!("map[{}]", entries.collect::<Vec<_>>().join(" "));
+            return enclose("map", entries.collect());
         }
         (Value::Null, 'v') => "<nil>".to_owned(),
         (Value::Null, _) => return format!("%!{letter}(<nil>)"),
         (Value::Str(text), 's' | 'v' | 'q') => {
             let kept = verb.precision.unwrap_or(usize::MAX);
             let text: String = text.chars().take(kept).collect();
-            if letter == 'q' { quote(&text) } else { text }
+            if letter == 'q' || is_go_syntax { quote(&text) } else { text }
         }
         (Value::Str(text), 'x') => {
             orrery_api::bytes::from_text(text).iter().map(|byte| format!("{byte:02x}")).collect()
@@ -212,8 +236,13 @@ fn format_float(number: f64, verb: Verb) -> String {
             let letter = verb.letter;
             format!("{mantissa}{letter}{sign}{:02}", exponent.abs())
         }
-        _ if number == 0.0 || (1e-4..1e6).contains(&number) => number.to_string(),
         _ => {
+            let digits = digits.max(1);
+            let rounded = verb.precision.map(|_| format!("{number:.0$e}", digits - 1));
+            let number = rounded.and_then(|it| it.parse().ok()).unwrap_or(number);
+            if number == 0.0 || number >= 1e-4 && number.trunc().to_string().len() <= digits {
+                return number.to_string();
+            }
             let shortest = format!("{number:e}").find('e').unwrap_or(0).saturating_sub(2);
             format_float(number, Verb { letter: 'e', precision: Some(shortest), ..verb })
         }
@@ -232,10 +261,14 @@ fn sign_and_pad(is_negative: bool, digits: String, verb: Verb) -> String {
         let width = verb.width.saturating_sub(sign.len());
         return format!("{sign}{digits:0>width$}");
     }
-    padded(format!("{sign}{digits}"), verb)
+    padded(format!("{sign}{digits}"), Verb { zero: false, ..verb })
 }
 
 fn padded(text: String, verb: Verb) -> String {
     let width = verb.width;
-    if verb.minus { format!("{text:<width$}") } else { format!("{text:>width$}") }
+    match verb.minus {
+        true => format!("{text:<width$}"),
+        false if verb.zero => format!("{text:0>width$}"),
+        false => format!("{text:>width$}"),
+    }
 }

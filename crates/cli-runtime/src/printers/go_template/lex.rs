@@ -261,7 +261,7 @@ impl<'a> Lexer<'a> {
         let rest = self.rest();
         let mut last = ' ';
         let is_number_char = |c: char| {
-            let is_sign = matches!(c, '+' | '-') && matches!(last, ' ' | 'e' | 'E');
+            let is_sign = matches!(c, '+' | '-') && matches!(last, ' ' | 'e' | 'E' | 'p' | 'P');
             last = c;
             is_sign || is_letter(c) || c == '.'
         };

@@ -417,7 +417,18 @@ fn number(text: &str) -> Result<Value> {
     }
     let is_decimal = digits.starts_with(|c: char| c.is_ascii_digit() || c == '.');
     let float = digits.parse::<f64>().ok().filter(|_| is_decimal && !int_digits.starts_with('+'));
+    let float = if base == 16 { hex_float(int_digits) } else { float };
     float.filter(|number| number.is_finite()).map(|n| Value::Float(sign as f64 * n)).ok_or_else(bad)
+}
+
+/// Parses what follows `0x` in a float such as `0x1.8p20`.
+fn hex_float(text: &str) -> Option<f64> {
+    let (mantissa, exponent) = text.split_once(['p', 'P'])?;
+    let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
+    let mantissa = u128::from_str_radix(&format!("{whole}{fraction}"), 16).ok()?;
+    let exponent = i64::from(exponent.parse::<i32>().ok()?) - 4 * fraction.len() as i64;
+    let power_of_two = f64::from_bits(((exponent + 1023).clamp(0, 2047) as u64) << 52);
+    Some(mantissa as f64 * power_of_two)
 }
 
 /// Unquotes a string or character literal. Models strconv.Unquote.

@@ -7,10 +7,10 @@
 use std::sync::Arc;
 
 use super::tree::Node;
-use super::{TemplateValue, eval, functions, parse};
+use super::{NIL, TemplateValue, eval, functions, parse};
 use orrery_api::{Fields, Str, Value, quote};
-use orrery_sim::VecMap;
 use orrery_sim::budget::{Budget, Exceeded};
+use orrery_sim::{VecMap, VecSet};
 
 /// The bytes charged for a map, a list or one of their members.
 const MEMBER_BYTES: usize = 32;
@@ -51,6 +51,8 @@ pub struct Runtime {
     /// Each function's signature, and whether it is one of text/template.
     functions: VecMap<Str, (&'static str, bool)>,
     dicts: Vec<VecMap<Str, TemplateValue>>,
+    /// The indexes of the `dicts` that are of type `map[string]string`.
+    string_dicts: VecSet<usize>,
     lists: Vec<Vec<TemplateValue>>,
 }
 
@@ -70,6 +72,7 @@ impl Runtime {
             templates,
             functions: all,
             dicts: vec![],
+            string_dicts: VecSet::new(),
             lists: vec![],
         }
     }
@@ -155,6 +158,23 @@ impl Runtime {
 
     pub fn get(&self, dict: &TemplateValue, key: &str) -> Option<TemplateValue> {
         if let TemplateValue::Dict(at) = dict { self.dicts[*at].get(key).cloned() } else { None }
+    }
+
+    /// Gives a map the type `map[string]string`.
+    pub fn declare_strings(&mut self, dict: &TemplateValue) {
+        if let TemplateValue::Dict(at) = dict {
+            self.string_dicts.insert(*at);
+        }
+    }
+
+    /// Returns the value of a key, or else the zero value of the map's members.
+    pub(super) fn get_or_zero(&self, dict: &TemplateValue, key: &str) -> TemplateValue {
+        self.get(dict, key).unwrap_or_else(|| match dict {
+            TemplateValue::Dict(at) if self.string_dicts.contains(at) => {
+                TemplateValue::Data("".into())
+            }
+            _ => NIL,
+        })
     }
 
     /// Sets a key of a map in place; `None` removes it.
