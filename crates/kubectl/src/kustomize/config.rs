@@ -10,6 +10,7 @@ use super::id::Gvk;
 use super::resource;
 use orrery_api::{Str, Value};
 use orrery_manifest as manifest;
+use orrery_sim::SharedSort;
 
 /// Field specs, one per line: a path, then optionally a colon and the kinds it applies to.
 ///
@@ -50,12 +51,12 @@ const NAMESPACES: FieldSpecTable = "+metadata/name:Namespace
     +spec/service/namespace:APIService..apiregistration.k8s.io
     spec/conversion/webhook/clientConfig/service/namespace:CustomResourceDefinition..apiextensions.k8s.io";
 
-const IMAGES: FieldSpecTable = "spec/containers[]/image
-    spec/initContainers[]/image
-    spec/volumes[]/image/reference
-    spec/template/spec/containers[]/image
-    spec/template/spec/initContainers[]/image
-    spec/template/spec/volumes[]/image/reference";
+const IMAGES: FieldSpecTable = "+spec/containers[]/image
+    +spec/initContainers[]/image
+    +spec/volumes[]/image/reference
+    +spec/template/spec/containers[]/image
+    +spec/template/spec/initContainers[]/image
+    +spec/template/spec/volumes[]/image/reference";
 
 const REPLICAS: FieldSpecTable =
     "+spec/replicas:Deployment StatefulSet ReplicaSet ReplicationController";
@@ -69,6 +70,7 @@ const VARIABLES: FieldSpecTable = "^containers/args:RUNNING
     ^initContainers/env/value:RUNNING
     ^initContainers/volumeMounts/mountPath:RUNNING
     ^volumes/nfs/server:Pod Deployment ReplicaSet DaemonSet Job
+    spec/jobTemplate/spec/template/volumes/nfs/server:CronJob
     spec/template/metadata/annotations:Deployment
     spec/rules/host:Ingress
     spec/tls/hosts:Ingress
@@ -175,24 +177,11 @@ const NAME_REFERENCES: [(&str, FieldSpecTable); 15] = [
 const SCALE_TARGET_REFS: FieldSpecTable = "spec/scaleTargetRef/name:HorizontalPodAutoscaler";
 
 /// The field specs of all transformers.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub(super) struct TransformerConfig {
     sections: [Vec<FieldSpec>; SECTIONS.len()],
     /// Each kind, with the fields that refer to it by name.
     pub references: Vec<(Gvk, Vec<FieldSpec>)>,
-}
-
-impl Default for TransformerConfig {
-    fn default() -> Self {
-        let field_specs =
-            |lines: &[FieldSpecTable]| lines.iter().flat_map(|&lines| field_specs(lines)).collect();
-        let reference =
-            |(kind, lines): &(&str, FieldSpecTable)| (parse_gvk(kind), field_specs(&[*lines]));
-        Self {
-            sections: SECTIONS.map(|(_, lines)| field_specs(lines)),
-            references: NAME_REFERENCES.iter().map(reference).collect(),
-        }
-    }
 }
 
 fn parse_gvk(text: &str) -> Gvk {
@@ -234,6 +223,23 @@ fn pod_spec_path(kind: &str) -> &'static str {
 }
 
 impl TransformerConfig {
+    /// Returns the field specs that kustomize comes with.
+    pub(super) fn builtin() -> Self {
+        let field_specs =
+            |lines: &[FieldSpecTable]| lines.iter().flat_map(|&lines| field_specs(lines)).collect();
+        let reference =
+            |(kind, lines): &(&str, FieldSpecTable)| (parse_gvk(kind), field_specs(&[*lines]));
+        Self {
+            sections: SECTIONS.map(|(_, lines)| field_specs(lines)),
+            references: NAME_REFERENCES.iter().map(reference).collect(),
+        }
+    }
+
+    /// Returns the configuration in which every transformer has just `specs`.
+    pub(super) fn only(specs: &[FieldSpec]) -> Self {
+        Self { sections: SECTIONS.map(|_| specs.to_vec()), references: Vec::new() }
+    }
+
     /// Returns the field specs of a section. Panics if it is not in `SECTIONS`.
     pub(super) fn section(&self, section: &str) -> &[FieldSpec] {
         let at = SECTIONS.iter().position(|(name, _)| *name == section);
@@ -275,7 +281,12 @@ impl TransformerConfig {
         self.merge(&Self {
             sections: SECTIONS.map(|(name, _)| field_specs(value.at(name))),
             references: value.at("nameReference").items().iter().map(reference).collect(),
-        })
+        })?;
+        // In this order, the next merge drops a spec for all kinds if one kind has the same path.
+        for specs in &mut self.sections {
+            specs.shared_sort_by(|a, b| a.gvk.kind.is_empty().cmp(&b.gvk.kind.is_empty()));
+        }
+        Ok(())
     }
 }
 

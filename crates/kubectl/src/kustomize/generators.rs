@@ -19,7 +19,7 @@ pub(super) fn run(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Reso
         .collect()
 }
 
-fn generate(
+pub(super) fn generate(
     kind: &str,
     args: &Value,
     global_options: &Value,

@@ -75,7 +75,8 @@ impl ResId {
     /// Returns the ID of an object.
     pub(super) fn of(value: &Value) -> Self {
         let (gvk, meta) = (Gvk::of(value), value.at("metadata"));
-        let builtin = Resource::of_kind(&gvk.api_version(), &gvk.kind);
+        // kustomize still knows the beta versions that Kubernetes has removed.
+        let builtin = Resource::of_kind(gvk.api_version().trim_end_matches("beta1"), &gvk.kind);
         Self {
             name: meta.at("name").text().into(),
             namespace: meta.at("namespace").text().into(),

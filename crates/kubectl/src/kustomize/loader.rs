@@ -41,12 +41,13 @@ impl<'a> Loader<'a> {
         if let Some(error) = lstat_error(self.files, &path, &path) {
             return Err(error);
         }
+        let real = real_path(self.files, &path);
         match self.files.get(&path) {
             _ if self.is_unrestricted && self.files.is_dir(&path) => {
                 Err(format!("read {path}: is a directory"))
             }
             None => Err(format!("'{path}' must resolve to a file")),
-            Some(_) if !self.is_unrestricted && !is_within(&path, &self.root) => {
+            Some(_) if !self.is_unrestricted && !is_within(&real, &self.root) => {
                 Err(format!("security; file '{path}' is not in or below '{}'", self.root))
             }
             Some(text) => Ok(text.clone()),
@@ -88,6 +89,12 @@ impl<'a> Loader<'a> {
     }
 }
 
+/// Returns the absolute path of `name`, without symlinks.
+fn real_path(files: &Files, name: &str) -> String {
+    let path = files.path(name);
+    files.resolve_links(&path).unwrap_or(path)
+}
+
 /// Resolves `name` to an absolute path; fails unless it is a directory.
 fn resolve_dir(files: &Files, name: &str) -> Result<String, String> {
     const ERROR_PREFIX: &str = "must build at directory: ";
@@ -98,7 +105,7 @@ fn resolve_dir(files: &Files, name: &str) -> Result<String, String> {
         return Err(format!("{ERROR_PREFIX}not a valid directory: {error}"));
     }
     match files.is_dir(name) {
-        true => Ok(files.path(name)),
+        true => Ok(real_path(files, name)),
         false => Err(format!("{ERROR_PREFIX}'{name}': file is not directory")),
     }
 }

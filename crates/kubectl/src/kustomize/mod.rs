@@ -18,6 +18,7 @@ mod merge;
 mod names;
 mod order;
 mod patches;
+mod plugins;
 mod references;
 mod replacements;
 mod resmap;

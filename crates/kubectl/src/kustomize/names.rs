@@ -59,21 +59,26 @@ pub(super) fn affix(
     Ok(())
 }
 
-/// Moves all resources to the namespace `name`.
+/// Moves all resources to the namespace `name`, unless it is empty. `options` are those of a
+/// NamespaceTransformer.
 pub(super) fn namespace(
     resources: &mut ResMap,
     config: &TransformerConfig,
     name: &str,
+    options: &Value,
 ) -> Result<(), String> {
+    if name.is_empty() {
+        return Ok(());
+    }
     for at in 0..resources.0.len() {
         let resource = &mut resources.0[at];
         resource.store_previous_id();
         let id = resource.id();
-        if !id.is_cluster_scoped {
+        if !id.is_cluster_scoped && !is_kept(&id.namespace, options) {
             *resource.value.entry_path(&["metadata", "namespace"]) = name.into();
         }
         if matches!(id.gvk.kind.as_str(), "RoleBinding" | "ClusterRoleBinding") {
-            set_subject_namespaces(&mut resource.value, name)?;
+            set_subject_namespaces(&mut resource.value, name, options)?;
         }
         let is_core = resource.value.at("apiVersion").text() == "v1";
         for spec in config.section("namespace") {
@@ -89,6 +94,7 @@ pub(super) fn namespace(
                         "namespace field specs must target scalar nodes: {}",
                         field_spec::wrong_kind("ScalarNode", field)
                     )),
+                    _ if is_kept(field.text(), options) => Ok(()),
                     _ => field_spec::set_scalar(field, name.into()),
                 };
                 spec.visit(&mut resource.value, CreateKind::Scalar, change)?;
@@ -105,14 +111,27 @@ pub(super) fn namespace(
     Ok(())
 }
 
-/// Sets the namespace of a binding's subjects that are named `default` (the default
-/// ServiceAccount).
-fn set_subject_namespaces(binding: &mut Value, namespace: &str) -> Result<(), String> {
+fn is_kept(namespace: &str, options: &Value) -> bool {
+    !namespace.is_empty() && options.at("unsetOnly").as_bool() == Some(true)
+}
+
+/// Sets the namespace of a binding's subjects: by default, of those that are named `default`.
+fn set_subject_namespaces(
+    binding: &mut Value,
+    namespace: &str,
+    options: &Value,
+) -> Result<(), String> {
     if binding.at("subjects").items().is_empty() {
         return Ok(());
     }
     for subject in binding.entry("subjects").make_list() {
-        if subject.at("name").text() == "default" {
+        let is_selected = match options.at("setRoleBindingSubjects").text() {
+            "" | "defaultOnly" => subject.at("name").text() == "default",
+            "allServiceAccounts" => subject.at("kind").text() == "ServiceAccount",
+            "none" => false,
+            other => return Err(format!("invalid value {other:?} for setRoleBindingSubjects")),
+        };
+        if is_selected && !is_kept(subject.at("namespace").text(), options) {
             field_spec::set_entry(subject, "namespace", &namespace.into())?;
         }
     }

@@ -63,6 +63,8 @@ pub(super) fn fix_name_references(
                 let resource = &mut resources.0[at];
                 let object = resource.value.clone();
                 let change = &mut |value: &mut Value| resolver.update(value, &object);
+                // A patch may have changed the referrer's kind.
+                let spec = FieldSpec { gvk: Gvk::default(), ..spec.clone() };
                 spec.visit(&mut resource.value, CreateKind::Nothing, change).map_err(|error| {
                     let (path, id) = (&spec.path, &referrer.current);
                     format!("updating name reference in '{path}' field of '{id}': {error}")

@@ -94,7 +94,10 @@ fn source_value(resources: &ResMap, source: &Value) -> Result<Value, String> {
         });
     };
     let value = lookup(&resources.0[at].value, path);
-    let value = value.filter(|value| !matches!(value, Value::Null) && **value != "".into());
+    let value = value.filter(|it| match it {
+        Value::Null | Value::Map(_) | Value::List(_) => !it.is_empty(),
+        _ => true,
+    });
     let value = value
         .ok_or_else(|| format!("fieldPath `{path}` is missing for replacement source {wanted}"))?;
     let options = source.at("options");

@@ -23,6 +23,8 @@ pub(super) struct Resource {
     pub needs_hash_suffix: bool,
     /// The names of the `vars` that take their value from this object.
     pub variables: Vec<Str>,
+    /// A key that its document repeats, which is an error once the object is printed.
+    duplicate: Option<manifest::Duplicate>,
 }
 
 /// Maximum number of objects parsed from one text, including the items of nested Lists.
@@ -110,13 +112,20 @@ impl Resource {
     }
 
     /// Returns the object for output, with annotation values converted to strings.
-    pub(super) fn into_value(mut self) -> Value {
+    pub(super) fn into_value(mut self) -> Result<Value, String> {
+        if let Some(manifest::Duplicate { key, span }) = &self.duplicate {
+            return Err(format!(
+                "{}: yaml: unmarshal errors:\n  line {}: mapping key {key:?} already defined",
+                self.id(),
+                span.from.line
+            ));
+        }
         let annotations = self.value.at_path(&["metadata", "annotations"]);
         let text = |(key, value): (&Str, &Value)| (key.clone(), Value::from(scalar(value)));
         let annotations: Fields =
             annotations.as_map().into_iter().flat_map(Fields::iter).map(text).collect();
         self.set(&["metadata", "annotations"], annotations.into());
-        self.value
+        Ok(self.value)
     }
 }
 
@@ -146,9 +155,10 @@ pub(super) fn read(text: &str) -> Result<Vec<Resource>, String> {
     if let Some(error) = error {
         return Err(format!("MalformedYAMLError: {}", yaml_error_message(&error)));
     }
-    let mut queue: Vec<Value> = documents.into_iter().map(|document| document.value).collect();
+    let mut queue: Vec<Value> = documents.iter().map(|it| it.value.clone()).collect();
     let (mut resources, mut next) = (Vec::new(), 0);
     while let Some(value) = queue.get(next).cloned() {
+        let duplicate = documents.get(next).and_then(repeated_key);
         next += 1;
         if matches!(&value, Value::Null) || value.as_map().is_some_and(Fields::is_empty) {
             continue;
@@ -159,7 +169,7 @@ pub(super) fn read(text: &str) -> Result<Vec<Resource>, String> {
         }
         let is_list = value.at("kind").text().ends_with("List");
         match value.as_map().and_then(|fields| fields.get("items")).filter(|_| is_list) {
-            None => resources.push(value.into()),
+            None => resources.push(Resource { duplicate, ..value.into() }),
             Some(Value::List(items)) => queue.extend(items.iter().cloned()),
             Some(Value::Null) => {}
             Some(_) => {
@@ -169,6 +179,13 @@ pub(super) fn read(text: &str) -> Result<Vec<Resource>, String> {
         }
     }
     Ok(resources)
+}
+
+/// Returns a repeated key outside the annotations, which upstream writes anew.
+fn repeated_key(document: &manifest::Document) -> Option<manifest::Duplicate> {
+    let annotations = document.value.at_path(&["metadata", "annotations"]);
+    let mut all = document.duplicates.iter();
+    all.find(|it| it.key != "annotations" && annotations.at(&it.key).is_null()).cloned()
 }
 
 /// Returns a syntax error's message without kubectl's prefix.

@@ -10,7 +10,9 @@ use super::names::{self, AffixKind};
 use super::resmap::ResMap;
 use super::resource;
 use super::variables::{self, Variable};
-use super::{fields, generators, images, labels, order, patches, references, replacements};
+use super::{
+    fields, generators, images, labels, order, patches, plugins, references, replacements,
+};
 use orrery_api::{Fields, Str, Value, quote};
 use orrery_manifest as manifest;
 
@@ -22,14 +24,12 @@ const MAX_ERROR_LEN: usize = 4000;
 const FILE_NAMES: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 
 /// Kustomization fields that are not simulated: external programs and third-party schemas.
-const UNSUPPORTED_FIELDS: [&str; 9] = [
+const UNSUPPORTED_FIELDS: [&str; 7] = [
     "openapi",
     "crds",
     "helmGlobals",
     "helmCharts",
     "helmChartInflationGenerator",
-    "generators",
-    "transformers",
     "validators",
     "buildMetadata",
 ];
@@ -60,7 +60,7 @@ pub(super) fn plugin_config_error(plugin: &str, config: &Value, error: &str) -> 
 #[derive(Clone, Debug, Default)]
 struct Accumulator {
     resources: ResMap,
-    config: Option<TransformerConfig>,
+    config: TransformerConfig,
     variables: Vec<Variable>,
 }
 
@@ -74,7 +74,6 @@ impl KustomizeBuilder<'_> {
         let kustomization = self.load(loader)?;
         let Accumulator { mut resources, config, variables } =
             self.accumulate(loader, &kustomization, Accumulator::default())?;
-        let config = config.unwrap_or_default();
         names::add_hashes(&mut resources);
         references::fix_name_references(&mut resources, &config)?;
         self.warnings.extend(variables::resolve(&mut resources, &config, &variables)?);
@@ -84,7 +83,7 @@ impl KustomizeBuilder<'_> {
             local.is_null() || resource::scalar(local) == "false"
         });
         order::sort(&mut resources, kustomization.at("sortOptions"))?;
-        Ok(resources.0.into_iter().map(resource::Resource::into_value).collect())
+        resources.0.into_iter().map(resource::Resource::into_value).collect()
     }
 
     /// Loads and validates the kustomization file at the loader's root.
@@ -138,27 +137,48 @@ impl KustomizeBuilder<'_> {
             self.accumulate_entry(loader, path.text(), &mut acc)
                 .map_err(|error| format!("accumulating resources: {error}"))?;
         }
-        let mut config = acc.config.take().unwrap_or_default();
+        let mut config = TransformerConfig::builtin();
         for path in kustomization.at("configurations").items() {
             config.merge_file(&loader.read(path.text())?)?;
         }
-        for resource in generators::run(kustomization, loader)? {
+        acc.config.merge(&config)?;
+        let mut generated = generators::run(kustomization, loader)?;
+        for plugin in self.load_plugins(loader, kustomization.at("generators"))?.0 {
+            generated.push(plugins::generate(&plugin.value, loader)?);
+        }
+        for resource in generated {
             // Upstream's message includes the generator's memory address.
             acc.resources.absorb(resource).map_err(|error| {
                 format!("merging from generator &{{0xc000010000 <nil>}}: {error}")
             })?;
         }
-        acc.config = Some(config);
         for path in kustomization.at("components").items() {
             acc = self
                 .accumulate_component(loader, path.text(), acc)
                 .map_err(|error| format!("accumulating components: {error}"))?;
         }
-        let config = acc.config.take().unwrap_or_default();
-        transform(&mut acc.resources, &config, kustomization, loader)?;
-        acc.config = Some(config);
+        transform(&mut acc.resources, &acc.config, kustomization, loader)?;
+        for plugin in self.load_plugins(loader, kustomization.at("transformers"))?.0 {
+            plugins::transform(&mut acc.resources, &plugin.value, loader)?;
+        }
         variables::add(&mut acc.variables, &mut acc.resources, kustomization)?;
         Ok(acc)
+    }
+
+    /// Loads the configurations of plugins: the inline ones, then those in files and directories.
+    fn load_plugins(&mut self, loader: &Loader<'_>, entries: &Value) -> Result<ResMap, String> {
+        let mut acc = Accumulator::default();
+        let mut paths = Vec::new();
+        for entry in entries.items().iter().map(Value::text) {
+            match resource::read(entry) {
+                Ok(inline) => acc.resources.append_all(inline)?,
+                Err(_) => paths.push(entry),
+            }
+        }
+        for path in paths {
+            self.accumulate_entry(loader, path, &mut acc)?;
+        }
+        Ok(acc.resources)
     }
 
     /// Accumulates one `resources` entry: a file, or a directory with a kustomization.
@@ -239,8 +259,7 @@ impl Accumulator {
     /// Merges in the result of another kustomization.
     fn merge(&mut self, other: Self) -> Result<(), String> {
         self.resources.append_all(other.resources.0)?;
-        let config = self.config.get_or_insert_default();
-        config.merge(&other.config.unwrap_or_default())?;
+        self.config.merge(&other.config)?;
         variables::merge(&mut self.variables, other.variables)
     }
 }
@@ -272,13 +291,15 @@ fn validate(kustomization: &Value, loader: &Loader<'_>) -> Result<(), String> {
         return Err(format!("Failed to read kustomization file under {root}:\n{errors}"));
     }
     match UNSUPPORTED_FIELDS.iter().find(|name| !kustomization.at(name).is_empty()) {
-        Some(name) => Err(format!("the field '{name}' is not part of this simulation")),
+        Some(name) => {
+            Err(format!("the field '{name}' in '{}' is not part of this simulation", loader.root))
+        }
         None => Ok(()),
     }
 }
 
 /// Runs the built-in transformers in upstream's order, after loading all patches and replacements.
-fn transform(
+pub(super) fn transform(
     resources: &mut ResMap,
     config: &TransformerConfig,
     kustomization: &Value,
@@ -290,9 +311,7 @@ fn transform(
     let replacements = replacements::read(kustomization, loader)?;
     merges.iter().chain(&changes).try_for_each(|patch| patch.apply(resources))?;
     let text = |field: &str| Some(kustomization.at(field).text()).filter(|text| !text.is_empty());
-    if let Some(namespace) = text("namespace") {
-        names::namespace(resources, config, namespace)?;
-    }
+    names::namespace(resources, config, kustomization.at("namespace").text(), &Value::Null)?;
     for (field, affix_kind) in
         [("namePrefix", AffixKind::Prefix), ("nameSuffix", AffixKind::Suffix)]
     {
