@@ -28,21 +28,28 @@ pub(crate) struct Chart {
 /// Reads the chart at a local path, or from the repository.
 pub(crate) fn locate(name: &str, invocation: &Invocation, files: &Files) -> Result<Chart, String> {
     let is_local = invocation.text("repo").is_empty();
+    let budget = &mut Budget::default();
     let found = match () {
         () if is_local && files.is_dir(name) => read_dir(files, name)?,
-        () if is_local && files.has(name) => read_archive(files.get(name).map_or("", Str::as_str))
-            .map_err(|error| match &*error {
-                "gzip: invalid header" => {
-                    format!("file '{}' does not appear to be a gzipped archive", files.path(name))
+        () if is_local && files.has(name) => {
+            read_archive(files.get(name).map_or("", Str::as_str), budget).map_err(|error| {
+                match &*error {
+                    "gzip: invalid header" => {
+                        format!(
+                            "file '{}' does not appear to be a gzipped archive",
+                            files.path(name)
+                        )
+                    }
+                    _ => error,
                 }
-                _ => error,
-            })?,
+            })?
+        }
         () if is_local && name.starts_with(['.', '/']) => {
             return Err(format!("path {} not found", quote(name)));
         }
         () => repo::fetch(name, invocation, files)?,
     };
-    Chart::load(found, &mut Budget::default())
+    Chart::load(found, budget)
 }
 
 /// Returns the JSON name of a field of `Chart.yaml`.
@@ -133,7 +140,7 @@ impl Chart {
         for (dir, files) in inner {
             let name = chart.name();
             let files = match &files[..] {
-                [(_, archive)] if dir.ends_with(".tgz") => read_archive(archive),
+                [(_, archive)] if dir.ends_with(".tgz") => read_archive(archive, budget),
                 _ => Ok(files),
             };
             let loaded = files.and_then(|files| Self::load(files, budget));

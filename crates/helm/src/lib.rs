@@ -19,6 +19,7 @@ mod manifests;
 mod output;
 mod plan;
 mod ready;
+mod regexp;
 mod release;
 mod repo;
 mod revert;

@@ -9,6 +9,13 @@ use orrery_api::{Timestamp, Value, parse_rfc3339};
 pub(crate) const GO_TIME: &str = "2006-01-02 15:04:05 -0700 MST";
 pub(crate) const ANSIC: &str = "Mon Jan _2 15:04:05 2006";
 
+/// Returns the name of the month or weekday that starts with `short`.
+fn in_full(short: &str) -> &str {
+    const NAMES: &str = "January February March April June July August September October November \
+        December Monday Tuesday Wednesday Thursday Friday Saturday Sunday";
+    NAMES.split(' ').find(|name| name.starts_with(short)).unwrap_or(short)
+}
+
 /// Formats a time in UTC by a Go layout.
 pub(crate) fn format_time(time: Timestamp, layout: &str) -> String {
     let (iso, named) = (time.to_string(), time.rfc1123());
@@ -19,6 +26,8 @@ pub(crate) fn format_time(time: Timestamp, layout: &str) -> String {
     let hour12 = format!("{:02}", (hour + 11) % 12 + 1);
     let elements = [
         ("2006", part(0, 4)),
+        ("January", in_full(&named[8..11])),
+        ("Monday", in_full(&named[..3])),
         ("Jan", &named[8..11]),
         ("Mon", &named[..3]),
         ("MST", "UTC"),

@@ -26,6 +26,9 @@ const API_VERSIONS: &str = ":v1 admissionregistration*:v1,v1alpha1,v1beta1 inter
     node*:v1,v1alpha1,v1beta1 policy:v1,v1beta1 rbac.authorization*:v1,v1beta1,v1alpha1 \
     resource*:v1,v1beta2,v1beta1,v1alpha3 scheduling*:v1alpha2,v1beta1,v1 \
     storage*:v1beta1,v1,v1alpha1 storagemigration*:v1beta1 apiextensions*:v1beta1,v1";
+/// With this variable, a chart sees only the versions of `--api-versions`. The stress test sets it
+/// to render as an installation does, without the check of each kind that needs a server.
+const EXACT_API_VERSIONS: &str = "ORRERY_EXACT_API_VERSIONS";
 
 /// The revision that a chart is rendered for.
 #[derive(Clone, Copy)]
@@ -116,7 +119,8 @@ fn capabilities(invocation: &Invocation, server: &Server) -> Result<(String, Val
     let version = invocation.value("kube-version").unwrap_or(KUBE_VERSION);
     semver::Version::parse(version).ok_or(format!("invalid kube version '{version}'"))?;
     let mut all: Vec<Value> = Vec::new();
-    for (group, versions) in API_VERSIONS.split(' ').filter_map(|it| it.split_once(':')) {
+    let assumed = if invocation.variable(EXACT_API_VERSIONS).is_some() { "" } else { API_VERSIONS };
+    for (group, versions) in assumed.split(' ').filter_map(|it| it.split_once(':')) {
         let name = |version| format!("{}/{version}", group.replace('*', ".k8s.io"));
         all.extend(versions.split(',').map(|it| name(it).trim_start_matches('/').into()));
     }
@@ -153,16 +157,15 @@ pub(crate) fn render(
         ("Service", "Helm".into()),
     ]);
     let mut is_waiting = false;
-    let lookup = &mut |key: [&str; 4]| match render.is_online.then(|| plan.server.lookup(ctx, key))
-    {
-        None => Ok(values::empty()),
-        Some(Ok(found)) => Ok(found),
-        Some(Err(Halt::Failed(error))) => Err(error),
-        Some(Err(Halt::Waiting)) => {
+    let lookup: &mut engine::Lookup<'_> = &mut |key| match plan.server.lookup(ctx, key) {
+        Ok(found) => Ok(found),
+        Err(Halt::Failed(error)) => Err(error),
+        Err(Halt::Waiting) => {
             is_waiting = true;
             Err(String::new())
         }
     };
+    let lookup = render.is_online.then_some(lookup);
     let context = Context { release, kube_version, api_versions, now, is_lint, lookup };
     let files = engine::render(chart, &all, context, &mut log);
     if is_waiting {

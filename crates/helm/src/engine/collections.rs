@@ -139,6 +139,9 @@ pub(super) fn list(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Fou
         }
         "slice" => {
             let whole = items(run, name, &args[0])?;
+            if whole.is_empty() {
+                return Ok(Some(NIL));
+            }
             let bound =
                 |at: usize, or| args.get(at).map_or(or, |it| numbers::size(numbers::int(it)));
             let part = whole.get(bound(1, 0)..bound(2, whole.len()));

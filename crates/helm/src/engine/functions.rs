@@ -4,10 +4,10 @@
 //! and has no code here or in the sibling modules says that it is not simulated when it is called.
 
 use super::{CHART_MESSAGE, Failure, Functions, NO_VALUE, Returned};
-use super::{collections, data, numbers, strings};
+use super::{collections, data, dates, numbers, strings, toml, urls};
 use crate::semver::{self, Version};
-use crate::{output, values};
-use orrery_api::{Fields, Timestamp, Value, base64, parse_rfc3339, quote};
+use crate::{regexp, values};
+use orrery_api::{Fields, Value, base64, quote};
 use orrery_cli_runtime::printers::go_template::{Library, Runtime, TemplateValue};
 use orrery_sim::budget::check_size;
 use orrery_userland::glob;
@@ -33,7 +33,7 @@ const TABLE: &str = "include:sa tpl:sa required:sa fail:s lookup:ssss getHostByN
     mustRegexReplaceAllLiteral:sss regexSplit:ssi mustRegexSplit:ssi regexQuoteMeta:s \
     int:a int64:a float64:a atoi:s toDecimal:a add:a* add1:a sub:aa mul:aa* div:aa mod:aa max:aa* \
     biggest:aa* min:aa* addf:a* add1f:a subf:aa* mulf:aa* divf:aa* maxf:aa* minf:aa* floor:a \
-    ceil:a round:ai until:i untilStep:iii seq:i* \
+    ceil:a round:aia* until:i untilStep:iii seq:i* \
     default:aa* empty:a coalesce:a* all:a* any:a* ternary:aab typeOf:a typeIs:sa typeIsLike:sa \
     kindOf:a kindIs:sa deepEqual:aa deepCopy:a mustDeepCopy:a list:a* tuple:a* first:a \
     mustFirst:a last:a mustLast:a rest:a mustRest:a initial:a mustInitial:a append:aa push:aa \
@@ -42,16 +42,16 @@ const TABLE: &str = "include:sa tpl:sa required:sa fail:s lookup:ssss getHostByN
     mustSlice:aa* chunk:ia mustChunk:ia dict:a* get:ms set:msa unset:ms hasKey:ms pluck:sm* \
     keys:m* values:m pick:ms* omit:ms* dig:a* merge:mm* mustMerge:mm* mergeOverwrite:mm* \
     mustMergeOverwrite:mm* \
-    toToml:a* mustToToml:a* fromToml:a* abbrevboth:a* \
-    shuffle:a* clean:a* osBase:a* \
-    osClean:a* osDir:a* osExt:a* osIsAbs:a* urlParse:a* urlJoin:a* hello:a* ago:a* duration:a* \
-    durationRound:a* dateModify:a* date_modify:a* mustDateModify:a* must_date_modify:a* \
-    date_in_zone:a* htmlDateInZone:a* toDate:a* mustToDate:a* bcrypt:a* htpasswd:a* \
-    derivePassword:a* genPrivateKey:a* buildCustomCert:a* genCA:a* genCAWithKey:a* \
-    genSelfSignedCert:a* genSelfSignedCertWithKey:a* genSignedCert:a* genSignedCertWithKey:a* \
-    encryptAES:a* decryptAES:a* call:a* Version.Metadata:a* Version.IncMajor:a* \
-    Version.IncMinor:a* Version.IncPatch:a* Version.LessThan:a* Version.GreaterThan:a* \
-    Version.Equal:a* Time.Year:a* Time.UnixNano:a* Time.UnixMilli:a* Time.Add:a* Time.AddDate:a*";
+    toToml:a mustToToml:a shuffle:s clean:s osBase:s osClean:s osDir:s osExt:s osIsAbs:s \
+    urlParse:s urlJoin:m duration:a dateModify:sa date_modify:sa mustDateModify:sa \
+    date_in_zone:sas htmlDateInZone:as bcrypt:s htpasswd:ss genPrivateKey:s buildCustomCert:ss \
+    genCA:si genCAWithKey:sis genSelfSignedCert:saai genSelfSignedCertWithKey:saais \
+    genSignedCert:saaia genSignedCertWithKey:saaias Version.Metadata: Version.LessThan:a \
+    Version.GreaterThan:a Version.Equal:a \
+    fromToml:a* abbrevboth:a* hello:a* ago:a* durationRound:a* must_date_modify:a* toDate:a* \
+    mustToDate:a* derivePassword:a* encryptAES:a* decryptAES:a* call:a* Version.IncMajor:a* \
+    Version.IncMinor:a* Version.IncPatch:a* Time.Year:a* Time.UnixNano:a* Time.UnixMilli:a* \
+    Time.Add:a* Time.AddDate:a*";
 
 type Args<'a> = &'a [TemplateValue];
 /// The result of a module that may not have the function.
@@ -100,15 +100,20 @@ impl Functions<'_> {
 
     #[inline(never)]
     fn dispatch(&mut self, run: &mut Runtime, name: &str, args: Args<'_>) -> Returned {
-        // Apart from these two, a `must` variant is the function itself.
+        // Apart from these, a `must` or `os` variant is the function itself.
         match name {
-            "mustFromJson" => drop(values::parse_json(args[0].text())?),
-            "mustRegexMatch" => drop(strings::compile(run, args[0].text(), "")?),
+            "mustFromJson" => {
+                run.budget.step(args[0].text().len() as u64 / 4)?;
+                return Ok(run.thaw(&values::floats(&values::parse_json(args[0].text())?))?);
+            }
+            "mustRegexMatch" => _ = regexp::compile(args[0].text(), "", &mut run.budget)?,
+            "mustDateModify" => _ = orrery_api::parse_duration(args[0].text())?,
             _ => {}
         }
-        let plain = name.strip_prefix("must").map(|it| it[..1].to_lowercase() + &it[1..]);
+        let plain = name.strip_prefix("must").or(name.strip_prefix("os"));
+        let plain = plain.map(|it| it[..1].to_lowercase() + &it[1..]);
         let name = plain.as_deref().unwrap_or(name);
-        let modules: [fn(&mut Runtime, &str, Args<'_>) -> Found; 10] = [
+        let modules: [fn(&mut Runtime, &str, Args<'_>) -> Found; 11] = [
             collections::choose,
             collections::dict,
             encode,
@@ -119,28 +124,21 @@ impl Functions<'_> {
             strings::regex,
             file_method,
             version,
+            urls::call,
         ];
         for module in modules {
             if let Some(value) = module(run, name, args)? {
                 return Ok(value);
             }
         }
-        self.contextual(run, name, args)
+        match self.crypto(run, name, args)?.or_else(|| dates::call(self.now, name, args)) {
+            Some(value) => Ok(value),
+            None => self.contextual(run, name, args),
+        }
     }
 
     fn contextual(&mut self, run: &mut Runtime, name: &str, args: Args<'_>) -> Returned {
         let text = |at: usize| args[at].text();
-        let seconds = |at: usize| match &args[at] {
-            TemplateValue::Object(_, time) => {
-                parse_rfc3339(&format!("{}Z", time.text().get(..19)?.replace(' ', "T")))
-                    .map(|micros| micros / 1_000_000)
-            }
-            other => other.value().as_int(),
-        };
-        let date = |layout, at| {
-            let time = seconds(at).map_or(Timestamp::at(self.now), Timestamp);
-            data(output::format_time(time, layout))
-        };
         Ok(match name {
             "required" if !args[1].is_nil() && args[1] != data("") => args[1].clone(),
             "required" | "fail" if self.is_lint => {
@@ -154,28 +152,26 @@ impl Functions<'_> {
             }
             "required" | "fail" => return Err(format!("{CHART_MESSAGE}{}", text(0)).into()),
             "lookup" => {
+                let Some(lookup) = &mut self.lookup else { return Ok(run.new_dict()?) };
                 // Each lookup renders the chart again, so there must be few of them.
                 run.budget.step(orrery_sim::budget::STEPS_MAX / 100)?;
-                run.thaw(&(self.lookup)([0, 1, 2, 3].map(text))?)?
+                run.thaw(&lookup([0, 1, 2, 3].map(text))?)?
             }
             "getHostByName" => data(""),
-            "now" => {
-                let text = output::format_time(Timestamp::at(self.now), output::GO_TIME);
-                TemplateValue::Object("Time", text.into())
+            "shuffle" => {
+                run.budget.step(text(0).len() as u64)?;
+                let mut all: Vec<char> = text(0).chars().collect();
+                for at in 1..all.len() {
+                    all.swap(at, self.rng.below(at as u64 + 1) as usize);
+                }
+                data(String::from_iter(all))
             }
-            "date" => date(text(0), 1),
-            "dateInZone" if matches!(text(2), "" | "UTC" | "Local") => date(text(0), 1),
-            "htmlDate" => date("2006-01-02", 0),
-            "Time.Format" => date(text(1), 0),
-            "Time.UTC" => args[0].clone(),
-            "Time.Unix" => data(seconds(0).unwrap_or(0)),
-            "unixEpoch" => data(seconds(0).unwrap_or(0).to_string()),
             _ if name.starts_with("rand") || name == "uuidv4" => self.random(name, args)?,
             _ => return Err("this function is not simulated".to_owned().into()),
         })
     }
 
-    fn random(&mut self, name: &str, args: Args<'_>) -> Returned {
+    pub(super) fn random(&mut self, name: &str, args: Args<'_>) -> Returned {
         let rng = &mut self.rng;
         let count = args.first().map_or(32, numbers::int);
         if name == "randInt" {
@@ -214,6 +210,7 @@ fn encode(run: &mut Runtime, name: &str, args: Args<'_>) -> Found {
         "toYamlPretty" => {
             data(orrery_manifest::to_pretty_yaml(&run.freeze(&args[0])?).trim_end_matches('\n'))
         }
+        "toToml" => data(toml::encode(&run.freeze(&args[0])?)?),
         "Values.AsMap" => args[0].clone(),
         "Values.YAML" => data(values::to_yaml(&run.freeze(&args[0])?)),
         "toJson" => data(run.freeze(&args[0])?.to_json()),
@@ -266,7 +263,7 @@ fn file_method(run: &mut Runtime, name: &str, args: Args<'_>) -> Found {
         "Get" | "GetBytes" => data(files.at(argument).text()),
         "Lines" => strings::list(run, files.at(argument).text().split_terminator('\n'))?,
         "Glob" => {
-            let pattern = strings::compile(run, &glob_to_regex(argument), "")?;
+            let pattern = regexp::compile(&glob_to_regex(argument), "", &mut run.budget)?;
             let found = all.filter(|(name, _)| pattern.is_match(name));
             let found: Fields = found.map(|(name, text)| (name.clone(), text.clone())).collect();
             TemplateValue::Object("files", found.into())
@@ -319,6 +316,10 @@ fn version(_: &mut Runtime, name: &str, args: Args<'_>) -> Found {
         "Version.Patch" => data(parsed(0)?.numbers[2]),
         "Version.Prerelease" => data(parsed(0)?.prerelease),
         "Version.Compare" => TemplateValue::Int(parsed(0)?.compare(&parsed(1)?) as i64),
+        "Version.LessThan" => data(parsed(0)?.compare(&parsed(1)?).is_lt()),
+        "Version.GreaterThan" => data(parsed(0)?.compare(&parsed(1)?).is_gt()),
+        "Version.Equal" => data(parsed(0)?.compare(&parsed(1)?).is_eq()),
+        "Version.Metadata" => data(args[0].value().text().split_once('+').unwrap_or_default().1),
         "Version.String" => {
             let (text, [major, minor, patch]) = (args[0].value(), parsed(0)?.numbers);
             let suffix = text.text().find(['-', '+']).map_or("", |at| &text.text()[at..]);

@@ -4,11 +4,15 @@
 //! the chart, the values and the [`Context`].
 
 mod collections;
+mod crypto;
+mod dates;
 mod functions;
 mod numbers;
 mod strings;
 #[cfg(test)]
 mod tests;
+mod toml;
+mod urls;
 
 use crate::chart::Chart;
 use orrery_api::{Value, quote};
@@ -29,14 +33,15 @@ pub(crate) struct Context<'a> {
     pub now: Time,
     /// Whether `required` and `fail` are only logged, as `helm lint` has it.
     pub is_lint: bool,
-    pub lookup: &'a mut Lookup<'a>,
+    /// Without it, `lookup` finds nothing.
+    pub lookup: Option<&'a mut Lookup<'a>>,
 }
 
 /// The library of template functions, and their state.
 struct Functions<'a> {
     now: Time,
     is_lint: bool,
-    lookup: &'a mut Lookup<'a>,
+    lookup: Option<&'a mut Lookup<'a>>,
     rng: Rng,
     log: String,
 }
@@ -47,6 +52,12 @@ struct Failure(String);
 impl From<Exceeded> for Failure {
     fn from(limit: Exceeded) -> Self {
         Self(limit.to_string())
+    }
+}
+
+impl From<crate::regexp::Error> for Failure {
+    fn from(error: crate::regexp::Error) -> Self {
+        Self(error.to_string())
     }
 }
 
@@ -147,10 +158,12 @@ fn collect<'a>(
     }
     let mut metadata = chart.template_metadata();
     *metadata.entry("IsRoot") = (!path.contains('/')).into();
+    let metadata = runtime.thaw(&metadata)?;
+    runtime.declare_strings(&runtime.get(&metadata, "Annotations").unwrap_or(NIL));
     let others = chart.other_files().map(|(name, text)| (name.into(), text.clone().into()));
     let others: orrery_api::Fields = others.collect();
     for (name, value) in [
-        ("Chart", runtime.thaw(&metadata)?),
+        ("Chart", metadata),
         ("Files", TemplateValue::Object("files", others.into())),
         ("Release", shared[0].clone()),
         ("Capabilities", shared[1].clone()),

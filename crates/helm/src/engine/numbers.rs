@@ -12,11 +12,14 @@ pub(super) fn int(value: &TemplateValue) -> i64 {
         Value::Float(number) => number as i64,
         Value::Bool(flag) => flag.into(),
         other => {
-            let text = other.text().trim_end_matches(".0");
+            let whole = other.text().trim_end_matches('0').strip_suffix('.');
+            let signed = whole.unwrap_or(other.text());
+            let text = signed.strip_prefix('-').unwrap_or(signed);
+            let sign = &signed[..signed.len() - text.len()];
             let prefixes = [("0x", 16), ("0b", 2), ("0o", 8), ("0", 8)].into_iter();
             let mut based = prefixes.filter_map(|(it, base)| Some((text.strip_prefix(it)?, base)));
             let (digits, base) = based.next().unwrap_or((text, 10));
-            i64::from_str_radix(digits, base).unwrap_or(0)
+            i64::from_str_radix(&format!("{sign}{}", digits.replace('_', "")), base).unwrap_or(0)
         }
     }
 }
@@ -63,14 +66,16 @@ pub(super) fn call(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Fou
         "add1f" => float(&args[0]) + 1.0,
         "subf" => decimal(|a, b| a - b),
         "mulf" => decimal(|a, b| a * b),
-        "divf" => floats(|a, b| a / b),
+        "divf" => floats(|a, b| divide(a, b).unwrap_or(a / b)),
         "maxf" => floats(f64::max),
         "minf" => floats(f64::min),
         "floor" => float(&args[0]).floor(),
         "ceil" => float(&args[0]).ceil(),
         "round" => {
             let scale: f64 = format!("1e{}", int(&args[1])).parse().unwrap_or(1.0);
-            (float(&args[0]) * scale).round() / scale
+            let scaled = float(&args[0]) * scale;
+            let rounds_up = scaled.fract() >= args.get(2).map_or(0.5, float);
+            (if rounds_up { scaled.ceil() } else { scaled.floor() }) / scale
         }
         _ => return Ok(None),
     };
@@ -78,6 +83,16 @@ pub(super) fn call(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Fou
         return Err("the result is not a finite number".to_owned().into());
     }
     Ok(Some(data(Value::Float(number))))
+}
+
+/// Divides in decimals, to 16 places. Returns `None` for too many digits. Models decimal.Div.
+fn divide(a: f64, b: f64) -> Option<f64> {
+    let places = |it: f64| it.to_string().split_once('.').map_or(0, |it| it.1.len());
+    let shifted = |it: f64, zeros: usize| {
+        (it.to_string().replace('.', "") + &"0".repeat(zeros)).parse::<i128>().ok()
+    };
+    let tenfold = shifted(a, places(b) + 17)?.checked_div(shifted(b, places(a))?)?;
+    format!("{}e-16", tenfold / 10 + tenfold % 10 / 5).parse().ok()
 }
 
 fn sequence(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {

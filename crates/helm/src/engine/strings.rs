@@ -2,6 +2,7 @@
 
 use super::functions::Found;
 use super::{Failure, Returned, data, numbers};
+use crate::regexp;
 use orrery_api::bytes::{from_text, to_text};
 use orrery_api::{base64, quote};
 use orrery_cli_runtime::printers::go_template::{Runtime, TemplateValue, go_printed};
@@ -49,9 +50,10 @@ pub(super) fn transform(_: &mut Runtime, name: &str, args: &[TemplateValue]) -> 
         "isAbs" => return Ok(Some(data(text.starts_with('/')))),
         "upper" => text.chars().map(upper).collect(),
         "lower" => text.chars().map(lower).collect(),
-        "title" | "untitle" | "swapcase" | "camelcase" | "snakecase" | "kebabcase" => {
-            recase(name, text)
-        }
+        "title" | "untitle" | "swapcase" => recase(name, text),
+        "camelcase" => pascal_case(text),
+        "snakecase" => connect_words(text, '_'),
+        "kebabcase" => connect_words(text, '-'),
         "trim" => text.trim().into(),
         "trimAll" | "trimall" => text.trim_matches(|c| other.contains(c)).into(),
         "trimPrefix" => text.strip_prefix(other).unwrap_or(text).into(),
@@ -88,7 +90,8 @@ pub(super) fn transform(_: &mut Runtime, name: &str, args: &[TemplateValue]) -> 
         "base" if text.is_empty() => ".".into(),
         "base" if base(text).is_empty() => "/".into(),
         "base" => base(text).into(),
-        "dir" => dir(text),
+        "dir" => clean(text.trim_end_matches(|c| c != '/')),
+        "clean" => clean(text),
         "ext" => base(text).rfind('.').map_or("", |at| &base(text)[at..]).into(),
         "regexQuoteMeta" => {
             let escape = |c| "\\.+*?()|[]{}^$".contains(c).then_some('\\').into_iter().chain([c]);
@@ -130,10 +133,10 @@ fn lower(c: char) -> char {
     c.to_lowercase().next().unwrap_or(c)
 }
 
-/// Returns all but the last element of a path, without redundant elements. Models path.Dir.
-fn dir(path: &str) -> String {
+/// Returns a path without redundant elements. Models path.Clean.
+fn clean(path: &str) -> String {
     let (is_absolute, mut parts) = (path.starts_with('/'), Vec::new());
-    for part in path.rsplit_once('/').unwrap_or_default().0.split('/') {
+    for part in path.split('/') {
         match part {
             "" | "." => {}
             ".." if is_absolute || parts.last().is_some_and(|it| *it != "..") => _ = parts.pop(),
@@ -174,28 +177,57 @@ fn wrap(mut rest: &[u8], width: usize, end: &str, splits_words: bool) -> Result<
 
 /// Changes the case of the words in `text`.
 fn recase(name: &str, text: &str) -> String {
-    let (mut out, mut before, mut chars) = (String::new(), ' ', text.chars().peekable());
-    let is_connector = |c: char| matches!(c, '_' | '-' | ' ');
-    let connector = if name == "snakecase" { '_' } else { '-' };
-    while let Some(c) = chars.next() {
-        match name {
-            "title" if !before.is_alphanumeric() && before != '_' => out.push(upper(c)),
-            "untitle" if before.is_whitespace() => out.push(lower(c)),
-            "swapcase" if c.is_uppercase() => out.push(lower(c)),
-            "swapcase" => out.push(upper(c)),
-            "camelcase" if is_connector(c) => {}
-            "camelcase" if is_connector(before) => out.push(upper(c)),
-            "title" | "untitle" | "camelcase" => out.push(c),
-            _ if is_connector(c) => out.push(connector),
-            _ => {
-                let starts_word =
-                    !before.is_uppercase() || chars.peek().is_some_and(|it| it.is_lowercase());
-                if c.is_uppercase() && before.is_alphanumeric() && starts_word {
-                    out.push(connector);
-                }
-                out.push(lower(c));
-            }
+    let pairs = [' '].into_iter().chain(text.chars()).zip(text.chars());
+    let changed = pairs.map(|(before, c)| match name {
+        "title" if !before.is_alphanumeric() && before != '_' => upper(c),
+        "untitle" if before.is_whitespace() => lower(c),
+        "swapcase" if c.is_uppercase() => lower(c),
+        "swapcase" => upper(c),
+        _ => c,
+    });
+    changed.collect()
+}
+
+fn is_connector(c: char) -> bool {
+    c == '_' || c == '-' || c.is_whitespace()
+}
+
+/// Models xstrings.ToPascalCase.
+fn pascal_case(text: &str) -> String {
+    let mut out = String::new();
+    let mut is_first = true;
+    for part in text.split_inclusive(is_connector) {
+        if !part.starts_with(is_connector) && !std::mem::take(&mut is_first) {
+            out.pop();
         }
+        let capitals = part.chars().take_while(|c| c.is_uppercase()).count();
+        out.extend(part.chars().enumerate().map(|(at, c)| match at {
+            0 => upper(c),
+            _ if at < capitals => lower(c),
+            _ => c,
+        }));
+    }
+    out
+}
+
+/// Models xstrings.ToSnakeCase and ToKebabCase.
+fn connect_words(text: &str, connector: char) -> String {
+    let mut out = String::new();
+    let mut before = ' ';
+    let mut initial = ' ';
+    for (at, c) in text.char_indices() {
+        let after = &text[at + c.len_utf8()..];
+        let starts_word = if c.is_numeric() && before.is_alphabetic() && !initial.is_numeric() {
+            after.trim_start_matches(char::is_numeric).starts_with(char::is_lowercase)
+        } else {
+            let is_in_acronym = before.is_uppercase() && !after.starts_with(char::is_lowercase);
+            c.is_uppercase() && before.is_alphanumeric() && !is_in_acronym
+        };
+        if starts_word || !before.is_alphanumeric() {
+            initial = c;
+        }
+        out.extend(starts_word.then_some(connector));
+        out.push(if is_connector(c) { connector } else { lower(c) });
         before = c;
     }
     out
@@ -216,6 +248,9 @@ pub(super) fn convert(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> 
         "join" | "toStrings" | "sortAlpha" => {
             let items = match &args[args.len() - 1] {
                 list @ TemplateValue::List(_) => run.items(list).to_vec(),
+                TemplateValue::Object("VersionSet", all) => {
+                    all.items().iter().cloned().map(data).collect()
+                }
                 other => vec![other.clone()],
             };
             let mut all = strings(run, &items)?;
@@ -237,6 +272,7 @@ pub(super) fn convert(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> 
                 return Ok(Some(parts));
             }
             let dict = run.new_dict()?;
+            run.declare_strings(&dict);
             for (at, part) in run.items(&parts).to_vec().into_iter().enumerate() {
                 run.set(&dict, &format!("_{at}"), Some(part))?;
             }
@@ -255,16 +291,6 @@ fn strings(run: &mut Runtime, values: &[TemplateValue]) -> Result<Vec<String>, F
         all.push(text);
     }
     Ok(all)
-}
-
-/// Compiles a regular expression, and charges for one search of `text`.
-pub(super) fn compile(run: &mut Runtime, pattern: &str, text: &str) -> Result<Regex, Failure> {
-    run.budget.step((100 + pattern.len() as u64) * (8 + text.len() as u64) / 32)?;
-    if pattern.contains("\\p") || pattern.contains("\\P") {
-        return Err("a Unicode class in a regular expression is not simulated".to_owned().into());
-    }
-    let compiled = regex_lite::RegexBuilder::new(pattern).size_limit(1 << 16).build();
-    Ok(compiled.map_err(|error| format!("error parsing regexp: {error}: `{pattern}`"))?)
 }
 
 /// Returns up to `most` matches, and charges for each further search.
@@ -287,8 +313,8 @@ fn find_all(
 pub(super) fn regex(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Found {
     let Some(verb) = name.strip_prefix("regex") else { return Ok(None) };
     let (pattern, text) = (args[0].text(), args[1].text());
-    let regex = match compile(run, pattern, text) {
-        Err(error) if verb == "Match" && error.0.starts_with("error") => {
+    let regex = match regexp::compile(pattern, text, &mut run.budget) {
+        Err(regexp::Error::Invalid(_)) if verb == "Match" => {
             return Ok(Some(data(false)));
         }
         compiled => compiled?,
@@ -302,14 +328,17 @@ pub(super) fn regex(run: &mut Runtime, name: &str, args: &[TemplateValue]) -> Fo
             list(run, found.into_iter().map(|range| &text[range]))?
         }
         "Split" => {
-            let found = find_all(run, &regex, text, most().saturating_sub(1))?;
+            let mut found = find_all(run, &regex, text, most())?;
+            // An empty match at either end splits nothing off.
+            found.retain(|range| range.end > 0 && range.start < text.len());
+            found.truncate(most().saturating_sub(1));
             let starts = [0].into_iter().chain(found.iter().map(|range| range.end));
             let ends = found.iter().map(|range| range.start).chain([text.len()]);
             list(run, starts.zip(ends).take(most()).map(|(start, end)| &text[start..end]))?
         }
         _ => {
             let (with, mut out, mut end) = (args[2].text(), String::new(), 0);
-            let lookahead = Lookahead::new(pattern, false);
+            let lookahead = Lookahead::new(regex.as_str(), false);
             for found in regex.captures_iter(text) {
                 let range = found.get(0).map(|it| it.range()).unwrap_or_default();
                 run.budget.step(lookahead.steps(text, end, &range))?;

@@ -4,6 +4,8 @@ use super::{Context, render};
 use crate::chart::Chart;
 use crate::{repo, schema, values};
 use orrery_api::Value;
+use orrery_pki::certificate::Certificate;
+use orrery_pki::key;
 use orrery_sim::Time;
 use orrery_sim::budget::Budget;
 
@@ -35,7 +37,7 @@ fn rendered(template: &str) -> Result<Vec<String>, String> {
         api_versions: vec!["apps/v1".into()].into(),
         now: Time::from_secs(86_400),
         is_lint: false,
-        lookup: &mut |_| Ok(values::empty()),
+        lookup: None,
     };
     let all = values::coalesce(&chart, &Value::Null, false)?;
     let files = render(&chart, &all, context, &mut String::new())?;
@@ -108,7 +110,9 @@ fn errors_read_as_in_helm() {
         ("{{ foo }}", "parse error at (t/templates/a.yaml:1): function \"foo\" not defined"),
         ("{{ .Values.count | b64enc }}", "wrong type for value; expected string; got float64"),
         ("{{ eq .Values.count 3 }}", "incompatible types for comparison: float64 and int"),
-        ("{{ genCA \"a\" 1 }}", "error calling genCA: this function is not simulated"),
+        ("{{ fromToml \"\" }}", "error calling fromToml: this function is not simulated"),
+        (r#"{{ regexMatch `\pL` "a" }}"#, r"the regular expression `\pL` is not simulated"),
+        (r#"{{ regexMatch "(?i)É" "é" }}"#, "is not simulated"),
     ] {
         let error = rendered(template).unwrap_err();
         assert!(error.ends_with(expected), "{error}");
@@ -125,6 +129,7 @@ fn work_is_bounded() {
             "{{ $l := list }}{{ range 60 }}{{ $l = list $l $l }}{{ end }}{{ toJson $l }}",
             r#"{{ repeat 2000000000 "ab" }}"#,
             "{{ until 2000000000 }}",
+            r#"{{ range 100000 }}{{ $_ := genCA "a" 1 }}{{ end }}"#,
         ] {
             let error = rendered(template).unwrap_err();
             assert!(error.contains("exceeded"), "{template}: {error}");
@@ -146,4 +151,89 @@ fn values_are_checked_against_the_schema() {
         "t:\n- at '': missing property 'b'\n- at '/a': got string, want integer\n"
     );
     assert_eq!(log, "Warning: values.schema.json: format is not simulated\n");
+}
+
+#[test]
+fn only_a_checked_assertion_fails_a_schema() {
+    for (schema, value, problem) in [
+        (r#"{"if":{"const":1},"then":false}"#, "1", "false schema"),
+        (r#"{"if":{"const":1},"then":false}"#, "2", ""),
+        (r#"{"oneOf":[{"const":1},{"not":{"const":1}}]}"#, "1", ""),
+        (r#"{"oneOf":[{"format":"ipv4"},{"format":"ipv6"}]}"#, "10.0.0.1", ""),
+        (r#"{"not":{"format":"ipv4"}}"#, "a", ""),
+        (r#"{"pattern":"^[\\w-.]$"}"#, "/", "does not match"),
+        (r#"{"patternProperties":{"^x":{"exclusiveMinimum":1}}}"#, "{x: 1}", "got 1, want 1"),
+        (r#"{"patternProperties":{"^x":{}},"additionalProperties":false}"#, "{z: 1}", "'z'"),
+        (r#"{"propertyNames":{"maxLength":1}}"#, "{ab: 1}", "propertyName 'ab'"),
+        (r#"{"uniqueItems":true}"#, "[1, 2, 1]", "items at 0 and 2 are equal"),
+    ] {
+        let files = vec![("values.schema.json".into(), schema.into())];
+        let chart = Chart { files, ..Chart::default() };
+        let value = values::parse_yaml(value).unwrap();
+        let error = schema::validate(&chart, &value, &mut String::new()).err().unwrap_or_default();
+        assert!(error.contains(problem) && error.is_empty() == problem.is_empty(), "{schema}");
+    }
+}
+
+#[test]
+fn patterns_have_the_syntax_of_go() {
+    for (pattern, text, expected) in [
+        (r"^[\w-\.]+$", "a-b.c", "true"),
+        (r"^[\d-_]+$", "A", "false"),
+        ("{{.*}}a{,2}", "{{a}}a{,2}", "true"),
+        ("[[a][a&&b][+--][]a][[:alpha:]-_]", "[&,]-", "true"),
+        (r"\<a\>", "a", "false"),
+        (r"\Qa.\E+\101\_\x{41}", "a..A_A", "true"),
+        (r"^([a-z]{1,63}\.){1,10}[a-z]{1,1000}$", "a.b", "true"),
+        ("(?=a)", "a", "false"),
+        ("[a", "a", "false"),
+    ] {
+        check(&format!("{{{{ regexMatch `{pattern}` `{text}` }}}}"), expected);
+    }
+}
+
+#[test]
+fn numbers_and_formats_are_those_of_go() {
+    check("{{ 0x1p20 }} {{ 0x1.8p-1 }} {{ -0X.8P+2 }}", "1.048576e+06 0.75 -2");
+    check(r#"{{ printf "%[2]s %[1]s %s %[3]s" "a" "b" }}"#, "b a b %!s(BADINDEX)");
+    check(r#"{{ printf "%#v %05s %.3g" "a" "a" 1234.5 }}"#, "\"a\" 0000a 1.23e+03");
+    check(r#"{{ int "10.00" }} {{ int "-0x10" }} {{ round 1.4 0 0.3 }}"#, "10 -16 2");
+    check("{{ divf 0.3 0.1 }} {{ divf 2 3 }}", "3 0.6666666666666667");
+}
+
+#[test]
+fn rarer_functions_match_sprig() {
+    check(r#"{{ (split "/" "a")._1 | quote }} {{ .Chart.Annotations.a | quote }}"#, r#""" """#);
+    check(r#"{{ regexSplit "" "abc" -1 }} {{ mustFromJson "[1]" }}"#, "[a b c] [1]");
+    check(r#"{{ snakecase "Bld4Floor3rd" }} {{ camelcase "FOO_BAR" }}"#, "bld4_floor_3rd FooBar");
+    check(r#"{{ clean "a/../b//c/" }} {{ osDir "/a" }} {{ duration "3700" }}"#, "b/c / 1h1m40s");
+    check(r#"{{ now | dateModify "-1.5h" | date "Monday 15:04" }}"#, "Thursday 22:30");
+    check(r#"{{ shuffle "abc" | splitList "" | sortAlpha }}"#, "[a b c]");
+    check(r#"{{ range 200 }}{{ range lookup "v1" "Secret" "" "a" }}a{{ end }}{{ end }}"#, "");
+    check("{{ toToml .Values.map }}", "a = 1.0\n\n[inner]\n  b = 2.0");
+    check(
+        r#"{{ with urlParse "x://u@h:80/a%20b?q#f" }}{{ .hostname }}{{ .path }} {{ urlJoin . }}
+        {{- end }}"#,
+        "h/a b x://u@h:80/a%20b?q#f",
+    );
+}
+
+#[test]
+fn certificates_parse_and_the_cluster_does_not_trust_them() {
+    let template = r#"{{ with genSignedCert "web" (list "10.0.0.1") (list "a.b") 2 (genCA "ca" 9) }}
+        {{- .Cert }}{{ .Key }}{{ end }}"#;
+    let text = rendered(template).unwrap().pop().unwrap();
+    let expected = Certificate {
+        name: "web".into(),
+        organizations: Vec::new(),
+        issuer: "ca".into(),
+        not_before: Time::from_secs(86_400),
+        not_after: Time::from_secs(3 * 86_400),
+        names: vec!["a.b".into()],
+        addresses: vec!["10.0.0.1".into()],
+        is_sound: false,
+    };
+    assert_eq!(Certificate::read(&text), Some(expected));
+    assert!(key::modulus(&text).is_some() && !key::is_of_other(&text, &text));
+    check(r#"{{ htpasswd "u" "p" | trunc 9 }} {{ len (bcrypt "p") }}"#, "u:$2a$10$ 60");
 }
