@@ -52,7 +52,7 @@ use trial::Trial;
 pub use orrery_i18n::Lang;
 pub use orrery_view::stress::{
     DiffLine, Disruption, Finding, Mark, Options, Progress, Proposal, Range, Report, Row, RowState,
-    Run, RunId, Sigterm, Source,
+    Run, RunId, Severity, Sigterm, Source,
 };
 pub use render::{render_chart, render_kustomization};
 pub use trial::Executor;

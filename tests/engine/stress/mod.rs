@@ -1,5 +1,7 @@
 //! The stress test: its findings and proposals, its input, its runs as scripts, and its command.
 
+mod advice;
+mod at_rest;
 #[cfg(feature = "cli")]
 mod command;
 mod findings;

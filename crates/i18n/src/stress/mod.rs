@@ -1,9 +1,12 @@
 //! The words of a stress test: `report` has the engine's sentences and `causes` those of its
 //! findings. `page` has the labels of the page.
 
+pub mod advice;
+pub mod at_rest;
 mod causes;
 mod page;
 mod report;
+pub mod supply;
 
 use std::time::Duration;
 

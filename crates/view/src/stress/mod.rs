@@ -4,4 +4,6 @@ mod options;
 mod report;
 
 pub use options::{Disruption, Options, Range, Sigterm, Source};
-pub use report::{DiffLine, Finding, Mark, Progress, Proposal, Report, Row, RowState, Run, RunId};
+pub use report::{
+    DiffLine, Finding, Mark, Progress, Proposal, Report, Row, RowState, Run, RunId, Severity,
+};

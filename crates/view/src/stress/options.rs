@@ -116,6 +116,9 @@ pub struct Options {
     pub disruptions: Vec<Disruption>,
     /// The workloads to test, each as `NAME` or as a report names it; empty for all.
     pub workloads: Vec<String>,
+    /// The workloads to leave out, named in the same way.
+    #[serde(default)]
+    pub excluded: Vec<String>,
     /// The findings that do not count, each as `CAUSE` or `CAUSE:WORKLOAD`.
     pub accepted: Vec<String>,
     /// Whether changes are proposed, which takes a further test for each.
@@ -134,6 +137,9 @@ pub struct Options {
     pub memory: String,
     /// The requests per second to each workload.
     pub rate: u32,
+    /// Whether clients keep their connections open between requests.
+    #[serde(default)]
+    pub keep_alive: bool,
     /// The time from a container's start until it listens.
     pub startup: Range,
     /// The time that a request takes besides its CPU time.
@@ -156,6 +162,7 @@ impl Default for Options {
         Self {
             disruptions: Disruption::ALL.to_vec(),
             workloads: Vec::new(),
+            excluded: Vec::new(),
             accepted: Vec::new(),
             proposes: true,
             namespace: "default".to_owned(),
@@ -165,6 +172,7 @@ impl Default for Options {
             cpu: "4".to_owned(),
             memory: "8Gi".to_owned(),
             rate: 10,
+            keep_alive: false,
             startup: Range::millis(2_000, 20_000),
             request: Range::millis(20, 800),
             request_cpu: Duration::from_millis(1),

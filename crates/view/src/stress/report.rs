@@ -118,12 +118,38 @@ pub struct Row {
     pub findings: Vec<usize>,
 }
 
+/// How much a finding matters, from the least to the most.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Severity {
+    /// The manifest plainly chose it, or no user's request depends on it.
+    Info,
+    /// Requests are dropped, or a lost node or zone takes the workload down.
+    #[default]
+    Warning,
+    /// The workload does not work, or a planned operation takes it down or never ends.
+    Error,
+}
+
+impl Severity {
+    /// Every severity, the worst first.
+    pub const ALL: [Self; 3] = [Self::Error, Self::Warning, Self::Info];
+
+    /// Returns its name in flags and in JSON.
+    pub const fn name(self) -> &'static str {
+        ["info", "warning", "error"][self as usize]
+    }
+}
+
 /// The failures of one workload that have one cause.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Finding {
     /// The name of the cause, such as `stops-early`.
     pub cause: String,
+    /// How much it matters.
+    #[serde(default)]
+    pub severity: Severity,
     /// The disruptions that have such failures.
     pub disruptions: Vec<Disruption>,
     /// The number of runs that have them.
@@ -222,6 +248,9 @@ pub struct Report {
     pub rows: Vec<Row>,
     /// The findings, accepted ones included.
     pub findings: Vec<Finding>,
+    /// The whole workloads and units that could not be tested, each with the reason.
+    #[serde(default)]
+    pub not_tested: Vec<String>,
     /// What the test added to the input, or changed in its own copy.
     pub added: Vec<String>,
     /// What the input has that the result does not cover.

@@ -1,0 +1,1 @@
+//! The sentences on proposals and advice.

@@ -1,0 +1,1 @@
+//! The sentences on what fails before any disruption.

@@ -1,0 +1,1 @@
+//! The sentences on what the test supplies.
