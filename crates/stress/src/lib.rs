@@ -3,7 +3,8 @@
 //! The `input` is read and passes `admission`. Each workload becomes a `subject`, which starts with
 //! its `group` on the `testbed`, once for each seed's `draw`. Its `trial` has a `run` for each
 //! disruption and seed, whose `observer` gives each failure a `cause`. For each cause, a `search`
-//! tests the candidates of `change`. `report` words the results, and `output` formats them.
+//! tests the candidates of `change`. `report` words the results, and `output` formats them. A
+//! `suite` has one test for each unit of a repository.
 //!
 //! Invariant: a finding comes from a run that failed, and that run's script fails in the same way.
 
@@ -25,6 +26,7 @@ mod driver;
 mod group;
 mod input;
 mod limits;
+mod names;
 mod observer;
 pub mod output;
 mod protocol;
@@ -33,6 +35,7 @@ mod report;
 mod run;
 mod search;
 mod subject;
+mod suite;
 mod testbed;
 mod trial;
 mod words;
@@ -41,8 +44,9 @@ mod workers;
 use std::sync::Arc;
 
 use cause::Cause;
-use input::{Input, Item, Notes};
+use input::{Input, Notes};
 use limits::{PODS_MAX, WORKLOADS_MAX};
+use names::Name;
 use orrery_i18n::stress as texts;
 use search::Search;
 use subject::{Access, Subject};
@@ -51,10 +55,13 @@ use trial::Trial;
 
 pub use orrery_i18n::Lang;
 pub use orrery_view::stress::{
-    DiffLine, Disruption, Finding, Mark, Options, Progress, Proposal, Range, Report, Row, RowState,
-    Run, RunId, Severity, Sigterm, Source,
+    DiffLine, Disruption, Finding, Mark, Options, Progress, Proposal, Range, Recipe, Report, Row,
+    RowState, Run, RunId, Severity, Sigterm, Source, Tool,
 };
-pub use render::{render_chart, render_kustomization};
+pub use render::{
+    KUSTOMIZATIONS, default_values, render, render_chart, render_kustomization, split_large,
+};
+pub use suite::{Repository, Suite, Unit};
 pub use trial::Executor;
 pub use words::Error;
 
@@ -62,7 +69,7 @@ pub use words::Error;
 pub struct StressTest {
     options: Arc<Options>,
     /// The names of the tested workloads.
-    names: Vec<String>,
+    names: Vec<Name>,
     trials: Vec<Trial>,
     /// The number of trials whose subjects have been explored.
     explored: usize,
@@ -77,22 +84,53 @@ impl StressTest {
     /// # Errors
     ///
     /// Fails if an option is invalid, or the input is empty, refused or beyond a limit.
-    pub fn new(sources: Vec<Source>, mut options: Options) -> Result<Self, Error> {
-        options.disruptions =
-            Disruption::ALL.into_iter().filter(|it| options.disruptions.contains(it)).collect();
-        limits::check(&options)?;
-        let input = Arc::new(Input::load(sources, &options.namespace)?);
-        let (options, mut notes) = (Arc::new(options), input.notes.clone());
-        let (indexes, names): (Vec<usize>, Vec<String>) =
-            choose_workloads(&input, &options)?.into_iter().unzip();
+    pub fn new(sources: Vec<Source>, options: Options) -> Result<Self, Error> {
+        let options = checked(options)?;
+        let input = Input::load(sources, &options.namespace)?;
+        let mut names = Name::all(&input, "");
+        if names.is_empty() {
+            return Err(Error::new(texts::NO_WORKLOAD));
+        }
+        for wanted in options.workloads.iter().map(String::as_str).chain(names::exempted(&options))
+        {
+            names::check(&names, wanted)?;
+        }
+        names.retain(|it| it.is_chosen(&options));
+        if names.is_empty() {
+            return Err(Error::new(texts::ALL_EXCLUDED));
+        }
+        Self::of(input, options, &names)
+    }
+
+    /// Creates the test of some workloads of an input.
+    fn of(input: Input, options: Options, chosen: &[Name]) -> Result<Self, Error> {
+        if chosen.len() > WORKLOADS_MAX {
+            return Err(Error::new(texts::too_many_workloads(chosen.len(), WORKLOADS_MAX)));
+        }
+        let input = Arc::new(input);
+        let options = Arc::new(options);
+        let mut notes = input.notes.clone();
+        for recipe in input.sources.iter().filter_map(|it| it.recipe.as_ref()) {
+            recipe.warnings.iter().for_each(|it| notes.leave_out(texts::helm_warns(it)));
+        }
         let testbed = Arc::new(Testbed::new(&input, &options, &mut notes)?);
         let mut trials = Vec::new();
-        for (index, name) in indexes.into_iter().zip(&names) {
+        let mut names = Vec::new();
+        let mut refusal = Error::new(texts::NO_WORKLOAD);
+        for name in chosen {
+            let Some(index) = name.find(&input) else { continue };
             let subject = Subject::new(input.clone(), options.clone(), testbed.clone(), index);
             if subject.pod_count() > PODS_MAX {
-                return Err(Error::new(texts::too_many_pods(name, subject.pod_count(), PODS_MAX)));
+                let reason = texts::too_many_pods(&name.shown, subject.pod_count(), PODS_MAX);
+                refusal = Error::new(reason.clone());
+                notes.leave_out(reason);
+                continue;
             }
             trials.push(Trial::new(subject));
+            names.push(name.clone());
+        }
+        if trials.is_empty() {
+            return Err(refusal);
         }
         admission::check(&input, &testbed.boot(1), &mut notes)?;
         if input.items.iter().filter(|it| it.is_workload()).count() > 1 {
@@ -189,7 +227,7 @@ impl StressTest {
     /// Finds out what a workload needs, and notes it.
     fn explore(&mut self, at: usize) {
         let (subject, name, notes) =
-            (&mut self.trials[at].subject, &self.names[at], &mut self.notes);
+            (&mut self.trials[at].subject, &self.names[at].shown, &mut self.notes);
         let start = subject.explore();
         start.placeholders.iter().for_each(|it| notes.add(texts::placeholder(it)));
         match subject.access {
@@ -216,40 +254,16 @@ impl StressTest {
 
     fn is_accepted(&self, workload: usize, cause: Cause) -> bool {
         self.options.accepted.iter().any(|it| match it.split_once(':') {
-            Some((name, of)) => name == cause.name() && of == self.names[workload],
+            Some((name, of)) => name == cause.name() && self.names[workload].is_called(of),
             None => it == cause.name(),
         })
     }
 }
 
-/// Returns the index and the name of each workload to test. A name has its kind and namespace
-/// only if another workload shares it.
-fn choose_workloads(input: &Input, options: &Options) -> Result<Vec<(usize, String)>, Error> {
-    let all = || input.items.iter().enumerate().filter(|(_, it)| it.is_workload());
-    let name = |item: &Item| {
-        let namesakes = || all().map(|(_, it)| it).filter(|it| it.name() == item.name());
-        let kind = namesakes()
-            .any(|it| it.resource != item.resource)
-            .then(|| item.resource.info().singular);
-        let namespace =
-            namesakes().any(|it| it.namespace() != item.namespace()).then(|| item.namespace());
-        [namespace, kind, Some(item.name())].into_iter().flatten().collect::<Vec<_>>().join("/")
-    };
-    let mut chosen: Vec<(usize, String)> = all().map(|(at, item)| (at, name(item))).collect();
-    let is_called = |(at, name): &(usize, String), wanted: &str| {
-        name == wanted || input.items[*at].name() == wanted
-    };
-    if let Some(unknown) =
-        options.workloads.iter().find(|name| !chosen.iter().any(|it| is_called(it, name)))
-    {
-        return Err(Error::new(texts::unknown_workload(unknown)));
-    }
-    chosen.retain(|it| {
-        options.workloads.is_empty() || options.workloads.iter().any(|name| is_called(it, name))
-    });
-    match chosen.len() {
-        0 => Err(Error::new(texts::NO_WORKLOAD)),
-        1..=WORKLOADS_MAX => Ok(chosen),
-        count => Err(Error::new(texts::too_many_workloads(count, WORKLOADS_MAX))),
-    }
+/// Returns valid options, with their disruptions in the order of a report.
+fn checked(mut options: Options) -> Result<Options, Error> {
+    options.disruptions =
+        Disruption::ALL.into_iter().filter(|it| options.disruptions.contains(it)).collect();
+    limits::check(&options)?;
+    Ok(options)
 }

@@ -1,31 +1,27 @@
 //! Renders a kustomization or a Helm chart with the simulated kubectl and helm.
+//!
+//! `workstation` runs them, `redact` keeps passwords out of their errors, and `large` splits what
+//! is too long for the parser.
 
-use super::driver::Driver;
+mod large;
+mod redact;
+mod workstation;
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
 use super::words::Error;
-use orrery_cluster::{Command, Config};
-use orrery_diagnosis::shell::word;
-use orrery_view::stress::Source;
+use orrery_api::discovery;
+use orrery_manifest::read;
+use orrery_view::stress::{Recipe, Source, Tool};
+use workstation::Workstation;
 
-/// The file that takes the output, which can be longer than the terminal's screen.
-const OUTPUT: &str = "/tmp/rendered.yaml";
+pub use large::split_large;
 
-/// Runs a command line in a terminal that has `files`, and returns what it prints.
-fn run(files: &[Source], words: &[&str]) -> Result<String, Error> {
-    let mut driver = Driver::new(Config::bare(1, 0));
-    driver.wait(std::time::Duration::from_secs(5));
-    for Source { name, text, .. } in files {
-        driver.execute(Command::Write { name: name.clone(), text: text.clone() });
-    }
-    let line = words.iter().map(|it| word(it)).collect::<Vec<_>>().join(" ");
-    driver.run(format!("{line} > {OUTPUT}")).map_err(|output| Error::verbatim(&output))?;
-    Ok(driver.cluster.terminal().file(OUTPUT).map(ToString::to_string).unwrap_or_default())
-}
-
-fn rendered(name: String, text: String) -> Source {
-    let mut source = Source::new(name, text);
-    source.is_rendered = true;
-    source
-}
+/// The names that the file of a kustomization can have.
+pub const KUSTOMIZATIONS: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
+/// Helm's limit on the name of a release.
+const RELEASE_MAX: usize = 53;
 
 /// Returns the output of `kubectl kustomize DIRECTORY`, named after the kustomization's file.
 /// `files` are all that it reads, with relative paths.
@@ -34,16 +30,16 @@ fn rendered(name: String, text: String) -> Source {
 ///
 /// Fails with kubectl's message.
 pub fn render_kustomization(files: &[Source], directory: &str) -> Result<Source, Error> {
-    let text = run(files, &["kubectl", "kustomize", directory])?;
-    let own = format!("{directory}/kustomization");
-    let file = files.iter().find(|it| it.name.to_lowercase().starts_with(&own.to_lowercase()));
-    let mut source = rendered(file.map_or(directory, |it| &it.name).to_owned(), text);
-    source.origins = files.to_vec();
-    Ok(source)
+    kustomization(Recipe {
+        tool: Tool::Kustomize,
+        directory: directory.to_owned(),
+        files: files.to_vec(),
+        ..Recipe::default()
+    })
 }
 
-/// Returns the output of `helm template RELEASE DIRECTORY FLAGS…`, as one source for each template.
-/// `files` are all that it reads, with relative paths.
+/// Returns what `helm install RELEASE DIRECTORY FLAGS…` renders on the test's cluster, as one
+/// source for each template. `files` are all that it reads, with relative paths.
 ///
 /// # Errors
 ///
@@ -54,20 +50,108 @@ pub fn render_chart(
     directory: &str,
     flags: &[&str],
 ) -> Result<Vec<Source>, Error> {
-    let chart = format!("./{directory}");
-    let text = run(files, &[&["helm", "template", release, &chart], flags].concat())?;
+    chart(Recipe {
+        directory: directory.to_owned(),
+        files: files.to_vec(),
+        release: release.to_owned(),
+        flags: flags.iter().map(|it| (*it).to_owned()).collect(),
+        ..Recipe::default()
+    })
+}
+
+/// Returns the manifests of a recipe, each of which refers to it.
+///
+/// # Errors
+///
+/// Fails with the tool's message.
+pub fn render(recipe: Recipe) -> Result<Vec<Source>, Error> {
+    let sources = match recipe.tool {
+        Tool::Helm => chart(recipe)?,
+        Tool::Kustomize => vec![kustomization(recipe)?],
+    };
+    Ok(sources.into_iter().flat_map(split_large).collect())
+}
+
+/// Returns the `values.yaml` of a chart, which may be packed.
+pub fn default_values(recipe: &Recipe) -> Option<String> {
+    Workstation::new(recipe).run("helm show values", &[]).ok()
+}
+
+fn rendered(name: String, text: String, recipe: &Arc<Recipe>) -> Source {
+    let mut source = Source::new(name, text);
+    source.is_rendered = true;
+    source.recipe = Some(recipe.clone());
+    source
+}
+
+fn kustomization(recipe: Recipe) -> Result<Source, Error> {
+    let text = Workstation::new(&recipe).run("kubectl kustomize", &[])?;
+    let names = KUSTOMIZATIONS.map(|it| recipe.path(it));
+    let file = recipe.files.iter().find(|it| names.contains(&it.name));
+    let name = file.map_or(&recipe.directory, |it| &it.name).clone();
+    let recipe = Arc::new(recipe);
+    let mut source = rendered(name, text, &recipe);
+    source.origins = recipe.files.clone();
+    Ok(source)
+}
+
+fn chart(mut recipe: Recipe) -> Result<Vec<Source>, Error> {
+    let mut workstation = Workstation::new(&recipe);
+    let release = match recipe.release.as_str() {
+        "" => release_name(&workstation.run("helm show chart", &[])?),
+        given => given.to_owned(),
+    };
+    let definitions = workstation.run("helm show crds", &[])?;
+    let mut flags = recipe.flags.clone();
+    flags.extend(workstation.value_flags());
+    flags.push(format!("--api-versions={}", api_versions(&definitions)));
+    // A dry run on a server would refuse the custom resources of operators that are not there.
+    let quoted = orrery_diagnosis::shell::word(&release);
+    let command = format!("ORRERY_EXACT_API_VERSIONS=1 helm template {quoted}");
+    let text = workstation.run(&command, &flags)?;
+    recipe.warnings = workstation.warnings();
+    recipe.release = release;
+    Ok(by_template(&text, &Arc::new(recipe)))
+}
+
+/// Returns a valid name for the release of the chart with this `Chart.yaml`.
+fn release_name(metadata: &str) -> String {
+    let documents = read(metadata).0;
+    let name = documents.first().map_or("", |it| it.value.at("name").text()).to_lowercase();
+    let mut name = name.replace(|c: char| !c.is_ascii_alphanumeric() && c != '.', "-");
+    name.truncate(RELEASE_MAX);
+    Some(name.trim_matches(['-', '.'])).filter(|it| !it.is_empty()).unwrap_or("release").to_owned()
+}
+
+/// Returns the API versions and kinds that the cluster serves once it has a chart's `crds/`.
+fn api_versions(definitions: &str) -> String {
+    let mut all = BTreeSet::new();
+    let mut add = |version: String, kind: &str| all.extend([format!("{version}/{kind}"), version]);
+    discovery::entries().for_each(|it| add(it.group_version(), it.kind));
+    for document in definitions.split("\n---").flat_map(|it| read(it).0) {
+        let spec = document.value.at("spec");
+        let versions = spec.at("versions").items().iter();
+        for version in versions.filter(|it| it.at("served").as_bool() == Some(true)) {
+            let version = format!("{}/{}", spec.at("group").text(), version.at("name").text());
+            add(version, spec.at("names").at("kind").text());
+        }
+    }
+    Vec::from_iter(all).join(",")
+}
+
+fn by_template(output: &str, recipe: &Arc<Recipe>) -> Vec<Source> {
     let mut sources: Vec<Source> = Vec::new();
-    for part in text.split("---\n# Source: ").skip(1) {
+    for part in output.split("---\n# Source: ").skip(1) {
         let (path, manifest) = part.split_once('\n').unwrap_or((part, ""));
         // Helm names a template after its chart, not after the chart's directory.
-        let name = format!("{directory}/{}", path.split_once('/').map_or(path, |it| it.1));
+        let name = recipe.path(path.split_once('/').map_or(path, |it| it.1));
         match sources.iter_mut().find(|it| it.name == name) {
             Some(source) => source.text += &format!("---\n{manifest}"),
-            None => sources.push(rendered(name, manifest.to_owned())),
+            None => sources.push(rendered(name, manifest.to_owned(), recipe)),
         }
     }
     for source in &mut sources {
-        source.origins.extend(files.iter().find(|it| it.name == source.name).cloned());
+        source.origins.extend(recipe.files.iter().find(|it| it.name == source.name).cloned());
     }
-    Ok(sources)
+    sources
 }

@@ -44,6 +44,13 @@ impl Error {
         Self(in_each(|_| message.trim_end().to_owned()))
     }
 
+    /// Creates an error with a line for each sentence.
+    pub(crate) fn lines<'a>(all: impl Iterator<Item = &'a Words> + Clone) -> Self {
+        Self(in_each(|lang| {
+            all.clone().map(|it| it[lang as usize].as_str()).collect::<Vec<_>>().join("\n")
+        }))
+    }
+
     /// Puts the place of the error, such as `shop.yaml:12`, before its message.
     pub(crate) fn at(self, place: &str) -> Self {
         Self(self.0.map(|message| format!("{place}: {message}")))

@@ -6,15 +6,17 @@ pub mod at_rest;
 mod causes;
 mod page;
 mod report;
+mod repository;
 pub mod supply;
 
 use std::time::Duration;
 
 use crate::{Lang, Message, Texts};
-use orrery_view::stress::{Disruption, Mark, Sigterm};
+use orrery_view::stress::{Disruption, Mark, Severity, Sigterm};
 
 pub use causes::*;
 pub use report::*;
+pub use repository::*;
 
 /// Returns the title of a disruption, and what it does.
 pub const fn disruption(disruption: Disruption) -> [Texts; 2] {
@@ -41,6 +43,18 @@ pub const fn mark(mark: Mark) -> Texts {
         ["Never comes up", "기동 실패"],
     ];
     ALL[mark as usize]
+}
+
+/// Returns the label of a severity.
+pub const fn severity(severity: Severity) -> Texts {
+    [["Info", "정보"], ["Warning", "경고"], ["Error", "오류"]][severity as usize]
+}
+
+/// Lists at most `max` names, and counts the others: `a, b (+3)`.
+pub fn some_of(names: &[&str], max: usize) -> String {
+    let (shown, rest) = names.split_at(names.len().min(max));
+    let more = if rest.is_empty() { String::new() } else { format!(" (+{})", rest.len()) };
+    shown.join(", ") + &more
 }
 
 /// Returns the words that complete "At SIGTERM, the app".

@@ -25,9 +25,9 @@ crate::texts! {
         "{object}{이} 중복으로 정의되어 있습니다. 첫 번째 정의는 {place}에 있습니다.";
     NO_WORKLOAD = "The input has no Deployment, StatefulSet or DaemonSet with pods to test.",
         "입력에 테스트할 파드가 있는 디플로이먼트, 스테이트풀셋, 데몬셋이 없습니다.";
-    unknown_workload(name: &str) =
-        "The input has no workload `{name}`.",
-        "입력에 `{name}` 워크로드가 없습니다.";
+    unknown_workload(name: &str, known: &str) =
+        "The input has no workload `{name}`. It has: {known}.",
+        "입력에 `{name}` 워크로드가 없습니다. 입력에 있는 워크로드: {known}";
     unknown_cause(name: &str) =
         "No finding is called `{name}`.",
         "`{name}`{은} 발견 사항의 이름이 아닙니다.";
@@ -224,6 +224,11 @@ crate::texts! {
         "{rows} 중 발견 사항 {found}개, 불가피한 실패만 {unavoidable}개, 실패 없음 {clean}개, 테스트하지 않음 {untested}개입니다.";
     CAVEAT = "\"No failure\" holds for these runs and these assumptions. Your cluster and your app may behave differently.",
         "‘실패 없음’은 이 실행과 가정에서 나온 결과입니다. 실제 클러스터와 앱은 다르게 동작할 수 있습니다.";
+    CLIENTS_KEEP_ALIVE = "Clients keep their connections open.", "클라이언트는 연결을 유지합니다.";
+    INCOMPLETE = "This result is incomplete. Not tested:", "결과가 완전하지 않습니다. 다음은 테스트하지 못했습니다:";
+    partly_tested(result: &str) =
+        "{result}, but not everything was tested",
+        "{result}(일부는 테스트하지 못함)";
     ASSUMPTIONS = "Assumptions", "가정";
     NOT_RUN = "Your app is not run. Each seed draws from these ranges.", "앱을 실제로 실행하지는 않습니다. 시드마다 이 범위에서 값을 뽑습니다.";
     range(min: &str, max: &str) = "{min} to {max}", "{min}~{max}";

@@ -6,7 +6,9 @@ use super::{Watch, diff, notes, title, word};
 use crate::words::push_new;
 use orrery_api::Value;
 use orrery_i18n::Lang;
-use orrery_view::stress::{Finding, Options, Proposal, Range, Report, Row, RowState, Run};
+use orrery_view::stress::{
+    Finding, Options, Proposal, Range, Report, Row, RowState, Run, Severity,
+};
 
 fn number(it: impl TryInto<i64>) -> Value {
     it.try_into().map_or(Value::Null, Value::from)
@@ -37,6 +39,7 @@ pub fn json(report: &Report, watch: Watch<'_>) -> String {
         ("assumptions", assumptions(&report.options)),
         ("findings", findings(false)),
         ("notCovered", strings(&report.not_covered)),
+        ("notTested", strings(&report.not_tested)),
         ("rows", report.rows.iter().map(|it| row(report, it)).collect()),
         ("setup", report.setup.as_str().into()),
         ("summary", report.summary.as_str().into()),
@@ -48,6 +51,7 @@ fn assumptions(options: &Options) -> Value {
     let range = |it: Range| Value::from(vec![millis(it.min), millis(it.max)]);
     Value::map([
         ("delayMs", range(options.delay)),
+        ("keepAlive", options.keep_alive.into()),
         ("requestCpuMicroseconds", number(options.request_cpu.as_micros())),
         ("requestMs", range(options.request)),
         ("requestsPerSecond", number(options.rate)),
@@ -107,6 +111,7 @@ fn finding(report: &Report, finding: &Finding, index: usize, link: Option<String
         ("proposal", finding.proposal.as_ref().map_or(Value::Null, proposal)),
         ("rendered", finding.is_rendered.into()),
         ("runs", number(finding.runs)),
+        ("severity", finding.severity.name().into()),
         ("title", finding.title.as_str().into()),
         ("workload", report.workloads[finding.worst.workload].as_str().into()),
         ("worst", worst),
@@ -139,9 +144,13 @@ pub fn sarif(report: &Report, lang: Lang) -> String {
         let note = move |it: &String| message(&format!("{}: {it}", word(lang, name)));
         list.iter().map(move |it| Value::map([("level", "note".into()), ("message", note(it))]))
     });
+    let failures = report.not_tested.iter().map(|it| {
+        let text = format!("{}: {it}", word(lang, orrery_i18n::stress::NOT_TESTED));
+        Value::map([("level", "error".into()), ("message", message(&text))])
+    });
     let invocation = Value::map([
-        ("executionSuccessful", true.into()),
-        ("toolExecutionNotifications", notifications.collect()),
+        ("executionSuccessful", report.not_tested.is_empty().into()),
+        ("toolExecutionNotifications", failures.chain(notifications).collect()),
     ]);
     let run = Value::map([
         ("invocations", vec![invocation].into()),
@@ -177,8 +186,9 @@ fn result(report: &Report, finding: &Finding, lang: Lang) -> Value {
         ("region", Value::map([("startLine", number(line))])),
     ]);
     let id = format!("{}:{}", finding.cause, report.workloads[finding.worst.workload]);
+    let level = if finding.severity == Severity::Info { "note" } else { finding.severity.name() };
     Value::map([
-        ("level", "warning".into()),
+        ("level", level.into()),
         ("locations", vec![Value::map([("physicalLocation", location)])].into()),
         ("message", message(text.trim_end())),
         ("partialFingerprints", Value::map([("finding/v1", id.into())])),

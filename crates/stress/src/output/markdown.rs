@@ -3,8 +3,8 @@
 use std::fmt::Write;
 
 use super::{
-    Watch, assumptions, comparison, consequences, diff, heading, marks, notes, place, references,
-    title, word,
+    Watch, assumptions, comparison, consequences, diff, heading, headline, marks, notes,
+    other_file, place, references, title, word,
 };
 use crate::words::say;
 use orrery_i18n::{Lang, stress as texts};
@@ -17,10 +17,9 @@ fn inline(text: &str) -> String {
     for c in text.chars() {
         match c {
             '`' if has_pairs => is_code = !is_code,
-            '`' | '\\' | '*' | '_' | '[' | ']' | '<' | '>' | '&' | '@' | '~' if !is_code => {
+            '`' | '\\' | '*' | '_' | '[' | ']' | '<' | '>' | '&' | '@' | '~' | '|' if !is_code => {
                 out.push('\\')
             }
-            '|' => out.push('\\'),
             _ => {}
         }
         out.push(if c.is_control() { ' ' } else { c });
@@ -28,9 +27,20 @@ fn inline(text: &str) -> String {
     out
 }
 
+/// Returns a sentence for a table, where a bar ends the cell even between backticks.
+fn cell(text: &str) -> String {
+    inline(text).replace("\\|", "|").replace('|', "\\|")
+}
+
 /// Formats a report as Markdown. `watch` returns links.
 pub fn markdown(report: &Report, lang: Lang, watch: Watch<'_>) -> String {
-    let mut out = format!("## {}\n\n{}\n\n", heading(report, lang), report.setup);
+    let mut out = format!("## {}\n\n", heading(report, lang));
+    if !report.not_tested.is_empty() {
+        _ = writeln!(out, "**{}**\n", word(lang, texts::INCOMPLETE));
+        report.not_tested.iter().for_each(|it| _ = writeln!(out, "- {}", inline(it)));
+        out.push('\n');
+    }
+    _ = writeln!(out, "{}\n", report.setup);
     let columns = [
         lang.stress_disruption(),
         lang.stress_workload(),
@@ -42,11 +52,11 @@ pub fn markdown(report: &Report, lang: Lang, watch: Watch<'_>) -> String {
         let marks = if row.runs.is_empty() { String::new() } else { format!("`{}`", marks(row)) };
         let weight = if row.findings.is_empty() { "" } else { "**" };
         let (name, verdict) =
-            (inline(&report.workloads[row.workload]), inline(&(references(row) + &row.verdict)));
+            (cell(&report.workloads[row.workload]), cell(&(references(row) + &row.verdict)));
         let remark = if row.remark.is_empty() {
             String::new()
         } else {
-            format!("<br>{}", inline(&row.remark))
+            format!("<br>{}", cell(&row.remark))
         };
         _ = writeln!(
             out,
@@ -58,9 +68,9 @@ pub fn markdown(report: &Report, lang: Lang, watch: Watch<'_>) -> String {
     _ = writeln!(out, "\n{}", legend.join(", "));
     for (at, finding) in report.findings.iter().enumerate() {
         let title = if finding.is_accepted {
-            say(lang, texts::accepted(&finding.title))
+            say(lang, texts::accepted(&headline(finding, lang)))
         } else {
-            finding.title.clone()
+            headline(finding, lang)
         };
         _ = writeln!(
             out,
@@ -99,6 +109,7 @@ fn details(out: &mut String, report: &Report, finding: &Finding, lang: Lang) {
             let diff = diff(proposal);
             let fence = "`".repeat(3 + diff.matches('`').count());
             _ = writeln!(out, "{}\n\n{fence}diff\n{diff}{fence}\n", inline(&proposal.summary));
+            items.extend(other_file(finding, proposal).map(|it| (texts::PLACE, it)));
             let rows = comparison(report, finding, proposal).into_iter().flatten();
             items.extend(rows.map(|(name, row)| {
                 (name, format!("`{}` {}: {}", marks(row), title(lang, row.disruption), row.verdict))

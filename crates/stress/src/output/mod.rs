@@ -26,9 +26,22 @@ fn title(lang: Lang, disruption: Disruption) -> &'static str {
 
 fn heading(report: &Report, lang: Lang) -> String {
     match report.progress.has_rows {
+        true if !report.not_tested.is_empty() => {
+            say(lang, texts::partly_tested(&lang.stress_result(report.open_findings())))
+        }
         true => lang.stress_result(report.open_findings()),
         false => lang.stress_incomplete(report.open_findings()),
     }
+}
+
+/// Returns the title of a finding after its severity.
+fn headline(finding: &Finding, lang: Lang) -> String {
+    format!("{}: {}", word(lang, texts::severity(finding.severity)), finding.title)
+}
+
+/// Returns the place of a proposal, if it changes another file than the finding's.
+fn other_file(finding: &Finding, proposal: &Proposal) -> Option<String> {
+    (proposal.file != finding.file).then(|| format!("{}:{}", proposal.file, proposal.line))
 }
 
 fn marks(row: &Row) -> String {

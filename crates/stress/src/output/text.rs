@@ -1,8 +1,8 @@
 //! A report as plain text, in 80 columns.
 
 use super::{
-    Watch, assumptions, comparison, consequences, diff, heading, marks, notes, place, references,
-    title, word,
+    Watch, assumptions, comparison, consequences, diff, heading, headline, marks, notes,
+    other_file, place, references, title, word,
 };
 use crate::words::say;
 use orrery_i18n::{Lang, stress as texts};
@@ -41,6 +41,7 @@ impl Page {
 /// Formats a report as text.
 pub fn text(report: &Report, lang: Lang, watch: Watch<'_>) -> String {
     let mut page = Page::default();
+    not_tested(&mut page, report, lang);
     page.wrap("", &report.setup);
     page.line("");
     page.wrap("", &format!("{}. {}", word(lang, texts::ASSUMPTIONS), word(lang, texts::NOT_RUN)));
@@ -60,7 +61,7 @@ pub fn text(report: &Report, lang: Lang, watch: Watch<'_>) -> String {
         page.line("");
         page.wrap(
             &format!("[{}] ", at + 1),
-            &format!("{}  {}", place(finding, lang), finding.title),
+            &format!("{}  {}", place(finding, lang), headline(finding, lang)),
         );
         details(&mut page, report, finding, lang);
         if let Some(how) = watch(at) {
@@ -78,6 +79,22 @@ pub fn text(report: &Report, lang: Lang, watch: Watch<'_>) -> String {
         &format!("{}. {} {}", heading(report, lang), report.summary, word(lang, texts::CAVEAT)),
     );
     page.0
+}
+
+fn not_tested(page: &mut Page, report: &Report, lang: Lang) {
+    if report.not_tested.is_empty() {
+        return;
+    }
+    page.line(word(lang, texts::INCOMPLETE));
+    for (at, line) in report.not_tested.iter().flat_map(|it| it.lines().enumerate()) {
+        match line.strip_prefix('`').and_then(|it| it.strip_suffix('`')) {
+            _ if at == 0 => page.wrap("  - ", line),
+            // A command stays on one line, so that it can be copied.
+            Some(command) => page.line(&format!("      {command}")),
+            None => page.wrap("    ", line),
+        }
+    }
+    page.line("");
 }
 
 fn rows(page: &mut Page, report: &Report, lang: Lang) {
@@ -117,6 +134,7 @@ fn details(page: &mut Page, report: &Report, finding: &Finding, lang: Lang) {
     page.wrap("    ", &finding.advice);
     if let Some(proposal) = &finding.proposal {
         field(page, texts::CHANGE, &proposal.summary);
+        field(page, texts::PLACE, &other_file(finding, proposal).unwrap_or_default());
         page.line("");
         diff(proposal).lines().for_each(|line| page.line(&format!("      {line}")));
         page.line("");

@@ -1,5 +1,6 @@
 //! Words the results of a test: its `row`s, its findings and their `proposal`s.
 
+mod joined;
 mod proposal;
 mod row;
 
@@ -7,7 +8,10 @@ use super::StressTest;
 use super::cause::Cause;
 use super::words::{push_new, say};
 use orrery_i18n::{Lang, Message, stress as texts};
+use orrery_sim::SharedSort;
 use orrery_view::stress::{Finding, Mark, Options, Range, Report, Row, RowState, RunId};
+
+pub(crate) use joined::Joined;
 
 pub(crate) fn build(test: &StressTest, lang: Lang) -> Report {
     let causes = test.findings();
@@ -25,14 +29,14 @@ pub(crate) fn build(test: &StressTest, lang: Lang) -> Report {
             rows.push(row);
         }
     }
-    filled!(Report {
+    let mut report = filled!(Report {
         options: (*test.options).clone(),
         progress: test.progress(),
-        setup: setup(test, lang),
+        setup: setup(&test.options, test.trials.len(), &[ClusterSize::of(test)], lang),
         assumptions: assumptions(&test.options, lang)
             .map(|(name, value, _)| format!("{name}: {value}"))
             .join(" · "),
-        workloads: test.names.clone(),
+        workloads: test.names.iter().map(|it| it.shown.clone()).collect(),
         summary: summary(&rows, lang),
         rows: rows,
         findings: causes
@@ -41,23 +45,51 @@ pub(crate) fn build(test: &StressTest, lang: Lang) -> Report {
             .collect(),
         added: test.notes.added(lang),
         not_covered: test.notes.not_covered(lang),
-    })
+    });
+    sort_findings(&mut report);
+    report
 }
 
-fn setup(test: &StressTest, lang: Lang) -> String {
+/// Puts the most severe findings first, and the accepted ones last.
+fn sort_findings(report: &mut Report) {
+    let mut all: Vec<(usize, Finding)> = report.findings.drain(..).enumerate().collect();
+    all.shared_sort_by_key(|(at, it)| (it.is_accepted, std::cmp::Reverse(it.severity), *at));
+    for row in &mut report.rows {
+        let moved = |old: &usize| all.iter().position(|(at, _)| at == old);
+        row.findings = row.findings.iter().filter_map(moved).collect();
+    }
+    report.findings = all.into_iter().map(|(_, it)| it).collect();
+}
+
+struct ClusterSize {
+    workers: usize,
+    zones: usize,
+}
+
+impl ClusterSize {
+    fn of(test: &StressTest) -> Self {
+        let testbed = &test.trials[0].subject.testbed;
+        Self { workers: testbed.workers.len(), zones: testbed.zones() }
+    }
+}
+
+fn setup(options: &Options, workloads: usize, sizes: &[ClusterSize], lang: Lang) -> String {
     let count = |amount: usize, noun: fn(usize) -> Message| texts::count(lang, amount, noun);
-    let (options, testbed) = (&test.options, &test.trials[0].subject.testbed);
+    let range = |amount: fn(&ClusterSize) -> usize, noun: fn(usize) -> Message| {
+        let min = count(sizes.iter().map(amount).min().unwrap_or(0), noun);
+        let max = count(sizes.iter().map(amount).max().unwrap_or(0), noun);
+        if min == max { max } else { say(lang, texts::range(&min, &max)) }
+    };
     let runs = texts::setup(
         &count(options.disruptions.len(), texts::disruptions),
-        &count(test.trials.len(), texts::workloads),
+        &count(workloads, texts::workloads),
         &count(options.seeds as usize, texts::seeds),
     );
-    let cluster = texts::cluster(
-        options.rate,
-        &count(testbed.workers.len(), texts::workers),
-        &count(testbed.zones(), texts::zones),
-    );
-    format!("{} {}", say(lang, runs), say(lang, cluster))
+    let workers = range(|it| it.workers, texts::workers);
+    let cluster = texts::cluster(options.rate, &workers, &range(|it| it.zones, texts::zones));
+    let mut sentences = vec![say(lang, runs), say(lang, cluster)];
+    sentences.extend(options.keep_alive.then(|| say(lang, texts::CLIENTS_KEEP_ALIVE)));
+    sentences.join(" ")
 }
 
 /// Returns the name of each assumption, its value and its flag.
@@ -95,7 +127,7 @@ fn summary(rows: &[Row], lang: Lang) -> String {
 }
 
 fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Option<Finding> {
-    let (trial, name) = (&test.trials[workload], &test.names[workload]);
+    let (trial, name) = (&test.trials[workload], &test.names[workload].shown);
     let runs = || {
         trial.outcomes().filter_map(|(disruption, seed, outcome)| {
             Some((disruption, seed, outcome, outcome.incident(cause)?))

@@ -1,9 +1,11 @@
 //! A stress test's `options` and its `report`, which the page, the command and the library share.
 
 mod options;
+mod recipe;
 mod report;
 
 pub use options::{Disruption, Options, Range, Sigterm, Source};
+pub use recipe::{Recipe, Tool};
 pub use report::{
     DiffLine, Finding, Mark, Progress, Proposal, Report, Row, RowState, Run, RunId, Severity,
 };

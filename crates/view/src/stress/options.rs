@@ -1,8 +1,11 @@
 //! The input of a stress test: files, disruptions, the cluster's size and the assumptions.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
+
+use super::Recipe;
 
 /// A file of manifests.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -16,12 +19,22 @@ pub struct Source {
     pub is_rendered: bool,
     /// The manifests that it was rendered from. A finding names its object's place in them.
     pub origins: Vec<Source>,
+    /// How it was rendered. The templates of a chart share one recipe.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub recipe: Option<Arc<Recipe>>,
 }
 
 impl Source {
     /// Creates a file as the user wrote it.
     pub fn new(name: impl Into<String>, text: impl Into<String>) -> Self {
-        Self { name: name.into(), text: text.into(), is_rendered: false, origins: Vec::new() }
+        Self {
+            name: name.into(),
+            text: text.into(),
+            is_rendered: false,
+            origins: Vec::new(),
+            recipe: None,
+        }
     }
 }
 
@@ -135,6 +148,9 @@ pub struct Options {
     pub cpu: String,
     /// The memory of each of those workers, such as `8Gi`.
     pub memory: String,
+    /// Whether the workers keep that size even if a pod needs more.
+    #[serde(default)]
+    pub has_fixed_size: bool,
     /// The requests per second to each workload.
     pub rate: u32,
     /// Whether clients keep their connections open between requests.
@@ -171,6 +187,7 @@ impl Default for Options {
             zones: 3,
             cpu: "4".to_owned(),
             memory: "8Gi".to_owned(),
+            has_fixed_size: false,
             rate: 10,
             keep_alive: false,
             startup: Range::millis(2_000, 20_000),

@@ -246,7 +246,7 @@ pub struct Report {
     pub workloads: Vec<String>,
     /// The rows, by disruption and then by workload.
     pub rows: Vec<Row>,
-    /// The findings, accepted ones included.
+    /// The findings, accepted ones included, the most severe first.
     pub findings: Vec<Finding>,
     /// The whole workloads and units that could not be tested, each with the reason.
     #[serde(default)]
@@ -263,6 +263,11 @@ impl Report {
     /// Returns the number of findings that are not accepted.
     pub fn open_findings(&self) -> usize {
         self.findings.iter().filter(|finding| !finding.is_accepted).count()
+    }
+
+    /// Returns whether a finding that is not accepted has at least this severity.
+    pub fn fails_on(&self, severity: Severity) -> bool {
+        self.findings.iter().any(|it| !it.is_accepted && it.severity >= severity)
     }
 
     /// Returns the row of a run.

@@ -1,0 +1,51 @@
+//! What a stress test says about the files and the units of a repository.
+
+// What could not be tested.
+crate::texts! {
+    unreadable_part(path: &str, reason: &str) =
+        "Orrery cannot read `{path}`: {reason}",
+        "`{path}`{을} 읽을 수 없습니다: {reason}";
+    unrendered(path: &str, reason: &str, command: &str) =
+        "Orrery cannot render `{path}`: {reason}\nTo test the real tool's output, run:\n`{command}`",
+        "`{path}`{을} 렌더링할 수 없습니다: {reason}\n실제 도구의 출력을 테스트하려면 다음을 실행하세요:\n`{command}`";
+    ALL_EXCLUDED = "Every workload is excluded, so nothing is left to test.",
+        "모든 워크로드가 제외되어 테스트할 대상이 없습니다.";
+    NOTHING_APPLIES = "No chosen disruption applies to these workloads. Each row says why.",
+        "선택한 장애 중 이 워크로드에 적용할 수 있는 것이 없습니다. 이유는 각 행에 있습니다.";
+}
+
+// What is only listed.
+crate::texts! {
+    units_apart(units: &str) =
+        "Each of these ran on a cluster of its own, without the others: {units}.",
+        "다음은 각각 별도의 클러스터에서 따로 실행했습니다: {units}";
+    without_workload(unit: &str, notes: &str) =
+        "`{unit}` has no workload to test. {notes}",
+        "`{unit}`에는 테스트할 워크로드가 없습니다. {notes}";
+    helm_warns(warning: &str) = "Orrery's Helm warns: {warning}", "Orrery의 Helm 경고: {warning}";
+    excluded(names: &str) = "`--exclude` leaves out {names}.", "`--exclude`로 제외했습니다: {names}";
+    no_manifests(paths: &str) =
+        "These files are not Kubernetes manifests: {paths}.",
+        "쿠버네티스 매니페스트가 아닌 파일은 건너뛰었습니다: {paths}";
+    ignored_paths(paths: &str) =
+        "Orrery reads hidden paths, `node_modules` and what Git ignores only if you name them: {paths}.",
+        "숨김 경로, `node_modules`, Git이 무시하는 경로는 직접 지정해야 읽습니다: {paths}";
+    included_bases(paths: &str) =
+        "These count only as part of the kustomizations that include them: {paths}.",
+        "다음은 이를 포함하는 kustomization의 일부로만 다룹니다: {paths}";
+    not_deployable(paths: &str) =
+        "A library chart or a kustomize Component is not deployed by itself: {paths}.",
+        "라이브러리 차트와 kustomize 컴포넌트는 단독으로 배포되지 않습니다: {paths}";
+    not_included(paths: &str) =
+        "The kustomization around these paths does not include them: {paths}. Name one to test it.",
+        "상위 kustomization에 포함되지 않은 경로입니다: {paths}. 테스트하려면 직접 지정하세요.";
+    unrelated_files(paths: &str) =
+        "Orrery found no workload that these manifests belong to: {paths}.",
+        "다음 매니페스트와 관련된 워크로드를 찾지 못했습니다: {paths}";
+    unused_values(paths: &str) =
+        "A chart gets these values only if you pass them with `-f`: {paths}.",
+        "다음 값 파일은 `-f`로 지정해야 차트에 적용됩니다: {paths}";
+    helm_releases(paths: &str) =
+        "Orrery does not fetch what a Flux HelmRelease or an Argo CD Application deploys: {paths}. To test such a chart, run `helm template CHART -f VALUES | orrery check -`.",
+        "Flux HelmRelease나 Argo CD Application이 배포하는 대상은 가져오지 않습니다: {paths}. 해당 차트는 `helm template CHART -f VALUES | orrery check -`로 테스트하세요.";
+}

@@ -1,0 +1,88 @@
+//! The names of workloads, as a report shows them and as the options choose them.
+
+use super::input::{Input, Item};
+use super::words::Error;
+use orrery_i18n::stress as texts;
+use orrery_view::stress::Options;
+
+/// The most names that an error offers.
+const OFFERED_MAX: usize = 20;
+
+#[derive(Clone)]
+pub(crate) struct Name {
+    /// `[NAMESPACE/][KIND/]NAME[@UNIT]`, with only the parts that tell it from its namesakes.
+    pub shown: String,
+    pub bare: String,
+    kind: &'static str,
+    namespace: String,
+    pub unit: String,
+}
+
+impl Name {
+    /// Returns the name of each workload of a unit.
+    pub(crate) fn all(input: &Input, unit: &str) -> Vec<Self> {
+        let all = || input.items.iter().filter(|it| it.is_workload());
+        let name = |item: &Item| {
+            let namesakes = || all().filter(|it| it.name() == item.name());
+            let kind = item.resource.info().singular;
+            let parts = [
+                namesakes().any(|it| it.namespace() != item.namespace()).then(|| item.namespace()),
+                namesakes().any(|it| it.resource != item.resource).then_some(kind),
+                Some(item.name()),
+            ];
+            Self {
+                shown: parts.into_iter().flatten().collect::<Vec<_>>().join("/"),
+                bare: item.name().to_owned(),
+                kind,
+                namespace: item.namespace().to_owned(),
+                unit: unit.to_owned(),
+            }
+        };
+        all().map(name).collect()
+    }
+
+    /// Returns the index of its item.
+    pub(crate) fn find(&self, input: &Input) -> Option<usize> {
+        input.items.iter().position(|it| {
+            it.name() == self.bare
+                && it.namespace() == self.namespace
+                && it.resource.info().singular == self.kind
+        })
+    }
+
+    /// Returns whether an option means this workload. It may give more parts than are shown, or
+    /// fewer.
+    pub(crate) fn is_called(&self, wanted: &str) -> bool {
+        let (path, unit) = wanted.split_once('@').unwrap_or((wanted, &self.unit));
+        let mut parts = path.rsplit('/');
+        unit == self.unit
+            && parts.next() == Some(&self.bare)
+            && parts.all(|it| it == self.kind || it == self.namespace)
+    }
+
+    pub(crate) fn is_excluded(&self, options: &Options) -> bool {
+        options.excluded.iter().any(|it| self.is_called(it))
+    }
+
+    pub(crate) fn is_chosen(&self, options: &Options) -> bool {
+        let is_named = options.workloads.iter().any(|it| self.is_called(it));
+        (is_named || options.workloads.is_empty()) && !self.is_excluded(options)
+    }
+}
+
+/// Returns the workloads that the options accept a finding of, or exclude.
+pub(crate) fn exempted(options: &Options) -> impl Iterator<Item = &str> {
+    let accepted = options.accepted.iter().filter_map(|it| Some(it.split_once(':')?.1));
+    accepted.chain(options.excluded.iter().map(String::as_str))
+}
+
+/// Fails unless `wanted` means one of the workloads.
+pub(crate) fn check(names: &[Name], wanted: &str) -> Result<(), Error> {
+    match names.iter().any(|it| it.is_called(wanted)) {
+        true => Ok(()),
+        false => {
+            let shown: Vec<&str> = names.iter().map(|it| it.shown.as_str()).collect();
+            Err(Error::new(texts::unknown_workload(wanted, &texts::some_of(&shown, OFFERED_MAX))))
+        }
+    }
+}

@@ -1,0 +1,85 @@
+//! Joins the reports of a repository's units into one.
+
+use super::{ClusterSize, setup, sort_findings, summary};
+use crate::StressTest;
+use crate::words::{Words, push_new, say};
+use orrery_i18n::{Lang, stress as texts};
+use orrery_sim::SharedSort;
+use orrery_view::stress::{Report, RowState};
+
+/// The most units that a note names.
+const UNITS_MAX: usize = 3;
+
+pub(crate) struct Joined {
+    lang: Lang,
+    /// The name and the report of each unit.
+    units: Vec<(String, Report)>,
+    sizes: Vec<ClusterSize>,
+}
+
+impl Joined {
+    pub(crate) fn new(lang: Lang) -> Self {
+        Self { lang, units: Vec::new(), sizes: Vec::new() }
+    }
+
+    pub(crate) fn add(&mut self, unit: String, test: &StressTest) {
+        self.units.push((unit, test.report(self.lang)));
+        self.sizes.push(ClusterSize::of(test));
+    }
+
+    /// Returns the report with the repository's own notes; `None` if no unit was added.
+    pub(crate) fn finish(self, not_tested: &[Words], skipped: &[Words]) -> Option<Report> {
+        let lang = self.lang;
+        let pick = |all: &[Words]| all.iter().map(|it| lang.pick(it).clone()).collect();
+        let ((_, first), others) = self.units.split_first()?;
+        let mut all = first.clone();
+        others.iter().for_each(|(_, report)| append(&mut all, report.clone()));
+        all.rows.shared_sort_by_key(|it| (it.disruption, it.workload));
+        sort_findings(&mut all);
+        all.setup = setup(&all.options, all.workloads.len(), &self.sizes, lang);
+        all.summary = summary(&all.rows, lang);
+        all.added = self.notes(|it| &it.added);
+        all.not_covered = [self.notes(|it| &it.not_covered), pick(skipped)].concat();
+        all.not_tested = [pick(not_tested), self.notes(|it| &it.not_tested)].concat();
+        if !others.is_empty() {
+            let names: Vec<&str> = self.units.iter().map(|(name, _)| name.as_str()).collect();
+            all.not_covered.insert(0, say(lang, texts::units_apart(&names.join(", "))));
+        }
+        if all.not_tested.is_empty() && all.rows.iter().all(|it| it.state != RowState::Tested) {
+            all.not_tested.push(say(lang, texts::NOTHING_APPLIES));
+        }
+        Some(all)
+    }
+
+    /// Returns each note once, after the names of its units unless all have it.
+    fn notes(&self, list: fn(&Report) -> &Vec<String>) -> Vec<String> {
+        let mut notes = Vec::new();
+        self.units.iter().flat_map(|it| list(&it.1)).for_each(|it| push_new(&mut notes, it));
+        let with_units = |note: &String| {
+            let units = self.units.iter().filter(|(_, report)| list(report).contains(note));
+            let names: Vec<&str> = units.map(|(name, _)| name.as_str()).collect();
+            match names.len() == self.units.len() {
+                true => note.clone(),
+                false => format!("{}: {note}", texts::some_of(&names, UNITS_MAX)),
+            }
+        };
+        notes.into_iter().map(with_units).collect()
+    }
+}
+
+fn append(all: &mut Report, mut next: Report) {
+    for row in &mut next.rows {
+        row.workload += all.workloads.len();
+        row.findings.iter_mut().for_each(|it| *it += all.findings.len());
+    }
+    for finding in &mut next.findings {
+        finding.worst.workload += all.workloads.len();
+        let rows = finding.proposal.iter_mut().flat_map(|it| &mut it.rows);
+        rows.for_each(|it| it.workload += all.workloads.len());
+    }
+    all.progress.done += next.progress.done;
+    all.progress.total += next.progress.total;
+    all.workloads.extend(next.workloads);
+    all.rows.extend(next.rows);
+    all.findings.extend(next.findings);
+}
