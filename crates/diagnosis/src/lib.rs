@@ -8,6 +8,7 @@
 //! Invariant: a diagnosis is data, derived from the state at one moment. It changes nothing, and
 //! names no panel, button or other part of the page.
 
+pub mod advice;
 pub mod application;
 pub mod applied;
 #[doc(hidden)]

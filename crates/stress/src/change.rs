@@ -5,10 +5,11 @@
 use super::cause::Cause;
 use super::input::{Item, Place};
 use super::protocol::Protocol;
-use super::subject::{Access, Subject};
+use super::subject::Subject;
 use orrery_api::{Key, Path, Resource, Value};
 use orrery_cluster::ZONE_LABEL;
-use orrery_i18n::stress::{self as texts, ProposalText};
+use orrery_diagnosis::advice::{self, Obstacle};
+use orrery_i18n::stress::advice::{self as texts, ProposalText};
 use orrery_manifest::edit;
 use orrery_view::stress::Source;
 
@@ -121,19 +122,32 @@ impl Subject {
         }
     }
 
-    /// Returns whether further replicas would be copies that do not share their data.
-    pub(crate) fn has_state(&self) -> bool {
+    /// Returns why the workload should get no further pod.
+    pub(crate) fn obstacle(&self) -> Option<Obstacle> {
         let workload = self.workload();
         let is_shared = |name: &str| {
-            let claim = self.input.items.iter().find(|it| {
-                it.id() == (Resource::PERSISTENTVOLUMECLAIMS, workload.namespace(), name)
-            });
-            claim.is_some_and(|it| it.spec().at("accessModes").to_json().contains("Many"))
+            let id = (Resource::PERSISTENTVOLUMECLAIMS, workload.namespace(), name);
+            self.input.items.iter().any(|it| it.id() == id && advice::is_shared(&it.value))
         };
-        let is_database = self.access == Access::NoHttp && self.is_well_known();
-        is_database
-            || !workload.claims().all(is_shared)
-            || !workload.spec().at("volumeClaimTemplates").is_empty()
+        let found = Obstacle::of(&workload.value, self.input.replicas(workload), &is_shared);
+        found.or(self.must_run_once().then_some(Obstacle::RunsOnce))
+    }
+
+    /// Returns whether the manifest rules out a second pod.
+    pub(crate) fn must_run_once(&self) -> bool {
+        let workload = self.workload();
+        match self.first(Resource::HORIZONTALPODAUTOSCALERS) {
+            Some(autoscaler) => autoscaler.spec().at("maxReplicas").as_int() == Some(1),
+            None => self.input.replicas(workload) == 1 && advice::runs_once(&workload.value),
+        }
+    }
+
+    /// Returns whether further replicas would be copies that do not share their data.
+    pub(crate) fn keeps_own_data(&self) -> bool {
+        match self.obstacle() {
+            Some(Obstacle::MayKeepData) => self.is_well_known(),
+            other => other == Some(Obstacle::OwnDisk),
+        }
     }
 
     /// Returns the changes to try for a cause, the most likely first.
@@ -273,7 +287,8 @@ impl Subject {
         if item.spec().at("maxReplicas").as_int().is_some_and(|max| max < replicas) {
             edits.push(Edit::Set("spec.maxReplicas".into(), replicas.into()));
         }
-        let can_scale = self.workload().resource != Resource::DAEMONSETS && !self.has_state();
+        let can_scale =
+            self.workload().resource != Resource::DAEMONSETS && self.obstacle().is_none();
         can_scale.then(|| Change::new(texts::more_replicas(replicas), item, edits))
     }
 
@@ -354,7 +369,8 @@ impl Subject {
             edits.push(set("rollingUpdate.maxSurge", i64::from(surges).into()));
         }
         // Two versions must not use one data directory.
-        let can_roll = workload.resource != Resource::STATEFULSETS && !(surges && self.has_state());
+        let can_roll = workload.resource != Resource::STATEFULSETS
+            && !(surges && (self.keeps_own_data() || self.must_run_once()));
         can_roll.then(|| {
             Change::new(
                 if surges { texts::roll() } else { texts::roll_in_place() },

@@ -13,7 +13,7 @@ use super::protocol::Protocol;
 use super::subject::Subject;
 use super::testbed::Testbed;
 use super::trial::{Executor, Trial};
-use orrery_i18n::{Texts, stress as texts};
+use orrery_i18n::{Texts, stress::advice as texts};
 use orrery_view::stress::Mark;
 
 pub(crate) struct Search {
@@ -54,7 +54,7 @@ impl Search {
         let advice = match untried.is_empty() {
             true if cause == Cause::SelectsNoPod => texts::CORRECT_SELECTOR,
             true if needs_probe && subject.protocol() != Protocol::Http => texts::CHOOSE_PROBE,
-            true if needs_copies && subject.has_state() => texts::HAS_STATE,
+            true if needs_copies => subject.obstacle().map_or(texts::NO_CHANGE, |it| it.advice()),
             true => texts::NO_CHANGE,
             false => texts::CANNOT_EDIT,
         };

@@ -6,14 +6,13 @@ use orrery_cluster::CallError;
 use orrery_cluster::steady::{Cause, Symptom};
 use orrery_i18n::diagnosis::request as texts;
 use orrery_i18n::{Lang, Message, Texts};
+use orrery_images::Protocol;
 use orrery_images::behavior::{Behavior, Origin};
 
-use super::repair::needs_second_replica;
+use super::repair::{needs_second_replica, obstacle};
 use super::root_cause::{Outage, RootCause};
 use super::{Change, Findings, is_stand_in, result_of};
-
-/// The seconds by which a `preStop` sleep outlasts the lag that was seen.
-const SLEEP_MARGIN: i64 = 4;
+use crate::advice;
 
 /// The texts on a failure, each in English and Korean.
 #[derive(Clone, Debug)]
@@ -45,6 +44,8 @@ pub fn explain(findings: &Findings) -> Explanation {
     // No change to its pods helps a workload that has none.
     let workload = root.workload.as_ref().filter(|_| root.outage != Some(Outage::ScaledToZero));
     let (fix, change) = fix(findings, workload.filter(|it| it.resource() != Resource::PODS));
+    let lost = workload.filter(|_| matches!(root.outage, Some(Outage::OnlyPodOn(_))));
+    let fix = lost.and_then(|it| obstacle(findings, it)).map_or(fix, advice::Obstacle::advice);
     let fix = match &root.diagnosis {
         _ if needs_second_replica(findings, &root) => texts::FIX_SECOND_REPLICA.map(str::to_owned),
         Some([english, korean])
@@ -214,9 +215,7 @@ fn fix(findings: &Findings, workload: Option<&Object>) -> (Texts, Option<(Change
             return (texts::FIX_SLEEP, change(container, ("lifecycle", sleep), texts::ADD_SLEEP));
         }
         (Cause::NotListeningYet, _) if own(&["readinessProbe"]).is_none() => {
-            let port = i64::from(failure.backend.as_ref().map_or(0, |it| it.port));
-            let socket = Value::map([("port", port.into())]);
-            let probe = Value::map([("periodSeconds", 1i64.into()), ("tcpSocket", socket)]);
+            let probe = probe(findings, &own(&[]).unwrap_or_default());
             return (
                 texts::FIX_PROBE,
                 change(container, ("readinessProbe", probe), texts::ADD_PROBE),
@@ -224,6 +223,9 @@ fn fix(findings: &Findings, workload: Option<&Object>) -> (Texts, Option<(Change
         }
         _ if failure.error == Some(CallError::NoDns) => texts::FIX_DNS,
         (Cause::NoEndpoints, _) if workload.is_some_and(|it| is_recreated(it, findings)) => {
+            if let Some(obstacle) = workload.and_then(|it| obstacle(findings, it)) {
+                return (obstacle.advice(), None);
+            }
             let strategy = ("strategy", Value::map([("type", "RollingUpdate".into())]));
             return (texts::FIX_ROLLING, change(None, strategy, texts::USE_ROLLING));
         }
@@ -232,7 +234,7 @@ fn fix(findings: &Findings, workload: Option<&Object>) -> (Texts, Option<(Change
         (Cause::InFlightAtExit | Cause::ContainerDown, _) => texts::FIX_CRASH,
         (Cause::NotListeningYet, _) => texts::FIX_PROBE_PORT,
         (Cause::ServerHung, _) => texts::FIX_HUNG,
-        (Cause::CpuStarved, _) => texts::FIX_CPU,
+        (Cause::CpuStarved, _) => orrery_i18n::stress::advice::MORE_CPU,
         (Cause::SlowResponse, _) => texts::FIX_SLOW,
         (Cause::NodeLost, _) => texts::FIX_NODE,
         (Cause::NoEndpoints, _) => texts::FIX_ENDPOINTS,
@@ -263,9 +265,39 @@ fn sleep(findings: &Findings) -> Option<Value> {
     let deleted = findings.deleted_at()?;
     let left_out =
         findings.samples.iter().find(|it| it.at >= deleted && it.is_in_rules != Some(true))?;
-    let lag = (left_out.at.since(deleted).as_millis() as i64 + 500) / 1000;
-    let (seconds, pod) = (lag.max(1) + SLEEP_MARGIN, findings.pod.as_ref()?.to_value());
+    let hop = findings.failure.root_span();
+    let is_cut = findings.failure.cause == Cause::InFlightAtExit;
+    let request = is_cut.then(|| hop.ended.since(hop.sent));
+    let seconds = advice::sleep_seconds(left_out.at.since(deleted) + request.unwrap_or_default());
+    let pod = findings.pod.as_ref()?.to_value();
     let grace = pod.at_path(&["spec", "terminationGracePeriodSeconds"]).as_int().unwrap_or(30);
-    let sleep = Value::map([("sleep", Value::map([("seconds", seconds.into())]))]);
-    (seconds < grace).then(|| Value::map([("preStop", sleep)]))
+    (seconds < grace).then(|| Value::map([("preStop", advice::sleep_hook(seconds))]))
+}
+
+/// Returns a readiness probe for the port of a container at which the request failed.
+fn probe(findings: &Findings, container: &Value) -> Value {
+    let failure = &findings.failure;
+    let hop = failure.root_span();
+    let port = failure.backend.as_ref().map_or(0, |it| it.port);
+    let ctx = findings.context(Lang::En);
+    let service = hop.service.as_ref();
+    let service = service.and_then(|it| ctx.get(Resource::SERVICES, it.namespace(), it.name()));
+    let service = service.map(Object::to_value).unwrap_or_default();
+    let find = |owner: &Value, key: &str, number: u16| {
+        let mut ports = owner.at("ports").items().iter();
+        ports.find(|it| it.at(key).as_int() == Some(number.into())).cloned().unwrap_or_default()
+    };
+    let outer = find(service.at("spec"), "port", hop.port);
+    let inner = find(container, "containerPort", port);
+    let names = [&inner, &outer].map(|it| it.at("name").text());
+    let known = server(findings).zip(findings.pod.as_ref()).and_then(|((pod, server), object)| {
+        let behavior = Behavior::of(server, &pod.spec, object.meta(), findings.cluster.profiles());
+        let is_known = !behavior.is_assumed() || behavior.stated("ports").is_some();
+        behavior.ports().into_iter().find(|it| is_known && it.0 == port && it.1 != Protocol::Any)
+    });
+    let declared = Protocol::of_port(outer.at("appProtocol").text(), &names, &[port, hop.port]);
+    let is_http = known.map(|it| it.1).or(declared) == Some(Protocol::Http);
+    let asks_for_root = matches!(failure.plan.path.as_str(), "" | "/");
+    let path = (is_http && asks_for_root).then_some("/");
+    advice::readiness_probe(container, &i64::from(port).into(), path)
 }

@@ -1,6 +1,6 @@
 //! What the user can do at once about the root cause of a failure.
 
-use orrery_api::{Resource, Value};
+use orrery_api::{Object, Resource, Value};
 use orrery_app::Template;
 use orrery_i18n::diagnosis::request as texts;
 use orrery_i18n::{Lang, Message};
@@ -9,6 +9,7 @@ use orrery_images::behavior::Behavior;
 
 use super::Findings;
 use super::root_cause::{Outage, RootCause};
+use crate::advice::{self, Obstacle};
 use crate::{Remedy, shell};
 
 /// Returns the remedies, each with its label in English and Korean. A workload that is scaled to 0
@@ -40,18 +41,26 @@ fn command(findings: &Findings, root: &RootCause, replicas: i64) -> Option<(Mess
 /// Returns whether the only pod was lost, and a copy of it would do. One of a database would not.
 pub(super) fn needs_second_replica(findings: &Findings, root: &RootCause) -> bool {
     let deployment = root.workload.as_ref().filter(|it| it.resource() == Resource::DEPLOYMENTS);
-    let Some(Template { workload, meta, spec }) = deployment.and_then(Template::of) else {
-        return false;
+    matches!(root.outage, Some(Outage::OnlyPodOn(_)))
+        && deployment.is_some_and(|it| obstacle(findings, it).is_none())
+}
+
+/// Returns why a workload should get no further pod.
+pub(super) fn obstacle(findings: &Findings, workload: &Object) -> Option<Obstacle> {
+    let ctx = findings.context(Lang::En);
+    let is_shared = |name: &str| {
+        let claim = ctx.get(Resource::PERSISTENTVOLUMECLAIMS, workload.namespace(), name);
+        claim.is_some_and(|it| advice::is_shared(&it.to_value()))
     };
     let value = workload.to_value();
-    let volumes = value.at_path(&["spec", "template", "spec", "volumes"]).items();
+    let replicas = value.at("spec").at("replicas").as_int()?;
+    let Template { meta, spec, .. } = Template::of(workload)?;
     let profiles = findings.cluster.profiles();
     let mut ports =
         spec.containers.iter().flat_map(|it| Behavior::of(it, &spec, &meta, profiles).ports());
-    matches!(root.outage, Some(Outage::OnlyPodOn(_)))
-        && volumes.iter().all(|volume| volume.at("persistentVolumeClaim").is_null())
-        && (findings.failure.plan.is_ingress && findings.failure.root == 0
-            || ports.all(|(_, protocol)| protocol != Protocol::Tcp))
+    let is_entrance = findings.failure.plan.is_ingress && findings.failure.root == 0;
+    let is_store = replicas == 1 && !is_entrance && ports.any(|it| it.1 == Protocol::Tcp);
+    Obstacle::of(&value, replicas, &is_shared).or(is_store.then_some(Obstacle::MayKeepData))
 }
 
 /// Returns the commands that remove the annotations that make the pod exit, if it has any.

@@ -40,7 +40,7 @@ pub struct RootCause {
 }
 
 impl Findings {
-    fn context(&self, lang: Lang) -> Context<'_> {
+    pub(super) fn context(&self, lang: Lang) -> Context<'_> {
         Context { cluster: &self.cluster, session: None, lang, is_brief: true }
     }
 

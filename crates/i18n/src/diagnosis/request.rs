@@ -119,29 +119,28 @@ crate::texts! {
         "요청이 더 오지 않을 때까지 파드가 응답해야 합니다. `preStop` 훅과 유예 기간이 모두 그보다 길어야 합니다.";
     FIX_DRAIN = "The application must finish its requests and close its connections at SIGTERM, within the grace period.",
         "애플리케이션이 SIGTERM을 받으면 유예 기간 안에 처리 중인 요청을 끝내고 연결을 닫아야 합니다.";
-    FIX_PROBE = "A readiness probe keeps the pod out of the endpoints until its port is open. `tcpSocket` is enough for that, and needs no path. The stress test proposes `httpGet`, because it also tests a server that hangs or returns errors.",
-        "readiness 프로브를 넣으면 포트가 열릴 때까지 파드가 엔드포인트에서 빠집니다. 여기에는 경로가 필요 없는 `tcpSocket`으로 충분합니다. 스트레스 테스트는 서버가 멈추거나 오류를 내는 경우도 다루므로 `httpGet`을 제안합니다.";
+    FIX_PROBE = "A readiness probe keeps the pod out of the endpoints until the app answers. Use the app's own health check if it has one: `httpGet` suits only a port that speaks HTTP, and `tcpSocket` passes a broken app.",
+        "readiness 프로브를 넣으면 앱이 응답할 때까지 파드가 엔드포인트에서 빠집니다. 앱 자체의 헬스 체크가 있다면 그것을 사용하세요. `httpGet`은 HTTP 포트에만 쓸 수 있고, `tcpSocket`은 결함 있는 앱도 통과시킵니다.";
     FIX_PROBE_PORT = "The readiness probe must check the port that serves requests. Just after a restart, the rules can lag behind it.",
         "readiness 프로브는 요청을 받는 포트를 검사해야 합니다. 재시작 직후에는 규칙이 프로브보다 늦을 수 있습니다.";
     FIX_CRASH = "Find out why the container stopped. Until the rules follow, only a retry by the client saves a request.",
         "컨테이너가 멈춘 원인을 찾으세요. 규칙이 바뀌기 전의 요청은 클라이언트가 재시도해야만 살릴 수 있습니다.";
-    FIX_HUNG = "A frequent HTTP readiness probe takes a hung pod out of the endpoints sooner, and a liveness probe restarts it.",
-        "HTTP readiness 프로브를 자주 실행하면 멈춘 파드가 엔드포인트에서 더 빨리 빠지고, liveness 프로브가 있으면 재시작됩니다.";
-    FIX_CPU = "Add replicas, or give the container more CPU.", "레플리카를 늘리거나 컨테이너에 CPU를 더 주세요.";
+    FIX_HUNG = "A frequent readiness probe that needs the app's answer takes a hung pod out of the endpoints sooner, and a liveness probe restarts it.",
+        "앱의 응답을 확인하는 readiness 프로브를 자주 실행하면 멈춘 파드가 엔드포인트에서 더 빨리 빠지고, liveness 프로브가 있으면 재시작됩니다.";
     FIX_SLOW = "Make the application faster, or let the client wait longer with `--timeout`.",
         "애플리케이션을 더 빠르게 하거나, `--timeout`으로 클라이언트가 더 오래 기다리게 하세요.";
     FIX_NODE = "No manifest prevents this: a node's pods stay endpoints until it is marked not ready. Spread replicas over nodes, and let clients retry.",
         "매니페스트로는 막을 수 없습니다. 노드가 NotReady로 바뀔 때까지 그 파드는 엔드포인트에 남습니다. 레플리카를 여러 노드에 분산하고 클라이언트가 재시도하게 하세요.";
-    FIX_SECOND_REPLICA = "Run a second replica on another node, so that the loss of one node leaves a pod to answer.",
-        "다른 노드에 레플리카를 하나 더 두면, 노드 하나가 멈춰도 응답할 파드가 남습니다.";
+    FIX_SECOND_REPLICA = "Run a second replica on another node, so that the loss of one node leaves a pod to answer. The app must keep no data in its pod, and be able to run twice.",
+        "다른 노드에 레플리카를 하나 더 두면, 노드 하나가 멈춰도 응답할 파드가 남습니다. 단, 앱이 파드에 데이터를 보관하지 않고 동시에 2개 실행될 수 있어야 합니다.";
     FIX_CALL = "Create the Service, or correct the address that the caller uses.",
         "서비스를 만들거나, 호출하는 쪽의 주소를 고치세요.";
     FIX_DNS = "A call by name needs DNS. Find out why no CoreDNS pod is ready.",
         "이름으로 호출하려면 DNS가 필요합니다. 준비된 CoreDNS 파드가 없는 원인을 찾으세요.";
-    FIX_ROLLING = "`Recreate` stops all pods before it starts new ones. A rolling update keeps some running.",
-        "`Recreate`는 파드를 모두 멈춘 뒤에 새 파드를 시작합니다. 롤링 업데이트는 일부를 계속 실행합니다.";
-    FIX_ENDPOINTS = "At least one pod that the Service selects must be ready at all times. Run several replicas, with a PodDisruptionBudget for drains.",
-        "서비스가 선택하는 파드 중 하나 이상이 항상 준비되어 있어야 합니다. 레플리카를 여러 개 두고, 드레인에 대비해 PodDisruptionBudget을 만드세요.";
+    FIX_ROLLING = "`Recreate` stops all pods before it starts new ones. A rolling update keeps some running, so use it if two versions may run together.",
+        "`Recreate`는 파드를 모두 멈춘 뒤에 새 파드를 시작합니다. 롤링 업데이트는 일부를 계속 실행하므로, 두 버전을 동시에 실행해도 된다면 롤링 업데이트를 사용하세요.";
+    FIX_ENDPOINTS = "At least one pod that the Service selects must be ready at all times. If the app works as several copies, run several replicas, with a PodDisruptionBudget for drains.",
+        "서비스가 선택하는 파드 중 하나 이상이 항상 준비되어 있어야 합니다. 앱을 여러 개 실행해도 된다면 레플리카를 여러 개 두고, 드레인에 대비해 PodDisruptionBudget을 만드세요.";
     FIX_POLICY = "Allow the sender's address and the port in a NetworkPolicy.",
         "네트워크 폴리시에서 보내는 쪽 주소와 포트를 허용하세요.";
     FIX_TARGET_PORT = "Set the Service's `targetPort` to the port that the application listens on.",

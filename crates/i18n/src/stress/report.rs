@@ -277,14 +277,4 @@ crate::texts! {
     nothing_remains(workload: &str) =
         "`{workload}` has no other finding in these runs.",
         "이 실행에서 `{workload}`의 다른 발견 사항은 없습니다.";
-    NO_CHANGE = "Orrery has no change to propose. The worst run shows what happens.", "제안할 변경안이 없습니다. 최악의 실행을 열어 과정을 확인하세요.";
-    NOTHING_HELPS = "No small change that Orrery knows helped.", "Orrery가 아는 간단한 변경으로는 나아지지 않았습니다.";
-    CANNOT_EDIT = "Orrery cannot edit this place of the file, so it has tested no change.",
-        "파일의 이 부분은 자동으로 수정할 수 없어 변경안을 테스트하지 않았습니다.";
-    CORRECT_SELECTOR = "Correct the selector or the pods' labels. If the pods are defined elsewhere, add their manifest. If a program creates or labels them, accept this finding or leave the Service out.",
-        "셀렉터나 파드 레이블을 고치세요. 파드가 다른 곳에 정의되어 있다면 그 매니페스트도 함께 넣으세요. 프로그램이 파드를 만들거나 레이블을 붙이는 경우라면 이 발견 사항을 허용하거나 서비스를 빼고 테스트하세요.";
-    CHOOSE_PROBE = "The manifest does not show that the port speaks plain HTTP, so Orrery proposes no HTTP probe. Probe the app's own health check, or set `appProtocol: http` on the Service's port if that is true.",
-        "매니페스트만으로는 이 포트가 평문 HTTP를 쓰는지 알 수 없어 HTTP 프로브를 제안하지 않습니다. 앱 자체의 헬스 체크를 프로브로 사용하거나, HTTP가 맞다면 서비스 포트에 `appProtocol: http`를 지정하세요.";
-    HAS_STATE = "A second replica would not share its data. Use the replication that the app offers, or accept this finding.",
-        "레플리카를 늘려도 데이터가 공유되지는 않습니다. 앱이 제공하는 복제 기능을 사용하거나 이 발견 사항을 감수하세요.";
 }
