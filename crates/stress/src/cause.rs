@@ -28,21 +28,33 @@ macro_rules! causes {
 // Of two causes with as many runs in a row, the earlier one is the row's main cause.
 causes! {
     SelectsNoPod = "selects-no-pod", SELECTS_NO_POD;
+    SelectsOtherPods = "selects-other-pods", SELECTS_OTHER_PODS;
+    BrokenRoute = "broken-route", BROKEN_ROUTE;
+    PolicyBlocks = "policy-blocks", POLICY_BLOCKS;
+    WrongAddress = "wrong-address", WRONG_ADDRESS;
+    NearMiss = "near-miss", NEAR_MISS;
     NeverUp = "never-up", NEVER_UP;
     NeverServes = "never-serves", NEVER_SERVES;
+    IdleAutoscaler = "idle-autoscaler", IDLE_AUTOSCALER;
     BudgetBlocks = "budget-blocks", BUDGET_BLOCKS;
     DrainStuck = "drain-stuck", DRAIN_STUCK;
     RolloutStuck = "rollout-stuck", ROLLOUT_STUCK;
+    RecreatedByTool = "recreated-by-tool", RECREATED_BY_TOOL;
+    ReplicasReset = "replicas-reset", REPLICAS_RESET;
     ReplacedAtOnce = "replaced-at-once", REPLACED_AT_ONCE;
     SingleReplica = "single-replica", SINGLE_REPLICA;
+    NoMajority = "no-majority", NO_MAJORITY;
     NoSpread = "no-spread", NO_SPREAD;
     NoBudget = "no-budget", NO_BUDGET;
     NoProbe = "no-readiness-probe", NO_PROBE;
     ShallowProbe = "shallow-probe", SHALLOW_PROBE;
     ReadyTooEarly = "ready-too-early", READY_TOO_EARLY;
     UnreadyPublished = "unready-published", UNREADY_PUBLISHED;
+    JobBehindService = "job-behind-service", JOB_BEHIND_SERVICE;
     Overload = "overload", OVERLOAD;
     Restarts = "restarts", RESTARTS;
+    PreStopFails = "prestop-fails", PRESTOP_FAILS;
+    SidecarStopsFirst = "sidecar-stops-first", SIDECAR_STOPS_FIRST;
     StopsEarly = "stops-early", STOPS_EARLY;
     OtherWorkload = "other-workload", OTHER_WORKLOAD;
     Other = "other", OTHER_FAILURE;
@@ -53,21 +65,33 @@ impl Cause {
     pub(crate) fn explanation(self, workload: &str, lag: &str) -> Message {
         match self {
             Self::SelectsNoPod => texts::selects_no_pod(workload),
+            Self::SelectsOtherPods => texts::selects_other_pods(workload),
+            Self::BrokenRoute => texts::broken_route(workload),
+            Self::PolicyBlocks => texts::policy_blocks(workload),
+            Self::WrongAddress => texts::wrong_address(workload),
+            Self::NearMiss => texts::near_miss(workload),
             Self::NeverUp => texts::never_up(workload),
             Self::NeverServes => texts::never_serves(workload),
+            Self::IdleAutoscaler => texts::idle_autoscaler(workload),
             Self::BudgetBlocks => texts::budget_blocks(workload),
             Self::DrainStuck => texts::drain_stuck(workload),
             Self::RolloutStuck => texts::rollout_stuck(workload),
+            Self::RecreatedByTool => texts::recreated_by_tool(workload),
+            Self::ReplicasReset => texts::replicas_reset(workload),
             Self::ReplacedAtOnce => texts::replaced_at_once(workload),
             Self::SingleReplica => texts::single_replica(workload),
+            Self::NoMajority => texts::no_majority(workload),
             Self::NoSpread => texts::no_spread(workload),
             Self::NoBudget => texts::no_budget(workload),
             Self::NoProbe => texts::no_probe(workload),
             Self::ShallowProbe => texts::shallow_probe(workload),
             Self::ReadyTooEarly => texts::ready_too_early(workload),
             Self::UnreadyPublished => texts::unready_published(workload),
+            Self::JobBehindService => texts::job_behind_service(workload),
             Self::Overload => texts::overload(workload),
             Self::Restarts => texts::restarts(workload),
+            Self::PreStopFails => texts::prestop_fails(workload),
+            Self::SidecarStopsFirst => texts::sidecar_stops_first(workload),
             Self::StopsEarly => texts::stops_early(workload, lag),
             Self::OtherWorkload => texts::other_workload(workload),
             Self::Other => texts::other_failure(workload),

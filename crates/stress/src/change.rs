@@ -180,9 +180,7 @@ impl Subject {
                     vec![Edit::Remove("spec.publishNotReadyAddresses".into())],
                 )
             })],
-            Cause::SelectsNoPod | Cause::NeverServes | Cause::OtherWorkload | Cause::Other => {
-                Vec::new()
-            }
+            _ => Vec::new(),
         };
         changes.into_iter().flatten().collect()
     }

@@ -10,7 +10,7 @@ use super::observer::Outcome;
 use super::run;
 use super::subject::{Start, Subject};
 use orrery_i18n::{Texts, stress as texts};
-use orrery_view::stress::Disruption;
+use orrery_view::stress::{Disruption, Severity};
 
 /// Calls a job once with each number below the count, on any threads, and returns when all have.
 pub type Executor<'a> = &'a dyn Fn(usize, &(dyn Fn(usize) + Sync));
@@ -82,6 +82,12 @@ impl Trial {
             super::words::push_new(&mut causes, incident.cause);
         }
         causes
+    }
+
+    /// Returns how much the finding of a cause matters.
+    pub(crate) fn severity(&self, cause: Cause) -> Severity {
+        let mut runs = self.outcomes().filter(|(.., it)| it.incident(cause).is_some());
+        if runs.any(|(.., it)| it.stays_down) { Severity::Error } else { Severity::Warning }
     }
 
     /// Returns the number of runs that have failures of a cause.
