@@ -16,7 +16,7 @@ mod rules;
 mod template;
 
 pub use call::{Call, CallSource, Callee, SourceKind};
-pub use calls::{calls_of, calls_of_pod};
+pub use calls::{calls_of, calls_of_pod, name_difference};
 pub use graph::{
     Attachment, Breakage, BrokenReference, Entry, EntryKind, Graph, Service, Workload,
 };

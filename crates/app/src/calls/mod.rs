@@ -22,6 +22,7 @@ use orrery_sim::SharedSort;
 use crate::{CALLS_MAX, Call, CallSource, Callee, Sources, Template, top_owner};
 use inputs::Inputs;
 use resolve::Resolver;
+pub use resolve::name_difference;
 
 /// Gives the variables with which the container of this name started, if it runs.
 type StartedEnv<'a> = &'a dyn Fn(&str) -> Option<Vec<(Str, Str)>>;

@@ -184,7 +184,7 @@ impl<'a> Resolver<'a> {
         let name = host.split('.').next()?.replace('_', "-");
         let scored = self.neighbors().filter_map(Object::typed::<Service>).filter_map(|service| {
             let has_misspelled_namespace =
-                || service.name() == name && difference(domain, service.namespace()).is_some();
+                || service.name() == name && name_difference(domain, service.namespace()).is_some();
             if !is_inside && !has_misspelled_namespace() {
                 return None;
             }
@@ -198,7 +198,7 @@ impl<'a> Resolver<'a> {
             {
                 return None;
             }
-            Some((difference(&name, service.name())?, service.key()))
+            Some((name_difference(&name, service.name())?, service.key()))
         });
         scored.min_by_key(|(difference, _)| *difference).map(|(_, key)| key)
     }
@@ -211,7 +211,7 @@ fn essence(name: &str) -> &str {
 }
 
 /// Returns how much two names differ, if they are similar.
-fn difference(written: &str, actual: &str) -> Option<usize> {
+pub fn name_difference(written: &str, actual: &str) -> Option<usize> {
     let mut names = [essence(written), essence(actual)];
     if names[0].len() > names[1].len() {
         names.reverse();

@@ -122,6 +122,7 @@ fn command(cluster: &Cluster, plan: &Plan) -> String {
     command.extend(plan.from.map(|node| format!(" --from {}", cluster.topology().name(node))));
     command.extend(plan.path_flag.as_ref().map(|it| format!(" --path {}", shell::word(it))));
     command.extend(plan.port_flag.as_ref().map(|it| format!(" --port {}", shell::word(it))));
+    command.extend(plan.expected.map(|it| format!(" --expect {it}")));
     command
 }
 

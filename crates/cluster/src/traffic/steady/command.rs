@@ -17,13 +17,14 @@ pub const RATE_MAX: u32 = 2_000;
 const CONNECTIONS_MAX: u32 = 1_000;
 /// The most streams at one time.
 const STREAMS_MAX: usize = 8;
+const STATUS_MAX: u32 = 599;
 const TIMEOUT_MAX: Duration = Duration::from_secs(60);
 const USAGE: &str = "\
 Sends steady requests to an application, and reports which of them fail.
 It exists only in the simulation.
 
   traffic start SERVICE|ingress/NAME|httproute/NAME [-n NAMESPACE]
-                [--path PATH] [--port PORT] [--rate N]
+                [--path PATH] [--port PORT] [--rate N] [--expect STATUS]
                 [--keep-alive CONNECTIONS] [--timeout DURATION] [--from NODE]
   traffic stop
   traffic report [-o json]
@@ -95,8 +96,9 @@ impl View<'_> {
             return Err(format!("--path takes a path such as /api, not {}", quote(path)));
         }
         let port = args.value("port").map(Str::from);
+        let expected = count(args, "expect", STATUS_MAX)?.map(|status| status as u16);
         let entry = ObjectRef { resource, key };
-        Ok(Options { entry, rate, connections, timeout, from, path, port })
+        Ok(Options { entry, rate, connections, timeout, from, path, port, expected })
     }
 
     fn client_node(&self, name: &str) -> Result<HostId, String> {

@@ -26,6 +26,7 @@ pub(super) struct Options {
     pub path: Option<Str>,
     /// The number or the name of a port.
     pub port: Option<Str>,
+    pub expected: Option<u16>,
 }
 
 /// The way by which users reach a Service.
@@ -71,6 +72,8 @@ pub struct Plan {
     /// The values of `--path` and `--port`.
     pub path_flag: Option<Str>,
     pub port_flag: Option<Str>,
+    /// An error status that counts as an answer.
+    pub expected: Option<u16>,
 }
 
 impl Plan {
@@ -260,6 +263,7 @@ impl View<'_> {
             from: options.from,
             path_flag: options.path.clone(),
             port_flag: options.port.clone(),
+            expected: options.expected,
         })
     }
 

@@ -96,7 +96,8 @@ impl DataPlane<'_> {
     /// Counts the result of a steady request, and frees its connection.
     pub(in crate::traffic) fn on_steady_result(&mut self, request: &Request, result: &NetResult) {
         let Some(steady) = &request.steady else { return };
-        match Symptom::of(result, 400) {
+        let expected = steady.plan.expected.map(Symptom::Status);
+        match Symptom::of(result, 400).filter(|it| Some(*it) != expected) {
             None => self.count_answer(steady, request),
             Some(symptom) => self.count_failure(request, symptom, None),
         }
