@@ -1,8 +1,11 @@
 //! A workload under test, with the objects that run with it, and the start of its runs.
 
+mod fault;
+
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::cause::Cause;
 use super::census::Census;
 use super::draw::{Draw, Times};
 use super::driver::{Driver, PATIENCE};
@@ -21,6 +24,8 @@ use orrery_diagnosis::{Diagnosis, applied, diagnose};
 use orrery_i18n::{Lang, Texts, stress as texts};
 use orrery_images::behavior::Behavior;
 use orrery_view::stress::{Disruption, Options};
+
+pub(crate) use fault::Fault;
 
 /// The seed with the mildest draws, which shows best whether a workload can come up at all.
 const MILD_SEED: u32 = 2;
@@ -52,6 +57,7 @@ pub(crate) struct Subject {
     pub access: Access,
     /// The Services that select no pod and are nearest to this workload. They fail every run.
     pub dangling: Vec<Dangling>,
+    faults: Vec<Fault>,
 }
 
 /// Why a seed gets no disruption.
@@ -76,7 +82,43 @@ pub(crate) struct Start {
     pub placeholders: Vec<String>,
 }
 
+impl Trouble {
+    /// Returns its cause, its evidence, and the number of the request that shows it.
+    pub(crate) fn verdict(&self) -> (Cause, Words, Option<u64>) {
+        match self {
+            Self::Dangling(evidence) => (Cause::SelectsNoPod, evidence.clone(), None),
+            Self::NeverUp(evidence) => (Cause::NeverUp, evidence.clone(), None),
+            Self::NoHttp => (Cause::NeverServes, Words::default(), None),
+            Self::Fails(failure) => {
+                let cause = match failure.cause {
+                    steady::Cause::CpuStarved | steady::Cause::SlowResponse => Cause::Overload,
+                    _ => Cause::NeverServes,
+                };
+                (cause, in_each(|_| failure.to_string()), Some(1))
+            }
+        }
+    }
+}
+
 impl Subject {
+    pub(crate) fn serves_users(&self) -> bool {
+        self.access != Access::NoService
+    }
+
+    pub(crate) fn is_database(&self) -> bool {
+        self.access == Access::NoHttp && self.is_well_known()
+    }
+
+    pub(crate) fn answers_root(&self) -> bool {
+        self.service().is_some()
+    }
+
+    /// Returns whether pods that a kubelet has rejected pile up.
+    pub(crate) fn is_flooded(&self, driver: &Driver) -> bool {
+        let pods = driver.list(Resource::PODS, self.workload().namespace());
+        pods.count() as i64 > 2 * self.pod_count() + PODS_MAX
+    }
+
     /// Creates a subject that runs with the workloads that affect it.
     pub(crate) fn new(
         input: Arc<Input>,
@@ -94,6 +136,7 @@ impl Subject {
             members,
             access: Access::Direct,
             dangling: Vec::new(),
+            faults: Vec::new(),
         };
         if is_crowded {
             subject.add_all();
@@ -159,7 +202,7 @@ impl Subject {
         self.members.len() == self.input.items.len()
     }
 
-    fn members(&self) -> impl Iterator<Item = &Item> {
+    pub(crate) fn members(&self) -> impl Iterator<Item = &Item> {
         self.members.iter().map(|at| &self.input.items[*at])
     }
 
