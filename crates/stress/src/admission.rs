@@ -1,7 +1,7 @@
 //! Offers the whole input to an API server once, so that what it refuses ends the test at once.
 
 use super::driver::Driver;
-use super::input::{Input, Item, Notes};
+use super::input::{Input, Item, Notes, make_room};
 use super::words::{Error, Words, in_each};
 use orrery_api::{Object, Value};
 use orrery_i18n::{Lang, stress as texts};
@@ -12,6 +12,10 @@ const LINES_MAX: usize = 12;
 /// Returns the first refusal, or else notes the options that are not simulated.
 pub(crate) fn check(input: &Input, booted: &Driver, notes: &mut Notes) -> Result<(), Error> {
     let mut driver = booted.clone();
+    let all: Vec<Value> = input.items.iter().map(|it| it.value.clone()).collect();
+    for object in make_room(&mut driver, &all) {
+        notes.add(texts::supply::replaces_system(&object));
+    }
     // A bare pod is refused until its ServiceAccount has a placeholder, and no test depends on it.
     let checked = input.items.iter().filter(|it| it.kind() != "Pod");
     let (with_pods, setup): (Vec<&Item>, Vec<&Item>) = checked.partition(|it| it.has_pods());

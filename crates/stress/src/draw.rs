@@ -79,7 +79,7 @@ impl Draw {
 
     /// Returns an object with the annotations of this draw, except those that it has already.
     pub(crate) fn annotate(&self, item: &Item) -> Value {
-        let mut value = item.value.clone();
+        let mut value = item.applied();
         let millis = |it: Duration| format!("{}ms", it.as_millis());
         if item.resource == Resource::SERVICES {
             set_default(

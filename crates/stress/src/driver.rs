@@ -18,6 +18,11 @@ pub(crate) const PATIENCE: Duration = Duration::from_secs(600);
 /// The interval at which the cluster is looked at.
 pub(crate) const TICK: Duration = Duration::from_millis(250);
 
+/// The size from which an object may not fit into the annotation of a client-side apply.
+const CLIENT_SIDE_MAX: usize = 200_000;
+/// The size from which further objects go into another file, as kubectl reads at most 3 MiB.
+const FILE_MAX: usize = 1 << 20;
+
 /// A clone is a checkpoint.
 #[derive(Clone)]
 pub(crate) struct Driver {
@@ -87,12 +92,22 @@ impl Driver {
         objects: &[Value],
         flags: &str,
     ) -> Result<String, String> {
-        if objects.is_empty() {
-            return Ok(String::new());
+        let is_large = |it: &Value| it.to_json().len() > CLIENT_SIDE_MAX;
+        let mut output = String::new();
+        let mut rest = objects.iter().peekable();
+        while let Some(first) = rest.next() {
+            let is_alone = is_large(first);
+            let mut text = to_yaml(first);
+            while let Some(next) =
+                rest.next_if(|it| !is_alone && text.len() < FILE_MAX && !is_large(it))
+            {
+                text.extend(["---\n", &to_yaml(next)]);
+            }
+            self.execute(Command::Write { name: file.to_owned(), text });
+            let side = if is_alone { " --server-side" } else { "" };
+            output += &self.run(apply_line(file) + flags + side)?;
         }
-        let text = objects.iter().map(to_yaml).collect::<Vec<_>>().join("---\n");
-        self.execute(Command::Write { name: file.to_owned(), text });
-        self.run(apply_line(file) + flags)
+        Ok(output)
     }
 
     pub(crate) fn context(&self, lang: Lang) -> Context<'_> {

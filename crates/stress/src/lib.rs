@@ -241,6 +241,7 @@ impl StressTest {
             notes.leave_out(texts::reported(name, &warning));
         }
         draw::note_exceptions(subject.workload(), subject.service(), name, notes);
+        subject.input.note_assumptions(notes);
         self.explored += 1;
     }
 

@@ -17,11 +17,10 @@ use super::testbed::Testbed;
 use super::words::{Words, in_each, push_new};
 use orrery_api::types::{Event, EventBody};
 use orrery_api::{Key, Resource, Value};
-use orrery_cluster::Command;
 use orrery_cluster::steady::{self, Failure, Symptom};
 use orrery_diagnosis::shell::{namespace_flag, word};
-use orrery_diagnosis::{Diagnosis, applied, diagnose};
-use orrery_i18n::{Lang, Texts, stress as texts};
+use orrery_diagnosis::{Diagnosis, diagnose};
+use orrery_i18n::{Texts, stress as texts};
 use orrery_images::behavior::Behavior;
 use orrery_view::stress::{Disruption, Options};
 
@@ -31,8 +30,6 @@ pub(crate) use fault::Fault;
 const MILD_SEED: u32 = 2;
 /// The longest wait for the other workloads, once this one is up.
 const OTHERS_MAX: Duration = Duration::from_secs(90);
-/// The most rounds in which placeholders are created.
-const PLACEHOLDER_ROUNDS: usize = 5;
 const MARGIN: Duration = Duration::from_secs(1);
 
 /// How the test's requests reach a workload.
@@ -161,6 +158,10 @@ impl Subject {
     pub(crate) fn explore(&mut self) -> Start {
         loop {
             let start = self.start(MILD_SEED);
+            if let Some(input) = self.input.assuming(&start.driver) {
+                self.input = Arc::new(input);
+                continue;
+            }
             let failure = match &start.trouble {
                 Some(Trouble::Fails(failure)) => Some((failure.cause, failure.symptom)),
                 _ => None,
@@ -363,22 +364,7 @@ impl Subject {
         };
         let (mut setup, workloads) = (annotated(false), annotated(true));
         setup.extend(self.open_policy());
-        for (name, text) in self.input.profiles.files() {
-            driver.execute(Command::Profile { name: name.to_owned(), text: text.to_owned() });
-        }
-        let flags = self.input.apply_flags();
-        driver.apply("stress-setup.yaml", &setup, flags).map_err(refused)?;
-        let all = [&setup[..], &workloads].concat();
-        for _ in 0..PLACEHOLDER_ROUNDS {
-            let (names, commands): (Vec<String>, Vec<String>) =
-                applied::placeholders(driver.context(Lang::En), &all).into_iter().unzip();
-            if names.is_empty() {
-                break;
-            }
-            driver.run(commands.join(" && ")).map_err(refused)?;
-            names.into_iter().for_each(|name| push_new(placeholders, name.replace('`', "")));
-        }
-        driver.apply("stress-workloads.yaml", &workloads, flags).map_err(refused)?;
+        *placeholders = self.input.install(driver, &setup, &workloads).map_err(refused)?;
         if !self.wait_until_steady(driver, *times) {
             return Err(Trouble::NeverUp(self.diagnosis(driver)));
         }

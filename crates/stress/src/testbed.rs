@@ -43,7 +43,7 @@ impl Testbed {
                 return Err(Error::new(texts::too_many_nodes(input.workers.len(), WORKERS_MAX)));
             }
             None if !input.workers.is_empty() => (input.workers.clone(), Vec::new()),
-            count => workers::for_input(input, count.unwrap_or(Options::WORKERS), options, notes),
+            _ => workers::for_input(input, options, notes),
         };
         let has = |test: fn(&Item) -> bool| input.items.iter().any(test);
         let mut addons = Vec::new();

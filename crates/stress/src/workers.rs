@@ -1,5 +1,7 @@
 //! The workers of an input without Nodes: with the zones, names and labels that pods ask for.
 
+mod size;
+
 use super::input::{Input, Item, Notes};
 use super::words::push_new;
 use orrery_api::Value;
@@ -15,7 +17,6 @@ pub(crate) const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";
 /// Returns the workers, and the commands that label them: a kubelet may not set every label itself.
 pub(crate) fn for_input(
     input: &Input,
-    count: u32,
     options: &Options,
     notes: &mut Notes,
 ) -> (Vec<Machine>, Vec<String>) {
@@ -28,7 +29,12 @@ pub(crate) fn for_input(
             push_new(wanted.entry(key).or_default(), value);
         }
     }
-    let (count, zones) = (count as usize, options.zones.min(count) as usize);
+    let pools = wanted.iter().filter(|(key, _)| ![ZONE_LABEL, HOSTNAME].contains(key));
+    let pools = pools.map(|(_, values)| values.len()).max().unwrap_or(1);
+    let count = options.workers.unwrap_or_else(|| size::count(input, pools, options, notes));
+    let [cpu, memory] = size::of_worker(input, count, pools, options, notes);
+    let zones = options.zones.min(count) as usize;
+    let count = count as usize;
     let zone_names = (0..zones).map(|at| format!("zone-{}", char::from(b'a' + at as u8)));
     let zone_names = with_names(zone_names.collect(), wanted.remove(ZONE_LABEL));
     let names =
@@ -48,8 +54,12 @@ pub(crate) fn for_input(
     }
     let worker = |(at, name): (usize, String)| {
         let labels = vec![(ZONE_LABEL.into(), zone_names[at % zones].as_str().into())];
-        let (cpu, memory) = (options.cpu.as_str().into(), options.memory.as_str().into());
-        Machine { cpu, memory, labels, ..Machine::new(name) }
+        Machine {
+            cpu: cpu.as_str().into(),
+            memory: memory.as_str().into(),
+            labels,
+            ..Machine::new(name)
+        }
     };
     (names.into_iter().enumerate().map(worker).collect(), commands)
 }

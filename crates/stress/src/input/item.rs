@@ -1,9 +1,11 @@
 //! One object of the input, and its relations to workloads.
 
+use super::assumed::Assumption;
 use orrery_api::labels::Selector;
 use orrery_api::{Codec, Key, Resource, Step, StrMap, Value};
 use orrery_app::ObjectRef;
 use orrery_images::behavior::Behavior;
+use orrery_scenario::user_file::template_path;
 
 /// Where an object is written.
 #[derive(Clone, Debug)]
@@ -25,11 +27,23 @@ pub(crate) struct Item {
     pub targets: Vec<ObjectRef>,
     /// The behavior of each regular container of its pods.
     pub behaviors: Vec<Behavior>,
+    /// The kind of the custom resource that it replaces, such as `Rollout`.
+    pub stands_for: Option<&'static str>,
+    /// The commands of its pods that are assumed to succeed. [`Self::applied`] replaces them.
+    pub(super) assumptions: Vec<Assumption>,
 }
 
 impl Item {
     pub(crate) fn at(place: Option<Place>, resource: Resource, value: Value) -> Self {
-        Self { place, resource, value, targets: Vec::new(), behaviors: Vec::new() }
+        Self {
+            place,
+            resource,
+            value,
+            targets: Vec::new(),
+            behaviors: Vec::new(),
+            stands_for: None,
+            assumptions: Vec::new(),
+        }
     }
 
     /// Creates an object that the input lacks, with `fields` beside its metadata.
@@ -69,7 +83,7 @@ impl Item {
 
     /// Returns its kind and name, for a sentence.
     pub(crate) fn label(&self) -> String {
-        format!("{} {}", self.kind(), self.name())
+        format!("{} {}", self.stands_for.unwrap_or(self.kind()), self.name())
     }
 
     pub(crate) fn spec(&self) -> &Value {
@@ -89,9 +103,24 @@ impl Item {
         matches!(self.resource, Resource::PODS | Resource::CRONJOBS) || !self.pod_spec().is_null()
     }
 
+    /// Returns its pod template, or itself if it is a pod.
+    pub(crate) fn template(&self) -> &Value {
+        self.value.at_path(template_path(self.kind()))
+    }
+
+    /// Returns what precedes the path of a field of its pod template, such as `spec.template.`.
+    pub(crate) fn template_field(&self) -> String {
+        template_path(self.kind()).iter().flat_map(|key| [key, "."]).collect()
+    }
+
+    pub(super) fn pod_spec_mut(&mut self) -> Option<&mut Value> {
+        self.pod_spec().as_map()?;
+        Some(self.value.entry_path(template_path(self.kind())).entry("spec"))
+    }
+
     /// Returns the spec of its pod template.
     pub(crate) fn pod_spec(&self) -> &Value {
-        self.spec().at("template").at("spec")
+        self.template().at("spec")
     }
 
     pub(crate) fn containers(&self) -> &[Value] {
@@ -100,9 +129,7 @@ impl Item {
 
     /// Returns the labels of its pods.
     pub(crate) fn pod_labels(&self) -> StrMap {
-        let pod =
-            if self.resource == Resource::PODS { &self.value } else { self.spec().at("template") };
-        StrMap::load(pod.at("metadata").at("labels"))
+        StrMap::load(self.template().at("metadata").at("labels"))
     }
 
     /// Returns the names of the claims that its pods share.
@@ -154,4 +181,21 @@ impl Item {
             && field("type") != "ExternalName"
             && field("internalTrafficPolicy") != "Local"
     }
+}
+
+/// Returns a field that exists. Unlike `entry_path`, it leaves an invalid object invalid.
+pub(super) fn field_mut<'a>(value: &'a mut Value, path: &[&str]) -> Option<&'a mut Value> {
+    (!value.at_path(path).is_null()).then(|| value.entry_path(path))
+}
+
+pub(super) fn items_mut<'a>(value: &'a mut Value, field: &str) -> &'a mut [Value] {
+    if value.at(field).items().is_empty() { &mut [] } else { value.entry(field).make_list() }
+}
+
+/// Returns the containers and the init containers of a pod's spec.
+pub(super) fn containers_mut(pod: &mut Value) -> impl Iterator<Item = &mut Value> {
+    let lists = pod.make_map().iter_mut().filter(|(field, list)| {
+        matches!(field.as_str(), "containers" | "initContainers") && !list.items().is_empty()
+    });
+    lists.flat_map(|(_, list)| list.make_list())
 }

@@ -3,17 +3,30 @@
 //! `item` is one object. `stand_ins` replaces what the test cluster lacks, and `notes` collects
 //! what the report lists beside its result. `origin` finds a rendered field in the user's files.
 //! `dangling` finds the Services that select no pod, and `relations` the workloads of the others.
+//! `custom` replaces Argo's and KEDA's resources, and `hooks` reads those of Helm and Argo CD.
+//! `near_miss` tells a misnamed object from one that is kept elsewhere, for which `images`, `storage`
+//! and `install` supply another. `assumed` replaces commands, and `secrets` passwords.
 //! `profiles` gives each container its behavior.
 //!
 //! Invariant: no item holds the value of a Secret, so neither does a run, a link or a message.
 
+mod assumed;
+mod custom;
 mod dangling;
+mod hooks;
+mod images;
+mod install;
 mod item;
+mod near_miss;
 mod notes;
 mod origin;
 mod profiles;
 mod relations;
+mod secrets;
 mod stand_ins;
+mod storage;
+
+use std::sync::Arc;
 
 use super::limits::OBJECTS_MAX;
 use super::words::Error;
@@ -24,10 +37,14 @@ use orrery_i18n::stress as texts;
 use orrery_images::profile::Profiles;
 use orrery_manifest::{Document, edit, read};
 use orrery_scenario::user_file;
+use orrery_sim::VecSet;
 use orrery_view::stress::Source;
 
+pub(crate) use custom::Custom;
 pub(crate) use dangling::Dangling;
+pub(crate) use install::make_room;
 pub(crate) use item::{Item, Place};
+pub(crate) use near_miss::{Host, NearMiss};
 pub(crate) use notes::Notes;
 
 /// Kinds that make the API server call a program, which would be an assumed one.
@@ -44,17 +61,22 @@ const MESH_KEYS: [&str; 7] = [
     "consul.hashicorp.com/connect-inject",
 ];
 
+#[derive(Clone, Default)]
 pub(crate) struct Input {
     pub sources: Vec<Source>,
     /// The documents of each source.
-    documents: Vec<Vec<Document>>,
+    documents: Arc<Vec<Vec<Document>>>,
     /// The objects to apply, the cluster-scoped ones first.
     pub items: Vec<Item>,
+    /// The custom resources, which are not applied.
+    pub custom: Vec<Custom>,
+    /// The references of pods that miss an object of the input. They get no placeholder.
+    pub near_misses: Vec<NearMiss>,
     /// The workers that the input lists.
     pub workers: Vec<Machine>,
     /// Whether some objects come from a real cluster.
     is_dump: bool,
-    /// The first line and the last of each Secret, with its source.
+    /// The first line and the last of each Secret and password, with its source.
     secrets: Vec<(usize, u32, u32)>,
     pub notes: Notes,
     /// The image profiles that the runs load.
@@ -66,18 +88,12 @@ impl Input {
     pub(crate) fn load(sources: Vec<Source>, namespace: &str) -> Result<Self, Error> {
         let parse = |source: &Source| match read(&source.text) {
             (documents, None) => Ok(documents),
-            (_, Some(error)) => {
-                let place = format!("{}:{}", source.name, error.at.from.line.max(1));
-                Err(Error::verbatim(&error.problem).at(&place))
-            }
+            (_, Some(error)) => Err(secrets::syntax_error(source, &error)),
         };
         let documents = sources.iter().map(parse).collect::<Result<Vec<_>, _>>()?;
         let written = profiles::load(&sources)?;
         let profiles = profiles::without_dependencies(&written)?;
         let objects = objects(&documents);
-        if objects.len() > OBJECTS_MAX {
-            return Err(Error::new(texts::too_many_objects(objects.len(), OBJECTS_MAX)));
-        }
         if objects.is_empty() {
             return Err(Error::new(if written.is_empty() {
                 texts::EMPTY
@@ -86,14 +102,29 @@ impl Input {
             }));
         }
         let nodes = objects.iter().map(|(_, it)| it).filter(|it| it.at("kind").text() == "Node");
+        let mut names = VecSet::default();
+        let nodes = nodes.filter(|it| names.insert(it.at("metadata").at("name").text()));
         let workers = Import::of(&nodes.collect::<Vec<_>>()).nodes;
-        let (items, secrets, notes) = Default::default();
-        let mut input =
-            Self { sources, documents, items, workers, is_dump: false, secrets, notes, profiles };
+        let documents = Arc::new(documents);
+        let mut input = Self { sources, documents, workers, profiles, ..Self::default() };
         for (place, value) in objects {
             let at = input.locate(&place, "");
             input.add(place, value, namespace).map_err(|error| error.at(&at))?;
         }
+        if input.items.len() > OBJECTS_MAX {
+            return Err(Error::new(texts::too_many_objects(input.items.len(), OBJECTS_MAX)));
+        }
+        for item in std::mem::take(&mut input.items) {
+            input.push(item)?;
+        }
+        input.replace_custom_resources();
+        for item in input.items.iter().filter(|it| !it.is_workload()) {
+            if matches!(item.resource, Resource::DEPLOYMENTS | Resource::STATEFULSETS) {
+                input.notes.name(texts::no_replicas, item.kind(), item.name());
+            }
+        }
+        input.mask_passwords();
+        images::supply(&mut input.items, &written, &mut input.notes);
         input.check_annotations()?;
         for item in input.items.iter_mut().filter(|it| it.has_pods()) {
             profiles::describe(item, &written, &mut input.notes);
@@ -101,7 +132,10 @@ impl Input {
         profiles::note_unused(&input.items, &written, &mut input.notes);
         relations::add(&mut input.items);
         input.note_idle_selectors();
+        input.supply_storage();
         stand_ins::add(&mut input.items, &mut input.notes);
+        input.near_misses = input.find_near_misses();
+        input.assume_jobs();
         Ok(input)
     }
 
@@ -109,22 +143,30 @@ impl Input {
         let (version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
         let meta = value.at("metadata");
         let name = meta.at("name").as_str().unwrap_or(meta.at("generateName").text());
+        if custom::is_of_other_tool(&value) {
+            self.notes.leave_out(texts::supply::other_tool(&self.locate(&place, "")));
+            return Ok(());
+        }
         if version.is_empty() || kind.is_empty() || name.is_empty() {
             return Err(Error::new(texts::NOT_AN_OBJECT));
+        }
+        if !hooks::is_deployed(meta) {
+            self.notes.name(texts::supply::not_installed, kind, name);
+            if kind == "Secret" {
+                self.hide_lines(&place, "");
+            }
+            return Ok(());
         }
         let Some(resource) = Resource::of_kind(version, kind) else {
             let group = version.rsplit_once('/').map_or("", |(group, _)| group);
             if !group.contains('.') || Resource::all().any(|it| it.info().group == group) {
                 return Err(Error::new(texts::unknown_kind(kind, version)));
             }
-            self.notes.name(texts::custom_resource, kind, name);
+            self.custom.push(Custom::new(place, value, namespace));
             return Ok(());
         };
         if resource == Resource::SECRETS {
-            let span = self.documents[place.source][place.document].spot.value_span(&place.prefix);
-            // A block ends where the next line starts.
-            let last = span.to.line - u32::from(span.to.column == 1);
-            self.secrets.push((place.source, span.from.line, last));
+            self.hide_lines(&place, "");
         }
         let is_dumped = !meta.at("uid").is_null() || !meta.at("resourceVersion").is_null();
         self.is_dump |= is_dumped;
@@ -136,7 +178,12 @@ impl Input {
             let namespace = if is_dumped { "default" } else { namespace };
             *value.entry_path(&["metadata", "namespace"]) = namespace.into();
         }
-        self.push(Item::at(Some(place), resource, value))
+        let meta = value.entry("metadata");
+        if resource == Resource::JOBS && meta.at("name").is_null() {
+            *meta.entry("name") = format!("{:.58}job", meta.at("generateName").text()).into();
+        }
+        self.items.push(Item::at(Some(place), resource, value));
+        Ok(())
     }
 
     /// Refuses an invalid `orrery.sim/` annotation, which would leave a time unset.
@@ -177,12 +224,9 @@ impl Input {
         let (note, is_wanted): (Option<notes::Note>, bool) = match kind {
             "CustomResourceDefinition" => (None, false),
             _ if EXTENSIONS.contains(&kind) => (Some(texts::extension), false),
-            "Ingress" => (Some(texts::entrance), false),
+            "Ingress" => (Some(texts::entrance), true),
             "Pod" | "Job" | "CronJob" | "ReplicaSet" | "ReplicationController" => {
-                (Some(texts::not_a_workload), !meta.at("name").is_null())
-            }
-            "Deployment" | "StatefulSet" if value.at("spec").at("replicas").as_int() == Some(0) => {
-                (Some(texts::no_replicas), true)
+                (Some(texts::not_a_workload), kind == "Job" || !meta.at("name").is_null())
             }
             "Deployment" | "StatefulSet" | "DaemonSet" if is_owned => {
                 (Some(texts::operator_owned), true)
@@ -193,14 +237,25 @@ impl Input {
         is_wanted
     }
 
+    /// Adds an object, unless the input has it already.
     fn push(&mut self, item: Item) -> Result<(), Error> {
-        match self.items.iter().find(|it| it.id() == item.id()) {
-            None => self.items.push(item),
-            Some(first) if first.value == item.value => {}
-            Some(first) => {
-                let at = first.place.as_ref().map(|it| self.locate(it, "")).unwrap_or_default();
-                return Err(Error::new(texts::duplicate(&item.label(), &at)));
+        let Some(at) = self.items.iter().position(|it| it.id() == item.id()) else {
+            self.items.push(item);
+            return Ok(());
+        };
+        let first = &self.items[at];
+        // A hook is replaced by its namesake. What lasts counts most, and then what a release runs.
+        match (first.hook(), item.hook()) {
+            _ if first.value == item.value => {}
+            (None, None) => {
+                let locate = |it: &Item| it.place.as_ref().map(|it| self.locate(it, ""));
+                let error = texts::duplicate(&item.label(), &locate(first).unwrap_or_default());
+                return Err(Error::new(error).at(&locate(&item).unwrap_or_default()));
             }
+            (Some(_), new) if new.is_none_or(|it| it.before_release || it.after_release) => {
+                self.items[at] = item;
+            }
+            _ => {}
         }
         Ok(())
     }
@@ -238,7 +293,7 @@ impl Input {
         format!("{}:{}", self.sources[place.source].name, self.line(place, field))
     }
 
-    /// Returns whether a line of a source belongs to a Secret.
+    /// Returns whether a line of a source belongs to a Secret or has a password.
     pub(crate) fn is_secret_line(&self, source: usize, line: u32) -> bool {
         self.secrets
             .iter()

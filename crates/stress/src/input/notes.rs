@@ -13,6 +13,7 @@ pub(crate) type Note = fn(&str) -> Message;
 pub(crate) struct Notes {
     added: Vec<Words>,
     not_covered: Vec<Words>,
+    not_tested: Vec<Words>,
     /// The notes of which there is one for all objects of a kind: its wording, kind and names.
     by_kind: Vec<(Note, String, Vec<String>)>,
 }
@@ -38,6 +39,15 @@ impl Notes {
             Some((.., names)) => push_new(names, name.to_owned()),
             None => self.by_kind.push((note, kind.to_owned(), vec![name.to_owned()])),
         }
+    }
+
+    /// Notes a whole workload or unit that could not be tested.
+    pub(crate) fn not_tested(&mut self, message: impl Into<Message>) {
+        push_new(&mut self.not_tested, both(message));
+    }
+
+    pub(crate) fn untested(&self, lang: Lang) -> Vec<String> {
+        self.not_tested.iter().map(|it| lang.pick(it).clone()).collect()
     }
 
     pub(crate) fn added(&self, lang: Lang) -> Vec<String> {

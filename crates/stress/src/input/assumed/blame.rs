@@ -1,0 +1,178 @@
+//! Decides whether a command has plainly failed through its manifest. In doubt, it has not.
+
+use super::script::{Script, host_of, is_among};
+use super::symptoms::Failure;
+use super::{Container, Part};
+use crate::input::Host;
+use orrery_api::{Resource, Str, Value};
+use orrery_images::assumed::is_addon;
+use orrery_images::behavior::{Behavior, Origin};
+
+/// The tools of which the catalog knows for certain whether an image has them.
+const CATALOGUED: &str = "bash curl nc sh sleep wget";
+/// The ways in which a simulated program says that it has met its limits.
+const NOT_SIMULATED: [&str; 2] = ["not simulated", "not part of the simulation"];
+const DENIED: [&str; 3] = ["read-only file system", "permission denied", "operation not permitted"];
+
+impl Container<'_> {
+    fn behavior(&self) -> Option<&Behavior> {
+        self.item.behaviors.get(self.item.containers().iter().position(|it| it == self.spec)?)
+    }
+
+    /// Returns the hosts that a script needs, and those that the container's server needs.
+    fn hosts(&self, script: &Script) -> Vec<String> {
+        let names = self.spec.at("env").items().iter().map(|it| it.at("name").text());
+        let env: Vec<(Str, Str)> =
+            names.filter_map(|it| Some((it.into(), self.variable(it)?.into()))).collect();
+        let calls = self.behavior().filter(|it| it.has_dependencies()).map(|it| it.calls(&env));
+        let called = calls.into_iter().flatten().filter_map(|(call, _)| host_of(&call.host));
+        called.chain(script.hosts()).chain(self.upstreams()).collect()
+    }
+
+    fn find_host(&self, host: &str) -> Host {
+        match self.input.find_host(self.item.namespace(), host) {
+            // A pod does not wait for itself.
+            Host::NearMiss(at) if self.input.items[at].targets(self.item) => Host::Outside,
+            found => found,
+        }
+    }
+
+    pub(super) fn outside_host(&self, script: &Script) -> Option<String> {
+        self.hosts(script).into_iter().find(|it| self.find_host(it) == Host::Outside)
+    }
+
+    pub(super) fn is_to_blame(&self, failure: &Failure) -> bool {
+        let Failure { script, output, .. } = failure;
+        let hosts: Vec<Host> = self.hosts(script).iter().map(|it| self.find_host(it)).collect();
+        let is_program = failure.part == Part::Program && !failure.is_probe;
+        let mut lines = output.lines().filter(|it| !it.contains("log of"));
+        let has_met_limit = lines.any(|line| NOT_SIMULATED.iter().any(|it| line.contains(it)));
+        let error = output.lines().rfind(|it| !it.is_empty()).unwrap_or_default();
+        let has_bad_config = error.contains("[emerg]") && !error.contains("host not found");
+        let is_server = is_program && self.runs_default_program(script);
+        match () {
+            () if failure.part == Part::Program && self.is_told_to_fail() => true,
+            () if is_addon(&self.image()) => false,
+            () if self.lacks_tool(failure)
+                || hosts.iter().any(|it| matches!(it, Host::NearMiss(_))) =>
+            {
+                true
+            }
+            () if script.is_trivial() && script.commands().next().is_some() => true,
+            () if hosts.contains(&Host::Outside) && !has_bad_config => false,
+            // The start is repeated with the workloads that it waits for.
+            () if !hosts.is_empty() && error.contains("host not found") => true,
+            () if has_met_limit && !has_bad_config => false,
+            () if !hosts.is_empty() && script.only_connects() && !has_bad_config => true,
+            () if self.lacks_content(error) => false,
+            () if failure.is_probe => self.misses_own_file(script) || self.is_file_error(error),
+            () => is_server || self.is_file_error(error),
+        }
+    }
+
+    /// Returns whether an annotation or a profile makes it fail.
+    fn is_told_to_fail(&self) -> bool {
+        let annotations = self.item.template().at("metadata").at("annotations");
+        ["exit-code", "exit-after", "status", "hang-after", "startup-needs-calls"].iter().any(
+            |key| {
+                self.behavior()
+                    .and_then(|it| it.stated(key))
+                    .is_some_and(|it| it.origin != Origin::Catalog)
+                    || !annotations.at(&format!("orrery.sim/{key}.{}", self.name())).is_null()
+            },
+        )
+    }
+
+    /// Returns whether a well-known image runs its own program, whose refusals are the real ones.
+    fn runs_default_program(&self, script: &Script) -> bool {
+        let first =
+            self.spec.at("command").items().iter().chain(self.spec.at("args").items()).next();
+        self.image().known().is_some_and(|image| match first.map(Value::text) {
+            None => true,
+            Some(_) if script.is_shell => script.commands().next().is_none(),
+            Some(first) => {
+                image.server().is_some() && (first.starts_with('-') || image.is_own_program(first))
+            }
+        })
+    }
+
+    /// Returns whether a command needs a common tool that its image is known to lack.
+    fn lacks_tool(&self, failure: &Failure) -> bool {
+        let image = self.image();
+        let first = failure.script.text.split(' ').next().and_then(|it| it.rsplit('/').next());
+        let is_described = self.behavior().is_some_and(|it| it.stated("tools").is_some());
+        let installs =
+            self.program().commands().any(|it| is_among(it[0], "apk apt apt-get dnf yum"));
+        let is_missed = |tool: &str| {
+            let messages = [": not found", ": command not found"];
+            first == Some(tool)
+                || messages.iter().any(|it| failure.output.contains(&format!(" {tool}{it}")))
+        };
+        is_described && ["not found", "no such file"].iter().any(|it| failure.output.contains(it))
+            || !installs && CATALOGUED.split(' ').any(|it| !image.has(it, false) && is_missed(it))
+    }
+
+    /// Returns its mounts, each with its volume.
+    fn mounts(&self) -> impl Iterator<Item = (&str, &Value)> {
+        self.spec.at("volumeMounts").items().iter().map(|mount| {
+            let mut volumes = self.item.pod_spec().at("volumes").items().iter();
+            let volume = volumes.find(|it| it.at("name") == mount.at("name"));
+            (mount.at("mountPath").text(), volume.unwrap_or(Value::null()))
+        })
+    }
+
+    /// Returns whether it may have failed for files or variables that the test has only made up.
+    fn lacks_content(&self, error: &str) -> bool {
+        let is_missing = |resource: Resource, source: &Value| {
+            source
+                .at("name")
+                .as_str()
+                .is_some_and(|it| self.input.referred(self.item, resource, it).is_none())
+        };
+        let has_neighbor = orrery_app::references::containers(self.item.pod_spec()).count() > 1;
+        let serves_files =
+            self.image().known().is_some_and(|it| matches!(it.like(), "nginx" | "httpd"));
+        let is_made_up = |volume: &Value| {
+            let is = |kind: &str| !volume.at(kind).is_null();
+            match () {
+                () if is("configMap") => is_missing(Resource::CONFIGMAPS, volume.at("configMap")),
+                () if is("emptyDir") => has_neighbor,
+                () if is("persistentVolumeClaim") || volume.is_null() => serves_files,
+                () => true,
+            }
+        };
+        error.contains("placeholder")
+            || self.mounts().any(|(_, volume)| is_made_up(volume))
+            || self.spec.at("envFrom").items().iter().any(|it| {
+                is_missing(Resource::SECRETS, it.at("secretRef"))
+                    || is_missing(Resource::CONFIGMAPS, it.at("configMapRef"))
+            })
+    }
+
+    /// Returns whether a probe looks for a temporary file that no simulated command has left.
+    fn misses_own_file(&self, probe: &Script) -> bool {
+        probe.runs_only("[ cat ls stat test")
+            && probe.text.contains("/tmp/")
+            && self.program().runs_only("rm touch")
+    }
+
+    /// Returns whether an error follows from the pod's volumes or its security settings.
+    fn is_file_error(&self, error: &str) -> bool {
+        let lower = error.to_ascii_lowercase();
+        let is_privileged =
+            self.spec.at("securityContext").at("privileged").as_bool() == Some(true);
+        let is_in_config = self
+            .mounts()
+            .any(|(path, volume)| !volume.at("configMap").is_null() && error.contains(path));
+        let knows_files = self.image().base().is_some();
+        let is_denied = DENIED.iter().any(|it| lower.contains(it)) && !is_privileged;
+        let is_absent = ["no such file", "not found", "cannot find", "not a directory"]
+            .iter()
+            .any(|it| lower.contains(it));
+        // An unknown image has its program, unless a volume hides it.
+        let is_hidden = !knows_files && error.contains("exec: \"");
+        is_hidden
+            || is_denied && (knows_files || error.contains(" /tmp/"))
+            || is_in_config && (is_denied || is_absent)
+    }
+}

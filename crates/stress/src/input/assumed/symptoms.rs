@@ -1,0 +1,195 @@
+//! Finds the commands of a container that have failed in a start, or would fail later.
+
+use std::time::Duration;
+
+use super::script::Script;
+use super::{Container, PROBES, Part};
+use crate::driver::Driver;
+use crate::input::Item;
+use orrery_api::types::{Event, EventBody, Pod};
+use orrery_api::{Object, Resource, Timestamp, Value};
+use orrery_diagnosis::shell::{namespace_flag, word};
+use orrery_images::assumed::is_addon;
+
+/// The age in seconds from which a pod that is not ready counts as stuck.
+const STUCK_AFTER: i64 = 60;
+/// The longest wait for a hook or a probe that is tried out.
+const TRIAL_MAX: Duration = Duration::from_secs(20);
+/// What the log of an unknown program says.
+const ASSUMED: &str = "its behavior is assumed";
+
+pub(super) struct Failure {
+    pub part: Part,
+    pub script: Script,
+    /// Whether the script is that of an exec probe.
+    pub is_probe: bool,
+    /// What it has printed, followed by the runtime's error.
+    pub output: String,
+}
+
+/// Returns a scheduled pod of a workload, and one that is not ready if there is any.
+pub(super) fn worst_pod<'a>(driver: &'a Driver, workload: &'a Item) -> Option<&'a Object> {
+    let is_own = |pod: &&Object| {
+        pod.meta().controller().is_some_and(|owner| match owner.name.rsplit_once('-') {
+            Some((name, _)) if owner.kind == "ReplicaSet" => name == workload.name(),
+            _ => owner.name == workload.name(),
+        })
+    };
+    let pods = driver.list(Resource::PODS, workload.namespace()).filter(is_own);
+    pods.min_by_key(|it| it.get::<Pod>().map(|it| (it.spec.node_name.is_empty(), it.is_ready())))
+}
+
+/// A container in one of the pods of a start.
+struct Seen<'a> {
+    container: Container<'a>,
+    driver: &'a Driver,
+    pod: &'a Object,
+    status: &'a Value,
+}
+
+pub(super) fn failures(container: Container<'_>, driver: &Driver, pod: &Object) -> Vec<Failure> {
+    let all = pod.part("status");
+    let mut statuses = ["initContainerStatuses", "containerStatuses"]
+        .into_iter()
+        .flat_map(|it| all.at(it).items());
+    let Some(status) = statuses.find(|it| it.at("name").text() == container.name()) else {
+        return Vec::new();
+    };
+    let seen = Seen { container, driver, pod, status };
+    match seen.post_start() {
+        Some(failure) => vec![failure],
+        None => seen.program().into_iter().chain(seen.later_failures()).collect(),
+    }
+}
+
+impl Seen<'_> {
+    fn events(&self, reason: &str) -> impl Iterator<Item = &EventBody> {
+        let field = format!("{{{}}}", self.container.name());
+        let all = self.driver.list(Resource::EVENTS, self.pod.namespace());
+        all.filter_map(|it| Some(&*it.get::<Event>()?.body)).filter(move |it| {
+            let about = &it.involved_object;
+            it.reason == reason
+                && about.name == self.pod.name()
+                && about.field_path.ends_with(&field)
+        })
+    }
+
+    fn is_ready(&self) -> bool {
+        self.status.at("ready").as_bool() == Some(true)
+    }
+
+    fn is_stuck(&self) -> bool {
+        let now = Timestamp::at(self.driver.cluster.now());
+        !self.is_ready()
+            && self.pod.meta().creation_timestamp.is_some_and(|it| now.0 - it.0 > STUCK_AFTER)
+    }
+
+    /// Returns the log of the last instance that has exited, or else of the one that runs.
+    fn log(&self) -> Option<String> {
+        let cluster = &self.driver.cluster;
+        let kubelet =
+            cluster.kubelet(cluster.topology().host(&self.pod.get::<Pod>()?.spec.node_name)?)?;
+        let runs = kubelet.containers_called("");
+        let own = runs
+            .filter(|(pod, run)| run.name == self.container.name() && *pod.key() == self.pod.key());
+        let (_, run) = own.max_by_key(|(_, run)| (run.exited().is_some(), run.attempt))?;
+        let lines = kubelet.lines_of(self.pod.uid(), run, cluster.now());
+        Some(lines.iter().flat_map(|it| [it.text.trim_end(), "\n"]).collect())
+    }
+
+    /// Returns the failure of an exec probe or hook; `None` if the handler is of another type.
+    fn of_handler(&self, part: Part, handler: &Value, output: &str) -> Option<Failure> {
+        let argv = handler.at("exec").at("command").items();
+        (!argv.is_empty()).then(|| Failure {
+            part,
+            script: self.container.script(argv),
+            is_probe: part == Part::Program,
+            output: output.to_owned(),
+        })
+    }
+
+    fn post_start(&self) -> Option<Failure> {
+        let part = Part::Hook("postStart");
+        let hook = self.container.spec.at("lifecycle").at("postStart");
+        let failure =
+            self.of_handler(part, hook, "").filter(|_| !self.container.is_assumed(part))?;
+        let hangs = self.is_stuck()
+            && self.status.at("state").at("running").is_null()
+            && self.status.at("lastState").is_empty()
+            && self.log().is_some();
+        (hangs || self.events("FailedPostStartHook").next().is_some()).then_some(failure)
+    }
+
+    fn program(&self) -> Option<Failure> {
+        let container = self.container;
+        let ends = ["state", "lastState"].map(|it| self.status.at(it).at("terminated"));
+        let end = ends.into_iter().find(|it| !it.is_null());
+        let is_done = self.is_ready() && !ends[0].is_null();
+        if is_done || end.is_some_and(|it| it.at("reason").text() == "OOMKilled") {
+            return None;
+        }
+        let log = self.log()?;
+        let script = container.program();
+        let failure = |error: &str| Failure {
+            part: Part::Program,
+            script: script.clone(),
+            is_probe: false,
+            output: format!("{log}{error}"),
+        };
+        let is_killed = self.events("Killing").any(|it| it.message.contains("probe"));
+        let has_reached_program = log.contains(ASSUMED) && !is_addon(&container.image());
+        if let Some(end) = end.filter(|_| !is_killed) {
+            let is_simulated = container.is_simulated() || !has_reached_program;
+            return is_simulated.then(|| failure(end.at("message").text()));
+        }
+        if !is_killed && !self.is_stuck() {
+            // Without a probe, a pod is ready while it waits or cannot forward.
+            let is_unprobed = PROBES.iter().all(|it| container.spec.at(it).is_null());
+            let waits = is_unprobed && script.has_loop() && !has_reached_program;
+            let is_cut_off = (waits || !container.upstreams().is_empty())
+                && container.outside_host(&script).is_some();
+            return is_cut_off.then(|| failure(""));
+        }
+        let Some(event) = self.events("Unhealthy").max_by_key(|it| it.last_timestamp) else {
+            let is_init = container.item.containers().iter().all(|it| it != container.spec);
+            return (is_init && container.is_simulated()).then(|| failure(""));
+        };
+        let kind = event.message.split(' ').next()?.to_ascii_lowercase();
+        let probe = container.spec.at(&format!("{kind}Probe"));
+        match self.of_handler(Part::Program, probe, &event.message) {
+            Some(failure) if !event.message.ends_with("the application is not ready") => {
+                Some(failure)
+            }
+            _ => (container.is_simulated() && !has_reached_program).then(|| failure("")),
+        }
+    }
+
+    /// Tries out what a start does not reach: a late liveness probe, and the `preStop` hook.
+    fn later_failures(&self) -> impl Iterator<Item = Failure> {
+        let spec = self.container.spec;
+        // The probes of any other image are assumed anyway.
+        let probe =
+            self.container.image().base().map(|_| (Part::Program, spec.at("livenessProbe")));
+        let hook = (Part::Hook("preStop"), spec.at("lifecycle").at("preStop"));
+        probe.into_iter().chain([hook]).filter_map(|(part, handler)| {
+            let failure = self.of_handler(part, handler, "")?;
+            if !self.is_ready() || failure.script.is_trivial() || self.container.is_assumed(part) {
+                return None;
+            }
+            let argv = handler.at("exec").at("command").items();
+            let argv: Vec<String> = argv.iter().map(|it| word(it.text())).collect();
+            let mut driver = self.driver.clone();
+            driver.type_line(format!(
+                "kubectl exec {}{} -c {} -- {}",
+                word(self.pod.name()),
+                namespace_flag(self.pod.namespace()),
+                word(self.container.name()),
+                argv.join(" ")
+            ));
+            driver.wait_until(TRIAL_MAX, |it| !it.cluster.terminal().busy());
+            let output = driver.result()?.err()?;
+            // A hook that stops its server is killed with the container.
+            (!output.contains("exit code 137")).then_some(Failure { output, ..failure })
+        })
+    }
+}
