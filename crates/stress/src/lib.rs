@@ -45,7 +45,7 @@ use std::sync::Arc;
 
 use cause::Cause;
 use input::{Input, Notes};
-use limits::{PODS_MAX, WORKLOADS_MAX};
+use limits::PODS_MAX;
 use names::Name;
 use orrery_i18n::stress as texts;
 use search::Search;
@@ -53,6 +53,7 @@ use subject::{Access, Subject};
 use testbed::Testbed;
 use trial::Trial;
 
+pub use limits::WORKLOADS_MAX;
 pub use orrery_i18n::Lang;
 pub use orrery_view::stress::{
     DiffLine, Disruption, Finding, Mark, Options, Progress, Proposal, Range, Recipe, Report, Row,

@@ -10,7 +10,8 @@ use orrery_i18n::{Message, Texts};
 use orrery_view::stress::{Options, Range};
 
 pub(crate) const OBJECTS_MAX: usize = 2_000;
-pub(crate) const WORKLOADS_MAX: usize = 50;
+/// The most workloads that one test takes.
+pub const WORKLOADS_MAX: usize = 50;
 /// The most pods of one run.
 pub(crate) const PODS_MAX: i64 = 200;
 pub(crate) const WORKERS_MAX: u32 = 50;

@@ -77,7 +77,7 @@ impl Suite {
         self.names.iter().map(|it| it.shown.as_str()).collect()
     }
 
-    /// Has `play` finish the test of each unit, whose name it is given, and joins their reports.
+    /// Has `play` finish the test of each unit, and joins their reports.
     ///
     /// # Errors
     ///
@@ -85,7 +85,7 @@ impl Suite {
     pub fn run(
         mut self,
         lang: Lang,
-        play: &mut dyn FnMut(&str, &mut StressTest),
+        play: &mut dyn FnMut(&mut StressTest),
     ) -> Result<Report, Error> {
         let mut joined = Joined::new(lang);
         let options = self.options.clone();
@@ -97,7 +97,7 @@ impl Suite {
             }
             let start = |input| StressTest::of(input, options.clone(), &names);
             if let Some(mut test) = self.load(&mut unit, &start) {
-                play(&unit.name, &mut test);
+                play(&mut test);
                 joined.add(unit.name, &test);
             }
         }

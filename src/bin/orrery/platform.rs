@@ -57,16 +57,20 @@ impl Platform {
 
     /// Returns the command that sets `KUBECONFIG`, for each of the platform's shells.
     pub(crate) fn set_kubeconfig(self, path: &str) -> Vec<String> {
-        let is_plain = path.chars().all(|c| c.is_alphanumeric() || "/._-+@%,:=".contains(c));
         match self {
-            Self::Unix if is_plain => vec![format!("export KUBECONFIG={path}")],
-            Self::Unix => vec![format!("export KUBECONFIG='{}'", path.replace('\'', r"'\''"))],
+            Self::Unix => vec![format!("export KUBECONFIG={}", shell_word(path))],
             Self::Windows => vec![
                 format!("$env:KUBECONFIG = '{}'  # PowerShell", path.replace('\'', "''")),
                 format!("set \"KUBECONFIG={path}\"  & rem Command Prompt"),
             ],
         }
     }
+}
+
+/// Returns a text as one word of a Unix shell.
+pub(crate) fn shell_word(text: &str) -> String {
+    let is_plain = text.chars().all(|c| c.is_alphanumeric() || "/._-+@%,:=".contains(c));
+    if is_plain { text.to_owned() } else { format!("'{}'", text.replace('\'', r"'\''")) }
 }
 
 /// Returns the user's cache directory, if the environment names it or a home directory.

@@ -10,7 +10,7 @@ use orrery::api::Value;
 use orrery_testkit::recordings;
 
 /// Runs `orrery check` in a directory. Returns its exit code, and stdout followed by stderr.
-fn check(dir: &Path, args: &str, stdin: &str) -> (i32, String) {
+pub(super) fn check(dir: &Path, args: &str, stdin: &str) -> (i32, String) {
     let mut command = Command::new(env!("CARGO_BIN_EXE_orrery"));
     command.arg("check").args(args.split_whitespace()).current_dir(dir);
     let mut child = command
@@ -27,12 +27,13 @@ fn check(dir: &Path, args: &str, stdin: &str) -> (i32, String) {
     )
 }
 
-fn json(dir: &Path, args: &str) -> (i32, Value) {
+pub(super) fn json(dir: &Path, args: &str) -> (i32, Value) {
     let (code, output) = check(dir, args, "");
-    (code, orrery::manifest::parse_json(&output).expect(&output))
+    let report = output.split_inclusive("\n}\n").next().unwrap_or_default();
+    (code, orrery::manifest::parse_json(report).expect(&output))
 }
 
-fn directory(name: &str, files: &[(&str, &str)]) -> PathBuf {
+pub(super) fn directory(name: &str, files: &[(&str, &str)]) -> PathBuf {
     let dir = Path::new(env!("CARGO_TARGET_TMPDIR")).join("check").join(name);
     _ = fs::remove_dir_all(&dir);
     for (name, text) in files {
@@ -47,7 +48,7 @@ fn place(report: &Value) -> (&str, i64) {
     (finding.at("file").text(), finding.at("line").as_int().unwrap())
 }
 
-const QUICK: &str = "--only crash --seeds 1 --no-proposals";
+pub(super) const QUICK: &str = "--only crash --seeds 1 --no-proposals";
 
 #[test]
 fn the_exit_code_tells_findings_from_errors() {
@@ -70,6 +71,11 @@ fn the_exit_code_tells_findings_from_errors() {
         ("app --startup 9s..1s", "must not exceed"),
         ("app --accept typo", "No finding is called"),
         ("app --workload cart", "no workload `cart`"),
+        ("app --accept single-replica:wbe", "no workload `wbe`. It has: web."),
+        ("app --exclude wbe", "no workload `wbe`"),
+        ("app --exclude web", "Every workload is excluded"),
+        ("app --memory 8", "did you mean 8Gi?"),
+        ("app --only zone-loss --zones 1", "No chosen disruption applies"),
         ("app --set a=b", "no path is one"),
     ] {
         let (code, output) = check(&dir, args, "");

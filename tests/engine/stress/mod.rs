@@ -8,6 +8,8 @@ mod findings;
 mod input;
 mod manual;
 mod profiles;
+#[cfg(feature = "cli")]
+mod repository;
 mod runs;
 
 use orrery::stress::{Disruption, Lang, Options, Report, Source, StressTest};

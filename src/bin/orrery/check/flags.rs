@@ -1,13 +1,13 @@
 //! The command line of `orrery check`.
 
-use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use super::helm_flags::HelmFlags;
 use clap::builder::{NonEmptyStringValueParser, PossibleValuesParser, TypedValueParser};
 use clap::{ArgAction, ArgMatches, Args, ValueEnum};
-use orrery::api::parse_duration;
-use orrery::stress::{Disruption, Options, Range, Sigterm};
+use orrery::stress::{Disruption, Options, Range, Severity, Sigterm};
+use orrery_api::{Quantity, parse_duration};
 
 const INPUT: &str = "Input";
 const OUTPUT: &str = "Output";
@@ -15,10 +15,12 @@ const RUNS: &str = "Runs";
 const ASSUMPTIONS: &str = "Assumptions";
 const NOTES: &str = "\
 NAMES and FINDINGS are separated by commas. A RANGE is MIN..MAX, or one duration.
-The exit code is 0 without findings, 1 with findings, and 2 if the test could not run.";
+The exit code is 1 with findings, or else 2 if something could not be tested, or else 0.";
 
 /// The most threads.
 const JOBS_MAX: usize = 1024;
+/// The memory below which a number is taken to lack its unit.
+const MEMORY_MIN: i64 = 1 << 20;
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(super) enum Format {
@@ -51,21 +53,15 @@ pub(crate) struct Flags {
     /// A file of image profiles, which wins over those among the paths; repeatable
     #[arg(long, value_name = "FILE", help_heading = INPUT)]
     pub(super) profile: Vec<PathBuf>,
-    /// Values for a Helm chart; repeatable
-    #[arg(short = 'f', long, value_name = "FILE", help_heading = INPUT)]
-    pub(super) values: Vec<PathBuf>,
-    /// A value for a Helm chart; repeatable
-    #[arg(long, value_name = "KEY=VALUE", value_parser = text(), help_heading = INPUT)]
-    set: Vec<String>,
-    /// Like --set, but the value is always a string; repeatable
-    #[arg(long, value_name = "KEY=VALUE", value_parser = text(), help_heading = INPUT)]
-    set_string: Vec<String>,
-    /// Like --set, but the value is JSON; repeatable
-    #[arg(long, value_name = "KEY=VALUE", value_parser = text(), help_heading = INPUT)]
-    set_json: Vec<String>,
     /// Test only these workloads; repeatable
     #[arg(long, value_name = "NAMES", value_parser = text(), help_heading = INPUT)]
     workload: Vec<String>,
+    /// Leave out these paths or workloads; a path may have * and start with **/; repeatable
+    #[arg(long, value_name = "NAMES", value_parser = text(), help_heading = INPUT)]
+    exclude: Vec<String>,
+
+    #[command(flatten)]
+    pub(super) helm: HelmFlags,
 
     /// The report's format
     #[arg(short, long, value_name = "FORMAT", default_value = "text", help_heading = OUTPUT)]
@@ -73,6 +69,10 @@ pub(crate) struct Flags {
     /// Findings that do not count, each as CAUSE or CAUSE:WORKLOAD; repeatable
     #[arg(long, value_name = "FINDINGS", value_parser = text(), help_heading = OUTPUT)]
     accept: Vec<String>,
+    /// The lowest severity of a finding that gives exit code 1
+    #[arg(long, value_name = "LEVEL", default_value = "info", help_heading = OUTPUT)]
+    #[arg(value_parser = one_of(&Severity::ALL, Severity::name))]
+    pub(super) fail_on: Severity,
     /// Do not search for changes, which takes most of the time
     #[arg(long, help_heading = OUTPUT)]
     no_proposals: bool,
@@ -97,18 +97,21 @@ pub(crate) struct Flags {
     /// Requests a second
     #[arg(long, value_name = "N", default_value_t = Options::default().rate, help_heading = RUNS)]
     rate: u32,
+    /// Let clients keep their connections open between requests
+    #[arg(long, help_heading = RUNS)]
+    keep_alive: bool,
     /// The number of workers [default: the Nodes of the input, or else 6]
     #[arg(long, value_name = "N", help_heading = RUNS)]
     workers: Option<u32>,
-    /// The number of zones
-    #[arg(long, value_name = "N", default_value_t = Options::default().zones, help_heading = RUNS)]
-    zones: u32,
-    /// The CPUs of a worker
-    #[arg(long, value_name = "N", default_value_t = Options::default().cpu, help_heading = RUNS)]
-    cpu: String,
-    /// The memory of a worker
-    #[arg(long, value_name = "N", default_value_t = Options::default().memory, help_heading = RUNS)]
-    memory: String,
+    /// The number of zones [default: 3]
+    #[arg(long, value_name = "N", help_heading = RUNS)]
+    zones: Option<u32>,
+    /// The CPUs of a worker [default: 4, or what the pods need]
+    #[arg(long, value_name = "N", help_heading = RUNS)]
+    cpu: Option<String>,
+    /// The memory of a worker [default: 8Gi, or what the pods need]
+    #[arg(long, value_name = "N", value_parser = memory, help_heading = RUNS)]
+    memory: Option<String>,
     /// Threads; the result does not depend on them [default: all cores]
     #[arg(short, long, value_name = "N", help_heading = RUNS)]
     jobs: Option<u32>,
@@ -144,15 +147,18 @@ impl Flags {
         let mut options = Options::default();
         options.disruptions = self.disruptions(matches);
         options.workloads = split(&self.workload);
+        options.excluded = split(&self.exclude);
         options.accepted = split(&self.accept);
         options.proposes = !self.no_proposals;
         options.namespace = self.namespace.clone();
         options.seeds = self.seeds;
         options.rate = self.rate;
         options.workers = self.workers;
-        options.zones = self.zones;
-        options.cpu = self.cpu.clone();
-        options.memory = self.memory.clone();
+        options.keep_alive = self.keep_alive;
+        options.zones = self.zones.unwrap_or(options.zones);
+        options.cpu = self.cpu.clone().unwrap_or(options.cpu);
+        options.memory = self.memory.clone().unwrap_or(options.memory);
+        options.has_fixed_size = self.cpu.is_some() || self.memory.is_some();
         options.startup = self.startup;
         options.request = self.request;
         options.request_cpu = self.request_cpu;
@@ -186,16 +192,14 @@ impl Flags {
         chosen
     }
 
-    /// Returns Helm's `--set` flags in the order in which they were given, each as one word.
-    pub(super) fn helm_sets(&self, matches: &ArgMatches) -> Vec<String> {
-        let mut words = BTreeMap::new();
-        for (id, values) in
-            [("set", &self.set), ("set_string", &self.set_string), ("set_json", &self.set_json)]
-        {
-            let word = |value| format!("--{}={value}", id.replace('_', "-"));
-            words.extend(positions(matches, id).zip(values.iter().map(word)));
+    /// Refuses the flags that the Nodes of an input would override.
+    pub(super) fn check_against_nodes(&self) -> Result<(), &'static str> {
+        let describes_workers = self.zones.is_some() || self.cpu.is_some() || self.memory.is_some();
+        if describes_workers && self.workers.is_none() {
+            return Err("--zones, --cpu and --memory do not change the Nodes of the input; add \
+                        --workers N to replace them");
         }
-        words.into_values().collect()
+        Ok(())
     }
 
     pub(super) fn threads(&self) -> usize {
@@ -204,11 +208,11 @@ impl Flags {
 }
 
 /// Returns the position on the command line of each value of a flag.
-fn positions(matches: &ArgMatches, id: &str) -> impl Iterator<Item = usize> {
+pub(super) fn positions(matches: &ArgMatches, id: &str) -> impl Iterator<Item = usize> {
     matches.indices_of(id).into_iter().flatten()
 }
 
-fn text() -> NonEmptyStringValueParser {
+pub(super) fn text() -> NonEmptyStringValueParser {
     NonEmptyStringValueParser::new()
 }
 
@@ -230,7 +234,7 @@ fn named<T: Copy>(text: &str, all: &[T], name: fn(T) -> &'static str) -> Result<
 
 fn run_name(text: &str) -> Result<RunName, String> {
     const EXPECTED: &str = "expected WORKLOAD:DISRUPTION:SEED, such as web:drain:1";
-    let [workload, disruption, seed] = text.split(':').collect::<Vec<_>>()[..] else {
+    let [seed, disruption, workload] = text.rsplitn(3, ':').collect::<Vec<_>>()[..] else {
         return Err(EXPECTED.to_owned());
     };
     Ok(RunName {
@@ -238,6 +242,15 @@ fn run_name(text: &str) -> Result<RunName, String> {
         disruption: named(disruption, &Disruption::ALL, Disruption::name)?,
         seed: seed.parse().map_err(|_| EXPECTED)?,
     })
+}
+
+fn memory(text: &str) -> Result<String, String> {
+    let number = text.trim_end_matches(char::is_alphabetic);
+    let unit = if number.len() > 2 { "Mi" } else { "Gi" };
+    match Quantity::parse(text).is_some_and(|it| (1..MEMORY_MIN).contains(&it.value())) {
+        true => Err(format!("that is less than 1 MiB; did you mean {number}{unit}?")),
+        false => Ok(text.to_owned()),
+    }
 }
 
 fn duration(text: &str) -> Result<Duration, &'static str> {
@@ -290,8 +303,16 @@ mod tests {
         check("--rate 2", |it| it.rate = 2);
         check("--workers 2", |it| it.workers = Some(2));
         check("--zones 2", |it| it.zones = 2);
-        check("--cpu 500m", |it| it.cpu = "500m".into());
-        check("--memory 1Gi", |it| it.memory = "1Gi".into());
+        check("--cpu 500m", |it| {
+            it.cpu = "500m".into();
+            it.has_fixed_size = true;
+        });
+        check("--memory 1Gi", |it| {
+            it.memory = "1Gi".into();
+            it.has_fixed_size = true;
+        });
+        check("--keep-alive", |it| it.keep_alive = true);
+        check("--exclude a,b", |it| it.excluded = vec!["a".into(), "b".into()]);
         check("--startup 1s", |it| it.startup = Range::new(SECOND, SECOND));
         check("--request 0..1s", |it| it.request = Range::new(Duration::ZERO, SECOND));
         check("--delay=1s..2s", |it| it.delay = Range::new(SECOND, 2 * SECOND));
@@ -323,8 +344,8 @@ mod tests {
         let (flags, matches) =
             parse("--set-json a=[1,2] - --set=a=3 -f -x b --set-string a=4 -fy --set a=5 -- -c");
         let sets = "--set-json=a=[1,2] --set=a=3 --set-string=a=4 --set=a=5";
-        assert_eq!(flags.helm_sets(&matches).join(" "), sets);
-        assert_eq!(flags.values, ["-x", "y"].map(PathBuf::from));
+        assert_eq!(flags.helm.words(&matches).join(" "), sets);
+        assert_eq!(flags.helm.values, ["-x", "y"].map(PathBuf::from));
         assert_eq!(flags.paths, ["a", "-", "b", "-c"].map(PathBuf::from));
     }
 

@@ -1,0 +1,224 @@
+//! Reads what is deployed below the paths of `orrery check`, and lists the rest.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+use super::files::{self, absolute, identity, name};
+use super::flags::Flags;
+use super::part::{Part, names_a_kind};
+use super::walk::{Found, Kind, Walk};
+use super::{chart, kustomization, units};
+use orrery::manifest::BYTES_MAX;
+use orrery_i18n::{Message, stress as texts};
+use orrery_scenario::user_file;
+use orrery_stress::{Options, Recipe, Repository, Source, split_large};
+
+/// The most paths that a note names.
+const PATHS_MAX: usize = 20;
+/// The most bytes of all manifests, and of the files that they were rendered from.
+const TOTAL_BYTES_MAX: usize = 256 << 20;
+
+/// Why a path is only listed.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Skip {
+    Excluded,
+    Release,
+    Base,
+    NotDeployable,
+    NotIncluded,
+    Values,
+    Unrelated,
+    NoManifest,
+    Ignored,
+}
+
+impl Skip {
+    fn note(self, paths: &[String]) -> Message {
+        let word = match self {
+            Self::Excluded => texts::excluded,
+            Self::Release => texts::helm_releases,
+            Self::Base => texts::included_bases,
+            Self::NotDeployable => texts::not_deployable,
+            Self::NotIncluded => texts::not_included,
+            Self::Values => texts::unused_values,
+            Self::Unrelated => texts::unrelated_files,
+            Self::NoManifest => texts::no_manifests,
+            Self::Ignored => texts::ignored_paths,
+        };
+        word(&texts::some_of(&paths.iter().map(String::as_str).collect::<Vec<_>>(), PATHS_MAX))
+    }
+}
+
+/// Reads the paths. `helm` has the values and the flags for each chart.
+pub(super) fn read(flags: &Flags, options: &Options, helm: &Recipe) -> Result<Repository, String> {
+    let walk = Walk::new(&flags.paths, &options.excluded)?;
+    if flags.helm.is_given() && walk.found.iter().all(|it| it.kind != Kind::Chart) {
+        return Err("-f, --set and the like are for a Helm chart, and no path is one".to_owned());
+    }
+    let kustomizations = walk.found.iter().filter(|it| it.kind == Kind::Kustomization);
+    let mut reader = Reader {
+        flags,
+        helm,
+        kustomizations: kustomizations.map(Kustomization::new).collect(),
+        parts: Vec::new(),
+        unread: walk.unread,
+        skipped: [(Skip::Excluded, walk.excluded), (Skip::Ignored, walk.ignored)].into(),
+        bytes: 0,
+    };
+    for found in &walk.found {
+        if let Err(reason) = reader.add(found) {
+            reader.unread.push(reason);
+        }
+    }
+    if reader.parts.iter().any(|it| it.kinds.contains("Node")) {
+        flags.check_against_nodes()?;
+    }
+    let (mut units, unrelated) = units::group(reader.parts);
+    for path in &flags.profile {
+        let profile = profile(path).map_err(|error| format!("{}: {error}", path.display()))?;
+        units.iter_mut().for_each(|it| it.sources.push(profile.clone()));
+    }
+    reader.skipped.insert(Skip::Unrelated, unrelated);
+    reader.skipped.retain(|_, paths| !paths.is_empty());
+    let is_path = |it: &&String| walk.used_patterns.contains(*it) || Path::new(it).exists();
+    Ok(Repository {
+        units,
+        unread: reader.unread,
+        skipped: reader.skipped.iter().map(|(why, paths)| why.note(paths)).collect(),
+        excluded_paths: options.excluded.iter().filter(is_path).cloned().collect(),
+    })
+}
+
+fn profile(path: &Path) -> Result<Source, String> {
+    let parts = user_file::split(&files::text(path)?);
+    let parts = parts.ok_or("--profile needs a file with kind: ImageProfile")?;
+    Ok(Source::new(path.display().to_string(), parts.profile))
+}
+
+struct Kustomization {
+    folder: PathBuf,
+    identity: PathBuf,
+    is_named: bool,
+    included: BTreeSet<PathBuf>,
+}
+
+impl Kustomization {
+    fn new(found: &Found) -> Self {
+        Self {
+            folder: absolute(&found.path),
+            identity: identity(&found.path),
+            is_named: found.is_named,
+            included: kustomization::included(&found.path),
+        }
+    }
+}
+
+struct Reader<'a> {
+    flags: &'a Flags,
+    helm: &'a Recipe,
+    kustomizations: Vec<Kustomization>,
+    parts: Vec<Part>,
+    unread: Vec<Message>,
+    skipped: BTreeMap<Skip, Vec<String>>,
+    bytes: usize,
+}
+
+impl Reader<'_> {
+    fn add(&mut self, found: &Found) -> Result<(), Message> {
+        let path = &found.path;
+        match found.kind {
+            Kind::File if self.is_included(found) => {}
+            Kind::File => self.add_file(found)?,
+            _ if self.is_included(found) => self.skip(Skip::Base, path),
+            _ if self.is_left_out(found) => self.skip(Skip::NotIncluded, path),
+            Kind::Chart if chart::is_library(path) => self.skip(Skip::NotDeployable, path),
+            Kind::Chart => {
+                let unused = chart::other_values(path).filter(|_| self.helm.values.is_empty());
+                self.skipped.entry(Skip::Values).or_default().extend(unused);
+                let sources = chart::render(path, self.helm)?;
+                self.push(found, Part::new(path, sources, &self.flags.namespace))?;
+            }
+            _ if !self.is_alone(found) && kustomization::is_component(path) => {
+                self.skip(Skip::NotDeployable, path);
+            }
+            Kind::Kustomization => {
+                let sources = kustomization::render(path)?;
+                self.push(found, Part::new(path, sources, &self.flags.namespace))?;
+            }
+        }
+        Ok(())
+    }
+
+    fn add_file(&mut self, found: &Found) -> Result<(), Message> {
+        let path = if files::is_stdin(&found.path) { Path::new("stdin") } else { &found.path };
+        let is_foreign = |bytes: Vec<u8>| !names_a_kind(&String::from_utf8_lossy(&bytes));
+        let text = match files::text(&found.path) {
+            Ok(text) => text,
+            Err(_) if !found.is_named && files::head(path, BYTES_MAX).is_ok_and(is_foreign) => {
+                String::new()
+            }
+            Err(_) if chart::is_archive(path) => {
+                let reason = "not a packed Helm chart, or too large; name its unpacked folder";
+                return Err(texts::unreadable_part(&name(path), reason));
+            }
+            Err(reason) => return Err(texts::unreadable_part(&name(path), &reason)),
+        };
+        let sources = split_large(Source::new(path.display().to_string(), text));
+        let part = Part::new(path, sources, &self.flags.namespace);
+        if !(part.is_manifest || self.is_alone(found) || found.is_named && part.is_broken) {
+            self.skip(Skip::NoManifest, path);
+        } else if self.is_left_out(found) && !part.is_setting() {
+            self.skip(Skip::NotIncluded, path);
+        } else {
+            self.push(found, part)?;
+        }
+        Ok(())
+    }
+
+    fn push(&mut self, found: &Found, mut part: Part) -> Result<(), Message> {
+        let recipe = part.sources.first().and_then(|it| it.recipe.as_ref());
+        let kept = recipe.into_iter().flat_map(|it| &it.files).chain(&part.sources);
+        let bytes = self.bytes + kept.map(|it| it.text.len()).sum::<usize>();
+        if bytes > TOTAL_BYTES_MAX {
+            let max = TOTAL_BYTES_MAX >> 20;
+            let reason = format!("all units together may have {max} MiB; check this one alone");
+            return Err(texts::unreadable_part(&part.name, &reason));
+        }
+        self.bytes = bytes;
+        if ["HelmRelease", "Application", "ApplicationSet"]
+            .iter()
+            .any(|it| part.kinds.contains(*it))
+        {
+            self.skip(Skip::Release, Path::new(&part.name));
+        }
+        part.is_named = found.is_named;
+        part.is_rendered = found.kind != Kind::File;
+        self.parts.push(part);
+        Ok(())
+    }
+
+    fn skip(&mut self, why: Skip, path: &Path) {
+        self.skipped.entry(why).or_default().push(name(path));
+    }
+
+    /// Returns whether it is the only path of the command line.
+    fn is_alone(&self, found: &Found) -> bool {
+        found.is_named && self.flags.paths.len() == 1
+    }
+
+    /// Returns whether a kustomization includes it. Those of a cycle are rendered, and so reported.
+    fn is_included(&self, found: &Found) -> bool {
+        let id = identity(&found.path);
+        let own = self.kustomizations.iter().find(|it| it.identity == id);
+        let mut users = self.kustomizations.iter().filter(|it| it.included.contains(&id));
+        !found.is_named
+            && users.any(|it| own.is_none_or(|own| !own.included.contains(&it.identity)))
+    }
+
+    /// Returns whether it lies in a kustomization that decides what is deployed of its folder.
+    fn is_left_out(&self, found: &Found) -> bool {
+        let path = absolute(&found.path);
+        let mut around = self.kustomizations.iter().filter(|it| path.starts_with(&it.folder));
+        !found.is_named && around.any(|it| it.is_named || found.kind == Kind::File)
+    }
+}

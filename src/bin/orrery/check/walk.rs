@@ -1,0 +1,138 @@
+//! Finds the charts, the kustomizations and the files below the paths of `orrery check`.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use super::files::{self, absolute, identity, name};
+use super::{chart, kustomization};
+use orrery_i18n::{Message, stress as texts};
+use orrery_stress::KUSTOMIZATIONS;
+use orrery_userland::glob;
+
+/// The most files and folders that are looked at, which also ends a maze of symbolic links.
+const ENTRIES_MAX: usize = 200_000;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Kind {
+    File,
+    Chart,
+    Kustomization,
+}
+
+pub(super) struct Found {
+    pub path: PathBuf,
+    pub kind: Kind,
+    /// Whether the command line names it.
+    pub is_named: bool,
+}
+
+#[derive(Default)]
+pub(super) struct Walk<'a> {
+    pub found: Vec<Found>,
+    pub unread: Vec<Message>,
+    pub ignored: Vec<String>,
+    pub excluded: Vec<String>,
+    /// The values of `--exclude` that matched a path.
+    pub used_patterns: BTreeSet<String>,
+    patterns: &'a [String],
+    /// The named path that is being walked.
+    root: PathBuf,
+    /// The identity of each folder from there to the current one.
+    ancestors: Vec<PathBuf>,
+    entries: usize,
+}
+
+impl<'a> Walk<'a> {
+    /// Walks the paths, without what matches a pattern. Fails if one of them does not exist.
+    pub(super) fn new(paths: &[PathBuf], patterns: &'a [String]) -> Result<Self, String> {
+        let mut walk = Self { patterns, ..Self::default() };
+        for path in paths {
+            if !files::is_stdin(path) {
+                path.metadata().map_err(|error| format!("{}: {error}", path.display()))?;
+            }
+            let is_index =
+                KUSTOMIZATIONS.iter().chain([&chart::INDEX]).any(|it| path.ends_with(it));
+            let path = if is_index { name(&path.join("..")).into() } else { path.clone() };
+            walk.root = path.clone();
+            walk.visit(&path);
+        }
+        let mut seen = BTreeSet::new();
+        let (named, others): (Vec<_>, Vec<_>) = walk.found.drain(..).partition(|it| it.is_named);
+        walk.found = named.into_iter().chain(others).collect();
+        walk.found.retain(|it| seen.insert(absolute(&it.path)));
+        Ok(walk)
+    }
+
+    fn visit(&mut self, path: &Path) {
+        let is_named = self.ancestors.is_empty();
+        let is_dir = path.is_dir();
+        if !(is_named || is_dir || crate::is_manifest(path) || chart::is_archive(path)) {
+            return;
+        }
+        if self.is_excluded(path) {
+            return self.excluded.push(name(path));
+        }
+        let own = path.file_name().unwrap_or_default().to_string_lossy();
+        if !is_named && (own.starts_with('.') || own == "node_modules") {
+            return self.ignored.push(name(path));
+        }
+        let mut add = |kind| self.found.push(Found { path: path.to_owned(), kind, is_named });
+        if chart::is_chart(path) {
+            add(Kind::Chart);
+        } else if is_dir {
+            if kustomization::indexes(path).next().is_some() {
+                add(Kind::Kustomization);
+            }
+            if let Err(reason) = self.enter(path) {
+                self.unread.push(texts::unreadable_part(&name(path), &reason));
+            }
+        } else if is_named || path.is_file() || !path.exists() {
+            // That leaves out a pipe, which may never end, but not a dangling link.
+            add(Kind::File);
+        }
+    }
+
+    fn enter(&mut self, folder: &Path) -> Result<(), String> {
+        let id = identity(folder);
+        if self.entries > ENTRIES_MAX || self.ancestors.iter().any(|it| it.starts_with(&id)) {
+            return Ok(());
+        }
+        let entries = files::list(folder)?;
+        self.entries += entries.len();
+        if self.entries > ENTRIES_MAX {
+            return Err(format!(
+                "the search stopped here, after {ENTRIES_MAX} files; name fewer folders, or use \
+                 --exclude"
+            ));
+        }
+        self.ancestors.push(id);
+        entries.iter().for_each(|it| self.visit(it));
+        self.ancestors.pop();
+        Ok(())
+    }
+
+    /// A pattern starts at the working directory or at the named folder, and after `**/` anywhere.
+    fn is_excluded(&mut self, path: &Path) -> bool {
+        let is_match = |pattern: &&String| {
+            let path = absolute(path);
+            let own = pattern.trim_start_matches("**/");
+            let mut starts = vec![Path::new("."), &self.root];
+            starts.extend(path.ancestors().filter(|_| own != *pattern));
+            let mut patterns = starts.iter().map(|start| absolute(&start.join(own)));
+            patterns.any(|it| it == path || matches(&name(&it), &name(&path)))
+        };
+        let matched: Vec<String> = self.patterns.iter().filter(is_match).cloned().collect();
+        let is_excluded = !matched.is_empty();
+        self.used_patterns.extend(matched);
+        is_excluded
+    }
+}
+
+/// Returns whether a path matches a pattern, in which `*` stays within one name.
+pub(super) fn matches(pattern: &str, path: &str) -> bool {
+    pattern.split('/').count() == path.split('/').count()
+        && pattern
+            .split('/')
+            .zip(path.split('/'))
+            .all(|(part, name)| glob::matches_text(part, name))
+}

@@ -1,0 +1,177 @@
+//! `orrery check` on a repository: its units, what it skips, and what it could not test.
+
+use std::path::Path;
+
+use super::command::{QUICK, check, directory, json};
+use super::*;
+use orrery::api::Value;
+
+const CHART: &str = "apiVersion: v2\nname: web\nversion: 1.0.0\n";
+
+fn single() -> String {
+    spoiled(&[("replicas: 3", "replicas: 1")])
+}
+
+fn quick(dir: &Path, args: &str) -> (i32, Value) {
+    json(dir, &format!("{args} -o json {QUICK}"))
+}
+
+/// Returns one field of each row or finding.
+fn each<'a>(report: &'a Value, list: &str, field: &str) -> Vec<&'a str> {
+    report.at(list).items().iter().map(|it| it.at(field).text()).collect()
+}
+
+#[test]
+fn overlays_are_tested_apart_and_their_base_is_not() {
+    let dir = directory(
+        "overlays",
+        &[
+            ("base/kustomization.yaml", "resources: [env=all.yaml, empty.yaml]\n"),
+            ("base/env=all.yaml", &single()),
+            ("base/empty.yaml", ""),
+            ("large/kustomization.yaml", "kind: Component\nreplicas: [{name: web, count: 3}]\n"),
+            ("prod/kustomization.yaml", "resources: [../base]\ncomponents: [../large]\n"),
+            ("test/kustomization.yaml", "resources: [../base]\n"),
+        ],
+    );
+    let (code, report) = quick(&dir, ". --page p");
+    assert_eq!(each(&report, "rows", "workload"), ["web@prod", "web@test"]);
+    assert_eq!((code, each(&report, "findings", "workload")), (1, vec!["web@test"]));
+    let link = report.at("findings").items()[0].at("worst").at("link").text();
+    assert_eq!(check(&dir, ". --page p --link web@test:crash:1", "").1.trim(), link);
+    assert!(check(&dir, ". --link web:crash:1", "").1.contains("web@prod, web@test"));
+    for (args, code) in [
+        (". --accept single-replica:web", 0),
+        (". --accept single-replica:web@prod", 1),
+        (". --workload default/web@prod", 0),
+        (". --exclude web@test", 0),
+        (". --exclude **/t*t/", 0),
+    ] {
+        assert_eq!(quick(&dir, args).0, code, "{args}");
+    }
+}
+
+#[test]
+fn what_is_no_manifest_is_only_listed() {
+    let lock = format!("{{\"a\": \"{}\"}}", "x".repeat(4 << 20));
+    let files = [
+        ("web.yaml", STURDY),
+        ("skaffold.yaml", "apiVersion: skaffold/v4beta6\nkind: Config\nmetadata: {name: x}\n"),
+        ("kind.yaml", "apiVersion: kind.x-k8s.io/v1alpha4\nkind: Cluster\n"),
+        ("grafana.yaml", "apiVersion: 1\ndatasources: []\n"),
+        ("package-lock.json", &lock),
+        ("node_modules/web.yaml", &single()),
+        ("common/Chart.yaml", &format!("{CHART}type: library\n")),
+    ];
+    let (code, report) = quick(&directory("bystanders", &files), ".");
+    assert_eq!(code, 0);
+    for (path, _) in &files[1..] {
+        assert!(report.at("notCovered").to_json().contains(path.split('/').next().unwrap()));
+    }
+}
+
+#[test]
+fn an_unreadable_part_is_named_first_and_ends_no_other() {
+    let dir = directory(
+        "unreadable",
+        &[
+            ("app/web.yaml", STURDY),
+            ("app/x-typo.yaml", "apiversion: apps/v1\nkind: Deployment\nmetadata: {name: b}\n"),
+            ("app/x-refused.yaml", "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: c}\n"),
+            ("loop/kustomization.yaml", "resources: [.]\n"),
+            ("remote/kustomization.yaml", "resources: ['https://example.org/base']\n"),
+            ("vendor/Chart.yaml", &format!("{CHART}dependencies: [{{name: db}}]\n")),
+        ],
+    );
+    let (code, text) = check(&dir, &format!(". {QUICK}"), "");
+    let (first, rest) = text.split_once("\n\n").unwrap();
+    assert!(code == 2 && rest.contains("not everything was tested"), "{text}");
+    for expected in [
+        "app/x-typo.yaml:1",
+        "app/x-refused.yaml:",
+        "cycle detected",
+        "kubectl kustomize remote | orrery check -",
+        "helm dependency build vendor && helm template vendor | orrery check -",
+    ] {
+        assert!(first.contains(expected), "{expected}: {first}");
+    }
+    assert_eq!(quick(&dir, ".").1.at("notTested").items().len(), 5);
+    assert!(check(&dir, &format!("app -o sarif {QUICK}"), "").1.contains("Successful\": false"));
+    assert_eq!(quick(&dir, ". --exclude loop,remote,vendor,app/x-*").0, 0);
+}
+
+#[test]
+fn a_chart_is_rendered_as_an_installation_with_helms_flags() {
+    let name = "{{ .Release.Name }}-{{ .Values.a }}{{ .Values.b }}{{ .Values.c }}{{ len .Values.d }}\
+        -{{ .Capabilities.KubeVersion.Minor }}\
+        {{ range list `policy/v1/PodDisruptionBudget` `a.io/v1/A` `b.io/v1` `c.io/v1` }}\
+        -{{ $.Capabilities.APIVersions.Has . }}{{ end }}";
+    let definition = "spec: {group: a.io, names: {kind: A}, versions: [{name: v1, served: true}]}";
+    let dir = directory(
+        "installation",
+        &[
+            ("web/Chart.yaml", CHART),
+            ("web/.helmignore", "dump/\n"),
+            ("web/dump/large", &"x".repeat(33 << 20)),
+            ("web/crds/a.yaml", definition),
+            ("web/templates/all.yaml", &spoiled(&[("name: web", &format!("name: {name}"))])),
+            ("x,y/a.yaml", "a: 1\n"),
+            ("empty.yaml", ""),
+            ("c.txt", "3"),
+        ],
+    );
+    let flags = "--release r -f x,y/a.yaml -f empty.yaml,- --set-file c=c.txt --set-literal d=a,bc \
+                 --kube-version 1.30.0 -a b.io/v1";
+    let (code, text) = check(&dir, &format!("web {flags} {QUICK}"), "b: 2\n");
+    assert!(code == 0 && text.contains("r-1234-30-true-true-true-false"), "{text}");
+}
+
+#[test]
+fn a_rendering_error_has_no_password() {
+    let secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: s}\nstringData:\n  p: ";
+    let template = "{{ .Values.p }}{{ with .Values.dbPassword }}{{ fail . }}{{ end }}";
+    let dir = directory(
+        "passwords",
+        &[
+            ("web/Chart.yaml", CHART),
+            ("web/values.schema.json", r#"{"properties": {"q": {"pattern": "^a$"}}}"#),
+            ("web/templates/secret.yaml", &format!("{secret}{template}\n")),
+            ("int.yaml", "p: !!int hunter2\n"),
+            (
+                "a/kustomization.yaml",
+                "secretGenerator: [{name: s, literals: [a=hunter2, hunter2]}]",
+            ),
+            ("b/kustomization.yaml", "resources: [secret.yaml]\n"),
+            ("b/secret.yaml", &format!("{secret}{{{{hunter2}}}}\n")),
+            ("c/kustomization.yaml", "patches: [{patch: 'stringData: {p: hunter2}'}]\n"),
+        ],
+    );
+    for args in [
+        "web --set p=a,hunter2",
+        "web --set p=*hunter2",
+        "web --set q=hunter2",
+        "web --set dbPassword=hunter2",
+        "web -f int.yaml",
+        "a",
+        "b",
+        "c",
+    ] {
+        let (code, text) = check(&dir, args, "");
+        assert!(code == 2 && text.contains("| orrery check -"), "{args}: {text}");
+        assert!(!text.contains("hunter2"), "{args}: {text}");
+    }
+}
+
+#[test]
+fn findings_are_sorted_by_severity_which_decides_the_exit_code() {
+    let broken = spoiled(&[("targetPort: 8080", "targetPort: 8081")]);
+    let dir = directory("severity", &[("a/web.yaml", &single()), ("b/web.yaml", &broken)]);
+    let (code, report) = quick(&dir, ". --fail-on error");
+    assert_eq!((code, each(&report, "findings", "severity")), (1, vec!["error", "warning"]));
+    assert_eq!(each(&report, "findings", "workload"), ["web@b", "web@a"]);
+    assert_eq!(quick(&dir, "a --fail-on error").0, 0);
+    assert_eq!(quick(&dir, "a --fail-on warning").0, 1);
+    for (format, expected) in [("markdown", "### 1. Error: "), ("sarif", r#""level": "error""#)] {
+        assert!(check(&dir, &format!("b -o {format} {QUICK}"), "").1.contains(expected));
+    }
+}
