@@ -40,6 +40,10 @@ pub(crate) fn is_broken(pod: &Object) -> bool {
     pod.meta().annotation(RELEASE) == Some(BROKEN)
 }
 
+pub(crate) fn is_of_job(pod: &Object) -> bool {
+    pod.meta().controller().is_some_and(|owner| owner.kind == "Job")
+}
+
 pub(crate) fn restarts_of(pod: &Object) -> i64 {
     let statuses = pod.get::<Pod>().into_iter().flat_map(|it| it.status.container_statuses.iter());
     statuses.map(|it| i64::from(it.restart_count)).sum()
@@ -74,7 +78,7 @@ impl Census {
             let has_power =
                 cluster.topology().host(node_of(pod)).is_some_and(|it| cluster.is_powered(it));
             let is_up = has_power && is_ready(pod) && !pod.meta().is_deleting();
-            census.working += usize::from(serves && is_up && !is_broken(pod));
+            census.working += usize::from(serves && is_up && !is_broken(pod) && !is_of_job(pod));
             if is_own {
                 census.terminating += usize::from(has_power && pod.meta().is_deleting());
                 census.restarts += restarts_of(pod);

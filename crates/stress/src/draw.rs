@@ -3,9 +3,13 @@
 //! Invariant: a seed's draw does not depend on the number of seeds. Seed 1 takes the upper end of
 //! every range and seed 2 the lower, so that no test misses the extremes.
 
+mod shutdown;
+
 use std::time::Duration;
 
-use super::input::{Item, Notes};
+use super::input::{Input, Item, Notes};
+use super::majority;
+use super::subject::Subject;
 use orrery_api::{Resource, Value, parse_duration};
 use orrery_i18n::stress as texts;
 use orrery_images::behavior::{Behavior, Fact, Origin};
@@ -15,7 +19,8 @@ use orrery_view::stress::{Options, Range, Sigterm};
 
 /// The keys of the pod annotations that are drawn. A well-known server keeps its own behavior for
 /// the last three.
-const KEYS: [&str; 4] = ["request-time", "request-cpu", "startup", "on-sigterm"];
+const KEYS: [&str; 4] = ["request-time", "request-cpu", "startup", ON_SIGTERM];
+const ON_SIGTERM: &str = "on-sigterm";
 /// The annotation that gives the pods of each seed other names, even if all its draws are fixed.
 const SEED: &str = "stress-test/seed";
 /// The longest name of an annotation after its prefix.
@@ -30,6 +35,8 @@ pub(crate) struct Draw {
     request: Duration,
     request_cpu: Duration,
     sigterm: Sigterm,
+    /// Whether the user has said what apps do at SIGTERM, which holds for well-known ones too.
+    is_sigterm_given: bool,
     delay: Duration,
 }
 
@@ -54,11 +61,6 @@ fn from_profile<'a>(behavior: &'a Behavior, key: &str) -> Option<&'a Fact> {
     behavior.stated(key).filter(|it| it.origin != Origin::Annotation)
 }
 
-/// Returns whether a container gets the drawn value for a key.
-fn is_drawn(behavior: &Behavior, key: &str) -> bool {
-    from_profile(behavior, key).is_none() && (key == KEYS[0] || behavior.known_startup().is_none())
-}
-
 impl Draw {
     pub(crate) fn new(options: &Options, seed: u32) -> Self {
         // Steps of an irrational share of a range cover it evenly, however many are taken.
@@ -73,14 +75,29 @@ impl Draw {
             request: pick(options.request, 414),
             request_cpu: options.request_cpu,
             sigterm: options.sigterm[(seed as usize - 1) % options.sigterm.len()],
+            is_sigterm_given: options.sigterm != Options::default().sigterm,
             delay: pick(options.delay, 732),
         }
     }
 
     /// Returns an object with the annotations of this draw, except those that it has already.
-    pub(crate) fn annotate(&self, item: &Item) -> Value {
+    pub(crate) fn annotate(&self, input: &Input, item: &Item) -> Value {
+        let mut value = self.with_drawn(item);
+        for (container, _, delay) in shutdown_delays(input, item) {
+            let annotations = value.entry_path(&["spec", "template", "metadata", "annotations"]);
+            *annotations.entry(&format!("{PREFIX}{ON_SIGTERM}.{container}")) = millis(delay).into();
+        }
+        value
+    }
+
+    /// Returns whether a container gets the drawn value for a key.
+    fn is_drawn(&self, behavior: &Behavior, key: &str) -> bool {
+        let is_for_all = key == KEYS[0] || key == ON_SIGTERM && self.is_sigterm_given;
+        from_profile(behavior, key).is_none() && (is_for_all || behavior.known_startup().is_none())
+    }
+
+    fn with_drawn(&self, item: &Item) -> Value {
         let mut value = item.applied();
-        let millis = |it: Duration| format!("{}ms", it.as_millis());
         if item.resource == Resource::SERVICES {
             set_default(
                 value.entry_path(&["metadata", "annotations"]),
@@ -99,7 +116,7 @@ impl Draw {
         for (key, drawn) in KEYS.iter().zip(&drawn) {
             let containers = item.containers().iter().zip(&item.behaviors);
             let unknown: Vec<&Value> =
-                containers.filter(|it| is_drawn(it.1, key)).map(|it| it.0).collect();
+                containers.filter(|it| self.is_drawn(it.1, key)).map(|it| it.0).collect();
             let shared = format!("{PREFIX}{key}");
             if unknown.len() == item.containers().len() {
                 set_default(annotations, &shared, drawn);
@@ -114,7 +131,7 @@ impl Draw {
 
     /// Returns the longest times of a workload and its Service.
     pub(crate) fn times(&self, workload: &Item, service: Option<&Item>) -> Times {
-        let value = self.annotate(workload);
+        let value = self.with_drawn(workload);
         let annotations = value.at_path(&["spec", "template", "metadata", "annotations"]);
         let longest = |key: &str| {
             let all = annotations.as_map().into_iter().flat_map(|it| it.iter());
@@ -137,17 +154,38 @@ impl Draw {
     }
 }
 
+fn millis(length: Duration) -> String {
+    format!("{}ms", length.as_millis())
+}
+
+/// Returns the name of each container that delays its own shutdown, the setting and the time.
+fn shutdown_delays<'a>(input: &Input, item: &'a Item) -> Vec<(&'a str, &'static str, Duration)> {
+    let containers = item.containers().iter().zip(&item.behaviors).filter(|_| item.is_workload());
+    let delays = containers.filter_map(|(container, behavior)| {
+        let name = container.at("name").text();
+        let is_open = behavior.stated(ON_SIGTERM).is_none_or(|it| it.origin == Origin::Catalog);
+        let (setting, delay) = shutdown::delay(input, item, container)?;
+        (is_open && ON_SIGTERM.len() + name.len() < NAME_MAX).then_some((name, setting, delay))
+    });
+    delays.collect()
+}
+
 /// Notes where a workload does not follow the ranges: its images, profiles and annotations.
-pub(crate) fn note_exceptions(
-    workload: &Item,
-    service: Option<&Item>,
-    name: &str,
-    notes: &mut Notes,
-) {
+pub(crate) fn note_exceptions(subject: &Subject, name: &str, notes: &mut Notes) {
+    let workload = subject.workload();
+    let service = subject.service();
+    let delays = shutdown_delays(&subject.input, workload);
+    for (container, setting, _) in &delays {
+        notes.add(texts::serves_after_sigterm(name, container, setting));
+    }
+    if majority::is_needed(&subject.input, workload) {
+        notes.add(texts::assumes_majority(name));
+    }
+    let keeps_shutdown = delays.is_empty() && !Draw::new(&subject.options, 1).is_sigterm_given;
     for (container, behavior) in workload.containers().iter().zip(&workload.behaviors) {
         let stated = KEYS.map(|key| from_profile(behavior, key));
         let is_changed = stated[2..].iter().flatten().any(|it| it.origin != Origin::Catalog);
-        if behavior.known_startup().is_some() && !is_changed {
+        if behavior.known_startup().is_some() && !is_changed && keeps_shutdown {
             notes.add(texts::known_image(container.at("image").text()));
         }
         for Fact { key, value, origin } in stated.into_iter().flatten() {

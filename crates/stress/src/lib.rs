@@ -26,10 +26,12 @@ mod driver;
 mod group;
 mod input;
 mod limits;
+mod majority;
 mod names;
 mod observer;
 pub mod output;
 mod protocol;
+mod release;
 mod render;
 mod report;
 mod run;
@@ -38,6 +40,7 @@ mod subject;
 mod suite;
 mod testbed;
 mod trial;
+mod verdict;
 mod words;
 mod workers;
 
@@ -241,7 +244,7 @@ impl StressTest {
         for warning in subject.warnings(&start.driver) {
             notes.leave_out(texts::reported(name, &warning));
         }
-        draw::note_exceptions(subject.workload(), subject.service(), name, notes);
+        draw::note_exceptions(subject, name, notes);
         subject.input.note_assumptions(notes);
         self.explored += 1;
     }

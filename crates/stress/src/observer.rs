@@ -1,7 +1,10 @@
-//! Watches a run, and gives each failure its cause.
+//! Watches a run, and collects the facts from which `verdict` gives each failure its cause.
 //!
 //! Invariant: a failure is unavoidable only if its request went to a pod that the disruption itself
 //! took down, before the nodes could know, and while another pod worked. Any other has a cause.
+
+mod facts;
+mod outcome;
 
 use std::net::Ipv4Addr;
 use std::time::Duration;
@@ -10,76 +13,25 @@ use super::cause::Cause;
 use super::census::{self, Census};
 use super::draw::Times;
 use super::driver::Driver;
-use super::subject::{Subject, Trouble};
-use super::words::{Words, in_each};
+use super::release;
+use super::subject::Subject;
+use super::verdict::{self, Ending, Facts, Request, Target};
+use super::words::{Words, both, in_each};
 use orrery_api::labels::Selector;
 use orrery_api::types::Pod;
 use orrery_api::{Key, Object, Resource};
 use orrery_cluster::steady::{Cause as RequestCause, Failure, Symptom};
 use orrery_cluster::{Moment, Time};
+use orrery_i18n::stress as texts;
 use orrery_sim::{SharedSort, VecMap};
 use orrery_view::stress::{Disruption, Mark, Run};
 
+pub(crate) use outcome::{Incident, Outcome};
+
 /// The time that a change of a pod's status takes to reach its EndpointSlice, with a margin.
 const ENDPOINT_MARGIN: Duration = Duration::from_secs(1);
-/// The shortest outage that counts as down if no pod works, and even though pods are ready.
-const DOWN_MIN: Duration = Duration::from_secs(1);
-const DOWN_WHILE_READY_MIN: Duration = Duration::from_secs(5);
 
-/// The failures of one run that have one cause.
-#[derive(Clone, Debug)]
-pub(crate) struct Incident {
-    pub cause: Cause,
-    pub count: u64,
-    /// What the cluster said about one of them.
-    pub evidence: Words,
-    /// Whether that one only came along, as a request to the last pod that stops does in an outage.
-    is_incidental: bool,
-}
-
-#[derive(Clone, Debug)]
-pub(crate) struct Outcome {
-    pub run: Run,
-    pub incidents: Vec<Incident>,
-    pub is_recovered: bool,
-    /// Whether an outage lasted to the end of the run.
-    pub stays_down: bool,
-    /// The time from the first unavoidable failure to the last.
-    pub unavoidable: Duration,
-    /// The moment of the first failure that decides the mark, and the number of that request.
-    pub opening: (Moment, Option<u64>),
-}
-
-impl Outcome {
-    /// Returns the outcome of a seed whose workload fails without a disruption.
-    pub(crate) fn of_trouble(trouble: &Trouble, now: Moment) -> Self {
-        let (cause, evidence, failure) = match trouble {
-            Trouble::Dangling(evidence) => (Cause::SelectsNoPod, evidence.clone(), None),
-            Trouble::NeverUp(evidence) => (Cause::NeverUp, evidence.clone(), None),
-            Trouble::NoHttp => (Cause::NeverServes, Words::default(), None),
-            Trouble::Fails(failure) => {
-                let is_slow =
-                    matches!(failure.cause, RequestCause::CpuStarved | RequestCause::SlowResponse);
-                let cause = if is_slow { Cause::Overload } else { Cause::NeverServes };
-                (cause, in_each(|_| failure.to_string()), Some(1))
-            }
-        };
-        Self {
-            run: Run::new(Mark::NeverUp, 0, Duration::ZERO),
-            incidents: vec![Incident { cause, count: 1, evidence, is_incidental: false }],
-            is_recovered: false,
-            stays_down: true,
-            unavoidable: Duration::ZERO,
-            opening: (now, failure),
-        }
-    }
-
-    pub(crate) fn incident(&self, cause: Cause) -> Option<&Incident> {
-        self.incidents.iter().find(|it| it.cause == cause)
-    }
-}
-
-/// A stretch of time in which no pod worked.
+/// A stretch of time in which fewer pods worked than the workload needs.
 struct Outage {
     from: Time,
     until: Option<Time>,
@@ -88,12 +40,12 @@ struct Outage {
 
 pub(crate) struct Observer<'a> {
     subject: &'a Subject,
-    disruption: Disruption,
+    pub facts: Facts,
     times: Times,
     selector: Option<Selector>,
     pub census: Census,
     /// The census before the disruption.
-    before: Census,
+    pub before: Census,
     began: Moment,
     /// The version of the pods at the last census.
     version: u64,
@@ -101,13 +53,15 @@ pub(crate) struct Observer<'a> {
     victims: Vec<Object>,
     /// The time by which the API showed that all of them were down.
     noticed: Option<Time>,
-    /// Whether a pod of the broken release has been ready.
-    has_passed_broken: bool,
-    /// For each address that a pod behind the Service has had, whether the last was the workload's.
-    is_own: VecMap<Ipv4Addr, bool>,
+    /// The fewest pods that have worked, and the first moment with so few.
+    fewest: (usize, Moment),
+    /// For each address that a pod behind the Service has had, whose pod had it last.
+    owners: VecMap<Ipv4Addr, Target>,
     /// For each address, the last time at which its pod was seen terminating.
     stopping: VecMap<Ipv4Addr, Time>,
     outages: Vec<Outage>,
+    /// The number of the last failed request that has been read.
+    read: u64,
     /// The time at which each failed request was sent, and the interval of its stream.
     failed: Vec<(Time, Duration)>,
     pub last_failure: Time,
@@ -128,7 +82,8 @@ impl<'a> Observer<'a> {
         let census = Census::take(driver, &subject.input, subject.workload(), selector.as_ref());
         Self {
             subject,
-            disruption,
+            facts: facts::at_start(subject, driver, disruption, &census),
+            fewest: (census.working, driver.cluster.moment()),
             times,
             selector,
             before: census.clone(),
@@ -137,8 +92,8 @@ impl<'a> Observer<'a> {
             version: 0,
             victims: Vec::new(),
             noticed: None,
-            has_passed_broken: false,
-            is_own: VecMap::default(),
+            read: driver.cluster.steady_traffic().history.failed,
+            owners: VecMap::default(),
             stopping: VecMap::default(),
             outages: Vec::new(),
             failed: Vec::new(),
@@ -165,14 +120,16 @@ impl<'a> Observer<'a> {
         while driver.cluster.step(until, &mut ()) {
             // The history keeps only its latest failures, so each event's are read at once.
             let history = &driver.cluster.steady_traffic().history;
-            if history.failed > self.failed.len() as u64 {
+            if history.failed > self.read {
                 has_changed |= self.refresh(driver);
-                for number in self.failed.len() as u64 + 1..=history.failed {
-                    history
-                        .failure(number)
-                        .into_iter()
-                        .for_each(|it| self.add_failure(driver, it, number));
+                for number in self.read + 1..=history.failed {
+                    if let Some(failure) =
+                        history.failure(number).filter(|it| !self.is_of_callee(it))
+                    {
+                        self.add_failure(driver, failure, number);
+                    }
                 }
+                self.read = history.failed;
             }
         }
         driver.wait(until.since(driver.cluster.now()));
@@ -194,7 +151,8 @@ impl<'a> Observer<'a> {
         let (subject, now) = (self.subject, driver.cluster.now());
         self.census =
             Census::take(driver, &subject.input, subject.workload(), self.selector.as_ref());
-        self.has_passed_broken |= self.census.ready.iter().any(census::is_broken);
+        self.facts.has_restarts = self.has_restarts();
+        self.facts.has_passed_broken |= self.census.ready.iter().any(census::is_broken);
         let is_seen_down = |victim: &Object| {
             pod(driver, &victim.key()).is_none_or(|it| {
                 it.uid() != victim.uid()
@@ -206,21 +164,27 @@ impl<'a> Observer<'a> {
             self.noticed = Some(now);
         }
         // A crashed container may be back before its pod's status has shown that it was gone.
-        if self.disruption == Disruption::Crash && self.noticed.is_none() {
+        if self.facts.disruption == Disruption::Crash && self.noticed.is_none() {
             self.census.working = self.census.working.saturating_sub(1);
         }
-        for (pods, is_own) in [(&self.census.others, false), (&self.census.pods, true)] {
-            self.is_own.extend(pods.iter().filter_map(address).map(|it| (it, is_own)));
+        for pod in &self.census.others {
+            let owner = if census::is_of_job(pod) { Target::Job } else { Target::OtherWorkload };
+            self.owners.extend(address(pod).map(|it| (it, owner)));
         }
+        self.owners
+            .extend(self.census.pods.iter().filter_map(address).map(|it| (it, Target::Live)));
         let deleted = self.census.pods.iter().filter(|it| it.meta().is_deleting());
         self.stopping.extend(deleted.filter_map(address).map(|it| (it, now)));
-        match (self.outages.last_mut().filter(|it| it.until.is_none()), self.census.working) {
-            (Some(outage), 1..) => outage.until = Some(now),
-            (None, 0) => {
-                let cause = self.cause_of_outage();
+        if self.census.working < self.fewest.0 {
+            self.fewest = (self.census.working, driver.cluster.moment());
+        }
+        let is_down = self.is_down();
+        match self.outages.last_mut().filter(|it| it.until.is_none()) {
+            Some(outage) if !is_down => outage.until = Some(now),
+            None if is_down => {
+                let cause = self.facts.cause_of_outage();
                 self.outages.push(Outage { from: now, until: None, cause });
-                // Without requests, the outage itself is the failure.
-                if self.selector.is_none() {
+                if self.is_judged_by_pods() {
                     self.add_incident(cause, None, (driver.cluster.moment(), None));
                 }
             }
@@ -228,8 +192,17 @@ impl<'a> Observer<'a> {
         }
     }
 
+    fn is_down(&self) -> bool {
+        self.census.working < self.facts.needed()
+    }
+
+    /// Returns whether an outage is itself the failure, because no request would show it.
+    fn is_judged_by_pods(&self) -> bool {
+        self.selector.is_none() || self.facts.needs_majority && !self.outages.is_empty()
+    }
+
     /// Returns whether a container of a working version has restarted by itself.
-    pub(crate) fn has_restarts(&self) -> bool {
+    fn has_restarts(&self) -> bool {
         let is_spared = |pod: &&Object| {
             !census::is_broken(pod) && self.victims.iter().all(|it| it.uid() != pod.uid())
         };
@@ -239,91 +212,46 @@ impl<'a> Observer<'a> {
         })
     }
 
-    fn cause_of_outage(&self) -> Cause {
-        let is_single = self.before.working <= 1;
-        let is_deployment = self.subject.workload().resource == Resource::DEPLOYMENTS;
-        let has_restarted = self.has_restarts();
-        match self.disruption {
-            Disruption::BrokenRelease if self.has_passed_broken => {
-                self.cause_of_probe(Cause::ShallowProbe)
-            }
-            Disruption::Spike => Cause::Overload,
-            Disruption::RollingUpdate | Disruption::BrokenRelease
-                if is_deployment && !has_restarted =>
-            {
-                Cause::ReplacedAtOnce
-            }
-            _ if is_single => Cause::SingleReplica,
-            _ if has_restarted => Cause::Restarts,
-            Disruption::RollingUpdate | Disruption::BrokenRelease => Cause::ReplacedAtOnce,
-            Disruption::Drain => Cause::NoBudget,
-            Disruption::NodeLoss | Disruption::ZoneLoss => Cause::NoSpread,
-            _ => Cause::Restarts,
-        }
+    /// Returns whether a request failed at another Service, whose workload has runs of its own.
+    fn is_of_callee(&self, failure: &Failure) -> bool {
+        let call = failure.spans.get(failure.root).filter(|it| it.caller.is_some());
+        let called = call.and_then(|it| it.service.as_ref());
+        called.is_some_and(|key| self.subject.service().is_none_or(|it| it.key() != *key))
     }
 
-    /// Returns the cause of a request to a pod that should not have got it: `with_probe`, unless
-    /// no probe kept it away or the Service ignores the probe.
-    fn cause_of_probe(&self, with_probe: Cause) -> Cause {
-        match self.subject.server().1.at("readinessProbe").is_null() {
-            _ if self.publishes_unready() => Cause::UnreadyPublished,
-            true => Cause::NoProbe,
-            false => with_probe,
-        }
-    }
-
-    fn publishes_unready(&self) -> bool {
-        self.subject.service().is_some_and(|it| it.publishes_unready())
-    }
-
-    /// Returns the cause of a failed request; `None` if it was unavoidable.
-    fn cause_of(&self, driver: &Driver, failure: &Failure) -> Option<Cause> {
-        // The rules follow the end of an outage late too.
-        let lag = self.times.lag + ENDPOINT_MARGIN;
+    /// Collects the facts of a failed request.
+    fn request(&self, driver: &Driver, failure: &Failure) -> Request {
+        // The rules follow every change late.
+        let is_soon_after = |at: Time| failure.sent <= at + self.times.lag + ENDPOINT_MARGIN;
         let is_cause = |outage: &&Outage| match failure.cause {
             RequestCause::NoEndpoints => true,
             RequestCause::NotListeningYet => false,
-            _ => {
-                outage.from <= failure.sent
-                    && outage.until.is_none_or(|end| failure.sent <= end + lag)
-            }
+            _ => outage.from <= failure.sent && outage.until.is_none_or(is_soon_after),
         };
-        if let Some(outage) = self.outages.iter().rfind(is_cause) {
-            return Some(outage.cause);
-        }
+        let local_call = failure.spans.get(failure.root).filter(|it| it.service.is_none());
+        let caller = local_call.and_then(|it| it.caller.as_ref());
         let backend = failure.backend.as_ref();
-        let is_to_victim =
-            self.victims.iter().any(|it| backend.is_some_and(|to| Some(to.ip) == address(it)));
-        let is_early = self.noticed.is_none_or(|at| failure.sent <= at + lag);
-        if is_to_victim && is_early {
-            return None;
-        }
-        if backend.is_some_and(|it| self.is_own.get(&it.ip) == Some(&false)) {
-            return Some(Cause::OtherWorkload);
-        }
+        let ip = caller.map_or(backend.map(|it| it.ip), address);
+        let name = caller.map(Object::name).or(backend.and_then(|it| it.name.as_deref()));
         let namespace = self.subject.workload().namespace();
-        let server = backend.and_then(|it| pod(driver, &Key::new(namespace, it.name.as_ref()?)));
+        let server = name.and_then(|it| pod(driver, &Key::new(namespace, it)));
         let was_deleted = server.is_none_or(|it| it.meta().is_deleting());
-        let is_refused = failure.symptom == Symptom::Refused;
-        let stopped = backend.and_then(|it| self.stopping.get(&it.ip)).filter(|_| is_refused);
-        Some(match failure.cause {
-            RequestCause::CpuStarved | RequestCause::SlowResponse => Cause::Overload,
-            _ if self.publishes_unready() => Cause::UnreadyPublished,
-            RequestCause::StaleRule if !self.has_restarts() => Cause::StopsEarly,
+        let stopped = ip.and_then(|it| self.stopping.get(&it).copied());
+        let is_deleted = match failure.cause {
+            _ if caller.is_some() => was_deleted,
+            RequestCause::StaleRule if !self.facts.has_restarts => true,
+            RequestCause::InFlightAtExit => was_deleted,
             // On a node's network, a deleted pod leaves its address to the node or to the next pod.
-            _ if stopped.is_some_and(|at| failure.sent <= *at + lag) => Cause::StopsEarly,
-            RequestCause::InFlightAtExit if was_deleted => Cause::StopsEarly,
-            _ if self.has_passed_broken => self.cause_of_probe(Cause::ShallowProbe),
-            _ if self.has(Cause::Overload) => Cause::Overload,
-            _ if self.has_restarts() => Cause::Restarts,
-            RequestCause::NotListeningYet => self.cause_of_probe(Cause::ReadyTooEarly),
-            RequestCause::InFlightAtExit | RequestCause::ContainerDown => Cause::Restarts,
-            _ => Cause::Other,
-        })
-    }
-
-    fn has(&self, cause: Cause) -> bool {
-        self.incidents.iter().any(|it| it.cause == cause)
+            _ => failure.symptom == Symptom::Refused && stopped.is_some_and(is_soon_after),
+        };
+        let is_victim = ip.is_some() && self.victims.iter().any(|it| address(it) == ip);
+        let target = match ip.and_then(|it| self.owners.get(&it).copied()).unwrap_or(Target::Live) {
+            _ if is_victim && self.noticed.is_none_or(is_soon_after) => Target::Victim,
+            Target::Live if is_deleted => Target::Deleted,
+            owner => owner,
+        };
+        let outage = self.outages.iter().rfind(is_cause).map(|it| it.cause);
+        Request { cause: failure.cause, target, is_within_pod: caller.is_some(), outage }
     }
 
     fn add_failure(&mut self, driver: &Driver, failure: &Failure, number: u64) {
@@ -331,7 +259,7 @@ impl<'a> Observer<'a> {
         self.failed.push((failure.sent, Duration::from_secs(1) / failure.plan.rate));
         self.last_failure = failure.ended;
         self.first_failure.get_or_insert(opening);
-        match self.cause_of(driver, failure) {
+        match self.facts.cause_of_request(self.request(driver, failure)) {
             Some(cause) => self.add_incident(cause, Some(failure), opening),
             None => {
                 let (first, last) = self.unavoidable.unwrap_or((failure.sent, failure.sent));
@@ -347,6 +275,7 @@ impl<'a> Observer<'a> {
         opening: (Moment, Option<u64>),
     ) {
         self.first_incident.get_or_insert(opening);
+        self.facts.is_overloaded |= cause == Cause::Overload;
         let is_stopping = |it: &Failure| {
             matches!(it.cause, RequestCause::StaleRule | RequestCause::InFlightAtExit)
         };
@@ -366,9 +295,9 @@ impl<'a> Observer<'a> {
         }
     }
 
-    /// Returns the longest time in which every request failed, or without traffic, no pod worked.
+    /// Returns the longest time in which every request failed, or in which too few pods worked.
     fn longest_outage(&mut self, now: Time) -> Duration {
-        if self.selector.is_none() {
+        if self.is_judged_by_pods() {
             let lengths = self.outages.iter().map(|it| it.until.unwrap_or(now).since(it.from));
             return lengths.max().unwrap_or_default();
         }
@@ -385,33 +314,55 @@ impl<'a> Observer<'a> {
         is_recovered: bool,
         stuck: Option<(Cause, Words)>,
     ) -> Outcome {
-        let (outage, end) = (self.longest_outage(driver.cluster.now()), driver.cluster.moment());
-        let down_min = match self.selector {
-            None => Duration::ZERO,
-            Some(_) if self.outages.is_empty() => DOWN_WHILE_READY_MIN,
-            Some(_) => DOWN_MIN,
+        let ending = Ending {
+            has_traffic: !self.is_judged_by_pods(),
+            has_outage: !self.outages.is_empty(),
+            longest_outage: self.longest_outage(driver.cluster.now()),
+            is_stuck: stuck.is_some(),
+            has_avoidable_failure: !self.incidents.is_empty(),
+            has_failure: !self.failed.is_empty(),
         };
-        let mark = match () {
-            () if !self.incidents.is_empty() && outage >= down_min => Mark::Down,
-            () if stuck.is_some() => Mark::Stuck,
-            () if !self.incidents.is_empty() => Mark::Dropped,
-            () if !self.failed.is_empty() => Mark::Unavoidable,
-            () => Mark::NoFailure,
-        };
+        let mark = ending.mark();
+        // An outage that no request has met still stopped most pods.
+        let shortage = self.facts.cause_of_shortage(self.fewest.0.max(1));
+        if let Some(cause) =
+            shortage.filter(|cause| self.incidents.iter().all(|it| it.cause != *cause))
+        {
+            let evidence = both(texts::ready_pods_fell(self.before.working, self.fewest.0));
+            self.incidents.push(Incident::new(cause, evidence));
+            self.first_incident.get_or_insert((self.fewest.1, None));
+        }
+        self.incidents.extend(stuck.map(|(cause, evidence)| Incident::new(cause, evidence)));
         let opening = self.first_incident.or(self.first_failure).unwrap_or((self.began, None));
-        self.incidents.extend(stuck.map(|(cause, evidence)| Incident {
-            cause,
-            count: 1,
-            evidence,
-            is_incidental: false,
-        }));
-        Outcome {
-            run: Run::new(mark, self.failed.len() as u64, outage),
-            incidents: self.incidents,
+        let mut outcome = Outcome {
+            run: Run::new(mark, self.failed.len() as u64, ending.longest_outage),
+            incidents: std::mem::take(&mut self.incidents),
             is_recovered,
-            stays_down: self.census.working == 0,
+            stays_down: self.is_down(),
             unavoidable: self.unavoidable.map_or(Duration::ZERO, |(first, last)| last.since(first)),
-            opening: if mark == Mark::Stuck { (end, None) } else { opening },
+            opening: if mark == Mark::Stuck { (driver.cluster.moment(), None) } else { opening },
+        };
+        self.trace_to_faults(&mut outcome, driver);
+        outcome
+    }
+
+    /// Leaves one incident for each fault, with the evidence that shows it best.
+    fn trace_to_faults(&self, outcome: &mut Outcome, driver: &Driver) {
+        if let Some(Outage { cause, .. }) = self.outages.first() {
+            outcome.merge(*cause, |minor| verdict::is_part_of_outage(minor, *cause));
+            if self.facts.needs_majority && !self.facts.has_passed_broken {
+                let lost =
+                    texts::majority_lost(self.facts.pods, self.fewest.0, self.facts.needed());
+                outcome.explain(*cause, both(lost));
+            }
+        }
+        if let Some(item) = release::recreated(self.subject) {
+            outcome.explain(Cause::RecreatedByTool, release::evidence(item));
+        }
+        if outcome.incident(Cause::StopsEarly).is_some()
+            && facts::has_failed_hook(self.subject, driver, &self.before, self.times)
+        {
+            outcome.merge(Cause::PreStopFails, |minor| minor == Cause::StopsEarly);
         }
     }
 }

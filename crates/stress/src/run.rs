@@ -1,17 +1,22 @@
 //! One run: a disruption is applied to the start of a seed, until recovery or for ten minutes.
 
+mod placement;
+
 use std::time::Duration;
 
 use super::cause::Cause;
-use super::census::{self, BROKEN, Census, RELEASE};
+use super::census::{self, Census, RELEASE};
+use super::draw::Draw;
 use super::driver::{Driver, PATIENCE, TICK};
 use super::observer::{Observer, Outcome};
+use super::release::{self, Version};
 use super::subject::{Start, Subject, last_line};
-use super::words::{Words, in_each};
+use super::words::{Words, both, in_each};
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Timestamp, Value};
-use orrery_cluster::{Command, Machine, Time};
-use orrery_diagnosis::shell::{namespace_flag, word};
+use orrery_cluster::{Command, Time};
+use orrery_diagnosis::shell::word;
+use orrery_i18n::stress as texts;
 use orrery_view::stress::Disruption;
 
 const SPIKE_FACTOR: u32 = 10;
@@ -22,6 +27,12 @@ const STALL: Duration = Duration::from_secs(300);
 const STALLED_RELEASE_MARGIN: Duration = Duration::from_secs(30);
 /// The number of a drain's latest errors among which the workload's pods are looked for.
 const ERRORS_MAX: usize = 50;
+/// The longest time for which a release waits for its Jobs.
+const JOB_PATIENCE: Duration = Duration::from_secs(120);
+/// One seed in this many meets a disruption in its harsher form, starting with `FIRST_HARSH_SEED`:
+/// its drains overlap, and it loses its node or zone after earlier rollouts.
+const HARSH_PERIOD: u32 = 4;
+const FIRST_HARSH_SEED: u32 = 3;
 const MARGIN: Duration = Duration::from_secs(2);
 
 /// Plays a run. Returns its outcome and its cluster; `None` if the disruption finds no target.
@@ -31,31 +42,52 @@ pub(crate) fn play(
     disruption: Disruption,
     seed: u32,
 ) -> Option<(Outcome, Driver)> {
-    let driver = start.driver.clone();
+    let mut driver = start.driver.clone();
     if let Some(trouble) = &start.trouble {
         return Some((Outcome::of_trouble(trouble, driver.cluster.moment()), driver));
     }
-    let (observer, now) =
-        (Observer::new(subject, &driver, disruption, start.times), driver.cluster.now());
+    let draw = Draw::new(&subject.options, seed);
+    let is_harsh = seed % HARSH_PERIOD == FIRST_HARSH_SEED;
+    let mut drifted = None;
+    if is_harsh
+        && matches!(disruption, Disruption::NodeLoss | Disruption::ZoneLoss)
+        && let Some((later, unit)) =
+            placement::drift(subject, &driver, disruption, &draw, start.times)
+    {
+        driver = later;
+        drifted = Some(both(texts::spread_drifted(unit.trim_start_matches("zone/"))));
+    }
+    let jobs = match disruption {
+        Disruption::RollingUpdate => release::prepare_jobs(subject, &mut driver),
+        _ => Vec::new(),
+    };
+    let observer = Observer::new(subject, &driver, disruption, start.times);
+    let now = driver.cluster.now();
     let release_patience =
         start.times.startup + subject.probe_time() + subject.min_ready() + STALLED_RELEASE_MARGIN;
     let mut run = Run {
         release_patience,
+        drains_overlap: is_harsh && !observer.facts.has_budget,
         subject,
         start,
         disruption,
         driver,
         observer,
         began: now,
-        stage: 0,
+        drained: Vec::new(),
+        is_over: false,
         progressed: now,
         is_refused: false,
     };
-    run.begin(seed as usize)?;
+    run.begin(seed as usize, &draw, &jobs)?;
     let is_recovered = run.play();
     let stuck = if is_recovered { None } else { run.stuck() };
     let Run { observer, driver, .. } = run;
-    Some((observer.finish(&driver, is_recovered, stuck), driver))
+    let mut outcome = observer.finish(&driver, is_recovered, stuck);
+    if let Some(evidence) = drifted {
+        outcome.explain(Cause::NoSpread, evidence);
+    }
+    Some((outcome, driver))
 }
 
 struct Run<'a> {
@@ -65,8 +97,12 @@ struct Run<'a> {
     driver: Driver,
     observer: Observer<'a>,
     began: Time,
-    /// The number of workers that a drain has dealt with, or 1 once a spike is over.
-    stage: usize,
+    /// The workers whose drains have begun.
+    drained: Vec<String>,
+    /// Whether a drain begins while the pods of the last one are still stopping.
+    drains_overlap: bool,
+    /// Whether the drains or the spike have ended.
+    is_over: bool,
     /// The last time at which a pod was created or went away, or a drain moved on.
     progressed: Time,
     /// Whether a drain has ended with an error.
@@ -80,20 +116,18 @@ impl Run<'_> {
         &self.observer.census
     }
 
-    fn worker_of(&self, pod: &Object) -> Option<&Machine> {
-        self.subject.testbed.workers.iter().find(|it| it.name == census::node_of(pod))
-    }
-
-    fn begin(&mut self, seed: usize) -> Option<()> {
+    fn begin(&mut self, seed: usize, draw: &Draw, jobs: &[Value]) -> Option<()> {
+        let unit = |pod: &Object| placement::unit_of(self.subject, self.disruption, pod);
         let ready = &self.census().ready;
         let in_turn = || ready.iter().cycle().skip(seed).take(ready.len());
         let (command, victims): (Command, Vec<Object>) = match self.disruption {
-            Disruption::RollingUpdate | Disruption::BrokenRelease => (self.update(), Vec::new()),
+            Disruption::RollingUpdate | Disruption::BrokenRelease => {
+                let is_broken = self.disruption == Disruption::BrokenRelease;
+                let version = if is_broken { Version::Broken } else { Version::Working(2) };
+                release::begin(self.subject, &mut self.driver, draw, version, jobs);
+                return Some(());
+            }
             Disruption::NodeLoss | Disruption::ZoneLoss => {
-                let unit = |pod: &Object| match self.disruption {
-                    Disruption::NodeLoss => Some(self.worker_of(pod)?.name.to_string()),
-                    _ => Some(format!("zone/{}", self.worker_of(pod)?.zone()?)),
-                };
                 let host = in_turn().find_map(unit)?;
                 let pods = self.driver.list(Resource::PODS, self.subject.workload().namespace());
                 let victims =
@@ -112,33 +146,11 @@ impl Run<'_> {
                 let rate = self.subject.options.rate * SPIKE_FACTOR;
                 (Command::Type { line: self.subject.traffic(rate, self.start.times)? }, Vec::new())
             }
-            _ => return in_turn().find_map(|pod| self.worker_of(pod)).map(drop),
+            _ => return in_turn().find_map(unit).map(drop),
         };
         self.driver.execute(command);
         self.observer.set_victims(&self.driver, victims);
         Some(())
-    }
-
-    /// Returns the command that changes the pod template.
-    fn update(&self) -> Command {
-        let mut annotations = Value::map([(RELEASE, "2".into())]);
-        if self.disruption == Disruption::BrokenRelease {
-            annotations = Value::map([(RELEASE, BROKEN.into())]);
-            let own =
-                self.subject.workload().spec().at_path(&["template", "metadata", "annotations"]);
-            let own =
-                own.as_map().into_iter().flat_map(|it| it.iter()).map(|(key, _)| key.as_str());
-            let status = "orrery.sim/status";
-            own.filter(|key| key.starts_with(status))
-                .chain([status])
-                .for_each(|key| *annotations.entry(key) = "500".into());
-        }
-        let mut patch = Value::Null;
-        *patch.entry_path(&["spec", "template", "metadata", "annotations"]) = annotations;
-        let workload = self.subject.workload();
-        let target = word(&format!("{}/{}", workload.resource.info().singular, workload.name()));
-        let (namespace, patch) = (namespace_flag(workload.namespace()), word(&patch.to_json()));
-        Command::Type { line: format!("kubectl patch {target}{namespace} -p {patch}") }
     }
 
     /// Plays to the end. Returns whether the workload has recovered.
@@ -150,6 +162,9 @@ impl Run<'_> {
             let is_over = self.go_on();
             if self.observer.advance(&mut self.driver, TICK) {
                 self.progressed = self.driver.cluster.now();
+                if self.subject.is_flooded(&self.driver) {
+                    return false;
+                }
             }
             let now = self.driver.cluster.now();
             if self.disruption == Disruption::BrokenRelease && self.has_release_ended() {
@@ -166,12 +181,17 @@ impl Run<'_> {
     /// Issues the disruption's next command if it is due. Returns whether none is left.
     fn go_on(&mut self) -> bool {
         match self.disruption {
+            _ if self.is_over => true,
+            Disruption::RollingUpdate => {
+                !self.census().others.iter().any(census::is_of_job)
+                    || self.driver.cluster.now() >= self.began + JOB_PATIENCE
+            }
             Disruption::Drain => self.drain(),
-            Disruption::Spike if self.stage == 0 => {
+            Disruption::Spike => {
                 if self.driver.cluster.now() >= self.began + SPIKE_LENGTH {
                     let line = self.subject.traffic(self.subject.options.rate, self.start.times);
                     line.into_iter().for_each(|line| self.driver.type_line(line));
-                    self.stage = 1;
+                    self.is_over = true;
                 }
                 false
             }
@@ -184,26 +204,40 @@ impl Run<'_> {
         if self.driver.cluster.terminal().busy() || self.is_refused {
             return false;
         }
-        let workers = &self.subject.testbed.workers;
-        if self.stage > workers.len() {
-            return true;
-        }
-        if matches!(self.driver.result(), Some(Err(_))) {
+        if !self.drained.is_empty() && matches!(self.driver.result(), Some(Err(_))) {
             self.is_refused = true;
             return false;
         }
-        let has_pod = |at: &usize| {
-            self.census().pods.iter().any(|it| census::node_of(it) == workers[*at].name)
+        self.progressed = self.driver.cluster.now();
+        let Some(name) = self.next_to_drain() else {
+            self.is_over = true;
+            return true;
         };
-        let next = (self.stage..workers.len()).find(has_pod);
-        (self.stage, self.progressed) =
-            (next.unwrap_or(workers.len()) + 1, self.driver.cluster.now());
-        if let Some(node) = next.map(|at| word(&workers[at].name)) {
-            let flags = "--ignore-daemonsets --delete-emptydir-data --force";
-            self.driver
-                .type_line(format!("kubectl drain {node} {flags} && kubectl uncordon {node}"));
+        let node = word(&name);
+        let flags = "--ignore-daemonsets --delete-emptydir-data --force";
+        // The terminal runs one command at a time, so a drain that overlaps stops waiting.
+        let then = if self.drains_overlap { "--timeout=1s;" } else { "&&" };
+        self.driver
+            .type_line(format!("kubectl drain {node} {flags} {then} kubectl uncordon {node}"));
+        self.drained.push(name);
+        false
+    }
+
+    /// Returns the worker with the most ready pods, so that the result does not depend on where
+    /// the pods' names happened to place them. Overlapping drains end once they have met most pods.
+    fn next_to_drain(&self) -> Option<String> {
+        let count = |pods: &[Object], node: &str| {
+            pods.iter().filter(|it| census::node_of(it) == node).count()
+        };
+        let first = &self.observer.before.ready;
+        let met: usize = self.drained.iter().map(|it| count(first, it)).sum();
+        if self.drains_overlap && 2 * met > first.len() {
+            return None;
         }
-        next.is_none()
+        let names = self.subject.testbed.workers.iter().map(|it| it.name.to_string());
+        let left =
+            names.filter(|it| !self.drained.contains(it) && count(&self.census().pods, it) > 0);
+        left.rev().max_by_key(|it| count(&self.census().ready, it))
     }
 
     fn is_recovered(&self) -> bool {
@@ -252,11 +286,23 @@ impl Run<'_> {
         let diagnosis = || self.subject.diagnosis(&self.driver);
         let is_draining = self.is_refused || self.driver.cluster.terminal().busy();
         match self.disruption {
-            _ if !is_stalled && !self.is_refused => None,
-            Disruption::RollingUpdate if self.observer.has_restarts() => {
+            _ if !is_stalled && !self.is_refused && !self.subject.is_flooded(&self.driver) => None,
+            Disruption::RollingUpdate if self.observer.facts.has_restarts => {
                 Some((Cause::Restarts, diagnosis()))
             }
-            Disruption::RollingUpdate => Some((Cause::RolloutStuck, diagnosis())),
+            Disruption::RollingUpdate => {
+                let diagnosis = match self.driver.result() {
+                    Some(Err(output)) => in_each(|_| last_line(&output)),
+                    _ => diagnosis(),
+                };
+                let mut deleted = release::deleted(self.subject);
+                Some(
+                    match deleted.find(|it| diagnosis[0].contains(&format!("\"{}\"", it.name()))) {
+                        Some(hook) => (Cause::RecreatedByTool, release::evidence(hook)),
+                        None => (Cause::RolloutStuck, diagnosis),
+                    },
+                )
+            }
             Disruption::Drain if is_draining => {
                 let output = self.driver.output();
                 let mut errors = output.lines().rev().filter(|line| line.starts_with("error"));

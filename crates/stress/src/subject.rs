@@ -359,7 +359,7 @@ impl Subject {
         let annotated = |has_pods: bool| -> Vec<Value> {
             self.members()
                 .filter(|it| it.has_pods() == has_pods)
-                .map(|it| draw.annotate(it))
+                .map(|it| draw.annotate(&self.input, it))
                 .collect()
         };
         let (mut setup, workloads) = (annotated(false), annotated(true));

@@ -9,8 +9,9 @@ use super::cause::Cause;
 use super::observer::Outcome;
 use super::run;
 use super::subject::{Start, Subject};
+use super::verdict::{self, Impact};
 use orrery_i18n::{Texts, stress as texts};
-use orrery_view::stress::{Disruption, Severity};
+use orrery_view::stress::{Disruption, Mark, Severity};
 
 /// Calls a job once with each number below the count, on any threads, and returns when all have.
 pub type Executor<'a> = &'a dyn Fn(usize, &(dyn Fn(usize) + Sync));
@@ -43,6 +44,16 @@ impl Trial {
         self.done += count;
         if self.is_finished() {
             self.starts = Vec::new();
+            self.merge_symptoms();
+        }
+    }
+
+    /// Gives one cause to a fault that has shown in different ways in different runs.
+    fn merge_symptoms(&mut self) {
+        for main in self.causes() {
+            for outcome in self.outcomes.iter_mut().filter_map(OnceLock::get_mut).flatten() {
+                outcome.merge(main, |minor| verdict::is_symptom_of(minor, main));
+            }
         }
     }
 
@@ -75,23 +86,45 @@ impl Trial {
         })
     }
 
-    /// Returns the causes of the failures so far, in the order of the rows that first have them.
+    /// Returns the causes so far: those at rest, then in the order of the rows that first have them.
     pub(crate) fn causes(&self) -> Vec<Cause> {
-        let mut causes = Vec::new();
+        let mut causes = self.subject.faults_at_rest().iter().map(|it| it.cause).collect();
         for incident in self.outcomes().flat_map(|(.., outcome)| &outcome.incidents) {
             super::words::push_new(&mut causes, incident.cause);
         }
         causes
     }
 
-    /// Returns how much the finding of a cause matters.
+    /// Returns how much the finding of a cause matters: as much as its worst run.
     pub(crate) fn severity(&self, cause: Cause) -> Severity {
-        let mut runs = self.outcomes().filter(|(.., it)| it.incident(cause).is_some());
-        if runs.any(|(.., it)| it.stays_down) { Severity::Error } else { Severity::Warning }
+        let subject = &self.subject;
+        if let Some(fault) = subject.fault_at_rest(cause) {
+            return fault.severity;
+        }
+        let is_chosen = match cause {
+            Cause::SingleReplica => subject.must_run_once() || subject.keeps_own_data(),
+            Cause::ReplacedAtOnce => {
+                subject.workload().spec().at("strategy").at("type").text() == "Recreate"
+            }
+            _ => false,
+        };
+        let serves_users = subject.serves_users();
+        let can_work = self.outcomes().any(|(.., it)| it.run.mark != Mark::NeverUp);
+        let runs = self.outcomes().filter(|(.., it)| it.incident(cause).is_some());
+        let impacts = runs.map(|(disruption, _, outcome)| Impact {
+            cause,
+            disruption,
+            mark: outcome.run.mark,
+            serves_users,
+            is_chosen,
+            can_work,
+        });
+        impacts.map(Impact::severity).max().unwrap_or_default()
     }
 
-    /// Returns the number of runs that have failures of a cause.
+    /// Returns the number of runs that have failures of a cause. A fault at rest has at least one.
     pub(crate) fn runs_with(&self, cause: Cause) -> usize {
-        self.outcomes().filter(|(.., outcome)| outcome.incident(cause).is_some()).count()
+        let runs = self.outcomes().filter(|(.., outcome)| outcome.incident(cause).is_some());
+        runs.count().max(usize::from(self.subject.fault_at_rest(cause).is_some()))
     }
 }

@@ -32,15 +32,32 @@ fn each_example_has_its_finding_until_it_is_fixed() {
     let page = read("docs/findings.md");
     let fixed = code_after(&page, "```yaml\n");
     assert_eq!(causes(&report(fixed, &Disruption::ALL, 1)), [""; 0]);
+    let mut wrong = Vec::new();
     for section in page.split("\n## ").skip(1).filter(|it| !it.starts_with("other\n")) {
         let cause = section.lines().next().unwrap();
         let diff = code_after(section, "```diff\n");
         let after = without(diff, '-');
-        assert_eq!(fixed.matches(&after).count(), 1, "the diff of {cause} must fit in one place");
-        let failing = fixed.replace(&after, &without(diff, '+'));
         let name = code_after(section, "`--only ");
         let disruption = Disruption::ALL.into_iter().find(|it| it.name() == name).unwrap();
-        let found = report(&failing, &[disruption], 1);
-        assert!(causes(&found).contains(&cause), "{cause}: {:?}", causes(&found));
+        let mut options = options(&[disruption], 1);
+        options.proposes = false;
+        if section.contains("`--workload ") {
+            options.workloads = vec![code_after(section, "`--workload ").to_owned()];
+        }
+        let mut check = |text: &str, is_failing: bool| {
+            let found = play(text, options.clone()).report(Lang::En);
+            if causes(&found).contains(&cause) != is_failing {
+                wrong.push(format!("{cause}: {:?}", causes(&found)));
+            }
+        };
+        let before = without(diff, '+');
+        if diff.starts_with(" ---") {
+            check(&format!("{fixed}{before}"), true);
+            check(&format!("{fixed}{after}"), false);
+        } else {
+            assert_eq!(fixed.matches(&after).count(), 1, "the diff of {cause} must fit one place");
+            check(&fixed.replace(&after, &before), true);
+        }
     }
+    assert_eq!(wrong, [""; 0]);
 }

@@ -4,6 +4,7 @@ mod advice;
 mod at_rest;
 #[cfg(feature = "cli")]
 mod command;
+mod disruptions;
 mod findings;
 mod input;
 mod manual;

@@ -116,6 +116,7 @@ fn summary(rows: &[Row], lang: Lang) -> String {
     for row in rows {
         counts[match row.runs.iter().map(|it| it.mark).max() {
             _ if row.state != RowState::Tested => 3,
+            _ if !row.findings.is_empty() => 0,
             Some(Mark::NoFailure) => 2,
             Some(Mark::Unavoidable) => 1,
             _ => 0,
@@ -157,6 +158,7 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
     let advice = search.map(|it| it.advice).filter(|_| proposal.is_none());
     Some(filled!(Finding {
         cause: cause.name().to_owned(),
+        severity: trial.severity(cause),
         disruptions: disruptions,
         runs: runs().count() as u32,
         worst: worst,

@@ -62,7 +62,11 @@ fn verdict_of(outcomes: &[&Outcome], disruption: Disruption, lang: Lang) -> Stri
     };
     let most = worst().map(|it| it.run.failed).max().unwrap_or(0).to_string();
     let stays_down = worst().all(|it| it.stays_down);
+    let shortages = outcomes.iter().filter(|it| !it.incidents.is_empty()).count();
     match mark {
+        Mark::NoFailure if shortages > 0 => {
+            say(lang, texts::most_stop(&shortages.to_string(), &all))
+        }
         Mark::NoFailure => say(lang, texts::no_failure(&all)),
         Mark::Unavoidable if disruption != Disruption::Crash => {
             say(lang, texts::times_out(&longest(|it| it.unavoidable)))

@@ -1,0 +1,44 @@
+//! The workloads that work only while a majority of their pods do.
+
+use super::input::{Input, Item};
+use orrery_api::{Resource, Value};
+use orrery_images::Reference;
+
+/// The last part of the name of each image whose replicas vote, and the words that its container
+/// has if they do.
+const VOTERS: [(&str, &[&str]); 14] = [
+    ("zookeeper", &[]),
+    ("cp-zookeeper", &[]),
+    ("kubernetes-zookeeper", &[]),
+    ("clickhouse-keeper", &[]),
+    ("etcd", &[]),
+    ("cockroach", &["--join"]),
+    ("consul", &["bootstrap", "expect"]),
+    ("kafka", &["process_roles", "broker,controller"]),
+    ("kafka", &["process_roles", "controller,broker"]),
+    ("mongo", &["--replset"]),
+    ("mongodb", &["--replset"]),
+    ("rqlite", &["bootstrap-expect"]),
+    ("vault", &["vault_raft_node_id"]),
+    ("openbao", &["bao_raft_node_id"]),
+];
+
+/// Returns whether a profile or a well-known image says that a workload needs a majority.
+pub(crate) fn is_needed(input: &Input, workload: &Item) -> bool {
+    let mut containers = workload.containers().iter().zip(&workload.behaviors);
+    input.replicas(workload) > 1
+        && containers.any(|(container, behavior)| match behavior.stated("needs-majority") {
+            Some(_) => behavior.needs_majority(),
+            // Members find each other by their stable names.
+            None => workload.resource == Resource::STATEFULSETS && votes(container),
+        })
+}
+
+fn votes(container: &Value) -> bool {
+    let Ok(image) = Reference::parse(container.at("image").text()) else { return false };
+    let mut entries = VOTERS.iter().filter(|(name, _)| image.path.rsplit('/').next() == Some(name));
+    entries.any(|(_, words)| {
+        let text = container.to_json().to_lowercase();
+        words.iter().all(|it| text.contains(it))
+    })
+}

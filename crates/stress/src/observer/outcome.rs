@@ -1,0 +1,78 @@
+//! The result of one run.
+
+use std::time::Duration;
+
+use crate::cause::Cause;
+use crate::subject::Trouble;
+use crate::words::Words;
+use orrery_cluster::Moment;
+use orrery_view::stress::{Mark, Run};
+
+/// The failures of one run that have one cause.
+#[derive(Clone, Debug)]
+pub(crate) struct Incident {
+    pub cause: Cause,
+    pub count: u64,
+    /// What the cluster said about one of them.
+    pub evidence: Words,
+    /// Whether that one only came along, as a request to the last pod that stops does in an outage.
+    pub(super) is_incidental: bool,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Outcome {
+    pub run: Run,
+    pub incidents: Vec<Incident>,
+    pub is_recovered: bool,
+    /// Whether an outage lasted to the end of the run.
+    pub stays_down: bool,
+    /// The time from the first unavoidable failure to the last.
+    pub unavoidable: Duration,
+    /// The moment of the first failure that decides the mark, and the number of that request.
+    pub opening: (Moment, Option<u64>),
+}
+
+impl Incident {
+    pub(super) fn new(cause: Cause, evidence: Words) -> Self {
+        Self { cause, count: 1, evidence, is_incidental: false }
+    }
+}
+
+impl Outcome {
+    /// Returns the outcome of a seed whose workload fails without a disruption.
+    pub(crate) fn of_trouble(trouble: &Trouble, now: Moment) -> Self {
+        let (cause, evidence, failure) = trouble.verdict();
+        Self {
+            run: Run::new(Mark::NeverUp, 0, Duration::ZERO),
+            incidents: vec![Incident::new(cause, evidence)],
+            is_recovered: false,
+            stays_down: true,
+            unavoidable: Duration::ZERO,
+            opening: (now, failure),
+        }
+    }
+
+    pub(crate) fn incident(&self, cause: Cause) -> Option<&Incident> {
+        self.incidents.iter().find(|it| it.cause == cause)
+    }
+
+    /// Replaces the evidence of a cause, if the run has that cause.
+    pub(crate) fn explain(&mut self, cause: Cause, evidence: Words) {
+        if let Some(incident) = self.incidents.iter_mut().find(|it| it.cause == cause) {
+            incident.evidence = evidence;
+        }
+    }
+
+    /// Gives the cause `main` to the failures whose own cause is a part of it.
+    pub(crate) fn merge(&mut self, main: Cause, is_part: impl Fn(Cause) -> bool) {
+        while let Some(at) =
+            self.incidents.iter().position(|it| it.cause != main && is_part(it.cause))
+        {
+            let part = self.incidents.remove(at);
+            match self.incidents.iter_mut().find(|it| it.cause == main) {
+                Some(incident) => incident.count += part.count,
+                None => self.incidents.insert(at, Incident { cause: main, ..part }),
+            }
+        }
+    }
+}

@@ -1,0 +1,79 @@
+//! The node or the zone that a run loses, and the earlier rollouts that move pods into it.
+
+use std::time::Duration;
+
+use super::MARGIN;
+use crate::census::{self, Census, RELEASE};
+use crate::draw::{Draw, Times};
+use crate::driver::{Driver, PATIENCE};
+use crate::release::{self, Version};
+use crate::subject::Subject;
+use orrery_api::{Object, Resource};
+use orrery_view::stress::Disruption;
+
+/// The pods that the earlier rollouts of a run replace. Few pods end up together most easily, and
+/// they get the most rollouts.
+const REPLACEMENTS: i64 = 10;
+const POLL: Duration = Duration::from_secs(2);
+
+/// Returns the worker or the zone of a pod, as the command that cuts the power names it.
+pub(super) fn unit_of(subject: &Subject, disruption: Disruption, pod: &Object) -> Option<String> {
+    let worker = subject.testbed.workers.iter().find(|it| it.name == census::node_of(pod))?;
+    match disruption {
+        Disruption::ZoneLoss => Some(format!("zone/{}", worker.zone()?)),
+        _ => Some(worker.name.to_string()),
+    }
+}
+
+/// Rolls the workload out a few times. If that leaves all its pods in one node or zone, returns
+/// the cluster at that point, under traffic again, and the name of the place.
+pub(super) fn drift(
+    subject: &Subject,
+    start: &Driver,
+    disruption: Disruption,
+    draw: &Draw,
+    times: Times,
+) -> Option<(Driver, String)> {
+    let workload = subject.workload();
+    let take = |driver: &Driver| Census::take(driver, &subject.input, workload, None);
+    let only_unit = |census: Census| {
+        let mut units = census.ready.iter().map(|it| unit_of(subject, disruption, it));
+        let first = units.next()?;
+        if units.all(|it| it == first) { first } else { None }
+    };
+    // Only a Deployment places new pods while the old ones still count.
+    if workload.resource != Resource::DEPLOYMENTS
+        || subject.exemption(Disruption::RollingUpdate).is_some()
+        || only_unit(take(start)).is_some()
+    {
+        return None;
+    }
+    let mut driver = start.clone();
+    let traffic = subject.traffic(subject.options.rate, times);
+    if traffic.is_some() {
+        driver.run("traffic stop".to_owned()).ok()?;
+        driver.wait(times.timeout());
+    }
+    let rollouts = (REPLACEMENTS / subject.input.replicas(workload).max(1)).max(1);
+    for number in (2..).take(rollouts as usize) {
+        release::begin(subject, &mut driver, draw, Version::Working(number), &[]);
+        let label = number.to_string();
+        let is_new = |pod: &Object| pod.meta().annotation(RELEASE) == Some(&label);
+        let is_done = |census: Census| census.is_complete() && census.pods.iter().all(is_new);
+        let end = driver.cluster.now() + PATIENCE;
+        while !is_done(take(&driver)) {
+            if driver.cluster.now() >= end || subject.is_flooded(&driver) {
+                return None;
+            }
+            driver.wait(POLL);
+        }
+        if let Some(unit) = only_unit(take(&driver)) {
+            driver.wait(times.startup + times.lag + MARGIN);
+            if let Some(line) = traffic {
+                driver.run(line).ok()?;
+            }
+            return take(&driver).is_complete().then_some((driver, unit));
+        }
+    }
+    None
+}
