@@ -122,12 +122,16 @@ impl StressTest {
         let mut names = Vec::new();
         let mut refusal = Error::new(texts::NO_WORKLOAD);
         for name in chosen {
+            if let Some(reason) = &name.obstacle {
+                refusal = Error::new(reason.clone());
+                notes.not_tested(reason.clone());
+            }
             let Some(index) = name.find(&input) else { continue };
             let subject = Subject::new(input.clone(), options.clone(), testbed.clone(), index);
             if subject.pod_count() > PODS_MAX {
                 let reason = texts::too_many_pods(&name.shown, subject.pod_count(), PODS_MAX);
                 refusal = Error::new(reason.clone());
-                notes.leave_out(reason);
+                notes.not_tested(reason);
                 continue;
             }
             trials.push(Trial::new(subject));
@@ -249,12 +253,35 @@ impl StressTest {
         self.explored += 1;
     }
 
-    /// Returns the trial and the cause of each finding so far. Later rows only add to the end.
+    /// Returns the trial and the cause of each finding so far.
     fn findings(&self) -> Vec<(usize, Cause)> {
         let trials = self.trials.iter().enumerate();
         trials
             .flat_map(|(at, trial)| trial.causes().into_iter().map(move |cause| (at, cause)))
+            .filter(|(at, cause)| *cause != Cause::OtherWorkload || !self.is_explained(*at))
             .collect()
+    }
+
+    /// Returns whether, in each row in which another workload fails this one, a workload that runs
+    /// with it has a finding of its own that counts and is no less severe.
+    fn is_explained(&self, workload: usize) -> bool {
+        let trial = &self.trials[workload];
+        let severity = trial.severity(Cause::OtherWorkload);
+        let mut rows = Vec::new();
+        for (at, other) in self.trials.iter().enumerate().filter(|(at, _)| *at != workload) {
+            if !trial.subject.members().any(|it| it.id() == other.subject.workload().id()) {
+                continue;
+            }
+            for cause in other.causes().into_iter().filter(|it| *it != Cause::OtherWorkload) {
+                if other.severity(cause) >= severity && !self.is_accepted(at, cause) {
+                    let failed = other.outcomes().filter(|(.., it)| it.incident(cause).is_some());
+                    rows.extend(failed.map(|(disruption, ..)| disruption));
+                }
+            }
+        }
+        trial.outcomes().all(|(disruption, _, outcome)| {
+            outcome.incident(Cause::OtherWorkload).is_none() || rows.contains(&disruption)
+        })
     }
 
     fn is_accepted(&self, workload: usize, cause: Cause) -> bool {

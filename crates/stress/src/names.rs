@@ -2,7 +2,7 @@
 
 use super::input::{Input, Item};
 use super::words::Error;
-use orrery_i18n::stress as texts;
+use orrery_i18n::{Message, stress as texts};
 use orrery_view::stress::Options;
 
 /// The most names that an error offers.
@@ -16,6 +16,8 @@ pub(crate) struct Name {
     kind: &'static str,
     namespace: String,
     pub unit: String,
+    /// Why the workload cannot be tested, if it has no item.
+    pub obstacle: Option<Message>,
 }
 
 impl Name {
@@ -36,9 +38,18 @@ impl Name {
                 kind,
                 namespace: item.namespace().to_owned(),
                 unit: unit.to_owned(),
+                obstacle: None,
             }
         };
-        all().map(name).collect()
+        let rollouts = input.notes.without_template.iter().map(|key| Self {
+            shown: key.name().to_owned(),
+            bare: key.name().to_owned(),
+            kind: "rollout",
+            namespace: key.namespace().to_owned(),
+            unit: unit.to_owned(),
+            obstacle: Some(texts::supply::no_template(key.name())),
+        });
+        all().map(name).chain(rollouts).collect()
     }
 
     /// Returns the index of its item.

@@ -144,7 +144,7 @@ fn by_template(output: &str, recipe: &Arc<Recipe>) -> Vec<Source> {
     for part in output.split("---\n# Source: ").skip(1) {
         let (path, manifest) = part.split_once('\n').unwrap_or((part, ""));
         // Helm names a template after its chart, not after the chart's directory.
-        let name = recipe.path(path.split_once('/').map_or(path, |it| it.1));
+        let name = template_file(recipe, path.split_once('/').map_or(path, |it| it.1));
         match sources.iter_mut().find(|it| it.name == name) {
             Some(source) => source.text += &format!("---\n{manifest}"),
             None => sources.push(rendered(name, manifest.to_owned(), recipe)),
@@ -154,4 +154,33 @@ fn by_template(output: &str, recipe: &Arc<Recipe>) -> Vec<Source> {
         source.origins.extend(recipe.files.iter().find(|it| it.name == source.name).cloned());
     }
     sources
+}
+
+/// Returns the file of a template. Helm names a subchart after its alias or its `Chart.yaml`, while
+/// the user knows its folder or its archive.
+fn template_file(recipe: &Recipe, mut path: &str) -> String {
+    let parse = |file: &Source| read(&file.text).0.pop().unwrap_or_default().value;
+    let mut chart = recipe.path("");
+    while let Some((alias, rest)) = path.strip_prefix("charts/").and_then(|it| it.split_once('/')) {
+        let below =
+            || recipe.files.iter().filter_map(|it| Some((it.name.strip_prefix(&chart)?, it)));
+        let metadata = below().find(|it| it.0 == "Chart.yaml").map(|it| parse(it.1));
+        let mut dependencies = metadata.iter().flat_map(|it| it.at("dependencies").items());
+        let aliased = dependencies.find(|it| it.at("alias").text() == alias);
+        let name = aliased.map_or(alias, |it| it.at("name").text());
+        let entry = below().find_map(|(path, file)| {
+            let path = path.strip_prefix("charts/")?;
+            let Some((folder, inner)) = path.split_once('/') else {
+                let version = path.strip_suffix(".tgz")?.strip_prefix(name)?.strip_prefix('-')?;
+                return version
+                    .trim_start_matches('v')
+                    .starts_with(char::is_numeric)
+                    .then_some(path);
+            };
+            (inner == "Chart.yaml" && parse(file).at("name").text() == name).then_some(folder)
+        });
+        chart = format!("{chart}charts/{}/", entry.unwrap_or(alias));
+        path = rest;
+    }
+    chart + path
 }

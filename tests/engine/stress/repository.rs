@@ -175,3 +175,22 @@ fn findings_are_sorted_by_severity_which_decides_the_exit_code() {
         assert!(check(&dir, &format!("b -o {format} {QUICK}"), "").1.contains(expected));
     }
 }
+
+#[test]
+fn a_finding_in_a_subchart_names_its_folder_and_not_its_alias() {
+    let parent = "apiVersion: v2\nname: all\nversion: 1.0.0\n\
+                  dependencies: [{name: web, version: 1.0.0, alias: shop}]\n";
+    let template = "charts/front/templates/all.yaml";
+    let files = [("Chart.yaml", parent), ("charts/front/Chart.yaml", CHART), (template, &single())];
+    assert_eq!(each(&quick(&directory("alias", &files), ".").1, "findings", "file"), [template]);
+}
+
+#[test]
+fn a_workload_that_cannot_be_tested_is_no_pass_until_it_is_excluded() {
+    let rollout = "apiVersion: argoproj.io/v1alpha1\nkind: Rollout\nmetadata: {name: cart}\n\
+                   spec: {workloadRef: {kind: Deployment, name: elsewhere}}\n";
+    let dir = directory("untested", &[("web.yaml", STURDY), ("cart.yaml", rollout)]);
+    let (code, report) = quick(&dir, ".");
+    assert!(code == 2 && report.at("notTested").to_json().contains("cart"));
+    assert_eq!(quick(&dir, ". --exclude cart").0, 0);
+}

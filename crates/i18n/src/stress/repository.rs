@@ -40,8 +40,8 @@ crate::texts! {
         "The kustomization around these paths does not include them: {paths}. Name one to test it.",
         "상위 kustomization에 포함되지 않은 경로입니다: {paths}. 테스트하려면 직접 지정하세요.";
     unrelated_files(paths: &str) =
-        "Orrery found no workload that these manifests belong to: {paths}.",
-        "다음 매니페스트와 관련된 워크로드를 찾지 못했습니다: {paths}";
+        "These manifests belong to no Deployment, StatefulSet or DaemonSet that Orrery found: {paths}.",
+        "다음 매니페스트와 관련된 디플로이먼트, 스테이트풀셋, 데몬셋을 찾지 못했습니다: {paths}";
     unused_values(paths: &str) =
         "A chart gets these values only if you pass them with `-f`: {paths}.",
         "다음 값 파일은 `-f`로 지정해야 차트에 적용됩니다: {paths}";

@@ -107,7 +107,8 @@ impl Input {
             }
         }
         if spec.at("template").is_null() {
-            return self.notes.not_tested(supply::no_template(rollout.name()));
+            let key = orrery_api::Key::new(rollout.namespace(), rollout.name());
+            return self.notes.without_template.push(key);
         }
         spec.make_map().retain(|key, _| {
             matches!(key, "replicas" | "selector" | "template" | "minReadySeconds")

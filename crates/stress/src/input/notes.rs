@@ -11,6 +11,8 @@ pub(crate) type Note = fn(&str) -> Message;
 
 #[derive(Clone, Default)]
 pub(crate) struct Notes {
+    /// The Argo Rollouts whose pod template is not in the input.
+    pub without_template: Vec<orrery_api::Key>,
     added: Vec<Words>,
     not_covered: Vec<Words>,
     not_tested: Vec<Words>,

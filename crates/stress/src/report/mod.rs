@@ -43,6 +43,7 @@ pub(crate) fn build(test: &StressTest, lang: Lang) -> Report {
             .iter()
             .filter_map(|(at, cause)| finding(test, *at, *cause, lang))
             .collect(),
+        not_tested: test.notes.untested(lang),
         added: test.notes.added(lang),
         not_covered: test.notes.not_covered(lang),
     });

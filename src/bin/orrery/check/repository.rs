@@ -129,6 +129,7 @@ impl Reader<'_> {
         match found.kind {
             Kind::File if self.is_included(found) => {}
             Kind::File => self.add_file(found)?,
+            _ if self.is_included(found) && self.is_left_out(found) => {}
             _ if self.is_included(found) => self.skip(Skip::Base, path),
             _ if self.is_left_out(found) => self.skip(Skip::NotIncluded, path),
             Kind::Chart if chart::is_library(path) => self.skip(Skip::NotDeployable, path),
