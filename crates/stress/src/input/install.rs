@@ -83,7 +83,6 @@ pub(crate) fn make_room(driver: &mut Driver, objects: &[Value]) -> Vec<String> {
         let new = Item::at(None, resource, value.clone());
         let old = driver.context(Lang::En).get(resource, new.namespace(), new.name());
         let Some(old) = old.map(Object::to_value) else { continue };
-        // The kubelets know the address of the name server, so a Service is changed in place.
         let target = format!(
             "{} {}{}",
             resource.info().singular,
@@ -91,18 +90,25 @@ pub(crate) fn make_room(driver: &mut Driver, objects: &[Value]) -> Vec<String> {
             namespace_flag(new.namespace())
         );
         _ = driver.run(match resource {
+            // The kubelets know the address of the name server, so a Service is changed in place.
             Resource::SERVICES => {
-                let mut spec = new.spec().clone();
-                spec.make_map().retain(|key, _| key == "ports");
-                let patch = Value::map([("spec", spec)]).to_json();
-                format!("kubectl patch {target} --type=merge -p {}", word(&patch))
+                let patch = ["ports", "selector"].map(|field| {
+                    let path = format!("/spec/{field}");
+                    Value::map([
+                        ("op", "add".into()),
+                        ("path", path.into()),
+                        ("value", new.spec().at(field).clone()),
+                    ])
+                });
+                let patch = Value::from(patch.to_vec()).to_json();
+                format!("kubectl patch {target} --type=json -p {}", word(&patch))
             }
             _ => format!("kubectl delete {target} --cascade=foreground"),
         });
         let mut old = Item::at(None, resource, stripped(resource, &old));
         let labels = new.pod_labels();
         let takes_over = old.pod_labels().iter().any(|(key, it)| labels.get(key) == Some(it));
-        if resource == Resource::DEPLOYMENTS && !takes_over || new.kind().ends_with("Binding") {
+        if old.has_pods() && !takes_over || new.kind().ends_with("Binding") {
             *old.value.entry_path(&["metadata", "name"]) = format!("cluster-{}", new.name()).into();
             *old.value.entry_path(&["metadata", "namespace"]) = new.namespace().into();
             _ = driver.apply("stress-system.yaml", &[old.value], "");

@@ -17,7 +17,7 @@ const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 const CREDENTIALS: &str = "auth authorization cookie credential credentials key keys pass passphrase passwd \
     password passwords pin pw pwd salt secret sig token";
 /// Last words of the names that only say where a credential is, or where it is checked.
-const POINTERS: &str = "addr address dir endpoint file host method name namespace path port server service \
+const POINTERS: &str = "addr address conf dir endpoint file host method name namespace path port server service \
     type uri url";
 /// The length from which a word of letters and digits is taken for a token.
 const TOKEN_MIN: usize = 20;
@@ -167,8 +167,7 @@ fn mask_containers(item: &mut Item) -> Vec<String> {
                     if mask(arg, follows_flag && !is_flag) {
                         add(&format!("{list}[{at}]"));
                     }
-                    follows_flag =
-                        is_flag && !arg.text().contains('=') && names_credential(arg.text());
+                    follows_flag = is_credential_flag(arg.text());
                 }
             }
         }
@@ -210,15 +209,33 @@ fn is_harmless(text: &str) -> bool {
 /// Masks all of a secret value, or the credentials within another. Returns whether it has changed.
 fn mask(value: &mut Value, is_secret: bool) -> bool {
     let new: Value = match value.as_str() {
-        Some(text) if is_secret && !is_harmless(text) => MASK.into(),
-        Some(text) => {
-            text.split_inclusive(char::is_whitespace).map(mask_word).collect::<String>().into()
+        Some(text) if is_secret && !is_harmless(text) && !text.starts_with("http://") => {
+            MASK.into()
         }
+        Some(text) => mask_words(text).into(),
         // It stays invalid.
         None if is_secret && !value.is_null() => 0.into(),
         None => return false,
     };
     std::mem::replace(value, new) != *value
+}
+
+fn is_credential_flag(word: &str) -> bool {
+    word.starts_with('-') && !word.contains(['=', ' ', ';']) && names_credential(word)
+}
+
+fn mask_words(text: &str) -> String {
+    let mut previous = "";
+    let words = text.split_inclusive(char::is_whitespace).map(|word| {
+        let flag = std::mem::replace(&mut previous, word);
+        let value = word.trim_end().trim_end_matches(';').trim_matches(['"', '\'']);
+        let is_value = flag.ends_with(' ') && !value.starts_with(['-', '\\', '&', '|', '>', '`']);
+        match is_value && is_credential_flag(flag.trim_end()) && !is_harmless(value) {
+            true => word.replacen(value, MASK, 1),
+            false => mask_word(word),
+        }
+    });
+    words.collect()
 }
 
 /// Masks `user:PASSWORD@host`, `password=PASSWORD` and the tokens in a URL.
@@ -261,6 +278,7 @@ mod tests {
             ("DB", "Host=db;Password=abc;Port=1", "Host=db;Password=placeholder;Port=1"),
             ("OPTS", "-Xmx1g -Ddb.password='abc'", "-Xmx1g -Ddb.password='placeholder'"),
             ("HOOK_URL", "https://a.io/T0/a1b2c3d4e5f6a7b8c9d0", "https://a.io/T0/placeholder"),
+            ("OPTS", "--requirepass abc --port 1", "--requirepass placeholder --port 1"),
             ("AUTH_URL", "http://auth:8080", "http://auth:8080"),
             ("VOTERS", "0@a:9093,1@b:9093", "0@a:9093,1@b:9093"),
             ("ALLOW_EMPTY_PASSWORD", "yes", "yes"),

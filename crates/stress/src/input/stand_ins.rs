@@ -3,13 +3,15 @@
 
 use super::item::{containers_mut, field_mut, items_mut};
 use super::{Item, Notes};
-use orrery_api::{Key, Resource, Value};
+use orrery_api::{Key, Quantity, Resource, Value};
 use orrery_i18n::stress as texts;
 use orrery_sim::SharedSort;
 
 /// Fields of a pod that need a program which is not simulated.
 const IGNORED_FIELDS: [&str; 4] =
     ["readinessGates", "schedulingGates", "runtimeClassName", "schedulerName"];
+/// The most bytes of a worker's disk that a container gets.
+const SCRATCH_MAX: i64 = 2 << 30;
 
 pub(super) fn add(items: &mut Vec<Item>, notes: &mut Notes) {
     for item in items.iter_mut() {
@@ -76,10 +78,14 @@ fn drop_unsimulated_fields(workload: &mut Item, notes: &mut Notes) {
         for part in ["requests", "limits"] {
             let amounts =
                 field_mut(container, &["resources", part]).filter(|it| it.as_map().is_some());
-            // Devices and huge pages need nodes that have them.
+            // Devices, huge pages and large disks need nodes that have them.
             amounts.into_iter().for_each(|amounts| {
-                amounts.make_map().retain(|name, _| {
-                    let is_special = name.contains('/') || name.starts_with("hugepages-");
+                amounts.make_map().retain(|name, amount| {
+                    let is_large =
+                        Quantity::parse(amount.text()).is_some_and(|it| it.value() > SCRATCH_MAX);
+                    let is_special = name == "ephemeral-storage" && is_large
+                        || name.contains('/')
+                        || name.starts_with("hugepages-");
                     is_special.then(|| note(name)).is_none()
                 });
             });
@@ -89,12 +95,20 @@ fn drop_unsimulated_fields(workload: &mut Item, notes: &mut Notes) {
 
 /// Drops the security settings of a pod or a container for which a node has to be prepared.
 fn drop_node_profiles(owner: &mut Value, note: &mut dyn FnMut(&str)) {
+    if !owner.at("securityContext").at("sysctls").items().is_empty() {
+        owner.entry_path(&["securityContext", "sysctls"]).make_list().retain(|sysctl| {
+            let name = sysctl.at("name").text();
+            let is_simulated = name == "net.ipv4.ip_unprivileged_port_start";
+            if !is_simulated {
+                note(name);
+            }
+            is_simulated
+        });
+    }
     for field in ["seccompProfile", "appArmorProfile"] {
         if owner.at_path(&["securityContext", field, "type"]).text() == "Localhost" {
-            owner
-                .entry("securityContext")
-                .entry(field)
-                .clone_from(&Value::map([("type", "RuntimeDefault".into())]));
+            *owner.entry_path(&["securityContext", field]) =
+                Value::map([("type", "RuntimeDefault".into())]);
             note(field);
         }
     }

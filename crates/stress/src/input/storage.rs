@@ -15,6 +15,7 @@ const NFS_SERVER: &str = "192.168.1.11";
 impl Input {
     pub(super) fn supply_storage(&mut self) {
         self.add_claims();
+        self.drop_cloud_disks();
         for item in &mut self.items {
             if item.resource == Resource::PERSISTENTVOLUMES {
                 let name = item.name().to_owned();
@@ -28,6 +29,30 @@ impl Input {
         }
         add_shared_volumes(&mut self.items, &mut self.notes);
         add_storage_classes(&mut self.items, &mut self.notes);
+    }
+
+    /// Drops the volumes that are disks of a provider, so that their claims get the test's disks.
+    fn drop_cloud_disks(&mut self) {
+        let sources = ["csi", "awsElasticBlockStore", "azureDisk", "gcePersistentDisk"];
+        let disks = self.items.extract_if(.., |it| {
+            it.resource == Resource::PERSISTENTVOLUMES
+                && !is_shared(it.spec())
+                && sources.iter().any(|source| !it.spec().at(source).is_null())
+        });
+        for disk in disks.collect::<Vec<_>>() {
+            let class = volumes::class_of(&disk.value);
+            let claims =
+                self.items.iter_mut().filter(|it| it.resource == Resource::PERSISTENTVOLUMECLAIMS);
+            for claim in claims.filter(|it| {
+                it.spec().at("volumeName").is_empty() && volumes::class_of(&it.value) == class
+            }) {
+                claim
+                    .value
+                    .entry("spec")
+                    .make_map()
+                    .retain(|key, _| !matches!(key, "selector" | "storageClassName"));
+            }
+        }
     }
 
     /// Adds the claims that are kept elsewhere. Any node can mount them, as nothing says otherwise.
@@ -53,6 +78,11 @@ impl Input {
     }
 }
 
+/// Returns whether the spec of a claim or a volume lets several nodes mount it.
+fn is_shared(spec: &Value) -> bool {
+    spec.at("accessModes").items().iter().any(|it| it.text().ends_with("Many"))
+}
+
 fn nfs_share(name: &str) -> Value {
     Value::map([("server", NFS_SERVER.into()), ("path", format!("/{name}").into())])
 }
@@ -66,9 +96,9 @@ fn replace_source(volume: &mut Value, name: &str, notes: &mut Notes) {
         let created = if kind == "File" { "FileOrCreate" } else { "" };
         *volume.entry_path(&["hostPath", "type"]) = created.into();
     }
-    let is_shared = volume.at("accessModes").items().iter().any(|it| it.text().ends_with("Many"));
-    let mut sources =
-        ["nfs", "azureFile", "cephfs", "glusterfs"].into_iter().chain(is_shared.then_some("csi"));
+    let mut sources = ["nfs", "azureFile", "cephfs", "glusterfs"]
+        .into_iter()
+        .chain(is_shared(volume).then_some("csi"));
     if let Some(source) = sources.find(|it| !volume.at(it).is_null()) {
         volume.make_map().remove(source);
         *volume.entry("nfs") = nfs_share(name);
@@ -88,8 +118,7 @@ fn add_shared_volumes(items: &mut Vec<Item>, notes: &mut Notes) {
         if spec.at("volumeName").as_str().is_some_and(|name| volumes.iter().all(|it| it != name)) {
             spec.make_map().retain(|key, _| !matches!(key, "volumeName" | "storageClassName"));
         }
-        let is_shared = spec.at("accessModes").items().iter().any(|it| it.text().ends_with("Many"));
-        if !is_shared || !volumes.is_empty() && claim.place.is_some() {
+        if !is_shared(spec) || !volumes.is_empty() && claim.place.is_some() {
             continue;
         }
         let name = format!("placeholder-{}-{:.150}", key.namespace(), key.name());

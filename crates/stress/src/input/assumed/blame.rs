@@ -1,7 +1,7 @@
 //! Decides whether a command has plainly failed through its manifest. In doubt, it has not.
 
 use super::script::{Script, host_of, is_among};
-use super::symptoms::Failure;
+use super::symptoms::{Failure, Symptom};
 use super::{Container, Part};
 use crate::input::Host;
 use orrery_api::{Resource, Str, Value};
@@ -44,7 +44,7 @@ impl Container<'_> {
     pub(super) fn is_to_blame(&self, failure: &Failure) -> bool {
         let Failure { script, output, .. } = failure;
         let hosts: Vec<Host> = self.hosts(script).iter().map(|it| self.find_host(it)).collect();
-        let is_program = failure.part == Part::Program && !failure.is_probe;
+        let is_program = failure.part == Part::Program && failure.symptom != Symptom::Probe;
         let mut lines = output.lines().filter(|it| !it.contains("log of"));
         let has_met_limit = lines.any(|line| NOT_SIMULATED.iter().any(|it| line.contains(it)));
         let error = output.lines().rfind(|it| !it.is_empty()).unwrap_or_default();
@@ -64,9 +64,18 @@ impl Container<'_> {
             () if !hosts.is_empty() && error.contains("host not found") => true,
             () if has_met_limit && !has_bad_config => false,
             () if !hosts.is_empty() && script.only_connects() && !has_bad_config => true,
-            () if self.lacks_content(error) => false,
-            () if failure.is_probe => self.misses_own_file(script) || self.is_file_error(error),
-            () => is_server || self.is_file_error(error),
+            () if self.lacks_content(script, error) => false,
+            () if self.is_file_error(error) => true,
+            () => match failure.symptom {
+                Symptom::Probe => {
+                    self.misses_own_file(script)
+                        || script.only_connects() && !error.contains("timed out")
+                }
+                Symptom::Ends => {
+                    is_server || self.image().base().is_some() && !output.contains("not found")
+                }
+                Symptom::Fails => is_server,
+            },
         }
     }
 
@@ -122,7 +131,7 @@ impl Container<'_> {
     }
 
     /// Returns whether it may have failed for files or variables that the test has only made up.
-    fn lacks_content(&self, error: &str) -> bool {
+    fn lacks_content(&self, script: &Script, error: &str) -> bool {
         let is_missing = |resource: Resource, source: &Value| {
             source
                 .at("name")
@@ -141,8 +150,14 @@ impl Container<'_> {
                 () => true,
             }
         };
+        let may_read = |path: &str| {
+            ["/etc", "/usr", "/docker-entrypoint"].iter().any(|it| path.starts_with(it))
+                || [&script.text, error].iter().any(|it| it.contains(path))
+                || serves_files && !error.contains("connection refused")
+                || script.is_shell
+        };
         error.contains("placeholder")
-            || self.mounts().any(|(_, volume)| is_made_up(volume))
+            || self.mounts().any(|(path, volume)| is_made_up(volume) && may_read(path))
             || self.spec.at("envFrom").items().iter().any(|it| {
                 is_missing(Resource::SECRETS, it.at("secretRef"))
                     || is_missing(Resource::CONFIGMAPS, it.at("configMapRef"))
@@ -171,7 +186,11 @@ impl Container<'_> {
             .any(|it| lower.contains(it));
         // An unknown image has its program, unless a volume hides it.
         let is_hidden = !knows_files && error.contains("exec: \"");
+        // An official image has no application in it.
+        let lacks_app =
+            knows_files && error.contains("can't open file") && !error.contains("/usr/");
         is_hidden
+            || lacks_app
             || is_denied && (knows_files || error.contains(" /tmp/"))
             || is_in_config && (is_denied || is_absent)
     }

@@ -8,6 +8,7 @@ use orrery_images::overrides::duration;
 const SHELLS: &str = "sh bash ash dash";
 /// The words that may precede a program.
 const KEYWORDS: &str = "! { } do done elif else exec fi if then timeout until while";
+const BUILT_IN: &str = ". : case cd esac exit export for set source trap ulimit umask unset";
 /// The programs that do the same in every image, whatever its files.
 const TRIVIAL: &str = ": break date echo exit false printf set sleep true";
 /// The programs that only test whether a host can be reached.
@@ -50,6 +51,18 @@ impl Script {
             });
             Some([base_name(words.next()?)].into_iter().chain(words).collect())
         })
+    }
+
+    /// Returns the programs that it starts.
+    pub(super) fn programs(&self) -> impl Iterator<Item = &str> {
+        let names = self.commands().map(|it| it[0]);
+        names.filter(|it| !it.is_empty() && !it.contains('=') && !is_among(it, BUILT_IN))
+    }
+
+    /// Returns what a shell runs before it hands its process over to a program.
+    pub(super) fn before_exec(&self) -> Option<Self> {
+        let (text, _) = self.text.rsplit_once("exec ").filter(|_| self.is_shell)?;
+        Some(Self { text: text.to_owned(), is_shell: true })
     }
 
     /// Returns whether it runs only trivial programs, and those of a list.
@@ -159,7 +172,7 @@ impl Container<'_> {
     /// Returns a command, followed by the scripts that it takes from ConfigMaps.
     pub(super) fn script(&self, argv: &[Value]) -> Script {
         let mut script = Script::of(argv);
-        let programs: Vec<String> = script.commands().map(|it| it[0].to_owned()).collect();
+        let programs: Vec<String> = script.programs().map(str::to_owned).collect();
         for (_, text) in self.config().filter(|(key, _)| programs.iter().any(|it| it == key)) {
             script.text.extend(["\n", text]);
             script.is_shell = true;

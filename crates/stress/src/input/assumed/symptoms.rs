@@ -18,11 +18,20 @@ const TRIAL_MAX: Duration = Duration::from_secs(20);
 /// What the log of an unknown program says.
 const ASSUMED: &str = "its behavior is assumed";
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Symptom {
+    /// It has exited with an error, hangs or does not serve.
+    Fails,
+    /// It has exited with 0, and should have gone on.
+    Ends,
+    /// The script is that of an exec probe, which fails.
+    Probe,
+}
+
 pub(super) struct Failure {
     pub part: Part,
     pub script: Script,
-    /// Whether the script is that of an exec probe.
-    pub is_probe: bool,
+    pub symptom: Symptom,
     /// What it has printed, followed by the runtime's error.
     pub output: String,
 }
@@ -48,7 +57,8 @@ struct Seen<'a> {
 }
 
 pub(super) fn failures(container: Container<'_>, driver: &Driver, pod: &Object) -> Vec<Failure> {
-    let all = pod.part("status");
+    let value = pod.to_value();
+    let all = value.at("status");
     let mut statuses = ["initContainerStatuses", "containerStatuses"]
         .into_iter()
         .flat_map(|it| all.at(it).items());
@@ -103,7 +113,7 @@ impl Seen<'_> {
         (!argv.is_empty()).then(|| Failure {
             part,
             script: self.container.script(argv),
-            is_probe: part == Part::Program,
+            symptom: if part == Part::Program { Symptom::Probe } else { Symptom::Fails },
             output: output.to_owned(),
         })
     }
@@ -133,22 +143,19 @@ impl Seen<'_> {
         let failure = |error: &str| Failure {
             part: Part::Program,
             script: script.clone(),
-            is_probe: false,
+            symptom: Symptom::Fails,
             output: format!("{log}{error}"),
         };
         let is_killed = self.events("Killing").any(|it| it.message.contains("probe"));
         let has_reached_program = log.contains(ASSUMED) && !is_addon(&container.image());
         if let Some(end) = end.filter(|_| !is_killed) {
             let is_simulated = container.is_simulated() || !has_reached_program;
-            return is_simulated.then(|| failure(end.at("message").text()));
+            let symptom =
+                if end.at("exitCode").is_empty() { Symptom::Ends } else { Symptom::Fails };
+            return is_simulated.then(|| Failure { symptom, ..failure(end.at("message").text()) });
         }
         if !is_killed && !self.is_stuck() {
-            // Without a probe, a pod is ready while it waits or cannot forward.
-            let is_unprobed = PROBES.iter().all(|it| container.spec.at(it).is_null());
-            let waits = is_unprobed && script.has_loop() && !has_reached_program;
-            let is_cut_off = (waits || !container.upstreams().is_empty())
-                && container.outside_host(&script).is_some();
-            return is_cut_off.then(|| failure(""));
+            return self.only_seems_to_work(&script, &log).then(|| failure(""));
         }
         let Some(event) = self.events("Unhealthy").max_by_key(|it| it.last_timestamp) else {
             let is_init = container.item.containers().iter().all(|it| it != container.spec);
@@ -160,8 +167,26 @@ impl Seen<'_> {
             Some(failure) if !event.message.ends_with("the application is not ready") => {
                 Some(failure)
             }
-            _ => (container.is_simulated() && !has_reached_program).then(|| failure("")),
+            _ => {
+                (container.is_simulated() && !has_reached_program).then(|| failure(&event.message))
+            }
         }
+    }
+
+    /// Returns whether a container is ready, although it does not do what the real one would.
+    fn only_seems_to_work(&self, script: &Script, log: &str) -> bool {
+        let container = self.container;
+        let image = container.image();
+        if log.contains(ASSUMED) {
+            // The first unknown program is taken for the server, and the shell keeps SIGTERM from it.
+            let before_exec = script.before_exec();
+            return before_exec.is_some_and(|it| it.programs().any(|it| !image.has(it, false)));
+        }
+        let is_unprobed = PROBES.iter().all(|it| container.spec.at(it).is_null());
+        let needs_hosts = is_unprobed && script.has_loop() || !container.upstreams().is_empty();
+        let cannot_forward =
+            log.lines().any(|it| it.contains("_pass") && it.contains("not simulated"));
+        cannot_forward || needs_hosts && container.outside_host(script).is_some()
     }
 
     /// Tries out what a start does not reach: a late liveness probe, and the `preStop` hook.
