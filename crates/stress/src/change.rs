@@ -95,9 +95,7 @@ impl Subject {
             )
         };
         match (cause, budget, self.service()) {
-            (Cause::SelectsNoPod, ..) => {
-                (&self.input.items[self.dangling[0].service], "spec.selector".into())
-            }
+            (Cause::SelectsNoPod, ..) => (self.workload(), "spec.selector".into()),
             (Cause::BudgetBlocks | Cause::NoBudget, Some(budget), _) => {
                 (budget, format!("spec.{}", limit_of(budget)))
             }

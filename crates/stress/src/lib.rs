@@ -52,7 +52,7 @@ use limits::PODS_MAX;
 use names::Name;
 use orrery_i18n::stress as texts;
 use search::Search;
-use subject::{Access, Subject};
+use subject::Subject;
 use testbed::Testbed;
 use trial::Trial;
 
@@ -141,12 +141,6 @@ impl StressTest {
             return Err(refusal);
         }
         admission::check(&input, &testbed.boot(1), &mut notes)?;
-        if input.items.iter().filter(|it| it.is_workload()).count() > 1 {
-            notes.leave_out(texts::APART);
-        }
-        if group::is_crowded(&input, &testbed.workers) && !trials[0].subject.is_whole() {
-            notes.leave_out(texts::CROWDED);
-        }
         let mut test = Self { options, names, trials, explored: 0, searches: None, notes };
         test.assign_dangling_services(&input);
         Ok(test)
@@ -234,22 +228,9 @@ impl StressTest {
 
     /// Finds out what a workload needs, and notes it.
     fn explore(&mut self, at: usize) {
-        let (subject, name, notes) =
-            (&mut self.trials[at].subject, &self.names[at].shown, &mut self.notes);
+        let subject = &mut self.trials[at].subject;
         let start = subject.explore();
-        start.placeholders.iter().for_each(|it| notes.add(texts::placeholder(it)));
-        match subject.access {
-            _ if !subject.dangling.is_empty() => {}
-            Access::Direct => {}
-            Access::Policy => notes.add(texts::open_policy(name)),
-            Access::NoService => notes.leave_out(texts::no_service(name)),
-            Access::NoHttp => notes.leave_out(texts::no_http(name)),
-        }
-        for warning in subject.warnings(&start.driver) {
-            notes.leave_out(texts::reported(name, &warning));
-        }
-        draw::note_exceptions(subject, name, notes);
-        subject.input.note_assumptions(notes);
+        subject.write_notes(&start, &self.names[at].shown, &mut self.notes);
         self.explored += 1;
     }
 

@@ -3,7 +3,6 @@
 //! The runs cannot tell: an unknown image answers their requests on every port, so they may confirm
 //! an HTTP probe with which the real pod is never ready.
 
-use super::input::Item;
 use super::subject::Subject;
 use orrery_api::Value;
 use orrery_images::Protocol as PortProtocol;
@@ -61,17 +60,23 @@ impl Subject {
         actions.into_iter().find(|it| !it.is_null() && ports.contains(&it.at("port")))
     }
 
+    /// Returns the protocol that the server's behavior has for the target of a port. A server that
+    /// is configured for another port speaks there what it does on its first.
+    fn listed_protocol(&self, port: &Value) -> Option<PortProtocol> {
+        let target = *numbers(port, self.container_port()).first()?;
+        let ports = self.behavior()?.ports();
+        Some(ports.iter().find(|it| it.0 == target).or(ports.first())?.1)
+    }
+
     /// Returns the protocol that an annotation or a profile gives to the target of a port.
     fn stated_protocol(&self, port: &Value) -> Option<PortProtocol> {
-        let target = *numbers(port, self.container_port()).first()?;
-        let ports = self.behavior().filter(|it| it.stated("ports").is_some())?.ports();
-        let (_, protocol) = ports.into_iter().find(|it| it.0 == target)?;
-        (protocol != PortProtocol::Any).then_some(protocol)
+        self.behavior()?.stated("ports")?;
+        self.listed_protocol(port).filter(|it| *it != PortProtocol::Any)
     }
 
     /// Returns the protocol of the port that gets the requests.
     pub(crate) fn protocol(&self) -> Protocol {
-        let Some(port) = self.service().and_then(Item::tcp_port) else {
+        let Some(port) = self.service_port() else {
             return Protocol::Uncertain;
         };
         if let Some(stated) = self.stated_protocol(port) {
@@ -85,8 +90,9 @@ impl Subject {
             _ if self.http_probe().is_some() => Protocol::Http,
             _ if has_grpc_probe => Protocol::Uncertain,
             Some(protocol) => protocol,
-            // A well-known server gets requests only if it has answered one.
-            None if self.is_well_known() => Protocol::Http,
+            None if self.is_well_known() => {
+                self.listed_protocol(port).map_or(Protocol::Uncertain, Protocol::from)
+            }
             None => Protocol::Uncertain,
         }
     }

@@ -76,13 +76,7 @@ impl Testbed {
             let named = vec![master_name(&self.workers).into()];
             let (workers, base) =
                 (self.workers.clone(), Config::new(seed.into(), 1, Style::Kubeadm));
-            let mut driver = Driver::new(Config {
-                workers,
-                named,
-                assumes_calls: false,
-                has_outside_users: false,
-                ..base
-            });
+            let mut driver = Driver::new(Config { workers, named, assumes_calls: false, ..base });
             driver.wait(BOOT);
             self.preparation.iter().for_each(|line| _ = driver.run(line.clone()));
             // If an add-on fails, so do the workloads that need it.

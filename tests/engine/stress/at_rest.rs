@@ -1,1 +1,197 @@
-//! What fails before any disruption.
+//! What fails before any disruption, where the requests go, and what runs with a workload.
+
+use super::{PRE_STOP, STURDY, causes, options, play, report, spoiled};
+use orrery::stress::Disruption::{Crash, RollingUpdate, Spike};
+use orrery::stress::{Lang, Report, RowState, RunId, Severity};
+
+const PORTS: &str = "ports: [{port: 80, targetPort: 8080}]";
+const GATEWAY_API: &str = "gateway.networking.k8s.io/v1";
+
+fn object(version: &str, kind: &str, spec: &str) -> String {
+    format!("---\napiVersion: {version}\nkind: {kind}\nmetadata: {{name: it}}\nspec: {{{spec}}}\n")
+}
+
+fn ingress(service: &str) -> String {
+    let spec = format!("defaultBackend: {{service: {{{service}}}}}");
+    object("networking.k8s.io/v1", "Ingress", &spec)
+}
+
+fn policy(rules: &str) -> String {
+    object("networking.k8s.io/v1", "NetworkPolicy", &format!("podSelector: {{}}, {rules}"))
+}
+
+fn with_lines(lines: &str) -> String {
+    spoiled(&[(PRE_STOP, &format!("{PRE_STOP}{lines}\n"))])
+}
+
+/// Asserts that a manifest has only a finding with this cause and evidence; none if that is empty.
+#[track_caller]
+fn expect(text: &str, cause: &str, evidence: &str) -> Report {
+    let found = report(text, &[Crash], 1);
+    let seen: String = found.findings.iter().map(|it| it.evidence.as_str()).collect();
+    assert_eq!(causes(&found).concat(), cause, "{seen} {:?}\n{text}", found.not_covered);
+    assert!(seen.contains(evidence), "{seen}");
+    found
+}
+
+/// Returns the causes of the workload `web` in a rolling update, and the script of that run.
+fn update(text: &str, keep_alive: bool) -> (String, String) {
+    let mut options = options(&[RollingUpdate], 1);
+    options.proposes = false;
+    options.keep_alive = keep_alive;
+    options.workloads = vec!["web".to_owned()];
+    let test = play(text, options);
+    let script = test.script(RunId::new(0, RollingUpdate, 1)).unwrap();
+    (causes(&test.report(Lang::En)).concat(), script)
+}
+
+#[test]
+fn a_rule_needs_its_service_and_its_port() {
+    for (backend, cause, evidence) in [
+        ("name: web-svc, port: {number: 80}", "broken-route", "The input has `default/web`"),
+        ("name: web, port: {name: http}", "broken-route", "port `http`"),
+        ("name: redirect, port: {name: use-annotation}", "", ""),
+    ] {
+        let text = STURDY.to_owned() + &ingress(backend);
+        let found = expect(&text, cause, evidence);
+        assert!(found.findings.iter().all(|it| it.line as usize == text.lines().count()));
+    }
+}
+
+#[test]
+fn a_route_needs_a_listener_that_accepts_it() {
+    let listener = "listeners: [{name: http, port: 80, protocol: HTTP, hostname: '*.example.com'}]";
+    for (fields, cause, evidence) in [
+        ("parentRefs: [{name: it}, {name: shared}], hostnames: [a.example.com]", "", ""),
+        ("parentRefs: [{name: it, sectionName: https}]", "broken-route", "sectionName"),
+        ("parentRefs: [{name: it}], hostnames: [example.org]", "broken-route", "hostnames"),
+    ] {
+        let spec = format!("{fields}, rules: [{{backendRefs: [{{name: web, port: 80}}]}}]");
+        let gateway = object(GATEWAY_API, "Gateway", listener);
+        let route = object(GATEWAY_API, "HTTPRoute", &spec);
+        expect(&format!("{STURDY}{gateway}{route}"), cause, evidence);
+    }
+}
+
+#[test]
+fn every_port_for_users_is_called_and_a_scraped_one_is_not() {
+    let both = "ports: [{name: metrics, port: 8080}, {name: http, port: 80, targetPort: www}]";
+    expect(&spoiled(&[(PORTS, both)]), "never-serves", "a port named `www`");
+    let headless = "clusterIP: None\n  ports: [{name: unused, port: 1}]";
+    expect(&spoiled(&[(PORTS, headless)]), "", "");
+    let scraped = spoiled(&[(PORTS, "ports: [{name: metrics, port: 8080}]")]);
+    assert_eq!(report(&scraped, &[Spike], 1).rows[0].state, RowState::NotTested);
+}
+
+#[test]
+fn a_service_that_selects_too_much_is_one_finding() {
+    let worker = STURDY.split("---").next().unwrap().replace("8080", "7000");
+    let worker = worker.replace("name: web", "name: queue").replace("app: web", "app: web, a: b");
+    expect(&format!("{STURDY}---\n{worker}"), "selects-other-pods", "Deployment queue");
+}
+
+#[test]
+fn a_policy_must_admit_whoever_calls_the_port() {
+    let routed = STURDY.to_owned() + &ingress("name: web, port: {number: 80}");
+    let exposed = spoiled(&[(PORTS, &format!("type: LoadBalancer\n  {PORTS}"))]);
+    let neighbors = "ingress: [{from: [{podSelector: {}}]}]";
+    for (text, rules, cause, evidence) in [
+        (STURDY, "ingress: [{ports: [{port: 80}]}]", "policy-blocks", "which is 8080"),
+        (STURDY, neighbors, "", ""),
+        (&routed, neighbors, "policy-blocks", "admits no controller"),
+        (&routed, "ingress: [{from: [{namespaceSelector: {matchLabels: {a: b}}}]}]", "", ""),
+        (&exposed, neighbors, "policy-blocks", "admits only pods"),
+    ] {
+        expect(&format!("{text}{}", policy(rules)), cause, evidence);
+    }
+}
+
+#[test]
+fn a_call_that_can_never_connect_is_a_finding_of_the_caller() {
+    let cart = STURDY.replace("web", "cart");
+    for (url, rules, cause, evidence) in [
+        ("http://cart", "ingress: [{from: [{podSelector: {}}]}]", "", ""),
+        ("http://cart", "policyTypes: [Egress]", "policy-blocks", "DNS lookup failed"),
+        ("http://cart:8080", "ingress: [{}]", "wrong-address", "has no port 8080"),
+        ("http://carts", "ingress: [{}]", "wrong-address", "The input has `default/cart`"),
+        ("http://payments", "ingress: [{}]", "", ""),
+    ] {
+        let web = with_lines(&format!("        env: [{{name: API_URL, value: '{url}'}}]"));
+        let found = expect(&format!("{web}---\n{cart}{}", policy(rules)), cause, evidence);
+        assert!(found.findings.iter().all(|it| it.severity == Severity::Warning));
+    }
+}
+
+#[test]
+fn an_autoscaler_needs_its_target_and_the_requests_that_it_measures() {
+    let limited = with_lines("        resources: {limits: {cpu: 1}}");
+    for (text, name, cause, evidence) in [
+        (STURDY, "web", "idle-autoscaler", "container `web` requests none"),
+        (&limited, "web", "", ""),
+        (&limited, "web-app", "idle-autoscaler", "`Deployment default/web-app`"),
+    ] {
+        let target = format!("{{apiVersion: apps/v1, kind: Deployment, name: {name}}}");
+        let spec = format!("scaleTargetRef: {target}, minReplicas: 3, maxReplicas: 5");
+        let autoscaler = object("autoscaling/v2", "HorizontalPodAutoscaler", &spec);
+        expect(&format!("{text}{autoscaler}"), cause, evidence);
+    }
+}
+
+#[test]
+fn an_error_status_at_rest_counts_as_an_answer() {
+    let status = ("      labels:", "      annotations: {orrery.sim/status: '401'}\n      labels:");
+    let probe = ("httpGet: {path: /ready, ", "tcpSocket: {");
+    assert_eq!(update(&spoiled(&[status, probe]), false).0, "");
+    assert_eq!(update(&spoiled(&[status, probe, (PRE_STOP, "")]), false).0, "stops-early");
+}
+
+#[test]
+fn requests_follow_a_call_to_a_sidecar() {
+    let lines = "        env: [{name: DATABASE_URL, value: 'postgres://localhost:5432/a'}]
+      - name: proxy
+        image: acme/proxy:1
+        ports: [{containerPort: 5432}]";
+    assert_eq!(update(&with_lines(lines), false).0, "sidecar-stops-first");
+    assert_eq!(update(&with_lines(&format!("{lines}\n{PRE_STOP}")), false).0, "");
+}
+
+#[test]
+fn a_sleep_does_not_move_a_keep_alive_connection() {
+    let (cause, script) = update(STURDY, true);
+    assert!(script.contains("--keep-alive 21"), "{script}");
+    assert_eq!(cause, "stops-early");
+}
+
+#[test]
+fn the_lag_of_a_load_balancer_is_listed_as_not_covered() {
+    let local = format!("type: LoadBalancer\n  externalTrafficPolicy: Local\n  {PORTS}");
+    let notes = expect(&spoiled(&[(PORTS, &local)]), "", "").not_covered.concat();
+    assert!(notes.contains("Local` was not tested") && notes.contains("`--delay`"), "{notes}");
+}
+
+#[test]
+fn many_other_workloads_take_their_room_without_running() {
+    let six = |text: &str| {
+        let others = (0..5).map(|at| text.replace("web", &format!("other{at}")));
+        others.chain([text.to_owned()]).collect::<Vec<_>>().join("---\n")
+    };
+    for (pods, expected) in [(18, "rollout-stuck"), (19, "")] {
+        let quota = object("v1", "ResourceQuota", &format!("hard: {{pods: {pods}}}"));
+        let (cause, script) = update(&(six(STURDY) + &quota), false);
+        assert_eq!(cause, expected);
+        assert!(!script.contains("other0"));
+    }
+    let large = with_lines("        resources: {requests: {cpu: 800m}}");
+    let (cause, script) = update(&six(&large), false);
+    assert_eq!(cause, "");
+    assert!(script.contains("other-workloads") && !script.contains("other0"));
+}
+
+#[test]
+fn a_workload_that_waits_for_a_broken_one_is_not_tested() {
+    let wait = "      initContainers:
+      - {name: wait, image: busybox, command: [sh, -c, 'until nc -z cart 80; do sleep 9; done']}";
+    let cart = STURDY.replace("web", "cart").replace("acme/cart:1", "ngnix");
+    let found = expect(&format!("{}---\n{cart}", with_lines(wait)), "never-up", "does not exist");
+    assert!(found.not_tested.concat().contains("`web` was not tested"), "{found:#?}");
+}

@@ -191,7 +191,7 @@ fn failures_at_the_pods_of_another_workload_are_not_blamed_on_this_one() {
         spoiled(&[("maxUnavailable: 1", "maxUnavailable: 0"), ("replicas: 3", "replicas: 6")])
             .replace("web", "cart");
     let quota =
-        "apiVersion: v1\nkind: ResourceQuota\nmetadata: {name: q}\nspec: {hard: {pods: 50}}";
+        "apiVersion: v1\nkind: ResourceQuota\nmetadata: {name: q}\nspec: {hard: {pods: 11}}";
     let both = super::report(&format!("{STURDY}---\n{blocked}---\n{quota}"), &[Drain], 1);
     assert_eq!(causes(&both), ["other-workload", "budget-blocks"]);
 }

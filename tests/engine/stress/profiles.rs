@@ -27,7 +27,7 @@ fn a_profile_replaces_a_range_and_is_in_the_script_of_a_run() {
 }
 
 #[test]
-fn a_declared_call_is_listed_as_not_covered_and_causes_no_finding() {
+fn a_call_that_leaves_the_input_is_listed_as_not_covered_and_causes_no_finding() {
     let annotation = "      annotations: {orrery.sim/calls: 'db:5432'}\n      labels:";
     for text in [
         spoiled(&[("      labels:", annotation)]),
@@ -35,7 +35,7 @@ fn a_declared_call_is_listed_as_not_covered_and_causes_no_finding() {
     ] {
         let report = report(&text, &[Disruption::RollingUpdate], 1);
         assert_eq!(causes(&report), [""; 0]);
-        assert!(report.not_covered.concat().contains("declared calls of Deployment web"));
+        assert!(report.not_covered.concat().contains("calls `db:5432`, which is outside"));
     }
 }
 

@@ -1,1 +1,143 @@
 //! The sentences on what fails before any disruption.
+
+// The evidence of a fault.
+crate::texts! {
+    names_missing(object: &str, named: &str, actual: &str) =
+        "{object} names `{named}`, which the input does not have. The input has `{actual}`.",
+        "{object}에서 참조하는 `{named}`{이} 입력에 없습니다. 입력에는 `{actual}`{이} 있습니다.";
+    no_backend_port(route: &str, service: &str, port: &str, ports: &str) =
+        "{route} names port `{port}`, which Service `{service}` does not have. The Service has `{ports}`.",
+        "{route}에서 참조하는 `{port}` 포트가 서비스 `{service}`에 없습니다. 이 서비스의 포트는 `{ports}`입니다.";
+    backend_target_port(route: &str, service: &str, port: &str) =
+        "{route} names `{port}`, which is a `targetPort` of Service `{service}` and not one of its ports. ingress-nginx tolerates that, but other controllers find no backend.",
+        "{route}에서 참조하는 `{port}` 포트는 서비스 `{service}`의 포트가 아니라 `targetPort`입니다. ingress-nginx는 이를 허용하지만 다른 컨트롤러는 백엔드를 찾지 못합니다.";
+    no_listener(route: &str, gateway: &str, field: &str) =
+        "No listener of Gateway `{gateway}` accepts {route}, because none matches its `{field}`.",
+        "게이트웨이 `{gateway}`에는 {route}의 `{field}` 값에 맞는 리스너가 없어 라우트가 연결되지 않습니다.";
+    no_grant(route: &str, service: &str) =
+        "{route} leads to Service `{service}` in another namespace, and no ReferenceGrant of the input allows that.",
+        "{route}에서 다른 네임스페이스의 서비스 `{service}`{을} 참조하지만, 이를 허용하는 ReferenceGrant가 입력에 없습니다.";
+    port_fails(port: &str, reason: &str) =
+        "Requests to `{port}` fail: {reason}.",
+        "`{port}`에 보낸 요청이 실패합니다: {reason}.";
+    no_port_name(port: &str, name: &str, workload: &str) =
+        "`{port}` has no endpoints, because no container of `{workload}` has a port named `{name}`.",
+        "`{workload}`의 컨테이너에 이름이 `{name}`인 포트가 없어 `{port}`에 엔드포인트가 없습니다.";
+    selects_other(service: &str, other: &str, reason: &str) =
+        "Service `{service}` also selects the pods of {other}, which refuse its requests: {reason}.",
+        "서비스 `{service}`{이} {other}의 파드까지 선택하며, 그 파드는 요청을 거부합니다: {reason}.";
+    policy_port(policy: &str, port: &str, target: u16) =
+        "NetworkPolicy `{policy}` allows the port of the Service `{port}`, but a policy applies to the pod's port, which is {target}.",
+        "네트워크 폴리시 `{policy}`{은} 서비스 포트(`{port}`)를 허용하지만, 폴리시는 파드의 {target}번 포트에 적용됩니다.";
+    policy_closed(policy: &str, port: &str, target: u16) =
+        "NetworkPolicy `{policy}` isolates the pods behind `{port}`, and no rule of the input allows their port {target}.",
+        "네트워크 폴리시 `{policy}`{이} `{port}`의 파드를 격리하며, 파드의 {target}번 포트를 허용하는 규칙이 입력에 없습니다.";
+    policy_no_controller(policy: &str, port: &str, route: &str) =
+        "{route} leads to `{port}`, but NetworkPolicy `{policy}` admits no controller from another namespace.",
+        "{route}의 백엔드는 `{port}`인데, 네트워크 폴리시 `{policy}`{은} 다른 네임스페이스에 있는 컨트롤러의 접근을 허용하지 않습니다.";
+    policy_no_users(policy: &str, port: &str) =
+        "`{port}` is exposed outside the cluster, but NetworkPolicy `{policy}` admits only pods.",
+        "`{port}` 포트는 클러스터 외부에 노출되어 있지만, 네트워크 폴리시 `{policy}`{은} 파드의 접근만 허용합니다.";
+    call_fails(workload: &str, address: &str, source: &str, reason: &str) =
+        "`{workload}` cannot connect to `{address}` ({source}): {reason}.",
+        "`{workload}`에서 `{address}`({source})에 연결할 수 없습니다: {reason}.";
+    call_near_miss(workload: &str, address: &str, source: &str, service: &str) =
+        "`{workload}` calls `{address}` ({source}), which names no Service of the input. The input has `{service}`.",
+        "`{workload}`에서 호출하는 `{address}`({source})에 해당하는 서비스가 입력에 없습니다. 입력에는 `{service}`{이} 있습니다.";
+    no_request(autoscaler: &str, resource: &str, container: &str) =
+        "Autoscaler `{autoscaler}` measures `{resource}` as a share of the request, and container `{container}` requests none.",
+        "오토스케일러 `{autoscaler}`{은} 요청량 대비 `{resource}` 사용률을 측정하는데, 컨테이너 `{container}`에 요청량이 없습니다.";
+    no_container(autoscaler: &str, container: &str) =
+        "Autoscaler `{autoscaler}` measures container `{container}`, which the pods do not have.",
+        "오토스케일러 `{autoscaler}`{이} 측정하는 컨테이너 `{container}`{이} 파드에 없습니다.";
+    two_autoscalers(first: &str, second: &str, workload: &str) =
+        "Autoscalers `{first}` and `{second}` both target `{workload}`, so neither acts on its metrics (`AmbiguousSelector`).",
+        "오토스케일러 `{first}`, `{second}`의 대상이 모두 `{workload}`이므로 어느 쪽도 메트릭에 따라 동작하지 않습니다(`AmbiguousSelector`).";
+    scales_daemon_set(autoscaler: &str) =
+        "Autoscaler `{autoscaler}` targets a DaemonSet, which cannot be scaled.",
+        "오토스케일러 `{autoscaler}`의 대상은 스케일링할 수 없는 데몬셋입니다.";
+    wrong_group(autoscaler: &str, version: &str, kind: &str) =
+        "Autoscaler `{autoscaler}` looks for its target in `{version}`, and a {kind} is in `apps/v1`.",
+        "오토스케일러 `{autoscaler}`{은} `{version}`에서 대상을 찾지만, {kind}의 API 버전은 `apps/v1`입니다.";
+    fixed_replicas(autoscaler: &str, replicas: i64) =
+        "The minimum and the maximum of autoscaler `{autoscaler}` are both {replicas}.",
+        "오토스케일러 `{autoscaler}`의 최소 레플리카와 최대 레플리카가 모두 {replicas}개입니다.";
+}
+
+// Why a workload is not tested.
+crate::texts! {
+    NOT_STARTED = "Orrery could not start it", "Orrery에서 시작하지 못한 워크로드";
+    not_tested(workload: &str, reason: &str) =
+        "`{workload}` was not tested. {reason}",
+        "`{workload}`{은} 테스트하지 못했습니다. {reason}";
+    not_simulated(seen: &str) =
+        "Its pods did not become ready, and Orrery simulates only a part of their program: {seen}",
+        "Orrery가 프로그램의 일부만 시뮬레이션하며, 파드가 준비되지 않았습니다: {seen}";
+    needs_other(other: &str) =
+        "It runs with `{other}`, which did not come up.",
+        "함께 실행하는 `{other}`{이} 시작되지 않았습니다.";
+    needs_too_many(limit: i64) =
+        "It did not start alone, and with the workloads that it names it has more than {limit} pods.",
+        "단독으로는 시작되지 않았고, 참조하는 워크로드를 합하면 파드가 {limit}개를 넘습니다.";
+}
+
+// What the test adds, and what its result does not cover.
+crate::texts! {
+    expected_status(workload: &str, status: u16) =
+        "`{workload}` responds with {status} before any disruption, so that status counts as an answer.",
+        "`{workload}`{은} 장애가 없을 때도 {status} 코드로 응답하므로, 이 코드를 정상 응답으로 셉니다.";
+    reduced_quota(quota: &str) =
+        "In the runs of each workload, ResourceQuota `{quota}` is smaller by what the other workloads use.",
+        "워크로드를 실행할 때마다 리소스쿼터 `{quota}`에서 다른 워크로드의 사용량을 뺐습니다.";
+    scoped_quota(quota: &str) =
+        "ResourceQuota `{quota}` has scopes, so the runs of each workload leave out what the others use of it.",
+        "리소스쿼터 `{quota}`에는 스코프가 있어, 각 워크로드를 실행할 때 다른 워크로드의 사용량은 반영하지 않았습니다.";
+    FILLER = "The cluster is nearly full, so idle pods take the room of the other workloads in the runs of each one.",
+        "클러스터가 거의 가득 차므로, 워크로드를 실행할 때마다 다른 워크로드가 차지할 자리를 유휴 파드로 채웠습니다.";
+    HALF_FULL = "Your workloads fill more than half of the cluster, and ran apart. After an outage, the replacements of their pods may find no room.",
+        "워크로드가 클러스터의 절반 넘게 차지하지만 따로 실행했습니다. 실제 장애에서는 대체 파드를 배치할 여유가 없을 수 있습니다.";
+    only_scraped(workload: &str) =
+        "The ports of `{workload}` are for monitoring, so only its ready pods were counted.",
+        "`{workload}`: 모니터링용 포트만 있어 준비된 파드 수로만 판정했습니다.";
+    no_requests(workload: &str) =
+        "`{workload}` got no requests during the disruptions, so only its ready pods were counted.",
+        "`{workload}`: 장애 중에는 요청을 보내지 않고 준비된 파드 수로만 판정했습니다.";
+    one_port(workload: &str, port: &str) =
+        "During the disruptions, `{workload}` got requests only at `{port}`.",
+        "`{workload}`: 장애 중에는 `{port}`에만 요청을 보냈습니다.";
+    many_ports(workload: &str, limit: usize) =
+        "Only {limit} ports of `{workload}` were tested.",
+        "`{workload}`의 포트는 {limit}개만 테스트했습니다.";
+    port_not_tested(port: &str, reason: &str) =
+        "The test could not judge `{port}`. In the simulation, its requests failed: {reason}.",
+        "`{port}` 포트는 판정하지 못했습니다. 시뮬레이션에서는 요청이 실패했습니다: {reason}.";
+    clients_assumed(port: &str) =
+        "NetworkPolicies admit only some clients to `{port}`. The test assumes that the real ones are among them.",
+        "네트워크 폴리시가 일부 클라이언트에만 `{port}` 접근을 허용합니다. 실제 클라이언트가 여기에 포함된다고 가정했습니다.";
+    backend_elsewhere(route: &str, service: &str) =
+        "{route} leads to Service `{service}`, which is not in the input. That rule was not tested.",
+        "{route}의 백엔드인 서비스 `{service}`{이} 입력에 없어 해당 규칙은 테스트하지 않았습니다.";
+    call_outside(workload: &str, address: &str) =
+        "`{workload}` calls `{address}`, which is outside the input and is assumed to answer.",
+        "`{workload}`에서 호출하는 `{address}` 주소는 입력에 없으므로 정상 응답한다고 가정했습니다.";
+    call_not_judged(workload: &str, address: &str, reason: &str) =
+        "The test could not judge the call from `{workload}` to `{address}`: {reason}.",
+        "`{workload}`의 `{address}` 호출은 판정하지 못했습니다: {reason}.";
+    calls_not_tested(workload: &str) =
+        "The calls of `{workload}` were not tested, because it could not run together with the workloads that it calls.",
+        "`{workload}`{을} 호출 대상과 함께 실행하지 못해 호출은 테스트하지 않았습니다.";
+    needs_calls(objects: &str) =
+        "{objects}: in the runs, its start and its probes do not depend on its calls.",
+        "{objects}: 시작과 프로브가 호출 결과에 의존하지 않는 것으로 보고 실행했습니다.";
+    CALLS_APART = "Calls between workloads were tested before the disruptions. During them, each workload got its requests directly, so the result does not show how a failure spreads to its callers.",
+        "워크로드 사이의 호출은 장애를 일으키기 전에 테스트했습니다. 장애 중에는 각 워크로드에 요청을 직접 보냈으므로, 실패가 호출하는 쪽으로 번지는 과정은 결과에 없습니다.";
+    route_lag(objects: &str) =
+        "{objects}: the test follows each rule to its Service, and sends the requests there. The controller's annotations, retries and lag are not covered; a cloud load balancer can lag longer than `--delay`.",
+        "{objects}: 각 규칙이 가리키는 서비스에 요청을 직접 보냅니다. 컨트롤러의 어노테이션, 재시도, 반영 지연은 다루지 않으며, 클라우드 로드 밸런서의 지연은 `--delay`보다 길 수 있습니다.";
+    balancer_lag(objects: &str) =
+        "{objects}: requests do not pass a cloud load balancer, which can keep using a pod or a node for longer than `--delay`.",
+        "{objects}: 요청은 클라우드 로드 밸런서를 거치지 않습니다. 실제 로드 밸런서는 사라진 파드나 노드에 `--delay`보다 오래 요청을 보낼 수 있습니다.";
+    local_policy(objects: &str) =
+        "{objects}: `externalTrafficPolicy: Local` was not tested. A node whose last pod has stopped drops requests until the load balancer notices.",
+        "{objects}: `externalTrafficPolicy: Local`은 테스트하지 않았습니다. 마지막 파드가 종료된 노드는 로드 밸런서가 감지할 때까지 요청을 버립니다.";
+}

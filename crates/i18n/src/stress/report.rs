@@ -109,12 +109,6 @@ crate::texts! {
     fixed_by(workload: &str, fact: &str, origin: &str) =
         "`{fact}` ({origin}) takes the place of its range for `{workload}`.",
         "`{workload}`에는 범위 대신 `{fact}` 값을 사용했습니다({origin}).";
-    calls_left_out(objects: &str) =
-        "The runs leave out the declared calls of {objects}, so they do not show what a failed call does.",
-        "{objects}: 선언된 호출을 빼고 실행했으므로 호출 실패의 영향은 결과에 없습니다.";
-    majority_left_out(objects: &str) =
-        "The runs ignore `needs-majority` for {objects}, so they do not show a lost quorum.",
-        "{objects}: `needs-majority`를 무시하고 실행했으므로 쿼럼 상실의 영향은 결과에 없습니다.";
     fixed(workload: &str, annotation: &str) =
         "The annotation `{annotation}` of `{workload}` takes the place of its range.",
         "`{workload}`에는 범위 대신 `{annotation}` 어노테이션의 값을 사용했습니다.";
@@ -128,9 +122,6 @@ crate::texts! {
     extension(objects: &str) =
         "{objects} is left out, because the program behind it is not run.",
         "{objects}: 연결된 프로그램을 실행하지 않으므로 제외했습니다.";
-    entrance(objects: &str) =
-        "{objects}: requests go straight to the Service, without this or a load balancer.",
-        "{objects}: 요청은 이 오브젝트나 로드 밸런서를 거치지 않고 서비스로 바로 보냅니다.";
     not_a_workload(objects: &str) =
         "{objects} is not tested; only Deployments, StatefulSets and DaemonSets are.",
         "{objects}: 테스트하지 않았습니다. 디플로이먼트, 스테이트풀셋, 데몬셋만 테스트합니다.";
@@ -151,16 +142,9 @@ crate::texts! {
         "{object}: `{field}`{은} 시뮬레이션하지 않으므로 빼고 테스트했습니다.";
     SYSTEM_OBJECTS = "The cluster's own objects, such as those of `kube-system`, are left out.",
         "`kube-system`의 오브젝트 등 클러스터 자체의 오브젝트는 제외했습니다.";
-    APART = "This test does not follow calls between your workloads. Each ran with the objects that it needs.",
-        "이 테스트는 워크로드 사이의 호출을 따라가지 않습니다. 각 워크로드는 필요한 오브젝트만 갖추고 실행했습니다.";
-    CROWDED = "Your workloads fill more than half of the cluster, but have too many pods to run together. A disruption may leave no room for them.",
-        "워크로드가 클러스터의 절반 이상을 차지하지만 파드가 너무 많아 함께 실행하지 못했습니다. 실제 장애에서는 파드를 배치할 여유가 없을 수 있습니다.";
     no_service(workload: &str) =
         "`{workload}` has no Service to send requests to, so only its ready pods were counted.",
         "`{workload}`: 요청을 보낼 서비스가 없어 준비된 파드 수로만 판정했습니다.";
-    no_http(workload: &str) =
-        "`{workload}` does not answer `GET /`, so only its ready pods were counted.",
-        "`{workload}`: `GET /` 요청에 응답하지 않아 준비된 파드 수로만 판정했습니다.";
     reported(workload: &str, warning: &str) =
         "`{workload}`: {warning}",
         "`{workload}`: {warning}";

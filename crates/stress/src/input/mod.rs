@@ -46,6 +46,7 @@ pub(crate) use install::make_room;
 pub(crate) use item::{Item, Place};
 pub(crate) use near_miss::{Host, NearMiss};
 pub(crate) use notes::Notes;
+pub(crate) use relations::Route;
 
 /// Kinds that make the API server call a program, which would be an assumed one.
 const EXTENSIONS: [&str; 3] =
@@ -72,6 +73,7 @@ pub(crate) struct Input {
     pub custom: Vec<Custom>,
     /// The references of pods that miss an object of the input. They get no placeholder.
     pub near_misses: Vec<NearMiss>,
+    pub app: Arc<relations::Application>,
     /// The workers that the input lists.
     pub workers: Vec<Machine>,
     /// Whether some objects come from a real cluster.
@@ -126,11 +128,11 @@ impl Input {
         input.mask_passwords();
         images::supply(&mut input.items, &written, &mut input.notes);
         input.check_annotations()?;
+        input.app = Arc::new(relations::add(&mut input.items, &input.custom, &written));
         for item in input.items.iter_mut().filter(|it| it.has_pods()) {
             profiles::describe(item, &written, &mut input.notes);
         }
         profiles::note_unused(&input.items, &written, &mut input.notes);
-        relations::add(&mut input.items);
         input.note_idle_selectors();
         input.supply_storage();
         stand_ins::add(&mut input.items, &mut input.notes);
@@ -224,7 +226,6 @@ impl Input {
         let (note, is_wanted): (Option<notes::Note>, bool) = match kind {
             "CustomResourceDefinition" => (None, false),
             _ if EXTENSIONS.contains(&kind) => (Some(texts::extension), false),
-            "Ingress" => (Some(texts::entrance), true),
             "Pod" | "Job" | "CronJob" | "ReplicaSet" | "ReplicationController" => {
                 (Some(texts::not_a_workload), kind == "Job" || !meta.at("name").is_null())
             }

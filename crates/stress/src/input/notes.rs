@@ -45,7 +45,11 @@ impl Notes {
 
     /// Notes a whole workload or unit that could not be tested.
     pub(crate) fn not_tested(&mut self, message: impl Into<Message>) {
-        push_new(&mut self.not_tested, both(message));
+        self.not_tested_words(both(message));
+    }
+
+    pub(crate) fn not_tested_words(&mut self, words: Words) {
+        push_new(&mut self.not_tested, words);
     }
 
     pub(crate) fn untested(&self, lang: Lang) -> Vec<String> {

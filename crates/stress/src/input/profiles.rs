@@ -1,7 +1,7 @@
 //! The image profiles of the input, and the behavior that they give to its containers.
 //!
-//! Invariant: no run has a declared call. A workload is judged by its own pods, so it would be
-//! blamed for the failures of what it calls.
+//! Invariant: no run has a declared call to another workload, for whose failures the caller would
+//! be blamed. The application's graph keeps those calls, and they are tested at rest.
 
 use super::{Item, Notes};
 use crate::words::Error;
@@ -75,13 +75,8 @@ pub(super) fn describe(item: &mut Item, profiles: &Profiles, notes: &mut Notes) 
         if let Origin::Profile { file, .. } = &fact.origin {
             notes.add(texts::profile_used(file));
         }
-        match fact.key {
-            _ if fact.origin == Origin::Catalog => {}
-            "calls" => notes.name(texts::calls_left_out, item.kind(), item.name()),
-            "needs-majority" if fact.value == "true" => {
-                notes.name(texts::majority_left_out, item.kind(), item.name());
-            }
-            _ => {}
+        if fact.key.ends_with("-calls") && fact.origin != Origin::Catalog {
+            notes.name(texts::at_rest::needs_calls, item.kind(), item.name());
         }
     }
     let is_calls = |key: &str| key.starts_with("orrery.sim/calls");

@@ -1,17 +1,70 @@
-//! Ties the Services, budgets and autoscalers of the input to their workloads.
+//! The application's graph: its routes and calls, and the workloads of its Services, budgets and
+//! autoscalers.
 
-use super::Item;
-use orrery_api::{Object, Resource};
-use orrery_app::{Graph, Manifests, Sources, Workload};
+use super::{Custom, Input, Item, Place};
+use orrery_api::{Key, Object, Resource, Value};
+use orrery_app::{BrokenReference, Call, Graph, Manifests, ObjectRef, Rule, Sources, Workload};
 use orrery_images::profile::Profiles;
 
-/// Sets the targets of each item from the application's graph.
-pub(super) fn add(items: &mut [Item]) {
-    let related = items.iter().filter(|it| it.has_pods() || it.has_target());
-    let objects: Manifests = related.map(|it| Object::load(it.resource, &it.value)).collect();
-    let sources =
-        Sources { objects: &objects, profiles: &Profiles::default(), assumes_calls: false };
-    let graph = Graph::of(&sources, &|_| true);
+const GATEWAY_GROUP: &str = "gateway.networking.k8s.io";
+
+/// The graph of the input as it is written. A call's host can come from a Secret.
+#[derive(Clone, Default)]
+pub(crate) struct Application {
+    pub graph: Graph,
+    pub routes: Vec<Route>,
+}
+
+/// An Ingress, or a route of the Gateway API.
+#[derive(Clone)]
+pub(crate) struct Route {
+    pub place: Option<Place>,
+    pub key: Key,
+    pub value: Value,
+    pub rules: Vec<Rule>,
+    /// Its backends whose Service or port the input lacks.
+    pub broken: Vec<BrokenReference>,
+}
+
+impl Route {
+    fn read(objects: &Manifests, resource: Resource, value: &Value, place: Option<Place>) -> Self {
+        let object = Object::load(resource, value);
+        Self {
+            place,
+            key: object.key(),
+            value: value.clone(),
+            rules: orrery_app::rules_of(objects, &object),
+            broken: orrery_app::broken_backends(objects, &object),
+        }
+    }
+
+    pub(crate) fn kind(&self) -> &str {
+        self.value.at("kind").text()
+    }
+
+    /// Returns its kind and name, for a sentence.
+    pub(crate) fn label(&self) -> String {
+        format!("{} {}", self.kind(), self.key.name())
+    }
+
+    /// Returns each Service that it leads to, with the port.
+    pub(crate) fn backends(&self) -> impl Iterator<Item = &(Key, u16)> {
+        self.rules.iter().flat_map(|it| &it.backends)
+    }
+
+    pub(crate) fn parents(&self) -> &[Value] {
+        self.value.at("spec").at("parentRefs").items()
+    }
+}
+
+fn is_of_gateway_api(object: &Custom) -> bool {
+    object.value.at("apiVersion").text().starts_with(GATEWAY_GROUP)
+}
+
+/// Reads the graph, and sets the targets of each item from it.
+pub(super) fn add(items: &mut [Item], custom: &[Custom], profiles: &Profiles) -> Application {
+    let objects: Manifests = items.iter().map(|it| Object::load(it.resource, &it.value)).collect();
+    let graph = Graph::of(&Sources { objects: &objects, profiles, assumes_calls: true }, &|_| true);
     for item in items.iter_mut().filter(|it| it.has_target()) {
         let key = item.key();
         let is_target = |workload: &&Workload| match item.resource {
@@ -24,5 +77,44 @@ pub(super) fn add(items: &mut [Item]) {
             }
         };
         item.targets = graph.workloads.iter().filter(is_target).map(|it| it.id.clone()).collect();
+    }
+    let mut routes = Vec::new();
+    for ingress in items.iter().filter(|it| it.resource == Resource::INGRESSES) {
+        routes.push(Route::read(&objects, ingress.resource, &ingress.value, ingress.place.clone()));
+    }
+    for route in custom.iter().filter(|it| is_of_gateway_api(it) && it.kind().ends_with("Route")) {
+        // Every kind of route names its backends as an HTTPRoute does.
+        let resource = Resource::custom((GATEWAY_GROUP, "v1"), ("HTTPRoute", "httproutes"), true);
+        routes.push(Route::read(&objects, resource, &route.value, Some(route.place.clone())));
+    }
+    Application { graph, routes }
+}
+
+impl Item {
+    pub(crate) fn reference(&self) -> ObjectRef {
+        ObjectRef { resource: self.resource, key: self.key() }
+    }
+}
+
+impl Input {
+    pub(crate) fn index_of(&self, resource: Resource, key: &Key) -> Option<usize> {
+        self.items.iter().position(|it| it.id() == (resource, key.namespace(), key.name()))
+    }
+
+    pub(crate) fn item(&self, resource: Resource, key: &Key) -> Option<&Item> {
+        Some(&self.items[self.index_of(resource, key)?])
+    }
+
+    pub(crate) fn all_of(&self, resource: Resource) -> impl Iterator<Item = &Item> + Clone {
+        self.items.iter().filter(move |it| it.resource == resource)
+    }
+
+    pub(crate) fn calls_of(&self, workload: &Item) -> &[Call] {
+        self.app.graph.workload(&workload.reference()).map_or(&[], |it| &it.calls)
+    }
+
+    /// Returns the objects of one kind of the Gateway API.
+    pub(crate) fn gateway_objects(&self, kind: &str) -> impl Iterator<Item = &Custom> {
+        self.custom.iter().filter(move |it| it.kind() == kind && is_of_gateway_api(it))
     }
 }

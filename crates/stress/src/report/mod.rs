@@ -138,14 +138,20 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
     let mut disruptions = Vec::new();
     runs().for_each(|(disruption, ..)| push_new(&mut disruptions, disruption));
     // A run with no other cause shows this one best. One in which it comes first opens at it.
-    let (disruption, seed, _, incident) = runs().min_by_key(|(.., outcome, incident)| {
+    let shown = runs().min_by_key(|(.., outcome, incident)| {
         std::cmp::Reverse((
             outcome.incidents.len() == 1,
             outcome.incidents[0].cause == cause,
             incident.count,
             outcome.run.outage,
         ))
-    })?;
+    });
+    // A fault at rest need not fail any run. It is there in each, so the first one stands for all.
+    let fault = trial.subject.fault_at_rest(cause);
+    let evidence = fault.map(|it| &it.evidence).or(shown.map(|it| &it.3.evidence))?;
+    let first =
+        trial.outcomes().next().map(|it| it.0).or(test.options.disruptions.first().copied())?;
+    let (disruption, seed) = shown.map_or((first, 1), |it| (it.0, it.1));
     let worst = RunId::new(workload, disruption, seed);
     let (input, (item, field)) = (&trial.subject.input, trial.subject.place_of(cause));
     let (file, line, is_rendered) = input.written_at(item, &field)?;
@@ -168,7 +174,7 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
         is_rendered: is_rendered,
         title: say(lang, cause.title()),
         explanation: say(lang, cause.explanation(name, &lag)),
-        evidence: lang.pick(&incident.evidence).clone(),
+        evidence: lang.pick(evidence).clone(),
         drawn: say(lang, texts::drawn(seed, &times[0], &times[1], &times[2])),
         is_accepted: test.is_accepted(workload, cause),
         proposal: proposal,

@@ -3,9 +3,13 @@
 use super::Subject;
 use crate::cause::Cause;
 use crate::input::Place;
-use crate::words::Words;
+use crate::words::{Words, both, push_new};
 use orrery_api::Value;
+use orrery_i18n::Message;
 use orrery_view::stress::Severity;
+
+/// The length from which the evidence of a fault takes no further sentence.
+const EVIDENCE_MAX: usize = 1000;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Fault {
@@ -19,6 +23,20 @@ pub(crate) struct Fault {
     pub correction: Option<Value>,
 }
 
+impl Fault {
+    /// Creates an error without a correction.
+    pub(super) fn new(cause: Cause, place: &Option<Place>, field: &str, evidence: Message) -> Self {
+        Self {
+            cause,
+            severity: Severity::Error,
+            evidence: both(evidence),
+            place: place.clone(),
+            field: field.to_owned(),
+            correction: None,
+        }
+    }
+}
+
 impl Subject {
     /// Returns at most one fault for each cause.
     pub(crate) fn faults_at_rest(&self) -> &[Fault] {
@@ -27,5 +45,26 @@ impl Subject {
 
     pub(crate) fn fault_at_rest(&self, cause: Cause) -> Option<&Fault> {
         self.faults.iter().find(|it| it.cause == cause)
+    }
+
+    /// Adds a fault. Of two with one cause, the worse keeps its place and gets the other's evidence.
+    pub(super) fn add_fault(&mut self, mut fault: Fault) {
+        let Some(known) = self.faults.iter_mut().find(|it| it.cause == fault.cause) else {
+            return self.faults.push(fault);
+        };
+        if fault.severity > known.severity {
+            std::mem::swap(known, &mut fault);
+        }
+        if known.evidence[0].len() < EVIDENCE_MAX && !known.evidence[0].contains(&fault.evidence[0])
+        {
+            for (all, more) in known.evidence.iter_mut().zip(fault.evidence) {
+                *all = format!("{all} {more}");
+            }
+        }
+    }
+
+    /// Notes something that the workload's result does not cover.
+    pub(super) fn add_gap(&mut self, message: Message) {
+        push_new(&mut self.gaps, both(message));
     }
 }

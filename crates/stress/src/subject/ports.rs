@@ -1,0 +1,259 @@
+//! The ports of a workload's Services, and who would call each of them.
+
+use super::Subject;
+use crate::input::{Input, Item, Route};
+use orrery_api::labels::Selector;
+use orrery_api::types::LabelSelector;
+use orrery_api::{Codec, Key, Resource, StrMap, Value};
+use orrery_app::Call;
+use orrery_app::references::containers;
+use orrery_images::Protocol;
+use orrery_sim::SharedSort;
+
+const SCRAPED_WORDS: &str = "metric metrics exporter prom prometheus telemetry monitoring stats \
+    health healthz healthcheck probe probes pprof debug jmx";
+const INTERNAL_WORDS: &str = "admin management mgmt status peer peers gossip memberlist raft \
+    cluster election follower";
+const USER_WORDS: &str = "http https web www api grpc ui client";
+
+/// Who calls a port, from the most important caller to the least.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Demand {
+    /// A rule of an Ingress or of a route leads to it.
+    Routed,
+    /// Users reach it through a load balancer or a node port.
+    Exposed,
+    /// Another workload of the input calls it.
+    Called,
+    /// Its name or its number is one for clients.
+    Likely,
+    Unknown,
+    /// Administrators or the workload's own pods call it.
+    Internal,
+    /// The API server calls it.
+    Webhook,
+    Scraped,
+}
+
+/// A TCP port of a Service with a cluster IP.
+#[derive(Clone, Debug)]
+pub(super) struct Port {
+    /// The index of the Service among the input's items.
+    pub service: usize,
+    /// The Service as the input names it. The test gives a headless one a twin with a cluster IP.
+    pub written: Key,
+    pub is_headless: bool,
+    /// Its index in the Service.
+    pub index: usize,
+    pub value: Value,
+    /// The number of the pod's port; `None` if no container has a port of that name.
+    pub target: Option<u16>,
+    pub demand: Demand,
+}
+
+fn number_of(value: &Value) -> Option<u16> {
+    value.as_int()?.try_into().ok()
+}
+
+fn has_word(name: &str, words: &str) -> bool {
+    name.split('-').any(|word| words.split(' ').any(|it| it == word))
+}
+
+pub(super) fn is_tcp(port: &Value) -> bool {
+    matches!(port.at("protocol").text(), "" | "TCP")
+}
+
+pub(super) fn is_exposed(service: &Item) -> bool {
+    matches!(service.spec().at("type").text(), "LoadBalancer" | "NodePort")
+}
+
+/// Returns where a Service's port leads: a number or a name.
+pub(super) fn target_of(port: &Value) -> &Value {
+    if port.at("targetPort").is_null() { port.at("port") } else { port.at("targetPort") }
+}
+
+fn is_named_by(declared: &Value, target: &Value) -> bool {
+    target == declared.at("containerPort") || target == declared.at("name")
+}
+
+fn declared_ports(workload: &Item) -> impl Iterator<Item = &Value> {
+    containers(workload.pod_spec()).flat_map(|it| it.at("ports").items()).filter(|it| is_tcp(it))
+}
+
+/// Returns a container's declaration of a port.
+pub(super) fn declaration<'a>(workload: &'a Item, target: &Value) -> Option<&'a Value> {
+    declared_ports(workload).find(|it| is_named_by(it, target))
+}
+
+/// Returns the index of the regular container that declares a port, or is known to listen on it.
+pub(super) fn container_at(workload: &Item, target: &Value) -> Option<usize> {
+    let declares = |it: &Value| it.at("ports").items().iter().any(|it| is_named_by(it, target));
+    workload.containers().iter().position(declares).or_else(|| {
+        let number = number_of(target)?;
+        workload.behaviors.iter().position(|it| it.ports().iter().any(|port| port.0 == number))
+    })
+}
+
+pub(super) fn has_port(workload: &Item, target: &Value) -> bool {
+    declaration(workload, target).is_some() || container_at(workload, target).is_some()
+}
+
+/// Returns the ports of a workload, the most important first.
+pub(super) fn of(input: &Input, workload: &Item) -> Vec<Port> {
+    let mut ports = Vec::new();
+    for (at, service) in input.items.iter().enumerate() {
+        if service.resource != Resource::SERVICES
+            || !service.targets(workload)
+            || !service.is_callable()
+        {
+            continue;
+        }
+        let mut services = input.targeting(Resource::SERVICES, workload);
+        let headless = services.find(|it| format!("{:.55}-stress", it.name()) == service.name());
+        for (index, value) in service.spec().at("ports").items().iter().enumerate() {
+            let target = target_of(value);
+            let mut behind =
+                input.items.iter().filter(|it| it.is_workload() && service.targets(it));
+            let is_of_other = !has_port(workload, target) && behind.any(|it| has_port(it, target));
+            if !is_tcp(value) || is_of_other {
+                continue;
+            }
+            let declared = declaration(workload, target).map(|it| it.at("containerPort"));
+            let mut port = Port {
+                service: at,
+                written: headless.unwrap_or(service).key(),
+                is_headless: headless.is_some(),
+                index,
+                value: value.clone(),
+                target: number_of(declared.unwrap_or(target)),
+                demand: Demand::Unknown,
+            };
+            port.demand = port.find_demand(input, workload);
+            ports.push(port);
+        }
+    }
+    ports.shared_sort_by_key(|it| {
+        let is_plain = it.number() == 80 || it.value.at("name").text() == "http";
+        (it.demand, input.items[it.service].publishes_unready(), !is_plain)
+    });
+    ports
+}
+
+impl Port {
+    pub(super) fn number(&self) -> u16 {
+        number_of(self.value.at("port")).unwrap_or(0)
+    }
+
+    pub(super) fn label(&self) -> String {
+        format!("{}:{}", self.written.name(), self.number())
+    }
+
+    pub(super) fn is_scraped(&self) -> bool {
+        self.demand == Demand::Scraped
+    }
+
+    /// Returns the first Ingress or route that leads to it.
+    pub(super) fn route<'a>(&self, input: &'a Input) -> Option<&'a Route> {
+        let backend = (self.written.clone(), self.number());
+        input.app.routes.iter().find(|route| route.backends().any(|it| *it == backend))
+    }
+
+    pub(super) fn calls<'a>(&'a self, input: &'a Input) -> impl Iterator<Item = &'a Call> {
+        let dialed = if self.is_headless { self.target } else { Some(self.number()) };
+        let all = input.app.graph.workloads.iter().flat_map(|it| &it.calls);
+        all.filter(move |it| it.service() == Some(&self.written) && Some(it.port) == dialed)
+    }
+
+    fn find_demand(&self, input: &Input, workload: &Item) -> Demand {
+        let service = &input.items[self.service];
+        let declared = declaration(workload, target_of(&self.value)).unwrap_or(Value::null());
+        let name = self.value.at("name").as_str().or(declared.at("name").as_str()).unwrap_or("");
+        let is_for_users = has_word(name, USER_WORDS) || [80, 443, 8080].contains(&self.number());
+        let is_exposed = is_exposed(service);
+        let service_name = self.written.name().trim_end_matches("-service");
+        let ending = service_name.rsplit('-').next().unwrap_or_default();
+        // An application's only port often has its metrics too.
+        let is_controller = has_word(workload.name(), "operator controller exporter");
+        let is_usual = self.target.is_some_and(|it| matches!(it, 9090..=9199 | 9201..=10259));
+        let is_scraped = has_word(name, SCRAPED_WORDS)
+            || !is_exposed && has_word(ending, "metrics exporter")
+            || !is_exposed
+                && (is_controller || is_usual && !is_for_users)
+                && self.has_scraper(input, workload);
+        let is_called = self.calls(input).any(|it| it.is_required || is_for_users || !is_scraped);
+        let is_webhook = [name, service_name].iter().any(|it| has_word(it, "webhook admission"))
+            && [443, 8443, 9443].contains(&self.number());
+        let is_internal = has_word(name, INTERNAL_WORDS);
+        match () {
+            () if self.route(input).is_some() => Demand::Routed,
+            () if is_exposed && !is_scraped && !is_internal => Demand::Exposed,
+            () if is_called => Demand::Called,
+            () if is_scraped => Demand::Scraped,
+            () if is_webhook => Demand::Webhook,
+            () if is_internal || self.is_headless && service.publishes_unready() => {
+                Demand::Internal
+            }
+            () if is_for_users => Demand::Likely,
+            () => Demand::Unknown,
+        }
+    }
+
+    /// Returns whether an annotation or a ServiceMonitor tells Prometheus to scrape it.
+    fn has_scraper(&self, input: &Input, workload: &Item) -> bool {
+        let service = &input.items[self.service];
+        let is_annotated = [&service.value, workload.template()].iter().any(|object| {
+            let annotations = object.at("metadata").at("annotations");
+            let port = annotations.at("prometheus.io/port").as_str();
+            annotations.at("prometheus.io/scrape").text() == "true"
+                && port.is_none_or(|it| it.parse().ok() == self.target)
+        });
+        let labels = StrMap::load(service.value.at("metadata").at("labels"));
+        let monitors = input.custom.iter().filter(|it| it.kind() == "ServiceMonitor");
+        is_annotated
+            || monitors.map(|it| it.value.at("spec")).any(|spec| {
+                let mut endpoints = spec.at("endpoints").items().iter();
+                Selector::from(&LabelSelector::load(spec.at("selector"))).matches(&labels)
+                    && endpoints.any(|it| it.at("port") == self.value.at("name"))
+            })
+    }
+}
+
+impl Subject {
+    /// Returns whether a user's request may depend on the workload.
+    pub(crate) fn serves_users(&self) -> bool {
+        let is_needed = |port: &Port| match port.demand {
+            // The need of a call that was read from an address is unknown.
+            Demand::Called => port.calls(&self.input).any(|it| it.is_required || it.is_assumed()),
+            demand => demand < Demand::Webhook,
+        };
+        let is_for_users = |port: &Value| !has_word(port.at("name").text(), SCRAPED_WORDS);
+        // The runs send no requests to these ports.
+        let has_other_port = |service: &Item| {
+            let ports = service.spec().at("ports").items();
+            let is_known = self.ports.iter().any(|it| it.written == service.key());
+            let is_skipped = !is_known && !service.is_callable();
+            ports.is_empty()
+                || ports.iter().any(|it| (is_skipped || !is_tcp(it)) && is_for_users(it))
+        };
+        self.ports.iter().any(is_needed)
+            || self.input.targeting(Resource::SERVICES, self.workload()).any(has_other_port)
+            || declared_ports(self.workload())
+                .any(|it| !it.at("hostPort").is_null() && is_for_users(it))
+    }
+
+    /// Returns whether it is a well-known server with a protocol of its own, as a database is.
+    pub(crate) fn is_database(&self) -> bool {
+        let first = self.behavior().and_then(|it| it.ports().first().copied());
+        self.is_well_known() && first.is_some_and(|(_, protocol)| protocol == Protocol::Tcp)
+    }
+
+    /// Returns the ports for clients that the pods declare, and to which no port of a Service leads.
+    pub(super) fn unused_ports(&self, service: &Item) -> Vec<&Value> {
+        let is_unused = |declared: &&Value| {
+            let mut ports = service.spec().at("ports").items().iter();
+            !has_word(declared.at("name").text(), SCRAPED_WORDS)
+                && !ports.any(|it| is_named_by(declared, target_of(it)))
+        };
+        declared_ports(self.workload()).filter(is_unused).collect()
+    }
+}
