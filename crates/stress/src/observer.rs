@@ -144,6 +144,10 @@ impl<'a> Observer<'a> {
         }
         let before = std::mem::take(&mut self.census.pods);
         self.take_census(driver);
+        // A pod can be deleted and gone between two looks.
+        let gone =
+            before.iter().filter(|old| self.census.pods.iter().all(|it| it.uid() != old.uid()));
+        self.stopping.extend(gone.filter_map(address).map(|it| (it, driver.cluster.now())));
         !before.iter().map(Object::uid).eq(self.census.pods.iter().map(Object::uid))
     }
 

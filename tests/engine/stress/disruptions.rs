@@ -106,7 +106,7 @@ fn rollouts_move_pods_into_one_zone_unless_each_version_is_spread_alone() {
         matchLabelKeys: [{keys}]\n{CONTAINERS}"
         );
         let text = spoiled(&[("replicas: 3", "replicas: 2"), (CONTAINERS, &spread)]);
-        let mut options = options(&[ZoneLoss], 7);
+        let mut options = options(&[ZoneLoss], 3);
         options.zones = 2;
         options.rate = 1;
         options.proposes = false;
@@ -144,4 +144,22 @@ fn a_server_that_delays_its_own_shutdown_needs_no_hook() {
         let text = spoiled(&[("acme/web:1", "traefik:v3.3"), (PRE_STOP, &args)]);
         check(&text, &[RollingUpdate], expected);
     }
+}
+
+#[test]
+fn a_pod_that_takes_over_an_address_is_not_blamed_for_the_last_one() {
+    let on_host = format!("      hostNetwork: true\n{CONTAINERS}");
+    let text = spoiled(&[
+        ("Deployment", "DaemonSet"),
+        (REPLICAS, ""),
+        (PRE_STOP, ""),
+        (CONTAINERS, &on_host),
+    ]);
+    assert_eq!(causes(&report(without_budget(&text), &[RollingUpdate], 2)), ["stops-early"]);
+}
+
+#[test]
+fn a_server_that_sleeps_before_it_listens_lacks_only_a_probe() {
+    let text = spoiled(&[(PROBE, "        command: [sh, -c, 'sleep 8; server']\n")]);
+    assert_eq!(causes(&report(&text, &[RollingUpdate, Crash], 2)), ["no-readiness-probe"]);
 }

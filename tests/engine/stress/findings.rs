@@ -184,7 +184,9 @@ fn failures_at_the_pods_of_another_workload_are_not_blamed_on_this_one() {
     let canary =
         canary.split("---").next().unwrap().replace("{app: web}", "{app: web, track: canary}");
     let report = report(&format!("{STURDY}---\n{canary}"), &[Drain], 1);
-    assert_eq!(causes(&report), ["other-workload", "stops-early"]);
+    assert_eq!(causes(&report), ["stops-early"]);
+    assert_eq!(report.workloads[report.findings[0].worst.workload], "canary");
+    assert_eq!(report.rows[0].remark, "The failure is another workload's");
 
     // The quota makes both run together.
     let blocked =
@@ -193,7 +195,7 @@ fn failures_at_the_pods_of_another_workload_are_not_blamed_on_this_one() {
     let quota =
         "apiVersion: v1\nkind: ResourceQuota\nmetadata: {name: q}\nspec: {hard: {pods: 11}}";
     let both = super::report(&format!("{STURDY}---\n{blocked}---\n{quota}"), &[Drain], 1);
-    assert_eq!(causes(&both), ["other-workload", "budget-blocks"]);
+    assert_eq!(causes(&both), ["budget-blocks"]);
 }
 
 #[test]

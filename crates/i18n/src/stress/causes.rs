@@ -12,8 +12,8 @@ crate::texts! {
         "The number of ready members fell from {before} to {fewest}, and a majority is {needed}.",
         "준비된 멤버가 {before}개에서 {fewest}개로 줄었습니다. 과반수는 {needed}개입니다.";
     spread_drifted(place: &str) =
-        "The pods were spread at first, and earlier rollouts moved them together on `{place}`.",
-        "처음에는 분산되어 있던 파드가 이전 롤아웃을 거치며 `{place}`에 몰렸습니다.";
+        "The pods were spread at first, and earlier rollouts on unevenly loaded nodes moved them all to `{place}`.",
+        "처음에는 분산되어 있던 파드가, 노드의 부하가 고르지 않은 상태에서 롤아웃을 거치며 `{place}`에 몰렸습니다.";
     has_annotation(object: &str, annotation: &str) =
         "{object} has the annotation `{annotation}`.",
         "{object}에 `{annotation}` 어노테이션이 있습니다.";

@@ -6,14 +6,20 @@ use super::MARGIN;
 use crate::census::{self, Census, RELEASE};
 use crate::draw::{Draw, Times};
 use crate::driver::{Driver, PATIENCE};
+use crate::input::Item;
 use crate::release::{self, Version};
 use crate::subject::Subject;
-use orrery_api::{Object, Resource};
+use orrery_api::{Key, Object, Quantity, Resource, Value};
+use orrery_cluster::Machine;
 use orrery_view::stress::Disruption;
 
 /// The pods that the earlier rollouts of a run replace. Few pods end up together most easily, and
 /// they get the most rollouts.
-const REPLACEMENTS: i64 = 10;
+const REPLACEMENTS: i64 = 6;
+/// The share of a node that other pods take meanwhile. It decides the scheduler's ties, as uneven
+/// load does in a real cluster, and weighs less than even the default spreading.
+const LOAD_PERCENT: i64 = 15;
+const LOAD_FILE: &str = "stress-other-pods.yaml";
 const POLL: Duration = Duration::from_secs(2);
 
 /// Returns the worker or the zone of a pod, as the command that cuts the power names it.
@@ -23,6 +29,27 @@ pub(super) fn unit_of(subject: &Subject, disruption: Disruption, pod: &Object) -
         Disruption::ZoneLoss => Some(format!("zone/{}", worker.zone()?)),
         _ => Some(worker.name.to_string()),
     }
+}
+
+/// Returns a pod that stands for the other applications on a worker.
+fn load_on(worker: &Machine) -> Value {
+    let share =
+        |size: &str| Quantity::parse(size).map_or(0, Quantity::milli_value) / 100 * LOAD_PERCENT;
+    let requests = Value::map([
+        ("cpu", format!("{}m", share(&worker.cpu)).into()),
+        ("memory", (share(&worker.memory) / 1000).to_string().into()),
+    ]);
+    let container = Value::map([
+        ("name", "pause".into()),
+        ("image", "registry.k8s.io/pause:3.10".into()),
+        ("resources", Value::map([("requests", requests)])),
+    ]);
+    let spec = Value::map([
+        ("nodeName", worker.name.to_string().into()),
+        ("containers", vec![container].into()),
+    ]);
+    let key = Key::new("kube-public", &format!("load-{}", worker.name));
+    Item::new(Resource::PODS, &key, Value::map([("spec", spec)])).value
 }
 
 /// Rolls the workload out a few times. If that leaves all its pods in one node or zone, returns
@@ -54,6 +81,9 @@ pub(super) fn drift(
         driver.run("traffic stop".to_owned()).ok()?;
         driver.wait(times.timeout());
     }
+    let favored = take(start).ready.pop()?;
+    let busy = subject.testbed.workers.iter().filter(|it| it.name != census::node_of(&favored));
+    driver.apply(LOAD_FILE, &busy.map(load_on).collect::<Vec<_>>(), "").ok()?;
     let rollouts = (REPLACEMENTS / subject.input.replicas(workload).max(1)).max(1);
     for number in (2..).take(rollouts as usize) {
         release::begin(subject, &mut driver, draw, Version::Working(number), &[]);
@@ -68,6 +98,7 @@ pub(super) fn drift(
             driver.wait(POLL);
         }
         if let Some(unit) = only_unit(take(&driver)) {
+            driver.run(format!("kubectl delete -f {LOAD_FILE}")).ok()?;
             driver.wait(times.startup + times.lag + MARGIN);
             if let Some(line) = traffic {
                 driver.run(line).ok()?;
