@@ -12,6 +12,7 @@ mod profiles;
 #[cfg(feature = "cli")]
 mod repository;
 mod runs;
+mod supply;
 
 use orrery::stress::{Disruption, Lang, Options, Report, Source, StressTest};
 

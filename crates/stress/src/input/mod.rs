@@ -264,7 +264,9 @@ impl Input {
     /// Notes the Services, budgets and autoscalers that have nothing to act on.
     fn note_idle_selectors(&mut self) {
         for item in self.items.iter().filter(|it| it.has_target()) {
-            if !self.items.iter().any(|workload| item.targets(workload)) {
+            let is_of_one_pod =
+                !item.spec().at("selector").at("statefulset.kubernetes.io/pod-name").is_null();
+            if !is_of_one_pod && !self.items.iter().any(|workload| item.targets(workload)) {
                 self.notes.name(texts::selects_nothing, item.kind(), item.name());
             }
         }

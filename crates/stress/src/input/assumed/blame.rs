@@ -46,7 +46,8 @@ impl Container<'_> {
         let hosts: Vec<Host> = self.hosts(script).iter().map(|it| self.find_host(it)).collect();
         let is_program = failure.part == Part::Program && failure.symptom != Symptom::Probe;
         let mut lines = output.lines().filter(|it| !it.contains("log of"));
-        let has_met_limit = lines.any(|line| NOT_SIMULATED.iter().any(|it| line.contains(it)));
+        let has_met_limit = self.cannot_forward()
+            || lines.any(|line| NOT_SIMULATED.iter().any(|it| line.contains(it)));
         let error = output.lines().rfind(|it| !it.is_empty()).unwrap_or_default();
         let has_bad_config = error.contains("[emerg]") && !error.contains("host not found");
         let is_server = is_program && self.runs_default_program(script);
@@ -69,7 +70,7 @@ impl Container<'_> {
             () => match failure.symptom {
                 Symptom::Probe => {
                     self.misses_own_file(script)
-                        || script.only_connects() && !error.contains("timed out")
+                        || script.only_connects() && !script.text.contains('$')
                 }
                 Symptom::Ends => {
                     is_server || self.image().base().is_some() && !output.contains("not found")

@@ -195,8 +195,8 @@ impl Container<'_> {
             || script.commands().next().is_some_and(|it| image.has(it[0], false))
     }
 
-    /// Returns the hosts to which it forwards, if it is nginx.
-    pub(super) fn upstreams(&self) -> Vec<String> {
+    /// Returns the first argument of each of these directives, if it is nginx.
+    pub(super) fn directives(&self, names: &str) -> Vec<String> {
         if self.image().known().is_none_or(|it| it.like() != "nginx") {
             return Vec::new();
         }
@@ -205,12 +205,21 @@ impl Container<'_> {
         let directives = lines
             .flat_map(|it| it.split([';', '{', '}']))
             .filter_map(|it| it.trim().split_once([' ', '\t']));
-        let arguments = |names: &'static str| {
-            let named = directives.clone().filter(move |(name, _)| is_among(name, names));
-            named.filter_map(|(_, rest)| host_of(rest.split_whitespace().next()?))
-        };
-        let groups: Vec<String> = arguments("upstream").collect();
-        arguments("proxy_pass server").filter(|it| !groups.contains(it)).collect()
+        let named = directives.filter(|(name, _)| is_among(name, names));
+        named.filter_map(|(_, rest)| rest.split_whitespace().next()).map(str::to_owned).collect()
+    }
+
+    /// Returns the hosts to which it forwards, if it is nginx.
+    pub(super) fn upstreams(&self) -> Vec<String> {
+        let groups = self.directives("upstream");
+        let hosts = self.directives("proxy_pass server").into_iter().filter_map(|it| host_of(&it));
+        hosts.filter(|it| !groups.contains(it)).collect()
+    }
+
+    /// Returns whether it is nginx, and forwards in a way that is not simulated.
+    pub(super) fn cannot_forward(&self) -> bool {
+        self.directives("proxy_pass").iter().any(|it| it.contains('$'))
+            || !self.directives("fastcgi_pass grpc_pass scgi_pass uwsgi_pass").is_empty()
     }
 }
 

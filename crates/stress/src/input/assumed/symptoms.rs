@@ -163,7 +163,13 @@ impl Seen<'_> {
         };
         let kind = event.message.split(' ').next()?.to_ascii_lowercase();
         let probe = container.spec.at(&format!("{kind}Probe"));
-        match self.of_handler(Part::Program, probe, &event.message) {
+        // A server's log says which of its settings are not simulated.
+        let output = if has_reached_program {
+            event.message.to_string()
+        } else {
+            failure(&event.message).output
+        };
+        match self.of_handler(Part::Program, probe, &output) {
             Some(failure) if !event.message.ends_with("the application is not ready") => {
                 Some(failure)
             }
@@ -184,9 +190,7 @@ impl Seen<'_> {
         }
         let is_unprobed = PROBES.iter().all(|it| container.spec.at(it).is_null());
         let needs_hosts = is_unprobed && script.has_loop() || !container.upstreams().is_empty();
-        let cannot_forward =
-            log.lines().any(|it| it.contains("_pass") && it.contains("not simulated"));
-        cannot_forward || needs_hosts && container.outside_host(script).is_some()
+        container.cannot_forward() || needs_hosts && container.outside_host(script).is_some()
     }
 
     /// Tries out what a start does not reach: a late liveness probe, and the `preStop` hook.
