@@ -190,9 +190,17 @@ impl Group {
                     pending.push(at);
                 }
             }
+            // These include the Services of single pods.
+            let own = input
+                .app
+                .graph
+                .workload(&member.reference())
+                .into_iter()
+                .flat_map(|it| &it.services);
             // nginx does not start unless the names of its upstreams resolve.
             let dialed = input.calls_of(member).iter().filter(|it| it.is_made_by_program);
-            for at in dialed.filter_map(|it| input.index_of(Resource::SERVICES, it.service()?)) {
+            let services = own.chain(dialed.filter_map(|it| it.service()));
+            for at in services.filter_map(|it| input.index_of(Resource::SERVICES, it)) {
                 self.add_object(input, at);
             }
         }

@@ -221,6 +221,7 @@ impl<'a> Observer<'a> {
         let call = failure.spans.get(failure.root).filter(|it| it.caller.is_some());
         let called = call.and_then(|it| it.service.as_ref());
         called.is_some_and(|key| self.subject.service().is_none_or(|it| it.key() != *key))
+            || self.subject.fails_at_upstream(failure)
     }
 
     /// Collects the facts of a failed request.
@@ -241,8 +242,11 @@ impl<'a> Observer<'a> {
         let server = name.and_then(|it| pod(driver, &Key::new(namespace, it)));
         let was_deleted = server.is_none_or(|it| it.meta().is_deleting());
         let stopped = ip.and_then(|it| self.stopping.get(&it).copied());
-        let is_deleted = match failure.cause {
-            _ if caller.is_some() => was_deleted,
+        let is_bad_gateway = self.subject.fails_at_local_upstream(failure);
+        let is_within_pod = caller.is_some() || is_bad_gateway;
+        let cause = if is_bad_gateway { RequestCause::PortClosed } else { failure.cause };
+        let is_deleted = match cause {
+            _ if is_within_pod => was_deleted,
             RequestCause::StaleRule if !self.facts.has_restarts => true,
             RequestCause::InFlightAtExit => was_deleted,
             // On a node's network, a deleted pod leaves its address to the node or to the next pod.
@@ -255,7 +259,7 @@ impl<'a> Observer<'a> {
             owner => owner,
         };
         let outage = self.outages.iter().rfind(is_cause).map(|it| it.cause);
-        Request { cause: failure.cause, target, is_within_pod: caller.is_some(), outage }
+        Request { cause, target, is_within_pod, outage }
     }
 
     fn add_failure(&mut self, driver: &Driver, failure: &Failure, number: u64) {

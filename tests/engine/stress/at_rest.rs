@@ -1,7 +1,7 @@
 //! What fails before any disruption, where the requests go, and what runs with a workload.
 
 use super::{PRE_STOP, STURDY, causes, options, play, report, spoiled};
-use orrery::stress::Disruption::{Crash, RollingUpdate, Spike};
+use orrery::stress::Disruption::{Crash, Drain, RollingUpdate, Spike};
 use orrery::stress::{Lang, Report, RowState, RunId, Severity};
 
 const PORTS: &str = "ports: [{port: 80, targetPort: 8080}]";
@@ -39,6 +39,8 @@ fn update(text: &str, keep_alive: bool) -> (String, String) {
     let mut options = options(&[RollingUpdate], 1);
     options.proposes = false;
     options.keep_alive = keep_alive;
+    options.workers = Some(6);
+    options.has_fixed_size = true;
     options.workloads = vec!["web".to_owned()];
     let test = play(text, options);
     let script = test.script(RunId::new(0, RollingUpdate, 1)).unwrap();
@@ -77,6 +79,7 @@ fn a_route_needs_a_listener_that_accepts_it() {
 fn every_port_for_users_is_called_and_a_scraped_one_is_not() {
     let both = "ports: [{name: metrics, port: 8080}, {name: http, port: 80, targetPort: www}]";
     expect(&spoiled(&[(PORTS, both)]), "never-serves", "a port named `www`");
+    expect(&spoiled(&[("port: 80,", "protocol: UDP, port: 80,")]), "never-serves", "no TCP");
     let headless = "clusterIP: None\n  ports: [{name: unused, port: 1}]";
     expect(&spoiled(&[(PORTS, headless)]), "", "");
     let scraped = spoiled(&[(PORTS, "ports: [{name: metrics, port: 8080}]")]);
@@ -114,11 +117,13 @@ fn a_call_that_can_never_connect_is_a_finding_of_the_caller() {
         ("http://cart", "policyTypes: [Egress]", "policy-blocks", "DNS lookup failed"),
         ("http://cart:8080", "ingress: [{}]", "wrong-address", "has no port 8080"),
         ("http://carts", "ingress: [{}]", "wrong-address", "The input has `default/cart`"),
+        ("postgres://db.example.com", "policyTypes: [Egress]", "policy-blocks", "DNS lookup"),
         ("http://payments", "ingress: [{}]", "", ""),
     ] {
         let web = with_lines(&format!("        env: [{{name: API_URL, value: '{url}'}}]"));
         let found = expect(&format!("{web}---\n{cart}{}", policy(rules)), cause, evidence);
-        assert!(found.findings.iter().all(|it| it.severity == Severity::Warning));
+        let severity = if url.starts_with("http") { Severity::Warning } else { Severity::Error };
+        assert!(found.findings.iter().all(|it| it.severity == severity));
     }
 }
 
@@ -150,9 +155,32 @@ fn requests_follow_a_call_to_a_sidecar() {
     let lines = "        env: [{name: DATABASE_URL, value: 'postgres://localhost:5432/a'}]
       - name: proxy
         image: acme/proxy:1
-        ports: [{containerPort: 5432}]";
+        args: [--port=5432]";
     assert_eq!(update(&with_lines(lines), false).0, "sidecar-stops-first");
     assert_eq!(update(&with_lines(&format!("{lines}\n{PRE_STOP}")), false).0, "");
+}
+
+#[test]
+fn a_proxy_is_not_blamed_for_its_upstream() {
+    let mount = "        volumeMounts: [{name: conf, mountPath: /etc/nginx/conf.d}]
+      volumes: [{name: conf, configMap: {name: conf}}]
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: conf}
+data:
+  a.conf: server { listen 8080; location /ready { return 200; } location / { proxy_pass http://cart; } }";
+    let web = with_lines(mount).replace("acme/web:1", "nginx:1.27");
+    let cart = spoiled(&[(PRE_STOP, "")]).replace("web", "cart");
+    let text = format!("{web}---\n{cart}");
+    assert_eq!(causes(&report(&text, &[Drain], 1)), ["stops-early"]);
+    expect(&text.replace("//cart", "//cart:81"), "wrong-address", "has no port 81");
+}
+
+#[test]
+fn pods_that_their_node_rejects_end_the_start() {
+    let pinned = with_lines("        resources: {requests: {cpu: 3}}\n      nodeName: node-1");
+    expect(&pinned, "never-up", "OutOfcpu");
 }
 
 #[test]

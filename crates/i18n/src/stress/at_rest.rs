@@ -23,6 +23,9 @@ crate::texts! {
     no_port_name(port: &str, name: &str, workload: &str) =
         "`{port}` has no endpoints, because no container of `{workload}` has a port named `{name}`.",
         "`{workload}`의 컨테이너에 이름이 `{name}`인 포트가 없어 `{port}`에 엔드포인트가 없습니다.";
+    not_tcp(service: &str) =
+        "Service `{service}` forwards no TCP, but the port that it leads to serves HTTP.",
+        "서비스 `{service}`의 대상 포트는 HTTP를 쓰는데, 이 서비스는 TCP를 전달하지 않습니다.";
     selects_other(service: &str, other: &str, reason: &str) =
         "Service `{service}` also selects the pods of {other}, which refuse its requests: {reason}.",
         "서비스 `{service}`{이} {other}의 파드까지 선택하며, 그 파드는 요청을 거부합니다: {reason}.";

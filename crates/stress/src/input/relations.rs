@@ -1,6 +1,7 @@
 //! The application's graph: its routes and calls, and the workloads of its Services, budgets and
 //! autoscalers.
 
+use super::item::containers_mut;
 use super::{Custom, Input, Item, Place};
 use orrery_api::{Key, Object, Resource, Value};
 use orrery_app::{BrokenReference, Call, Graph, Manifests, ObjectRef, Rule, Sources, Workload};
@@ -61,8 +62,34 @@ fn is_of_gateway_api(object: &Custom) -> bool {
     object.value.at("apiVersion").text().starts_with(GATEWAY_GROUP)
 }
 
+/// Returns the port in an argument such as `--port=5432` or `-instances=db=tcp:5432`.
+fn port_argument(container: &Value) -> Option<u16> {
+    let words = container.at("command").items().iter().chain(container.at("args").items());
+    let line = words.map(Value::text).collect::<Vec<_>>().join(" ");
+    let (_, rest) =
+        ["--port=", "--port ", "?port=", "=tcp:"].iter().find_map(|it| line.split_once(it))?;
+    rest.split(|it: char| !it.is_ascii_digit()).next()?.parse().ok().filter(|it| *it > 0)
+}
+
+/// Declares the port of each proxy in a pod that has it only in its arguments, as is usual for a
+/// database's. The calls to it would be unknown otherwise.
+fn declare_proxy_ports(workload: &mut Item) {
+    let main = workload.containers().first().map(|it| it.at("name").clone());
+    for container in workload.pod_spec_mut().into_iter().flat_map(containers_mut) {
+        if Some(container.at("name")) != main.as_ref()
+            && container.at("image").text().contains("proxy")
+            && container.at("ports").is_null()
+            && let Some(port) = port_argument(container)
+        {
+            *container.entry("ports") =
+                vec![Value::map([("containerPort", i64::from(port).into())])].into();
+        }
+    }
+}
+
 /// Reads the graph, and sets the targets of each item from it.
 pub(super) fn add(items: &mut [Item], custom: &[Custom], profiles: &Profiles) -> Application {
+    items.iter_mut().filter(|it| it.is_workload()).for_each(declare_proxy_ports);
     let objects: Manifests = items.iter().map(|it| Object::load(it.resource, &it.value)).collect();
     let graph = Graph::of(&Sources { objects: &objects, profiles, assumes_calls: true }, &|_| true);
     for item in items.iter_mut().filter(|it| it.has_target()) {

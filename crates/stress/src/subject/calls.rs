@@ -6,12 +6,13 @@ use super::{Fault, MILD_SEED, Start, Subject, ports};
 use crate::cause::Cause;
 use crate::input::{Input, Item};
 use crate::limits::PODS_MAX;
-use orrery_api::{Resource, Str, Value};
+use orrery_api::{Key, Resource, Str, Value};
 use orrery_app::{Call, Callee, SourceKind, Workload};
 use orrery_cluster::CallError;
+use orrery_cluster::steady::{Cause as RequestCause, Failure, Symptom};
 use orrery_i18n::stress::at_rest as texts;
 use orrery_images::overrides::PREFIX;
-use orrery_network_policy::Way;
+use orrery_network_policy::{Refusal, Way};
 use orrery_view::stress::Severity;
 
 /// The longest name of an annotation after its prefix.
@@ -27,7 +28,60 @@ fn is_shared(input: &Input, call: &Call) -> bool {
     call.is_assumed() && input.app.graph.workloads.iter().filter(has_it).count() > 1
 }
 
+/// Returns the rules of the policies that have refused a connection.
+fn rules_of<'a>(input: &'a Input, refusal: &'a Refusal) -> impl Iterator<Item = &'a Value> {
+    let policies =
+        refusal.policies.iter().filter_map(|it| input.item(Resource::NETWORKPOLICIES, it));
+    policies.flat_map(|it| it.spec().at(direction(refusal)).items())
+}
+
+fn direction(refusal: &Refusal) -> &'static str {
+    if refusal.way == Way::OutOf { "egress" } else { "ingress" }
+}
+
+/// Returns whether a rule may allow the name server of the real cluster, whose address and labels
+/// are unknown.
+fn may_allow_dns(rule: &Value) -> bool {
+    let is_dns =
+        |port: &Value| !ports::is_tcp(port) && matches!(port.at("port").as_int(), Some(53 | 5353));
+    let is_elsewhere =
+        |peer: &Value| !peer.at("namespaceSelector").is_null() || !peer.at("ipBlock").is_null();
+    match rule.at("ports").items() {
+        [] => ["kube-system", "dns"].iter().any(|it| rule.to_json().contains(it)),
+        ports => ports.iter().any(is_dns) && rule.at("to").items().iter().any(is_elsewhere),
+    }
+}
+
+/// Returns whether a rule may select a namespace by a label that it has only in the real cluster.
+fn may_select(input: &Input, rule: &Value, namespace: &str) -> bool {
+    let written = input.item(Resource::NAMESPACES, &Key::new("", namespace));
+    let peers = rule.at("from").items().iter().chain(rule.at("to").items());
+    let selectors = peers.filter_map(|it| it.at("namespaceSelector").at("matchLabels").as_map());
+    let is_possible = |key: &str, value: &Value| {
+        key != "kubernetes.io/metadata.name"
+            && (!key.ends_with("name") || value.text() == namespace)
+    };
+    written.is_none_or(|it| it.place.is_none())
+        && selectors.flat_map(|it| it.iter()).any(|(key, value)| is_possible(key, value))
+}
+
 impl Subject {
+    /// Returns whether a request failed because the workload's nginx could not forward it to another.
+    pub(crate) fn fails_at_upstream(&self, failure: &Failure) -> bool {
+        let is_proxied =
+            |it: &Call| it.is_made_by_program && it.is_required && it.callee != Callee::Loopback;
+        (matches!(failure.symptom, Symptom::Status(502 | 504))
+            || failure.cause == RequestCause::SlowResponse)
+            && self.input.calls_of(self.workload()).iter().any(is_proxied)
+            && !self.fails_at_local_upstream(failure)
+    }
+
+    /// Returns whether a request failed because nginx could not forward it within its pod.
+    pub(crate) fn fails_at_local_upstream(&self, failure: &Failure) -> bool {
+        failure.symptom == Symptom::Status(502)
+            && self.sidecar_calls().any(|it| it.is_made_by_program)
+    }
+
     /// Returns the calls to other containers of the pod without which a request fails.
     fn sidecar_calls(&self) -> impl Iterator<Item = &Call> {
         let workload = self.workload();
@@ -95,6 +149,11 @@ impl Subject {
         for call in &workload.calls {
             if matches!(call.callee, Callee::Outside { .. } | Callee::Missing { .. }) {
                 self.check_unknown_host(&input, call);
+                // Whatever answers there, the pod must be allowed to look up its name.
+                if call.is_required && call.host.parse::<std::net::Ipv4Addr>().is_err() {
+                    calls
+                        .push(Call { callee: Callee::Missing { near_miss: None }, ..call.clone() });
+                }
                 continue;
             }
             let services = call.service().into_iter().chain(&call.alias);
@@ -119,8 +178,12 @@ impl Subject {
         let caller = Workload { pods, calls, ..workload.clone() };
         let results = driver.cluster.would_connect(std::slice::from_ref(&caller));
         for (call, result) in caller.calls.iter().zip(results.into_iter().flatten()) {
-            if let Err(error) = result {
-                self.judge_call(&input, call, &error);
+            match result {
+                // The connection has reached a server that is about to listen.
+                Ok(()) | Err(CallError::Starting(..)) => {}
+                Err(error @ CallError::NoDnsFor(_)) => self.judge_call(&input, call, &error),
+                Err(_) if matches!(call.callee, Callee::Missing { .. }) => {}
+                Err(error) => self.judge_call(&input, call, &error),
             }
         }
     }
@@ -132,18 +195,28 @@ impl Subject {
             let mut listed = service.spec().at("ports").items().iter();
             let mut behind = input.items.iter().filter(|it| service.targets(it));
             match service.spec().at("clusterIP").text() {
-                "None" => !behind.any(|it| ports::has_port(it, &port)),
+                "None" => {
+                    !behind.any(|it| ports::has_port(it, &port))
+                        && !listed.any(|it| *ports::target_of(it) == port)
+                }
                 _ => !listed.any(|it| *it.at("port") == port),
             }
         });
         let name = self.workload().name();
         let reason = error.to_string();
         let evidence = texts::call_fails(name, &call.label(), &call.source.to_string(), &reason);
+        let may_be_allowed = |refusal: &Refusal| {
+            let peer = service.filter(|_| refusal.way == Way::OutOf).unwrap_or(self.workload());
+            rules_of(input, refusal).any(|rule| match error {
+                CallError::NoDnsFor(_) => may_allow_dns(rule),
+                _ => may_select(input, rule, peer.namespace()),
+            })
+        };
         let fault = match error {
             CallError::Policy(refusal) | CallError::NoDnsFor(refusal)
-                if !is_shared(input, call) =>
+                if !is_shared(input, call) && !may_be_allowed(refusal) =>
             {
-                let field = if refusal.way == Way::OutOf { "egress" } else { "ingress" };
+                let field = direction(refusal);
                 let policies = refusal
                     .policies
                     .iter()

@@ -1,15 +1,18 @@
 //! The ports of a workload's Services, and who would call each of them.
 
-use super::Subject;
+use super::{Fault, Subject};
+use crate::cause::Cause;
 use crate::input::{Input, Item, Route};
 use orrery_api::labels::Selector;
 use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Resource, StrMap, Value};
 use orrery_app::Call;
 use orrery_app::references::containers;
+use orrery_i18n::stress::at_rest as texts;
 use orrery_images::Protocol;
 use orrery_sim::SharedSort;
 
+const DNS_PORT: u16 = 53;
 const SCRAPED_WORDS: &str = "metric metrics exporter prom prometheus telemetry monitoring stats \
     health healthz healthcheck probe probes pprof debug jmx";
 const INTERNAL_WORDS: &str = "admin management mgmt status peer peers gossip memberlist raft \
@@ -244,7 +247,39 @@ impl Subject {
     /// Returns whether it is a well-known server with a protocol of its own, as a database is.
     pub(crate) fn is_database(&self) -> bool {
         let first = self.behavior().and_then(|it| it.ports().first().copied());
-        self.is_well_known() && first.is_some_and(|(_, protocol)| protocol == Protocol::Tcp)
+        self.is_well_known()
+            && first.is_some_and(|(port, protocol)| protocol == Protocol::Tcp && port != DNS_PORT)
+    }
+
+    /// Adds a fault if the only way to a port that a probe calls by HTTP is not TCP.
+    pub(super) fn check_protocols(&mut self) {
+        let input = self.input.clone();
+        let workload = &input.items[self.index];
+        let probes = workload
+            .containers()
+            .iter()
+            .flat_map(|it| [it.at("readinessProbe"), it.at("livenessProbe")]);
+        let probed: Vec<&Value> =
+            probes.filter_map(|it| declaration(workload, it.at("httpGet").at("port"))).collect();
+        let mut declared = containers(workload.pod_spec()).flat_map(|it| it.at("ports").items());
+        if !self.ports.is_empty() || !declared.all(is_tcp) {
+            return;
+        }
+        for service in input.targeting(Resource::SERVICES, workload) {
+            let is_wrong = |port: &Value| {
+                !is_tcp(port) && probed.iter().any(|it| is_named_by(it, target_of(port)))
+            };
+            if let Some(at) = service.spec().at("ports").items().iter().position(is_wrong) {
+                let field = format!("spec.ports[{at}].protocol");
+                let fault = Fault::new(
+                    Cause::NeverServes,
+                    &service.place,
+                    &field,
+                    texts::not_tcp(service.name()),
+                );
+                self.add_fault(Fault { correction: Some("TCP".into()), ..fault });
+            }
+        }
     }
 
     /// Returns the ports for clients that the pods declare, and to which no port of a Service leads.

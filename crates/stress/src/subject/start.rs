@@ -94,7 +94,7 @@ impl Subject {
         let evidence = match &installed {
             Err(output) => Some(in_each(|_| last_line(output))),
             Ok(_) if self.wait_until_steady(&mut driver, times) => None,
-            Ok(_) => Some(self.diagnosis(&driver)),
+            Ok(_) => self.rejection(&driver).or_else(|| Some(self.diagnosis(&driver))),
         };
         let trouble = evidence.map(Trouble::never_up);
         Start { driver, times, trouble, placeholders: installed.unwrap_or_default() }
@@ -111,6 +111,15 @@ impl Subject {
             let ended = all.iter().filter(|it| it.get().is_some_and(Pod::is_terminal));
             all.len() > limit && ended.count() > limit / 2
         })
+    }
+
+    /// Returns why a kubelet keeps rejecting pods, if one does.
+    fn rejection(&self, driver: &Driver) -> Option<Words> {
+        let pods = driver.list(Resource::PODS, self.workload().namespace());
+        let ended = pods.filter_map(|it| it.get::<Pod>()).find(|it| it.is_terminal())?;
+        let status = &ended.status;
+        self.is_flooded(driver)
+            .then(|| in_each(|_| format!("{}: {}", status.reason, status.message)))
     }
 
     /// Waits until the pods are ready, have had the time to listen, and have not restarted in it.

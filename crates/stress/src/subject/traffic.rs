@@ -128,6 +128,7 @@ impl Subject {
         if ports.len() > PORTS_MAX {
             self.add_gap(texts::many_ports(self.workload().name(), PORTS_MAX));
         }
+        self.check_protocols();
         let mut chosen = None;
         for port in ports.iter().take(PORTS_MAX) {
             let mut target = Target::new(port);
@@ -228,6 +229,7 @@ impl Subject {
         if failure.cause == RequestCause::Tls
             || matches!(failure.symptom, Symptom::Status(400..=499 | 501))
             || matches!(failure.error, Some(CallError::NotHttp(..)))
+            || self.fails_at_upstream(failure)
             || is_forwarded(failure) && !self.fails_within_pod()
         {
             return Answer::Unknown(reason);
@@ -281,9 +283,9 @@ impl Subject {
         match () {
             // Orrery knows only the usual ports of a well-known server.
             () if is_declared && (!is_first || self.is_database()) => None,
-            () if is_used => Some(Severity::Error),
-            () if port.is_headless => None,
-            () if is_first => Some(Severity::Error),
+            // The callers of a headless Service dial the pods, whatever ports it lists.
+            () if port.is_headless && port.demand != Demand::Routed => None,
+            () if is_used || is_first => Some(Severity::Error),
             () if port.target.is_none() || has_other => Some(Severity::Warning),
             () => None,
         }
