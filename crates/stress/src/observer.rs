@@ -362,6 +362,8 @@ impl<'a> Observer<'a> {
                 let lost =
                     texts::majority_lost(self.facts.pods, self.fewest.0, self.facts.needed());
                 outcome.explain(*cause, both(lost));
+            } else if self.selector.is_none() && !self.facts.has_passed_broken {
+                outcome.explain(*cause, both(texts::ready_pods_fell(self.before.working, 0)));
             }
         }
         if let Some(item) = release::recreated(self.subject) {

@@ -235,6 +235,9 @@ pub(crate) fn is_symptom_of(minor: Cause, main: Cause) -> bool {
     use Cause::*;
     matches!(
         (minor, main),
-        (ShallowProbe, ReadyTooEarly) | (Restarts, NeverUp) | (SidecarStopsFirst, StopsEarly)
+        (ShallowProbe, ReadyTooEarly)
+            | (ReplacedAtOnce, SingleReplica)
+            | (Restarts, NeverUp)
+            | (SidecarStopsFirst, StopsEarly)
     )
 }

@@ -125,7 +125,7 @@ fn the_outage_of_an_only_pod_is_one_finding() {
         &planned,
         &[("single-replica", Info)],
     );
-    let one = spoiled(&[ONE]);
+    let one = spoiled(&[(REPLICAS, "  strategy: {rollingUpdate: {maxUnavailable: 1}}\n")]);
     check(&one, &planned, &[("single-replica", Error)]);
     check(one.split("---").next().unwrap(), &planned, &[("single-replica", Info)]);
 }

@@ -215,7 +215,7 @@ fn an_error_names_a_long_argument_in_full() {
     let mut options = options(&[Crash], 1);
     options.workloads = vec![name.clone()];
     let error = StressTest::new(vec![Source::new("web.yaml", STURDY)], options).err().unwrap();
-    assert_eq!(error.to_string(), format!("The input has no workload `{name}`."));
+    assert_eq!(error.to_string(), format!("The input has no workload `{name}`. It has: web."));
 }
 
 const TYPO: (&str, &str) = ("selector: {app: web}", "selector: {app: wbe}");
