@@ -21,6 +21,7 @@ use orrery_view::stress::{Options, Range, Sigterm};
 /// the last three.
 const KEYS: [&str; 4] = ["request-time", "request-cpu", "startup", ON_SIGTERM];
 const ON_SIGTERM: &str = "on-sigterm";
+const CONTAINERS: [&str; 4] = ["spec", "template", "spec", "containers"];
 /// The annotation that gives the pods of each seed other names, even if all its draws are fixed.
 const SEED: &str = "stress-test/seed";
 /// The longest name of an annotation after its prefix.
@@ -83,6 +84,15 @@ impl Draw {
     /// Returns an object with the annotations of this draw, except those that it has already.
     pub(crate) fn annotate(&self, input: &Input, item: &Item) -> Value {
         let mut value = self.with_drawn(item);
+        for (at, (container, behavior)) in item.containers().iter().zip(&item.behaviors).enumerate()
+        {
+            if item.is_workload()
+                && shutdown::missing_program(container, behavior).is_some()
+                && let Some(own) = value.entry_path(&CONTAINERS).make_list().get_mut(at)
+            {
+                *own.entry_path(&shutdown::HOOK_COMMAND) = vec![Value::from("false")].into();
+            }
+        }
         for (container, _, delay) in shutdown_delays(input, item) {
             let annotations = value.entry_path(&["spec", "template", "metadata", "annotations"]);
             *annotations.entry(&format!("{PREFIX}{ON_SIGTERM}.{container}")) = millis(delay).into();
@@ -183,6 +193,9 @@ pub(crate) fn note_exceptions(subject: &Subject, name: &str, notes: &mut Notes) 
     }
     let keeps_shutdown = delays.is_empty() && !Draw::new(&subject.options, 1).is_sigterm_given;
     for (container, behavior) in workload.containers().iter().zip(&workload.behaviors) {
+        if let Some(program) = shutdown::missing_program(container, behavior) {
+            notes.add(texts::hook_lacks_program(container.at("image").text(), program));
+        }
         let stated = KEYS.map(|key| from_profile(behavior, key));
         let is_changed = stated[2..].iter().flatten().any(|it| it.origin != Origin::Catalog);
         if behavior.known_startup().is_some() && !is_changed && keeps_shutdown {

@@ -163,3 +163,11 @@ fn a_server_that_sleeps_before_it_listens_lacks_only_a_probe() {
     let text = spoiled(&[(PROBE, "        command: [sh, -c, 'sleep 8; server']\n")]);
     assert_eq!(causes(&report(&text, &[RollingUpdate, Crash], 2)), ["no-readiness-probe"]);
 }
+
+#[test]
+fn a_hook_cannot_sleep_in_a_distroless_image() {
+    let text = spoiled(&[("{sleep: {seconds: 5}}", "{exec: {command: [sleep, '5']}}")]);
+    check(&text, &[RollingUpdate], &[]);
+    let distroless = text.replace("web:1", "web:1-distroless");
+    check(&distroless, &[RollingUpdate], &[("prestop-fails", Warning)]);
+}

@@ -17,6 +17,9 @@ crate::texts! {
     has_annotation(object: &str, annotation: &str) =
         "{object} has the annotation `{annotation}`.",
         "{object}에 `{annotation}` 어노테이션이 있습니다.";
+    hook_lacks_program(image: &str, program: &str) =
+        "`{image}` is taken to be a distroless image without `{program}`, so its `preStop` hook fails in the runs.",
+        "`{image}`{은} `{program}`{이} 없는 distroless 이미지로 간주하므로, 테스트에서 `preStop` 훅이 실패합니다.";
     assumes_majority(workload: &str) =
         "`{workload}` counts as down unless a majority of its pods are ready.",
         "`{workload}`{은} 준비된 파드가 과반수에 못 미치면 중단된 것으로 판정합니다.";

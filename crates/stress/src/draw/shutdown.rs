@@ -1,9 +1,10 @@
-//! The settings with which a program keeps serving after SIGTERM, and so needs no `preStop` hook.
+//! What a manifest shows of a shutdown: a setting that delays it, or a hook that cannot run.
 
 use std::time::Duration;
 
 use crate::input::{Input, Item};
 use orrery_api::{Resource, Value};
+use orrery_images::behavior::Behavior;
 use orrery_images::overrides;
 
 /// A part of an image's name, and the setting that such an image has.
@@ -18,6 +19,21 @@ const SETTINGS: [(&str, &str); 9] = [
     ("", "shutdown-delay-duration"),
     ("", "shutdown-delay"),
 ];
+
+pub(super) const HOOK_COMMAND: [&str; 4] = ["lifecycle", "preStop", "exec", "command"];
+
+/// Returns the program of a container's `preStop` hook, if its image is distroless and so lacks it.
+pub(super) fn missing_program<'a>(container: &'a Value, behavior: &Behavior) -> Option<&'a str> {
+    let program = container.at_path(&HOOK_COMMAND).items().first()?.text();
+    let name = program.trim_start_matches("/usr").trim_start_matches("/bin/");
+    let image = container.at("image").text();
+    // The tags of this image that have a shell end in the name of a distribution.
+    let proxy_tag = image.strip_prefix("gcr.io/cloud-sql-connectors/cloud-sql-proxy:");
+    let is_distroless = image.contains("distroless") && !image.contains("debug")
+        || proxy_tag.is_some_and(|it| it.contains('.') && !it.contains('-'));
+    let is_stated = behavior.stated("shell").or(behavior.stated("tools")).is_some();
+    (is_distroless && !is_stated && matches!(name, "sh" | "bash" | "sleep")).then_some(program)
+}
 
 /// Returns the setting that delays a container's shutdown, and by how long. It can be a flag, a
 /// variable or a line of a ConfigMap that the container mounts.
