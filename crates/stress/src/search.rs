@@ -6,15 +6,33 @@
 use std::sync::Arc;
 
 use super::cause::Cause;
-use super::change::Change;
+use super::change::{Aim, Change, Rewrite};
 use super::input::{Input, Notes};
 use super::limits::PODS_MAX;
-use super::protocol::Protocol;
 use super::subject::Subject;
 use super::testbed::Testbed;
 use super::trial::{Executor, Trial};
 use orrery_i18n::{Texts, stress::advice as texts};
-use orrery_view::stress::Mark;
+use orrery_view::stress::{Mark, Source};
+
+/// A change, as the user makes it, with its runs.
+pub(crate) struct Attempt {
+    pub change: Change,
+    pub rewrite: Rewrite,
+    pub trial: Trial,
+}
+
+impl Attempt {
+    /// Returns whether the change breaks something, or removes a finding only by hiding it.
+    fn does_harm(&self, original: &Trial) -> bool {
+        let grows = |cause: Cause| self.trial.runs_with(cause) > original.runs_with(cause);
+        let is_hidden = self.trial.subject.untested() && !original.subject.untested();
+        let is_worse = severity(&self.trial) > severity(original)
+            || [Cause::RolloutStuck, Cause::DrainStuck, Cause::BudgetBlocks].into_iter().any(grows)
+            || self.trial.subject.faults_at_rest().iter().any(|it| grows(it.cause));
+        is_hidden || grows(Cause::NeverUp) || is_worse && self.change.aim != Aim::Unblock
+    }
+}
 
 pub(crate) struct Search {
     /// The index of the workload's trial.
@@ -22,8 +40,8 @@ pub(crate) struct Search {
     pub cause: Cause,
     /// The changes that are left, the next one last.
     untried: Vec<Change>,
-    current: Option<(Change, Trial)>,
-    pub best: Option<(Change, Trial)>,
+    current: Option<Attempt>,
+    pub best: Option<Attempt>,
     /// What to say if no change helps.
     pub advice: Texts,
     /// The runs of the changes that have been tried.
@@ -48,16 +66,7 @@ impl Search {
     pub(crate) fn new(workload: usize, subject: &Subject, cause: Cause) -> Self {
         let mut untried = subject.changes_for(cause);
         untried.reverse();
-        let needs_copies = matches!(cause, Cause::SingleReplica | Cause::ReplacedAtOnce);
-        let needs_probe =
-            matches!(cause, Cause::NoProbe | Cause::ShallowProbe | Cause::ReadyTooEarly);
-        let advice = match untried.is_empty() {
-            true if cause == Cause::SelectsNoPod => texts::CORRECT_SELECTOR,
-            true if needs_probe && subject.protocol() != Protocol::Http => texts::CHOOSE_PROBE,
-            true if needs_copies => subject.obstacle().map_or(texts::NO_CHANGE, |it| it.advice()),
-            true => texts::NO_CHANGE,
-            false => texts::CANNOT_EDIT,
-        };
+        let advice = subject.advice_for(cause).unwrap_or(texts::NO_CHANGE);
         Self { workload, cause, untried, current: None, best: None, advice, tried_runs: 0 }
     }
 
@@ -67,42 +76,52 @@ impl Search {
 
     /// Returns the runs that have ended, and those that are planned if a trial has `runs`.
     pub(crate) fn progress(&self, runs: usize) -> (usize, usize) {
-        let current = self.current.as_ref().map_or(0, |(_, trial)| trial.done);
+        let current = self.current.as_ref().map_or(0, |it| it.trial.done);
         (self.tried_runs + current, self.tried_runs + if self.is_finished() { 0 } else { runs })
     }
 
     /// Prepares the next change, or plays at most `runs_max` runs of the present one.
     pub(crate) fn advance(&mut self, original: &Trial, runs_max: usize, execute: Executor<'_>) {
-        let Some((change, mut trial)) = self.current.take() else {
-            let change = self.untried.pop();
-            self.current = change.and_then(|it| {
-                edited(&original.subject, &it).map(|subject| (it, Trial::new(subject)))
-            });
+        let Some(mut attempt) = self.current.take() else {
+            self.current = self.prepare(&original.subject);
             return;
         };
-        trial.advance(runs_max, execute);
-        if !trial.is_finished() {
-            self.current = Some((change, trial));
+        attempt.trial.advance(runs_max, execute);
+        if !attempt.trial.is_finished() {
+            self.current = Some(attempt);
             return;
         }
-        (self.tried_runs, self.advice) = (self.tried_runs + trial.done, texts::NOTHING_HELPS);
-        let (best, left) =
-            (self.best.as_ref().map_or(original, |(_, it)| it), trial.runs_with(self.cause));
-        let is_up = self.cause == Cause::NeverUp
-            || trial.runs_with(Cause::NeverUp) <= original.runs_with(Cause::NeverUp);
-        if left < best.runs_with(self.cause) && severity(&trial) <= severity(original) && is_up {
+        self.tried_runs += attempt.trial.done;
+        self.advice = original.subject.advice_for(self.cause).unwrap_or(texts::NOTHING_HELPS);
+        let best = self.best.as_ref().map_or(original, |it| &it.trial);
+        let left = attempt.trial.runs_with(self.cause);
+        if left < best.runs_with(self.cause) && !attempt.does_harm(original) {
             if left == 0 {
                 self.untried.clear();
             }
-            self.best = Some((change, trial));
+            self.best = Some(attempt);
+        }
+    }
+
+    /// Makes the next change in the user's files.
+    fn prepare(&mut self, original: &Subject) -> Option<Attempt> {
+        let change = self.untried.pop()?;
+        match change.apply(&original.input) {
+            Ok((rewrite, sources)) => {
+                Some(Attempt { change, rewrite, trial: Trial::new(edited(original, sources)?) })
+            }
+            Err(reason) => {
+                self.advice = original.advice_for(self.cause).unwrap_or(reason);
+                None
+            }
         }
     }
 }
 
 /// Returns the same workload in the edited files.
-fn edited(original: &Subject, change: &Change) -> Option<Subject> {
+fn edited(original: &Subject, sources: Vec<Source>) -> Option<Subject> {
     let options = original.options.clone();
-    let input = Input::load(change.apply(&original.input.sources)?, &options.namespace).ok()?;
+    let input = Input::load(sources, &options.namespace).ok()?;
     let testbed = Testbed::new(&input, &options, &mut Notes::default()).ok()?;
     let testbed =
         if testbed == *original.testbed { original.testbed.clone() } else { Arc::new(testbed) };

@@ -151,7 +151,7 @@ proposals! {
 
 // Where a proposal goes, if Helm or kustomize renders the manifest.
 crate::texts! {
-    set_values(values: &str) = "In the chart's values, set {values}.", "차트의 값을 다음과 같이 지정하세요: {values}.";
+    set_values(values: &str) = "In the chart's values, set `{values}`.", "차트의 값을 다음과 같이 지정하세요: `{values}`.";
     ALSO_IN_FLAGS = "Change your `--set` too, which overrides the file.", "`--set`이 파일보다 우선하므로 `--set`도 함께 고치세요.";
     OWN_LABELS = "Names and labels are those of the tested release, so adapt them to yours.",
         "이름과 레이블은 테스트한 릴리스 기준이므로 실제 릴리스에 맞게 고치세요.";

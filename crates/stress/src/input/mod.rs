@@ -30,12 +30,12 @@ use std::sync::Arc;
 
 use super::limits::OBJECTS_MAX;
 use super::words::Error;
-use orrery_api::{Path, Resource, Step, Value};
+use orrery_api::{Resource, Step, Value};
 use orrery_cluster::Machine;
 use orrery_cluster::portable::{Creator, Import, creator, stripped};
 use orrery_i18n::stress as texts;
 use orrery_images::profile::Profiles;
-use orrery_manifest::{Document, edit, read};
+use orrery_manifest::{Document, read};
 use orrery_scenario::user_file;
 use orrery_sim::VecSet;
 use orrery_view::stress::Source;
@@ -110,8 +110,8 @@ impl Input {
         let documents = Arc::new(documents);
         let mut input = Self { sources, documents, workers, profiles, ..Self::default() };
         for (place, value) in objects {
-            let at = input.locate(&place, "");
-            input.add(place, value, namespace).map_err(|error| error.at(&at))?;
+            let added = input.add(place.clone(), value, namespace);
+            added.map_err(|error| error.at(&input.locate(&place, "")))?;
         }
         if input.items.len() > OBJECTS_MAX {
             return Err(Error::new(texts::too_many_objects(input.items.len(), OBJECTS_MAX)));
@@ -194,8 +194,12 @@ impl Input {
             if let Some(place) = &item.place
                 && let Some((path, message)) = user_file::invalid_annotations(&item.value).first()
             {
-                let place = Place { prefix: [&place.prefix[..], path].concat(), ..*place };
-                return Err(Error::verbatim(message).at(&self.locate(&place, "")));
+                let steps = path.iter().map(|step| match step {
+                    Step::Key(key) => format!("[{key}]"),
+                    Step::Index(index) => format!("[{index}]"),
+                });
+                let field: String = steps.collect();
+                return Err(Error::verbatim(message).at(&self.locate(place, &field)));
             }
         }
         Ok(())
@@ -272,18 +276,9 @@ impl Input {
         }
     }
 
-    /// Returns the line of an object's field, or of as much of its path as exists.
-    fn line(&self, place: &Place, field: &str) -> u32 {
-        let path = [&place.prefix[..], &Path::parse(field).0].concat();
-        self.documents[place.source][place.document].spot.key_span(&path).from.line
-    }
-
     /// Returns the namespace that an object names in its file; empty if it names none.
     pub(crate) fn written_namespace(&self, item: &Item) -> &str {
-        item.place.as_ref().map_or("", |Place { source, document, prefix }| {
-            let object = edit::value_at(&self.documents[*source][*document].value, prefix);
-            object.at("metadata").at("namespace").text()
-        })
+        item.place.as_ref().map_or("", |it| self.written(it).at("metadata").at("namespace").text())
     }
 
     /// Returns the flags of `kubectl apply`. A real cluster of another version has other fields.
@@ -291,9 +286,12 @@ impl Input {
         if self.is_dump { " --validate=false" } else { "" }
     }
 
-    /// Returns `FILE:LINE` for an object's field.
+    /// Returns `FILE:LINE` for an object's field, or `FILE` if only its output has the line.
     pub(crate) fn locate(&self, place: &Place, field: &str) -> String {
-        format!("{}:{}", self.sources[place.source].name, self.line(place, field))
+        match self.written_at(place, field) {
+            (file, line, false) => format!("{file}:{line}"),
+            (file, ..) => file,
+        }
     }
 
     /// Returns whether a line of a source belongs to a Secret or has a password.

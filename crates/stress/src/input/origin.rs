@@ -1,52 +1,57 @@
-//! Finds a field of rendered output in the files that the user wrote.
+//! Finds a field in the files that the user wrote: in a `template`, or in a kustomization's `layers`.
 
-use super::{Input, Item};
-use orrery_api::{Path, Step};
+mod layers;
+mod template;
+
+use super::{Input, Place};
+use orrery_api::{Path, Step, Value};
 use orrery_manifest::edit::value_at;
-use orrery_manifest::read;
 use orrery_view::stress::Source;
 
 impl Input {
+    /// Returns an object as its source has it.
+    pub(crate) fn written(&self, place: &Place) -> &Value {
+        value_at(&self.documents[place.source][place.document].value, &place.prefix)
+    }
+
     /// Returns the file and the line of an object's field, and whether that line is only one of
     /// rendered output.
-    pub(crate) fn written_at(&self, item: &Item, field: &str) -> Option<(String, u32, bool)> {
-        let place = item.place.as_ref()?;
-        let (source, line) = (&self.sources[place.source], self.line(place, field));
-        let found = match &source.origins[..] {
-            [template] if template.name == source.name => in_template(template, &source.text, line),
-            files => in_manifests(files, item, &Path::parse(field).0),
+    pub(crate) fn written_at(&self, place: &Place, field: &str) -> (String, u32, bool) {
+        let source = &self.sources[place.source];
+        let object = self.written(place);
+        let path = Path::parse(field).0;
+        let found = match template_of(source) {
+            Some(file) => template::find(&file.text, object, &path).map(|it| (&*file.name, it)),
+            None => layers::find(source, object, &path),
         };
+        let own = [&place.prefix[..], &shown_path(object, &path)].concat();
+        let line = self.documents[place.source][place.document].spot.key_span(&own).from.line;
         let (file, line) = found.unwrap_or((&source.name, line));
-        Some((file.to_owned(), line, source.is_rendered && found.is_none()))
+        (file.to_owned(), line, source.is_rendered && found.is_none())
+    }
+
+    /// Returns the lines of a template that decide an object's field; empty if there are none.
+    pub(crate) fn template_lines(&self, place: &Place, path: &[Step]) -> String {
+        let file = template_of(&self.sources[place.source]);
+        file.and_then(|it| template::around(&it.text, self.written(place), path))
+            .unwrap_or_default()
     }
 }
 
-/// Returns the line of a template that has the key of a rendered line at the same depth, if it is
-/// the only such line in both.
-fn in_template<'a>(template: &'a Source, rendered: &str, line: u32) -> Option<(&'a str, u32)> {
-    let key = rendered.lines().nth((line as usize).checked_sub(1)?)?.split_inclusive(':').next()?;
-    let only = |text: &str| {
-        let mut lines = text.lines().zip(1..).filter(|(text, _)| text.starts_with(key));
-        lines.next().filter(|_| lines.next().is_none()).map(|(_, line)| line)
-    };
-    only(rendered).and(only(&template.text)).map(|line| (template.name.as_str(), line))
+fn template_of(source: &Source) -> Option<&Source> {
+    source.origins.first().filter(|it| source.origins.len() == 1 && it.name == source.name)
 }
 
-/// Returns the line of a field in the base or the patch that has most of its path.
-fn in_manifests<'a>(files: &'a [Source], item: &Item, path: &[Step]) -> Option<(&'a str, u32)> {
-    let documents =
-        files.iter().flat_map(|file| read(&file.text).0.into_iter().map(move |it| (file, it)));
-    let candidates = documents.filter_map(|(file, document)| {
-        let (value, spans) = (&document.value, &document.spot);
-        // kustomize may add a prefix and a suffix to a name.
-        let name =
-            value.at("metadata").at("name").as_str().filter(|it| item.name().contains(it))?;
-        let depth = (0..=path.len()).rfind(|it| !value_at(value, &path[..*it]).is_null());
-        // A patch decides a field that it has. A missing one belongs into the base.
-        let is_patch = value.at("spec").at("selector").is_null();
-        let rank = (name.len(), depth, is_patch == (depth == Some(path.len())));
-        let found = (file.name.as_str(), spans.key_span(path).from.line);
-        (value.at("kind").text() == item.kind()).then_some((rank, found))
-    });
-    candidates.max().map(|(_, found)| found)
+/// Returns the number of a path's steps that an object has.
+fn depth_in(object: &Value, path: &[Step]) -> usize {
+    (0..=path.len()).rfind(|it| !value_at(object, &path[..*it]).is_null()).unwrap_or_default()
+}
+
+/// Returns as much of a path as an object has. A container's image stands for its missing fields.
+fn shown_path(object: &Value, path: &[Step]) -> Vec<Step> {
+    let mut shown = path[..depth_in(object, path)].to_vec();
+    if shown.len() < path.len() && !value_at(object, &shown).at("image").is_null() {
+        shown.push(Step::Key("image".into()));
+    }
+    shown
 }

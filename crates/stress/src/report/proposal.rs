@@ -1,8 +1,9 @@
 //! A proposal: the lines that it changes, and its results beside those of the original.
 
 use super::row;
+use crate::change::Rewrite;
 use crate::input::Input;
-use crate::search::{Search, weight};
+use crate::search::{Attempt, Search, weight};
 use crate::trial::Trial;
 use crate::words::say;
 use orrery_i18n::{Lang, shorten, stress as texts};
@@ -18,25 +19,25 @@ pub(super) fn build(
     (worst, name): (RunId, &str),
     lang: Lang,
 ) -> Option<Proposal> {
-    let (change, trial) = search.best.as_ref()?;
-    let (input, source) = (&trial.subject.input, change.place.as_ref()?.source);
+    let Attempt { change, rewrite, trial } = search.best.as_ref()?;
     let rows = |trial: &Trial| -> Vec<Row> {
         let disruptions = trial.subject.options.disruptions.iter();
         disruptions.map(|it| row::build(trial, worst.workload, *it, lang).0).collect()
     };
     let (before, after) = (rows(original), rows(trial));
-    let (line, diff) = diff(&original.subject.input, input, source);
+    let (line, diff) = diff(rewrite, &original.subject.input, &trial.subject.input);
+    let summary = [&change.text.summary].into_iter().chain(&rewrite.directions);
     let still = trial.causes().into_iter().map(|cause| {
         let runs = texts::count(lang, trial.runs_with(cause), texts::runs);
         say(lang, texts::still(cause.title()[lang as usize], &runs))
     });
     let remains = Some(still.collect::<Vec<_>>().join(" ")).filter(|it| !it.is_empty());
     Some(filled!(Proposal {
-        summary: change.text.summary.text(lang),
-        file: input.sources[source].name.clone(),
+        summary: summary.map(|it| it.text(lang)).collect::<Vec<_>>().join(" "),
+        file: rewrite.file.name.clone(),
         line: line,
         diff: diff,
-        edited: input.sources[source].text.clone(),
+        edited: rewrite.edited.clone(),
         runs: trial.runs_with(search.cause) as u32,
         effect: say(
             lang,
@@ -72,11 +73,19 @@ fn also(before: &[Row], after: &[Row], (shown, name): (RunId, &str), lang: Lang)
     [better, worse].concat().join(" ")
 }
 
-/// Returns the first line of a source that differs between two inputs, and the changed lines, each
-/// group after one line of context. A line that also holds a Secret is left out.
-fn diff(old: &Input, new: &Input, source: usize) -> (u32, Vec<DiffLine>) {
-    let [old_lines, new_lines] =
-        [old, new].map(|it| it.sources[source].text.lines().collect::<Vec<_>>());
+/// Returns whether a line may give a password to a key, a variable or an address.
+fn may_have_password(line: &str) -> bool {
+    let line = line.to_ascii_lowercase();
+    let words = ["passw", "token", "apikey", "api_key", "secretkey", "secret_key", "credential"];
+    words.iter().any(|it| line.contains(it)) || line.contains("://") && line.contains('@')
+}
+
+/// Returns the first line of a file that a rewrite changes, and the changed lines, each group
+/// after one line of context. A line that may hold a secret is left out.
+fn diff(rewrite: &Rewrite, old: &Input, new: &Input) -> (u32, Vec<DiffLine>) {
+    let old_lines: Vec<&str> = rewrite.file.text.lines().collect();
+    let new_lines: Vec<&str> = rewrite.edited.lines().collect();
+    let source = old.sources.iter().position(|it| it.text == rewrite.file.text);
     let blocks = orrery_diff::blocks(&old_lines, &new_lines);
     let mut lines = Vec::new();
     for block in blocks.iter().filter(|it| !it.same) {
@@ -84,11 +93,15 @@ fn diff(old: &Input, new: &Input, source: usize) -> (u32, Vec<DiffLine>) {
         let parts = [(' ', context), ('-', block.old.clone()), ('+', block.new.clone())];
         for (sign, range) in parts {
             let (input, texts) = if sign == '+' { (new, &new_lines) } else { (old, &old_lines) };
-            let shown = range.filter(|at| !input.is_secret_line(source, *at as u32 + 1));
-            lines
-                .extend(shown.map(|at| {
-                    filled!(DiffLine { sign: sign, text: shorten(texts[at], LINE_MAX) })
-                }));
+            for at in range {
+                let text = texts[at];
+                let is_secret = source.is_some_and(|it| input.is_secret_line(it, at as u32 + 1));
+                // Any value of a variable, a chart or a generator can be one.
+                let has_value = text.contains("value:") || source.is_none() && !text.ends_with(':');
+                if !(is_secret || may_have_password(text) || sign == ' ' && has_value) {
+                    lines.push(filled!(DiffLine { sign: sign, text: shorten(text, LINE_MAX) }));
+                }
+            }
         }
     }
     (blocks.iter().find(|it| !it.same).map_or(1, |it| it.old.start as u32 + 1), lines)

@@ -1,0 +1,42 @@
+//! Whether a workload may have a further pod.
+
+use crate::subject::Subject;
+use orrery_api::Resource;
+use orrery_diagnosis::advice::{self, Obstacle};
+
+impl Subject {
+    /// Returns why the workload should get no further pod.
+    pub(super) fn obstacle(&self) -> Option<Obstacle> {
+        let workload = self.workload();
+        let is_shared = |name: &str| {
+            let id = (Resource::PERSISTENTVOLUMECLAIMS, workload.namespace(), name);
+            self.input.items.iter().any(|it| it.id() == id && advice::is_shared(&it.value))
+        };
+        let autoscaler = self.first(Resource::HORIZONTALPODAUTOSCALERS);
+        let most = autoscaler.and_then(|it| it.spec().at("maxReplicas").as_int());
+        let most = most.unwrap_or_else(|| self.input.replicas(workload));
+        let elects = advice::elects_leader(workload.pod_spec()) == Some(true);
+        match Obstacle::of(self.template_owner(), most, &is_shared) {
+            None if most > 1 => None,
+            None if self.must_run_once() => Some(Obstacle::RunsOnce),
+            None if self.is_database() => Some(Obstacle::MayKeepData),
+            None if !self.serves_users() && !elects => Some(Obstacle::MayRunOnce),
+            found => found,
+        }
+    }
+
+    /// Returns whether the manifest rules out a second pod.
+    pub(crate) fn must_run_once(&self) -> bool {
+        let workload = self.workload();
+        match self.first(Resource::HORIZONTALPODAUTOSCALERS) {
+            _ if workload.resource == Resource::DAEMONSETS => false,
+            Some(autoscaler) => autoscaler.spec().at("maxReplicas").as_int() == Some(1),
+            None => self.input.replicas(workload) == 1 && advice::runs_once(&workload.value),
+        }
+    }
+
+    /// Returns whether further replicas would be copies that do not share their data.
+    pub(crate) fn keeps_own_data(&self) -> bool {
+        self.is_database() || self.obstacle() == Some(Obstacle::OwnDisk)
+    }
+}
