@@ -117,7 +117,7 @@ fn is_store(container: &Value) -> bool {
     let image = container.at("image").text().rsplit('/').next().unwrap_or_default();
     let program = image.split([':', '@']).next().unwrap_or_default();
     let mut ports = container.at("ports").items().iter();
-    let is_proxy = has_word(program, "proxy haproxy pgbouncer exporter");
+    let is_proxy = has_word(program, "proxy haproxy pgbouncer exporter coredns dnsmasq unbound");
     STORES.split(' ').any(|it| it == program)
         || !is_proxy && ports.any(|it| protocol_of(it) == Some(Protocol::Tcp))
         || settings(container).any(|it| it.contains("sqlite") || it.contains("jdbc:h2:"))

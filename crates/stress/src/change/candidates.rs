@@ -237,7 +237,8 @@ impl Subject {
     fn roll(&self, surges: bool) -> Option<Change> {
         let workload = self.workload();
         // Two versions must not use one data directory.
-        let is_exclusive = self.keeps_own_data() || self.obstacle().is_some();
+        let is_exclusive =
+            self.obstacle().is_some_and(|it| it != Obstacle::MayRunOnce) || self.keeps_own_data();
         if workload.resource == Resource::STATEFULSETS || surges && is_exclusive {
             return None;
         }

@@ -67,6 +67,22 @@ fn key_of<'a>(chart: &'a Value, folder: &'a str, object: &str) -> &'a str {
     keys.max_by_key(|it| (object.contains(it), it.len())).unwrap_or(name)
 }
 
+/// Returns the defaults of a subchart, which may be packed.
+fn subchart_values(recipe: &Recipe, folders: &[&str]) -> Option<String> {
+    folders.first()?;
+    let path = recipe.path(&format!("charts/{}", folders.join("/charts/")));
+    let mut files = recipe.files.iter().filter_map(|it| Some((it, it.name.strip_prefix(&path)?)));
+    files.find_map(|(file, rest)| match rest.as_bytes() {
+        b"/values.yaml" => Some(file.text.clone()),
+        [] | [b'-', b'0'..=b'9' | b'v', ..] if !rest.contains('/') => default_values(&Recipe {
+            directory: file.name.clone(),
+            files: vec![file.clone()],
+            ..Recipe::default()
+        }),
+        _ => None,
+    })
+}
+
 fn plain(name: &str) -> String {
     name.replace(['-', '_'], "").to_lowercase()
 }
@@ -78,12 +94,10 @@ impl Knobs {
         let chart = chart.map(|it| parse(&it.text)).unwrap_or_default();
         let folders = subcharts(recipe, &source.name);
         let scope: Vec<&str> = folders.iter().map(|it| key_of(&chart, it, object)).collect();
-        let own = || recipe.files.iter().filter(|it| subcharts(recipe, &it.name) == folders);
+        let own = recipe.files.iter().filter(|it| subcharts(recipe, &it.name) == folders);
         let mut values = Value::Null;
-        if let Some(folder) = folders.last()
-            && let Some(file) = own().find(|it| it.name.ends_with(&format!("{folder}/values.yaml")))
-        {
-            *values.entry_path(&scope) = parse(&file.text);
+        if let Some(text) = subchart_values(recipe, &folders) {
+            *values.entry_path(&scope) = parse(&text);
         }
         let defaults = default_values(recipe);
         let layers = defaults.iter().chain(recipe.values.iter().map(|it| &it.text));
@@ -91,7 +105,7 @@ impl Knobs {
             values = apply_merge(&values, &layer);
         }
         let mut names = values.clone();
-        let templates = own().filter(|it| it.name.contains("templates/")).chain(&source.origins);
+        let templates = own.filter(|it| it.name.contains("templates/")).chain(&source.origins);
         for keys in templates.flat_map(|it| references(&it.text)) {
             names.entry_path(&scope).entry_path(&keys);
         }
