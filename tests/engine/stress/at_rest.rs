@@ -169,7 +169,8 @@ apiVersion: v1
 kind: ConfigMap
 metadata: {name: conf}
 data:
-  a.conf: server { listen 8080; location /ready { return 200; } location / { proxy_pass http://cart; } }";
+  a.conf: server { listen 8080; location /ready { return 200; }
+    location / { proxy_pass http://cart; } }";
     let web = with_lines(mount).replace("acme/web:1", "nginx:1.27");
     let cart = spoiled(&[(PRE_STOP, "")]).replace("web", "cart");
     let text = format!("{web}---\n{cart}");

@@ -188,7 +188,7 @@ impl<'a> Room<'a> {
         Some(reduced)
     }
 
-    /// Returns a few idle pods that request as much as the others do; `None` if there are no others.
+    /// Returns a few idle pods that request as much as the others do, if there are any.
     pub(super) fn filler(&self) -> Option<Item> {
         let pods: i128 = self.others().map(|it| it.count).sum();
         let count =

@@ -66,7 +66,7 @@ fn may_select(input: &Input, rule: &Value, namespace: &str) -> bool {
 }
 
 impl Subject {
-    /// Returns whether a request failed because the workload's nginx could not forward it to another.
+    /// Returns whether a request failed because nginx could not forward it to another workload.
     pub(crate) fn fails_at_upstream(&self, failure: &Failure) -> bool {
         let is_proxied =
             |it: &Call| it.is_made_by_program && it.is_required && it.callee != Callee::Loopback;

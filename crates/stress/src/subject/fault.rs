@@ -47,7 +47,7 @@ impl Subject {
         self.faults.iter().find(|it| it.cause == cause)
     }
 
-    /// Adds a fault. Of two with one cause, the worse keeps its place and gets the other's evidence.
+    /// Adds a fault. Of two with one cause, the worse gets the other's evidence.
     pub(super) fn add_fault(&mut self, mut fault: Fault) {
         let Some(known) = self.faults.iter_mut().find(|it| it.cause == fault.cause) else {
             return self.faults.push(fault);

@@ -282,7 +282,7 @@ impl Subject {
         }
     }
 
-    /// Returns the ports for clients that the pods declare, and to which no port of a Service leads.
+    /// Returns the ports for clients that the pods declare, and that a Service does not use.
     pub(super) fn unused_ports(&self, service: &Item) -> Vec<&Value> {
         let is_unused = |declared: &&Value| {
             let mut ports = service.spec().at("ports").items().iter();
