@@ -20,6 +20,23 @@ metadata: {name: shop}
 spec: {maxUnavailable: 1, selector: {matchLabels: {app: shop}}}
 `;
 const MANIFEST = SHALLOW + BUDGET;
+/** An Ingress that names a missing port, and a workload with more pods than a test takes. */
+const FLAWS = `---
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: shop}
+spec: {defaultBackend: {service: {name: shop, port: {number: 81}}}}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: crowd}
+spec:
+  replicas: 201
+  selector: {matchLabels: {app: crowd}}
+  template:
+    metadata: {labels: {app: crowd}}
+    spec: {containers: [{name: crowd, image: "acme/crowd:1"}]}
+`;
 const hash = `yaml=${encodeURIComponent(MANIFEST)}`;
 
 /**
@@ -54,6 +71,7 @@ test("paste, test, open the worst run, apply the fix, and test again", () =>
     await runWith(page, 2);
     await see(page, "#dialog-title", "Stress test: 1 finding");
     await see(page, ".results__row--on", "Down until rolled back in 2 of 2 runs");
+    await see(page, ".finding__head", "Warning");
     await see(page, ".finding__after", "No failure in 2 runs");
     assert.equal(await page.locator(".terminal__line, .pod__face").count(), 0, "the cluster is untouched");
     await assertAccessible(page);
@@ -76,6 +94,29 @@ test("paste, test, open the worst run, apply the fix, and test again", () =>
     await page.keyboard.press("Escape");
     await page.goBack();
     await see(page, ".header", "3 workers");
+  }));
+
+test("what was not tested comes first, and a finding at rest opens from the list", () =>
+  playground.visit({}, async (page) => {
+    await ready(page);
+    await paste(page, MANIFEST + FLAWS);
+    await runWith(page, 1);
+    await see(page, "#dialog-title", "2 findings, but not everything was tested");
+    await see(page, ".stress__untested:first-child", "needs 201 pods");
+    assert.deepEqual(await page.locator(".findings .stress__severity").allInnerTexts(), ["Error", "Warning"]);
+
+    await page.locator("#stress-finding-1").click();
+    await see(page, ".results__row--on", "Down until rolled back");
+    await page.locator("#stress-finding-0").click();
+    await see(page, ".finding__head", "Before any disruption");
+    assert.equal(await page.locator(".finding .strip").count(), 0, "no run shows it");
+    assert.equal(await page.getByRole("button", { name: "Open the worst run" }).count(), 0);
+    await assertAccessible(page);
+
+    await page.locator(".assumptions").getByRole("checkbox", { name: "Keep-alive" }).check();
+    await see(page, ".stress__status", "have changed");
+    await page.locator("#stress-run").click();
+    await see(page, ".stress__bar", "Clients keep their connections open");
   }));
 
 test("a refused file shows its line, and a mark opens by keyboard", () =>
@@ -123,6 +164,9 @@ test("on a phone, in Korean and without a worker, a row opens its finding", () =
       await assertAccessible(page);
       await press(page, "결과 목록으로");
       await page.locator("#stress-row-1:focus").waitFor();
+      await page.locator("#stress-finding-0").click();
+      await press(page, "결과 목록으로");
+      await page.locator("#stress-finding-0:focus").waitFor();
     },
   ));
 

@@ -56,6 +56,7 @@ pub(super) fn Assumptions() -> impl IntoView {
                 {range(texts::DELAY, SECONDS, |it| &mut it.delay)}
                 {field(texts::REQUEST_CPU, view! { {cpu} "ms" }.into_any())}
                 {field(texts::AT_SIGTERM, Sigterm::ALL.map(behavior).into_any())}
+                {keep_alive()}
                 {count(texts::WORKER_COUNT, workers, |it, n| it.workers = Some(n))}
                 {count(texts::ZONE_COUNT, zones, |it, n| it.zones = n)}
                 {count(texts::SEED_COUNT, seeds, |it, n| it.seeds = n)}
@@ -114,6 +115,19 @@ fn range(label: Texts, unit: Unit, of: fn(&mut Options) -> &mut Range) -> AnyVie
     let (min, max) =
         (end(Lang::stress_shortest, |it| &mut it.min), end(Lang::stress_longest, |it| &mut it.max));
     field(label, view! { {min} {t(Lang::stress_to)} {max} {t(unit.1)} }.into_any())
+}
+
+fn keep_alive() -> AnyView {
+    let options = page().stress.options;
+    let toggle = move |_| options.update(|it| it.keep_alive = !it.keep_alive);
+    let is_on = options.with_untracked(|it| it.keep_alive);
+    view! {
+        <fieldset>
+            <legend>{t(Lang::stress_clients)}</legend>
+            <label><input type="checkbox" checked=is_on on:change=toggle/>{t(Lang::keep_alive)}</label>
+        </fieldset>
+    }
+    .into_any()
 }
 
 fn behavior(behavior: Sigterm) -> AnyView {

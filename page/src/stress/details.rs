@@ -1,12 +1,14 @@
-//! The details of a row: its finding, the proposal, and the results before and after it.
+//! The details of a row or a finding: the cause, the proposal, and the results before and after it.
 
 use leptos::prelude::*;
 
 use super::dialog::run_again;
+use super::findings::{finding_id, severity};
 use super::rows::row_id;
 use super::runner::open_run;
+use super::selection::Selection;
 use super::strip::{Strip, marks};
-use super::{Selection, by_state, is_unchanged, present_text, with_report, word};
+use super::{by_state, is_unchanged, present_text, with_report, word};
 use crate::derived::memo;
 use crate::dom;
 use crate::page::{Page, page};
@@ -15,27 +17,28 @@ use crate::text::{label, t};
 use crate::widgets::{Button, IconButton, diff};
 use orrery_i18n::{Lang, Texts, stress as texts};
 use orrery_view::editor::Caret;
-use orrery_view::stress::{Finding, Proposal, Row, RunId};
+use orrery_view::stress::{Disruption, Finding, Proposal, Row, RunId};
 
 #[component]
 pub(super) fn Details(selection: Selection) -> impl IntoView {
     let page = page();
-    let row = memo(move || with_report(page, |it| it.rows.get(selection.row).cloned()));
-    let finding =
-        memo(move || with_report(page, |it| it.findings.get(selection.finding?).cloned()));
+    let chosen_row = selection.row;
+    let position = memo(move || with_report(page, |it| selection.position(it)));
+    let index = memo(move || position.get()?.finding);
+    let row = memo(move || with_report(page, |it| it.rows.get(position.get()?.row?).cloned()));
+    let finding = memo(move || with_report(page, |it| it.findings.get(index.get()?).cloned()));
     let title = move || finding.get().map(|it| it.title).or_else(|| Some(row.get()?.verdict));
     let subject = move || {
-        let (row, lang) = (row.get()?, page.lang.get() as usize);
-        let disruptions = finding.get().map_or(vec![row.disruption], |it| it.disruptions);
-        let names: Vec<&str> =
-            disruptions.iter().map(|it| texts::disruption(*it)[0][lang]).collect();
-        with_report(page, |it| {
-            Some(prose(&format!("`{}` · {}", it.workloads[row.workload], names.join(", "))))
-        })
+        let text = match finding.get() {
+            Some(it) => subtitle(page, it.worst.workload, &it.disruptions),
+            None => row.get().and_then(|it| subtitle(page, it.workload, &[it.disruption])),
+        };
+        text.map(|it| prose(&it))
     };
     let back = move |_| {
+        let opener = chosen_row.map(row_id).or(index.get_untracked().map(finding_id));
         page.stress.selected.set(None);
-        request_animation_frame(move || dom::focus(&row_id(selection.row)));
+        request_animation_frame(move || dom::focus(&opener.unwrap_or_default()));
     };
     let line = memo(move || finding.get().map(|it| it.line));
     Effect::new(move || line.get().into_iter().for_each(|line| reveal(page, line)));
@@ -43,21 +46,35 @@ pub(super) fn Details(selection: Selection) -> impl IntoView {
         <section class="finding" id="stress-details" tabindex="-1" aria-labelledby="stress-finding">
             <div class="finding__head">
                 <IconButton icon="left" class="finding__back" label=label(Lang::stress_back) on_click=back/>
-                {selection.finding.map(|at| view! { <span class="stress__badge" aria-hidden="true">{at + 1}</span> })}
+                {move || index.get().map(|at| view! { <span class="stress__badge" aria-hidden="true">{at + 1}</span> })}
                 <div>
                     <h3 id="stress-finding">{title}</h3>
-                    <p class="stress__note">{subject}</p>
+                    <p class="stress__note">{move || finding.get().map(|it| severity(it.severity))} " " {subject}</p>
                 </div>
             </div>
             <div class="finding__body">
-                {move || row.get().map(|row| match finding.get() {
-                    Some(finding) => explanation(finding, row),
-                    None => view! { <p>{row.remark.clone()}</p><Strip id="stress-before".to_owned() row=row/> }.into_any(),
-                })}
+                {move || match finding.get() {
+                    Some(finding) => Some(explanation(finding, row.get())),
+                    None => row.get().map(|row| {
+                        view! { <p>{row.remark.clone()}</p><Strip id="stress-before".to_owned() row=row/> }.into_any()
+                    }),
+                }}
             </div>
             <Actions finding=finding row=row/>
         </section>
     }
+}
+
+/// Names a workload and the disruptions in which it fails. A finding at rest may have none.
+fn subtitle(page: Page, workload: usize, disruptions: &[Disruption]) -> Option<String> {
+    let lang = page.lang.get();
+    let mut names: Vec<&str> =
+        disruptions.iter().map(|it| texts::disruption(*it)[0][lang as usize]).collect();
+    if names.is_empty() {
+        names.push(lang.stress_at_rest());
+    }
+    let workload = with_report(page, |it| it.workloads.get(workload).cloned())?;
+    Some(format!("`{workload}` · {}", names.join(", ")))
 }
 
 /// Scrolls the editor to a line of the tested file.
@@ -72,17 +89,17 @@ fn fact(name: Texts, text: &str) -> Option<AnyView> {
     (!text.is_empty()).then(|| view! { <dt>{word(name)}</dt><dd>{prose(text)}</dd> }.into_any())
 }
 
-fn explanation(finding: Finding, row: Row) -> AnyView {
+fn explanation(finding: Finding, row: Option<Row>) -> AnyView {
     let page = page();
     let Finding { file, line, explanation, evidence, drawn, proposal, advice, .. } = finding;
     let reason = by_state(Lang::stress_no_proposal_yet, Lang::stress_no_proposal);
     let pending = move || (!page.stress.progress.get().is_finished).then(reason);
+    let assumed = row.as_ref().and_then(|_| fact(texts::ASSUMED, &drawn));
     let rest = match proposal {
-        Some(proposal) => comparison(proposal, row),
+        Some(proposal) => change(&proposal, row),
         None => view! {
-            <h4>{word(texts::disruption(row.disruption)[0])} ": " {row.verdict.clone()}</h4>
-            <Strip id="stress-before".to_owned() row=row/>
-            <p>{if advice.is_empty() { pending.into_any() } else { advice.into_any() }}</p>
+            {row.map(verdict)}
+            <p>{if advice.is_empty() { pending.into_any() } else { prose(&advice) }}</p>
         }
         .into_any(),
     };
@@ -91,21 +108,43 @@ fn explanation(finding: Finding, row: Row) -> AnyView {
         <dl>
             {fact(texts::PLACE, &format!("`{file}:{line}`"))}
             {fact(texts::SEEN, &evidence)}
-            {fact(texts::ASSUMED, &drawn)}
+            {assumed}
         </dl>
         {rest}
     }
     .into_any()
 }
 
-fn comparison(proposal: Proposal, before: Row) -> AnyView {
-    let page = page();
-    let disruption = before.disruption;
-    let after = proposal.rows.iter().find(|it| it.disruption == disruption);
+fn verdict(row: Row) -> AnyView {
+    view! {
+        <h4>{word(texts::disruption(row.disruption)[0])} ": " {row.verdict.clone()}</h4>
+        <Strip id="stress-before".to_owned() row=row/>
+    }
+    .into_any()
+}
+
+fn change(proposal: &Proposal, before: Option<Row>) -> AnyView {
+    let runs = before.map(|it| comparison(proposal, it));
     view! {
         <h4>{word(texts::CHANGE)}</h4>
         <p>{prose(&proposal.summary)}</p>
         {diff(&proposal.diff)}
+        {runs}
+        <dl>
+            {fact(texts::EFFECT, &proposal.effect)}
+            {fact(texts::ALSO, &proposal.also)}
+            {fact(texts::COST, &proposal.cost)}
+            {fact(texts::REMAINS, &proposal.remains)}
+        </dl>
+    }
+    .into_any()
+}
+
+fn comparison(proposal: &Proposal, before: Row) -> AnyView {
+    let page = page();
+    let disruption = before.disruption;
+    let after = proposal.rows.iter().find(|it| it.disruption == disruption);
+    view! {
         <h4>{move || page.lang.get().stress_same_seeds(disruption)}</h4>
         <p><span class="stress__note">{word(texts::BEFORE)}</span> " " {before.verdict.clone()}</p>
         <Strip id="stress-before".to_owned() row=before/>
@@ -113,12 +152,6 @@ fn comparison(proposal: Proposal, before: Row) -> AnyView {
             <span class="stress__note">{word(texts::AFTER)}</span> " " {after.map(|it| it.verdict.clone())}
         </p>
         {after.map(|it| marks(&it.runs))}
-        <dl>
-            {fact(texts::EFFECT, &proposal.effect)}
-            {fact(texts::ALSO, &proposal.also)}
-            {fact(texts::COST, &proposal.cost)}
-            {fact(texts::REMAINS, &proposal.remains)}
-        </dl>
     }
     .into_any()
 }
@@ -139,7 +172,7 @@ fn Actions(finding: Memo<Option<Finding>>, row: Memo<Option<Row>>) -> impl IntoV
                 .min_by_key(|(it, _)| std::cmp::Reverse((it.mark, it.failed)))?;
             Some(RunId::new(workload, disruption, worst.1))
         };
-        finding.get().map(|it| it.worst).or_else(of_row)
+        finding.get().filter(|it| it.runs > 0).map(|it| it.worst).or_else(of_row)
     });
     let toggle = move |_| {
         let (Some(proposal), Some(tested)) =

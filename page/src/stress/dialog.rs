@@ -4,8 +4,10 @@ use leptos::prelude::*;
 
 use super::assumptions::Assumptions;
 use super::details::Details;
+use super::findings::Findings;
 use super::rows::Rows;
-use super::{Selection, by_state, is_unchanged, present_text, runner, with_report, word};
+use super::selection::{Position, Selection};
+use super::{by_state, is_unchanged, present_text, runner, with_report, word};
 use crate::derived::memo;
 use crate::dom;
 use crate::page::{Page, page};
@@ -30,19 +32,25 @@ pub(super) fn run_again(page: Page) {
     dom::focus_soon("stress-run");
 }
 
+fn title(page: Page) -> String {
+    let lang = page.lang.get();
+    let has_rows = page.stress.progress.get().has_rows;
+    let is_partial = with_report(page, |it| Some(it.not_tested.is_empty())) == Some(false);
+    match with_report(page, |it| Some(it.open_findings())) {
+        Some(count) if has_rows && is_partial => {
+            texts::partly_tested(&lang.stress_result(count)).text(lang)
+        }
+        Some(count) if has_rows => lang.stress_result(count),
+        Some(count) if !page.stress.is_running.get() => lang.stress_incomplete(count),
+        _ => lang.stress_test().to_owned(),
+    }
+}
+
 #[component]
 pub fn StressDialog() -> impl IntoView {
     let page = page();
     let stress = page.stress;
     runner::start(page);
-    let title = move || {
-        let (lang, findings) = (page.lang.get(), with_report(page, |it| Some(it.open_findings())));
-        match findings {
-            Some(count) if stress.progress.get().has_rows => lang.stress_result(count),
-            Some(count) if !stress.is_running.get() => lang.stress_incomplete(count),
-            _ => lang.stress_test().to_owned(),
-        }
-    };
     // The editor stays in view where there is room, so that a proposal can be seen to arrive in it.
     let style = move || {
         let (layout, left) = (page.layout, page.layout.left_width.get());
@@ -53,36 +61,41 @@ pub fn StressDialog() -> impl IntoView {
             if has_editor && layout.width.get() - left >= WIDTH_MIN { left } else { 0.0 }
         )
     };
-    let first = memo(move || {
+    let chosen = memo(move || {
+        with_report(page, |report| stress.selected.get().filter(|it| it.position(report).is_some()))
+    });
+    let first = Position { row: None, finding: Some(0) };
+    let selection = memo(move || {
         with_report(page, |report| {
-            let row = report.rows.iter().position(|row| row.findings.contains(&0))?;
-            Some(Selection { row, finding: Some(0) })
+            chosen.get().or_else(|| report.findings.first().map(|_| Selection::new(report, first)))
         })
     });
+    let shown = memo(move || with_report(page, |report| selection.get()?.position(report)));
     let close = move |()| page.dialog.set(None);
-    let shown = memo(move || stress.selected.get().or(first.get()));
     let is_stale = memo(move || {
         with_report(page, |it| Some(it.options != stress.options.get() || !is_unchanged(page)))
             == Some(true)
     });
     view! {
-        <Modal title=Signal::derive(title) on_close=close attr:style=style>
+        <Modal title=Signal::derive(move || title(page)) on_close=close attr:style=style>
             <div
                 class="stress"
                 data-stale=move || is_stale.get().then_some("")
-                data-chosen=move || stress.selected.get().map(|_| "")
+                data-chosen=move || chosen.get().map(|_| "")
             >
                 <div class="stress__main">
+                    {notes("stress__notes stress__untested", texts::INCOMPLETE, |report| &report.not_tested)}
                     <Toolbar is_stale=is_stale/>
                     <Assumptions/>
                     <Show when=move || stress.results.with(Option::is_some)>
+                        <Findings shown=shown/>
                         <Rows shown=shown/>
                         <p class="stress__note">{word(texts::CAVEAT)}</p>
-                        {notes(texts::NOT_COVERED, |report| &report.not_covered)}
-                        {notes(texts::ADDED, |report| &report.added)}
+                        {notes("stress__notes", texts::NOT_COVERED, |report| &report.not_covered)}
+                        {notes("stress__notes", texts::ADDED, |report| &report.added)}
                     </Show>
                 </div>
-                {move || shown.get().map(|selection| view! { <Details selection=selection/> })}
+                {move || selection.get().map(|it| view! { <Details selection=it/> })}
             </div>
         </Modal>
     }
@@ -174,13 +187,13 @@ fn Status(is_stale: Memo<bool>, copied: RwSignal<Option<bool>>) -> impl IntoView
     }
 }
 
-fn notes(heading: Texts, list: fn(&Report) -> &Vec<String>) -> impl IntoView {
+fn notes(class: &'static str, heading: Texts, list: fn(&Report) -> &Vec<String>) -> impl IntoView {
     let page = page();
     let notes =
         memo(move || with_report(page, |it| Some(list(it).clone())).filter(|it| !it.is_empty()));
     let heading = word(heading);
     move || {
         let items = notes.get()?.iter().map(|note| view! { <li>{prose(note)}</li> }).collect_view();
-        Some(view! { <section class="stress__notes"><h3>{heading}</h3><ul>{items}</ul></section> })
+        Some(view! { <section class=class><h3>{heading}</h3><ul>{items}</ul></section> })
     }
 }

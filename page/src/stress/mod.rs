@@ -1,7 +1,7 @@
 //! The stress test: its state, and the dialog that shows it.
 //!
-//! `runner` drives the test in an engine of its own. `dialog` holds the `assumptions`, the `rows`
-//! with their `strip`s of marks, and the `details` of one row and its finding.
+//! `runner` drives the test in an engine of its own. `dialog` holds the `assumptions`, the list of
+//! `findings`, the `rows` with their `strip`s of marks, and the `details` of the `selection`.
 //!
 //! Invariant: a test changes neither the user's cluster nor a file. Only the buttons that open a
 //! run and that apply a proposal do, and both can be undone.
@@ -9,8 +9,10 @@
 mod assumptions;
 mod details;
 mod dialog;
+mod findings;
 mod rows;
 mod runner;
+mod selection;
 mod strip;
 
 use std::sync::Arc;
@@ -24,15 +26,9 @@ use orrery_protocol::stress::Results;
 use orrery_view::library::script_of;
 use orrery_view::stress::{Options, Progress, Report, Source};
 use runner::Runner;
+use selection::Selection;
 
 pub use dialog::StressDialog;
-
-/// A row, and which of the report's findings is shown with it.
-#[derive(Clone, Copy, PartialEq, Eq)]
-struct Selection {
-    row: usize,
-    finding: Option<usize>,
-}
 
 /// The latest test. It outlives its dialog, so that the user can come back from a run.
 #[derive(Clone, Copy)]

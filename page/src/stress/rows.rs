@@ -2,10 +2,10 @@
 
 use leptos::prelude::*;
 
+use super::selection::{Position, select};
 use super::strip::{Strip, mark};
-use super::{Selection, by_state, with_report, word};
+use super::{by_state, with_report, word};
 use crate::derived::memo;
-use crate::dom;
 use crate::page::page;
 use crate::text::t;
 use orrery_i18n::{Lang, stress as texts};
@@ -16,7 +16,7 @@ pub(super) fn row_id(row: usize) -> String {
 }
 
 #[component]
-pub(super) fn Rows(shown: Memo<Option<Selection>>) -> impl IntoView {
+pub(super) fn Rows(shown: Memo<Option<Position>>) -> impl IntoView {
     let page = page();
     let shape = memo(move || {
         with_report(page, |it| Some((it.options.disruptions.clone(), it.workloads.len())))
@@ -54,19 +54,16 @@ pub(super) fn Rows(shown: Memo<Option<Selection>>) -> impl IntoView {
     }
 }
 
-/// A row. It is rendered again only when its results arrive, so the focus stays in the others.
+/// A row. It is rendered again only when its results change, so the focus stays in the others.
 #[component]
-fn ResultRow(index: usize, shown: Memo<Option<Selection>>) -> impl IntoView {
+fn ResultRow(index: usize, shown: Memo<Option<Position>>) -> impl IntoView {
     let page = page();
     let row = memo(move || {
         with_report(page, |it| {
             it.rows.get(index).map(|row| (row.clone(), it.workloads[row.workload].clone()))
         })
     });
-    let select = move |finding: Option<usize>| {
-        page.stress.selected.set(Some(Selection { row: index, finding }));
-        dom::focus_soon("stress-details");
-    };
+    let choose = move |finding: Option<usize>| select(page, Position { row: Some(index), finding });
     let content = move || {
         let (row, workload) = row.get()?;
         let main = row.findings.first().copied();
@@ -78,7 +75,7 @@ fn ResultRow(index: usize, shown: Memo<Option<Selection>>) -> impl IntoView {
                     class="stress__badge"
                     aria-label=move || page.lang.get().stress_finding(finding + 1)
                     aria-current=move || shown.get().is_some_and(|it| it.finding == Some(finding)).then_some("true")
-                    on:click=move |_| select(Some(finding))
+                    on:click=move |_| choose(Some(finding))
                 >
                     {finding + 1}
                 </button>
@@ -90,7 +87,7 @@ fn ResultRow(index: usize, shown: Memo<Option<Selection>>) -> impl IntoView {
                 view! { <span class="results__verdict stress__note">{waits}</span> }.into_any()
             }
             _ => view! {
-                <button type="button" id=row_id(index) class="results__verdict" on:click=move |_| select(main)>
+                <button type="button" id=row_id(index) class="results__verdict" on:click=move |_| choose(main)>
                     <span class:results__found=main.is_some()>{row.verdict.clone()}</span>
                     <span class="stress__note">{row.remark.clone()}</span>
                 </button>
@@ -105,7 +102,7 @@ fn ResultRow(index: usize, shown: Memo<Option<Selection>>) -> impl IntoView {
         })
     };
     view! {
-        <li class="results__row" class:results__row--on=move || shown.get().is_some_and(|it| it.row == index)>
+        <li class="results__row" class:results__row--on=move || shown.get().is_some_and(|it| it.row == Some(index))>
             {content}
         </li>
     }
