@@ -14,6 +14,7 @@ mod openapi;
 mod raft_conform;
 mod real_clients;
 mod scenarios;
+mod stress;
 #[expect(dead_code, reason = "the tests over plain sockets use the rest")]
 #[path = "../engine/serve/test_server.rs"]
 mod test_server;
@@ -36,6 +37,7 @@ fn main() -> ExitCode {
         raft_conform::trials(),
         real_clients::trials(),
         scenarios::trials(),
+        stress::trials(),
         tutorials::trials(),
     ];
     let mut trials: Vec<Trial> = suites.into_iter().flatten().collect();
