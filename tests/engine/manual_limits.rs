@@ -203,19 +203,29 @@ crates/apiserver/src/audit.rs LINES_MAX requests
 
 const STRESS: &str = "\
 crates/stress/src/limits.rs OBJECTS_MAX count
-    Objects in the input | Error
+    Applied objects of a [unit](repositories.md#units) | The unit is not tested
 crates/stress/src/limits.rs WORKLOADS_MAX count
-    Tested workloads | Error; choose some with `--workload`
+    Tested workloads of a unit | The unit is not tested; choose some with `--workload`
 crates/stress/src/limits.rs PODS_MAX count
-    Pods of a workload and of those that run with it | Error
+    Pods of a workload and of those that run with it | The workload is not tested
 crates/stress/src/limits.rs WORKERS_MAX count
     Workers | Error; replace those of a dump with `--workers`
 crates/stress/src/limits.rs SEEDS_MAX count
     Seeds | Error
 crates/stress/src/limits.rs RATE_MAX count
     Requests a second | Error
-src/bin/orrery/check/files.rs ENTRIES_MAX count
-    Files and folders that `orrery check` looks at | Error";
+crates/stress/src/subject/traffic.rs PORTS_MAX count
+    Ports of a workload that are tested at rest | The rest get no requests
+crates/stress/src/release.rs JOBS_MAX count
+    Jobs that run during an update | The rest do not run
+src/bin/orrery/check/files.rs BYTES_MAX bytes
+    File, chart or kustomization that `orrery check` reads | It is not tested
+crates/userland/src/files.rs FILES_MAX count
+    Files of a chart or a kustomization | It is not tested
+src/bin/orrery/check/repository.rs TOTAL_BYTES_MAX bytes
+    All units together | The rest are not tested
+src/bin/orrery/check/walk.rs ENTRIES_MAX count
+    Files and folders that `orrery check` looks at | The rest are not tested";
 
 const PODS: &str = "\
 crates/cluster/src/traffic/steady/command.rs RATE_MAX count
