@@ -59,6 +59,7 @@ fn what_is_no_manifest_is_only_listed() {
         ("skaffold.yaml", "apiVersion: skaffold/v4beta6\nkind: Config\nmetadata: {name: x}\n"),
         ("kind.yaml", "apiVersion: kind.x-k8s.io/v1alpha4\nkind: Cluster\n"),
         ("grafana.yaml", "apiVersion: 1\ndatasources: []\n"),
+        ("cart.yaml.j2", "kind: {{ kind }}\n"),
         ("package-lock.json", &lock),
         ("node_modules/web.yaml", &single()),
         ("common/Chart.yaml", &format!("{CHART}type: library\n")),
@@ -143,6 +144,7 @@ fn a_rendering_error_has_no_password() {
             ),
             ("b/kustomization.yaml", "resources: [secret.yaml]\n"),
             ("b/secret.yaml", &format!("{secret}{{{{hunter2}}}}\n")),
+            ("url/kustomization.yaml", "resources: ['https://me:hunter2@example.org/a']\n"),
             ("c/kustomization.yaml", "patches: [{patch: 'stringData: {p: hunter2}'}]\n"),
         ],
     );
@@ -155,6 +157,7 @@ fn a_rendering_error_has_no_password() {
         "a",
         "b",
         "c",
+        "url",
     ] {
         let (code, text) = check(&dir, args, "");
         assert!(code == 2 && text.contains("| orrery check -"), "{args}: {text}");

@@ -27,6 +27,9 @@ crate::texts! {
     no_manifests(paths: &str) =
         "These files are not Kubernetes manifests: {paths}.",
         "쿠버네티스 매니페스트가 아닌 파일은 건너뛰었습니다: {paths}";
+    other_formats(paths: &str) =
+        "Orrery skipped these files, whose names do not end in `.yaml`, `.yml` or `.json`: {paths}.",
+        "이름이 `.yaml`, `.yml`, `.json`으로 끝나지 않는 파일은 건너뛰었습니다: {paths}";
     ignored_paths(paths: &str) =
         "Orrery reads hidden paths, `node_modules` and what Git ignores only if you name them: {paths}.",
         "숨김 경로, `node_modules`, Git이 무시하는 경로는 직접 지정해야 읽습니다: {paths}";

@@ -39,7 +39,7 @@ const VALUE_MIN: usize = 6;
 pub(super) fn redact(message: &str, recipe: &Recipe) -> String {
     // A schema has one item for each value that it refuses.
     let items: Vec<String> = message.split("- at '").map(without_quotations).collect();
-    let mut message = items.join("- at '");
+    let mut message = without_logins(&items.join("- at '"));
     let defaults = recipe.files.iter().filter(|it| it.name.ends_with("values.yaml"));
     let lines = recipe.values.iter().chain(defaults).flat_map(|it| it.text.lines());
     let flags = recipe.flags.iter().map(|it| it.split_once('=').map_or("", |(_, value)| value));
@@ -62,6 +62,17 @@ fn without_quotations(message: &str) -> String {
         }
     }
     message
+}
+
+/// Masks the user and the password of each URL.
+fn without_logins(message: &str) -> String {
+    let mut parts: Vec<String> = message.split("://").map(str::to_owned).collect();
+    for rest in parts.iter_mut().skip(1) {
+        if let Some(end) = rest.split(['/', ' ']).next().and_then(|it| it.rfind('@')) {
+            rest.replace_range(..end, MASK);
+        }
+    }
+    parts.join("://")
 }
 
 /// Returns the value of `KEY: VALUE` or `KEY=VALUE`, if the key is that of a password.

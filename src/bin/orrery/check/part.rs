@@ -23,7 +23,7 @@ pub(super) struct Part {
     pub is_rendered: bool,
     /// Whether it is meant for Kubernetes, and not for another tool.
     pub is_manifest: bool,
-    /// Whether it is not valid YAML, or lacks the header of an object.
+    /// Whether it is not valid YAML, or has an object whose kind or version does not exist.
     pub is_broken: bool,
     pub workloads: usize,
     pub kinds: BTreeSet<String>,
@@ -65,7 +65,9 @@ impl Part {
         let namespace = object.at("metadata").at("namespace").as_str().unwrap_or(namespace);
         let is_workload = WORKLOADS.contains(&kind);
         self.is_manifest = true;
-        self.is_broken |= kind.is_empty() || version.is_empty();
+        self.is_broken |= !kind.ends_with("List")
+            && !version.contains('.')
+            && Resource::of_kind(version, kind).is_none();
         self.workloads += usize::from(is_workload);
         self.kinds.insert(kind.to_owned());
         self.names.insert(name.to_owned());

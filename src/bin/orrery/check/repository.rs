@@ -28,6 +28,7 @@ enum Skip {
     NotIncluded,
     Values,
     Unrelated,
+    Template,
     NoManifest,
     Ignored,
 }
@@ -42,6 +43,7 @@ impl Skip {
             Self::NotIncluded => texts::not_included,
             Self::Values => texts::unused_values,
             Self::Unrelated => texts::unrelated_files,
+            Self::Template => texts::other_formats,
             Self::NoManifest => texts::no_manifests,
             Self::Ignored => texts::ignored_paths,
         };
@@ -62,7 +64,12 @@ pub(super) fn read(flags: &Flags, options: &Options, helm: &Recipe) -> Result<Re
         kustomizations: kustomizations.map(Kustomization::new).collect(),
         parts: Vec::new(),
         unread: walk.unread,
-        skipped: [(Skip::Excluded, walk.excluded), (Skip::Ignored, walk.ignored)].into(),
+        skipped: [
+            (Skip::Excluded, walk.excluded),
+            (Skip::Template, walk.templates),
+            (Skip::Ignored, walk.ignored),
+        ]
+        .into(),
         bytes: 0,
     };
     for found in &walk.found {

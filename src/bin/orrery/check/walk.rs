@@ -11,6 +11,8 @@ use orrery_userland::glob;
 
 /// The most files and folders that are looked at, which also ends a maze of symbolic links.
 const ENTRIES_MAX: usize = 200_000;
+/// Parts of the name of a file from which another tool may make manifests.
+const TEMPLATES: [&str; 3] = [".yaml.", ".yml.", ".jsonnet"];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
@@ -31,6 +33,7 @@ pub(super) struct Walk<'a> {
     pub found: Vec<Found>,
     pub unread: Vec<Message>,
     pub ignored: Vec<String>,
+    pub templates: Vec<String>,
     pub excluded: Vec<String>,
     /// The values of `--exclude` that matched a path.
     pub used_patterns: BTreeSet<String>,
@@ -66,15 +69,22 @@ impl<'a> Walk<'a> {
     fn visit(&mut self, path: &Path) {
         let is_named = self.ancestors.is_empty();
         let is_dir = path.is_dir();
-        if !(is_named || is_dir || crate::is_manifest(path) || chart::is_archive(path)) {
+        let own = path.file_name().unwrap_or_default().to_string_lossy();
+        let is_read = is_named || is_dir || crate::is_manifest(path) || chart::is_archive(path);
+        let is_template = !is_read && TEMPLATES.iter().any(|it| own.contains(it));
+        let is_loop =
+            path.is_symlink() && self.ancestors.iter().any(|it| it.starts_with(identity(path)));
+        if is_loop || !(is_read || is_template) {
             return;
         }
         if self.is_excluded(path) {
             return self.excluded.push(name(path));
         }
-        let own = path.file_name().unwrap_or_default().to_string_lossy();
         if !is_named && (own.starts_with('.') || own == "node_modules") {
             return self.ignored.push(name(path));
+        }
+        if is_template {
+            return self.templates.push(name(path));
         }
         let mut add = |kind| self.found.push(Found { path: path.to_owned(), kind, is_named });
         if chart::is_chart(path) {
@@ -93,8 +103,7 @@ impl<'a> Walk<'a> {
     }
 
     fn enter(&mut self, folder: &Path) -> Result<(), String> {
-        let id = identity(folder);
-        if self.entries > ENTRIES_MAX || self.ancestors.iter().any(|it| it.starts_with(&id)) {
+        if self.entries > ENTRIES_MAX {
             return Ok(());
         }
         let entries = files::list(folder)?;
@@ -105,7 +114,7 @@ impl<'a> Walk<'a> {
                  --exclude"
             ));
         }
-        self.ancestors.push(id);
+        self.ancestors.push(identity(folder));
         entries.iter().for_each(|it| self.visit(it));
         self.ancestors.pop();
         Ok(())
