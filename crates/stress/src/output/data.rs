@@ -31,7 +31,7 @@ pub fn json(report: &Report, watch: Watch<'_>) -> String {
     let findings = |is_accepted: bool| -> Value {
         let own =
             report.findings.iter().enumerate().filter(|(_, it)| it.is_accepted == is_accepted);
-        own.map(|(at, it)| finding(report, it, at, watch(at))).collect()
+        own.map(|(at, it)| finding(report, it, at, watch(at).filter(|_| it.runs > 0))).collect()
     };
     document(&Value::map([
         ("accepted", findings(true)),
@@ -169,8 +169,11 @@ fn result(report: &Report, finding: &Finding, lang: Lang) -> Value {
     let verdict = report.row_of(finding.worst).map_or("", |it| &it.verdict);
     let next = finding.proposal.as_ref().map_or(&finding.advice, |it| &it.summary);
     let disruption = title(lang, finding.worst.disruption);
-    let text =
-        format!("{}. {disruption}: {verdict}. {} {next}", finding.title, finding.explanation);
+    let seen = match finding.runs {
+        0 => finding.evidence.clone(),
+        _ => format!("{disruption}: {verdict}."),
+    };
+    let text = format!("{}. {seen} {} {next}", finding.title, finding.explanation);
     let encode = |byte: u8| match byte {
         b'\\' => "/".to_owned(),
         _ if byte.is_ascii_alphanumeric() || b"-._~/".contains(&byte) => {

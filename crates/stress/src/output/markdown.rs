@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use super::{
-    Watch, assumptions, comparison, consequences, diff, heading, headline, marks, notes,
+    Watch, assumed, assumptions, comparison, consequences, diff, heading, headline, marks, notes,
     other_file, place, references, title, word,
 };
 use crate::words::say;
@@ -80,7 +80,7 @@ pub fn markdown(report: &Report, lang: Lang, watch: Watch<'_>) -> String {
             inline(&finding.explanation)
         );
         details(&mut out, report, finding, lang);
-        if let Some(link) = watch(at) {
+        if let Some(link) = watch(at).filter(|_| finding.runs > 0) {
             _ = writeln!(out, "- [{}](<{link}>)", lang.stress_open_worst());
         }
     }
@@ -101,8 +101,10 @@ pub fn markdown(report: &Report, lang: Lang, watch: Watch<'_>) -> String {
 }
 
 fn details(out: &mut String, report: &Report, finding: &Finding, lang: Lang) {
-    let mut items =
-        vec![(texts::SEEN, finding.evidence.clone()), (texts::ASSUMED, finding.drawn.clone())];
+    let mut items = vec![
+        (texts::SEEN, finding.evidence.clone()),
+        (texts::ASSUMED, assumed(finding).to_owned()),
+    ];
     match &finding.proposal {
         Some(proposal) => {
             // Every line of a diff starts with its sign, but a space and backticks end a block too.

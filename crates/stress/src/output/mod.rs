@@ -44,6 +44,11 @@ fn other_file(finding: &Finding, proposal: &Proposal) -> Option<String> {
     (proposal.file != finding.file).then(|| format!("{}:{}", proposal.file, proposal.line))
 }
 
+/// Returns the times of a finding's worst run. A fault at rest may have no failing run.
+fn assumed(finding: &Finding) -> &str {
+    if finding.runs > 0 { &finding.drawn } else { "" }
+}
+
 fn marks(row: &Row) -> String {
     row.runs.iter().map(|it| it.mark.symbol()).collect()
 }
@@ -68,7 +73,8 @@ fn comparison<'a>(
     proposal: &'a Proposal,
 ) -> Option<[(Texts, &'a Row); 2]> {
     let after = proposal.rows.iter().find(|it| it.disruption == finding.worst.disruption)?;
-    Some([(texts::BEFORE, report.row_of(finding.worst)?), (texts::AFTER, after)])
+    let before = report.row_of(finding.worst).filter(|_| finding.runs > 0)?;
+    Some([(texts::BEFORE, before), (texts::AFTER, after)])
 }
 
 fn consequences(proposal: &Proposal) -> [(Texts, &str); 4] {

@@ -1,7 +1,7 @@
 //! A report as plain text, in 80 columns.
 
 use super::{
-    Watch, assumptions, comparison, consequences, diff, heading, headline, marks, notes,
+    Watch, assumed, assumptions, comparison, consequences, diff, heading, headline, marks, notes,
     other_file, place, references, title, word,
 };
 use crate::words::say;
@@ -64,7 +64,7 @@ pub fn text(report: &Report, lang: Lang, watch: Watch<'_>) -> String {
             &format!("{}  {}", place(finding, lang), headline(finding, lang)),
         );
         details(&mut page, report, finding, lang);
-        if let Some(how) = watch(at) {
+        if let Some(how) = watch(at).filter(|_| finding.runs > 0) {
             page.line(&format!("    {:<8} {how}", word(lang, texts::WATCH)));
         }
     }
@@ -130,7 +130,7 @@ fn details(page: &mut Page, report: &Report, finding: &Finding, lang: Lang) {
     };
     page.wrap("    ", &finding.explanation);
     field(page, texts::SEEN, &finding.evidence);
-    field(page, texts::ASSUMED, &finding.drawn);
+    field(page, texts::ASSUMED, assumed(finding));
     page.wrap("    ", &finding.advice);
     if let Some(proposal) = &finding.proposal {
         field(page, texts::CHANGE, &proposal.summary);
@@ -138,8 +138,11 @@ fn details(page: &mut Page, report: &Report, finding: &Finding, lang: Lang) {
         page.line("");
         diff(proposal).lines().for_each(|line| page.line(&format!("      {line}")));
         page.line("");
-        page.wrap("    ", &(lang.stress_same_seeds(finding.worst.disruption) + ":"));
-        for (name, row) in comparison(report, finding, proposal).into_iter().flatten() {
+        let compared = comparison(report, finding, proposal);
+        if compared.is_some() {
+            page.wrap("    ", &(lang.stress_same_seeds(finding.worst.disruption) + ":"));
+        }
+        for (name, row) in compared.into_iter().flatten() {
             page.wrap(&format!("      {:<6} {}  ", word(lang, name), marks(row)), &row.verdict);
         }
         consequences(proposal).into_iter().for_each(|(name, text)| field(page, name, text));

@@ -254,8 +254,10 @@ mod tests {
                 "Deployment" => format!("template: {{metadata: {{labels: {{app: {name}}}}}}}"),
                 _ => format!("selector: {{app: {name}}}"),
             };
+            let version = if kind == "Deployment" { "apps/v1" } else { "v1" };
             let text = format!(
-                "apiVersion: v1\nkind: {kind}\nmetadata: {{name: {name}, uid: {path}}}\nspec:\n {spec}"
+                "apiVersion: {version}\nkind: {kind}\n\
+                 metadata: {{name: {name}, uid: {path}}}\nspec:\n {spec}"
             );
             Part::new(Path::new(path), vec![Source::new(path, text)], "default")
         };
