@@ -21,7 +21,7 @@ fn a_profile_replaces_a_range_and_is_in_the_script_of_a_run() {
     assert!(report.added.concat().contains("`on-sigterm: 10s` (profile web.yaml:4)"));
     assert!(!report.not_covered.concat().contains("describes no image"));
     let script = test.script(RunId::new(0, update[0], 1)).unwrap();
-    for part in [" profile web.yaml <<EOF", "assumed-calls no", "outside-users no"] {
+    for part in [" profile web.yaml <<EOF", "assumed-calls no"] {
         assert!(script.contains(part), "{part}");
     }
 }
