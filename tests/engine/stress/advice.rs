@@ -133,3 +133,13 @@ fn a_value_that_an_overlay_replaces_is_placed_and_changed_there() {
         assert!(found.proposal.unwrap().edited.contains(added));
     }
 }
+
+#[test]
+fn a_near_match_is_corrected_and_checked_again() {
+    let text = STURDY.to_owned()
+        + "---\napiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: web}
+spec: {defaultBackend: {service: {name: web-svc, port: {number: 80}}}}\n";
+    let proposal = finding(plain(&text), Crash, "broken-route").proposal.unwrap();
+    assert_eq!(proposal.edited, text.replace("web-svc", "web"));
+    assert!(proposal.effect.contains("before any disruption"), "{}", proposal.effect);
+}

@@ -164,6 +164,12 @@ crate::texts! {
         "`{file}` 파일로 저장하고 `{index}`의 `resources`에 추가하세요.";
 }
 
+// The effect of a proposal on a fault that needs no disruption.
+crate::texts! {
+    GONE_AT_REST = "The check before any disruption no longer finds this fault.", "장애 주입 전 검사에서 이 문제가 더는 나오지 않습니다.";
+    still_at_rest(title: &str) = "{title} (before any disruption).", "{title}(장애 주입 전).";
+}
+
 // What a finding says in place of a proposal.
 crate::texts! {
     NO_CHANGE = "Orrery has no change to propose. The worst run shows what happens.", "제안할 변경안이 없습니다. 최악의 실행을 열어 과정을 확인하세요.";

@@ -4,7 +4,15 @@ use crate::subject::Subject;
 use orrery_api::Resource;
 use orrery_diagnosis::advice::{self, Obstacle};
 
+const DNS_PORT: u16 = 53;
+
 impl Subject {
+    /// Returns whether it is a well-known server that keeps data, which a DNS server does not.
+    fn is_known_store(&self) -> bool {
+        let mut ports = self.behavior().into_iter().flat_map(|it| it.ports());
+        self.is_database() && ports.all(|(port, _)| port != DNS_PORT)
+    }
+
     /// Returns why the workload should get no further pod.
     pub(super) fn obstacle(&self) -> Option<Obstacle> {
         let workload = self.workload();
@@ -19,7 +27,7 @@ impl Subject {
         match Obstacle::of(self.template_owner(), most, &is_shared) {
             None if most > 1 => None,
             None if self.must_run_once() => Some(Obstacle::RunsOnce),
-            None if self.is_database() => Some(Obstacle::MayKeepData),
+            None if self.is_known_store() => Some(Obstacle::MayKeepData),
             None if !self.serves_users() && !elects => Some(Obstacle::MayRunOnce),
             found => found,
         }
@@ -37,6 +45,6 @@ impl Subject {
 
     /// Returns whether further replicas would be copies that do not share their data.
     pub(crate) fn keeps_own_data(&self) -> bool {
-        self.is_database() || self.obstacle() == Some(Obstacle::OwnDisk)
+        self.is_known_store() || self.obstacle() == Some(Obstacle::OwnDisk)
     }
 }

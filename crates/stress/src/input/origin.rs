@@ -1,4 +1,4 @@
-//! Finds a field in the files that the user wrote: in a `template`, or in a kustomization's `layers`.
+//! Finds a field in the user's files: in a `template`, or in a kustomization's `layers`.
 
 mod layers;
 mod template;

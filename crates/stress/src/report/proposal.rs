@@ -28,10 +28,19 @@ pub(super) fn build(
     let (line, diff) = diff(rewrite, &original.subject.input, &trial.subject.input);
     let summary = [&change.text.summary].into_iter().chain(&rewrite.directions);
     let still = trial.causes().into_iter().map(|cause| {
+        if trial.subject.fault_at_rest(cause).is_some() {
+            return say(lang, texts::advice::still_at_rest(cause.title()[lang as usize]));
+        }
         let runs = texts::count(lang, trial.runs_with(cause), texts::runs);
         say(lang, texts::still(cause.title()[lang as usize], &runs))
     });
     let remains = Some(still.collect::<Vec<_>>().join(" ")).filter(|it| !it.is_empty());
+    let effect = match trial.runs_with(search.cause) {
+        0 if original.subject.fault_at_rest(search.cause).is_some() => {
+            texts::advice::GONE_AT_REST.into()
+        }
+        left => texts::fewer_runs(original.runs_with(search.cause), left),
+    };
     Some(filled!(Proposal {
         summary: summary.map(|it| it.text(lang)).collect::<Vec<_>>().join(" "),
         file: rewrite.file.name.clone(),
@@ -39,10 +48,7 @@ pub(super) fn build(
         diff: diff,
         edited: rewrite.edited.clone(),
         runs: trial.runs_with(search.cause) as u32,
-        effect: say(
-            lang,
-            texts::fewer_runs(original.runs_with(search.cause), trial.runs_with(search.cause))
-        ),
+        effect: say(lang, effect),
         also: also(&before, &after, (worst, name), lang),
         rows: after,
         cost: change.text.cost.text(lang),
@@ -95,10 +101,13 @@ fn diff(rewrite: &Rewrite, old: &Input, new: &Input) -> (u32, Vec<DiffLine>) {
             let (input, texts) = if sign == '+' { (new, &new_lines) } else { (old, &old_lines) };
             for at in range {
                 let text = texts[at];
-                let is_secret = source.is_some_and(|it| input.is_secret_line(it, at as u32 + 1));
+                let is_secret = match source {
+                    Some(source) => input.is_secret_line(source, at as u32 + 1),
+                    None => may_have_password(text),
+                };
                 // Any value of a variable, a chart or a generator can be one.
                 let has_value = text.contains("value:") || source.is_none() && !text.ends_with(':');
-                if !(is_secret || may_have_password(text) || sign == ' ' && has_value) {
+                if !(is_secret || sign == ' ' && (has_value || may_have_password(text))) {
                     lines.push(filled!(DiffLine { sign: sign, text: shorten(text, LINE_MAX) }));
                 }
             }

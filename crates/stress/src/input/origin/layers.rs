@@ -232,7 +232,10 @@ impl<'a> Tracer<'a, '_> {
         let path = self.path_in(&patch.value);
         let depth = depth_in(&patch.value, &path);
         let parent = value_at(&patch.value, &path[..depth]).as_map();
-        let is_removed = matches!((parent, path.get(depth)), (Some(map), Some(Step::Key(key))) if map.contains_key(key));
+        let is_removed = match path.get(depth) {
+            Some(Step::Key(key)) => parent.is_some_and(|it| it.contains_key(key)),
+            _ => false,
+        };
         let shown = if is_removed { path.clone() } else { shown_path(&patch.value, &path) };
         Some((patch.spot.key_span(&shown).from.line, if is_removed { path.len() } else { depth }))
     }
