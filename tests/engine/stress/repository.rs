@@ -72,6 +72,27 @@ fn what_is_no_manifest_is_only_listed() {
 }
 
 #[test]
+fn what_git_ignores_is_read_only_if_it_is_named() {
+    let dir = directory(
+        "gitignore",
+        &[
+            (".git/HEAD", ""),
+            (".gitignore", "*.gen.yaml\n/app/build/\n"),
+            ("app/.gitignore", "!web.gen.yaml\n"),
+            ("app/web.gen.yaml", STURDY),
+            ("app/old.gen.yaml", &single()),
+            ("app/build/all.gen.yaml", &single()),
+        ],
+    );
+    for path in [".", "app"] {
+        let (code, report) = quick(&dir, path);
+        assert_eq!(code, 0);
+        assert!(report.at("notCovered").to_json().contains("app/build, app/old.gen.yaml"));
+    }
+    assert_eq!(quick(&dir, "app/build").0, 1);
+}
+
+#[test]
 fn an_unreadable_part_is_named_first_and_ends_no_other() {
     let dir = directory(
         "unreadable",

@@ -7,6 +7,7 @@ pub(crate) mod bench;
 mod chart;
 mod files;
 mod flags;
+mod gitignore;
 mod helm_flags;
 mod kustomization;
 mod part;

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use super::files::{self, absolute, identity, name};
+use super::gitignore::Rules;
 use super::{chart, kustomization};
 use orrery_i18n::{Message, stress as texts};
 use orrery_stress::KUSTOMIZATIONS;
@@ -42,6 +43,7 @@ pub(super) struct Walk<'a> {
     root: PathBuf,
     /// The identity of each folder from there to the current one.
     ancestors: Vec<PathBuf>,
+    rules: Option<Rules>,
     entries: usize,
 }
 
@@ -56,14 +58,30 @@ impl<'a> Walk<'a> {
             let is_index =
                 KUSTOMIZATIONS.iter().chain([&chart::INDEX]).any(|it| path.ends_with(it));
             let path = if is_index { name(&path.join("..")).into() } else { path.clone() };
-            walk.root = path.clone();
-            walk.visit(&path);
+            walk.start(&path);
         }
         let mut seen = BTreeSet::new();
         let (named, others): (Vec<_>, Vec<_>) = walk.found.drain(..).partition(|it| it.is_named);
         walk.found = named.into_iter().chain(others).collect();
         walk.found.retain(|it| seen.insert(absolute(&it.path)));
         Ok(walk)
+    }
+
+    fn start(&mut self, root: &Path) {
+        let count = |it: &Self| it.found.len() + it.excluded.len() + it.unread.len();
+        let before = count(self);
+        let ignored = self.ignored.len();
+        let templates = self.templates.len();
+        self.root = root.to_owned();
+        self.rules = Some(Rules::above(root));
+        self.visit(root);
+        // Whoever names a folder of only generated files means those.
+        if count(self) == before {
+            self.ignored.truncate(ignored);
+            self.templates.truncate(templates);
+            self.rules = None;
+            self.visit(root);
+        }
     }
 
     fn visit(&mut self, path: &Path) {
@@ -80,7 +98,8 @@ impl<'a> Walk<'a> {
         if self.is_excluded(path) {
             return self.excluded.push(name(path));
         }
-        if !is_named && (own.starts_with('.') || own == "node_modules") {
+        let is_ignored = self.rules.as_ref().is_some_and(|it| it.ignores(path, is_dir));
+        if !is_named && (is_ignored || own.starts_with('.') || own == "node_modules") {
             return self.ignored.push(name(path));
         }
         if is_template {
@@ -115,7 +134,9 @@ impl<'a> Walk<'a> {
             ));
         }
         self.ancestors.push(identity(folder));
+        self.rules.iter_mut().for_each(|it| it.enter(folder));
         entries.iter().for_each(|it| self.visit(it));
+        self.rules.iter_mut().for_each(Rules::leave);
         self.ancestors.pop();
         Ok(())
     }
