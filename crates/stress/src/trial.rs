@@ -86,7 +86,7 @@ impl Trial {
         })
     }
 
-    /// Returns the causes so far: those at rest, then in the order of the rows that first have them.
+    /// Returns the causes so far: those at rest, then by the first row that has them.
     pub(crate) fn causes(&self) -> Vec<Cause> {
         let mut causes = self.subject.faults_at_rest().iter().map(|it| it.cause).collect();
         for incident in self.outcomes().flat_map(|(.., outcome)| &outcome.incidents) {

@@ -7,7 +7,8 @@ const BEFORE_RELEASE: [&str; 3] = ["pre-upgrade", "PreSync", "Sync"];
 const AFTER_RELEASE: [&str; 2] = ["post-upgrade", "PostSync"];
 const AT_INSTALL: [&str; 2] = ["pre-install", "post-install"];
 
-/// When a hook runs. One that runs neither before a release nor after it belongs to the first install.
+/// When a hook runs. One that runs neither before a release nor after it belongs to the first
+/// install.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Hook {
     pub before_release: bool,

@@ -4,8 +4,8 @@
 //! what the report lists beside its result. `origin` finds a rendered field in the user's files.
 //! `dangling` finds the Services that select no pod, and `relations` the workloads of the others.
 //! `custom` replaces Argo's and KEDA's resources, and `hooks` reads those of Helm and Argo CD.
-//! `near_miss` tells a misnamed object from one that is kept elsewhere, for which `images`, `storage`
-//! and `install` supply another. `assumed` replaces commands, and `secrets` passwords.
+//! `near_miss` tells a misnamed object from one that is kept elsewhere, for which `images`,
+//! `storage` and `install` supply another. `assumed` replaces commands, and `secrets` passwords.
 //! `profiles` gives each container its behavior.
 //!
 //! Invariant: no item holds the value of a Secret, so neither does a run, a link or a message.

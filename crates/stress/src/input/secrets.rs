@@ -246,7 +246,7 @@ fn mask_word(word: &str) -> String {
         && let Some(colon) = word[start..end].find(':').map(|at| start + at + 1)
         && !is_harmless(&word[colon..end])
         // A list such as `0@a:9093,1@b:9093` has no password.
-        && word[colon..end].split(',').next().is_none_or(|it| colon + it.len() == end || it.parse::<u16>().is_err())
+        && word[colon..end].split_once(',').is_none_or(|(port, _)| port.parse::<u16>().is_err())
     {
         word.replace_range(colon..end, MASK);
     }

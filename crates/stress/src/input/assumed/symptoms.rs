@@ -184,7 +184,7 @@ impl Seen<'_> {
         let container = self.container;
         let image = container.image();
         if log.contains(ASSUMED) {
-            // The first unknown program is taken for the server, and the shell keeps SIGTERM from it.
+            // The first unknown program counts as the server, and the shell keeps SIGTERM from it.
             let before_exec = script.before_exec();
             return before_exec.is_some_and(|it| it.programs().any(|it| !image.has(it, false)));
         }
