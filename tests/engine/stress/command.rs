@@ -125,13 +125,14 @@ fn a_finding_in_a_kustomization_names_the_file_that_sets_the_field() {
             ("prod/small.yaml", patch),
         ],
     );
-    let (_, report) = json(&dir, &format!("prod -o json {QUICK}"));
+    let (_, report) =
+        json(&dir, "prod -o json --only rolling-update,drain --seeds 1 --no-proposals");
     let places = report
         .at("findings")
         .items()
         .iter()
         .map(|it| format!("{}:{}", it.at("file").text(), it.at("line").to_json()));
-    assert_eq!(places.collect::<Vec<_>>(), ["prod/small.yaml:5", "base/web.yaml:15"]);
+    assert_eq!(places.collect::<Vec<_>>(), ["base/web.yaml:15", "prod/small.yaml:5"]);
 }
 
 #[test]

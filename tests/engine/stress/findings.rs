@@ -161,7 +161,7 @@ fn a_workload_that_does_not_work_undisturbed_is_a_finding_with_its_cause() {
     let report = check(&spoiled(&[("acme/web:1", "ngnix")]), Crash, "never-up", "name: web", None);
     assert!(report.findings[0].evidence.contains("does not exist"));
     let port = spoiled(&[("targetPort: 8080", "targetPort: 9090")]);
-    let report = check(&port, Crash, "never-serves", "targetPort", None);
+    let report = check(&port, Crash, "never-serves", "targetPort", Some("targetPort: 8080"));
     assert!(report.findings[0].evidence.contains("nothing listens on 9090"));
     let probe = "        livenessProbe: {httpGet: {port: 8080}, periodSeconds: 3}\n";
     let impatient = spoiled(&[(PRE_STOP, &format!("{PRE_STOP}{probe}"))]);
