@@ -122,6 +122,11 @@ impl Subject {
         self.obstacle.is_some()
     }
 
+    /// Returns whether it works with the mildest assumptions, whichever seeds are played.
+    pub(crate) fn can_work(&self) -> bool {
+        self.failed_start.is_none()
+    }
+
     /// Returns the Service that gets the traffic, if any does.
     pub(crate) fn service(&self) -> Option<&Item> {
         Some(&self.input.items[self.target.as_ref()?.port.service])

@@ -10,8 +10,9 @@ use super::observer::Outcome;
 use super::run;
 use super::subject::{Start, Subject};
 use super::verdict::{self, Impact};
+use orrery_api::Resource;
 use orrery_i18n::{Texts, stress as texts};
-use orrery_view::stress::{Disruption, Mark, Severity};
+use orrery_view::stress::{Disruption, Severity};
 
 /// Calls a job once with each number below the count, on any threads, and returns when all have.
 pub type Executor<'a> = &'a dyn Fn(usize, &(dyn Fn(usize) + Sync));
@@ -103,13 +104,20 @@ impl Trial {
         }
         let is_chosen = match cause {
             Cause::SingleReplica => subject.must_run_once() || subject.keeps_own_data(),
+            // These few requests matter less than the outage of the only pod.
+            Cause::StopsEarly => {
+                let workload = subject.workload();
+                workload.resource != Resource::DAEMONSETS
+                    && subject.input.replicas(workload) == 1
+                    && subject.keeps_own_data()
+            }
             Cause::ReplacedAtOnce => {
                 subject.workload().spec().at("strategy").at("type").text() == "Recreate"
             }
             _ => false,
         };
         let serves_users = subject.serves_users();
-        let can_work = self.outcomes().any(|(.., it)| it.run.mark != Mark::NeverUp);
+        let can_work = subject.can_work();
         let runs = self.outcomes().filter(|(.., it)| it.incident(cause).is_some());
         let impacts = runs.map(|(disruption, _, outcome)| Impact {
             cause,

@@ -61,6 +61,57 @@ fn a_rule_needs_its_service_and_its_port() {
 }
 
 #[test]
+fn a_rule_in_another_namespace_names_the_flag() {
+    let rule = ingress("name: web, port: {number: 80}");
+    let rule = rule.replace("name: it", "name: it, namespace: shop");
+    expect(&format!("{STURDY}{rule}"), "broken-route", "`-n shop`");
+}
+
+#[test]
+fn a_start_that_only_the_slowest_seed_fails_is_a_warning() {
+    let probe = "        livenessProbe: {tcpSocket: {port: 8080}, periodSeconds: 3}";
+    let found = expect(&with_lines(probe), "never-up", "livenessProbe");
+    assert_eq!(found.findings[0].severity, Severity::Warning);
+    assert!(found.findings[0].explanation.contains("do come up"));
+}
+
+#[test]
+fn one_replica_of_a_webhook_or_a_stateful_store_is_info() {
+    let single = spoiled(&[("replicas: 3", "replicas: 1")]);
+    let webhook = "---\napiVersion: admissionregistration.k8s.io/v1\n\
+        kind: MutatingWebhookConfiguration\nmetadata: {name: it}\n\
+        webhooks: [{clientConfig: {service: {namespace: default, name: web, port: 80}}}]\n";
+    let store = single.replace("acme/web", "acme/tempo");
+    for (text, severity) in [
+        (format!("{single}{webhook}"), Severity::Info),
+        (format!("{single}{}", webhook.replace(", port: 80", "")), Severity::Warning),
+        (store.replace("Deployment", "StatefulSet"), Severity::Info),
+        (store, Severity::Warning),
+    ] {
+        assert_eq!(expect(&text, "single-replica", "").findings[0].severity, severity, "{text}");
+    }
+}
+
+#[test]
+fn the_placeholder_port_of_a_worker_gets_no_requests() {
+    let pod = "metadata: {labels: {a: b}}, spec: {containers: [{name: it, image: acme/it}]}";
+    let spec = format!("replicas: 3, selector: {{matchLabels: {{a: b}}}}, template: {{{pod}}}");
+    let worker = object("apps/v1", "Deployment", &spec);
+    for (port, cause) in [(55555, ""), (8080, "no-readiness-probe")] {
+        let spec = format!("clusterIP: None, selector: {{a: b}}, ports: [{{port: {port}}}]");
+        expect(&(worker.clone() + &object("v1", "Service", &spec)), cause, "");
+    }
+}
+
+#[test]
+fn one_replica_on_a_port_of_a_database_is_info() {
+    let edits = [("replicas: 3", "replicas: 1"), (PRE_STOP, ""), (PORTS, "ports: [{port: 8080}]")];
+    let found = report(&spoiled(&edits).replace("8080", "5432"), &[RollingUpdate, Crash], 1);
+    assert_eq!(causes(&found), ["stops-early", "single-replica"]);
+    assert!(found.findings.iter().all(|it| it.severity == Severity::Info));
+}
+
+#[test]
 fn a_route_needs_a_listener_that_accepts_it() {
     let listener = "listeners: [{name: http, port: 80, protocol: HTTP, hostname: '*.example.com'}]";
     for (fields, cause, evidence) in [

@@ -169,6 +169,13 @@ fn a_workload_that_does_not_work_undisturbed_is_a_finding_with_its_cause() {
 }
 
 #[test]
+fn a_short_startup_probe_gets_more_attempts() {
+    let probe = "        startupProbe: {httpGet: {port: 8080}, periodSeconds: 3}\n";
+    let impatient = spoiled(&[(PRE_STOP, &format!("{PRE_STOP}{probe}"))]);
+    check(&impatient, Crash, "never-up", "name: web", Some("failureThreshold: 20"));
+}
+
+#[test]
 fn a_workload_without_a_service_is_judged_by_its_ready_pods() {
     let text = spoiled(&[("replicas: 3", "replicas: 1"), (PROBE, "")]);
     let report = report(text.split("---").next().unwrap(), &[BrokenRelease, Crash, Spike], 3);

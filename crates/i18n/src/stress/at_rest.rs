@@ -5,6 +5,11 @@ crate::texts! {
     names_missing(object: &str, named: &str, actual: &str) =
         "{object} names `{named}`, which the input does not have. The input has `{actual}`.",
         "{object}에서 참조하는 `{named}`{이} 입력에 없습니다. 입력에는 `{actual}`{이} 있습니다.";
+    no_namespace(route: &str, namespace: &str, service: &str, assumed: &str) =
+        "{route} is in the namespace `{namespace}`. Service `{service}` names no namespace, so the test put it into `{assumed}`. If you deploy with `-n {namespace}`, pass that to `orrery check` too.",
+        "{route}의 네임스페이스는 `{namespace}`입니다. `{service}` 서비스는 네임스페이스를 지정하지 않아 `{assumed}`에 배포했습니다. 실제로 `-n {namespace}` 옵션으로 배포한다면 `orrery check`에도 같은 옵션을 지정하세요.";
+    UP_IF_FAST = "The pods do come up with the shortest assumed times, so check how long your app takes to start.",
+        "가정한 시간이 가장 짧을 때는 파드가 기동하므로, 실제 앱의 기동 시간을 확인하세요.";
     no_backend_port(route: &str, service: &str, port: &str, ports: &str) =
         "{route} names port `{port}`, which Service `{service}` does not have. The Service has `{ports}`.",
         "{route}에서 참조하는 `{port}` 포트가 서비스 `{service}`에 없습니다. 이 서비스의 포트는 `{ports}`입니다.";

@@ -21,7 +21,8 @@ impl Subject {
             Cause::SidecarStopsFirst => vec![self.stop_all_later()],
             Cause::PreStopFails => vec![self.sleep_natively()],
             Cause::NoProbe | Cause::ShallowProbe | Cause::ReadyTooEarly => vec![self.probe(cause)],
-            Cause::NeverUp | Cause::Restarts => vec![self.probe_startup(cause)],
+            Cause::NeverUp => vec![self.probe_startup(cause), self.extend_startup()],
+            Cause::Restarts => vec![self.probe_startup(cause)],
             Cause::SingleReplica => vec![self.scale(2)],
             Cause::Overload => vec![self.scale(replicas * 2), self.scale(replicas * 4)],
             Cause::NoSpread => vec![self.unpin(), self.spread(false), self.spread(true)],
@@ -115,6 +116,23 @@ impl Subject {
         Some(Change::new(text, self.workload(), edits))
     }
 
+    /// Returns the time that a startup probe should allow.
+    fn startup_seconds(&self) -> i64 {
+        (2 * self.longest_times().startup.as_secs() as i64).max(60)
+    }
+
+    /// Gives more attempts to a startup probe that gives up before the app has started.
+    fn extend_startup(&self) -> Option<Change> {
+        let field = self.in_server("startupProbe");
+        let probe = Some(self.field(&field)).filter(|it| !it.is_empty())?;
+        let period = probe.at("periodSeconds").as_int().filter(|it| *it > 0).unwrap_or(10);
+        let attempts = self.startup_seconds() / period;
+        let edits = vec![Edit::set(&format!("{field}.failureThreshold"), attempts)];
+        let text = texts::add_startup_probe(attempts * period);
+        (attempts > probe.at("failureThreshold").as_int().unwrap_or(3))
+            .then(|| Change::new(text, self.workload(), edits).aim(Aim::Unblock))
+    }
+
     /// Holds the liveness probe back until the app has started.
     fn probe_startup(&self, cause: Cause) -> Option<Change> {
         const PERIOD: i64 = 5;
@@ -123,7 +141,7 @@ impl Subject {
         let mut probe = liveness.filter(|_| self.field(&field).is_null())?.clone();
         let kept = ["httpGet", "tcpSocket", "grpc", "exec", "timeoutSeconds"];
         probe.retain(|key, _| kept.contains(&key));
-        let attempts = (2 * self.longest_times().startup.as_secs() as i64 / PERIOD).max(12);
+        let attempts = self.startup_seconds() / PERIOD;
         probe.insert("periodSeconds", PERIOD.into());
         probe.insert("failureThreshold", attempts.into());
         let text = texts::add_startup_probe(attempts * PERIOD);

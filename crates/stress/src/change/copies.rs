@@ -5,6 +5,7 @@ use orrery_api::Resource;
 use orrery_diagnosis::advice::{self, Obstacle};
 
 const DNS_PORT: u16 = 53;
+const DATABASE_PORTS: [i64; 7] = [1433, 1521, 3306, 5432, 6379, 9042, 27017];
 
 impl Subject {
     /// Returns whether it is a well-known server that keeps data, which a DNS server does not.
@@ -45,6 +46,13 @@ impl Subject {
 
     /// Returns whether further replicas would be copies that do not share their data.
     pub(crate) fn keeps_own_data(&self) -> bool {
-        self.is_known_store() || self.obstacle() == Some(Obstacle::OwnDisk)
+        let port = self.service_port().and_then(|it| it.at("port").as_int());
+        let has_second_sign = self.workload().resource == Resource::STATEFULSETS
+            || port.is_some_and(|it| DATABASE_PORTS.contains(&it));
+        match self.obstacle() {
+            Some(Obstacle::OwnDisk) => true,
+            Some(Obstacle::MayKeepData) if has_second_sign => true,
+            _ => self.is_known_store(),
+        }
     }
 }

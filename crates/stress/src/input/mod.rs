@@ -30,7 +30,7 @@ use std::sync::Arc;
 
 use super::limits::OBJECTS_MAX;
 use super::words::Error;
-use orrery_api::{Resource, Step, Value};
+use orrery_api::{Key, Resource, Step, Value};
 use orrery_cluster::Machine;
 use orrery_cluster::portable::{Creator, Import, creator, stripped};
 use orrery_i18n::stress as texts;
@@ -74,6 +74,8 @@ pub(crate) struct Input {
     /// The references of pods that miss an object of the input. They get no placeholder.
     pub near_misses: Vec<NearMiss>,
     pub app: Arc<relations::Application>,
+    /// The Services of the admission webhooks, each with its port.
+    pub webhooks: Vec<(Key, i64)>,
     /// The workers that the input lists.
     pub workers: Vec<Machine>,
     /// Whether some objects come from a real cluster.
@@ -172,6 +174,7 @@ impl Input {
         }
         let is_dumped = !meta.at("uid").is_null() || !meta.at("resourceVersion").is_null();
         self.is_dump |= is_dumped;
+        self.webhooks.extend(value.at("webhooks").items().iter().filter_map(webhook_backend));
         if !self.is_wanted(resource, &value, is_dumped) {
             return Ok(());
         }
@@ -316,6 +319,12 @@ impl Input {
         let own = workload.spec().at("replicas");
         autoscalers.next().map_or(own, |it| it.spec().at("minReplicas")).as_int().unwrap_or(1)
     }
+}
+
+fn webhook_backend(webhook: &Value) -> Option<(Key, i64)> {
+    let service = webhook.at("clientConfig").at("service");
+    let key = Key::new(service.at("namespace").text(), service.at("name").as_str()?);
+    Some((key, service.at("port").as_int().unwrap_or(443)))
 }
 
 /// Returns every object with its place, also those in lists.

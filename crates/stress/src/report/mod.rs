@@ -162,6 +162,10 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
     let search = search.filter(|it| it.is_finished());
     let proposal = search.and_then(|it| proposal::build(trial, it, (worst, name), lang));
     let advice = search.map(|it| it.advice).filter(|_| proposal.is_none());
+    let mut explanation = vec![say(lang, cause.explanation(name, &lag))];
+    if cause == Cause::NeverUp && trial.subject.can_work() {
+        explanation.push(say(lang, texts::at_rest::UP_IF_FAST));
+    }
     Some(filled!(Finding {
         cause: cause.name().to_owned(),
         severity: trial.severity(cause),
@@ -172,7 +176,7 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
         line: line,
         is_rendered: is_rendered,
         title: say(lang, cause.title()),
-        explanation: say(lang, cause.explanation(name, &lag)),
+        explanation: explanation.join(" "),
         evidence: lang.pick(evidence).clone(),
         drawn: say(lang, texts::drawn(seed, &times[0], &times[1], &times[2])),
         is_accepted: test.is_accepted(workload, cause),

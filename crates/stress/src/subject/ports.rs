@@ -36,6 +36,8 @@ pub(super) enum Demand {
     /// The API server calls it.
     Webhook,
     Scraped,
+    /// Only a headless Service lists it, as a placeholder for a worker that listens on no port.
+    Unused,
 }
 
 /// A TCP port of a Service with a cluster IP.
@@ -185,8 +187,15 @@ impl Port {
                 && self.has_scraper(input, workload);
         let is_called = self.calls(input).any(|it| it.is_required || is_for_users || !is_scraped);
         let is_webhook = [name, service_name].iter().any(|it| has_word(it, "webhook admission"))
-            && [443, 8443, 9443].contains(&self.number());
+            && [443, 8443, 9443].contains(&self.number())
+            || input.webhooks.contains(&(self.written.clone(), self.number().into()));
         let is_internal = has_word(name, INTERNAL_WORDS);
+        let is_placeholder = self.is_headless
+            && workload.resource == Resource::DEPLOYMENTS
+            && declared_ports(workload).next().is_none()
+            && !has_port(workload, target_of(&self.value))
+            && workload.containers().iter().all(|it| it.at("readinessProbe").is_null())
+            && Protocol::of_port("", &[name], &[self.number()]).is_none();
         match () {
             () if self.route(input).is_some() => Demand::Routed,
             () if is_exposed && !is_scraped && !is_internal => Demand::Exposed,
@@ -197,6 +206,7 @@ impl Port {
                 Demand::Internal
             }
             () if is_for_users => Demand::Likely,
+            () if is_placeholder => Demand::Unused,
             () => Demand::Unknown,
         }
     }

@@ -7,6 +7,7 @@ use crate::cause::Cause;
 use crate::input::{Custom, Input, Item, Route};
 use orrery_api::{Key, Resource, Value};
 use orrery_app::{Breakage, BrokenReference, name_difference};
+use orrery_i18n::Message;
 use orrery_i18n::stress::at_rest as texts;
 use orrery_manifest::edit::value_at;
 
@@ -32,6 +33,16 @@ fn meant_service<'a>(input: &'a Input, route: &Route, named: &Key) -> Option<&'a
     (written.clone().find(|it| it.name() == named.name()))
         .or_else(|| similar.min_by_key(|it| it.0).map(|it| it.1))
         .or_else(|| beside.clone().find(|it| leads_nowhere && !is_routed(it)))
+}
+
+/// Says that a rule misses the Service that it was meant for.
+fn missing_service(input: &Input, route: &Route, named: &Key, meant: &Item) -> Message {
+    let label = route.label();
+    let is_namesake = *named == Key::new(route.key.namespace(), meant.name());
+    if is_namesake && input.written_namespace(meant).is_empty() {
+        return texts::no_namespace(&label, named.namespace(), meant.name(), meant.namespace());
+    }
+    texts::names_missing(&label, &format!("Service {named}"), meant.key().as_str())
 }
 
 /// Returns the field of a route for which no listener of a Gateway accepts it.
@@ -152,10 +163,9 @@ impl Subject {
                 let Some(meant) = meant_service(input, route, &id.key) else {
                     return self.add_gap(texts::backend_elsewhere(&label, id.key.name()));
                 };
-                let named = format!("Service {}", id.key);
                 let is_misspelled =
                     name_difference(id.key.name(), meant.name()).is_some_and(|it| it > 0);
-                let evidence = texts::names_missing(&label, &named, meant.key().as_str());
+                let evidence = missing_service(input, route, &id.key, meant);
                 (meant, evidence, is_misspelled.then(|| meant.name().into()))
             }
             Breakage::MissingPort(key, port) => {

@@ -161,6 +161,7 @@ impl Subject {
     fn gets_traffic(&self, port: &Port) -> bool {
         match port.demand {
             Demand::Routed | Demand::Exposed | Demand::Called => true,
+            Demand::Unused => false,
             Demand::Internal if port.is_headless => false,
             _ => !self.is_database(),
         }
