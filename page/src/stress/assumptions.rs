@@ -123,7 +123,7 @@ fn keep_alive() -> AnyView {
     let is_on = options.with_untracked(|it| it.keep_alive);
     view! {
         <fieldset>
-            <legend>{t(Lang::stress_clients)}</legend>
+            <legend>{word(texts::CLIENTS)}</legend>
             <label><input type="checkbox" checked=is_on on:change=toggle/>{t(Lang::keep_alive)}</label>
         </fieldset>
     }

@@ -71,7 +71,7 @@ fn subtitle(page: Page, workload: usize, disruptions: &[Disruption]) -> Option<S
     let mut names: Vec<&str> =
         disruptions.iter().map(|it| texts::disruption(*it)[0][lang as usize]).collect();
     if names.is_empty() {
-        names.push(lang.stress_at_rest());
+        names.push(texts::BEFORE_DISRUPTIONS[lang as usize]);
     }
     let workload = with_report(page, |it| it.workloads.get(workload).cloned())?;
     Some(format!("`{workload}` · {}", names.join(", ")))

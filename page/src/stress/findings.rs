@@ -6,8 +6,7 @@ use super::selection::{Position, select};
 use super::{with_report, word};
 use crate::derived::memo;
 use crate::page::page;
-use crate::text::t;
-use orrery_i18n::{Lang, stress as texts};
+use orrery_i18n::stress as texts;
 use orrery_view::stress::Severity;
 
 pub(super) fn finding_id(finding: usize) -> String {
@@ -28,7 +27,7 @@ pub(super) fn Findings(shown: Memo<Option<Position>>) -> impl IntoView {
     let entry = move |index: usize| view! { <FindingEntry index=index shown=shown/> };
     view! {
         <div class="stress__card findings" hidden=is_empty>
-            <ul aria-label=t(Lang::stress_findings)>
+            <ul aria-label=word(texts::FINDINGS_LIST)>
                 <For each=indexes key=|index| *index children=entry/>
             </ul>
         </div>

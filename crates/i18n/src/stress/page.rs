@@ -9,9 +9,6 @@ crate::messages! {
     stress_disruption = "Disruption", "장애";
     stress_workload = "Workload", "워크로드";
     stress_verdict = "Verdict", "판정";
-    stress_findings = "Findings, the most severe first", "발견 사항(심각도순)";
-    stress_at_rest = "Before any disruption", "장애를 일으키기 전";
-    stress_clients = "Clients", "클라이언트";
     stress_open_worst = "Open the worst run", "최악의 실행 열기";
     stress_apply = "Apply to my file", "내 파일에 반영";
     stress_applied = "Your file has the change. No cluster was touched.", "파일에 반영했습니다. 클러스터에는 적용하지 않았습니다.";

@@ -209,6 +209,9 @@ crate::texts! {
     CAVEAT = "\"No failure\" holds for these runs and these assumptions. Your cluster and your app may behave differently.",
         "‘실패 없음’은 이 실행과 가정에서 나온 결과입니다. 실제 클러스터와 앱은 다르게 동작할 수 있습니다.";
     CLIENTS_KEEP_ALIVE = "Clients keep their connections open.", "클라이언트는 연결을 유지합니다.";
+    FINDINGS_LIST = "Findings, the most severe first", "발견 사항(심각도순)";
+    BEFORE_DISRUPTIONS = "Before any disruption", "장애를 일으키기 전";
+    CLIENTS = "Clients", "클라이언트";
     INCOMPLETE = "This result is incomplete. Not tested:", "결과가 완전하지 않습니다. 다음은 테스트하지 못했습니다:";
     partly_tested(result: &str) =
         "{result}, but not everything was tested",
