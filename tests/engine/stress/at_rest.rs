@@ -82,8 +82,12 @@ fn one_replica_of_a_webhook_or_a_stateful_store_is_info() {
         kind: MutatingWebhookConfiguration\nmetadata: {name: it}\n\
         webhooks: [{clientConfig: {service: {namespace: default, name: web, port: 80}}}]\n";
     let store = single.replace("acme/web", "acme/tempo");
+    let container = "{name: it, image: acme/certgen, args: [--host=web.default.svc]}";
+    let pod = format!("template: {{spec: {{restartPolicy: Never, containers: [{container}]}}}}");
+    let job = object("batch/v1", "Job", &pod);
     for (text, severity) in [
         (format!("{single}{webhook}"), Severity::Info),
+        (format!("{single}{webhook}{job}"), Severity::Info),
         (format!("{single}{}", webhook.replace(", port: 80", "")), Severity::Warning),
         (store.replace("Deployment", "StatefulSet"), Severity::Info),
         (store, Severity::Warning),

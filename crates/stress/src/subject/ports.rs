@@ -186,9 +186,10 @@ impl Port {
                 && (is_controller || is_usual && !is_for_users)
                 && self.has_scraper(input, workload);
         let is_called = self.calls(input).any(|it| it.is_required || is_for_users || !is_scraped);
+        let is_registered = input.webhooks.contains(&(self.written.clone(), self.number().into()));
         let is_webhook = [name, service_name].iter().any(|it| has_word(it, "webhook admission"))
             && [443, 8443, 9443].contains(&self.number())
-            || input.webhooks.contains(&(self.written.clone(), self.number().into()));
+            || is_registered;
         let is_internal = has_word(name, INTERNAL_WORDS);
         let is_placeholder = self.is_headless
             && workload.resource == Resource::DEPLOYMENTS
@@ -199,7 +200,8 @@ impl Port {
         match () {
             () if self.route(input).is_some() => Demand::Routed,
             () if is_exposed && !is_scraped && !is_internal => Demand::Exposed,
-            () if is_called => Demand::Called,
+            // A Job that makes a webhook's certificate names its Service, but is no user.
+            () if is_called && !is_registered => Demand::Called,
             () if is_scraped => Demand::Scraped,
             () if is_webhook => Demand::Webhook,
             () if is_internal || self.is_headless && service.publishes_unready() => {
