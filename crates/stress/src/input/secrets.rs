@@ -153,6 +153,9 @@ fn mask_containers(item: &mut Item) -> Vec<String> {
             let mut add = |field: &str| fields.push(format!("{prefix}spec.{list}[{at}].{field}"));
             let is_run = Image::find(container.at("image").text()).is_some();
             for (at, variable) in items_mut(container, "env").iter_mut().enumerate() {
+                if mask_name(variable) {
+                    add(&format!("env[{at}].name"));
+                }
                 let name = variable.at("name").text();
                 let is_secret = names_credential(name)
                     || !is_run && !is_pointer(name) && is_opaque(variable.at("value").text());
@@ -173,6 +176,14 @@ fn mask_containers(item: &mut Item) -> Vec<String> {
         }
     }
     fields
+}
+
+/// Masks the value in `name: KEY=VALUE`, which the API server's refusal would quote.
+fn mask_name(variable: &mut Value) -> bool {
+    let Some((key, _)) = variable.at("name").text().split_once('=') else { return false };
+    let masked = format!("{key}={MASK}");
+    *variable.entry("name") = masked.into();
+    true
 }
 
 fn is_pointer(name: &str) -> bool {
@@ -235,7 +246,27 @@ fn mask_words(text: &str) -> String {
             false => mask_word(word),
         }
     });
-    words.collect()
+    let text: String = words.collect();
+    let text = mask_after(&text, "password=", ",;&\"' \t\n");
+    let text = mask_after(&text, "password\":\"", "\"");
+    mask_after(&text, "password\": \"", "\"")
+}
+
+/// Masks what follows each `key` in a list of options or in JSON, up to a character of `ends`.
+fn mask_after(text: &str, key: &str, ends: &str) -> String {
+    let lower = text.to_ascii_lowercase();
+    let mut masked = String::new();
+    let mut done = 0;
+    while let Some(at) = lower[done..].find(key) {
+        let start = done + at + key.len();
+        let value = text[start..].split(|c: char| ends.contains(c)).next().unwrap_or_default();
+        let is_kept = is_harmless(value) || value.starts_with(['`', '\\', '\'']);
+        masked.push_str(&text[done..start]);
+        masked.push_str(if is_kept { value } else { MASK });
+        done = start + value.len();
+    }
+    masked.push_str(&text[done..]);
+    masked
 }
 
 /// Masks `user:PASSWORD@host`, `password=PASSWORD` and the tokens in a URL.
@@ -270,6 +301,13 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_value_in_the_name_of_a_variable_is_masked() {
+        let mut variable = Value::map([("name", Value::from("PASSWORD=abc"))]);
+        assert!(mask_name(&mut variable));
+        assert_eq!(variable.at("name").text(), "PASSWORD=placeholder");
+    }
+
+    #[test]
     fn credentials_are_masked_and_addresses_stay() {
         for (name, value, expected) in [
             ("PGPASSWORD", "a b", "placeholder"),
@@ -279,6 +317,8 @@ mod tests {
             ("OPTS", "-Xmx1g -Ddb.password='abc'", "-Xmx1g -Ddb.password='placeholder'"),
             ("HOOK_URL", "https://a.io/T0/a1b2c3d4e5f6a7b8c9d0", "https://a.io/T0/placeholder"),
             ("OPTS", "--requirepass abc --port 1", "--requirepass placeholder --port 1"),
+            ("DB", "db,name=가,Password=나,ssl=1", "db,name=가,Password=placeholder,ssl=1"),
+            ("DB", r#"{"password":"a b"}"#, r#"{"password":"placeholder"}"#),
             ("AUTH_URL", "http://auth:8080", "http://auth:8080"),
             ("VOTERS", "0@a:9093,1@b:9093", "0@a:9093,1@b:9093"),
             ("ALLOW_EMPTY_PASSWORD", "yes", "yes"),
