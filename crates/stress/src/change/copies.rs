@@ -6,6 +6,8 @@ use orrery_diagnosis::advice::{self, Obstacle};
 
 const DNS_PORT: u16 = 53;
 const DATABASE_PORTS: [i64; 7] = [1433, 1521, 3306, 5432, 6379, 9042, 27017];
+/// Words in the name of a program whose copies take their work from one queue.
+const WORKERS: [&str; 4] = ["worker", "workers", "consumer", "consumers"];
 
 impl Subject {
     /// Returns whether it is a well-known server that keeps data, which a DNS server does not.
@@ -25,11 +27,12 @@ impl Subject {
         let most = autoscaler.and_then(|it| it.spec().at("maxReplicas").as_int());
         let most = most.unwrap_or_else(|| self.input.replicas(workload));
         let elects = advice::elects_leader(workload.pod_spec()) == Some(true);
+        let shares_work = elects || workload.name().split('-').any(|it| WORKERS.contains(&it));
         match Obstacle::of(self.template_owner(), most, &is_shared) {
             None if most > 1 => None,
             None if self.must_run_once() => Some(Obstacle::RunsOnce),
             None if self.is_known_store() => Some(Obstacle::MayKeepData),
-            None if !self.serves_users() && !elects => Some(Obstacle::MayRunOnce),
+            None if !self.serves_users() && !shares_work => Some(Obstacle::MayRunOnce),
             found => found,
         }
     }
