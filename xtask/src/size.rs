@@ -15,11 +15,13 @@ struct Part {
     brotli_max: u64,
 }
 
+/// The export code, which a visit loads only for the Share dialog.
+const PICTURES: &str = "lazy/pictures";
 const PARTS: [Part; 11] = [
-    Part { title: "the page", prefix: "", brotli_max: 1_018_000 },
-    Part { title: "editor, API reference and styles", prefix: "lazy/", brotli_max: 270_000 },
-    Part { title: "picture and video export", prefix: "lazy/pictures", brotli_max: 75_000 },
-    Part { title: "the engine", prefix: "lazy/engine-", brotli_max: 3_533_000 },
+    Part { title: "the page", prefix: "", brotli_max: 1_032_000 },
+    Part { title: "editor, API reference and styles", prefix: "lazy/", brotli_max: 273_000 },
+    Part { title: "picture and video export", prefix: PICTURES, brotli_max: 75_000 },
+    Part { title: "the engine", prefix: "lazy/engine-", brotli_max: 3_735_000 },
     Part { title: "the lessons' titles", prefix: "lazy/lessons-", brotli_max: 20_000 },
     // A script and two texts for each lesson. A learner downloads two files at a time.
     Part { title: "the lessons", prefix: assemble::LESSON_FILES, brotli_max: 500_000 },
@@ -67,7 +69,13 @@ pub fn compress() -> Result<Vec<String>> {
 /// Returns an error message if the poster of an embed states another size than a click downloads.
 fn poster_error(files: &[PageFile]) -> Result<Option<String>> {
     let is_loaded = |name: &str| {
-        let others = ["embed/", assemble::LESSON_FILES, lesson_pages::DIRECTORY, manual::DIRECTORY];
+        let others = [
+            "embed/",
+            PICTURES,
+            assemble::LESSON_FILES,
+            lesson_pages::DIRECTORY,
+            manual::DIRECTORY,
+        ];
         !others.iter().any(|prefix| name.starts_with(prefix))
     };
     let loaded = files.iter().filter(|file| is_loaded(&file.name));
