@@ -87,6 +87,16 @@ fn a_missing_budget_is_found_with_any_tag_and_any_number_of_pods() {
 }
 
 #[test]
+fn the_worst_run_is_one_that_fails_if_any_does() {
+    let report = report(include_str!("../../../examples/fragile.yaml"), &[Drain], 3);
+    let finding = &report.findings[0];
+    let marks: Vec<_> = report.rows[0].runs.iter().map(|it| it.mark.name()).collect();
+    assert_eq!(finding.cause, "no-budget");
+    assert_eq!(marks[2], "no-failure");
+    assert_eq!(marks[finding.worst.seed as usize - 1], "down");
+}
+
+#[test]
 fn a_budget_that_keeps_one_pod_is_enough_unless_a_majority_is_needed() {
     let text = spoiled(&[STATEFUL, ("maxUnavailable: 1", "minAvailable: 1")]);
     check(&text, &[Drain], &[]);

@@ -137,9 +137,11 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
     };
     let mut disruptions = Vec::new();
     runs().for_each(|(disruption, ..)| push_new(&mut disruptions, disruption));
-    // A run with no other cause shows this one best. One in which it comes first opens at it.
+    // A failing run with no other cause shows this one best. One in which it comes first opens
+    // at it.
     let shown = runs().min_by_key(|(.., outcome, incident)| {
         std::cmp::Reverse((
+            outcome.run.mark.is_failing(),
             outcome.incidents.len() == 1,
             outcome.incidents[0].cause == cause,
             incident.count,
