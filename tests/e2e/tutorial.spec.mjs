@@ -190,3 +190,16 @@ test("a presenter's remote reaches the deck after a click on Run or on the clust
     await page.getByText("Course Space PageDown").waitFor();
   });
 });
+
+test("a course that 0.9.0 stored resumes with its output and its cluster", async () => {
+  const content = code("kubectl create namespace shop") + code("kubectl get namespace shop");
+  const attributes = 'data-course="basics"';
+  const stored = await read("../tutorials/stored-0.9.0.json");
+  const prepare = (page) =>
+    page.addInitScript((text) => localStorage.setItem("orrery.tutorials", text), stored);
+  await visit({ content, attributes, prepare }, async (page) => {
+    await seeOutput(block(page, 1), "namespace/shop created");
+    await button(block(page, 2), "Run").click();
+    await seeOutput(block(page, 2), /shop +Active/);
+  });
+});
