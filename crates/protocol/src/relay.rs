@@ -24,7 +24,7 @@ use orrery_widgets::panel::{Panel, Topic};
 /// Maximum number of queued intents.
 const QUEUE_MAX: usize = 1000;
 /// The speed multiplier while catching up on the time lost to loading.
-const CATCH_UP_FACTOR: u32 = 4;
+const CATCH_UP_FACTOR: u32 = 8;
 /// Maximum time to catch up on.
 const MISSED_MAX: Duration = Duration::from_secs(10);
 
