@@ -20,7 +20,7 @@ use super::words::{Words, both, in_each};
 use orrery_api::labels::Selector;
 use orrery_api::types::Pod;
 use orrery_api::{Key, Object, Resource};
-use orrery_cluster::steady::{Cause as RequestCause, Failure, Symptom};
+use orrery_cluster::steady::{Cause as RequestCause, Failure, Span, Symptom};
 use orrery_cluster::{Moment, Time};
 use orrery_i18n::stress as texts;
 use orrery_sim::{SharedSort, VecMap};
@@ -123,10 +123,9 @@ impl<'a> Observer<'a> {
             if history.failed > self.read {
                 has_changed |= self.refresh(driver);
                 for number in self.read + 1..=history.failed {
-                    if let Some(failure) =
-                        history.failure(number).filter(|it| !self.is_of_callee(it))
-                    {
-                        self.add_failure(driver, failure, number);
+                    let own = history.failure(number).and_then(|it| self.subject.behind_entry(it));
+                    if let Some(failure) = own.filter(|it| !self.is_of_callee(it)) {
+                        self.add_failure(driver, &failure, number);
                     }
                 }
                 self.read = history.failed;
@@ -218,8 +217,7 @@ impl<'a> Observer<'a> {
 
     /// Returns whether a request failed at another Service, whose workload has runs of its own.
     fn is_of_callee(&self, failure: &Failure) -> bool {
-        let call = failure.spans.get(failure.root).filter(|it| it.caller.is_some());
-        let called = call.and_then(|it| it.service.as_ref());
+        let called = failed_call(failure).and_then(|it| it.service.as_ref());
         called.is_some_and(|key| self.subject.service().is_none_or(|it| it.key() != *key))
             || self.subject.fails_at_upstream(failure)
     }
@@ -233,7 +231,7 @@ impl<'a> Observer<'a> {
             RequestCause::NotListeningYet => false,
             _ => outage.from <= failure.sent && outage.until.is_none_or(is_soon_after),
         };
-        let local_call = failure.spans.get(failure.root).filter(|it| it.service.is_none());
+        let local_call = failed_call(failure).filter(|it| it.service.is_none());
         let caller = local_call.and_then(|it| it.caller.as_ref());
         let backend = failure.backend.as_ref();
         let ip = caller.map_or(backend.map(|it| it.ip), address);
@@ -259,6 +257,9 @@ impl<'a> Observer<'a> {
             owner => owner,
         };
         let outage = self.outages.iter().rfind(is_cause).map(|it| it.cause);
+        // Unlike kube-proxy, a controller does not fall back on pods that are terminating.
+        let has_no_backend = cause == RequestCause::NoEndpoints && !failure.spans[0].uses_rules;
+        let outage = outage.or_else(|| has_no_backend.then(|| self.facts.cause_of_outage()));
         Request { cause, target, is_within_pod, outage }
     }
 
@@ -375,6 +376,11 @@ impl<'a> Observer<'a> {
             outcome.merge(Cause::PreStopFails, |minor| minor == Cause::StopsEarly);
         }
     }
+}
+
+/// Returns the call behind the workload's server at which a request failed.
+fn failed_call(failure: &Failure) -> Option<&Span> {
+    failure.spans.get(failure.root).filter(|_| failure.root > 0)
 }
 
 fn pod<'a>(driver: &'a Driver, key: &Key) -> Option<&'a Object> {

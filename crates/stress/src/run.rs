@@ -51,8 +51,7 @@ pub(crate) fn play(
     let mut drifted = None;
     if is_harsh
         && matches!(disruption, Disruption::NodeLoss | Disruption::ZoneLoss)
-        && let Some((later, unit)) =
-            placement::drift(subject, &driver, disruption, &draw, start.times)
+        && let Some((later, unit)) = placement::drift(subject, start, disruption, &draw)
     {
         driver = later;
         drifted = Some(both(texts::spread_drifted(unit.trim_start_matches("zone/"))));
@@ -144,7 +143,7 @@ impl Run<'_> {
             }
             Disruption::Spike => {
                 let rate = self.subject.options.rate * SPIKE_FACTOR;
-                (Command::Type { line: self.subject.traffic(rate, self.start.times)? }, Vec::new())
+                (Command::Type { line: self.subject.traffic(rate, self.start)? }, Vec::new())
             }
             _ => return in_turn().find_map(unit).map(drop),
         };
@@ -189,7 +188,7 @@ impl Run<'_> {
             Disruption::Drain => self.drain(),
             Disruption::Spike => {
                 if self.driver.cluster.now() >= self.began + SPIKE_LENGTH {
-                    let line = self.subject.traffic(self.subject.options.rate, self.start.times);
+                    let line = self.subject.traffic(self.subject.options.rate, self.start);
                     line.into_iter().for_each(|line| self.driver.type_line(line));
                     self.is_over = true;
                 }

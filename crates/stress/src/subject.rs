@@ -2,12 +2,14 @@
 //!
 //! `explore` finds out once whether it works at all. It sends `traffic` to its `ports` under the
 //! input's `policies`, and tests its `routes`, `calls` and `autoscalers`; what fails is a `fault`.
-//! `start` brings it up for the runs of a seed.
+//! `start` brings it up for the runs of a seed, whose requests come by its `entry`.
 
 mod autoscalers;
 mod calls;
+mod entry;
 mod explore;
 mod fault;
+mod localhost;
 mod policies;
 mod ports;
 mod routes;
@@ -23,6 +25,7 @@ use super::input::{Dangling, Input, Item};
 use super::protocol::Protocol;
 use super::testbed::Testbed;
 use super::words::Words;
+use entry::Entry;
 use orrery_api::Value;
 use orrery_i18n::{Texts, stress as texts};
 use orrery_images::behavior::Behavior;
@@ -50,6 +53,8 @@ pub(crate) struct Subject {
     ports: Vec<Port>,
     /// Where the requests of the runs go.
     target: Option<Target>,
+    /// What the requests of users pass on their way there.
+    entry: Option<Entry>,
     /// The Services that select no pod and are nearest to this workload. They fail every run.
     dangling: Vec<Dangling>,
     faults: Vec<Fault>,
@@ -79,6 +84,7 @@ impl Subject {
             index,
             members: Vec::new(),
             ports,
+            entry: None,
             dangling: Vec::new(),
             faults: Vec::new(),
             failed_start: None,

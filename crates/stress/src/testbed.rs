@@ -97,7 +97,7 @@ fn master_name(workers: &[Machine]) -> &'static str {
 
 /// Returns an add-on as a provider runs it: its controllers are out of the reach of disruptions,
 /// and a node takes as many disks as a cloud instance does.
-fn addon(name: &str) -> Vec<Value> {
+pub(crate) fn addon(name: &str) -> Vec<Value> {
     let text = orrery_scenario::addon_manifest(name).unwrap_or_default();
     let text = text.replace("--max-volumes-per-node=3", "--max-volumes-per-node=25");
     let manage = |mut value: Value| {

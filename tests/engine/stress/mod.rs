@@ -5,6 +5,7 @@ mod at_rest;
 #[cfg(feature = "cli")]
 mod command;
 mod disruptions;
+mod entry;
 mod findings;
 mod input;
 mod manual;

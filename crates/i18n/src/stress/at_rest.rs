@@ -137,11 +137,6 @@ crate::texts! {
     needs_calls(objects: &str) =
         "{objects}: in the runs, its start and its probes do not depend on its calls.",
         "{objects}: 시작과 프로브가 호출 결과에 의존하지 않는 것으로 보고 실행했습니다.";
-    CALLS_APART = "Calls between workloads were tested before the disruptions. During them, each workload got its requests directly, so the result does not show how a failure spreads to its callers.",
-        "워크로드 사이의 호출은 장애를 일으키기 전에 테스트했습니다. 장애 중에는 각 워크로드에 요청을 직접 보냈으므로, 실패가 호출하는 쪽으로 번지는 과정은 결과에 없습니다.";
-    route_lag(objects: &str) =
-        "{objects}: the test follows each rule to its Service, and sends the requests there. The controller's annotations, retries and lag are not covered; a cloud load balancer can lag longer than `--delay`.",
-        "{objects}: 각 규칙이 가리키는 서비스에 요청을 직접 보냅니다. 컨트롤러의 어노테이션, 재시도, 반영 지연은 다루지 않으며, 클라우드 로드 밸런서의 지연은 `--delay`보다 길 수 있습니다.";
     balancer_lag(objects: &str) =
         "{objects}: requests do not pass a cloud load balancer, which can keep using a pod or a node for longer than `--delay`.",
         "{objects}: 요청은 클라우드 로드 밸런서를 거치지 않습니다. 실제 로드 밸런서는 사라진 파드나 노드에 `--delay`보다 오래 요청을 보낼 수 있습니다.";

@@ -4,6 +4,7 @@
 pub mod advice;
 pub mod at_rest;
 mod causes;
+pub mod entry;
 mod page;
 mod report;
 mod repository;

@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use super::MARGIN;
 use crate::census::{self, Census, RELEASE};
-use crate::draw::{Draw, Times};
+use crate::draw::Draw;
 use crate::driver::{Driver, PATIENCE};
 use crate::input::Item;
 use crate::release::{self, Version};
-use crate::subject::Subject;
+use crate::subject::{Start, Subject};
 use orrery_api::{Key, Object, Quantity, Resource, Value};
 use orrery_cluster::Machine;
 use orrery_view::stress::Disruption;
@@ -56,11 +56,11 @@ fn load_on(worker: &Machine) -> Value {
 /// the cluster at that point, under traffic again, and the name of the place.
 pub(super) fn drift(
     subject: &Subject,
-    start: &Driver,
+    start: &Start,
     disruption: Disruption,
     draw: &Draw,
-    times: Times,
 ) -> Option<(Driver, String)> {
+    let times = start.times;
     let workload = subject.workload();
     let take = |driver: &Driver| Census::take(driver, &subject.input, workload, None);
     let only_unit = |census: Census| {
@@ -71,17 +71,17 @@ pub(super) fn drift(
     // Only a Deployment places new pods while the old ones still count.
     if workload.resource != Resource::DEPLOYMENTS
         || subject.exemption(Disruption::RollingUpdate).is_some()
-        || only_unit(take(start)).is_some()
+        || only_unit(take(&start.driver)).is_some()
     {
         return None;
     }
-    let mut driver = start.clone();
-    let traffic = subject.traffic(subject.options.rate, times);
+    let mut driver = start.driver.clone();
+    let traffic = subject.traffic(subject.options.rate, start);
     if traffic.is_some() {
         driver.run("traffic stop".to_owned()).ok()?;
         driver.wait(times.timeout());
     }
-    let favored = take(start).ready.pop()?;
+    let favored = take(&start.driver).ready.pop()?;
     let busy = subject.testbed.workers.iter().filter(|it| it.name != census::node_of(&favored));
     driver.apply(LOAD_FILE, &busy.map(load_on).collect::<Vec<_>>(), "").ok()?;
     let rollouts = (REPLACEMENTS / subject.input.replicas(workload).max(1)).max(1);

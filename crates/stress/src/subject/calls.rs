@@ -264,14 +264,14 @@ impl Subject {
         self.add_call_fault(call, self.wrong_address(call, evidence));
     }
 
-    fn wrong_address(&self, call: &Call, evidence: orrery_i18n::Message) -> Fault {
+    pub(super) fn wrong_address(&self, call: &Call, evidence: orrery_i18n::Message) -> Fault {
         let location = &call.source.location;
         let item = self.input.item(location.object.resource, &location.object.key);
         let place = &item.unwrap_or(self.workload()).place;
         Fault::new(Cause::WrongAddress, place, &location.path.to_string(), evidence)
     }
 
-    fn add_call_fault(&mut self, call: &Call, fault: Fault) {
+    pub(super) fn add_call_fault(&mut self, call: &Call, fault: Fault) {
         let severity = if call.is_required { Severity::Error } else { Severity::Warning };
         self.add_fault(Fault { severity, ..fault });
     }

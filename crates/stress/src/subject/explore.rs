@@ -31,6 +31,7 @@ impl Subject {
     pub(crate) fn explore(&mut self) -> Start {
         self.check_references();
         self.check_routes();
+        self.check_localhost();
         let mut start = self.bring_up();
         self.check_autoscalers(&start.driver);
         if start.trouble.is_some() {
@@ -170,6 +171,7 @@ impl Subject {
         }
         if start.trouble.is_none() {
             self.note_traffic(name, notes);
+            self.note_entry(name, notes);
         }
         self.gaps.iter().for_each(|it| notes.leave_out_words(it.clone()));
         self.group.write_notes(&self.input, &self.testbed.workers, notes);
@@ -181,11 +183,9 @@ impl Subject {
                 notes.name(texts::balancer_lag, service.kind(), service.name());
             }
         }
-        for route in &self.input.app.routes {
-            notes.name(texts::route_lag, route.kind(), route.key.name());
-        }
-        if self.input.calls_of(self.workload()).iter().any(|it| it.service().is_some()) {
-            notes.leave_out(texts::CALLS_APART);
+        let calls = self.input.calls_of(self.workload());
+        if calls.iter().any(|it| it.service().is_some() && !it.is_required) {
+            notes.leave_out(report::entry::OPTIONAL_CALLS);
         }
         for warning in self.warnings(&start.driver) {
             notes.leave_out(report::reported(name, &warning));

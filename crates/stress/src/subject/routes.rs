@@ -1,6 +1,6 @@
 //! Follows each rule of an Ingress or a route to its Service and port, and a route to its Gateway.
 //!
-//! Only what every controller refuses is a fault. The requests to the ports are those of `traffic`.
+//! Only what every controller refuses is a fault. `entry` sends the requests along the rules.
 
 use super::{Fault, Subject};
 use crate::cause::Cause;
@@ -110,6 +110,13 @@ fn is_granted(input: &Input, route: &Route, service: &Key) -> bool {
         || grants.map(|it| it.value.at("spec")).any(|spec| {
             spec.at("from").items().iter().any(is_from) && spec.at("to").items().iter().any(is_to)
         })
+}
+
+/// Returns whether a controller would forward the requests of a route to a Service.
+pub(super) fn is_served(input: &Input, route: &Route, service: &Key) -> bool {
+    let is_accepted = |at: usize| parent_fault(input, route, at).is_none();
+    is_granted(input, route, service)
+        && (route.parents().is_empty() || (0..route.parents().len()).any(is_accepted))
 }
 
 impl Subject {

@@ -37,6 +37,8 @@ pub(crate) struct Start {
     pub trouble: Option<Trouble>,
     /// The kinds and names of the placeholders.
     pub placeholders: Vec<String>,
+    /// The arguments of `traffic start` that say where the requests go.
+    pub(super) target: Option<String>,
 }
 
 impl Trouble {
@@ -73,6 +75,9 @@ impl Subject {
         }
         let mut start = self.deploy(seed);
         if let Some(target) = self.target.as_ref().filter(|_| start.trouble.is_none()) {
+            if let Some(entered) = self.enter(&start, seed) {
+                return entered;
+            }
             start.trouble = match self.send(&mut start, target) {
                 Ok(failures) => failures.first().map(Trouble::of_request),
                 Err(output) => Some(Trouble::never_up(in_each(|_| last_line(&output)))),
@@ -97,7 +102,7 @@ impl Subject {
             Ok(_) => self.rejection(&driver).or_else(|| Some(self.diagnosis(&driver))),
         };
         let trouble = evidence.map(Trouble::never_up);
-        Start { driver, times, trouble, placeholders: installed.unwrap_or_default() }
+        Start { driver, times, trouble, placeholders: installed.unwrap_or_default(), target: None }
     }
 
     pub(super) fn census_of(&self, driver: &Driver, workload: &Item) -> Census {

@@ -60,8 +60,8 @@ fn is_forwarded(failure: &Failure) -> bool {
 
 impl Subject {
     /// Returns the command that sends `rate` requests a second.
-    pub(crate) fn traffic(&self, rate: u32, times: Times) -> Option<String> {
-        Some(self.command(self.target.as_ref()?, rate, times))
+    pub(crate) fn traffic(&self, rate: u32, start: &Start) -> Option<String> {
+        Some(self.command(start.target.as_ref()?, rate, start.times))
     }
 
     /// Returns whether `GET /` succeeds at rest.
@@ -70,17 +70,22 @@ impl Subject {
             && self.sidecar_path().is_none()
     }
 
-    fn command(&self, target: &Target, rate: u32, times: Times) -> String {
+    /// Returns the arguments of `traffic start` for requests straight to a port.
+    fn arguments(&self, target: &Target) -> String {
         let service = &self.input.items[target.port.service];
-        let name = word(service.name()) + &namespace_flag(service.namespace());
-        let timeout = times.timeout().as_secs();
-        let mut line = format!("traffic start {name} --rate {rate} --timeout {timeout}s");
+        let mut line = word(service.name()) + &namespace_flag(service.namespace());
         if target.port.index > 0 {
             line += &format!(" --port {}", target.port.number());
         }
         line.extend(self.sidecar_path().map(|it| format!(" --path {}", word(it))));
         line.extend(target.expected.map(|it| format!(" --expect {it}")));
         line.extend(target.client.as_ref().map(|it| format!(" --from {}", word(it))));
+        line
+    }
+
+    pub(super) fn command(&self, target: &str, rate: u32, times: Times) -> String {
+        let timeout = times.timeout().as_secs();
+        let mut line = format!("traffic start {target} --rate {rate} --timeout {timeout}s");
         if self.options.keep_alive {
             // No request waits for a connection, even if all others time out.
             let connections = (u64::from(rate) * timeout + 1).min(CONNECTIONS_MAX);
@@ -99,7 +104,8 @@ impl Subject {
         if target.needs_policy {
             start.driver.apply("stress-policy.yaml", &[open_policy(service)], "")?;
         }
-        let line = self.command(target, self.options.rate, start.times);
+        let arguments = start.target.insert(self.arguments(target));
+        let line = self.command(arguments, self.options.rate, start.times);
         let mut length = start.times.timeout() + MARGIN;
         if self.members().filter(|it| service.targets(it)).count() > 1 {
             length += Duration::from_secs(1) * SAMPLE / self.options.rate;
@@ -135,7 +141,12 @@ impl Subject {
             let (answer, mut start) = self.try_port(&mut idle, &mut target, chosen.is_none());
             match answer {
                 Answer::Works if !self.gets_traffic(port) => continue,
-                Answer::Works => {}
+                Answer::Works => {
+                    let routed = self.check_rules(&idle, port);
+                    if chosen.is_none() {
+                        self.entry = routed.or_else(|| self.check_callers(&idle, port));
+                    }
+                }
                 Answer::Unknown(reason) => {
                     self.add_gap(texts::port_not_tested(&port.label(), &reason));
                     continue;

@@ -1,0 +1,247 @@
+//! The controller that the test supplies for an Ingress or an HTTPRoute, and the rules it gets.
+
+use super::wait_for_pods;
+use crate::driver::Driver;
+use crate::input::{Input, Item, Route};
+use crate::subject::ports::Port;
+use crate::subject::{Subject, routes};
+use crate::testbed::addon;
+use orrery_api::{Key, Resource, Value};
+use orrery_i18n::Message;
+use orrery_i18n::stress::entry as texts;
+
+const NGINX_PREFIX: &str = "nginx.ingress.kubernetes.io/";
+/// The annotations that decide how a request is forwarded. Others, such as a login or a rate limit,
+/// would keep the test's only client from the workload.
+const FORWARDING: [&str; 7] = [
+    "rewrite-target",
+    "use-regex",
+    "backend-protocol",
+    "service-upstream",
+    "upstream-vhost",
+    "proxy-connect-timeout",
+    "proxy-read-timeout",
+];
+const GATEWAY: &str = "\
+apiVersion: gateway.networking.k8s.io/v1
+kind: GatewayClass
+metadata: {name: nginx}
+spec: {controllerName: gateway.nginx.org/nginx-gateway-controller}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: stress-test, namespace: nginx-gateway}
+spec:
+  gatewayClassName: nginx
+  listeners: [{name: http, port: 80, protocol: HTTP, allowedRoutes: {namespaces: {from: All}}}]
+";
+
+#[derive(Clone, Copy)]
+pub(super) struct Controller {
+    pub name: &'static str,
+    addon: &'static str,
+    namespace: &'static str,
+    /// The manifest of what its routes attach to.
+    parents: &'static str,
+}
+
+const INGRESS_NGINX: Controller = Controller {
+    name: "ingress-nginx",
+    addon: "ingress-nginx",
+    namespace: "ingress-nginx",
+    parents: "",
+};
+const GATEWAY_FABRIC: Controller = Controller {
+    name: "NGINX Gateway Fabric",
+    addon: "gateway-api",
+    namespace: "nginx-gateway",
+    parents: GATEWAY,
+};
+
+/// The rules of an Ingress or an HTTPRoute that lead to one port.
+#[derive(Clone)]
+pub(super) struct Rules {
+    pub controller: Controller,
+    pub label: String,
+    /// The operand of `traffic start`.
+    pub target: String,
+    /// The number of requests after which every host and path has had one.
+    pub count: u32,
+    object: Value,
+    /// The annotations and the fields that `object` leaves out.
+    omitted: Vec<String>,
+}
+
+/// Returns the Ingresses and the routes that lead to a port, except those that no Gateway serves.
+pub(super) fn routes_to<'a>(input: &'a Input, port: &'a Port) -> impl Iterator<Item = &'a Route> {
+    input.app.routes.iter().filter(|route| {
+        route.backends().any(|(key, number)| *key == port.written && *number == port.number())
+            && routes::is_served(input, route, &port.written)
+    })
+}
+
+fn annotations(route: &Route) -> impl Iterator<Item = (&str, &Value)> {
+    let all = route.value.at("metadata").at("annotations").as_map().into_iter();
+    all.flat_map(|it| it.iter()).map(|(key, value)| (key.as_str(), value))
+}
+
+/// Returns what shows that an Ingress is meant for another controller than ingress-nginx.
+fn other_ingress_class<'a>(input: &'a Input, route: &'a Route) -> Option<&'a str> {
+    let old = route.value.at_path(&["metadata", "annotations", "kubernetes.io/ingress.class"]);
+    let Some(class) = route.value.at("spec").at("ingressClassName").as_str().or(old.as_str())
+    else {
+        let mut domains = annotations(route).filter_map(|(key, _)| key.split('/').next());
+        return domains.find(|it| it.contains(".ingress.") && !NGINX_PREFIX.starts_with(it));
+    };
+    let is_nginx = match input.item(Resource::INGRESSCLASSES, &Key::new("", class)) {
+        Some(defined) => defined.spec().at("controller").text().contains("ingress-nginx"),
+        None => class.contains("nginx"),
+    };
+    (!is_nginx).then_some(class)
+}
+
+/// Returns what shows that an HTTPRoute is meant for a mesh or for another class of Gateway.
+fn other_gateway_class<'a>(input: &'a Input, route: &'a Route) -> Option<&'a str> {
+    route.parents().iter().find_map(|parent| {
+        if parent.at("kind").text() == "Service" {
+            return Some("parentRefs.kind: Service");
+        }
+        let gateway =
+            input.gateway_objects("Gateway").find(|it| it.name() == parent.at("name").text())?;
+        gateway.value.at("spec").at("gatewayClassName").as_str().filter(|it| !it.contains("nginx"))
+    })
+}
+
+/// Returns an Ingress with only the rules for a port.
+fn ingress_to(route: &Route, port: &Port, omitted: &mut Vec<String>) -> Value {
+    let leads_there = |backend: &Value| {
+        let named = backend.at("service").at("port");
+        backend.at("service").at("name").text() == port.written.name()
+            && (named.at("number") == port.value.at("port")
+                || !named.at("name").is_null() && named.at("name") == port.value.at("name"))
+    };
+    let written = route.value.at("spec");
+    let mut rules = written.at("rules").items().to_vec();
+    rules.retain_mut(|rule| {
+        let paths = rule.entry_path(&["http", "paths"]).make_list();
+        paths.retain(|it| leads_there(it.at("backend")));
+        !paths.is_empty()
+    });
+    let mut spec = Value::map([("ingressClassName", "nginx".into()), ("rules", rules.into())]);
+    if leads_there(written.at("defaultBackend")) {
+        *spec.entry("defaultBackend") = written.at("defaultBackend").clone();
+    }
+    if !written.at("tls").is_empty() {
+        omitted.push("tls".to_owned());
+    }
+    let mut object = Item::new(Resource::INGRESSES, &route.key, Value::map([("spec", spec)])).value;
+    for (key, value) in annotations(route) {
+        match key.strip_prefix(NGINX_PREFIX) {
+            Some(name) if FORWARDING.contains(&name) => {
+                *object.entry_path(&["metadata", "annotations", key]) = value.clone();
+            }
+            name => omitted.extend(name.map(str::to_owned)),
+        }
+    }
+    object
+}
+
+/// Returns an HTTPRoute of the test's Gateway with only the rules for a port.
+fn route_to(route: &Route, port: &Port, omitted: &mut Vec<String>) -> Value {
+    let leads_there = |backend: &Value| {
+        backend.at("name").text() == port.written.name()
+            && backend.at("port") == port.value.at("port")
+            && backend.at("weight").as_int() != Some(0)
+    };
+    let backend =
+        Value::map([("name", port.written.name().into()), ("port", port.value.at("port").clone())]);
+    let mut spec = route.value.at("spec").clone();
+    let rules = spec.entry("rules").make_list();
+    rules.retain(|it| it.at("backendRefs").items().iter().any(leads_there));
+    for rule in rules {
+        let mut keep = |name: &str, kept: &[&str]| {
+            if !kept.contains(&name) {
+                crate::words::push_new(omitted, name.to_owned());
+            }
+            kept.contains(&name)
+        };
+        rule.make_map().retain(|key, _| keep(key, &["matches", "filters", "backendRefs"]));
+        rule.entry("filters").make_list().retain(|it| keep(it.at("type").text(), &["URLRewrite"]));
+        *rule.entry("backendRefs") = vec![backend.clone()].into();
+    }
+    let reference = |namespace: &str, name: &str| {
+        Value::map([("name", name.into()), ("namespace", namespace.into())])
+    };
+    *spec.entry("parentRefs") = vec![reference(GATEWAY_FABRIC.namespace, "stress-test")].into();
+    Value::map([
+        ("apiVersion", "gateway.networking.k8s.io/v1".into()),
+        ("kind", "HTTPRoute".into()),
+        ("metadata", reference(port.written.namespace(), route.key.name())),
+        ("spec", spec),
+    ])
+}
+
+impl Controller {
+    /// Returns its objects. They have the labels by which NetworkPolicies select the real ones, and
+    /// take no node port from the input.
+    fn objects(self) -> Vec<Value> {
+        let mut objects = addon(self.addon);
+        for object in &mut objects {
+            let labels = match object.at("kind").text() {
+                "Namespace" => object.entry_path(&["metadata", "labels"]),
+                "Deployment" => object.entry_path(&["spec", "template", "metadata", "labels"]),
+                "Service" => {
+                    let spec = object.entry("spec");
+                    *spec.entry("type") = "ClusterIP".into();
+                    *spec.entry("ports") = vec![Value::map([("port", Value::Int(80))])].into();
+                    continue;
+                }
+                _ => continue,
+            };
+            for key in ["name", "app.kubernetes.io/name", "app.kubernetes.io/instance"] {
+                *labels.entry(key) = self.namespace.into();
+            }
+            *labels.entry("app.kubernetes.io/component") = "controller".into();
+        }
+        objects
+    }
+}
+
+impl Rules {
+    /// Returns the rules for a port, or why no controller can serve them.
+    pub(super) fn new(subject: &Subject, route: &Route, port: &Port) -> Result<Self, Message> {
+        let label = route.label();
+        let other = match route.kind() {
+            "Ingress" => other_ingress_class(&subject.input, route),
+            "HTTPRoute" => other_gateway_class(&subject.input, route),
+            kind => Some(kind),
+        };
+        if let Some(class) = other {
+            return Err(texts::other_class(&label, class));
+        }
+        let is_ingress = route.kind() == "Ingress";
+        let controller = if is_ingress { INGRESS_NGINX } else { GATEWAY_FABRIC };
+        if subject.members().any(|it| it.namespace() == controller.namespace) {
+            return Err(texts::namespace_taken(&label, controller.namespace));
+        }
+        let mut omitted = Vec::new();
+        let narrowed = if is_ingress { ingress_to } else { route_to };
+        let object = narrowed(route, port, &mut omitted);
+        let target = format!("{}/{}", route.kind().to_lowercase(), route.key.name());
+        let count = route.backends().filter(|(key, _)| *key == port.written).count() as u32;
+        Ok(Self { controller, label, target, count, object, omitted })
+    }
+
+    /// Says what the requests have passed without, if anything.
+    pub(super) fn gap(&self) -> Option<Message> {
+        (!self.omitted.is_empty()).then(|| texts::omitted(&self.label, &self.omitted.join(", ")))
+    }
+
+    pub(super) fn install(&self, driver: &mut Driver) -> Result<String, String> {
+        driver.apply("stress-controller.yaml", &self.controller.objects(), "")?;
+        wait_for_pods(driver, self.controller.namespace, "");
+        let parents = orrery_manifest::read(self.controller.parents).0.into_iter();
+        let objects: Vec<Value> = parents.map(|it| it.value).chain([self.object.clone()]).collect();
+        driver.apply("stress-rules.yaml", &objects, "")
+    }
+}
