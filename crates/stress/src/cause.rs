@@ -3,7 +3,7 @@
 use orrery_i18n::{Message, Texts, stress as texts};
 
 macro_rules! causes {
-    ($($variant:ident = $name:literal, $title:ident;)*) => {
+    ($($variant:ident = $name:literal, $($title:ident)::+;)*) => {
         /// Why a run failed.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
         pub(crate) enum Cause {
@@ -19,7 +19,7 @@ macro_rules! causes {
             }
 
             pub(crate) fn title(self) -> Texts {
-                [$(texts::$title),*][self as usize]
+                [$(texts::$($title)::+),*][self as usize]
             }
         }
     };
@@ -39,6 +39,7 @@ causes! {
     BudgetBlocks = "budget-blocks", BUDGET_BLOCKS;
     DrainStuck = "drain-stuck", DRAIN_STUCK;
     RolloutStuck = "rollout-stuck", ROLLOUT_STUCK;
+    JobStuck = "job-stuck", release::JOB_STUCK;
     RecreatedByTool = "recreated-by-tool", RECREATED_BY_TOOL;
     ReplicasReset = "replicas-reset", REPLICAS_RESET;
     ReplacedAtOnce = "replaced-at-once", REPLACED_AT_ONCE;
@@ -76,6 +77,7 @@ impl Cause {
             Self::BudgetBlocks => texts::budget_blocks(workload),
             Self::DrainStuck => texts::drain_stuck(workload),
             Self::RolloutStuck => texts::rollout_stuck(workload),
+            Self::JobStuck => texts::release::job_stuck(workload),
             Self::RecreatedByTool => texts::recreated_by_tool(workload),
             Self::ReplicasReset => texts::replicas_reset(workload),
             Self::ReplacedAtOnce => texts::replaced_at_once(workload),

@@ -113,7 +113,8 @@ type Applied = (Rewrite, Vec<Source>);
 
 impl Change {
     fn new(text: ProposalText, item: &Item, edits: Vec<Edit>) -> Self {
-        Self { text, aim: Aim::Improve, place: item.place.clone(), edits, budget: None }
+        let place = item.place_of(edits.first().map_or(&[], |it| &it.path)).cloned();
+        Self { text, aim: Aim::Improve, place, edits, budget: None }
     }
 
     fn aim(self, aim: Aim) -> Self {

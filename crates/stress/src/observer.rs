@@ -347,6 +347,7 @@ impl<'a> Observer<'a> {
             run: Run::new(mark, self.failed.len() as u64, ending.longest_outage),
             incidents: std::mem::take(&mut self.incidents),
             is_recovered,
+            stuck_job: None,
             stays_down: self.is_down(),
             unavoidable: self.unavoidable.map_or(Duration::ZERO, |(first, last)| last.since(first)),
             opening: if mark == Mark::Stuck { (driver.cluster.moment(), None) } else { opening },
@@ -368,7 +369,7 @@ impl<'a> Observer<'a> {
             }
         }
         if let Some(item) = release::recreated(self.subject) {
-            outcome.explain(Cause::RecreatedByTool, release::evidence(item));
+            outcome.explain(Cause::RecreatedByTool, release::evidence(self.subject, item));
         }
         if outcome.incident(Cause::StopsEarly).is_some()
             && facts::has_failed_hook(self.subject, driver, &self.before, self.times)

@@ -1,19 +1,20 @@
 //! A release: the manifests are applied again with a new image, as their tool would apply them.
 //!
 //! To apply an unchanged object changes nothing, so a release has only the workload, the objects
-//! that the tool deletes, and the Jobs whose pods can get the workload's requests.
+//! that the tool deletes, its own Jobs, and those whose pods can get its requests.
 
 use super::census::{BROKEN, RELEASE};
 use super::draw::Draw;
 use super::driver::Driver;
-use super::input::Item;
+use super::input::{Input, Item, Job, Notes};
 use super::subject::Subject;
 use super::words::{Words, both};
-use orrery_api::{Key, Resource, Value};
+use orrery_api::Value;
 use orrery_cluster::Command;
 use orrery_i18n::stress as texts;
 use orrery_manifest::to_yaml;
-use orrery_scenario::user_file::template_path;
+use orrery_sim::SharedSort;
+use orrery_view::stress::Disruption;
 
 const HELM_POLICY: &str = "helm.sh/hook-delete-policy";
 const ARGO_POLICY: &str = "argocd.argoproj.io/hook-delete-policy";
@@ -21,8 +22,8 @@ const ARGO_OPTIONS: &str = "argocd.argoproj.io/sync-options";
 const KAPP_STRATEGY: &str = "kapp.k14s.io/update-strategy";
 /// The most Jobs that a release runs.
 const JOBS_MAX: usize = 10;
-/// The part of a Job's name that fits in a label beside a suffix.
-const JOB_STEM_MAX: usize = 52;
+/// The most Jobs that a note names.
+const NAMES_MAX: usize = 3;
 
 /// What a tool does to an object in each release, with the annotation that makes it delete one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -45,7 +46,7 @@ fn annotation<'a>(item: &'a Item, key: &str) -> &'a str {
     item.value.at_path(&["metadata", "annotations", key]).text()
 }
 
-fn method(item: &Item) -> Method {
+fn method(input: &Input, item: &Item) -> Method {
     let has = |key: &str, word: &str| annotation(item, key).split(',').any(|it| it.trim() == word);
     let is_hook = item.hook().is_some_and(|it| it.before_release || it.after_release);
     for (hook, policy, before, after) in [
@@ -63,7 +64,9 @@ fn method(item: &Item) -> Method {
             return Method::Recreate(hook);
         }
     }
-    match has(ARGO_OPTIONS, "Replace=true") {
+    let is_inherited = input.argo_app(item).is_some_and(|it| it.replaces());
+    // Argo CD reads `Force=true` from an object only, and not from its Application.
+    match has(ARGO_OPTIONS, "Replace=true") || is_inherited && !has(ARGO_OPTIONS, "Replace=false") {
         true if has(ARGO_OPTIONS, "Force=true") => Method::Recreate(ARGO_OPTIONS),
         true => Method::Replace,
         false if has(KAPP_STRATEGY, "always-replace") => Method::Recreate(KAPP_STRATEGY),
@@ -74,18 +77,21 @@ fn method(item: &Item) -> Method {
 /// Returns the workload or its Service, if a release deletes it and creates it again.
 pub(crate) fn recreated(subject: &Subject) -> Option<&Item> {
     let mut items = [subject.workload()].into_iter().chain(subject.service());
-    items.find(|it| matches!(method(it), Method::Recreate(_)))
+    items.find(|it| matches!(method(&subject.input, it), Method::Recreate(_)))
 }
 
 /// Returns the hooks that the pods may need, and that are gone after a release.
 pub(crate) fn deleted(subject: &Subject) -> impl Iterator<Item = &Item> {
     let is_config = |it: &&Item| matches!(it.kind(), "ConfigMap" | "Secret" | "ServiceAccount");
-    subject.members().filter(is_config).filter(|it| matches!(method(it), Method::Delete(_)))
+    subject
+        .members()
+        .filter(is_config)
+        .filter(|it| matches!(method(&subject.input, it), Method::Delete(_)))
 }
 
 /// Names the annotation for which a release deletes an object.
-pub(crate) fn evidence(item: &Item) -> Words {
-    let (Method::Recreate(key) | Method::Delete(key)) = method(item) else {
+pub(crate) fn evidence(subject: &Subject, item: &Item) -> Words {
+    let (Method::Recreate(key) | Method::Delete(key)) = method(&subject.input, item) else {
         return Words::default();
     };
     both(texts::has_annotation(&item.label(), &format!("{key}: {}", annotation(item, key))))
@@ -94,74 +100,99 @@ pub(crate) fn evidence(item: &Item) -> Words {
 /// Returns whether a release sets fewer replicas than the workload's autoscaler keeps.
 pub(crate) fn resets_replicas(subject: &Subject) -> bool {
     let workload = subject.workload();
-    let default = (method(workload) == Method::Replace).then_some(1);
+    let default = (method(&subject.input, workload) == Method::Replace).then_some(1);
     let written = workload.spec().at("replicas").as_int().or(default);
-    written.is_some_and(|it| it < subject.input.replicas(workload))
+    written.is_some_and(|it| it < subject.input.replicas(workload)) && !keeps_replicas(subject)
 }
 
-/// Returns the Jobs and CronJobs whose pods the workload's Service selects.
-pub(crate) fn jobs(subject: &Subject) -> impl Iterator<Item = &Item> {
-    let runs = |item: &&Item| {
-        matches!(item.resource, Resource::JOBS | Resource::CRONJOBS)
-            && item.spec().at("suspend").as_bool() != Some(true)
-            && item.hook().is_none_or(|it| it.before_release || it.after_release)
-    };
-    let is_selected = |job: &&Item| {
-        subject.service().is_some_and(|it| {
-            it.namespace() == job.namespace() && it.selector().matches(&job.pod_labels())
-        })
-    };
-    subject.input.items.iter().filter(runs).filter(is_selected).take(JOBS_MAX)
+fn keeps_replicas(subject: &Subject) -> bool {
+    let workload = subject.workload();
+    subject.input.argo_app(workload).is_some_and(|it| it.keeps_replicas(workload))
 }
 
-/// Creates what those Jobs need, and returns a Job of one pod for each.
-pub(crate) fn prepare_jobs(subject: &Subject, driver: &mut Driver) -> Vec<Value> {
-    let mut once = Vec::new();
-    for (number, job) in jobs(subject).enumerate() {
-        let spec = job.pod_spec().to_json();
-        let is_missing = |item: &&Item| {
-            ["", job.namespace()].contains(&item.namespace())
-                && !item.has_pods()
-                && !item.has_target()
-                && spec.contains(&Value::from(item.name()).to_json())
-                && subject.members().all(|it| it.id() != item.id())
-        };
-        let missing = subject.input.items.iter().filter(is_missing);
-        let missing: Vec<Value> = missing.map(|it| it.value.clone()).collect();
-        // A Job that cannot start gets no requests, here as in a real cluster.
-        _ = driver.apply("stress-job-setup.yaml", &missing, subject.input.apply_flags());
-        let stem: String = job.name().chars().take(JOB_STEM_MAX).collect();
-        let key = Key::new(job.namespace(), &format!("{stem}-run{number}"));
-        let template = job.applied().at_path(template_path(job.kind())).clone();
-        let spec = Value::map([("template", template)]);
-        once.push(Item::new(Resource::JOBS, &key, Value::map([("spec", spec)])).value);
+fn is_behind_service(subject: &Subject, job: &Item) -> bool {
+    subject.service().is_some_and(|it| {
+        it.namespace() == job.namespace() && it.selector().matches(&job.pod_labels())
+    })
+}
+
+/// Returns the first Job or CronJob whose pods the workload's Service selects.
+pub(crate) fn job_behind_service(subject: &Subject) -> Option<&Item> {
+    let mut all = subject.input.jobs.iter().map(|it| &subject.input.items[it.item]);
+    all.find(|it| is_behind_service(subject, it))
+}
+
+/// Returns whether a Job is a hook that runs once the workload has been updated.
+pub(crate) fn runs_afterwards(job: &Item) -> bool {
+    job.hook().is_some_and(|it| !it.before_release)
+}
+
+/// Returns the Jobs that concern a workload, those that can do the most harm first.
+fn all_jobs(subject: &Subject) -> Vec<&Job> {
+    let item = |job: &Job| &subject.input.items[job.item];
+    let mut all: Vec<&Job> = subject.input.jobs.iter().collect();
+    all.retain(|it| it.owner == subject.index || is_behind_service(subject, item(it)));
+    all.shared_sort_by_key(|it| {
+        (it.endless.is_none(), !is_behind_service(subject, item(it)), item(it).hook().is_none())
+    });
+    all
+}
+
+/// Returns the Jobs that a release runs, in their order: the plain ones, and then the hooks.
+pub(crate) fn jobs(subject: &Subject) -> Vec<&Job> {
+    let mut jobs = all_jobs(subject);
+    jobs.truncate(JOBS_MAX);
+    jobs.shared_sort_by_key(|job| {
+        let item = &subject.input.items[job.item];
+        (runs_afterwards(item), item.hook().map(|it| it.weight), item.name())
+    });
+    jobs
+}
+
+/// Notes how a workload is released, and which Jobs run with it.
+pub(crate) fn write_notes(subject: &Subject, name: &str, notes: &mut Notes) {
+    let app = subject.input.argo_app(subject.workload());
+    if let Some(app) = app.filter(|it| it.replaces() || keeps_replicas(subject)) {
+        notes.add(texts::release::synced_by(name, app.name));
     }
-    if !once.is_empty() {
-        _ = subject.input.add_placeholders(driver, &once);
+    if !subject.options.disruptions.contains(&Disruption::RollingUpdate)
+        || subject.exemption(Disruption::RollingUpdate).is_some()
+        || !subject.can_work()
+    {
+        return;
     }
-    once
+    let item = |job: &Job| &subject.input.items[job.item];
+    for job in jobs(subject).into_iter().filter(|it| it.owner == subject.index).map(item) {
+        notes.withdraw(texts::not_a_workload, job.kind(), job.name());
+        notes.name(texts::release::runs_once, job.kind(), job.name());
+    }
+    let left: Vec<&str> =
+        all_jobs(subject).iter().skip(JOBS_MAX).map(|it| item(it).name()).collect();
+    if !left.is_empty() {
+        let left = texts::some_of(&left, NAMES_MAX);
+        notes.leave_out(texts::release::too_many_jobs(name, JOBS_MAX, &left));
+    }
 }
 
 /// Enters the commands of a release, without waiting for them.
-pub(crate) fn begin(
-    subject: &Subject,
-    driver: &mut Driver,
-    draw: &Draw,
-    version: Version,
-    jobs: &[Value],
-) {
+pub(crate) fn begin(subject: &Subject, driver: &mut Driver, draw: &Draw, version: Version) {
     let mut steps: Vec<(Method, Value)> = Vec::new();
-    steps.extend(jobs.iter().map(|it| (Method::Apply, it.clone())));
     if version != Version::Broken {
-        steps.extend(deleted(subject).map(|it| (method(it), it.value.clone())));
+        steps.extend(deleted(subject).map(|it| (method(&subject.input, it), it.value.clone())));
     }
     for item in subject.members() {
         if item.id() == subject.workload().id() {
             let mut value = draw.annotate(&subject.input, item);
             renew(value.entry_path(&["spec", "template"]), subject.server().0, version);
-            steps.push((method(item), value));
+            let live = driver.cluster.collection(item.resource).and_then(|it| it.get(&item.key()));
+            if let Some(live) = live.filter(|_| keeps_replicas(subject))
+                && let Some(replicas) = live.to_value().at("spec").at("replicas").as_int()
+            {
+                *value.entry_path(&["spec", "replicas"]) = replicas.into();
+            }
+            steps.push((method(&subject.input, item), value));
         } else if recreated(subject).is_some_and(|it| it.id() == item.id()) {
-            steps.push((method(item), draw.annotate(&subject.input, item)));
+            steps.push((method(&subject.input, item), draw.annotate(&subject.input, item)));
         }
     }
     let flags = subject.input.apply_flags();

@@ -1,5 +1,6 @@
 //! One run: a disruption is applied to the start of a seed, until recovery or for ten minutes.
 
+mod jobs;
 mod placement;
 
 use std::time::Duration;
@@ -12,12 +13,15 @@ use super::observer::{Observer, Outcome};
 use super::release::{self, Version};
 use super::subject::{Start, Subject, last_line};
 use super::words::{Words, both, in_each};
+use jobs::Jobs;
 use orrery_api::types::Pod;
-use orrery_api::{Object, Resource, Timestamp, Value};
+use orrery_api::{Object, Resource, Timestamp};
 use orrery_cluster::{Command, Time};
 use orrery_diagnosis::shell::word;
 use orrery_i18n::stress as texts;
 use orrery_view::stress::Disruption;
+
+pub(crate) use jobs::StuckJob;
 
 const SPIKE_FACTOR: u32 = 10;
 const SPIKE_LENGTH: Duration = Duration::from_secs(60);
@@ -27,8 +31,6 @@ const STALL: Duration = Duration::from_secs(300);
 const STALLED_RELEASE_MARGIN: Duration = Duration::from_secs(30);
 /// The number of a drain's latest errors among which the workload's pods are looked for.
 const ERRORS_MAX: usize = 50;
-/// The longest time for which a release waits for its Jobs.
-const JOB_PATIENCE: Duration = Duration::from_secs(120);
 /// One seed in this many meets a disruption in its harsher form, starting with `FIRST_HARSH_SEED`:
 /// its drains overlap, and it loses its node or zone after earlier rollouts.
 const HARSH_PERIOD: u32 = 4;
@@ -57,8 +59,8 @@ pub(crate) fn play(
         drifted = Some(both(texts::spread_drifted(unit.trim_start_matches("zone/"))));
     }
     let jobs = match disruption {
-        Disruption::RollingUpdate => release::prepare_jobs(subject, &mut driver),
-        _ => Vec::new(),
+        Disruption::RollingUpdate => Jobs::prepare(subject, &mut driver),
+        _ => Jobs::default(),
     };
     let observer = Observer::new(subject, &driver, disruption, start.times);
     let now = driver.cluster.now();
@@ -72,17 +74,21 @@ pub(crate) fn play(
         disruption,
         driver,
         observer,
+        draw,
+        jobs,
+        is_released: false,
         began: now,
         drained: Vec::new(),
         is_over: false,
         progressed: now,
         is_refused: false,
     };
-    run.begin(seed as usize, &draw, &jobs)?;
+    run.begin(seed as usize)?;
     let is_recovered = run.play();
     let stuck = if is_recovered { None } else { run.stuck() };
-    let Run { observer, driver, .. } = run;
+    let Run { observer, driver, jobs, .. } = run;
     let mut outcome = observer.finish(&driver, is_recovered, stuck);
+    jobs.stuck.into_iter().for_each(|it| outcome.add_stuck_job(it));
     if let Some(evidence) = drifted {
         outcome.explain(Cause::NoSpread, evidence);
     }
@@ -95,6 +101,11 @@ struct Run<'a> {
     disruption: Disruption,
     driver: Driver,
     observer: Observer<'a>,
+    draw: Draw,
+    jobs: Jobs<'a>,
+    /// Whether a rolling update has applied the workload.
+    is_released: bool,
+    /// The time from which the run's ten minutes count. They do not include its Jobs.
     began: Time,
     /// The workers whose drains have begun.
     drained: Vec<String>,
@@ -115,15 +126,14 @@ impl Run<'_> {
         &self.observer.census
     }
 
-    fn begin(&mut self, seed: usize, draw: &Draw, jobs: &[Value]) -> Option<()> {
+    fn begin(&mut self, seed: usize) -> Option<()> {
         let unit = |pod: &Object| placement::unit_of(self.subject, self.disruption, pod);
         let ready = &self.census().ready;
         let in_turn = || ready.iter().cycle().skip(seed).take(ready.len());
         let (command, victims): (Command, Vec<Object>) = match self.disruption {
-            Disruption::RollingUpdate | Disruption::BrokenRelease => {
-                let is_broken = self.disruption == Disruption::BrokenRelease;
-                let version = if is_broken { Version::Broken } else { Version::Working(2) };
-                release::begin(self.subject, &mut self.driver, draw, version, jobs);
+            Disruption::RollingUpdate => return Some(()),
+            Disruption::BrokenRelease => {
+                release::begin(self.subject, &mut self.driver, &self.draw, Version::Broken);
                 return Some(());
             }
             Disruption::NodeLoss | Disruption::ZoneLoss => {
@@ -181,10 +191,7 @@ impl Run<'_> {
     fn go_on(&mut self) -> bool {
         match self.disruption {
             _ if self.is_over => true,
-            Disruption::RollingUpdate => {
-                !self.census().others.iter().any(census::is_of_job)
-                    || self.driver.cluster.now() >= self.began + JOB_PATIENCE
-            }
+            Disruption::RollingUpdate => self.release(),
             Disruption::Drain => self.drain(),
             Disruption::Spike => {
                 if self.driver.cluster.now() >= self.began + SPIKE_LENGTH {
@@ -196,6 +203,25 @@ impl Run<'_> {
             }
             _ => true,
         }
+    }
+
+    /// Takes a release's next step: the Jobs before it, the update, and the hooks after it.
+    fn release(&mut self) -> bool {
+        let is_job_due = self.jobs.holds_release()
+            || self.jobs.is_running()
+            || self.is_released && !self.jobs.is_done() && self.is_recovered();
+        if self.driver.cluster.terminal().busy() {
+            return false;
+        }
+        if is_job_due {
+            self.jobs.go_on(self.subject, &mut self.driver);
+            self.began = self.driver.cluster.now();
+            self.progressed = self.began;
+        } else if !self.is_released {
+            release::begin(self.subject, &mut self.driver, &self.draw, Version::Working(2));
+            self.is_released = true;
+        }
+        self.is_released && self.jobs.is_done()
     }
 
     /// Drains the next worker that has a pod of the workload, once the last one is done.
@@ -297,7 +323,9 @@ impl Run<'_> {
                 let mut deleted = release::deleted(self.subject);
                 Some(
                     match deleted.find(|it| diagnosis[0].contains(&format!("\"{}\"", it.name()))) {
-                        Some(hook) => (Cause::RecreatedByTool, release::evidence(hook)),
+                        Some(hook) => {
+                            (Cause::RecreatedByTool, release::evidence(self.subject, hook))
+                        }
                         None => (Cause::RolloutStuck, diagnosis),
                     },
                 )

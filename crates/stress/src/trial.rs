@@ -130,6 +130,16 @@ impl Trial {
         impacts.map(Impact::severity).max().unwrap_or_default()
     }
 
+    /// Returns the file and the line that a finding names, and whether that is rendered output.
+    pub(crate) fn place_of(&self, cause: Cause) -> Option<(String, u32, bool)> {
+        if cause != Cause::JobStuck {
+            return self.subject.place_of(cause);
+        }
+        let input = &self.subject.input;
+        let job = &input.items[self.outcomes().find_map(|(.., it)| it.stuck_job)?];
+        Some(input.written_at(job.place.as_ref()?, &format!("{}spec", job.template_field())))
+    }
+
     /// Returns the number of runs that have failures of a cause. A fault at rest has at least one.
     pub(crate) fn runs_with(&self, cause: Cause) -> usize {
         let runs = self.outcomes().filter(|(.., outcome)| outcome.incident(cause).is_some());

@@ -199,7 +199,9 @@ impl Impact {
     pub(crate) fn severity(self) -> Severity {
         let is_planned = matches!(self.disruption, Disruption::RollingUpdate | Disruption::Drain);
         match self.cause {
-            Cause::BudgetBlocks | Cause::DrainStuck | Cause::RolloutStuck => Severity::Error,
+            Cause::BudgetBlocks | Cause::DrainStuck | Cause::RolloutStuck | Cause::JobStuck => {
+                Severity::Error
+            }
             Cause::RecreatedByTool if self.mark == Mark::Stuck => Severity::Error,
             // The load is the test's assumption.
             Cause::Overload if self.serves_users => Severity::Warning,

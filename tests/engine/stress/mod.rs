@@ -10,6 +10,7 @@ mod findings;
 mod input;
 mod manual;
 mod profiles;
+mod releases;
 #[cfg(feature = "cli")]
 mod repository;
 mod runs;

@@ -6,6 +6,7 @@ pub mod at_rest;
 mod causes;
 pub mod entry;
 mod page;
+pub mod release;
 mod report;
 mod repository;
 pub mod supply;

@@ -52,6 +52,7 @@ impl Subject {
             Cause::IdleAutoscaler => texts::ENABLE_AUTOSCALER,
             Cause::RecreatedByTool => texts::UPDATE_IN_PLACE,
             Cause::ReplicasReset => texts::KEEP_REPLICAS,
+            Cause::JobStuck => orrery_i18n::stress::release::LET_JOB_END,
             Cause::JobBehindService => texts::RELABEL_JOB,
             Cause::NoMajority => texts::THREE_MEMBERS,
             Cause::SidecarStopsFirst => texts::NATIVE_SIDECAR,
@@ -159,7 +160,7 @@ impl Subject {
         }
         let (item, [least, most]) = self.replicas_fields();
         let mut edits = vec![Edit::set(least, replicas)];
-        if item.spec().at("maxReplicas").as_int().is_some_and(|max| max < replicas) {
+        if self.input.max_replicas(item).is_some_and(|max| max < replicas) {
             edits.push(Edit::set(most, replicas));
         }
         let is_alone = least == most && self.input.replicas(workload) == 1;

@@ -24,7 +24,7 @@ impl Subject {
             self.input.items.iter().any(|it| it.id() == id && advice::is_shared(&it.value))
         };
         let autoscaler = self.first(Resource::HORIZONTALPODAUTOSCALERS);
-        let most = autoscaler.and_then(|it| it.spec().at("maxReplicas").as_int());
+        let most = autoscaler.and_then(|it| self.input.max_replicas(it));
         let most = most.unwrap_or_else(|| self.input.replicas(workload));
         let elects = advice::elects_leader(workload.pod_spec()) == Some(true);
         let shares_work = elects || workload.name().split('-').any(|it| WORKERS.contains(&it));
@@ -42,7 +42,7 @@ impl Subject {
         let workload = self.workload();
         match self.first(Resource::HORIZONTALPODAUTOSCALERS) {
             _ if workload.resource == Resource::DAEMONSETS => false,
-            Some(autoscaler) => autoscaler.spec().at("maxReplicas").as_int() == Some(1),
+            Some(autoscaler) => self.input.max_replicas(autoscaler) == Some(1),
             None => self.input.replicas(workload) == 1 && advice::runs_once(&workload.value),
         }
     }

@@ -62,7 +62,10 @@ impl Subject {
         let beside = || self.place_beside(cause).map(|(item, field)| (&item.place, field));
         Some(match at_rest.or_else(beside) {
             Some((Some(place), field)) => self.input.written_at(place, &field),
-            _ => self.input.written_at(self.workload().place.as_ref()?, &self.own_field(cause)),
+            _ => {
+                let field = self.own_field(cause);
+                self.input.written_at(self.workload().place_of(&Path::parse(&field).0)?, &field)
+            }
         })
     }
 
@@ -86,7 +89,7 @@ impl Subject {
                 (item, "metadata.annotations".into())
             }
             Cause::JobBehindService => {
-                let job = release::jobs(self).next()?;
+                let job = release::job_behind_service(self)?;
                 (job, format!("{}metadata.labels", job.template_field()))
             }
             _ => return None,

@@ -2,7 +2,7 @@
 
 use super::item::field_mut;
 use super::{Input, Item, Place};
-use orrery_api::{Key, Resource, Value};
+use orrery_api::{Key, Resource, Step, Value};
 use orrery_i18n::stress::{self as texts, supply};
 
 /// The label that Argo adds to a Rollout's pods and to the selectors of its Services.
@@ -66,7 +66,24 @@ pub(super) fn is_of_other_tool(document: &Value) -> bool {
         || version.text().split_once('/').is_some_and(|(group, _)| is_foreign(group))
 }
 
+impl Item {
+    /// Returns the place of the object in which a field is written.
+    pub(crate) fn place_of(&self, field: &[Step]) -> Option<&Place> {
+        let is_in_template = field.get(1) == Some(&Step::Key("template".into()));
+        self.template_place.as_ref().filter(|_| is_in_template).or(self.place.as_ref())
+    }
+}
+
 impl Input {
+    /// Returns an autoscaler's maximum, which KEDA reaches by triggers that the runs may lack.
+    pub(crate) fn max_replicas(&self, autoscaler: &Item) -> Option<i64> {
+        if autoscaler.stands_for.is_none() {
+            return autoscaler.spec().at("maxReplicas").as_int();
+        }
+        let written = self.written(autoscaler.place.as_ref()?).at("spec");
+        written.at("maxReplicaCount").as_int().or(Some(KEDA_MAX))
+    }
+
     /// Replaces the custom resources whose effect is known, and notes the others.
     pub(super) fn replace_custom_resources(&mut self) {
         let all = std::mem::take(&mut self.custom);
@@ -101,7 +118,9 @@ impl Input {
         let referred = rollout.value.at_path(&["spec", "workloadRef", "name"]).text();
         let is_called =
             |it: &Item, name: &str| it.id() == (Resource::DEPLOYMENTS, rollout.namespace(), name);
-        if let Some(deployment) = self.items.iter().find(|it| is_called(it, referred)) {
+        let deployment = self.items.iter().find(|it| is_called(it, referred));
+        let template_place = deployment.and_then(|it| it.place.clone());
+        if let Some(deployment) = deployment {
             for field in ["selector", "template"] {
                 *spec.entry(field) = deployment.spec().at(field).clone();
             }
@@ -117,7 +136,8 @@ impl Input {
         // In a dump, the Rollout's ReplicaSets would double its pods.
         self.items
             .retain(|it| it.template().at_path(&["metadata", "labels", ROLLOUT_HASH]).is_null());
-        self.items.push(rollout.as_item(Resource::DEPLOYMENTS, "Rollout", spec));
+        let item = rollout.as_item(Resource::DEPLOYMENTS, "Rollout", spec);
+        self.items.push(Item { template_place, ..item });
         self.notes.add(supply::rollout(rollout.name()));
     }
 

@@ -21,6 +21,8 @@ pub(crate) struct Place {
 pub(crate) struct Item {
     /// `None` for an object that the test has added.
     pub place: Option<Place>,
+    /// The Deployment from which a Rollout takes its pod template.
+    pub template_place: Option<Place>,
     pub resource: Resource,
     pub value: Value,
     /// The workloads of a Service, a budget or an autoscaler.
@@ -37,6 +39,7 @@ impl Item {
     pub(crate) fn at(place: Option<Place>, resource: Resource, value: Value) -> Self {
         Self {
             place,
+            template_place: None,
             resource,
             value,
             targets: Vec::new(),

@@ -6,10 +6,11 @@
 //! `custom` replaces Argo's and KEDA's resources, and `hooks` reads those of Helm and Argo CD.
 //! `near_miss` tells a misnamed object from one that is kept elsewhere, for which `images`,
 //! `storage` and `install` supply another. `assumed` replaces commands, and `secrets` passwords.
-//! `profiles` gives each container its behavior.
+//! `profiles` gives each container its behavior. `jobs` and `argo` say what a release does.
 //!
 //! Invariant: no item holds the value of a Secret, so neither does a run, a link or a message.
 
+mod argo;
 mod assumed;
 mod custom;
 mod dangling;
@@ -17,6 +18,7 @@ mod hooks;
 mod images;
 mod install;
 mod item;
+mod jobs;
 mod near_miss;
 mod notes;
 mod origin;
@@ -40,10 +42,12 @@ use orrery_scenario::user_file;
 use orrery_sim::VecSet;
 use orrery_view::stress::Source;
 
+pub(crate) use argo::share_argo_apps;
 pub(crate) use custom::Custom;
 pub(crate) use dangling::Dangling;
 pub(crate) use install::make_room;
 pub(crate) use item::{Item, Place};
+pub(crate) use jobs::Job;
 pub(crate) use near_miss::{Host, NearMiss};
 pub(crate) use notes::Notes;
 pub(crate) use relations::Route;
@@ -73,6 +77,8 @@ pub(crate) struct Input {
     pub custom: Vec<Custom>,
     /// The references of pods that miss an object of the input. They get no placeholder.
     pub near_misses: Vec<NearMiss>,
+    /// The Jobs and CronJobs that run in a release.
+    pub jobs: Vec<Job>,
     pub app: Arc<relations::Application>,
     /// The Services of the admission webhooks, each with its port.
     pub webhooks: Vec<(Key, i64)>,
@@ -140,6 +146,7 @@ impl Input {
         stand_ins::add(&mut input.items, &mut input.notes);
         input.near_misses = input.find_near_misses();
         input.assume_jobs();
+        input.jobs = input.find_jobs();
         Ok(input)
     }
 
@@ -185,7 +192,7 @@ impl Input {
         }
         let meta = value.entry("metadata");
         if resource == Resource::JOBS && meta.at("name").is_null() {
-            *meta.entry("name") = format!("{:.58}job", meta.at("generateName").text()).into();
+            *meta.entry("name") = jobs::generated_name(meta).into();
         }
         self.items.push(Item::at(Some(place), resource, value));
         Ok(())
@@ -222,7 +229,9 @@ impl Input {
             }
             _ => {}
         }
-        let name = meta.at("name").as_str().unwrap_or(meta.at("generateName").text());
+        let generated = jobs::generated_name(meta);
+        let name = meta.at("name").as_str().or((kind == "Job").then_some(&*generated));
+        let name = name.unwrap_or(meta.at("generateName").text());
         let metas = [meta, value.at_path(&["spec", "template", "metadata"])];
         let mut maps = metas.iter().flat_map(|it| [it.at("labels"), it.at("annotations")]);
         let is_on = |it: &Value| it.as_str().is_some_and(|it| !matches!(it, "false" | "disabled"));

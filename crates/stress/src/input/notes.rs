@@ -43,6 +43,16 @@ impl Notes {
         }
     }
 
+    /// Takes back what [`Self::name`] has noted.
+    pub(crate) fn withdraw(&mut self, note: Note, kind: &str, name: &str) {
+        self.by_kind.retain_mut(|(own, of, names)| {
+            if of == kind && own(kind) == note(kind) {
+                names.retain(|it| it != name);
+            }
+            !names.is_empty()
+        });
+    }
+
     /// Notes a whole workload or unit that could not be tested.
     pub(crate) fn not_tested(&mut self, message: impl Into<Message>) {
         self.not_tested_words(both(message));

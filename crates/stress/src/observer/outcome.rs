@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::cause::Cause;
+use crate::run::StuckJob;
 use crate::subject::Trouble;
 use crate::words::Words;
 use orrery_cluster::Moment;
@@ -24,6 +25,8 @@ pub(crate) struct Outcome {
     pub run: Run,
     pub incidents: Vec<Incident>,
     pub is_recovered: bool,
+    /// The first Job that did not complete, as an index among the input's items.
+    pub stuck_job: Option<usize>,
     /// Whether an outage lasted to the end of the run.
     pub stays_down: bool,
     /// The time from the first unavoidable failure to the last.
@@ -46,6 +49,7 @@ impl Outcome {
             run: Run::new(Mark::NeverUp, 0, Duration::ZERO),
             incidents: vec![Incident::new(cause, evidence)],
             is_recovered: false,
+            stuck_job: None,
             stays_down: true,
             unavoidable: Duration::ZERO,
             opening: (now, failure),
@@ -54,6 +58,21 @@ impl Outcome {
 
     pub(crate) fn incident(&self, cause: Cause) -> Option<&Incident> {
         self.incidents.iter().find(|it| it.cause == cause)
+    }
+
+    pub(crate) fn add_stuck_job(&mut self, job: StuckJob) {
+        self.stuck_job.get_or_insert(job.item);
+        if self.run.mark < Mark::Stuck {
+            self.run.mark = Mark::Stuck;
+            self.opening = (job.moment, None);
+        }
+        let Some(known) = self.incidents.iter_mut().find(|it| it.cause == Cause::JobStuck) else {
+            return self.incidents.push(Incident::new(Cause::JobStuck, job.evidence));
+        };
+        known.count += 1;
+        for (all, more) in known.evidence.iter_mut().zip(job.evidence) {
+            all.extend([" ", &more]);
+        }
     }
 
     /// Replaces the evidence of a cause, if the run has that cause.

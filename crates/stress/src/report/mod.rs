@@ -155,7 +155,7 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
         trial.outcomes().next().map(|it| it.0).or(test.options.disruptions.first().copied())?;
     let (disruption, seed) = shown.map_or((first, 1), |it| (it.0, it.1));
     let worst = RunId::new(workload, disruption, seed);
-    let (file, line, is_rendered) = trial.subject.place_of(cause)?;
+    let (file, line, is_rendered) = trial.place_of(cause)?;
     let lag = texts::duration(lang, trial.subject.longest_times().lag);
     let times = trial.subject.times(seed);
     let times = [times.startup, times.request, times.lag].map(|it| texts::duration(lang, it));

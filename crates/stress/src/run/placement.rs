@@ -86,7 +86,7 @@ pub(super) fn drift(
     driver.apply(LOAD_FILE, &busy.map(load_on).collect::<Vec<_>>(), "").ok()?;
     let rollouts = (REPLACEMENTS / subject.input.replicas(workload).max(1)).max(1);
     for number in (2..).take(rollouts as usize) {
-        release::begin(subject, &mut driver, draw, Version::Working(number), &[]);
+        release::begin(subject, &mut driver, draw, Version::Working(number));
         let label = number.to_string();
         let is_new = |pod: &Object| pod.meta().annotation(RELEASE) == Some(&label);
         let is_done = |census: Census| census.is_complete() && census.pods.iter().all(is_new);

@@ -140,7 +140,8 @@ impl Subject {
             Some(Fault::new(Cause::IdleAutoscaler, &self.workload().place, field, evidence))
         })?;
         // Another metric can still add replicas, but none is removed while one fails.
-        let has_other = autoscaler.spec().at("metrics").items().len() > 1;
+        let written = self.input.written(autoscaler.place.as_ref()?).at("spec");
+        let has_other = ["metrics", "triggers"].iter().any(|it| written.at(it).items().len() > 1);
         Some(Fault {
             severity: if has_other { Severity::Warning } else { Severity::Error },
             ..fault

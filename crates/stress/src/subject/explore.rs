@@ -191,6 +191,7 @@ impl Subject {
             notes.leave_out(report::reported(name, &warning));
         }
         draw::note_exceptions(self, name, notes);
+        crate::release::write_notes(self, name, notes);
     }
 }
 
