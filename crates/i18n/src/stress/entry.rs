@@ -2,10 +2,10 @@
 
 crate::texts! {
     enters(workload: &str, way: &str) =
-        "Requests reach `{workload}` through {way}.",
-        "`{workload}`에 보내는 요청의 경로: {way}.";
-    DIRECT_SEEDS = "Seeds 1, 5, 9 and so on call each Service directly, so that no retry on the way hides a failure.",
-        "중간 경로의 재시도가 실패를 가리지 않도록 시드 1, 5, 9 등에서는 서비스를 직접 호출합니다.";
+        "With seeds 2, 6, 10 and so on, requests reach `{workload}` through {way}.",
+        "시드 2, 6, 10 등에서 `{workload}`에 보내는 요청의 경로: {way}.";
+    DIRECT_SEEDS = "The other seeds call each Service directly, so that no retry on the way hides a failure.",
+        "중간 경로의 재시도가 실패를 가리지 않도록 나머지 시드에서는 서비스를 직접 호출합니다.";
     controller(name: &str) =
         "{name}, on a node that no disruption hits. Your controller may retry and lag differently.",
         "장애를 일으키지 않는 노드에 {name} 컨트롤러를 설치했습니다. 실제 컨트롤러의 재시도와 반영 지연은 다를 수 있습니다.";

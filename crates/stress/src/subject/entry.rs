@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use super::ports::{Demand, Port};
 use super::start::MARGIN;
-use super::{Start, Subject, last_line};
+use super::{MILD_SEED, Start, Subject, last_line};
 use crate::driver::Driver;
 use crate::input::Notes;
 use callers::Caller;
@@ -24,9 +24,10 @@ use orrery_i18n::stress::entry as texts;
 
 /// The most Ingresses and routes of one port that get requests.
 const ROUTES_MAX: usize = 8;
-/// One seed in this many calls the Service directly, starting with the first. A controller retries
-/// a GET and ignores the assumed lag, which would hide what a POST or another client meets.
-const DIRECT_PERIOD: u32 = 4;
+/// One seed in this many takes the users' way, and the others call the Service. A controller
+/// retries a GET and ignores the assumed lag, which hides what a POST or another client meets. It
+/// also makes a run several times as costly.
+const SEED_PERIOD: u32 = 4;
 /// The longest wait for the pods on the way.
 const READY_MAX: Duration = Duration::from_secs(60);
 
@@ -137,7 +138,7 @@ impl Subject {
 
     /// Returns the start of a seed whose requests take the users' way; `None` for any other seed.
     pub(super) fn enter(&self, idle: &Start, seed: u32) -> Option<Start> {
-        let entry = self.entry.as_ref().filter(|_| seed % DIRECT_PERIOD != 1)?;
+        let entry = self.entry.as_ref().filter(|_| seed % SEED_PERIOD == MILD_SEED)?;
         let mut start = idle.clone();
         matches!(self.send_through(&mut start, entry), Ok(None)).then_some(start)
     }
@@ -200,7 +201,7 @@ impl Subject {
 
     pub(super) fn note_entry(&self, name: &str, notes: &mut Notes) {
         let Some(target) = &self.target else { return };
-        let Some(entry) = self.entry.as_ref().filter(|_| self.options.seeds > 1) else {
+        let Some(entry) = self.entry.as_ref().filter(|_| self.options.seeds >= MILD_SEED) else {
             if self.entry.is_some() || target.port.calls(&self.input).any(|it| it.is_required) {
                 notes.name(texts::only_direct, self.workload().kind(), name);
             }

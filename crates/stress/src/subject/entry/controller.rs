@@ -196,6 +196,10 @@ impl Controller {
                     *spec.entry("ports") = vec![Value::map([("port", Value::Int(80))])].into();
                     continue;
                 }
+                "ConfigMap" => {
+                    *object.entry_path(&["data", "disable-access-log"]) = "true".into();
+                    continue;
+                }
                 _ => continue,
             };
             for key in ["name", "app.kubernetes.io/name", "app.kubernetes.io/instance"] {
