@@ -89,6 +89,44 @@ metadata: {name: key, annotations: {copy: hunter2}}\nstringData: {a: hunter2}\nd
     }
 }
 
+#[test]
+fn no_script_has_a_password_of_a_command_a_file_or_an_annotation() {
+    let fields = "        args: [-phunter1, '--password=a hunter', 'https://hunter@git.io', hunter2]
+        env: [{name: A_PASS, value: /hunter}, {name: B_PASS, value: hunter2}, {name: KEY, value: /tls/a}]
+        volumeMounts: [{name: config, mountPath: /tls}]
+        lifecycle: {preStop: {exec: {command: [sh, -c, 'mysqladmin -phunter shutdown; true']}}}
+        livenessProbe:
+          initialDelaySeconds: 60
+          httpGet: {port: 8080, path: '/?token=hunter', httpHeaders: [{name: Cookie, value: hunter}]}\n";
+    let volumes =
+        format!("      volumes: [{{name: config, configMap: {{name: app}}}}]\n{CONTAINERS}");
+    let annotations = "      annotations:
+        acme.io/api-key: hunter
+        acme.io/check: '[{\"password\": \"hunter\"}]'
+        checksum/secret: f52fbd32b2b3b86ff88ef6c490628285\n      labels:";
+    let text = spoiled(&[
+        (PRE_STOP, fields),
+        (CONTAINERS, &volumes),
+        ("      labels:", annotations),
+        ("replicas: 3", "replicas: 1"),
+    ]) + "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: app}
+data: {app.yaml: \"host: db\\npassword: hunter\"}\nbinaryData: {store: aHVudGVy}\n";
+    let mut options = options(&[Disruption::Crash], 1);
+    options.proposes = false;
+    let test = play(&text, options);
+    let report = test.report(Lang::En);
+    assert_eq!(causes(&report), ["single-replica"]);
+    let script = test.script(report.findings[0].worst).unwrap();
+    assert!(["hunter", "aHVudGVy", "f52fbd"].iter().all(|it| !script.contains(it)), "{script}");
+    assert!(["host: db", "/tls/a", "@git.io"].iter().all(|it| script.contains(it)), "{script}");
+    for link in [None, Some("#a".to_owned())] {
+        let watch = &|_| link.clone();
+        for output in [markdown(&report, Lang::En, watch), json(&report, watch)] {
+            assert_eq!(output.contains("A link holds the manifests"), link.is_some());
+        }
+    }
+}
+
 /// Returns what the command that Import suggests prints on a managed cluster with an operator.
 fn dump() -> String {
     let operated = "apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: db}\nspec:

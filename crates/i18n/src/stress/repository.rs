@@ -8,6 +8,9 @@ crate::texts! {
     unrendered(path: &str, reason: &str, command: &str) =
         "Orrery cannot render `{path}`: {reason}\nTo test the real tool's output, run:\n`{command}`",
         "`{path}`{을} 렌더링할 수 없습니다: {reason}\n실제 도구의 출력을 테스트하려면 다음을 실행하세요:\n`{command}`";
+    needs_refused_file(workload: &str, kind: &str, path: &str) =
+        "`{workload}` was not tested, because its {kind} is in `{path}`, which has an error.",
+        "`{workload}`의 {kind}{이} 있는 `{path}`에 오류가 있어 이 워크로드는 테스트하지 못했습니다.";
     ALL_EXCLUDED = "Every workload is excluded, so nothing is left to test.",
         "모든 워크로드가 제외되어 테스트할 대상이 없습니다.";
     NOTHING_APPLIES = "No chosen disruption applies to these workloads. Each row says why.",
@@ -48,7 +51,16 @@ crate::texts! {
     unused_values(paths: &str) =
         "A chart gets these values only if you pass them with `-f`: {paths}.",
         "다음 값 파일은 `-f`로 지정해야 차트에 적용됩니다: {paths}";
+    only_environments(paths: &str) =
+        "Orrery rendered these charts only with the values of their environments: {paths}. Name one to test its defaults.",
+        "다음 차트는 환경별 값으로만 렌더링했습니다: {paths}. 기본값으로 테스트하려면 차트를 직접 지정하세요.";
     helm_releases(paths: &str) =
         "Orrery does not fetch what a Flux HelmRelease or an Argo CD Application deploys: {paths}. To test such a chart, run `helm template CHART -f VALUES | orrery check -`.",
         "Flux HelmRelease나 Argo CD Application이 배포하는 대상은 가져오지 않습니다: {paths}. 해당 차트는 `helm template CHART -f VALUES | orrery check -`로 테스트하세요.";
+}
+
+// What a report gives away.
+crate::texts! {
+    LINK_CONTENTS = "A link holds the manifests of its run, with their variables, commands and ConfigMaps. Orrery replaces the values of Secrets and whatever looks like a password, but it can miss one. `orrery open` shows what a link holds.",
+        "링크에는 해당 실행의 매니페스트가 환경 변수, 명령, 컨피그맵과 함께 들어 있습니다. 시크릿의 값과 비밀번호로 보이는 값은 더미로 바꾸지만 놓치는 값이 있을 수 있습니다. 링크의 내용은 `orrery open`으로 확인할 수 있습니다.";
 }

@@ -51,6 +51,7 @@ pub(crate) use jobs::Job;
 pub(crate) use near_miss::{Host, NearMiss};
 pub(crate) use notes::Notes;
 pub(crate) use relations::Route;
+pub(crate) use secrets::{Placeholders, scan};
 
 /// Kinds that make the API server call a program, which would be an assumed one.
 const EXTENSIONS: [&str; 3] =
@@ -88,6 +89,7 @@ pub(crate) struct Input {
     is_dump: bool,
     /// The first line and the last of each Secret and password, with its source.
     secrets: Vec<(usize, u32, u32)>,
+    pub placeholders: Placeholders,
     pub notes: Notes,
     /// The image profiles that the runs load.
     pub profiles: Profiles,
@@ -96,6 +98,16 @@ pub(crate) struct Input {
 impl Input {
     /// Reads the objects of `sources`. Those that name no namespace go into `namespace`.
     pub(crate) fn load(sources: Vec<Source>, namespace: &str) -> Result<Self, Error> {
+        Self::load_with(sources, namespace, Placeholders::default())
+    }
+
+    /// Reads an input with the placeholders of another version of it, so that their objects are
+    /// equal only if their passwords are.
+    pub(crate) fn load_with(
+        sources: Vec<Source>,
+        namespace: &str,
+        placeholders: Placeholders,
+    ) -> Result<Self, Error> {
         let parse = |source: &Source| match read(&source.text) {
             (documents, None) => Ok(documents),
             (_, Some(error)) => Err(secrets::syntax_error(source, &error)),
@@ -116,7 +128,8 @@ impl Input {
         let nodes = nodes.filter(|it| names.insert(it.at("metadata").at("name").text()));
         let workers = Import::of(&nodes.collect::<Vec<_>>()).nodes;
         let documents = Arc::new(documents);
-        let mut input = Self { sources, documents, workers, profiles, ..Self::default() };
+        let mut input =
+            Self { sources, documents, workers, placeholders, profiles, ..Self::default() };
         for (place, value) in objects {
             let added = input.add(place.clone(), value, namespace);
             added.map_err(|error| error.at(&input.locate(&place, "")))?;
@@ -164,7 +177,7 @@ impl Input {
         if !hooks::is_deployed(meta) {
             self.notes.name(texts::supply::not_installed, kind, name);
             if kind == "Secret" {
-                self.hide_lines(&place, "");
+                self.hide_lines(&place, &[]);
             }
             return Ok(());
         }
@@ -177,7 +190,7 @@ impl Input {
             return Ok(());
         };
         if resource == Resource::SECRETS {
-            self.hide_lines(&place, "");
+            self.hide_lines(&place, &[]);
         }
         let is_dumped = !meta.at("uid").is_null() || !meta.at("resourceVersion").is_null();
         self.is_dump |= is_dumped;

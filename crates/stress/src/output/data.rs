@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{Watch, diff, notes, title, word};
+use super::{Watch, diff, link_notice, notes, title, word};
 use crate::words::push_new;
 use orrery_api::Value;
 use orrery_i18n::Lang;
@@ -38,6 +38,7 @@ pub fn json(report: &Report, watch: Watch<'_>) -> String {
         ("added", strings(&report.added)),
         ("assumptions", assumptions(&report.options)),
         ("findings", findings(false)),
+        ("linkNotice", link_notice(report, Lang::En, watch).map_or(Value::Null, Value::from)),
         ("notCovered", strings(&report.not_covered)),
         ("notTested", strings(&report.not_tested)),
         ("rows", report.rows.iter().map(|it| row(report, it)).collect()),

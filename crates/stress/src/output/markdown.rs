@@ -3,8 +3,8 @@
 use std::fmt::Write;
 
 use super::{
-    Watch, assumed, assumptions, comparison, consequences, diff, heading, headline, marks, notes,
-    other_file, place, references, title, word,
+    Watch, assumed, assumptions, comparison, consequences, diff, heading, headline, link_notice,
+    marks, notes, other_file, place, references, title, word,
 };
 use crate::words::say;
 use orrery_i18n::{Lang, stress as texts};
@@ -83,6 +83,9 @@ pub fn markdown(report: &Report, lang: Lang, watch: Watch<'_>) -> String {
         if let Some(link) = watch(at).filter(|_| finding.runs > 0) {
             _ = writeln!(out, "- [{}](<{link}>)", lang.stress_open_worst());
         }
+    }
+    if let Some(notice) = link_notice(report, lang, watch) {
+        _ = writeln!(out, "\n{notice}");
     }
     _ = writeln!(
         out,

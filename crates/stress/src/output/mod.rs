@@ -91,6 +91,14 @@ fn notes(report: &Report) -> impl Iterator<Item = (Texts, &Vec<String>)> {
     lists.into_iter().filter(|(_, list)| !list.is_empty())
 }
 
+/// Returns the sentence on what a link holds, if the report offers any.
+fn link_notice(report: &Report, lang: Lang, watch: Watch<'_>) -> Option<&'static str> {
+    let mut findings = report.findings.iter().enumerate();
+    findings
+        .any(|(at, it)| it.runs > 0 && watch(at).is_some())
+        .then(|| word(lang, texts::LINK_CONTENTS))
+}
+
 fn diff(proposal: &Proposal) -> String {
     proposal.diff.iter().map(|line| format!("{}{}\n", line.sign, line.text)).collect()
 }

@@ -1,6 +1,10 @@
 //! Removes what could be a password from a message of Helm or kustomize.
 
-use orrery_api::base64;
+use std::collections::BTreeSet;
+
+use crate::input::scan::{Scanner, names_credential};
+use orrery_api::{Value, base64};
+use orrery_manifest::read;
 use orrery_view::stress::Recipe;
 
 const MASK: &str = "…";
@@ -30,9 +34,8 @@ const QUOTATIONS: [(&str, &str); 22] = [
     (" in object ", ""),
     ("map[string]interface {}{", ""),
 ];
-/// The endings of the keys whose values a chart's own message must not repeat.
-const KEYS: [&str; 8] =
-    ["password", "passwd", "pass", "secret", "token", "apikey", "accesskey", "secretkey"];
+/// The words before a message that a template has composed, from any of its values.
+const COMPOSED: [&str; 2] = ["execution error at (", "error calling "];
 /// The length below which a value is more likely a word of the message, such as `false`.
 const VALUE_MIN: usize = 6;
 
@@ -40,15 +43,83 @@ pub(super) fn redact(message: &str, recipe: &Recipe) -> String {
     // A schema has one item for each value that it refuses.
     let items: Vec<String> = message.split("- at '").map(without_quotations).collect();
     let mut message = without_logins(&items.join("- at '"));
-    let defaults = recipe.files.iter().filter(|it| it.name.ends_with("values.yaml"));
-    let lines = recipe.values.iter().chain(defaults).flat_map(|it| it.text.lines());
-    let flags = recipe.flags.iter().map(|it| it.split_once('=').map_or("", |(_, value)| value));
-    let given = lines.chain(flags).flat_map(|it| [it].into_iter().chain(it.split([',', '{'])));
-    let files = recipe.set_files.iter().map(|it| it.text.trim());
-    for value in given.filter_map(password).chain(files).filter(|it| it.len() >= VALUE_MIN) {
-        message = message.replace(value, MASK).replace(&base64::encode_text(value), MASK);
+    let settings = settings(recipe);
+    for Setting { key, value } in &settings {
+        let mut passwords: Vec<&str> =
+            Scanner::default().find(value).into_iter().map(|it| &value[it]).collect();
+        passwords.extend(names_credential(key).then_some(value.trim()));
+        for password in passwords.into_iter().rev().filter(|it| it.len() >= VALUE_MIN) {
+            message = message.replace(password, MASK).replace(&base64::encode_text(password), MASK);
+        }
     }
-    message
+    without_values(&message, recipe, &settings)
+}
+
+/// One value of a chart.
+struct Setting {
+    key: String,
+    value: String,
+}
+
+fn settings(recipe: &Recipe) -> Vec<Setting> {
+    let mut all = Vec::new();
+    let defaults = recipe.files.iter().filter(|it| it.name.ends_with("values.yaml"));
+    for document in recipe.values.iter().chain(defaults).flat_map(|it| read(&it.text).0) {
+        add_settings("", &document.value, &mut all);
+    }
+    let flags = recipe.flags.iter().filter_map(|it| it.strip_prefix("--set")?.split_once('='));
+    let pairs = flags.flat_map(|(_, list)| [list].into_iter().chain(list.split(',')));
+    for (key, value) in pairs.filter_map(|it| it.split_once('=')) {
+        add_settings(key.rsplit('.').next().unwrap_or(key), &value.into(), &mut all);
+    }
+    // A file is as secret as a password, whichever key it is for.
+    recipe
+        .set_files
+        .iter()
+        .for_each(|it| add_settings("password", &it.text.as_str().into(), &mut all));
+    all
+}
+
+fn add_settings(key: &str, value: &Value, all: &mut Vec<Setting>) {
+    match value {
+        Value::Map(fields) => fields.iter().for_each(|(key, it)| add_settings(key, it, all)),
+        Value::List(items) => items.iter().for_each(|it| add_settings(key, it, all)),
+        Value::Str(text) => all.push(Setting { key: key.to_owned(), value: text.to_string() }),
+        _ => all.push(Setting { key: key.to_owned(), value: value.to_json() }),
+    }
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split("\\n")
+        .flat_map(|it| it.split(|c: char| !c.is_alphanumeric()))
+        .filter(|it| !it.is_empty())
+}
+
+/// Masks the words of a composed message that come from values, and not from the templates.
+fn without_values(message: &str, recipe: &Recipe, settings: &[Setting]) -> String {
+    let [by_chart, by_function] = COMPOSED;
+    let intro = message.find(by_chart).or_else(|| message.rfind(by_function));
+    let Some(start) = intro.and_then(|at| Some(at + message[at..].find(": ")?)) else {
+        return message.to_owned();
+    };
+    let templates = recipe
+        .files
+        .iter()
+        .filter(|it| it.name.contains("templates/") || it.name.ends_with("Chart.yaml"));
+    let public = templates.map(|it| &it.text).chain(settings.iter().map(|it| &it.key));
+    let public: BTreeSet<&str> = public.flat_map(|it| words(it)).collect();
+    let given: BTreeSet<&str> = settings.iter().flat_map(|it| words(&it.value)).collect();
+    // Only then is every other word a value, however the template has encoded it.
+    let has_all_words =
+        message.contains(by_chart) && !recipe.files.iter().any(|it| it.name.ends_with("gz"));
+    let is_value = |word: &str| !public.contains(word) && (has_all_words || given.contains(word));
+    let mut masked = message[..start].to_owned();
+    for part in message[start..].split_inclusive(char::is_whitespace) {
+        let word = part.trim_end();
+        masked += if words(word).any(is_value) { MASK } else { word };
+        masked += &part[word.len()..];
+    }
+    masked
 }
 
 fn without_quotations(message: &str) -> String {
@@ -73,12 +144,4 @@ fn without_logins(message: &str) -> String {
         }
     }
     parts.join("://")
-}
-
-/// Returns the value of `KEY: VALUE` or `KEY=VALUE`, if the key is that of a password.
-fn password(assignment: &str) -> Option<&str> {
-    let (key, value) = assignment.split_once([':', '='])?;
-    let key = key.to_lowercase().replace(['_', '-', '"', ' '], "");
-    let value = value.split(" #").next()?.trim_matches([' ', '"', '\'', '}']);
-    KEYS.iter().any(|it| key.ends_with(it)).then_some(value)
 }

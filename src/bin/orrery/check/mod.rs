@@ -40,6 +40,9 @@ pub(crate) fn check(flags: &Flags, matches: &ArgMatches) -> crate::CommandResult
     let suite = Suite::new(repository, options).map_err(printable)?;
     if let Some(run) = &flags.link {
         println!("{}", only_link(suite, run, flags)?);
+        if stderr().is_terminal() {
+            _ = writeln!(stderr(), "{}", Lang::En.pick(&orrery_i18n::stress::LINK_CONTENTS));
+        }
         return Ok(true);
     }
     let has_links = flags.page.is_some() && matches!(flags.output, Format::Json | Format::Markdown);
