@@ -188,11 +188,33 @@ impl<'a> Room<'a> {
         Some(reduced)
     }
 
+    /// Returns the number of filler pods for each worker. Each costs time in every run, so one does
+    /// if it fits beside the group, and a smaller one could not move to another worker either.
+    fn fillers_per_worker(&self) -> i128 {
+        let workers = self.workers.len().max(1) as i128;
+        let share = |name: &str| self.others().map(|it| it.total(name)).sum::<i128>() / workers;
+        let fits = |name: &&str| {
+            let members = self.loads.iter().filter(|it| it.is_member);
+            let own = members.map(|it| it.each(name) * ((it.count + workers - 1) / workers));
+            let needed = share(name) + own.sum::<i128>();
+            self.sizes(name).all(|size| needed <= size - size / SYSTEM_SHARE)
+        };
+        let cannot_move = |name: &&str| {
+            let needed = share(name) + share(name) / FILLERS_MAX;
+            self.sizes(name).all(|size| needed > size)
+        };
+        if RESOURCES.iter().all(fits) && RESOURCES.iter().any(cannot_move) {
+            1
+        } else {
+            FILLERS_MAX
+        }
+    }
+
     /// Returns a few idle pods that request as much as the others do, if there are any.
     pub(super) fn filler(&self) -> Option<Item> {
         let pods: i128 = self.others().map(|it| it.count).sum();
-        let count =
-            Some(pods.min(FILLERS_MAX * self.workers.len() as i128)).filter(|it| *it > 0)?;
+        let count = Some(pods.min(self.fillers_per_worker() * self.workers.len() as i128))
+            .filter(|it| *it > 0)?;
         let share = |name| {
             (name, write(name, self.others().map(|it| it.total(name)).sum::<i128>() / count))
         };
