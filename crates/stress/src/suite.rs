@@ -2,6 +2,8 @@
 //!
 //! Invariant: a unit or a file that cannot be tested is named in the report, and ends no other.
 
+mod refused;
+
 use std::collections::BTreeMap;
 
 use super::input::Input;
@@ -20,6 +22,8 @@ pub struct Unit {
     pub sources: Vec<Source>,
     /// The names of the sources whose workloads another unit tests.
     pub companions: Vec<String>,
+    /// The files that may belong to it, but have an error.
+    pub refused: Vec<Source>,
 }
 
 /// What was found below the paths of a test.
@@ -96,7 +100,7 @@ impl Suite {
             if names.is_empty() {
                 continue;
             }
-            let start = |input| StressTest::of(input, options.clone(), &names);
+            let start = |input, unit: &Unit| start(input, unit, &options, names.clone());
             if let Some(mut test) = self.load(&mut unit, &start) {
                 play(&mut test);
                 joined.add(unit.name, &test);
@@ -108,7 +112,7 @@ impl Suite {
 
     /// Finds the workloads of a unit. Returns whether it has any object.
     fn add(&mut self, mut unit: Unit) -> bool {
-        let Some(input) = self.load(&mut unit, &Ok) else {
+        let Some(input) = self.load(&mut unit, &|input, _| Ok(input)) else {
             return unit.sources.iter().any(|it| it.text.contains("apiVersion"));
         };
         let mut names = Name::all(&input, &unit.name);
@@ -128,14 +132,19 @@ impl Suite {
 
     /// Loads a unit and passes it to `then`. A plain file that either of them refuses is noted and
     /// removed, and the others are tried again.
-    fn load<T>(&mut self, unit: &mut Unit, then: &dyn Fn(Input) -> Result<T, Error>) -> Option<T> {
+    fn load<T>(
+        &mut self,
+        unit: &mut Unit,
+        then: &dyn Fn(Input, &Unit) -> Result<T, Error>,
+    ) -> Option<T> {
         let mut is_whole = true;
         loop {
-            let error =
-                match Input::load(unit.sources.clone(), &self.options.namespace).and_then(then) {
-                    Ok(loaded) => return Some(loaded),
-                    Err(error) => error,
-                };
+            let error = match Input::load(unit.sources.clone(), &self.options.namespace)
+                .and_then(|it| then(it, unit))
+            {
+                Ok(loaded) => return Some(loaded),
+                Err(error) => error,
+            };
             if [texts::EMPTY, texts::NO_WORKLOAD].map(Error::new).contains(&error) {
                 self.skipped
                     .extend(is_whole.then(|| both(texts::without_workload(&unit.name, ""))));
@@ -144,11 +153,11 @@ impl Suite {
             let message = error.to_string();
             let count = unit.sources.len();
             // Without an image profile, the other files would get wrong results.
-            unit.sources.retain(|it| {
-                it.is_rendered
-                    || it.text.contains("ImageProfile")
-                    || !message.starts_with(&format!("{}:", it.name))
-            });
+            unit.refused.extend(unit.sources.extract_if(.., |it| {
+                !it.is_rendered
+                    && !it.text.contains("ImageProfile")
+                    && message.starts_with(&format!("{}:", it.name))
+            }));
             is_whole = unit.sources.len() == count;
             let is_placed = !is_whole || unit.name == "." || message.starts_with(&unit.name);
             let error = if is_placed { error } else { error.at(&unit.name) };
@@ -186,4 +195,25 @@ impl Suite {
         self.names.retain(|it| it.is_chosen(&self.options));
         if self.names.is_empty() { Err(Error::new(texts::ALL_EXCLUDED)) } else { Ok(()) }
     }
+}
+
+/// Creates the test of those workloads of a unit that need none of its refused files.
+fn start(
+    input: Input,
+    unit: &Unit,
+    options: &Options,
+    mut names: Vec<Name>,
+) -> Result<StressTest, Error> {
+    let mut reasons = Vec::new();
+    names.retain(|name| {
+        let reason = refused::obstacle(&input, name, &unit.refused);
+        reasons.extend(reason.clone().map(both));
+        reason.is_none()
+    });
+    if !reasons.is_empty() && names.iter().all(|it| it.find(&input).is_none()) {
+        return Err(Error::lines(reasons.iter()));
+    }
+    let mut test = StressTest::of(input, options.clone(), &names)?;
+    reasons.into_iter().for_each(|it| test.notes.not_tested_words(it));
+    Ok(test)
 }

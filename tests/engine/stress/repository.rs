@@ -151,7 +151,8 @@ fn a_chart_is_rendered_as_an_installation_with_helms_flags() {
 #[test]
 fn a_rendering_error_has_no_password() {
     let secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: s}\nstringData:\n  p: ";
-    let template = "{{ .Values.p }}{{ with .Values.dbPassword }}{{ fail . }}{{ end }}";
+    let template = "{{ .Values.p }}{{ with .Values.dbPassword }}{{ fail . }}{{ end }}\
+        {{ with .Values.dsn }}{{ fail (print `bad dsn: ` . ` ` (upper .) ` given`) }}{{ end }}";
     let dir = directory(
         "passwords",
         &[
@@ -184,6 +185,8 @@ fn a_rendering_error_has_no_password() {
         assert!(code == 2 && text.contains("| orrery check -"), "{args}: {text}");
         assert!(!text.contains("hunter2"), "{args}: {text}");
     }
+    let (_, text) = check(&dir, "web --set dsn=hunter2", "");
+    assert!(text.contains("bad dsn: … … given"), "{text}");
 }
 
 #[test]
@@ -217,4 +220,42 @@ fn a_workload_that_cannot_be_tested_is_no_pass_until_it_is_excluded() {
     let (code, report) = quick(&dir, ".");
     assert!(code == 2 && report.at("notTested").to_json().contains("cart"));
     assert_eq!(quick(&dir, ". --exclude cart").0, 0);
+}
+
+#[test]
+fn each_environment_of_a_chart_is_a_unit() {
+    let template = spoiled(&[("replicas: 3", "replicas: {{ .Values.pods }}")]);
+    let dir = directory(
+        "environments",
+        &[
+            ("web/Chart.yaml", CHART),
+            ("web/templates/all.yaml", &template),
+            ("web/values.yaml", "pods: 3\n"),
+            ("web/values-prod.yaml", "pods: 1\n"),
+            ("web/values-example.yaml", "pods: 1\n"),
+            ("web/envs/qa/values.yaml", ""),
+        ],
+    );
+    let qa = "web@web/envs/qa/values.yaml";
+    let (_, report) = quick(&dir, ".");
+    assert_eq!(each(&report, "rows", "workload"), ["web@web/values-prod.yaml", qa]);
+    assert_eq!(each(&report, "findings", "workload"), ["web@web/values-prod.yaml"]);
+    assert!(report.at("notCovered").to_json().contains("values-example.yaml"));
+    let (_, report) = quick(&dir, ". --exclude web/values-prod.yaml");
+    assert_eq!(each(&report, "rows", "workload"), [qa, "web@web"]);
+    assert_eq!(each(&quick(&dir, "web").1, "rows", "workload"), ["web"]);
+}
+
+#[test]
+fn a_workload_whose_budget_is_refused_is_not_tested() {
+    let (web, budget) = STURDY.rsplit_once("---\n").unwrap();
+    let cart = web.replace("web", "cart");
+    for (old, new) in [("policy/v1", "policy/v1beta1"), ("spec:", "spec: ["), ("spec:", "spek:")] {
+        let budget = budget.replace(old, new);
+        let files = [("apps/web.yaml", web), ("apps/cart.yaml", &cart), ("pdb/a.yaml", &budget)];
+        let (code, report) = quick(&directory("refused", &files), ".");
+        assert_eq!((code, each(&report, "rows", "workload")), (2, vec!["cart"]), "{new}");
+        let reason = "`web` was not tested, because its PodDisruptionBudget is in";
+        assert!(report.at("notTested").to_json().contains(reason));
+    }
 }

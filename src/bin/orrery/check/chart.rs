@@ -1,6 +1,6 @@
 //! Reads and renders a Helm chart, from its folder or its archive.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::files::{self, Collected, name};
 use super::walk::matches;
@@ -10,6 +10,8 @@ use orrery_stress::{Recipe, Source, Tool};
 use orrery_userland::{gzip, tar_members};
 
 pub(super) const INDEX: &str = "Chart.yaml";
+/// The folders in which a chart keeps the values of its environments.
+const VALUES_FOLDERS: [&str; 4] = ["env", "environments", "envs", "values"];
 
 pub(super) fn is_archive(path: &Path) -> bool {
     [".tgz", ".tar.gz"].iter().any(|it| path.to_string_lossy().ends_with(it))
@@ -36,13 +38,23 @@ pub(super) fn is_library(path: &Path) -> bool {
     documents.iter().any(|it| it.value.at("type").text() == "library")
 }
 
-/// Returns the files of values beside a chart's own, such as `values-prod.yaml`.
-pub(super) fn other_values(folder: &Path) -> impl Iterator<Item = String> {
-    let is_values = |path: &Path| {
+/// Returns a chart's other files of values, such as `values-prod.yaml` and `envs/qa/values.yaml`.
+pub(super) fn other_values(chart: &Path) -> Vec<PathBuf> {
+    let mut all = files::list(chart).unwrap_or_default();
+    all.retain(|path| {
         let own = path.file_name().unwrap_or_default().to_string_lossy();
-        own.contains("values") && own.ends_with("ml") && own != "values.yaml"
-    };
-    files::list(folder).into_iter().flatten().filter(move |it| is_values(it)).map(|it| name(&it))
+        own.contains("values") && own != "values.yaml"
+    });
+    let below = VALUES_FOLDERS.iter().flat_map(|it| files::list(&chart.join(it))).flatten();
+    all.extend(below.map(|it| if it.is_dir() { it.join("values.yaml") } else { it }));
+    all.retain(|it| it.is_file() && it.extension().is_some_and(|it| it == "yaml" || it == "yml"));
+    all
+}
+
+/// Returns the environment that a file has the values of. One with secrets only adds to another.
+pub(super) fn environment(chart: &Path, values: &Path) -> Option<&'static str> {
+    let own = values.strip_prefix(chart).ok().filter(|it| !name(it).contains("secret"))?;
+    super::units::environment_of(own)
 }
 
 /// Renders a chart with the values and the flags of `given`.

@@ -27,6 +27,7 @@ enum Skip {
     NotDeployable,
     NotIncluded,
     Values,
+    Defaults,
     Unrelated,
     Template,
     NoManifest,
@@ -42,6 +43,7 @@ impl Skip {
             Self::NotDeployable => texts::not_deployable,
             Self::NotIncluded => texts::not_included,
             Self::Values => texts::unused_values,
+            Self::Defaults => texts::only_environments,
             Self::Unrelated => texts::unrelated_files,
             Self::Template => texts::other_formats,
             Self::NoManifest => texts::no_manifests,
@@ -140,12 +142,7 @@ impl Reader<'_> {
             _ if self.is_included(found) => self.skip(Skip::Base, path),
             _ if self.is_left_out(found) => self.skip(Skip::NotIncluded, path),
             Kind::Chart if chart::is_library(path) => self.skip(Skip::NotDeployable, path),
-            Kind::Chart => {
-                let unused = chart::other_values(path).filter(|_| self.helm.values.is_empty());
-                self.skipped.entry(Skip::Values).or_default().extend(unused);
-                let sources = chart::render(path, self.helm)?;
-                self.push(found, Part::new(path, sources, &self.flags.namespace))?;
-            }
+            Kind::Chart => self.add_chart(found)?,
             _ if !self.is_alone(found) && kustomization::is_component(path) => {
                 self.skip(Skip::NotDeployable, path);
             }
@@ -155,6 +152,40 @@ impl Reader<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Adds a chart with the values of each environment. One that is named gets only those of `-f`.
+    fn add_chart(&mut self, found: &Found) -> Result<(), Message> {
+        let path = &found.path;
+        let mut environments = Vec::new();
+        for values in found.values.iter().filter(|_| self.helm.values.is_empty()) {
+            let Some(environment) = chart::environment(path, values).filter(|_| !found.is_named)
+            else {
+                self.skip(Skip::Values, values);
+                continue;
+            };
+            environments.push(environment);
+            if let Err(reason) = self.add_environment(found, values) {
+                self.unread.push(reason);
+            }
+        }
+        // Unless production has a file of its own, it may run with the defaults.
+        if environments.contains(&units::PRODUCTION) {
+            self.skip(Skip::Defaults, path);
+            return Ok(());
+        }
+        match chart::render(path, self.helm) {
+            Err(_) if !environments.is_empty() => self.skip(Skip::Defaults, path),
+            sources => self.push(found, Part::new(path, sources?, &self.flags.namespace))?,
+        }
+        Ok(())
+    }
+
+    fn add_environment(&mut self, found: &Found, values: &Path) -> Result<(), Message> {
+        let file = files::raw(values).map_err(|it| texts::unreadable_part(&name(values), &it))?;
+        let sources =
+            chart::render(&found.path, &Recipe { values: vec![file], ..self.helm.clone() })?;
+        self.push(found, Part::new(values, sources, &self.flags.namespace))
     }
 
     fn add_file(&mut self, found: &Found) -> Result<(), Message> {

@@ -24,8 +24,9 @@ const ENVIRONMENTS: [&str; 10] = [
     "preview",
     "stage staging stg",
     "preprod",
-    "live prd prod production",
+    PRODUCTION,
 ];
+pub(super) const PRODUCTION: &str = "live prd prod production";
 /// The longest chain of shared files, as from a Gateway over a route and a Service to a workload.
 const LINKS_MAX: usize = 3;
 
@@ -52,7 +53,7 @@ pub(super) fn group(mut parts: Vec<Part>) -> (Vec<Unit>, Vec<String>) {
             }
         }
     }
-    groups.extend(broken.into_iter().filter_map(|it| Group::of(&[it])));
+    groups.extend(broken.iter().filter_map(|it| Group::of(&[*it])));
     groups.retain(|it| !it.parts.is_empty());
     if groups.is_empty() && !settings.is_empty() {
         groups.push(Group { name: settings[0].name.clone(), ..Group::default() });
@@ -60,6 +61,10 @@ pub(super) fn group(mut parts: Vec<Part>) -> (Vec<Unit>, Vec<String>) {
     let unrelated = unused(&plain, &groups).iter().map(|it| it.name.clone()).collect();
     let mut units: Vec<Unit> = Vec::new();
     for mut group in groups {
+        let candidates = broken.iter().filter(|_| group.parts.values().all(|it| !it.is_broken));
+        let refused =
+            candidates.filter(|it| !it.is_rendered && (it.is_named || group.is_near(it, &parts)));
+        let refused = refused.flat_map(|it| it.sources.clone()).collect();
         for setting in &settings {
             // Of two lists of the same Nodes, a unit takes the first.
             group.try_add(setting);
@@ -70,7 +75,7 @@ pub(super) fn group(mut parts: Vec<Part>) -> (Vec<Unit>, Vec<String>) {
         // The order of the command line decides between image profiles.
         let own = parts.iter().filter(|it| group.has(it));
         let sources = own.flat_map(|it| it.sources.clone()).collect();
-        units.push(Unit { name: group.name, sources, companions: group.companions });
+        units.push(Unit { name: group.name, sources, companions: group.companions, refused });
     }
     (units, unrelated)
 }
@@ -94,6 +99,17 @@ impl<'a> Group<'a> {
 
     fn has(&self, part: &Part) -> bool {
         self.parts.contains_key(part.name.as_str())
+    }
+
+    /// Returns whether it has a plain workload in the smallest folder around a file that has any.
+    fn is_near(&self, file: &Part, all: &[Part]) -> bool {
+        let is_in = |it: &Part, folder: &Path| {
+            it.workloads > 0 && !it.is_rendered && !it.is_broken && it.path.starts_with(folder)
+        };
+        let mut folders = file.path.ancestors();
+        let folder = folders.find(|folder| all.iter().any(|it| is_in(it, folder)));
+        self.parts.values().all(|it| !are_rivals(it, file))
+            && folder.is_some_and(|folder| self.parts.values().any(|it| is_in(it, folder)))
     }
 
     fn workloads(&self) -> usize {
@@ -215,6 +231,15 @@ fn words(path: &str) -> BTreeSet<&str> {
     path.split(|c: char| !c.is_alphanumeric()).collect()
 }
 
+/// Returns the environment that a path names.
+pub(super) fn environment_of(path: &Path) -> Option<&'static str> {
+    let folders = path.parent().into_iter().flat_map(|it| it.iter().rev());
+    folders.chain(path.file_name()).find_map(|step| {
+        let words = words(step.to_str()?);
+        ENVIRONMENTS.into_iter().find(|all| all.split(' ').any(|it| words.contains(it)))
+    })
+}
+
 /// Gives each plain file the environment that its path names, if several have a workload or a
 /// version of the same object.
 fn set_environments(parts: &mut [Part]) {
@@ -223,12 +248,7 @@ fn set_environments(parts: &mut [Part]) {
     let root = common_name(&plain);
     let environment = |part: &Part| {
         let path = Path::new(&part.name);
-        let path = path.strip_prefix(&root).unwrap_or(path);
-        let folders = path.parent().into_iter().flat_map(|it| it.iter().rev());
-        folders.chain(path.file_name()).find_map(|step| {
-            let words = words(step.to_str()?);
-            ENVIRONMENTS.into_iter().find(|all| all.split(' ').any(|it| words.contains(it)))
-        })
+        environment_of(path.strip_prefix(&root).unwrap_or(path))
     };
     let is_telling = |part: &Part| {
         part.workloads > 0 && !part.is_named || plain.iter().any(|it| are_rivals(it, part))

@@ -27,6 +27,8 @@ pub(super) struct Found {
     pub kind: Kind,
     /// Whether the command line names it.
     pub is_named: bool,
+    /// A chart's files of values besides its own.
+    pub values: Vec<PathBuf>,
 }
 
 #[derive(Default)]
@@ -105,20 +107,37 @@ impl<'a> Walk<'a> {
         if is_template {
             return self.templates.push(name(path));
         }
-        let mut add = |kind| self.found.push(Found { path: path.to_owned(), kind, is_named });
+        let found = |kind| Found { path: path.to_owned(), kind, is_named, values: Vec::new() };
         if chart::is_chart(path) {
-            add(Kind::Chart);
+            let values = self.values_of(path);
+            self.found.push(Found { values, ..found(Kind::Chart) });
         } else if is_dir {
             if kustomization::indexes(path).next().is_some() {
-                add(Kind::Kustomization);
+                self.found.push(found(Kind::Kustomization));
             }
             if let Err(reason) = self.enter(path) {
                 self.unread.push(texts::unreadable_part(&name(path), &reason));
             }
         } else if is_named || path.is_file() || !path.exists() {
             // That leaves out a pipe, which may never end, but not a dangling link.
-            add(Kind::File);
+            self.found.push(found(Kind::File));
         }
+    }
+
+    fn values_of(&mut self, chart: &Path) -> Vec<PathBuf> {
+        let mut kept = Vec::new();
+        self.rules.iter_mut().for_each(|it| it.enter(chart));
+        for path in chart::other_values(chart) {
+            if self.is_excluded(&path) {
+                self.excluded.push(name(&path));
+            } else if self.rules.as_ref().is_some_and(|it| it.ignores(&path, false)) {
+                self.ignored.push(name(&path));
+            } else {
+                kept.push(path);
+            }
+        }
+        self.rules.iter_mut().for_each(Rules::leave);
+        kept
     }
 
     fn enter(&mut self, folder: &Path) -> Result<(), String> {
