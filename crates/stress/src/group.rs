@@ -111,7 +111,8 @@ impl Group {
         }
         if self.has_filler {
             notes.add(texts::FILLER);
-        } else if room.is_half_full() && room.filler().is_some() {
+        }
+        if room.is_half_full() && room.filler().is_some() {
             notes.leave_out(texts::HALF_FULL);
         }
     }

@@ -110,7 +110,7 @@ fn no_script_has_a_password_of_a_command_a_file_or_an_annotation() {
         ("      labels:", annotations),
         ("replicas: 3", "replicas: 1"),
     ]) + "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: app}
-data: {app.yaml: \"host: db\\npassword: hunter\"}\nbinaryData: {store: aHVudGVy}\n";
+data: {LOGIN: Xhunter3, PW: $hunter_4, app.yaml: \"host: db\\npassword: hunter\"}\nbinaryData: {store: aHVudGVy}\n";
     let mut options = options(&[Disruption::Crash], 1);
     options.proposes = false;
     let test = play(&text, options);

@@ -136,7 +136,11 @@ impl<'a> Masker<'a> {
     }
 
     fn may_be_password(&self, text: &str) -> bool {
-        !self.scanner.is_harmless(text) && !text.starts_with("http://")
+        // No shell reads a whole value, so `$a_b` is no reference here.
+        let is_literal = text.starts_with(['$', '`'])
+            && !text.contains(['(', '{'])
+            && text.contains(char::is_lowercase);
+        is_literal || !self.scanner.is_harmless(text) && !text.starts_with("http://")
     }
 
     /// Returns whether all of a value is secret.
@@ -146,8 +150,11 @@ impl<'a> Masker<'a> {
         match content {
             _ if !self.may_be_password(text) => false,
             Content::Variables if !is_file => {
-                let is_unread = is_in_env && !self.is_run && !is_pointer(name);
-                names_credential(name) || is_unread && is_opaque(text)
+                let is_unread = is_in_env && !self.is_run;
+                let classes = [char::is_lowercase, char::is_uppercase, char::is_numeric];
+                let is_mixed = classes.iter().all(|it| text.contains(it));
+                names_credential(name)
+                    || (is_unread || is_mixed) && !is_pointer(name) && is_opaque(text)
             }
             // An annotation such as `nginx.ingress.kubernetes.io/auth-secret` names a Secret.
             _ => names_password(name) && !name.contains("kubernetes.io/"),
