@@ -3,13 +3,16 @@
 //! To apply an unchanged object changes nothing, so a release has only the workload, the objects
 //! that the tool deletes, its own Jobs, and those whose pods can get its requests.
 
+use std::time::Duration;
+
 use super::census::{BROKEN, RELEASE};
 use super::draw::Draw;
 use super::driver::Driver;
 use super::input::{Input, Item, Job, Notes};
 use super::subject::Subject;
+use super::verdict::Pace;
 use super::words::{Words, both};
-use orrery_api::Value;
+use orrery_api::{Codec, IntOrString, Resource, Value};
 use orrery_cluster::Command;
 use orrery_i18n::stress as texts;
 use orrery_manifest::to_yaml;
@@ -103,6 +106,25 @@ pub(crate) fn resets_replicas(subject: &Subject) -> bool {
     let default = (method(&subject.input, workload) == Method::Replace).then_some(1);
     let written = workload.spec().at("replicas").as_int().or(default);
     written.is_some_and(|it| it < subject.input.replicas(workload)) && !keeps_replicas(subject)
+}
+
+/// Returns the pace of a Deployment's rolling update, if every probe passes at once.
+pub(crate) fn pace(subject: &Subject) -> Option<Pace> {
+    let workload = Some(subject.workload()).filter(|it| it.resource == Resource::DEPLOYMENTS)?;
+    let pods = i32::try_from(subject.input.replicas(workload)).ok()?;
+    let default = Value::from("25%");
+    let amount = |field: &str, rounds_up: bool| {
+        let written = workload.spec().at("strategy").at("rollingUpdate").at(field);
+        IntOrString::load(if written.is_null() { &default } else { written })
+            .scaled(pods, rounds_up)
+    };
+    let at_once = amount("maxSurge", true)?.saturating_add(amount("maxUnavailable", false)?).max(1);
+    let delay = subject.server().1.at("readinessProbe").at("initialDelaySeconds").as_int();
+    Some(Pace {
+        steps: pods.unsigned_abs().div_ceil(at_once.unsigned_abs()),
+        pause: subject.min_ready() + Duration::from_secs(delay.unwrap_or(0).unsigned_abs()),
+        startup: subject.longest_times().startup,
+    })
 }
 
 fn keeps_replicas(subject: &Subject) -> bool {

@@ -7,9 +7,9 @@ use std::sync::OnceLock;
 
 use super::cause::Cause;
 use super::observer::Outcome;
-use super::run;
 use super::subject::{Start, Subject};
 use super::verdict::{self, Impact};
+use super::{release, run};
 use orrery_api::Resource;
 use orrery_i18n::{Texts, stress as texts};
 use orrery_view::stress::{Disruption, Severity};
@@ -117,12 +117,17 @@ impl Trial {
             _ => false,
         };
         let serves_users = subject.serves_users();
+        let is_early = matches!(cause, Cause::NoProbe | Cause::ReadyTooEarly);
+        let pace = release::pace(subject).filter(|_| is_early);
         let can_work = subject.can_work();
         let runs = self.outcomes().filter(|(.., it)| it.incident(cause).is_some());
         let impacts = runs.map(|(disruption, _, outcome)| Impact {
             cause,
             disruption,
-            mark: outcome.run.mark,
+            mark: match pace.filter(|_| disruption == Disruption::RollingUpdate) {
+                Some(pace) => pace.settle(outcome.run.mark, outcome.run.outage),
+                None => outcome.run.mark,
+            },
             serves_users,
             is_chosen,
             can_work,

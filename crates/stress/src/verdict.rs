@@ -15,6 +15,10 @@ use orrery_view::stress::{Disruption, Mark, Severity};
 const DOWN_MIN: Duration = Duration::from_secs(1);
 /// The same while the pods claim to be ready.
 const DOWN_WHILE_READY_MIN: Duration = Duration::from_secs(5);
+/// How far the pods' names, which follow the image's tag, can move the length of such an outage.
+const CHANCE: Duration = Duration::from_secs(3);
+/// The usual time from the creation of a pod to the start of its container, with a new image.
+const POD_START: Duration = Duration::from_secs(7);
 
 /// What is known of a workload, and of its run so far.
 #[derive(Clone, Copy, Debug, Default)]
@@ -88,6 +92,30 @@ pub(crate) struct Impact {
     pub is_chosen: bool,
     /// Whether the workload comes up with the assumptions of some seed.
     pub can_work: bool,
+}
+
+/// The pace of a rolling update whose pods are ready before they listen, as its manifest sets it.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Pace {
+    /// The number of steps in which it replaces the pods.
+    pub steps: u32,
+    /// The time from a container's start until its pod is available.
+    pub pause: Duration,
+    /// The longest time that the app takes to listen.
+    pub startup: Duration,
+}
+
+impl Pace {
+    /// Returns the mark by which a run's severity goes. If chance could have given the run another
+    /// mark, the pace decides, so that the severity does not depend on a tag.
+    pub(crate) fn settle(self, mark: Mark, outage: Duration) -> Mark {
+        let length = (POD_START + self.pause) * self.steps.saturating_sub(1) + self.pause;
+        match mark {
+            _ if outage.abs_diff(DOWN_WHILE_READY_MIN) > CHANCE => mark,
+            _ if length + DOWN_WHILE_READY_MIN <= self.startup => Mark::Down,
+            _ => Mark::Dropped,
+        }
+    }
 }
 
 impl Facts {

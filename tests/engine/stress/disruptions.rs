@@ -181,3 +181,22 @@ fn a_hook_cannot_sleep_in_a_distroless_image() {
     let distroless = text.replace("web:1", "web:1-distroless");
     check(&distroless, &[RollingUpdate], &[("prestop-fails", Warning)]);
 }
+
+#[test]
+fn a_missing_probe_has_one_severity_with_any_tag() {
+    for tag in 1..=5 {
+        let text = spoiled(&[("web:1", &format!("shop:1.{tag}")), (PROBE, "")]);
+        check(&text, &[RollingUpdate], &[("no-readiness-probe", Error)]);
+    }
+}
+
+#[test]
+fn a_reference_that_a_rename_or_a_change_of_kind_has_left_behind_is_found() {
+    let renamed = spoiled(&[REQUESTS]) + &AUTOSCALER.replace("web", "storefront");
+    check(&renamed, &[Crash], &[("idle-autoscaler", Error)]);
+    let reads = format!("{PRE_STOP}        envFrom: [{{configMapRef: {{name: env}}}}]\n");
+    let text = spoiled(&[(PRE_STOP, &reads)])
+        + "---\napiVersion: v1\nkind: Secret\nmetadata: {name: env}\nstringData: {a: b}";
+    check(&text, &[Crash], &[("near-miss", Error)]);
+    check(&text.replace("From: [", "From: [{secretRef: {name: env}}, "), &[Crash], &[]);
+}

@@ -184,8 +184,18 @@ impl Input {
         if let Some(meant) = beside.find(|it| is_near(name, it.name()) && !self.is_used(it)) {
             return Some(miss(texts::misnamed(kind, name, meant.name()), Some(meant.name())));
         }
+        if let Some(twin) = self.unused_twin(item, resource, name) {
+            return Some(miss(texts::misnamed(kind, name, &twin.label()), None));
+        }
         let elsewhere = others().find(|it| it.name() == name && !is_copied(it))?;
         Some(miss(texts::misplaced(kind, name, item.namespace(), elsewhere.namespace()), None))
+    }
+
+    /// Returns the Secret that has the name of a missing ConfigMap, if no pod names any Secret.
+    fn unused_twin(&self, from: &Item, resource: Resource, name: &str) -> Option<&Item> {
+        let twin = self.referred(from, Resource::SECRETS, name)?;
+        let may_use = |it: &Item| it.spec().to_json().to_lowercase().contains("secret");
+        (resource == Resource::CONFIGMAPS && !self.items.iter().any(may_use)).then_some(twin)
     }
 
     /// Returns whether a custom resource, such as a SealedSecret or a Certificate, makes a Secret.

@@ -28,7 +28,15 @@ fn meant_workload<'a>(input: &'a Input, autoscaler: &Item) -> Option<&'a Item> {
         };
         Some((difference?, it))
     });
-    scored.min_by_key(|it| it.0).map(|it| it.1)
+    scored.min_by_key(|it| it.0).map(|it| it.1).or_else(|| {
+        // A renamed workload leaves its autoscaler behind in the same file.
+        let mut workloads = input.items.iter().filter(|it| it.is_workload());
+        let only = workloads.next().filter(|_| workloads.next().is_none())?;
+        let is_beside = only.place.as_ref()?.source == autoscaler.place.as_ref()?.source
+            && only.namespace() == autoscaler.namespace();
+        // An operator may create the target.
+        (is_beside && is_free(only) && input.custom.is_empty()).then_some(only)
+    })
 }
 
 /// Returns each resource whose utilization an autoscaler measures, with the container if only one.

@@ -129,3 +129,17 @@ fn the_severity_follows_what_users_lose() {
         assert_eq!(both.map(Impact::severity), severities, "{impact:?}");
     }
 }
+
+#[test]
+fn the_pace_decides_only_an_outage_that_chance_could_move_across_the_line() {
+    let seconds = Duration::from_secs;
+    for (pause, mark, outage, settled) in [
+        (0, Mark::Dropped, 4, Mark::Down),
+        (0, Mark::Dropped, 1, Mark::Dropped),
+        (1, Mark::Down, 6, Mark::Dropped),
+        (1, Mark::Down, 9, Mark::Down),
+    ] {
+        let pace = Pace { steps: 3, pause: seconds(pause), startup: seconds(20) };
+        assert_eq!(pace.settle(mark, seconds(outage)), settled, "{pace:?} {outage}");
+    }
+}
