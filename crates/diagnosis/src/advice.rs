@@ -109,7 +109,8 @@ fn settings(container: &Value) -> impl Iterator<Item = String> {
     words.map(|it| it.text().to_owned()).chain(variables).map(|it| it.to_ascii_lowercase())
 }
 
-fn has_word(text: &str, words: &str) -> bool {
+/// Returns whether a name or a path has one of `words`, which spaces separate.
+pub fn has_word(text: &str, words: &str) -> bool {
     text.split(['-', '_', '.', '/']).any(|word| words.split(' ').any(|it| it == word))
 }
 

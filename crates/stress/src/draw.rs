@@ -3,6 +3,7 @@
 //! Invariant: a seed's draw does not depend on the number of seeds. Seed 1 takes the upper end of
 //! every range and seed 2 the lower, so that no test misses the extremes.
 
+mod cpu;
 mod shutdown;
 
 use std::time::Duration;
@@ -35,6 +36,7 @@ pub(crate) struct Draw {
     startup: Duration,
     request: Duration,
     request_cpu: Duration,
+    is_load_assumed: bool,
     sigterm: Sigterm,
     /// Whether the user has said what apps do at SIGTERM, which holds for well-known ones too.
     is_sigterm_given: bool,
@@ -75,6 +77,7 @@ impl Draw {
             startup: pick(options.startup, 618),
             request: pick(options.request, 414),
             request_cpu: options.request_cpu,
+            is_load_assumed: cpu::is_assumed(options),
             sigterm: options.sigterm[(seed as usize - 1) % options.sigterm.len()],
             is_sigterm_given: options.sigterm != Options::default().sigterm,
             delay: pick(options.delay, 732),
@@ -119,7 +122,8 @@ impl Draw {
             return value;
         }
         let sigterm = ["exit", "drain", "ignore"][self.sigterm as usize].to_owned();
-        let cpu = format!("{}us", self.request_cpu.as_micros());
+        let lowered = cpu::lowered(item).filter(|_| self.is_load_assumed);
+        let cpu = format!("{}us", lowered.unwrap_or(self.request_cpu).as_micros());
         let drawn = [millis(self.request), cpu, millis(self.startup), sigterm];
         let annotations = value.entry_path(&["spec", "template", "metadata", "annotations"]);
         *annotations.entry(SEED) = self.seed.to_string().into();
@@ -187,6 +191,10 @@ pub(crate) fn note_exceptions(subject: &Subject, name: &str, notes: &mut Notes) 
     let delays = shutdown_delays(&subject.input, workload);
     for (container, setting, _) in &delays {
         notes.add(texts::serves_after_sigterm(name, container, setting));
+    }
+    let has_assumed_load = service.is_some() && cpu::is_assumed(&subject.options);
+    if let Some(time) = cpu::lowered(workload).filter(|_| has_assumed_load) {
+        notes.add(texts::supply::cheaper_requests(name, time.subsec_micros()));
     }
     if majority::is_needed(&subject.input, workload) {
         notes.add(texts::assumes_majority(name));

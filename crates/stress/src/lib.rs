@@ -44,6 +44,7 @@ mod verdict;
 mod words;
 mod workers;
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use cause::Cause;
@@ -51,6 +52,7 @@ use input::{Input, Notes};
 use limits::PODS_MAX;
 use names::Name;
 use orrery_i18n::stress as texts;
+use orrery_sim::SharedSort;
 use search::Search;
 use subject::Subject;
 use testbed::Testbed;
@@ -150,7 +152,7 @@ impl StressTest {
     /// noted, so that the workload still meets its disruptions.
     fn assign_dangling_services(&mut self, input: &Input) {
         let tested: Vec<usize> = self.trials.iter().map(|it| it.subject.index).collect();
-        for dangling in input.dangling_services(&self.options.namespace, &tested) {
+        for dangling in input.dangling_services(&tested) {
             match tested.iter().position(|it| *it == dangling.workload) {
                 Some(at) if !self.is_accepted(at, Cause::SelectsNoPod) => {
                     self.trials[at].subject.add_dangling(dangling);
@@ -177,15 +179,19 @@ impl StressTest {
             search.advance(&self.trials[search.workload], runs_max.max(1), execute);
         }
         if self.searches.is_none() && self.trials.iter().all(Trial::is_finished) {
-            let open = self
-                .findings()
-                .into_iter()
-                .filter(|(at, cause)| self.options.proposes && !self.is_accepted(*at, *cause));
-            self.searches = Some(
-                open.map(|(at, cause)| Search::new(at, &self.trials[at].subject, cause)).collect(),
-            );
+            self.searches = Some(self.plan_searches());
         }
         self.progress()
+    }
+
+    /// Returns a search for each finding that gets one, the most severe first, as in the report.
+    fn plan_searches(&self) -> Vec<Search> {
+        let mut open = self.findings();
+        open.retain(|(at, cause)| self.options.proposes && !self.is_accepted(*at, *cause));
+        open.shared_sort_by_key(|(at, cause)| Reverse(self.trials[*at].severity(*cause)));
+        open.into_iter()
+            .map(|(at, cause)| Search::new(at, &self.trials[at].subject, cause))
+            .collect()
     }
 
     /// Returns how far the test has come.

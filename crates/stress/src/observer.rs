@@ -21,7 +21,7 @@ use orrery_api::labels::Selector;
 use orrery_api::types::Pod;
 use orrery_api::{Key, Object, Resource};
 use orrery_cluster::steady::{Cause as RequestCause, Failure, Span, Symptom};
-use orrery_cluster::{Moment, Time};
+use orrery_cluster::{CallError, Moment, Time};
 use orrery_i18n::stress as texts;
 use orrery_sim::{SharedSort, VecMap};
 use orrery_view::stress::{Disruption, Mark, Run};
@@ -285,10 +285,11 @@ impl<'a> Observer<'a> {
     ) {
         self.first_incident.get_or_insert(opening);
         self.facts.is_overloaded |= cause == Cause::Overload;
-        let is_stopping = |it: &Failure| {
+        let is_at_edge = |it: &Failure| {
             matches!(it.cause, RequestCause::StaleRule | RequestCause::InFlightAtExit)
+                || matches!(it.error, Some(CallError::Lagging(..)))
         };
-        let is_incidental = cause != Cause::StopsEarly && failure.is_some_and(is_stopping);
+        let is_incidental = cause != Cause::StopsEarly && failure.is_some_and(is_at_edge);
         let evidence = || in_each(|_| failure.map(ToString::to_string).unwrap_or_default());
         match self.incidents.iter_mut().find(|it| it.cause == cause) {
             Some(it) if it.is_incidental && !is_incidental => {
@@ -360,11 +361,12 @@ impl<'a> Observer<'a> {
     fn trace_to_faults(&self, outcome: &mut Outcome, driver: &Driver) {
         if let Some(Outage { cause, .. }) = self.outages.first() {
             outcome.merge(*cause, |minor| verdict::is_part_of_outage(minor, *cause));
+            let is_incidental = outcome.incident(*cause).is_some_and(|it| it.is_incidental);
             if self.facts.needs_majority && !self.facts.has_passed_broken {
                 let lost =
                     texts::majority_lost(self.facts.pods, self.fewest.0, self.facts.needed());
                 outcome.explain(*cause, both(lost));
-            } else if self.selector.is_none() && !self.facts.has_passed_broken {
+            } else if (self.selector.is_none() || is_incidental) && !self.facts.has_passed_broken {
                 outcome.explain(*cause, both(texts::ready_pods_fell(self.before.working, 0)));
             }
         }

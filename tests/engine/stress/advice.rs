@@ -143,3 +143,34 @@ spec: {defaultBackend: {service: {name: web-svc, port: {number: 80}}}}\n";
     assert_eq!(proposal.edited, text.replace("web-svc", "web"));
     assert!(proposal.effect.contains("before any disruption"), "{}", proposal.effect);
 }
+
+#[test]
+fn the_most_severe_finding_gets_its_proposal_first() {
+    let web = spoiled(&[("replicas: 3", "replicas: 1")]);
+    let text = format!("{}---\n{web}", web.replace("web", "worker"));
+    let mut test = StressTest::new(plain(&text), options(&[Crash], 1)).unwrap();
+    while test.report(Lang::En).findings.iter().all(|it| it.proposal.is_none()) {
+        assert!(!test.advance(1, &|count, job| (0..count).for_each(job)).is_finished);
+    }
+    let first = test.report(Lang::En).findings.remove(0);
+    assert_eq!(first.worst.workload, 1);
+    assert!(first.proposal.unwrap().summary.starts_with("First check that the app keeps no data"));
+    assert!(!first.evidence.contains("synced"), "{}", first.evidence);
+}
+
+#[test]
+fn an_api_gets_no_probe_of_a_guessed_path() {
+    let text = spoiled(&[(PROBE, ""), ("acme/web", "acme/orders-api")]);
+    let proposal = finding(plain(&text), Crash, "no-readiness-probe").proposal.unwrap();
+    assert!(proposal.edited.contains("tcpSocket") && !proposal.edited.contains("httpGet"));
+}
+
+#[test]
+fn nothing_is_proposed_that_keeps_two_pods_on_one_disk() {
+    let fields = "      volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]
+      nodeSelector: {kubernetes.io/hostname: node-1}\n";
+    let text =
+        spoiled(&[(REPLICAS, ""), (PROBE, ""), (CONTAINERS, &[fields, CONTAINERS].concat())]);
+    let found = finding(plain(&text), RollingUpdate, "no-readiness-probe");
+    assert!(found.proposal.is_none() && found.advice.contains("`Recreate` first"), "{found:#?}");
+}

@@ -279,3 +279,37 @@ fn a_workload_that_waits_for_a_broken_one_is_not_tested() {
     let found = expect(&format!("{}---\n{cart}", with_lines(wait)), "never-up", "does not exist");
     assert!(found.not_tested.concat().contains("`web` was not tested"), "{found:#?}");
 }
+
+#[test]
+fn manifests_go_into_the_namespace_of_their_rule_if_that_is_named_after_them() {
+    let rule = ingress("name: web, port: {number: 80}");
+    let text = STURDY.to_owned() + &rule.replace("name: it", "name: it, namespace: web-live");
+    assert!(expect(&text, "", "").added.concat().contains("`-n web-live`"));
+    let created = "---\napiVersion: v1\nkind: Namespace\nmetadata: {name: web-live}\n";
+    expect(&(text + created), "broken-route", "`-n web-live`");
+}
+
+#[test]
+fn a_controller_or_a_worker_serves_users_only_if_something_leads_to_it() {
+    let caller = with_lines("        env: [{name: API_URL, value: 'http://pdf-worker'}]");
+    for (name, rest, severity) in [
+        ("db-controller-manager", String::new(), Severity::Info),
+        ("ingress-controller", String::new(), Severity::Warning),
+        ("pdf-worker", ingress("name: pdf-worker, port: {number: 80}"), Severity::Warning),
+        ("pdf-worker", format!("---\n{caller}"), Severity::Warning),
+        ("pdf-worker", format!("---\n{}", caller.replace("web", "operator")), Severity::Info),
+    ] {
+        let text = spoiled(&[("replicas: 3", "replicas: 1")]).replace("web", name) + &rest;
+        assert_eq!(expect(&text, "single-replica", "").findings[0].severity, severity, "{text}");
+    }
+}
+
+#[test]
+fn the_default_load_fits_a_tiny_cpu_limit_and_a_given_one_need_not() {
+    let text = with_lines("        resources: {limits: {cpu: 2m}}");
+    assert!(expect(&text, "", "").added.concat().contains("100 µs"));
+    let mut options = options(&[Crash], 1);
+    options.proposes = false;
+    options.request_cpu *= 5;
+    assert_eq!(causes(&play(&text, options).report(Lang::En)), ["overload"]);
+}

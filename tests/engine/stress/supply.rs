@@ -150,3 +150,11 @@ fn no_password_of_a_variable_or_a_malformed_secret_gets_out() {
         assert!(error.starts_with("web.yaml:") && !error.contains("hunter2"), "{error}");
     }
 }
+
+#[test]
+fn an_old_image_is_not_held_to_the_demands_of_a_current_one() {
+    for (image, fails) in [("postgres:11.6-alpine", false), ("postgres:11", true)] {
+        let text = spoiled(&[("acme/web:1", image), (PROBE, "")]).replace("8080", "5432");
+        assert_eq!(causes(&report(&text, &[Disruption::Crash], 1)).contains(&"never-up"), fails);
+    }
+}

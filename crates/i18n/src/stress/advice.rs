@@ -40,8 +40,8 @@ proposals! {
     add_probe(path: &str) =
         "Probe readiness with an HTTP request to `{path}`, if the app serves that path without a login.",
         "앱이 로그인 없이 응답하는 경로라면, `{path}` 경로에 HTTP 요청을 보내 준비 상태를 확인합니다.",
-        "Your app must answer `{path}` with success only while it works; choose another path if it does not. Rollouts wait for each pod.",
-        "앱은 정상일 때만 `{path}`에 성공으로 응답해야 합니다. 그렇지 않다면 다른 경로를 지정하세요. 롤아웃은 파드가 준비될 때마다 기다립니다.";
+        "Your app must answer `{path}` with success only while it works; if it answers 404 or 401 there, no new pod becomes ready. Rollouts wait for each pod.",
+        "앱은 정상일 때만 `{path}`에 성공으로 응답해야 합니다. 404나 401로 응답하면 새 파드가 준비 상태가 되지 않습니다. 롤아웃은 파드가 준비될 때마다 기다립니다.";
     add_tcp_probe() =
         "Probe readiness with a TCP connection to the Service's target port.",
         "서비스의 대상 포트에 TCP로 연결해 준비 상태를 확인합니다.",
@@ -98,10 +98,10 @@ proposals! {
         "Pods that find each other through this Service need a second one that keeps the field.",
         "이 서비스로 서로를 찾는 파드가 있다면, 이 필드를 유지한 서비스가 따로 필요합니다.";
     second_replica() =
-        "Run 2 replicas, if the app keeps no data or sessions in its pod and may run twice.",
-        "앱이 파드에 데이터나 세션을 보관하지 않고 동시에 2개 실행해도 된다면, 레플리카를 2개 실행합니다.",
-        "The second pod needs CPU and memory. The runs cannot show whether your app works as two copies.",
-        "두 번째 파드에도 CPU와 메모리가 필요합니다. 앱이 2개로도 올바르게 동작하는지는 이 테스트로 알 수 없습니다.";
+        "First check that the app keeps no data or sessions in memory or in local files, and may run twice. Only then run 2 replicas.",
+        "앱이 메모리나 로컬 파일에 데이터나 세션을 보관하지 않는지, 동시에 2개 실행해도 되는지 먼저 확인하세요. 그럴 때만 레플리카를 2개 실행합니다.",
+        "If the app does keep data, each pod gets only a part of it and gives different answers. The runs cannot show that. The second pod also needs CPU and memory.",
+        "앱이 데이터를 보관한다면 데이터가 두 파드로 나뉘어 응답이 서로 달라지며, 이 테스트로는 이를 알 수 없습니다. 두 번째 파드에도 CPU와 메모리가 필요합니다.";
     copy_probe() =
         "Probe readiness with the health check that the container already has.",
         "컨테이너에 이미 있는 헬스 체크로 준비 상태도 확인합니다.",
@@ -192,6 +192,10 @@ crate::texts! {
         "이 워크로드에만 두 번째 파드를 렌더링하는 차트 값을 찾지 못했습니다. 하나만 실행해야 하는 앱일 수 있으니, 늘리기 전에 차트 문서를 확인하세요.";
     CHOOSE_PATH = "Probe readiness on a path that the app answers with success only while it works.",
         "앱이 정상일 때만 성공으로 응답하는 경로에 준비성 프로브를 설정하세요.";
+    LOAD_IS_ASSUMED = "This depends on the assumed load, so check `--rate` and `--request-cpu` against your app.",
+        "가정한 부하에 따른 결과이므로 `--rate`와 `--request-cpu`가 실제 앱과 맞는지 확인하세요.";
+    RECREATE_FIRST = "An update starts the new pod while the old one still uses their volume. Unless the app allows that, use the strategy `Recreate` first: a readiness probe or a `preStop` sleep makes the overlap longer.",
+        "업데이트할 때 기존 파드가 볼륨을 쓰는 동안 새 파드가 시작됩니다. 앱이 이를 지원하지 않는다면 먼저 `Recreate` 전략으로 바꾸세요. 준비성 프로브나 `preStop` sleep을 추가하면 두 파드가 겹치는 시간이 길어집니다.";
     MORE_CPU = "Give the container more CPU, or add replicas if the app works as several copies.",
         "컨테이너에 CPU를 더 주거나, 앱을 여러 개 실행해도 된다면 레플리카를 늘리세요.";
     ONE_AT_A_TIME = "If two versions may run together and use the same data, let an update replace one pod at a time. Otherwise accept the outage.",

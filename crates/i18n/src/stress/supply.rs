@@ -7,6 +7,12 @@ crate::texts! {
         "`{image}` 이미지는 파이프라인이나 레지스트리가 제공한다고 가정하고 더미로 대체했습니다.";
     MASKED_VARIABLES = "Placeholders for variables and arguments that may be passwords.",
         "비밀번호일 수 있는 변수와 인자의 값을 더미로 바꿨습니다.";
+    implied_namespace(namespace: &str) =
+        "The namespace `{namespace}` for objects that name none, because an Ingress or a route is there. Its rules work only if you deploy to that namespace, as with `-n {namespace}`.",
+        "인그레스나 라우트가 `{namespace}` 네임스페이스에 있어, 네임스페이스를 지정하지 않은 오브젝트도 그곳에 배포했습니다. 실제로도 `-n {namespace}` 옵션 등으로 같은 곳에 배포해야 규칙이 동작합니다.";
+    cheaper_requests(workload: &str, micros: u32) =
+        "A request to `{workload}` takes only {micros} µs of CPU, so that the traffic fits its small CPU limit. `--request-cpu` sets your own time.",
+        "`{workload}`의 CPU 제한이 작아 요청당 CPU 시간을 {micros}µs로 낮췄습니다. 실제 값은 `--request-cpu`로 지정하세요.";
     rollout(name: &str) =
         "A Deployment in place of the Argo Rollout `{name}`.",
         "Argo Rollout `{name}` 대신 디플로이먼트를 만들었습니다.";
@@ -69,6 +75,9 @@ crate::texts! {
     misplaced(kind: &str, name: &str, wanted: &str, found: &str) =
         "The pods need the {kind} `{name}` in the namespace `{wanted}`, but the input has it in `{found}`.",
         "파드에 필요한 {kind} `{name}`{이} `{wanted}` 네임스페이스가 아니라 `{found}`에 있습니다.";
+    misplaced_without_flag(kind: &str, name: &str, wanted: &str, found: &str, flag: &str) =
+        "The pods need the {kind} `{name}` in the namespace `{wanted}`, but it is in `{found}`. If you deploy with `-n {flag}`, pass that to `orrery check` too.",
+        "파드에 필요한 {kind} `{name}`{이} `{wanted}` 네임스페이스가 아니라 `{found}`에 있습니다. 실제로 `-n {flag}` 옵션으로 배포한다면 `orrery check`에도 같은 옵션을 지정하세요.";
     missing_key(kind: &str, name: &str, key: &str) =
         "The pods need the key `{key}`, which the {kind} `{name}` lacks.",
         "파드에 필요한 `{key}` 키가 {kind} `{name}`에 없습니다.";

@@ -17,6 +17,7 @@ impl Subject {
         let replicas = self.input.replicas(self.workload());
         let changes = match cause {
             _ if self.fault_at_rest(cause).is_some() => vec![self.correct(cause)],
+            Cause::StopsEarly | Cause::NoProbe if self.overlaps_on_disk() => Vec::new(),
             Cause::StopsEarly => vec![self.stop_later(), self.stop_all_later()],
             Cause::SidecarStopsFirst => vec![self.stop_all_later()],
             Cause::PreStopFails => vec![self.sleep_natively()],
@@ -56,6 +57,7 @@ impl Subject {
             Cause::JobBehindService => texts::RELABEL_JOB,
             Cause::NoMajority => texts::THREE_MEMBERS,
             Cause::SidecarStopsFirst => texts::NATIVE_SIDECAR,
+            Cause::StopsEarly | Cause::NoProbe if self.overlaps_on_disk() => texts::RECREATE_FIRST,
             Cause::StopsEarly if self.options.keep_alive => texts::KEPT_CONNECTIONS,
             Cause::StopsEarly | Cause::PreStopFails if has_hook => texts::OWN_HOOK,
             Cause::ShallowProbe | Cause::ReadyTooEarly if self.has_own_probe() => texts::OWN_PROBE,
@@ -97,7 +99,8 @@ impl Subject {
 
     fn probe(&self, cause: Cause) -> Option<Change> {
         let port = self.target_port().filter(|_| !self.has_own_probe())?;
-        let path = (self.protocol() == Protocol::Http && self.answers_root()).then_some("/");
+        let has_root = self.protocol() == Protocol::Http && self.answers_root() && !self.is_api();
+        let path = has_root.then_some("/");
         let probe = advice::readiness_probe(self.field(&self.in_server("")), port, path);
         let (key, action) = probe.as_map()?.iter().find(|it| it.1.as_map().is_some())?;
         let field = self.in_server("readinessProbe");

@@ -7,7 +7,7 @@ use orrery_diagnosis::advice::{self, Obstacle};
 const DNS_PORT: u16 = 53;
 const DATABASE_PORTS: [i64; 7] = [1433, 1521, 3306, 5432, 6379, 9042, 27017];
 /// Words in the name of a program whose copies take their work from one queue.
-const WORKERS: [&str; 4] = ["worker", "workers", "consumer", "consumers"];
+const WORKERS: &str = "worker workers consumer consumers";
 
 impl Subject {
     /// Returns whether it is a well-known server that keeps data, which a DNS server does not.
@@ -27,7 +27,7 @@ impl Subject {
         let most = autoscaler.and_then(|it| self.input.max_replicas(it));
         let most = most.unwrap_or_else(|| self.input.replicas(workload));
         let elects = advice::elects_leader(workload.pod_spec()) == Some(true);
-        let shares_work = elects || workload.name().split('-').any(|it| WORKERS.contains(&it));
+        let shares_work = elects || advice::has_word(workload.name(), WORKERS);
         match Obstacle::of(self.template_owner(), most, &is_shared) {
             None if most > 1 => None,
             None if self.must_run_once() => Some(Obstacle::RunsOnce),
@@ -45,6 +45,15 @@ impl Subject {
             Some(autoscaler) => self.input.max_replicas(autoscaler) == Some(1),
             None => self.input.replicas(workload) == 1 && advice::runs_once(&workload.value),
         }
+    }
+
+    /// Returns whether an update starts a second pod on the disk of the only one. A probe or a
+    /// sleep would keep the old pod there for longer.
+    pub(super) fn overlaps_on_disk(&self) -> bool {
+        self.workload().resource == Resource::DEPLOYMENTS
+            && self.input.replicas(self.workload()) == 1
+            && self.obstacle() == Some(Obstacle::OwnDisk)
+            && !advice::runs_once(&self.workload().value)
     }
 
     /// Returns whether further replicas would be copies that do not share their data.

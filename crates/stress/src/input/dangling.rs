@@ -22,9 +22,9 @@ pub(crate) struct Dangling {
 }
 
 impl Input {
-    /// Returns the Services that select no pod. Objects that name no namespace are in `namespace`.
+    /// Returns the Services that select no pod.
     /// Of two workloads that are equally near, one of the `tested` is chosen.
-    pub(crate) fn dangling_services(&self, namespace: &str, tested: &[usize]) -> Vec<Dangling> {
+    pub(crate) fn dangling_services(&self, tested: &[usize]) -> Vec<Dangling> {
         // These include what the test does not apply, such as custom resources and a dump's pods.
         let objects = objects(&self.documents);
         let workloads = || self.items.iter().enumerate().filter(|(_, it)| it.is_workload());
@@ -33,7 +33,7 @@ impl Input {
             let selector = StrMap::load(service.spec().at("selector"));
             let mut neighbors = objects.iter().map(|(_, it)| it).filter(|it| {
                 let own = it.at("metadata").at("namespace").text();
-                service.namespace() == if own.is_empty() { namespace } else { own }
+                service.namespace() == if own.is_empty() { self.namespace.as_str() } else { own }
             });
             // Monitoring charts have Services for the cluster's own pods, such as those of CoreDNS.
             let is_for_cluster = service.namespace() == "kube-system"
@@ -131,7 +131,7 @@ items:
         let meta = format!("metadata: {{name: it, namespace: {namespace}}}");
         let text = format!("{INPUT}- {{apiVersion: v1, kind: Service, {meta}, spec: {{{spec}}}}}");
         let input = Input::load(vec![Source::new("all.yaml", text)], "shop").unwrap();
-        !input.dangling_services("shop", &[]).is_empty()
+        !input.dangling_services(&[]).is_empty()
     }
 
     #[test]

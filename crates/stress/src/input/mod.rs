@@ -7,6 +7,7 @@
 //! `near_miss` tells a misnamed object from one that is kept elsewhere, for which `images`,
 //! `storage` and `install` supply another. `assumed` replaces commands, and `secrets` passwords.
 //! `profiles` gives each container its behavior. `jobs` and `argo` say what a release does.
+//! `namespace` finds the one that `-n` would name.
 //!
 //! Invariant: no item holds the value of a Secret, so neither does a run, a link or a message.
 
@@ -19,6 +20,7 @@ mod images;
 mod install;
 mod item;
 mod jobs;
+mod namespace;
 mod near_miss;
 mod notes;
 mod origin;
@@ -70,6 +72,8 @@ const MESH_KEYS: [&str; 7] = [
 #[derive(Clone, Default)]
 pub(crate) struct Input {
     pub sources: Vec<Source>,
+    /// The namespace of the objects that name none.
+    namespace: String,
     /// The documents of each source.
     documents: Arc<Vec<Vec<Document>>>,
     /// The objects to apply, the cluster-scoped ones first.
@@ -81,7 +85,7 @@ pub(crate) struct Input {
     /// The Jobs and CronJobs that run in a release.
     pub jobs: Vec<Job>,
     pub app: Arc<relations::Application>,
-    /// The Services of the admission webhooks, each with its port.
+    /// The Services of the admission webhooks and the APIServices, each with its port.
     pub webhooks: Vec<(Key, i64)>,
     /// The workers that the input lists.
     pub workers: Vec<Machine>,
@@ -130,6 +134,11 @@ impl Input {
         let documents = Arc::new(documents);
         let mut input =
             Self { sources, documents, workers, placeholders, profiles, ..Self::default() };
+        let implied = namespace::implied(&input.sources, &objects);
+        let implied = implied.filter(|it| namespace == "default" && it != namespace);
+        implied.iter().for_each(|it| input.notes.add(texts::supply::implied_namespace(it)));
+        let namespace = implied.as_deref().unwrap_or(namespace);
+        input.namespace = namespace.to_owned();
         for (place, value) in objects {
             let added = input.add(place.clone(), value, namespace);
             added.map_err(|error| error.at(&input.locate(&place, "")))?;
@@ -194,7 +203,9 @@ impl Input {
         }
         let is_dumped = !meta.at("uid").is_null() || !meta.at("resourceVersion").is_null();
         self.is_dump |= is_dumped;
-        self.webhooks.extend(value.at("webhooks").items().iter().filter_map(webhook_backend));
+        let clients = value.at("webhooks").items().iter().map(|it| it.at("clientConfig"));
+        let clients = clients.chain((kind == "APIService").then(|| value.at("spec")));
+        self.webhooks.extend(clients.filter_map(webhook_backend));
         if !self.is_wanted(resource, &value, is_dumped) {
             return Ok(());
         }
@@ -343,8 +354,8 @@ impl Input {
     }
 }
 
-fn webhook_backend(webhook: &Value) -> Option<(Key, i64)> {
-    let service = webhook.at("clientConfig").at("service");
+fn webhook_backend(client: &Value) -> Option<(Key, i64)> {
+    let service = client.at("service");
     let key = Key::new(service.at("namespace").text(), service.at("name").as_str()?);
     Some((key, service.at("port").as_int().unwrap_or(443)))
 }

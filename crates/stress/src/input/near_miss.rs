@@ -188,7 +188,16 @@ impl Input {
             return Some(miss(texts::misnamed(kind, name, &twin.label()), None));
         }
         let elsewhere = others().find(|it| it.name() == name && !is_copied(it))?;
-        Some(miss(texts::misplaced(kind, name, item.namespace(), elsewhere.namespace()), None))
+        let wanted = item.namespace();
+        let found = elsewhere.namespace();
+        let written = [item, elsewhere].map(|it| self.written_namespace(it));
+        let evidence = match written {
+            ["", flag] | [flag, ""] => {
+                texts::misplaced_without_flag(kind, name, wanted, found, flag)
+            }
+            _ => texts::misplaced(kind, name, wanted, found),
+        };
+        Some(miss(evidence, None))
     }
 
     /// Returns the Secret that has the name of a missing ConfigMap, if no pod names any Secret.

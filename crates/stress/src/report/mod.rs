@@ -168,6 +168,9 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
     if cause == Cause::NeverUp && trial.subject.can_work() {
         explanation.push(say(lang, texts::at_rest::UP_IF_FAST));
     }
+    if cause == Cause::Overload {
+        explanation.push(say(lang, texts::advice::LOAD_IS_ASSUMED));
+    }
     Some(filled!(Finding {
         cause: cause.name().to_owned(),
         severity: trial.severity(cause),

@@ -8,6 +8,7 @@ use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Resource, StrMap, Value};
 use orrery_app::Call;
 use orrery_app::references::containers;
+use orrery_diagnosis::advice::has_word;
 use orrery_i18n::stress::at_rest as texts;
 use orrery_images::Protocol;
 use orrery_sim::SharedSort;
@@ -18,6 +19,9 @@ const SCRAPED_WORDS: &str = "metric metrics exporter prom prometheus telemetry m
 const INTERNAL_WORDS: &str = "admin management mgmt status peer peers gossip memberlist raft \
     cluster election follower";
 const USER_WORDS: &str = "http https web www api grpc ui client";
+const API_WORDS: &str = "api backend gateway rest service svc";
+/// Last words of the names of workloads that serve no requests.
+const BACKGROUND_ROLES: &str = "operator controller exporter worker workers consumer consumers";
 
 /// Who calls a port, from the most important caller to the least.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -60,8 +64,20 @@ fn number_of(value: &Value) -> Option<u16> {
     value.as_int()?.try_into().ok()
 }
 
-fn has_word(name: &str, words: &str) -> bool {
-    name.split('-').any(|word| words.split(' ').any(|it| it == word))
+/// Returns whether a workload takes its work from the API server or a queue, and not from requests.
+fn works_in_background(input: &Input, workload: &Item) -> bool {
+    let name = workload.name().trim_end_matches("-deployment").trim_end_matches("-manager");
+    let role = name.rsplit('-').next().unwrap_or_default();
+    let mut services = input.targeting(Resource::SERVICES, workload).peekable();
+    let extends_api = services.peek().is_some()
+        && services.all(|service| {
+            let ports = service.spec().at("ports").items().iter();
+            let mut called = ports.filter(|it| !has_word(it.at("name").text(), SCRAPED_WORDS));
+            called.all(|it| {
+                input.webhooks.contains(&(service.key(), it.at("port").as_int().unwrap_or(0)))
+            })
+        });
+    extends_api || has_word(role, BACKGROUND_ROLES) && !has_word(name, "ingress gateway proxy")
 }
 
 pub(super) fn is_tcp(port: &Value) -> bool {
@@ -164,9 +180,20 @@ impl Port {
     }
 
     pub(super) fn calls<'a>(&'a self, input: &'a Input) -> impl Iterator<Item = &'a Call> {
-        let dialed = if self.is_headless { self.target } else { Some(self.number()) };
         let all = input.app.graph.workloads.iter().flat_map(|it| &it.calls);
-        all.filter(move |it| it.service() == Some(&self.written) && Some(it.port) == dialed)
+        all.filter(|it| self.gets(it))
+    }
+
+    fn gets(&self, call: &Call) -> bool {
+        let dialed = if self.is_headless { self.target } else { Some(self.number()) };
+        call.service() == Some(&self.written) && Some(call.port) == dialed
+    }
+
+    /// Returns whether a workload that serves requests calls it.
+    fn has_serving_caller(&self, input: &Input) -> bool {
+        let workloads = input.items.iter().filter(|it| it.is_workload());
+        let mut callers = workloads.filter(|it| input.calls_of(it).iter().any(|it| self.gets(it)));
+        callers.any(|it| !works_in_background(input, it))
     }
 
     fn find_demand(&self, input: &Input, workload: &Item) -> Demand {
@@ -236,7 +263,10 @@ impl Port {
 impl Subject {
     /// Returns whether a user's request may depend on the workload.
     pub(crate) fn serves_users(&self) -> bool {
+        let is_background = works_in_background(&self.input, self.workload());
         let is_needed = |port: &Port| match port.demand {
+            Demand::Routed | Demand::Exposed => true,
+            _ if is_background && !port.has_serving_caller(&self.input) => false,
             // The need of a call that was read from an address is unknown.
             Demand::Called => port.calls(&self.input).any(|it| it.is_required || it.is_assumed()),
             demand => demand < Demand::Webhook,
@@ -254,6 +284,15 @@ impl Subject {
             || self.input.targeting(Resource::SERVICES, self.workload()).any(has_other_port)
             || declared_ports(self.workload())
                 .any(|it| !it.at("hostPort").is_null() && is_for_users(it))
+    }
+
+    /// Returns whether it seems to be an API, which often answers `GET /` with 404.
+    pub(crate) fn is_api(&self) -> bool {
+        let image = self.server().1.at("image").text().rsplit('/').next().unwrap_or_default();
+        let program = image.split([':', '@']).next().unwrap_or_default();
+        let is_named = [self.workload().name(), program].iter().any(|it| has_word(it, API_WORDS));
+        let is_only_called = self.ports.first().is_some_and(|it| it.demand == Demand::Called);
+        !self.is_well_known() && (is_named || is_only_called || !self.serves_users())
     }
 
     /// Returns whether it is a well-known server with a protocol of its own, as a database is.

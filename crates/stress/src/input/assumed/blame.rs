@@ -13,6 +13,19 @@ const CATALOGUED: &str = "bash curl nc sh sleep wget";
 /// The ways in which a simulated program says that it has met its limits.
 const NOT_SIMULATED: [&str; 2] = ["not simulated", "not part of the simulation"];
 const DENIED: [&str; 3] = ["read-only file system", "permission denied", "operation not permitted"];
+/// For each series of the `postgres` image, the first release that needs a password.
+const POSTGRES_PASSWORD_SINCE: [(&str, u32); 6] =
+    [("9.4.", 26), ("9.5.", 21), ("9.6.", 17), ("10.", 12), ("11.", 7), ("12.", 2)];
+
+/// Returns whether an image is older than the refusal that the simulated, current one has printed.
+fn predates_refusal(image: &str, output: &str) -> bool {
+    let Some((_, tag)) = image.split_once("postgres:") else { return false };
+    let version = tag.split(['-', '@']).next().unwrap_or_default();
+    let is_before = |(series, first): &(&str, u32)| {
+        version.strip_prefix(series).is_some_and(|it| it.parse().is_ok_and(|it: u32| it < *first))
+    };
+    output.contains("POSTGRES_PASSWORD") && POSTGRES_PASSWORD_SINCE.iter().any(is_before)
+}
 
 impl Container<'_> {
     fn behavior(&self) -> Option<&Behavior> {
@@ -54,6 +67,7 @@ impl Container<'_> {
         match () {
             () if failure.part == Part::Program && self.is_told_to_fail() => true,
             () if is_addon(&self.image()) => false,
+            () if predates_refusal(self.spec.at("image").text(), output) => false,
             () if self.lacks_tool(failure)
                 || hosts.iter().any(|it| matches!(it, Host::NearMiss(_))) =>
             {
