@@ -159,10 +159,12 @@ fn the_most_severe_finding_gets_its_proposal_first() {
 }
 
 #[test]
-fn an_api_gets_no_probe_of_a_guessed_path() {
-    let text = spoiled(&[(PROBE, ""), ("acme/web", "acme/orders-api")]);
-    let proposal = finding(plain(&text), Crash, "no-readiness-probe").proposal.unwrap();
-    assert!(proposal.edited.contains("tcpSocket") && !proposal.edited.contains("httpGet"));
+fn an_api_or_a_proxy_gets_no_probe_of_a_guessed_path() {
+    for image in ["acme/orders-api", "acme/edge-proxy"] {
+        let text = spoiled(&[(PROBE, ""), ("acme/web", image)]);
+        let proposal = finding(plain(&text), Crash, "no-readiness-probe").proposal.unwrap();
+        assert!(proposal.edited.contains("tcpSocket") && !proposal.edited.contains("httpGet"));
+    }
 }
 
 #[test]
@@ -171,6 +173,10 @@ fn nothing_is_proposed_that_keeps_two_pods_on_one_disk() {
       nodeSelector: {kubernetes.io/hostname: node-1}\n";
     let text =
         spoiled(&[(REPLICAS, ""), (PROBE, ""), (CONTAINERS, &[fields, CONTAINERS].concat())]);
-    let found = finding(plain(&text), RollingUpdate, "no-readiness-probe");
+    let found = finding(plain(&text), Crash, "single-replica");
+    assert!(found.proposal.is_none() && found.advice.contains("keep data"), "{found:#?}");
+    let claim = "---\napiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: data}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}\n";
+    let found = finding(plain(&(text + claim)), RollingUpdate, "no-readiness-probe");
     assert!(found.proposal.is_none() && found.advice.contains("`Recreate` first"), "{found:#?}");
 }

@@ -313,3 +313,16 @@ fn the_default_load_fits_a_tiny_cpu_limit_and_a_given_one_need_not() {
     options.request_cpu *= 5;
     assert_eq!(causes(&play(&text, options).report(Lang::En)), ["overload"]);
 }
+
+#[test]
+fn an_api_service_and_a_node_agent_serve_no_users() {
+    let service = "service: {namespace: default, name: web, port: 80}";
+    let extension = STURDY.to_owned() + &object("apiregistration.k8s.io/v1", "APIService", service);
+    let logs = with_lines("      volumes: [{name: logs, hostPath: {path: /var/log}}]");
+    let daemon_set = logs.replace("Deployment", "DaemonSet").replace(super::REPLICAS, "");
+    for text in [extension, daemon_set] {
+        let found = report(&text.replace(PRE_STOP, ""), &[RollingUpdate], 1);
+        assert_eq!(causes(&found), ["stops-early"]);
+        assert_eq!(found.findings[0].severity, Severity::Info);
+    }
+}

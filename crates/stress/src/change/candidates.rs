@@ -99,7 +99,8 @@ impl Subject {
 
     fn probe(&self, cause: Cause) -> Option<Change> {
         let port = self.target_port().filter(|_| !self.has_own_probe())?;
-        let has_root = self.protocol() == Protocol::Http && self.answers_root() && !self.is_api();
+        let has_root =
+            self.protocol() == Protocol::Http && self.answers_root() && !self.may_lack_root_page();
         let path = has_root.then_some("/");
         let probe = advice::readiness_probe(self.field(&self.in_server("")), port, path);
         let (key, action) = probe.as_map()?.iter().find(|it| it.1.as_map().is_some())?;

@@ -1,7 +1,7 @@
 //! Whether a workload may have a further pod.
 
 use crate::subject::Subject;
-use orrery_api::Resource;
+use orrery_api::{Key, Resource};
 use orrery_diagnosis::advice::{self, Obstacle};
 
 const DNS_PORT: u16 = 53;
@@ -19,10 +19,12 @@ impl Subject {
     /// Returns why the workload should get no further pod.
     pub(super) fn obstacle(&self) -> Option<Obstacle> {
         let workload = self.workload();
-        let is_shared = |name: &str| {
-            let id = (Resource::PERSISTENTVOLUMECLAIMS, workload.namespace(), name);
-            self.input.items.iter().any(|it| it.id() == id && advice::is_shared(&it.value))
+        let claim = |name: &str| {
+            self.input.item(Resource::PERSISTENTVOLUMECLAIMS, &Key::new(workload.namespace(), name))
         };
+        let is_shared = |name: &str| claim(name).is_some_and(|it| advice::is_shared(&it.value));
+        // Any node can mount a placeholder, which says nothing about the real claim.
+        let has_unknown_disk = workload.claims().filter_map(claim).any(|it| it.place.is_none());
         let autoscaler = self.first(Resource::HORIZONTALPODAUTOSCALERS);
         let most = autoscaler.and_then(|it| self.input.max_replicas(it));
         let most = most.unwrap_or_else(|| self.input.replicas(workload));
@@ -31,7 +33,7 @@ impl Subject {
         match Obstacle::of(self.template_owner(), most, &is_shared) {
             None if most > 1 => None,
             None if self.must_run_once() => Some(Obstacle::RunsOnce),
-            None if self.is_known_store() => Some(Obstacle::MayKeepData),
+            None if self.is_known_store() || has_unknown_disk => Some(Obstacle::MayKeepData),
             None if !self.serves_users() && !shares_work => Some(Obstacle::MayRunOnce),
             found => found,
         }

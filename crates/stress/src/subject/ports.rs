@@ -19,7 +19,8 @@ const SCRAPED_WORDS: &str = "metric metrics exporter prom prometheus telemetry m
 const INTERNAL_WORDS: &str = "admin management mgmt status peer peers gossip memberlist raft \
     cluster election follower";
 const USER_WORDS: &str = "http https web www api grpc ui client";
-const API_WORDS: &str = "api backend gateway rest service svc";
+const API_WORDS: &str = "api backend rest service svc";
+const PROXY_WORDS: &str = "envoy gateway haproxy ingress kong proxy traefik varnish";
 /// Last words of the names of workloads that serve no requests.
 const BACKGROUND_ROLES: &str = "operator controller exporter worker workers consumer consumers";
 
@@ -64,7 +65,7 @@ fn number_of(value: &Value) -> Option<u16> {
     value.as_int()?.try_into().ok()
 }
 
-/// Returns whether a workload takes its work from the API server or a queue, and not from requests.
+/// Returns whether a workload takes its work from the API server, a queue or its node.
 fn works_in_background(input: &Input, workload: &Item) -> bool {
     let name = workload.name().trim_end_matches("-deployment").trim_end_matches("-manager");
     let role = name.rsplit('-').next().unwrap_or_default();
@@ -77,7 +78,11 @@ fn works_in_background(input: &Input, workload: &Item) -> bool {
                 input.webhooks.contains(&(service.key(), it.at("port").as_int().unwrap_or(0)))
             })
         });
-    extends_api || has_word(role, BACKGROUND_ROLES) && !has_word(name, "ingress gateway proxy")
+    let mut volumes = workload.pod_spec().at("volumes").items().iter();
+    let is_node_agent =
+        workload.resource == Resource::DAEMONSETS && volumes.any(|it| !it.at("hostPath").is_null());
+    let has_role = is_node_agent || has_word(role, BACKGROUND_ROLES);
+    extends_api || has_role && !has_word(name, PROXY_WORDS)
 }
 
 pub(super) fn is_tcp(port: &Value) -> bool {
@@ -286,13 +291,14 @@ impl Subject {
                 .any(|it| !it.at("hostPort").is_null() && is_for_users(it))
     }
 
-    /// Returns whether it seems to be an API, which often answers `GET /` with 404.
-    pub(crate) fn is_api(&self) -> bool {
+    /// Returns whether the real app may fail `GET /`, as an API, a proxy or a store often does.
+    pub(crate) fn may_lack_root_page(&self) -> bool {
         let image = self.server().1.at("image").text().rsplit('/').next().unwrap_or_default();
         let program = image.split([':', '@']).next().unwrap_or_default();
-        let is_named = [self.workload().name(), program].iter().any(|it| has_word(it, API_WORDS));
+        let is_named = |words| has_word(self.workload().name(), words) || has_word(program, words);
         let is_only_called = self.ports.first().is_some_and(|it| it.demand == Demand::Called);
-        !self.is_well_known() && (is_named || is_only_called || !self.serves_users())
+        let is_api = is_named(API_WORDS) || is_only_called || !self.serves_users();
+        is_named(PROXY_WORDS) || self.keeps_own_data() || is_api && !self.is_well_known()
     }
 
     /// Returns whether it is a well-known server with a protocol of its own, as a database is.
