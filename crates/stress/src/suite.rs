@@ -54,8 +54,7 @@ impl Suite {
     /// # Errors
     ///
     /// Fails if an option is invalid, or no workload is left to test.
-    pub fn new(mut repository: Repository, options: Options) -> Result<Self, Error> {
-        super::input::share_argo_apps(&mut repository.units);
+    pub fn new(repository: Repository, options: Options) -> Result<Self, Error> {
         let mut suite = Self {
             options: checked(options)?,
             units: Vec::new(),

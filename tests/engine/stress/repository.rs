@@ -259,3 +259,13 @@ fn a_workload_whose_budget_is_refused_is_not_tested() {
         assert!(report.at("notTested").to_json().contains(reason));
     }
 }
+
+#[test]
+fn an_overlay_gets_the_argo_application_that_names_its_folder() {
+    let app = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: shop}
+spec: {source: {path: web}, syncPolicy: {syncOptions: [Replace=true]}}";
+    let overlay = ("web/kustomization.yaml", "resources: [web.yaml]");
+    let dir = directory("argo-app", &[("web/web.yaml", STURDY), overlay, ("argo/app.yaml", app)]);
+    let (_, report) = quick(&dir, ".");
+    assert!(report.at("added").to_json().contains("Argo CD Application `shop`"));
+}

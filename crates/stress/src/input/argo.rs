@@ -1,6 +1,7 @@
 //! The Argo CD Application that deploys an object, and its sync options.
 
 use super::{Custom, Input, Item};
+use crate::Unit;
 use orrery_api::Value;
 use orrery_manifest::read;
 use orrery_view::stress::Source;
@@ -75,24 +76,27 @@ impl Input {
     }
 }
 
-/// Gives each unit the files of other units that hold only Argo's objects, among them its own
-/// Application.
-pub(crate) fn share_argo_apps(units: &mut [crate::Unit]) {
-    let sources = units.iter().flat_map(|it| &it.sources);
-    let files: Vec<Source> =
-        sources.filter(|it| it.text.contains("syncOptions")).cloned().collect();
-    for file in files {
-        let (documents, None) = read(&file.text) else { continue };
+impl Unit {
+    /// Adds a file that holds only Argo CD's objects to the units that its Applications deploy,
+    /// if they have sync options. Returns whether any unit got it.
+    pub fn share_argo_apps(units: &mut [Self], file: &Source) -> bool {
+        if !file.text.contains("syncOptions") {
+            return false;
+        }
+        let (documents, None) = read(&file.text) else { return false };
         let projects = documents.iter().filter(|it| it.value.at("kind").text() == "AppProject");
         let apps: Vec<_> = documents.iter().filter_map(|it| ArgoApp::of(&it.value)).collect();
         if apps.len() + projects.count() < documents.len() {
-            continue;
+            return false;
         }
+        let mut is_shared = false;
         for sources in units.iter_mut().map(|it| &mut it.sources) {
             let is_covered = sources.iter().any(|source| apps.iter().any(|it| it.covers(source)));
             if is_covered && sources.iter().all(|it| it.name != file.name) {
                 sources.push(Source::new(&file.name, &file.text));
+                is_shared = true;
             }
         }
+        is_shared
     }
 }

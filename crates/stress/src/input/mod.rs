@@ -44,7 +44,6 @@ use orrery_scenario::user_file;
 use orrery_sim::VecSet;
 use orrery_view::stress::Source;
 
-pub(crate) use argo::share_argo_apps;
 pub(crate) use custom::Custom;
 pub(crate) use dangling::Dangling;
 pub(crate) use install::make_room;

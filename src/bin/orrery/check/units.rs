@@ -58,7 +58,8 @@ pub(super) fn group(mut parts: Vec<Part>) -> (Vec<Unit>, Vec<String>) {
     if groups.is_empty() && !settings.is_empty() {
         groups.push(Group { name: settings[0].name.clone(), ..Group::default() });
     }
-    let unrelated = unused(&plain, &groups).iter().map(|it| it.name.clone()).collect();
+    let mut unrelated: Vec<String> =
+        unused(&plain, &groups).iter().map(|it| it.name.clone()).collect();
     let mut units: Vec<Unit> = Vec::new();
     for mut group in groups {
         let candidates = broken.iter().filter(|_| group.parts.values().all(|it| !it.is_broken));
@@ -76,6 +77,11 @@ pub(super) fn group(mut parts: Vec<Part>) -> (Vec<Unit>, Vec<String>) {
         let own = parts.iter().filter(|it| group.has(it));
         let sources = own.flat_map(|it| it.sources.clone()).collect();
         units.push(Unit { name: group.name, sources, companions: group.companions, refused });
+    }
+    for source in rest.iter().flat_map(|it| &it.sources) {
+        if Unit::share_argo_apps(&mut units, source) {
+            unrelated.retain(|it| *it != source.name);
+        }
     }
     (units, unrelated)
 }
