@@ -26,4 +26,7 @@ pub use emit::{to_pretty_yaml, to_yaml};
 pub use json::{JsonError, parse_json, parse_json_with_duplicates};
 pub use orrery_api::schema::descriptions;
 pub use position::{Duplicate, Entry, Pos, Span, SpanTree};
-pub use read::{BYTES_MAX, Document, SyntaxError, read, read_lossy, read_with_strict_booleans};
+pub use read::{
+    BYTES_MAX, Document, SyntaxError, read, read_as, read_lossy, read_with_strict_booleans,
+};
+pub use yaml::Dialect;

@@ -131,6 +131,11 @@ impl MapBuilder {
         self.entries.push(ParsedEntry { entry, value, merged: true });
     }
 
+    /// Lets the explicit entries override the merged ones, wherever the merge key is.
+    pub(super) fn prefer_explicit(&mut self) {
+        self.entries.shared_sort_by(|a, b| b.merged.cmp(&a.merged));
+    }
+
     /// Builds the map and appends repeated keys to `duplicates`.
     pub(super) fn finish(self, span: Span, duplicates: &mut Vec<Duplicate>) -> (Value, SpanTree) {
         let mut parsed = self.entries;

@@ -159,7 +159,7 @@ fn take_cached(previous: &mut VecDeque<CachedDocument>, lines: &str) -> Option<C
 impl CachedDocument {
     fn read(lines: &str) -> Self {
         let mut diagnostics = Vec::new();
-        check(lines, yaml::read(lines, 0, yaml::BooleanSyntax::Yaml11, &mut 0), &mut diagnostics);
+        check(lines, yaml::read(lines, 0, yaml::Dialect::KUBECTL, &mut 0), &mut diagnostics);
         Self { lines: lines.to_owned(), diagnostics }
     }
 }

@@ -8,7 +8,7 @@ use std::borrow::Cow;
 
 use super::json::{JsonError, Reader};
 use super::position::{Duplicate, Pos, Span, SpanTree};
-use super::yaml::{self, BooleanSyntax};
+use super::yaml::{self, BooleanSyntax, Dialect};
 use orrery_api::{Path, Value, bytes};
 
 /// The maximum input size in bytes, equal to the API server's request limit.
@@ -93,9 +93,15 @@ fn decoded(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// Parses like [`read`], but as kustomize does: unquoted `yes`, `on`, `y` and the like are strings.
+/// Parses like [`read`], but as in YAML 1.2: unquoted `yes`, `on`, `y` and the like are strings.
 pub fn read_with_strict_booleans(text: &str) -> (Vec<Document>, Option<SyntaxError>) {
-    collect(Documents { booleans: BooleanSyntax::Yaml12, ..Documents::new(&decoded(text)) })
+    read_as(text, Dialect { booleans: BooleanSyntax::Yaml12, ..Dialect::KUBECTL })
+}
+
+/// Parses like [`read`], but as another tool does.
+#[doc(hidden)]
+pub fn read_as(text: &str, dialect: Dialect) -> (Vec<Document>, Option<SyntaxError>) {
+    collect(Documents { dialect, ..Documents::new(&decoded(text)) })
 }
 
 fn collect(all: Documents<'_>) -> (Vec<Document>, Option<SyntaxError>) {
@@ -123,7 +129,7 @@ pub(super) struct Documents<'a> {
     mode: Mode<'a>,
     /// The number of lines before `text`.
     lines_before: u32,
-    booleans: BooleanSyntax,
+    dialect: Dialect,
     /// The bytes of the YAML scalars so far, with aliases expanded.
     expanded_bytes: usize,
 }
@@ -153,7 +159,7 @@ impl<'a> Documents<'a> {
         } else {
             Mode::Yaml { json_error: None }
         };
-        Self { text, mode, lines_before: 0, booleans: BooleanSyntax::Yaml11, expanded_bytes: 0 }
+        Self { text, mode, lines_before: 0, dialect: Dialect::KUBECTL, expanded_bytes: 0 }
     }
 
     /// Returns the next chunk, unparsed if it can be parsed independently.
@@ -221,7 +227,7 @@ impl<'a> Documents<'a> {
             (Ok(chunk), None) => Chunk::Unparsed(chunk, lines_before),
             (Err(error), json_error) => Chunk::Parsed(Err(json_error.unwrap_or(error))),
             (Ok(chunk), Some(error)) => Chunk::Parsed(
-                yaml::read(chunk, lines_before, self.booleans, &mut self.expanded_bytes)
+                yaml::read(chunk, lines_before, self.dialect, &mut self.expanded_bytes)
                     .map_err(|_| error),
             ),
         };
@@ -268,7 +274,7 @@ impl Iterator for Documents<'_> {
             let document = match self.next_chunk()? {
                 Chunk::Parsed(document) => document,
                 Chunk::Unparsed(text, lines_before) => {
-                    yaml::read(text, lines_before, self.booleans, &mut self.expanded_bytes)
+                    yaml::read(text, lines_before, self.dialect, &mut self.expanded_bytes)
                 }
             };
             if !document.as_ref().is_ok_and(Document::is_empty) {

@@ -4,7 +4,7 @@
 //! counted, so no input can expand without bound. Models gopkg.in/yaml.v2 parserc.go and decode.go,
 //! and sigs.k8s.io/yaml convertToJSONableObject.
 
-use super::BooleanSyntax;
+use super::Dialect;
 use super::node::{Anchor, ListNode, MapNode, Node, check_depth};
 use super::resolve::{self, Scalar};
 use super::scan::{Result, Scanner};
@@ -30,13 +30,13 @@ pub(super) struct Composed {
 pub(super) fn compose(
     text: &str,
     lines_before: u32,
-    booleans: BooleanSyntax,
+    dialect: Dialect,
     bytes: &mut usize,
 ) -> Result<Composed> {
     let mut composer = Composer {
         scanner: Scanner::new(text),
         lines_before,
-        booleans,
+        dialect,
         anchors: VecMap::new(),
         duplicates: Vec::new(),
         deferred_error: None,
@@ -57,7 +57,7 @@ pub(super) fn compose(
 pub(super) struct Composer<'a> {
     scanner: Scanner<'a>,
     pub(super) lines_before: u32,
-    booleans: BooleanSyntax,
+    pub(super) dialect: Dialect,
     anchors: VecMap<Str, Anchor>,
     pub(super) duplicates: Vec<Duplicate>,
     /// The first decoding error. It is deferred because upstream decodes only after parsing
@@ -258,7 +258,7 @@ impl Composer<'_> {
             };
         let scalar = match tag.as_deref() {
             None if style == Style::Quoted => Ok(Scalar::Text(text)),
-            None => Ok(resolve::plain_with(text, self.booleans)),
+            None => Ok(resolve::plain_with(text, self.dialect.booleans)),
             Some(tag) => resolve::tagged(tag, text),
         };
         let scalar = scalar.unwrap_or_else(|message| {

@@ -35,12 +35,33 @@ pub(super) enum BooleanSyntax {
     Yaml12,
 }
 
+/// What differs between the YAML readers of Kubernetes' tools.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+pub struct Dialect {
+    pub(super) booleans: BooleanSyntax,
+    /// True if a missing final newline is appended, which a block scalar at the end keeps.
+    pub(super) adds_newline: bool,
+    /// True if `<<` overrides the keys before it.
+    pub(super) merge_overrides: bool,
+}
+
+impl Dialect {
+    pub(super) const KUBECTL: Self = Self { adds_newline: true, ..Self::UNMARSHAL };
+    /// `Unmarshal` of sigs.k8s.io/yaml.
+    pub const UNMARSHAL: Self =
+        Self { booleans: BooleanSyntax::Yaml11, adds_newline: false, merge_overrides: true };
+    /// kustomize's reader of resources.
+    pub const KYAML: Self =
+        Self { booleans: BooleanSyntax::Yaml12, adds_newline: false, merge_overrides: false };
+}
+
 /// Parses the first document of `text`, which starts after `lines_before` lines. `bytes` counts the
 /// expanded size of the documents of one input.
 pub(super) fn read(
     text: &str,
     lines_before: u32,
-    booleans: BooleanSyntax,
+    dialect: Dialect,
     bytes: &mut usize,
 ) -> Result<Document, SyntaxError> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
@@ -50,13 +71,12 @@ pub(super) fn read(
         SyntaxError { at, message, problem: problem.text }
     };
     check_characters(text).map_err(to_syntax_error)?;
-    // kubectl's reader appends a final newline if it is missing.
-    let terminated = match text.ends_with('\n') {
+    let terminated = match !dialect.adds_newline || text.ends_with('\n') {
         true => Cow::Borrowed(text),
         false => Cow::Owned([text, "\n"].concat()),
     };
     let composed =
-        compose::compose(&terminated, lines_before, booleans, bytes).map_err(to_syntax_error)?;
+        compose::compose(&terminated, lines_before, dialect, bytes).map_err(to_syntax_error)?;
     Ok(Document {
         value: composed.value,
         spot: composed.span_tree,

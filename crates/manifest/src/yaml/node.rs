@@ -96,7 +96,7 @@ impl MapNode {
     }
 
     /// Merges one map, or a list of maps in which earlier ones take precedence. The entries get the
-    /// span of the `<<`. As in go-yaml v2, they also override earlier explicit entries.
+    /// span of the `<<`.
     fn merge(&mut self, composer: &mut Composer, value: &Value, key: &SpanTree, at: Mark) {
         let sources = match value {
             Value::List(items) => items.iter().rev().collect::<Vec<_>>(),
@@ -114,7 +114,10 @@ impl MapNode {
         }
     }
 
-    pub(super) fn finish(self, composer: &mut Composer, end: Mark) -> Node {
+    pub(super) fn finish(mut self, composer: &mut Composer, end: Mark) -> Node {
+        if !composer.dialect.merge_overrides {
+            self.map.prefer_explicit();
+        }
         let span = self.from.span(end, composer.lines_before);
         let (value, span_tree) = self.map.finish(span, &mut composer.duplicates);
         Node {
