@@ -5,7 +5,7 @@
 pub(crate) use crate::chart_files::ChartFiles;
 use crate::chart_files::{read_archive, read_dir};
 use crate::command::Invocation;
-use crate::{repo, semver, values};
+use crate::{imports, repo, semver, values};
 use orrery_api::{Fields, Str, Value, base64, quote};
 use orrery_cli_runtime::files::Files;
 use orrery_sim::budget::Budget;
@@ -254,7 +254,7 @@ impl Chart {
     pub(crate) fn process_dependencies(&mut self, given: &Value) -> Result<(), String> {
         let tags = values::coalesce(self, given, false)?.at("tags").clone();
         self.choose_subcharts(given, &tags, &mut Budget::default())?;
-        self.import_values()
+        self.import_values(&mut Budget::default())
     }
 
     fn choose_subcharts(
@@ -299,32 +299,19 @@ impl Chart {
         Ok(())
     }
 
-    fn import_values(&mut self) -> Result<(), String> {
-        self.subcharts.iter_mut().try_for_each(Self::import_values)?;
+    fn import_values(&mut self, budget: &mut Budget) -> Result<(), String> {
+        self.subcharts.iter_mut().try_for_each(|it| it.import_values(budget))?;
         if self.dependencies().is_empty() {
             return Ok(());
         }
-        let mut all = values::coalesce(self, &Value::Null, true)?;
-        for dependency in self.dependencies() {
-            for import in dependency.at("import-values").items() {
-                let (child, parent) = match import {
-                    Value::Str(name) => (format!("exports.{name}"), "."),
-                    _ => (import.at("child").text().into(), import.at("parent").text()),
-                };
-                let mut imported = values::at_dotted(all.at(alias(dependency)), &child).clone();
-                for (depth, key) in parent.rsplit('.').filter(|key| !key.is_empty()).enumerate() {
-                    orrery_sim::budget::check_depth(depth).map_err(|limit| limit.to_string())?;
-                    imported = Value::map([(key, imported)]);
-                }
-                values::fill(&mut all, &imported, true);
-            }
-        }
-        self.values = all;
+        let all = values::coalesce(self, &Value::Null, true)?;
+        self.values = imports::apply(all, self.dependencies(), budget)
+            .map_err(|limit| format!("import-values of {}: {limit}", self.name()))?;
         Ok(())
     }
 }
 
 /// Returns the name under which a dependency is rendered.
-fn alias(dependency: &Value) -> &str {
+pub(crate) fn alias(dependency: &Value) -> &str {
     dependency.at("alias").as_str().unwrap_or(dependency.at("name").text())
 }

@@ -11,6 +11,7 @@ mod chart_files;
 mod command;
 mod deploy;
 mod engine;
+mod imports;
 mod inspect;
 mod kube;
 mod lint;

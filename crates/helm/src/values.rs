@@ -62,7 +62,10 @@ pub(crate) fn parse_documents(text: &str) -> Result<Vec<Value>, String> {
 
 /// Parses the first document of a YAML text.
 pub(crate) fn parse_yaml(text: &str) -> Result<Value, String> {
-    Ok(parse_documents(text)?.into_iter().next().unwrap_or_default())
+    match manifest::read_as(text, manifest::Dialect::UNMARSHAL) {
+        (documents, None) => Ok(documents.into_iter().next().unwrap_or_default().value),
+        (_, Some(error)) => Err(error.message),
+    }
 }
 
 pub(crate) fn parse_json(text: &str) -> Result<Value, String> {

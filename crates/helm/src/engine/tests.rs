@@ -59,6 +59,11 @@ fn subcharts_get_aliases_globals_and_conditions() {
 }
 
 #[test]
+fn from_yaml_adds_no_newline() {
+    check(r#"{{ dict "a" "b\n" | toYaml | fromYaml | toJson }}"#, r#"{"a":"b"}"#);
+}
+
+#[test]
 fn functions_match_sprig() {
     check(
         "{{ .Values.big }} {{ int .Values.big }} {{ toYaml .Values.big }}",
