@@ -108,6 +108,9 @@ fn walk(
             {
                 *field = Fields::new().into();
             }
+            if name != first && field.is_null() {
+                field.make_list();
+            }
             walk(field, rest, create_kind, change)
         }
         _ => Err("expected sequence or mapping node".to_owned()),

@@ -4,7 +4,7 @@
 
 use std::fmt;
 
-use orrery_api::{Resource, Str, Value};
+use orrery_api::{Str, Value};
 
 /// A group, version and kind. In a selector, an empty part matches anything.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -47,9 +47,32 @@ impl Gvk {
         Self { group, version, kind }
     }
 
-    pub(super) fn api_version(&self) -> String {
-        let slash = if self.group.is_empty() { "" } else { "/" };
-        format!("{}{slash}{}", self.group, self.version)
+    /// Returns whether kustomize knows the kind as cluster-scoped. Its schema is that of
+    /// Kubernetes v1.21, so it gives a newer kind a namespace.
+    fn is_cluster_scoped(&self) -> bool {
+        let kinds: &[&str] = match (self.group.as_str(), self.version.as_str()) {
+            ("", "v1") => &["ComponentStatus", "Namespace", "Node", "PersistentVolume"],
+            ("flowcontrol.apiserver.k8s.io", "v1beta1") => {
+                &["FlowSchema", "PriorityLevelConfiguration"]
+            }
+            ("policy", "v1beta1") => &["PodSecurityPolicy"],
+            (group, "v1" | "v1beta1") => match group {
+                "admissionregistration.k8s.io" => {
+                    &["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"]
+                }
+                "apiextensions.k8s.io" => &["CustomResourceDefinition"],
+                "apiregistration.k8s.io" => &["APIService"],
+                "certificates.k8s.io" => &["CertificateSigningRequest"],
+                "networking.k8s.io" => &["IngressClass"],
+                "node.k8s.io" => &["RuntimeClass"],
+                "rbac.authorization.k8s.io" => &["ClusterRole", "ClusterRoleBinding"],
+                "scheduling.k8s.io" => &["PriorityClass"],
+                "storage.k8s.io" => &["CSIDriver", "CSINode", "StorageClass", "VolumeAttachment"],
+                _ => &[],
+            },
+            _ => &[],
+        };
+        kinds.contains(&self.kind.as_str())
     }
 
     /// Returns whether `selector` matches this GVK.
@@ -75,12 +98,10 @@ impl ResId {
     /// Returns the ID of an object.
     pub(super) fn of(value: &Value) -> Self {
         let (gvk, meta) = (Gvk::of(value), value.at("metadata"));
-        // kustomize still knows the beta versions that Kubernetes has removed.
-        let builtin = Resource::of_kind(gvk.api_version().trim_end_matches("beta1"), &gvk.kind);
         Self {
             name: meta.at("name").text().into(),
             namespace: meta.at("namespace").text().into(),
-            is_cluster_scoped: builtin.is_some_and(|resource| !resource.info().namespaced),
+            is_cluster_scoped: gvk.is_cluster_scoped(),
             gvk,
         }
     }

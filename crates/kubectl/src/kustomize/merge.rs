@@ -11,19 +11,22 @@ use orrery_api::schema::{ListType, Merge, Ty, Type};
 use orrery_api::{Fields, Resource, Str, Value};
 use orrery_sim::SharedSort;
 
-const DIRECTIVE: &str = "$patch";
+pub(super) const DIRECTIVE: &str = "$patch";
 /// Maximum length of a merged list, because merging takes quadratic time.
 const MAX_LIST_ITEMS: usize = 1000;
 
 /// Applies `patch` to `object`. Returns `None` if the patch deletes the object.
 pub(super) fn apply(object: &Value, patch: &Value) -> Result<Option<Value>, String> {
-    let text = |field: &str| object.at(field).text();
-    let builtin = Resource::of_kind(text("apiVersion"), text("kind"));
-    let shape = builtin.map_or(Shape::Unknown, |resource| Shape::Struct(resource.ty()));
-    walk(Some(object), Some(patch), shape, None)
+    walk(Some(object), Some(patch), Schema::of(object))
 }
 
 /// The schema of a value, as far as it is known.
+#[derive(Clone, Copy)]
+pub(super) struct Schema {
+    shape: Shape,
+    merge: Option<&'static Merge>,
+}
+
 #[derive(Clone, Copy)]
 enum Shape {
     Struct(&'static Type),
@@ -38,22 +41,43 @@ impl Shape {
             ty => Self::Other(ty),
         }
     }
+}
 
-    fn field(self, name: &str) -> (Self, Option<&'static Merge>) {
-        match self {
-            Self::Struct(ty) => ty
-                .field(name)
-                .map_or((Self::Unknown, None), |field| (Self::of(&field.ty), Some(&field.merge))),
-            Self::Other(Ty::Map(of)) => (Self::of(of), None),
-            _ => (Self::Unknown, None),
+impl Schema {
+    const UNKNOWN: Self = Self { shape: Shape::Unknown, merge: None };
+
+    pub(super) fn of(object: &Value) -> Self {
+        let builtin = Resource::of_kind(object.at("apiVersion").text(), object.at("kind").text());
+        builtin.map_or(Self::UNKNOWN, |it| Self { shape: Shape::Struct(it.ty()), merge: None })
+    }
+
+    pub(super) fn field(self, name: &str) -> Self {
+        match self.shape {
+            Shape::Struct(ty) => match ty.field(name) {
+                Some(field) => Self { shape: Shape::of(&field.ty), merge: Some(&field.merge) },
+                None => Self::UNKNOWN,
+            },
+            Shape::Other(Ty::Map(of)) => Self { shape: Shape::of(of), merge: None },
+            _ => Self::UNKNOWN,
         }
     }
 
-    fn item(self) -> Self {
-        match self {
-            Self::Other(Ty::List(of)) => Self::of(of),
-            _ => Self::Unknown,
+    pub(super) fn item(self) -> Self {
+        match self.shape {
+            Shape::Other(Ty::List(of)) => Self { shape: Shape::of(of), merge: None },
+            _ => Self::UNKNOWN,
         }
+    }
+
+    /// Returns a list's merge keys: empty for scalars, and `None` if a patch replaces the list.
+    pub(super) fn merge_keys(self) -> Option<Vec<&'static str>> {
+        let merge = self.merge?;
+        let key = merge.patch_key?;
+        Some(match &merge.list {
+            ListType::Map(keys) => keys.clone(),
+            _ if key.is_empty() => Vec::new(),
+            _ => vec![key],
+        })
     }
 }
 
@@ -101,8 +125,7 @@ impl Directive {
 fn walk(
     old: Option<&Value>,
     patch: Option<&Value>,
-    shape: Shape,
-    merge: Option<&'static Merge>,
+    schema: Schema,
 ) -> Result<Option<Value>, String> {
     let is_non_null = |value: &&Value| !value.is_null();
     let (old_value, patch_value) = (old.filter(is_non_null), patch.filter(is_non_null));
@@ -115,12 +138,12 @@ fn walk(
     match all().next() {
         Some(Value::Map(_)) => {
             expect_kind("MappingNode", |value| matches!(value, Value::Map(_)))?;
-            merge_maps(old, patch, shape)
+            merge_maps(old, patch, schema)
         }
         Some(Value::List(_)) => {
             expect_kind("SequenceNode", |value| matches!(value, Value::List(_)))?;
-            match merge.and_then(|merge| Some((merge, merge.patch_key?))) {
-                Some((merge, key)) => merge_lists(old, patch, shape.item(), &keys(merge, key)),
+            match schema.merge_keys() {
+                Some(keys) => merge_lists(old, patch, schema.item(), &keys),
                 None => Ok(patch.or(old).filter(is_non_null).cloned()),
             }
         }
@@ -159,7 +182,7 @@ fn apply_directive(
 fn merge_maps(
     old: Option<&Value>,
     patch: Option<&Value>,
-    shape: Shape,
+    schema: Schema,
 ) -> Result<Option<Value>, String> {
     let Some((mut merged, patch)) = apply_directive(old, patch)? else { return Ok(None) };
     let mut names: Vec<Str> = [&merged, &patch]
@@ -172,9 +195,8 @@ fn merge_maps(
     let field =
         |value: &Value, name: &str| value.as_map().and_then(|fields| fields.get(name).cloned());
     for name in names {
-        let (inner, merge) = shape.field(&name);
         let (existing, new) = (field(&merged, &name), field(&patch, &name));
-        match walk(existing.as_ref(), new.as_ref(), inner, merge)? {
+        match walk(existing.as_ref(), new.as_ref(), schema.field(&name))? {
             Some(value) => *merged.entry(&name) = value,
             None => _ = merged.make_map().remove(&name),
         }
@@ -182,19 +204,10 @@ fn merge_maps(
     Ok(Some(merged))
 }
 
-/// Returns a list's merge keys; empty for a list of scalars.
-fn keys(merge: &Merge, key: &'static str) -> Vec<&'static str> {
-    match &merge.list {
-        ListType::Map(keys) => keys.clone(),
-        _ if key.is_empty() => Vec::new(),
-        _ => vec![key],
-    }
-}
-
 fn merge_lists(
     old: Option<&Value>,
     patch: Option<&Value>,
-    shape: Shape,
+    schema: Schema,
     keys: &[&'static str],
 ) -> Result<Option<Value>, String> {
     let Some((base, patch)) = apply_directive(old, patch)? else { return Ok(None) };
@@ -229,8 +242,7 @@ fn merge_lists(
         let values: Vec<Str> = used.iter().map(|at| values[*at].clone()).collect();
         let (existing, new) =
             (find_item(&base, &keys, &values), find_item(patch.items(), &keys, &values));
-        let item =
-            walk(existing.map(|at| &base[at]), new.map(|at| &patch.items()[at]), shape, None)?;
+        let item = walk(existing.map(|at| &base[at]), new.map(|at| &patch.items()[at]), schema)?;
         let Some(mut item) = item.filter(|item| !is_empty_item(item)) else {
             set_item(&mut base, &keys, &values, None);
             continue;

@@ -23,7 +23,10 @@ mod references;
 mod replacements;
 mod resmap;
 mod resource;
+mod style;
 mod target;
+#[cfg(test)]
+mod tests;
 mod variables;
 
 use loader::Loader;

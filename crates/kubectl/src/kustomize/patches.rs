@@ -126,7 +126,7 @@ fn operations(text: &str) -> Result<Value, String> {
     let value = if text.starts_with('[') {
         manifest::parse_json(text).map_err(|error| error.message)?
     } else {
-        let (documents, error) = manifest::read(text);
+        let (documents, error) = manifest::read_as(text, manifest::Dialect::UNMARSHAL);
         match (documents.into_iter().next(), error) {
             (_, Some(error)) => return Err(resource::yaml_error_message(&error).to_owned()),
             (document, None) => document.map(|document| document.value).unwrap_or_default(),
@@ -223,6 +223,7 @@ impl Patch {
             // Upstream's internal annotations make this map exist, so patches can rely on it.
             resource.value.entry_path(&path).make_map();
         }
+        resource.styles.marshal(&mut resource.value);
         resource.value =
             patch::apply_json(&resource.value, operations).map_err(|e| e.to_string())?;
         Ok(())
@@ -244,6 +245,8 @@ impl Patch {
                 if allow_name_change || allow_kind_change {
                     resource.store_previous_id();
                 }
+                let schema = merge::Schema::of(&resource.value);
+                resource.styles.merge(&mut resource.value, Some(&patch.styles), schema);
                 let mut patch = patch.value.clone();
                 *patch.entry("apiVersion") = resource.value.at("apiVersion").clone();
                 let Some(mut merged) = merge::apply(&resource.value, &patch)? else { continue };

@@ -52,7 +52,7 @@ pub(super) fn fix_name_references(
 ) -> Result<(), String> {
     let names: Vec<ResourceNames> = resources.0.iter().map(ResourceNames::of).collect();
     for (at, referrer) in names.iter().enumerate() {
-        let referable = referable(&resources.0[at].value, referrer, &names);
+        let referable = referable(&resources.0[at].value, referrer, &names)?;
         for (target, specs) in &config.references {
             let applies = |spec: &&FieldSpec| referrer.original.gvk.is_selected_by(&spec.gvk);
             for spec in specs.iter().filter(applies) {
@@ -85,14 +85,17 @@ fn referable<'a>(
     value: &Value,
     referrer: &ResourceNames,
     names: &'a [ResourceNames],
-) -> Vec<&'a ResourceNames> {
+) -> Result<Vec<&'a ResourceNames>, String> {
     let subjects = match referrer.current.gvk.kind.as_str() {
         "RoleBinding" => value.at("subjects").items(),
         _ => &[],
     };
     let accounts = subjects.iter().filter(|subject| subject.at("kind").text() == "ServiceAccount");
-    let subject_namespaces: Vec<&str> =
-        accounts.map(|subject| subject.at("namespace").text()).collect();
+    let namespaces = accounts.filter_map(|subject| subject.as_map()?.get("namespace"));
+    let Some(subject_namespaces) = namespaces.map(Value::as_str).collect::<Option<Vec<_>>>() else {
+        let id = &referrer.current;
+        return Err(format!("Invalid Input: namespace is blank for resource \"{id}\""));
+    };
     let is_referable = |other: &&ResourceNames| {
         referrer.current.is_cluster_scoped
             || other.current.is_cluster_scoped
@@ -100,7 +103,7 @@ fn referable<'a>(
             || subject_namespaces.contains(&other.current.namespace.as_str())
                 && !other.current.namespace.is_empty()
     };
-    names.iter().filter(is_referable).collect()
+    Ok(names.iter().filter(is_referable).collect())
 }
 
 /// The context for resolving the name references in one field of a resource.

@@ -4,7 +4,8 @@
 //! them at the end; here it is held in separate fields.
 
 use super::id::ResId;
-use orrery_api::{Fields, Str, Value};
+use super::style::{SourceText, Styles};
+use orrery_api::{Fields, Step, Str, Value};
 use orrery_manifest as manifest;
 
 /// An object and its build metadata.
@@ -12,6 +13,7 @@ use orrery_manifest as manifest;
 pub(super) struct Resource {
     /// The manifest.
     pub value: Value,
+    pub styles: Styles,
     /// Its previous IDs, oldest first.
     previous: Vec<ResId>,
     /// The name prefixes and the name suffixes applied so far.
@@ -121,10 +123,13 @@ impl Resource {
             ));
         }
         let annotations = self.value.at_path(&["metadata", "annotations"]);
-        let text = |(key, value): (&Str, &Value)| (key.clone(), Value::from(scalar(value)));
+        let text = |(key, value): (&Str, &Value)| {
+            (key.clone(), self.styles.take_annotation(key, value).into())
+        };
         let annotations: Fields =
             annotations.as_map().into_iter().flat_map(Fields::iter).map(text).collect();
         self.set(&["metadata", "annotations"], annotations.into());
+        self.styles.marshal(&mut self.value);
         Ok(self.value)
     }
 }
@@ -147,18 +152,21 @@ fn merged(old: &Value, new: &Value) -> Value {
 /// Parses the objects in `text`. Items of Lists come after all other objects. Models
 /// SliceFromBytes.
 pub(super) fn read(text: &str) -> Result<Vec<Resource>, String> {
-    let (mut documents, error) = manifest::read_with_strict_booleans(text);
+    let (mut documents, error) = manifest::read_as(text, manifest::Dialect::KYAML);
     // kustomize looks for `---` before it decodes.
-    if orrery_api::bytes::from_utf16(text).is_some() {
+    let decoded = orrery_api::bytes::from_utf16(text);
+    if decoded.is_some() {
         documents.truncate(1);
     }
     if let Some(error) = error {
         return Err(format!("MalformedYAMLError: {}", yaml_error_message(&error)));
     }
+    let source = SourceText::new(decoded.as_deref().unwrap_or(text));
     let mut queue: Vec<Value> = documents.iter().map(|it| it.value.clone()).collect();
     let (mut resources, mut next) = (Vec::new(), 0);
     while let Some(value) = queue.get(next).cloned() {
         let duplicate = documents.get(next).and_then(repeated_key);
+        let index = next;
         next += 1;
         if matches!(&value, Value::Null) || value.as_map().is_some_and(Fields::is_empty) {
             continue;
@@ -169,7 +177,10 @@ pub(super) fn read(text: &str) -> Result<Vec<Resource>, String> {
         }
         let is_list = value.at("kind").text().ends_with("List");
         match value.as_map().and_then(|fields| fields.get("items")).filter(|_| is_list) {
-            None => resources.push(Resource { duplicate, ..value.into() }),
+            None => {
+                let styles = styles(&source, &documents, index, &value);
+                resources.push(Resource { styles, duplicate, ..value.into() });
+            }
             Some(Value::List(items)) => queue.extend(items.iter().cloned()),
             Some(Value::Null) => {}
             Some(_) => {
@@ -179,6 +190,25 @@ pub(super) fn read(text: &str) -> Result<Vec<Resource>, String> {
         }
     }
     Ok(resources)
+}
+
+/// Returns the styles of the object at `index`, where the items of Lists follow the documents.
+/// Upstream converts those items to JSON, unless a `List` is the only document.
+fn styles(
+    source: &SourceText,
+    documents: &[manifest::Document],
+    index: usize,
+    object: &Value,
+) -> Styles {
+    if let Some(document) = documents.get(index) {
+        return source.styles(document, &[], object);
+    }
+    match documents {
+        [list] if list.value.at("kind").text() == "List" => {
+            source.styles(list, &[Step::Key("items".into()), Step::Index(index - 1)], object)
+        }
+        _ => Styles::json(),
+    }
 }
 
 /// Returns a repeated key outside the annotations, which upstream writes anew.

@@ -74,6 +74,9 @@ impl KustomizeBuilder<'_> {
         let kustomization = self.load(loader)?;
         let Accumulator { mut resources, config, variables } =
             self.accumulate(loader, &kustomization, Accumulator::default())?;
+        for resource in resources.0.iter_mut().filter(|it| it.needs_hash_suffix) {
+            resource.styles.marshal(&mut resource.value);
+        }
         names::add_hashes(&mut resources);
         references::fix_name_references(&mut resources, &config)?;
         self.warnings.extend(variables::resolve(&mut resources, &config, &variables)?);
@@ -100,7 +103,7 @@ impl KustomizeBuilder<'_> {
             return Err(format!("Found multiple kustomization files under: {}\n", loader.root));
         }
         let invalid = |reason: &str| format!("invalid Kustomization: {reason}");
-        let (documents, error) = manifest::read(&text);
+        let (documents, error) = manifest::read_as(&text, manifest::Dialect::UNMARSHAL);
         let value = match (documents.into_iter().next(), error) {
             (None, Some(error)) => return Err(invalid(resource::yaml_error_message(&error))),
             (document, _) => document.map(|document| document.value).unwrap_or_default(),
