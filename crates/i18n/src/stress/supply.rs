@@ -5,8 +5,8 @@ crate::texts! {
     image(image: &str) =
         "A stand-in for the image `{image}`, which your pipeline or registry is assumed to provide.",
         "`{image}` 이미지는 파이프라인이나 레지스트리가 제공한다고 가정하고 더미로 대체했습니다.";
-    MASKED_VARIABLES = "Placeholders for variables and arguments that may be passwords.",
-        "비밀번호일 수 있는 변수와 인자의 값을 더미로 바꿨습니다.";
+    MASKED_VARIABLES = "Placeholders for values that may be passwords.",
+        "비밀번호일 수 있는 값을 더미로 바꿨습니다.";
     implied_namespace(namespace: &str) =
         "The namespace `{namespace}` for objects that name none, because an Ingress or a route is there. Its rules work only if you deploy to that namespace, as with `-n {namespace}`.",
         "인그레스나 라우트가 `{namespace}` 네임스페이스에 있어, 네임스페이스를 지정하지 않은 오브젝트도 그곳에 배포했습니다. 실제로도 `-n {namespace}` 옵션 등으로 같은 곳에 배포해야 규칙이 동작합니다.";
