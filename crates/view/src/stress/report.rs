@@ -1,6 +1,7 @@
 //! The results of a stress test, worded in one language. Names stand between backticks.
 //!
-//! Invariant: only [`Proposal::edited`], which is the user's own file, can hold a Secret's value.
+//! Invariant: only [`Proposal::edited`] and [`StepFile::text`], which are the user's own files,
+//! can hold a Secret's value.
 
 use std::time::Duration;
 
@@ -162,6 +163,9 @@ pub struct Finding {
     pub line: u32,
     /// Whether the line is one of Helm's or kustomize's output.
     pub is_rendered: bool,
+    /// What the tested change does to that field, in one sentence; it may be empty.
+    #[serde(default)]
+    pub changed: String,
     /// The cause in a few words.
     pub title: String,
     /// How the cause leads to the failures.
@@ -214,6 +218,36 @@ pub struct Proposal {
     pub cost: String,
     /// What still fails with it.
     pub remains: String,
+    /// The releases that lead from the old version to the new one, if one edit does not do.
+    /// [`Self::diff`] and [`Self::edited`] are empty then.
+    #[serde(default)]
+    pub steps: Vec<ProposalStep>,
+}
+
+/// One release of a change that is made in steps. Its rollout ends before the next step.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ProposalStep {
+    /// The step in one sentence.
+    pub summary: String,
+    /// A command to run once the files are written, before they are applied; it may be empty.
+    pub command: String,
+    /// Each file that differs from the step before or from the new version.
+    pub files: Vec<StepFile>,
+}
+
+/// A file as one step releases it.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct StepFile {
+    /// Its path.
+    pub name: String,
+    /// The whole file.
+    pub text: String,
+    /// Whether the text is Helm's or kustomize's output, which must not replace the file.
+    pub is_rendered: bool,
+    /// The lines that differ from the step before.
+    pub diff: Vec<DiffLine>,
 }
 
 /// How far a test has come.
