@@ -7,6 +7,6 @@ mod report;
 pub use options::{Disruption, Options, Range, Sigterm, Source};
 pub use recipe::{Recipe, Tool};
 pub use report::{
-    DiffLine, Finding, Mark, Progress, Proposal, ProposalStep, Report, Row, RowState, Run, RunId,
-    Severity, StepFile,
+    ChangeSummary, DiffLine, Finding, Mark, Progress, Proposal, ProposalStep, Report, Row,
+    RowState, Run, RunId, Severity, StepFile,
 };

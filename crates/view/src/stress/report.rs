@@ -176,6 +176,9 @@ pub struct Finding {
     pub drawn: String,
     /// Whether the options accept it, so that it does not count.
     pub is_accepted: bool,
+    /// Whether the old version has it too, in a milder form.
+    #[serde(default)]
+    pub is_worse: bool,
     /// A change that helped when it was tested.
     pub proposal: Option<Proposal>,
     /// What to do, or why there is no proposal; empty if there is one.
@@ -264,6 +267,22 @@ pub struct Progress {
     pub is_finished: bool,
 }
 
+/// What the test of a change does not count. Findings are named as `CAUSE:WORKLOAD`.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ChangeSummary {
+    /// The findings of the new version that are no worse than in the old one.
+    pub old: Vec<String>,
+    /// The findings that only the old version has.
+    pub fixed: Vec<String>,
+    /// The number of units whose objects are the same in both versions.
+    pub unchanged_units: u32,
+    /// The number of workloads in the other units that the change does not touch.
+    pub untouched_workloads: u32,
+    /// All of that, on one line.
+    pub summary: String,
+}
+
 /// The results of a test so far.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -282,6 +301,9 @@ pub struct Report {
     pub rows: Vec<Row>,
     /// The findings, accepted ones included, the most severe first.
     pub findings: Vec<Finding>,
+    /// `None` unless a change was tested. Then `findings` has only what is new or worse.
+    #[serde(default)]
+    pub change: Option<ChangeSummary>,
     /// The whole workloads and units that could not be tested, each with the reason.
     #[serde(default)]
     pub not_tested: Vec<String>,
