@@ -27,6 +27,15 @@ macro_rules! causes {
 
 // Of two causes with as many runs in a row, the earlier one is the row's main cause.
 causes! {
+    ApplyRefused = "apply-refused", transition::APPLY_REFUSED;
+    WorkloadReplaced = "workload-replaced", transition::WORKLOAD_REPLACED;
+    SelectorChanged = "selector-changed", transition::SELECTOR_CHANGED;
+    PortMoved = "port-moved", transition::PORT_MOVED;
+    AddressRemoved = "address-removed", transition::ADDRESS_REMOVED;
+    DataLost = "data-lost", transition::DATA_LOST;
+    PodsLost = "pods-lost", transition::PODS_LOST;
+    BreaksLater = "breaks-later", transition::BREAKS_LATER;
+    ChangeFails = "change-fails", transition::CHANGE_FAILS;
     SelectsNoPod = "selects-no-pod", SELECTS_NO_POD;
     SelectsOtherPods = "selects-other-pods", SELECTS_OTHER_PODS;
     BrokenRoute = "broken-route", BROKEN_ROUTE;
@@ -65,6 +74,15 @@ impl Cause {
     /// Explains the cause. `lag` is the longest time that the nodes take to learn of a change.
     pub(crate) fn explanation(self, workload: &str, lag: &str) -> Message {
         match self {
+            Self::ApplyRefused => texts::transition::apply_refused(workload),
+            Self::WorkloadReplaced => texts::transition::workload_replaced(workload),
+            Self::SelectorChanged => texts::transition::selector_changed(workload),
+            Self::PortMoved => texts::transition::port_moved(workload),
+            Self::AddressRemoved => texts::transition::address_removed(workload),
+            Self::DataLost => texts::transition::data_lost(workload),
+            Self::PodsLost => texts::transition::pods_lost(workload),
+            Self::BreaksLater => texts::transition::breaks_later(workload),
+            Self::ChangeFails => texts::transition::change_fails(workload),
             Self::SelectsNoPod => texts::selects_no_pod(workload),
             Self::SelectsOtherPods => texts::selects_other_pods(workload),
             Self::BrokenRoute => texts::broken_route(workload),

@@ -10,6 +10,7 @@ pub mod release;
 mod report;
 mod repository;
 pub mod supply;
+pub mod transition;
 
 use std::time::Duration;
 
@@ -22,7 +23,7 @@ pub use repository::*;
 
 /// Returns the title of a disruption, and what it does.
 pub const fn disruption(disruption: Disruption) -> [Texts; 2] {
-    const ALL: [[Texts; 2]; 7] = [
+    const ALL: [[Texts; 2]; 10] = [
         [["Rolling update", "롤링 업데이트"], ["to a version that works", "정상 버전으로 교체"]],
         [["Broken release", "결함 있는 릴리스"], ["answers with 500", "500으로 응답"]],
         [["Drain", "드레인"], ["each node in turn", "노드를 하나씩 차례로"]],
@@ -30,6 +31,12 @@ pub const fn disruption(disruption: Disruption) -> [Texts; 2] {
         [["Loss of a zone", "영역 장애"], ["one with a replica", "레플리카가 있는 영역 1곳"]],
         [["Container crash", "컨테이너 크래시"], ["one pod, once", "파드 1개, 한 번"]],
         [["Traffic spike", "트래픽 급증"], ["10x for a minute", "1분 동안 10배"]],
+        [
+            ["The change", "변경 적용"],
+            ["from the old version to the new", "이전 버전에서 새 버전으로"],
+        ],
+        [["Restart", "재시작"], ["new pods after the change", "변경 후 파드 교체"]],
+        [["Rollback", "롤백"], ["back to the old version", "이전 버전으로 복귀"]],
     ];
     ALL[disruption as usize]
 }

@@ -57,10 +57,16 @@ pub enum Disruption {
     Crash,
     /// Ten times the requests arrive for a minute.
     Spike,
+    /// The old version is replaced by the new one.
+    Change,
+    /// The pods are replaced once more after that change.
+    Restart,
+    /// The old version is applied again after that change.
+    Rollback,
 }
 
 impl Disruption {
-    /// Every disruption, in the order of a report.
+    /// Every disruption of a single version, in the order of a report.
     pub const ALL: [Self; 7] = [
         Self::RollingUpdate,
         Self::BrokenRelease,
@@ -70,11 +76,28 @@ impl Disruption {
         Self::Crash,
         Self::Spike,
     ];
+    /// The disruptions that need two versions, in the order of a report.
+    pub const OF_CHANGE: [Self; 3] = [Self::Change, Self::Restart, Self::Rollback];
+
+    /// Returns whether it needs two versions.
+    pub const fn is_of_change(self) -> bool {
+        matches!(self, Self::Change | Self::Restart | Self::Rollback)
+    }
 
     /// Returns its name in flags and in JSON.
     pub const fn name(self) -> &'static str {
-        ["rolling-update", "broken-release", "drain", "node-loss", "zone-loss", "crash", "spike"]
-            [self as usize]
+        match self {
+            Self::RollingUpdate => "rolling-update",
+            Self::BrokenRelease => "broken-release",
+            Self::Drain => "drain",
+            Self::NodeLoss => "node-loss",
+            Self::ZoneLoss => "zone-loss",
+            Self::Crash => "crash",
+            Self::Spike => "spike",
+            Self::Change => "change",
+            Self::Restart => "restart",
+            Self::Rollback => "rollback",
+        }
     }
 }
 
@@ -166,6 +189,13 @@ pub struct Options {
     pub sigterm: Vec<Sigterm>,
     /// The time that the nodes' rules take to follow the endpoints, beyond kube-proxy's own.
     pub delay: Range,
+    /// Whether a change deletes the objects that only the old version has. Helm always does.
+    #[serde(default = "prunes_by_default")]
+    pub prunes: bool,
+}
+
+const fn prunes_by_default() -> bool {
+    true
 }
 
 impl Options {
@@ -195,6 +225,7 @@ impl Default for Options {
             request_cpu: Duration::from_millis(1),
             sigterm: Sigterm::ALL.to_vec(),
             delay: Range::millis(100, 2_000),
+            prunes: prunes_by_default(),
         }
     }
 }
