@@ -144,6 +144,18 @@ impl Range {
     }
 }
 
+/// A finding that does not count, with the reason.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Acceptance {
+    /// `CAUSE` or `CAUSE:WORKLOAD`, in which `*` matches any text.
+    pub finding: String,
+    /// Why it does not count.
+    pub reason: String,
+    /// Where it is written, such as `orrery.yaml:12`.
+    pub place: String,
+}
+
 /// What a stress test runs, on which cluster, and what it assumes of the application.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -157,6 +169,9 @@ pub struct Options {
     pub excluded: Vec<String>,
     /// The findings that do not count, each as `CAUSE` or `CAUSE:WORKLOAD`.
     pub accepted: Vec<String>,
+    /// Further such findings, with reasons. These may name a workload that the input lacks.
+    #[serde(default)]
+    pub acceptances: Vec<Acceptance>,
     /// Whether changes are proposed, which takes a further test for each.
     pub proposes: bool,
     /// The namespace of objects that name none.
@@ -210,6 +225,7 @@ impl Default for Options {
             workloads: Vec::new(),
             excluded: Vec::new(),
             accepted: Vec::new(),
+            acceptances: Vec::new(),
             proposes: true,
             namespace: "default".to_owned(),
             seeds: 20,

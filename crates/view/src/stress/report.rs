@@ -146,6 +146,10 @@ impl Severity {
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Finding {
+    /// Its name for an acceptance, such as `stops-early:default/web`, which does not depend on
+    /// other namespaces.
+    #[serde(default)]
+    pub name: String,
     /// The name of the cause, such as `stops-early`.
     pub cause: String,
     /// How much it matters.
@@ -174,8 +178,11 @@ pub struct Finding {
     pub evidence: String,
     /// The seed of the worst run, and the times that it assumed.
     pub drawn: String,
-    /// Whether the options accept it, so that it does not count.
+    /// Whether the options or an annotation accept it, so that it does not count.
     pub is_accepted: bool,
+    /// The user's reason for accepting it; it may be empty.
+    #[serde(default)]
+    pub reason: String,
     /// Whether the old version has it too, in a milder form.
     #[serde(default)]
     pub is_worse: bool,
@@ -307,6 +314,9 @@ pub struct Report {
     /// The whole workloads and units that could not be tested, each with the reason.
     #[serde(default)]
     pub not_tested: Vec<String>,
+    /// A sentence for each acceptance that matched no finding.
+    #[serde(default)]
+    pub unused_acceptances: Vec<String>,
     /// What the test added to the input, or changed in its own copy.
     pub added: Vec<String>,
     /// What the input has that the result does not cover.
