@@ -192,6 +192,30 @@ pub struct Finding {
     pub advice: String,
 }
 
+/// New text for whole lines of a file.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Replacement {
+    /// The first line, from 1, in the file as it is.
+    pub line: u32,
+    /// The number of lines to remove. With 0, the text goes before the line.
+    pub removed: u32,
+    /// The new lines, with their line ends.
+    pub text: String,
+}
+
+/// Plain manifests with several proposals applied, which have not been run together.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Combined {
+    /// The files that change. Like [`Proposal::edited`], they can hold a Secret's value.
+    pub files: Vec<super::Source>,
+    /// The number of proposals that they have.
+    pub applied: u32,
+    /// The number of proposals that conflict with those, or are for rendered manifests.
+    pub left: u32,
+}
+
 /// A line of a proposed change.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -216,6 +240,21 @@ pub struct Proposal {
     pub diff: Vec<DiffLine>,
     /// The whole file with the change.
     pub edited: String,
+    /// The change as a unified diff. It is empty for rendered text, or if it may show a password.
+    #[serde(default)]
+    pub patch: String,
+    /// The change as replacements of lines, which are empty for the same reasons.
+    #[serde(default)]
+    pub replacements: Vec<Replacement>,
+    /// Whether it edits a plain manifest and needs no knowledge of the program.
+    #[serde(default)]
+    pub is_automatic: bool,
+    /// The result of the worst run's row without the change.
+    #[serde(default)]
+    pub before: String,
+    /// The result of that row with the change, in the same unit.
+    #[serde(default)]
+    pub after: String,
     /// The workload's rows with the change.
     pub rows: Vec<Row>,
     /// The number of runs that still have the finding.
@@ -308,6 +347,9 @@ pub struct Report {
     pub rows: Vec<Row>,
     /// The findings, accepted ones included, the most severe first.
     pub findings: Vec<Finding>,
+    /// The files with all proposals, once the test of a single unit has ended with any.
+    #[serde(default)]
+    pub combined: Option<Combined>,
     /// `None` unless a change was tested. Then `findings` has only what is new or worse.
     #[serde(default)]
     pub change: Option<ChangeSummary>,
