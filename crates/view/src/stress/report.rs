@@ -75,6 +75,9 @@ pub struct Run {
     pub mark: Mark,
     /// The number of failed requests, unavoidable ones included.
     pub failed: u64,
+    /// The number of those that would fail with any manifest.
+    #[serde(default)]
+    pub unavoidable: u64,
     /// The longest time in which every request failed, or without traffic, no pod was ready.
     pub outage: Duration,
 }
@@ -82,7 +85,7 @@ pub struct Run {
 impl Run {
     #[doc(hidden)]
     pub const fn new(mark: Mark, failed: u64, outage: Duration) -> Self {
-        Self { mark, failed, outage }
+        Self { mark, failed, unavoidable: 0, outage }
     }
 }
 
