@@ -222,6 +222,10 @@ crates/stress/src/subject/entry/callers.rs CALLERS_MAX count
     Callers that a request passes before the tested workload | Requests enter at the farthest of those
 crates/stress/src/release.rs JOBS_MAX count
     Jobs that run during an update | The rest do not run
+crates/stress/src/output/markdown.rs BYTES_MAX bytes
+    Report as Markdown | It is cut, and says so
+crates/stress/src/output/markdown.rs LINK_MAX bytes
+    Link in that report | The `--link` flag takes its place
 src/bin/orrery/check/files.rs BYTES_MAX bytes
     File, chart or kustomization that `orrery check` reads | It is not tested
 crates/userland/src/files.rs FILES_MAX count

@@ -28,7 +28,7 @@ const SEED: &str = "stress-test/seed";
 /// The longest name of an annotation after its prefix.
 const NAME_MAX: usize = 63;
 /// The time by which a node's rules can lag without any delay: kube-proxy's `minSyncPeriod`.
-const SYNC_PERIOD: Duration = Duration::from_secs(1);
+pub(crate) const SYNC_PERIOD: Duration = Duration::from_secs(1);
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Draw {

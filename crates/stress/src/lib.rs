@@ -61,8 +61,8 @@ use trial::Trial;
 pub use limits::WORKLOADS_MAX;
 pub use orrery_i18n::Lang;
 pub use orrery_view::stress::{
-    ChangeSummary, DiffLine, Disruption, Finding, Mark, Options, Progress, Proposal, Range, Recipe,
-    Report, Row, RowState, Run, RunId, Severity, Sigterm, Source, Tool,
+    ChangeSummary, DiffLine, Disruption, Excerpt, Finding, Mark, Options, Progress, Proposal,
+    Range, Recipe, Report, Row, RowState, Run, RunId, Severity, Sigterm, Source, Tool,
 };
 pub use render::{
     KUSTOMIZATIONS, default_values, render, render_chart, render_kustomization, split_large,

@@ -33,7 +33,7 @@ pub(crate) enum Command {
     },
     /// Print the script that a link contains
     Open {
-        /// A URL, or its fragment
+        /// A URL, its fragment, or - for standard input
         #[arg(allow_hyphen_values = true)]
         link: String,
     },

@@ -19,6 +19,7 @@ mod threads;
 mod tutorial;
 
 use std::fs;
+use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::OnceLock;
@@ -131,6 +132,13 @@ fn link(path: &Path) -> CommandResult {
 
 /// Runs `orrery open LINK`.
 fn open(link: &str) -> CommandResult {
+    let mut piped = String::new();
+    if link == "-" {
+        // No link of a script that fits the limit is longer.
+        let mut input = std::io::stdin().take(2 * orrery_scenario::link::TEXT_MAX as u64);
+        input.read_to_string(&mut piped).map_err(|error| format!("standard input: {error}"))?;
+    }
+    let link = if link == "-" { piped.trim() } else { link };
     let hash = link.split_once('#').map_or(link, |(_, hash)| hash);
     let decoded = scenario::link::read(hash).map_err(|error| error.to_string())?;
     print!("{}", decoded.text);

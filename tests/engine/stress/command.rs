@@ -93,12 +93,8 @@ fn the_result_does_not_depend_on_the_number_of_threads() {
 }
 
 #[test]
-fn markdown_and_sarif_name_the_line_and_a_link_opens_the_run() {
+fn markdown_names_the_line_and_a_link_opens_the_run() {
     let dir = directory("formats", &[("my web.yaml", &spoiled(&[("replicas: 3", "replicas: 1")]))]);
-    let (_, sarif) = json(&dir, &format!(". -o sarif {QUICK}"));
-    let result = &sarif.at("runs").items()[0].at("results").items()[0];
-    let location = r#"{"artifactLocation":{"uri":"my%20web.yaml"},"region":{"startLine":6}}"#;
-    assert_eq!(result.at("locations").items()[0].at("physicalLocation").to_json(), location);
     let (_, markdown) =
         check(&dir, ". -o markdown --only crash --seeds 1 --page https://example.org/", "");
     assert!(

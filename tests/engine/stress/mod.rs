@@ -7,6 +7,8 @@ mod command;
 mod disruptions;
 mod entry;
 mod findings;
+#[cfg(feature = "cli")]
+mod formats;
 mod input;
 mod manual;
 mod profiles;

@@ -106,8 +106,8 @@ fn an_unreadable_part_is_named_first_and_ends_no_other() {
         ],
     );
     let (code, text) = check(&dir, &format!(". {QUICK}"), "");
-    let (first, rest) = text.split_once("\n\n").unwrap();
-    assert!(code == 2 && rest.contains("not everything was tested"), "{text}");
+    let (first, _) = text.split_once("\n\n").unwrap();
+    assert!(code == 2 && first.contains("not everything was tested"), "{text}");
     for expected in [
         "app/x-typo.yaml:1",
         "app/x-refused.yaml:",
@@ -144,7 +144,7 @@ fn a_chart_is_rendered_as_an_installation_with_helms_flags() {
     );
     let flags = "--release r -f x,y/a.yaml -f empty.yaml,- --set-file c=c.txt --set-literal d=a,bc \
                  --kube-version 1.30.0 -a b.io/v1";
-    let (code, text) = check(&dir, &format!("web {flags} {QUICK}"), "b: 2\n");
+    let (code, text) = check(&dir, &format!("web -v {flags} {QUICK}"), "b: 2\n");
     assert!(code == 0 && text.contains("r-1234-30-true-true-true-false"), "{text}");
 }
 

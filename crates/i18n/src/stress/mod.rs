@@ -5,6 +5,7 @@ pub mod advice;
 pub mod at_rest;
 mod causes;
 pub mod entry;
+pub mod output;
 mod page;
 pub mod release;
 mod report;

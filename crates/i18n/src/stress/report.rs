@@ -243,10 +243,9 @@ crate::texts! {
         "Service `{service}` selects `{selector}`, which matches no pod of the input in its namespace. The nearest workload is `{workload}`, whose pods have `{labels}`.",
         "서비스 `{service}`의 셀렉터 `{selector}`{과} 일치하는 파드가 입력의 같은 네임스페이스에 없습니다. 가장 비슷한 워크로드는 `{workload}`이며, 파드 레이블은 `{labels}`입니다.";
     drawn(seed: u32, startup: &str, request: &str, lag: &str) =
-        "Seed {seed}: the app starts in {startup}, a request takes {request}, and the nodes learn within {lag}.",
-        "시드 {seed}: 기동 {startup}, 요청 처리 {request}, 노드 반영 최대 {lag}";
+        "Seed {seed}: the app starts in {startup}, a request takes {request}, and the data plane learns after {lag}, plus up to 1 s in kube-proxy.",
+        "시드 {seed}: 기동 {startup}, 요청 처리 {request}, 데이터 플레인 반영 지연 {lag}(kube-proxy에서 최대 1초 추가)";
     CHANGE = "Change", "변경안";
-    NAME = "Name", "이름";
     WATCH = "Watch", "재현";
     row_changes(disruption: &str, before: &str, after: usize) =
         "{disruption}: from {before} to {after}.",

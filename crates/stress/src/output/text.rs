@@ -1,16 +1,26 @@
-//! A report as plain text, in 80 columns.
+//! A report as plain text, in 80 columns: the verdict, the findings, and then the runs.
 
-use super::{
-    Watch, assumed, assumptions, comparison, consequences, diff, heading, headline, marks, notes,
-    other_file, place, references, title, word,
-};
+use super::parts::{Part, Parts};
+use super::summary::{self, List};
+use super::{Watch, marks, name, open_findings, place, printable, title, word};
+use crate::report::assumptions;
 use crate::words::say;
-use orrery_i18n::{Lang, stress as texts};
-use orrery_view::stress::{Finding, Mark, Report, RowState};
+use orrery_i18n::Lang;
+use orrery_i18n::stress::{self as texts, output};
+use orrery_view::stress::{Excerpt, Mark, Report, RowState, Severity};
 
 const WIDTH: usize = 80;
 /// The longest name of a workload that shares a line with its marks.
 const NAME_MAX: usize = 12;
+
+/// How much a report as text shows.
+#[derive(Clone, Copy)]
+pub struct TextStyle {
+    /// Whether it has the table of marks, the assumptions and the notes.
+    pub is_verbose: bool,
+    /// Draws source lines. The command brings this, so that the engine does not link its library.
+    pub snippet: fn(&Excerpt) -> String,
+}
 
 /// Text in which control characters, which a file's name or lines may have, are harmless.
 #[derive(Default)]
@@ -18,13 +28,14 @@ struct Page(String);
 
 impl Page {
     fn line(&mut self, line: &str) {
-        self.0.extend(line.trim_end().chars().map(|c| if c.is_control() { ' ' } else { c }));
+        self.0 += printable(line).trim_end();
         self.0.push('\n');
     }
 
     /// Writes a paragraph after `lead`, and its further lines below its first word.
     fn wrap(&mut self, lead: &str, text: &str) {
-        let (mut line, indent) = (lead.to_owned(), lead.chars().count());
+        let mut line = lead.to_owned();
+        let indent = lead.chars().count();
         for word in text.replace('`', "").split_whitespace() {
             let length = line.chars().count();
             if length > indent && length + word.chars().count() > WIDTH {
@@ -36,49 +47,42 @@ impl Page {
             self.line(&line);
         }
     }
+
+    fn list(&mut self, list: &List, lang: Lang) {
+        if !list.items.is_empty() {
+            self.line("");
+            self.line(word(lang, list.heading));
+            list.items.iter().for_each(|it| self.wrap("  - ", it));
+        }
+    }
+}
+
+/// Formats the whole of a report as text, without source lines.
+pub fn text(report: &Report, lang: Lang, watch: Watch<'_>) -> String {
+    styled_text(report, lang, watch, TextStyle { is_verbose: true, snippet: |_| String::new() })
 }
 
 /// Formats a report as text.
-pub fn text(report: &Report, lang: Lang, watch: Watch<'_>) -> String {
+pub fn styled_text(report: &Report, lang: Lang, watch: Watch<'_>, style: TextStyle) -> String {
     let mut page = Page::default();
+    page.line(&summary::verdict(report, lang));
     not_tested(&mut page, report, lang);
-    page.wrap("", &report.setup);
-    page.line("");
-    page.wrap("", &format!("{}. {}", word(lang, texts::ASSUMPTIONS), word(lang, texts::NOT_RUN)));
-    for (name, value, flag) in assumptions(&report.options, lang) {
-        page.line(&format!("  {name:<25} {value:<38} {flag}"));
+    summary::change(report, lang).iter().for_each(|it| page.wrap("", it));
+    let warning = severity(Severity::Warning, lang) + ": ";
+    report.unused_acceptances.iter().for_each(|it| page.wrap(&warning, it));
+    findings(&mut page, report, lang, watch, style);
+    page.list(&summary::accepted(report), lang);
+    if style.is_verbose {
+        runs(&mut page, report, lang);
+        summary::notes(report, lang).iter().for_each(|it| page.list(it, lang));
+    } else {
+        closing(&mut page, report, lang);
     }
-    page.line("");
-    page.line(&say(lang, texts::legend(report.options.seeds)));
-    let is_used =
-        |mark: &&Mark| report.rows.iter().flat_map(|it| &it.runs).any(|it| it.mark == **mark);
-    let legend = Mark::ALL.iter().filter(|it| **it != Mark::NeverUp || is_used(it));
-    let legend: Vec<String> =
-        legend.map(|it| format!("{} {}", it.symbol(), word(lang, texts::mark(*it)))).collect();
-    legend.chunks(5).for_each(|line| page.line(&format!("  {}", line.join("   "))));
-    rows(&mut page, report, lang);
-    for (at, finding) in report.findings.iter().enumerate() {
-        page.line("");
-        page.wrap(
-            &format!("[{}] ", at + 1),
-            &format!("{}  {}", place(finding, lang), headline(finding, lang)),
-        );
-        details(&mut page, report, finding, lang);
-        if let Some(how) = watch(at).filter(|_| finding.runs > 0) {
-            page.line(&format!("    {:<8} {how}", word(lang, texts::WATCH)));
-        }
-    }
-    for (name, list) in notes(report) {
-        page.line("");
-        page.line(word(lang, name));
-        list.iter().for_each(|note| page.wrap("  - ", note));
-    }
-    page.line("");
-    page.wrap(
-        "",
-        &format!("{}. {} {}", heading(report, lang), report.summary, word(lang, texts::CAVEAT)),
-    );
     page.0
+}
+
+fn severity(severity: Severity, lang: Lang) -> String {
+    word(lang, texts::severity(severity)).to_ascii_lowercase()
 }
 
 fn not_tested(page: &mut Page, report: &Report, lang: Lang) {
@@ -97,10 +101,86 @@ fn not_tested(page: &mut Page, report: &Report, lang: Lang) {
     page.line("");
 }
 
+fn findings(page: &mut Page, report: &Report, lang: Lang, watch: Watch<'_>, style: TextStyle) {
+    let lead = |label: &str| format!("  {label:<8} ");
+    let mut parts = Parts::new(report, lang, style.is_verbose);
+    for (at, finding) in open_findings(report) {
+        let level = severity(finding.severity, lang);
+        page.line("");
+        page.line(&format!("{level}[{}]: {}", name(report, finding), finding.title));
+        let gutter = " ".repeat(finding.line.to_string().len());
+        page.line(&format!("{gutter}--> {}", place(finding, lang)));
+        let snippet = finding.excerpt.as_ref().map(style.snippet).unwrap_or_default();
+        snippet.lines().for_each(|it| page.line(it));
+        for part in parts.of(finding) {
+            match part {
+                Part::Sentence(text) => page.wrap("  ", &text),
+                Part::Field { label, text } => page.wrap(&lead(&label), &text),
+                Part::Diff { caption, lines } => {
+                    page.wrap(&lead(""), &caption);
+                    lines.lines().for_each(|it| page.line(&(lead("") + it)));
+                }
+                Part::Command(command) => page.line(&format!("{}$ {command}", lead(""))),
+            }
+        }
+        if let Some(how) = watch(at).filter(|_| finding.runs > 0) {
+            page.line(&(lead(word(lang, texts::WATCH)) + &how));
+        }
+    }
+}
+
+/// Writes the last lines of a short report, which say what it leaves out.
+fn closing(page: &mut Page, report: &Report, lang: Lang) {
+    if !report.findings.is_empty() {
+        page.line("");
+    }
+    page.wrap("", &summary::scope(report, lang).unwrap_or_default());
+    let runs = report.rows.iter().flat_map(|it| &it.runs);
+    let unavoidable = runs.filter(|it| it.mark == Mark::Unavoidable).count();
+    if unavoidable > 0 && report.findings.is_empty() && report.change.is_none() {
+        let runs = texts::count(lang, unavoidable, texts::runs);
+        page.wrap("", &say(lang, output::unavoidable(&runs)));
+    }
+    page.wrap("", &summary::fixable(report, lang).unwrap_or_default());
+    let not_covered = summary::not_covered(report, lang);
+    match not_covered.items.len() {
+        // Without runs, these notes are all that there is to say.
+        _ if report.rows.iter().all(|it| it.runs.is_empty()) => page.list(&not_covered, lang),
+        0 => page.wrap("", word(lang, output::VERBOSE)),
+        count => {
+            let notes = texts::count(lang, count, output::notes);
+            page.wrap("", &say(lang, output::verbose_with_notes(&notes)));
+        }
+    }
+}
+
+fn runs(page: &mut Page, report: &Report, lang: Lang) {
+    if report.rows.is_empty() {
+        return;
+    }
+    page.line("");
+    page.wrap("", &report.setup);
+    page.line(&say(lang, texts::legend(report.options.seeds)));
+    let is_used =
+        |mark: &&Mark| report.rows.iter().flat_map(|it| &it.runs).any(|it| it.mark == **mark);
+    let legend = Mark::ALL.iter().filter(|it| **it != Mark::NeverUp || is_used(it));
+    let legend: Vec<String> =
+        legend.map(|it| format!("{} {}", it.symbol(), word(lang, texts::mark(*it)))).collect();
+    legend.chunks(5).for_each(|line| page.line(&format!("  {}", line.join("   "))));
+    rows(page, report, lang);
+    page.line("");
+    page.wrap("", &format!("{} {}", report.summary, word(lang, texts::CAVEAT)));
+    page.line("");
+    page.wrap("", &format!("{}. {}", word(lang, texts::ASSUMPTIONS), word(lang, texts::NOT_RUN)));
+    for (name, value, flag) in assumptions(&report.options, lang) {
+        page.line(&format!("  {name:<25} {value:<38} {flag}"));
+    }
+}
+
 fn rows(page: &mut Page, report: &Report, lang: Lang) {
     let longest = report.workloads.iter().map(|it| it.chars().count()).max().unwrap_or(0);
-    let (width, seeds) =
-        (if longest > NAME_MAX { 0 } else { longest }, report.options.seeds as usize);
+    let width = if longest > NAME_MAX { 0 } else { longest };
+    let seeds = report.options.seeds as usize;
     for rows in report.rows.chunk_by(|a, b| a.disruption == b.disruption) {
         let [_, what] = texts::disruption(rows[0].disruption);
         page.line("");
@@ -114,38 +194,8 @@ fn rows(page: &mut Page, report: &Report, lang: Lang) {
             if lead.len() > WIDTH / 2 {
                 page.line(&std::mem::replace(&mut lead, " ".repeat(width + 4)));
             }
-            page.wrap(&lead, &(references(row) + &row.verdict));
+            page.wrap(&lead, &row.verdict);
             page.wrap(&" ".repeat(lead.chars().count()), &row.remark);
         }
     }
-}
-
-fn details(page: &mut Page, report: &Report, finding: &Finding, lang: Lang) {
-    let id = format!("{}:{}", finding.cause, report.workloads[finding.worst.workload]);
-    if finding.is_accepted {
-        return page.wrap("    ", &say(lang, texts::accepted(&id)));
-    }
-    let field = |page: &mut Page, name: orrery_i18n::Texts, text: &str| {
-        page.wrap(&format!("    {:<8} ", word(lang, name)), text);
-    };
-    page.wrap("    ", &finding.explanation);
-    field(page, texts::SEEN, &finding.evidence);
-    field(page, texts::ASSUMED, assumed(finding));
-    page.wrap("    ", &finding.advice);
-    if let Some(proposal) = &finding.proposal {
-        field(page, texts::CHANGE, &proposal.summary);
-        field(page, texts::PLACE, &other_file(finding, proposal).unwrap_or_default());
-        page.line("");
-        diff(proposal).lines().for_each(|line| page.line(&format!("      {line}")));
-        page.line("");
-        let compared = comparison(report, finding, proposal);
-        if compared.is_some() {
-            page.wrap("    ", &(lang.stress_same_seeds(finding.worst.disruption) + ":"));
-        }
-        for (name, row) in compared.into_iter().flatten() {
-            page.wrap(&format!("      {:<6} {}  ", word(lang, name), marks(row)), &row.verdict);
-        }
-        consequences(proposal).into_iter().for_each(|(name, text)| field(page, name, text));
-    }
-    field(page, texts::NAME, &id);
 }

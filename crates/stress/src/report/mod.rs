@@ -1,5 +1,6 @@
 //! Words the results of a test: its `row`s, its findings and their `proposal`s.
 
+mod excerpt;
 mod joined;
 mod proposal;
 mod row;
@@ -51,10 +52,14 @@ pub(crate) fn build(test: &StressTest, lang: Lang) -> Report {
     report
 }
 
-/// Puts the most severe findings first, and the accepted ones last.
+/// Puts the most severe findings first, and the accepted ones last. Within a severity, those of a
+/// change and those at rest come first, and then those that fail the most runs.
 fn sort_findings(report: &mut Report) {
     let mut all: Vec<(usize, Finding)> = report.findings.drain(..).enumerate().collect();
-    all.shared_sort_by_key(|(at, it)| (it.is_accepted, std::cmp::Reverse(it.severity), *at));
+    all.shared_sort_by_key(|(at, it)| {
+        let harm = (it.severity, it.worst.disruption.is_of_change(), it.runs == 0, it.runs);
+        (it.is_accepted, std::cmp::Reverse(harm), *at)
+    });
     for row in &mut report.rows {
         let moved = |old: &usize| all.iter().position(|(at, _)| at == old);
         row.findings = row.findings.iter().filter_map(moved).collect();
@@ -158,7 +163,8 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
     let (file, line, is_rendered) = trial.place_of(cause)?;
     let lag = texts::duration(lang, trial.subject.longest_times().lag);
     let times = trial.subject.times(seed);
-    let times = [times.startup, times.request, times.lag].map(|it| texts::duration(lang, it));
+    let delay = times.lag.saturating_sub(crate::draw::SYNC_PERIOD);
+    let times = [times.startup, times.request, delay].map(|it| texts::duration(lang, it));
     let search =
         test.searches.iter().flatten().find(|it| (it.workload, it.cause) == (workload, cause));
     let search = search.filter(|it| it.is_finished());
@@ -177,6 +183,7 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
         disruptions: disruptions,
         runs: runs().count() as u32,
         worst: worst,
+        excerpt: excerpt::build(&trial.subject.input, &file, line, is_rendered),
         file: file,
         line: line,
         is_rendered: is_rendered,

@@ -7,6 +7,6 @@ mod report;
 pub use options::{Acceptance, Disruption, Options, Range, Sigterm, Source};
 pub use recipe::{Recipe, Tool};
 pub use report::{
-    ChangeSummary, Combined, DiffLine, Finding, Mark, Progress, Proposal, ProposalStep,
+    ChangeSummary, Combined, DiffLine, Excerpt, Finding, Mark, Progress, Proposal, ProposalStep,
     Replacement, Report, Row, RowState, Run, RunId, Severity, StepFile,
 };

@@ -173,6 +173,9 @@ pub struct Finding {
     /// What the tested change does to that field, in one sentence; it may be empty.
     #[serde(default)]
     pub changed: String,
+    /// That line, after those that lead to it.
+    #[serde(default)]
+    pub excerpt: Option<Excerpt>,
     /// The cause in a few words.
     pub title: String,
     /// How the cause leads to the failures.
@@ -217,6 +220,18 @@ pub struct Combined {
     pub applied: u32,
     /// The number of proposals that conflict with those, or are for rendered manifests.
     pub left: u32,
+}
+
+/// Lines of a file, the last of which is a finding's.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Excerpt {
+    /// The number of the first line, from 1.
+    pub first_line: u32,
+    /// The lines without their comments. `…` stands for any text that could hold a password.
+    pub lines: Vec<String>,
+    /// The columns that the last line fills in the file, from 1 and in UTF-16 code units.
+    pub columns: std::ops::Range<u32>,
 }
 
 /// A line of a proposed change.

@@ -66,6 +66,8 @@ pub(crate) struct Flags {
     /// The report's format
     #[arg(short, long, value_name = "FORMAT", default_value = "text", help_heading = OUTPUT)]
     pub(super) output: Format,
+    #[command(flatten)]
+    pub(super) report: super::output::OutputFlags,
     /// Findings that do not count, each as CAUSE or CAUSE:WORKLOAD; repeatable
     #[arg(long, value_name = "FINDINGS", value_parser = text(), help_heading = OUTPUT)]
     accept: Vec<String>,

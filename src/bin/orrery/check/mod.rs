@@ -10,6 +10,7 @@ mod flags;
 mod gitignore;
 mod helm_flags;
 mod kustomization;
+mod output;
 mod part;
 mod repository;
 mod units;
@@ -20,10 +21,10 @@ use std::io::{IsTerminal, Write, stderr};
 
 use clap::ArgMatches;
 use orrery::scenario::link;
-use orrery::stress::{self, Lang, Progress, Report, RunId, StressTest};
+use orrery::stress::{self, Lang, Progress, RunId, StressTest};
 use orrery_stress::Suite;
+use orrery_stress::output::run_name;
 
-use crate::platform::{Platform, shell_word};
 use crate::threads::{cores, in_parallel};
 pub(crate) use flags::Flags;
 use flags::{Format, RunName};
@@ -51,27 +52,14 @@ pub(crate) fn check(flags: &Flags, matches: &ArgMatches) -> crate::CommandResult
         play(test, flags.threads());
         if has_links {
             let report = test.report(Lang::En);
-            for run in report.findings.iter().map(|it| it.worst) {
-                links.extend(link_of(test, run, flags).map(|it| (run_name(&report, run), it)));
+            for finding in &report.findings {
+                let link = link_of(test, finding.worst, flags);
+                links.extend(link.map(|it| (run_name(&report, finding), it)));
             }
         }
     });
-    let mut report = report.map_err(printable)?;
-    if flags.output == Format::Sarif {
-        for finding in &mut report.findings {
-            finding.file = Platform::HOST.uri_path(&finding.file);
-        }
-    }
-    let worst = |at: usize| run_name(&report, report.findings[at].worst);
-    let as_link = |at: usize| links.get(&worst(at)).cloned();
-    let as_flag = |at: usize| Some(format!("add --link {}", shell_word(&worst(at))));
-    let output = match flags.output {
-        Format::Text => stress::text(&report, Lang::En, &as_flag),
-        Format::Markdown => stress::markdown(&report, Lang::En, &as_link),
-        Format::Json => stress::json(&report, &as_link),
-        Format::Sarif => stress::sarif(&report, Lang::En),
-    };
-    print!("{output}");
+    let report = report.map_err(printable)?;
+    output::print(&report, flags, &links)?;
     match report.fails_on(flags.fail_on) {
         false if !report.not_tested.is_empty() => Err(NOT_ALL_TESTED.to_owned()),
         fails => Ok(!fails),
@@ -84,11 +72,6 @@ const NOT_ALL_TESTED: &str =
 /// Returns a message without the control characters that a file may have put into it.
 fn printable(error: stress::Error) -> String {
     error.to_string().replace(|c: char| c.is_control() && c != '\n', " ")
-}
-
-/// Returns a run as `--link` names it.
-fn run_name(report: &Report, run: RunId) -> String {
-    format!("{}:{}:{}", report.workloads[run.workload], run.disruption.name(), run.seed)
 }
 
 fn link_of(test: &StressTest, run: RunId, flags: &Flags) -> Option<String> {
