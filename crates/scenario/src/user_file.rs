@@ -11,6 +11,11 @@ use orrery_images::profile;
 use orrery_manifest::{Diagnostic, Issue, Severity, read};
 use orrery_proxy::DELAY_ANNOTATION;
 
+/// With a cause after it, the annotation of a workload that accepts a finding of the stress test.
+pub const ACCEPT_PREFIX: &str = "orrery.sim/accept.";
+const MOVE_ACCEPTANCE: &str =
+    "to accept a finding, put orrery.sim/accept.CAUSE in the workload's own metadata";
+
 /// A file that has an image profile. Each part has empty lines in place of the other.
 pub struct Parts {
     pub profile: String,
@@ -88,7 +93,20 @@ pub fn invalid_annotations(object: &Value) -> Vec<(Vec<Step>, String)> {
     let template = object.at_path(path);
     let meta = ObjectMeta::load(template.at("metadata"));
     let invalid = overrides::invalid_annotations(&PodSpec::load(template.at("spec")), &meta);
-    let mut found: Vec<_> = invalid.iter().map(|it| error(path, &it.key, &it.message)).collect();
+    let mut found = Vec::new();
+    let own = object.at("metadata").at("annotations");
+    for it in &invalid {
+        if !it.key.starts_with(ACCEPT_PREFIX) {
+            found.push(error(path, &it.key, &it.message));
+        } else if own.at(&it.key).is_null() {
+            // kustomize's `commonAnnotations` writes it in both places.
+            found.push(error(path, &it.key, MOVE_ACCEPTANCE));
+        }
+    }
+    let without_cause = ACCEPT_PREFIX.trim_end_matches('.');
+    if !own.at(without_cause).is_null() {
+        found.push(error(&[], without_cause, MOVE_ACCEPTANCE));
+    }
     let delay = object.at_path(&["metadata", "annotations", DELAY_ANNOTATION]).as_str();
     if let Some(Err(message)) = delay.map(parse_duration) {
         found.push(error(&[], DELAY_ANNOTATION, &message));
@@ -109,6 +127,7 @@ fn misplaced_annotations(object: &Value) -> Vec<(Vec<Step>, String)> {
     };
     let meta = ObjectMeta::load(object.at("metadata"));
     let keys = meta.annotations.iter().map(|(key, _)| key.as_str());
+    let keys = keys.filter(|key| !key.starts_with(ACCEPT_PREFIX.trim_end_matches('.')));
     keys.filter(|key| key.starts_with(PREFIX)).map(warning).collect()
 }
 

@@ -17,6 +17,7 @@ macro_rules! filled {
     }};
 }
 
+mod accept;
 mod admission;
 mod cause;
 mod census;
@@ -58,11 +59,12 @@ use subject::Subject;
 use testbed::Testbed;
 use trial::Trial;
 
-pub use limits::WORKLOADS_MAX;
+pub use accept::with_acceptance;
+pub use limits::{WORKLOADS_MAX, check as check_options};
 pub use orrery_i18n::Lang;
 pub use orrery_view::stress::{
-    ChangeSummary, DiffLine, Disruption, Excerpt, Finding, Mark, Options, Progress, Proposal,
-    Range, Recipe, Report, Row, RowState, Run, RunId, Severity, Sigterm, Source, Tool,
+    Acceptance, ChangeSummary, DiffLine, Disruption, Excerpt, Finding, Mark, Options, Progress,
+    Proposal, Range, Recipe, Report, Row, RowState, Run, RunId, Severity, Sigterm, Source, Tool,
 };
 pub use render::{
     KUSTOMIZATIONS, default_values, render, render_chart, render_kustomization, split_large,
@@ -268,13 +270,6 @@ impl StressTest {
         }
         trial.outcomes().all(|(disruption, _, outcome)| {
             outcome.incident(Cause::OtherWorkload).is_none() || rows.contains(&disruption)
-        })
-    }
-
-    fn is_accepted(&self, workload: usize, cause: Cause) -> bool {
-        self.options.accepted.iter().any(|it| match it.split_once(':') {
-            Some((name, of)) => name == cause.name() && self.names[workload].is_called(of),
-            None => it == cause.name(),
         })
     }
 }

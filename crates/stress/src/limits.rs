@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use super::cause::Cause;
 use super::words::{Error, in_each, say};
 use orrery_api::Quantity;
 use orrery_i18n::stress as texts;
@@ -27,7 +26,12 @@ fn error(option: Texts, message: &dyn Fn(&str) -> Message) -> Error {
     Error(in_each(|lang| say(lang, message(option[lang as usize]))))
 }
 
-pub(crate) fn check(options: &Options) -> Result<(), Error> {
+/// Checks options without an input.
+///
+/// # Errors
+///
+/// Fails if one of them is invalid.
+pub fn check(options: &Options) -> Result<(), Error> {
     let workers = options.workers.unwrap_or(Options::WORKERS);
     for (name, value, max) in [
         (texts::SEED_COUNT, options.seeds, SEEDS_MAX),
@@ -68,9 +72,5 @@ pub(crate) fn check(options: &Options) -> Result<(), Error> {
             return Err(error(name, &texts::none_chosen));
         }
     }
-    let mut causes = options.accepted.iter().filter_map(|it| it.split(':').next());
-    match causes.find(|name| Cause::ALL.iter().all(|it| it.name() != *name)) {
-        Some(name) => Err(Error::new(texts::unknown_cause(name))),
-        None => Ok(()),
-    }
+    super::accept::check(options)
 }

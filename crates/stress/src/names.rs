@@ -1,9 +1,13 @@
 //! The names of workloads, as a report shows them and as the options choose them.
 
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::accept;
 use super::input::{Input, Item};
 use super::words::Error;
 use orrery_i18n::{Message, stress as texts};
-use orrery_view::stress::Options;
+use orrery_userland::glob;
+use orrery_view::stress::{Acceptance, Options};
 
 /// The most names that an error offers.
 const OFFERED_MAX: usize = 20;
@@ -12,12 +16,16 @@ const OFFERED_MAX: usize = 20;
 pub(crate) struct Name {
     /// `[NAMESPACE/][KIND/]NAME[@UNIT]`, with only the parts that tell it from its namesakes.
     pub shown: String,
+    /// `NAMESPACE/[KIND/]NAME[@UNIT]`, which only a namesake in its own namespace makes longer.
+    pub stable: String,
     pub bare: String,
     kind: &'static str,
     namespace: String,
     pub unit: String,
     /// Why the workload cannot be tested, if it has no item.
     pub obstacle: Option<Message>,
+    /// The findings that its annotations accept.
+    pub acceptances: Vec<Acceptance>,
 }
 
 impl Name {
@@ -32,22 +40,30 @@ impl Name {
                 namesakes().any(|it| it.resource != item.resource).then_some(kind),
                 Some(item.name()),
             ];
+            let stable = match namesakes().filter(|it| it.namespace() == item.namespace()).count() {
+                1 => format!("{}/{}", item.namespace(), item.name()),
+                _ => format!("{}/{kind}/{}", item.namespace(), item.name()),
+            };
             Self {
+                stable,
                 shown: parts.into_iter().flatten().collect::<Vec<_>>().join("/"),
                 bare: item.name().to_owned(),
                 kind,
                 namespace: item.namespace().to_owned(),
                 unit: unit.to_owned(),
                 obstacle: None,
+                acceptances: accept::annotated(input, item),
             }
         };
         let rollouts = input.notes.without_template.iter().map(|key| Self {
             shown: key.name().to_owned(),
+            stable: format!("{}/{}", key.namespace(), key.name()),
             bare: key.name().to_owned(),
             kind: "rollout",
             namespace: key.namespace().to_owned(),
             unit: unit.to_owned(),
             obstacle: Some(texts::supply::no_template(key.name())),
+            acceptances: Vec::new(),
         });
         all().map(name).chain(rollouts).collect()
     }
@@ -64,11 +80,20 @@ impl Name {
     /// Returns whether an option means this workload. It may give more parts than are shown, or
     /// fewer.
     pub(crate) fn is_called(&self, wanted: &str) -> bool {
+        self.has_parts(wanted, |part, own| part == own)
+    }
+
+    /// Like [`Self::is_called`], but each part may be a pattern.
+    pub(crate) fn matches(&self, pattern: &str) -> bool {
+        self.has_parts(pattern, |part, own| part == own || glob::matches_text(part, own))
+    }
+
+    fn has_parts(&self, wanted: &str, fits: fn(&str, &str) -> bool) -> bool {
         let (path, unit) = wanted.split_once('@').unwrap_or((wanted, &self.unit));
         let mut parts = path.rsplit('/');
-        unit == self.unit
-            && parts.next() == Some(&self.bare)
-            && parts.all(|it| it == self.kind || it == self.namespace)
+        fits(unit, &self.unit)
+            && parts.next().is_some_and(|it| fits(it, &self.bare))
+            && parts.all(|it| it == self.kind || fits(it, &self.namespace))
     }
 
     pub(crate) fn is_excluded(&self, options: &Options) -> bool {
@@ -81,10 +106,21 @@ impl Name {
     }
 }
 
+/// Adds its unit to each stable name that several units have.
+pub(crate) fn qualify_stable(names: &mut [Name]) {
+    let mut units: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    for name in &*names {
+        units.entry(name.stable.clone()).or_default().insert(name.unit.clone());
+    }
+    for name in names.iter_mut().filter(|it| units[&it.stable].len() > 1) {
+        name.stable = format!("{}@{}", name.stable, name.unit);
+    }
+}
+
 /// Returns the workloads that the options accept a finding of, or exclude.
 pub(crate) fn exempted(options: &Options) -> impl Iterator<Item = &str> {
     let accepted = options.accepted.iter().filter_map(|it| Some(it.split_once(':')?.1));
-    accepted.chain(options.excluded.iter().map(String::as_str))
+    accepted.filter(|it| !glob::is_pattern(it)).chain(options.excluded.iter().map(String::as_str))
 }
 
 /// Fails unless `wanted` means one of the workloads.

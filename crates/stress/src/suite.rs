@@ -6,6 +6,7 @@ mod refused;
 
 use std::collections::BTreeMap;
 
+use super::accept::Usage;
 use super::input::Input;
 use super::names::{self, Name};
 use super::report::Joined;
@@ -46,6 +47,7 @@ pub struct Suite {
     names: Vec<Name>,
     not_tested: Vec<Words>,
     skipped: Vec<Words>,
+    usage: Usage,
 }
 
 impl Suite {
@@ -59,6 +61,7 @@ impl Suite {
             options: checked(options)?,
             units: Vec::new(),
             names: Vec::new(),
+            usage: Usage::default(),
             not_tested: repository.unread.into_iter().map(both).collect(),
             skipped: repository.skipped.into_iter().map(both).collect(),
         };
@@ -72,6 +75,8 @@ impl Suite {
             return Err(Error::lines(reason.iter().chain(&suite.not_tested).chain(&suite.skipped)));
         }
         suite.qualify_namesakes();
+        names::qualify_stable(&mut suite.names);
+        suite.usage = Usage::new(suite.names.clone());
         suite.choose(&repository.excluded_paths)?;
         Ok(suite)
     }
@@ -102,11 +107,14 @@ impl Suite {
             let start = |input, unit: &Unit| start(input, unit, &options, names.clone());
             if let Some(mut test) = self.load(&mut unit, &start) {
                 play(&mut test);
+                self.usage.add(&test);
                 joined.add(unit.name, &test);
             }
         }
         let report = joined.finish(&self.not_tested, &self.skipped);
-        report.ok_or_else(|| Error::lines(self.not_tested.iter()))
+        let mut report = report.ok_or_else(|| Error::lines(self.not_tested.iter()))?;
+        report.unused_acceptances = self.usage.unused(lang);
+        Ok(report)
     }
 
     /// Finds the workloads of a unit. Returns whether it has any object.

@@ -68,7 +68,10 @@ fn run() -> CommandResult {
         }
     };
     match command {
-        Command::Check(flags) => check::check(&flags, &matches),
+        Command::Check(flags) => {
+            let (flags, matches) = check::configured(&flags, &matches)?;
+            check::check(&flags, &matches)
+        }
         Command::Serve(flags) => serve_command::serve(flags),
         Command::Run { files } => run_scripts(&files),
         Command::Export { file } => export(&file),

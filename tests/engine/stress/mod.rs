@@ -1,9 +1,12 @@
 //! The stress test: its findings and proposals, its input, its runs as scripts, and its command.
 
+mod accept;
 mod advice;
 mod at_rest;
 #[cfg(feature = "cli")]
 mod command;
+#[cfg(feature = "cli")]
+mod config;
 mod disruptions;
 mod entry;
 mod findings;

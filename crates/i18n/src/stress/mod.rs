@@ -1,6 +1,7 @@
 //! The words of a stress test: `report` has the engine's sentences and `causes` those of its
 //! findings. `page` has the labels of the page.
 
+pub mod accept;
 pub mod advice;
 pub mod at_rest;
 mod causes;

@@ -6,6 +6,7 @@ mod proposal;
 mod row;
 
 use super::StressTest;
+use super::accept::Usage;
 use super::cause::Cause;
 use super::words::{push_new, say};
 use orrery_i18n::{Lang, Message, stress as texts};
@@ -45,6 +46,7 @@ pub(crate) fn build(test: &StressTest, lang: Lang) -> Report {
             .filter_map(|(at, cause)| finding(test, *at, *cause, lang))
             .collect(),
         not_tested: test.notes.untested(lang),
+        unused_acceptances: Usage::of(test).unused(lang),
         added: test.notes.added(lang),
         not_covered: test.notes.not_covered(lang),
     });
@@ -178,6 +180,7 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
         explanation.push(say(lang, texts::advice::LOAD_IS_ASSUMED));
     }
     Some(filled!(Finding {
+        name: format!("{}:{}", cause.name(), test.names[workload].stable),
         cause: cause.name().to_owned(),
         severity: trial.severity(cause),
         disruptions: disruptions,
@@ -192,6 +195,7 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
         evidence: lang.pick(evidence).clone(),
         drawn: say(lang, texts::drawn(seed, &times[0], &times[1], &times[2])),
         is_accepted: test.is_accepted(workload, cause),
+        reason: test.reason(workload, cause),
         proposal: proposal,
         advice: advice.map(|it| say(lang, it)).unwrap_or_default(),
     }))

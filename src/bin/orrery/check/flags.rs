@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
+use super::config::{Config, ConfigFlags};
 use super::helm_flags::HelmFlags;
 use clap::builder::{NonEmptyStringValueParser, PossibleValuesParser, TypedValueParser};
 use clap::{ArgAction, ArgMatches, Args, ValueEnum};
@@ -42,8 +43,9 @@ pub(super) struct RunName {
 #[derive(Args)]
 #[command(after_help = NOTES)]
 pub(crate) struct Flags {
-    /// A file, a folder, a kustomization, a Helm chart, or - for standard input
-    #[arg(value_name = "PATH", required = true)]
+    /// A file, a folder, a kustomization, a Helm chart, or - for standard input [default: the
+    /// paths of orrery.yaml]
+    #[arg(value_name = "PATH")]
     pub(super) paths: Vec<PathBuf>,
 
     /// The namespace of objects that name none
@@ -59,6 +61,10 @@ pub(crate) struct Flags {
     /// Leave out these paths or workloads; a path may have * and start with **/; repeatable
     #[arg(long, value_name = "NAMES", value_parser = text(), help_heading = INPUT)]
     exclude: Vec<String>,
+    #[command(flatten)]
+    pub(super) config_flags: ConfigFlags,
+    #[arg(skip)]
+    pub(super) config: Config,
 
     #[command(flatten)]
     pub(super) helm: HelmFlags,
@@ -68,7 +74,7 @@ pub(crate) struct Flags {
     pub(super) output: Format,
     #[command(flatten)]
     pub(super) report: super::output::OutputFlags,
-    /// Findings that do not count, each as CAUSE or CAUSE:WORKLOAD; repeatable
+    /// Findings that do not count, each as CAUSE or CAUSE:WORKLOAD, which may have *; repeatable
     #[arg(long, value_name = "FINDINGS", value_parser = text(), help_heading = OUTPUT)]
     accept: Vec<String>,
     /// The lowest severity of a finding that gives exit code 1
@@ -150,6 +156,8 @@ impl Flags {
         options.disruptions = self.disruptions(matches);
         options.workloads = split(&self.workload);
         options.excluded = split(&self.exclude);
+        options.excluded.extend_from_slice(&self.config.excluded);
+        options.acceptances.clone_from(&self.config.acceptances);
         options.accepted = split(&self.accept);
         options.proposes = !self.no_proposals;
         options.namespace = self.namespace.clone();

@@ -5,6 +5,7 @@
 
 pub(crate) mod bench;
 mod chart;
+mod config;
 mod files;
 mod flags;
 mod gitignore;
@@ -26,6 +27,7 @@ use orrery_stress::Suite;
 use orrery_stress::output::run_name;
 
 use crate::threads::{cores, in_parallel};
+pub(crate) use config::configured;
 pub(crate) use flags::Flags;
 use flags::{Format, RunName};
 

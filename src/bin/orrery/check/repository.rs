@@ -7,7 +7,7 @@ use super::files::{self, absolute, identity, name};
 use super::flags::Flags;
 use super::part::{Part, names_a_kind};
 use super::walk::{Found, Kind, Walk};
-use super::{chart, kustomization, units};
+use super::{chart, config, kustomization, units};
 use orrery::manifest::BYTES_MAX;
 use orrery_i18n::{Message, stress as texts};
 use orrery_scenario::user_file;
@@ -83,13 +83,19 @@ pub(super) fn read(flags: &Flags, options: &Options, helm: &Recipe) -> Result<Re
         flags.check_against_nodes()?;
     }
     let (mut units, unrelated) = units::group(reader.parts);
+    units.iter_mut().for_each(|it| flags.config.add_profile(it));
     for path in &flags.profile {
         let profile = profile(path).map_err(|error| format!("{}: {error}", path.display()))?;
         units.iter_mut().for_each(|it| it.sources.push(profile.clone()));
     }
     reader.skipped.insert(Skip::Unrelated, unrelated);
     reader.skipped.retain(|_, paths| !paths.is_empty());
-    let is_path = |it: &&String| walk.used_patterns.contains(*it) || Path::new(it).exists();
+    // What the settings exclude may lie outside the paths of this run.
+    let is_path = |it: &&String| {
+        flags.config.excluded.contains(it)
+            || walk.used_patterns.contains(*it)
+            || Path::new(it).exists()
+    };
     Ok(Repository {
         units,
         unread: reader.unread,
@@ -157,6 +163,11 @@ impl Reader<'_> {
     /// Adds a chart with the values of each environment. One that is named gets only those of `-f`.
     fn add_chart(&mut self, found: &Found) -> Result<(), Message> {
         let path = &found.path;
+        if let Some(values) = self.flags.config.values_of(path)
+            && self.helm.values.is_empty()
+        {
+            return self.add_with_values(found, path, values);
+        }
         let mut environments = Vec::new();
         for values in found.values.iter().filter(|_| self.helm.values.is_empty()) {
             let Some(environment) = chart::environment(path, values).filter(|_| !found.is_named)
@@ -165,7 +176,7 @@ impl Reader<'_> {
                 continue;
             };
             environments.push(environment);
-            if let Err(reason) = self.add_environment(found, values) {
+            if let Err(reason) = self.add_with_values(found, values, std::slice::from_ref(values)) {
                 self.unread.push(reason);
             }
         }
@@ -181,18 +192,24 @@ impl Reader<'_> {
         Ok(())
     }
 
-    fn add_environment(&mut self, found: &Found, values: &Path) -> Result<(), Message> {
-        let file = files::raw(values).map_err(|it| texts::unreadable_part(&name(values), &it))?;
-        let sources =
-            chart::render(&found.path, &Recipe { values: vec![file], ..self.helm.clone() })?;
-        self.push(found, Part::new(values, sources, &self.flags.namespace))
+    /// Adds a chart with files of values, as the part that `unit` names.
+    fn add_with_values(
+        &mut self,
+        found: &Found,
+        unit: &Path,
+        values: &[PathBuf],
+    ) -> Result<(), Message> {
+        let values: Result<_, _> = values.iter().map(|it| files::raw(it)).collect();
+        let values = values.map_err(|it| texts::unreadable_part(&name(unit), &it))?;
+        let sources = chart::render(&found.path, &Recipe { values, ..self.helm.clone() })?;
+        self.push(found, Part::new(unit, sources, &self.flags.namespace))
     }
 
     fn add_file(&mut self, found: &Found) -> Result<(), Message> {
         let path = if files::is_stdin(&found.path) { Path::new("stdin") } else { &found.path };
         let is_foreign = |bytes: Vec<u8>| !names_a_kind(&String::from_utf8_lossy(&bytes));
         let text = match files::text(&found.path) {
-            Ok(text) => text,
+            Ok(text) => config::without_settings(self.flags, path, text),
             Err(_) if !found.is_named && files::head(path, BYTES_MAX).is_ok_and(is_foreign) => {
                 String::new()
             }

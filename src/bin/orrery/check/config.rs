@@ -1,0 +1,147 @@
+//! `orrery.yaml`: a repository's settings for `orrery check`. `settings` reads its keys.
+//!
+//! A key that has a flag becomes that flag, before those of the command line, which therefore win.
+
+mod settings;
+
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+
+use super::files::{self, absolute, name};
+use super::flags::Flags;
+use crate::args::{self, Command};
+use clap::{ArgMatches, Args};
+use orrery::manifest::{Document, read};
+use orrery_scenario::user_file;
+use orrery_stress::{Acceptance, Source, Unit};
+
+const FILE: &str = "orrery.yaml";
+const NO_PATH: &str = "error: the following required arguments were not provided:\n  <PATH>...\n\n\
+    Name what to test, as in `orrery check .`, or list it under `paths` in orrery.yaml.";
+
+#[derive(Args)]
+#[command(next_help_heading = "Input")]
+pub(super) struct ConfigFlags {
+    /// The file of settings [default: orrery.yaml in the only PATH, or in the working directory]
+    #[arg(long, value_name = "FILE", overrides_with = "no_config")]
+    config: Option<PathBuf>,
+    /// Ignore the settings of orrery.yaml
+    #[arg(long)]
+    no_config: bool,
+}
+
+/// The contents of the file. Its paths start at the working directory.
+#[derive(Default)]
+pub(super) struct Config {
+    /// The keys that have a flag, each as `--KEY=VALUE`.
+    words: Vec<String>,
+    paths: Vec<PathBuf>,
+    pub excluded: Vec<String>,
+    pub acceptances: Vec<Acceptance>,
+    values: Vec<Values>,
+    /// The image profiles in the file itself.
+    profile: Option<Source>,
+}
+
+/// Files of Helm values.
+struct Values {
+    /// `None` for every chart.
+    chart: Option<PathBuf>,
+    files: Vec<PathBuf>,
+}
+
+/// Returns the command line with the settings of the file.
+pub(crate) fn configured(
+    given: &Flags,
+    matches: &ArgMatches,
+) -> Result<(Box<Flags>, ArgMatches), String> {
+    let mut config = find(given).map(|it| load(&it)).transpose()?.unwrap_or_default();
+    if matches.contains_id("only") {
+        // A second `--only` would get a warning.
+        config.words.retain(|it| !it.starts_with("--only="));
+    }
+    let words = config.words.iter().map(OsString::from).chain(std::env::args_os().skip(2));
+    let (mut flags, matches) = parse(words)?;
+    if flags.paths.is_empty() {
+        flags.paths.clone_from(&config.paths);
+    }
+    if flags.paths.is_empty() {
+        return Err(NO_PATH.to_owned());
+    }
+    flags.config = config;
+    Ok((flags, matches))
+}
+
+/// Parses the arguments after `orrery check`.
+fn parse(words: impl Iterator<Item = OsString>) -> Result<(Box<Flags>, ArgMatches), String> {
+    let words = ["check".into()].into_iter().chain(words).collect();
+    match args::parse(words).map_err(|error| error.to_string())? {
+        (Command::Check(flags), matches) => Ok((flags, matches)),
+        _ => unreachable!("the first argument names the subcommand"),
+    }
+}
+
+fn find(flags: &Flags) -> Option<PathBuf> {
+    let ConfigFlags { config, no_config } = &flags.config_flags;
+    let in_path = flags.paths.first().filter(|_| flags.paths.len() == 1).map(|it| it.join(FILE));
+    let found = in_path.into_iter().chain([FILE.into()]).find(|it| it.is_file());
+    config.clone().or(found).filter(|_| !no_config)
+}
+
+fn load(path: &Path) -> Result<Config, String> {
+    let file = name(path);
+    let text = files::text(path).map_err(|error| format!("{file}: {error}"))?;
+    let (documents, error) = read(&text);
+    if let Some(error) = error {
+        return Err(format!("{file}:{}: {}", error.at.from.line, error.problem));
+    }
+    let others: Vec<&Document> = documents.iter().filter(|it| !it.is_profile()).collect();
+    let mut config = match others[..] {
+        [only] if is_settings(only) => settings::read(path, only)?,
+        [_, second, ..] if others.iter().any(|it| is_settings(it)) => {
+            let line = second.spot.span.from.line;
+            return Err(format!(
+                "{file}:{line}: only image profiles may share a file with the settings"
+            ));
+        }
+        _ => Config::default(),
+    };
+    config.profile = user_file::split(&text).map(|it| Source::new(file, it.profile));
+    Ok(config)
+}
+
+/// Returns whether a document is neither a profile nor a manifest.
+fn is_settings(document: &Document) -> bool {
+    !document.is_profile() && ["metadata", "items"].iter().all(|it| document.value.at(it).is_null())
+}
+
+/// Returns the text of a file that is found among the manifests, without any settings.
+pub(super) fn without_settings(flags: &Flags, path: &Path, text: String) -> String {
+    let is_named = flags.config_flags.config.iter().any(|it| absolute(it) == absolute(path));
+    if !is_named && !path.ends_with(FILE) {
+        return text;
+    }
+    let (documents, error) = read(&text);
+    if error.is_some() || documents.iter().any(|it| !it.is_profile() && !is_settings(it)) {
+        return text;
+    }
+    user_file::split(&text).map(|it| it.profile).unwrap_or_default()
+}
+
+impl Config {
+    /// Returns the files of values for a chart; `None` if the settings say nothing of it.
+    pub(super) fn values_of(&self, chart: &Path) -> Option<&[PathBuf]> {
+        let is_meant = |it: &&Values| it.chart.iter().all(|it| absolute(it) == absolute(chart));
+        self.values.iter().find(is_meant).map(|it| &it.files[..])
+    }
+
+    /// Gives the file's profiles to a unit that lacks them. The unit's own profiles win.
+    pub(super) fn add_profile(&self, unit: &mut Unit) {
+        let Some(profile) = &self.profile else { return };
+        let path = |source: &Source| absolute(Path::new(&source.name));
+        if unit.sources.iter().all(|it| path(it) != path(profile)) {
+            let first = unit.sources.iter().position(|it| user_file::split(&it.text).is_some());
+            unit.sources.insert(first.unwrap_or(unit.sources.len()), profile.clone());
+        }
+    }
+}
