@@ -1,6 +1,8 @@
 //! The stress test: its findings and proposals, its input, its runs as scripts, and its command.
 
 mod accept;
+#[cfg(all(feature = "cli", unix))]
+mod action;
 mod advice;
 mod at_rest;
 #[cfg(feature = "cli")]

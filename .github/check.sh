@@ -1,0 +1,65 @@
+#!/usr/bin/env bash
+# The main step of action.yml. It passes on the exit code of `orrery check` as an output, so that
+# the findings are uploaded before the job fails.
+set -euo pipefail
+
+# Prints the commit that this event changes, or nothing if the event has none.
+base_commit() {
+  local base
+  if [[ $GITHUB_EVENT_NAME == merge_group ]]; then
+    base=$BASE_SHA
+  elif [[ $GITHUB_EVENT_NAME != pull_request ]]; then
+    return 0
+  elif [[ $(git rev-parse HEAD) == "$GITHUB_SHA" ]]; then
+    # The first parent of GitHub's merge commit, which a shallow clone hides from HEAD^.
+    base=$(git cat-file commit HEAD | sed -n '2s/^parent //p')
+  else
+    base=$(git merge-base "$BASE_SHA" HEAD) || return 1
+  fi
+  if ! git cat-file -e "$base^{commit}" 2> /dev/null; then
+    git fetch --quiet --no-tags --depth=1 origin "$base" || return 1
+  fi
+  echo "$base"
+}
+
+# Adds each line of a text to the arguments.
+add_lines() {
+  local line
+  while read -r line; do
+    if [[ -n $line ]]; then args+=("$line"); fi
+  done <<< "$1"
+}
+
+check() {
+  local since=$INPUT_SINCE
+  if [[ -z $since ]] && ! since=$(base_commit); then
+    echo "The clone lacks the base commit. Give actions/checkout 'fetch-depth: 0'." >&2
+    return 2
+  fi
+  args=(check)
+  if [[ -n $since && $since != none ]]; then args+=("--since=$since"); fi
+  add_lines "$INPUT_ARGS"
+  args+=(--output=markdown "--sarif-file=$out/report.sarif" --)
+  add_lines "$INPUT_PATHS"
+  "${INPUT_COMMAND:-$RUNNER_TEMP/orrery/bin/orrery}" "${args[@]}"
+}
+
+out=$(mktemp -d "$RUNNER_TEMP/orrery-report.XXXXXXXX")
+code=0
+check > "$out/report.md" 2> "$out/errors" || code=$?
+if [[ -s $out/errors ]]; then
+  # Indented lines are a code block, which no text can close.
+  printf '\nMessages from the check:\n\n' >> "$out/report.md"
+  head -c 4000 "$out/errors" | tr '\r' ' ' | sed 's/^/    /' >> "$out/report.md"
+fi
+cat "$out/report.md" >> "$GITHUB_STEP_SUMMARY"
+
+# The report quotes the pull request's files, which must not become workflow commands.
+token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
+printf '::stop-commands::%s\n%s\n::%s::\n' "$token" "$(cat "$out/report.md")" "$token"
+
+{
+  echo "exit-code=$code"
+  echo "markdown=$out/report.md"
+  if [[ -s $out/report.sarif ]]; then echo "sarif=$out/report.sarif"; fi
+} >> "$GITHUB_OUTPUT"
