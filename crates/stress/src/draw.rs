@@ -33,7 +33,7 @@ pub(crate) const SYNC_PERIOD: Duration = Duration::from_secs(1);
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Draw {
     seed: u32,
-    startup: Duration,
+    pub startup: Duration,
     request: Duration,
     request_cpu: Duration,
     is_load_assumed: bool,

@@ -86,6 +86,23 @@ impl Group {
         group
     }
 
+    /// Creates the group of some items, which need not include a workload.
+    pub(crate) fn of(input: &Input, indexes: &[usize]) -> Self {
+        let mut group = Self { is_member: vec![false; input.items.len()], has_filler: false };
+        group.add_all(input, indexes);
+        group
+    }
+
+    /// Adds items, each with what it needs.
+    pub(crate) fn add_all(&mut self, input: &Input, indexes: &[usize]) {
+        for at in indexes.iter().copied() {
+            match is_lasting(&input.items[at]) {
+                true => self.add_workload(input, at),
+                false => self.add_object(input, at),
+            }
+        }
+    }
+
     fn items<'a>(&self, input: &'a Input) -> impl Iterator<Item = &'a Item> {
         input.items.iter().zip(&self.is_member).filter(|it| *it.1).map(|it| it.0)
     }
@@ -224,7 +241,7 @@ fn places_by(workload: &Item, other: &Item) -> bool {
 }
 
 /// Returns whether an object without pods matters to a workload, whose spec is given as JSON.
-fn is_used_by(item: &Item, workload: &Item, spec: &str) -> bool {
+pub(crate) fn is_used_by(item: &Item, workload: &Item, spec: &str) -> bool {
     let is_beside = item.namespace() == workload.namespace();
     match item.kind() {
         _ if item.has_pods() => false,

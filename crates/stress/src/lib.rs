@@ -4,7 +4,8 @@
 //! its `group` on the `testbed`, once for each seed's `draw`. Its `trial` has a `run` for each
 //! disruption and seed, whose `observer` gives each failure a `cause`. For each cause, a `search`
 //! tests the candidates of `change`. `report` words the results, and `output` formats them. A
-//! `suite` has one test for each unit of a repository.
+//! `suite` has one test for each unit of a repository. A `transition` has the runs from one version
+//! of a workload to the next.
 //!
 //! Invariant: a finding comes from a run that failed, and that run's script fails in the same way.
 
@@ -40,6 +41,7 @@ mod search;
 mod subject;
 mod suite;
 mod testbed;
+mod transition;
 mod trial;
 mod verdict;
 mod words;
@@ -190,6 +192,7 @@ impl StressTest {
     fn plan_searches(&self) -> Vec<Search> {
         let mut open = self.findings();
         open.retain(|(at, cause)| self.options.proposes && !self.is_accepted(*at, *cause));
+        open.retain(|(at, _)| self.trials[*at].transition.is_none());
         open.shared_sort_by_key(|(at, cause)| Reverse(self.trials[*at].severity(*cause)));
         open.into_iter()
             .map(|(at, cause)| Search::new(at, &self.trials[at].subject, cause))
@@ -229,16 +232,20 @@ impl StressTest {
     pub fn script(&self, run: RunId) -> Option<String> {
         let trial = self.trials.get(run.workload)?;
         trial.row(run.disruption)?.ok()?.get((run.seed as usize).checked_sub(1)?)?;
-        let start = trial.subject.start(run.seed);
-        let (outcome, driver) = run::play(&trial.subject, &start, run.disruption, run.seed)?;
+        let (outcome, driver) = trial.replay(run.disruption, run.seed)?;
         Some(driver.script(outcome.opening.0, outcome.opening.1))
     }
 
     /// Finds out what a workload needs, and notes it.
     fn explore(&mut self, at: usize) {
-        let subject = &mut self.trials[at].subject;
-        let start = subject.explore();
-        subject.write_notes(&start, &self.names[at].shown, &mut self.notes);
+        let Trial { subject, transition, .. } = &mut self.trials[at];
+        let name = &self.names[at].shown;
+        if let Some(transition) = transition {
+            transition.explore(name, &mut self.notes);
+        } else {
+            let start = subject.explore();
+            subject.write_notes(&start, name, &mut self.notes);
+        }
         self.explored += 1;
     }
 

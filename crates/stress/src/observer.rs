@@ -311,10 +311,7 @@ impl<'a> Observer<'a> {
             let lengths = self.outages.iter().map(|it| it.until.unwrap_or(now).since(it.from));
             return lengths.max().unwrap_or_default();
         }
-        self.failed.shared_sort();
-        let streaks =
-            self.failed.chunk_by(|(sent, interval), (next, _)| *next < *sent + *interval * 3 / 2);
-        streaks.map(|it| it.iter().map(|(_, interval)| *interval).sum()).max().unwrap_or_default()
+        longest_streak(&mut self.failed)
     }
 
     /// Ends the run. `stuck` says why its update or drain never ends.
@@ -349,6 +346,7 @@ impl<'a> Observer<'a> {
             incidents: std::mem::take(&mut self.incidents),
             is_recovered,
             stuck_job: None,
+            remark: Words::default(),
             stays_down: self.is_down(),
             unavoidable: self.unavoidable.map_or(Duration::ZERO, |(first, last)| last.since(first)),
             opening: if mark == Mark::Stuck { (driver.cluster.moment(), None) } else { opening },
@@ -379,6 +377,14 @@ impl<'a> Observer<'a> {
             outcome.merge(Cause::PreStopFails, |minor| minor == Cause::StopsEarly);
         }
     }
+}
+
+/// Returns the longest time in which every request failed, given the time at which each failed
+/// request was sent and the interval of its stream.
+pub(crate) fn longest_streak(failed: &mut [(Time, Duration)]) -> Duration {
+    failed.shared_sort();
+    let streaks = failed.chunk_by(|(sent, interval), (next, _)| *next < *sent + *interval * 3 / 2);
+    streaks.map(|it| it.iter().map(|(_, interval)| *interval).sum()).max().unwrap_or_default()
 }
 
 /// Returns the call behind the workload's server at which a request failed.

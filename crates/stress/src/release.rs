@@ -80,7 +80,11 @@ fn method(input: &Input, item: &Item) -> Method {
 /// Returns the workload or its Service, if a release deletes it and creates it again.
 pub(crate) fn recreated(subject: &Subject) -> Option<&Item> {
     let mut items = [subject.workload()].into_iter().chain(subject.service());
-    items.find(|it| matches!(method(&subject.input, it), Method::Recreate(_)))
+    items.find(|it| is_recreated(&subject.input, it))
+}
+
+pub(crate) fn is_recreated(input: &Input, item: &Item) -> bool {
+    matches!(method(input, item), Method::Recreate(_))
 }
 
 /// Returns the hooks that the pods may need, and that are gone after a release.

@@ -13,7 +13,6 @@ use super::observer::{Observer, Outcome};
 use super::release::{self, Version};
 use super::subject::{Start, Subject, last_line};
 use super::words::{Words, both, in_each};
-use jobs::Jobs;
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Timestamp};
 use orrery_cluster::{Command, Time};
@@ -21,7 +20,7 @@ use orrery_diagnosis::shell::word;
 use orrery_i18n::stress as texts;
 use orrery_view::stress::Disruption;
 
-pub(crate) use jobs::StuckJob;
+pub(crate) use jobs::{Jobs, StuckJob};
 
 const SPIKE_FACTOR: u32 = 10;
 const SPIKE_LENGTH: Duration = Duration::from_secs(60);

@@ -11,7 +11,7 @@ mod explore;
 mod fault;
 mod localhost;
 mod policies;
-mod ports;
+pub(crate) mod ports;
 mod routes;
 mod start;
 mod traffic;
@@ -33,11 +33,14 @@ use orrery_view::stress::{Disruption, Options};
 use ports::Port;
 use traffic::Target;
 
+pub(crate) use calls::{is_shared, may_be_allowed};
+pub(crate) use entry::{Controller, Rules, STAND_IN, master};
 pub(crate) use fault::Fault;
 pub(crate) use start::{Start, Trouble, last_line};
+pub(crate) use traffic::LATE_LISTENER;
 
 /// The seed with the mildest draws, which shows best whether a workload can come up at all.
-const MILD_SEED: u32 = 2;
+pub(crate) const MILD_SEED: u32 = 2;
 
 #[derive(Clone)]
 pub(crate) struct Subject {
@@ -107,6 +110,17 @@ impl Subject {
     pub(crate) fn add_dangling(&mut self, dangling: Dangling) {
         self.group.add_object(&self.input, dangling.service);
         self.dangling.push(dangling);
+    }
+
+    /// Makes further items part of every run.
+    pub(crate) fn include(&mut self, indexes: &[usize]) {
+        self.group.add_all(&self.input, indexes);
+        self.update_members();
+    }
+
+    /// Returns whether requests reach it through a controller or a caller.
+    pub(crate) fn has_entry(&self) -> bool {
+        self.entry.is_some()
     }
 
     pub(crate) fn workload(&self) -> &Item {

@@ -6,8 +6,10 @@
 use std::sync::OnceLock;
 
 use super::cause::Cause;
+use super::driver::Driver;
 use super::observer::Outcome;
 use super::subject::{Start, Subject};
+use super::transition::Transition;
 use super::verdict::{self, Impact};
 use super::{release, run};
 use orrery_api::Resource;
@@ -19,6 +21,8 @@ pub type Executor<'a> = &'a dyn Fn(usize, &(dyn Fn(usize) + Sync));
 
 pub(crate) struct Trial {
     pub subject: Subject,
+    /// What plays the runs of a change, of which `subject` is the old version.
+    pub transition: Option<Transition>,
     /// The start of each seed, until the last run has ended.
     starts: Vec<OnceLock<Start>>,
     /// The outcomes by disruption and then by seed; `None` for a run that had no target.
@@ -31,7 +35,11 @@ impl Trial {
     pub(crate) fn new(subject: Subject) -> Self {
         let seeds = subject.options.seeds as usize;
         let outcomes = vec![OnceLock::new(); seeds * subject.options.disruptions.len()];
-        Self { subject, starts: vec![OnceLock::new(); seeds], outcomes, done: 0 }
+        Self { subject, transition: None, starts: vec![OnceLock::new(); seeds], outcomes, done: 0 }
+    }
+
+    pub(crate) fn of_change(old: Subject, transition: Transition) -> Self {
+        Self { transition: Some(transition), ..Self::new(old) }
     }
 
     pub(crate) fn is_finished(&self) -> bool {
@@ -45,6 +53,7 @@ impl Trial {
         self.done += count;
         if self.is_finished() {
             self.starts = Vec::new();
+            self.transition.iter_mut().for_each(Transition::drop_clusters);
             self.merge_symptoms();
         }
     }
@@ -62,11 +71,22 @@ impl Trial {
         let (subject, at) = (&self.subject, number % self.starts.len());
         let (disruption, seed) =
             (subject.options.disruptions[number / self.starts.len()], at as u32 + 1);
+        if let Some(transition) = &self.transition {
+            return transition.play(disruption, seed);
+        }
         if subject.exemption(disruption).is_some() {
             return None;
         }
         let start = self.starts[at].get_or_init(|| subject.start(seed));
         Some(run::play(subject, start, disruption, seed)?.0)
+    }
+
+    /// Plays a run again, and returns its cluster too.
+    pub(crate) fn replay(&self, disruption: Disruption, seed: u32) -> Option<(Outcome, Driver)> {
+        match &self.transition {
+            Some(transition) => transition.replay(disruption, seed),
+            None => run::play(&self.subject, &self.subject.start(seed), disruption, seed),
+        }
     }
 
     /// Returns the outcomes of a disruption by seed, or why it has none; `None` until they end.
@@ -76,7 +96,10 @@ impl Trial {
         let cells = self.outcomes[first..first + seeds].iter().map(OnceLock::get);
         let outcomes: Option<Vec<&Outcome>> =
             cells.collect::<Option<Vec<_>>>()?.into_iter().map(Option::as_ref).collect();
-        Some(outcomes.ok_or_else(|| self.subject.exemption(disruption).unwrap_or(texts::ON_MASTER)))
+        Some(outcomes.ok_or_else(|| match &self.transition {
+            Some(transition) => transition.exemption(disruption),
+            None => self.subject.exemption(disruption).unwrap_or(texts::ON_MASTER),
+        }))
     }
 
     /// Returns the outcomes of the rows that have ended, each with its disruption and seed.
@@ -99,6 +122,11 @@ impl Trial {
     /// Returns how much the finding of a cause matters: as much as its worst run.
     pub(crate) fn severity(&self, cause: Cause) -> Severity {
         let subject = &self.subject;
+        if let Some(transition) = &self.transition {
+            let runs = self.outcomes().filter(|(.., it)| it.incident(cause).is_some());
+            let all = runs.map(|(.., it)| transition.severity(cause, it.run.mark));
+            return all.max().unwrap_or_default();
+        }
         if let Some(fault) = subject.fault_at_rest(cause) {
             return fault.severity;
         }
@@ -137,6 +165,9 @@ impl Trial {
 
     /// Returns the file and the line that a finding names, and whether that is rendered output.
     pub(crate) fn place_of(&self, cause: Cause) -> Option<(String, u32, bool)> {
+        if let Some(transition) = &self.transition {
+            return transition.place();
+        }
         if cause != Cause::JobStuck {
             return self.subject.place_of(cause);
         }

@@ -37,4 +37,72 @@ crate::texts! {
     change_fails(workload: &str) =
         "Requests to `{workload}` fail in a way in which they do not fail in a rolling update of the old version.",
         "`{workload}`에 보낸 요청이 이전 버전의 롤링 업데이트에서는 없던 방식으로 실패합니다.";
+
+    claim_deleted(claim: &str) =
+        "The change deletes PersistentVolumeClaim `{claim}`, and with the reclaim policy `Delete` its data too.",
+        "이 변경은 PersistentVolumeClaim `{claim}`{을} 삭제합니다. 반환 정책이 `Delete`이면 데이터도 함께 삭제됩니다.";
+    claim_left(claim: &str) =
+        "PersistentVolumeClaim `{claim}` keeps its data, but the new pods do not mount it.",
+        "PersistentVolumeClaim `{claim}`에 데이터가 남아 있지만 새 파드는 이를 마운트하지 않습니다.";
+    cannot_shrink(claim: &str) =
+        "PersistentVolumeClaim `{claim}` cannot shrink once its volume has grown.",
+        "PersistentVolumeClaim `{claim}`의 볼륨은 한번 확장하면 줄일 수 없습니다.";
+    deleted_with(workload: &str, namespace: &str) =
+        "{workload} is deleted with its Namespace `{namespace}`.",
+        "{workload}: `{namespace}` 네임스페이스와 함께 삭제됩니다.";
+
+    refused_in(count: &str, all: &str) = "Refused in {count} of {all}", "{all} 중 {count}회 거부됨";
+    fails_in(count: &str, all: &str) = "Fails in {count} of {all}", "{all} 중 {count}회 실패";
+    loses_data_in(count: &str, all: &str) = "Loses data in {count} of {all}", "{all} 중 {count}회 데이터 유실";
+    USUAL_FAILURES = "Any replacement of these pods can drop such requests", "변경과 무관하게 파드를 교체할 때 생길 수 있는 실패";
+    STUCK_ANYWAY = "The rollout does not finish, for a reason other than this workload's change", "이 워크로드의 변경이 아닌 다른 이유로 롤아웃이 끝나지 않음";
+    NO_PODS_LEFT = "The new version has no such pods", "새 버전에는 해당 파드가 없음";
+    CHANGE_INCOMPLETE = "The change itself does not succeed", "변경 자체가 성공하지 못함";
+    OLD_NOT_STARTED = "The old version does not work in the test", "테스트에서 이전 버전이 동작하지 않음";
+    ROLLBACK_WORKS = "A rollback works.", "롤백하면 복구됩니다.";
+    ROLLBACK_DROPS = "A rollback restores the old version, but requests fail during it.",
+        "롤백하면 이전 버전으로 돌아가지만 그동안 요청이 실패합니다.";
+    ROLLBACK_UNFINISHED = "A rollback had not finished when the run ended.", "실행이 끝날 때까지 롤백이 완료되지 않았습니다.";
+    rollback_fails(reason: &str) = "A rollback does not work. {reason}", "롤백으로는 복구되지 않습니다. {reason}";
+
+    ways(workload: &str, ways: &str) =
+        "Requests to `{workload}` during the change, through one of these in each run: {ways}.",
+        "변경 중 `{workload}`에 보내는 요청은 실행마다 다음 경로 중 하나를 거칩니다: {ways}";
+    way_fails(workload: &str, way: &str, reason: &str) =
+        "The change of `{workload}` is not tested through {way}, because those requests fail in the old version: {reason}",
+        "{way} 경로의 요청은 이전 버전에서도 실패하므로 `{workload}` 변경 테스트에서 제외했습니다: {reason}";
+    way_left_out(workload: &str, way: &str, most: usize) =
+        "The change of `{workload}` is not tested through {way}. Each seed has one client, and this test has room for {most}.",
+        "`{workload}` 변경 테스트에서 {way} 경로를 제외했습니다. 시드마다 클라이언트가 하나이고, 이 테스트의 한도는 {most}개입니다.";
+    no_requests(workload: &str) =
+        "`{workload}` gets no requests during the change, so only its objects, pods and claims are checked.",
+        "변경 중 `{workload}`에는 요청을 보내지 않고 오브젝트, 파드, 클레임만 확인합니다.";
+    rule_removed(rule: &str) =
+        "The change removes the rule for `{rule}`. The test assumes that nobody needs it.",
+        "이 변경은 `{rule}` 규칙을 없앱니다. 더는 필요 없는 규칙이라고 가정합니다.";
+    old_is_down(workload: &str) =
+        "The old version of `{workload}` does not work in the test, so its change is tested without requests.",
+        "테스트에서 `{workload}`의 이전 버전이 동작하지 않아 요청 없이 변경을 테스트합니다.";
+    old_fails(workload: &str, reason: &str) =
+        "The change of `{workload}` is not tested, because its old version does not start: {reason}",
+        "`{workload}`의 이전 버전이 시작되지 않아 변경을 테스트하지 못했습니다: {reason}";
+    not_started(workload: &str) =
+        "The change of `{workload}` is not tested, because Orrery cannot start one of its versions.",
+        "Orrery가 `{workload}`의 두 버전 중 하나를 시작할 수 없어 변경을 테스트하지 못했습니다.";
+    of_argo(workload: &str) =
+        "The change of `{workload}` is not tested, because Argo Rollouts releases it.",
+        "`{workload}` 워크로드는 Argo Rollouts가 릴리스하므로 변경을 테스트하지 않았습니다.";
+    elsewhere(workload: &str, old: &str, new: &str) =
+        "The dump has {workload} in the namespace `{old}`, but the new version has it in `{new}`. To compare the two, pass `--namespace {old}`.",
+        "{workload}: 덤프에서는 `{old}`, 새 버전에서는 `{new}` 네임스페이스에 있습니다. 둘을 비교하려면 `--namespace {old}` 옵션을 지정하세요.";
+    assumed_to_grow(objects: &str) =
+        "{objects}: the test assumes that the StorageClass allows the volume to grow.",
+        "{objects}: StorageClass가 볼륨 확장을 허용한다고 가정합니다.";
+    volatile(objects: &str) =
+        "{objects}: the chart may render another name or value in a real upgrade, so the test does not check immutable fields.",
+        "{objects}: 실제 업그레이드에서는 차트가 이름이나 값을 다르게 렌더링할 수 있어 불변 필드는 검사하지 않습니다.";
+    AS_HELM = "The steps of `helm upgrade`, taken with kubectl. Both versions are rendered as for a first installation.",
+        "`helm upgrade`의 각 단계를 kubectl로 수행했습니다. 두 버전 모두 처음 설치할 때처럼 렌더링했습니다.";
+    DUMP_PRUNING = "The objects of the dump that the new version lacks. They stay, unless a deployment tool has marked them as part of the same release.",
+        "덤프에만 있는 오브젝트는 그대로 둡니다. 배포 도구가 같은 릴리스로 표시한 오브젝트만 삭제합니다.";
 }

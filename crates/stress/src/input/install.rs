@@ -38,36 +38,39 @@ impl Input {
         let all = [setup, workloads].concat();
         make_room(driver, &all);
         driver.apply("stress-setup.yaml", setup, self.apply_flags())?;
-        let placeholders = self.add_placeholders(driver, &all)?;
+        let placeholders = add_placeholders(driver, &all, &self.misnamed())?;
         driver.apply("stress-workloads.yaml", workloads, self.apply_flags())?;
         Ok(placeholders)
     }
 
-    /// Creates what objects need and the cluster lacks, except for near misses.
-    pub(crate) fn add_placeholders(
-        &self,
-        driver: &mut Driver,
-        objects: &[Value],
-    ) -> Result<Vec<String>, String> {
+    /// Returns the kinds and names that miss an object of the input, and so get no placeholder.
+    pub(crate) fn misnamed(&self) -> Vec<String> {
         let misses = self.near_misses.iter();
-        let withheld: Vec<String> =
-            misses.map(|it| format!("{} `{}`", it.resource.info().kind, it.name)).collect();
-        // The cluster shows which of these exist, in which namespace and with which keys.
-        let mut objects = objects.to_vec();
-        objects.retain(|it| !matches!(it.at("kind").text(), "Secret" | "ConfigMap"));
-        let mut added = Vec::new();
-        for _ in 0..PLACEHOLDER_ROUNDS {
-            let missing = applied::placeholders(driver.context(Lang::En), &objects).into_iter();
-            let (names, commands): (Vec<String>, Vec<String>) =
-                missing.filter(|(name, _)| !withheld.contains(name)).unzip();
-            if names.is_empty() {
-                break;
-            }
-            driver.run(commands.join(" && "))?;
-            names.into_iter().for_each(|name| push_new(&mut added, name.replace('`', "")));
-        }
-        Ok(added)
+        misses.map(|it| format!("{} `{}`", it.resource.info().kind, it.name)).collect()
     }
+}
+
+/// Creates what objects need and the cluster lacks, except for the `withheld` kinds and names.
+pub(crate) fn add_placeholders(
+    driver: &mut Driver,
+    objects: &[Value],
+    withheld: &[String],
+) -> Result<Vec<String>, String> {
+    // The cluster shows which of these exist, in which namespace and with which keys.
+    let mut objects = objects.to_vec();
+    objects.retain(|it| !matches!(it.at("kind").text(), "Secret" | "ConfigMap"));
+    let mut added = Vec::new();
+    for _ in 0..PLACEHOLDER_ROUNDS {
+        let missing = applied::placeholders(driver.context(Lang::En), &objects).into_iter();
+        let (names, commands): (Vec<String>, Vec<String>) =
+            missing.filter(|(name, _)| !withheld.contains(name)).unzip();
+        if names.is_empty() {
+            break;
+        }
+        driver.run(commands.join(" && "))?;
+        names.into_iter().for_each(|name| push_new(&mut added, name.replace('`', "")));
+    }
+    Ok(added)
 }
 
 /// Deletes the cluster's own namesakes of objects, and returns their kinds and names. The pods of

@@ -46,7 +46,7 @@ use orrery_view::stress::Source;
 
 pub(crate) use custom::Custom;
 pub(crate) use dangling::Dangling;
-pub(crate) use install::make_room;
+pub(crate) use install::{add_placeholders, make_room};
 pub(crate) use item::{Item, Place};
 pub(crate) use jobs::Job;
 pub(crate) use near_miss::{Host, NearMiss};

@@ -83,7 +83,7 @@ pub(super) fn has_text(value: &Value, test: &dyn Fn(&str) -> bool) -> bool {
 
 impl Item {
     /// Returns the references without which its pods cannot start.
-    pub(super) fn references(&self) -> Vec<Reference<'_>> {
+    pub(crate) fn references(&self) -> Vec<Reference<'_>> {
         let pod = self.pod_spec();
         let mut named = vec![
             (
@@ -119,7 +119,7 @@ impl Item {
     }
 
     /// Returns the keys and values of a ConfigMap or a Secret.
-    pub(super) fn entries(&self) -> impl Iterator<Item = (&str, &str)> {
+    pub(crate) fn entries(&self) -> impl Iterator<Item = (&str, &str)> {
         let maps = ["data", "stringData", "binaryData"].map(|it| self.value.at(it).as_map());
         maps.into_iter()
             .flatten()
@@ -208,7 +208,7 @@ impl Input {
     }
 
     /// Returns whether a custom resource, such as a SealedSecret or a Certificate, makes a Secret.
-    fn is_generated(&self, namespace: &str, name: &str) -> bool {
+    pub(crate) fn is_generated(&self, namespace: &str, name: &str) -> bool {
         self.custom.iter().filter(|it| it.namespace() == namespace).any(|it| {
             (it.kind().contains("Secret") || it.kind() == "Certificate")
                 && has_text(&it.value, &|text| text == name)

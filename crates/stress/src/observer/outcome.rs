@@ -17,7 +17,7 @@ pub(crate) struct Incident {
     /// What the cluster said about one of them.
     pub evidence: Words,
     /// Whether that one only came along, as a request to the last pod that stops does in an outage.
-    pub(super) is_incidental: bool,
+    pub is_incidental: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -33,10 +33,12 @@ pub(crate) struct Outcome {
     pub unavoidable: Duration,
     /// The moment of the first failure that decides the mark, and the number of that request.
     pub opening: (Moment, Option<u64>),
+    /// What the row of a change says of a run that has no incident; it may be empty.
+    pub remark: Words,
 }
 
 impl Incident {
-    pub(super) fn new(cause: Cause, evidence: Words) -> Self {
+    pub(crate) fn new(cause: Cause, evidence: Words) -> Self {
         Self { cause, count: 1, evidence, is_incidental: false }
     }
 }
@@ -50,6 +52,7 @@ impl Outcome {
             incidents: vec![Incident::new(cause, evidence)],
             is_recovered: false,
             stuck_job: None,
+            remark: Words::default(),
             stays_down: true,
             unavoidable: Duration::ZERO,
             opening: (now, failure),

@@ -76,7 +76,8 @@ struct ClusterSize {
 
 impl ClusterSize {
     fn of(test: &StressTest) -> Self {
-        let testbed = &test.trials[0].subject.testbed;
+        let Some(trial) = test.trials.first() else { return Self { workers: 0, zones: 0 } };
+        let testbed = &trial.subject.testbed;
         Self { workers: testbed.workers.len(), zones: testbed.zones() }
     }
 }
@@ -179,6 +180,7 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
     if cause == Cause::Overload {
         explanation.push(say(lang, texts::advice::LOAD_IS_ASSUMED));
     }
+    explanation.extend(crate::transition::wording::rollback(trial, lang));
     Some(filled!(Finding {
         name: format!("{}:{}", cause.name(), test.names[workload].stable),
         cause: cause.name().to_owned(),

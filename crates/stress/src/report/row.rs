@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use crate::cause::Cause;
 use crate::observer::Outcome;
+use crate::transition::wording;
 use crate::trial::Trial;
 use crate::words::say;
 use orrery_api::Resource;
@@ -30,9 +31,11 @@ pub(super) fn build(
             causes = main_causes(&outcomes);
             row.state = RowState::Tested;
             row.runs = outcomes.iter().map(|it| it.run).collect();
-            row.verdict = verdict_of(&outcomes, disruption, lang);
+            row.verdict = wording::verdict(&outcomes, disruption, lang)
+                .unwrap_or_else(|| verdict_of(&outcomes, disruption, lang));
             row.remark = match causes.first() {
                 Some(cause) => say(lang, cause.title()),
+                None if disruption.is_of_change() => wording::remark(&outcomes, lang),
                 None => remark_of(trial, &outcomes, disruption, lang),
             };
         }

@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use std::time::Duration;
 
 use crate::driver::Driver;
-use crate::input::{Item, Job};
+use crate::input::{Item, Job, add_placeholders};
 use crate::release;
 use crate::subject::Subject;
 use crate::words::{Words, both};
@@ -44,7 +44,7 @@ struct Task<'a> {
 }
 
 #[derive(Default)]
-pub(super) struct Jobs<'a> {
+pub(crate) struct Jobs<'a> {
     left: VecDeque<Task<'a>>,
     /// The time at which the first of them was created, if it has been.
     since: Option<Time>,
@@ -66,6 +66,23 @@ impl<'a> Jobs<'a> {
         Self { left, ..Self::default() }
     }
 
+    /// Returns the Jobs that are due in a change. They get only what the cluster has by then.
+    pub(crate) fn of_change(
+        subject: &'a Subject,
+        is_due: &dyn Fn(&Item) -> bool,
+        is_affected: &dyn Fn(&Item) -> bool,
+    ) -> Self {
+        let mut left = VecDeque::new();
+        for (number, job) in release::jobs(subject).into_iter().enumerate() {
+            let written = &subject.input.items[job.item];
+            if is_due(written) && job.owner == subject.index && job.endless.is_none() {
+                let once = single_run(job, written, number);
+                left.push_back(Task { job, written, once, is_judged: is_affected(written) });
+            }
+        }
+        Self { left, ..Self::default() }
+    }
+
     /// Returns whether a Job is left that must end before the workload is applied.
     pub(super) fn holds_release(&self) -> bool {
         self.left.front().is_some_and(|it| !release::runs_afterwards(it.written))
@@ -75,12 +92,12 @@ impl<'a> Jobs<'a> {
         self.since.is_some()
     }
 
-    pub(super) fn is_done(&self) -> bool {
+    pub(crate) fn is_done(&self) -> bool {
         self.left.is_empty()
     }
 
     /// Starts the next Job, or looks at the one that runs.
-    pub(super) fn go_on(&mut self, subject: &Subject, driver: &mut Driver) {
+    pub(crate) fn go_on(&mut self, subject: &Subject, driver: &mut Driver) {
         let Some(task) = self.left.front() else { return };
         let now = driver.cluster.now();
         let Some(since) = self.since else {
@@ -141,7 +158,7 @@ fn supply(subject: &Subject, driver: &mut Driver, job: &Item) -> Result<(), Stri
     let missing = subject.input.items.iter().filter(is_needed).filter(is_missing);
     let missing: Vec<Value> = missing.map(|it| it.value.clone()).collect();
     driver.apply("stress-job-setup.yaml", &missing, subject.input.apply_flags())?;
-    subject.input.add_placeholders(driver, std::slice::from_ref(&job.value)).map(drop)
+    add_placeholders(driver, std::slice::from_ref(&job.value), &subject.input.misnamed()).map(drop)
 }
 
 impl Task<'_> {
@@ -157,7 +174,10 @@ impl Task<'_> {
             let events = driver.list(Resource::EVENTS, self.once.namespace());
             let mut events = events.filter_map(|it| Some(&*it.get::<Event>()?.body));
             let found = events.find(|it| {
-                it.involved_object.name == name && reasons.contains(&it.reason.as_str())
+                let is_passing = it.reason == "FailedMount" && !it.message.ends_with("not found");
+                it.involved_object.name == name
+                    && reasons.contains(&it.reason.as_str())
+                    && !is_passing
             });
             found.map(|it| texts::cannot_start(&label, &it.message))
         };
@@ -165,7 +185,7 @@ impl Task<'_> {
         let value = pod.to_value();
         let status = value.at("status");
         match status.at("phase").text() {
-            "Pending" => event(pod.name(), &["FailedAttachVolume", "Failed"]),
+            "Pending" => event(pod.name(), &["FailedAttachVolume", "FailedMount", "Failed"]),
             "Running" => Some(texts::keeps_running(&label, self.job.endless.as_ref()?)),
             "Failed" => event(pod.name(), &["Failed"]).or_else(|| {
                 let lists = ["initContainerStatuses", "containerStatuses"].map(|it| status.at(it));

@@ -22,7 +22,7 @@ const UPSTREAM_WORDS: [&str; 4] = ["UPSTREAM", "BACKEND", "TARGET", "PROXY"];
 
 /// Returns whether a call's address is in an object that other workloads get as a whole too, so
 /// that it may be meant only for them.
-fn is_shared(input: &Input, call: &Call) -> bool {
+pub(crate) fn is_shared(input: &Input, call: &Call) -> bool {
     let has_it =
         |it: &&Workload| it.calls.iter().any(|it| it.source.location == call.source.location);
     call.is_assumed() && input.app.graph.workloads.iter().filter(has_it).count() > 1
@@ -63,6 +63,18 @@ fn may_select(input: &Input, rule: &Value, namespace: &str) -> bool {
     };
     written.is_none_or(|it| it.place.is_none())
         && selectors.flat_map(|it| it.iter()).any(|(key, value)| is_possible(key, value))
+}
+
+/// Returns whether the real cluster may allow a call between two namespaces that a policy refused.
+pub(crate) fn may_be_allowed(input: &Input, error: &CallError, caller: &str, callee: &str) -> bool {
+    match error {
+        CallError::NoDnsFor(refusal) => rules_of(input, refusal).any(may_allow_dns),
+        CallError::Policy(refusal) => {
+            let peer = if refusal.way == Way::OutOf { callee } else { caller };
+            rules_of(input, refusal).any(|rule| may_select(input, rule, peer))
+        }
+        _ => false,
+    }
 }
 
 impl Subject {
@@ -205,16 +217,11 @@ impl Subject {
         let name = self.workload().name();
         let reason = error.to_string();
         let evidence = texts::call_fails(name, &call.label(), &call.source.to_string(), &reason);
-        let may_be_allowed = |refusal: &Refusal| {
-            let peer = service.filter(|_| refusal.way == Way::OutOf).unwrap_or(self.workload());
-            rules_of(input, refusal).any(|rule| match error {
-                CallError::NoDnsFor(_) => may_allow_dns(rule),
-                _ => may_select(input, rule, peer.namespace()),
-            })
-        };
+        let own = self.workload().namespace();
+        let callee = service.map_or(own, Item::namespace);
         let fault = match error {
             CallError::Policy(refusal) | CallError::NoDnsFor(refusal)
-                if !is_shared(input, call) && !may_be_allowed(refusal) =>
+                if !is_shared(input, call) && !may_be_allowed(input, error, own, callee) =>
             {
                 let field = direction(refusal);
                 let policies = refusal

@@ -15,12 +15,14 @@ use super::{MILD_SEED, Start, Subject, last_line};
 use crate::driver::Driver;
 use crate::input::Notes;
 use callers::Caller;
-use controller::Rules;
 use orrery_api::{Resource, Str};
 use orrery_cluster::CallError;
 use orrery_cluster::steady::{Cause as RequestCause, Failure, Symptom};
 use orrery_diagnosis::shell::{namespace_flag, word};
 use orrery_i18n::stress::entry as texts;
+
+pub(crate) use callers::STAND_IN;
+pub(crate) use controller::{Controller, Rules};
 
 /// The most Ingresses and routes of one port that get requests.
 const ROUTES_MAX: usize = 8;
@@ -54,7 +56,7 @@ impl Entry {
     }
 }
 
-fn master(driver: &Driver) -> Str {
+pub(crate) fn master(driver: &Driver) -> Str {
     let topology = driver.cluster.topology();
     topology.name(topology.master(0)).clone()
 }
@@ -155,7 +157,7 @@ impl Subject {
         let mut target = format!("{} --port {}", word(service.name()), entry.front.number());
         let mut length = start.times.timeout() + MARGIN;
         if let Some(rules) = &entry.rules {
-            rules.install(driver)?;
+            rules.controller.install(driver, std::slice::from_ref(&rules.object))?;
             target = word(&rules.target);
             length += Duration::from_secs(1) * rules.count / self.options.rate;
         }

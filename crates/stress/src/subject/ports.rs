@@ -26,7 +26,7 @@ const BACKGROUND_ROLES: &str = "operator controller exporter worker workers cons
 
 /// Who calls a port, from the most important caller to the least.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Demand {
+pub(crate) enum Demand {
     /// A rule of an Ingress or of a route leads to it.
     Routed,
     /// Users reach it through a load balancer or a node port.
@@ -47,7 +47,7 @@ pub(super) enum Demand {
 
 /// A TCP port of a Service with a cluster IP.
 #[derive(Clone, Debug)]
-pub(super) struct Port {
+pub(crate) struct Port {
     /// The index of the Service among the input's items.
     pub service: usize,
     /// The Service as the input names it. The test gives a headless one a twin with a cluster IP.
@@ -85,16 +85,16 @@ fn works_in_background(input: &Input, workload: &Item) -> bool {
     extends_api || has_role && !has_word(name, PROXY_WORDS)
 }
 
-pub(super) fn is_tcp(port: &Value) -> bool {
+pub(crate) fn is_tcp(port: &Value) -> bool {
     matches!(port.at("protocol").text(), "" | "TCP")
 }
 
-pub(super) fn is_exposed(service: &Item) -> bool {
+pub(crate) fn is_exposed(service: &Item) -> bool {
     matches!(service.spec().at("type").text(), "LoadBalancer" | "NodePort")
 }
 
 /// Returns where a Service's port leads: a number or a name.
-pub(super) fn target_of(port: &Value) -> &Value {
+pub(crate) fn target_of(port: &Value) -> &Value {
     if port.at("targetPort").is_null() { port.at("port") } else { port.at("targetPort") }
 }
 
@@ -107,7 +107,7 @@ fn declared_ports(workload: &Item) -> impl Iterator<Item = &Value> {
 }
 
 /// Returns a container's declaration of a port.
-pub(super) fn declaration<'a>(workload: &'a Item, target: &Value) -> Option<&'a Value> {
+pub(crate) fn declaration<'a>(workload: &'a Item, target: &Value) -> Option<&'a Value> {
     declared_ports(workload).find(|it| is_named_by(it, target))
 }
 
@@ -120,12 +120,12 @@ pub(super) fn container_at(workload: &Item, target: &Value) -> Option<usize> {
     })
 }
 
-pub(super) fn has_port(workload: &Item, target: &Value) -> bool {
+pub(crate) fn has_port(workload: &Item, target: &Value) -> bool {
     declaration(workload, target).is_some() || container_at(workload, target).is_some()
 }
 
 /// Returns the ports of a workload, the most important first.
-pub(super) fn of(input: &Input, workload: &Item) -> Vec<Port> {
+pub(crate) fn of(input: &Input, workload: &Item) -> Vec<Port> {
     let mut ports = Vec::new();
     for (at, service) in input.items.iter().enumerate() {
         if service.resource != Resource::SERVICES
@@ -166,11 +166,11 @@ pub(super) fn of(input: &Input, workload: &Item) -> Vec<Port> {
 }
 
 impl Port {
-    pub(super) fn number(&self) -> u16 {
+    pub(crate) fn number(&self) -> u16 {
         number_of(self.value.at("port")).unwrap_or(0)
     }
 
-    pub(super) fn label(&self) -> String {
+    pub(crate) fn label(&self) -> String {
         format!("{}:{}", self.written.name(), self.number())
     }
 
@@ -189,7 +189,7 @@ impl Port {
         all.filter(|it| self.gets(it))
     }
 
-    fn gets(&self, call: &Call) -> bool {
+    pub(crate) fn gets(&self, call: &Call) -> bool {
         let dialed = if self.is_headless { self.target } else { Some(self.number()) };
         call.service() == Some(&self.written) && Some(call.port) == dialed
     }

@@ -64,7 +64,7 @@ impl Subject {
     /// Returns the seed of the cluster that a seed starts on. A boot costs more than most runs, so
     /// seeds share one: their pods get other names, and with them other ties in the scheduler.
     /// Only the pods of a StatefulSet have the same names with every seed.
-    fn cluster_seed(&self, seed: u32) -> u32 {
+    pub(crate) fn cluster_seed(&self, seed: u32) -> u32 {
         if self.members().any(|it| it.resource == Resource::STATEFULSETS) { seed } else { 1 }
     }
 
@@ -128,7 +128,7 @@ impl Subject {
     }
 
     /// Waits until the pods are ready, have had the time to listen, and have not restarted in it.
-    fn wait_until_steady(&self, driver: &mut Driver, times: Times) -> bool {
+    pub(crate) fn wait_until_steady(&self, driver: &mut Driver, times: Times) -> bool {
         let end = driver.cluster.now() + PATIENCE;
         let is_settled = |driver: &Driver, item: &Item| {
             self.census_of(driver, item).is_complete() || self.is_flooded(driver)

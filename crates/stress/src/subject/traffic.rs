@@ -21,7 +21,7 @@ use orrery_view::stress::Severity;
 /// The most ports of one workload that are tested.
 const PORTS_MAX: usize = 16;
 /// The time that a ready pod gets to open its port, if it has not yet.
-const LATE_LISTENER: Duration = Duration::from_secs(60);
+pub(crate) const LATE_LISTENER: Duration = Duration::from_secs(60);
 /// The number of requests after which every workload behind a Service has had one.
 const SAMPLE: u32 = 100;
 const CONNECTIONS_MAX: u64 = 1000;
@@ -64,6 +64,11 @@ impl Subject {
         Some(self.command(start.target.as_ref()?, rate, start.times))
     }
 
+    /// Returns whether the NetworkPolicies refuse the test's own client.
+    pub(crate) fn needs_policy(&self) -> bool {
+        self.target.as_ref().is_some_and(|it| it.needs_policy)
+    }
+
     /// Returns whether `GET /` succeeds at rest.
     pub(crate) fn answers_root(&self) -> bool {
         self.target.as_ref().is_some_and(|it| it.expected.is_none())
@@ -83,7 +88,7 @@ impl Subject {
         line
     }
 
-    pub(super) fn command(&self, target: &str, rate: u32, times: Times) -> String {
+    pub(crate) fn command(&self, target: &str, rate: u32, times: Times) -> String {
         let timeout = times.timeout().as_secs();
         let mut line = format!("traffic start {target} --rate {rate} --timeout {timeout}s");
         if self.options.keep_alive {

@@ -17,7 +17,7 @@ use orrery_diagnosis::shell::word;
 /// The most workloads that a request passes before the tested one.
 const CALLERS_MAX: usize = 3;
 /// A pod that takes no time of its own, and that every Pod Security level admits.
-const STAND_IN: &str = "\
+pub(crate) const STAND_IN: &str = "\
 metadata:
   annotations: {orrery.sim/startup: 1ms, orrery.sim/request-time: 1ms, orrery.sim/request-cpu: 1us}
 spec:

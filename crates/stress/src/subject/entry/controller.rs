@@ -37,7 +37,7 @@ spec:
 ";
 
 #[derive(Clone, Copy)]
-pub(super) struct Controller {
+pub(crate) struct Controller {
     pub name: &'static str,
     addon: &'static str,
     namespace: &'static str,
@@ -60,17 +60,20 @@ const GATEWAY_FABRIC: Controller = Controller {
 
 /// The rules of an Ingress or an HTTPRoute that lead to one port.
 #[derive(Clone)]
-pub(super) struct Rules {
+pub(crate) struct Rules {
     pub controller: Controller,
     pub label: String,
     /// The operand of `traffic start`.
     pub target: String,
     /// The number of requests after which every host and path has had one.
     pub count: u32,
-    object: Value,
+    pub object: Value,
     /// The annotations and the fields that `object` leaves out.
     omitted: Vec<String>,
 }
+
+/// Chooses backends by the name of their Service, and the number or the name of its port.
+type Wanted<'a> = &'a dyn Fn(&str, &Value) -> bool;
 
 /// Returns the Ingresses and the routes that lead to a port, except those that no Gateway serves.
 pub(super) fn routes_to<'a>(input: &'a Input, port: &'a Port) -> impl Iterator<Item = &'a Route> {
@@ -112,13 +115,12 @@ fn other_gateway_class<'a>(input: &'a Input, route: &'a Route) -> Option<&'a str
     })
 }
 
-/// Returns an Ingress with only the rules for a port.
-fn ingress_to(route: &Route, port: &Port, omitted: &mut Vec<String>) -> Value {
+/// Returns an Ingress with only the rules for some backends.
+fn ingress_to(route: &Route, _: &str, is_wanted: Wanted<'_>, omitted: &mut Vec<String>) -> Value {
     let leads_there = |backend: &Value| {
-        let named = backend.at("service").at("port");
-        backend.at("service").at("name").text() == port.written.name()
-            && (named.at("number") == port.value.at("port")
-                || !named.at("name").is_null() && named.at("name") == port.value.at("name"))
+        let service = backend.at("service");
+        let mut ports = ["number", "name"].into_iter().map(|it| service.at("port").at(it));
+        ports.any(|it| !it.is_null() && is_wanted(service.at("name").text(), it))
     };
     let written = route.value.at("spec");
     let mut rules = written.at("rules").items().to_vec();
@@ -146,15 +148,17 @@ fn ingress_to(route: &Route, port: &Port, omitted: &mut Vec<String>) -> Value {
     object
 }
 
-/// Returns an HTTPRoute of the test's Gateway with only the rules for a port.
-fn route_to(route: &Route, port: &Port, omitted: &mut Vec<String>) -> Value {
+/// Returns an HTTPRoute of the test's Gateway with only the rules for some backends.
+fn route_to(
+    route: &Route,
+    namespace: &str,
+    is_wanted: Wanted<'_>,
+    omitted: &mut Vec<String>,
+) -> Value {
     let leads_there = |backend: &Value| {
-        backend.at("name").text() == port.written.name()
-            && backend.at("port") == port.value.at("port")
+        is_wanted(backend.at("name").text(), backend.at("port"))
             && backend.at("weight").as_int() != Some(0)
     };
-    let backend =
-        Value::map([("name", port.written.name().into()), ("port", port.value.at("port").clone())]);
     let mut spec = route.value.at("spec").clone();
     let rules = spec.entry("rules").make_list();
     rules.retain(|it| it.at("backendRefs").items().iter().any(leads_there));
@@ -167,7 +171,11 @@ fn route_to(route: &Route, port: &Port, omitted: &mut Vec<String>) -> Value {
         };
         rule.make_map().retain(|key, _| keep(key, &["matches", "filters", "backendRefs"]));
         rule.entry("filters").make_list().retain(|it| keep(it.at("type").text(), &["URLRewrite"]));
-        *rule.entry("backendRefs") = vec![backend.clone()].into();
+        let backends = rule.entry("backendRefs").make_list();
+        backends.retain(leads_there);
+        for backend in backends {
+            backend.make_map().retain(|key, _| matches!(key, "name" | "port"));
+        }
     }
     let reference = |namespace: &str, name: &str| {
         Value::map([("name", name.into()), ("namespace", namespace.into())])
@@ -176,12 +184,25 @@ fn route_to(route: &Route, port: &Port, omitted: &mut Vec<String>) -> Value {
     Value::map([
         ("apiVersion", "gateway.networking.k8s.io/v1".into()),
         ("kind", "HTTPRoute".into()),
-        ("metadata", reference(port.written.namespace(), route.key.name())),
+        ("metadata", reference(namespace, route.key.name())),
         ("spec", spec),
     ])
 }
 
 impl Controller {
+    /// Returns whether the objects of a workload are in its namespace.
+    pub(crate) fn meets(self, subject: &Subject) -> bool {
+        subject.members().any(|it| it.namespace() == self.namespace)
+    }
+
+    pub(crate) fn install(self, driver: &mut Driver, rules: &[Value]) -> Result<String, String> {
+        driver.apply("stress-controller.yaml", &self.objects(), "")?;
+        wait_for_pods(driver, self.namespace, "");
+        let parents = orrery_manifest::read(self.parents).0.into_iter();
+        let objects: Vec<Value> = parents.map(|it| it.value).chain(rules.iter().cloned()).collect();
+        driver.apply("stress-rules.yaml", &objects, "")
+    }
+
     /// Returns its objects. They have the labels by which NetworkPolicies select the real ones, and
     /// take no node port from the input.
     fn objects(self) -> Vec<Value> {
@@ -214,10 +235,40 @@ impl Controller {
 impl Rules {
     /// Returns the rules for a port, or why no controller can serve them.
     pub(super) fn new(subject: &Subject, route: &Route, port: &Port) -> Result<Self, Message> {
+        let is_wanted = |name: &str, named: &Value| {
+            name == port.written.name()
+                && ["port", "name"].iter().any(|it| port.value.at(it) == named)
+        };
+        let rules = Self::narrowed(&subject.input, route, &port.written, &is_wanted)?;
+        match rules.controller.meets(subject) {
+            true => Err(texts::namespace_taken(&rules.label, rules.controller.namespace)),
+            false => Ok(rules),
+        }
+    }
+
+    /// Returns the rules for some Services, which need not exist; `None` if the route has none.
+    pub(crate) fn to_any(
+        input: &Input,
+        route: &Route,
+        services: &[Key],
+    ) -> Option<Result<Self, Message>> {
+        let (first, _) = route.backends().find(|(key, _)| services.contains(key))?;
+        let is_wanted =
+            |name: &str, _: &Value| services.contains(&Key::new(first.namespace(), name));
+        routes::is_served(input, route, first)
+            .then(|| Self::narrowed(input, route, first, &is_wanted))
+    }
+
+    fn narrowed(
+        input: &Input,
+        route: &Route,
+        service: &Key,
+        is_wanted: Wanted<'_>,
+    ) -> Result<Self, Message> {
         let label = route.label();
         let other = match route.kind() {
-            "Ingress" => other_ingress_class(&subject.input, route),
-            "HTTPRoute" => other_gateway_class(&subject.input, route),
+            "Ingress" => other_ingress_class(input, route),
+            "HTTPRoute" => other_gateway_class(input, route),
             kind => Some(kind),
         };
         if let Some(class) = other {
@@ -225,27 +276,16 @@ impl Rules {
         }
         let is_ingress = route.kind() == "Ingress";
         let controller = if is_ingress { INGRESS_NGINX } else { GATEWAY_FABRIC };
-        if subject.members().any(|it| it.namespace() == controller.namespace) {
-            return Err(texts::namespace_taken(&label, controller.namespace));
-        }
         let mut omitted = Vec::new();
         let narrowed = if is_ingress { ingress_to } else { route_to };
-        let object = narrowed(route, port, &mut omitted);
+        let object = narrowed(route, service.namespace(), is_wanted, &mut omitted);
         let target = format!("{}/{}", route.kind().to_lowercase(), route.key.name());
-        let count = route.backends().filter(|(key, _)| *key == port.written).count() as u32;
+        let count = route.backends().filter(|(key, _)| key == service).count() as u32;
         Ok(Self { controller, label, target, count, object, omitted })
     }
 
     /// Says what the requests have passed without, if anything.
     pub(super) fn gap(&self) -> Option<Message> {
         (!self.omitted.is_empty()).then(|| texts::omitted(&self.label, &self.omitted.join(", ")))
-    }
-
-    pub(super) fn install(&self, driver: &mut Driver) -> Result<String, String> {
-        driver.apply("stress-controller.yaml", &self.controller.objects(), "")?;
-        wait_for_pods(driver, self.controller.namespace, "");
-        let parents = orrery_manifest::read(self.controller.parents).0.into_iter();
-        let objects: Vec<Value> = parents.map(|it| it.value).chain([self.object.clone()]).collect();
-        driver.apply("stress-rules.yaml", &objects, "")
     }
 }

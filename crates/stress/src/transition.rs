@@ -1,0 +1,244 @@
+//! The runs of a workload from one version of the input to the next.
+//!
+//! `versions` reads both, `diff` compares them, and `touched` pairs the workloads that are affected.
+//! Each version is a `stage`, with `carried` fields. Requests come by several `ways`, one of which is
+//! a `caller`. A `play` makes each `upgrade` under a `watch`, whose failures `judge` gives a cause.
+//! `losses` finds the pods and the data that are lost, and `wording` has the verdicts.
+//!
+//! Invariant: a failed request counts only if a difference between the versions explains it, or if
+//! it persists. Any rollout has the others, and the usual disruptions report them.
+
+mod caller;
+mod carried;
+pub(crate) mod diff;
+mod judge;
+mod losses;
+mod play;
+mod stage;
+mod touched;
+mod upgrade;
+mod versions;
+mod watch;
+mod ways;
+pub(crate) mod wording;
+
+use std::sync::{Arc, OnceLock};
+
+use super::cause::Cause;
+use super::draw::Draw;
+use super::driver::Driver;
+use super::input::{Input, Notes};
+use super::limits::{PODS_MAX, WORKLOADS_MAX};
+use super::names::Name;
+use super::observer::Outcome;
+use super::subject::{MILD_SEED, Subject, last_line};
+use super::testbed::Testbed;
+use super::trial::Trial;
+use super::words::Error;
+use super::{StressTest, group};
+use orrery_i18n::Texts;
+use orrery_i18n::stress::{self as report, transition as texts};
+use orrery_view::stress::{Disruption, Mark, Options, Severity, Source};
+use play::{Changed, Control};
+use stage::Stage;
+use ways::Way;
+
+pub(crate) use touched::Pair;
+pub(crate) use versions::Versions;
+
+pub(crate) struct Transition {
+    pub versions: Versions,
+    pub pair: Pair,
+    /// The workload in the old version, once it has been explored.
+    old: Subject,
+    /// The old version, any in between, and the new one.
+    stages: Vec<Stage>,
+    /// The ways of the requests, which the seeds take in turn.
+    ways: Vec<Way>,
+    /// Why the change cannot be tested.
+    obstacle: Option<Texts>,
+    control: OnceLock<Control>,
+    /// The cluster of each seed after the change, until the last run has ended.
+    changed: Vec<OnceLock<Option<Changed>>>,
+}
+
+impl StressTest {
+    /// Reads two versions of the manifests, to test the change from the old one to the new one on
+    /// each workload that it touches. No run is played yet.
+    ///
+    /// # Errors
+    ///
+    /// Fails if an option is invalid, or a version is unreadable or beyond a limit.
+    pub fn of_change(old: Vec<Source>, new: Vec<Source>, options: Options) -> Result<Self, Error> {
+        Self::between(Versions::load(old, new, &options)?, options, "")
+    }
+
+    pub(crate) fn between(
+        versions: Versions,
+        mut options: Options,
+        unit: &str,
+    ) -> Result<Self, Error> {
+        options.disruptions = Disruption::OF_CHANGE.to_vec();
+        super::limits::check(&options)?;
+        let options = Arc::new(options);
+        let mut notes = versions.new.notes.clone();
+        versions.write_notes(&mut notes);
+        let testbed = Arc::new(Testbed::new(&versions.merged(), &options, &mut notes)?);
+        let mut names = Vec::new();
+        let mut trials = Vec::new();
+        for pair in versions.touched() {
+            let Some(old) = pair.old else { continue };
+            let (input, index) = pair.new.map_or((&versions.old, old), |it| (&versions.new, it));
+            let name = Name::all(input, unit).into_iter().find(|it| it.find(input) == Some(index));
+            let Some(name) = name.filter(|it| it.is_chosen(&options)) else { continue };
+            let subject = Subject::new(versions.old.clone(), options.clone(), testbed.clone(), old);
+            let transition = Transition::new(&subject, std::slice::from_ref(&versions.new));
+            if transition.pod_count() > PODS_MAX {
+                let count = transition.pod_count();
+                notes.not_tested(report::too_many_pods(&name.shown, count, PODS_MAX));
+                continue;
+            }
+            trials.push(Trial::of_change(subject, transition));
+            names.push(name);
+        }
+        if trials.len() > WORKLOADS_MAX {
+            return Err(Error::new(report::too_many_workloads(trials.len(), WORKLOADS_MAX)));
+        }
+        let searches = trials.is_empty().then(Vec::new);
+        Ok(Self { options, names, trials, explored: 0, searches, notes })
+    }
+}
+
+impl Trial {
+    /// Returns the trial of the same old version, to which other versions are released in turn.
+    pub(crate) fn by_steps(&self, steps: Vec<Vec<Source>>) -> Option<Self> {
+        let mut inputs: Vec<Arc<Input>> = Vec::new();
+        for sources in steps {
+            let before = inputs.last().unwrap_or(&self.subject.input);
+            inputs.push(Arc::new(versions::next(before, sources, &self.subject.options).ok()?));
+        }
+        let mut transition = Transition::new(&self.subject, &inputs);
+        if transition.pod_count() > PODS_MAX {
+            return None;
+        }
+        transition.explore("", &mut Notes::default());
+        transition.obstacle.is_none().then(|| Self::of_change(self.subject.clone(), transition))
+    }
+}
+
+impl Transition {
+    fn new(old: &Subject, later: &[Arc<Input>]) -> Self {
+        let mut stages = vec![Stage::new(old, &old.input, Some(old.index))];
+        let mut before = &old.input;
+        let mut index = Some(old.index);
+        for input in later {
+            let pairs = touched::pairs(before, input);
+            let heir = pairs.iter().find(|it| it.old == index).and_then(|it| it.new);
+            // The successor may have been added by an earlier step.
+            let direct = || touched::pairs(&old.input, input).into_iter();
+            index = index.and(heir).or_else(|| direct().find(|it| it.old == Some(old.index))?.new);
+            stages.push(Stage::new(old, input, index));
+            before = input;
+        }
+        let versions = Versions { old: old.input.clone(), new: before.clone() };
+        let pair = Pair { old: Some(old.index), new: index };
+        stage::align(&mut stages, versions.strays_of(pair), &old.testbed);
+        Self {
+            versions,
+            pair,
+            old: old.clone(),
+            stages,
+            ways: Vec::new(),
+            obstacle: None,
+            control: OnceLock::new(),
+            changed: vec![OnceLock::new(); old.options.seeds as usize],
+        }
+    }
+
+    fn last(&self) -> &Stage {
+        &self.stages[self.stages.len() - 1]
+    }
+
+    fn pod_count(&self) -> i64 {
+        let workers = &self.old.testbed.workers;
+        let count = |it: &Stage| group::pod_total(&it.input, it.objects.iter(), workers);
+        self.stages.iter().map(count).max().unwrap_or(0)
+    }
+
+    /// Finds out what each version needs and how requests reach the old one, and notes it.
+    pub(crate) fn explore(&mut self, name: &str, notes: &mut Notes) {
+        self.stages.iter_mut().for_each(Stage::explore);
+        stage::align(&mut self.stages, Vec::new(), &self.old.testbed);
+        carried::carry(&mut self.stages, notes);
+        if let Some(explored) = &self.stages[0].subject {
+            self.old = explored.clone();
+        }
+        let subjects = || self.stages.iter().filter_map(|it| it.subject.as_ref());
+        subjects().for_each(|it| it.input.note_assumptions(notes));
+        if subjects().any(|it| it.workload().stands_for.is_some()) {
+            self.obstacle = Some(report::supply::ARGO_RELEASES);
+            return notes.leave_out(texts::of_argo(name));
+        }
+        if subjects().any(Subject::untested) {
+            self.obstacle = Some(report::at_rest::NOT_STARTED);
+            return notes.not_tested(texts::not_started(name));
+        }
+        let draw = Draw::new(&self.old.options, MILD_SEED);
+        match self.deploy(MILD_SEED, &draw) {
+            Ok(_) if !self.old.can_work() => notes.leave_out(texts::old_is_down(name)),
+            Ok(idle) => self.ways = self.find_ways(&idle, &draw, name, notes),
+            Err(output) => {
+                self.obstacle = Some(texts::OLD_NOT_STARTED);
+                notes.not_tested(texts::old_fails(name, &last_line(&output)));
+            }
+        }
+    }
+
+    /// Returns the outcome of a run; `None` if its disruption does not apply.
+    pub(crate) fn play(&self, disruption: Disruption, seed: u32) -> Option<Outcome> {
+        let changed = self.changed.get(seed as usize - 1)?.get_or_init(|| self.change(seed));
+        Some(self.go_on(changed.as_ref()?, disruption)?.0)
+    }
+
+    /// Plays a run from its start, and returns its cluster too.
+    pub(crate) fn replay(&self, disruption: Disruption, seed: u32) -> Option<(Outcome, Driver)> {
+        self.go_on(&self.change(seed)?, disruption)
+    }
+
+    pub(crate) fn drop_clusters(&mut self) {
+        self.changed = Vec::new();
+    }
+
+    /// Returns why a row has no runs.
+    pub(crate) fn exemption(&self, disruption: Disruption) -> Texts {
+        self.obstacle.unwrap_or(match disruption {
+            Disruption::Restart if self.pair.new.is_none() => texts::NO_PODS_LEFT,
+            Disruption::Restart => texts::CHANGE_INCOMPLETE,
+            _ => texts::OLD_NOT_STARTED,
+        })
+    }
+
+    /// Returns how much a cause matters, given the mark of its worst run.
+    pub(crate) fn severity(&self, cause: Cause, mark: Mark) -> Severity {
+        match cause {
+            Cause::DataLost if self.pair.new.is_none() => Severity::Warning,
+            Cause::ApplyRefused
+            | Cause::DataLost
+            | Cause::BreaksLater
+            | Cause::RolloutStuck
+            | Cause::JobStuck => Severity::Error,
+            Cause::PodsLost => Severity::Warning,
+            _ if !self.old.serves_users() => Severity::Info,
+            // Only the test says that anybody uses the address.
+            Cause::AddressRemoved if !ways::has_known_users(&self.old) => Severity::Warning,
+            _ if mark == Mark::Down => Severity::Error,
+            _ => Severity::Warning,
+        }
+    }
+
+    /// Returns the file and the line of the workload, and whether that is rendered output.
+    pub(crate) fn place(&self) -> Option<(String, u32, bool)> {
+        let subject = self.last().subject.as_ref().unwrap_or(&self.old);
+        Some(subject.input.written_at(subject.workload().place.as_ref()?, "metadata.name"))
+    }
+}
