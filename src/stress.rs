@@ -27,7 +27,7 @@
 
 pub use orrery_stress::output::{Watch, json, markdown, sarif, text};
 pub use orrery_stress::{
-    Acceptance, ChangeSummary, DiffLine, Disruption, Error, Excerpt, Executor, Finding, Lang, Mark,
-    Options, Progress, Proposal, Range, Report, Row, RowState, Run, RunId, Severity, Sigterm,
-    Source, StressTest, render_chart, render_kustomization, with_acceptance,
+    Acceptance, ChangeSummary, Combined, DiffLine, Disruption, Error, Excerpt, Executor, Finding,
+    Lang, Mark, Options, Progress, Proposal, Range, Replacement, Report, Row, RowState, Run, RunId,
+    Severity, Sigterm, Source, StressTest, render_chart, render_kustomization, with_acceptance,
 };

@@ -226,6 +226,8 @@ crates/stress/src/output/markdown.rs BYTES_MAX bytes
     Report as Markdown | It is cut, and says so
 crates/stress/src/output/markdown.rs LINK_MAX bytes
     Link in that report | The `--link` flag takes its place
+crates/stress/src/fix.rs ROUNDS_MAX count
+    Rounds of `--fix` | The remaining findings are listed
 src/bin/orrery/check/files.rs BYTES_MAX bytes
     File, chart or kustomization that `orrery check` reads | It is not tested
 crates/userland/src/files.rs FILES_MAX count

@@ -2,7 +2,7 @@
 //!
 //! `place` finds the field that a cause points to, and `candidates` the changes that may remove the
 //! cause; `stopping` has those of a pod's end, and `copies` says whether a further pod is safe.
-//! `chart` turns a change into values, and `overlay` into a patch.
+//! `text` makes a change in a manifest, `chart` turns it into values, and `overlay` into a patch.
 //!
 //! A change is only a candidate here. Its runs decide whether it is proposed.
 
@@ -12,16 +12,19 @@ mod copies;
 mod overlay;
 mod place;
 mod stopping;
+mod text;
 
 use std::sync::Arc;
 
-use super::input::{Input, Item, Place};
+use super::input::{Input, Item, Place, Placeholders};
 use orrery_api::{Path, Step, Value};
 use orrery_i18n::stress::advice::{self as texts, ProposalText};
 use orrery_i18n::{Message, Texts};
 use orrery_manifest::edit::{self, value_at};
 use orrery_manifest::{read, to_yaml};
 use orrery_view::stress::{Source, Tool};
+
+pub(crate) use text::apply_together;
 
 const POD: &str = "spec.template.spec";
 
@@ -93,6 +96,8 @@ pub(crate) enum Aim {
 pub(crate) struct Change {
     pub text: ProposalText,
     pub aim: Aim,
+    /// Whether it needs no knowledge of the program, so that `--fix` applies it.
+    pub is_automatic: bool,
     place: Option<Place>,
     edits: Vec<Edit>,
     /// A PodDisruptionBudget to add beside the object.
@@ -114,17 +119,25 @@ type Applied = (Rewrite, Vec<Source>);
 impl Change {
     fn new(text: ProposalText, item: &Item, edits: Vec<Edit>) -> Self {
         let place = item.place_of(edits.first().map_or(&[], |it| &it.path)).cloned();
-        Self { text, aim: Aim::Improve, place, edits, budget: None }
+        Self { text, aim: Aim::Improve, is_automatic: false, place, edits, budget: None }
     }
 
     fn aim(self, aim: Aim) -> Self {
         Self { aim, ..self }
     }
 
+    fn automatic(self) -> Self {
+        Self { is_automatic: true, ..self }
+    }
+
     /// Makes the change in the user's files, or returns what to say in its place.
     pub(crate) fn apply(&self, input: &Input) -> Result<Applied, Texts> {
         let place = self.place.as_ref().ok_or(texts::NO_CHANGE)?;
         let source = &input.sources[place.source];
+        let mut values = self.edits.iter().map(|it| &it.value).chain(&self.budget);
+        if values.any(|it| Placeholders::is_any_in(&it.to_json(), &source.text)) {
+            return Err(texts::CANNOT_EDIT);
+        }
         let in_text = || self.edit_text(&input.sources, place).ok_or(texts::CANNOT_EDIT);
         let Some(recipe) = &source.recipe else { return in_text() };
         let is_own = |it: &Source| it.recipe.as_ref().is_some_and(|it| Arc::ptr_eq(it, recipe));
@@ -150,17 +163,7 @@ impl Change {
 
     fn edit_text(&self, sources: &[Source], place: &Place) -> Option<Applied> {
         let file = &sources[place.source];
-        let mut text = file.text.clone();
-        for Edit { path, value } in &self.edits {
-            let path = [&place.prefix[..], path].concat();
-            text = match value {
-                Value::Null => edit::remove(&text, place.document, &path),
-                _ => edit::set(&text, place.document, &path, value),
-            }?;
-        }
-        if let Some(budget) = &self.budget {
-            text = edit::append(&text, budget)?;
-        }
+        let text = self.made_in(&file.text, place)?;
         let mut sources = sources.to_vec();
         sources[place.source].text.clone_from(&text);
         Some((Rewrite { file: file.clone(), edited: text, directions: Vec::new() }, sources))

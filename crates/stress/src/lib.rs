@@ -25,6 +25,7 @@ mod census;
 mod change;
 mod draw;
 mod driver;
+pub mod fix;
 mod group;
 mod input;
 mod limits;
@@ -32,11 +33,13 @@ mod majority;
 mod names;
 mod observer;
 pub mod output;
+pub mod patch;
 mod protocol;
 mod release;
 mod render;
 mod report;
 mod run;
+mod score;
 mod search;
 mod subject;
 mod suite;
@@ -65,8 +68,9 @@ pub use accept::with_acceptance;
 pub use limits::{WORKLOADS_MAX, check as check_options};
 pub use orrery_i18n::Lang;
 pub use orrery_view::stress::{
-    Acceptance, ChangeSummary, DiffLine, Disruption, Excerpt, Finding, Mark, Options, Progress,
-    Proposal, Range, Recipe, Report, Row, RowState, Run, RunId, Severity, Sigterm, Source, Tool,
+    Acceptance, ChangeSummary, Combined, DiffLine, Disruption, Excerpt, Finding, Mark, Options,
+    Progress, Proposal, Range, Recipe, Replacement, Report, Row, RowState, Run, RunId, Severity,
+    Sigterm, Source, Tool,
 };
 pub use render::{
     KUSTOMIZATIONS, default_values, render, render_chart, render_kustomization, split_large,

@@ -66,6 +66,7 @@ pub(crate) struct Observer<'a> {
     failed: Vec<(Time, Duration)>,
     pub last_failure: Time,
     unavoidable: Option<(Time, Time)>,
+    unavoidable_count: u64,
     incidents: Vec<Incident>,
     first_failure: Option<(Moment, Option<u64>)>,
     first_incident: Option<(Moment, Option<u64>)>,
@@ -99,6 +100,7 @@ impl<'a> Observer<'a> {
             failed: Vec::new(),
             last_failure: driver.cluster.now(),
             unavoidable: None,
+            unavoidable_count: 0,
             incidents: Vec::new(),
             first_failure: None,
             first_incident: None,
@@ -271,6 +273,7 @@ impl<'a> Observer<'a> {
         match self.facts.cause_of_request(self.request(driver, failure)) {
             Some(cause) => self.add_incident(cause, Some(failure), opening),
             None => {
+                self.unavoidable_count += 1;
                 let (first, last) = self.unavoidable.unwrap_or((failure.sent, failure.sent));
                 self.unavoidable = Some((first.min(failure.sent), last.max(failure.sent)));
             }
@@ -351,6 +354,7 @@ impl<'a> Observer<'a> {
             unavoidable: self.unavoidable.map_or(Duration::ZERO, |(first, last)| last.since(first)),
             opening: if mark == Mark::Stuck { (driver.cluster.moment(), None) } else { opening },
         };
+        outcome.run.unavoidable = self.unavoidable_count;
         self.trace_to_faults(&mut outcome, driver);
         outcome
     }

@@ -9,6 +9,7 @@ use super::cause::Cause;
 use super::change::{Aim, Change, Rewrite};
 use super::input::{Input, Notes};
 use super::limits::PODS_MAX;
+use super::score::Score;
 use super::subject::Subject;
 use super::testbed::Testbed;
 use super::trial::{Executor, Trial};
@@ -25,12 +26,9 @@ pub(crate) struct Attempt {
 impl Attempt {
     /// Returns whether the change breaks something, or removes a finding only by hiding it.
     fn does_harm(&self, original: &Trial) -> bool {
-        let grows = |cause: Cause| self.trial.runs_with(cause) > original.runs_with(cause);
-        let is_hidden = self.trial.subject.untested() && !original.subject.untested();
-        let is_worse = severity(&self.trial) > severity(original)
-            || [Cause::RolloutStuck, Cause::DrainStuck, Cause::BudgetBlocks].into_iter().any(grows)
-            || self.trial.subject.faults_at_rest().iter().any(|it| grows(it.cause));
-        is_hidden || grows(Cause::NeverUp) || is_worse && self.change.aim != Aim::Unblock
+        let old = Score::of(original);
+        let new = Score::of(&self.trial);
+        new.breaks(&old) || new.is_worse_than(&old) && self.change.aim != Aim::Unblock
     }
 }
 
@@ -46,11 +44,6 @@ pub(crate) struct Search {
     pub advice: Texts,
     /// The runs of the changes that have been tried.
     tried_runs: usize,
-}
-
-/// Returns how bad the results of a trial are, to compare it with another of the same runs.
-fn severity(trial: &Trial) -> u32 {
-    trial.outcomes().map(|(.., outcome)| weight(outcome.run.mark)).sum()
 }
 
 pub(crate) fn weight(mark: Mark) -> u32 {

@@ -25,7 +25,16 @@ pub(crate) fn print_error(args: Arguments) {
 /// Writes to stdout. A broken pipe is ignored, so that a served cluster keeps running and a script
 /// still yields its exit code.
 pub(crate) fn print(args: Arguments) {
-    match stdout().write_fmt(args) {
+    exit_on_error(stdout().write_fmt(args));
+}
+
+/// Writes bytes that need not be UTF-8, as [`print`] does.
+pub(crate) fn print_bytes(bytes: &[u8]) {
+    exit_on_error(stdout().write_all(bytes));
+}
+
+fn exit_on_error(written: std::io::Result<()>) {
+    match written {
         Err(error) if error.kind() != ErrorKind::BrokenPipe => {
             eprintln!("cannot write to stdout: {error}");
             std::process::exit(2);

@@ -13,6 +13,8 @@ mod disruptions;
 mod entry;
 mod findings;
 #[cfg(feature = "cli")]
+mod fix;
+#[cfg(feature = "cli")]
 mod formats;
 mod input;
 mod manual;

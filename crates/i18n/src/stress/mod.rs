@@ -6,6 +6,7 @@ pub mod advice;
 pub mod at_rest;
 mod causes;
 pub mod entry;
+pub mod fix;
 pub mod output;
 mod page;
 pub mod release;

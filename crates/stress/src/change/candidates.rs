@@ -88,7 +88,8 @@ impl Subject {
         let edits = Edit::set(&fault.field, value.clone()).by_key(self.input.written(place));
         let shown = value.as_str().map_or_else(|| value.to_json(), str::to_owned);
         let text = texts::correct(&fault.field, &shown);
-        Some(Change { text, aim: Aim::Unblock, place: Some(place.clone()), edits, budget: None })
+        let place = Some(place.clone());
+        Some(Change { text, aim: Aim::Unblock, is_automatic: false, place, edits, budget: None })
     }
 
     /// Returns whether the readiness probe does more than connect, which no guess may replace.
@@ -225,7 +226,7 @@ impl Subject {
                 keys.into_iter().map(edit).collect()
             }
         };
-        (!edits.is_empty()).then(|| Change::new(text, self.workload(), edits))
+        (!edits.is_empty()).then(|| Change::new(text, self.workload(), edits).automatic())
     }
 
     fn allow_one_eviction(&self) -> Option<Change> {
@@ -235,7 +236,8 @@ impl Subject {
             let key = Key::new(self.input.written_namespace(workload), workload.name());
             let fields = Value::map([("spec", spec)]);
             let budget = Some(Item::new(Resource::PODDISRUPTIONBUDGETS, &key, fields).value);
-            return Some(Change { budget, ..Change::new(texts::add_budget(), workload, vec![]) });
+            let change = Change::new(texts::add_budget(), workload, vec![]).automatic();
+            return Some(Change { budget, ..change });
         };
         let mut edits = vec![Edit::set("spec.maxUnavailable", spec.at("maxUnavailable").clone())];
         if !budget.spec().at("minAvailable").is_null() {
@@ -243,7 +245,7 @@ impl Subject {
         }
         Some(match self.input.replicas(workload) {
             1 => Change::new(texts::evict_only_pod(), budget, edits).aim(Aim::Unblock),
-            _ => Change::new(texts::change_budget(), budget, edits),
+            _ => Change::new(texts::change_budget(), budget, edits).automatic(),
         })
     }
 

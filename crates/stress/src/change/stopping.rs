@@ -77,7 +77,7 @@ impl Subject {
         if self.field(&field).as_int().unwrap_or(DEFAULT_GRACE) < needed {
             edits.push(Edit::set(&field, needed));
         }
-        (!edits.is_empty()).then(|| Change::new(text, self.workload(), edits))
+        (!edits.is_empty()).then(|| Change::new(text, self.workload(), edits).automatic())
     }
 
     /// Keeps the server alive until the nodes have left it out and its requests have ended.

@@ -8,7 +8,7 @@ use orrery_images::behavior::Behavior;
 use orrery_scenario::user_file::template_path;
 
 /// Where an object is written.
-#[derive(Clone, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Place {
     pub source: usize,
     /// The index of its document in the source.

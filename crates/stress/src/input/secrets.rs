@@ -32,6 +32,12 @@ impl Placeholders {
         let next = self.0.len() + 1;
         format!("{MASK}{}", self.0.entry(password.to_owned()).or_insert(next))
     }
+
+    /// Returns whether a text has a placeholder that is not a word of the user's own `file`.
+    pub(crate) fn is_any_in(text: &str, file: &str) -> bool {
+        let digits = text.split(MASK).skip(1).filter_map(|it| it.chars().next());
+        digits.filter(char::is_ascii_digit).any(|it| !file.contains(&format!("{MASK}{it}")))
+    }
 }
 
 /// Returns a parser's error, without its words if those may quote a password.

@@ -77,6 +77,7 @@ fn append(all: &mut Report, mut next: Report) {
         let rows = finding.proposal.iter_mut().flat_map(|it| &mut it.rows);
         rows.for_each(|it| it.workload += all.workloads.len());
     }
+    all.combined = None;
     all.progress.done += next.progress.done;
     all.progress.total += next.progress.total;
     all.workloads.extend(next.workloads);

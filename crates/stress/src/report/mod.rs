@@ -2,6 +2,7 @@
 
 mod excerpt;
 mod joined;
+mod lines;
 mod proposal;
 mod row;
 
@@ -45,6 +46,7 @@ pub(crate) fn build(test: &StressTest, lang: Lang) -> Report {
             .iter()
             .filter_map(|(at, cause)| finding(test, *at, *cause, lang))
             .collect(),
+        combined: proposal::combined(test),
         not_tested: test.notes.untested(lang),
         unused_acceptances: Usage::of(test).unused(lang),
         added: test.notes.added(lang),

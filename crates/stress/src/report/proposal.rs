@@ -1,16 +1,34 @@
 //! A proposal: the lines that it changes, and its results beside those of the original.
 
+use super::lines::ChangedLines;
 use super::row;
-use crate::change::Rewrite;
-use crate::input::Input;
+use crate::StressTest;
+use crate::change::apply_together;
 use crate::search::{Attempt, Search, weight};
 use crate::trial::Trial;
 use crate::words::say;
-use orrery_i18n::{Lang, shorten, stress as texts};
-use orrery_view::stress::{DiffLine, Proposal, Row, RunId};
+use orrery_i18n::{Lang, stress as texts};
+use orrery_view::stress::{Combined, Mark, Proposal, Row, RunId};
 
-/// The most characters that a line of a change shows. JSON can have a whole file on one line.
-const LINE_MAX: usize = 200;
+/// Returns the files with all proposals of a finished test. Of two that conflict, the one for the
+/// more severe finding wins.
+pub(super) fn combined(test: &StressTest) -> Option<Combined> {
+    let searches = test.searches.as_ref().filter(|_| test.progress().is_finished)?;
+    let open =
+        searches.iter().filter(|it| it.best.is_some() && !test.is_accepted(it.workload, it.cause));
+    let original = &test.trials[open.clone().next()?.workload].subject.input.sources;
+    let changes: Vec<_> = open.flat_map(|it| &it.best).map(|it| &it.change).collect();
+    let mut sources = original.clone();
+    let applied = apply_together(&mut sources, &changes).len();
+    let changed = sources.into_iter().zip(original).filter(|(new, old)| new.text != old.text);
+    (applied > 0).then(|| {
+        filled!(Combined {
+            files: changed.map(|(new, _)| new).collect(),
+            applied: applied as u32,
+            left: (changes.len() - applied) as u32,
+        })
+    })
+}
 
 /// Returns the best change of a search. `name` is that of the workload of the `worst` run.
 pub(super) fn build(
@@ -25,7 +43,11 @@ pub(super) fn build(
         disruptions.map(|it| row::build(trial, worst.workload, *it, lang).0).collect()
     };
     let (before, after) = (rows(original), rows(trial));
-    let (line, diff) = diff(rewrite, &original.subject.input, &trial.subject.input);
+    let shown = before.iter().position(|it| it.disruption == worst.disruption)?;
+    let [old_result, new_result] = results([&before[shown], &after[shown]], lang);
+    let input = &original.subject.input;
+    let lines = ChangedLines::new(rewrite, input, &trial.subject.input);
+    let is_plain = change.source().is_some_and(|it| !input.sources[it].is_rendered);
     let summary = [&change.text.summary].into_iter().chain(&rewrite.directions);
     let still = trial.causes().into_iter().map(|cause| {
         if trial.subject.fault_at_rest(cause).is_some() {
@@ -44,8 +66,13 @@ pub(super) fn build(
     Some(filled!(Proposal {
         summary: summary.map(|it| it.text(lang)).collect::<Vec<_>>().join(" "),
         file: rewrite.file.name.clone(),
-        line: line,
-        diff: diff,
+        line: lines.first(),
+        diff: lines.diff(),
+        patch: lines.patch(),
+        replacements: lines.replacements(),
+        is_automatic: change.is_automatic && is_plain,
+        before: old_result,
+        after: new_result,
         edited: rewrite.edited.clone(),
         runs: trial.runs_with(search.cause) as u32,
         effect: say(lang, effect),
@@ -56,16 +83,41 @@ pub(super) fn build(
     }))
 }
 
+/// Words the failed requests of a row before and after, if some are unavoidable. A count of the
+/// runs with a finding would hide those.
+fn failed_requests(rows: [&Row; 2], lang: Lang) -> Option<[String; 2]> {
+    let split = |row: &Row| {
+        let failed: u64 = row.runs.iter().map(|it| it.failed).sum();
+        let unavoidable: u64 = row.runs.iter().map(|it| it.unavoidable).sum();
+        say(lang, texts::fix::split(failed.saturating_sub(unavoidable), unavoidable))
+    };
+    let runs = || rows.iter().flat_map(|it| &it.runs);
+    // A workload that never comes up has no requests to count.
+    let has_counts = runs().all(|it| it.failed > 0 || !it.mark.is_failing());
+    (has_counts && runs().any(|it| it.unavoidable > 0)).then(|| rows.map(split))
+}
+
+/// Words a row before and after in one unit.
+fn results(rows: [&Row; 2], lang: Lang) -> [String; 2] {
+    let runs = texts::count(lang, rows[0].runs.len(), texts::runs);
+    match failed_requests(rows, lang) {
+        Some(both) => both.map(|it| say(lang, texts::fix::failed_requests(&runs, &it))),
+        None => rows.map(|it| it.verdict.clone()),
+    }
+}
+
 /// Words how the rows change, except for an improvement of the row that is shown in full.
 fn also(before: &[Row], after: &[Row], (shown, name): (RunId, &str), lang: Lang) -> String {
     let severity = |row: &Row| row.runs.iter().map(|it| weight(it.mark)).sum::<u32>();
-    let failing = |row: &Row| row.runs.iter().filter(|it| it.mark.is_failing()).count();
+    let failing = |row: &Row| row.runs.iter().filter(|it| it.mark != Mark::NoFailure).count();
     let (mut better, mut worse) = (Vec::new(), Vec::new());
     for (old, new) in before.iter().zip(after) {
         let title = *lang.pick(&texts::disruption(old.disruption)[0]);
         if severity(new) > severity(old) {
             worse.push(say(lang, texts::row_worsens(title, &new.verdict)));
         } else if old.disruption == shown.disruption || severity(new) == severity(old) {
+        } else if let Some([from, to]) = failed_requests([old, new], lang) {
+            better.push(say(lang, texts::fix::requests_change(title, &from, &to)));
         } else if failing(new) < failing(old) {
             let runs = texts::count(lang, failing(old), texts::failing_runs);
             better.push(say(lang, texts::row_changes(title, &runs, failing(new))));
@@ -80,38 +132,8 @@ fn also(before: &[Row], after: &[Row], (shown, name): (RunId, &str), lang: Lang)
 }
 
 /// Returns whether a line may give a password to a key, a variable or an address.
-fn may_have_password(line: &str) -> bool {
+pub(super) fn may_have_password(line: &str) -> bool {
     let line = line.to_ascii_lowercase();
     let words = ["passw", "token", "apikey", "api_key", "secretkey", "secret_key", "credential"];
     words.iter().any(|it| line.contains(it)) || line.contains("://") && line.contains('@')
-}
-
-/// Returns the first line of a file that a rewrite changes, and the changed lines, each group
-/// after one line of context. A line that may hold a secret is left out.
-fn diff(rewrite: &Rewrite, old: &Input, new: &Input) -> (u32, Vec<DiffLine>) {
-    let old_lines: Vec<&str> = rewrite.file.text.lines().collect();
-    let new_lines: Vec<&str> = rewrite.edited.lines().collect();
-    let source = old.sources.iter().position(|it| it.text == rewrite.file.text);
-    let blocks = orrery_diff::blocks(&old_lines, &new_lines);
-    let mut lines = Vec::new();
-    for block in blocks.iter().filter(|it| !it.same) {
-        let context = block.old.start.saturating_sub(1)..block.old.start;
-        let parts = [(' ', context), ('-', block.old.clone()), ('+', block.new.clone())];
-        for (sign, range) in parts {
-            let (input, texts) = if sign == '+' { (new, &new_lines) } else { (old, &old_lines) };
-            for at in range {
-                let text = texts[at];
-                let is_secret = match source {
-                    Some(source) => input.is_secret_line(source, at as u32 + 1),
-                    None => may_have_password(text),
-                };
-                // Any value of a variable, a chart or a generator can be one.
-                let has_value = text.contains("value:") || source.is_none() && !text.ends_with(':');
-                if !(is_secret || sign == ' ' && (has_value || may_have_password(text))) {
-                    lines.push(filled!(DiffLine { sign: sign, text: shorten(text, LINE_MAX) }));
-                }
-            }
-        }
-    }
-    (blocks.iter().find(|it| !it.same).map_or(1, |it| it.old.start as u32 + 1), lines)
 }

@@ -50,7 +50,7 @@ pub(super) fn head(path: &Path, length: usize) -> Result<Vec<u8>, String> {
     read.map(|_| bytes).map_err(|error| error.to_string())
 }
 
-fn bytes(path: &Path) -> Result<Vec<u8>, String> {
+pub(super) fn bytes(path: &Path) -> Result<Vec<u8>, String> {
     let bytes = head(path, BYTES_MAX + 1)?;
     if bytes.len() > BYTES_MAX {
         return Err(format!(

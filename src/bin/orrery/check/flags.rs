@@ -91,6 +91,9 @@ pub(crate) struct Flags {
     #[arg(long, value_name = "URL", value_parser = text(), help_heading = OUTPUT)]
     pub(super) page: Option<String>,
 
+    #[command(flatten)]
+    pub(super) fix: super::fix::FixFlags,
+
     /// Run only these disruptions; replaces an earlier --only or --skip
     #[arg(long, value_name = "NAMES", value_delimiter = ',', help_heading = RUNS)]
     #[arg(value_parser = one_of(&Disruption::ALL, Disruption::name))]

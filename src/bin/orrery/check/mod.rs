@@ -7,6 +7,7 @@ pub(crate) mod bench;
 mod chart;
 mod config;
 mod files;
+mod fix;
 mod flags;
 mod gitignore;
 mod helm_flags;
@@ -39,6 +40,12 @@ const RUNS_PER_THREAD: usize = 35;
 pub(crate) fn check(flags: &Flags, matches: &ArgMatches) -> crate::CommandResult {
     let options = flags.options(matches);
     let helm = flags.helm.recipe(matches, &flags.namespace)?;
+    if flags.fix.diff {
+        return fix::diff(flags, &options, &helm);
+    }
+    if flags.fix.fix {
+        fix::write(flags, &options, &helm)?;
+    }
     let repository = repository::read(flags, &options, &helm)?;
     let suite = Suite::new(repository, options).map_err(printable)?;
     if let Some(run) = &flags.link {

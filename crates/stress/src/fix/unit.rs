@@ -1,0 +1,127 @@
+//! What fixing keeps of a unit's test: its results, and the changes that it may apply.
+
+use super::{Edited, FileId, Play};
+use crate::StressTest;
+use crate::cause::Cause;
+use crate::change::Change;
+use crate::input::Input;
+use crate::names::Name;
+use crate::score::Score;
+use crate::search::Search;
+use orrery_i18n::Texts;
+use orrery_i18n::stress::fix as texts;
+use orrery_view::stress::{Options, Source};
+
+/// A finding that is not accepted.
+pub(super) struct OpenFinding {
+    workload: usize,
+    cause: Cause,
+    pub name: String,
+    pub file: String,
+    /// Why it has no candidate.
+    pub obstacle: Option<Texts>,
+}
+
+/// An automatic change that has helped when it ran alone.
+pub(super) struct Candidate {
+    /// The index of its finding.
+    pub finding: usize,
+    /// The index of the source that it edits.
+    pub source: usize,
+    pub change: Change,
+}
+
+pub(super) struct TestedUnit {
+    pub sources: Vec<Source>,
+    /// One for each source.
+    pub files: Vec<FileId>,
+    options: Options,
+    names: Vec<Name>,
+    /// One for each name.
+    scores: Vec<Score>,
+    pub findings: Vec<OpenFinding>,
+    pub candidates: Vec<Candidate>,
+}
+
+impl TestedUnit {
+    /// Searches for the automatic changes of a test that has ended.
+    pub(super) fn new(test: &mut StressTest, files: Vec<FileId>, play: Play<'_>) -> Self {
+        let sources = test.trials.first().map(|it| it.subject.input.sources.clone());
+        let mut unit = Self {
+            sources: sources.unwrap_or_default(),
+            files,
+            options: (*test.options).clone(),
+            names: test.names.clone(),
+            scores: test.trials.iter().map(Score::of).collect(),
+            findings: Vec::new(),
+            candidates: Vec::new(),
+        };
+        for (workload, cause) in test.findings() {
+            if test.is_accepted(workload, cause) {
+                continue;
+            }
+            let candidate = unit.search(test, workload, cause, play);
+            let place = test.trials[workload].place_of(cause);
+            unit.findings.push(OpenFinding {
+                workload,
+                cause,
+                name: format!("{}:{}", cause.name(), test.names[workload].stable),
+                file: place.map(|(file, ..)| file).unwrap_or_default(),
+                obstacle: candidate.as_ref().err().copied(),
+            });
+            unit.candidates.extend(candidate);
+        }
+        unit
+    }
+
+    /// Returns the change that a report proposes for the next finding, or why it is not applied.
+    fn search(
+        &self,
+        test: &mut StressTest,
+        workload: usize,
+        cause: Cause,
+        play: Play<'_>,
+    ) -> Result<Candidate, Texts> {
+        let subject = &test.trials[workload].subject;
+        let first = subject.changes_for(cause).into_iter().find(|it| it.is_automatic);
+        self.source_of(&first.ok_or(texts::NEEDS_KNOWLEDGE)?)?;
+        test.searches = Some(vec![Search::new(workload, subject, cause)]);
+        play(test);
+        let search = test.searches.as_mut().and_then(Vec::pop).ok_or(texts::NEEDS_KNOWLEDGE)?;
+        let change = search.best.ok_or(search.advice)?.change;
+        Ok(Candidate { finding: self.findings.len(), source: self.source_of(&change)?, change })
+    }
+
+    /// Returns the index of the source that a change edits, if it may be applied.
+    fn source_of(&self, change: &Change) -> Result<usize, Texts> {
+        let source =
+            change.source().filter(|_| change.is_automatic).ok_or(texts::NEEDS_KNOWLEDGE)?;
+        self.files[source].map(|_| source)
+    }
+
+    pub(super) fn has_any(&self, edited: &[Edited]) -> bool {
+        edited.iter().any(|it| self.files.contains(&Ok(it.file)))
+    }
+
+    /// Tests the unit with edited files. Returns `None` if they are refused or harm a workload.
+    pub(super) fn retest(&self, edited: &[Edited], play: Play<'_>) -> Option<StressTest> {
+        let mut sources = self.sources.clone();
+        for (source, file) in sources.iter_mut().zip(&self.files) {
+            if let Some(new) = edited.iter().find(|it| Ok(it.file) == *file) {
+                source.text.clone_from(&new.text);
+            }
+        }
+        let input = Input::load(sources, &self.options.namespace).ok()?;
+        let mut test = StressTest::of(input, self.options.clone(), &self.names).ok()?;
+        play(&mut test);
+        let mut scores = test.trials.iter().map(Score::of).zip(&self.scores);
+        let is_harmed = scores.any(|(new, old)| new.breaks(old) || new.is_worse_than(old));
+        (test.trials.len() == self.scores.len() && !is_harmed).then_some(test)
+    }
+
+    /// Returns whether fewer runs of a new test have the finding of a candidate.
+    pub(super) fn is_helped(&self, candidate: usize, test: &StressTest) -> bool {
+        let OpenFinding { workload, cause, .. } = self.findings[self.candidates[candidate].finding];
+        test.trials[workload].runs_with(cause) < self.scores[workload].runs_with(cause)
+    }
+}
