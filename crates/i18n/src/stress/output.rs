@@ -46,7 +46,10 @@ crate::texts! {
     FIX = "Fix", "변경안";
     ADVICE = "Advice", "권장 사항";
     step(number: usize) = "Step {number}", "{number}단계";
-    also_in(disruptions: &str) = "Also fails in: {disruptions}.", "그 밖에 실패한 장애: {disruptions}.";
+    shared_with(causes: &str) = "That includes the failures of {causes}.", "{causes} 때문에 생긴 실패도 포함한 결과입니다.";
+    also_in(disruptions: &str) =
+        "This cause also occurs in {disruptions}.",
+        "{disruptions}에서도 같은 원인으로 실패합니다.";
     same_as(workload: &str) = "The same as for `{workload}`, above.", "위의 `{workload}`{과} 같습니다.";
     rendered_file(file: &str) = "In the rendered output of `{file}`:", "`{file}`의 렌더링 결과:";
     in_file(file: &str) = "In `{file}`:", "`{file}` 파일:";

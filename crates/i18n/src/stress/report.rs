@@ -231,8 +231,8 @@ crate::texts! {
     AFTER = "After", "변경 후";
     EFFECT = "Effect", "효과";
     fewer_runs(before: usize, after: usize) =
-        "Runs with this finding, in all rows: {before} before, {after} after.",
-        "이 원인으로 실패한 실행이 전체 행에서 {before}회 → {after}회로 줄어듭니다.";
+        "Runs with this finding, on the same seeds: {before} before, {after} after.",
+        "이 원인으로 실패한 실행이 같은 시드에서 {before}회 → {after}회로 줄어듭니다.";
     ALSO = "Also", "그 밖에";
     COST = "Cost", "비용";
     REMAINS = "Remains", "남는 문제";

@@ -3,7 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use super::{diff, marks, title, workload};
+use super::{diff, marks, title, word, workload};
+use crate::cause::Cause;
 use crate::search::weight;
 use crate::words::say;
 use orrery_i18n::stress::{self as texts, output};
@@ -83,6 +84,12 @@ impl<'a> Parts<'a> {
     fn result(&mut self, finding: &Finding) {
         let Some(row) = self.row(finding) else { return };
         let mut text = format!("{}: {}.", title(self.lang, row.disruption), row.verdict);
+        let causes = row.findings.iter().filter_map(|at| self.report.findings.get(*at));
+        let causes: Vec<&str> =
+            causes.map(|it| it.cause.as_str()).filter(|it| *it != finding.cause).collect();
+        if !causes.is_empty() {
+            text += &format!(" {}", say(self.lang, output::shared_with(&causes.join(", "))));
+        }
         let others = finding.disruptions.iter().filter(|it| **it != row.disruption);
         let others: Vec<&str> = others.map(|it| it.name()).collect();
         if !others.is_empty() {
@@ -143,10 +150,19 @@ impl<'a> Parts<'a> {
         if self.said_of(finding, &proposal.cost).is_none() {
             self.field(texts::COST, &proposal.cost);
         }
-        let mut runs = proposal.rows.iter().flat_map(|it| &it.runs);
-        if self.is_verbose || runs.any(|it| it.mark.is_failing()) {
+        if self.is_verbose || self.leaves_unlisted_cause(finding, proposal) {
             self.field(texts::REMAINS, &proposal.remains);
         }
+    }
+
+    /// Returns whether a cause remains with a proposal that is no finding of the report.
+    fn leaves_unlisted_cause(&self, finding: &Finding, proposal: &Proposal) -> bool {
+        let is_listed = |cause: &Cause| {
+            let mut all = self.report.findings.iter();
+            all.any(|it| it.worst.workload == finding.worst.workload && it.cause == cause.name())
+        };
+        let remains = |cause: &Cause| proposal.remains.contains(word(self.lang, cause.title()));
+        Cause::ALL.iter().any(|it| remains(it) && !is_listed(it))
     }
 
     /// Returns whether a row is worse with a proposal than without.
