@@ -159,6 +159,8 @@ pub struct ViewStore {
     pub editing: RwSignal<Option<FileView>>,
     /// What is known about the file that was checked last.
     pub review: RwSignal<Option<Arc<Review>>>,
+    /// The files as they were last applied.
+    pub applied: RwSignal<Vec<FileView>>,
     pub fix_preview: RwSignal<Option<Arc<FixPreview>>>,
     /// The download that the terminal waits for.
     pub download: RwSignal<Option<DownloadRequest>>,
@@ -288,6 +290,7 @@ impl ViewStore {
             busy: crate::derived::memo(move || shells.latest().busy.get()),
             editing: RwSignal::new(None),
             review: RwSignal::new(None),
+            applied: RwSignal::default(),
             fix_preview: RwSignal::new(None),
             download: RwSignal::new(None),
             examples: RwSignal::new(Vec::new()),
@@ -358,6 +361,7 @@ impl ViewStore {
             Change::Stream(window) => set_if_changed(self.stream, window),
             Change::Console(change) => self.apply_console(FIRST_SHELL, change),
             Change::Review(review) => self.review.set(Some(review)),
+            Change::Applied(files) => self.applied.set(files),
             Change::Diagnostics(..) => {}
             Change::FixPreview(preview) => self.fix_preview.set(Some(preview)),
             Change::Download(request) => self.download.set(request),

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { embedSizes } from "./lib/fit.mjs";
 import { sizes } from "./lib/playground.mjs";
-import { ended, FRAGILE, paste, rows } from "./lib/stress.mjs";
+import { assertNoSidewaysScroll, ended, FRAGILE, paste, rows, runWith } from "./lib/stress.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { press, see } from "./lib/visitor.mjs";
 import { eventually, ready } from "./lib/wait.mjs";
@@ -39,31 +39,6 @@ spec:
 `;
 const hash = `yaml=${encodeURIComponent(MANIFEST)}`;
 
-/**
- * Starts a test, cancels it, and runs it again with few seeds.
- * @param {Page} page
- * @param {number} seeds
- */
-async function runWith(page, seeds) {
-  await page.locator("#stress-test").click();
-  await page.locator(".results__row").first().waitFor();
-  await page.locator("#stress-run").click();
-  await ended(page);
-  await page.locator(".assumptions").evaluate((fold) => fold.setAttribute("open", ""));
-  await page.getByRole("spinbutton", { name: /^(Seeds|시드 수)$/ }).fill(String(seeds));
-  await page.locator("#stress-run").click();
-  await rows(page, 7);
-  await ended(page);
-}
-
-/** @param {Page} page */
-const assertNoSidewaysScroll = async (page) => {
-  const widths = await page
-    .locator(".stress__main:visible, .finding__body:visible")
-    .evaluateAll((all) => all.map((it) => it.scrollWidth - it.clientWidth));
-  assert.deepEqual(widths, [0]);
-};
-
 test("paste, test, open the worst run, apply the fix, and test again", () =>
   playground.visit({}, async (page) => {
     await ready(page);
@@ -78,6 +53,7 @@ test("paste, test, open the worst run, apply the fix, and test again", () =>
 
     await press(page, "Open the worst run");
     await see(page, ".page__right", "HTTP 500");
+    await see(page, ".run-bar", "Broken release · shop · seed");
     await see(page, ".header", "6 workers");
     assert.equal(await page.locator(".file-bar__name").innerText(), "deployment.yaml");
 
@@ -94,6 +70,38 @@ test("paste, test, open the worst run, apply the fix, and test again", () =>
     await page.keyboard.press("Escape");
     await page.goBack();
     await see(page, ".header", "3 workers");
+  }));
+
+test("Apply all tests again by itself, says what it changed, and can be undone", () =>
+  playground.visit({}, async (page) => {
+    await ready(page);
+    await paste(page, FRAGILE + BUDGET);
+    await runWith(page, 1);
+    await see(page, "#dialog-title", "2 findings");
+    await press(page, "Apply all");
+    await page.locator("#stress-run:focus").waitFor();
+    await ended(page);
+    await see(page, "#dialog-title", "no findings in these runs");
+    assert.equal(await page.locator(".stress__edits li").count(), 2);
+    await assertAccessible(page);
+    await press(page, "Undo");
+    await see(page, ".cm-content", "tcpSocket");
+    await see(page, ".stress__status", "have changed");
+  }));
+
+test("a finding is accepted by keyboard, with a reason that stays text", () =>
+  playground.visit({}, async (page) => {
+    await ready(page);
+    await paste(page, MANIFEST);
+    await runWith(page, 1);
+    await page.locator("#stress-accept").press("Enter");
+    await page.locator("#stress-reason:focus").waitFor();
+    await page.keyboard.insertText("<b>canary</b>: see #12");
+    await page.keyboard.press("Enter");
+    await see(page, ".cm-content", "orrery.sim/accept.");
+    await ended(page);
+    await see(page, ".stress__verdict", "Only findings that you have accepted remain");
+    await see(page, ".finding__body", "<b>canary</b>: see #12");
   }));
 
 test("what was not tested comes first, and a finding at rest opens from the list", () =>
@@ -113,10 +121,11 @@ test("what was not tested comes first, and a finding at rest opens from the list
     assert.equal(await page.getByRole("button", { name: "Open the worst run" }).count(), 0);
     await assertAccessible(page);
 
+    await page.locator(".assumptions summary").click();
     await page.locator(".assumptions").getByRole("checkbox", { name: "Keep-alive" }).check();
     await see(page, ".stress__status", "have changed");
     await page.locator("#stress-run").click();
-    await see(page, ".stress__bar", "Clients keep their connections open");
+    await see(page, ".stress__setup", "Clients keep their connections open");
   }));
 
 test("a refused file shows its line, and a mark opens by keyboard", () =>

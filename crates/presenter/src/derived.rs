@@ -14,7 +14,7 @@ use orrery_widgets::intent::Intent;
 use super::app::AppCache;
 use super::compare::BranchComparison;
 use super::downloads::Consent;
-use super::editor::Reviewer;
+use super::editor::{AppliedFiles, Reviewer};
 use super::history::History;
 use super::inspect::Inspector;
 use super::presenter::Presenter;
@@ -31,6 +31,7 @@ pub(crate) struct Derived {
     pub history: History,
     pub consent: Consent,
     pub reviewer: Reviewer,
+    pub applied: AppliedFiles,
     pub inspector: Inspector,
     /// A copy of the session that runs a step speculatively, until the step finds its event.
     pub speculative: Option<Box<Session>>,

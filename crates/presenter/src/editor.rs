@@ -1,5 +1,6 @@
 //! The editor's diagnostics, fixes and completions.
 
+mod applied;
 mod dry_run;
 mod preview;
 mod review;
@@ -13,6 +14,7 @@ use orrery_repair::{Finding, Fix};
 use orrery_view::editor::{Caret, Diagnostic, Severity, Suggestion, Suggestions};
 use orrery_view::review::FixView;
 
+pub(crate) use applied::AppliedFiles;
 pub(crate) use review::Reviewer;
 
 /// Maximum number of diagnostics reported.

@@ -62,6 +62,7 @@ impl Presenter {
             self.out.push(Change::Branches(branches::all(&self.session, &self.derived.replays)));
         }
         self.recheck();
+        self.out.extend(self.derived.applied.update(&self.session));
         self.emit_sandbox();
         self.emit_network();
         self.emit_traffic();

@@ -1,10 +1,10 @@
 //! The engine's side of a stress test in the page.
 
 use orrery_i18n::Lang;
-use orrery_protocol::stress::{Request, Response, Results};
+use orrery_protocol::stress::{Input, Request, Response, Results};
 use orrery_scenario::user_file;
 use orrery_sim::Duration;
-use orrery_stress::{Source, StressTest, output};
+use orrery_stress::{Error, Options, Source, StressTest, output, with_acceptance};
 
 const LANGUAGES: [Lang; 2] = [Lang::En, Lang::Ko];
 
@@ -15,7 +15,13 @@ pub(crate) fn handle(
     clock: fn() -> Duration,
 ) -> Response {
     match (request, test.as_mut()) {
-        (Request::Start(sources, options), _) => match StressTest::new(input(sources), *options) {
+        (Request::Accept { files, finding, reason }, _) => {
+            let edit = |it: Source| {
+                Some(Source::new(it.name, with_acceptance(&it.text, &finding, &reason)?))
+            };
+            Response::Edited(files.into_iter().filter_map(edit).collect())
+        }
+        (Request::Start(input, options), _) => match start(input, *options) {
             Ok(new) => progress(test.insert(new), true),
             Err(error) => Response::Refused(LANGUAGES.map(|lang| error.message(lang).to_owned())),
         },
@@ -35,11 +41,14 @@ pub(crate) fn handle(
     }
 }
 
-/// Returns the last file, which is the tested one, after the image profiles of the others.
-fn input(mut files: Vec<Source>) -> Vec<Source> {
-    let tested = files.pop();
-    let profile = |it: Source| Some(Source::new(it.name, user_file::split(&it.text)?.profile));
-    files.into_iter().filter_map(profile).chain(tested).collect()
+fn start(input: Input, options: Options) -> Result<StressTest, Error> {
+    let profile = |it: &Source| Some(Source::new(&it.name, user_file::split(&it.text)?.profile));
+    let version =
+        |files: Vec<Source>| input.profiles.iter().filter_map(profile).chain(files).collect();
+    match input.old {
+        Some(old) => StressTest::of_change(version(old), version(input.files), options),
+        None => StressTest::new(version(input.files), options),
+    }
 }
 
 fn progress(test: &StressTest, has_news: bool) -> Response {

@@ -3,6 +3,7 @@
 mod app;
 mod app_faults;
 mod application;
+mod applied;
 mod diagnosis;
 mod editing;
 mod first_visit;
@@ -144,6 +145,7 @@ impl Page {
                 Change::Flights(flights) => self.flights = flights,
                 Change::Player(player) => self.player = player,
                 Change::Overview(overview) => self.overview = overview,
+                Change::Applied(files) => self.editor.applied = files,
                 Change::Review(review) => self.editor.review = Some(review),
                 Change::FixPreview(preview) => self.editor.preview = Some(preview),
                 Change::Step(step) => self.step = step,

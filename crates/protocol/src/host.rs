@@ -169,6 +169,8 @@ pub enum Change {
     Failure(Option<Arc<FailureView>>),
     /// The new text of a file in the editor.
     Edited(FileView),
+    /// The files that have been applied, each with the text that it had then.
+    Applied(Vec<FileView>),
     /// The App view, sent while it is visible.
     #[doc(hidden)]
     App(Arc<AppView>),

@@ -19,6 +19,7 @@ use super::panel::Dashboard;
 use super::picture_choice::ShowEverything;
 use super::raft::RaftSandbox;
 use super::stage::Stage;
+use super::stress::{RunBar, is_watching};
 use super::text::{Message, t};
 use super::traffic::UsersSwitch;
 use super::walkthrough::CreatedSoFar;
@@ -41,9 +42,11 @@ pub fn CentrePanel() -> impl IntoView {
         distinct(move || !traffic.is_on.get() && traffic.targets.with(|all| !all.is_empty()));
     let is_incomplete =
         move || is_sampled.get() && !placement() && !is_app() && page.centre.get() != Centre::Raft;
+    let is_run = distinct(move || is_watching(page));
     view! {
-        <div class="centre" class:centre--noted=is_incomplete>
+        <div class="centre" class:centre--noted=move || is_incomplete() || is_run.get()>
             <div class="centre__top">
+                <Show when=move || is_run.get()><RunBar/></Show>
                 <div class="centre__bar">
                     <caption::Caption/>
                     <branches::Branches/>

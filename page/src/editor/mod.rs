@@ -16,6 +16,7 @@ use leptos::prelude::*;
 use super::console::apply_output::{ApplyReport, apply_output};
 use super::derived::memo;
 use super::page::{Centre, page};
+use super::stress::{ChangeBar, StepGuide};
 use super::text::t;
 use orrery_view::layout::LayoutMode;
 use orrery_view::library::is_tutorial;
@@ -69,6 +70,8 @@ pub fn Editor() -> impl IntoView {
                 >
                     {t(|lang| orrery_i18n::manual::RUN_AS_TUTORIAL[lang as usize])}
                 </button>
+                <StepGuide/>
+                <ChangeBar/>
                 <problems::Problems vi=vi history=history/>
                 <ApplyReport output=error/>
                 <Show when=move || hides_pods.get()>

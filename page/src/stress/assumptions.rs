@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
-use super::dialog::{FORM, run_again};
-use super::{with_report, word};
-use crate::dom;
+use super::dialog::FORM;
+use super::{run_again, word};
 use crate::page::page;
 use crate::text::t;
+use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Lang, Texts, stress as texts};
 use orrery_view::stress::{Options, Range, Sigterm};
 
@@ -40,15 +40,18 @@ pub(super) fn Assumptions() -> impl IntoView {
         "any",
         Callback::new(set_cpu),
     );
+    let pruning = untrack(|| page.stress.tests_change()).then(|| {
+        field(
+            labels::REMOVED_OBJECTS,
+            checkbox(|lang| labels::PRUNE[lang as usize], |it| &mut it.prunes),
+        )
+    });
     view! {
-        <details class="stress__card assumptions" open=dom::media("(min-width: 720px) and (min-height: 800px)")>
+        <details class="stress__card assumptions">
             <summary>
                 <strong>{word(texts::ASSUMPTIONS)}</strong>
                 " "
                 <span class="stress__note">{word(texts::NOT_RUN)}</span>
-                <span class="assumptions__values">
-                    {move || with_report(page, |it| Some(it.assumptions.clone()))}
-                </span>
             </summary>
             <form id=FORM on:submit=submit>
                 {range(texts::STARTUP, SECONDS, |it| &mut it.startup)}
@@ -56,7 +59,8 @@ pub(super) fn Assumptions() -> impl IntoView {
                 {range(texts::DELAY, SECONDS, |it| &mut it.delay)}
                 {field(texts::REQUEST_CPU, view! { {cpu} "ms" }.into_any())}
                 {field(texts::AT_SIGTERM, Sigterm::ALL.map(behavior).into_any())}
-                {keep_alive()}
+                {field(texts::CLIENTS, checkbox(Lang::keep_alive, |it| &mut it.keep_alive))}
+                {pruning}
                 {count(texts::WORKER_COUNT, workers, |it, n| it.workers = Some(n))}
                 {count(texts::ZONE_COUNT, zones, |it, n| it.zones = n)}
                 {count(texts::SEED_COUNT, seeds, |it, n| it.seeds = n)}
@@ -117,17 +121,12 @@ fn range(label: Texts, unit: Unit, of: fn(&mut Options) -> &mut Range) -> AnyVie
     field(label, view! { {min} {t(Lang::stress_to)} {max} {t(unit.1)} }.into_any())
 }
 
-fn keep_alive() -> AnyView {
+fn checkbox(label: fn(Lang) -> &'static str, of: fn(&mut Options) -> &mut bool) -> AnyView {
     let options = page().stress.options;
-    let toggle = move |_| options.update(|it| it.keep_alive = !it.keep_alive);
-    let is_on = options.with_untracked(|it| it.keep_alive);
-    view! {
-        <fieldset>
-            <legend>{word(texts::CLIENTS)}</legend>
-            <label><input type="checkbox" checked=is_on on:change=toggle/>{t(Lang::keep_alive)}</label>
-        </fieldset>
-    }
-    .into_any()
+    let toggle = move |event| options.update(|it| *of(it) = event_target_checked(&event));
+    let is_on = *of(&mut options.get_untracked());
+    view! { <label><input type="checkbox" checked=is_on on:change=toggle/>{t(label)}</label> }
+        .into_any()
 }
 
 fn behavior(behavior: Sigterm) -> AnyView {

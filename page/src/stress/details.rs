@@ -2,19 +2,20 @@
 
 use leptos::prelude::*;
 
-use super::dialog::run_again;
+use super::accept::AcceptForm;
+use super::actions::Actions;
 use super::findings::{finding_id, severity};
 use super::rows::row_id;
-use super::runner::open_run;
 use super::selection::Selection;
 use super::strip::{Strip, marks};
-use super::{by_state, is_unchanged, present_text, with_report, word};
+use super::{by_state, steps, with_report, word};
 use crate::derived::memo;
 use crate::dom;
 use crate::page::{Page, page};
 use crate::panel::prose;
-use crate::text::{label, t};
-use crate::widgets::{Button, IconButton, diff};
+use crate::text::label;
+use crate::widgets::{IconButton, diff};
+use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Lang, Texts, stress as texts};
 use orrery_view::editor::Caret;
 use orrery_view::stress::{Disruption, Finding, Proposal, Row, RunId};
@@ -40,8 +41,15 @@ pub(super) fn Details(selection: Selection) -> impl IntoView {
         page.stress.selected.set(None);
         request_animation_frame(move || dom::focus(&opener.unwrap_or_default()));
     };
-    let line = memo(move || finding.get().map(|it| it.line));
-    Effect::new(move || line.get().into_iter().for_each(|line| reveal(page, line)));
+    let place = memo(move || finding.get().map(|it| (it.file, it.line)));
+    Effect::new(move || place.get().into_iter().for_each(|(file, line)| reveal(page, &file, line)));
+    let is_accepting = memo(move || {
+        page.stress
+            .accepting
+            .get()
+            .zip(finding.get())
+            .is_some_and(|(form, it)| form.finding == it.name)
+    });
     view! {
         <section class="finding" id="stress-details" tabindex="-1" aria-labelledby="stress-finding">
             <div class="finding__head">
@@ -49,18 +57,19 @@ pub(super) fn Details(selection: Selection) -> impl IntoView {
                 {move || index.get().map(|at| view! { <span class="stress__badge" aria-hidden="true">{at + 1}</span> })}
                 <div>
                     <h3 id="stress-finding">{title}</h3>
-                    <p class="stress__note">{move || finding.get().map(|it| severity(it.severity))} " " {subject}</p>
+                    <p class="stress__note">{move || finding.get().map(|it| severity(&it))} " " {subject}</p>
                 </div>
             </div>
-            <div class="finding__body">
+            <div class="finding__body" tabindex="0">
                 {move || match finding.get() {
                     Some(finding) => Some(explanation(finding, row.get())),
                     None => row.get().map(|row| {
-                        view! { <p>{row.remark.clone()}</p><Strip id="stress-before".to_owned() row=row/> }.into_any()
+                        view! { <p>{prose(&row.remark)}</p><Strip id="stress-before".to_owned() row=row/> }.into_any()
                     }),
                 }}
             </div>
-            <Actions finding=finding row=row/>
+            <Show when=move || is_accepting.get()><AcceptForm/></Show>
+            <Show when=move || !is_accepting.get()><Actions finding=finding row=row/></Show>
         </section>
     }
 }
@@ -77,10 +86,9 @@ fn subtitle(page: Page, workload: usize, disruptions: &[Disruption]) -> Option<S
     Some(format!("`{workload}` · {}", names.join(", ")))
 }
 
-/// Scrolls the editor to a line of the tested file.
-fn reveal(page: Page, line: u32) {
-    let tested = page.stress.tested.with_untracked(|it| Some(it.as_ref()?.name.clone()));
-    if page.active_file().map(|(name, _)| name.to_string()) == tested {
+/// Scrolls the editor to a line, if it shows that file.
+pub(super) fn reveal(page: Page, file: &str, line: u32) {
+    if page.active_file().is_some_and(|(name, _)| name == file) {
         page.reveal.set(Some(Caret { line, col: 1 }));
     }
 }
@@ -92,11 +100,12 @@ fn fact(name: Texts, text: &str) -> Option<AnyView> {
 fn explanation(finding: Finding, row: Option<Row>) -> AnyView {
     let page = page();
     let Finding { file, line, explanation, evidence, drawn, proposal, advice, .. } = finding;
+    let is_accepted = finding.is_accepted;
     let reason = by_state(Lang::stress_no_proposal_yet, Lang::stress_no_proposal);
-    let pending = move || (!page.stress.progress.get().is_finished).then(reason);
+    let pending = move || (!is_accepted && !page.stress.progress.get().is_finished).then(reason);
     let assumed = row.as_ref().and_then(|_| fact(texts::ASSUMED, &drawn));
     let rest = match proposal {
-        Some(proposal) => change(&proposal, row),
+        Some(proposal) => change(&proposal, row, finding.worst),
         None => view! {
             {row.map(verdict)}
             <p>{if advice.is_empty() { pending.into_any() } else { prose(&advice) }}</p>
@@ -107,6 +116,8 @@ fn explanation(finding: Finding, row: Option<Row>) -> AnyView {
         <p class="finding__lead">{prose(&explanation)}</p>
         <dl>
             {fact(texts::PLACE, &format!("`{file}:{line}`"))}
+            {fact(labels::YOUR_EDIT, &finding.changed)}
+            {fact(labels::REASON, &finding.reason)}
             {fact(texts::SEEN, &evidence)}
             {assumed}
         </dl>
@@ -123,12 +134,15 @@ fn verdict(row: Row) -> AnyView {
     .into_any()
 }
 
-fn change(proposal: &Proposal, before: Option<Row>) -> AnyView {
-    let runs = before.map(|it| comparison(proposal, it));
+fn change(proposal: &Proposal, before: Option<Row>, worst: RunId) -> AnyView {
+    let is_worst = before.as_ref().is_some_and(|it| it.disruption == worst.disruption);
+    let runs = before.and_then(|it| comparison(proposal, it, is_worst));
+    let edits =
+        if proposal.steps.is_empty() { diff(&proposal.diff) } else { steps::list(&proposal.steps) };
     view! {
-        <h4>{word(texts::CHANGE)}</h4>
+        <h4>{word(labels::PROPOSAL)}</h4>
         <p>{prose(&proposal.summary)}</p>
-        {diff(&proposal.diff)}
+        {edits}
         {runs}
         <dl>
             {fact(texts::EFFECT, &proposal.effect)}
@@ -140,85 +154,21 @@ fn change(proposal: &Proposal, before: Option<Row>) -> AnyView {
     .into_any()
 }
 
-fn comparison(proposal: &Proposal, before: Row) -> AnyView {
+fn comparison(proposal: &Proposal, before: Row, is_worst: bool) -> Option<AnyView> {
     let page = page();
     let disruption = before.disruption;
-    let after = proposal.rows.iter().find(|it| it.disruption == disruption);
-    view! {
+    let after =
+        proposal.rows.iter().find(|it| it.disruption == disruption && !it.runs.is_empty())?;
+    let [old, new] = match is_worst && !proposal.before.is_empty() {
+        true => [proposal.before.clone(), proposal.after.clone()],
+        false => [&before, after].map(|it| labels::failing_runs(&it.runs).text(page.lang.get())),
+    };
+    let both = view! {
         <h4>{move || page.lang.get().stress_same_seeds(disruption)}</h4>
-        <p><span class="stress__note">{word(texts::BEFORE)}</span> " " {before.verdict.clone()}</p>
+        <p class="finding__before"><span class="stress__note">{word(labels::WITHOUT_PROPOSAL)}</span> " " {old}</p>
         <Strip id="stress-before".to_owned() row=before/>
-        <p class="finding__after">
-            <span class="stress__note">{word(texts::AFTER)}</span> " " {after.map(|it| it.verdict.clone())}
-        </p>
-        {after.map(|it| marks(&it.runs))}
-    }
-    .into_any()
-}
-
-/// The buttons that open the worst run, and that put the proposal into the file or take it back.
-#[component]
-fn Actions(finding: Memo<Option<Finding>>, row: Memo<Option<Row>>) -> impl IntoView {
-    let page = page();
-    let proposal = memo(move || finding.get()?.proposal);
-    let is_applied =
-        memo(move || proposal.get().is_some_and(|it| Some(it.edited) == present_text(page)));
-    let worst = memo(move || {
-        let of_row = || {
-            let Row { workload, disruption, runs, .. } = row.get()?;
-            let worst = runs
-                .iter()
-                .zip(1..)
-                .min_by_key(|(it, _)| std::cmp::Reverse((it.mark, it.failed)))?;
-            Some(RunId::new(workload, disruption, worst.1))
-        };
-        finding.get().filter(|it| it.runs > 0).map(|it| it.worst).or_else(of_row)
-    });
-    let toggle = move |_| {
-        let (Some(proposal), Some(tested)) =
-            (proposal.get_untracked(), page.stress.tested.get_untracked())
-        else {
-            return;
-        };
-        page.files.put(
-            tested.name.into(),
-            if is_applied.get_untracked() { tested.text } else { proposal.edited },
-        );
-        page.change_count.update(|count| *count += 1);
-        request_animation_frame(move || reveal(page, proposal.line));
+        <p class="finding__after"><span class="stress__note">{word(labels::WITH_PROPOSAL)}</span> " " {new}</p>
+        {marks(&after.runs)}
     };
-    let is_blocked = move || !is_applied.get() && !is_unchanged(page);
-    let action =
-        move || if is_applied.get() { Lang::undo } else { Lang::stress_apply }(page.lang.get());
-    let status = move || match is_applied.get() {
-        true => page.lang.get().stress_applied(),
-        false if is_blocked() && proposal.with(Option::is_some) => {
-            page.lang.get().stress_cannot_apply()
-        }
-        false => "",
-    };
-    view! {
-        <div class="finding__foot">
-            <p role="status">{status}</p>
-            {move || match is_applied.get() || is_blocked() {
-                true => Some(view! {
-                    <Button on_click=move |_| run_again(page)>{t(Lang::stress_test_again)}</Button>
-                }.into_any()),
-                false => worst.get().map(|run| view! {
-                    <Button icon="play" on_click=move |_| open_run(page, run)>{t(Lang::stress_open_worst)}</Button>
-                }.into_any()),
-            }}
-            <Show when=move || proposal.with(Option::is_some)>
-                <button
-                    type="button"
-                    class="button"
-                    class:button--primary=move || !is_applied.get()
-                    disabled=is_blocked
-                    on:click=toggle
-                >
-                    {action}
-                </button>
-            </Show>
-        </div>
-    }
+    Some(both.into_any())
 }

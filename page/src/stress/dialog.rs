@@ -4,46 +4,34 @@ use leptos::prelude::*;
 
 use super::assumptions::Assumptions;
 use super::details::Details;
+use super::edits::Edits;
 use super::findings::Findings;
+use super::input::is_unchanged;
 use super::rows::Rows;
 use super::selection::{Position, Selection};
-use super::{by_state, is_unchanged, present_text, runner, with_report, word};
+use super::verdict::{Verdict, subject, title};
+use super::{by_state, runner, with_report, word};
 use crate::derived::memo;
 use crate::dom;
 use crate::page::{Page, page};
 use crate::panel::prose;
 use crate::text::t;
 use crate::widgets::{Button, Modal};
+use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Lang, Texts, stress as texts};
 use orrery_view::layout::LayoutMode;
-use orrery_view::stress::{Report, Source};
+use orrery_view::stress::Report;
 
 /// The `id` of the form of assumptions, which the button that runs the test again submits.
 pub(super) const FORM: &str = "stress-assumptions";
 /// The width that the rows and the details need side by side.
 const WIDTH_MIN: f64 = 980.0;
 
-/// Tests the present text of the tested file.
-pub(super) fn run_again(page: Page) {
-    let tested = page.stress.tested.get_untracked();
-    let text = untrack(|| present_text(page));
-    runner::reset(page, tested.map(|it| Source::new(it.name, text.unwrap_or(it.text))));
-    runner::start(page);
-    dom::focus_soon("stress-run");
-}
-
-fn title(page: Page) -> String {
-    let lang = page.lang.get();
-    let has_rows = page.stress.progress.get().has_rows;
-    let is_partial = with_report(page, |it| Some(it.not_tested.is_empty())) == Some(false);
-    match with_report(page, |it| Some(it.open_findings())) {
-        Some(count) if has_rows && is_partial => {
-            texts::partly_tested(&lang.stress_result(count)).text(lang)
-        }
-        Some(count) if has_rows => lang.stress_result(count),
-        Some(count) if !page.stress.is_running.get() => lang.stress_incomplete(count),
-        _ => lang.stress_test().to_owned(),
-    }
+/// Returns whether the form has other assumptions than a report, whose disruptions the engine chose.
+fn has_other_options(page: Page, report: &Report) -> bool {
+    let mut options = page.stress.options.get();
+    options.disruptions.clone_from(&report.options.disruptions);
+    options != report.options
 }
 
 #[component]
@@ -73,7 +61,7 @@ pub fn StressDialog() -> impl IntoView {
     let shown = memo(move || with_report(page, |report| selection.get()?.position(report)));
     let close = move |()| page.dialog.set(None);
     let is_stale = memo(move || {
-        with_report(page, |it| Some(it.options != stress.options.get() || !is_unchanged(page)))
+        with_report(page, |it| Some(has_other_options(page, it) || !is_unchanged(page)))
             == Some(true)
     });
     view! {
@@ -85,15 +73,18 @@ pub fn StressDialog() -> impl IntoView {
             >
                 <div class="stress__main">
                     {notes("stress__notes stress__untested", texts::INCOMPLETE, |report| &report.not_tested)}
+                    <Verdict/>
+                    <Findings shown=shown/>
+                    <Edits/>
                     <Toolbar is_stale=is_stale/>
                     <Assumptions/>
-                    <Show when=move || stress.results.with(Option::is_some)>
-                        <Findings shown=shown/>
+                    <Show when=move || with_report(page, |it| Some(it.rows.len())).unwrap_or(0) != 0>
                         <Rows shown=shown/>
                         <p class="stress__note">{word(texts::CAVEAT)}</p>
-                        {notes("stress__notes", texts::NOT_COVERED, |report| &report.not_covered)}
-                        {notes("stress__notes", texts::ADDED, |report| &report.added)}
                     </Show>
+                    {notes("stress__notes", labels::UNUSED_ACCEPTANCES, |report| &report.unused_acceptances)}
+                    {notes("stress__notes", texts::NOT_COVERED, |report| &report.not_covered)}
+                    {notes("stress__notes", texts::ADDED, |report| &report.added)}
                 </div>
                 {move || selection.get().map(|it| view! { <Details selection=it/> })}
             </div>
@@ -123,13 +114,14 @@ fn Toolbar(is_stale: Memo<bool>) -> impl IntoView {
             stress.is_running.set(false);
         }
     };
+    let error = move || {
+        let message = stress.error.get()?[page.lang.get() as usize].clone();
+        Some(view! { <p class="stress__error" role="alert">{prose(&message)}</p> })
+    };
     let cannot_copy = move || stress.is_running.get() || stress.results.with(Option::is_none);
     view! {
         <div class="stress__bar">
-            <p class="stress__note">
-                <code>{move || stress.tested.with(|it| Some(it.as_ref()?.name.clone()))}</code>
-                {move || with_report(page, |it| Some(format!(" · {}", it.setup)))}
-            </p>
+            <Status is_stale=is_stale copied=copied/>
             <Button icon="copy" disabled=Signal::derive(cannot_copy) on_click=copy>
                 {t(Lang::stress_copy)}
             </Button>
@@ -144,11 +136,15 @@ fn Toolbar(is_stale: Memo<bool>) -> impl IntoView {
                 {by_state(Lang::cancel, Lang::stress_again)}
             </button>
         </div>
-        <Status is_stale=is_stale copied=copied/>
+        {error}
+        <p class="stress__note stress__setup">
+            {move || prose(&subject(page))}
+            {move || with_report(page, |it| it.rows.first().map(|_| format!(" {}", it.setup)))}
+        </p>
     }
 }
 
-/// The progress of the test, how it has ended, or its error. `copied` is the result of a copy.
+/// The progress of the test, or how it has ended. `copied` is the result of a copy.
 #[component]
 fn Status(is_stale: Memo<bool>, copied: RwSignal<Option<bool>>) -> impl IntoView {
     let page = page();
@@ -167,10 +163,6 @@ fn Status(is_stale: Memo<bool>, copied: RwSignal<Option<bool>>) -> impl IntoView
             None => lang.stress_finished(uncovered),
         }
     };
-    let error = move || {
-        let message = stress.error.get()?[page.lang.get() as usize].clone();
-        Some(view! { <p class="stress__error" role="alert">{prose(&message)}</p> })
-    };
     view! {
         <div class="stress__status">
             <p role="status">{status}</p>
@@ -183,7 +175,6 @@ fn Status(is_stale: Memo<bool>, copied: RwSignal<Option<bool>>) -> impl IntoView
                 <span>{move || page.lang.get().stress_progress(stress.progress.get())}</span>
             </Show>
         </div>
-        {error}
     }
 }
 

@@ -3,19 +3,38 @@
 use leptos::prelude::*;
 
 use super::selection::{Position, select};
-use super::{with_report, word};
+use super::{edits, with_report, word};
 use crate::derived::memo;
-use crate::page::page;
+use crate::page::{Page, page};
 use orrery_i18n::stress as texts;
-use orrery_view::stress::Severity;
+use orrery_i18n::stress::actions as labels;
+use orrery_view::stress::{Finding, Severity};
 
 pub(super) fn finding_id(finding: usize) -> String {
     format!("stress-finding-{finding}")
 }
 
-pub(super) fn severity(level: Severity) -> AnyView {
-    view! { <span class="stress__severity" data-severity=level.name()>{word(texts::severity(level))}</span> }
+/// The label of a finding's severity, or of its acceptance.
+pub(super) fn severity(finding: &Finding) -> AnyView {
+    let level = Some(finding.severity).filter(|_| !finding.is_accepted);
+    let text = word(level.map_or(labels::ACCEPTED, texts::severity));
+    view! { <span class="stress__severity" data-severity=level.map(Severity::name)>{text}</span> }
         .into_any()
+}
+
+/// Says where a finding shows, and how often.
+fn extent(page: Page, finding: &Finding) -> String {
+    let lang = page.lang.get();
+    if edits::has_edit(page, finding) {
+        return labels::EDITED_FOR[lang as usize].to_owned();
+    }
+    let names: Vec<&str> =
+        finding.disruptions.iter().map(|it| texts::disruption(*it)[0][lang as usize]).collect();
+    let runs = texts::count(lang, finding.runs as usize, texts::runs);
+    match finding.runs {
+        0 => texts::BEFORE_DISRUPTIONS[lang as usize].to_owned(),
+        _ => labels::seen_in(&runs, &names.join(", ")).text(lang),
+    }
 }
 
 #[component]
@@ -38,8 +57,8 @@ pub(super) fn Findings(shown: Memo<Option<Position>>) -> impl IntoView {
 #[component]
 fn FindingEntry(index: usize, shown: Memo<Option<Position>>) -> impl IntoView {
     let page = page();
-    let level = memo(move || with_report(page, |it| Some(it.findings.get(index)?.severity)));
-    let title = move || with_report(page, |it| Some(it.findings.get(index)?.title.clone()));
+    let finding = memo(move || with_report(page, |it| it.findings.get(index).cloned()));
+    let title = move || finding.get().map(|it| it.title);
     let workload = move || {
         with_report(page, |it| it.workloads.get(it.findings.get(index)?.worst.workload).cloned())
     };
@@ -49,8 +68,11 @@ fn FindingEntry(index: usize, shown: Memo<Option<Position>>) -> impl IntoView {
         <li>
             <button type="button" id=finding_id(index) aria-current=current on:click=move |_| select(page, position)>
                 <span class="stress__badge">{index + 1}</span>
-                {move || level.get().map(severity)}
-                <span><code>{workload}</code> " · " {title}</span>
+                {move || finding.get().as_ref().map(severity)}
+                <span>
+                    <code>{workload}</code> " · " <b>{title}</b>
+                    <span class="stress__note">{move || finding.get().map(|it| extent(page, &it))}</span>
+                </span>
             </button>
         </li>
     }

@@ -1,44 +1,56 @@
 //! The stress test: its state, and the dialog that shows it.
 //!
-//! `runner` drives the test in an engine of its own. `dialog` holds the `assumptions`, the list of
-//! `findings`, the `rows` with their `strip`s of marks, and the `details` of the `selection`.
+//! The editor's buttons choose the `input`, which `runner` tests in engines of its own. `dialog`
+//! holds the `verdict`, the `findings`, the `assumptions`, the `rows` with their `strip`s of marks,
+//! and the `details` of the `selection`. Their `actions` let the user `watch` a run, make `edits`,
+//! `accept` a finding, or take advice in `steps`.
 //!
-//! Invariant: a test changes neither the user's cluster nor a file. Only the buttons that open a
-//! run and that apply a proposal do, and both can be undone.
+//! Invariant: a test changes neither the user's cluster nor a file. Only those actions do, and
+//! each can be undone.
 
+mod accept;
+mod actions;
 mod assumptions;
 mod details;
 mod dialog;
+mod edits;
 mod findings;
+mod input;
 mod rows;
 mod runner;
 mod selection;
+mod steps;
 mod strip;
+mod verdict;
+mod watch;
 
 use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use crate::page::{Dialog, Page, page};
-use crate::text::{Message, t};
+use crate::dom;
+use crate::page::{Page, page};
+use crate::text::Message;
 use orrery_i18n::{Lang, Texts};
-use orrery_protocol::stress::Results;
-use orrery_view::library::script_of;
-use orrery_view::stress::{Options, Progress, Report, Source};
+use orrery_protocol::stress::{Input, Results};
+use orrery_view::stress::{Finding, Options, Progress, Report};
 use runner::Runner;
 use selection::Selection;
 
 pub use dialog::StressDialog;
+pub use input::{ChangeBar, StressButton};
+pub use steps::StepGuide;
+pub use watch::{RunBar, is_watching};
+
+const LANGUAGES: [Lang; 2] = [Lang::En, Lang::Ko];
 
 /// The latest test. It outlives its dialog, so that the user can come back from a run.
 #[derive(Clone, Copy)]
 pub struct Stress {
     /// The options of the next test.
     options: RwSignal<Options>,
-    /// The file as it was tested.
-    tested: RwSignal<Option<Source>>,
-    /// The other files whose image profiles the test used.
-    profiles: StoredValue<Vec<Source>>,
+    /// The files as they were tested.
+    input: RwSignal<Input>,
     results: RwSignal<Option<Arc<Results>>>,
     progress: RwSignal<Progress>,
     /// Why the test could not run, in each language.
@@ -46,23 +58,66 @@ pub struct Stress {
     is_running: RwSignal<bool>,
     /// The user's choice; without one, the first finding is shown where there is room.
     selected: RwSignal<Option<Selection>>,
+    /// What the report's buttons have written into the files, the oldest first.
+    edits: RwSignal<Vec<edits::Edit>>,
+    accepting: RwSignal<Option<accept::Accepting>>,
+    plan: RwSignal<Option<steps::Plan>>,
+    watched: RwSignal<watch::Watched>,
     runner: StoredValue<Runner, LocalStorage>,
 }
 
 impl Stress {
     pub fn new() -> Self {
+        let mut options = Options::default();
+        // The editor's Apply does not prune either.
+        options.prunes = false;
         Self {
-            options: RwSignal::default(),
-            tested: RwSignal::default(),
-            profiles: StoredValue::default(),
+            options: RwSignal::new(options),
+            input: RwSignal::default(),
             results: RwSignal::default(),
             progress: RwSignal::default(),
             error: RwSignal::default(),
             is_running: RwSignal::default(),
             selected: RwSignal::default(),
+            edits: RwSignal::default(),
+            accepting: RwSignal::default(),
+            plan: RwSignal::default(),
+            watched: RwSignal::default(),
             runner: StoredValue::new_local(Runner::default()),
         }
     }
+
+    fn tests_change(self) -> bool {
+        self.input.with(|it| it.old.is_some())
+    }
+}
+
+/// Forgets the last test. `input` is tested once the dialog is open.
+fn reset(page: Page, input: Input) {
+    let stress = page.stress;
+    runner::stop(page);
+    stress.input.set(input);
+    stress.results.set(None);
+    stress.error.set(None);
+    stress.progress.set(Progress::default());
+    stress.selected.set(None);
+    stress.accepting.set(None);
+    stress.edits.update(|all| all.iter_mut().for_each(|it| it.finding = None));
+    stress.is_running.set(false);
+}
+
+/// Tests the present text of the tested files.
+fn run_again(page: Page) {
+    reset(page, untrack(|| input::present(page)));
+    runner::start(page);
+    dom::focus_soon("stress-run");
+}
+
+/// Returns the finding with a name, in each language.
+fn translations(page: Page, name: &str) -> Option<[Finding; 2]> {
+    let results = page.stress.results.get_untracked()?;
+    let at = results.reports[0].findings.iter().position(|it| it.name == name)?;
+    Some(results.reports.each_ref().map(|it| it.findings[at].clone()))
 }
 
 /// Reads the report in the page's language.
@@ -83,55 +138,4 @@ fn by_state(
 ) -> impl Fn() -> &'static str + Copy + Send + Sync + 'static {
     let page = page();
     move || if page.stress.is_running.get() { running } else { stopped }(page.lang.get())
-}
-
-/// Returns the tested file's text in the editor; `None` if it has been closed.
-fn present_text(page: Page) -> Option<String> {
-    let name = page.stress.tested.with(|it| Some(it.as_ref()?.name.clone()))?;
-    Some(page.files.named(&name)?.text.get())
-}
-
-/// Returns the open files, other than the tested one, that may have an image profile.
-fn profile_files(page: Page) -> Vec<Source> {
-    let tested = page.stress.tested.with_untracked(|it| Some(it.as_ref()?.name.clone()));
-    let mut files = page.files.all();
-    files.retain(|(name, text)| {
-        tested.as_deref() != Some(name.as_str())
-            && text.contains("ImageProfile")
-            && script_of(name, text).is_none()
-    });
-    files.into_iter().map(|(name, text)| Source::new(name, text)).collect()
-}
-
-/// Returns whether the editor has the tested file as it was tested.
-fn is_unchanged(page: Page) -> bool {
-    let text = present_text(page);
-    page.stress.tested.with(|it| it.as_ref().map(|it| &it.text) == text.as_ref())
-}
-
-/// The button that tests the active file, or shows the report that it already has.
-#[component]
-pub fn StressButton(#[prop(into)] disabled: Signal<bool>) -> impl IntoView {
-    let page = page();
-    let open = move |_| {
-        let source = page.active_file().map(|(name, text)| Source::new(name, text));
-        if source != page.stress.tested.get_untracked()
-            || profile_files(page) != page.stress.profiles.get_value()
-        {
-            runner::reset(page, source);
-        }
-        page.dialog.set(Some(Dialog::Stress));
-    };
-    view! {
-        <button
-            type="button"
-            id="stress-test"
-            class="button"
-            data-tip=t(Lang::stress_hint)
-            disabled=disabled
-            on:click=open
-        >
-            {t(Lang::stress_test)}
-        </button>
-    }
 }

@@ -7,9 +7,10 @@ use super::strip::{Strip, mark};
 use super::{by_state, with_report, word};
 use crate::derived::memo;
 use crate::page::page;
+use crate::panel::prose;
 use crate::text::t;
 use orrery_i18n::{Lang, stress as texts};
-use orrery_view::stress::{Disruption, Mark, Row, RowState};
+use orrery_view::stress::{Disruption, Mark, Report, Row, RowState};
 
 pub(super) fn row_id(row: usize) -> String {
     format!("stress-row-{row}")
@@ -19,12 +20,13 @@ pub(super) fn row_id(row: usize) -> String {
 pub(super) fn Rows(shown: Memo<Option<Position>>) -> impl IntoView {
     let page = page();
     let shape = memo(move || {
-        with_report(page, |it| Some((it.options.disruptions.clone(), it.workloads.len())))
+        with_report(page, |it| {
+            Some(it.rows.iter().map(|row| row.disruption).enumerate().collect::<Vec<_>>())
+        })
     });
-    let group = move |(at, disruption): (usize, Disruption), count: usize| {
-        let [title, what] = texts::disruption(disruption).map(word);
-        let rows = (at * count..(at + 1) * count)
-            .map(|index| view! { <ResultRow index=index shown=shown/> });
+    let group = move |rows: &[(usize, Disruption)]| {
+        let [title, what] = texts::disruption(rows[0].1).map(word);
+        let rows = rows.iter().map(|&(index, _)| view! { <ResultRow index=index shown=shown/> });
         view! {
             <section class="results__group">
                 <h3><b>{title}</b> " " <span class="stress__note">{what}</span></h3>
@@ -46,12 +48,15 @@ pub(super) fn Rows(shown: Memo<Option<Position>>) -> impl IntoView {
     view! {
         <div class="stress__card results" style=name_width>
             <ul class="results__legend">{legend}<li class="results__hint">{t(Lang::stress_marks)}</li></ul>
-            {move || {
-                let (disruptions, count) = shape.get()?;
-                Some(disruptions.into_iter().enumerate().map(|it| group(it, count)).collect_view())
-            }}
+            {move || Some(shape.get()?.chunk_by(|a, b| a.1 == b.1).map(group).collect_view())}
         </div>
     }
+}
+
+/// Returns the index of the row whose runs are being played.
+fn row_in_turn(report: &Report) -> Option<usize> {
+    let pending = report.rows.iter().enumerate().filter(|(_, it)| it.state == RowState::Pending);
+    Some(pending.min_by_key(|(_, it)| (!it.disruption.is_of_change(), it.workload))?.0)
 }
 
 /// A row. It is rendered again only when its results change, so the focus stays in the others.
@@ -63,6 +68,7 @@ fn ResultRow(index: usize, shown: Memo<Option<Position>>) -> impl IntoView {
             it.rows.get(index).map(|row| (row.clone(), it.workloads[row.workload].clone()))
         })
     });
+    let is_in_turn = memo(move || with_report(page, row_in_turn) == Some(index));
     let choose = move |finding: Option<usize>| select(page, Position { row: Some(index), finding });
     let content = move || {
         let (row, workload) = row.get()?;
@@ -83,13 +89,14 @@ fn ResultRow(index: usize, shown: Memo<Option<Position>>) -> impl IntoView {
         };
         let verdict = match row.state {
             RowState::Pending => {
-                let waits = by_state(Lang::stress_waiting, Lang::stress_not_run);
+                let state = if is_in_turn.get() { Lang::stress_running } else { Lang::stress_waiting };
+                let waits = by_state(state, Lang::stress_not_run);
                 view! { <span class="results__verdict stress__note">{waits}</span> }.into_any()
             }
             _ => view! {
                 <button type="button" id=row_id(index) class="results__verdict" on:click=move |_| choose(main)>
                     <span class:results__found=main.is_some()>{row.verdict.clone()}</span>
-                    <span class="stress__note">{row.remark.clone()}</span>
+                    <span class="stress__note">{prose(&row.remark)}</span>
                 </button>
             }
             .into_any(),

@@ -6,11 +6,11 @@ use std::time::Duration;
 use leptos::prelude::*;
 
 use crate::engine;
-use crate::page::{Centre, Page};
+use crate::page::Page;
 use orrery_protocol::remote::{self, decode, encode};
 use orrery_protocol::stress::{Request, Response};
 use orrery_protocol::worker::Port;
-use orrery_view::stress::{Progress, RunId, Source};
+use orrery_view::stress::RunId;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(8);
 /// The time for which a worker plays before it responds, and so the delay of Cancel.
@@ -26,22 +26,14 @@ pub(super) struct Runner {
     generation: u32,
 }
 
-/// Forgets the last test. `source` is tested once the dialog is open.
-pub(super) fn reset(page: Page, source: Option<Source>) {
-    let stress = page.stress;
-    stress
+/// Drops the engine of the last test.
+pub(super) fn stop(page: Page) {
+    page.stress
         .runner
         .update_value(|it| *it = Runner { generation: it.generation + 1, ..Runner::default() });
-    stress.tested.set(source);
-    stress.profiles.set_value(super::profile_files(page));
-    stress.results.set(None);
-    stress.error.set(None);
-    stress.progress.set(Progress::default());
-    stress.selected.set(None);
-    stress.is_running.set(false);
 }
 
-/// Starts the test of the file that `reset` has set, unless it has been started.
+/// Starts the test of the input, unless it has been started.
 pub(super) fn start(page: Page) {
     let stress = page.stress;
     if stress.runner.with_value(|it| it.port.is_none()) && !stress.is_running.get_untracked() {
@@ -58,9 +50,8 @@ fn connect(page: Page, worker: Option<Box<dyn Port>>) {
         let port = if is_in_worker { worker } else { engine::own_port().await };
         if stress.runner.with_value(|it| it.generation) == generation {
             stress.runner.set_value(Runner { port, is_in_worker, pending: 0, generation });
-            let mut sources = stress.profiles.get_value();
-            sources.extend(stress.tested.get_untracked());
-            post(page, Request::Start(sources, Box::new(stress.options.get_untracked())));
+            let options = Box::new(stress.options.get_untracked());
+            post(page, Request::Start(stress.input.get_untracked(), options));
         }
     });
 }
@@ -70,7 +61,7 @@ pub(super) fn open_run(page: Page, run: RunId) {
     post(page, Request::Script(run));
 }
 
-fn post(page: Page, request: Request) {
+pub(super) fn post(page: Page, request: Request) {
     page.stress.runner.update_value(|runner| {
         let Some(port) = &runner.port else { return };
         port.post(&encode(&remote::Request::Stress(request)));
@@ -125,12 +116,8 @@ fn handle(page: Page, response: Response) {
                 );
             }
         }
-        Response::Script(script) => {
-            if let Some((workspace, script)) = page.workspace.get_untracked().zip(script) {
-                page.dialog.set(None);
-                page.show_view(Centre::Placement);
-                workspace.open_run(script);
-            }
-        }
+        Response::Script(Some(script)) => super::watch::show(page, script),
+        Response::Script(None) => {}
+        Response::Edited(files) => super::accept::receive(page, files),
     }
 }

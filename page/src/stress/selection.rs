@@ -48,7 +48,9 @@ impl Selection {
             return Some(Position { row: self.row, finding });
         }
         let at = finding?;
-        let row = report.rows.iter().position(|it| it.findings.contains(&at));
+        let worst = report.findings[at].worst.disruption;
+        let row =
+            report.rows.iter().position(|it| it.disruption == worst && it.findings.contains(&at));
         Some(Position { row, finding })
     }
 }

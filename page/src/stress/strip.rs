@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
-use super::runner::open_run;
+use super::watch::open_run;
 use crate::page::page;
 use orrery_view::stress::{Mark, Row, Run, RunId};
 

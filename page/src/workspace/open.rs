@@ -199,21 +199,50 @@ impl Workspace {
     /// Replaces the cluster with a run of the stress test. The user's files stay open, and the way
     /// back leads to the cluster before the first of several runs.
     pub fn open_run(self, script: String) {
-        let (files, active) = (self.page.files.all(), self.page.active_file());
         let previous = self.leave();
         let own = self.before_run.get_value().filter(|(run, _)| *run == self.name.get_value());
         let own = own.map_or(previous, |(_, document)| document);
         let on_opened = move || {
-            self.page.files.clear(false);
-            files
-                .into_iter()
-                .chain(active)
-                .for_each(|(name, text)| self.page.files.put(name, text));
-            self.push_history_entry();
-            self.before_run.set_value(Some((self.name.get_value(), own.clone())));
-            self.offer_undo(Lang::stress_run_opened, Lang::back_to_mine, own);
+            self.before_run.set_value(Some((self.name.get_value(), own)));
+            // An embed may lack the pane whose bar leads back.
+            if document().query_selector(".centre").ok().flatten().is_none() {
+                let back: ToastAction = (Lang::back_to_mine, Arc::new(move || self.leave_run()));
+                self.page.offer(self.page.lang.get_untracked().stress_run_opened(), Some(back));
+            }
         };
-        self.open(script, Some(Box::new(on_opened)));
+        self.open_with_files(script, Box::new(on_opened));
+    }
+
+    /// Returns whether the cluster is the run that was opened last.
+    pub fn shows_run(self) -> bool {
+        // One of these changes whenever the name does.
+        self.opening.track();
+        self.page.change_count.track();
+        let name = self.name.get_value();
+        self.before_run.with_value(|it| it.as_ref().is_some_and(|(run, _)| *run == name))
+    }
+
+    /// Reopens the cluster that the open run replaced. The files keep their edits.
+    pub fn leave_run(self) {
+        if untrack(|| self.shows_run())
+            && let Some((_, Some(document))) = self.before_run.get_value()
+        {
+            self.leave();
+            self.open_with_files(document, Box::new(|| ()));
+        }
+    }
+
+    /// Opens a document in a new history entry, with the editor's files in place of its own.
+    fn open_with_files(self, document: String, then: OnOpened) {
+        let mut files = self.page.files.all();
+        files.extend(self.page.active_file());
+        let on_opened = move || {
+            self.page.files.clear(false);
+            files.into_iter().for_each(|(name, text)| self.page.files.put(name, text));
+            self.push_history_entry();
+            then();
+        };
+        self.open(document, Some(Box::new(on_opened)));
     }
 
     /// Replaces the cluster with that of a lesson. Only work of the user's own is worth a toast.

@@ -1,5 +1,6 @@
 // Helpers for the stress test's dialog.
 
+import assert from "node:assert/strict";
 import { example } from "./examples.mjs";
 import { ready } from "./wait.mjs";
 
@@ -38,6 +39,36 @@ export const rows = (page, count) =>
  * @param {Page} page
  */
 export const ended = (page) => page.locator(".stress progress").waitFor({ state: "detached", timeout: TEST_MS_MAX });
+
+/**
+ * Starts a test, cancels it, and runs it again with few seeds.
+ * @param {Page} page
+ * @param {number} seeds
+ * @param {string} button The selector of the button that starts it.
+ */
+export async function runWith(page, seeds, button = "#stress-test") {
+  await page.locator(button).click();
+  await page.locator(".results__row").first().waitFor();
+  await page.locator("#stress-run").click();
+  await ended(page);
+  await page.locator(".assumptions summary").click();
+  await page.getByRole("spinbutton", { name: /^(Seeds|시드 수)$/ }).fill(String(seeds));
+  await page.locator(".assumptions summary").click();
+  await page.locator("#stress-run").click();
+  await rows(page, 7);
+  await ended(page);
+}
+
+/**
+ * Checks the one part of the dialog that a narrow screen shows.
+ * @param {Page} page
+ */
+export async function assertNoSidewaysScroll(page) {
+  const widths = await page
+    .locator(".stress__main:visible, .finding__body:visible")
+    .evaluateAll((all) => all.map((it) => it.scrollWidth - it.clientWidth));
+  assert.deepEqual(widths, [0]);
+}
 
 /**
  * Tests the example, and prints the seconds until its first row, its last, and its proposals.

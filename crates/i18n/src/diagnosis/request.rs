@@ -119,8 +119,8 @@ crate::texts! {
         "요청이 더 오지 않을 때까지 파드가 응답해야 합니다. `preStop` 훅과 유예 기간이 모두 그보다 길어야 합니다.";
     FIX_DRAIN = "The application must finish its requests and close its connections at SIGTERM, within the grace period.",
         "애플리케이션이 SIGTERM을 받으면 유예 기간 안에 처리 중인 요청을 끝내고 연결을 닫아야 합니다.";
-    FIX_PROBE = "A readiness probe keeps the pod out of the endpoints until the app answers. Use the app's own health check if it has one: `httpGet` suits only a port that speaks HTTP, and `tcpSocket` passes a broken app.",
-        "readiness 프로브를 넣으면 앱이 응답할 때까지 파드가 엔드포인트에서 빠집니다. 앱 자체의 헬스 체크가 있다면 그것을 사용하세요. `httpGet`은 HTTP 포트에만 쓸 수 있고, `tcpSocket`은 결함 있는 앱도 통과시킵니다.";
+    FIX_PROBE = "A readiness probe keeps the pod out of the endpoints until the app answers. Use the app's own health check if it has one: `tcpSocket` is enough for this failure, but passes a broken app. The stress test also tries a broken release, so it prefers `httpGet`, which suits only a port that speaks HTTP.",
+        "readiness 프로브를 넣으면 앱이 응답할 때까지 파드가 엔드포인트에서 빠집니다. 앱 자체의 헬스 체크가 있다면 그것을 사용하세요. 이 실패는 `tcpSocket`으로도 막을 수 있지만 결함 있는 앱까지 통과합니다. 스트레스 테스트는 결함 있는 릴리스도 시험하므로 HTTP 포트에는 `httpGet`을 우선 제안합니다.";
     FIX_PROBE_PORT = "The readiness probe must check the port that serves requests. Just after a restart, the rules can lag behind it.",
         "readiness 프로브는 요청을 받는 포트를 검사해야 합니다. 재시작 직후에는 규칙이 프로브보다 늦을 수 있습니다.";
     FIX_CRASH = "Find out why the container stopped. Until the rules follow, only a retry by the client saves a request.",

@@ -2,6 +2,7 @@
 //! findings. `page` has the labels of the page.
 
 pub mod accept;
+pub mod actions;
 pub mod advice;
 pub mod at_rest;
 mod causes;

@@ -31,8 +31,7 @@ crate::messages! {
     stress_longest = "longest", "최대";
     stress_to = "to", "~";
     stress_seconds = "s", "초";
-    stress_run_opened = "A run is open. “Stress test” shows the report again.",
-        "실행을 열었습니다. ‘스트레스 테스트’를 누르면 결과로 돌아갑니다.";
+    stress_run_opened = "A run of the test is open.", "테스트의 실행 하나를 열었습니다.";
 }
 
 crate::phrases! {

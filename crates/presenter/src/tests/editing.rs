@@ -16,6 +16,7 @@ pub(super) const FILE: &str = "untitled.yaml";
 #[derive(Default)]
 pub(super) struct Shown {
     pub review: Option<Arc<Review>>,
+    pub applied: Vec<FileView>,
     pub preview: Option<Arc<FixPreview>>,
 }
 

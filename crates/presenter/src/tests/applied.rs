@@ -1,0 +1,34 @@
+//! Tests which text of a file counts as applied.
+
+use super::*;
+
+fn service(name: &str, port: i32) -> String {
+    let spec = format!("spec: {{ports: [{{port: {port}}}]}}");
+    format!("---\napiVersion: v1\nkind: Service\nmetadata: {{name: {name}}}\n{spec}\n")
+}
+
+/// Saves a file, runs kubectl on it, and returns the texts that count as applied.
+fn kubectl(page: &mut Page, verb: &str, file: &str, text: &str) -> Vec<String> {
+    page.send(Intent::Save { file: file.into(), text: text.into() });
+    page.run(&format!("kubectl {verb} -f {file}"));
+    page.play(2);
+    page.editor.applied.iter().map(|it| it.text.clone()).collect()
+}
+
+#[test]
+fn only_what_reached_the_cluster_counts_as_applied() {
+    let page = &mut Page::new();
+    let first = &*service("a", 80);
+    let second = &*service("a", 81);
+    let other = &*service("b", 80);
+    assert_eq!(kubectl(page, "apply", "a.yaml", first), [first]);
+    assert_eq!(kubectl(page, "get", "a.yaml", second), [first]);
+    assert_eq!(kubectl(page, "apply --dry-run=server", "a.yaml", second), [first]);
+    assert_eq!(kubectl(page, "apply", "a.yaml", &service("a", -1)), [first]);
+    assert_eq!(kubectl(page, "create", "b.yaml", other), [first, other]);
+    assert_eq!(kubectl(page, "apply", "newer.yaml", second), [other, second]);
+    let half_valid = service("b", 81) + &service("c", -1);
+    assert_eq!(kubectl(page, "apply", "b.yaml", &half_valid), [second]);
+    assert_eq!(kubectl(page, "apply", "b.yaml", other), [second, other]);
+    assert_eq!(kubectl(page, "delete", "b.yaml", other), [second]);
+}

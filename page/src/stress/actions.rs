@@ -1,0 +1,92 @@
+//! The buttons below a finding or a row.
+
+use std::cmp::Reverse;
+
+use leptos::prelude::*;
+
+use super::details::reveal;
+use super::input::is_unchanged;
+use super::watch::open_run;
+use super::{accept, edits, run_again, steps, word};
+use crate::derived::memo;
+use crate::dom;
+use crate::page::{Page, page};
+use crate::text::t;
+use crate::widgets::{Button, ButtonKind};
+use orrery_i18n::Lang;
+use orrery_i18n::stress::actions as labels;
+use orrery_view::stress::{Finding, Row, RunId};
+
+fn worst_of(row: &Row) -> Option<RunId> {
+    let (_, seed) = row.runs.iter().zip(1..).min_by_key(|(it, _)| Reverse((it.mark, it.failed)))?;
+    Some(RunId::new(row.workload, row.disruption, seed))
+}
+
+/// Puts a finding's proposal, or its first step, into the editor.
+fn take_advice(page: Page, finding: Finding) {
+    let Some(proposal) = finding.proposal else { return };
+    if !proposal.steps.is_empty() {
+        return steps::begin(page, &finding.name);
+    }
+    edits::apply(page, finding.name);
+    request_animation_frame(move || reveal(page, &proposal.file, proposal.line));
+    dom::focus_soon("stress-again");
+}
+
+#[component]
+pub(super) fn Actions(finding: Memo<Option<Finding>>, row: Memo<Option<Row>>) -> impl IntoView {
+    let page = page();
+    let is_stale = memo(move || !is_unchanged(page));
+    let has_edit = memo(move || finding.get().is_some_and(|it| edits::has_edit(page, &it)));
+    let can_undo = memo(move || {
+        let last = edits::current(page).pop().and_then(|it| it.finding);
+        finding.get().is_some_and(|it| Some(it.name) == last)
+    });
+    let is_open = memo(move || finding.get().is_some_and(|it| !it.is_accepted) && !has_edit.get());
+    let step_count = memo(move || Some(finding.get()?.proposal?.steps.len()));
+    let worst = memo(move || {
+        finding.get().filter(|it| it.runs > 0).map(|it| it.worst).or_else(|| worst_of(&row.get()?))
+    });
+    let status = move || match has_edit.get() {
+        true => page.lang.get().stress_applied(),
+        false if is_stale.get() && step_count.get().is_some() => {
+            page.lang.get().stress_cannot_apply()
+        }
+        false => "",
+    };
+    let advice = move || match step_count.get() {
+        Some(2..) => labels::START_STEPS[page.lang.get() as usize],
+        _ => page.lang.get().stress_apply(),
+    };
+    let watch = move |_| worst.get_untracked().into_iter().for_each(|it| open_run(page, it));
+    let take = move |_| finding.get_untracked().into_iter().for_each(|it| take_advice(page, it));
+    let accept =
+        move |_| finding.get_untracked().into_iter().for_each(|it| accept::begin(page, it.name));
+    let undo = move |_| {
+        edits::undo(page);
+        dom::focus("stress-details");
+    };
+    let again = move |_| run_again(page);
+    view! {
+        <div class="finding__foot">
+            <p role="status">{status}</p>
+            <Show when=move || !is_stale.get() && worst.get().is_some()>
+                <Button icon="play" on_click=watch>{t(Lang::stress_open_worst)}</Button>
+            </Show>
+            <Show when=move || is_open.get()>
+                <button type="button" id="stress-accept" class="button" on:click=accept>
+                    {word(labels::ACCEPT)}
+                </button>
+            </Show>
+            <Show when=move || can_undo.get()><Button on_click=undo>{t(Lang::undo)}</Button></Show>
+            <Show when=move || is_stale.get()>
+                <button type="button" id="stress-again" class="button button--primary" on:click=again>
+                    {t(Lang::stress_test_again)}
+                </button>
+            </Show>
+            <Show when=move || !is_stale.get() && step_count.get().is_some()>
+                <Button kind=ButtonKind::Primary on_click=take>{advice}</Button>
+            </Show>
+        </div>
+    }
+}
