@@ -5,7 +5,7 @@
 //! disruption and seed, whose `observer` gives each failure a `cause`. For each cause, a `search`
 //! tests the candidates of `change`. `report` words the results, and `output` formats them. A
 //! `suite` has one test for each unit of a repository. A `transition` has the runs from one version
-//! of a workload to the next.
+//! of a workload to the next, and the `baseline` tells which findings the old version has too.
 //!
 //! Invariant: a finding comes from a run that failed, and that run's script fails in the same way.
 
@@ -20,6 +20,7 @@ macro_rules! filled {
 
 mod accept;
 mod admission;
+mod baseline;
 mod cause;
 mod census;
 mod change;
@@ -53,6 +54,7 @@ mod workers;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
+use baseline::Baseline;
 use cause::Cause;
 use input::{Input, Notes};
 use limits::PODS_MAX;
@@ -82,11 +84,13 @@ pub use words::Error;
 /// A stress test in progress. Its results do not depend on how its runs are scheduled.
 pub struct StressTest {
     options: Arc<Options>,
-    /// The names of the tested workloads.
+    /// The name of each trial's workload.
     names: Vec<Name>,
     trials: Vec<Trial>,
     /// The number of trials whose subjects have been explored.
     explored: usize,
+    /// The old version, if a change is tested.
+    baseline: Option<Baseline>,
     /// One for each finding that is not accepted, once every trial has ended.
     searches: Option<Vec<Search>>,
     notes: Notes,
@@ -151,7 +155,8 @@ impl StressTest {
             return Err(refusal);
         }
         admission::check(&input, &testbed.boot(1), &mut notes)?;
-        let mut test = Self { options, names, trials, explored: 0, searches: None, notes };
+        let mut test =
+            Self { options, names, trials, explored: 0, baseline: None, searches: None, notes };
         test.assign_dangling_services(&input);
         Ok(test)
     }
@@ -182,11 +187,16 @@ impl StressTest {
                 true => self.explore(at),
                 false => self.trials[at].advance(runs_max.max(1), execute),
             }
+        } else if let Some(baseline) = self.baseline.as_mut().filter(|it| !it.is_finished()) {
+            baseline.advance(&self.trials, &mut self.notes, runs_max.max(1), execute);
         } else if let Some(search) = self.searches.iter_mut().flatten().find(|it| !it.is_finished())
         {
             search.advance(&self.trials[search.workload], runs_max.max(1), execute);
         }
-        if self.searches.is_none() && self.trials.iter().all(Trial::is_finished) {
+        if self.searches.is_none()
+            && self.trials.iter().all(Trial::is_finished)
+            && self.baseline.iter().all(Baseline::is_finished)
+        {
             self.searches = Some(self.plan_searches());
         }
         self.progress()
@@ -205,13 +215,10 @@ impl StressTest {
 
     /// Returns how far the test has come.
     pub fn progress(&self) -> Progress {
-        let runs = self.options.seeds as usize * self.options.disruptions.len();
         let searches = || self.searches.iter().flatten();
-        let parts = self
-            .trials
-            .iter()
-            .map(|it| (it.done, runs))
-            .chain(searches().map(|it| it.progress(runs)));
+        let trials = self.trials.iter().chain(self.baseline.iter().flat_map(Baseline::trials));
+        let of_search = |it: &Search| it.progress(self.trials[it.workload].progress().1);
+        let parts = trials.map(Trial::progress).chain(searches().map(of_search));
         let (done, total) =
             parts.fold((0, 0), |sum, part| (sum.0 + part.0 as u32, sum.1 + part.1 as u32));
         let has_rows = self.searches.is_some();
@@ -223,6 +230,7 @@ impl StressTest {
     pub fn milestones(&self) -> usize {
         let rows = self.trials.iter().map(|it| it.done / self.options.seeds as usize);
         self.explored
+            + self.baseline.as_ref().map_or(0, Baseline::settled)
             + rows.sum::<usize>()
             + self.searches.iter().flatten().filter(|it| it.is_finished()).count()
     }
@@ -234,7 +242,8 @@ impl StressTest {
 
     /// Returns the script of a run, which opens at its first failure; `None` for no such run.
     pub fn script(&self, run: RunId) -> Option<String> {
-        let trial = self.trials.get(run.workload)?;
+        let own = (0..self.trials.len()).filter(|at| self.workload_of(*at) == run.workload);
+        let trial = own.map(|at| &self.trials[at]).find(|it| it.has(run.disruption))?;
         trial.row(run.disruption)?.ok()?.get((run.seed as usize).checked_sub(1)?)?;
         let (outcome, driver) = trial.replay(run.disruption, run.seed)?;
         Some(driver.script(outcome.opening.0, outcome.opening.1))
@@ -255,6 +264,11 @@ impl StressTest {
 
     /// Returns the trial and the cause of each finding so far.
     fn findings(&self) -> Vec<(usize, Cause)> {
+        self.all_findings().into_iter().filter(|(at, cause)| self.counts(*at, *cause)).collect()
+    }
+
+    /// Returns the findings, with those that the old version has too.
+    fn all_findings(&self) -> Vec<(usize, Cause)> {
         let trials = self.trials.iter().enumerate();
         trials
             .flat_map(|(at, trial)| trial.causes().into_iter().map(move |cause| (at, cause)))

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::accept;
 use super::input::{Input, Item};
+use super::transition::{Pair, Versions};
 use super::words::Error;
 use orrery_i18n::{Message, stress as texts};
 use orrery_userland::glob;
@@ -68,6 +69,26 @@ impl Name {
         all().map(name).chain(rollouts).collect()
     }
 
+    /// Returns the names of the new version's workloads, and of those that have no successor.
+    pub(crate) fn of_versions(versions: &Versions, unit: &str) -> Vec<Self> {
+        let pairs = versions.touched();
+        let mut names = Self::all(&versions.new, unit);
+        for mut old in Self::all(&versions.old, unit) {
+            if pairs.contains(&Pair { old: old.find(&versions.old), new: None }) {
+                if names.iter().any(|it| it.bare == old.bare) {
+                    old.shown = old.stable.clone();
+                }
+                names.push(old);
+            }
+        }
+        names
+    }
+
+    /// Returns whether two names of one unit mean the same workload.
+    pub(crate) fn is_same(&self, other: &Self) -> bool {
+        self.bare == other.bare && self.kind == other.kind && self.namespace == other.namespace
+    }
+
     /// Returns the index of its item.
     pub(crate) fn find(&self, input: &Input) -> Option<usize> {
         input.items.iter().position(|it| {
@@ -106,13 +127,13 @@ impl Name {
     }
 }
 
-/// Adds its unit to each stable name that several units have.
-pub(crate) fn qualify_stable(names: &mut [Name]) {
+/// Adds its unit to each stable name that several units have, or may have if some were not read.
+pub(crate) fn qualify_stable(names: &mut [Name], is_partial: bool) {
     let mut units: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     for name in &*names {
         units.entry(name.stable.clone()).or_default().insert(name.unit.clone());
     }
-    for name in names.iter_mut().filter(|it| units[&it.stable].len() > 1) {
+    for name in names.iter_mut().filter(|it| is_partial || units[&it.stable].len() > 1) {
         name.stable = format!("{}@{}", name.stable, name.unit);
     }
 }

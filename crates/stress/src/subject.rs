@@ -106,6 +106,18 @@ impl Subject {
         self.members = members;
     }
 
+    /// Returns the same workload with another hash of its pod template, and so other pod names.
+    pub(crate) fn with_other_pods(&self, number: usize) -> Self {
+        let mut other = self.clone();
+        let own = other.members.iter_mut().find(|it| it.id() == self.workload().id());
+        for item in own.into_iter().chain([&mut Arc::make_mut(&mut other.input).items[self.index]])
+        {
+            let path = ["spec", "template", "metadata", "annotations", "stress-test/replay"];
+            *item.value.entry_path(&path) = number.to_string().into();
+        }
+        other
+    }
+
     /// Makes a Service that selects no pod part of every run.
     pub(crate) fn add_dangling(&mut self, dangling: Dangling) {
         self.group.add_object(&self.input, dangling.service);

@@ -2,6 +2,8 @@
 //!
 //! Invariant: a unit or a file that cannot be tested is named in the report, and ends no other.
 
+mod change;
+mod pairs;
 mod refused;
 
 use std::collections::BTreeMap;
@@ -9,14 +11,15 @@ use std::collections::BTreeMap;
 use super::accept::Usage;
 use super::input::Input;
 use super::names::{self, Name};
-use super::report::Joined;
+use super::report::{Joined, Tally};
 use super::words::{Error, Words, both, in_each};
-use super::{StressTest, checked};
+use super::{StressTest, baseline, checked};
+use change::Changed;
 use orrery_i18n::{Lang, Message, stress as texts};
 use orrery_view::stress::{Options, Report, Source};
 
 /// What is deployed together: a chart, an overlay, or the manifests of an environment.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Unit {
     /// Its path.
     pub name: String,
@@ -27,22 +30,45 @@ pub struct Unit {
     pub refused: Vec<Source>,
 }
 
+impl Unit {
+    /// Returns whether another unit tests a workload.
+    fn is_companion(&self, name: &Name, input: &Input) -> bool {
+        let place = name.find(input).and_then(|at| input.items[at].place.as_ref());
+        place.is_some_and(|it| self.companions.contains(&input.sources[it.source].name))
+    }
+}
+
 /// What was found below the paths of a test.
 #[derive(Default)]
 pub struct Repository {
+    /// The path, if the test has only one.
+    pub root: String,
     pub units: Vec<Unit>,
     /// The parts that could not be read, each with the reason.
     pub unread: Vec<Message>,
+    /// The charts, kustomizations and files among them.
+    pub unread_paths: Vec<String>,
     /// What was passed over, which is only listed.
     pub skipped: Vec<Message>,
     /// Those of [`Options::excluded`] that are paths, and so need not name a workload.
     pub excluded_paths: Vec<String>,
+    /// The old version, if a change is tested.
+    pub old: Option<Box<Self>>,
+    /// The number of units that were not read, because both versions have the same files.
+    pub unchanged: u32,
+    /// Whether it has further units, which need no test.
+    pub is_partial: bool,
 }
 
 /// The tests of all units.
 pub struct Suite {
     options: Options,
+    /// The units that have no old version.
     units: Vec<Unit>,
+    changed: Vec<Changed>,
+    /// `None` unless a change is tested.
+    tally: Option<Tally>,
+    is_partial: bool,
     /// The workloads to test.
     names: Vec<Name>,
     not_tested: Vec<Words>,
@@ -58,24 +84,38 @@ impl Suite {
     /// Fails if an option is invalid, or no workload is left to test.
     pub fn new(repository: Repository, options: Options) -> Result<Self, Error> {
         let mut suite = Self {
-            options: checked(options)?,
+            options: if repository.old.is_some() {
+                baseline::checked(options)?
+            } else {
+                checked(options)?
+            },
+            changed: Vec::new(),
+            tally: None,
+            is_partial: repository.is_partial,
             units: Vec::new(),
             names: Vec::new(),
             usage: Usage::default(),
-            not_tested: repository.unread.into_iter().map(both).collect(),
-            skipped: repository.skipped.into_iter().map(both).collect(),
+            not_tested: repository.unread.iter().cloned().map(both).collect(),
+            skipped: repository.skipped.iter().cloned().map(both).collect(),
         };
         let mut has_objects = false;
-        for unit in repository.units {
-            has_objects |= suite.add(unit);
+        let mut is_compared = false;
+        if let Some(old) = &repository.old {
+            suite.add_versions(old, &repository);
+            is_compared =
+                repository.unchanged > 0 || !old.units.is_empty() || !repository.units.is_empty();
+        } else {
+            for unit in repository.units {
+                has_objects |= suite.add(unit);
+            }
         }
-        if suite.names.is_empty() {
+        if suite.names.is_empty() && !is_compared {
             let reason = if has_objects { texts::NO_WORKLOAD } else { texts::EMPTY };
             let reason = suite.not_tested.is_empty().then(|| both(reason));
             return Err(Error::lines(reason.iter().chain(&suite.not_tested).chain(&suite.skipped)));
         }
         suite.qualify_namesakes();
-        names::qualify_stable(&mut suite.names);
+        names::qualify_stable(&mut suite.names, suite.is_partial);
         suite.usage = Usage::new(suite.names.clone());
         suite.choose(&repository.excluded_paths)?;
         Ok(suite)
@@ -97,13 +137,25 @@ impl Suite {
         play: &mut dyn FnMut(&mut StressTest),
     ) -> Result<Report, Error> {
         let mut joined = Joined::new(lang);
-        let options = self.options.clone();
+        for mut unit in std::mem::take(&mut self.changed) {
+            if let Some(mut test) = self.start_change(&mut unit) {
+                play(&mut test);
+                self.tally.iter_mut().for_each(|it| it.add(&test));
+                if test.baseline.iter().any(|it| !it.changed.is_empty()) || !test.trials.is_empty()
+                {
+                    joined.add(unit.name, &test);
+                }
+            }
+        }
         for mut unit in std::mem::take(&mut self.units) {
-            let names: Vec<Name> =
-                self.names.iter().filter(|it| it.unit == unit.name).cloned().collect();
+            let names = self.names_in(&unit.name);
             if names.is_empty() {
                 continue;
             }
+            let Some(options) = baseline::usual(&self.options) else {
+                self.not_tested.push(both(texts::since::only_usual(&unit.name)));
+                continue;
+            };
             let start = |input, unit: &Unit| start(input, unit, &options, names.clone());
             if let Some(mut test) = self.load(&mut unit, &start) {
                 play(&mut test);
@@ -111,10 +163,18 @@ impl Suite {
                 joined.add(unit.name, &test);
             }
         }
-        let report = joined.finish(&self.not_tested, &self.skipped);
-        let mut report = report.ok_or_else(|| Error::lines(self.not_tested.iter()))?;
-        report.unused_acceptances = self.usage.unused(lang);
+        if joined.is_empty() && self.tally.is_none() {
+            return Err(Error::lines(self.not_tested.iter()));
+        }
+        let mut report = joined.finish(self.options, &self.not_tested, &self.skipped);
+        report.change = self.tally.map(|it| it.finish(report.not_tested.is_empty(), lang));
+        let is_whole = report.change.is_none() && !self.is_partial;
+        report.unused_acceptances = if is_whole { self.usage.unused(lang) } else { Vec::new() };
         Ok(report)
+    }
+
+    fn names_in(&self, unit: &str) -> Vec<Name> {
+        self.names.iter().filter(|it| it.unit == unit).cloned().collect()
     }
 
     /// Finds the workloads of a unit. Returns whether it has any object.
@@ -128,10 +188,7 @@ impl Suite {
             let word = |lang: Lang| texts::without_workload(&unit.name, lang.pick(&notes).as_str());
             self.skipped.push(in_each(|lang| word(lang).text(lang).trim_end().to_owned()));
         }
-        names.retain(|name| {
-            let place = name.find(&input).and_then(|at| input.items[at].place.as_ref());
-            !place.is_some_and(|it| unit.companions.contains(&input.sources[it.source].name))
-        });
+        names.retain(|name| !unit.is_companion(name, &input));
         self.names.extend(names);
         self.units.push(unit);
         true
@@ -159,12 +216,7 @@ impl Suite {
             }
             let message = error.to_string();
             let count = unit.sources.len();
-            // Without an image profile, the other files would get wrong results.
-            unit.refused.extend(unit.sources.extract_if(.., |it| {
-                !it.is_rendered
-                    && !it.text.contains("ImageProfile")
-                    && message.starts_with(&format!("{}:", it.name))
-            }));
+            unit.refused.extend(unit.sources.extract_if(.., |it| is_refused(it, &error)));
             is_whole = unit.sources.len() == count;
             let is_placed = !is_whole || unit.name == "." || message.starts_with(&unit.name);
             let error = if is_placed { error } else { error.at(&unit.name) };
@@ -175,14 +227,14 @@ impl Suite {
         }
     }
 
-    /// Adds its unit to each name that several units have.
+    /// Adds its unit to each name that several units have, or may have.
     fn qualify_namesakes(&mut self) {
         let mut units: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for name in &self.names {
             units.entry(name.bare.clone()).or_default().push(name.unit.clone());
         }
         for name in &mut self.names {
-            if units[&name.bare].iter().any(|it| *it != name.unit) {
+            if self.is_partial || units[&name.bare].iter().any(|it| *it != name.unit) {
                 name.shown = format!("{}@{}", name.shown, name.unit);
             }
         }
@@ -190,7 +242,7 @@ impl Suite {
 
     fn choose(&mut self, excluded_paths: &[String]) -> Result<(), Error> {
         // An unknown workload may be one of a part that was not read.
-        let is_complete = self.not_tested.is_empty();
+        let is_complete = self.not_tested.is_empty() && !self.is_partial;
         let exempted = names::exempted(&self.options)
             .filter(|name| is_complete && excluded_paths.iter().all(|it| it != name));
         for wanted in self.options.workloads.iter().map(String::as_str).chain(exempted) {
@@ -200,8 +252,20 @@ impl Suite {
         let excluded = self.names.iter().filter(|it| it.is_excluded(&self.options));
         self.skipped.extend(excluded.map(|it| both(texts::excluded(&it.shown))));
         self.names.retain(|it| it.is_chosen(&self.options));
-        if self.names.is_empty() { Err(Error::new(texts::ALL_EXCLUDED)) } else { Ok(()) }
+        if self.names.is_empty() && self.tally.is_none() {
+            Err(Error::new(texts::ALL_EXCLUDED))
+        } else {
+            Ok(())
+        }
     }
+}
+
+/// Returns whether an error is in a plain file that its unit can do without.
+fn is_refused(file: &Source, error: &Error) -> bool {
+    // Without an image profile, the other files would get wrong results.
+    !file.is_rendered
+        && !file.text.contains("ImageProfile")
+        && error.to_string().starts_with(&format!("{}:", file.name))
 }
 
 /// Creates the test of those workloads of a unit that need none of its refused files.

@@ -44,7 +44,7 @@ use stage::Stage;
 use ways::Way;
 
 pub(crate) use touched::Pair;
-pub(crate) use versions::Versions;
+pub(crate) use versions::{Versions, is_chart};
 
 pub(crate) struct Transition {
     pub versions: Versions,
@@ -64,22 +64,29 @@ pub(crate) struct Transition {
 
 impl StressTest {
     /// Reads two versions of the manifests, to test the change from the old one to the new one on
-    /// each workload that it touches. No run is played yet.
+    /// each workload that it touches. Both versions also meet the disruptions of the options, and
+    /// only a new or worse finding is reported. No run is played yet.
     ///
     /// # Errors
     ///
     /// Fails if an option is invalid, or a version is unreadable or beyond a limit.
     pub fn of_change(old: Vec<Source>, new: Vec<Source>, options: Options) -> Result<Self, Error> {
-        Self::between(Versions::load(old, new, &options)?, options, "")
+        let options = super::baseline::checked(options)?;
+        let versions = Versions::load(old, new, &options)?;
+        let mut names = Name::of_versions(&versions, "");
+        for wanted in &options.workloads {
+            super::names::check(&names, wanted)?;
+        }
+        names.retain(|it| it.is_chosen(&options));
+        Self::compare(versions, options, &names)
     }
 
     pub(crate) fn between(
         versions: Versions,
         mut options: Options,
-        unit: &str,
+        chosen: &[Name],
     ) -> Result<Self, Error> {
         options.disruptions = Disruption::OF_CHANGE.to_vec();
-        super::limits::check(&options)?;
         let options = Arc::new(options);
         let mut notes = versions.new.notes.clone();
         versions.write_notes(&mut notes);
@@ -89,8 +96,9 @@ impl StressTest {
         for pair in versions.touched() {
             let Some(old) = pair.old else { continue };
             let (input, index) = pair.new.map_or((&versions.old, old), |it| (&versions.new, it));
-            let name = Name::all(input, unit).into_iter().find(|it| it.find(input) == Some(index));
-            let Some(name) = name.filter(|it| it.is_chosen(&options)) else { continue };
+            let Some(name) = chosen.iter().find(|it| it.find(input) == Some(index)) else {
+                continue;
+            };
             let subject = Subject::new(versions.old.clone(), options.clone(), testbed.clone(), old);
             let transition = Transition::new(&subject, std::slice::from_ref(&versions.new));
             if transition.pod_count() > PODS_MAX {
@@ -99,13 +107,13 @@ impl StressTest {
                 continue;
             }
             trials.push(Trial::of_change(subject, transition));
-            names.push(name);
+            names.push(name.clone());
         }
         if trials.len() > WORKLOADS_MAX {
             return Err(Error::new(report::too_many_workloads(trials.len(), WORKLOADS_MAX)));
         }
         let searches = trials.is_empty().then(Vec::new);
-        Ok(Self { options, names, trials, explored: 0, searches, notes })
+        Ok(Self { options, names, trials, explored: 0, baseline: None, searches, notes })
     }
 }
 

@@ -46,6 +46,16 @@ impl Trial {
         self.done == self.outcomes.len()
     }
 
+    /// Returns the runs that have ended, and all runs.
+    pub(crate) fn progress(&self) -> (usize, usize) {
+        (self.done, self.outcomes.len())
+    }
+
+    /// Returns whether a disruption is among its rows.
+    pub(crate) fn has(&self, disruption: Disruption) -> bool {
+        self.subject.options.disruptions.contains(&disruption)
+    }
+
     /// Plays at most `runs_max` further runs.
     pub(crate) fn advance(&mut self, runs_max: usize, execute: Executor<'_>) {
         let count = runs_max.min(self.outcomes.len() - self.done);

@@ -23,6 +23,8 @@ mod releases;
 #[cfg(feature = "cli")]
 mod repository;
 mod runs;
+#[cfg(feature = "cli")]
+mod since;
 mod supply;
 
 use orrery::stress::{Disruption, Lang, Options, Report, Source, StressTest};

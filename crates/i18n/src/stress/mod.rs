@@ -13,6 +13,7 @@ mod page;
 pub mod release;
 mod report;
 mod repository;
+pub mod since;
 pub mod supply;
 pub mod transition;
 

@@ -43,6 +43,16 @@ impl Notes {
         }
     }
 
+    /// Adds the notes of another test of the same input.
+    pub(crate) fn extend(&mut self, other: Self) {
+        other.added.into_iter().for_each(|it| push_new(&mut self.added, it));
+        other.not_covered.into_iter().for_each(|it| self.leave_out_words(it));
+        other.not_tested.into_iter().for_each(|it| self.not_tested_words(it));
+        for (note, kind, names) in other.by_kind {
+            names.iter().for_each(|name| self.name(note, &kind, name));
+        }
+    }
+
     /// Takes back what [`Self::name`] has noted.
     pub(crate) fn withdraw(&mut self, note: Note, kind: &str, name: &str) {
         self.by_kind.retain_mut(|(own, of, names)| {

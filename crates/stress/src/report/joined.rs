@@ -5,7 +5,7 @@ use crate::StressTest;
 use crate::words::{Words, push_new, say};
 use orrery_i18n::{Lang, stress as texts};
 use orrery_sim::SharedSort;
-use orrery_view::stress::{Report, RowState};
+use orrery_view::stress::{Options, Progress, Report, RowState};
 
 /// The most units that a note names.
 const UNITS_MAX: usize = 3;
@@ -24,31 +24,47 @@ impl Joined {
 
     pub(crate) fn add(&mut self, unit: String, test: &StressTest) {
         self.units.push((unit, test.report(self.lang)));
-        self.sizes.push(ClusterSize::of(test));
+        self.sizes.extend(ClusterSize::of(test));
     }
 
-    /// Returns the report with the repository's own notes; `None` if no unit was added.
-    pub(crate) fn finish(self, not_tested: &[Words], skipped: &[Words]) -> Option<Report> {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.units.is_empty()
+    }
+
+    /// Returns the report with the repository's own notes.
+    pub(crate) fn finish(
+        self,
+        options: Options,
+        not_tested: &[Words],
+        skipped: &[Words],
+    ) -> Report {
         let lang = self.lang;
         let pick = |all: &[Words]| all.iter().map(|it| lang.pick(it).clone()).collect();
-        let ((_, first), others) = self.units.split_first()?;
-        let mut all = first.clone();
-        others.iter().for_each(|(_, report)| append(&mut all, report.clone()));
-        all.rows.shared_sort_by_key(|it| (it.disruption, it.workload));
+        let mut reports = self.units.iter().map(|(_, report)| report.clone());
+        let finished = filled!(Progress { has_rows: true, is_finished: true });
+        let mut all = reports.next().unwrap_or(filled!(Report { progress: finished }));
+        reports.for_each(|report| append(&mut all, report));
+        all.options = options;
+        all.rows
+            .shared_sort_by_key(|it| (!it.disruption.is_of_change(), it.disruption, it.workload));
         sort_findings(&mut all);
         all.setup = setup(&all.options, all.workloads.len(), &self.sizes, lang);
         all.summary = summary(&all.rows, lang);
         all.added = self.notes(|it| &it.added);
         all.not_covered = [self.notes(|it| &it.not_covered), pick(skipped)].concat();
         all.not_tested = [pick(not_tested), self.notes(|it| &it.not_tested)].concat();
-        if !others.is_empty() {
-            let names: Vec<&str> = self.units.iter().map(|(name, _)| name.as_str()).collect();
+        let tested = self.units.iter().filter(|(_, report)| !report.rows.is_empty());
+        let names: Vec<&str> = tested.map(|(name, _)| name.as_str()).collect();
+        if names.len() > 1 {
             all.not_covered.insert(0, say(lang, texts::units_apart(&names.join(", "))));
         }
-        if all.not_tested.is_empty() && all.rows.iter().all(|it| it.state != RowState::Tested) {
+        if !names.is_empty()
+            && all.not_tested.is_empty()
+            && all.rows.iter().all(|it| it.state != RowState::Tested)
+        {
             all.not_tested.push(say(lang, texts::NOTHING_APPLIES));
         }
-        Some(all)
+        all
     }
 
     /// Returns each note once, after the names of its units unless all have it.

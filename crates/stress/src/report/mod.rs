@@ -1,5 +1,6 @@
 //! Words the results of a test: its `row`s, its findings and their `proposal`s.
 
+mod change;
 mod excerpt;
 mod joined;
 mod lines;
@@ -8,38 +9,46 @@ mod row;
 
 use super::StressTest;
 use super::accept::Usage;
+use super::baseline::Standing;
 use super::cause::Cause;
 use super::words::{push_new, say};
 use orrery_i18n::{Lang, Message, stress as texts};
 use orrery_sim::SharedSort;
 use orrery_view::stress::{Finding, Mark, Options, Range, Report, Row, RowState, RunId};
 
+pub(crate) use change::Tally;
 pub(crate) use joined::Joined;
 
 pub(crate) fn build(test: &StressTest, lang: Lang) -> Report {
     let causes = test.findings();
     let mut rows = Vec::new();
     for disruption in &test.options.disruptions {
-        for (at, trial) in test.trials.iter().enumerate() {
-            let (mut row, own) = row::build(trial, at, *disruption, lang);
-            row.findings = own
-                .iter()
-                .filter_map(|own| causes.iter().position(|it| *it == (at, *own)))
-                .collect();
+        for (at, trial) in test.trials.iter().enumerate().filter(|it| it.1.has(*disruption)) {
+            let workload = test.workload_of(at);
+            let (mut row, own) = row::build(trial, workload, *disruption, lang);
+            let trials = [at, test.first_trial(at)];
+            let number = |own: &Cause| {
+                causes.iter().position(|(of, cause)| cause == own && trials.contains(of))
+            };
+            row.findings = own.iter().filter_map(number).collect();
             if own.iter().all(|cause| test.is_accepted(at, *cause)) && !own.is_empty() {
                 row.remark = say(lang, texts::accepted(&row.remark));
+            } else if own.first().is_some_and(|it| test.standing(at, *it) == Standing::Old) {
+                row.remark = say(lang, texts::since::no_worse(&row.remark));
             }
             rows.push(row);
         }
     }
+    let firsts = (0..test.trials.len()).filter(|at| test.first_trial(*at) == *at);
+    let workloads: Vec<String> = firsts.map(|at| test.names[at].shown.clone()).collect();
     let mut report = filled!(Report {
         options: (*test.options).clone(),
         progress: test.progress(),
-        setup: setup(&test.options, test.trials.len(), &[ClusterSize::of(test)], lang),
+        setup: setup(&test.options, workloads.len(), ClusterSize::of(test).as_slice(), lang),
         assumptions: assumptions(&test.options, lang)
             .map(|(name, value, _)| format!("{name}: {value}"))
             .join(" · "),
-        workloads: test.names.iter().map(|it| it.shown.clone()).collect(),
+        workloads: workloads,
         summary: summary(&rows, lang),
         rows: rows,
         findings: causes
@@ -52,6 +61,11 @@ pub(crate) fn build(test: &StressTest, lang: Lang) -> Report {
         added: test.notes.added(lang),
         not_covered: test.notes.not_covered(lang),
     });
+    if test.baseline.is_some() {
+        let mut tally = Tally::default();
+        tally.add(test);
+        report.change = Some(tally.finish(report.not_tested.is_empty(), lang));
+    }
     sort_findings(&mut report);
     report
 }
@@ -77,14 +91,16 @@ struct ClusterSize {
 }
 
 impl ClusterSize {
-    fn of(test: &StressTest) -> Self {
-        let Some(trial) = test.trials.first() else { return Self { workers: 0, zones: 0 } };
-        let testbed = &trial.subject.testbed;
-        Self { workers: testbed.workers.len(), zones: testbed.zones() }
+    fn of(test: &StressTest) -> Option<Self> {
+        let testbed = &test.trials.last()?.subject.testbed;
+        Some(Self { workers: testbed.workers.len(), zones: testbed.zones() })
     }
 }
 
 fn setup(options: &Options, workloads: usize, sizes: &[ClusterSize], lang: Lang) -> String {
+    if sizes.is_empty() {
+        return String::new();
+    }
     let count = |amount: usize, noun: fn(usize) -> Message| texts::count(lang, amount, noun);
     let range = |amount: fn(&ClusterSize) -> usize, noun: fn(usize) -> Message| {
         let min = count(sizes.iter().map(amount).min().unwrap_or(0), noun);
@@ -161,10 +177,14 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
     // A fault at rest need not fail any run. It is there in each, so the first one stands for all.
     let fault = trial.subject.fault_at_rest(cause);
     let evidence = fault.map(|it| &it.evidence).or(shown.map(|it| &it.3.evidence))?;
-    let first =
-        trial.outcomes().next().map(|it| it.0).or(test.options.disruptions.first().copied())?;
+    let first = trial.outcomes().next().map(|it| it.0).or(trial
+        .subject
+        .options
+        .disruptions
+        .first()
+        .copied())?;
     let (disruption, seed) = shown.map_or((first, 1), |it| (it.0, it.1));
-    let worst = RunId::new(workload, disruption, seed);
+    let worst = RunId::new(test.workload_of(workload), disruption, seed);
     let (file, line, is_rendered) = trial.place_of(cause)?;
     let lag = texts::duration(lang, trial.subject.longest_times().lag);
     let times = trial.subject.times(seed);
@@ -176,6 +196,8 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
     let proposal = search.and_then(|it| proposal::build(trial, it, (worst, name), lang));
     let advice = search.map(|it| it.advice).filter(|_| proposal.is_none());
     let mut explanation = vec![say(lang, cause.explanation(name, &lag))];
+    let is_worse = test.standing(workload, cause) == Standing::Worse;
+    explanation.extend(is_worse.then(|| say(lang, texts::since::IS_WORSE)));
     if cause == Cause::NeverUp && trial.subject.can_work() {
         explanation.push(say(lang, texts::at_rest::UP_IF_FAST));
     }
@@ -198,6 +220,7 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
         explanation: explanation.join(" "),
         evidence: lang.pick(evidence).clone(),
         drawn: say(lang, texts::drawn(seed, &times[0], &times[1], &times[2])),
+        is_worse: is_worse,
         is_accepted: test.is_accepted(workload, cause),
         reason: test.reason(workload, cause),
         proposal: proposal,

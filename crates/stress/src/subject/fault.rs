@@ -21,6 +21,8 @@ pub(crate) struct Fault {
     pub field: String,
     /// The value that the field was plainly meant to have.
     pub correction: Option<Value>,
+    /// The number of faults with its cause that it stands for.
+    pub count: usize,
 }
 
 impl Fault {
@@ -33,6 +35,7 @@ impl Fault {
             place: place.clone(),
             field: field.to_owned(),
             correction: None,
+            count: 1,
         }
     }
 }
@@ -55,8 +58,9 @@ impl Subject {
         if fault.severity > known.severity {
             std::mem::swap(known, &mut fault);
         }
-        if known.evidence[0].len() < EVIDENCE_MAX && !known.evidence[0].contains(&fault.evidence[0])
-        {
+        let is_repeated = known.evidence[0].contains(&fault.evidence[0]);
+        known.count += fault.count - usize::from(is_repeated);
+        if known.evidence[0].len() < EVIDENCE_MAX && !is_repeated {
             for (all, more) in known.evidence.iter_mut().zip(fault.evidence) {
                 *all = format!("{all} {more}");
             }

@@ -168,7 +168,7 @@ fn release_of(object: &Value) -> Option<[&str; 2]> {
     Some([name, object.at("metadata").at("namespace").text()])
 }
 
-pub(super) fn is_chart(input: &Input) -> bool {
+pub(crate) fn is_chart(input: &Input) -> bool {
     input.sources.iter().filter_map(|it| it.recipe.as_ref()).any(|it| it.tool == Tool::Helm)
 }
 

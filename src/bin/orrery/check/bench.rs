@@ -1,10 +1,21 @@
 //! The benchmarks of the stress test. They are here because only the command has threads.
 
-use orrery::bench::Figure;
-use orrery::stress::{Options, Source, StressTest};
+use std::fs;
 
-pub(crate) const NAMES: [&str; 4] =
-    ["stress-test", "stress-growth", "stress-growth-quota", "stress-growth-full"];
+use super::scratch::Scratch;
+use crate::args::{self, Command};
+use orrery::bench::Figure;
+use orrery::stress::{Lang, Options, Source, StressTest};
+use orrery_stress::Suite;
+
+pub(crate) const NAMES: [&str; 6] = [
+    "stress-test",
+    "stress-change",
+    "stress-change-100",
+    "stress-growth",
+    "stress-growth-quota",
+    "stress-growth-full",
+];
 const MANIFEST: &str = include_str!("../../../../examples/fragile.yaml");
 /// A quota that every workload counts against.
 const QUOTA: &str = "
@@ -55,11 +66,45 @@ fn growth(shared: Shared) -> f64 {
     ten / before.midpoint(after)
 }
 
+/// Returns the seconds that `orrery check --from` takes if one of the charts has a new image.
+fn change_seconds(charts: usize) -> Result<f64, Box<dyn std::error::Error>> {
+    let scratch = Scratch::new()?;
+    let [old, new] = ["old", "new"].map(|it| scratch.0.join(it));
+    for version in [&old, &new] {
+        for at in 0..charts {
+            let chart = version.join(format!("shop{at}"));
+            let tag = if at == 0 && *version == new { "v2" } else { "v1" };
+            fs::create_dir_all(chart.join("templates"))?;
+            fs::write(chart.join("Chart.yaml"), "apiVersion: v2\nname: shop\nversion: 1.0.0\n")?;
+            fs::write(chart.join("values.yaml"), format!("tag: {tag}\n"))?;
+            let template = MANIFEST.replace(":v1", ":{{ .Values.tag }}");
+            fs::write(chart.join("templates/shop.yaml"), template)?;
+        }
+    }
+    let line = vec!["check".into(), new.into(), "--from".into(), old.into()];
+    let Ok((Command::Check(flags), matches)) = args::parse(line) else {
+        return Err("invalid flags".into());
+    };
+    let start = crate::clock();
+    let options = flags.options(&matches);
+    let helm = flags.helm.recipe(&matches, &flags.namespace)?;
+    let suite = Suite::new(super::versions::read(&flags, &options, &helm)?, options)?;
+    let report = suite.run(Lang::En, &mut |test| super::play(test, super::cores()))?;
+    assert!(report.workloads.len() == 1 && report.not_tested.is_empty());
+    Ok((crate::clock() - start).as_secs_f64())
+}
+
 /// Runs the benchmark `name`, or returns `None` if it is not one of these.
 pub(crate) fn measure(name: &str) -> Option<Figure> {
-    let [time, growths @ ..] = NAMES;
+    let [time, change, change_of_100, growths @ ..] = NAMES;
     if name == time {
         return Some(Figure { name: time, value: seconds(1, Shared::Nothing), unit: "s" });
+    }
+    for (own, charts) in [(change, 1), (change_of_100, 100)] {
+        if name == own {
+            let value = change_seconds(charts).expect("the charts can be written and tested");
+            return Some(Figure { name: own, value, unit: "s" });
+        }
     }
     let mut all = growths.into_iter().zip([Shared::Nothing, Shared::Quota, Shared::Workers]);
     let (name, shared) = all.find(|(own, _)| *own == name)?;

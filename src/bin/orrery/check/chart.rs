@@ -38,6 +38,14 @@ pub(super) fn is_library(path: &Path) -> bool {
     documents.iter().any(|it| it.value.at("type").text() == "library")
 }
 
+/// Returns the dependencies that a chart asks for, and those that it has locked.
+pub(super) fn dependencies(chart: &Path) -> [Option<orrery_api::Value>; 4] {
+    [INDEX, "Chart.lock", "requirements.yaml", "requirements.lock"].map(|file| {
+        let documents = orrery::manifest::read(&files::text(&chart.join(file)).ok()?).0;
+        Some(documents.first()?.value.at("dependencies").clone())
+    })
+}
+
 /// Returns a chart's other files of values, such as `values-prod.yaml` and `envs/qa/values.yaml`.
 pub(super) fn other_values(chart: &Path) -> Vec<PathBuf> {
     let mut all = files::list(chart).unwrap_or_default();
@@ -91,7 +99,7 @@ fn real_command(path: &Path, given: &Recipe) -> String {
     format!("{} {check}", words.join(" "))
 }
 
-fn collect(chart: &Path) -> Result<Collected, String> {
+pub(super) fn collect(chart: &Path) -> Result<Collected, String> {
     let rules = files::text(&chart.join(".helmignore")).unwrap_or_default();
     let mut collected = Collected::default();
     let mut left = vec![chart.to_owned()];

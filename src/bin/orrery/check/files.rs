@@ -22,6 +22,24 @@ pub(super) fn absolute(path: &Path) -> PathBuf {
     name(&std::path::absolute(path).unwrap_or_else(|_| path.to_owned())).into()
 }
 
+/// Returns a path as it is named from the working directory.
+pub(super) fn relative(path: &Path) -> PathBuf {
+    relative_to(Path::new("."), path)
+}
+
+pub(super) fn relative_to(folder: &Path, path: &Path) -> PathBuf {
+    let folder = absolute(folder);
+    let path = absolute(path);
+    let shared = folder.iter().zip(&path).take_while(|(a, b)| a == b).count();
+    let up = folder.iter().skip(shared).map(|_| "..".as_ref());
+    name(&up.chain(path.iter().skip(shared)).collect::<PathBuf>()).into()
+}
+
+/// Returns the working directory as a recipe names it.
+pub(super) fn working_directory() -> String {
+    Platform::HOST.without_root(&absolute(Path::new(".")).to_string_lossy())
+}
+
 /// Returns what all paths of one file have in common.
 pub(super) fn identity(path: &Path) -> PathBuf {
     fs::canonicalize(path).unwrap_or_else(|_| path.to_owned())
@@ -76,7 +94,7 @@ pub(super) fn raw(path: &Path) -> Result<Source, String> {
 /// The files of one chart or kustomization.
 #[derive(Default)]
 pub(super) struct Collected {
-    files: Vec<Source>,
+    pub files: Vec<Source>,
     entries: usize,
     bytes: usize,
 }
@@ -109,12 +127,11 @@ impl Collected {
         path: &Path,
         given: Recipe,
     ) -> Result<Vec<Source>, String> {
-        let here = Platform::HOST.without_root(&absolute(Path::new(".")).to_string_lossy());
         let recipe = Recipe {
             tool,
             directory: name(path),
             files: self.files,
-            working_directory: here,
+            working_directory: working_directory(),
             ..given
         };
         orrery_stress::render(recipe).map_err(|error| error.to_string())

@@ -5,7 +5,7 @@ mod file;
 use std::path::Path;
 
 use super::flags::Flags;
-use super::{NOT_ALL_TESTED, files, play, printable, repository};
+use super::{NOT_ALL_TESTED, files, play, printable, versions};
 use clap::Args;
 use file::{Original, Update};
 use orrery_i18n::stress::fix as texts;
@@ -57,7 +57,7 @@ fn find(flags: &Flags, options: &Options, helm: &Recipe) -> Result<(Fixes, Vec<U
     if flags.paths.iter().any(|it| is_pipe(it)) {
         return Err("--fix and --diff need files; save the piped manifests to one".to_owned());
     }
-    let repository = repository::read(flags, options, helm)?;
+    let repository = versions::read(flags, options, helm)?;
     let mut options = options.clone();
     // Fixing searches only for the changes that it may apply.
     options.proposes = false;

@@ -1,6 +1,7 @@
 //! The command line of `orrery check`.
 
 use std::path::PathBuf;
+use std::sync::LazyLock;
 use std::time::Duration;
 
 use super::config::{Config, ConfigFlags};
@@ -17,6 +18,10 @@ const ASSUMPTIONS: &str = "Assumptions";
 const NOTES: &str = "\
 NAMES and FINDINGS are separated by commas. A RANGE is MIN..MAX, or one duration.
 The exit code is 1 with findings, or else 2 if something could not be tested, or else 0.";
+
+/// The usual disruptions, and those of a change.
+static DISRUPTIONS: LazyLock<Vec<Disruption>> =
+    LazyLock::new(|| [&Disruption::ALL[..], &Disruption::OF_CHANGE].concat());
 
 /// The most threads.
 const JOBS_MAX: usize = 1024;
@@ -67,6 +72,9 @@ pub(crate) struct Flags {
     pub(super) config: Config,
 
     #[command(flatten)]
+    pub(super) old: super::versions::OldFlags,
+
+    #[command(flatten)]
     pub(super) helm: HelmFlags,
 
     /// The report's format
@@ -96,7 +104,7 @@ pub(crate) struct Flags {
 
     /// Run only these disruptions; replaces an earlier --only or --skip
     #[arg(long, value_name = "NAMES", value_delimiter = ',', help_heading = RUNS)]
-    #[arg(value_parser = one_of(&Disruption::ALL, Disruption::name))]
+    #[arg(value_parser = one_of(&DISRUPTIONS, Disruption::name))]
     only: Vec<Disruption>,
     /// Leave these disruptions out; repeatable
     #[arg(long, value_name = "NAMES", value_delimiter = ',', help_heading = RUNS)]
@@ -163,6 +171,7 @@ impl Flags {
         options.acceptances.clone_from(&self.config.acceptances);
         options.accepted = split(&self.accept);
         options.proposes = !self.no_proposals;
+        options.prunes = !self.old.no_prune;
         options.namespace = self.namespace.clone();
         options.seeds = self.seeds;
         options.rate = self.rate;
@@ -252,7 +261,7 @@ fn run_name(text: &str) -> Result<RunName, String> {
     };
     Ok(RunName {
         workload: workload.to_owned(),
-        disruption: named(disruption, &Disruption::ALL, Disruption::name)?,
+        disruption: named(disruption, &DISRUPTIONS, Disruption::name)?,
         seed: seed.parse().map_err(|_| EXPECTED)?,
     })
 }

@@ -71,6 +71,10 @@ impl HelmFlags {
         Ok(recipe)
     }
 
+    pub(super) fn set_file_paths(&self) -> impl Iterator<Item = PathBuf> {
+        self.set_file.iter().filter_map(|it| Some(it.split_once('=')?.1.into()))
+    }
+
     /// Returns the flags that name no file in the order in which they were given, each as one word.
     pub(super) fn words(&self, matches: &ArgMatches) -> Vec<String> {
         let mut words = BTreeMap::new();

@@ -36,11 +36,15 @@ pub(super) fn included(folder: &Path) -> BTreeSet<PathBuf> {
     reader.seen.iter().map(|it| identity(Path::new(it))).collect()
 }
 
-pub(super) fn render(folder: &Path) -> Result<Vec<Source>, Message> {
+pub(super) fn collect(folder: &Path) -> Result<Collected, String> {
     let mut reader = Reader::default();
-    let read = reader.add(folder);
+    reader.add(folder)?;
+    Ok(reader.files)
+}
+
+pub(super) fn render(folder: &Path) -> Result<Vec<Source>, Message> {
     let rendered =
-        read.and_then(|_| reader.files.render(Tool::Kustomize, folder, Recipe::default()));
+        collect(folder).and_then(|it| it.render(Tool::Kustomize, folder, Recipe::default()));
     rendered.map_err(|reason| {
         let flag = match () {
             () if reason.contains("the field 'helm") => " --enable-helm",

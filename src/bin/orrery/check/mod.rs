@@ -1,21 +1,27 @@
 //! `orrery check`: runs a stress test on all cores, and prints its report.
 //!
 //! A `walk` finds each `chart`, `kustomization` and file. `repository` reads each as a `part`, and
-//! `units` groups the parts that are deployed together.
+//! `units` groups the parts that are deployed together. `versions` adds the old version, which may
+//! be a `snapshot` from `git`, and `context` finds the units of a changed file.
 
 pub(crate) mod bench;
 mod chart;
 mod config;
+mod context;
 mod files;
 mod fix;
 mod flags;
+mod git;
 mod gitignore;
 mod helm_flags;
 mod kustomization;
 mod output;
 mod part;
 mod repository;
+mod scratch;
+mod snapshot;
 mod units;
+mod versions;
 mod walk;
 
 use std::collections::BTreeMap;
@@ -23,7 +29,7 @@ use std::io::{IsTerminal, Write, stderr};
 
 use clap::ArgMatches;
 use orrery::scenario::link;
-use orrery::stress::{self, Lang, Progress, RunId, StressTest};
+use orrery::stress::{Lang, Progress, RunId, StressTest};
 use orrery_stress::Suite;
 use orrery_stress::output::run_name;
 
@@ -46,7 +52,7 @@ pub(crate) fn check(flags: &Flags, matches: &ArgMatches) -> crate::CommandResult
     if flags.fix.fix {
         fix::write(flags, &options, &helm)?;
     }
-    let repository = repository::read(flags, &options, &helm)?;
+    let repository = versions::read(flags, &options, &helm)?;
     let suite = Suite::new(repository, options).map_err(printable)?;
     if let Some(run) = &flags.link {
         println!("{}", only_link(suite, run, flags)?);
@@ -79,7 +85,7 @@ const NOT_ALL_TESTED: &str =
     "The report names what was not tested. To leave out a path or a workload, use --exclude.";
 
 /// Returns a message without the control characters that a file may have put into it.
-fn printable(error: stress::Error) -> String {
+fn printable(error: impl ToString) -> String {
     error.to_string().replace(|c: char| c.is_control() && c != '\n', " ")
 }
 
@@ -97,7 +103,12 @@ fn only_link(suite: Suite, run: &RunName, flags: &Flags) -> Result<String, Strin
         play(test, flags.threads());
         link = link_of(test, RunId::new(0, run.disruption, run.seed), flags);
     });
-    report.map_err(printable)?;
+    let report = report.map_err(printable)?;
+    if report.rows.is_empty() {
+        let reason =
+            report.not_tested.first().map_or("the change does not touch the workload", |it| it);
+        return Err(printable(reason));
+    }
     Ok(link.ok_or("this disruption does not apply to the workload")?)
 }
 

@@ -1,5 +1,7 @@
 //! Reads what is deployed below the paths of `orrery check`, and lists the rest.
 
+mod unchanged;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
@@ -11,10 +13,11 @@ use super::{chart, config, kustomization, units};
 use orrery::manifest::BYTES_MAX;
 use orrery_i18n::{Message, stress as texts};
 use orrery_scenario::user_file;
-use orrery_stress::{Options, Recipe, Repository, Source, split_large};
+use orrery_stress::{Recipe, Repository, Source, split_large};
+use unchanged::Fingerprint;
 
 /// The most paths that a note names.
-const PATHS_MAX: usize = 20;
+pub(super) const PATHS_MAX: usize = 20;
 /// The most bytes of all manifests, and of the files that they were rendered from.
 const TOTAL_BYTES_MAX: usize = 256 << 20;
 
@@ -53,55 +56,17 @@ impl Skip {
     }
 }
 
-/// Reads the paths. `helm` has the values and the flags for each chart.
-pub(super) fn read(flags: &Flags, options: &Options, helm: &Recipe) -> Result<Repository, String> {
-    let walk = Walk::new(&flags.paths, &options.excluded)?;
-    if flags.helm.is_given() && walk.found.iter().all(|it| it.kind != Kind::Chart) {
-        return Err("-f, --set and the like are for a Helm chart, and no path is one".to_owned());
+/// Gives the profiles of the settings and of `--profile` to each unit of both versions.
+pub(super) fn add_profiles(repository: &mut Repository, flags: &Flags) -> Result<(), String> {
+    let read =
+        |path: &PathBuf| profile(path).map_err(|error| format!("{}: {error}", path.display()));
+    let profiles = flags.profile.iter().map(read).collect::<Result<Vec<_>, _>>()?;
+    let old = repository.old.iter_mut().flat_map(|it| &mut it.units);
+    for unit in old.chain(&mut repository.units) {
+        flags.config.add_profile(unit);
+        unit.sources.extend(profiles.clone());
     }
-    let kustomizations = walk.found.iter().filter(|it| it.kind == Kind::Kustomization);
-    let mut reader = Reader {
-        flags,
-        helm,
-        kustomizations: kustomizations.map(Kustomization::new).collect(),
-        parts: Vec::new(),
-        unread: walk.unread,
-        skipped: [
-            (Skip::Excluded, walk.excluded),
-            (Skip::Template, walk.templates),
-            (Skip::Ignored, walk.ignored),
-        ]
-        .into(),
-        bytes: 0,
-    };
-    for found in &walk.found {
-        if let Err(reason) = reader.add(found) {
-            reader.unread.push(reason);
-        }
-    }
-    if reader.parts.iter().any(|it| it.kinds.contains("Node")) {
-        flags.check_against_nodes()?;
-    }
-    let (mut units, unrelated) = units::group(reader.parts);
-    units.iter_mut().for_each(|it| flags.config.add_profile(it));
-    for path in &flags.profile {
-        let profile = profile(path).map_err(|error| format!("{}: {error}", path.display()))?;
-        units.iter_mut().for_each(|it| it.sources.push(profile.clone()));
-    }
-    reader.skipped.insert(Skip::Unrelated, unrelated);
-    reader.skipped.retain(|_, paths| !paths.is_empty());
-    // What the settings exclude may lie outside the paths of this run.
-    let is_path = |it: &&String| {
-        flags.config.excluded.contains(it)
-            || walk.used_patterns.contains(*it)
-            || Path::new(it).exists()
-    };
-    Ok(Repository {
-        units,
-        unread: reader.unread,
-        skipped: reader.skipped.iter().map(|(why, paths)| why.note(paths)).collect(),
-        excluded_paths: options.excluded.iter().filter(is_path).cloned().collect(),
-    })
+    Ok(())
 }
 
 fn profile(path: &Path) -> Result<Source, String> {
@@ -128,17 +93,116 @@ impl Kustomization {
     }
 }
 
-struct Reader<'a> {
-    flags: &'a Flags,
-    helm: &'a Recipe,
+/// Reads one version.
+pub(super) struct Reader<'a> {
+    pub flags: &'a Flags,
+    pub paths: &'a [PathBuf],
+    /// The values and the flags for each chart.
+    pub helm: &'a Recipe,
+    /// What the report lists besides the skipped paths.
+    pub notes: Vec<Message>,
+    found: Vec<Found>,
     kustomizations: Vec<Kustomization>,
+    excluded_paths: Vec<String>,
+    /// These three go by [`Self::key`].
+    fingerprints: BTreeMap<PathBuf, Fingerprint>,
+    /// What has the same files in both versions, and whether it must be read nonetheless.
+    same: BTreeMap<PathBuf, bool>,
+    /// What is outside the context of the named files.
+    others: BTreeSet<PathBuf>,
+    /// The number of charts and kustomizations that were left out because they are the same.
+    unchanged: u32,
     parts: Vec<Part>,
     unread: Vec<Message>,
     skipped: BTreeMap<Skip, Vec<String>>,
     bytes: usize,
 }
 
-impl Reader<'_> {
+impl<'a> Reader<'a> {
+    /// Walks the paths.
+    pub(super) fn new(
+        flags: &'a Flags,
+        paths: &'a [PathBuf],
+        excluded: &[String],
+        helm: &'a Recipe,
+    ) -> Result<Self, String> {
+        let walk = Walk::new(paths, excluded)?;
+        let kustomizations = walk.found.iter().filter(|it| it.kind == Kind::Kustomization);
+        // What the settings exclude may lie outside the paths of this run.
+        let is_path = |it: &&String| {
+            flags.config.excluded.contains(it)
+                || walk.used_patterns.contains(*it)
+                || Path::new(it).exists()
+        };
+        Ok(Self {
+            flags,
+            paths,
+            helm,
+            notes: Vec::new(),
+            kustomizations: kustomizations.map(Kustomization::new).collect(),
+            excluded_paths: excluded.iter().filter(is_path).cloned().collect(),
+            found: walk.found,
+            fingerprints: BTreeMap::new(),
+            same: BTreeMap::new(),
+            others: BTreeSet::new(),
+            unchanged: 0,
+            parts: Vec::new(),
+            unread: walk.unread,
+            skipped: [
+                (Skip::Excluded, walk.excluded),
+                (Skip::Template, walk.templates),
+                (Skip::Ignored, walk.ignored),
+            ]
+            .into(),
+            bytes: 0,
+        })
+    }
+
+    pub(super) fn check_helm_flags(&self) -> Result<(), &'static str> {
+        if self.flags.helm.is_given() && self.found.iter().all(|it| it.kind != Kind::Chart) {
+            return Err("-f, --set and the like are for a Helm chart, and no path is one");
+        }
+        Ok(())
+    }
+
+    /// Reads and renders what was found, and groups it.
+    pub(super) fn finish(mut self) -> Result<Repository, String> {
+        let mut unread_paths = Vec::new();
+        for found in std::mem::take(&mut self.found) {
+            let key = self.key(&found);
+            if self.others.contains(&key) {
+                continue;
+            }
+            let before = self.unread.len();
+            if let Err(reason) = self.add(&found) {
+                self.unread.push(reason);
+            }
+            if self.same.contains_key(&key) {
+                self.unchanged += self.unread.drain(before..).count() as u32;
+            } else if self.unread.len() > before {
+                unread_paths.push(name(&found.path));
+            }
+        }
+        if self.parts.iter().any(|it| it.kinds.contains("Node")) {
+            self.flags.check_against_nodes()?;
+        }
+        let (units, unrelated) = units::group(self.parts);
+        self.skipped.insert(Skip::Unrelated, unrelated);
+        self.skipped.retain(|_, paths| !paths.is_empty());
+        self.notes.extend(self.skipped.iter().map(|(why, paths)| why.note(paths)));
+        Ok(Repository {
+            root: if let [root] = self.paths { name(root) } else { String::new() },
+            units,
+            unread: self.unread,
+            unread_paths,
+            skipped: self.notes,
+            excluded_paths: self.excluded_paths,
+            unchanged: self.unchanged,
+            is_partial: self.unchanged > 0 || self.paths != self.flags.paths,
+            old: None,
+        })
+    }
+
     fn add(&mut self, found: &Found) -> Result<(), Message> {
         let path = &found.path;
         match found.kind {
@@ -148,6 +212,7 @@ impl Reader<'_> {
             _ if self.is_included(found) => self.skip(Skip::Base, path),
             _ if self.is_left_out(found) => self.skip(Skip::NotIncluded, path),
             Kind::Chart if chart::is_library(path) => self.skip(Skip::NotDeployable, path),
+            _ if self.same.get(&self.key(found)) == Some(&false) => self.unchanged += 1,
             Kind::Chart => self.add_chart(found)?,
             _ if !self.is_alone(found) && kustomization::is_component(path) => {
                 self.skip(Skip::NotDeployable, path);
@@ -160,12 +225,21 @@ impl Reader<'_> {
         Ok(())
     }
 
+    /// Returns the files of values that the settings give to a chart, or to its new version.
+    fn configured_values(&self, found: &Found) -> Option<&'a [PathBuf]> {
+        let config = &self.flags.config;
+        let of_new = || match &self.flags.paths[..] {
+            [root] => config.values_of(&root.join(self.key(found))),
+            _ => None,
+        };
+        let is_wanted = found.kind == Kind::Chart && self.helm.values.is_empty();
+        config.values_of(&found.path).or_else(of_new).filter(|_| is_wanted)
+    }
+
     /// Adds a chart with the values of each environment. One that is named gets only those of `-f`.
     fn add_chart(&mut self, found: &Found) -> Result<(), Message> {
         let path = &found.path;
-        if let Some(values) = self.flags.config.values_of(path)
-            && self.helm.values.is_empty()
-        {
+        if let Some(values) = self.configured_values(found) {
             return self.add_with_values(found, path, values);
         }
         let mut environments = Vec::new();
@@ -259,7 +333,7 @@ impl Reader<'_> {
 
     /// Returns whether it is the only path of the command line.
     fn is_alone(&self, found: &Found) -> bool {
-        found.is_named && self.flags.paths.len() == 1
+        found.is_named && self.paths.len() == 1
     }
 
     /// Returns whether a kustomization includes it. Those of a cycle are rendered, and so reported.

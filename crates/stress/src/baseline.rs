@@ -1,0 +1,258 @@
+//! The usual disruptions on both versions of a change. A finding counts only if a `difference`
+//! shows that it is new or worse.
+//!
+//! Invariant: the trials of a change are those of its transition, and then those of the new
+//! version. A workload can therefore have two. The old version's trials are kept here.
+
+mod difference;
+
+use std::sync::Arc;
+
+use super::StressTest;
+use super::cause::Cause;
+use super::input::{Input, Notes};
+use super::limits::{self, PODS_MAX};
+use super::names::Name;
+use super::subject::Subject;
+use super::testbed::Testbed;
+use super::transition::diff::Diff;
+use super::transition::{Pair, Versions};
+use super::trial::{Executor, Trial};
+use super::words::Error;
+use difference::Difference;
+use orrery_i18n::stress::since as texts;
+use orrery_view::stress::{Disruption, Mark, Options};
+
+/// How a finding of the new version relates to the old version.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Standing {
+    /// The old version's runs have not ended.
+    Pending,
+    Old,
+    Worse,
+    New,
+}
+
+#[derive(Default)]
+pub(crate) struct Baseline {
+    comparisons: Vec<Comparison>,
+    /// The kind and name of each object that differs.
+    pub changed: Vec<String>,
+    /// The number of chosen workloads that the change does not touch.
+    pub untouched: usize,
+    /// Why the new version does not run by itself.
+    pub refusal: Option<Error>,
+}
+
+/// Both versions of one workload.
+struct Comparison {
+    /// The index of the new version's trial.
+    new: usize,
+    old: Trial,
+    is_explored: bool,
+    /// Where the new version does worse, once both trials have ended.
+    worse: Vec<Difference>,
+    /// The findings that only the old version has had.
+    fixed: Vec<Difference>,
+}
+
+impl Comparison {
+    fn is_finished(&self) -> bool {
+        self.old.is_finished() && !self.worse.iter().chain(&self.fixed).any(Difference::is_open)
+    }
+
+    fn find_differences(&mut self, new: &Trial) {
+        let causes = new.causes();
+        self.worse = causes.iter().flat_map(|it| Difference::all(*it, new, &self.old)).collect();
+        let has_run = |row: Disruption| {
+            new.outcomes().any(|(own, _, it)| own == row && it.run.mark != Mark::NeverUp)
+        };
+        for cause in self.old.causes().into_iter().filter(|it| !causes.contains(it)) {
+            let mut failed = self.old.outcomes().filter(|(.., it)| it.incident(cause).is_some());
+            let is_retested =
+                failed.all(|(row, _, it)| it.run.mark == Mark::NeverUp || has_run(row));
+            if is_retested && new.subject.can_work() {
+                self.fixed.extend(Difference::all(cause, &self.old, new));
+            }
+        }
+    }
+}
+
+impl Baseline {
+    pub(crate) fn is_finished(&self) -> bool {
+        self.comparisons.iter().all(Comparison::is_finished)
+    }
+
+    /// Returns the old version's trials.
+    pub(crate) fn trials(&self) -> impl Iterator<Item = &Trial> {
+        self.comparisons.iter().map(|it| &it.old)
+    }
+
+    /// Returns the number of workloads whose findings have their standing.
+    pub(crate) fn settled(&self) -> usize {
+        self.comparisons.iter().filter(|it| it.is_finished()).count()
+    }
+
+    /// Does the next piece of work, once the new version's `trials` have ended.
+    pub(crate) fn advance(
+        &mut self,
+        trials: &[Trial],
+        notes: &mut Notes,
+        runs_max: usize,
+        execute: Executor<'_>,
+    ) {
+        let Some(next) = self.comparisons.iter_mut().find(|it| !it.is_finished()) else { return };
+        let new = &trials[next.new];
+        if !std::mem::replace(&mut next.is_explored, true) {
+            next.old.subject.explore();
+            if next.old.subject.untested() && !new.subject.untested() {
+                notes.leave_out(texts::not_compared(new.subject.workload().name()));
+            }
+        } else if !next.old.is_finished() {
+            next.old.advance(runs_max, execute);
+            if next.old.is_finished() {
+                next.find_differences(new);
+            }
+        } else if let Some(difference) = next.worse.iter_mut().find(|it| it.is_open()) {
+            difference.advance(&next.old, runs_max, execute);
+        } else if let Some(difference) = next.fixed.iter_mut().find(|it| it.is_open()) {
+            difference.advance(new, runs_max, execute);
+        }
+    }
+
+    /// Returns the new version's trial and the cause of each fixed finding.
+    pub(crate) fn fixed(&self) -> impl Iterator<Item = (usize, Cause)> {
+        self.comparisons.iter().filter(|it| it.is_finished()).flat_map(|comparison| {
+            comparison.fixed.iter().filter(|it| !it.is_chance).map(|it| (comparison.new, it.cause))
+        })
+    }
+}
+
+/// Returns valid options whose disruptions begin with those of a change.
+pub(crate) fn checked(mut options: Options) -> Result<Options, Error> {
+    let usual = Disruption::ALL.into_iter().filter(|it| options.disruptions.contains(it));
+    options.disruptions = Disruption::OF_CHANGE.into_iter().chain(usual).collect();
+    limits::check(&options)?;
+    Ok(options)
+}
+
+/// Returns the options without the disruptions of a change; `None` if they have no other.
+pub(crate) fn usual(options: &Options) -> Option<Options> {
+    let mut usual = options.clone();
+    usual.disruptions.retain(|it| !it.is_of_change());
+    (!usual.disruptions.is_empty()).then_some(usual)
+}
+
+impl StressTest {
+    /// Creates the whole test of a change, for those of the `chosen` workloads that it touches.
+    pub(crate) fn compare(
+        versions: Versions,
+        options: Options,
+        chosen: &[Name],
+    ) -> Result<Self, Error> {
+        let old = versions.old.clone();
+        let new = versions.new.clone();
+        let pairs = versions.touched();
+        let mut baseline = Baseline::default();
+        for object in Diff::of(&old, &new).objects.iter().map(|it| it.value()) {
+            let name = object.at("metadata").at("name").text();
+            baseline.changed.push(format!("{} {name}", object.at("kind").text()));
+        }
+        let mut touched = Vec::new();
+        for name in chosen {
+            match name.find(&new).filter(|at| new.items[*at].is_workload()) {
+                Some(at) if pairs.iter().any(|it| it.new == Some(at)) => touched.push(name.clone()),
+                Some(_) => baseline.untouched += 1,
+                None => {}
+            }
+        }
+        let mut test = Self::between(versions, options.clone(), chosen)?;
+        if let Some(options) = usual(&options).filter(|_| !touched.is_empty()) {
+            match Self::of(Input::clone(&new), options, &touched) {
+                Ok(mut usual) => {
+                    baseline.comparisons = usual.comparisons(&old, &pairs, test.trials.len())?;
+                    test.trials.extend(usual.trials);
+                    test.names.extend(usual.names);
+                    test.notes.extend(usual.notes);
+                }
+                Err(error) => {
+                    test.notes.not_tested_words(error.0.clone());
+                    baseline.refusal = Some(error);
+                }
+            }
+        }
+        test.options = Arc::new(options);
+        test.searches = test.trials.is_empty().then(Vec::new);
+        test.baseline = Some(baseline);
+        Ok(test)
+    }
+
+    /// Pairs each trial with its old version. The trials will start at index `first`.
+    fn comparisons(
+        &mut self,
+        old: &Arc<Input>,
+        pairs: &[Pair],
+        first: usize,
+    ) -> Result<Vec<Comparison>, Error> {
+        let own = &self.trials[0].subject.testbed;
+        let testbed = Testbed::new(old, &self.options, &mut Notes::default())?;
+        let testbed = if testbed == **own { own.clone() } else { Arc::new(testbed) };
+        let old_of = |trial: &Trial| {
+            pairs.iter().filter(|it| it.new == Some(trial.subject.index)).find_map(|it| it.old)
+        };
+        let dangling =
+            old.dangling_services(&Vec::from_iter(self.trials.iter().filter_map(old_of)));
+        let mut all = Vec::new();
+        for (at, trial) in self.trials.iter().enumerate() {
+            let Some(index) = old_of(trial) else { continue };
+            let mut subject =
+                Subject::new(old.clone(), self.options.clone(), testbed.clone(), index);
+            if subject.pod_count() > PODS_MAX {
+                self.notes.leave_out(texts::not_compared(&self.names[at].shown));
+                continue;
+            }
+            if !self.is_accepted(at, Cause::SelectsNoPod) {
+                let own = dangling.iter().filter(|it| it.workload == index);
+                own.for_each(|it| subject.add_dangling(it.clone()));
+            }
+            all.push(Comparison {
+                new: first + at,
+                old: Trial::new(subject),
+                is_explored: false,
+                worse: Vec::new(),
+                fixed: Vec::new(),
+            });
+        }
+        Ok(all)
+    }
+
+    pub(crate) fn standing(&self, trial: usize, cause: Cause) -> Standing {
+        let mut all = self.baseline.iter().flat_map(|it| &it.comparisons);
+        match all.find(|it| it.new == trial) {
+            None => Standing::New,
+            Some(it) if !it.is_finished() => Standing::Pending,
+            Some(it) if it.worse.iter().all(|it| it.cause != cause || it.is_chance) => {
+                Standing::Old
+            }
+            Some(it) if it.old.causes().contains(&cause) => Standing::Worse,
+            Some(_) => Standing::New,
+        }
+    }
+
+    /// Returns whether a finding is new or worse, and not already one of the transition.
+    pub(crate) fn counts(&self, trial: usize, cause: Cause) -> bool {
+        let first = self.first_trial(trial);
+        matches!(self.standing(trial, cause), Standing::New | Standing::Worse)
+            && (first == trial || !self.trials[first].causes().contains(&cause))
+    }
+
+    /// Returns the first trial of the same workload.
+    pub(crate) fn first_trial(&self, trial: usize) -> usize {
+        self.names.iter().position(|it| it.is_same(&self.names[trial])).unwrap_or(trial)
+    }
+
+    /// Returns the index that a report gives to the workload of a trial.
+    pub(crate) fn workload_of(&self, trial: usize) -> usize {
+        (0..self.first_trial(trial)).filter(|at| self.first_trial(*at) == *at).count()
+    }
+}

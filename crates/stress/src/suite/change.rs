@@ -1,0 +1,189 @@
+//! Tests each unit of a repository against its old version.
+//!
+//! Invariant: what one version cannot read is never taken for new or for removed.
+
+use std::path::Path;
+
+use super::{Repository, Suite, Unit, pairs};
+use crate::StressTest;
+use crate::input::Input;
+use crate::names::Name;
+use crate::report::Tally;
+use crate::transition::{Versions, is_chart};
+use crate::words::{Error, Words, both, in_each, push_new, say};
+use orrery_i18n::stress::{self, since as texts};
+use orrery_view::stress::Source;
+
+/// A unit that both versions have, and whose files differ.
+pub(super) struct Changed {
+    pub name: String,
+    old: Vec<Source>,
+    new: Vec<Source>,
+    /// Whether other units have the same old version.
+    is_shared: bool,
+}
+
+fn is_same(old: &[Source], new: &[Source]) -> bool {
+    old.iter().map(|it| &it.text).eq(new.iter().map(|it| &it.text))
+}
+
+/// Returns a file that has an error only in `own`.
+fn newly_refused<'a>(own: &'a Unit, other: &Unit) -> Option<&'a Source> {
+    let others = || other.refused.iter().chain(&other.sources);
+    own.refused.iter().find(|file| others().all(|it| it.text != file.text))
+}
+
+/// Returns whether `other` could not read the path at which `own` has a unit or one of its files.
+fn is_unread(unit: &Unit, own: &Repository, other: &Repository) -> bool {
+    let mut paths = unit.sources.iter().map(|it| &it.name).chain([&unit.name]);
+    paths.any(|path| {
+        let path = Path::new(own.below_root(path));
+        other.unread_paths.iter().any(|it| path.starts_with(other.below_root(it)))
+    })
+}
+
+impl Changed {
+    /// Removes the plain file that an error names from both versions, if it is the same in both.
+    fn remove_file(&mut self, error: &Error) -> bool {
+        let is_named = |it: &&Source| super::is_refused(it, error);
+        let Some(file) = self.new.iter().chain(&self.old).find(is_named).cloned() else {
+            return false;
+        };
+        let has = |all: &[Source]| all.iter().any(|it| it.text == file.text);
+        let is_unchanged = has(&self.old) && has(&self.new);
+        if is_unchanged {
+            self.old.retain(|it| it.text != file.text);
+            self.new.retain(|it| it.text != file.text);
+        }
+        is_unchanged
+    }
+}
+
+impl Suite {
+    /// Sorts the units into unchanged, changed, new and gone ones.
+    pub(super) fn add_versions(&mut self, old: &Repository, new: &Repository) {
+        let mut tally = Tally::default();
+        tally.unchanged_units = new.unchanged;
+        for reason in old.unread.iter().filter(|it| !new.unread.contains(it)) {
+            self.note_old_error(&both(reason.clone()));
+        }
+        let pairs = pairs::of(old, new, &self.options.namespace);
+        let uses = |at: usize| pairs.iter().filter(|it| it.contains(&at)).count();
+        for (unit, own) in new.units.iter().zip(&pairs) {
+            let mut before = Unit::default();
+            for part in own.iter().map(|at| &old.units[*at]) {
+                before.sources.extend(part.sources.clone());
+                before.refused.extend(part.refused.clone());
+            }
+            let is_plain = unit.sources.iter().all(|it| !it.is_rendered);
+            if is_same(&before.sources, &unit.sources) {
+                tally.unchanged_units += 1;
+                let input = Input::load(unit.sources.clone(), &self.options.namespace);
+                self.names.extend(input.iter().flat_map(|it| Name::all(it, &unit.name)));
+            } else if (own.is_empty() || is_plain) && is_unread(unit, new, old) {
+                self.not_tested.push(both(texts::old_unreadable(&unit.name)));
+            } else if own.is_empty() {
+                let count = self.names.len();
+                self.add(unit.clone());
+                tally.new_units.extend((self.names.len() > count).then(|| unit.name.clone()));
+                tally.has_changes = true;
+            } else if newly_refused(unit, &before).is_some()
+                || is_plain && own.iter().any(|at| is_unread(&old.units[*at], old, new))
+            {
+                self.not_tested.push(both(texts::new_unreadable(&unit.name)));
+            } else {
+                before.sources.extend(newly_refused(&before, unit).cloned());
+                self.add_changed(unit, before.sources, own.iter().any(|at| uses(*at) > 1));
+            }
+        }
+        for (_, unit) in old.units.iter().enumerate().filter(|(at, _)| uses(*at) == 0) {
+            let is_readable = Input::load(unit.sources.clone(), &self.options.namespace).is_ok();
+            if is_readable && !is_unread(unit, old, new) {
+                tally.gone_units.push(unit.name.clone());
+            }
+        }
+        self.tally = Some(tally);
+    }
+
+    fn note_old_error(&mut self, reason: &Words) {
+        // The line that pipes in the real tool would render the new version.
+        let first = |reason: &str| reason.lines().next().unwrap_or_default().to_owned();
+        let words =
+            in_each(|lang| say(lang, texts::in_old_version(&first(lang.pick(reason).as_str()))));
+        push_new(&mut self.not_tested, words);
+    }
+
+    /// Finds the workloads of both versions of a unit.
+    fn add_changed(&mut self, unit: &Unit, old: Vec<Source>, is_shared: bool) {
+        let mut changed =
+            Changed { name: unit.name.clone(), old, new: unit.sources.clone(), is_shared };
+        let Some(versions) = self.load_versions(&mut changed) else { return };
+        for name in Name::of_versions(&versions, &unit.name) {
+            let input =
+                if name.find(&versions.new).is_some() { &versions.new } else { &versions.old };
+            if unit.is_companion(&name, input) {
+                continue;
+            }
+            match super::refused::obstacle(input, &name, &unit.refused) {
+                Some(reason) => self.not_tested.push(both(reason)),
+                None => self.names.push(name),
+            }
+        }
+        // Helm deletes what a release no longer has, whatever the options say.
+        let is_chart = is_chart(&versions.old) || is_chart(&versions.new);
+        if is_shared && !is_chart && self.options.prunes {
+            self.skipped.push(both(texts::not_pruned(&unit.name)));
+        }
+        self.changed.push(changed);
+    }
+
+    fn options_of(&self, unit: &Changed) -> crate::Options {
+        let mut options = self.options.clone();
+        options.prunes &= !unit.is_shared;
+        options
+    }
+
+    fn load_versions(&mut self, unit: &mut Changed) -> Option<Versions> {
+        loop {
+            let error =
+                match Versions::load(unit.old.clone(), unit.new.clone(), &self.options_of(unit)) {
+                    Ok(versions) => return Some(versions),
+                    Err(error) => error,
+                };
+            let error_of = |sources: &[Source]| {
+                let error = Input::load(sources.to_vec(), &self.options.namespace).err();
+                error
+                    .filter(|it| ![stress::EMPTY, stress::NO_WORKLOAD].map(Error::new).contains(it))
+            };
+            let error = match (error_of(&unit.new), error_of(&unit.old)) {
+                (None, Some(error)) => {
+                    self.note_old_error(&error.0);
+                    self.not_tested.push(both(texts::old_unreadable(&unit.name)));
+                    return None;
+                }
+                (own, _) => own.unwrap_or(error),
+            };
+            push_new(&mut self.not_tested, error.0.clone());
+            if !unit.remove_file(&error) {
+                return None;
+            }
+        }
+    }
+
+    /// Creates the test of a unit, without the unchanged files that the API server refuses.
+    pub(super) fn start_change(&mut self, unit: &mut Changed) -> Option<StressTest> {
+        loop {
+            let versions = self.load_versions(unit)?;
+            let names = self.names_in(&unit.name);
+            let test = StressTest::compare(versions, self.options_of(unit), &names);
+            let error = match &test {
+                Ok(test) => test.baseline.as_ref().and_then(|it| it.refusal.as_ref()),
+                Err(error) => Some(error),
+            };
+            match error.filter(|it| unit.remove_file(it)) {
+                Some(error) => push_new(&mut self.not_tested, error.0.clone()),
+                None => return test.map_err(|it| self.not_tested.push(it.at(&unit.name).0)).ok(),
+            }
+        }
+    }
+}
