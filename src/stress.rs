@@ -28,6 +28,7 @@
 pub use orrery_stress::output::{Watch, json, markdown, sarif, text};
 pub use orrery_stress::{
     Acceptance, ChangeSummary, Combined, DiffLine, Disruption, Error, Excerpt, Executor, Finding,
-    Lang, Mark, Options, Progress, Proposal, Range, Replacement, Report, Row, RowState, Run, RunId,
-    Severity, Sigterm, Source, StressTest, render_chart, render_kustomization, with_acceptance,
+    Lang, Mark, Options, Progress, Proposal, ProposalStep, Range, Replacement, Report, Row,
+    RowState, Run, RunId, Severity, Sigterm, Source, StepFile, StressTest, render_chart,
+    render_kustomization, with_acceptance,
 };

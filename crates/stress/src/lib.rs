@@ -71,8 +71,8 @@ pub use limits::{WORKLOADS_MAX, check as check_options};
 pub use orrery_i18n::Lang;
 pub use orrery_view::stress::{
     Acceptance, ChangeSummary, Combined, DiffLine, Disruption, Excerpt, Finding, Mark, Options,
-    Progress, Proposal, Range, Recipe, Replacement, Report, Row, RowState, Run, RunId, Severity,
-    Sigterm, Source, Tool,
+    Progress, Proposal, ProposalStep, Range, Recipe, Replacement, Report, Row, RowState, Run,
+    RunId, Severity, Sigterm, Source, StepFile, Tool,
 };
 pub use render::{
     KUSTOMIZATIONS, default_values, render, render_chart, render_kustomization, split_large,
@@ -206,11 +206,8 @@ impl StressTest {
     fn plan_searches(&self) -> Vec<Search> {
         let mut open = self.findings();
         open.retain(|(at, cause)| self.options.proposes && !self.is_accepted(*at, *cause));
-        open.retain(|(at, _)| self.trials[*at].transition.is_none());
         open.shared_sort_by_key(|(at, cause)| Reverse(self.trials[*at].severity(*cause)));
-        open.into_iter()
-            .map(|(at, cause)| Search::new(at, &self.trials[at].subject, cause))
-            .collect()
+        open.into_iter().map(|(at, cause)| Search::of(at, &self.trials[at], cause)).collect()
     }
 
     /// Returns how far the test has come.

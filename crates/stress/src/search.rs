@@ -12,6 +12,7 @@ use super::limits::PODS_MAX;
 use super::score::Score;
 use super::subject::Subject;
 use super::testbed::Testbed;
+use super::transition::advice::Steps;
 use super::trial::{Executor, Trial};
 use orrery_i18n::{Texts, stress::advice as texts};
 use orrery_view::stress::{Mark, Source};
@@ -44,6 +45,8 @@ pub(crate) struct Search {
     pub advice: Texts,
     /// The runs of the changes that have been tried.
     tried_runs: usize,
+    /// What is tried in place of changes, for a finding of a transition.
+    pub steps: Steps,
 }
 
 pub(crate) fn weight(mark: Mark) -> u32 {
@@ -60,21 +63,35 @@ impl Search {
         let mut untried = subject.changes_for(cause);
         untried.reverse();
         let advice = subject.advice_for(cause).unwrap_or(texts::NO_CHANGE);
-        Self { workload, cause, untried, current: None, best: None, advice, tried_runs: 0 }
+        let steps = Steps::default();
+        Self { workload, cause, untried, current: None, best: None, advice, tried_runs: 0, steps }
+    }
+
+    pub(crate) fn of(workload: usize, trial: &Trial, cause: Cause) -> Self {
+        let search = Self::new(workload, &trial.subject, cause);
+        let Some(steps) = trial.transition.as_ref().map(Steps::new) else { return search };
+        Self { untried: Vec::new(), advice: steps.advice(cause), steps, ..search }
     }
 
     pub(crate) fn is_finished(&self) -> bool {
-        self.untried.is_empty() && self.current.is_none()
+        self.untried.is_empty() && self.current.is_none() && self.steps.is_finished()
     }
 
     /// Returns the runs that have ended, and those that are planned if a trial has `runs`.
     pub(crate) fn progress(&self, runs: usize) -> (usize, usize) {
         let current = self.current.as_ref().map_or(0, |it| it.trial.done);
-        (self.tried_runs + current, self.tried_runs + if self.is_finished() { 0 } else { runs })
+        let current = self.steps.current.as_ref().map_or(current, |it| it.trial.done);
+        let tried = self.tried_runs + self.steps.tried_runs;
+        (tried + current, tried + if self.is_finished() { 0 } else { runs })
     }
 
     /// Prepares the next change, or plays at most `runs_max` runs of the present one.
     pub(crate) fn advance(&mut self, original: &Trial, runs_max: usize, execute: Executor<'_>) {
+        if !self.steps.is_finished() {
+            self.steps.advance(original, self.cause, runs_max, execute);
+            self.advice = self.steps.advice(self.cause);
+            return;
+        }
         let Some(mut attempt) = self.current.take() else {
             self.current = self.prepare(&original.subject);
             return;

@@ -4,16 +4,20 @@
 //! Each version is a `stage`, with `carried` fields. Requests come by several `ways`, one of which is
 //! a `caller`. A `play` makes each `upgrade` under a `watch`, whose failures `judge` gives a cause.
 //! `losses` finds the pods and the data that are lost, and `wording` has the verdicts.
+//! `blame` finds the changed line of a finding and `advice` safe steps; both follow `references`.
 //!
 //! Invariant: a failed request counts only if a difference between the versions explains it, or if
 //! it persists. Any rollout has the others, and the usual disruptions report them.
 
+pub(crate) mod advice;
+mod blame;
 mod caller;
 mod carried;
 pub(crate) mod diff;
 mod judge;
 mod losses;
 mod play;
+mod references;
 mod stage;
 mod touched;
 mod upgrade;
@@ -119,18 +123,25 @@ impl StressTest {
 
 impl Trial {
     /// Returns the trial of the same old version, to which other versions are released in turn.
-    pub(crate) fn by_steps(&self, steps: Vec<Vec<Source>>) -> Option<Self> {
+    fn by_steps(&self, releases: &[advice::Release]) -> Option<Self> {
         let mut inputs: Vec<Arc<Input>> = Vec::new();
-        for sources in steps {
+        for release in releases {
+            let sources = release.version.sources.clone();
             let before = inputs.last().unwrap_or(&self.subject.input);
             inputs.push(Arc::new(versions::next(before, sources, &self.subject.options).ok()?));
         }
         let mut transition = Transition::new(&self.subject, &inputs);
+        for (stage, release) in transition.stages[1..].iter_mut().zip(releases) {
+            stage.sets_last_applied = release.sets_last_applied;
+        }
         if transition.pod_count() > PODS_MAX {
             return None;
         }
         transition.explore("", &mut Notes::default());
-        transition.obstacle.is_none().then(|| Self::of_change(self.subject.clone(), transition))
+        // Nobody would roll several releases back at once.
+        let mut subject = self.subject.clone();
+        Arc::make_mut(&mut subject.options).disruptions.retain(|it| *it != Disruption::Rollback);
+        transition.obstacle.is_none().then(|| Self::of_change(subject, transition))
     }
 }
 

@@ -25,6 +25,7 @@ mod repository;
 mod runs;
 #[cfg(feature = "cli")]
 mod since;
+mod steps;
 mod supply;
 
 use orrery::stress::{Disruption, Lang, Options, Report, Source, StressTest};

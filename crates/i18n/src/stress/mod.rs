@@ -14,6 +14,7 @@ pub mod release;
 mod report;
 mod repository;
 pub mod since;
+pub mod steps;
 pub mod supply;
 pub mod transition;
 

@@ -72,7 +72,7 @@ const MESH_KEYS: [&str; 7] = [
 pub(crate) struct Input {
     pub sources: Vec<Source>,
     /// The namespace of the objects that name none.
-    namespace: String,
+    pub namespace: String,
     /// The documents of each source.
     documents: Arc<Vec<Vec<Document>>>,
     /// The objects to apply, the cluster-scoped ones first.

@@ -17,14 +17,17 @@ impl Input {
     /// Returns the file and the line of an object's field, and whether that line is only one of
     /// rendered output.
     pub(crate) fn written_at(&self, place: &Place, field: &str) -> (String, u32, bool) {
+        self.written_at_path(place, &Path::parse(field).0)
+    }
+
+    pub(crate) fn written_at_path(&self, place: &Place, path: &[Step]) -> (String, u32, bool) {
         let source = &self.sources[place.source];
         let object = self.written(place);
-        let path = Path::parse(field).0;
         let found = match template_of(source) {
-            Some(file) => template::find(&file.text, object, &path).map(|it| (&*file.name, it)),
-            None => layers::find(source, object, &path),
+            Some(file) => template::find(&file.text, object, path).map(|it| (&*file.name, it)),
+            None => layers::find(source, object, path).or_else(|| dependency_of(source)),
         };
-        let own = [&place.prefix[..], &shown_path(object, &path)].concat();
+        let own = [&place.prefix[..], &shown_path(object, path)].concat();
         let line = self.documents[place.source][place.document].spot.key_span(&own).from.line;
         let (file, line) = found.unwrap_or((&source.name, line));
         (file.to_owned(), line, source.is_rendered && found.is_none())
@@ -40,6 +43,18 @@ impl Input {
 
 fn template_of(source: &Source) -> Option<&Source> {
     source.origins.first().filter(|it| source.origins.len() == 1 && it.name == source.name)
+}
+
+/// Returns the line of `Chart.yaml` that brings in a packed subchart, whose templates are no files.
+fn dependency_of(source: &Source) -> Option<(&str, u32)> {
+    let (parent, archive) = source.name.split_once(".tgz/")?.0.rsplit_once("charts/")?;
+    let name = format!("{parent}Chart.yaml");
+    let file = source.recipe.as_ref()?.files.iter().find(|it| it.name == name)?;
+    let chart = orrery_manifest::read(&file.text).0.pop()?;
+    let names = chart.value.at("dependencies").items().iter().map(|it| it.at("name").text());
+    let matches = names.enumerate().filter(|(_, name)| archive.starts_with(&format!("{name}-")));
+    let (at, _) = matches.max_by_key(|(_, name)| name.len())?;
+    Some((&file.name, chart.key_span(&Path::parse(&format!("dependencies[{at}].name"))).from.line))
 }
 
 /// Returns the number of a path's steps that an object has.

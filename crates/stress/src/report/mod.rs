@@ -4,8 +4,10 @@ mod change;
 mod excerpt;
 mod joined;
 mod lines;
+mod place;
 mod proposal;
 mod row;
+mod steps;
 
 use super::StressTest;
 use super::accept::Usage;
@@ -185,7 +187,7 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
         .copied())?;
     let (disruption, seed) = shown.map_or((first, 1), |it| (it.0, it.1));
     let worst = RunId::new(test.workload_of(workload), disruption, seed);
-    let (file, line, is_rendered) = trial.place_of(cause)?;
+    let place = place::build(test, trial, cause, &evidence[Lang::En as usize], lang)?;
     let lag = texts::duration(lang, trial.subject.longest_times().lag);
     let times = trial.subject.times(seed);
     let delay = times.lag.saturating_sub(crate::draw::SYNC_PERIOD);
@@ -193,7 +195,10 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
     let search =
         test.searches.iter().flatten().find(|it| (it.workload, it.cause) == (workload, cause));
     let search = search.filter(|it| it.is_finished());
-    let proposal = search.and_then(|it| proposal::build(trial, it, (worst, name), lang));
+    let proposal = search.and_then(|it| match &it.steps.safe {
+        Some(rehearsal) => steps::build(trial, rehearsal, cause, worst.workload, lang),
+        None => proposal::build(trial, it, (worst, name), lang),
+    });
     let advice = search.map(|it| it.advice).filter(|_| proposal.is_none());
     let mut explanation = vec![say(lang, cause.explanation(name, &lag))];
     let is_worse = test.standing(workload, cause) == Standing::Worse;
@@ -212,10 +217,11 @@ fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Opti
         disruptions: disruptions,
         runs: runs().count() as u32,
         worst: worst,
-        excerpt: excerpt::build(&trial.subject.input, &file, line, is_rendered),
-        file: file,
-        line: line,
-        is_rendered: is_rendered,
+        excerpt: place.excerpt,
+        file: place.file,
+        line: place.line,
+        is_rendered: place.is_rendered,
+        changed: place.changed,
         title: say(lang, cause.title()),
         explanation: explanation.join(" "),
         evidence: lang.pick(evidence).clone(),

@@ -112,7 +112,7 @@ pub(crate) fn declaration<'a>(workload: &'a Item, target: &Value) -> Option<&'a 
 }
 
 /// Returns the index of the regular container that declares a port, or is known to listen on it.
-pub(super) fn container_at(workload: &Item, target: &Value) -> Option<usize> {
+pub(crate) fn container_at(workload: &Item, target: &Value) -> Option<usize> {
     let declares = |it: &Value| it.at("ports").items().iter().any(|it| is_named_by(it, target));
     workload.containers().iter().position(declares).or_else(|| {
         let number = number_of(target)?;

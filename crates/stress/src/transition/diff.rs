@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::input::{Input, Item, Place};
+use crate::input::{Input, Place};
 use orrery_api::{Path, Step, Value};
 
 /// An object of one version. Only a custom resource still has its passwords.
@@ -71,11 +71,6 @@ impl<'a> Diff<'a> {
 
     pub(crate) fn is_empty(&self) -> bool {
         self.objects.is_empty()
-    }
-
-    /// Returns whether an object of either version is added, removed or changed.
-    pub(crate) fn touches(&self, item: &Item) -> bool {
-        self.objects.iter().any(|it| id(it.value()) == id(&item.value))
     }
 }
 

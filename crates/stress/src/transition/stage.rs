@@ -20,6 +20,8 @@ pub(super) struct Stage {
     /// `None` if this version lacks the workload.
     pub subject: Option<Subject>,
     pub objects: Vec<Item>,
+    /// Whether `kubectl apply set-last-applied` precedes its release.
+    pub sets_last_applied: bool,
 }
 
 impl Stage {
@@ -27,7 +29,7 @@ impl Stage {
     pub(super) fn new(old: &Subject, input: &Arc<Input>, index: Option<usize>) -> Self {
         let subject = index
             .map(|it| Subject::new(input.clone(), old.options.clone(), old.testbed.clone(), it));
-        Self { input: input.clone(), subject, objects: Vec::new() }
+        Self { input: input.clone(), subject, objects: Vec::new(), sets_last_applied: false }
     }
 
     pub(super) fn explore(&mut self) {

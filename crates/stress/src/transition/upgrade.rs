@@ -29,6 +29,8 @@ pub(super) struct Upgrade {
     forced: Vec<Value>,
     applied: Vec<Value>,
     pruned: Vec<Value>,
+    /// The object whose last applied manifest is set first.
+    recorded: Option<Value>,
     flags: &'static str,
 }
 
@@ -73,6 +75,9 @@ impl Upgrade {
                 _ => &mut upgrade.applied,
             };
             list.push(manifest(to, item, draw));
+            if to.sets_last_applied && to.workload().is_some_and(|it| it.id() == item.id()) {
+                upgrade.recorded = Some(manifest(to, item, draw));
+            }
         }
         for old in from.objects.iter().filter(|it| prunes && it.place.is_some()) {
             let stays = to.version_of(old).is_some_and(|it| it.place.is_some())
@@ -94,6 +99,10 @@ impl Upgrade {
 
     /// Creates what the hooks may need. Returns any refusal.
     pub(super) fn prepare(&self, driver: &mut Driver) -> Result<(), String> {
+        if let Some(object) = &self.recorded {
+            driver.execute(Command::Write { name: FILE.to_owned(), text: to_yaml(object) });
+            driver.run(format!("kubectl apply set-last-applied -f {FILE}"))?;
+        }
         apply(driver, &self.early, &format!("{} --force", self.flags))
     }
 

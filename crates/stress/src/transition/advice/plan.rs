@@ -1,0 +1,179 @@
+//! Orders the measures that fit a change into releases: prepare, add, switch, remove.
+
+use std::sync::Arc;
+
+use super::draft::{Edit, edited};
+use crate::input::{Input, Item};
+use orrery_api::Resource;
+use orrery_i18n::stress::steps as texts;
+use orrery_i18n::{Message, Texts};
+
+/// One workload in both versions.
+#[derive(Clone, Copy)]
+pub(super) struct Situation<'a> {
+    pub old: &'a Input,
+    pub new: &'a Input,
+    pub from: &'a Item,
+    pub to: &'a Item,
+    /// The objects that run with the old workload.
+    pub members: &'a [Item],
+}
+
+/// Edits with one purpose.
+#[derive(Clone)]
+pub(super) struct Measure {
+    pub text: Message,
+    pub edits: Vec<Edit>,
+    pub cost: Option<Texts>,
+}
+
+/// A measure that a later step takes back.
+#[derive(Clone)]
+pub(super) struct Bridge {
+    pub measure: Measure,
+    /// What that step does.
+    pub end: Message,
+}
+
+#[derive(Clone)]
+pub(crate) struct Release {
+    pub sentences: Vec<Message>,
+    /// The files that the user edits: the old version, the new one, or the release before.
+    pub base: Arc<Input>,
+    pub version: Arc<Input>,
+    /// Whether `kubectl apply set-last-applied` precedes it, so that `replicas` keeps its value.
+    pub sets_last_applied: bool,
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Plan {
+    pub releases: Vec<Release>,
+    pub costs: Vec<Texts>,
+}
+
+impl Measure {
+    pub(super) fn new(text: Message, edits: Vec<Edit>) -> Self {
+        Self { text, edits, cost: None }
+    }
+
+    pub(super) fn costs(self, cost: Texts) -> Self {
+        Self { cost: Some(cost), ..self }
+    }
+
+    pub(super) fn until(self, end: Message) -> Bridge {
+        Bridge { measure: self, end }
+    }
+}
+
+impl<'a> Situation<'a> {
+    /// Returns each Service of the old workload that the new version has too, in both versions.
+    pub(super) fn services(self) -> impl Iterator<Item = [&'a Item; 2]> {
+        let all = self.old.targeting(Resource::SERVICES, self.from);
+        all.filter_map(move |old| Some([old, written(self.new, old)?]))
+    }
+
+    /// Returns the objects that run with the old workload, and that the change deletes.
+    pub(super) fn removed(self) -> impl Iterator<Item = &'a Item> {
+        self.old.items.iter().filter(move |item| {
+            item.place.is_some()
+                && written(self.new, item).is_none()
+                && self.members.iter().any(|it| it.id() == item.id())
+        })
+    }
+}
+
+/// Returns an object in another version, unless only a stand-in has its name there.
+pub(super) fn written<'a>(version: &'a Input, item: &Item) -> Option<&'a Item> {
+    version.item(item.resource, &item.key()).filter(|it| it.place.is_some())
+}
+
+/// Returns the plans that may make a change safe, the shortest first.
+pub(super) fn all(given: Situation<'_>, [old, new]: [&Arc<Input>; 2]) -> Option<Vec<Plan>> {
+    let ports = given.named_ports();
+    let mut lasting = ports.in_new;
+    lasting.extend(given.kept_selector());
+    lasting.extend(given.renames());
+    let prepared = edited(old, ports.in_old.iter().flat_map(|it| &it.edits))?;
+    let goal = edited(new, lasting.iter().flat_map(|it| &it.edits))?;
+    let situation = Situation {
+        old: &prepared,
+        new: &goal,
+        from: written(&prepared, given.from)?,
+        to: written(&goal, given.to)?,
+        ..given
+    };
+    let mut start = Plan::default();
+    if !ports.in_old.is_empty() {
+        start.release(texts::EDIT_OLD, &ports.in_old, [old, &prepared]);
+    }
+    let replicas = situation.held_replicas();
+    let builder = Builder { start, new, goal: &goal, lasting, replicas };
+    let held: Vec<Bridge> = situation.held_selectors().collect();
+    let kept: Vec<Bridge> =
+        situation.kept_objects().into_iter().chain(situation.kept_ports()).collect();
+    let switched: Vec<Bridge> = held.iter().cloned().chain(situation.held_routes()).collect();
+    let mut plans = vec![builder.build(&[], &[&[&held[..], &kept].concat()])];
+    if switched.len() > held.len() || !held.is_empty() && !kept.is_empty() {
+        plans.push(builder.build(&[], &[&switched, &kept]));
+    }
+    let for_good = situation.still_needed();
+    if !for_good.is_empty() {
+        plans.push(builder.build(&for_good, &[&held]));
+    }
+    Some(plans.into_iter().flatten().collect())
+}
+
+struct Builder<'a> {
+    /// The releases that precede the new version.
+    start: Plan,
+    new: &'a Arc<Input>,
+    /// The new version with the `lasting` measures.
+    goal: &'a Arc<Input>,
+    lasting: Vec<Measure>,
+    /// It ends in a release of its own, because `set-last-applied` would hide other removed fields.
+    replicas: Option<Bridge>,
+}
+
+impl Builder<'_> {
+    /// Releases the goal with every bridge, and then takes back one group in each release.
+    fn build(&self, for_good: &[Measure], groups: &[&[Bridge]]) -> Option<Plan> {
+        let groups = [groups, &[self.replicas.as_slice()]].concat();
+        let measures = |first: usize| {
+            let bridges = groups[first..].iter().copied().flatten();
+            for_good.iter().chain(bridges.map(|it| &it.measure))
+        };
+        let version = |first: usize| edited(self.goal, measures(first).flat_map(|it| &it.edits));
+        let all: Vec<Measure> = self.lasting.iter().chain(measures(0)).cloned().collect();
+        let mut plan = self.start.clone();
+        if all.is_empty() && plan.releases.is_empty() {
+            return None;
+        }
+        let opening = if all.is_empty() { texts::RELEASE_NEW } else { texts::EDIT_NEW };
+        plan.release(opening, &all, [self.new, &version(0)?]);
+        for (at, group) in groups.iter().enumerate().filter(|it| !it.1.is_empty()) {
+            let release = Release {
+                sentences: group.iter().map(|it| it.end.clone()).collect(),
+                base: plan.releases.last()?.version.clone(),
+                version: version(at + 1)?,
+                sets_last_applied: at + 1 == groups.len(),
+            };
+            plan.releases.push(release);
+        }
+        Some(plan)
+    }
+}
+
+impl Plan {
+    fn release(&mut self, opening: Texts, measures: &[Measure], [base, version]: [&Arc<Input>; 2]) {
+        for cost in measures.iter().filter_map(|it| it.cost) {
+            crate::words::push_new(&mut self.costs, cost);
+        }
+        let sentences = measures.iter().map(|it| it.text.clone());
+        self.releases.push(Release {
+            sentences: [opening.into()].into_iter().chain(sentences).collect(),
+            base: base.clone(),
+            version: version.clone(),
+            sets_last_applied: false,
+        });
+    }
+}

@@ -1,0 +1,139 @@
+//! The changed line that a finding names, and the steps that make a change safe.
+
+use super::*;
+use orrery::stress::{Finding, render_chart, render_kustomization};
+
+const POD_LABELS: &str = "      labels: {app: web}";
+const SELECTOR: &str = "selector: {app: web}";
+
+fn plain(text: &str) -> Vec<Source> {
+    vec![Source::new("web.yaml", text)]
+}
+
+fn change(old: Vec<Source>, new: Vec<Source>, proposes: bool) -> Report {
+    let mut options = options(&[], 1);
+    options.proposes = proposes;
+    let mut test = StressTest::of_change(old, new, options).unwrap();
+    test.finish();
+    test.report(Lang::En)
+}
+
+fn finding(old: &str, new: &str, cause: &str) -> Finding {
+    let mut report = change(plain(old), plain(new), true);
+    assert_eq!(causes(&report), [cause]);
+    report.findings.remove(0)
+}
+
+fn texts(finding: &Finding) -> Vec<&str> {
+    let proposal = finding.proposal.as_ref().unwrap_or_else(|| panic!("{finding:#?}"));
+    proposal.steps.iter().map(|it| it.files[0].text.as_str()).collect()
+}
+
+/// Returns the text of each step, after testing it as a change of its own.
+fn followed<'a>(mut old: &'a str, finding: &'a Finding) -> Vec<&'a str> {
+    for new in texts(finding) {
+        assert_eq!(causes(&change(plain(old), plain(new), false)), [""; 0], "{new}");
+        old = new;
+    }
+    texts(finding)
+}
+
+#[test]
+fn a_moved_port_gets_a_name_in_the_old_version_first() {
+    let found = finding(STURDY, &STURDY.replace("8080", "9090"), "port-moved");
+    let changed = "`spec.ports[0].targetPort` of Service web changes from `8080` to `9090`.";
+    assert_eq!((found.line, &*found.changed), (27, changed));
+    let named = spoiled(&[("{containerPort", "{name: app, containerPort")]);
+    let moved = named.replace("8080", "9090");
+    let last = moved.replace("targetPort: 9090", "targetPort: app");
+    assert_eq!(followed(STURDY, &found), [&named, &last]);
+    assert_eq!(texts(&finding(&named, &moved, "port-moved")), [&last]);
+}
+
+#[test]
+fn pods_get_a_label_before_the_selector_asks_for_it() {
+    let labelled = spoiled(&[(POD_LABELS, "      labels: {app: web, tier: a}")]);
+    let new = labelled.replace(SELECTOR, "selector: {app: web, tier: a}");
+    let found = finding(STURDY, &new, "selector-changed");
+    assert_eq!(found.line, 26);
+    assert_eq!(followed(STURDY, &found), [&labelled, &new]);
+    let [widened, last] = [&labelled, &new].map(|it| it.replace("tier: a", "tier: b"));
+    assert_eq!(texts(&finding(&new, &last, "selector-changed")), [&widened, &last]);
+}
+
+#[test]
+fn a_renamed_workload_runs_beside_the_old_one_first() {
+    let new = spoiled(&[("{name: web}", "{name: api}")]).replace("app: web", "app: api");
+    let found = finding(STURDY, &new, "workload-replaced");
+    assert_eq!(found.changed, "`metadata.name` of Deployment web changes from `web` to `api`.");
+    let steps = followed(STURDY, &found);
+    assert_eq!(steps[0].matches("kind: Deployment").count(), 2);
+    assert_eq!(steps.last(), Some(&&*new));
+}
+
+#[test]
+fn replicas_leave_the_last_applied_manifest_first() {
+    let autoscaler = "---\napiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler
+metadata: {name: web}\nspec: {minReplicas: 3, maxReplicas: 6,
+  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}}\n";
+    let found = finding(STURDY, &(spoiled(&[(REPLICAS, "")]) + autoscaler), "pods-lost");
+    assert_eq!(found.changed, "The change removes `spec.replicas` from Deployment web.");
+    let steps = found.proposal.unwrap().steps;
+    assert_eq!(steps[1].command, "kubectl apply set-last-applied -f web.yaml");
+}
+
+#[test]
+fn a_secret_that_is_still_used_is_kept_and_never_shown() {
+    let new = spoiled(&[(PRE_STOP, "        envFrom: [{secretRef: {name: keys}}]\n")]);
+    let secret =
+        "---\napiVersion: v1\nkind: Secret\nmetadata: {name: keys}\nstringData: {a: hunter2}\n";
+    let found = finding(&(new.clone() + secret), &new, "breaks-later");
+    assert_eq!(found.line, 20);
+    assert!(texts(&found)[0].contains("hunter2"));
+    assert!(!format!("{:?}", found.proposal.unwrap().steps[0].files[0].diff).contains("hunter2"));
+}
+
+#[test]
+fn steps_that_do_not_help_are_not_proposed() {
+    let new = spoiled(&[("Port: 8080", "Port: 9090"), ("Port: 8080", "Port: 9090")]);
+    let new =
+        new.replace(PRE_STOP, "        command: ['false']\n").replace("acme/web:1", "busybox");
+    let report = change(plain(STURDY), plain(&new), true);
+    assert!(!report.findings.is_empty());
+    for found in report.findings {
+        assert!(found.proposal.is_none() && found.advice.contains("none was safe"), "{found:#?}");
+    }
+}
+
+#[test]
+fn the_changed_line_is_in_the_values_or_the_overlay() {
+    let chart = |port: u16| {
+        let files = [
+            Source::new("web/Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\n"),
+            Source::new(
+                "web/templates/web.yaml",
+                STURDY.replace("8080", "{{ .Values.app.port }} "),
+            ),
+            Source::new(
+                "web/values.yaml",
+                format!("other:\n  port: {port}\napp:\n  port: {port}\n"),
+            ),
+        ];
+        render_chart(&files, "web", "web", &[]).unwrap()
+    };
+    let found = &change(chart(8080), chart(9090), true).findings[0];
+    assert_eq!((&*found.file, found.line), ("web/values.yaml", 4));
+    assert!(found.proposal.as_ref().unwrap().steps.iter().all(|it| it.files[0].is_rendered));
+    let overlay = |fields: &str| {
+        let files = [
+            Source::new("web/web.yaml", STURDY),
+            Source::new("web/kustomization.yaml", format!("resources: [web.yaml]\n{fields}")),
+        ];
+        vec![render_kustomization(&files, "web").unwrap()]
+    };
+    let found = &change(overlay(""), overlay("commonLabels:\n  team: blue\n"), false).findings[0];
+    assert_eq!(
+        (&*found.cause, &*found.file, found.line),
+        ("apply-refused", "web/kustomization.yaml", 3)
+    );
+}
