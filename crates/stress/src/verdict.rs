@@ -171,6 +171,12 @@ impl Facts {
             _ if is_slow => Cause::Overload,
             _ if self.publishes_unready => Cause::UnreadyPublished,
             Target::Deleted if request.is_within_pod => Cause::SidecarStopsFirst,
+            // No sleep helps a pod that got requests and was deleted before it had started.
+            Target::Deleted
+                if request.cause == RequestCause::NotListeningYet && !self.has_probe =>
+            {
+                Cause::NoProbe
+            }
             Target::Deleted => Cause::StopsEarly,
             Target::Live => self.cause_at_live_pod(request.cause),
         })

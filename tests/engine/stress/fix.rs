@@ -103,6 +103,29 @@ fn a_second_fix_changes_nothing() {
 }
 
 #[test]
+fn a_spread_is_corrected_but_a_pin_is_left() {
+    let spread = "topologySpreadConstraints: [{maxSkew: 1, whenUnsatisfiable: DoNotSchedule, \
+        topologyKey: topology.kubernetes.io/zone, labelSelector: {matchLabels: {app: web}}}]";
+    let corrected = spread.replace("maxSkew", "matchLabelKeys: [pod-template-hash], maxSkew");
+    let pin = "nodeSelector: {topology.kubernetes.io/zone: us-east-1a}";
+    let with = |field: &str| {
+        let fields = format!("      {field}\n{CONTAINERS}");
+        spoiled(&[("replicas: 3", "replicas: 2"), (CONTAINERS, &fields)])
+    };
+    for (old, new) in [(spread, &*corrected), (pin, pin)] {
+        let dir = directory("fix-spread", &[("web.yaml", &with(old))]);
+        check(&dir, ". --fix --only zone-loss --seeds 3 --zones 2 --rate 1 --no-proposals", "");
+        assert_eq!(text_of(&dir, "web.yaml"), with(new));
+    }
+}
+
+#[test]
+fn a_pod_that_is_evicted_before_it_has_started_does_not_stop_early() {
+    let text = spoiled(&[(PROBE, ""), ("replicas: 3", "replicas: 2")]);
+    assert_eq!(causes(&report(&text, &[Disruption::Drain], 3)), ["no-readiness-probe"]);
+}
+
+#[test]
 fn a_json_file_with_a_new_budget_is_one_list() {
     let json = |text: &str| read(document(text, 0)).0[0].value.to_json_pretty();
     let list =

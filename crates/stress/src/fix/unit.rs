@@ -9,6 +9,7 @@ use crate::names::Name;
 use crate::score::Score;
 use crate::search::Search;
 use orrery_i18n::Texts;
+use orrery_i18n::stress::advice::NO_CHANGE;
 use orrery_i18n::stress::fix as texts;
 use orrery_view::stress::{Options, Source};
 
@@ -83,8 +84,9 @@ impl TestedUnit {
         play: Play<'_>,
     ) -> Result<Candidate, Texts> {
         let subject = &test.trials[workload].subject;
-        let first = subject.changes_for(cause).into_iter().find(|it| it.is_automatic);
-        self.source_of(&first.ok_or(texts::NEEDS_KNOWLEDGE)?)?;
+        let changes = subject.changes_for(cause);
+        let first = changes.iter().find(|it| it.is_automatic).or(changes.first());
+        self.source_of(first.ok_or_else(|| subject.advice_for(cause).unwrap_or(NO_CHANGE))?)?;
         test.searches = Some(vec![Search::new(workload, subject, cause)]);
         play(test);
         let search = test.searches.as_mut().and_then(Vec::pop).ok_or(texts::NEEDS_KNOWLEDGE)?;

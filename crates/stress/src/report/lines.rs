@@ -4,18 +4,25 @@
 
 use std::ops::Range;
 
-use super::proposal::may_have_password;
 use crate::change::Rewrite;
 use crate::input::Input;
 use crate::patch;
 use orrery_diff::Block;
 use orrery_i18n::shorten;
+use orrery_i18n::stress::advice::ALSO_IN_FLAGS;
 use orrery_view::stress::{DiffLine, Replacement};
 
 /// The most characters that a line of a change shows. JSON can have a whole file on one line.
 const LINE_MAX: usize = 200;
 /// The characters that such a line shows before its first difference.
 const LEAD: usize = 40;
+
+/// Returns whether a line may give a password to a key, a variable or an address.
+fn may_have_password(line: &str) -> bool {
+    let line = line.to_ascii_lowercase();
+    let words = ["passw", "token", "apikey", "api_key", "secretkey", "secret_key", "credential"];
+    words.iter().any(|it| line.contains(it)) || line.contains("://") && line.contains('@')
+}
 
 /// One version of the file.
 struct Side<'a> {
@@ -41,6 +48,12 @@ impl Side<'_> {
             || text.contains("\"value\"")
             || self.source.is_none() && !text.ends_with(':');
         !(has_value || self.is_secret(at) || may_have_password(text))
+    }
+
+    /// Returns the lines without the white space that has no meaning.
+    fn trimmed(&self) -> Vec<&str> {
+        let is_json = self.lines.first().is_some_and(|it| it.starts_with('{'));
+        self.lines.iter().map(|it| if is_json { it.trim() } else { it.trim_end() }).collect()
     }
 
     fn shown(&self, sign: char, at: usize, skipped: usize) -> DiffLine {
@@ -75,12 +88,8 @@ impl<'a> ChangedLines<'a> {
     /// Returns the changed lines, each group after one line of context.
     pub(crate) fn diff(&self) -> Vec<DiffLine> {
         let mut lines = Vec::new();
-        for block in &self.blocks {
-            let Block { mut old, mut new, .. } = block.clone();
-            if self.only_ends_first_line(block) {
-                old.start += 1;
-                new.start += 1;
-            }
+        let blocks = orrery_diff::blocks(&self.old.trimmed(), &self.new.trimmed());
+        for Block { old, new, .. } in blocks.into_iter().filter(|it| !it.same) {
             let context = old.start.checked_sub(1).filter(|at| self.old.is_safe_context(*at));
             lines.extend(context.map(|at| self.old.shown(' ', at, 0)));
             let skipped = self.common_start(&old, &new);
@@ -90,13 +99,6 @@ impl<'a> ChangedLines<'a> {
             }
         }
         lines
-    }
-
-    /// Returns whether a block's first line gets a line end and no other change.
-    fn only_ends_first_line(&self, block: &Block) -> bool {
-        let old = self.old.lines[block.old.clone()].first();
-        let new = self.new.lines[block.new.clone()].first();
-        old.zip(new).is_some_and(|(old, new)| old.trim_end() == new.trim_end())
     }
 
     /// Returns the characters to leave out of one long line, so that its difference shows.
@@ -114,12 +116,17 @@ impl<'a> ChangedLines<'a> {
     fn can_be_applied(&self) -> bool {
         let file = &self.rewrite.file;
         let is_split = self.old.input.sources.iter().filter(|it| it.name == file.name).count() > 1;
-        let is_secret = |it: &Block| {
-            it.old.clone().any(|at| self.old.is_secret(at))
-                || it.new.clone().any(|at| self.new.is_secret(at))
-                || self.only_ends_first_line(it) && !self.old.is_safe_context(it.old.start)
+        let is_overridden = self.rewrite.directions.contains(&ALSO_IN_FLAGS.into());
+        // A line also changes if it only gets an indent, a line end or a further field of JSON.
+        let may_leak = |at: usize| match self.old.source {
+            None if self.old.lines[at].ends_with('\n') => self.old.is_secret(at),
+            _ => !self.old.is_safe_context(at),
         };
-        !(file.is_rendered || file.text.is_empty() || is_split || self.blocks.iter().any(is_secret))
+        let is_secret = |it: &Block| {
+            it.old.clone().any(may_leak) || it.new.clone().any(|at| self.new.is_secret(at))
+        };
+        let is_whole_file = !(file.is_rendered || file.text.is_empty() || is_split);
+        is_whole_file && !is_overridden && !self.blocks.iter().any(is_secret)
     }
 
     pub(super) fn patch(&self) -> String {

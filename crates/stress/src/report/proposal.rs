@@ -130,10 +130,3 @@ fn also(before: &[Row], after: &[Row], (shown, name): (RunId, &str), lang: Lang)
     }
     [better, worse].concat().join(" ")
 }
-
-/// Returns whether a line may give a password to a key, a variable or an address.
-pub(super) fn may_have_password(line: &str) -> bool {
-    let line = line.to_ascii_lowercase();
-    let words = ["passw", "token", "apikey", "api_key", "secretkey", "secret_key", "credential"];
-    words.iter().any(|it| line.contains(it)) || line.contains("://") && line.contains('@')
-}

@@ -82,12 +82,17 @@ fn find(flags: &Flags, options: &Options, helm: &Recipe) -> Result<(Fixes, Vec<U
 }
 
 fn explain(fixes: &Fixes, verb: &str) {
-    for (verb, notes) in [(verb, &fixes.applied), ("Left", &fixes.left)] {
-        for Note { file, finding, text } in notes {
-            say(&format!("{verb} {finding} in {}", files::name(Path::new(file))));
-            say(&format!("  {}", text.replace('`', "")));
+    let list = |verb: &str, note: &Note| {
+        say(&format!("{verb} {} in {}", note.finding, files::name(Path::new(&note.file))));
+        say(&format!("  {}", note.text.replace('`', "")));
+    };
+    for note in &fixes.applied {
+        match fixes.left.iter().any(|it| it.finding == note.finding) {
+            true => list(&format!("{verb} a part of"), note),
+            false => list(verb, note),
         }
     }
+    fixes.left.iter().for_each(|it| list("Left", it));
     if fixes.applied.is_empty() {
         say("Orrery has no change to apply.");
     }
