@@ -74,6 +74,14 @@ fn a_fix_and_its_patch_keep_the_encoding_and_the_line_ends() {
 }
 
 #[test]
+fn lines_that_end_in_a_carriage_return_keep_it() {
+    let [old, new] = [without_hook(), with_hook()].map(|it| document(&it, 0).replace('\n', "\r"));
+    let dir = directory("fix-cr", &[("web.yaml", &old), ("svc.yaml", document(STURDY, 1))]);
+    check(&dir, &format!(". --fix {UPDATE}"), "");
+    assert_eq!(text_of(&dir, "web.yaml"), new);
+}
+
+#[test]
 fn a_second_fix_changes_nothing() {
     let short_grace = format!("      terminationGracePeriodSeconds: 1 # short\n{CONTAINERS}");
     let short_hook = "        lifecycle:\n          preStop:\n            exec: # why\n              \

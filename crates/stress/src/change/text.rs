@@ -47,6 +47,10 @@ impl Change {
 
     /// Returns a text with the change, or `None` if that place of it cannot be edited.
     pub(super) fn made_in(&self, text: &str, place: &Place) -> Option<String> {
+        if text.contains('\r') && !text.contains('\n') {
+            let edited = self.made_in(&text.replace('\r', "\n"), place)?;
+            return Some(edited.replace('\n', "\r")).filter(|it| values(it) == values(&edited));
+        }
         let mut text = text.to_owned();
         for Edit { path, value } in &self.edits {
             let path = [&place.prefix[..], path].concat();
