@@ -220,6 +220,8 @@ crates/stress/src/subject/entry.rs ROUTES_MAX count
     Ingresses and routes that lead to one port | The rest get no requests
 crates/stress/src/subject/entry/callers.rs CALLERS_MAX count
     Callers that a request passes before the tested workload | Requests enter at the farthest of those
+crates/stress/src/transition/ways.rs WAYS_MAX count
+    Routes, callers and ports of a workload that get requests during a change | The report lists the rest
 crates/stress/src/release.rs JOBS_MAX count
     Jobs that run during an update | The rest do not run
 crates/stress/src/output/markdown.rs BYTES_MAX bytes

@@ -27,15 +27,6 @@ macro_rules! causes {
 
 // Of two causes with as many runs in a row, the earlier one is the row's main cause.
 causes! {
-    ApplyRefused = "apply-refused", transition::APPLY_REFUSED;
-    WorkloadReplaced = "workload-replaced", transition::WORKLOAD_REPLACED;
-    SelectorChanged = "selector-changed", transition::SELECTOR_CHANGED;
-    PortMoved = "port-moved", transition::PORT_MOVED;
-    AddressRemoved = "address-removed", transition::ADDRESS_REMOVED;
-    DataLost = "data-lost", transition::DATA_LOST;
-    PodsLost = "pods-lost", transition::PODS_LOST;
-    BreaksLater = "breaks-later", transition::BREAKS_LATER;
-    ChangeFails = "change-fails", transition::CHANGE_FAILS;
     SelectsNoPod = "selects-no-pod", SELECTS_NO_POD;
     SelectsOtherPods = "selects-other-pods", SELECTS_OTHER_PODS;
     BrokenRoute = "broken-route", BROKEN_ROUTE;
@@ -68,6 +59,15 @@ causes! {
     StopsEarly = "stops-early", STOPS_EARLY;
     OtherWorkload = "other-workload", OTHER_WORKLOAD;
     Other = "other", OTHER_FAILURE;
+    ApplyRefused = "apply-refused", transition::APPLY_REFUSED;
+    WorkloadReplaced = "workload-replaced", transition::WORKLOAD_REPLACED;
+    SelectorChanged = "selector-changed", transition::SELECTOR_CHANGED;
+    PortMoved = "port-moved", transition::PORT_MOVED;
+    AddressRemoved = "address-removed", transition::ADDRESS_REMOVED;
+    DataLost = "data-lost", transition::DATA_LOST;
+    PodsLost = "pods-lost", transition::PODS_LOST;
+    BreaksLater = "breaks-later", transition::BREAKS_LATER;
+    ChangeFails = "change-fails", transition::CHANGE_FAILS;
 }
 
 impl Cause {

@@ -1,8 +1,8 @@
 //! The runs of a workload from one version of the input to the next.
 //!
-//! `versions` reads both, `diff` compares them, and `touched` pairs the workloads that are affected.
-//! Each version is a `stage`, with `carried` fields. Requests come by several `ways`, one of which is
-//! a `caller`. A `play` makes each `upgrade` under a `watch`, whose failures `judge` gives a cause.
+//! `versions` reads both, `diff` compares them, and `touched` pairs the affected workloads. Each
+//! version is a `stage`, with `carried` fields. Requests come by several `ways`, such as a
+//! `caller`. A `play` makes each `upgrade` under a `watch`, whose failures `judge` gives a cause.
 //! `losses` finds the pods and the data that are lost, and `wording` has the verdicts.
 //! `blame` finds the changed line of a finding and `advice` safe steps; both follow `references`.
 //!

@@ -33,7 +33,7 @@ fn each_example_has_its_finding_until_it_is_fixed() {
     let fixed = code_after(&page, "```yaml\n");
     assert_eq!(causes(&report(fixed, &Disruption::ALL, 1)), [""; 0]);
     let mut wrong = Vec::new();
-    for section in page.split("\n## ").skip(1).filter(|it| !it.starts_with("other\n")) {
+    for section in page.split("\n## ").skip(1).take_while(|it| !it.starts_with("other\n")) {
         let cause = section.lines().next().unwrap();
         let diff = code_after(section, "```diff\n");
         let after = without(diff, '-');
@@ -60,4 +60,22 @@ fn each_example_has_its_finding_until_it_is_fixed() {
         }
     }
     assert_eq!(wrong, [""; 0]);
+}
+
+#[test]
+fn each_example_of_a_change_has_its_finding() {
+    let page = read("docs/findings.md");
+    let base = code_after(&page, "```yaml\n");
+    for section in page.split_once("\n## other\n").unwrap().1.split("\n## ").skip(1) {
+        let diff = code_after(section, "```diff\n");
+        let mut old = base.to_owned();
+        if diff.starts_with(" ---") {
+            old += &without(diff, '+');
+        }
+        let new = diff.split("@@\n").fold(old.clone(), |text, hunk| {
+            assert_eq!(text.matches(&without(hunk, '+')).count(), 1, "{hunk} must fit one place");
+            text.replace(&without(hunk, '+'), &without(hunk, '-'))
+        });
+        assert_eq!(causes(&transition::change(&old, &new)), [section.lines().next().unwrap()]);
+    }
 }

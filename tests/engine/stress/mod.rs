@@ -27,6 +27,7 @@ mod runs;
 mod since;
 mod steps;
 mod supply;
+mod transition;
 
 use orrery::stress::{Disruption, Lang, Options, Report, Source, StressTest};
 

@@ -31,13 +31,16 @@ crate::texts! {
         "이 변경은 `{workload}`의 PersistentVolumeClaim을 삭제하거나 더 이상 사용하지 않습니다. 쿠버네티스는 데이터를 다른 볼륨으로 복사하지 않습니다.";
     BREAKS_LATER = "The change fails once pods are replaced", "파드가 교체되면 문제가 드러남";
     breaks_later(workload: &str) =
-        "The running pods of `{workload}` keep working after the change, but their replacements do not. The next drain, restart or scale-up shows the failure.",
-        "변경 후에도 실행 중인 `{workload}` 파드는 계속 동작하지만, 새로 만들어지는 파드는 동작하지 않습니다. 다음 드레인, 재시작, 스케일 아웃 때 장애가 드러납니다.";
+        "`{workload}` keeps working after the change only until its pods or their callers are replaced. The next drain, restart or scale-up shows the failure.",
+        "변경 후 `{workload}` 워크로드는 자신의 파드나 호출하는 파드가 교체되기 전까지만 동작합니다. 다음 드레인, 재시작, 스케일 아웃 때 장애가 드러납니다.";
     CHANGE_FAILS = "The change makes requests fail", "변경 때문에 요청이 실패함";
     change_fails(workload: &str) =
-        "Requests to `{workload}` fail in a way in which they do not fail in a rolling update of the old version.",
-        "`{workload}`에 보낸 요청이 이전 버전의 롤링 업데이트에서는 없던 방식으로 실패합니다.";
+        "The old version of `{workload}` answered the requests, and they keep failing after the new one is rolled out.",
+        "`{workload}`의 이전 버전은 요청에 응답했지만, 새 버전은 롤아웃이 끝난 뒤에도 요청이 계속 실패합니다.";
 
+    no_port_named(service: &str, name: &str) =
+        "Service `{service}` has no endpoints, because no ready pod has a port named `{name}`.",
+        "준비된 파드 중 이름이 `{name}`인 포트를 가진 파드가 없어 `{service}` 서비스에 엔드포인트가 없습니다.";
     claim_deleted(claim: &str) =
         "The change deletes PersistentVolumeClaim `{claim}`, and with the reclaim policy `Delete` its data too.",
         "이 변경은 PersistentVolumeClaim `{claim}`{을} 삭제합니다. 반환 정책이 `Delete`이면 데이터도 함께 삭제됩니다.";
@@ -54,7 +57,7 @@ crate::texts! {
     refused_in(count: &str, all: &str) = "Refused in {count} of {all}", "{all} 중 {count}회 거부됨";
     fails_in(count: &str, all: &str) = "Fails in {count} of {all}", "{all} 중 {count}회 실패";
     loses_data_in(count: &str, all: &str) = "Loses data in {count} of {all}", "{all} 중 {count}회 데이터 유실";
-    USUAL_FAILURES = "Any replacement of these pods can drop such requests", "변경과 무관하게 파드를 교체할 때 생길 수 있는 실패";
+    USUAL_FAILURES = "The test does not trace these failures to the change", "변경이 원인이라고 볼 수 없는 실패";
     STUCK_ANYWAY = "The rollout does not finish, for a reason other than this workload's change", "이 워크로드의 변경이 아닌 다른 이유로 롤아웃이 끝나지 않음";
     NO_PODS_LEFT = "The new version has no such pods", "새 버전에는 해당 파드가 없음";
     CHANGE_INCOMPLETE = "The change itself does not succeed", "변경 자체가 성공하지 못함";
@@ -63,7 +66,7 @@ crate::texts! {
     ROLLBACK_DROPS = "A rollback restores the old version, but requests fail during it.",
         "롤백하면 이전 버전으로 돌아가지만 그동안 요청이 실패합니다.";
     ROLLBACK_UNFINISHED = "A rollback had not finished when the run ended.", "실행이 끝날 때까지 롤백이 완료되지 않았습니다.";
-    rollback_fails(reason: &str) = "A rollback does not work. {reason}", "롤백으로는 복구되지 않습니다. {reason}";
+    ROLLBACK_FAILS = "A rollback does not work.", "롤백으로는 복구되지 않습니다.";
 
     ways(workload: &str, ways: &str) =
         "Requests to `{workload}` during the change, through one of these in each run: {ways}.",

@@ -5,9 +5,11 @@ use super::ways::{Client, port_of};
 use crate::cause::Cause;
 use crate::input::Item;
 use crate::subject::{is_shared, may_be_allowed, ports};
+use crate::words::{Words, both, in_each};
 use orrery_api::Value;
 use orrery_cluster::CallError;
 use orrery_cluster::steady::{Cause as RequestCause, Failure, Symptom};
+use orrery_i18n::stress::transition as texts;
 
 /// The step from one version to another, or to the same one.
 #[derive(Clone, Copy)]
@@ -104,6 +106,18 @@ impl Step<'_> {
             return Some(self.or_replaced(Cause::SelectorChanged));
         }
         self.moves(port?).then_some(Cause::PortMoved)
+    }
+
+    /// Says what went wrong. The cluster does not tell that no pod has the name of a port.
+    pub(super) fn evidence(self, cause: Cause, failure: &Failure) -> Words {
+        let unnamed = || {
+            let hop = failure.root_span();
+            let service = self.to.service(hop.service.as_ref()?)?;
+            let name = ports::target_of(port_of(service, hop.port)?).as_str()?;
+            Some(both(texts::no_port_named(service.name(), name)))
+        };
+        let is_unnamed = cause == Cause::PortMoved && failure.cause == RequestCause::NoEndpoints;
+        is_unnamed.then(unnamed).flatten().unwrap_or_else(|| in_each(|_| failure.to_string()))
     }
 
     fn or_replaced(self, cause: Cause) -> Cause {

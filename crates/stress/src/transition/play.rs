@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::Transition;
 use super::judge::Step;
 use super::stage::{self, Stage};
-use super::upgrade::Upgrade;
+use super::upgrade::{Upgrade, exists};
 use super::versions::is_chart;
 use super::watch::{End, Watch, is_rolled_out};
 use super::ways::{Client, Way};
@@ -163,7 +163,7 @@ impl Transition {
     ) -> Upgrade {
         watch.step = self.step(from, to);
         let prunes = self.old.options.prunes || self.stages.iter().any(|it| is_chart(&it.input));
-        let mut upgrade = Upgrade::new(watch.step.from, watch.step.to, draw, prunes);
+        let mut upgrade = Upgrade::new(watch.step, &watch.driver, draw, prunes);
         if let Some(Way { client, .. }) = way {
             let [old, new] = [from, to].map(|it| self.objects_of(client, it, &watch.driver, draw));
             upgrade.add(&old, &new);
@@ -201,8 +201,8 @@ impl Transition {
         deleted.iter().chain(&left).for_each(|it| watch.add(Cause::DataLost, both(it.clone())));
         let permanent = deleted.or(whole.growth().filter(|_| is_applied)).map(both);
         let (mut outcome, driver) = watch.finish(end, blocker.is_some());
-        if blocker == Some(Cause::ApplyRefused) {
-            outcome.merge(Cause::ApplyRefused, |it| it != Cause::DataLost);
+        if let Some(main @ (Cause::ApplyRefused | Cause::WorkloadReplaced)) = blocker {
+            outcome.merge(main, |it| it != Cause::DataLost);
         }
         if end == End::Stuck && blocker.is_none() {
             outcome.remark = both(texts::STUCK_ANYWAY);
@@ -239,6 +239,11 @@ impl Transition {
         }
         let end = watch.settle();
         self.excuse_usual_outage(watch, end);
+        if let Some(workload) = step.to.workload().filter(|it| !exists(&watch.driver, it)) {
+            let evidence = texts::deleted_with(&workload.label(), workload.namespace());
+            watch.add(Cause::WorkloadReplaced, both(evidence));
+            return (end, Some(Cause::WorkloadReplaced));
+        }
         let mut blocker = None;
         if let Some(diagnosis) = stuck(watch, end).filter(|_| !self.is_stuck_anyway(step)) {
             watch.add(Cause::RolloutStuck, diagnosis);
@@ -335,9 +340,9 @@ impl Transition {
         outcome.incidents.clear();
         outcome.is_recovered &= reason.is_none();
         outcome.remark = match reason {
-            Some(reason) => {
-                in_each(|lang| say(lang, texts::rollback_fails(lang.pick(&reason).as_str())))
-            }
+            Some(reason) => in_each(|lang| {
+                format!("{} {}", say(lang, texts::ROLLBACK_FAILS), lang.pick(&reason))
+            }),
             None if end != End::Complete => both(texts::ROLLBACK_UNFINISHED),
             None if outcome.run.mark.is_failing() => both(texts::ROLLBACK_DROPS),
             None => both(texts::ROLLBACK_WORKS),
@@ -350,10 +355,6 @@ impl Transition {
 fn stuck(watch: &Watch<'_>, end: End) -> Option<Words> {
     let subject = watch.step.to.subject.as_ref()?;
     let workload = subject.workload();
-    let all = watch.driver.cluster.collection(workload.resource);
-    if all.is_none_or(|it| it.get(&workload.key()).is_none()) {
-        return Some(both(texts::deleted_with(&workload.label(), workload.namespace())));
-    }
     let is_stuck = end == End::Stuck && !is_rolled_out(&watch.driver, &subject.input, workload);
     is_stuck.then(|| subject.diagnosis(&watch.driver))
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use super::Versions;
 use super::diff::{self, Diff};
+use super::versions::written;
 use crate::group::is_used_by;
 use crate::input::{Input, Item};
 use orrery_api::labels::Selector;
@@ -128,10 +129,11 @@ impl Versions {
     pub(crate) fn touched(&self) -> Vec<Pair> {
         let diff = Diff::of(&self.old, &self.new);
         let has_same_profiles = self.old.profiles.files().eq(self.new.profiles.files());
-        if diff.is_empty() && has_same_profiles {
+        let changed = diff.objects.iter().map(|it| it.value()).chain(self.changed_storage());
+        let changed: BTreeSet<_> = changed.map(diff::id).collect();
+        if changed.is_empty() && has_same_profiles {
             return Vec::new();
         }
-        let changed: BTreeSet<_> = diff.objects.iter().map(|it| diff::id(it.value())).collect();
         let mut unclaimed = changed.clone();
         let mut all = Vec::new();
         for pair in pairs(&self.old, &self.new) {
@@ -159,6 +161,18 @@ impl Versions {
                 || strays.iter().any(|(owner, _)| pair.old == Some(*owner))
         });
         all.into_iter().map(|it| it.0).collect()
+    }
+
+    /// Returns the claims and classes that differ as written, which their stand-ins can hide.
+    fn changed_storage(&self) -> impl Iterator<Item = &Value> {
+        let claims = self.old.all_of(Resource::PERSISTENTVOLUMECLAIMS);
+        let changed = claims.chain(self.old.all_of(Resource::STORAGECLASSES)).filter(|old| {
+            let new = self.new.item(old.resource, &old.key()).map(|it| written(&self.new, it));
+            let old = written(&self.old, old);
+            let mut fields = ["spec", "provisioner", "parameters"].into_iter();
+            new.is_some_and(|new| fields.any(|it| new.at(it) != old.at(it)))
+        });
+        changed.map(|it| &it.value)
     }
 
     fn sides(&self, pair: Pair) -> impl Iterator<Item = (&Input, &Item)> {

@@ -4,6 +4,7 @@
 //! and it deletes nothing after an error.
 
 use super::carried::may_differ_in_upgrade;
+use super::judge::Step;
 use super::stage::Stage;
 use super::versions::{is_chart, is_kept, written};
 use super::{Transition, diff};
@@ -34,6 +35,10 @@ pub(super) struct Upgrade {
     flags: &'static str,
 }
 
+pub(super) fn exists(driver: &Driver, item: &Item) -> bool {
+    driver.cluster.collection(item.resource).is_some_and(|it| it.get(&item.key()).is_some())
+}
+
 fn manifest(stage: &Stage, item: &Item, draw: &Draw) -> Value {
     let mut value = draw.annotate(&stage.input, item);
     // Only its update is tested here.
@@ -58,7 +63,8 @@ fn is_replaceable(from: &Stage, to: &Stage, item: &Item) -> bool {
 }
 
 impl Upgrade {
-    pub(super) fn new(from: &Stage, to: &Stage, draw: &Draw, prunes: bool) -> Self {
+    pub(super) fn new(step: Step<'_>, driver: &Driver, draw: &Draw, prunes: bool) -> Self {
+        let Step { from, to } = step;
         let mut upgrade = Self { flags: to.input.apply_flags(), ..Self::default() };
         let (with_pods, setup): (Vec<_>, Vec<_>) = to.objects.iter().partition(|it| it.has_pods());
         for item in setup.into_iter().chain(with_pods) {
@@ -67,7 +73,7 @@ impl Upgrade {
                 old.value == item.value && old.place.is_some() == item.place.is_some()
             });
             let list = match item.hook() {
-                _ if is_unchanged => continue,
+                _ if is_unchanged && exists(driver, item) => continue,
                 None if item.place.is_none() => &mut upgrade.early,
                 Some(hook) if hook.before_release => &mut upgrade.early,
                 Some(hook) if !hook.after_release && is_chart(&to.input) => continue,

@@ -66,6 +66,7 @@ impl Versions {
             for new in self.new.items.iter().filter(|it| it.is_workload()) {
                 let mut namesakes = self.old.all_of(new.resource);
                 if self.old.item(new.resource, &new.key()).is_none()
+                    && self.new.written_namespace(new).is_empty()
                     && let Some(old) = namesakes.find(|it| it.name() == new.name())
                 {
                     let label = new.label();

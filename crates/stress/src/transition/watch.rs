@@ -10,7 +10,7 @@ use crate::draw::Times;
 use crate::driver::{Driver, PATIENCE, TICK};
 use crate::input::{Input, Item};
 use crate::observer::{Incident, Outcome, longest_streak};
-use crate::words::{Words, in_each};
+use crate::words::Words;
 use orrery_api::types::Uid;
 use orrery_api::{Object, Resource};
 use orrery_cluster::steady::{Cause as RequestCause, Failure};
@@ -176,7 +176,7 @@ impl<'a> Watch<'a> {
         self.last_failure = latest;
         let opening = (self.driver.cluster.moment(), Some(self.read));
         let sighting = |cause: Cause| {
-            let mut incident = Incident::new(cause, in_each(|_| failure.to_string()));
+            let mut incident = Incident::new(cause, self.step.evidence(cause, failure));
             incident.is_incidental = matches!(failure.error, Some(CallError::Lagging(..)));
             Sighting { incident, opening, latest }
         };
