@@ -86,12 +86,30 @@ values-a 1 drain single-replica
 wrong-cause-a.yaml 3 all stops-early
 wrong-file-a 1 drain single-replica";
 
+/// Each of these has two versions. The rows of the change run besides the named disruptions.
+const CHANGES: &str = "\
+broken-config-a 1 crash breaks-later never-up
+data-lost-a 1 crash data-lost
+fine-hashed-config 2 all
+fine-image 2 all
+fine-policy-added 2 all
+fine-scale 2 all
+immutable-field-a 1 crash apply-refused
+immutable-selector-a 1 crash apply-refused
+policy-added-a 1 crash policy-blocks
+port-a 1 crash port-moved
+pruned-but-used-a 1 crash breaks-later near-miss
+renamed-workload-a 1 crash workload-replaced
+replicas-removed-a 1 crash pods-lost
+service-moved-a 1 crash address-removed broken-route
+service-selector-a 1 crash selector-changed";
+
 /// The only case of which a part cannot be tested.
 const INCOMPLETE: &str = "unreadable-part-a";
 
 pub(crate) fn trials() -> Vec<Trial> {
     let mut trials = Vec::new();
-    for (kind, table) in [("incidents", INCIDENTS), ("inputs", INPUTS)] {
+    for (kind, table) in [("incidents", INCIDENTS), ("inputs", INPUTS), ("changes", CHANGES)] {
         for entry in fs::read_dir(folder(kind)).unwrap() {
             let case = entry.unwrap().file_name().into_string().unwrap();
             let name = format!("stress::{kind}/{case}");
@@ -117,12 +135,16 @@ fn check(kind: &str, case: &str, table: &str) {
     let seeds = columns.next().unwrap();
     let disruptions = columns.next().unwrap();
     let expected: BTreeSet<&str> = columns.collect();
-    let path = folder(kind).join(case);
+    let input = if kind == "changes" { format!("{case}/after.yaml") } else { case.to_owned() };
+    let path = folder(kind).join(&input);
     let header = if path.is_dir() { path.join("EXPECT") } else { path };
     let header = fs::read_to_string(header).unwrap();
 
     let mut command = Command::new(env!("CARGO_BIN_EXE_orrery"));
-    command.args(["check", case, "-o", "json", "--seeds", seeds]).current_dir(folder(kind));
+    command.args(["check", &input, "-o", "json", "--seeds", seeds]).current_dir(folder(kind));
+    if kind == "changes" {
+        command.arg("--from").arg(format!("{case}/before.yaml"));
+    }
     if disruptions != "all" {
         let lists = [disruptions, comment(&header, "finds"), comment(&header, "clean")];
         let only: Vec<&str> = lists.into_iter().flat_map(str::split_whitespace).collect();
