@@ -344,7 +344,9 @@ impl Transition {
                 format!("{} {}", say(lang, texts::ROLLBACK_FAILS), lang.pick(&reason))
             }),
             None if end != End::Complete => both(texts::ROLLBACK_UNFINISHED),
-            None if outcome.run.mark.is_failing() => both(texts::ROLLBACK_DROPS),
+            None if outcome.run.mark.is_failing() && !changed.outcome.stays_down => {
+                both(texts::ROLLBACK_DROPS)
+            }
             None => both(texts::ROLLBACK_WORKS),
         };
         (outcome, driver)

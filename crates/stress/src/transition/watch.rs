@@ -259,9 +259,8 @@ impl<'a> Watch<'a> {
         let mark = match () {
             () if (has_requests || is_stuck && is_failing) && outage >= DOWN_MIN => Mark::Down,
             () if is_stuck => Mark::Stuck,
-            () if has_requests => Mark::Dropped,
             () if self.failed.is_empty() => Mark::NoFailure,
-            () => Mark::Unavoidable,
+            () => Mark::Dropped,
         };
         let shown = self.sightings.iter().find(|it| it.latest.is_some()).or(self.sightings.first());
         let outcome = Outcome {

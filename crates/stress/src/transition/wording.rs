@@ -22,15 +22,8 @@ pub(crate) fn verdict(outcomes: &[&Outcome], disruption: Disruption, lang: Lang)
             texts::fails_in(&count(&|it| it.run.mark == mark)?, &all)
         }
         Mark::Stuck => texts::refused_in(&with(Cause::ApplyRefused)?, &all),
-        _ if mark.is_failing() => return None,
-        _ => match (with(Cause::DataLost), count(&|it| !it.incidents.is_empty())) {
-            (Some(lost), _) => texts::loses_data_in(&lost, &all),
-            (_, Some(short)) => report::most_stop(&short, &all),
-            _ => {
-                let most = outcomes.iter().map(|it| it.run.failed).max()?;
-                report::drops(&count(&|it| it.run.failed > 0)?, &all, &most.to_string())
-            }
-        },
+        Mark::NoFailure => texts::loses_data_in(&with(Cause::DataLost)?, &all),
+        _ => return None,
     };
     Some(say(lang, message))
 }
@@ -46,7 +39,7 @@ pub(crate) fn remark(outcomes: &[&Outcome], lang: Lang) -> String {
         _ if unfinished > 0 => {
             say(lang, report::unfinished(&report::count(lang, unfinished, report::runs)))
         }
-        _ if worst.run.mark == Mark::Unavoidable => say(lang, texts::USUAL_FAILURES),
+        _ if worst.run.mark == Mark::Dropped => say(lang, texts::USUAL_FAILURES),
         _ => String::new(),
     }
 }
