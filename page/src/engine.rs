@@ -29,7 +29,7 @@ extern "C" {
     type Worker;
 
     #[wasm_bindgen(catch, js_namespace = orrery, js_name = startWorker)]
-    fn new_worker() -> Result<Worker, JsValue>;
+    fn new_worker(listener: &JsValue) -> Result<Worker, JsValue>;
 
     #[wasm_bindgen(method)]
     fn post(this: &Worker, request: &[u8]);
@@ -69,7 +69,13 @@ impl Drop for WorkerPort {
 
 /// Starts a second engine in a worker. Returns `None` if the browser refuses.
 pub fn start_worker() -> Option<Box<dyn Port>> {
-    Some(Box::new(WorkerPort(new_worker().ok()?)))
+    Some(Box::new(WorkerPort(new_worker(&JsValue::NULL).ok()?)))
+}
+
+/// Starts a worker whose panic fails only its port. `listener` is called for each response.
+pub fn start_pool_worker(listener: impl Fn() + 'static) -> Option<Box<dyn Port>> {
+    let listener = Closure::<dyn Fn()>::new(listener).into_js_value();
+    Some(Box::new(WorkerPort(new_worker(&listener).ok()?)))
 }
 
 /// The page's own engine in place of a worker. It handles a request when its response is asked for.

@@ -75,7 +75,8 @@ fn tick(page: Page, frame: StoredValue<Frame, LocalStorage>, is_unseen: bool) {
     }
     let has_time = |pace: &Pace, slice: Slice| has_time(start, pace.share(slice.is_loading));
     let busy = page.with_host(|host| state.pace.run(host, &has_time)).has_more_work();
-    let keep_running = busy || page.with_host(|host| host.speed()).is_some();
+    let is_playing = page.with_host(|host| host.speed()).is_some();
+    let keep_running = busy || is_playing && !untrack(|| crate::stress::holds_cluster(page));
     state.last_ms = keep_running.then_some(start);
     let reached = speed.and_then(|speed| state.pace.shortfall(speed));
     if page.actual_speed.get_untracked() != reached {

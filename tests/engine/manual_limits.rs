@@ -206,6 +206,8 @@ crates/stress/src/limits.rs OBJECTS_MAX count
     Applied objects of a [unit](repositories.md#units) | The unit is not tested
 crates/stress/src/limits.rs WORKLOADS_MAX count
     Tested workloads of a unit | The unit is not tested; choose some with `--workload`
+crates/protocol/src/stress/pool.rs WORKERS_MAX count
+    Web Workers of a test in the page | Further cores stay idle
 crates/stress/src/limits.rs PODS_MAX count
     Pods of a workload and of those that run with it | The workload is not tested
 crates/stress/src/limits.rs WORKERS_MAX count

@@ -7,7 +7,7 @@ use orrery_protocol::pace::Pace;
 use orrery_protocol::remote::{Benchmarks, DEFAULT_SEED, Request, decode, encode};
 use orrery_protocol::worker::{Batch, BatchResult, Snapshot};
 use orrery_sim::{Duration, percentile};
-use orrery_stress::StressTest;
+use orrery_stress::pool::SharedTest;
 use orrery_view::library::Library;
 use orrery_view::picture::PictureChange;
 use orrery_widgets::intent::Intent;
@@ -34,7 +34,7 @@ pub struct Server {
     pace: (Pace, Duration),
     /// In a worker: the snapshot that the page has.
     snapshot: Snapshot,
-    stress: Option<StressTest>,
+    stress: Option<SharedTest>,
 }
 
 impl Server {
@@ -91,9 +91,7 @@ impl Server {
             Request::Handover => encode(&self.host().handover()),
             Request::Stop => encode(&self.host.take().map(Presenter::stop).unwrap_or_default()),
             Request::Batch(batch) => encode(&self.handle_batch(batch)),
-            Request::Stress(request) => {
-                encode(&stress::handle(&mut self.stress, request, self.clock))
-            }
+            Request::Stress(request) => encode(&stress::handle(&mut self.stress, request)),
             Request::SaveSnapshot(snapshot, workspace, open_at) => {
                 encode(&document::save(*snapshot, &workspace, open_at))
             }

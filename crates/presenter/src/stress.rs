@@ -1,61 +1,66 @@
 //! The engine's side of a stress test in the page.
 
 use orrery_i18n::Lang;
-use orrery_protocol::stress::{Input, Request, Response, Results};
+use orrery_protocol::remote::{decode, encode};
+use orrery_protocol::stress::{Input, Request, Response, Results, Status, Trial};
 use orrery_scenario::user_file;
-use orrery_sim::Duration;
+use orrery_stress::pool::{OpenTrial, SharedTest};
 use orrery_stress::{Error, Options, Source, StressTest, output, with_acceptance};
 
 const LANGUAGES: [Lang; 2] = [Lang::En, Lang::Ko];
 
 /// Handles a request about the engine's one test.
-pub(crate) fn handle(
-    test: &mut Option<StressTest>,
-    request: Request,
-    clock: fn() -> Duration,
-) -> Response {
-    match (request, test.as_mut()) {
+pub(crate) fn handle(shared: &mut Option<SharedTest>, request: Request) -> Response {
+    match (request, shared.as_mut()) {
+        (Request::Start(input, options), _) => match create(input, *options) {
+            Ok(test) => {
+                let shared = shared.insert(SharedTest::new(test));
+                Response::Worked(status(&shared.test, None), None)
+            }
+            Err(error) => Response::Refused(LANGUAGES.map(|lang| error.message(lang).to_owned())),
+        },
+        (Request::Work(outcomes, task), Some(shared)) => {
+            outcomes.iter().for_each(|it| shared.receive(decode(it)));
+            let played = task.and_then(|it| shared.play(it.trial, it.run));
+            // The other engines may be waiting for this outcome, and the next step can be long.
+            let open = shared.catch_up(played.is_none());
+            Response::Worked(status(&shared.test, open), played.as_ref().map(encode))
+        }
+        (Request::Results, Some(shared)) => results(&shared.test),
+        (Request::Script(run), Some(shared)) => Response::Script(shared.test.script(run)),
         (Request::Accept { files, finding, reason }, _) => {
             let edit = |it: Source| {
                 Some(Source::new(it.name, with_acceptance(&it.text, &finding, &reason)?))
             };
             Response::Edited(files.into_iter().filter_map(edit).collect())
         }
-        (Request::Start(input, options), _) => match start(input, *options) {
-            Ok(new) => progress(test.insert(new), true),
-            Err(error) => Response::Refused(LANGUAGES.map(|lang| error.message(lang).to_owned())),
-        },
-        (Request::Advance(budget), Some(test)) => {
-            let (end, before) = (clock() + budget, test.milestones());
-            loop {
-                let is_finished =
-                    test.advance(1, &|count, job| (0..count).for_each(job)).is_finished;
-                let has_news = is_finished || test.milestones() != before;
-                if has_news || clock() >= end {
-                    return progress(test, has_news);
-                }
-            }
-        }
-        (Request::Script(run), Some(test)) => Response::Script(test.script(run)),
         (_, None) => Response::Script(None),
     }
 }
 
-fn start(input: Input, options: Options) -> Result<StressTest, Error> {
+fn create(input: Input, options: Options) -> Result<StressTest, Error> {
     let profile = |it: &Source| Some(Source::new(&it.name, user_file::split(&it.text)?.profile));
-    let version =
-        |files: Vec<Source>| input.profiles.iter().filter_map(profile).chain(files).collect();
+    let with_profiles = |files| input.profiles.iter().filter_map(profile).chain(files).collect();
     match input.old {
-        Some(old) => StressTest::of_change(version(old), version(input.files), options),
-        None => StressTest::new(version(input.files), options),
+        Some(old) => StressTest::of_change(with_profiles(old), with_profiles(input.files), options),
+        None => StressTest::new(with_profiles(input.files), options),
     }
 }
 
-fn progress(test: &StressTest, has_news: bool) -> Response {
-    let results = has_news.then(|| {
-        let reports = LANGUAGES.map(|lang| test.report(lang));
-        let texts = LANGUAGES.map(|lang| output::text(&reports[lang as usize], lang, &|_| None));
-        Box::new(Results { reports, texts })
+fn status(test: &StressTest, open: Option<OpenTrial>) -> Status {
+    let progress = test.progress();
+    let phases = usize::from(progress.has_rows) + usize::from(progress.is_finished);
+    let trial = open.map(|it| Trial {
+        number: it.number,
+        seeds: it.seeds,
+        runs: it.runs,
+        is_chained: it.is_chained,
     });
-    Response::Progress(test.progress(), results)
+    Status { progress, milestones: test.milestones() + phases, trial }
+}
+
+fn results(test: &StressTest) -> Response {
+    let reports = LANGUAGES.map(|lang| test.report(lang));
+    let texts = LANGUAGES.map(|lang| output::text(&reports[lang as usize], lang, &|_| None));
+    Response::Results(test.progress(), Box::new(Results { reports, texts }))
 }

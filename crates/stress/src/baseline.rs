@@ -93,6 +93,11 @@ impl Baseline {
         self.comparisons.iter().filter(|it| it.is_finished()).count()
     }
 
+    pub(crate) fn trial_in_turn(&mut self) -> Option<&mut Trial> {
+        let next = self.comparisons.iter_mut().find(|it| !it.is_finished())?;
+        (next.is_explored && !next.old.is_finished()).then_some(&mut next.old)
+    }
+
     /// Does the next piece of work, once the new version's `trials` have ended.
     pub(crate) fn advance(
         &mut self,

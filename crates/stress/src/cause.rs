@@ -1,11 +1,13 @@
 //! The causes by which failures are grouped into findings.
 
+use serde::{Deserialize, Serialize};
+
 use orrery_i18n::{Message, Texts, stress as texts};
 
 macro_rules! causes {
     ($($variant:ident = $name:literal, $($title:ident)::+;)*) => {
         /// Why a run failed.
-        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
         pub(crate) enum Cause {
             $($variant),*
         }

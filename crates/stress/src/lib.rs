@@ -35,6 +35,7 @@ mod names;
 mod observer;
 pub mod output;
 pub mod patch;
+pub mod pool;
 mod protocol;
 mod release;
 mod render;

@@ -43,7 +43,7 @@ pub(crate) struct Search {
     pub best: Option<Attempt>,
     /// What to say if no change helps.
     pub advice: Texts,
-    /// The runs of the changes that have been tried.
+    /// The runs of the changes that have been tried, with those that were not needed.
     tried_runs: usize,
     /// What is tried in place of changes, for a finding of a transition.
     pub steps: Steps,
@@ -77,6 +77,11 @@ impl Search {
         self.untried.is_empty() && self.current.is_none() && self.steps.is_finished()
     }
 
+    pub(crate) fn trial_in_turn(&mut self) -> Option<&mut Trial> {
+        let of_steps = self.steps.current.as_mut().map(|it| &mut it.trial);
+        of_steps.or(self.current.as_mut().map(|it| &mut it.trial))
+    }
+
     /// Returns the runs that have ended, and those that are planned if a trial has `runs`.
     pub(crate) fn progress(&self, runs: usize) -> (usize, usize) {
         let current = self.current.as_ref().map_or(0, |it| it.trial.done);
@@ -85,7 +90,8 @@ impl Search {
         (tried + current, tried + if self.is_finished() { 0 } else { runs })
     }
 
-    /// Prepares the next change, or plays at most `runs_max` runs of the present one.
+    /// Prepares the next change, or plays at most `runs_max` runs of the present one. A change is
+    /// given up once it cannot be the best.
     pub(crate) fn advance(&mut self, original: &Trial, runs_max: usize, execute: Executor<'_>) {
         if !self.steps.is_finished() {
             self.steps.advance(original, self.cause, runs_max, execute);
@@ -97,15 +103,15 @@ impl Search {
             return;
         };
         attempt.trial.advance(runs_max, execute);
-        if !attempt.trial.is_finished() {
+        let to_beat = self.best.as_ref().map_or(original, |it| &it.trial).runs_with(self.cause);
+        if !attempt.trial.is_finished() && attempt.trial.least_runs_with(self.cause) < to_beat {
             self.current = Some(attempt);
             return;
         }
-        self.tried_runs += attempt.trial.done;
+        self.tried_runs += attempt.trial.run_count();
         self.advice = original.subject.advice_for(self.cause).unwrap_or(texts::NOTHING_HELPS);
-        let best = self.best.as_ref().map_or(original, |it| &it.trial);
         let left = attempt.trial.runs_with(self.cause);
-        if left < best.runs_with(self.cause) && !attempt.does_harm(original) {
+        if left < to_beat && !attempt.does_harm(original) {
             if left == 0 {
                 self.untried.clear();
             }

@@ -29,17 +29,30 @@ pub(crate) struct Trial {
     outcomes: Vec<OnceLock<Option<Outcome>>>,
     /// The number of runs that have ended.
     pub done: usize,
+    /// The number by which the engines of a `pool` know it.
+    pub number: Option<usize>,
 }
 
 impl Trial {
     pub(crate) fn new(subject: Subject) -> Self {
         let seeds = subject.options.seeds as usize;
         let outcomes = vec![OnceLock::new(); seeds * subject.options.disruptions.len()];
-        Self { subject, transition: None, starts: vec![OnceLock::new(); seeds], outcomes, done: 0 }
+        Self {
+            subject,
+            transition: None,
+            starts: vec![OnceLock::new(); seeds],
+            outcomes,
+            done: 0,
+            number: None,
+        }
     }
 
     pub(crate) fn of_change(old: Subject, transition: Transition) -> Self {
         Self { transition: Some(transition), ..Self::new(old) }
+    }
+
+    pub(crate) fn run_count(&self) -> usize {
+        self.outcomes.len()
     }
 
     pub(crate) fn is_finished(&self) -> bool {
@@ -59,13 +72,28 @@ impl Trial {
     /// Plays at most `runs_max` further runs.
     pub(crate) fn advance(&mut self, runs_max: usize, execute: Executor<'_>) {
         let count = runs_max.min(self.outcomes.len() - self.done);
-        execute(count, &|job| _ = self.outcomes[self.done + job].set(self.play(self.done + job)));
+        execute(count, &|job| _ = self.outcome(self.done + job));
         self.done += count;
         if self.is_finished() {
             self.starts = Vec::new();
             self.transition.iter_mut().for_each(Transition::drop_clusters);
             self.merge_symptoms();
         }
+    }
+
+    /// Returns the outcome of a run, and plays the run if that is not known.
+    pub(crate) fn outcome(&self, run: usize) -> &Option<Outcome> {
+        self.outcomes[run].get_or_init(|| self.play(run))
+    }
+
+    /// Takes the outcome of a run that another engine has played.
+    pub(crate) fn set_outcome(&self, run: usize, outcome: Option<Outcome>) {
+        _ = self.outcomes[run].set(outcome);
+    }
+
+    /// Returns whether it can advance by a run without playing.
+    pub(crate) fn has_next_outcome(&self) -> bool {
+        self.outcomes.get(self.done).is_none_or(|it| it.get().is_some())
     }
 
     /// Gives one cause to a fault that has shown in different ways in different runs.
@@ -184,6 +212,17 @@ impl Trial {
         let input = &self.subject.input;
         let job = &input.items[self.outcomes().find_map(|(.., it)| it.stuck_job)?];
         Some(input.written_at(job.place.as_ref()?, &format!("{}spec", job.template_field())))
+    }
+
+    /// Returns the least that `runs_with` can be at the end, from the rows that are done.
+    pub(crate) fn least_runs_with(&self, cause: Cause) -> usize {
+        if Cause::ALL.iter().any(|main| verdict::is_symptom_of(cause, *main)) {
+            return 0;
+        }
+        let options = &self.subject.options;
+        let done = &options.disruptions[..self.done / options.seeds as usize];
+        let runs = self.outcomes().filter(|(row, ..)| done.contains(row));
+        runs.filter(|(.., outcome)| outcome.incident(cause).is_some()).count()
     }
 
     /// Returns the number of runs that have failures of a cause. A fault at rest has at least one.

@@ -39,6 +39,7 @@ use selection::Selection;
 
 pub use dialog::StressDialog;
 pub use input::{ChangeBar, StressButton};
+pub use runner::holds_cluster;
 pub use steps::StepGuide;
 pub use watch::{RunBar, is_watching};
 

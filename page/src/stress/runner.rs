@@ -1,4 +1,4 @@
-//! Drives a test in a worker, or where none starts, in the page's engine between frames.
+//! Drives a test in a pool of workers, or where none works, in the page's engine between frames.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -6,93 +6,107 @@ use std::time::Duration;
 use leptos::prelude::*;
 
 use crate::engine;
-use crate::page::Page;
-use orrery_protocol::remote::{self, decode, encode};
-use orrery_protocol::stress::{Request, Response};
-use orrery_protocol::worker::Port;
+use crate::page::{Dialog, Page};
+use orrery_protocol::stress::{Pool, Request, Response, worker_count};
 use orrery_view::stress::RunId;
 
-const POLL_INTERVAL: Duration = Duration::from_millis(8);
-/// The time for which a worker plays before it responds, and so the delay of Cancel.
-const WORKER_BUDGET: Duration = Duration::from_millis(200);
+/// The interval at which the progress is shown, and a Cancel or a lost worker is noticed.
+const TICK: Duration = Duration::from_millis(200);
+/// The pause between two runs in the page's engine.
+const LOCAL_TICK: Duration = Duration::from_millis(8);
 
 #[derive(Default)]
 pub(super) struct Runner {
-    port: Option<Box<dyn Port>>,
-    is_in_worker: bool,
-    /// The number of requests without a response.
-    pending: u32,
-    /// The number of tests so far. Timers of an earlier one find it changed.
-    generation: u32,
+    pool: Option<Pool>,
+    /// Whether the page's engine has taken over.
+    is_local: bool,
+    has_timer: bool,
 }
 
-/// Drops the engine of the last test.
+/// Returns whether the page's cluster stands still. Behind the dialog, its frames would only take
+/// processor time from the test.
+pub fn holds_cluster(page: Page) -> bool {
+    page.stress.is_running.get() && page.dialog.with(|it| matches!(it, Some(Dialog::Stress)))
+}
+
+/// Drops the engines of the last test.
 pub(super) fn stop(page: Page) {
-    page.stress
-        .runner
-        .update_value(|it| *it = Runner { generation: it.generation + 1, ..Runner::default() });
-}
-
-/// Starts the test of the input, unless it has been started.
-pub(super) fn start(page: Page) {
-    let stress = page.stress;
-    if stress.runner.with_value(|it| it.port.is_none()) && !stress.is_running.get_untracked() {
-        stress.is_running.set(true);
-        connect(page, engine::start_worker());
-    }
-}
-
-fn connect(page: Page, worker: Option<Box<dyn Port>>) {
-    let stress = page.stress;
-    let generation = stress.runner.with_value(|it| it.generation);
-    leptos::task::spawn_local(async move {
-        let is_in_worker = worker.is_some();
-        let port = if is_in_worker { worker } else { engine::own_port().await };
-        if stress.runner.with_value(|it| it.generation) == generation {
-            stress.runner.set_value(Runner { port, is_in_worker, pending: 0, generation });
-            let options = Box::new(stress.options.get_untracked());
-            post(page, Request::Start(stress.input.get_untracked(), options));
-        }
+    page.stress.runner.update_value(|runner| {
+        runner.pool = None;
+        runner.is_local = false;
     });
 }
 
-/// Replaces the cluster with a run, once the engine has written its script.
+/// Starts the test, unless it has been started.
+pub(super) fn start(page: Page) {
+    let stress = page.stress;
+    if stress.runner.with_value(|it| it.pool.is_some()) {
+        return;
+    }
+    let options = stress.options.get_untracked();
+    let count = worker_count(window().navigator().hardware_concurrency() as usize, &options);
+    let mut pool = Pool::new(stress.input.get_untracked(), options);
+    let start_worker = |_| engine::start_pool_worker(move || poll(page, Duration::ZERO));
+    (0..count).filter_map(start_worker).for_each(|it| pool.add_worker(it));
+    stress.runner.update_value(|it| it.pool = Some(pool));
+    stress.is_running.set(true);
+    poll(page, Duration::ZERO);
+}
+
+/// Replaces the cluster with a run, once an engine has written its script.
 pub(super) fn open_run(page: Page, run: RunId) {
     post(page, Request::Script(run));
 }
 
+/// Sends a request to one of the test's engines.
 pub(super) fn post(page: Page, request: Request) {
+    with_pool(page, |pool| pool.ask(request));
+    poll(page, Duration::ZERO);
+}
+
+fn with_pool<T>(page: Page, act: impl FnOnce(&mut Pool) -> T) -> Option<T> {
+    page.stress.runner.try_update_value(|it| it.pool.as_mut().map(act))?
+}
+
+fn poll(page: Page, elapsed: Duration) {
+    let responses = with_pool(page, |pool| {
+        if !page.stress.is_running.get_untracked() {
+            pool.stop();
+        }
+        pool.poll(elapsed)
+    });
     page.stress.runner.update_value(|runner| {
-        let Some(port) = &runner.port else { return };
-        port.post(&encode(&remote::Request::Stress(request)));
-        runner.pending += 1;
-        if runner.pending == 1 {
-            poll_soon(page, runner.generation);
+        let Some(pool) = &runner.pool else { return };
+        if pool.needs_engine() && !std::mem::replace(&mut runner.is_local, true) {
+            leptos::task::spawn_local(take_over(page));
+        }
+        if pool.is_busy() && !std::mem::replace(&mut runner.has_timer, true) {
+            let interval = if runner.is_local { LOCAL_TICK } else { TICK };
+            set_timeout(move || tick(page, interval), interval);
         }
     });
+    responses.into_iter().flatten().for_each(|it| handle(page, it));
 }
 
-fn poll_soon(page: Page, generation: u32) {
-    set_timeout(move || poll(page, generation), POLL_INTERVAL);
+/// Polls on the timer. Counting its intervals leaves out the time in which the computer sleeps.
+fn tick(page: Page, interval: Duration) {
+    if page.stress.runner.try_update_value(|it| it.has_timer = false).is_none() {
+        return;
+    }
+    poll(page, interval);
+    // The end is shown together with its results.
+    if let Some(progress) = with_pool(page, |pool| pool.progress()).filter(|it| !it.is_finished) {
+        page.stress.progress.set(progress);
+    }
+    if !untrack(|| holds_cluster(page)) {
+        page.wake();
+    }
 }
 
-fn poll(page: Page, generation: u32) {
-    let runner = page.stress.runner;
-    let received = runner.try_with_value(|runner| {
-        let port = runner.port.as_ref().filter(|_| runner.generation == generation)?;
-        Some((port.has_failed(), port.receive()))
-    });
-    match received.flatten() {
-        None => {}
-        Some((true, _)) => connect(page, None),
-        Some((_, None)) => poll_soon(page, generation),
-        Some((_, Some(response))) => {
-            runner.update_value(|it| it.pending -= 1);
-            if runner.with_value(|it| it.pending > 0) {
-                poll_soon(page, generation);
-            }
-            handle(page, decode(&response));
-        }
+/// Continues the test in the page's engine.
+async fn take_over(page: Page) {
+    if let Some(port) = engine::own_port().await {
+        with_pool(page, |pool| pool.needs_engine().then(|| pool.add_local(port)));
     }
 }
 
@@ -103,21 +117,15 @@ fn handle(page: Page, response: Response) {
             stress.error.set(Some(error));
             stress.is_running.set(false);
         }
-        Response::Progress(progress, results) => {
+        Response::Results(progress, results) => {
             stress.progress.set(progress);
-            results.into_iter().for_each(|it| stress.results.set(Some(Arc::new(*it))));
+            stress.results.set(Some(Arc::new(*results)));
             if progress.is_finished {
                 stress.is_running.set(false);
-            } else if stress.is_running.get_untracked() {
-                let is_in_worker = stress.runner.with_value(|it| it.is_in_worker);
-                post(
-                    page,
-                    Request::Advance(if is_in_worker { WORKER_BUDGET } else { Duration::ZERO }),
-                );
             }
         }
         Response::Script(Some(script)) => super::watch::show(page, script),
-        Response::Script(None) => {}
         Response::Edited(files) => super::accept::receive(page, files),
+        Response::Script(None) | Response::Worked(..) => {}
     }
 }

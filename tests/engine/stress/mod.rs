@@ -18,6 +18,7 @@ mod fix;
 mod formats;
 mod input;
 mod manual;
+mod pool;
 mod profiles;
 mod releases;
 #[cfg(feature = "cli")]

@@ -29,7 +29,7 @@ pub trait Port {
     /// Returns the next response that has arrived.
     fn receive(&self) -> Option<Vec<u8>>;
 
-    /// Returns whether the worker could not be started.
+    /// Returns whether the worker could not be started, or has died.
     fn has_failed(&self) -> bool;
 }
 

@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use serde::{Deserialize, Serialize};
+
 use crate::cause::Cause;
 use crate::run::StuckJob;
 use crate::subject::Trouble;
@@ -10,7 +12,7 @@ use orrery_cluster::Moment;
 use orrery_view::stress::{Mark, Run};
 
 /// The failures of one run that have one cause.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Incident {
     pub cause: Cause,
     pub count: u64,
@@ -20,7 +22,7 @@ pub(crate) struct Incident {
     pub is_incidental: bool,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Outcome {
     pub run: Run,
     pub incidents: Vec<Incident>,
@@ -32,6 +34,8 @@ pub(crate) struct Outcome {
     /// The time from the first unavoidable failure to the last.
     pub unavoidable: Duration,
     /// The moment of the first failure that decides the mark, and the number of that request.
+    /// Only a script needs it, for which the run is played again.
+    #[serde(skip)]
     pub opening: (Moment, Option<u64>),
     /// What the row of a change says of a run that has no incident; it may be empty.
     pub remark: Words,

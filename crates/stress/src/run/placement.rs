@@ -63,7 +63,7 @@ pub(super) fn drift(
     let times = start.times;
     let workload = subject.workload();
     let take = |driver: &Driver| Census::take(driver, &subject.input, workload, None);
-    let only_unit = |census: Census| {
+    let only_unit = |census: Census, disruption: Disruption| {
         let mut units = census.ready.iter().map(|it| unit_of(subject, disruption, it));
         let first = units.next()?;
         if units.all(|it| it == first) { first } else { None }
@@ -71,7 +71,8 @@ pub(super) fn drift(
     // Only a Deployment places new pods while the old ones still count.
     if workload.resource != Resource::DEPLOYMENTS
         || subject.exemption(Disruption::RollingUpdate).is_some()
-        || only_unit(take(&start.driver)).is_some()
+        || start.stays_spread.get() == Some(&true)
+        || only_unit(take(&start.driver), disruption).is_some()
     {
         return None;
     }
@@ -85,6 +86,7 @@ pub(super) fn drift(
     let busy = subject.testbed.workers.iter().filter(|it| it.name != census::node_of(&favored));
     driver.apply(LOAD_FILE, &busy.map(load_on).collect::<Vec<_>>(), "").ok()?;
     let rollouts = (REPLACEMENTS / subject.input.replicas(workload).max(1)).max(1);
+    let mut stays_spread = true;
     for number in (2..).take(rollouts as usize) {
         release::begin(subject, &mut driver, draw, Version::Working(number));
         let label = number.to_string();
@@ -97,7 +99,9 @@ pub(super) fn drift(
             }
             driver.wait(POLL);
         }
-        if let Some(unit) = only_unit(take(&driver)) {
+        let losses = [Disruption::NodeLoss, Disruption::ZoneLoss];
+        stays_spread &= losses.iter().all(|it| only_unit(take(&driver), *it).is_none());
+        if let Some(unit) = only_unit(take(&driver), disruption) {
             driver.run(format!("kubectl delete -f {LOAD_FILE}")).ok()?;
             driver.wait(times.startup + times.lag + MARGIN);
             if let Some(line) = traffic {
@@ -106,5 +110,7 @@ pub(super) fn drift(
             return take(&driver).is_complete().then_some((driver, unit));
         }
     }
+    // The other loss of this seed would play the same rollouts.
+    _ = start.stays_spread.set(stays_spread);
     None
 }

@@ -1,6 +1,6 @@
 //! The start of a seed's runs: the workload is deployed, comes up and gets its traffic.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use super::Subject;
@@ -35,6 +35,8 @@ pub(crate) struct Start {
     pub driver: Driver,
     pub times: Times,
     pub trouble: Option<Trouble>,
+    /// Whether rollouts leave its pods in several nodes and zones, once a run has found out.
+    pub stays_spread: OnceLock<bool>,
     /// The kinds and names of the placeholders.
     pub placeholders: Vec<String>,
     /// The arguments of `traffic start` that say where the requests go.
@@ -102,7 +104,14 @@ impl Subject {
             Ok(_) => self.rejection(&driver).or_else(|| Some(self.diagnosis(&driver))),
         };
         let trouble = evidence.map(Trouble::never_up);
-        Start { driver, times, trouble, placeholders: installed.unwrap_or_default(), target: None }
+        Start {
+            driver,
+            times,
+            trouble,
+            stays_spread: OnceLock::new(),
+            placeholders: installed.unwrap_or_default(),
+            target: None,
+        }
     }
 
     pub(super) fn census_of(&self, driver: &Driver, workload: &Item) -> Census {
