@@ -19,7 +19,7 @@ fn isolated(program: &str, dir: &Path) -> Command {
     command
 }
 
-fn git(dir: &Path, args: &str) -> String {
+pub(super) fn git(dir: &Path, args: &str) -> String {
     let args = format!("-c user.name=Test -c user.email=test@example.com {args}");
     let output = isolated("git", dir).args(args.split(' ')).output().unwrap();
     assert!(output.status.success(), "{output:?}");

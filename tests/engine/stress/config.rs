@@ -36,7 +36,8 @@ fn the_stored_sample_works_from_any_directory() {
         let (code, report) = json(&dir.join(start), &format!("{args} -o json"));
         assert_eq!(code, 0, "{}", report.to_json());
         assert_eq!(each(&report, "rows", "disruption"), ["crash"]);
-        assert_eq!(each(&report, "accepted", "cause"), ["single-replica"]);
+        assert_eq!(each(&report, "accepted", "name"), ["single-replica:shop/web"]);
+        assert_eq!(each(&report, "accepted", "reason"), ["Only the staff use it."]);
         assert!(
             report.at("setup").text().contains("1 seed. 5 requests/s, on 4 workers in 2 zones")
         );
@@ -91,6 +92,7 @@ fn an_error_names_its_line() {
         ("accept:\n- finding: no-budget", "3: an acceptance needs both a finding and a reason"),
         ("accept:\n- reason: a\n  finding: typo", "4: No finding is called `typo`."),
         ("---\nseeds: 1", "3: only image profiles may share"),
+        ("---\napiVersion: orrery.sim/v1\nkind: Config", "4:7: kind: expected \"ImageProfile\""),
         ("seeds: 0", "2: "),
         ("seeds: a: b", "2: mapping values"),
     ] {
@@ -99,4 +101,41 @@ fn an_error_names_its_line() {
         let (code, output) = check(&dir, &format!(". {QUICK}"), "");
         assert!(code == 2 && output.starts_with(&format!("orrery.yaml:{message}")), "{output}");
     }
+}
+
+#[test]
+#[cfg(unix)]
+fn each_version_of_a_change_gets_its_own_values() {
+    use super::action::git;
+    const SETTINGS: &str = "paths: [chart]\nvalues: {chart: [a.yaml]}\n";
+    let files = [
+        ("new/orrery.yaml", SETTINGS),
+        ("new/chart/Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\n"),
+        ("new/chart/values.yaml", "port: 9090\n"),
+        ("new/chart/templates/web.yaml", &STURDY.replace("8080", "{{ .Values.port }}")),
+        ("new/a.yaml", "port: 8080\n"),
+        ("new/b.yaml", "port: 9090\n"),
+    ];
+    let dir = directory("config-change", &files).join("new");
+    for args in ["init", "add .", "commit -m old", "clone . ../old"] {
+        git(&dir, args);
+    }
+    let expect = |old: &str, names: &[&str]| {
+        let (_, report) = json(&dir, &format!("{old} -o json {QUICK}"));
+        assert_eq!(each(&report, "findings", "name"), names, "{old}");
+        assert_eq!(report.at("notTested").to_json(), "[]", "{old}");
+        assert_eq!(report.at("unusedAcceptances").to_json(), "[]", "{old}");
+    };
+    for old in ["--since HEAD", "--from ../old", "--from ../old/chart"] {
+        expect(old, &[]);
+    }
+    let other_list = SETTINGS.replace("a.yaml", "b.yaml");
+    for (file, text) in [("orrery.yaml", &*other_list), ("a.yaml", "port: 9090\n")] {
+        git(&dir, "checkout .");
+        std::fs::write(dir.join(file), text).unwrap();
+        expect("--since HEAD", &["port-moved:default/web"]);
+        expect("--from ../old", &["port-moved:default/web"]);
+    }
+    expect("a.yaml --since HEAD", &["port-moved:default/web@chart"]);
+    expect("--since HEAD --accept port-moved:default/web,no-spread", &[]);
 }

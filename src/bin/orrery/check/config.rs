@@ -3,6 +3,7 @@
 //! A key that has a flag becomes that flag, before those of the command line, which therefore win.
 
 mod settings;
+mod values;
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -12,8 +13,10 @@ use super::flags::Flags;
 use crate::args::{self, Command};
 use clap::{ArgMatches, Args};
 use orrery::manifest::{Document, read};
+use orrery_images::profile::Profiles;
 use orrery_scenario::user_file;
 use orrery_stress::{Acceptance, Source, Unit};
+pub(super) use values::Values;
 
 const FILE: &str = "orrery.yaml";
 const NO_PATH: &str = "error: the following required arguments were not provided:\n  <PATH>...\n\n\
@@ -33,21 +36,15 @@ pub(super) struct ConfigFlags {
 /// The contents of the file. Its paths start at the working directory.
 #[derive(Default)]
 pub(super) struct Config {
+    pub file: Option<PathBuf>,
     /// The keys that have a flag, each as `--KEY=VALUE`.
     words: Vec<String>,
     paths: Vec<PathBuf>,
     pub excluded: Vec<String>,
     pub acceptances: Vec<Acceptance>,
-    values: Vec<Values>,
+    pub values: Values,
     /// The image profiles in the file itself.
     profile: Option<Source>,
-}
-
-/// Files of Helm values.
-struct Values {
-    /// `None` for every chart.
-    chart: Option<PathBuf>,
-    files: Vec<PathBuf>,
 }
 
 /// Returns the command line with the settings of the file.
@@ -106,6 +103,10 @@ fn load(path: &Path) -> Result<Config, String> {
         }
         _ => Config::default(),
     };
+    if let Some(error) = user_file::profile_error(&Profiles::default(), &file, &text) {
+        return Err(format!("{file}:{error}"));
+    }
+    config.file = Some(path.to_owned());
     config.profile = user_file::split(&text).map(|it| Source::new(file, it.profile));
     Ok(config)
 }
@@ -129,12 +130,6 @@ pub(super) fn without_settings(flags: &Flags, path: &Path, text: String) -> Stri
 }
 
 impl Config {
-    /// Returns the files of values for a chart; `None` if the settings say nothing of it.
-    pub(super) fn values_of(&self, chart: &Path) -> Option<&[PathBuf]> {
-        let is_meant = |it: &&Values| it.chart.iter().all(|it| absolute(it) == absolute(chart));
-        self.values.iter().find(is_meant).map(|it| &it.files[..])
-    }
-
     /// Gives the file's profiles to a unit that lacks them. The unit's own profiles win.
     pub(super) fn add_profile(&self, unit: &mut Unit) {
         let Some(profile) = &self.profile else { return };

@@ -99,6 +99,8 @@ pub(super) struct Reader<'a> {
     pub paths: &'a [PathBuf],
     /// The values and the flags for each chart.
     pub helm: &'a Recipe,
+    /// The values of `orrery.yaml`, which count unless `helm` has any.
+    pub values: config::Values,
     /// What the report lists besides the skipped paths.
     pub notes: Vec<Message>,
     found: Vec<Found>,
@@ -138,6 +140,7 @@ impl<'a> Reader<'a> {
             flags,
             paths,
             helm,
+            values: flags.config.values.clone(),
             notes: Vec::new(),
             kustomizations: kustomizations.map(Kustomization::new).collect(),
             excluded_paths: excluded.iter().filter(is_path).cloned().collect(),
@@ -225,22 +228,17 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    /// Returns the files of values that the settings give to a chart, or to its new version.
-    fn configured_values(&self, found: &Found) -> Option<&'a [PathBuf]> {
-        let config = &self.flags.config;
-        let of_new = || match &self.flags.paths[..] {
-            [root] => config.values_of(&root.join(self.key(found))),
-            _ => None,
-        };
+    /// Returns the files of values that the settings give to a chart.
+    fn configured_values(&self, found: &Found) -> Option<&[PathBuf]> {
         let is_wanted = found.kind == Kind::Chart && self.helm.values.is_empty();
-        config.values_of(&found.path).or_else(of_new).filter(|_| is_wanted)
+        self.values.of(&found.path).filter(|_| is_wanted)
     }
 
     /// Adds a chart with the values of each environment. One that is named gets only those of `-f`.
     fn add_chart(&mut self, found: &Found) -> Result<(), Message> {
         let path = &found.path;
-        if let Some(values) = self.configured_values(found) {
-            return self.add_with_values(found, path, values);
+        if let Some(values) = self.configured_values(found).map(<[_]>::to_vec) {
+            return self.add_with_values(found, path, &values);
         }
         let mut environments = Vec::new();
         for values in found.values.iter().filter(|_| self.helm.values.is_empty()) {

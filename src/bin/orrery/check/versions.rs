@@ -70,6 +70,7 @@ fn with_old(mut new: Reader<'_>, options: &Options) -> Result<Repository, String
         }
         let reader = Reader::new(flags, &flags.old.from, &options.excluded, new.helm);
         let mut reader = reader.map_err(|error| format!("--from {error}"))?;
+        reader.values = flags.config.values_from(new.paths, &flags.old.from);
         new.check_helm_flags().or(reader.check_helm_flags())?;
         new.take_fingerprints();
         reader.compare(&mut new, options);
@@ -93,6 +94,7 @@ fn read_commit(
     }
     let commit = Commit::find(new.paths.first().map_or(Path::new("."), |it| it), reference)?;
     let values = new.helm.values.iter().map(|it| PathBuf::from(&it.name));
+    let values = values.chain(new.values.files().chain(&flags.config.file).cloned());
     let named: Vec<PathBuf> =
         values.chain(flags.helm.set_file_paths()).chain(flags.paths.iter().cloned()).collect();
     let mut snapshot = Snapshot::new(commit, &named)?;
@@ -104,6 +106,8 @@ fn read_commit(
     }
     let paths: Vec<PathBuf> = new.paths.iter().filter_map(|it| snapshot.old_path(it)).collect();
     let helm = old_recipe(flags, new.helm, &mut snapshot)?;
+    let values = new.values.moved(|path| old_values(path, &mut snapshot));
+    let settings = flags.config.file.as_ref().and_then(|it| snapshot.old_path(it));
     let relative = |pattern: &String| match Path::new(pattern) {
         path if path.is_absolute() => name(&files::relative(path)),
         _ => pattern.clone(),
@@ -112,6 +116,7 @@ fn read_commit(
     new.take_fingerprints();
     let mut old = inside(&snapshot.working_directory()?, || {
         let mut reader = Reader::new(flags, &paths, &excluded, &helm)?;
+        reader.values = values.overridden_by(settings);
         reader.compare(new, options);
         reader.finish()
     })?;
@@ -121,6 +126,17 @@ fn read_commit(
         new.notes.push(texts::untracked(&some_of(&borrowed, repository::PATHS_MAX)));
     }
     Ok(old)
+}
+
+/// Returns the commit's path for one under `values` in `orrery.yaml`, or else the work tree's if
+/// git does not track the file.
+fn old_values(path: &Path, snapshot: &mut Snapshot) -> Option<PathBuf> {
+    let old = snapshot.old_path(path);
+    if old.is_some() || path.is_dir() || snapshot.is_tracked(path) {
+        return old;
+    }
+    snapshot.borrowed.insert(name(path));
+    Some(files::absolute(path))
 }
 
 /// Returns the values of `-f` and `--set-file` as the commit has them.

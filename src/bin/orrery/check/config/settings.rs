@@ -2,7 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use super::{Config, Values, parse};
+use super::values::{Entry, Values};
+use super::{Config, parse};
 use crate::check::{chart, files::name};
 use orrery::manifest::{Document, nearest};
 use orrery_api::{Step, Value};
@@ -26,7 +27,7 @@ pub(super) fn read(file: &Path, document: &Document) -> Result<Config, String> {
     for (key, field) in root.entries(KEYS)? {
         match key {
             "paths" => config.paths = field.each(Field::existing_path)?,
-            "values" => config.values = values(&field)?,
+            "values" => config.values = Values(values(&field)?),
             "exclude" => config.excluded = field.each(exclusion)?.concat(),
             "accept" => config.acceptances = field.each(acceptance)?,
             "profiles" => {
@@ -64,11 +65,11 @@ fn flag(key: &str, field: &Field) -> Result<Option<String>, String> {
     Ok(Some(word))
 }
 
-fn values(field: &Field) -> Result<Vec<Values>, String> {
+fn values(field: &Field) -> Result<Vec<Entry>, String> {
     let Some(charts) = field.value.as_map() else {
         let files = field.each(Field::existing_path)?;
         return Ok((!files.is_empty())
-            .then_some(Values { chart: None, files })
+            .then_some(Entry { chart: None, files })
             .into_iter()
             .collect());
     };
@@ -79,7 +80,7 @@ fn values(field: &Field) -> Result<Vec<Values>, String> {
         if !chart::is_chart(&chart) {
             return Err(files.error(&format!("{} is not a Helm chart", name(&chart))));
         }
-        all.push(Values { chart: Some(chart), files: files.each(Field::existing_path)? });
+        all.push(Entry { chart: Some(chart), files: files.each(Field::existing_path)? });
     }
     Ok(all)
 }
