@@ -137,3 +137,31 @@ fn the_changed_line_is_in_the_values_or_the_overlay() {
         ("apply-refused", "web/kustomization.yaml", 3)
     );
 }
+
+#[test]
+fn an_immutable_selector_stays_beside_the_new_labels() {
+    let found = finding(STURDY, &STURDY.replace("app: web", "role: web"), "apply-refused");
+    assert_eq!(found.line, 8);
+    let steps = followed(STURDY, &found);
+    assert!(steps[0].contains(SELECTOR) && steps[1].contains("selector: {role: web}"));
+}
+
+#[test]
+fn references_follow_a_renamed_config_map() {
+    let old = spoiled(&[(PRE_STOP, "        envFrom: [{configMapRef: {name: modes}}]\n")])
+        + "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: modes}\ndata: {a: b}\n";
+    let new = old.replace("metadata: {name: modes}", "metadata: {name: flags}");
+    let found = finding(&old, &new, "breaks-later");
+    assert_eq!(found.line, 39);
+    assert_eq!(texts(&found), [old.replace("modes", "flags")]);
+}
+
+#[test]
+fn a_default_in_a_dump_is_no_removed_field() {
+    let old = spoiled(&[
+        ("{name: web}", "{name: web, resourceVersion: '1'}"),
+        ("periodSeconds: 2", "periodSeconds: 2\n          failureThreshold: 3"),
+    ]);
+    let new = spoiled(&[("acme/web:1", "busybox\n        command: ['false']")]);
+    assert_eq!(finding(&old, &new, "rollout-stuck").line, 16);
+}

@@ -3,6 +3,7 @@
 use crate::cause::Cause;
 use crate::input::{Input, Item};
 use crate::subject::Subject;
+use crate::transition::carried::last_applied;
 use crate::transition::diff::{Diff, FieldDiff, ObjectDiff, id};
 use crate::transition::references::{self, keys};
 use orrery_api::{Path, Value};
@@ -81,9 +82,17 @@ fn patterns(cause: Cause) -> &'static [&'static str] {
             ".accessModes",
             ".roleRef",
         ],
-        Cause::RolloutStuck | Cause::BreaksLater | Cause::ChangeFails | Cause::NeverUp => {
-            POD_FAULTS
-        }
+        Cause::RolloutStuck | Cause::BreaksLater | Cause::NeverUp => POD_FAULTS,
+        Cause::ChangeFails => &[
+            "Service.spec",
+            "Ingress",
+            "Route",
+            "ConfigMap.data",
+            ".args",
+            ".ports",
+            ".env",
+            ".image",
+        ],
         Cause::NearMiss => &["Missing"],
         Cause::JobStuck => &["Missing", "Job.spec", "Job ", "ConfigMap.data", "Secret."],
         Cause::ReplacedAtOnce => &["trategy"],
@@ -134,6 +143,10 @@ impl Clues<'_> {
                 value_at(old.written(from.place), &it.old_path.0)
                     != value_at(new.written(to.place), &it.new_path.0)
             });
+            // A dump has defaults and live fields, which an apply leaves alone.
+            let stated = last_applied(old.written(from.place));
+            let written = written
+                .filter(|it| !it.new.is_null() || !value_at(&stated, &it.old_path.0).is_null());
             all.extend(written.map(|it| (object, Some(it))));
         }
         let ranked = all.into_iter().rev().filter_map(|it| Some((self.fit(it, new)?, it)));
