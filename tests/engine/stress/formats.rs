@@ -50,6 +50,31 @@ fn findings_come_first_with_their_lines_and_one_explanation() {
 }
 
 #[test]
+fn each_format_has_the_steps_of_a_change_and_its_rollback() {
+    let new = STURDY.replace("8080", "9090");
+    let dir = directory("change-text", &[("old.yaml", STURDY), ("new.yaml", &new)]);
+    for (format, step) in
+        [("text", "Step 1"), ("markdown", "Step 1"), ("sarif", "Step 1"), ("json", "\"files\"")]
+    {
+        let args = format!("new.yaml --from old.yaml --only crash --seeds 1 -o {format}");
+        let (_, output) = check(&dir, &args, "");
+        for expected in ["port-moved:default/web", "A rollback", "9090", step] {
+            assert!(output.contains(expected), "{expected}: {output}");
+        }
+        assert!(!output.contains("No change was tested"), "{output}");
+    }
+}
+
+#[test]
+fn the_report_in_the_manual_is_real() {
+    let args = "examples/fragile.yaml --only rolling-update --seeds 5";
+    let checkout = orrery_testkit::checkout();
+    let (_, output) = check(&checkout, args, "");
+    let page = fs::read_to_string(checkout.join("docs/stress-test.md")).unwrap();
+    assert!(page.contains(&format!("$ orrery check {args}\n{output}```")), "{output}");
+}
+
+#[test]
 fn source_lines_show_no_value_of_a_variable() {
     let env = "        env: [{name: LOGIN, value: swordfish}]\n        image:";
     let manifest = spoiled(&[(PRE_STOP, ""), ("        image:", env)]);

@@ -17,6 +17,7 @@ crate::texts! {
     NOTHING_RAN = "no workload was run", "실행한 워크로드 없음";
     NO_CHANGE = "No change was tested. To test one, add `--from OLD` or `--since GIT_REF`.",
         "변경은 테스트하지 않았습니다. 테스트하려면 `--from OLD`나 `--since GIT_REF`를 추가하세요.";
+    row_not_tested(disruption: &str) = "{disruption} was not tested.", "{disruption}{은} 테스트하지 않았습니다.";
     scope(runs: &str, workloads: &str) =
         "Orrery simulated {runs} of {workloads}, and assumed how your app behaves.",
         "앱의 동작을 가정하고 {workloads}를 총 {runs} 시뮬레이션했습니다.";

@@ -62,16 +62,21 @@ pub(super) fn change(report: &Report, lang: Lang) -> Vec<String> {
 
 /// Words rows, with one sentence for all workloads that have the same result.
 fn results(report: &Report, rows: &[&Row], lang: Lang) -> Vec<String> {
+    let result = |row: &Row| {
+        let remark = row.remark.trim_end_matches('.');
+        let title = title(lang, row.disruption);
+        match row.state {
+            _ if remark.is_empty() => format!("{title}: {}.", row.verdict),
+            RowState::Tested => format!("{remark}."),
+            _ => say(lang, output::row_not_tested(title)) + &format!(" {remark}."),
+        }
+    };
+    let results: Vec<String> = rows.iter().map(|it| result(it)).collect();
     let mut sentences = Vec::new();
-    for row in rows {
-        let same = rows.iter().filter(|it| {
-            it.disruption == row.disruption && it.verdict == row.verdict && it.remark == row.remark
-        });
-        let names: Vec<&str> = same.map(|it| report.workloads[it.workload].as_str()).collect();
-        let names = texts::some_of(&names, NAMES_MAX);
-        let result = format!("{}. {}", row.verdict, row.remark);
-        let result = result.trim_end_matches(['.', ' ']);
-        push_new(&mut sentences, format!("{} ({names}): {result}.", title(lang, row.disruption)));
+    for result in &results {
+        let same = rows.iter().zip(&results).filter(|(_, it)| *it == result);
+        let names: Vec<&str> = same.map(|(it, _)| report.workloads[it.workload].as_str()).collect();
+        push_new(&mut sentences, format!("{}: {result}", texts::some_of(&names, NAMES_MAX)));
     }
     sentences
 }

@@ -1,4 +1,4 @@
-//! A report as plain text, in 80 columns: the verdict, the findings, and then the runs.
+//! A report as plain text: the verdict, the findings, and then the runs.
 
 use super::parts::{Part, Parts};
 use super::summary::{self, List};
@@ -67,7 +67,7 @@ pub fn styled_text(report: &Report, lang: Lang, watch: Watch<'_>, style: TextSty
     let mut page = Page::default();
     page.line(&summary::verdict(report, lang));
     not_tested(&mut page, report, lang);
-    summary::change(report, lang).iter().for_each(|it| page.wrap("", it));
+    summary::change(report, lang).iter().for_each(|it| page.line(&it.replace('`', "")));
     let warning = severity(Severity::Warning, lang) + ": ";
     report.unused_acceptances.iter().for_each(|it| page.wrap(&warning, it));
     findings(&mut page, report, lang, watch, style);
