@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use orrery_api::{Collection, Object, Resource};
-use orrery_cluster::steady::Failure;
+use orrery_cluster::steady::{Backend, Failure};
 use orrery_cluster::{Cluster, Limit, Session, StepSize};
 use orrery_sim::{Duration, Time};
 
@@ -79,6 +79,18 @@ pub fn approach_failure(session: &mut Session, number: u64) -> bool {
         })
 }
 
+/// Returns a backend with the port to which the rules send its requests now. Until a Service's
+/// `targetPort` moves, the pod answers on the old one.
+fn as_routed(cluster: &Cluster, failure: &Failure, backend: &Backend) -> Backend {
+    let hop = failure.root_span();
+    let rules = cluster.rules_in_force(hop.node).filter(|_| hop.uses_rules);
+    let endpoints = rules
+        .zip(hop.service.as_ref())
+        .map(|(rules, service)| rules.endpoints_of(service, hop.port, None));
+    let routed = endpoints.into_iter().flatten().find(|(ip, _)| *ip == backend.ip);
+    Backend { port: routed.map_or(backend.port, |(_, port)| port), ..backend.clone() }
+}
+
 impl Sample {
     fn of(cluster: &Cluster, failure: &Failure) -> Self {
         let (plan, backend) = (&failure.plan, failure.backend.as_ref());
@@ -90,7 +102,8 @@ impl Sample {
         };
         Self {
             at: cluster.now(),
-            is_serving: backend.map(|it| cluster.is_serving(it, plan, hop.node)),
+            is_serving: backend
+                .map(|it| cluster.is_serving(&as_routed(cluster, failure, it), plan, hop.node)),
             is_endpoint: hop.service.as_ref().is_some_and(|it| has(cluster.ready_endpoints(it))),
             is_in_rules: hop.service.as_ref().and_then(in_rules).map(has),
             is_deleted: pod.is_some_and(|pod| pod.meta().is_deleting()),

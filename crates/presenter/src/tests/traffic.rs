@@ -170,6 +170,18 @@ fn every_cause_has_its_sentence_in_both_languages() {
 }
 
 #[test]
+fn a_pod_serves_until_the_target_port_moves() {
+    let target = |port: u16| {
+        let patch = format!(r#"{{"spec":{{"ports":[{{"port":80,"targetPort":{port}}}]}}}}"#);
+        format!("$ kubectl patch service web -p '{patch}'\nwait 5s\n")
+    };
+    let mut page = open(&manifest("", PROBE), "", &(target(9090) + &target(8080)));
+    let failure = page.show_failure(1);
+    let [from, to] = failure.diagram.as_ref().unwrap().gap.unwrap();
+    assert!((4000..6500).contains(&(to - from)), "{failure:#?}");
+}
+
+#[test]
 fn a_stale_rule_is_drawn_on_one_clock_and_a_sleep_fixes_it() {
     let text = manifest("", PROBE);
     let mut page = open(&text, "", RESTART);
