@@ -40,7 +40,7 @@ test("apply, move the port, test the change, watch it fail, and take the advice"
     await see(page, ".app .users__count--failed b", /^[1-9]/);
     await see(page, ".page__right", "9090");
 
-    await press(page, "Show the report");
+    await press(page, /^Report$/);
     await press(page, "Start with step 1");
     await see(page, ".header", "3 workers");
     await see(page, "#step-guide:focus", "Step 1 of 2");

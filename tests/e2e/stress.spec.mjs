@@ -47,7 +47,8 @@ test("paste, test, open the worst run, apply the fix, and test again", () =>
     await see(page, "#dialog-title", "Stress test: 1 finding");
     await see(page, ".results__row--on", "Down until rolled back in 2 of 2 runs");
     await see(page, ".finding__head", "Warning");
-    await see(page, ".finding__after", "No failure in 2 runs");
+    await see(page, ".finding__before", /Failed requests: [1-9]/);
+    await see(page, ".finding__after", "Failed requests: 0");
     assert.equal(await page.locator(".terminal__line, .pod__face").count(), 0, "the cluster is untouched");
     await assertAccessible(page);
 
@@ -55,9 +56,9 @@ test("paste, test, open the worst run, apply the fix, and test again", () =>
     await see(page, ".page__right", "HTTP 500");
     await see(page, ".run-bar", "Broken release · shop · seed");
     await see(page, ".header", "6 workers");
-    assert.equal(await page.locator(".file-bar__name").innerText(), "deployment.yaml");
 
-    await page.locator("#stress-test").click();
+    await press(page, /^Report$/);
+    assert.equal(await page.locator(".file-bar__name").innerText(), "deployment.yaml");
     await press(page, "Apply to my file");
     await see(page, ".cm-content", "httpGet");
     await see(page, ".stress__status", "have changed");

@@ -18,7 +18,7 @@ use crate::widgets::{IconButton, diff};
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Lang, Texts, stress as texts};
 use orrery_view::editor::Caret;
-use orrery_view::stress::{Disruption, Finding, Proposal, Row, RunId};
+use orrery_view::stress::{Disruption, Finding, Proposal, Row};
 
 #[component]
 pub(super) fn Details(selection: Selection) -> impl IntoView {
@@ -105,7 +105,7 @@ fn explanation(finding: Finding, row: Option<Row>) -> AnyView {
     let pending = move || (!is_accepted && !page.stress.progress.get().is_finished).then(reason);
     let assumed = row.as_ref().and_then(|_| fact(texts::ASSUMED, &drawn));
     let rest = match proposal {
-        Some(proposal) => change(&proposal, row, finding.worst),
+        Some(proposal) => change(&proposal, row),
         None => view! {
             {row.map(verdict)}
             <p>{if advice.is_empty() { pending.into_any() } else { prose(&advice) }}</p>
@@ -134,9 +134,8 @@ fn verdict(row: Row) -> AnyView {
     .into_any()
 }
 
-fn change(proposal: &Proposal, before: Option<Row>, worst: RunId) -> AnyView {
-    let is_worst = before.as_ref().is_some_and(|it| it.disruption == worst.disruption);
-    let runs = before.and_then(|it| comparison(proposal, it, is_worst));
+fn change(proposal: &Proposal, before: Option<Row>) -> AnyView {
+    let runs = before.and_then(|it| comparison(proposal, it));
     let edits =
         if proposal.steps.is_empty() { diff(&proposal.diff) } else { steps::list(&proposal.steps) };
     view! {
@@ -154,15 +153,13 @@ fn change(proposal: &Proposal, before: Option<Row>, worst: RunId) -> AnyView {
     .into_any()
 }
 
-fn comparison(proposal: &Proposal, before: Row, is_worst: bool) -> Option<AnyView> {
+fn comparison(proposal: &Proposal, before: Row) -> Option<AnyView> {
     let page = page();
     let disruption = before.disruption;
     let after =
         proposal.rows.iter().find(|it| it.disruption == disruption && !it.runs.is_empty())?;
-    let [old, new] = match is_worst && !proposal.before.is_empty() {
-        true => [proposal.before.clone(), proposal.after.clone()],
-        false => [&before, after].map(|it| labels::failing_runs(&it.runs).text(page.lang.get())),
-    };
+    let [old, new] =
+        labels::in_one_unit([&before.runs, &after.runs]).map(|it| it.text(page.lang.get()));
     let both = view! {
         <h4>{move || page.lang.get().stress_same_seeds(disruption)}</h4>
         <p class="finding__before"><span class="stress__note">{word(labels::WITHOUT_PROPOSAL)}</span> " " {old}</p>

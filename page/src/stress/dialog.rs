@@ -27,7 +27,7 @@ pub(super) const FORM: &str = "stress-assumptions";
 /// The width that the rows and the details need side by side.
 const WIDTH_MIN: f64 = 980.0;
 
-/// Returns whether the form has other assumptions than a report, whose disruptions the engine chose.
+/// Returns whether the form differs from the options of a report. The engine adds disruptions.
 fn has_other_options(page: Page, report: &Report) -> bool {
     let mut options = page.stress.options.get();
     options.disruptions.clone_from(&report.options.disruptions);

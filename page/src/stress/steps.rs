@@ -1,11 +1,11 @@
-//! Advice in steps: their list in a finding, and the guide below the editor that leads through them.
+//! Advice in steps: their list in a finding, and their guide below the editor.
 //!
 //! Invariant: the guide only writes files. The user applies each step.
 
 use leptos::prelude::*;
 
 use super::input::as_edited;
-use super::watch::own_applied;
+use super::watch::{self, own_applied};
 use super::{edits, translations, word};
 use crate::derived::memo;
 use crate::dom;
@@ -79,9 +79,9 @@ pub(super) fn begin(page: Page, name: &str) {
     let mut own = page.stress.input.get_untracked().files;
     own.retain(|file| first.files.iter().any(|it| it.name == file.name));
     page.dialog.set(None);
-    page.panel.set(LayoutPanel::Editor);
     enter(page, Plan { steps, at: 0, own });
-    page.workspace.get_untracked().into_iter().for_each(|it| it.leave_run());
+    watch::leave(page);
+    page.show_left(LayoutPanel::Editor);
 }
 
 /// The steps of a proposal, each with its changed lines.

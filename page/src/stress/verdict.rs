@@ -80,10 +80,12 @@ fn without_findings(report: &Report) -> Texts {
 }
 
 fn summarize(report: &Report, lang: Lang) -> Option<Summary> {
-    if !report.progress.has_rows {
+    let worst = report.findings.first().filter(|it| !it.is_accepted);
+    // A failure of the change itself is known long before the other rows.
+    let has_rows = report.progress.has_rows;
+    if !has_rows && !worst?.worst.disruption.is_of_change() {
         return None;
     }
-    let worst = report.findings.first().filter(|it| !it.is_accepted);
     let worst_row =
         worst.and_then(|it| report.row_of(it.worst)).filter(|it| it.findings.first() == Some(&0));
     let headline = match (worst, worst_row) {
@@ -105,7 +107,9 @@ fn summarize(report: &Report, lang: Lang) -> Option<Summary> {
         None if has_runs && remarks.is_empty() && report.not_tested.is_empty() => "clean",
         None => Severity::Info.name(),
     };
-    remarks.push(report.change.as_ref().map_or(&report.summary, |it| &it.summary).clone());
+    if has_rows {
+        remarks.push(report.change.as_ref().map_or(&report.summary, |it| &it.summary).clone());
+    }
     Some(Summary { tone, headline, remarks })
 }
 

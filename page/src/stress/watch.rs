@@ -5,8 +5,8 @@ use leptos::prelude::*;
 use super::{LANGUAGES, runner, word};
 use crate::page::{Centre, Dialog, Page, page};
 use crate::panel::prose;
-use crate::text::t;
-use crate::widgets::Button;
+use crate::text::label;
+use crate::widgets::IconButton;
 use crate::{dom, url};
 use orrery_i18n::stress::actions as labels;
 use orrery_i18n::{Lang, stress as texts};
@@ -20,6 +20,8 @@ pub(super) struct Watched {
     disruption: Disruption,
     /// The files that are applied to the cluster that it replaced.
     applied: Vec<Source>,
+    /// The view in which that cluster was shown.
+    centre: Centre,
 }
 
 /// Returns whether the page shows a run.
@@ -41,7 +43,12 @@ pub(super) fn open_run(page: Page, run: RunId) {
     let Some(workload) = results.reports[0].workloads.get(run.workload) else { return };
     let name = texts::disruption(run.disruption)[0];
     let title = |lang: Lang| labels::run_title(name[lang as usize], workload, run.seed).text(lang);
+    let centre = match untrack(|| is_watching(page)) {
+        true => page.stress.watched.with_untracked(|it| it.centre),
+        false => page.centre.get_untracked(),
+    };
     page.stress.watched.set(Watched {
+        centre,
         title: LANGUAGES.map(title),
         disruption: run.disruption,
         applied: untrack(|| own_applied(page)),
@@ -59,8 +66,16 @@ pub(super) fn show(page: Page, script: String) {
     let has = |pane: Pane| !page.embed || Pane::parse(&url::param("view")).contains(&pane);
     let is_map = !has(Pane::App) || needs_nodes && has(Pane::Placement);
     page.dialog.set(None);
-    page.show_view(if is_map { Centre::Placement } else { Centre::App });
-    workspace.open_run(script);
+    page.layout.keeps_left.set(false);
+    workspace.open_run(script, if is_map { Centre::Placement } else { Centre::App });
+}
+
+/// Returns to the user's own cluster, if a run is open.
+pub(super) fn leave(page: Page) {
+    if let Some(workspace) = untrack(|| page.workspace.get().filter(|it| it.shows_run())) {
+        page.centre.set(page.stress.watched.with_untracked(|it| it.centre));
+        workspace.leave_run();
+    }
 }
 
 /// The title of the open run, with the ways back.
@@ -68,18 +83,22 @@ pub(super) fn show(page: Page, script: String) {
 pub fn RunBar() -> impl IntoView {
     let page = page();
     let title = move || page.stress.watched.with(|it| prose(&it.title[page.lang.get() as usize]));
-    let leave = move |_| {
-        page.workspace.get_untracked().into_iter().for_each(|it| it.leave_run());
+    let close = move |_| {
+        leave(page);
         dom::focus("stage");
     };
-    let report = move |_| page.dialog.set(Some(Dialog::Stress));
+    let report = move |_| {
+        // The dialog leaves room for the editor, which App may have displaced.
+        page.layout.keeps_left.set(true);
+        page.dialog.set(Some(Dialog::Stress));
+    };
     view! {
         <div class="run-bar">
             <p role="status">{title}</p>
             <button type="button" id="stress-report" class="button" on:click=report>
                 {word(labels::REPORT)}
             </button>
-            <Button on_click=leave>{t(Lang::back_to_mine)}</Button>
+            <IconButton icon="close" label=label(Lang::back_to_mine) on_click=close/>
         </div>
     }
 }

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 
 use super::persist::{STORAGE_PREFIX, Workspace, new_name, take_last_name, terminal_input};
 use super::session_storage;
-use crate::page::ToastAction;
+use crate::page::{Centre, ToastAction};
 use crate::text::Message;
 use crate::url;
 use orrery_i18n::Lang;
@@ -198,12 +198,15 @@ impl Workspace {
 
     /// Replaces the cluster with a run of the stress test. The user's files stay open, and the way
     /// back leads to the cluster before the first of several runs.
-    pub fn open_run(self, script: String) {
+    pub fn open_run(self, script: String, centre: Centre) {
         let previous = self.leave();
         let own = self.before_run.get_value().filter(|(run, _)| *run == self.name.get_value());
         let own = own.map_or(previous, |(_, document)| document);
         let on_opened = move || {
             self.before_run.set_value(Some((self.name.get_value(), own)));
+            // Set first, the view adds no history entry of its own.
+            self.page.centre.set(centre);
+            self.page.show_view(centre);
             // An embed may lack the pane whose bar leads back.
             if document().query_selector(".centre").ok().flatten().is_none() {
                 let back: ToastAction = (Lang::back_to_mine, Arc::new(move || self.leave_run()));

@@ -55,7 +55,7 @@ export async function runWith(page, seeds, button = "#stress-test") {
   await page.getByRole("spinbutton", { name: /^(Seeds|시드 수)$/ }).fill(String(seeds));
   await page.locator(".assumptions summary").click();
   await page.locator("#stress-run").click();
-  await rows(page, 7);
+  await rows(page, 1);
   await ended(page);
 }
 

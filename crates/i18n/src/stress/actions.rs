@@ -42,10 +42,14 @@ crate::texts! {
     failing_apart(count: usize, total: usize, unavoidable: usize) =
         "Failing runs: {count} of {total}, {unavoidable} of them unavoidable",
         "실행 {total}회 중 {count}회 실패, 그중 {unavoidable}회는 불가피";
+    failed(count: u64) = "Failed requests: {count}", "실패한 요청 {count}건";
+    failed_apart(avoidable: u64, unavoidable: u64) =
+        "Failed requests: {avoidable} avoidable, {unavoidable} unavoidable",
+        "실패한 요청: 피할 수 있는 것 {avoidable}건, 불가피한 것 {unavoidable}건";
     run_title(disruption: &str, workload: &str, seed: u32) =
         "Test run: {disruption} · `{workload}` · seed {seed}",
         "테스트 실행: {disruption} · `{workload}` · 시드 {seed}";
-    REPORT = "Show the report", "결과 보기";
+    REPORT = "Report", "결과 보기";
 }
 
 // Edits and acceptances.
@@ -86,8 +90,25 @@ crate::texts! {
     ALL_STEPS_APPLIED = "You have applied every step.", "모든 단계를 적용했습니다.";
 }
 
+/// Counts a row before and after a proposal in one unit: in requests, unless they miss a failure.
+pub fn in_one_unit(rows: [&[Run]; 2]) -> [Message; 2] {
+    let all = || rows.into_iter().flatten();
+    let is_missed = |it: &Run| it.mark == Mark::Stuck || it.mark.is_failing() && it.failed == 0;
+    if all().any(is_missed) || all().all(|it| it.failed == 0) {
+        return rows.map(failing_runs);
+    }
+    rows.map(|runs| {
+        let total: u64 = runs.iter().map(|it| it.failed).sum();
+        let unavoidable: u64 = runs.iter().map(|it| it.unavoidable).sum();
+        match all().any(|it| it.unavoidable > 0) {
+            true => failed_apart(total.saturating_sub(unavoidable), unavoidable),
+            false => failed(total),
+        }
+    })
+}
+
 /// Counts the runs that failed, and those of them that no manifest would have saved.
-pub fn failing_runs(runs: &[Run]) -> Message {
+fn failing_runs(runs: &[Run]) -> Message {
     let count = runs.iter().filter(|it| it.mark != Mark::NoFailure).count();
     match runs.iter().filter(|it| it.mark == Mark::Unavoidable).count() {
         0 => failing(count, runs.len()),

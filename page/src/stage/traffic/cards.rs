@@ -50,6 +50,10 @@ pub fn node(page: Page, picture: Picture, name: SmolStr) -> AnyView {
         memo(move || layout.with(|it| it.pods.probe_below(pods.with(Vec::len), it.node.pods)));
     let bars = memo(move || layout.with(|it| it.node.bars));
     let bars = store.workers.cell(&name).map(|cell| view! { <Bars cell=cell rect=bars/> });
+    let zone = store.workers.cell(&name).map(|cell| {
+        let zone = memo(move || cell.with(|it| it.zone.to_string()));
+        view! { <span class="worker__zone" hidden=move || zone.with(String::is_empty)>{zone}</span> }
+    });
     let (selected, label) = (is_selected(page, subject.clone()), name.clone());
     view! {
         <div
@@ -65,6 +69,7 @@ pub fn node(page: Page, picture: Picture, name: SmolStr) -> AnyView {
             {rate(page, picture, name.clone())}
             {parts(picture, name.clone())}
             {bars}
+            {zone}
             <For
                 each=move || pods.get()
                 key=|id| id.clone()
