@@ -44,6 +44,7 @@ test("apply, move the port, test the change, watch it fail, and take the advice"
     await press(page, "Start with step 1");
     await see(page, ".header", "3 workers");
     await see(page, "#step-guide:focus", "Step 1 of 2");
+    await see(page, ".page__right", "Your application");
     await apply(page);
     await see(page, ".step-guide", "Wait for the rollout");
     await see(page, ".step-guide", "Go on once all pods are ready");

@@ -166,6 +166,7 @@ fn comparison(proposal: &Proposal, before: Row) -> Option<AnyView> {
         <Strip id="stress-before".to_owned() row=before/>
         <p class="finding__after"><span class="stress__note">{word(labels::WITH_PROPOSAL)}</span> " " {new}</p>
         {marks(&after.runs)}
+        <p class="stress__note">{prose(&after.remark)}</p>
     };
     Some(both.into_any())
 }

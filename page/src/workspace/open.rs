@@ -14,6 +14,7 @@ use orrery_protocol::host::Notice;
 use orrery_view::document::{NewCluster, OpenError};
 use orrery_view::editor::FileView;
 use orrery_view::overview::CARDS_MAX;
+use orrery_view::subject::Subject;
 use orrery_widgets::intent::Intent;
 
 /// A callback to run once a document has opened.
@@ -47,6 +48,12 @@ impl Workspace {
             let on_opened = self.on_opened.try_update_value(Option::take).flatten();
             if opened.is_loaded {
                 self.before_lesson.set_value(None);
+                // A failed request of the previous cluster does not exist in this one.
+                if matches!(page.selected.get_untracked(), Some(Subject::Failure(..)))
+                    && page.store.inspector.with_untracked(Option::is_none)
+                {
+                    page.selected.set(None);
+                }
                 // Keep whatever the user typed while the document was loading.
                 let is_typed = page.change_count.get_untracked() > 0;
                 page.files.clear(is_typed);

@@ -27,7 +27,7 @@ fn only_what_reached_the_cluster_counts_as_applied() {
     assert_eq!(kubectl(page, "apply", "a.yaml", &service("a", -1)), [first]);
     assert_eq!(kubectl(page, "create", "b.yaml", other), [first, other]);
     assert_eq!(kubectl(page, "apply", "newer.yaml", second), [other, second]);
-    let half_valid = service("b", 81) + &service("c", -1);
+    let half_valid = service("d", 80) + &service("c", -1);
     assert_eq!(kubectl(page, "apply", "b.yaml", &half_valid), [second]);
     assert_eq!(kubectl(page, "apply", "b.yaml", other), [second, other]);
     assert_eq!(kubectl(page, "delete", "b.yaml", other), [second]);
