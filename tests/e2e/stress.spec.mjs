@@ -65,7 +65,7 @@ test("paste, test, open the worst run, apply the fix, and test again", () =>
     await press(page, "Undo");
     await see(page, ".cm-content", "tcpSocket");
     await press(page, "Apply to my file");
-    await press(page, "Test again");
+    await press(page, /^Test again$/);
     await see(page, "#dialog-title", "no findings in these runs");
 
     await page.keyboard.press("Escape");
