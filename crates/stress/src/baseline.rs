@@ -8,7 +8,6 @@ mod difference;
 
 use std::sync::Arc;
 
-use super::StressTest;
 use super::cause::Cause;
 use super::input::{Input, Notes};
 use super::limits::{self, PODS_MAX};
@@ -19,6 +18,7 @@ use super::transition::diff::Diff;
 use super::transition::{Pair, Versions};
 use super::trial::{Executor, Trial};
 use super::words::Error;
+use super::{StressTest, admission};
 use difference::Difference;
 use orrery_i18n::stress::since as texts;
 use orrery_view::stress::{Disruption, Mark, Options};
@@ -180,12 +180,13 @@ impl StressTest {
                     test.names.extend(usual.names);
                     test.notes.extend(usual.notes);
                 }
-                Err(error) => {
-                    test.notes.not_tested_words(error.0.clone());
-                    baseline.refusal = Some(error);
-                }
+                Err(error) => baseline.refusal = Some(error),
             }
+        } else if touched.is_empty() && !baseline.changed.is_empty() {
+            let testbed = Testbed::new(&new, &options, &mut Notes::default())?;
+            baseline.refusal = admission::check(&new, &testbed.boot(1), &mut test.notes).err();
         }
+        baseline.refusal.iter().for_each(|it| test.notes.not_tested_words(it.0.clone()));
         test.options = Arc::new(options);
         test.searches = test.trials.is_empty().then(Vec::new);
         test.baseline = Some(baseline);

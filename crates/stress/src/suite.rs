@@ -138,6 +138,10 @@ impl Suite {
     ) -> Result<Report, Error> {
         let mut joined = Joined::new(lang);
         for mut unit in std::mem::take(&mut self.changed) {
+            if !self.options.workloads.is_empty() && self.names_in(&unit.name).is_empty() {
+                self.tally.iter_mut().for_each(|it| it.has_changes = true);
+                continue;
+            }
             if let Some(mut test) = self.start_change(&mut unit) {
                 play(&mut test);
                 self.tally.iter_mut().for_each(|it| it.add(&test));

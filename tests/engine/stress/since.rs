@@ -103,10 +103,17 @@ fn what_the_change_does_not_touch_is_not_run() {
     let old = format!("{STURDY}---\n{cart}");
     let reordered = compare(&old, &format!("{cart}---\n{STURDY}"), Disruption::Crash, 1);
     assert!(reordered.rows.is_empty());
-    assert_eq!(reordered.change.unwrap().summary, "No object has changed, so nothing was run.");
+    assert_eq!(reordered.change.unwrap().unchanged_units, 1);
     let report = compare(&old, &old.replace("cart:1", "cart:2"), Disruption::Crash, 1);
     assert_eq!(report.workloads, ["cart"]);
     assert_eq!(report.change.unwrap().untouched_workloads, 1);
+}
+
+#[test]
+fn a_refused_object_does_not_pass_because_no_workload_uses_it() {
+    let map = "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: unused}\ndaat: {a: b}\n";
+    let report = compare(STURDY, &format!("{STURDY}{map}"), Disruption::Crash, 1);
+    assert!(report.not_tested.concat().contains("refuses ConfigMap unused"), "{report:?}");
 }
 
 #[test]
@@ -119,6 +126,7 @@ fn from_takes_standard_input_prunes_and_links() {
     assert!(report.contains(run("--page p --link shop:change:1").1.trim()));
     assert!(run("--link shop:crash:1").1.starts_with('#'));
     assert!(check(&dir, "new.yaml --link shop:change:1", "").1.contains("--from or --since"));
+    assert!(check(&dir, "new.yaml --from -", "").1.contains("--from names no manifest"));
     assert!(check(&dir, "- --from -", "").1.contains("standard input"));
 }
 
@@ -145,6 +153,23 @@ fn since_reads_bases_and_values_outside_the_path_and_writes_nothing() {
     assert_eq!(findings(&dir, "chart -f values.txt --since HEAD"), ["single-replica:web"]);
     assert_eq!(fs::read(dir.join(".git/index")).unwrap(), index);
     assert_eq!(fs::read_to_string(dir.join("values.txt")).unwrap(), "replicas: 1\n");
+}
+
+#[test]
+fn one_dump_is_the_old_version_of_each_unit() {
+    let cart = STURDY.replace("web", "cart");
+    let dump = format!("{}---\n{cart}", spoiled(&[TWO]));
+    let dir = directory(
+        "from-dump",
+        &[
+            ("dump.yaml", &dump.replace("\nmetadata: {", "\nmetadata: {uid: a, ")),
+            ("new/web/kustomization.yaml", "resources: [all.yaml]\n"),
+            ("new/web/all.yaml", &spoiled(&[ONE])),
+            ("new/cart/kustomization.yaml", "resources: [all.yaml]\n"),
+            ("new/cart/all.yaml", &cart),
+        ],
+    );
+    assert_eq!(findings(&dir, "new --from dump.yaml"), ["single-replica:web"]);
 }
 
 #[test]
@@ -180,7 +205,7 @@ fn new_gone_and_unrendered_units_are_named() {
     let [cause, effect] = report.at("notTested").items() else { panic!("{}", report.to_json()) };
     assert!(cause.text().starts_with("In the old version: Orrery cannot render"));
     assert!(effect.text().contains("new/mended"));
-    for part in ["does not have new/added,", "no longer has old/gone.", "skipped 1 unit "] {
+    for part in ["does not have new/added,", "no longer has old/gone,", "skipped 1 unit "] {
         assert!(report.at("change").at("summary").text().contains(part), "{part}");
     }
 }

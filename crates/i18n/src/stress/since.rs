@@ -2,8 +2,8 @@
 
 // The line that sums up what does not count.
 crate::texts! {
-    NOTHING_CHANGED = "No object has changed, so nothing was run.",
-        "변경된 오브젝트가 없어 아무것도 실행하지 않았습니다.";
+    NOTHING_CHANGED = "No object that Orrery reads has changed, so nothing was run.",
+        "Orrery가 읽은 오브젝트 중 변경된 것이 없어 아무것도 실행하지 않았습니다.";
     old_findings(count: &str, names: &str) =
         "Orrery does not count {count} that the change makes no worse: {names}.",
         "이번 변경으로 나빠지지 않은 {count}{은} 집계하지 않습니다: {names}.";
@@ -21,12 +21,14 @@ crate::texts! {
         "The old version does not have {names}, so every finding there is new.",
         "이전 버전에 없는 배포 단위의 문제는 모두 새 문제로 집계합니다: {names}.";
     gone_units(names: &str) =
-        "The new version no longer has {names}. Orrery does not test the removal of a whole unit.",
+        "The new version no longer has {names}, and Orrery does not test the removal of a whole unit.",
         "새 버전에서 사라진 배포 단위가 있습니다: {names}. 배포 단위 전체의 삭제는 테스트하지 않습니다.";
 }
 
 // Findings and rows.
 crate::texts! {
+    uncounted_rows(rows: &str) = "Besides those, failures that do not count are in {rows}.",
+        "그 밖에 {rows}에는 집계하지 않는 실패가 있습니다.";
     IS_WORSE = "The old version has this finding too, but the change makes it worse.",
         "이전 버전에도 있던 문제이지만 이번 변경으로 더 심해집니다.";
     no_worse(remark: &str) = "{remark} (no worse than before)", "{remark} (이전보다 나빠지지 않음)";

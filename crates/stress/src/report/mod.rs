@@ -141,19 +141,27 @@ pub(crate) fn assumptions(
 }
 
 fn summary(rows: &[Row], lang: Lang) -> String {
-    let mut counts = [0; 4];
+    let is_of_change = rows.iter().any(|it| it.disruption.is_of_change());
+    let mut counts = [0; 5];
     for row in rows {
         counts[match row.runs.iter().map(|it| it.mark).max() {
             _ if row.state != RowState::Tested => 3,
             _ if !row.findings.is_empty() => 0,
             Some(Mark::NoFailure) => 2,
             Some(Mark::Unavoidable) => 1,
+            _ if is_of_change => 4,
             _ => 0,
         }] += 1;
     }
-    let [found, unavoidable, clean, untested] = counts;
-    let rows = texts::count(lang, rows.len(), texts::rows);
-    say(lang, texts::summary(&rows, found, unavoidable, clean, untested))
+    let [found, unavoidable, clean, untested, uncounted] = counts;
+    let count = |amount: usize| texts::count(lang, amount, texts::rows);
+    let counted =
+        texts::summary(&count(rows.len() - uncounted), found, unavoidable, clean, untested);
+    let mut sentences = vec![say(lang, counted)];
+    sentences.extend(
+        (uncounted > 0).then(|| say(lang, texts::since::uncounted_rows(&count(uncounted)))),
+    );
+    sentences.join(" ")
 }
 
 fn finding(test: &StressTest, workload: usize, cause: Cause, lang: Lang) -> Option<Finding> {

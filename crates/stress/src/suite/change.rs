@@ -97,8 +97,10 @@ impl Suite {
             }
         }
         for (_, unit) in old.units.iter().enumerate().filter(|(at, _)| uses(*at) == 0) {
-            let is_readable = Input::load(unit.sources.clone(), &self.options.namespace).is_ok();
-            if is_readable && !is_unread(unit, old, new) {
+            // A file with an error is a unit of its own, until it is mended.
+            let mut files = new.units.iter().flat_map(|it| &it.sources);
+            let is_mended = files.any(|it| new.below_root(&it.name) == old.below_root(&unit.name));
+            if !is_mended && !is_unread(unit, old, new) {
                 tally.gone_units.push(unit.name.clone());
             }
         }
@@ -118,10 +120,18 @@ impl Suite {
         let mut changed =
             Changed { name: unit.name.clone(), old, new: unit.sources.clone(), is_shared };
         let Some(versions) = self.load_versions(&mut changed) else { return };
+        let touched = versions.touched();
+        // What stays of the old version, such as the rest of a dump, follows the unit's sources.
+        let is_bystander = |at: usize| {
+            let place = versions.new.items[at].place.as_ref();
+            place.is_some_and(|it| it.source >= changed.new.len())
+                && touched.iter().all(|it| it.new != Some(at))
+        };
         for name in Name::of_versions(&versions, &unit.name) {
             let input =
                 if name.find(&versions.new).is_some() { &versions.new } else { &versions.old };
-            if unit.is_companion(&name, input) {
+            if unit.is_companion(&name, input) || name.find(&versions.new).is_some_and(is_bystander)
+            {
                 continue;
             }
             match super::refused::obstacle(input, &name, &unit.refused) {

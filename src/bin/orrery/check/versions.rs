@@ -74,7 +74,14 @@ fn with_old(mut new: Reader<'_>, options: &Options) -> Result<Repository, String
         new.check_helm_flags().or(reader.check_helm_flags())?;
         new.take_fingerprints();
         reader.compare(&mut new, options);
-        old = Some(reader.finish()?);
+        let version = reader.finish()?;
+        // That is what a failed command leaves in a pipe.
+        let is_blank =
+            version.units.iter().flat_map(|it| &it.sources).all(|it| it.text.trim().is_empty());
+        if is_blank && version.unread.is_empty() && version.unchanged == 0 {
+            return Err("--from names no manifest, so there is no change to test".into());
+        }
+        old = Some(version);
     } else {
         new.check_helm_flags()?;
     }
