@@ -169,7 +169,8 @@ fn one_dump_is_the_old_version_of_each_unit() {
             ("new/cart/all.yaml", &cart),
         ],
     );
-    assert_eq!(findings(&dir, "new --from dump.yaml"), ["single-replica:web"]);
+    // The dump does not show who set its replicas, so halving them is not known to be meant.
+    assert_eq!(findings(&dir, "new --from dump.yaml"), ["pods-lost:web", "single-replica:web"]);
 }
 
 #[test]
