@@ -9,6 +9,7 @@ mod unit;
 use crate::change::apply_together;
 use crate::words::{Error, say};
 use crate::{StressTest, Suite};
+use orrery_api::Value;
 use orrery_i18n::stress::fix as texts;
 use orrery_i18n::{Lang, Texts};
 use orrery_view::stress::{Report, Source};
@@ -19,6 +20,9 @@ const ROUNDS_MAX: usize = 10;
 
 /// The number that all names of a file share, or why a source must not be edited.
 pub type FileId = Result<usize, Texts>;
+
+/// Returns the name of a file outside the test that has a budget for a workload of a source.
+type FindBudget<'a> = &'a mut dyn FnMut(&Source, &Value) -> Option<String>;
 
 /// Plays a test to its end.
 type Play<'a> = &'a dyn Fn(&mut StressTest);
@@ -55,6 +59,7 @@ pub fn run(
     suite: Suite,
     lang: Lang,
     identify: &mut dyn FnMut(&Source) -> FileId,
+    find_budget: FindBudget<'_>,
     play: Play<'_>,
 ) -> Result<Fixes, Error> {
     let mut units = Vec::new();
@@ -71,6 +76,7 @@ pub fn run(
     for _ in 0..ROUNDS_MAX {
         let count = fixes.applied.len();
         for at in 0..units.len() {
+            units[at].drop_second_budgets(find_budget);
             if let Some(round) = Round::largest(&units, at, play) {
                 let applied = round.applied.iter().map(|it| &units[at].candidates[*it]);
                 fixes.applied.extend(applied.map(|it| note_of(it, &units[at], lang)));
@@ -83,7 +89,7 @@ pub fn run(
         }
     }
     for open in units.into_iter().flat_map(|it| it.findings) {
-        let text = say(lang, open.obstacle.unwrap_or(reason));
+        let text = say(lang, open.obstacle.unwrap_or_else(|| reason.into()));
         fixes.left.push(Note { file: open.file, finding: open.name, text });
     }
     Ok(fixes)

@@ -256,3 +256,17 @@ fn before_and_after_count_unavoidable_failures_apart() {
         found.before.starts_with("Failed requests in 1 run: ") && !found.before.contains(" 0 ")
     );
 }
+
+#[test]
+fn a_budget_in_an_untested_file_gets_no_second_one() {
+    let text = without_budget(STURDY);
+    let own = document(STURDY, 2).replace("name: web", "name: own");
+    let foreign = own.replace("app: web", "app: cart");
+    for (other, is_added) in [(&*own, false), (&*foreign, true), (STURDY, true)] {
+        let files = [(".git/HEAD", ""), ("app/web.yaml", text), ("other/pdb.yaml", other)];
+        let dir = directory("fix-budget", &files).join("app");
+        let (_, output) = check(&dir, &format!("web.yaml --fix --no-proposals {DRAIN}"), "");
+        assert_eq!(text_of(&dir, "web.yaml") != text, is_added, "{output}");
+        assert_eq!(output.contains("../other/pdb.yaml has a"), !is_added, "{output}");
+    }
+}

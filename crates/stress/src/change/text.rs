@@ -12,7 +12,7 @@ pub(crate) fn apply_together(sources: &mut [Source], changes: &[&Change]) -> Vec
     let mut applied: Vec<usize> = Vec::new();
     // A budget can turn its file into a List, which moves the places of the other changes.
     let (budgets, others): (Vec<usize>, Vec<usize>) =
-        (0..changes.len()).partition(|at| changes[*at].budget.is_some());
+        (0..changes.len()).partition(|at| changes[*at].adds_budget());
     for at in others.into_iter().chain(budgets) {
         let change = changes[at];
         let Some(place) = &change.place else { continue };
@@ -32,6 +32,10 @@ impl Change {
     /// Returns the index of the source that has the object.
     pub(crate) fn source(&self) -> Option<usize> {
         self.place.as_ref().map(|it| it.source)
+    }
+
+    pub(crate) fn adds_budget(&self) -> bool {
+        self.budget.is_some()
     }
 
     fn conflicts_with(&self, other: &Self) -> bool {

@@ -1,6 +1,6 @@
 //! What fixing keeps of a unit's test: its results, and the changes that it may apply.
 
-use super::{Edited, FileId, Play};
+use super::{Edited, FileId, FindBudget, Play};
 use crate::StressTest;
 use crate::cause::Cause;
 use crate::change::Change;
@@ -8,9 +8,10 @@ use crate::input::Input;
 use crate::names::Name;
 use crate::score::Score;
 use crate::search::Search;
-use orrery_i18n::Texts;
+use orrery_api::Value;
 use orrery_i18n::stress::advice::NO_CHANGE;
 use orrery_i18n::stress::fix as texts;
+use orrery_i18n::{Message, Texts};
 use orrery_view::stress::{Options, Source};
 
 /// A finding that is not accepted.
@@ -20,7 +21,7 @@ pub(super) struct OpenFinding {
     pub name: String,
     pub file: String,
     /// Why it has no candidate.
-    pub obstacle: Option<Texts>,
+    pub obstacle: Option<Message>,
 }
 
 /// An automatic change that has helped when it ran alone.
@@ -30,6 +31,7 @@ pub(super) struct Candidate {
     /// The index of the source that it edits.
     pub source: usize,
     pub change: Change,
+    workload: Value,
 }
 
 pub(super) struct TestedUnit {
@@ -68,7 +70,7 @@ impl TestedUnit {
                 cause,
                 name: format!("{}:{}", cause.name(), test.names[workload].stable),
                 file: place.map(|(file, ..)| file).unwrap_or_default(),
-                obstacle: candidate.as_ref().err().copied(),
+                obstacle: candidate.as_ref().err().map(|it| (*it).into()),
             });
             unit.candidates.extend(candidate);
         }
@@ -91,7 +93,26 @@ impl TestedUnit {
         play(test);
         let search = test.searches.as_mut().and_then(Vec::pop).ok_or(texts::NEEDS_KNOWLEDGE)?;
         let change = search.best.ok_or(search.advice)?.change;
-        Ok(Candidate { finding: self.findings.len(), source: self.source_of(&change)?, change })
+        let workload = test.trials[workload].subject.workload().value.clone();
+        Ok(Candidate {
+            finding: self.findings.len(),
+            source: self.source_of(&change)?,
+            change,
+            workload,
+        })
+    }
+
+    /// Drops each new budget for a workload that may have one outside the test.
+    pub(super) fn drop_second_budgets(&mut self, find_budget: FindBudget<'_>) {
+        self.candidates.retain(|it| {
+            if it.change.adds_budget()
+                && let Some(file) = find_budget(&self.sources[it.source], &it.workload)
+            {
+                self.findings[it.finding].obstacle = Some(texts::has_budget(&file));
+                return false;
+            }
+            true
+        });
     }
 
     /// Returns the index of the source that a change edits, if it may be applied.

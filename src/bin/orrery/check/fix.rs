@@ -1,11 +1,13 @@
 //! `--fix` and `--diff`: apply the proposals that need no knowledge of the program to each `file`.
 
+mod budgets;
 mod file;
 
 use std::path::Path;
 
 use super::flags::Flags;
 use super::{NOT_ALL_TESTED, files, play, printable, versions};
+use budgets::Budgets;
 use clap::Args;
 use file::{Original, Update};
 use orrery_i18n::stress::fix as texts;
@@ -61,6 +63,7 @@ fn find(flags: &Flags, options: &Options, helm: &Recipe) -> Result<(Fixes, Vec<U
     let mut options = options.clone();
     // Fixing searches only for the changes that it may apply.
     options.proposes = false;
+    let mut budgets = Budgets::outside(&repository);
     let suite = Suite::new(repository, options).map_err(printable)?;
     let mut originals: Vec<Original> = Vec::new();
     let mut identify = |source: &Source| -> FileId {
@@ -74,7 +77,13 @@ fn find(flags: &Flags, options: &Options, helm: &Recipe) -> Result<(Fixes, Vec<U
             originals.len() - 1
         }))
     };
-    let fixes = fix::run(suite, Lang::En, &mut identify, &|test| play(test, flags.threads()));
+    let fixes = fix::run(
+        suite,
+        Lang::En,
+        &mut identify,
+        &mut |source, workload| budgets.find(source, workload),
+        &|test| play(test, flags.threads()),
+    );
     let fixes = fixes.map_err(printable)?;
     let updates = fixes.edited.iter().map(|it| originals[it.file].update(&it.text));
     let updates = updates.collect::<Result<_, _>>()?;
