@@ -270,3 +270,13 @@ fn a_budget_in_an_untested_file_gets_no_second_one() {
         assert_eq!(output.contains("../other/pdb.yaml has a"), !is_added, "{output}");
     }
 }
+
+#[test]
+fn lines_that_end_in_a_carriage_return_hide_no_document() {
+    for text in [STURDY.to_owned(), format!("---\n{STURDY}")] {
+        let dir = directory("cr-documents", &[("web.yaml", &text.replace('\n', "\r"))]);
+        let (code, output) = check(&dir, &format!(". {UPDATE}"), "");
+        assert!(code == 2 && output.contains("carriage return"), "{output}");
+        assert!(!output.contains("acme"), "{output}");
+    }
+}

@@ -67,6 +67,8 @@ crate::texts! {
 
 // What is wrong with the input.
 crate::texts! {
+    BARE_RETURNS = "Lines of this file end in a carriage return alone, so kubectl does not read all of its documents. Save it with LF or CRLF line ends.",
+        "줄 끝이 CR뿐이어서 kubectl이 이 파일의 문서를 모두 읽지 못합니다. 줄 끝을 LF나 CRLF로 바꿔 저장하세요.";
     UNREADABLE_SECRET = "This document is not valid YAML. Its text is not shown, because it may hold a password. Quote any value that has special characters.",
         "이 문서는 올바른 YAML이 아닙니다. 비밀번호가 있을 수 있어 내용은 표시하지 않습니다. 특수 문자가 있는 값은 따옴표로 감싸세요.";
     misnamed(kind: &str, wanted: &str, found: &str) =

@@ -111,10 +111,6 @@ impl Input {
         namespace: &str,
         placeholders: Placeholders,
     ) -> Result<Self, Error> {
-        let parse = |source: &Source| match read(&source.text) {
-            (documents, None) => Ok(documents),
-            (_, Some(error)) => Err(secrets::syntax_error(source, &error)),
-        };
         let documents = sources.iter().map(parse).collect::<Result<Vec<_>, _>>()?;
         let written = profiles::load(&sources)?;
         let profiles = profiles::without_dependencies(&written)?;
@@ -200,7 +196,7 @@ impl Input {
         if resource == Resource::SECRETS {
             self.hide_lines(&place, &[]);
         }
-        let is_dumped = !meta.at("uid").is_null() || !meta.at("resourceVersion").is_null();
+        let is_dumped = is_dumped(&value);
         self.is_dump |= is_dumped;
         let clients = value.at("webhooks").items().iter().map(|it| it.at("clientConfig"));
         let clients = clients.chain((kind == "APIService").then(|| value.at("spec")));
@@ -351,6 +347,22 @@ impl Input {
         let own = workload.spec().at("replicas");
         autoscalers.next().map_or(own, |it| it.spec().at("minReplicas")).as_int().unwrap_or(1)
     }
+}
+
+/// Reads all documents of a source. Like kubectl, the parser splits them only at line feeds.
+fn parse(source: &Source) -> Result<Vec<Document>, Error> {
+    let text = &source.text;
+    let (documents, error) = read(text);
+    let has_bare_return = text.split('\r').skip(1).any(|it| !it.starts_with('\n'));
+    if has_bare_return && read(&text.replace('\r', "\n")).0.len() > documents.len() {
+        return Err(Error::new(texts::supply::BARE_RETURNS).at(&source.name));
+    }
+    error.map_or(Ok(documents), |it| Err(secrets::syntax_error(source, &it)))
+}
+
+/// Returns whether an object, as it is written, comes from a real cluster.
+pub(crate) fn is_dumped(written: &Value) -> bool {
+    ["uid", "resourceVersion"].iter().any(|it| !written.at("metadata").at(it).is_null())
 }
 
 fn webhook_backend(client: &Value) -> Option<(Key, i64)> {

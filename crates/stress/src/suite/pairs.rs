@@ -32,8 +32,7 @@ impl<'a> Outline<'a> {
                 if WORKLOADS.contains(&kind) {
                     outline.files.insert(version.below_root(&source.name));
                     outline.texts.insert(&source.text);
-                    outline.is_dump |=
-                        !meta.at("uid").is_null() || !meta.at("resourceVersion").is_null();
+                    outline.is_dump |= crate::input::is_dumped(object);
                 } else if !matches!(kind, "Service" | "PersistentVolumeClaim") {
                     continue;
                 }

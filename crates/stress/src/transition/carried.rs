@@ -3,8 +3,8 @@
 //! Invariant: an update changes only what the user has changed, so a stand-in is never refused.
 
 use super::stage::Stage;
-use super::versions::{is_dumped, is_volatile, written};
-use crate::input::{Input, Item, Notes};
+use super::versions::{is_volatile, written};
+use crate::input::{Input, Item, Notes, is_dumped};
 use orrery_api::{Key, Quantity, Resource, Value, volumes};
 use orrery_i18n::stress::transition as texts;
 

@@ -2,9 +2,9 @@
 
 use super::carried::{grows, last_applied};
 use super::judge::Step;
-use super::versions::{is_dumped, written};
+use super::versions::written;
 use crate::driver::Driver;
-use crate::input::Item;
+use crate::input::{Item, is_dumped};
 use orrery_api::{Key, Object, Resource};
 use orrery_i18n::Message;
 use orrery_i18n::stress::transition as texts;

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::diff;
-use crate::input::{Input, Item, Notes, Place, Placeholders};
+use crate::input::{Input, Item, Notes, Place, Placeholders, is_dumped};
 use crate::words::Error;
 use orrery_api::Value;
 use orrery_i18n::stress::transition as texts;
@@ -148,10 +148,6 @@ pub(super) fn next(
 /// Returns an object as its source has it; null if the test has added it.
 pub(super) fn written<'a>(input: &'a Input, item: &Item) -> &'a Value {
     item.place.as_ref().map_or(Value::null(), |it| input.written(it))
-}
-
-pub(super) fn is_dumped(written: &Value) -> bool {
-    ["uid", "resourceVersion"].iter().any(|it| !written.at("metadata").at(it).is_null())
 }
 
 fn mark<'a>(object: &'a Value, key: &str) -> Option<&'a str> {

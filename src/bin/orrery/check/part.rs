@@ -140,7 +140,7 @@ pub(super) fn names_a_kind(text: &str) -> bool {
         let kind = rest.split(|c: char| !c.is_alphanumeric()).find(|it| !it.is_empty());
         kind.is_some_and(|it| it == "List" || WORKLOADS.contains(&it) || is_built_in(it))
     };
-    text.lines().filter_map(|it| it.strip_prefix("kind:")).any(is_kind)
+    text.split(['\n', '\r']).filter_map(|it| it.strip_prefix("kind:")).any(is_kind)
         || text.starts_with("apiVersion: v1\nitems:")
         || text.contains("\"apiVersion\": \"") && text.split("\"kind\":").skip(1).any(is_kind)
 }

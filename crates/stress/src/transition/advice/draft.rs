@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::input::{Input, Item, Place};
+use crate::input::{Input, Item, Place, is_dumped};
 use crate::transition::diff::item_of;
 use orrery_api::{Path, Value};
 use orrery_cluster::portable::stripped;
@@ -27,8 +27,8 @@ impl Edit {
     pub(super) fn keep(old: &Input, item: &Item) -> Option<Self> {
         let place = item.place.as_ref()?;
         let written = old.written(place);
-        let is_dumped = !written.at("metadata").at("uid").is_null();
-        let object = if is_dumped { stripped(item.resource, written) } else { written.clone() };
+        let object =
+            if is_dumped(written) { stripped(item.resource, written) } else { written.clone() };
         Some(Self::Add { file: old.sources[place.source].name.clone(), object })
     }
 }
