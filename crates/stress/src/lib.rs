@@ -198,9 +198,19 @@ impl StressTest {
             && self.trials.iter().all(Trial::is_finished)
             && self.baseline.iter().all(Baseline::is_finished)
         {
+            self.note_diversions();
             self.searches = Some(self.plan_searches());
         }
         self.progress()
+    }
+
+    /// Notes the seeds whose requests could not take the users' way.
+    fn note_diversions(&mut self) {
+        for (trial, name) in self.trials.iter().zip(&self.names) {
+            for (_, seed, _) in trial.outcomes().filter(|(.., it)| it.is_diverted) {
+                self.notes.leave_out(texts::entry::diverted(&name.shown, seed));
+            }
+        }
     }
 
     /// Returns a search for each finding that gets one, the most severe first, as in the report.

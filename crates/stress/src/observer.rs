@@ -348,6 +348,7 @@ impl<'a> Observer<'a> {
             run: Run::new(mark, self.failed.len() as u64, ending.longest_outage),
             incidents: std::mem::take(&mut self.incidents),
             is_recovered,
+            is_diverted: false,
             stuck_job: None,
             remark: Words::default(),
             stays_down: self.is_down(),

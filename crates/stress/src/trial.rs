@@ -116,7 +116,8 @@ impl Trial {
             return None;
         }
         let start = self.starts[at].get_or_init(|| subject.start(seed));
-        Some(run::play(subject, start, disruption, seed)?.0)
+        let (outcome, _) = run::play(subject, start, disruption, seed)?;
+        Some(Outcome { is_diverted: start.is_diverted, ..outcome })
     }
 
     /// Plays a run again, and returns its cluster too.

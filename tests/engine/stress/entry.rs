@@ -162,3 +162,15 @@ fn a_database_that_is_kept_elsewhere_fails_no_caller() {
         assert!(found.findings.is_empty() && found.not_tested.is_empty(), "{rest} {found:#?}");
     }
 }
+
+#[test]
+fn a_seed_whose_way_fails_at_rest_is_named() {
+    let ingress = INGRESS.replace("{}", "{nginx.ingress.kubernetes.io/proxy-read-timeout: '1'}");
+    let mut options = options(&[Crash], 6);
+    options.proposes = false;
+    options.rate = 1;
+    options.request.min = std::time::Duration::from_millis(900);
+    options.request.max = std::time::Duration::from_secs(5);
+    let notes = play(&format!("{STURDY}{ingress}"), options).report(Lang::En).not_covered;
+    assert!(notes.iter().any(|it| it.starts_with("With seed 6, requests went")), "{notes:#?}");
+}

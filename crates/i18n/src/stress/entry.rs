@@ -4,6 +4,9 @@ crate::texts! {
     enters(workload: &str, way: &str) =
         "With seeds 2, 6, 10 and so on, requests reach `{workload}` through {way}.",
         "시드 2, 6, 10 등에서 `{workload}`에 보내는 요청의 경로: {way}.";
+    diverted(workload: &str, seed: u32) =
+        "With seed {seed}, requests went straight to the Service of `{workload}`, because those through its controller or callers failed before any disruption.",
+        "시드 {seed}에서는 컨트롤러나 호출자를 거친 요청이 장애 없이도 실패해 `{workload}`의 서비스에 요청을 직접 보냈습니다.";
     DIRECT_SEEDS = "The other seeds call each Service directly, so that no retry on the way hides a failure.",
         "중간 경로의 재시도가 실패를 가리지 않도록 나머지 시드에서는 서비스를 직접 호출합니다.";
     controller(name: &str) =

@@ -27,6 +27,8 @@ pub(crate) struct Outcome {
     pub run: Run,
     pub incidents: Vec<Incident>,
     pub is_recovered: bool,
+    /// Whether its requests have called the Service in place of the users' way.
+    pub is_diverted: bool,
     /// The first Job that did not complete, as an index among the input's items.
     pub stuck_job: Option<usize>,
     /// Whether an outage lasted to the end of the run.
@@ -55,6 +57,7 @@ impl Outcome {
             run: Run::new(Mark::NeverUp, 0, Duration::ZERO),
             incidents: vec![Incident::new(cause, evidence)],
             is_recovered: false,
+            is_diverted: false,
             stuck_job: None,
             remark: Words::default(),
             stays_down: true,

@@ -139,10 +139,11 @@ impl Subject {
     }
 
     /// Returns the start of a seed whose requests take the users' way; `None` for any other seed.
-    pub(super) fn enter(&self, idle: &Start, seed: u32) -> Option<Start> {
+    pub(super) fn enter(&self, idle: &mut Start, seed: u32) -> Option<Start> {
         let entry = self.entry.as_ref().filter(|_| seed % SEED_PERIOD == MILD_SEED)?;
         let mut start = idle.clone();
-        matches!(self.send_through(&mut start, entry), Ok(None)).then_some(start)
+        idle.is_diverted = !matches!(self.send_through(&mut start, entry), Ok(None));
+        (!idle.is_diverted).then_some(start)
     }
 
     /// Creates what is on the way and starts the traffic. Returns the first request that fails.

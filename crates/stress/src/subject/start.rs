@@ -37,6 +37,8 @@ pub(crate) struct Start {
     pub trouble: Option<Trouble>,
     /// Whether rollouts leave its pods in several nodes and zones, once a run has found out.
     pub stays_spread: OnceLock<bool>,
+    /// Whether its requests call the Service because the users' way has failed at rest.
+    pub is_diverted: bool,
     /// The kinds and names of the placeholders.
     pub placeholders: Vec<String>,
     /// The arguments of `traffic start` that say where the requests go.
@@ -77,7 +79,7 @@ impl Subject {
         }
         let mut start = self.deploy(seed);
         if let Some(target) = self.target.as_ref().filter(|_| start.trouble.is_none()) {
-            if let Some(entered) = self.enter(&start, seed) {
+            if let Some(entered) = self.enter(&mut start, seed) {
                 return entered;
             }
             start.trouble = match self.send(&mut start, target) {
@@ -110,6 +112,7 @@ impl Subject {
             trouble,
             stays_spread: OnceLock::new(),
             placeholders: installed.unwrap_or_default(),
+            is_diverted: false,
             target: None,
         }
     }

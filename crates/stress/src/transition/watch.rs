@@ -268,6 +268,7 @@ impl<'a> Watch<'a> {
             opening: shown.map_or((self.began, None), |it| it.opening),
             incidents: self.sightings.into_iter().map(|it| it.incident).collect(),
             is_recovered: end == End::Complete,
+            is_diverted: false,
             stuck_job: None,
             stays_down: is_failing && outage >= KNOWN_STALL,
             unavoidable: Duration::ZERO,
