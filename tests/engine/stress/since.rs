@@ -212,6 +212,17 @@ fn new_gone_and_unrendered_units_are_named() {
 }
 
 #[test]
+fn a_changed_file_of_no_unit_is_named() {
+    let claim = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: files}}";
+    let files = [("dev/web.yaml", STURDY), ("prod/web.yaml", STURDY), ("disks/a.yaml", claim)];
+    let dir = committed("stray", &files);
+    fs::remove_file(dir.join("disks/a.yaml")).unwrap();
+    let (_, report) = quick(&dir, ". --since HEAD");
+    let summary = report.at("change").at("summary").text();
+    assert!(summary.starts_with("Nothing ran for the change to disks/a.yaml,"), "{summary}");
+}
+
+#[test]
 fn a_commit_that_git_cannot_give_is_explained() {
     let dir = committed("refs", &[("web.yaml", STURDY)]);
     for reference in ["mian", "--all", "HEAD:web.yaml"] {

@@ -243,3 +243,40 @@ fn a_dump_keeps_its_live_replicas_and_the_objects_of_others() {
     let released = dump(&live, "annotations: {meta.helm.sh/release-name: web}, ");
     assert_eq!(causes(&change(&released, &new)), ["data-lost"]);
 }
+
+#[test]
+fn the_pods_below_a_partition_are_replaced_too() {
+    let partition = format!("{REPLICAS}  updateStrategy: {{rollingUpdate: {{partition: 1}}}}\n");
+    let old = spoiled(&[
+        ("Deployment", "StatefulSet"),
+        (REPLICAS, &partition),
+        (PRE_STOP, "        envFrom: [{configMapRef: {name: modes}}]\n"),
+    ]) + "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: modes}, data: {a: b}}";
+    assert_eq!(causes(&edit(&old, &[("modes", "flags")])), ["breaks-later"]);
+}
+
+#[test]
+fn a_key_leaves_a_secret_only_if_it_was_written_as_data() {
+    let env = "        env: [{name: A, valueFrom: {secretKeyRef: {name: keys, key: mode}}}]\n";
+    let old = spoiled(&[(PRE_STOP, env), ("replicas: 3", "replicas: 1")])
+        + "---\n{apiVersion: v1, kind: Secret, metadata: {name: keys}, data: {mode: YQ==}}";
+    let renamed = [("{mode:", "{other:")];
+    let report = edit(&old, &renamed);
+    assert_eq!(causes(&report), ["breaks-later"]);
+    assert_eq!(report.findings[0].changed, "The change removes `data.mode` from Secret keys.");
+    let report = edit(&old.replace(" data:", " stringData:"), &renamed);
+    assert_eq!(causes(&report), NONE);
+    assert!(report.not_covered.iter().any(|it| it.contains("`stringData` stays")));
+}
+
+#[test]
+fn a_risky_change_without_a_workload_is_not_tested() {
+    let service = STURDY.split("---\n").nth(1).unwrap();
+    let old = format!("{service}{CLAIM}");
+    let labelled = old.replace("name: web", "name: web, labels: {a: b}");
+    assert_eq!(causes(&change(&old, &labelled)), NONE);
+    for new in [service, &old.replace("8080", "9090"), &old.replace("slow", "fast")] {
+        let report = play_change(file(&old), file(new), true).report(Lang::En);
+        assert!(report.not_tested.concat().contains("has no running workload"), "{new}");
+    }
+}

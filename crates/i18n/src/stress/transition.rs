@@ -19,8 +19,8 @@ crate::texts! {
         "이 변경은 `{workload}` 워크로드의 이름이나 위치를 바꾸거나 워크로드를 없앱니다. 서로 다른 워크로드 사이에는 롤링 업데이트가 없어 기존 파드가 한꺼번에 빠집니다.";
     ADDRESS_REMOVED = "Callers use an address that does not exist", "호출하는 쪽이 없는 주소를 사용함";
     address_removed(workload: &str) =
-        "A route or a running pod calls `{workload}` by a Service or a port that does not exist after the change. A pod keeps the address that it started with.",
-        "라우트나 실행 중인 파드가 변경 후에는 없는 서비스 또는 포트로 `{workload}` 워크로드를 호출합니다. 파드는 시작할 때 읽은 주소를 계속 사용합니다.";
+        "A route or a client calls `{workload}` by a Service or a port that does not exist after the change. A pod keeps the address that it started with.",
+        "라우트나 클라이언트가 변경 후에는 없는 서비스 또는 포트로 `{workload}` 워크로드를 호출합니다. 파드는 시작할 때 읽은 주소를 계속 사용합니다.";
     PODS_LOST = "Most pods stop at once", "파드 대부분이 한꺼번에 중지됨";
     pods_lost(workload: &str) =
         "The change leaves `{workload}` with far fewer ready pods than it had. Any pods that remain get the whole load.",
@@ -92,6 +92,12 @@ crate::texts! {
     not_started(workload: &str) =
         "The change of `{workload}` is not tested, because Orrery cannot start one of its versions.",
         "Orrery가 `{workload}`의 두 버전 중 하나를 시작할 수 없어 변경을 테스트하지 못했습니다.";
+    unreached(object: &str) =
+        "The change to {object} is not tested, because its unit has no running workload. Check it together with the workloads that it affects.",
+        "{object}: 배포 단위에 실행 중인 워크로드가 없어 변경을 테스트하지 못했습니다. 영향을 받는 워크로드와 함께 검사하세요.";
+    keeps_keys(objects: &str) =
+        "{objects}: a key that is removed from `stringData` stays in the cluster after an apply. It is missing only once the Secret is created anew.",
+        "{objects}: `stringData`에서 뺀 키는 적용 후에도 클러스터에 남습니다. 시크릿을 새로 만들 때에야 사라집니다.";
     of_argo(workload: &str) =
         "The change of `{workload}` is not tested, because Argo Rollouts releases it.",
         "`{workload}` 워크로드는 Argo Rollouts가 릴리스하므로 변경을 테스트하지 않았습니다.";

@@ -19,8 +19,8 @@ pub(crate) struct Tally {
     old: Vec<String>,
     fixed: Vec<String>,
     untouched_workloads: u32,
-    /// The changed objects of the units in which nothing ran.
-    idle_objects: Vec<String>,
+    /// The changed objects of the units in which nothing ran, and such files and new units.
+    pub idle_objects: Vec<String>,
     pub has_changes: bool,
 }
 

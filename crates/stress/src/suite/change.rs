@@ -64,6 +64,11 @@ impl Suite {
     pub(super) fn add_versions(&mut self, old: &Repository, new: &Repository) {
         let mut tally = Tally::default();
         tally.unchanged_units = new.unchanged;
+        for version in [new, old] {
+            for file in &version.changed_strays {
+                push_new(&mut tally.idle_objects, version.below_root(file).to_owned());
+            }
+        }
         for reason in old.unread.iter().filter(|it| !new.unread.contains(it)) {
             self.note_old_error(&both(reason.clone()));
         }
@@ -84,8 +89,13 @@ impl Suite {
                 self.not_tested.push(both(texts::old_unreadable(&unit.name)));
             } else if own.is_empty() {
                 let count = self.names.len();
+                let errors = self.not_tested.len();
                 self.add(unit.clone());
-                tally.new_units.extend((self.names.len() > count).then(|| unit.name.clone()));
+                if self.names.len() > count {
+                    tally.new_units.push(unit.name.clone());
+                } else if self.not_tested.len() == errors {
+                    tally.idle_objects.push(unit.name.clone());
+                }
                 tally.has_changes = true;
             } else if newly_refused(unit, &before).is_some()
                 || is_plain && own.iter().any(|at| is_unread(&old.units[*at], old, new))

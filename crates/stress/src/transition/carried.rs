@@ -28,6 +28,10 @@ pub(super) fn carry(stages: &mut [Stage], notes: &mut Notes) {
             if before != after && may_differ_in_upgrade(input, new) {
                 notes.name(texts::volatile, new.kind(), new.name());
             }
+            let mut plain = before.at("stringData").as_map().into_iter().flat_map(|it| it.iter());
+            if plain.any(|(key, _)| new.entries().all(|it| it.0 != key.as_str())) {
+                notes.name(texts::keeps_keys, new.kind(), new.name());
+            }
             match new.resource {
                 Resource::NAMESPACES => {}
                 _ if old.place.is_none() || new.place.is_none() => new.value = old.value.clone(),

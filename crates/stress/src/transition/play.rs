@@ -283,7 +283,7 @@ impl Transition {
         }
     }
 
-    /// Deletes half of the pods and replaces the caller's, and runs the CronJobs that are affected.
+    /// Replaces the pods, at most half at a time, and the caller's. Runs the affected CronJobs.
     fn restart(&self, changed: &Changed) -> Option<(Outcome, Driver)> {
         let Changed { stage, draw, .. } = *changed;
         let subject = self.last().subject.as_ref().filter(|_| changed.is_complete)?;
@@ -297,11 +297,16 @@ impl Transition {
         }
         let workload = subject.workload();
         let pods = Census::take(&watch.driver, &subject.input, workload, None).pods;
-        let half = pods.iter().rev().take((pods.len() / 2).max(1));
-        let names = half.map(|it| word(it.name())).collect::<Vec<_>>().join(" ");
-        let namespace = namespace_flag(workload.namespace());
-        watch.driver.run(format!("kubectl delete pod {names}{namespace} --wait=false")).ok()?;
-        let end = watch.settle();
+        let flags = namespace_flag(workload.namespace()) + " --wait=false --ignore-not-found";
+        let mut end = End::Complete;
+        for batch in pods.rchunks((pods.len() / 2).max(1)) {
+            let names = batch.iter().map(|it| word(it.name())).collect::<Vec<_>>().join(" ");
+            watch.driver.run(format!("kubectl delete pod {names}{flags}")).ok()?;
+            end = watch.settle();
+            if end != End::Complete {
+                break;
+            }
+        }
         let diagnosis = stuck(&watch, end);
         diagnosis.iter().for_each(|it| watch.add(Cause::BreaksLater, it.clone()));
         let whole = self.step(0, stage);

@@ -60,7 +60,29 @@ impl Versions {
         merged
     }
 
+    /// Notes the changes that can stop requests or lose data, if no old workload can show that.
+    fn note_unreached(&self, notes: &mut Notes) {
+        let has_workload = |input: &Input| input.items.iter().any(Item::is_workload);
+        if has_workload(&self.old) {
+            return;
+        }
+        for object in diff::Diff::of(&self.old, &self.new).objects {
+            let [_, kind, _, name] = diff::id(object.value());
+            let old = object.old.map(|it| self.old.written(it.place).at("spec"));
+            let new = object.new.map(|it| self.new.written(it.place).at("spec"));
+            let can_harm = match kind {
+                "Service" | "PersistentVolumeClaim" | "Namespace" => old.is_some(),
+                "NetworkPolicy" => !has_workload(&self.new),
+                _ => false,
+            };
+            if can_harm && old != new {
+                notes.not_tested(texts::unreached(&format!("{kind} {name}")));
+            }
+        }
+    }
+
     pub(super) fn write_notes(&self, notes: &mut Notes) {
+        self.note_unreached(notes);
         if self.old.items.iter().any(|it| is_dumped(written(&self.old, it))) {
             notes.add(texts::DUMP_PRUNING);
             for new in self.new.items.iter().filter(|it| it.is_workload()) {

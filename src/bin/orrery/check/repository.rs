@@ -171,6 +171,7 @@ impl<'a> Reader<'a> {
     /// Reads and renders what was found, and groups it.
     pub(super) fn finish(mut self) -> Result<Repository, String> {
         let mut unread_paths = Vec::new();
+        let mut changed_strays = Vec::new();
         for found in std::mem::take(&mut self.found) {
             let key = self.key(&found);
             if self.others.contains(&key) {
@@ -184,12 +185,15 @@ impl<'a> Reader<'a> {
                 self.unchanged += self.unread.drain(before..).count() as u32;
             } else if self.unread.len() > before {
                 unread_paths.push(name(&found.path));
+            } else {
+                changed_strays.push(name(&found.path));
             }
         }
         if self.parts.iter().any(|it| it.kinds.contains("Node")) {
             self.flags.check_against_nodes()?;
         }
         let (units, unrelated) = units::group(self.parts);
+        changed_strays.retain(|it| unrelated.contains(it));
         self.skipped.insert(Skip::Unrelated, unrelated);
         self.skipped.retain(|_, paths| !paths.is_empty());
         self.notes.extend(self.skipped.iter().map(|(why, paths)| why.note(paths)));
@@ -198,6 +202,7 @@ impl<'a> Reader<'a> {
             units,
             unread: self.unread,
             unread_paths,
+            changed_strays,
             skipped: self.notes,
             excluded_paths: self.excluded_paths,
             unchanged: self.unchanged,

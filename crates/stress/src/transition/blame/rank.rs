@@ -57,9 +57,15 @@ fn patterns(cause: Cause) -> &'static [&'static str] {
             &["Service.spec.selector", ".template.metadata.labels"]
         }
         Cause::WorkloadReplaced => &["-Deployment", "-StatefulSet", "-DaemonSet", "-Namespace"],
-        Cause::AddressRemoved | Cause::BrokenRoute | Cause::WrongAddress => {
-            &["-Service ", "Service.spec.ports", ".backend", "-Ingress", "Ingress.spec", "Route"]
-        }
+        Cause::AddressRemoved | Cause::BrokenRoute | Cause::WrongAddress => &[
+            "-Service ",
+            "Service.spec.ports",
+            "Service.spec.type",
+            ".backend",
+            "-Ingress",
+            "Ingress.spec",
+            "Route",
+        ],
         Cause::PolicyBlocks => &["NetworkPolicy", ".template.metadata.labels", ".ports"],
         Cause::PodsLost | Cause::SingleReplica | Cause::ReplicasReset | Cause::NoMajority => {
             &["eplicas", "HorizontalPodAutoscaler"]
@@ -235,8 +241,11 @@ impl Clues<'_> {
         let is_quoted = |it: &str| {
             it != self.subject.workload().name() && self.evidence.contains(&format!("\"{it}\""))
         };
+        let key = name.split_once(".data.").or(name.split_once(".stringData."));
+        let is_missing_key = field.new.is_null() && key.is_some_and(|it| self.mentions(it.1));
         patterns(self.cause) == POD_FAULTS
-            && (strings.any(is_quoted)
+            && (is_missing_key
+                || strings.any(is_quoted)
                 || TOPICS
                     .iter()
                     .any(|[word, part]| self.evidence.contains(word) && name.contains(part)))
