@@ -88,7 +88,7 @@ wrong-file-a 1 drain single-replica";
 
 /// Each of these has two versions. The rows of the change run besides the named disruptions.
 const CHANGES: &str = "\
-broken-config-a 1 crash breaks-later never-up
+broken-config-a 1 crash breaks-later
 data-lost-a 1 crash data-lost
 fine-hashed-config 2 all
 fine-image 2 all
@@ -98,10 +98,10 @@ immutable-field-a 1 crash apply-refused
 immutable-selector-a 1 crash apply-refused
 policy-added-a 1 crash policy-blocks
 port-a 1 crash port-moved
-pruned-but-used-a 1 crash breaks-later near-miss
+pruned-but-used-a 1 crash breaks-later
 renamed-workload-a 1 crash workload-replaced
 replicas-removed-a 1 crash pods-lost
-service-moved-a 1 crash address-removed broken-route
+service-moved-a 1 crash address-removed
 service-selector-a 1 crash selector-changed";
 
 /// The only case of which a part cannot be tested.

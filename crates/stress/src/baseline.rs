@@ -247,9 +247,31 @@ impl StressTest {
 
     /// Returns whether a finding is new or worse, and not already one of the transition.
     pub(crate) fn counts(&self, trial: usize, cause: Cause) -> bool {
-        let first = self.first_trial(trial);
         matches!(self.standing(trial, cause), Standing::New | Standing::Worse)
-            && (first == trial || !self.trials[first].causes().contains(&cause))
+            && self.in_transition(trial, cause).is_none()
+    }
+
+    /// Returns the cause under which the transition reports a finding of the new version.
+    pub(crate) fn in_transition(&self, trial: usize, cause: Cause) -> Option<Cause> {
+        let first = Some(self.first_trial(trial)).filter(|it| *it != trial)?;
+        let found = self.trials[first].causes();
+        if found.contains(&cause) {
+            return Some(cause);
+        }
+        let own = &self.trials[trial];
+        let is_down = !own.subject.can_work();
+        let effects: &[Cause] = match cause {
+            _ if own.subject.fault_at_rest(cause).is_some_and(|it| it.count > 1) => &[],
+            Cause::NeverUp | Cause::NearMiss if is_down => {
+                &[Cause::BreaksLater, Cause::RolloutStuck]
+            }
+            Cause::NeverServes if is_down => &[Cause::PortMoved, Cause::ChangeFails],
+            Cause::BrokenRoute => &[Cause::AddressRemoved],
+            _ => &[],
+        };
+        found.into_iter().filter(|it| effects.contains(it)).find(|it| {
+            self.trials[first].severity(*it) >= own.severity(cause) && !self.is_accepted(first, *it)
+        })
     }
 
     /// Returns the first trial of the same workload.

@@ -4,7 +4,7 @@ use super::{PRE_STOP, STURDY, causes, options, play, report, spoiled};
 use orrery::stress::Disruption::{Crash, Drain, RollingUpdate, ZoneLoss};
 use orrery::stress::{Disruption, Lang, Mark, Report, RunId, Severity};
 
-const INGRESS: &str = "---
+pub(super) const INGRESS: &str = "---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata: {name: shop, annotations: {}}

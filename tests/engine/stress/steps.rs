@@ -1,5 +1,7 @@
 //! The changed line that a finding names, and the steps that make a change safe.
 
+use super::entry::INGRESS;
+use super::transition::{CALLER, CLAIM, MOVED, VOLUME};
 use super::*;
 use orrery::stress::{Finding, render_chart, render_kustomization};
 
@@ -164,4 +166,79 @@ fn a_default_in_a_dump_is_no_removed_field() {
     ]);
     let new = spoiled(&[("acme/web:1", "busybox\n        command: ['false']")]);
     assert_eq!(finding(&old, &new, "rollout-stuck").line, 16);
+}
+
+/// Returns a caller whose pods are replaced when its address changes.
+fn caller(address: &str) -> String {
+    let env = format!("env: [{{name: WEB_URL, value: 'http://{address}'}}]");
+    CALLER.replace("envFrom: [{configMapRef: {name: urls}}]", &env)
+}
+
+#[test]
+fn a_service_and_its_port_stay_until_the_caller_has_moved() {
+    let old = STURDY.to_owned() + &caller("web:80");
+    for (edit, address, kept) in [
+        (MOVED, "api:80", "kind: Service\nmetadata:\n  name: web\n"),
+        (("{port: 80,", "{port: 81,"), "web:81", "name: port-80\n"),
+    ] {
+        let new = spoiled(&[edit]) + &caller(address);
+        let found = finding(&old, &new, "address-removed");
+        let [first, last] = texts(&found)[..] else { panic!("{found:#?}") };
+        assert!(first.contains(kept), "{first}");
+        assert_eq!(last, new);
+    }
+}
+
+#[test]
+fn a_route_follows_its_renamed_service() {
+    let [old, new] = [STURDY.to_owned(), spoiled(&[MOVED])].map(|it| it + INGRESS);
+    let found = finding(&old, &new, "address-removed");
+    assert!(texts(&found).last().unwrap().contains("{service: {name: api,"));
+}
+
+#[test]
+fn a_policy_admits_both_ports_while_the_pods_are_replaced() {
+    let policy = "---\napiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: web}
+spec: {podSelector: {matchLabels: {app: web}}, ingress: [{ports: [{port: 8080}]}]}\n";
+    let named = [("{containerPort", "{name: app, containerPort"), ("tPort: 8080", "tPort: app")];
+    let old = spoiled(&named) + policy + CALLER;
+    let new = old.replace("8080", "9090");
+    let both = new.replace("[{port: 9090}]", "[{port: 9090}, {port: 8080}]");
+    assert_eq!(texts(&finding(&old, &new, "policy-blocks")), [&both, &new]);
+}
+
+#[test]
+fn a_renamed_claim_gets_its_name_back() {
+    let old = spoiled(&[(CONTAINERS, &format!("{VOLUME}{CONTAINERS}"))]) + CLAIM;
+    let found = finding(&old, &old.replace("files}", "uploads}"), "data-lost");
+    assert_eq!(found.line, 39);
+    assert_eq!(texts(&found), [&old]);
+}
+
+#[test]
+fn steps_that_leave_data_behind_are_not_proposed() {
+    let claims = "  replicas: 2\n  volumeClaimTemplates: [{metadata: {name: data}, spec:
+    {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]\n";
+    let old = spoiled(&[("Deployment", "StatefulSet"), (REPLICAS, claims)]);
+    let report = change(plain(&old), plain(&old.replacen("name: web", "name: db", 1)), true);
+    assert_eq!(causes(&report), ["workload-replaced", "data-lost"]);
+    assert!(report.findings.iter().all(|it| it.proposal.is_none()));
+}
+
+#[test]
+fn a_slip_is_one_finding_with_its_correction() {
+    let old = spoiled(&[(PRE_STOP, "        envFrom: [{configMapRef: {name: modes}}]\n")])
+        + "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: modes}\ndata: {a: b}\n";
+    for (right, wrong, cause) in
+        [("modes", "mode", "rollout-stuck"), ("tPort: 8080", "tPort: 8008", "port-moved")]
+    {
+        let new = plain(&old.replacen(right, wrong, 1));
+        let options = options(&[Disruption::Crash], 1);
+        let mut test = StressTest::of_change(plain(&old), new, options).unwrap();
+        test.finish();
+        let report = test.report(Lang::En);
+        assert_eq!(causes(&report), [cause]);
+        assert_eq!(report.rows.last().unwrap().findings, [0]);
+        assert_eq!(texts(&report.findings[0]), [&old]);
+    }
 }

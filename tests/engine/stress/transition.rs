@@ -9,8 +9,9 @@ use orrery_testkit::seeds;
 const IMAGE: (&str, &str) = ("acme/web:1", "acme/web:2");
 const RENAMED: (&str, &str) =
     ("Deployment\nmetadata: {name: web", "Deployment\nmetadata: {name: api");
-const MOVED: (&str, &str) = ("Service\nmetadata: {name: web", "Service\nmetadata: {name: api");
-const CALLER: &str = "---
+pub(super) const MOVED: (&str, &str) =
+    ("Service\nmetadata: {name: web", "Service\nmetadata: {name: api");
+pub(super) const CALLER: &str = "---
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: front}
@@ -25,7 +26,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata: {name: urls}
 data: {WEB_URL: 'http://web:80'}\n";
-const CLAIM: &str = "---
+pub(super) const CLAIM: &str = "---
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: files}
@@ -33,7 +34,8 @@ spec:
   accessModes: [ReadWriteMany]
   storageClassName: slow
   resources: {requests: {storage: 1Gi}}\n";
-const VOLUME: &str = "      volumes: [{name: files, persistentVolumeClaim: {claimName: files}}]\n";
+pub(super) const VOLUME: &str =
+    "      volumes: [{name: files, persistentVolumeClaim: {claimName: files}}]\n";
 const JOB: &str = "---
 apiVersion: batch/v1
 kind: Job

@@ -27,6 +27,9 @@ crate::texts! {
     target_name(service: &str, name: &str) = "Set `targetPort: {name}` in Service `{service}`, so that each pod gets requests on its own port.",
         "`{service}` 서비스를 `targetPort: {name}`{으로} 고쳐, 파드마다 자신의 포트로 요청을 받게 합니다.";
     admit_name(policy: &str, name: &str) = "Allow the port `{name}` in NetworkPolicy `{policy}`.", "`{policy}` NetworkPolicy에서 `{name}` 포트를 허용합니다.";
+    admit_old_ports(policy: &str) = "Allow both the old and the new ports in NetworkPolicy `{policy}`.", "`{policy}` NetworkPolicy에서 기존 포트와 새 포트를 모두 허용합니다.";
+    drop_old_ports(policy: &str) = "Remove the old ports from NetworkPolicy `{policy}`.", "`{policy}` NetworkPolicy에서 기존 포트를 제거합니다.";
+    correct(field: &str) = "Correct `{field}`.", "`{field}` 값을 바로잡습니다.";
     keep_port(port: &str, service: &str) = "Keep port {port} in Service `{service}`.", "`{service}` 서비스에 {port}번 포트를 남겨 둡니다.";
     remove_port(port: &str, service: &str) = "Remove port {port} from Service `{service}`.", "`{service}` 서비스에서 {port}번 포트를 제거합니다.";
     keep_own_selector(workload: &str) = "Keep the old selector of {workload}, which is immutable, and its labels on the pods.",

@@ -85,6 +85,8 @@ impl<'a> Parts<'a> {
         let Some(row) = self.row(finding) else { return };
         let mut text = format!("{}: {}.", title(self.lang, row.disruption), row.verdict);
         let causes = row.findings.iter().filter_map(|at| self.report.findings.get(*at));
+        // A lost claim need not fail any request.
+        let causes = causes.filter(|it| it.cause != Cause::DataLost.name());
         let causes: Vec<&str> =
             causes.map(|it| it.cause.as_str()).filter(|it| *it != finding.cause).collect();
         if !causes.is_empty() {

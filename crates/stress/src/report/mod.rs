@@ -30,7 +30,8 @@ pub(crate) fn build(test: &StressTest, lang: Lang) -> Report {
             let (mut row, own) = row::build(trial, workload, *disruption, lang);
             let trials = [at, test.first_trial(at)];
             let number = |own: &Cause| {
-                causes.iter().position(|(of, cause)| cause == own && trials.contains(of))
+                let own = test.in_transition(at, *own).unwrap_or(*own);
+                causes.iter().position(|(of, cause)| *cause == own && trials.contains(of))
             };
             row.findings = own.iter().filter_map(number).collect();
             if own.iter().all(|cause| test.is_accepted(at, *cause)) && !own.is_empty() {

@@ -2,7 +2,7 @@
 //! that fit it, `plan` orders them into releases, and `draft` writes their manifests.
 //!
 //! Invariant: a plan is proposed only if every seed has reached its last release without the
-//! finding, and without any that the change itself does not have.
+//! finding, without a loss of data, and without any finding that the change itself does not have.
 
 mod draft;
 mod labels;
@@ -41,7 +41,10 @@ impl Transition {
         let Versions { old, new } = &self.versions;
         let from = &old.items[self.pair.old?];
         let to = &new.items[self.pair.new?];
-        plan::all(Situation { old, new, from, to, members: &self.stages[0].objects }, [old, new])
+        let situation = Situation { old, new, from, to, members: &self.stages[0].objects };
+        let mut plans = plan::all(situation, [old, new]).unwrap_or_default();
+        plans.extend(plan::corrected(new, self.last().subject.as_ref()?.faults_at_rest()));
+        Some(plans)
     }
 }
 
@@ -96,8 +99,10 @@ impl Rehearsal {
         let ways = |trial: &Trial| trial.transition.as_ref().map(|it| it.ways.len());
         // Pods are replaced only after a change that is complete.
         let is_complete = self.trial.row(Disruption::Restart).is_some_and(|it| it.is_ok());
-        let is_known =
-            |it: Cause| it != cause && self.trial.runs_with(it) <= original.runs_with(it);
+        let is_known = |it: Cause| {
+            ![cause, Cause::DataLost].contains(&it)
+                && self.trial.runs_with(it) <= original.runs_with(it)
+        };
         is_complete
             && ways(&self.trial) >= ways(original)
             && self.trial.causes().into_iter().all(is_known)

@@ -1,6 +1,7 @@
 //! The fields that name an object, and the object that takes the place of a removed one.
 
 use super::diff::{self, id, item_of};
+use super::versions::written;
 use crate::input::{Input, Item, Place};
 use orrery_api::{Path, Step, Value};
 
@@ -58,7 +59,11 @@ pub(super) fn to<'a>(version: &'a Input, target: &Value) -> Vec<Reference<'a>> {
 /// Returns the only added object that has the kind and the content of a removed one.
 pub(super) fn successor<'a>(old: &Input, new: &'a Input, removed: &Item) -> Option<&'a Item> {
     let mut alike = new.all_of(removed.resource).filter(|added| {
-        let is_same = |key: &&str| added.value.at(key) == removed.value.at(key);
+        let is_same = |key: &&str| {
+            // The test gives each claim a volume of its own.
+            added.value.at(key) == removed.value.at(key)
+                || written(new, added).at(key) == written(old, removed).at(key)
+        };
         added.place.is_some()
             && old.item(added.resource, &added.key()).is_none_or(|it| it.place.is_none())
             && ["spec", "data", "stringData", "binaryData"].iter().all(is_same)

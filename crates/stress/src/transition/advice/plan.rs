@@ -3,8 +3,10 @@
 use std::sync::Arc;
 
 use super::draft::{Edit, edited};
+use crate::cause::Cause;
 use crate::input::{Input, Item};
-use orrery_api::Resource;
+use crate::subject::Fault;
+use orrery_api::{Path, Resource};
 use orrery_i18n::stress::steps as texts;
 use orrery_i18n::{Message, Texts};
 
@@ -116,11 +118,31 @@ pub(super) fn all(given: Situation<'_>, [old, new]: [&Arc<Input>; 2]) -> Option<
     if switched.len() > held.len() || !held.is_empty() && !kept.is_empty() {
         plans.push(builder.build(&[], &[&switched, &kept]));
     }
+    let admitted: Vec<Bridge> = situation.admitted_ports().collect();
+    if !admitted.is_empty() {
+        plans.push(builder.build(&[], &[&[&held[..], &kept, &admitted].concat()]));
+    }
     let for_good = situation.still_needed();
     if !for_good.is_empty() {
         plans.push(builder.build(&for_good, &[&held]));
     }
     Some(plans.into_iter().flatten().collect())
+}
+
+/// Returns the plan that corrects the plain slips of the new version, if it has any.
+pub(super) fn corrected(new: &Arc<Input>, faults: &[Fault]) -> Option<Plan> {
+    let measure = |fault: &Fault| {
+        // An address may have a masked password.
+        let value = fault.correction.clone().filter(|_| fault.cause != Cause::WrongAddress)?;
+        let edit = Edit::Set { place: fault.place.clone(), path: Path::parse(&fault.field), value };
+        Some(Measure::new(texts::correct(&fault.field), vec![edit]))
+    };
+    let measures: Vec<Measure> = faults.iter().filter_map(measure).collect();
+    measures.first()?;
+    let version = edited(new, measures.iter().flat_map(|it| &it.edits))?;
+    let mut plan = Plan::default();
+    plan.release(texts::EDIT_NEW, &measures, [new, &version]);
+    Some(plan)
 }
 
 struct Builder<'a> {

@@ -2,7 +2,7 @@
 
 use super::draft::Edit;
 use super::labels::selects;
-use super::plan::{Bridge, Measure, Situation};
+use super::plan::{Bridge, Measure, Situation, written};
 use crate::input::Item;
 use crate::subject::ports::{container_at, target_of};
 use orrery_api::{Resource, Value};
@@ -146,6 +146,29 @@ impl Situation<'_> {
                 all.in_new.push(Measure::new(texts::admit_name(policy.name(), name), edits));
             }
         }
+    }
+
+    /// Keeps the ports that the rules of a NetworkPolicy lose, on which the old pods still listen.
+    pub(super) fn admitted_ports(self) -> impl Iterator<Item = Bridge> {
+        let policies = self.members.iter().filter(|it| it.resource == Resource::NETWORKPOLICIES);
+        policies.filter_map(move |old| {
+            let new = written(self.new, old)?;
+            let mut edits = Vec::new();
+            for direction in ["ingress", "egress"] {
+                let [before, after] = [old, new].map(|it| it.spec().at(direction).items());
+                for (at, (before, after)) in before.iter().zip(after).enumerate() {
+                    let stated = after.at("ports").items();
+                    let lost = before.at("ports").items().iter().filter(|it| !stated.contains(it));
+                    let all: Vec<Value> = stated.iter().chain(lost).cloned().collect();
+                    if !stated.is_empty() && all.len() > stated.len() {
+                        edits.push(Edit::set(new, &format!("spec.{direction}[{at}].ports"), all));
+                    }
+                }
+            }
+            edits.first()?;
+            let measure = Measure::new(texts::admit_old_ports(new.name()), edits);
+            Some(measure.until(texts::drop_old_ports(new.name())))
+        })
     }
 
     /// Keeps the ports that a Service loses, beside its new ones.
