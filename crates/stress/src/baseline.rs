@@ -38,6 +38,8 @@ pub(crate) struct Baseline {
     comparisons: Vec<Comparison>,
     /// The kind and name of each object that differs.
     pub changed: Vec<String>,
+    /// The workloads and the rules of routes that have no successor.
+    pub removed: Vec<String>,
     /// The number of chosen workloads that the change does not touch.
     pub untouched: usize,
     /// Why the new version does not run by itself.
@@ -163,6 +165,9 @@ impl StressTest {
             let name = object.at("metadata").at("name").text();
             baseline.changed.push(format!("{} {name}", object.at("kind").text()));
         }
+        let gone = pairs.iter().filter(|it| it.new.is_none()).filter_map(|it| it.old);
+        baseline.removed.extend(gone.map(|at| old.items[at].label()));
+        baseline.removed.extend(versions.removed_rules());
         let mut touched = Vec::new();
         for name in chosen {
             match name.find(&new).filter(|at| new.items[*at].is_workload()) {
@@ -266,6 +271,7 @@ impl StressTest {
                 &[Cause::BreaksLater, Cause::RolloutStuck]
             }
             Cause::NeverServes if is_down => &[Cause::PortMoved, Cause::ChangeFails],
+            Cause::SelectsNoPod => &[Cause::SelectorChanged],
             Cause::BrokenRoute => &[Cause::AddressRemoved],
             _ => &[],
         };

@@ -71,6 +71,9 @@ fn a_renamed_workload_runs_beside_the_old_one_first() {
     let steps = followed(STURDY, &found);
     assert_eq!(steps[0].matches("kind: Deployment").count(), 2);
     assert_eq!(steps.last(), Some(&&*new));
+    let diff = &found.proposal.as_ref().unwrap().steps[0].files[0].diff;
+    let shown: Vec<&str> = diff.iter().map(|it| it.text.as_str()).collect();
+    assert!(shown.ends_with(&["kind: Deployment", "metadata:", "  name: web", "…"]), "{shown:?}");
 }
 
 #[test]

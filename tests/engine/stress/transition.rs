@@ -167,7 +167,9 @@ fn a_caller_keeps_its_address_until_its_pods_are_replaced() {
 fn a_removal_is_a_finding_only_if_something_uses_the_workload() {
     let old = format!("{STURDY}{CALLER}");
     assert_eq!(causes(&change(&old, CALLER)), ["workload-replaced"]);
-    assert_eq!(causes(&change(&old, STURDY)), NONE);
+    let report = change(&old, STURDY);
+    assert_eq!(causes(&report), NONE);
+    assert_eq!(report.change.unwrap().summary, "The change takes Deployment front out of service.");
     assert_eq!(causes(&change(&old, "")), NONE);
 }
 

@@ -9,6 +9,7 @@ crate::texts! {
         "이번 변경으로 나빠지지 않은 {count}{은} 집계하지 않습니다: {names}.";
     fixed_findings(count: &str, names: &str) =
         "The change fixes {count}: {names}.", "이번 변경으로 {count}{이} 해결됩니다: {names}.";
+    shuts_down(names: &str) = "The change takes {names} out of service.", "이번 변경으로 다음 대상의 운영이 중단됩니다: {names}.";
     skipped(count: &str) = "Orrery skipped {count} that the change does not touch.",
         "이번 변경과 무관한 {count}{은} 건너뛰었습니다.";
     reaches_nothing(objects: &str) =

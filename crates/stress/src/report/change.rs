@@ -18,6 +18,7 @@ pub(crate) struct Tally {
     pub gone_units: Vec<String>,
     old: Vec<String>,
     fixed: Vec<String>,
+    removed: Vec<String>,
     untouched_workloads: u32,
     /// The changed objects of the units in which nothing ran, and such files and new units.
     pub idle_objects: Vec<String>,
@@ -28,6 +29,7 @@ impl Tally {
     pub(crate) fn add(&mut self, test: &StressTest) {
         self.has_changes |= !test.trials.is_empty();
         let Some(baseline) = &test.baseline else { return };
+        baseline.removed.iter().for_each(|it| push_new(&mut self.removed, it.clone()));
         if baseline.changed.is_empty() && test.trials.is_empty() {
             self.unchanged_units += 1;
             return;
@@ -58,6 +60,7 @@ impl Tally {
         };
         list(&self.old, &|names| texts::old_findings(&findings(&self.old), names));
         list(&self.fixed, &|names| texts::fixed_findings(&findings(&self.fixed), names));
+        list(&self.removed, &texts::shuts_down);
         list(&self.new_units, &texts::new_units);
         list(&self.gone_units, &texts::gone_units);
         list(&self.idle_objects, &texts::reaches_nothing);

@@ -11,7 +11,7 @@ use crate::words::say;
 use orrery_diagnosis::shell::{namespace_flag, word};
 use orrery_i18n::stress::{self as report, steps as texts};
 use orrery_i18n::{Lang, Message};
-use orrery_view::stress::{Proposal, ProposalStep, StepFile};
+use orrery_view::stress::{DiffLine, Proposal, ProposalStep, StepFile};
 
 pub(super) fn build(
     original: &Trial,
@@ -89,11 +89,35 @@ fn files(release: &Release, others: [&Input; 2]) -> Vec<StepFile> {
                 name: name.clone(),
                 text: rewrite.edited.clone(),
                 is_rendered: !is_whole,
-                diff: ChangedLines::new(&rewrite, &release.base, &release.version).diff(),
+                diff: abridged(ChangedLines::new(&rewrite, &release.base, &release.version).diff()),
             })
         })
     };
     rewrites(release).filter_map(file).collect()
+}
+
+/// Cuts each object that is kept or removed as a whole down to its kind and name. The user has it
+/// already, and any of its values can be a password.
+fn abridged(diff: Vec<DiffLine>) -> Vec<DiffLine> {
+    let mut lines = Vec::new();
+    for block in diff.chunk_by(|one, next| one.sign == next.sign && next.text != "---") {
+        if block[0].text != "---" || block[0].sign == ' ' {
+            lines.extend_from_slice(block);
+            continue;
+        }
+        let mut field = "";
+        for line in block {
+            if !line.text.starts_with(' ') {
+                field = &line.text;
+            }
+            let is_name = field == "metadata:" && line.text.starts_with("  name");
+            if is_name || ["---", "kind:", "metadata:"].iter().any(|it| line.text.starts_with(it)) {
+                lines.push(line.clone());
+            }
+        }
+        lines.push(filled!(DiffLine { sign: block[0].sign, text: "…".to_owned() }));
+    }
+    lines
 }
 
 fn command(release: &Release) -> Option<String> {

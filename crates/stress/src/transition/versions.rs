@@ -99,12 +99,15 @@ impl Versions {
         if is_chart(&self.new) {
             notes.add(texts::AS_HELM);
         }
+        self.removed_rules().iter().for_each(|it| notes.leave_out(texts::rule_removed(it)));
+    }
+
+    /// Returns the hosts and paths that only the old version routes.
+    pub(crate) fn removed_rules(&self) -> Vec<String> {
         let rules = |input: &Input| -> BTreeSet<String> {
             input.app.routes.iter().flat_map(|it| &it.rules).map(|it| it.label()).collect()
         };
-        for removed in rules(&self.old).difference(&rules(&self.new)) {
-            notes.leave_out(texts::rule_removed(removed));
-        }
+        rules(&self.old).difference(&rules(&self.new)).cloned().collect()
     }
 }
 
