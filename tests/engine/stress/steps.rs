@@ -182,7 +182,7 @@ fn a_service_and_its_port_stay_until_the_caller_has_moved() {
     let old = STURDY.to_owned() + &caller("web:80");
     for (edit, address, kept) in [
         (MOVED, "api:80", "kind: Service\nmetadata:\n  name: web\n"),
-        (("{port: 80,", "{port: 81,"), "web:81", "name: port-80\n"),
+        (("{port: 80,", "{port: 81,"), "web:81", "{name: port-80, port: 80, targetPort: 8080}"),
     ] {
         let new = spoiled(&[edit]) + &caller(address);
         let found = finding(&old, &new, "address-removed");
@@ -214,7 +214,7 @@ spec: {podSelector: {matchLabels: {app: web}}, ingress: [{ports: [{port: 8080}]}
 fn a_renamed_claim_gets_its_name_back() {
     let old = spoiled(&[(CONTAINERS, &format!("{VOLUME}{CONTAINERS}"))]) + CLAIM;
     let found = finding(&old, &old.replace("files}", "uploads}"), "data-lost");
-    assert_eq!(found.line, 39);
+    assert_eq!(found.line, 40);
     assert_eq!(texts(&found), [&old]);
 }
 

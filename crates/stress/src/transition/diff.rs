@@ -68,10 +68,6 @@ impl<'a> Diff<'a> {
         }
         Self { objects: all }
     }
-
-    pub(crate) fn is_empty(&self) -> bool {
-        self.objects.is_empty()
-    }
 }
 
 impl<'a> ObjectDiff<'a> {

@@ -66,17 +66,18 @@ impl Versions {
         if has_workload(&self.old) {
             return;
         }
-        for object in diff::Diff::of(&self.old, &self.new).objects {
-            let [_, kind, _, name] = diff::id(object.value());
-            let old = object.old.map(|it| self.old.written(it.place).at("spec"));
-            let new = object.new.map(|it| self.new.written(it.place).at("spec"));
-            let can_harm = match kind {
+        for item in self.old.items.iter().chain(&self.new.items) {
+            let [old, new] = [&self.old, &self.new].map(|input| {
+                let place = input.item(item.resource, &item.key())?.place.as_ref()?;
+                Some(input.written(place).at("spec"))
+            });
+            let can_harm = match item.kind() {
                 "Service" | "PersistentVolumeClaim" | "Namespace" => old.is_some(),
                 "NetworkPolicy" => !has_workload(&self.new),
                 _ => false,
             };
             if can_harm && old != new {
-                notes.not_tested(texts::unreached(&format!("{kind} {name}")));
+                notes.not_tested(texts::unreached(&item.label()));
             }
         }
     }
