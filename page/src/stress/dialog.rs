@@ -59,6 +59,7 @@ pub fn StressDialog() -> impl IntoView {
         })
     });
     let shown = memo(move || with_report(page, |report| selection.get()?.position(report)));
+    let has_rows = move || with_report(page, |it| Some(it.rows.is_empty())) == Some(false);
     let close = move |()| page.dialog.set(None);
     let is_stale = memo(move || {
         with_report(page, |it| Some(has_other_options(page, it) || !is_unchanged(page)))
@@ -78,7 +79,7 @@ pub fn StressDialog() -> impl IntoView {
                     <Edits/>
                     <Toolbar is_stale=is_stale/>
                     <Assumptions/>
-                    <Show when=move || with_report(page, |it| Some(it.rows.len())).unwrap_or(0) != 0>
+                    <Show when=has_rows>
                         <Rows shown=shown/>
                         <p class="stress__note">{word(texts::CAVEAT)}</p>
                     </Show>

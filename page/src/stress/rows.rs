@@ -89,7 +89,8 @@ fn ResultRow(index: usize, shown: Memo<Option<Position>>) -> impl IntoView {
         };
         let verdict = match row.state {
             RowState::Pending => {
-                let state = if is_in_turn.get() { Lang::stress_running } else { Lang::stress_waiting };
+                let state =
+                    if is_in_turn.get() { Lang::stress_running } else { Lang::stress_waiting };
                 let waits = by_state(state, Lang::stress_not_run);
                 view! { <span class="results__verdict stress__note">{waits}</span> }.into_any()
             }
