@@ -117,6 +117,18 @@ fn a_refused_object_does_not_pass_because_no_workload_uses_it() {
 }
 
 #[test]
+fn a_new_ingress_class_does_not_pass() {
+    let ingress = "---
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: web}
+spec: {ingressClassName: traefik, defaultBackend: {service: {name: web, port: {number: 80}}}}\n";
+    let old = format!("{STURDY}{ingress}");
+    let report = compare(&old, &old.replace("traefik", "alb"), Disruption::Crash, 1);
+    assert!(report.not_tested.concat().contains("class `traefik` to `alb`"), "{report:?}");
+}
+
+#[test]
 fn from_takes_standard_input_prunes_and_links() {
     let dir = directory("from", &[("new.yaml", &spoiled(&[("{name: web}", "{name: shop}")]))]);
     let run = |args: &str| check(&dir, &format!("new.yaml --from - {QUICK} {args}"), STURDY);

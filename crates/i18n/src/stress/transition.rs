@@ -83,6 +83,9 @@ crate::texts! {
     rule_removed(rule: &str) =
         "The change removes the rule for `{rule}`. The test assumes that nobody needs it.",
         "이 변경은 `{rule}` 규칙을 없앱니다. 더는 필요 없는 규칙이라고 가정합니다.";
+    new_class(ingress: &str, from: &str, to: &str) =
+        "{ingress} moves from the class `{from}` to `{to}`, which is not simulated. The old controller drops its rules at once, while DNS may still send users there. Keep an Ingress of each class until DNS has changed.",
+        "{ingress}의 클래스 변경(`{from}` → `{to}`)은 시뮬레이션하지 않습니다. 기존 컨트롤러는 규칙을 바로 지우지만 DNS는 한동안 기존 주소를 가리킬 수 있습니다. DNS가 바뀔 때까지 두 클래스의 Ingress를 함께 두세요.";
     old_is_down(workload: &str) =
         "The old version of `{workload}` does not work in the test, so its change is tested without requests.",
         "테스트에서 `{workload}`의 이전 버전이 동작하지 않아 요청 없이 변경을 테스트합니다.";

@@ -202,3 +202,9 @@ pub(super) fn containers_mut(pod: &mut Value) -> impl Iterator<Item = &mut Value
     });
     lists.flat_map(|(_, list)| list.make_list())
 }
+
+/// Returns the class that an Ingress names, in its field or in the older annotation.
+pub(crate) fn ingress_class(ingress: &Value) -> Option<&str> {
+    let annotation = ingress.at_path(&["metadata", "annotations", "kubernetes.io/ingress.class"]);
+    ingress.at("spec").at("ingressClassName").as_str().or(annotation.as_str())
+}

@@ -47,7 +47,7 @@ use orrery_view::stress::Source;
 pub(crate) use custom::Custom;
 pub(crate) use dangling::Dangling;
 pub(crate) use install::{add_placeholders, make_room};
-pub(crate) use item::{Item, Place};
+pub(crate) use item::{Item, Place, ingress_class};
 pub(crate) use jobs::Job;
 pub(crate) use near_miss::{Host, NearMiss};
 pub(crate) use notes::Notes;

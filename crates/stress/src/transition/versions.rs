@@ -6,9 +6,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::diff;
-use crate::input::{Input, Item, Notes, Place, Placeholders, is_dumped};
+use crate::input::{Input, Item, Notes, Place, Placeholders, ingress_class, is_dumped};
 use crate::words::Error;
-use orrery_api::Value;
+use orrery_api::{Resource, Value};
 use orrery_i18n::stress::transition as texts;
 use orrery_manifest::{read, to_yaml};
 use orrery_view::stress::{Options, Source, Tool};
@@ -82,7 +82,21 @@ impl Versions {
         }
     }
 
+    /// Notes each Ingress that moves to another controller, because the runs have only one.
+    fn note_new_classes(&self, notes: &mut Notes) {
+        for new in self.new.all_of(Resource::INGRESSES) {
+            if let Some(old) = self.old.item(new.resource, &new.key())
+                && let Some(from) = ingress_class(written(&self.old, old))
+                && let Some(to) = ingress_class(written(&self.new, new))
+                && from != to
+            {
+                notes.not_tested(texts::new_class(&new.label(), from, to));
+            }
+        }
+    }
+
     pub(super) fn write_notes(&self, notes: &mut Notes) {
+        self.note_new_classes(notes);
         self.note_unreached(notes);
         if self.old.items.iter().any(|it| is_dumped(written(&self.old, it))) {
             notes.add(texts::DUMP_PRUNING);

@@ -2,6 +2,7 @@
 
 use super::wait_for_pods;
 use crate::driver::Driver;
+use crate::input::ingress_class;
 use crate::input::{Input, Item, Route};
 use crate::subject::ports::Port;
 use crate::subject::{Subject, routes};
@@ -90,9 +91,7 @@ fn annotations(route: &Route) -> impl Iterator<Item = (&str, &Value)> {
 
 /// Returns what shows that an Ingress is meant for another controller than ingress-nginx.
 fn other_ingress_class<'a>(input: &'a Input, route: &'a Route) -> Option<&'a str> {
-    let old = route.value.at_path(&["metadata", "annotations", "kubernetes.io/ingress.class"]);
-    let Some(class) = route.value.at("spec").at("ingressClassName").as_str().or(old.as_str())
-    else {
+    let Some(class) = ingress_class(&route.value) else {
         let mut domains = annotations(route).filter_map(|(key, _)| key.split('/').next());
         return domains.find(|it| it.contains(".ingress.") && !NGINX_PREFIX.starts_with(it));
     };
