@@ -280,9 +280,9 @@ const DIRECTIVES: &str = "\
     expect, file, download, on, terminal, type, interrupt, shell, output, \
     wait, step, back, power, stop, start, cut, \
     isolate, partition, degrade, heal, finish, drill, etcd, timers, etcd-flags, restore, message, \
-    cloud, http, send, hang-up, beat, >, show, goal, until, ask, task, keep, hold, also, wrong, \
-    then, control, text, at, branch, here, context, beat-at, lesson, progress, select, draft, \
-    typing, stash, profile, assumed-calls or outside-users";
+    cloud, http, send, hang-up, beat, >, show, goal, until, ask, task, action, keep, always, \
+    hold, also, wrong, then, control, text, at, branch, here, context, beat-at, lesson, progress, \
+    select, draft, typing, stash, profile, assumed-calls or outside-users";
 
 /// Returns the error for an unknown directive: the nearest name, or else all of them.
 fn unknown_directive(name: Token<'_>) -> ScriptError {

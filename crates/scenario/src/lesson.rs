@@ -60,6 +60,12 @@ impl LessonStep {
         self.task.is_some() || self.question.is_some()
     }
 
+    /// Returns whether this step is a task that counts, unlike an `action`.
+    #[doc(hidden)]
+    pub fn is_graded(&self) -> bool {
+        self.task.as_ref().is_some_and(|task| !task.is_action)
+    }
+
     /// Creates a lesson step with the same heading in both languages.
     pub fn new(heading: &str) -> Self {
         let text = LessonText { heading: heading.to_owned(), ..LessonText::default() };

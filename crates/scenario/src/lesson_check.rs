@@ -124,6 +124,11 @@ fn check_texts(step: &LessonStep, report: &mut LessonReport) {
     if en.hints.len() != ko.hints.len() {
         let (en, ko) = (en.hints.len(), ko.hints.len());
         report.fail(step.line, format!("the task has {en} hints in en and {ko} in ko"));
+    } else if en.hint_checks != ko.hint_checks {
+        report.fail(step.line, "the hints are for other checks in en than in ko".into());
+    }
+    if !en.failures.keys().eq(ko.failures.keys()) {
+        report.fail(step.line, "`### Fails` is for other checks in en than in ko".into());
     }
     let parts = step.words.each_ref().map(|it| [&it.text, &it.exercise.why, &it.exercise.recap]);
     for (at, language) in LANGUAGES.iter().enumerate() {
@@ -191,6 +196,9 @@ fn check_task(
             }
             _ => {}
         }
+    }
+    if task.is_action {
+        return;
     }
     if !task.attempts.iter().any(|it| it.solves && it.actions != solution) {
         report.fail(line, "the task needs an `also` line with a second, different solution".into());

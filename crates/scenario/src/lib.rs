@@ -90,6 +90,10 @@ pub use orrery_bundle::from_markdown;
 pub use parse::lesson_directives::text_warnings;
 pub use question::Question;
 pub use task::{Attempt, Check, CheckResult, Condition, Evaluation, Reading, Task, task_draft};
+#[doc(hidden)]
+pub use task::{FinalResult, Monitor};
+#[doc(hidden)]
+pub use translation::FOUND;
 pub use translation::{ANSWER, ExerciseText};
 
 pub use document::{

@@ -313,10 +313,9 @@ impl Reader {
                 let undone = undone(tokens)?;
                 Action::Stand { branch, moment, undone, record: record(tokens)? }
             }
-            "beat" | "task" | "beat-at" | "told" | "show" | "control" | "text" | "words" => {
-                self.lesson_directive(name, tokens, lines)?
-            }
-            "goal" | "until" | "ask" | "keep" | "hold" | "also" | "wrong" | "then" => {
+            "beat" | "task" | "action" | "beat-at" | "told" | "show" | "control" | "text"
+            | "words" => self.lesson_directive(name, tokens, lines)?,
+            "goal" | "until" | "ask" | "keep" | "always" | "hold" | "also" | "wrong" | "then" => {
                 self.task_directive(name, tokens)?
             }
             "back" if tokens.clone().next().is_some_and(|token| token.text == "to") => {

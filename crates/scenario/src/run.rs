@@ -281,6 +281,13 @@ impl ScriptRunner {
     /// Continues the work in progress for about `events_max` events at most. Returns whether it has
     /// finished.
     pub fn go_on(&mut self, events_max: u64) -> bool {
+        match self.task().is_some_and(crate::Task::is_monitored) {
+            true => self.work_monitored(events_max),
+            false => self.work(events_max),
+        }
+    }
+
+    fn work(&mut self, events_max: u64) -> bool {
         match self.state {
             RunState::Idle => {}
             RunState::WarmingUp(until) => self.warm_up(until, events_max),

@@ -1,17 +1,21 @@
 //! The Markdown text of a lesson in one language.
 //!
 //! `# title` and a summary come first, then one `## heading` with its text for each `beat` or
-//! `task`. A step's text may have the parts `### Ask`, `### Goals`, `### Hint`, `### Why` and
-//! `### Recap`.
+//! `task`. A step's text may have the parts `### Ask`, `### Goals`, `### Hint`, `### Hint N`,
+//! `### Fails N`, `### Why` and `### Recap`.
+
+use std::collections::BTreeMap;
 
 use super::tokens::Token;
 use super::{LessonStep, LessonText, ScriptError};
 use orrery_bundle::{LANGUAGES, escape, prose};
 
 /// The names of a step's parts.
-const PARTS: [&str; 5] = ["Ask", "Goals", "Hint", "Why", "Recap"];
+const PARTS: [&str; 6] = ["Ask", "Goals", "Hint", "Fails", "Why", "Recap"];
 /// The placeholder for the answer that the cluster gave.
 pub const ANSWER: &str = "{answer}";
+/// The placeholder for what a failed check found.
+pub const FOUND: &str = "{found}";
 
 /// The texts of a step's prediction or task in one language.
 ///
@@ -25,6 +29,12 @@ pub struct ExerciseText {
     /// The name of each check.
     pub goals: Vec<String>,
     pub hints: Vec<String>,
+    /// The index of the check that each hint is for, if it is for one.
+    #[doc(hidden)]
+    pub hint_checks: Vec<Option<usize>>,
+    /// Why a check fails, by its index.
+    #[doc(hidden)]
+    pub failures: BTreeMap<usize, String>,
     /// The explanation that follows the answer or the solution.
     pub why: String,
     /// The summary at the end of the lesson.
@@ -140,6 +150,24 @@ impl Translation {
         found
     }
 
+    /// Splits a heading such as `Hint 2` into the part's name and the index of its check.
+    fn part_name<'a>(
+        &self,
+        step: &LessonStep,
+        line: usize,
+        heading: &'a str,
+    ) -> Result<(&'a str, Option<usize>), ScriptError> {
+        let Some((name @ ("Hint" | "Fails"), number)) = heading.split_once(' ') else {
+            return Ok((heading, None));
+        };
+        let Some(task) = &step.task else { return Ok((name, None)) };
+        let checks = task.checks.len();
+        match number.trim().parse::<usize>() {
+            Ok(number) if (1..=checks).contains(&number) => Ok((name, Some(number - 1))),
+            _ => self.error(line, format!("{heading:?}: expected a check from 1 to {checks}")),
+        }
+    }
+
     /// Reads the parts of a step's text, and checks that they fit its question or task.
     fn exercise(
         &self,
@@ -155,7 +183,8 @@ impl Translation {
             let lines: Vec<String> = lines.iter().map(bulleted).collect();
             let text = paragraphs(&lines.iter().map(String::as_str).collect::<Vec<_>>());
             let items = text.lines().filter_map(|line| line.strip_prefix("- "));
-            match *heading {
+            let (name, check) = self.part_name(step, *line, heading)?;
+            match name {
                 "Ask" if step.question.is_some() => {
                     let choice = |item: &str| {
                         let (value, label) = item.strip_prefix('`')?.split_once('`')?;
@@ -170,17 +199,30 @@ impl Translation {
                         (question.collect::<Vec<_>>().join("\n"), choices);
                 }
                 "Goals" if step.task.is_some() => found.goals = items.map(str::to_owned).collect(),
-                "Hint" if step.task.is_some() => found.hints.push(text),
+                "Hint" if step.task.is_some() => {
+                    found.hints.push(text);
+                    found.hint_checks.push(check);
+                }
+                "Fails" if step.task.is_some() => {
+                    let Some(check) = check.filter(|it| !found.failures.contains_key(it)) else {
+                        let message = "each `### Fails` needs its own check, as in `### Fails 1`";
+                        return self.error(*line, message.into());
+                    };
+                    found.failures.insert(check, text.replace('\n', " "));
+                }
                 "Why" if step.question.is_none() && text.contains(ANSWER) => {
                     return self.error(*line, format!("{ANSWER} needs an `ask` line in this beat"));
                 }
                 "Why" => found.why = text,
                 "Recap" => found.recap = text,
                 "Ask" => return self.error(*line, "this beat has no `ask` line".into()),
-                "Goals" | "Hint" => return self.error(*line, "this step is not a `task`".into()),
+                "Goals" | "Hint" | "Fails" => {
+                    return self.error(*line, "this step is not a `task`".into());
+                }
                 other => {
                     let name = Token { line: *line, column: 5, text: other };
-                    let error = name.unknown("a part is Ask, Goals, Hint, Why or Recap", &PARTS);
+                    let error =
+                        name.unknown("a part is Ask, Goals, Hint, Fails, Why or Recap", &PARTS);
                     return Err(ScriptError { file: self.file.clone(), ..error });
                 }
             }
@@ -188,8 +230,7 @@ impl Translation {
         let (named, checks) =
             (found.goals.len(), step.task.as_ref().map_or(0, |it| it.checks.len()));
         if named != checks {
-            let message =
-                format!("`### Goals` names {named} of the task's {checks} goal and keep lines");
+            let message = format!("`### Goals` names {named} of the task's {checks} checks");
             return self.error(section.line, message);
         }
         if step.question.is_some() && found.question.is_empty() {

@@ -155,6 +155,10 @@ impl Goal {
         }
     }
 
+    pub(crate) fn is_of_traffic(&self) -> bool {
+        matches!(self.target, GoalTarget::Traffic(_))
+    }
+
     /// Returns whether the goal is about etcd members. Such goals are cheap to check and may hold
     /// only until the next message.
     pub fn is_of_members(&self) -> bool {

@@ -1,9 +1,10 @@
 //! Goals on Kubernetes objects, selected by kind, namespace, name and field value.
 
-use super::take_is;
+use std::cmp::Ordering;
+
 use crate::ScriptError;
 use crate::tokens::{Token, Tokens};
-use orrery_api::{Object, Resource, Value};
+use orrery_api::{Object, Quantity, Resource, Value};
 use orrery_cluster::Cluster;
 
 /// A filter on objects.
@@ -15,6 +16,8 @@ pub(super) struct ObjectFilter {
     path: (String, String),
     /// A field path and its required value.
     pub field: Option<(String, String)>,
+    /// How the field must compare with that value.
+    ordering: Ordering,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -37,7 +40,7 @@ impl ObjectFilter {
             Err(_) if name.contains('.') || is_custom(&name) => Kind::Custom(name),
             found => Kind::BuiltIn(found?),
         };
-        Ok(Self { kind, path: (next(), next()), field: None })
+        Ok(Self { kind, path: (next(), next()), field: None, ordering: Ordering::Equal })
     }
 
     /// Parses `KIND/NAMESPACE/NAME FIELD is VALUE`, whose first token is `token`.
@@ -48,8 +51,22 @@ impl ObjectFilter {
     ) -> Result<Self, ScriptError> {
         let mut filter = Self::of(token, is_custom)?;
         if let Some(path) = tokens.next() {
-            take_is(tokens)?;
-            filter.field = Some((path.text.to_owned(), tokens.rest("a value")?.to_owned()));
+            let relation = tokens.require("is")?;
+            filter.ordering = match relation.text {
+                "below" => Ordering::Less,
+                "is" => Ordering::Equal,
+                "above" => Ordering::Greater,
+                _ => {
+                    let message = "a field must be followed by `is` and a value, or by a bound \
+                                   such as `above 2` or `below 2`";
+                    return Err(relation.error(message));
+                }
+            };
+            let value = tokens.rest("a value")?;
+            if filter.ordering.is_ne() && Quantity::parse(value).is_none() {
+                return Err(relation.error("expected a number or a quantity, such as 2 or 128Mi"));
+            }
+            filter.field = Some((path.text.to_owned(), value.to_owned()));
         }
         Ok(filter)
     }
@@ -80,11 +97,19 @@ impl ObjectFilter {
     pub(super) fn count(&self, cluster: &Cluster) -> Option<usize> {
         // An API server that has just started has not listed anything yet.
         cluster.collection(Resource::NAMESPACES)?;
-        let field_matches = |object: &&Object| match &self.field {
-            Some((path, wanted)) => text(find(&object.to_value(), path)) == *wanted,
-            None => true,
-        };
-        Some(self.named(cluster).into_iter().filter(field_matches).count())
+        Some(self.named(cluster).into_iter().filter(|it| self.field_matches(it)).count())
+    }
+
+    fn field_matches(&self, object: &Object) -> bool {
+        let Some((path, wanted)) = &self.field else { return true };
+        let found = text(find(&object.to_value(), path));
+        if self.ordering.is_eq() {
+            return found == *wanted;
+        }
+        // A status omits its counts while they are zero.
+        let found = if found.is_empty() && path.starts_with("status.") { "0" } else { &found };
+        let both = Quantity::parse(found).zip(Quantity::parse(wanted));
+        both.is_some_and(|(found, wanted)| found.cmp(&wanted) == self.ordering)
     }
 
     /// Returns the field's value in the first object; `None` if there is no object.

@@ -125,7 +125,7 @@ fn texts_must_fit_the_script() {
     check(&asks("### Ask\nHow many?\n- `2` Two\n"), &["the answer is \"1\", which 0 of"]);
     check(
         &asks("### Aks\nHow many?\n"),
-        &["a.md:2:5: \"Aks\": a part is Ask, Goals, Hint, Why or Recap; did you mean Ask?"],
+        &["a.md:2:5: \"Aks\": a part is Ask, Goals, Hint, Fails, Why or Recap; did you mean Ask?"],
     );
     check(&asks("Text.\n"), &["a.md:1:1: this beat asks"]);
     check(&asks("### Ask\nHow \u{fffd}?\n"), &["a.md:3:1: this is not UTF-8"]);

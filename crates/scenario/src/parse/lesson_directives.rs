@@ -17,7 +17,7 @@ pub fn text_warnings(script: &str) -> Vec<ScriptError> {
 }
 
 impl Reader {
-    /// Parses the lesson directives: `beat`, `task`, `beat-at`, `show`, `control` and `text`.
+    /// Parses `beat`, `task`, `action`, `beat-at`, `show`, `control` and `text`.
     pub(super) fn lesson_directive(
         &mut self,
         name: Token<'_>,
@@ -25,11 +25,15 @@ impl Reader {
         lines: &mut Lines<'_>,
     ) -> Result<Action, ScriptError> {
         Ok(match name.text {
-            "beat" | "task" => {
+            "beat" | "task" | "action" => {
                 self.conclude_lesson_step();
-                let (line, task) = (name.line, (name.text == "task").then(Task::default));
+                let task = match name.text {
+                    "task" => Some(Task::default()),
+                    "action" => Some(Task::action()),
+                    _ => None,
+                };
                 self.lesson_steps.push(LessonStep {
-                    line,
+                    line: name.line,
                     task,
                     ..LessonStep::new(tokens.take_rest())
                 });

@@ -14,7 +14,7 @@ const HOLD_MAX: Duration = Duration::from_secs(600);
 const CHECKS_MAX: usize = 20;
 
 impl Reader {
-    /// Parses `goal`, `until`, `ask`, `keep`, `hold`, `also`, `wrong` and `then`.
+    /// Parses `goal`, `until`, `ask`, `keep`, `always`, `hold`, `also`, `wrong` and `then`.
     pub(super) fn task_directive(
         &mut self,
         name: Token<'_>,
@@ -54,10 +54,10 @@ impl Reader {
                 return Ok(wait_for(check));
             }
             (_, None) => return Err(name.error("this must follow a task")),
-            ("goal" | "keep", Some(task)) if task.checks.len() == CHECKS_MAX => {
+            ("goal" | "keep" | "always", Some(task)) if task.checks.len() == CHECKS_MAX => {
                 return Err(name.error(format!("a task has at most {CHECKS_MAX} checks")));
             }
-            ("goal" | "keep", Some(task)) => task.checks.push(check(condition(tokens)?)),
+            ("goal" | "keep" | "always", Some(task)) => task.checks.push(check(condition(tokens)?)),
             ("hold", Some(task)) => {
                 let token = tokens.require("a duration")?;
                 let hold = Some(token.duration()?).filter(|hold| *hold <= HOLD_MAX);
@@ -80,9 +80,13 @@ impl Reader {
     /// Ends the last lesson step with the step that waits for its task or reads its answer.
     pub(super) fn conclude_lesson_step(&mut self) {
         let Some(step) = self.lesson_steps.last().filter(|step| step.is_exercise()) else { return };
-        if step.task.as_ref().is_some_and(|task| task.checks.iter().all(|check| check.is_kept)) {
-            let task = Token { line: step.line, column: 1, text: "task" };
-            self.errors.push(task.error("a task needs a goal"));
+        let is_goal = |check: &Check| !check.is_kept && !check.is_always();
+        if let Some(task) = step.task.as_ref().filter(|task| !task.checks.iter().any(is_goal)) {
+            let (text, message) = match task.is_action {
+                true => ("action", "an action needs a goal"),
+                false => ("task", "a task needs a goal"),
+            };
+            self.errors.push(Token { line: step.line, column: 1, text }.error(message));
         }
         let source = if step.task.is_some() { "# the task's goals" } else { "# the answer" };
         self.steps.push(Step { line: step.line, source: source.into(), action: Action::Conclude });

@@ -4,18 +4,23 @@ use std::time::Duration;
 
 use super::{GOAL_MAX, POLL_INTERVAL, RunState, ScriptRunner, failure};
 use crate::question::NONE;
-use crate::task::{CheckResult, Evaluation, Probe, Task};
+use crate::task::{CheckResult, Evaluation, FinalResult, Monitor, Probe, Task};
 use crate::{Goal, LessonStep, Question, Script, simulation_annotations};
 use orrery_cluster::{BranchId, Moment, Session, Time};
 
 /// The first and the longest pause after an evaluation that failed although the states were right.
 const RETRY: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(20));
+/// Maximum number of events between two calls of a task's monitor.
+const MONITORED_SLICE: u64 = 16;
 
 /// The state of the lesson step that is being played.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Exercise {
     /// The step's task, with the values that it must keep.
     task: Option<Task>,
+    monitor: Monitor,
+    /// What the monitor has found.
+    known: Vec<FinalResult>,
     question: Option<Question>,
     /// The task or `goal $` that is being waited for.
     awaited: Option<Task>,
@@ -66,7 +71,9 @@ impl ScriptRunner {
     pub fn enter(&mut self, step: &LessonStep) {
         let cluster = self.session.cluster();
         let mut task = step.task.as_ref().map(|task| task.with_baseline(&task.baseline(cluster)));
-        if let (Some(task), Some(check)) = (&mut task, &self.annotation_check) {
+        if let (Some(task), Some(check)) = (&mut task, &self.annotation_check)
+            && !task.is_action
+        {
             task.checks.push(check.allowing(&simulation_annotations(cluster)));
         }
         self.exercise = Exercise {
@@ -75,6 +82,22 @@ impl ScriptRunner {
             answer: self.exercise.answer.take(),
             ..Exercise::default()
         };
+    }
+
+    /// Continues the work in progress, and samples the present task on the way.
+    pub(super) fn work_monitored(&mut self, events_max: u64) -> bool {
+        for _ in 0..events_max.div_ceil(MONITORED_SLICE) {
+            let slice = events_max.min(MONITORED_SLICE);
+            if let Exercise { task: Some(task), monitor, known, .. } = &mut self.exercise {
+                let found = monitor.sample(task, &self.session, known);
+                known.extend(found);
+                known.extend(monitor.go_on(slice));
+            }
+            if !self.exercise.monitor.is_busy() && self.work(slice) {
+                return true;
+            }
+        }
+        false
     }
 
     /// Waits until the present task is solved, and reads the answer to the present question.
@@ -97,15 +120,20 @@ impl ScriptRunner {
         if !self.advance_to(poll, events_max) {
             return;
         }
-        let Exercise { awaited: Some(task), evaluation, retry, .. } = &mut self.exercise else {
+        let Exercise { awaited: Some(task), task: own, known, evaluation, retry, .. } =
+            &mut self.exercise
+        else {
             return self.state = RunState::Idle;
         };
+        // An `until $` inside a task has a check of its own.
+        let known: &[FinalResult] = if own.as_ref() == Some(task) { known } else { &[] };
         // The last evaluation is thorough, because its results go into the error message.
-        let is_last = poll >= until;
-        if evaluation.is_none() && !is_last && !task.has_state(self.session.cluster()) {
+        let is_last = poll >= until || known.iter().any(|it| !it.result.holds);
+        if evaluation.is_none() && !is_last && !task.has_open_states(self.session.cluster(), known)
+        {
             return self.state = RunState::AwaitingTask(until, until.min(poll + POLL_INTERVAL));
         }
-        let start = || Box::new(Evaluation::start(task, &self.session, is_last));
+        let start = || Box::new(Evaluation::start(task, &self.session, is_last).knowing(known));
         let running = evaluation.get_or_insert_with(start);
         let Some(is_solved) = running.go_on(events_max) else { return };
         if is_solved || is_last {
@@ -155,7 +183,11 @@ fn unmet(task: &Task, evaluation: &Evaluation) -> String {
     let results = task.checks.iter().zip(evaluation.results());
     let failed = results.filter_map(|(check, result)| {
         let CheckResult { reading, is_brief, .. } = result.as_ref().filter(|it| !it.holds)?;
-        let verb = if *is_brief { "holds only briefly" } else { "does not hold" };
+        let verb = match is_brief {
+            _ if check.is_always() => "does not always hold",
+            true => "holds only briefly",
+            false => "does not hold",
+        };
         Some(match check.line {
             0 => format!("\"{}\" {verb} ({reading})", check.source),
             line => format!("line {line} {verb} ({reading})"),

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use super::probe::COMMAND_MAX;
-use super::{Condition, Probe, Reading, Task};
+use super::{Condition, FinalResult, Probe, Reading, Task};
 use orrery_cluster::{Session, Time};
 
 /// The time between two readings of the states while they must hold.
@@ -31,6 +31,8 @@ pub struct Evaluation {
     /// Whether to run the remaining commands after a check has failed.
     is_thorough: bool,
     results: Vec<Option<CheckResult>>,
+    /// The checks whose results were final before the evaluation began.
+    decided: Vec<usize>,
     /// The check whose command runs, or is to run next.
     next: usize,
     probe: Option<Box<Probe>>,
@@ -49,6 +51,7 @@ impl Evaluation {
             session: session.scratch_copy(),
             is_thorough,
             results: vec![None; task.checks.len()],
+            decided: Vec::new(),
             next: 0,
             probe: None,
             hold: None,
@@ -56,6 +59,19 @@ impl Evaluation {
         };
         evaluation.read_states();
         evaluation
+    }
+
+    /// Takes these results in place of what their checks find now.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn knowing(mut self, known: &[FinalResult]) -> Self {
+        for FinalResult { check, result, .. } in known {
+            if let Some(own) = self.results.get_mut(*check) {
+                *own = Some(result.clone());
+                self.decided.push(*check);
+            }
+        }
+        self
     }
 
     /// Returns each check's result; `None` for a command that has not run.
@@ -115,23 +131,27 @@ impl Evaluation {
             if probe.is_running() {
                 self.timed_out += COMMAND_MAX;
             }
-            // kubectl exec only repeats that the command failed.
-            let is_telling =
-                |it: &&str| !it.trim().is_empty() && !it.starts_with("command terminated");
-            let last = output.lines().rfind(is_telling).unwrap_or_default();
-            let shown = match last.char_indices().nth(OUTPUT_MAX) {
-                Some((end, _)) => format!("{}…", &last[..end]),
-                None => last.to_owned(),
-            };
-            self.record(self.next, holds, Reading::Output(shown));
+            self.record(self.next, holds, last_line(&output));
             (self.probe, self.next) = (None, self.next + 1);
         }
     }
 
     /// Stores a result. During the hold only failures count, so the readings stay those of now.
     fn record(&mut self, at: usize, holds: bool, reading: Reading) {
-        if self.hold.is_none() || !holds {
+        if (self.hold.is_none() || !holds) && !self.decided.contains(&at) {
             self.results[at] = Some(CheckResult { holds, reading, is_brief: self.hold.is_some() });
         }
     }
+}
+
+/// Returns what a command found: the last line of its output.
+pub(super) fn last_line(output: &str) -> Reading {
+    // kubectl exec only repeats that the command failed.
+    let is_telling = |it: &&str| !it.trim().is_empty() && !it.starts_with("command terminated");
+    let last = output.lines().rfind(is_telling).unwrap_or_default();
+    let shown = match last.char_indices().nth(OUTPUT_MAX) {
+        Some((end, _)) => format!("{}…", &last[..end]),
+        None => last.to_owned(),
+    };
+    Reading::Output(shown)
 }

@@ -6,16 +6,20 @@
 //! goal 3 pod/default status.phase is Running  a state that must be reached
 //! goal $ curl -sf http://192.168.1.101:30008  a command that must succeed
 //! keep deployment/default/web spec.template   a field that must stay as it was
+//! always traffic failed is 0                  a condition that must never break
 //! hold 30s                                    how long the checks must hold together
 //! also $ kubectl patch …                      another solution, which only `lesson check` plays
 //! wrong $ kubectl delete deployment web       an attempt that must fail
 //! ```
+//!
+//! An `action` is a small task that is not graded.
 //!
 //! Invariant: a check reads the cluster's state and behavior, never what was typed, and it runs on
 //! a copy, so the learner's cluster does not notice.
 
 mod draft;
 mod evaluation;
+mod monitor;
 mod probe;
 
 use std::time::Duration;
@@ -25,6 +29,7 @@ use orrery_cluster::Cluster;
 
 pub use draft::task_draft;
 pub use evaluation::{CheckResult, Evaluation};
+pub use monitor::{FinalResult, Monitor};
 pub(crate) use probe::Probe;
 
 /// How long the checks of a task must hold together, unless it has a `hold` line.
@@ -33,12 +38,15 @@ const HOLD: Duration = Duration::from_secs(5);
 /// What a learner must achieve.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Task {
-    /// The `goal` and `keep` lines, in order.
+    /// The `goal`, `keep` and `always` lines, in order.
     pub checks: Vec<Check>,
     /// How long the checks must hold together.
     pub hold: Duration,
     /// The `also` and `wrong` lines.
     pub attempts: Vec<Attempt>,
+    /// Whether this is an `action`, which is not graded.
+    #[doc(hidden)]
+    pub is_action: bool,
 }
 
 /// One condition of a task.
@@ -93,11 +101,17 @@ pub enum Reading {
 
 impl Default for Task {
     fn default() -> Self {
-        Self { checks: Vec::new(), hold: HOLD, attempts: Vec::new() }
+        Self { checks: Vec::new(), hold: HOLD, attempts: Vec::new(), is_action: false }
     }
 }
 
 impl Check {
+    /// Returns whether this is an `always`, which must hold at every moment of the task.
+    #[doc(hidden)]
+    pub fn is_always(&self) -> bool {
+        self.source.starts_with("always ")
+    }
+
     /// Returns the check that follows those of each of a lesson's tasks: the learner has added no
     /// `orrery.sim/` annotation.
     pub fn no_added_annotations(script: &Script) -> Self {
@@ -118,6 +132,22 @@ impl Check {
 }
 
 impl Task {
+    /// Returns an `action` without checks.
+    pub(crate) fn action() -> Self {
+        Self { hold: Duration::ZERO, is_action: true, ..Self::default() }
+    }
+
+    /// Returns whether one moment can decide a check for good.
+    fn is_sampled(&self, check: &Check) -> bool {
+        check.is_always() || self.is_action && self.hold.is_zero() && !check.is_kept
+    }
+
+    /// Returns whether the task needs a `Monitor`.
+    #[doc(hidden)]
+    pub fn is_monitored(&self) -> bool {
+        self.checks.iter().any(|check| self.is_sampled(check))
+    }
+
     /// Returns the present value of each field that must be kept.
     pub fn baseline(&self, cluster: &Cluster) -> Vec<String> {
         let kept = self.checks.iter().filter_map(|check| match &check.condition {
@@ -143,7 +173,13 @@ impl Task {
 
     /// Returns whether every check holds that needs no command.
     pub fn has_state(&self, cluster: &Cluster) -> bool {
-        self.checks.iter().all(|check| match &check.condition {
+        self.has_open_states(cluster, &[])
+    }
+
+    /// Returns the same for the checks whose result is not `known`.
+    pub(crate) fn has_open_states(&self, cluster: &Cluster, known: &[FinalResult]) -> bool {
+        self.checks.iter().enumerate().all(|(at, check)| match &check.condition {
+            _ if known.iter().any(|it| it.check == at) => true,
             Condition::State(goal) => goal.is_met(cluster),
             Condition::Command(_) => true,
         })
