@@ -61,7 +61,7 @@ fn every_lesson_and_challenge_passes_its_check_and_no_position_of_a_choice_is_fa
 
 #[test]
 fn lessons_ask_a_question_and_set_a_task_and_every_challenge_names_one() {
-    assert_eq!(Path::ALL.map(|path| entries(path).len()), [14, 37, 10, 20, 43]);
+    assert_eq!(Path::ALL.map(|path| entries(path).len()), [14, 37, 12, 20, 43]);
     let paths = Path::ALL.into_iter().filter(|path| *path != Path::ExamPractice);
     let lessons: Vec<ExampleView> = paths.flat_map(entries).collect();
     for lesson in &lessons {

@@ -28,7 +28,7 @@ const PARTS: [Part; 11] = [
     Part { title: "files for other sites", prefix: "embed/", brotli_max: 70_000 },
     Part { title: "the script for embeds", prefix: "embed/orrery.js", brotli_max: 5_500 },
     Part { title: "the script for tutorials", prefix: "embed/tutorial.js", brotli_max: 9_999 },
-    // Two pages for each of 151 lessons, and the indexes. A reader downloads one at a time.
+    // Two pages for each lesson, and the indexes. A reader downloads one at a time.
     Part { title: "static lesson pages", prefix: lesson_pages::DIRECTORY, brotli_max: 600_000 },
     // Its pages and pictures, the text to search, and the Markdown reader.
     Part { title: "the manual", prefix: manual::DIRECTORY, brotli_max: 800_000 },
