@@ -28,7 +28,7 @@ test("Learn opens on First steps, downloads only the lesson that is opened, and 
     await ready(page);
     await page.locator("#learn-button").click();
     await page.locator("#learn-title", { hasText: "First steps" }).waitFor();
-    assert.deepEqual([await page.locator(".learn__link").count(), downloads], [14, []]);
+    assert.deepEqual([await page.locator(".learn__link").count(), downloads], [16, []]);
     await assertAccessible(page);
     await button(page, "Start").click();
     await title(page, "What is a pod?");
@@ -51,7 +51,7 @@ test("Learn opens on First steps, downloads only the lesson that is opened, and 
 test("a slider scales the Deployment at once, on a phone", () =>
   playground.visit({ lang: "ko", theme: "dark", size: sizes.phone, hash: "example=first-deployment" }, async (page) => {
     const [ui, slider] = [uiText.ko, page.getByRole("slider", { name: /replicas/ })];
-    const go = button(foot(page), ui.next).or(button(foot(page), ui.noIdea));
+    const go = button(foot(page), ui.next).or(button(foot(page), ui.noIdea)).or(button(foot(page), ui.show)).first();
     for (await go.waitFor(); !(await slider.count()); await go.waitFor()) await go.click();
     await slider.press("End");
     await page.locator(".pod__face").nth(5).waitFor();
@@ -61,17 +61,27 @@ test("a slider scales the Deployment at once, on a phone", () =>
     await solveByHints(page, ui);
   }));
 
-test("the last lesson of First steps ends its path", () =>
-  playground.visit({ size: laptop, hash: "example=no-dropped-requests" }, async (page) => {
-    await button(foot(page), "Next").click();
+test("a choice does not outlive its question", () => {
+  const step = "## S\n### Ask\nHow many?\n\n- `0` None.\n- `1` One.\n";
+  const script = `cluster bare\n${"beat\nask ? pod/default\nwait 1s\n".repeat(2)}text en <<EOF\n# T\n${step.repeat(2)}EOF\n`;
+  return playground.visit({ size: laptop, hash: link(script) }, async (page) => {
     await page.locator(".player").getByRole("radio").first().check();
     await button(foot(page), "Play and find out").click();
     await button(foot(page), "Next").click();
     await page.locator(".player").getByRole("radio").first().waitFor();
-    assert.equal(await page.locator(".player").getByRole("radio", { checked: true }).count(), 0, "a choice outlives its question");
-    await solveByHints(page, uiText.en);
+    assert.equal(await page.locator(".player").getByRole("radio", { checked: true }).count(), 0);
+  });
+});
+
+test("the last lesson of First steps ends its path", () =>
+  playground.visit({ size: laptop, hash: "example=first-shop" }, async (page) => {
+    for (let task = 0; task < 3; task++) {
+      await solveByHints(page, uiText.en);
+      await button(foot(page), "Next").click();
+      await solved(page).waitFor({ state: "detached" });
+    }
     await button(foot(page), "More lessons").click();
-    await page.locator(".learn__link--solved", { hasText: "without dropping" }).waitFor();
+    await page.locator(".learn__link--solved", { hasText: "empty file" }).waitFor();
     await page.getByRole("link", { name: /^Running in production/ }).click();
     await page.locator(".learn__link", { hasText: "Canary" }).waitFor();
     await page.goBack();

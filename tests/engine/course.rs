@@ -61,11 +61,11 @@ fn every_lesson_and_challenge_passes_its_check_and_no_position_of_a_choice_is_fa
 
 #[test]
 fn lessons_ask_a_question_and_set_a_task_and_every_challenge_names_one() {
-    assert_eq!(Path::ALL.map(|path| entries(path).len()), [14, 37, 12, 20, 43]);
+    assert_eq!(Path::ALL.map(|path| entries(path).len()), [16, 37, 12, 20, 43]);
     let paths = Path::ALL.into_iter().filter(|path| *path != Path::ExamPractice);
     let lessons: Vec<ExampleView> = paths.flat_map(entries).collect();
     for lesson in &lessons {
-        // The last of First steps is the task that the others lead to.
+        // The exception is named after the task that the lessons before it lead to.
         let asks = lesson.title.iter().all(|title| title.ends_with('?'));
         assert!(asks || lesson.id == "no-dropped-requests", "{}", lesson.id);
         assert!(lesson.text.contains("\ntask\n"), "{}", lesson.id);
