@@ -33,7 +33,8 @@ impl Group<'_> {
 impl Lesson<'_> {
     /// Returns whether the lesson has a question or a task, and so runs in the player.
     pub fn has_exercises(&self) -> bool {
-        self.script.lines().any(|line| matches!(line.split(' ').next(), Some("ask" | "task")))
+        let mut directives = self.script.lines().filter_map(|line| line.split(' ').next());
+        directives.any(|name| matches!(name, "ask" | "task" | "action"))
     }
 }
 

@@ -24,7 +24,7 @@ pub fn from_markdown(name: &str, markdown: &str) -> Option<String> {
             heading = Some(script.len());
         }
         // A step that says what it is needs no `beat` from its heading.
-        if is_script && matches!(line.trim_end(), "beat" | "task") {
+        if is_script && matches!(line.trim_end(), "beat" | "task" | "action") {
             heading.take().into_iter().for_each(|at| script[at] = "");
         }
         script.push(match (is_heading, is_script && !is_fence) {

@@ -16,7 +16,8 @@ pub fn with_translations(
     let dir_len = path.rfind('/').map_or(0, |slash| slash + 1);
     let stem = path.rfind('.').filter(|dot| *dot > dir_len).unwrap_or(path.len());
     let mut out = script.to_owned();
-    if !script.lines().any(|line| matches!(line.split_whitespace().next(), Some("beat" | "task"))) {
+    let mut directives = script.lines().filter_map(|line| line.split_whitespace().next());
+    if !directives.any(|name| matches!(name, "beat" | "task" | "action")) {
         return out;
     }
     for language in LANGUAGES {

@@ -4,7 +4,8 @@ use std::ops::Range;
 
 use super::playback::Playback;
 use super::{Effect, Player, Position, Record, is_reading};
-use orrery_cluster::Session;
+use orrery_cluster::{Command, Session};
+use orrery_scenario::Action;
 use orrery_sim::Duration;
 use orrery_view::editor::FileView;
 use orrery_view::player::{GUESS_MAX, Outcome, Phase, PlayerAction};
@@ -46,8 +47,8 @@ impl Player {
                 self.play_step(session, true);
             }
             (PlayerAction::Hint, Phase::Working) => {
-                let hints = self.step().words[0].exercise.hints.len();
-                self.record_mut().hints = hints.min(self.record().hints + 1);
+                let hint = self.next_hint();
+                self.record_mut().hints.extend(hint);
             }
             (PlayerAction::FastForward, Phase::Working) => {
                 let now = session.cluster().now();
@@ -55,7 +56,9 @@ impl Player {
                 self.effects.extend([Effect::Play, Effect::HideStep]);
             }
             (PlayerAction::Reset, _) if is_task => {
+                let files = [self.written_files(session), self.shown_files()].concat();
                 self.restart_at(session, self.record().start);
+                self.open_files(session, &files);
                 self.record_mut().is_over = false;
                 self.forget_results();
                 self.effects.push(Effect::Play);
@@ -68,6 +71,29 @@ impl Player {
         }
     }
 
+    /// Chooses among the unseen hints: one for a failing check, a general one, and then the rest.
+    fn next_hint(&self) -> Option<usize> {
+        let checks = &self.step().words[0].exercise.hint_checks;
+        let fails = |check: usize| matches!(self.results.get(check), Some(Some(it)) if !it.holds);
+        let unseen = (0..checks.len()).filter(|at| !self.record().hints.contains(at));
+        unseen.min_by_key(|at| match checks[*at] {
+            Some(check) if fails(check) => 0,
+            None => 1,
+            Some(_) => 2,
+        })
+    }
+
+    /// Returns whether the learner has changed nothing that the solution does not change too.
+    fn follows_solution(&self, session: &Session) -> bool {
+        self.changes(session).all(|command| {
+            self.actions_of(self.current).any(|action| match (action, command) {
+                (Action::Run { line, .. }, Command::Type { line: typed }) => line == typed.trim(),
+                (Action::Do(own), _) => own == command,
+                _ => false,
+            })
+        })
+    }
+
     /// Goes on after the last step reached. A task's solution plays first, unseen.
     fn leave_done_step(&mut self, session: &mut Session) {
         match self.record().end {
@@ -77,7 +103,9 @@ impl Player {
             }
             None => {
                 self.record_mut().attempt = Some(session.active());
-                self.effects.push(Effect::ContinuedFromSolution);
+                if !(self.is_action() && self.follows_solution(session)) {
+                    self.effects.push(Effect::ContinuedFromSolution);
+                }
                 self.play_step(session, false);
             }
         }
@@ -102,6 +130,8 @@ impl Player {
         self.effects.extend(effects);
         self.records.push(record);
         self.forget_results();
+        // An action's goal must be seen unmet before it can be reached.
+        self.monitor_task(session);
         if plays {
             self.play_step(session, true);
         }
@@ -127,8 +157,10 @@ impl Player {
 
     /// Starts playing the present step's own actions from its start.
     fn play_step(&mut self, session: &mut Session, is_watched: bool) {
+        let edited =
+            if self.step().task.is_some() { self.written_files(session) } else { Vec::new() };
         self.restart_at(session, self.record().start);
-        self.playback = Some(Box::new(Playback::new(self, session, is_watched)));
+        self.playback = Some(Box::new(Playback::new(self, session, is_watched, edited)));
         self.forget_results();
         self.effects.extend([Effect::Play, Effect::HideStep]);
     }
@@ -147,6 +179,10 @@ impl Player {
             true if !is_needed => session.truncate(),
             _ => session.fork(),
         }
+        // What was decided in the time that is dropped goes with it.
+        if session.active() == position.branch {
+            self.record_mut().decisions.retain(|it| !is_later(&it.at));
+        }
         self.effects.push(Effect::BranchRewritten);
     }
 
@@ -157,6 +193,7 @@ impl Player {
 
     fn forget_results(&mut self) {
         (self.evaluation, self.evaluated, self.is_changed) = (None, None, true);
+        self.monitored = None;
         self.fast_forward = Range::default();
         self.results = vec![None; self.step().task.as_ref().map_or(0, |task| task.checks.len())];
     }

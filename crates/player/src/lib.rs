@@ -1,6 +1,7 @@
 //! The lesson player: plays a lesson with predictions or tasks one step at a time.
 //!
 //! - `actions`: what the learner's actions do; `playback`: plays a step and evaluates a task.
+//! - `monitoring`: what one moment decides for good; `files`: keeps the editor's files in step.
 //! - `progress`: saves and restores the player; `view`: what the page shows; `drill`: drills.
 //!
 //! Invariant: a step plays from the end of the step before it, as the script wrote it. Whatever the
@@ -8,6 +9,8 @@
 
 mod actions;
 mod drill;
+mod files;
+mod monitoring;
 mod playback;
 mod progress;
 mod view;
@@ -17,8 +20,11 @@ use std::sync::Arc;
 
 use smol_str::SmolStr;
 
+use monitoring::Decision;
 use orrery_cluster::{Branch, BranchId, Command, IssuedCommand, Moment, Session, Time};
-use orrery_scenario::{Action, Check, CheckResult, Control, Evaluation, LessonStep, Script};
+use orrery_scenario::{
+    Action, Check, CheckResult, Control, Evaluation, FinalResult, LessonStep, Monitor, Script,
+};
 use orrery_view::editor::FileView;
 use orrery_view::player::{Outcome, Phase};
 use playback::Playback;
@@ -39,6 +45,13 @@ pub struct Player {
     evaluated: Option<Position>,
     /// The last result of each of the present task's checks.
     results: Vec<Option<CheckResult>>,
+    /// Whether the learner had changed anything when those results were read.
+    has_tried: bool,
+    monitor: Monitor,
+    /// The position at which the monitor last looked.
+    monitored: Option<Position>,
+    /// The final results that the last evaluation knew.
+    known: Vec<FinalResult>,
     /// The check that follows those of every task.
     annotation_check: Check,
     /// The control of each step.
@@ -95,8 +108,10 @@ struct Record {
     outcome: Option<Outcome>,
     /// Whether a task is over. *Reset* reopens it and keeps its outcome.
     is_over: bool,
-    /// The number of hints shown.
-    hints: usize,
+    /// The indices of the hints shown, in that order.
+    hints: Vec<usize>,
+    /// The checks that were decided for good, on any branch.
+    decisions: Vec<Decision>,
     /// The values that the task must keep, and then the annotations with which it began.
     baseline: Vec<String>,
     /// Why the step failed to play.
@@ -145,7 +160,8 @@ impl Record {
             answer: None,
             outcome: None,
             is_over: false,
-            hints: 0,
+            hints: Vec::new(),
+            decisions: Vec::new(),
             baseline: Vec::new(),
             error: None,
         }
@@ -175,6 +191,10 @@ impl Player {
             evaluation: None,
             evaluated: None,
             results: Vec::new(),
+            has_tried: false,
+            monitor: Monitor::default(),
+            monitored: None,
+            known: Vec::new(),
             fast_forward: Range::default(),
             fault: Default::default(),
             is_changed: true,
@@ -195,6 +215,23 @@ impl Player {
 
     fn step(&self) -> &LessonStep {
         &self.script.beats[self.current]
+    }
+
+    fn is_action(&self) -> bool {
+        self.step().task.as_ref().is_some_and(|task| task.is_action)
+    }
+
+    /// Returns the commands since the step's start that may have changed something.
+    fn changes<'s>(&self, session: &'s Session) -> impl Iterator<Item = &'s Command> + use<'s> {
+        let issued = session.done().iter().skip(self.record().start.commands);
+        issued.filter(|it| !is_reading(it)).map(|it| &*it.command)
+    }
+
+    /// Returns the script's own actions in a step.
+    fn actions_of(&self, step: usize) -> impl Iterator<Item = &Action> {
+        let line = |at: usize| self.script.beats.get(at).map_or(usize::MAX, |it| it.line);
+        let lines = line(step)..line(step + 1);
+        self.script.steps.iter().filter(move |it| lines.contains(&it.line)).map(|it| &it.action)
     }
 
     fn record(&self) -> &Record {
@@ -223,7 +260,9 @@ impl Player {
 
     /// Returns whether the page must not name the cluster's faults: a challenge is still open.
     pub fn hides_causes(&self) -> bool {
-        self.origin.is_challenge && self.records.iter().all(|record| record.outcome.is_none())
+        let mut steps = self.script.beats.iter().zip(&self.records);
+        self.origin.is_challenge
+            && !steps.any(|(step, it)| step.is_graded() && it.outcome.is_some())
     }
 
     /// Returns the number of commands that set the lesson up.

@@ -2,12 +2,11 @@
 
 use std::ops::Range;
 
-use super::{Effect, Player, Position, beats};
+use super::{Decision, Effect, Player, Position, beats};
 use orrery_cluster::{Cluster, Command, Session, Time};
 use orrery_scenario::{Evaluation, ScriptRunner, step_failure};
 use orrery_sim::Duration;
 use orrery_view::clock::Speed;
-use orrery_view::editor::{FileView, is_on_machine};
 use orrery_view::player::{Outcome, Phase};
 
 /// Maximum number of events per slice while the learner watches, and otherwise.
@@ -35,11 +34,18 @@ pub(crate) struct Playback {
     is_paced: bool,
     /// Whether it must end now.
     is_cut_short: bool,
+    /// The files of the learner's attempt, which the solution's replace.
+    edited: Vec<String>,
 }
 
 impl Playback {
     /// Prepares the present step, at whose start `session` is.
-    pub(super) fn new(player: &Player, session: &Session, is_watched: bool) -> Self {
+    pub(super) fn new(
+        player: &Player,
+        session: &Session,
+        is_watched: bool,
+        edited: Vec<String>,
+    ) -> Self {
         let script = &player.script;
         let reached = player.records[..=player.current].iter();
         let starts = reached.map(|record| (record.start.branch, record.start.moment)).collect();
@@ -57,6 +63,7 @@ impl Playback {
             is_watched,
             is_paced: is_watched,
             is_cut_short: false,
+            edited,
         }
     }
 }
@@ -105,10 +112,12 @@ impl Player {
             };
             let mut task = task.with_baseline(&self.record().baseline);
             // A drill runs in the user's own cluster, whatever annotations that has.
-            if !self.is_drill() {
+            if !self.is_drill() && !task.is_action {
                 task.checks.push(self.annotation_check.allowing(&self.record().baseline));
             }
-            self.evaluation = Some(Box::new(Evaluation::start(&task, session, true)));
+            self.known = self.final_results(session);
+            let evaluation = Evaluation::start(&task, session, true).knowing(&self.known);
+            self.evaluation = Some(Box::new(evaluation));
             self.evaluated = Some(here);
             return true;
         };
@@ -116,6 +125,9 @@ impl Player {
         self.is_changed |= self.results != evaluation.results();
         self.results = evaluation.results().to_vec();
         self.evaluation = None;
+        let has_tried = self.changes(session).any(|it| !matches!(it, Command::Write { .. }));
+        self.is_changed |= has_tried != self.has_tried || !self.known.is_empty();
+        self.has_tried = has_tried;
         if is_solved && self.phase() == Phase::Working {
             let record = self.record_mut();
             record.outcome.get_or_insert(Outcome::Solved);
@@ -187,24 +199,14 @@ impl Player {
         // Later steps continue from the first end, so showing a solution again must keep it.
         record.end.get_or_insert(Position::of(session));
         record.is_over = true;
+        let at = Position::of(session);
+        let results = playback.runner.final_results().iter().cloned();
+        record.decisions.extend(results.map(|found| Decision { at, found }));
         self.effects.push(Effect::Pause);
-        if playback.is_watched {
-            self.open_files_since(session, self.record().start);
-        } else {
+        let files = [playback.edited, self.written_files(session)].concat();
+        self.open_files(session, &files);
+        if !playback.is_watched {
             self.enter_step(session);
-        }
-    }
-
-    /// Opens the workstation's files that a step has written since `start`, and has not removed.
-    fn open_files_since(&mut self, session: &Session, start: Position) {
-        let terminal = session.cluster().terminal();
-        for issued in session.done().iter().skip(start.commands) {
-            if let Command::Write { name, .. } = &*issued.command
-                && !is_on_machine(name)
-                && let Some(text) = terminal.file(name).map(ToString::to_string)
-            {
-                self.effects.push(Effect::Open(FileView { name: name.into(), text }));
-            }
         }
     }
 
@@ -215,6 +217,9 @@ impl Player {
             let value = control.value(session.cluster());
             self.is_changed |= value != self.control_value;
             self.control_value = value;
+        }
+        if self.monitor_task(session) {
+            return true;
         }
         // A solved task keeps the results that solved it.
         let is_open = self.phase() == Phase::Working || self.results.contains(&None);

@@ -6,11 +6,13 @@
 //! ```
 //!
 //! A position is a branch, the microseconds since power-on, an event count and a command count.
-//! Values are percent-encoded. Unknown keys are ignored.
+//! Values are percent-encoded. Unknown keys are ignored. A `decided` value has fields of its own.
 
-use super::{Origin, Player, Position, Record};
+use super::{Decision, Origin, Player, Position, Record};
 use orrery_cluster::{Moment, Session, Time};
-use orrery_scenario::{Script, Workspace, escape_token, unescape};
+use orrery_scenario::{
+    CheckResult, FinalResult, LessonStep, Reading, Script, Workspace, escape_token, unescape,
+};
 use orrery_sim::Duration;
 use orrery_view::player::Outcome;
 
@@ -31,6 +33,13 @@ impl Fields<'_> {
         self.get(key)?.parse().ok()
     }
 
+    /// Reads which of `total` hints were shown. Without `hint` fields, they are the first ones.
+    fn hints(&self, total: usize) -> Option<Vec<usize>> {
+        let named = self.all("hint");
+        let hint = |at: usize| named.get(at).and_then(|it| it.parse().ok()).unwrap_or(at);
+        Some((0..total.min(self.number("hints")?)).map(hint).collect())
+    }
+
     /// Reads a position, if the session has it.
     fn position(&self, key: &str, session: &Session) -> Option<Position> {
         let text = self.get(key)?;
@@ -47,6 +56,34 @@ impl Position {
     fn format(self, start: Time) -> String {
         let Self { branch, moment: Moment { position, time }, commands } = self;
         format!("{branch}/{}/{position}/{commands}", time.since(start).as_micros())
+    }
+}
+
+impl Decision {
+    fn format(&self, start: Time) -> String {
+        let FinalResult { check, result, .. } = &self.found;
+        let value = match &result.reading {
+            Reading::Count(found, _) => Some(found.to_string()),
+            Reading::Value(text) | Reading::Output(text) => Some(text.clone()),
+            Reading::Missing | Reading::Unavailable => None,
+        };
+        let fields = [
+            ("index", Some(check.to_string())),
+            ("at", Some(self.at.format(start))),
+            ("holds", result.holds.then(String::new)),
+            ("value", value),
+        ];
+        line("check", fields)
+    }
+
+    fn parse(text: &str, session: &Session) -> Option<Self> {
+        let fields = Fields(text);
+        let at = fields.position("at", session)?;
+        let holds = fields.get("holds").is_some();
+        let reading = fields.get("value").map_or(Reading::Missing, Reading::Output);
+        let result = CheckResult { holds, reading, is_brief: false };
+        let found = FinalResult { check: fields.number("index")?, result, time: at.moment.time };
+        Some(Self { at, found })
     }
 }
 
@@ -79,10 +116,13 @@ impl Player {
                 ("solved", flag(record.outcome == Some(Outcome::Solved))),
                 ("shown", flag(record.outcome == Some(Outcome::Shown))),
                 ("over", flag(record.is_over)),
-                ("hints", Some(record.hints.to_string())),
+                ("hints", Some(record.hints.len().to_string())),
             ];
             let kept = record.baseline.iter().map(|value| ("kept", Some(value.clone())));
-            workspace.progress.push(line("step", fields.into_iter().chain(kept)));
+            let hints = record.hints.iter().map(|at| ("hint", Some(at.to_string())));
+            let decisions = record.decisions.iter().map(|it| ("decided", Some(it.format(start))));
+            let fields = fields.into_iter().chain(kept).chain(hints).chain(decisions);
+            workspace.progress.push(line("step", fields));
         }
     }
 
@@ -92,7 +132,9 @@ impl Player {
         let (script, errors) = Script::parse(&workspace.lesson);
         Self::setup_length(&script).filter(|_| errors.is_empty())?;
         let lesson = Fields(lesson);
-        let record = |fields: Fields<'_>| {
+        let record = |(line, step): (&String, &LessonStep)| {
+            let fields = Fields(line);
+            let decided = fields.all("decided");
             let outcomes = [("solved", Outcome::Solved), ("shown", Outcome::Shown)];
             Some(Record {
                 end: fields.position("end", session),
@@ -101,13 +143,14 @@ impl Player {
                 answer: fields.get("answer"),
                 outcome: outcomes.into_iter().find_map(|(key, it)| fields.get(key).map(|_| it)),
                 is_over: fields.get("over").is_some(),
-                hints: fields.number("hints")?,
+                hints: fields.hints(step.words[0].exercise.hints.len())?,
+                decisions: decided.iter().filter_map(|it| Decision::parse(it, session)).collect(),
                 baseline: fields.all("kept"),
                 ..Record::new(fields.position("start", session)?)
             })
         };
-        let steps = steps.iter().take(script.beats.len());
-        let records: Vec<Record> = steps.map(|it| record(Fields(it))).collect::<Option<_>>()?;
+        let steps = steps.iter().zip(&script.beats);
+        let records: Vec<Record> = steps.map(record).collect::<Option<_>>()?;
         let current = lesson.number("current").filter(|current| *current < records.len())?;
         let origin = Origin {
             id: lesson.get("id")?.into(),

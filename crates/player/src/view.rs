@@ -2,7 +2,7 @@
 
 use super::Player;
 use orrery_cluster::Command;
-use orrery_scenario::{ANSWER, Action, CheckResult, Condition, Reading};
+use orrery_scenario::{ANSWER, Action, Check, CheckResult, Condition, FOUND, Question, Reading};
 use orrery_view::flight::StepView;
 use orrery_view::focus::{Focus, is_setting};
 use orrery_view::player::{
@@ -35,7 +35,7 @@ impl Player {
     fn view(&self) -> PlayerView {
         let steps = &self.script.beats;
         let headings = steps[..self.records.len()].iter();
-        let tasks = steps.iter().enumerate().filter(|(_, step)| step.task.is_some());
+        let tasks = steps.iter().enumerate().filter(|(_, step)| step.is_graded());
         let outcomes = tasks.map(|(at, _)| self.records.get(at)?.outcome);
         let is_over = self.records.len() == steps.len() && self.phase() == Phase::Done;
         PlayerView {
@@ -68,6 +68,28 @@ impl Player {
         last.as_ref().filter(|result| !result.holds)
     }
 
+    /// Returns what a check found, and why that fails; `None` until it has been evaluated.
+    fn explained_check(&self, at: usize, check: &Check) -> Option<CheckView> {
+        let result = self.results.get(at)?.as_ref()?;
+        let is_command = matches!(check.condition, Condition::Command(_));
+        // A status omits its replica counts while they are zero.
+        let is_count = check.source.contains(" status.") && check.source.contains("Replicas ");
+        let mut view = check_view(result, check.is_kept && !is_command, is_count);
+        if result.holds {
+            return Some(view);
+        }
+        let broken = self.known.iter().find(|it| it.check == at && !it.result.holds);
+        let start = self.record().start.moment.time;
+        let note = broken.map(|it| broken_note(it.time.since(start).as_secs()));
+        for (language, words) in self.step().words.iter().enumerate() {
+            let sentence = words.exercise.failures.get(&at).filter(|_| self.has_tried);
+            let sentence = sentence.and_then(|it| with_found(it, result, &view.value[language]));
+            let parts = sentence.into_iter().chain(note.as_ref().map(|it| it[language].clone()));
+            view.reason[language] = parts.collect::<Vec<_>>().join(" ");
+        }
+        Some(view)
+    }
+
     fn step_view(&self) -> PlayerStep {
         let (step, record, phase) = (self.step(), self.record(), self.phase());
         let prediction = step.question.as_ref().filter(|_| phase == Phase::Done).map(|question| {
@@ -75,14 +97,8 @@ impl Player {
             let answer = record.answer.clone().unwrap_or_default();
             Prediction { is_right: question.accepts(&guess, &answer), guess, answer }
         });
-        let checks = step.task.iter().flat_map(|task| &task.checks).zip(&self.results);
-        let checks = checks.map(|(check, result)| {
-            let is_command = matches!(check.condition, Condition::Command(_));
-            // A status omits its replica counts while they are zero.
-            let is_count =
-                check.source.contains(" status.") && check.source.contains("Replicas is");
-            Some(check_view(result.as_ref()?, check.is_kept && !is_command, is_count))
-        });
+        let checks = step.task.iter().flat_map(|task| &task.checks).enumerate();
+        let checks = checks.map(|(at, check)| self.explained_check(at, check));
         let checks =
             checks.chain(self.added_annotation().map(|it| Some(check_view(it, false, false))));
         // A view stays until a later step shows another.
@@ -104,7 +120,8 @@ impl Player {
             focus,
             prediction,
             checks: checks.collect(),
-            hints_left: step.words[0].exercise.hints.len().saturating_sub(record.hints),
+            hints_left: step.words[0].exercise.hints.len().saturating_sub(record.hints.len()),
+            is_action: self.is_action(),
             outcome: record.outcome,
             error: record.error.clone(),
         }
@@ -113,10 +130,8 @@ impl Player {
     /// Returns whether the step, or the one that its question follows, uses the terminal.
     fn has_commands(&self) -> bool {
         let first = self.current.saturating_sub((self.phase() == Phase::Predicting).into());
-        let line = |at: usize| self.script.beats.get(at).map_or(usize::MAX, |it| it.line);
-        let lines = line(first)..line(first + 1);
-        let mut actions = self.script.steps.iter().filter(|it| lines.contains(&it.line));
-        actions.any(|it| matches!(it.action, Action::Run { .. } | Action::Do(Command::Type { .. })))
+        self.actions_of(first)
+            .any(|it| matches!(it, Action::Run { .. } | Action::Do(Command::Type { .. })))
             || self.step().show.iter().any(|it| it == "terminal")
     }
 
@@ -129,7 +144,7 @@ impl Player {
         };
         // A check without a name is named by its line, so that nothing is checked in secret.
         let checks = step.task.iter().flat_map(|task| &task.checks).enumerate();
-        let name = |(at, check): (usize, &orrery_scenario::Check)| {
+        let name = |(at, check): (usize, &Check)| {
             exercise.goals.get(at).cloned().unwrap_or_else(|| format!("`{}`", check.source))
         };
         let last = self.added_annotation().map(|_| NO_ANNOTATIONS[language].to_owned());
@@ -137,12 +152,62 @@ impl Player {
             text: text.clone(),
             question: exercise.question.clone(),
             choices: exercise.choices.clone(),
+            headlines: headlines(step.question.as_ref(), &exercise.choices, language),
             goals: checks.map(name).chain(last).collect(),
-            hints: exercise.hints.iter().take(record.hints).cloned().collect(),
+            hints: record.hints.iter().filter_map(|at| exercise.hints.get(*at)).cloned().collect(),
             why: once_done(&(exercise.why.clone() + &self.fault[language])),
             recap: once_done(&exercise.recap),
         }
     }
+}
+
+/// Returns each choice's headline: its value, unless the question's command made the values up.
+fn headlines(
+    question: Option<&Question>,
+    choices: &[(String, String)],
+    language: usize,
+) -> Vec<String> {
+    let is_made_up = |value: &str| {
+        let Some(Question::Output(line)) = question else { return false };
+        let mut words = line.split(|c: char| !c.is_alphanumeric() && c != '-');
+        value.chars().all(|c| c.is_ascii_lowercase() || c == '-') && words.any(|it| it == value)
+    };
+    let has_keys = choices.iter().any(|(value, _)| is_made_up(value));
+    let headline = |(value, label): &(String, String)| match value.as_str() {
+        "yes" if has_keys => ["Yes", "예"][language].to_owned(),
+        "no" if has_keys => ["No", "아니요"][language].to_owned(),
+        _ if has_keys && !label.is_empty() => String::new(),
+        _ => value.clone(),
+    };
+    choices.iter().map(headline).collect()
+}
+
+/// Says when an `always` broke, and how to go on.
+fn broken_note(seconds: u64) -> [String; 2] {
+    [
+        format!("This check failed {seconds} s into the task. Press **Reset** to try again."),
+        format!(
+            "과제 시작 {seconds}초 뒤에 이 검사가 실패했습니다. **초기화**를 눌러 다시 시도하세요."
+        ),
+    ]
+}
+
+/// Puts what a check found into its `### Fails` sentence; `None` if it found no such value.
+fn with_found(sentence: &str, result: &CheckResult, shown: &str) -> Option<String> {
+    let found = match &result.reading {
+        _ if !sentence.contains(FOUND) => return Some(sentence.to_owned()),
+        Reading::Missing | Reading::Unavailable => return None,
+        Reading::Output(line) if line.is_empty() || line.contains("(NotFound)") => return None,
+        Reading::Count(found, _) => found.to_string(),
+        Reading::Value(value) if value.is_empty() => shown.to_owned(),
+        Reading::Value(text) | Reading::Output(text) => text.replace('`', "'"),
+    };
+    // As code, the value is never read as Markdown.
+    let fill = |(at, part): (usize, &str)| match at % 2 {
+        0 => part.replace(FOUND, &format!("`{found}`")),
+        _ => part.replace(FOUND, &found),
+    };
+    Some(sentence.split('`').enumerate().map(fill).collect::<Vec<_>>().join("`"))
 }
 
 fn check_view(result: &CheckResult, is_kept_field: bool, is_count: bool) -> CheckView {
@@ -177,5 +242,5 @@ fn check_view(result: &CheckResult, is_kept_field: bool, is_count: bool) -> Chec
         (Reading::Output(line), false) if line.is_empty() => texts("no", "아니요"),
         (Reading::Output(line), false) => texts(line, line),
     };
-    CheckView { holds: result.holds, value }
+    CheckView { holds: result.holds, value, reason: Default::default() }
 }

@@ -66,6 +66,7 @@ impl PlayerView {
             focus: shown.focus.clone(),
             prediction: None,
             checks: Vec::new(),
+            is_action: false,
             hints_left: 0,
             outcome: None,
             error: None,
@@ -101,6 +102,10 @@ pub struct PlayerStep {
     pub prediction: Option<Prediction>,
     /// The state of each check of a task; `None` until it has been evaluated.
     pub checks: Vec<Option<CheckView>>,
+    /// Whether the task is a small action, which is not graded.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub is_action: bool,
     /// The number of hints that the learner has not seen.
     pub hints_left: usize,
     /// How the step's task went.
@@ -137,6 +142,10 @@ pub struct StepTexts {
     pub question: String,
     /// The value and the label of each choice.
     pub choices: Vec<(String, String)>,
+    /// What stands above each choice's label; empty if its value means nothing to the learner.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub headlines: Vec<String>,
     /// The name of each check.
     pub goals: Vec<String>,
     /// The hints requested so far.
@@ -160,6 +169,10 @@ pub struct CheckView {
     pub holds: bool,
     /// What the check found, in English and Korean.
     pub value: [String; 2],
+    /// Why it fails, in English and Korean; may be empty.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub reason: [String; 2],
 }
 
 /// What the learner does in the player.

@@ -64,6 +64,7 @@ impl Page {
             checks: Vec::new(),
             has_commands: false,
             focus: Focus::default(),
+            is_action: false,
             hints_left: 0,
             outcome: None,
             error: None,

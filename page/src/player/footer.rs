@@ -64,6 +64,9 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
             buttons.push(action(lang.player_reset(), false, PlayerAction::Reset));
             buttons.push(match in_exam {
                 true => button(lang.exam_back(), false, move || page.show_learn(true)),
+                false if step.is_action => {
+                    next(lang.player_show(), false, PlayerAction::ShowSolution)
+                }
                 false => action(lang.player_show(), false, PlayerAction::ShowSolution),
             });
             let wait = move |_| act(page, PlayerAction::FastForward);
@@ -72,9 +75,9 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
                     {lang.player_wait()}
                 </button>
             }.into_any());
-            buttons.push(checks_met(page, state));
+            buttons.extend((!step.is_action).then(|| checks_met(page, state)));
         }
-        Phase::Done if in_exam && step.outcome.is_some() => {
+        Phase::Done if in_exam && step.outcome.is_some() && !step.is_action => {
             buttons.push(button(lang.exam_back(), true, move || page.show_learn(true)));
         }
         Phase::Done if current + 1 < total => {

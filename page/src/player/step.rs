@@ -21,7 +21,9 @@ pub fn step(page: Page, state: PlayerState) -> AnyView {
         view! { <div class="player__hint" tabindex="-1"><h4>{title}</h4>{prose(page, hint)}</div> }
     };
     let is_done = step.phase == Phase::Done;
-    let outcome = step.outcome.filter(|_| is_done).map(|outcome| match outcome {
+    // An action is not graded, so watching it is no outcome.
+    let outcome = step.outcome.filter(|it| is_done && (!step.is_action || *it == Outcome::Solved));
+    let outcome = outcome.map(|outcome| match outcome {
         Outcome::Solved => ("player__outcome player__outcome--solved", lang.outcome_solved()),
         Outcome::Shown => ("player__outcome", lang.outcome_shown()),
     });
@@ -94,7 +96,7 @@ fn choices(page: Page, state: PlayerState, texts: &StepTexts) -> AnyView {
         view! {
             <label class="player__choice">
                 <input type="radio" name="prediction" value=value.clone() prop:checked=is_chosen/>
-                <code>{value.clone()}</code>
+                {headline(texts, value).map(|it| view! { <code>{it}</code> })}
                 <span>{label(text)}</span>
             </label>
         }
@@ -118,6 +120,13 @@ fn choices(page: Page, state: PlayerState, texts: &StepTexts) -> AnyView {
     .into_any()
 }
 
+/// Returns what stands for a prediction or an answer; `None` if its choice's label says it all.
+fn headline(texts: &StepTexts, value: &str) -> Option<String> {
+    let choice = texts.choices.iter().position(|it| it.0 == value);
+    let headline = choice.and_then(|at| texts.headlines.get(at)).map_or(value, String::as_str);
+    (!headline.is_empty()).then(|| headline.to_owned())
+}
+
 /// Renders the prediction beside the answer. A wrong one is not an error, so it is never red.
 fn prediction(lang: Lang, prediction: &Prediction, texts: &StepTexts) -> AnyView {
     let Prediction { guess, answer, is_right } = prediction.clone();
@@ -125,10 +134,11 @@ fn prediction(lang: Lang, prediction: &Prediction, texts: &StepTexts) -> AnyView
         |value: &str| texts.choices.iter().find(|it| it.0 == value).map(|it| label(&it.1));
     let (guessed, answered) = (meaning(&guess), meaning(&answer));
     let guess = if guess.is_empty() { lang.player_no_idea().to_owned() } else { guess };
+    let strong = |value: &str| headline(texts, value).map(|it| view! { <strong>{it}</strong> });
     view! {
         <dl class="player__prediction" class:player__prediction--right=is_right>
-            <div><dt>{lang.player_guess()}</dt><dd><strong>{guess}</strong>{guessed}</dd></div>
-            <div><dt>{lang.player_answer()}</dt><dd><strong>{answer}</strong>{answered}</dd></div>
+            <div><dt>{lang.player_guess()}</dt><dd>{strong(&guess)}{guessed}</dd></div>
+            <div><dt>{lang.player_answer()}</dt><dd>{strong(&answer)}{answered}</dd></div>
         </dl>
     }
     .into_any()
@@ -144,12 +154,17 @@ fn checks(page: Page, state: PlayerState, texts: &StepTexts) -> AnyView {
             Some(CheckView { value, .. }) => lang.pick(&value).clone(),
             None => lang.player_checking().to_owned(),
         };
+        let reason = move || {
+            let text = lang.pick(&result()?.reason).clone();
+            (!text.is_empty()).then(|| view! { <span class="player__reason">{label(&text)}</span> })
+        };
         view! {
             <li class="player__check" class:player__check--met=holds>
                 <Icon name="check"/>
                 <span class="unseen">{move || if holds() { lang.player_holds() } else { lang.player_open() }}</span>
                 <span class="player__goal">{line(page, name)}</span>
                 <span class="player__value">{value}</span>
+                {reason}
             </li>
         }
     };

@@ -29,14 +29,15 @@ export async function type(page, command) {
 }
 
 /**
- * Answers and advances by keyboard until a task or the end of the lesson.
+ * Answers and advances by keyboard until a task or the end of the lesson. Actions are watched.
  * @param {Page} page
  * @param {typeof uiText.en} ui
  */
 export async function advance(page, ui) {
   for (;;) {
     const stop = page.locator(".player__count").or(button(foot(page), ui.keep));
-    const go = button(foot(page), ui.next).or(button(foot(page), ui.noIdea)).or(button(foot(page), ui.skip));
+    const watch = foot(page).locator(".player__next", { hasText: ui.show });
+    const go = button(foot(page), ui.next).or(button(foot(page), ui.noIdea)).or(button(foot(page), ui.skip)).or(watch);
     await page.locator(".player__steps button").first().waitFor({ state: "attached" });
     await stop.or(go).first().waitFor({ state: "attached" });
     if (await stop.count()) return;

@@ -113,7 +113,9 @@ impl Site<'_> {
             match *name {
                 "Ask" => exercise += &part("ask", self.pick("Predict", "예측해 보기"), &content),
                 "Goals" => exercise += &part("goals", self.pick("Goals", "목표"), &content),
-                "Hint" => {
+                // Only an attempt can fail.
+                name if name.starts_with("Fails ") => {}
+                name if name == "Hint" || name.starts_with("Hint ") => {
                     hints += 1;
                     let title = format!("{} {hints}", self.pick("Hint", "힌트"));
                     exercise += &if hides_hints { details } else { part }("hint", &title, &content);

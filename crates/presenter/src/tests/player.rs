@@ -1,5 +1,7 @@
 //! Tests of the lesson player.
 
+mod checks;
+
 use orrery_i18n::Lang;
 use orrery_view::clock::SeekTo;
 use orrery_view::document::{OpenAt, Workspace};

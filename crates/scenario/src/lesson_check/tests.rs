@@ -197,3 +197,27 @@ fn a_command_that_never_ends_counts_as_timed_out() {
     assert_eq!(timed_out("false"), 0);
     assert_eq!(timed_out("while true; do :; done"), 120);
 }
+
+#[test]
+fn a_command_that_must_always_succeed_catches_a_lapse() {
+    let lines = "always $ ! kubectl get configmap a\n\
+        also $ kubectl create configmap a; sleep 6; kubectl delete configmap a\n\
+        then $ kubectl scale deployment web --replicas=2\n";
+    check(&format!("{SETUP}{TASK}{ATTEMPTS}{lines}"), &["line 12 does not always hold"]);
+}
+
+#[test]
+fn a_bound_compares_quantities_and_needs_its_field() {
+    let action = "action\n$ kubectl set resources deployment web --limits=memory=512Mi\n\
+        goal pod/default spec.containers[0].resources.limits.memory below 1Gi\n\
+        wrong $ kubectl set resources deployment web --limits=memory=1024Mi\n";
+    check(&format!("{SETUP}{action}"), &[]);
+    check("beat\ngoal pod/default spec.priority above high\n", &["expected a number"]);
+}
+
+#[test]
+fn a_numbered_part_names_a_check() {
+    let text = |part| format!("action\ngoal namespace/a\ntext en <<EOF\n## A\n### {part}\nEOF\n");
+    check(&text("Hint 2"), &["5:1: \"Hint 2\": expected a check from 1 to 1"]);
+    check(&text("Fails"), &["5:1: each `### Fails` needs its own check"]);
+}

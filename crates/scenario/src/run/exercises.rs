@@ -21,6 +21,8 @@ pub(super) struct Exercise {
     monitor: Monitor,
     /// What the monitor has found.
     known: Vec<FinalResult>,
+    /// What it had found when the last task was concluded.
+    concluded: Vec<FinalResult>,
     question: Option<Question>,
     /// The task or `goal $` that is being waited for.
     awaited: Option<Task>,
@@ -48,6 +50,12 @@ impl ScriptRunner {
     /// Returns the answer to the question of the lesson step that ended last.
     pub fn answer(&self) -> Option<&str> {
         self.exercise.answer.as_deref()
+    }
+
+    /// Returns the checks that were decided for good in the task that ended last.
+    #[doc(hidden)]
+    pub fn final_results(&self) -> &[FinalResult] {
+        &self.exercise.concluded
     }
 
     /// Returns the task of the present lesson step, with the values that it must keep.
@@ -80,6 +88,7 @@ impl ScriptRunner {
             task,
             question: step.question.clone(),
             answer: self.exercise.answer.take(),
+            concluded: std::mem::take(&mut self.exercise.concluded),
             ..Exercise::default()
         };
     }
@@ -120,8 +129,9 @@ impl ScriptRunner {
         if !self.advance_to(poll, events_max) {
             return;
         }
-        let Exercise { awaited: Some(task), task: own, known, evaluation, retry, .. } =
-            &mut self.exercise
+        let Exercise {
+            awaited: Some(task), task: own, known, concluded, evaluation, retry, ..
+        } = &mut self.exercise
         else {
             return self.state = RunState::Idle;
         };
@@ -137,6 +147,7 @@ impl ScriptRunner {
         let running = evaluation.get_or_insert_with(start);
         let Some(is_solved) = running.go_on(events_max) else { return };
         if is_solved || is_last {
+            *concluded = known.to_vec();
             self.verdict =
                 if is_solved { self.verdict.clone() } else { failure(&unmet(task, running)) };
             self.state = RunState::Idle;

@@ -1,0 +1,99 @@
+//! Tests of actions, `always`, and what the player says about a mistake.
+
+use super::*;
+use orrery_scenario::{Script, check_lesson, from_markdown};
+
+/// Returns the script of the manual's example.
+fn sample() -> String {
+    let path = orrery_testkit::checkout().join("docs/lessons.md");
+    let manual = std::fs::read_to_string(path).unwrap();
+    let example = manual.split("````").find(|it| it.contains("\naction\n")).unwrap();
+    from_markdown("a.md", example.trim_start_matches("markdown\n")).unwrap()
+}
+
+fn after_the_action() -> Page {
+    let mut page = Page::new();
+    page.open(&sample());
+    page.act(PlayerAction::ShowSolution);
+    page.act(PlayerAction::Next);
+    page.enter("kubectl get pods");
+    page
+}
+
+fn reason(page: &Page, check: usize) -> &str {
+    &page.step().checks[check].as_ref().unwrap().reason[0]
+}
+
+#[test]
+fn the_manuals_example_passes_its_check() {
+    let (script, errors) = Script::parse(&sample());
+    assert_eq!((errors, check_lesson(&script).errors), (vec![], vec![]));
+}
+
+#[test]
+fn an_action_is_solved_by_a_state_that_passes() {
+    let mut page = Page::new();
+    page.open(&sample());
+    page.send(Intent::Type("kubectl delete pods --all; sleep 10".into()));
+    page.play(15);
+    page.work();
+    assert_eq!(page.step().outcome, Some(Outcome::Solved));
+    page.act(PlayerAction::Reset);
+    page.play(15);
+    assert_eq!(page.step().phase, Phase::Working);
+}
+
+#[test]
+fn a_failed_check_explains_itself_after_a_try_and_a_watched_action_costs_nothing() {
+    let mut page = after_the_action();
+    assert_eq!(reason(&page, 0), "");
+    page.enter("kubectl scale deployment web --replicas=3");
+    page.play(10);
+    page.work();
+    assert_eq!(reason(&page, 0), "Only `3` pods are ready.");
+    page.enter("kubectl scale deployment web --replicas=4");
+    page.play(10);
+    page.work();
+    assert_eq!(page.player.as_ref().unwrap().outcome, Some(Outcome::Solved));
+}
+
+#[test]
+fn a_broken_check_chooses_the_hint_and_stays_broken_in_a_link_until_a_reset() {
+    let mut page = after_the_action();
+    page.enter("kubectl scale deployment web --replicas=1");
+    page.enter("kubectl scale deployment web --replicas=4");
+    page.act(PlayerAction::Hint);
+    page.open(&page.host.save(&Workspace::default(), OpenAt::Current).hash);
+    page.play(10);
+    page.work();
+    assert_eq!(page.step().texts[0].hints, ["Change the Deployment that exists."]);
+    assert_eq!(page.step().phase, Phase::Working);
+    assert!(reason(&page, 1).contains("s into the task"), "{:?}", page.step());
+    page.act(PlayerAction::Reset);
+    page.enter("kubectl scale deployment web --replicas=4");
+    page.play(10);
+    page.work();
+    assert_eq!(page.step().outcome, Some(Outcome::Solved));
+}
+
+#[test]
+fn a_reset_restores_the_files() {
+    let mut page = Page::new();
+    page.open("cluster bare\nfile a <<EOF\nwhole\nEOF\ntask\ngoal namespace/dev\n");
+    page.send(Intent::Save { file: "a".into(), text: "part".into() });
+    page.host.send(Intent::Player(PlayerAction::Reset));
+    let is_restored = |it: &Change| matches!(it, Change::Edited(file) if file.text == "whole\n");
+    assert!(page.host.changes().iter().any(is_restored));
+}
+
+#[test]
+fn only_a_real_value_is_a_headline() {
+    for (command, value, headline) in
+        [("echo kept", "kept", ""), ("echo no", "no", "아니요"), ("whoami", "root", "root")]
+    {
+        let mut page = Page::new();
+        let text = format!("## A\n### Ask\nB?\n\n- `{value}` C\n");
+        page.open(&format!("cluster bare\nbeat\nask $ {command}\ntext en <<EOF\n{text}EOF\n"));
+        assert_eq!(page.step().texts[1].headlines, [headline]);
+    }
+}
