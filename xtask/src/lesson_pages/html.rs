@@ -231,6 +231,12 @@ mod tests {
     }
 
     #[test]
+    fn a_numbered_hint_is_hidden_like_any_and_a_failure_is_left_out() {
+        let lesson = LESSON.replace("### Hint", "### Fails 1\n\n{found}\n\n### Hint 1");
+        assert_eq!(page("challenges-a", &lesson), page("challenges-a", LESSON));
+    }
+
+    #[test]
     fn text_never_becomes_markup() {
         let text = "<b>\"&x `<b>`";
         let lines = ["# ", "", "## ", "", "- ", "### ", "### Hint\n", "### Why\n", "```\n"];
