@@ -8,7 +8,6 @@ use std::time::Duration;
 use super::probe::COMMAND_MAX;
 use super::{Condition, FinalResult, Probe, Reading, Task};
 use orrery_cluster::{Session, Time};
-use orrery_terminal::HINT_PREFIX;
 
 /// The time between two readings of the states while they must hold.
 const INTERVAL: Duration = Duration::from_secs(1);
@@ -147,12 +146,8 @@ impl Evaluation {
 
 /// Returns what a command found: the last line of its output.
 pub(super) fn last_line(output: &str) -> Reading {
-    // kubectl exec only repeats that the command failed, and a hint is for whoever typed it.
-    let is_telling = |it: &&str| {
-        !it.trim().is_empty()
-            && !it.starts_with("command terminated")
-            && !it.starts_with(HINT_PREFIX)
-    };
+    // kubectl exec only repeats that the command failed.
+    let is_telling = |it: &&str| !it.trim().is_empty() && !it.starts_with("command terminated");
     let last = output.lines().rfind(is_telling).unwrap_or_default();
     let shown = match last.char_indices().nth(OUTPUT_MAX) {
         Some((end, _)) => format!("{}…", &last[..end]),

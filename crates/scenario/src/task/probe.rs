@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use orrery_cluster::{Command, Limit, Session, StepSize, Stepped, Time};
+use orrery_terminal::HINT_PREFIX;
 
 /// The time after which a command counts as failed.
 pub(super) const COMMAND_MAX: Duration = Duration::from_secs(120);
@@ -45,9 +46,24 @@ impl Probe {
                 // A line that lacks a closing quote has ended without having run.
                 let succeeded =
                     ended.is_some_and(|(_, code)| code == 0) && !terminal.is_continued();
-                return Some((succeeded, terminal.screen().output(self.number)));
+                return Some((succeeded, without_hints(&terminal.screen().output(self.number))));
             }
         }
         None
+    }
+}
+
+/// Removes the terminal's hints, because the learner did not type the command.
+fn without_hints(output: &str) -> String {
+    output.split_inclusive('\n').filter(|it| !it.starts_with(HINT_PREFIX)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_hint_is_no_part_of_an_answer() {
+        assert_eq!(without_hints(&format!("a\n{HINT_PREFIX}Try ssh.\nb")), "a\nb");
     }
 }
