@@ -184,7 +184,7 @@ fn a_path_need_not_be_utf8_and_any_other_argument_must_be() {
         expect(dir.command(args).arg(name), 2, "error: ");
     }
     fs::copy(dir.0.join("web.yaml"), dir.0.join(name)).unwrap();
-    expect(dir.command(&CHECK.replace("web.yaml", "")).arg(name), 0, "web");
+    expect(dir.command(&CHECK.replace("web.yaml", "")).arg(name), 0, "of 1 workload");
     fs::copy(dir.0.join("steps.case"), dir.0.join(name)).unwrap();
     fs::copy(dir.0.join("steps.en.md"), dir.0.join(name).with_extension("en.md")).unwrap();
     expect(dir.command("run").arg(name), 2, "caf\u{fffd}.en.md:");

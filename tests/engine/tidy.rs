@@ -32,7 +32,7 @@ impl fmt::Display for Finding {
 }
 
 /// Directories that contain no project sources.
-const SKIPPED_DIRS: [&str; 4] = ["target", "dist", "node_modules", ".git"];
+const SKIPPED_DIRS: [&str; 5] = ["target", "dist", "dist.staging", "node_modules", ".git"];
 
 /// The directory of the generated files that list the API of each release. They are never edited.
 const FROZEN: &str = "tests/released/";
