@@ -11,7 +11,7 @@ Object.assign(globalThis, {
         "Start a small online shop, send it its first customer, and see what happens when it crashes.",
         "작은 쇼핑몰을 띄워 첫 손님을 받아 보고, 프로그램이 죽으면 어떻게 되는지 살펴봅니다.",
       ],
-      steps: 6,
+      steps: 7,
       view: "placement",
       map: "1.1.0.0",
     },
@@ -24,7 +24,7 @@ Object.assign(globalThis, {
         "A pod runs on one computer. See who chooses it, and what becomes of the shop when that computer fails.",
         "파드는 컴퓨터 한 대에서 실행됩니다. 그 컴퓨터는 누가 고르는지, 고장 나면 쇼핑몰은 어떻게 되는지 살펴봅니다.",
       ],
-      steps: 5,
+      steps: 7,
       view: "placement",
       map: "1.1.0.0.0",
     },
@@ -37,7 +37,7 @@ Object.assign(globalThis, {
         "Write the shop down in a file, hand it to the cluster, and find out why a few spaces matter.",
         "쇼핑몰을 파일로 적어 클러스터에 적용해 보고, 공백 몇 칸이 왜 중요한지 알아봅니다.",
       ],
-      steps: 6,
+      steps: 7,
       view: "placement",
       map: "1.1.0.0.0",
     },
@@ -50,9 +50,9 @@ Object.assign(globalThis, {
         "A pod on its own stays deleted. Ask for three copies of the shop instead, and try to get rid of one.",
         "단독으로 만든 파드는 지우면 끝입니다. 이번에는 쇼핑몰 3개를 유지해 달라고 한 뒤 하나를 지워 봅니다.",
       ],
-      steps: 6,
+      steps: 8,
       view: "placement",
-      map: "1.1.0.0.0",
+      map: "1.1.0.0.1",
     },
     "first-events": {
       title: [
@@ -63,7 +63,7 @@ Object.assign(globalThis, {
         "The shop is down for two different reasons. Find each of them in the events and the logs.",
         "쇼핑몰이 서로 다른 두 가지 이유로 뜨지 않습니다. 이벤트와 로그에서 원인을 하나씩 찾아봅니다.",
       ],
-      steps: 6,
+      steps: 5,
       view: "placement",
       map: "1.1.0.0.1",
     },
@@ -76,7 +76,7 @@ Object.assign(globalThis, {
         "Pods come and go, and their addresses with them. Give the shop one address that stays.",
         "파드가 바뀌면 주소도 바뀝니다. 쇼핑몰에 바뀌지 않는 주소를 하나 만들어 줍니다.",
       ],
-      steps: 6,
+      steps: 8,
       view: "placement",
       map: "1.1.0.1.1",
     },
@@ -89,9 +89,9 @@ Object.assign(globalThis, {
         "We add a pod, and requests start to fail. Teach Kubernetes to ask the shop before it sends customers there.",
         "파드를 늘렸더니 요청이 실패합니다. 손님을 보내기 전에 쿠버네티스가 쇼핑몰에 먼저 물어보게 만듭니다.",
       ],
-      steps: 5,
+      steps: 6,
       view: "placement",
-      map: "1.1.0.1.1",
+      map: "1.1.0.0.1",
     },
     "liveness": {
       title: [
@@ -102,7 +102,7 @@ Object.assign(globalThis, {
         "A program can be running and still answer nothing. Have it restarted, without killing one that is only slow to start.",
         "실행 중인데도 응답하지 않는 프로그램을 자동으로 재시작합니다. 시작이 느릴 뿐인 프로그램은 죽이지 않아야 합니다.",
       ],
-      steps: 5,
+      steps: 6,
       view: "placement",
       map: "1.1.0.0.1",
     },
@@ -115,8 +115,8 @@ Object.assign(globalThis, {
         "Move a banner and a password out of the manifest, and find out when a running pod sees a change.",
         "배너 문구와 비밀번호를 매니페스트 밖으로 옮기고, 바꾼 값이 실행 중인 파드에 언제 반영되는지 알아봅니다.",
       ],
-      steps: 6,
-      view: "placement",
+      steps: 9,
+      view: "app",
       map: "1.1.0.1.1",
     },
     "requests-limits": {
@@ -130,7 +130,7 @@ Object.assign(globalThis, {
       ],
       steps: 5,
       view: "placement",
-      map: "1.1.0.4.4",
+      map: "1.1.0.1.1",
     },
     "rolling-update": {
       title: [
@@ -141,7 +141,7 @@ Object.assign(globalThis, {
         "A new version needs new pods. Replace them without closing the shop, and choose how fast.",
         "새 버전에는 새 파드가 필요합니다. 쇼핑몰을 멈추지 않고 파드를 교체하고, 교체 속도도 조절해 봅니다.",
       ],
-      steps: 6,
+      steps: 7,
       view: "placement",
       map: "1.1.0.1.2",
     },
@@ -154,9 +154,9 @@ Object.assign(globalThis, {
         "A rollout can succeed and still take the shop down. Go back to what worked, and stop the next bad version early.",
         "롤아웃이 성공해도 쇼핑몰은 멈출 수 있습니다. 정상 버전으로 되돌리고, 다음번에는 잘못된 버전을 일찍 막아 봅니다.",
       ],
-      steps: 5,
+      steps: 6,
       view: "placement",
-      map: "1.1.0.2.1",
+      map: "1.1.0.1.2",
     },
     "pod-stop": {
       title: [
@@ -167,7 +167,7 @@ Object.assign(globalThis, {
         "Even a planned stop can lose requests. See why, and let a pod leave without anybody noticing.",
         "계획된 종료에서도 요청이 실패할 수 있습니다. 그 이유를 알아보고, 손님이 눈치채지 못하게 파드를 종료해 봅니다.",
       ],
-      steps: 5,
+      steps: 7,
       view: "placement",
       map: "1.1.0.1.1",
     },
@@ -180,9 +180,35 @@ Object.assign(globalThis, {
         "Put it all together: turn a fragile Deployment into one that you can update while customers are shopping.",
         "지금까지 배운 것을 모아, 허술한 디플로이먼트를 손님이 쇼핑하는 중에도 업데이트할 수 있게 고칩니다.",
       ],
-      steps: 5,
+      steps: 7,
       view: "placement",
       map: "1.1.0.0.1",
+    },
+    "first-namespace": {
+      title: [
+        "Where does a test shop go?",
+        "테스트용 쇼핑몰은 어디에 둘까요?",
+      ],
+      about: [
+        "Run a second shop from the same file, try a new version there, and clear it away with one command.",
+        "같은 파일로 쇼핑몰을 하나 더 띄워 새 버전을 시험하고, 명령 하나로 정리합니다.",
+      ],
+      steps: 5,
+      view: "app",
+      map: "1.1.0.1.1",
+    },
+    "first-shop": {
+      title: [
+        "Can you open a shop from an empty file?",
+        "빈 파일에서 쇼핑몰을 열 수 있을까요?",
+      ],
+      about: [
+        "Write a Deployment and a Service yourself, and let in a customer from outside the cluster.",
+        "디플로이먼트와 서비스를 직접 작성하고, 클러스터 밖에서 오는 손님을 받아 봅니다.",
+      ],
+      steps: 5,
+      view: "placement",
+      map: "1.1.0.0.0",
     },
     "roles": {
       title: [
@@ -607,7 +633,7 @@ Object.assign(globalThis, {
       ],
       about: [
         "Find the cluster's own pods, test the border between two namespaces, and make one your default.",
-        "클러스터 자체의 파드를 찾아보고, 두 네임스페이스의 경계를 시험한 뒤, 기본 네임스페이스를 바꿔 봅니다.",
+        "클러스터 자체의 파드를 찾아보고, 두 네임스페이스의 경계를 테스트한 뒤, 기본 네임스페이스를 바꿔 봅니다.",
       ],
       steps: 5,
       view: "placement",
@@ -672,9 +698,9 @@ Object.assign(globalThis, {
       ],
       about: [
         "A preStop sleep is not enough for long requests and slow routing. Size the sleep and the grace period together.",
-        "요청이 길고 라우팅이 느리면 preStop만으로는 부족합니다. sleep 시간과 유예 기간을 함께 정해 봅니다.",
+        "요청이 길고 라우팅이 느리면 preStop만으로는 부족합니다. preStop 대기 시간과 유예 기간을 함께 정해 봅니다.",
       ],
-      steps: 6,
+      steps: 7,
       view: "placement",
       map: "1.1.0.1.1",
     },
@@ -687,7 +713,7 @@ Object.assign(globalThis, {
         "A Service balances connections, not requests. See what that does to updates and scaling, and what helps.",
         "서비스는 요청이 아니라 연결을 분산합니다. 이것이 업데이트와 스케일링에 미치는 영향과 해결 방법을 알아봅니다.",
       ],
-      steps: 5,
+      steps: 6,
       view: "placement",
       map: "1.1.0.1.1",
     },
@@ -700,7 +726,7 @@ Object.assign(globalThis, {
         "Strict probes restart busy pods and take working ones out of service. Tune them to tell busy from broken.",
         "엄격한 프로브는 바쁜 파드를 재시작하고 멀쩡한 파드를 서비스에서 뺍니다. 과부하와 고장을 구분하도록 조정해 봅니다.",
       ],
-      steps: 5,
+      steps: 7,
       view: "placement",
       map: "1.1.0.1.2",
     },
@@ -726,9 +752,9 @@ Object.assign(globalThis, {
         "Let Kubernetes add pods when the load rises, see how late they come, and keep enough in reserve.",
         "부하가 늘면 파드가 자동으로 추가되게 하고, 얼마나 늦는지 확인한 뒤 여유 용량을 확보해 봅니다.",
       ],
-      steps: 6,
+      steps: 8,
       view: "placement",
-      map: "1.1.0.1.0.0",
+      map: "1.1.0.0.0.1",
     },
     "drain": {
       title: [
@@ -739,9 +765,9 @@ Object.assign(globalThis, {
         "Drain a node for maintenance, and keep the shop open with a disruption budget.",
         "노드를 드레인하고, 그동안에도 쇼핑몰이 멈추지 않도록 PodDisruptionBudget으로 보호합니다.",
       ],
-      steps: 5,
+      steps: 7,
       view: "placement",
-      map: "1.1.0.0.3",
+      map: "1.1.0.3.0",
     },
     "lost-zone": {
       title: [
@@ -752,9 +778,9 @@ Object.assign(globalThis, {
         "Spread the replicas over zones, and see what a lost zone still costs.",
         "레플리카를 여러 영역에 분산하고, 그래도 남는 피해가 무엇인지 확인합니다.",
       ],
-      steps: 6,
+      steps: 7,
       view: "placement",
-      map: "1.1.0.2.0.2.0-1-3",
+      map: "1.1.0.2.0.2.0",
     },
     "canary": {
       title: [
@@ -790,6 +816,32 @@ Object.assign(globalThis, {
       about: [
         "Put a manifest through rollouts, drains and outages before production does, and fix what fails.",
         "운영 환경에서 겪기 전에 매니페스트를 롤아웃, 드레인, 장애 상황으로 테스트하고 문제를 고칩니다.",
+      ],
+      steps: 6,
+      view: "placement",
+      map: "1.1.0.1.1",
+    },
+    "root-cause": {
+      title: [
+        "How does a failure travel through three tiers?",
+        "장애는 세 티어를 거쳐 어떻게 번질까요?",
+      ],
+      about: [
+        "Follow an error from the users back to the database, and keep a probe from making it worse.",
+        "사용자가 받은 오류를 데이터베이스까지 추적하고, 프로브가 장애를 키우지 않게 고칩니다.",
+      ],
+      steps: 6,
+      view: "app",
+      map: "1.1.0.3.3",
+    },
+    "two-steps": {
+      title: [
+        "Why do some changes need two releases?",
+        "왜 어떤 변경은 두 번에 나눠 배포할까요?",
+      ],
+      about: [
+        "Move the shop to another port. Both versions are correct, but the step between them loses requests.",
+        "쇼핑몰의 포트를 바꿉니다. 두 버전 모두 정상인데도 넘어가는 도중에 요청이 실패합니다.",
       ],
       steps: 5,
       view: "placement",
@@ -1010,7 +1062,7 @@ Object.assign(globalThis, {
       ],
       about: [
         "Take a cluster from v1.35 to v1.36 with kubeadm, one machine at a time.",
-        "kubeadm으로 머신을 한 대씩 올려 클러스터를 v1.35에서 v1.36으로 업그레이드합니다.",
+        "kubeadm으로 머신을 한 대씩 업그레이드해 클러스터 버전을 v1.35에서 v1.36으로 올립니다.",
       ],
       steps: 6,
       view: "placement",
@@ -1478,7 +1530,7 @@ Object.assign(globalThis, {
       ],
       about: [
         "Create a CronJob with a time zone and a time limit, and try it without waiting for the night.",
-        "시간대와 제한 시간을 지정한 크론잡을 만들고, 밤까지 기다리지 않고 시험해 봅니다.",
+        "시간대와 제한 시간을 지정한 크론잡을 만들고, 밤까지 기다리지 않고 테스트해 봅니다.",
       ],
       steps: 2,
       view: "placement",
