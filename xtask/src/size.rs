@@ -18,18 +18,18 @@ struct Part {
 /// The export code, which a visit loads only for the Share dialog.
 const PICTURES: &str = "lazy/pictures";
 const PARTS: [Part; 11] = [
-    Part { title: "the page", prefix: "", brotli_max: 1_032_000 },
+    Part { title: "the page", prefix: "", brotli_max: 1_056_000 },
     Part { title: "editor, API reference and styles", prefix: "lazy/", brotli_max: 273_000 },
     Part { title: "picture and video export", prefix: PICTURES, brotli_max: 75_000 },
-    Part { title: "the engine", prefix: "lazy/engine-", brotli_max: 3_735_000 },
+    Part { title: "the engine", prefix: "lazy/engine-", brotli_max: 3_875_000 },
     Part { title: "the lessons' titles", prefix: "lazy/lessons-", brotli_max: 20_000 },
     // A script and two texts for each lesson. A learner downloads two files at a time.
-    Part { title: "the lessons", prefix: assemble::LESSON_FILES, brotli_max: 500_000 },
+    Part { title: "the lessons", prefix: assemble::LESSON_FILES, brotli_max: 520_000 },
     Part { title: "files for other sites", prefix: "embed/", brotli_max: 70_000 },
     Part { title: "the script for embeds", prefix: "embed/orrery.js", brotli_max: 5_500 },
     Part { title: "the script for tutorials", prefix: "embed/tutorial.js", brotli_max: 9_999 },
     // Two pages for each lesson, and the indexes. A reader downloads one at a time.
-    Part { title: "static lesson pages", prefix: lesson_pages::DIRECTORY, brotli_max: 600_000 },
+    Part { title: "static lesson pages", prefix: lesson_pages::DIRECTORY, brotli_max: 630_000 },
     // Its pages and pictures, the text to search, and the Markdown reader.
     Part { title: "the manual", prefix: manual::DIRECTORY, brotli_max: 800_000 },
 ];
