@@ -56,9 +56,12 @@ fn program(workload: &Item) -> Option<(&str, [&Value; 2])> {
     Some((image, [container.at("command"), container.at("args")]))
 }
 
+/// A test of whether the second workload succeeds the first.
+type Sign<'a> = &'a dyn Fn(&Item, &Item) -> bool;
+
 /// Pairs each workload with itself, or else with the one that is plainly its successor.
 pub(super) fn pairs(old: &Input, new: &Input) -> Vec<Pair> {
-    let signs: [&dyn Fn(&Item, &Item) -> bool; 5] = [
+    let signs: [Sign<'_>; 5] = [
         &|from, to| from.id() == to.id(),
         &|from, to| services_of(old, from).iter().any(|it| services_of(new, to).contains(it)),
         &|from, to| from.name() == to.name(),
