@@ -449,12 +449,19 @@ impl PictureTracker {
         out
     }
 
+    /// Returns whether a pod has freed its requests. One that crashes looks failed, but has not.
+    fn has_ended(&self, pod: &PodView) -> bool {
+        let stored = || self.stored(&ObjectId::pod(&pod.namespace, &pod.name));
+        matches!(pod.look, PodDisplayState::Failed | PodDisplayState::Succeeded)
+            && stored().is_some_and(|(_, it)| it.get::<Pod>().is_some_and(Pod::is_terminal))
+    }
+
     /// Fills a worker's resource bars with its pods' requests, grouped by workload.
     fn fill_bars(&self, view: &mut WorkerView) {
         let mut shares: VecMap<OwnerSlot, (u64, u64)> = VecMap::new();
         let ids = self.pods_by_node.get(&view.name).into_iter().flatten();
         let pods = ids.filter_map(|id| self.current.pods.get(id));
-        for pod in pods.filter(|pod| pod.look != PodDisplayState::Succeeded) {
+        for pod in pods.filter(|pod| !self.has_ended(pod)) {
             let share = shares.entry(pod.owner.slot).or_default();
             share.0 += pod.cpu_milli;
             share.1 += pod.memory_bytes;
