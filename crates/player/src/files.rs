@@ -1,10 +1,40 @@
 //! Gives the editor the files that the workstation has at the present moment.
 
-use super::{Effect, Player};
+use super::{Effect, Player, Position};
 use orrery_cluster::{Command, Session};
 use orrery_view::editor::{FileView, is_on_machine};
 
+/// The shown files as the workstation had them at a position.
+#[derive(Clone, Debug)]
+pub(crate) struct Snapshot {
+    at: Position,
+    files: Vec<FileView>,
+}
+
+fn read(session: &Session, name: &str) -> Option<FileView> {
+    let text = session.cluster().terminal().file(name)?;
+    Some(FileView { name: name.into(), text: text.to_string() })
+}
+
 impl Player {
+    /// Opens each shown file that a program has rewritten, as with `> shop.yaml`. What the editor
+    /// saved is left alone, because the learner may have typed more since.
+    pub(super) fn follow_files(&mut self, session: &Session) {
+        let files: Vec<FileView> =
+            self.shown_files().iter().filter_map(|name| read(session, name)).collect();
+        if let Some(last) = self.files.take().filter(|it| it.at.leads_to(session)) {
+            let is_saved = |file: &FileView| {
+                session.done().iter().skip(last.at.commands).any(|it| {
+                    matches!(&*it.command, Command::Write { name, text }
+                        if *name == file.name && **text == *file.text)
+                })
+            };
+            let rewritten = files.iter().filter(|it| !last.files.contains(it) && !is_saved(it));
+            self.effects.extend(rewritten.cloned().map(Effect::Open));
+        }
+        self.files = Some(Snapshot { at: Position::of(session), files });
+    }
+
     /// Returns the names of the workstation's files that were written since the step's start.
     pub(super) fn written_files(&self, session: &Session) -> Vec<String> {
         let names = self.changes(session).filter_map(|command| match command {
@@ -24,9 +54,8 @@ impl Player {
     pub(super) fn open_files(&mut self, session: &Session, names: &[String]) {
         for (at, name) in names.iter().enumerate() {
             if !names[at + 1..].contains(name)
-                && let Some(text) = session.cluster().terminal().file(name)
+                && let Some(file) = read(session, name)
             {
-                let file = FileView { name: name.into(), text: text.to_string() };
                 self.effects.push(Effect::Open(file));
             }
         }

@@ -47,6 +47,8 @@ pub struct Player {
     results: Vec<Option<CheckResult>>,
     /// Whether the learner had changed anything when those results were read.
     has_tried: bool,
+    /// The shown files at the start of the last evaluation.
+    files: Option<files::Snapshot>,
     monitor: Monitor,
     /// The position at which the monitor last looked.
     monitored: Option<Position>,
@@ -192,6 +194,7 @@ impl Player {
             evaluated: None,
             results: Vec::new(),
             has_tried: false,
+            files: None,
             monitor: Monitor::default(),
             monitored: None,
             known: Vec::new(),

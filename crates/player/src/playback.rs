@@ -115,6 +115,7 @@ impl Player {
             if !self.is_drill() && !task.is_action {
                 task.checks.push(self.annotation_check.allowing(&self.record().baseline));
             }
+            self.follow_files(session);
             self.known = self.final_results(session);
             let evaluation = Evaluation::start(&task, session, true).knowing(&self.known);
             self.evaluation = Some(Box::new(evaluation));

@@ -121,10 +121,7 @@ impl Presenter {
     /// Evaluates the present task for one slice. Returns whether that work goes on.
     pub(super) fn evaluate_task(&mut self) -> bool {
         let is_playing = self.work != Work::Idle;
-        self.derived
-            .player
-            .as_mut()
-            .is_some_and(|player| player.evaluate_task(&self.session, is_playing))
+        self.with_player(|player, session| player.evaluate_task(session, is_playing)) == Some(true)
     }
 
     fn is_playing_step(&self) -> bool {

@@ -146,6 +146,7 @@ impl Page {
                 Change::Player(player) => self.player = player,
                 Change::Overview(overview) => self.overview = overview,
                 Change::Applied(files) => self.editor.applied = files,
+                Change::Edited(file) => self.editor.edited.push(file.text),
                 Change::Review(review) => self.editor.review = Some(review),
                 Change::FixPreview(preview) => self.editor.preview = Some(preview),
                 Change::Step(step) => self.step = step,
@@ -253,6 +254,20 @@ fn inspector_shows_pod_logs() {
     page.play(10);
     assert!(logs(&page).contains("httpd -D FOREGROUND"), "{}", logs(&page));
     assert_eq!(page.host.logs(&ObjectId::node("node-1").into()), "");
+}
+
+#[test]
+fn a_meter_counts_a_pod_that_crashes_but_not_one_that_has_failed() {
+    let spec = r#"{"spec":{"containers":[{"name":"a","image":"busybox","command":["false"],"resources":{"requests":{"cpu":"1"}}}]}}"#;
+    for (restart, is_counted) in [("Always", true), ("Never", false)] {
+        let mut page = Page::new();
+        let line =
+            format!("kubectl run a --image=busybox --restart={restart} --overrides='{spec}'");
+        page.send(Intent::Run(line));
+        page.play(20);
+        let mut shares = page.picture.workers.values().flat_map(|it| &it.cpu.shares);
+        assert_eq!(shares.any(|it| it.amount == 1000), is_counted, "{restart}");
+    }
 }
 
 #[test]

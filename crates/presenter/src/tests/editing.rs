@@ -17,6 +17,7 @@ pub(super) const FILE: &str = "untitled.yaml";
 pub(super) struct Shown {
     pub review: Option<Arc<Review>>,
     pub applied: Vec<FileView>,
+    pub edited: Vec<String>,
     pub preview: Option<Arc<FixPreview>>,
 }
 

@@ -87,6 +87,19 @@ fn a_reset_restores_the_files() {
 }
 
 #[test]
+fn the_editor_follows_a_redirection_but_not_its_own_save() {
+    let mut page = Page::new();
+    page.open("cluster bare\nfile a <<EOF\nold\nEOF\ntask\nshow files a\ngoal namespace/dev\n");
+    page.enter("true");
+    page.editor.edited.clear();
+    page.send(Intent::Save { file: "a".into(), text: "saved".into() });
+    page.work();
+    page.enter("echo new > a");
+    page.work();
+    assert_eq!(page.editor.edited, ["new\n"]);
+}
+
+#[test]
 fn only_a_real_value_is_a_headline() {
     for (command, value, headline) in
         [("echo kept", "kept", ""), ("echo no", "no", "아니요"), ("whoami", "root", "root")]
