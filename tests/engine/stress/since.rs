@@ -203,12 +203,12 @@ fn new_gone_and_unrendered_units_are_named() {
         &[
             ("old/gone/Chart.yaml", CHART),
             ("old/gone/templates/a.yaml", &STURDY.replace("web", "cart")),
-            ("old/mended/Chart.yaml", CHART),
-            ("old/mended/templates/a.yaml", "{{ if }}"),
+            ("old/fixed/Chart.yaml", CHART),
+            ("old/fixed/templates/a.yaml", "{{ if }}"),
             ("old/remote/kustomization.yaml", remote),
             ("new/remote/kustomization.yaml", remote),
-            ("new/mended/Chart.yaml", CHART),
-            ("new/mended/templates/a.yaml", &spoiled(&[ONE])),
+            ("new/fixed/Chart.yaml", CHART),
+            ("new/fixed/templates/a.yaml", &spoiled(&[ONE])),
             ("new/added/Chart.yaml", CHART),
             ("new/added/templates/a.yaml", STURDY),
         ],
@@ -217,7 +217,7 @@ fn new_gone_and_unrendered_units_are_named() {
     assert_eq!(code, 2);
     let [cause, effect] = report.at("notTested").items() else { panic!("{}", report.to_json()) };
     assert!(cause.text().starts_with("In the old version: Orrery cannot render"));
-    assert!(effect.text().contains("new/mended"));
+    assert!(effect.text().contains("new/fixed"));
     for part in ["does not have new/added,", "no longer has old/gone,", "skipped 1 unit "] {
         assert!(report.at("change").at("summary").text().contains(part), "{part}");
     }

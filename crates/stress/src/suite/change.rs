@@ -107,10 +107,10 @@ impl Suite {
             }
         }
         for (_, unit) in old.units.iter().enumerate().filter(|(at, _)| uses(*at) == 0) {
-            // A file with an error is a unit of its own, until it is mended.
+            // A file with an error is a unit of its own, until it is fixed.
             let mut files = new.units.iter().flat_map(|it| &it.sources);
-            let is_mended = files.any(|it| new.below_root(&it.name) == old.below_root(&unit.name));
-            if !is_mended && !is_unread(unit, old, new) {
+            let is_fixed = files.any(|it| new.below_root(&it.name) == old.below_root(&unit.name));
+            if !is_fixed && !is_unread(unit, old, new) {
                 tally.gone_units.push(unit.name.clone());
             }
         }
