@@ -5,6 +5,7 @@
 use orrery_bundle::LANGUAGES;
 
 use super::INDEX;
+use super::choices::{commands, without_keys};
 use super::picture::Picture;
 use super::text::{Block, Step, Text, escape, inline, plain, prose};
 use crate::library::{Group, Lesson};
@@ -44,7 +45,7 @@ impl Site<'_> {
             inline(text.title),
             prose(&text.summary),
             picture.unwrap_or_default(),
-            self.steps(&text.steps, group.has_challenges()),
+            self.steps(&text.steps, &commands(lesson.script), group.has_challenges()),
         );
         self.document(name, text.title, text.description(), &body)
     }
@@ -81,13 +82,14 @@ impl Site<'_> {
         )
     }
 
-    fn steps(&self, steps: &[Step<'_>], is_challenge: bool) -> String {
+    fn steps(&self, steps: &[Step<'_>], commands: &[&str], is_challenge: bool) -> String {
         let mut html = String::new();
         // The explanation of a challenge's task, and the steps after it, give its cause away.
         let mut debrief: Option<String> = None;
-        for (number, step) in (1..).zip(steps) {
+        for (at, step) in steps.iter().enumerate() {
+            let (number, command) = (at + 1, commands.get(at).copied().unwrap_or_default());
             let heading = format!("<h2><span>{number}</span> {}</h2>", inline(step.heading));
-            let (exercise, mut explanation) = self.parts(step, is_challenge);
+            let (exercise, mut explanation) = self.parts(step, command, is_challenge);
             let is_task = step.parts.iter().any(|(name, _)| *name == "Goals");
             let starts_debrief = is_challenge && is_task && debrief.is_none();
             let hidden = starts_debrief.then(|| std::mem::take(&mut explanation));
@@ -105,13 +107,16 @@ impl Site<'_> {
     }
 
     /// Returns a step's question, goals and hints, and then its explanation and recap.
-    fn parts(&self, step: &Step<'_>, hides_hints: bool) -> (String, String) {
+    fn parts(&self, step: &Step<'_>, command: &str, hides_hints: bool) -> (String, String) {
         let (mut exercise, mut explanation, mut hints) = (String::new(), String::new(), 0);
         for (name, blocks) in &step.parts {
             let content = prose(blocks);
             let needs_answer = |block: &Block| block.text().contains(ANSWER);
             match *name {
-                "Ask" => exercise += &part("ask", self.pick("Predict", "예측해 보기"), &content),
+                "Ask" => {
+                    let question = prose(&without_keys(blocks, command, self.language));
+                    exercise += &part("ask", self.pick("Predict", "예측해 보기"), &question);
+                }
                 "Goals" => exercise += &part("goals", self.pick("Goals", "목표"), &content),
                 // Only an attempt can fail.
                 name if name.starts_with("Fails ") => {}
@@ -234,6 +239,31 @@ mod tests {
     fn a_numbered_hint_is_hidden_like_any_and_a_failure_is_left_out() {
         let lesson = LESSON.replace("### Hint", "### Fails 1\n\n{found}\n\n### Hint 1");
         assert_eq!(page("challenges-a", &lesson), page("challenges-a", LESSON));
+    }
+
+    #[test]
+    fn a_choice_shows_its_value_unless_the_command_made_it_up() {
+        let script = "task\nbeat\nask $ test -f a && echo kept || echo removed\n\
+                      beat\nask $ test -f a && echo yes || echo no\n\
+                      beat\nask $ kubectl get pods -o name\nbeat\nask ? pod/default\n";
+        let markdown = "# T\n## A\n## B\n### Ask\n- `removed` Gone\n- `other` Moved\n- `kept`\n\
+                        ## C\n### Ask\n- `yes` There\n- `no` Lost\n\
+                        ## D\n### Ask\n- `web` One\n## E\n### Ask\n- `2` Two\n";
+        let lesson = Lesson { name: "a", script, markdown: [markdown; 2] };
+        let group = Group { id: "course-a", title: ["Group"; 2], lessons: Vec::new() };
+        let site = Site { language: 1, posters: "" };
+        let html = site.lesson(&group, &lesson);
+        for item in [
+            "Gone",
+            "Moved",
+            "<code>kept</code>",
+            "<strong>예.</strong> There",
+            "<strong>아니요.</strong> Lost",
+            "<code>web</code> One",
+            "<code>2</code> Two",
+        ] {
+            assert!(html.contains(&format!("<li>{item}</li>")), "{item}: {html}");
+        }
     }
 
     #[test]

@@ -1,8 +1,10 @@
 //! Writes `lessons/`: a static page for each lesson and language, and their indexes.
 //!
-//! `text` parses a lesson's Markdown, `picture` draws its cluster, and `html` lays the pages out.
+//! `text` parses a lesson's Markdown, `choices` removes the internal keys from its questions,
+//! `picture` draws its cluster, and `html` lays the pages out.
 //! Invariant: the pages have no scripts, and the playground loads none of these files.
 
+mod choices;
 mod html;
 mod picture;
 mod text;

@@ -21,6 +21,7 @@ pub struct Step<'a> {
     pub parts: Vec<(&'a str, Vec<Block>)>,
 }
 
+#[derive(Clone)]
 pub enum Block {
     Paragraph(String),
     Item(String),
