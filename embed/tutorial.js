@@ -11,6 +11,9 @@ import { settings } from "./src/texts.js";
 
 /** @import { Block } from "./src/blocks.js" */
 
+/** A line that only a lesson has. */
+const DIRECTIVE = /^(cluster|nodes|file|wait|beat|task|action|show|goal|until|ask)( [^:]|$)/m;
+
 /** @type {Session | undefined} */
 let shared;
 /**
@@ -42,8 +45,18 @@ function updateSeparate(blocks) {
   }
 }
 
+/**
+ * Marks a block of a lesson's directives as skipped. Its `$` lines include solutions and wrong attempts.
+ * @param {Block} block
+ */
+function skipDirectives({ pre, source }) {
+  const isOrrery = source.language === "orrery" || pre.closest(".orrery");
+  if (isOrrery && DIRECTIVE.test(source.text)) source.marks += " skip";
+}
+
 function updateSessions() {
   const blocks = findBlocks();
+  blocks.forEach(skipDirectives);
   const name = settings.course ? `course ${settings.course}` : pageId();
   if (shared?.name !== name) {
     shared?.close();

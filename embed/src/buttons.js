@@ -21,9 +21,18 @@ const visibility = new ResizeObserver((entries) => {
   }
 });
 
+/**
+ * Whether `text` begins with a lesson's directive, as no manifest does. Some highlighters drop the
+ * language `orrery`, so the text must decide.
+ * @param {string} text
+ */
+function beginsWithDirective(text) {
+  return /^([$>] |[a-z][a-z-]*( +[^\s:]|\n|$))/.test(text.replace(/^(#.*\n|\n)+/, ""));
+}
+
 /** @param {Block} block */
 function getsButton({ pre, source }) {
-  if (TUTORIAL in document || hasMark(source, "skip")) return false;
+  if (TUTORIAL in document || hasMark(source, "skip") || beginsWithDirective(source.text)) return false;
   // In a cluster of its own, an exported object can be applied, and `...` may end the document.
   const text = source.text.replace(/\n {2}uid:.*|\n\.{3}$/g, "");
   return pre.closest(".orrery") || (kindOf({ ...source, text }) === "file" && isManifest(text));

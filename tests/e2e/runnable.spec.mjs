@@ -59,6 +59,20 @@ test("indentation and line break elements are removed, and a block can opt out",
     assert.equal(await page.getByRole("button").count(), 0);
   }));
 
+test("a lesson's directives get no button from either script, and a manifest in an orrery block gets one", async () => {
+  const directives = ["cluster bare", "# Solution\ntask\n$ kubectl get pods\nwrong $ true", `file a.yaml &lt;&lt;EOF\n${pod("a")}\nEOF`];
+  const manifest = `# A pod\n---\n${pod("web")}`;
+  const both = (text) => `<pre class="orrery">${text}</pre><pre><code class="language-orrery">${text}</code></pre>`;
+  for (const script of ["orrery.classic.js", "tutorial.js"]) {
+    const check = async (page) => {
+      await navigate(page, [...directives, manifest].map(both).join(""));
+      await page.getByRole("button").first().waitFor();
+      assert.deepEqual(await page.locator("main > pre:has(+ :not(pre))").allTextContents(), [manifest, manifest], script);
+    };
+    await visit("en", check, `defer src="${script}"`);
+  }
+});
+
 test("the classic script runs a block too, and brings its frame into view", () =>
   visit(
     "en",
