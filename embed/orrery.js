@@ -7,6 +7,7 @@ import { hideFromHydration } from "./src/additions.js";
 import { PRE, textOf } from "./src/blocks.js";
 import { addButtons } from "./src/buttons.js";
 import { baseUrl, pageLanguage, serveEmbeds, themeAround } from "./src/host.js";
+import { fetchLesson, lessonUrl } from "./src/lesson.js";
 
 /** The options that become query parameters. */
 const PARAMETERS = "title view lang theme seed masters members play only nodes zoom highlight";
@@ -35,10 +36,12 @@ class Cluster {
   #onReady;
   #port;
 
-  constructor(frame) {
+  /** `opening` rejects if the frame will get no cluster. */
+  constructor(frame, opening) {
     this.frame = frame;
     /** Resolves when the embed announces that it is ready and sends its message port. */
-    this.ready = new Promise((resolve) => {
+    this.ready = new Promise((resolve, reject) => {
+      opening?.catch(reject);
       this.#onReady = ({ source, data, ports: [port] }) => {
         if (source !== frame.contentWindow || data?.orrery !== 1 || !port) return;
         this.#port = port;
@@ -47,6 +50,8 @@ class Cluster {
       };
       addEventListener("message", this.#onReady);
     });
+    // The frame shows the failure, so a page that makes no request need not handle it.
+    this.ready.catch(() => {});
   }
 
   #receive({ id, type, value, error }) {
@@ -87,6 +92,19 @@ class Cluster {
   }
 }
 
+/** Downloads the lesson `file` and opens it in `frame` at `url`. On failure, the poster says why. */
+async function openLesson(frame, url, file) {
+  const { text, error } = await fetchLesson(file);
+  if (error) {
+    url.pathname = new URL("embed/index.html", baseUrl).pathname;
+    url.searchParams.set("error", error);
+    url.searchParams.set("file", file.origin + file.pathname);
+  }
+  url.hash = error ? "" : `lesson=${encodeURIComponent(text)}`;
+  frame.src = url;
+  if (error) throw new Error(`cannot open ${file}: ${error}`);
+}
+
 /** Embeds a cluster in `target`, an element or a selector, and returns its client. */
 export function embed(target, options = {}) {
   const frame = document.createElement("iframe");
@@ -95,15 +113,16 @@ export function embed(target, options = {}) {
   if (options.load !== "eager") frame.loading = "lazy";
   frame.style.cssText = "width:100%;height:100%;border:0;display:block";
   const parent = target.append ? target : document.querySelector(target);
-  const url = frameUrl(options);
+  const file = lessonUrl(options.src);
+  const url = frameUrl(file ? { ...options, src: "" } : options);
   if (parent.isConnected && !url.searchParams.has("theme")) {
     frame.dataset.followsTheme = "true";
     // A poster takes no messages, so it is left to inherit the page's color scheme.
     if ((options.load ?? "click") !== "click") url.searchParams.set("theme", themeAround(parent));
   }
-  frame.src = url;
+  if (!file) frame.src = url;
   parent.append(frame);
-  return new Cluster(frame);
+  return new Cluster(frame, file && openLesson(frame, url, file));
 }
 
 /** Returns the manifest in a `<kube-orrery>`, which may hold it as a code block. */

@@ -10,6 +10,29 @@
 (function () {
   /** The longest address that is printed as text. In a PDF file, any address is a link. */
   const PRINTED_MAX = 300;
+  /**
+   * Why `embed/src/lesson.js` has no lesson, in English and Korean.
+   * @type {Record<string, string[]>}
+   */
+  const ERRORS = {
+    network: [
+      "The download failed. Check your connection and reload the page. A file on another site needs the header Access-Control-Allow-Origin.",
+      "파일을 내려받지 못했습니다. 네트워크 연결을 확인하고 페이지를 새로 고치세요. 다른 사이트의 파일에는 Access-Control-Allow-Origin 헤더가 필요합니다.",
+    ],
+    status: [
+      "The server answered with STATUS. Check the address. If the site turns Markdown into pages, end the file's name with .md.txt.",
+      "서버 응답은 STATUS입니다. 주소를 확인하세요. 사이트가 Markdown을 웹 페이지로 변환한다면 파일 이름을 .md.txt로 끝내세요.",
+    ],
+    html: [
+      "The server sent a web page instead of the file. Check the address. If the site turns Markdown into pages, end the file's name with .md.txt.",
+      "서버가 파일 대신 웹 페이지를 보냈습니다. 주소를 확인하세요. 사이트가 Markdown을 웹 페이지로 변환한다면 파일 이름을 .md.txt로 끝내세요.",
+    ],
+    "no-lesson": [
+      "The file is not a lesson. A Markdown lesson has code blocks of the language orrery, and a script has a cluster line or steps.",
+      "레슨 파일이 아닙니다. Markdown 레슨에는 언어가 orrery인 코드 블록이, 스크립트에는 cluster 줄이나 단계가 있어야 합니다.",
+    ],
+    "too-large": ["The file is larger than 300 kB.", "파일 크기가 300 kB를 넘습니다."],
+  };
   const query = new URLSearchParams(location.search);
   const root = document.documentElement;
 
@@ -32,10 +55,10 @@
     );
   }
 
-  /** Returns the manifest in the address. */
-  function manifest() {
+  /** Returns the manifest or the lesson in the address. */
+  function hashText() {
     try {
-      return decodeURIComponent(location.hash).replace("#yaml=", "");
+      return decodeURIComponent(location.hash).replace(/^#(yaml|lesson)=/, "");
     } catch {
       // A truncated link still gets a poster, without a title.
       return "";
@@ -44,15 +67,65 @@
 
   /** Returns the kind and name of the manifest's first object. */
   function manifestTitle() {
-    const [kind, name] = [/^kind: *(\S+)/m.exec(manifest()), /^ +name: *(\S+)/m.exec(manifest())];
+    const [kind, name] = [/^kind: *(\S+)/m.exec(hashText()), /^ +name: *(\S+)/m.exec(hashText())];
     return kind && name ? `${kind[1]} ${name[1]}` : "";
+  }
+
+  /**
+   * Returns the map of a lesson's cluster before its first step.
+   * @param {string} script
+   */
+  function lessonMap(script) {
+    const kind = /^cluster +(\S+)/m.exec(script)?.[1] ?? "teaching";
+    const isFull = kind === "teaching" || kind === "hard-way";
+    const masters = /^masters +(\d)/m.exec(script)?.[1] ?? (isFull || kind === "etcd" ? 3 : 1);
+    const added = Number(/^nodes +(\d+)/m.exec(script)?.[1] ?? 0) + (script.match(/^node /gm)?.length ?? 0);
+    // A map without workers is drawn as a ring of etcd members.
+    const workers = kind === "etcd" ? 0 : Math.min(added || (isFull ? 3 : 1), 10);
+    return `${masters}.0.0${".0".repeat(workers)}`;
+  }
+
+  /**
+   * Returns the poster of a lesson in Markdown, or of a script.
+   * @param {string} text
+   * @returns {Poster}
+   */
+  function lessonPoster(text) {
+    const source = text.replaceAll("\r", "");
+    const blocks = source.match(/^```orrery *\n[^]*?^```/gm);
+    const prose = source.replace(/^```[^]*?^```.*/gm, "");
+    const script = (blocks?.join("\n") ?? source).replace(/<<(\w+)\n[^]*?^\1$/gm, "");
+    const [, heading = "", rest = ""] = /^# +(.*)([^]*)/m.exec(prose) ?? [];
+    // A script has no summary: its directives follow its title.
+    const summary = blocks ? rest.split(/^#/m)[0].trim().split(/\n\s*\n/)[0] : "";
+    const [title, about] = [heading, summary].map((it) => it.replace(/\[([^[\]]*)\]\([^()]*\)|`|\*\*/g, "$1"));
+    const steps = (blocks ? prose.match(/^## /gm) : script.match(/^(beat|task|action)( |$)/gm))?.length;
+    return { title: [title, title], about: [about, about], steps, map: lessonMap(script) };
+  }
+
+  /**
+   * Replaces the poster with the reason why a lesson's file did not open.
+   * @param {string} error A key of `ERRORS`, or an HTTP status.
+   * @param {boolean} isKorean
+   */
+  function showError(error, isKorean) {
+    const messages = Object.hasOwn(ERRORS, error) ? ERRORS[error] : ERRORS.status;
+    const status = /^HTTP \d+$/.test(error) ? error : "HTTP";
+    document.title = isKorean ? "레슨을 열지 못했습니다" : "The lesson did not open";
+    byId("title").textContent = document.title;
+    byId("about").textContent = messages[Number(isKorean)].replace("STATUS", status);
+    const text = /** @type {HTMLElement} */ (byId("title").parentElement);
+    add(text, "poster__file", query.get("file") ?? "");
+    text.setAttribute("role", "alert");
+    document.body.classList.add("poster-error");
+    for (const id of ["picture", "run", "address"]) byId(id).remove();
   }
 
   /** Returns the map that the address implies. A manifest's pods wait for the scheduler. */
   function impliedMap() {
     if (query.has("members")) return `${query.get("members")}.0.0`;
-    const replicas = /^ +replicas: *(\d{1,3})/m.exec(manifest())?.[1];
-    const pods = replicas ?? Number(/^ +containers:/m.test(manifest()));
+    const replicas = /^ +replicas: *(\d{1,3})/m.exec(hashText())?.[1];
+    const pods = replicas ?? Number(/^ +containers:/m.test(hashText()));
     return `${query.get("masters") ?? 3}.0.${pods}.0.0.0`;
   }
 
@@ -129,10 +202,14 @@
     element.textContent = element.getAttribute("data-ko");
   }
 
+  const error = query.get("error");
+  if (error) return showError(error, isKorean);
+
   const name = /^#example=([\w-]+)/.exec(location.hash)?.[1] ?? query.get("scene") ?? "";
   /** @type {Record<string, Poster>} */
   const posters = Reflect.get(globalThis, "posters");
-  const poster = Object.hasOwn(posters, name) ? posters[name] : undefined;
+  const ofLibrary = Object.hasOwn(posters, name) ? posters[name] : undefined;
+  const poster = location.hash.startsWith("#lesson=") ? lessonPoster(hashText()) : ofLibrary;
   const map = parseMap(query.get("map") || poster?.map || impliedMap());
   const view = poster?.view || query.get("view") || "";
   const isRing = view.startsWith("raft") || map.workers.length === 0;
@@ -144,7 +221,7 @@
   byId("about").textContent = poster?.about?.[Number(isKorean)] ?? "";
   const steps = poster?.steps || Number(query.get("steps"));
   if (steps) {
-    byId("steps").textContent = isKorean ? `레슨 · ${steps}단계` : `Lesson · ${steps} steps`;
+    byId("steps").textContent = isKorean ? `레슨 · ${steps}단계` : `Lesson · ${steps} ${steps === 1 ? "step" : "steps"}`;
     byId("action").textContent = isKorean ? "레슨 시작하기" : "Start the lesson";
   }
   const state = query.get("resume") === "0" ? undefined : storedState();
