@@ -1,4 +1,5 @@
-// Bundles the code editor and the picture export into `editor/dist`, from where the page loads them.
+// Bundles the code editor, the picture export and the SCORM packer into `editor/dist`, from where the
+// page loads them.
 //
 // Each is a single file because the build does not rewrite import URLs. The bundles are not committed;
 // every page build recreates them from the packages in package-lock.json.
@@ -25,4 +26,5 @@ await Promise.all([
   bundle("editor.js", "editor.js", "CodeMirror 6, MIT licence, (c) Marijn Haverbeke and others"),
   bundle("pictures/index.js", "pictures.js", "fflate, MIT licence, (c) Arjun Barrett"),
   bundle("pictures/video.js", "pictures-video.js", "Mediabunny, MPL-2.0, source at https://github.com/Vanilagy/mediabunny"),
+  bundle("scorm/index.js", "scorm.js", "fflate, MIT licence, (c) Arjun Barrett; noble-hashes, MIT licence, (c) Paul Miller"),
 ]);

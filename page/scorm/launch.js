@@ -29,7 +29,7 @@ const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 // The script is beside this one only in a package.
 /** @type {typeof import("../../embed/orrery.js")} */
 const { embed } = await import(String(new URL("page/embed/orrery.js", import.meta.url)));
-/** @type {{ name: string, title: { en: string, ko: string } }[]} */
+/** @type {import("../../editor/src/scorm/package.js").Lesson[]} */
 const lessons = JSON.parse(byId("lessons").textContent ?? "");
 const progress = new Progress(lessons.map(({ name }) => name));
 const root = document.documentElement;
@@ -77,14 +77,18 @@ function render() {
 /**
  * Embeds the lesson `name`, or resumes it from a link to its session.
  * @param {string} name
+ * @param {string} [session]
  */
-function open(name, fragment = `example=${name}`) {
+function open(name, session) {
   const index = lessons.findIndex((lesson) => lesson.name === name);
-  const options = { src: `page/?resume=0#${fragment}`, load: "eager", lang, title: lessons[index].title[lang] };
+  const { title, fragment } = lessons[index];
+  // The events of a lesson that is not in the library have no ID.
+  const libraryId = /^example=(.*)/.exec(fragment)?.[1];
+  const options = { src: `page/?resume=0#${session ?? fragment}`, load: "eager", lang, title: title[lang] };
   cluster?.destroy();
   cluster = embed(byId("player"), options);
   cluster.on("lesson", (/** @type {{ id: string, outcome: "solved" | "shown" | null }} */ { id, outcome }) => {
-    if (id !== name || !outcome) return;
+    if (!outcome || (libraryId && id !== libraryId)) return;
     progress.record(name, outcome);
     render();
   });

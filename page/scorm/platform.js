@@ -2,6 +2,8 @@
 //
 // Invariant: progress is written only after the stored progress was read, so none is overwritten.
 
+import { Objectives } from "./objectives.js";
+
 /**
  * @typedef {"solved" | "shown"} Outcome
  * @typedef {object} Api
@@ -62,6 +64,8 @@ export class Progress {
    * @type {Api | undefined}
    */
   #api;
+  /** @type {Objectives | undefined} */
+  #objectives;
   #isRestored = false;
   /** The number of commits in all sessions. */
   #commits = 0;
@@ -115,6 +119,7 @@ export class Progress {
     }
     const location = String(api.LMSGetValue("cmi.core.lesson_location"));
     if (this.#names.includes(location)) this.current = location;
+    this.#objectives = new Objectives(api);
     this.#isRestored = true;
     return true;
   }
@@ -138,6 +143,7 @@ export class Progress {
     };
     this.#attempt(() => {
       const results = Object.entries(values).map(([element, value]) => api.LMSSetValue(element, value));
+      for (const name of this.#names) this.#objectives?.report(name, this.outcomes.get(name), name === this.current);
       return [...results, api.LMSCommit("")].every(isTrue);
     });
   }

@@ -11,10 +11,10 @@ import { gzipSync } from "node:zlib";
 
 const dist = fileURLToPath(new URL("../../dist/", import.meta.url));
 
-/** Returns the files that the page loads at run time, excluding the embedding assets. */
+/** Returns the files that the page loads at run time, excluding the embedding assets and the SCORM packer. */
 function loadedFiles() {
   const names = readdirSync(dist, { recursive: true }).map((name) => name.replaceAll("\\", "/"));
-  return names.filter((name) => /^(playground-|examples-|preview-|lazy\/).*\.(js|wasm|txt|bin)$/.test(name));
+  return names.filter((name) => /^(playground-|examples-|preview-|lazy\/(?!scorm)).*\.(js|wasm|txt|bin)$/.test(name));
 }
 
 const pack = (name) => {
@@ -35,6 +35,7 @@ function start(files, name) {
   const types = { js: "text/javascript", wasm: "application/wasm", txt: "text/plain", bin: "application/octet-stream" };
   const open = async (path) => {
     const file = path.replace(/^\.\//, "");
+    if (!(file in files)) throw new Error(`${file} is not part of the single file; use the hosted site`);
     const packed = Uint8Array.from(atob(files[file]), (char) => char.charCodeAt(0));
     const stream = new Blob([packed]).stream().pipeThrough(new DecompressionStream("gzip"));
     return new Response(stream, { headers: { "content-type": types[file.split(".").pop()] } });

@@ -32,7 +32,7 @@ test("the installed page runs a cluster under any base path", () =>
     await line.fill("kubectl get nodes");
     await line.press("Enter");
     await page.getByRole("log").getByText("control-plane").first().waitFor();
-    assert.deepEqual(playground.server.requests.filter((path) => /LICENSE|NOTICES/.test(path)), []);
+    assert.deepEqual(playground.server.requests.filter((path) => /LICENSE|NOTICES|scorm/.test(path)), []);
   }));
 
 test("the site and the package include the licenses of their dependencies", () => {
@@ -68,6 +68,7 @@ test("the one-file HTML opens a lesson and runs commands without a request", () 
     await page.evaluate((hash) => (location.hash = hash), link("cluster bare\nnodes 30\nwait 1s\n"));
     await page.getByText("30 nodes · 0 pods", { exact: true }).waitFor();
     assert.equal(page.workers().length, 1);
+    await assert.rejects(page.evaluate(() => orrery.load("./lazy/scorm.js")), /not part of the single file/);
     const external = requests.filter((url) => !/^(data|blob):/.test(url) && !url.includes("/orrery.html"));
     assert.deepEqual(external, []);
     for (const name of licenseFiles) {

@@ -11,23 +11,30 @@ import { fileURLToPath } from "node:url";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { sizes } from "./lib/playground.mjs";
 import { installApi } from "./lib/scorm.mjs";
-import { test, usePlayground } from "./lib/test.mjs";
+import { playground as hosted, test, usePlayground } from "./lib/test.mjs";
 import { eventually } from "./lib/wait.mjs";
 
 const pack = fileURLToPath(new URL("../../page/scorm/pack.mjs", import.meta.url));
+const { unzipSync } = createRequire(new URL("../../editor/", import.meta.url))("fflate");
 const site = join(tmpdir(), `orrery-scorm-${randomUUID()}`);
 const zip = join(site, "package.zip");
 /** The contents of the package, by path. */
 let files;
 
+/** Unpacks a package into `directory`, and returns its contents. */
+function unpack(bytes, directory) {
+  const contents = unzipSync(bytes);
+  for (const [path, content] of Object.entries(contents)) {
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), content);
+  }
+  return contents;
+}
+
 test.beforeAll(() => {
   mkdirSync(site);
   execFileSync(process.execPath, [pack, zip, "closed-shop", "silent-node"]);
-  files = createRequire(pack)("fflate").unzipSync(readFileSync(zip));
-  for (const [path, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(site, path)), { recursive: true });
-    writeFileSync(join(site, path), content);
-  }
+  files = unpack(readFileSync(zip), site);
   writeFileSync(join(site, "platform.html"), '<!doctype html><link rel="icon" href="data:,"><main>Platform</main>');
 });
 
@@ -42,15 +49,21 @@ const onPlatform = (options, stored, body) =>
   });
 
 /** Launches the package two frames below the platform's page. */
-async function launch(page) {
+async function launch(page, path = "index.html") {
   const style = "position:fixed;inset:0;width:100%;height:100%;border:0";
   const frame = (attributes) => `<iframe style='${style}' ${attributes}></iframe>`;
-  const html = frame(`srcdoc="${frame("src='index.html'")}"`);
+  const html = frame(`srcdoc="${frame(`src='${path}'`)}"`);
   await page.locator("main").evaluate((main, html) => (main.innerHTML = html), html);
   return page.frameLocator("iframe").frameLocator("iframe");
 }
 
 const platform = (page) => page.evaluate(() => globalThis.platform);
+
+/** Returns the ID, status and score of each stored objective. */
+function objectives(stored) {
+  const fields = (index) => ["id", "status", "score.raw"].map((name) => stored[`cmi.objectives.${index}.${name}`]);
+  return Array.from({ length: stored["cmi.objectives._count"] }, (_, index) => fields(index).join(" ").trim());
+}
 
 /** Waits until the platform has stored this status, score and suspend data. */
 const assertStored = (page, expected) =>
@@ -74,7 +87,7 @@ test("the manifest names the launch page and every file, and an unknown lesson i
     }, readFileSync(join(site, "imsmanifest.xml"), "utf8")),
   );
   assert.deepEqual(found, { version: "1.2", type: "sco", launch: "index.html", paths: Object.keys(files) });
-  assert.deepEqual(found.paths.filter((path) => path.endsWith(".br")), []);
+  assert.deepEqual(found.paths.filter((path) => /\.br$|^page\/(docs|lessons|lazy\/scorm)/.test(path)), []);
   for (const name of ["LICENSE", "NOTICES.txt"]) {
     const built = readFileSync(new URL(`../../dist/${name}`, import.meta.url));
     assert.ok(found.paths.includes(name) && built.equals(files[name]), `the package has the site's ${name}`);
@@ -85,7 +98,7 @@ test("the manifest names the launch page and every file, and an unknown lesson i
 });
 
 test("a solved lesson raises the score, and leaving finishes the session", () =>
-  onPlatform({}, {}, async (page) => {
+  onPlatform({}, { "cmi.objectives._count": "0" }, async (page) => {
     const launcher = await launch(page);
     const lesson = launcher.frameLocator("iframe");
     await assertStored(page, ["incomplete", "0", ""]);
@@ -104,6 +117,7 @@ test("a solved lesson raises the score, and leaving finishes the session", () =>
     const { stored, errors } = await platform(page);
     const rest = ["score.min", "score.max", "exit"].map((name) => stored[`cmi.core.${name}`]);
     assert.deepEqual([errors, rest], [[], ["0", "100", "suspend"]]);
+    assert.deepEqual(objectives(stored), ["closed-shop passed 100", "silent-node not attempted"]);
     assert.deepEqual(playground.server.requests.filter((path) => path.endsWith("/")), [], "platforms serve only files");
   }));
 
@@ -122,8 +136,66 @@ test("progress is restored, and a shown solution completes a lesson without scor
     await launcher.frameLocator("iframe").getByRole("button", { name: "Show me" }).click();
     await assertStored(page, ["completed", "50", "silent-node:solved,closed-shop:shown"]);
     assert.match(await lessons.first().innerText(), /Solution seen/);
-    assert.deepEqual((await platform(page)).errors, []);
+    // This platform has no objectives.
+    assert.deepEqual((await platform(page)).errors, ["LMSGetValue(cmi.objectives._count): 401"]);
+    assert.equal(await launcher.locator("#warning").textContent(), "");
   });
+});
+
+test("the page packs a teacher's lesson, which plays from another path and keeps the stored objectives", async () => {
+  const markdown =
+    "# Dev\n\n```orrery\ncluster bare\n```\n\n## Create it\n\nCreate `dev`.\n\n" +
+    "```orrery\ntask\n$ kubectl create namespace dev\ngoal namespace/dev\n```\n\n### Goals\n\n- `dev` exists.\n";
+  const title = { en: "</script> & <b>", ko: "네임스페이스" };
+  const lessons = [
+    { name: "1주차: a,b", title, fragment: `lesson=${encodeURIComponent(markdown)}` },
+    { name: "silent-node", title, fragment: "example=silent-node" },
+  ];
+  const missing = "lazy/descriptions.txt";
+  await hosted.visit({ path: "embed/index.html" }, async (page) => {
+    const packInPage = () =>
+      page.evaluate(async (lessons) => {
+        const { pack } = await import(String(new URL("../lazy/scorm.js", location.href)));
+        let progress;
+        const href = URL.createObjectURL(await pack(lessons, (...counts) => (progress = counts)));
+        Object.assign(document.createElement("a"), { href, download: "own.zip" }).click();
+        return progress;
+      }, lessons);
+    const [download, [done, total]] = await Promise.all([page.waitForEvent("download"), packInPage()]);
+    const paths = Object.keys(unpack(readFileSync(await download.path()), join(site, "own/course")));
+    assert.deepEqual([paths, done, total], [Object.keys(files), paths.length - 1, paths.length - 1]);
+
+    await page.route("**/files.txt", (route) => route.fulfill({ body: missing }));
+    await page.route(`**/${missing}`, (route) => route.fulfill({ contentType: "text/html", body: "<!doctype html>" }));
+    await assert.rejects(packInPage(), /lazy\/descriptions.txt: the server sent an HTML page/);
+  });
+
+  const earlier = { _count: "2", "0.id": "gone", "0.status": "passed", "1.id": "silent-node", "1.status": "incomplete" };
+  const stored = Object.fromEntries(Object.entries(earlier).map(([name, value]) => [`cmi.objectives.${name}`, value]));
+  await onPlatform({}, stored, async (page) => {
+    const launcher = await launch(page, "own/course/index.html");
+    await launcher.getByRole("button", { name: title.en }).first().waitFor();
+    await launcher.frameLocator("iframe").getByRole("button", { name: "Show me" }).click();
+    await assertStored(page, ["incomplete", "0", "1-a-b-164a05d7:shown"]);
+    const { stored, errors } = await platform(page);
+    assert.deepEqual([objectives(stored), errors], [["gone passed", "silent-node incomplete", "1-a-b-164a05d7 completed 0"], []]);
+  });
+});
+
+test("any names become safe and unique, and a released package keeps its identifier", async () => {
+  const { FILE_LIST, buildPackage } = await import("../../editor/src/scorm/package.js");
+  const site = { [FILE_LIST]: "index.html\nlazy/scorm/index.html\n", "index.html": "", "lazy/scorm/index.html": "[]</script>" };
+  const build = async (lessons) => unzipSync(await buildPackage(lessons, async (path) => Buffer.from(site[path])));
+  const own = (name) => ({ name, title: { en: name, ko: name }, fragment: "lesson=" });
+  const text = (bytes) => String(Buffer.from(bytes));
+
+  const lessons = [...["a", "a", "a-2", "#", "", "파드", "노드", "x".repeat(300)].map(own), { ...own("a"), fragment: "example=a" }];
+  const names = JSON.parse(text((await build(lessons))["index.html"]).replace("</script>", "")).map(({ name }) => name);
+  assert.equal(new Set(names).size, lessons.length);
+  assert.deepEqual([names.filter((name) => !/^[\w-]{1,70}$/.test(name)), names.at(-1)], [[], "a"]);
+  assert.match(text((await build([own("<\0&")]))["imsmanifest.xml"]), /<title>&#60; &#38;<\/title>/);
+  await assert.rejects(build(Array(400).fill(own("lesson"))), /no room/);
+  assert.match(text(files["imsmanifest.xml"]), /identifier="orrery-204bcf0603e9"/);
 });
 
 test("another lesson opens while the first still downloads", () =>

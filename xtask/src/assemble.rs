@@ -9,12 +9,13 @@ use std::path::Path;
 use crate::console::{run, step};
 use crate::files::{copy, copy_directory, digest, files_below, read, with_path, write};
 use crate::modules::BindgenOutput;
-use crate::{Result, embed_scripts, lesson_pages, library, tools};
+use crate::{Result, embed_scripts, lesson_pages, library, scorm, tools};
 
 const LINK: &str = "<link data-trunk ";
 /// The `index.html` element that receives the content-hashed file names.
 const DOWNLOADS: &str = "id=\"downloads\"";
-/// The directory of the lessons' scripts and texts, which the page downloads one by one.
+/// The directory of the lessons' scripts and texts, which the page downloads one by one. They are
+/// in a subdirectory named by their hash, so an open tab never gets those of another build.
 pub const LESSON_FILES: &str = "lazy/lessons/";
 /// The page's own license and those of its dependencies. The page never requests them.
 pub const LICENSE_FILES: [&str; 2] = ["LICENSE", "NOTICES.txt"];
@@ -23,23 +24,21 @@ pub const LICENSE_FILES: [&str; 2] = ["LICENSE", "NOTICES.txt"];
 /// in its `index.html`. Also adds the lessons' static pages and the scripts for other sites.
 pub fn add_downloads(engine: &BindgenOutput, dir: &Path) -> Result<()> {
     copy_directory(&engine.directory, &dir.join("lazy"))?;
-    let mut attributes = format!("{DOWNLOADS} data-engine=\"lazy/{}\"", engine.name);
-    let mut add = |stem: &str, extension: &str, content: &[u8]| {
-        let name = format!("{stem}-{}.{extension}", digest(content));
-        let key = stem.trim_start_matches("lazy/");
-        attributes += &format!(" data-{key}=\"{name}\"");
-        write(&dir.join(name), content)
-    };
     let examples = library::bundle()?;
     lesson_pages::add(&examples, dir)?;
     embed_scripts::add(dir)?;
     // The first paint does not wait for the lessons' titles, and each lesson comes when it opens.
     let (lessons, manifests): (Vec<_>, Vec<_>) =
         orrery_bundle::unpack(&examples).partition(|(path, _)| path.starts_with("lessons/"));
-    for (path, text) in &lessons {
-        let file = path.rsplit('/').next().unwrap_or(path);
-        write(&dir.join(format!("{LESSON_FILES}{file}.txt")), text)?;
-    }
+    let lesson_files = add_lesson_files(&lessons, dir)?;
+    let mut attributes = format!("{DOWNLOADS} data-engine=\"lazy/{}\"", engine.name);
+    attributes += &format!(" data-lesson-files=\"{lesson_files}\"");
+    let mut add = |stem: &str, extension: &str, content: &[u8]| {
+        let name = format!("{stem}-{}.{extension}", digest(content));
+        let key = stem.trim_start_matches("lazy/");
+        attributes += &format!(" data-{key}=\"{name}\"");
+        write(&dir.join(name), content)
+    };
     let titles = lessons.into_iter().map(|(path, text)| (path, library::summary_of(path, text)));
     add("examples", "txt", orrery_bundle::pack(manifests).as_bytes())?;
     add("lazy/lessons", "txt", orrery_bundle::pack(titles).as_bytes())?;
@@ -51,7 +50,19 @@ pub fn add_downloads(engine: &BindgenOutput, dir: &Path) -> Result<()> {
     if !page.contains(DOWNLOADS) {
         return Err(format!("index.html has no element with {DOWNLOADS}"));
     }
-    write(&file, page.replacen(DOWNLOADS, &attributes, 1))
+    write(&file, page.replacen(DOWNLOADS, &attributes, 1))?;
+    scorm::write_file_list(dir)
+}
+
+/// Writes the lessons' files into the page in `dir`, and returns their directory in it.
+fn add_lesson_files(lessons: &[(&str, &str)], dir: &Path) -> Result<String> {
+    let bundle = orrery_bundle::pack(lessons.iter().copied());
+    let directory = format!("{LESSON_FILES}{}/", digest(bundle.as_bytes()));
+    for (path, text) in lessons {
+        let file = path.rsplit('/').next().unwrap_or(path);
+        write(&dir.join(format!("{directory}{file}.txt")), text)?;
+    }
+    Ok(directory)
 }
 
 /// Copies the page's module and everything that `index.html` links to into `dir`.
@@ -82,7 +93,8 @@ pub fn add_licenses(dir: &Path) -> Result<()> {
     }
     step("collecting the license notices", || {
         run(tools::node()?.arg("page/notices.mjs").arg(dir.join(notices)))
-    })
+    })?;
+    scorm::write_file_list(dir)
 }
 
 /// Writes the site's URL into the pages in `dir`. Link previews need an absolute image URL.
@@ -153,6 +165,17 @@ fn start_script(name: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_changed_lesson_moves_every_lesson_file() {
+        let dir = tools::scratch_dir().unwrap().join("lesson-files");
+        let add = |text| add_lesson_files(&[("lessons/x/a.case", text)], &dir).unwrap();
+        let before = add("beat\n");
+        assert!(before.starts_with(LESSON_FILES));
+        assert_eq!(add("beat\n"), before);
+        assert_ne!(add("task\n"), before);
+        assert_eq!(read(&dir.join(before).join("a.case.txt")).unwrap(), "beat\n");
+    }
 
     #[test]
     fn the_site_url_reaches_the_preview_image_of_every_page() {

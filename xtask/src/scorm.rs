@@ -2,13 +2,18 @@
 //!
 //! Invariant: every lesson of a package reports an outcome, so a learner can complete it.
 
+use std::path::Path;
+
 use crate::console::{run, step};
+use crate::files::{files_below, write};
 use crate::library::{self, Group, Lesson};
 use crate::modules::Profile;
-use crate::{Result, page, tools};
+use crate::{Result, lesson_pages, manual, page, tools};
 
-/// The directory of the launch page and of the script that packs it.
-pub const PACKAGE: &str = "page/scorm";
+/// The npm package with the packing code, which the command shares with the page.
+pub const PACKAGE: &str = "editor";
+/// The path prefix of the built page's files that a visit downloads only to pack lessons.
+pub const PREFIX: &str = "lazy/scorm";
 
 /// Runs `cargo xtask scorm`.
 pub fn pack(names: &[String]) -> Result<()> {
@@ -18,8 +23,25 @@ pub fn pack(names: &[String]) -> Result<()> {
     page::build_page(Profile::Release, &page::dist())?;
     let file = tools::root().join("target/scorm/orrery-scorm.zip");
     step("packing the lessons for SCORM", || {
-        run(node.arg(format!("{PACKAGE}/pack.mjs")).arg(file).args(names))
+        run(node.arg("page/scorm/pack.mjs").arg(file).args(names))
     })
+}
+
+/// Lists the files of the page in `dir` that go into a package. A browser cannot list a directory.
+pub fn write_file_list(dir: &Path) -> Result<()> {
+    let list = format!("{PREFIX}/files.txt");
+    let packer = format!("{PREFIX}.js");
+    let omitted = [list.as_str(), packer.as_str(), lesson_pages::DIRECTORY, manual::DIRECTORY];
+    let mut lines = String::new();
+    for file in files_below(dir)? {
+        let path = file.strip_prefix(dir).expect("files_below stays below");
+        let path = path.to_string_lossy().replace('\\', "/");
+        if !omitted.iter().any(|prefix| path.starts_with(prefix)) {
+            lines += &path;
+            lines.push('\n');
+        }
+    }
+    write(&dir.join(list), lines)
 }
 
 fn check_names(names: &[String], groups: &[Group<'_>]) -> Result<()> {
@@ -47,6 +69,19 @@ fn check_names(names: &[String], groups: &[Group<'_>]) -> Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::files::read;
+
+    #[test]
+    fn the_file_list_omits_the_manual_the_lesson_pages_and_the_packer() {
+        let dir = tools::scratch_dir().unwrap().join("scorm-list");
+        let listed = "index.html\nlazy/lessons/1/a.case.txt\nlazy/scorm/launch.js\n";
+        let omitted = "docs/index.html\nlessons/a.en.html\nlazy/scorm.js\nlazy/scorm/files.txt\n";
+        for path in listed.lines().chain(omitted.lines()) {
+            write(&dir.join(path), "").unwrap();
+        }
+        write_file_list(&dir).unwrap();
+        assert_eq!(read(&dir.join("lazy/scorm/files.txt")).unwrap(), listed);
+    }
 
     #[test]
     fn only_lessons_that_report_an_outcome_are_accepted() {

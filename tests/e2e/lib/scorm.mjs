@@ -3,6 +3,7 @@
 /**
  * Runs in the platform's page and defines `API` and `platform`. Values reach `platform.stored` only
  * when they are committed, and `platform.errors` lists the rejected calls.
+ * It lacks the optional objectives unless `stored` has `cmi.objectives._count`.
  * @param {Record<string, string>} stored The data of earlier sessions.
  */
 export function installApi(stored) {
@@ -18,6 +19,19 @@ export function installApi(stored) {
     "cmi.core.session_time": { format: /^\d{2,4}:[0-5]\d:[0-5]\d(\.\d{1,2})?$/, isWriteOnly: true },
     "cmi.suspend_data": { format: /^.{0,4096}$/s },
   };
+  const COUNT = "cmi.objectives._count";
+  if (COUNT in stored) {
+    Object.assign(elements, {
+      [COUNT]: { format: /(?!)/ },
+      "cmi.objectives.n.id": { format: /^[!-~]{1,255}$/ },
+      "cmi.objectives.n.status": { format: /^(passed|completed|failed|incomplete|browsed|not attempted)$/ },
+      "cmi.objectives.n.score.raw": { format: score },
+      "cmi.objectives.n.score.min": { format: score },
+      "cmi.objectives.n.score.max": { format: score },
+    });
+  }
+  const ruleOf = (/** @type {string} */ element) => elements[element.replace(/\.\d+\./, ".n.")];
+  const indexOf = (/** @type {string} */ element) => Number(/\.(\d+)\./.exec(element)?.[1]);
   const platform = { stored, state: "new", errors: /** @type {string[]} */ ([]), failing: "" };
   const values = { ...stored };
   let lastError = 0;
@@ -46,12 +60,15 @@ export function installApi(stored) {
     LMSFinish: update({ state: "finished" }),
     LMSCommit: (empty) => update({ stored: { ...values } })(empty),
     LMSGetValue(element) {
-      if (!elements[element]) return 401;
-      return elements[element].isWriteOnly ? 404 : (values[element] ?? "");
+      if (!ruleOf(element)) return 401;
+      if (indexOf(element) >= Number(values[COUNT])) return 201;
+      return ruleOf(element).isWriteOnly ? 404 : (values[element] ?? "");
     },
     LMSSetValue(element, value) {
-      if (!elements[element]) return 401;
-      if (!elements[element].format.test(value)) return 405;
+      if (!ruleOf(element)) return 401;
+      if (!ruleOf(element).format.test(value)) return 405;
+      if (indexOf(element) > Number(values[COUNT])) return 201;
+      if (indexOf(element) === Number(values[COUNT])) values[COUNT] = String(indexOf(element) + 1);
       values[element] = value;
       return "true";
     },
