@@ -197,7 +197,7 @@ fn a_built_image_is_loaded_and_its_pull_policy_is_changed_in_the_file() {
     let (_, action) = page.problems().remove(0).buttons.remove(0);
     let ButtonAction::SetPullPolicy { line, image } = action else { panic!("{action:?}") };
     page.send(Intent::SetPullPolicy(image, vec![FileView { name: "app.yaml".into(), text }]));
-    assert!(page.traffic.edited[0].text.contains("\n        imagePullPolicy: IfNotPresent\n"));
+    assert!(page.editor.edited[0].contains("\n        imagePullPolicy: IfNotPresent\n"));
     page.run(&line);
     page.play(30);
     assert_eq!(page.problems(), []);

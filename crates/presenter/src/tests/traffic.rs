@@ -22,7 +22,6 @@ pub(super) struct Shown {
     rollouts: Arc<Rollouts>,
     pub failure: Option<Arc<FailureView>>,
     in_lane: u64,
-    pub edited: Vec<FileView>,
     replayed: Option<(u64, u64)>,
 }
 
@@ -34,7 +33,6 @@ impl Shown {
             Change::Rollouts(rollouts) => self.rollouts = rollouts,
             Change::Failure(failure) => self.failure = failure,
             Change::Lanes(lanes) => self.in_lane = lanes.requests.failed(),
-            Change::Edited(file) => self.edited.push(file),
             Change::Notice(Notice::Replayed(before, after)) => {
                 self.replayed = Some((before, after))
             }
@@ -205,7 +203,7 @@ fn a_stale_rule_is_drawn_on_one_clock_and_a_sleep_fixes_it() {
     let drafts = vec![FileView { name: "web.yaml".into(), text: text + "# a draft\n" }];
     assert_eq!(page.replay(drafts), (failed, 0));
     assert_eq!((page.clock.time, page.clock.branch.0), (end, 1));
-    let edited = &page.traffic.edited[0].text;
+    let edited = &page.editor.edited[0];
     let sleep = "image: acme/web:1\n        lifecycle:\n          preStop:\n            sleep:\n";
     assert!(edited.contains(sleep) && edited.ends_with("# a draft\n"), "{edited}");
     assert!(page.traffic.failure.is_none() && page.traffic.requests.answered > 500);
