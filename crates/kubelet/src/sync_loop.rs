@@ -373,7 +373,10 @@ impl Kubelet {
         if is_known || pod.meta().is_deleting() || status::is_terminal(&pod.status.phase) {
             return None;
         }
-        let active = self.workers.values().filter(|worker| worker.is_active());
+        // The scheduler frees a pod's resources at its terminal phase. A real kubelet reports that
+        // phase only once it has freed them too; this one reports it before the sandbox stops.
+        let has_ended = |it: &PodWorker| status::is_terminal(&it.status_tracker.status().phase);
+        let active = self.workers.values().filter(|it| it.is_active() && !has_ended(it));
         let others: Vec<&PodSpec> = active.map(|worker| &*worker.pod.spec).collect();
         self.shutdown_rejection()
             .or_else(|| self.pressure_rejection(pod))
