@@ -155,7 +155,7 @@ pub fn lesson_draft(session: &Session) -> String {
     // A `$` line runs to its end, so the files that it downloads must come first.
     let is_download = |given: &&IssuedCommand| matches!(*given.command, Command::Download { .. });
     let (downloads, others): (Vec<_>, Vec<_>) = session.done().iter().partition(is_download);
-    for given in downloads.into_iter().chain(others) {
+    for given in downloads.into_iter().chain(others).filter(|given| !is_clear(given)) {
         let command = drafted(session, given);
         if !matches!(
             *given.command,
@@ -172,6 +172,10 @@ pub fn lesson_draft(session: &Session) -> String {
         out += &format!("{command}\n");
     }
     out + &wait(last, cluster.now())
+}
+
+pub(super) fn is_clear(issued: &IssuedCommand) -> bool {
+    matches!(&*issued.command, Command::Type { line } if line.trim() == "clear")
 }
 
 /// Formats a command for a draft, which must not wait for a line that ran on beside later ones.

@@ -43,7 +43,7 @@ const SPECS: &[(&str, &[&str])] = &[
 ];
 
 /// Returns the object as a user would write it.
-pub(super) fn clean(resource: Resource, object: &Value) -> Value {
+pub fn clean(resource: Resource, object: &Value) -> Value {
     let value = stripped(resource, object);
     let full = defaulted(resource, &value);
     let mut root = value.clone();

@@ -12,6 +12,6 @@ mod import;
 mod tests;
 
 #[doc(hidden)]
-pub use clean::{Creator, creator, stripped};
+pub use clean::{Creator, clean, creator, stripped};
 pub use export::Export;
 pub use import::Import;

@@ -1,166 +1,196 @@
-//! Drafts a Markdown lesson from a session: its start, its solution, and goals that describe the
-//! difference between the two.
+//! Drafts a Markdown lesson from a session: its set-up, narrated steps, and a task whose goals are
+//! the outcome of the teacher's solution.
+//!
+//! Each `clear` ends a part. The first part is the set-up, the last one is the solution, and each
+//! one between them is a narrated step.
 
-use crate::document::drafted;
+use std::time::Duration;
+
+use super::outcomes::{self, Change, DraftGoal, GOALS_MAX};
+use crate::document::{drafted, is_clear};
 use crate::setup;
-use orrery_api::{Object, Resource, Value};
-use orrery_cluster::{Cluster, Command, IssuedCommand, Session};
+use orrery_cluster::{Command, IssuedCommand, Session, Time};
 
-/// Maximum number of goals in a draft.
-const GOALS_MAX: usize = 10;
-/// The kinds that only the cluster's own components write.
-const AUTOMATIC: [&str; 8] = [
-    "Event",
-    "Lease",
-    "Endpoints",
-    "EndpointSlice",
-    "IPAddress",
-    "CSINode",
-    "ControllerRevision",
-    "CertificateSigningRequest",
-];
+/// The time that the solution gets to take effect, since the teacher may not have waited.
+const SETTLE: Duration = Duration::from_secs(60);
+/// Maximum number of events for that, because a large cluster would freeze the page.
+const SETTLE_EVENTS: u64 = 100_000;
+/// The shortest and the longest pause of the teacher's that a draft repeats, in seconds.
+const PAUSE: (u64, u64) = (5, 600);
 
-/// Returns a lesson with one task. Its solution is the commands since the last `clear`, and the
-/// commands before that set it up.
+/// The texts that the teacher replaces, in English and Korean.
+const TITLE: [&str; 2] = ["Title", "레슨 제목"];
+const SUMMARY: [&str; 2] = ["A summary in one sentence.", "한 문장 요약."];
+const FIRST_HEADING: [&str; 2] = ["The starting point", "시작 상태"];
+const STEP_HEADING: [&str; 2] = ["Watch what happens", "지켜보기"];
+const NARRATION: [&str; 2] =
+    ["Describe what the learner sees, and why.", "화면에 보이는 것과 그 이유를 설명하세요."];
+const TASK_HEADING: [&str; 2] = ["Your turn", "과제"];
+const TASK: [&str; 2] = ["Say what the learner must do.", "학습자가 할 일을 적으세요."];
+const HINT: [&str; 2] = ["A first hint.", "첫 번째 힌트."];
+const WHY: [&str; 2] = ["Explain why it works.", "이유를 설명하세요."];
+
+/// Returns a lesson with narration and one task.
 pub fn task_draft(session: &Session, is_korean: bool) -> String {
-    let is_clear =
-        |it: &IssuedCommand| matches!(&*it.command, Command::Type { line } if line == "clear");
-    let done = session.done();
-    let (before, solution) = done.split_at(done.iter().rposition(is_clear).map_or(0, |at| at + 1));
+    let language = usize::from(is_korean);
+    let mut parts: Vec<&[IssuedCommand]> = session.done().split(is_clear).collect();
+    let solution = parts.pop().unwrap_or_default();
+    // The files are part of the start, unless an editor such as `vi` was waiting for one.
+    let has_edit = solution.iter().any(is_edit);
+    let is_given = |it: &IssuedCommand| is_file(it) && !has_edit;
+    let mut offset = 0;
+    let mut blocks = Vec::new();
+    for part in &parts {
+        let next = offset + part.len() + 1;
+        let end = session.done().get(next).map_or(session.cluster().now(), |it| it.at.time);
+        blocks.push(lines(session, offset..next - 1, &|_| true, Some(end)));
+        offset = next;
+    }
+    let solution = offset..session.done().len();
+    let mut blocks = blocks.into_iter();
+    let setup = setup::written(session.cluster().config())
+        + &blocks.next().unwrap_or_default()
+        + &lines(session, solution.clone(), &is_given, None);
+    let mut steps: Vec<_> =
+        blocks.filter(|it| !it.is_empty()).map(|it| (STEP_HEADING[language], it)).collect();
+    if steps.is_empty() {
+        steps.push((FIRST_HEADING[language], "show placement\n".to_owned()));
+    }
+    let mut text = format!("# {}\n\n{}\n\n{}", TITLE[language], SUMMARY[language], block(&setup));
+    for (heading, script) in steps {
+        text += &format!("## {heading}\n\n{}\n\n{}", NARRATION[language], block(&script));
+    }
+    let commands = lines(session, solution, &|it| !is_given(it), None);
+    text + &task(session, offset, &commands, language)
+}
+
+/// Returns the task's step. Its solution is `commands`, which start at the session's `first`.
+fn task(session: &Session, first: usize, commands: &str, language: usize) -> String {
     let mut start = session.clone();
-    solution.first().into_iter().for_each(|first| start.seek_position(first.at.position));
-    let mut goals = goals(start.cluster(), session.cluster());
-    let warning = match (goals.len() > GOALS_MAX, is_korean) {
+    if let Some(first) = session.done().get(first) {
+        start.seek_position(first.at.position);
+    }
+    let mut solved = session.scratch_copy();
+    solved.play(session.cluster().now() + SETTLE, SETTLE_EVENTS);
+    let changes = outcomes::changes(start.cluster(), solved.cluster());
+    let goals = changes.iter().flat_map(|change| change.goals(&solved));
+    let mut goals: Vec<DraftGoal> = goals.take(GOALS_MAX + 1).collect();
+    let warning = match (goals.len() > GOALS_MAX, language) {
         (false, _) => String::new(),
-        (true, false) => format!(" Only the first {GOALS_MAX} changes became goals."),
-        (true, true) => format!(" 변경 사항 중 처음 {GOALS_MAX}개만 목표로 추가했습니다."),
+        (true, 0) => format!(" Only the first {GOALS_MAX} changes became goals."),
+        (true, _) => format!(" 변경 사항 중 처음 {GOALS_MAX}개만 목표로 추가했습니다."),
     };
     goals.truncate(GOALS_MAX);
-    let lines = |commands: &[IssuedCommand], is_wanted: &dyn Fn(&Command) -> bool| -> String {
-        let wanted = commands.iter().filter(|it| !is_clear(it) && is_wanted(&it.command));
-        wanted.map(|it| drafted(session, it) + "\n").collect()
-    };
-    // The files are part of the start, unless an editor such as `vi` was waiting for one.
-    let is_file = |it: &Command| {
-        matches!(it, Command::Write { .. } | Command::Download { .. } | Command::Profile { .. })
-    };
-    let has_edit = solution.iter().any(|issued| {
-        let is_awaited = issued.context.as_ref().is_some_and(|context| context.is_busy);
-        is_awaited && matches!(*issued.command, Command::Write { .. })
-    });
-    let setup = setup::written(session.cluster().config())
-        + &lines(before, &|_| true)
-        + if before.is_empty() { "" } else { "wait 30s\n" }
-        + &lines(solution, &|it| is_file(it) && !has_edit);
-    let solution = lines(solution, &|it| !is_file(it) || has_edit);
-    let checks: String = goals.iter().map(|goal| format!("goal {goal}\n")).collect();
-    let names: String = goals.iter().map(|goal| format!("- `{goal}`\n")).collect();
-    let [title, summary, heading, text, hint, why] = match is_korean {
-        true => [
-            "레슨 제목",
-            "한 문장 요약.",
-            "과제",
-            "학습자가 할 일을 적으세요.",
-            "첫 번째 힌트.",
-            "이유를 설명하세요.",
-        ],
-        false => [
-            "Title",
-            "A summary in one sentence.",
-            "Your turn",
-            "Say what the learner must do.",
-            "A first hint.",
-            "Explain why it works.",
-        ],
-    };
+    let mut script = format!("task\n{commands}");
+    script.extend(goals.iter().map(|goal| format!("goal {}\n", goal.condition)));
+    script += &attempts(&changes);
+    let names: String = goals.iter().map(|goal| format!("- {}\n", goal.name[language])).collect();
     format!(
-        "# {title}\n\n{summary}\n\n```orrery\n{setup}```\n\n## {heading}\n\n{text}{warning}\n\n\
-         ```orrery\ntask\n{solution}{checks}```\n\n### Goals\n\n{names}\n### Hint\n\n{hint}\n\n\
-         ### Why\n\n{why}\n"
+        "## {}\n\n{}{warning}\n\n{}### Goals\n\n{names}\n### Hint\n\n{}\n\n### Why\n\n{}\n",
+        TASK_HEADING[language],
+        TASK[language],
+        block(&script),
+        HINT[language],
+        WHY[language],
     )
 }
 
-/// Returns the arguments of the goals that hold in `after` and not in `before`.
-fn goals(before: &Cluster, after: &Cluster) -> Vec<String> {
-    let mut goals = Vec::new();
-    for resource in Resource::all().filter(|it| !AUTOMATIC.contains(&it.info().kind)) {
-        let (old, new) = (objects(before, resource), objects(after, resource));
-        let gone = old.iter().filter(|(name, _)| new.iter().all(|(other, _)| other != name));
-        goals.extend(gone.map(|(name, _)| format!("no {name}")));
-        for (name, value) in &new {
-            let status = value.at("status");
-            let Some((_, old)) = old.iter().find(|(other, _)| other == name) else {
-                goals.push(
-                    match (status.at("readyReplicas").as_int(), status.at("phase").text()) {
-                        (Some(ready), _) => format!("{name} status.readyReplicas is {ready}"),
-                        (_, phase @ ("Running" | "Bound")) => {
-                            format!("{name} status.phase is {phase}")
-                        }
-                        _ => name.clone(),
-                    },
-                );
-                continue;
-            };
-            for path in [&["spec"][..], &["data"], &["metadata", "labels"]] {
-                let prefix = format!("{name} {}", path.join("."));
-                changes(&prefix, old.at_path(path), value.at_path(path), &mut goals);
-            }
-        }
-    }
-    goals
+/// Returns the attempts that test the goals: the same changes from manifests, and a deletion.
+fn attempts(changes: &[Change]) -> String {
+    let mut commands: Vec<String> = changes.iter().take(GOALS_MAX).map(Change::command).collect();
+    // A namespace must exist before its objects.
+    let namespaces = commands.extract_if(.., |it| it.contains("\"kind\":\"Namespace\""));
+    let mut ordered: Vec<String> = namespaces.collect();
+    ordered.append(&mut commands);
+    let keywords = ["also"].into_iter().chain(std::iter::repeat("then"));
+    let also = keywords.zip(ordered).map(|(keyword, line)| format!("{keyword} $ {line}\n"));
+    let deletion = changes.iter().find_map(Change::deletion);
+    // A solution that only deletes is held against the deletion of something else.
+    let deletion = deletion.unwrap_or_else(|| "kubectl delete events --all".to_owned());
+    also.collect::<String>() + &format!("wrong $ {deletion}\n")
 }
 
-/// Returns the objects that a user may have made, each with its name in a goal.
-fn objects(cluster: &Cluster, resource: Resource) -> Vec<(String, Value)> {
-    let named = |object: &Object| {
-        let (value, kind) = (object.to_value(), resource.info().kind.to_lowercase());
-        let (namespace, name) = (value.at("metadata").at("namespace").text(), object.name());
-        let is_automatic = !value.at("metadata").at("ownerReferences").items().is_empty()
-            || namespace.starts_with("kube-")
-            || !namespace.is_empty() && ["default", "kube-root-ca.crt"].contains(&name);
-        let parts = [&kind, namespace, name].into_iter().filter(|part| !part.is_empty());
-        let name = parts.collect::<Vec<&str>>().join("/");
-        (!is_automatic).then_some((name, value))
+fn block(script: &str) -> String {
+    format!("```orrery\n{script}```\n\n")
+}
+
+/// Returns the directives for the wanted ones of the session's commands in `range`. With an `end`,
+/// they wait as the teacher did, after the last command too.
+fn lines(
+    session: &Session,
+    range: std::ops::Range<usize>,
+    is_wanted: &dyn Fn(&IssuedCommand) -> bool,
+    end: Option<Time>,
+) -> String {
+    let all = session.done();
+    let mut text = String::new();
+    let mut last = None;
+    let wait = |last: Option<Time>, now: Time| {
+        let seconds = now.since(last?.min(now)).as_secs();
+        (seconds >= PAUSE.0).then(|| format!("wait {}s\n", seconds.min(PAUSE.1)))
     };
-    cluster.collection(resource).into_iter().flat_map(|all| all.iter()).filter_map(named).collect()
+    for at in range.filter(|at| is_wanted(&all[*at]) && is_used(&all[*at], &all[at + 1..])) {
+        if !is_file(&all[at]) {
+            text.extend(end.and(wait(last, all[at].at.time)));
+            last = Some(all[at].at.time);
+        }
+        text += &(drafted(session, &all[at]) + "\n");
+    }
+    let shortest = || last.map(|_| format!("wait {}s\n", PAUSE.0));
+    text.extend(end.and_then(|end| wait(last, end).or_else(shortest)));
+    text
 }
 
-/// Appends `PREFIX.PATH is VALUE` for each one-line value that differs.
-fn changes(prefix: &str, old: &Value, new: &Value, goals: &mut Vec<String>) {
-    if old == new || goals.len() > GOALS_MAX {
-        return;
-    }
-    for (key, value) in new.as_map().into_iter().flat_map(|fields| fields.iter()) {
-        let path = if key.contains('.') { format!("[{key}]") } else { format!(".{key}") };
-        if key != "timeAdded" && !key.ends_with("restartedAt") {
-            changes(&format!("{prefix}{path}"), old.at(key), value, goals);
-        }
-    }
-    for (at, item) in new.items().iter().enumerate() {
-        changes(
-            &format!("{prefix}[{at}]"),
-            old.items().get(at).unwrap_or(Value::null()),
-            item,
-            goals,
-        );
-    }
-    let scalar = new.as_int().map(|it| it.to_string()).or(new.as_bool().map(|it| it.to_string()));
-    let text = scalar.unwrap_or_else(|| new.text().to_owned());
-    if !text.is_empty() && text.trim() == text && !text.contains(['\n', '`']) {
-        goals.push(format!("{prefix} is {text}"));
-    }
+fn is_file(issued: &IssuedCommand) -> bool {
+    matches!(
+        *issued.command,
+        Command::Write { .. } | Command::Download { .. } | Command::Profile { .. }
+    )
+}
+
+/// Returns whether a command is the saving of a file that an editor such as `vi` waited for.
+fn is_edit(issued: &IssuedCommand) -> bool {
+    let is_awaited = issued.context.as_ref().is_some_and(|context| context.is_busy);
+    is_awaited && matches!(*issued.command, Command::Write { .. })
+}
+
+/// Returns false for a file that was only open in the editor: none of the `later` lines names it,
+/// its directory or the working directory before the file is written again.
+fn is_used(issued: &IssuedCommand, later: &[IssuedCommand]) -> bool {
+    let Command::Write { name, .. } = &*issued.command else { return true };
+    let is_rewrite =
+        |it: &Command| matches!(it, Command::Write { name: other, .. } if other == name);
+    let top = name.split('/').next().unwrap_or(name);
+    let is_read = |it: &Command| {
+        let Command::Type { line } = it else { return false };
+        line.contains(top)
+            || line.split(' ').any(|it| matches!(it, "." | "./") || it.contains("*."))
+    };
+    let mut later = later.iter().map(|it| &*it.command).take_while(|it| !is_rewrite(it));
+    // A name with a colon is that of a file on a machine.
+    is_edit(issued) || name.contains(':') || later.any(is_read)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Script, ScriptRunner, from_markdown, run};
+    use crate::{Script, ScriptRunner, check_lesson, from_markdown};
 
     fn draft_of(done: &str) -> String {
         let script = Script::parse(done).0;
         let mut runner = ScriptRunner::new(&script);
         script.steps.iter().for_each(|step| _ = runner.play(step));
         task_draft(runner.session(), false)
+    }
+
+    /// Asserts that a draft passes `orrery lesson check`, and returns its goals' names.
+    fn checked_goals(draft: &str) -> Vec<String> {
+        let (lesson, errors) = Script::parse(&from_markdown("a.md", draft).unwrap());
+        assert_eq!(errors, [], "{draft}");
+        assert_eq!(check_lesson(&lesson).errors, [], "{draft}");
+        let mut names = lesson.beats.last().unwrap().words[0].exercise.goals.clone();
+        orrery_sim::SharedSort::shared_sort(&mut names[..]);
+        names
     }
 
     #[test]
@@ -188,21 +218,36 @@ mod tests {
     }
 
     #[test]
-    fn a_draft_has_the_start_the_solution_and_its_goals() {
-        let done = "cluster bare\nnodes 1\n$ kubectl create deployment web --image=nginx\n\
-            $ kubectl run old --image=nginx\nwait 5s\n$ clear\n$ kubectl scale deployment web --replicas=2\n\
-            $ kubectl create namespace dev\n$ kubectl delete pod old --now\nwait 5s\n";
+    fn a_draft_has_narration_the_files_that_were_used_and_a_task() {
+        let done = "cluster bare\nnodes 1\nfile unused.yaml <<EOF\na: 1\nEOF\nfile note.txt <<EOF\nb\nEOF\n\
+            $ kubectl create deployment web --image=nginx:1.28\n$ kubectl run old --image=nginx\nwait 9s\n\
+            $ clear\n$ cat note.txt\n$ clear\n$ kubectl set image deployment web nginx=nginx:1.29\n\
+            $ kubectl create namespace dev\n$ kubectl create configmap a -n dev --from-literal=b=\"it's\"\n\
+            $ kubectl delete pod old --now\n";
         let draft = draft_of(done);
-        let (lesson, errors) = Script::parse(&from_markdown("a.md", &draft).unwrap());
-        assert_eq!(errors, [], "{draft}");
-        let mut goals: Vec<&str> = draft.lines().filter(|line| line.starts_with("goal")).collect();
-        orrery_sim::SharedSort::shared_sort(&mut goals[..]);
         let expected = [
-            "goal deployment/default/web spec.replicas is 2",
-            "goal namespace/dev",
-            "goal no pod/default/old",
+            "Deployment `web` has 1 ready pod.",
+            "Deployment `web` has replaced all its pods.",
+            "Namespace `dev` exists.",
+            "Pod `old` is gone.",
+            "The `b` of ConfigMap `dev/a` is `it's`.",
+            "The `image` of Deployment `web` is `nginx:1.29`.",
         ];
-        assert_eq!(goals, expected);
-        assert_eq!(run(&lesson).differences().count(), 0);
+        assert_eq!(checked_goals(&draft), expected, "{draft}");
+        let step = draft.split("\n## ").nth(1).unwrap();
+        assert!(step.contains("$ cat note.txt\n") && draft.contains("file note.txt"), "{draft}");
+        assert!(!draft.contains("unused.yaml") && !draft.contains("clear"), "{draft}");
+    }
+
+    #[test]
+    fn a_dead_application_does_not_solve_a_draft() {
+        let done = "cluster teaching\n$ kubectl create deployment web --image=nginx --replicas=2\nwait 20s\n\
+            $ clear\n$ kubectl scale deployment web --replicas=4\n$ kubectl expose deployment web --port=80\n";
+        let dead = "wrong $ kubectl scale deployment web --replicas=0; kubectl set image deployment/web nginx=nginx:nope\n\
+            then $ kubectl scale deployment web --replicas=4; kubectl expose deployment web --port=80\n\
+            wrong $ kubectl scale deployment web --replicas=4; kubectl create service clusterip web --tcp=80:9\nwrong $";
+        let draft = draft_of(done).replace("wrong $", dead);
+        let expected = ["Deployment `web` has 4 ready pods.", "Service `web` answers on port 80."];
+        assert_eq!(checked_goals(&draft), expected, "{draft}");
     }
 }

@@ -20,6 +20,7 @@
 mod draft;
 mod evaluation;
 mod monitor;
+mod outcomes;
 mod probe;
 
 use std::time::Duration;

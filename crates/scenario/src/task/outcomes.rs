@@ -1,0 +1,258 @@
+//! The outcome of a teacher's solution, for a draft: the objects that it changed, and goals that
+//! hold only if they work as the teacher's did.
+
+use super::Probe;
+use orrery_api::{Object, Resource, Value};
+use orrery_cluster::portable::clean;
+use orrery_cluster::{Cluster, Session};
+
+/// Maximum number of goals in a draft.
+pub(super) const GOALS_MAX: usize = 10;
+/// The kinds that only the cluster's own components write.
+const AUTOMATIC: [&str; 8] = [
+    "Event",
+    "Lease",
+    "Endpoints",
+    "EndpointSlice",
+    "IPAddress",
+    "CSINode",
+    "ControllerRevision",
+    "CertificateSigningRequest",
+];
+/// The fields of an existing object whose changes become goals.
+const COMPARED: [&[&str]; 3] = [&["spec"], &["data"], &["metadata", "labels"]];
+
+/// An object that the solution created, changed or deleted.
+pub(super) struct Change {
+    resource: Resource,
+    old: Option<Value>,
+    new: Option<Value>,
+}
+
+/// The arguments of a `goal`, and its name in English and Korean.
+pub(super) struct DraftGoal {
+    pub condition: String,
+    pub name: [String; 2],
+}
+
+/// Returns the changes from one cluster to another, among the objects that a user may have made.
+pub(super) fn changes(before: &Cluster, after: &Cluster) -> Vec<Change> {
+    let mut changes = Vec::new();
+    for resource in Resource::all().filter(|it| !AUTOMATIC.contains(&it.info().kind)) {
+        let mut old = objects(before, resource);
+        for new in objects(after, resource) {
+            let same = old.iter().position(|old| key(old) == key(&new));
+            let old = same.map(|at| old.remove(at));
+            let is_same =
+                |old: &Value| COMPARED.iter().all(|it| old.at_path(it) == new.at_path(it));
+            if !old.as_ref().is_some_and(is_same) {
+                changes.push(Change { resource, old, new: Some(new) });
+            }
+        }
+        changes.extend(old.into_iter().map(|old| Change { resource, old: Some(old), new: None }));
+    }
+    changes
+}
+
+fn objects(cluster: &Cluster, resource: Resource) -> Vec<Value> {
+    let is_automatic = |value: &Value| {
+        let (namespace, name) = key(value);
+        !value.at("metadata").at("ownerReferences").items().is_empty()
+            || namespace.starts_with("kube-")
+            || !namespace.is_empty() && ["default", "kube-root-ca.crt"].contains(&name)
+    };
+    let all = cluster.collection(resource).into_iter().flat_map(|all| all.iter());
+    all.map(Object::to_value).filter(|value| !is_automatic(value)).collect()
+}
+
+/// Returns an object's namespace and name.
+fn key(object: &Value) -> (&str, &str) {
+    (object.at("metadata").at("namespace").text(), object.at("metadata").at("name").text())
+}
+
+impl Change {
+    fn object(&self) -> &Value {
+        self.new.as_ref().or(self.old.as_ref()).unwrap_or(Value::null())
+    }
+
+    fn kind(&self) -> &str {
+        self.resource.info().kind
+    }
+
+    /// Returns the object's name in a goal.
+    fn path(&self) -> String {
+        let (namespace, name) = key(self.object());
+        let kind = self.kind().to_lowercase();
+        let parts = [&kind, namespace, name].into_iter().filter(|part| !part.is_empty());
+        parts.collect::<Vec<&str>>().join("/")
+    }
+
+    /// Returns the object's name in a sentence.
+    fn label(&self) -> String {
+        match key(self.object()) {
+            ("" | "default", name) => format!("{} `{name}`", self.kind()),
+            (namespace, name) => format!("{} `{namespace}/{name}`", self.kind()),
+        }
+    }
+
+    /// Returns kubectl's arguments for the object.
+    fn arguments(&self) -> String {
+        let kind = self.kind().to_lowercase();
+        match key(self.object()) {
+            ("" | "default", name) => format!("{kind} {name}"),
+            (namespace, name) => format!("{kind} {name} -n {namespace}"),
+        }
+    }
+
+    /// Returns a command that deletes the object, unless the solution does that.
+    pub(super) fn deletion(&self) -> Option<String> {
+        self.new.as_ref().map(|_| format!("kubectl delete {} --wait=false", self.arguments()))
+    }
+
+    /// Returns a command that makes the change from the object's final manifest.
+    pub(super) fn command(&self) -> String {
+        let Some(new) = &self.new else { return format!("kubectl delete {}", self.arguments()) };
+        let manifest = clean(self.resource, new).to_json().replace('\'', "\\u0027");
+        format!("printf %s '{manifest}' | kubectl apply -f -")
+    }
+
+    /// Returns the goals that hold after the change. `solved` is the session that has it.
+    pub(super) fn goals(&self, solved: &Session) -> Vec<DraftGoal> {
+        let path = self.path();
+        let label = self.label();
+        let Some(new) = &self.new else {
+            let name = [format!("{label} is gone."), format!("{label}: 삭제되었습니다.")];
+            return vec![DraftGoal { condition: format!("no {path}"), name }];
+        };
+        let mut goals = self.outcome(new, solved);
+        let mut fields = Vec::new();
+        match &self.old {
+            Some(old) => COMPARED.iter().for_each(|it| {
+                changed_fields(&it.join("."), old.at_path(it), new.at_path(it), &mut fields);
+            }),
+            None if self.kind() == "ConfigMap" => {
+                changed_fields("data", Value::null(), new.at("data"), &mut fields);
+            }
+            None if self.kind() == "Service" => {
+                let kind = new.at("spec").at("type").text();
+                fields.extend((kind != "ClusterIP").then(|| ("spec.type".into(), kind.into())));
+            }
+            None => {}
+        }
+        // The number of ready pods says more than the number that is asked for.
+        fields.retain(|(field, _)| field != "spec.replicas" || goals.is_empty());
+        goals.extend(fields.into_iter().map(|(field, value)| {
+            let last = field.rsplit_once('.').filter(|_| !field.ends_with(']'));
+            let last = last.map_or(field.as_str(), |(_, last)| last);
+            let name = [
+                format!("The `{last}` of {label} is `{value}`."),
+                format!("{label}의 `{last}` 값이 `{value}`입니다."),
+            ];
+            DraftGoal { condition: format!("{path} {field} is {value}"), name }
+        }));
+        if goals.is_empty() && self.old.is_none() {
+            let name = [format!("{label} exists."), format!("{label}: 만들어져 있습니다.")];
+            goals.push(DraftGoal { condition: path, name });
+        }
+        goals
+    }
+
+    /// Returns the goals that show that the object works, if the teacher's does.
+    fn outcome(&self, new: &Value, solved: &Session) -> Vec<DraftGoal> {
+        let label = self.label();
+        let status = new.at("status");
+        let goal = |field: &str, value: &dyn std::fmt::Display, en: &str, ko: &str| DraftGoal {
+            condition: format!("{} status.{field} is {value}", self.path()),
+            name: [format!("{label} {en}."), format!("{label}의 {ko}.")],
+        };
+        let ready_field = if self.kind() == "DaemonSet" { "numberReady" } else { "readyReplicas" };
+        if let Some(ready @ 1..) = status.at(ready_field).as_int() {
+            let pods = if ready == 1 { "pod" } else { "pods" };
+            let en = format!("has {ready} ready {pods}");
+            let mut goals =
+                vec![goal(ready_field, &ready, &en, &format!("파드 {ready}개가 Ready 상태입니다"))];
+            let is_rollout = self
+                .old
+                .as_ref()
+                .is_some_and(|old| old.at("spec").at("template") != new.at("spec").at("template"));
+            if is_rollout && status.at("updatedReplicas").as_int() == Some(ready) {
+                let ko = "파드가 모두 새것으로 바뀌었습니다";
+                goals.push(goal("updatedReplicas", &ready, "has replaced all its pods", ko));
+            }
+            return goals;
+        }
+        let is_ready =
+            |it: &Value| it.at("type").text() == "Ready" && it.at("status").text() == "True";
+        let phase = status.at("phase").text();
+        Vec::from_iter(match (self.kind(), status.at("succeeded").as_int()) {
+            ("Service", _) => self.answers(new, solved),
+            ("Job", Some(count)) => {
+                Some(goal("succeeded", &count, "has succeeded", "작업이 성공했습니다"))
+            }
+            ("Pod", _) if status.at("conditions").items().iter().any(is_ready) => {
+                let field = "conditions[type=Ready].status";
+                Some(goal(field, &"True", "is ready", "상태가 Ready입니다"))
+            }
+            _ if matches!(phase, "Succeeded" | "Bound") => Some(goal(
+                "phase",
+                &phase,
+                &format!("is {phase}"),
+                &format!("상태가 {phase}입니다"),
+            )),
+            _ => None,
+        })
+    }
+
+    /// Returns the goal that a Service accepts a pod's connection, or else that it has its port.
+    fn answers(&self, service: &Value, solved: &Session) -> Option<DraftGoal> {
+        let (namespace, name) = key(service);
+        let label = self.label();
+        let port = service.at("spec").at("ports").items().first()?.at("port").as_int()?;
+        let line = format!(
+            "kubectl run check -n {namespace} --image=busybox --restart=Never --rm -i --quiet -- \
+             nc -z -w 2 {name} {port} >/dev/null 2>&1"
+        );
+        let mut probe = Probe::start(solved, &line);
+        let (has_answered, _) =
+            std::iter::repeat_with(|| probe.go_on(u64::MAX)).flatten().next()?;
+        Some(match has_answered {
+            true => DraftGoal {
+                condition: format!("$ {line}"),
+                name: [
+                    format!("{label} answers on port {port}."),
+                    format!("{label}의 {port} 포트로 연결됩니다."),
+                ],
+            },
+            false => DraftGoal {
+                condition: format!("{} spec.ports[0].port is {port}", self.path()),
+                name: [
+                    format!("{label} has the port {port}."),
+                    format!("{label}의 포트가 {port}입니다."),
+                ],
+            },
+        })
+    }
+}
+
+/// Appends the path and the value of each one-line value that differs.
+fn changed_fields(path: &str, old: &Value, new: &Value, found: &mut Vec<(String, String)>) {
+    if old == new || found.len() > GOALS_MAX {
+        return;
+    }
+    for (key, value) in new.as_map().into_iter().flat_map(|fields| fields.iter()) {
+        let step = if key.contains('.') { format!("[{key}]") } else { format!(".{key}") };
+        // The cluster chooses these, so the learner's would differ.
+        if !["timeAdded", "nodePort"].contains(&key.as_str()) && !key.ends_with("restartedAt") {
+            changed_fields(&format!("{path}{step}"), old.at(key), value, found);
+        }
+    }
+    for (at, item) in new.items().iter().enumerate() {
+        let old = old.items().get(at).unwrap_or(Value::null());
+        changed_fields(&format!("{path}[{at}]"), old, item, found);
+    }
+    let scalar = new.as_int().map(|it| it.to_string()).or(new.as_bool().map(|it| it.to_string()));
+    let text = scalar.unwrap_or_else(|| new.text().to_owned());
+    if !text.is_empty() && text.trim() == text && !text.contains(['\n', '`']) {
+        found.push((path.to_owned(), text));
+    }
+}
