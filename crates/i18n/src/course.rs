@@ -45,9 +45,9 @@ messages! {
     outcome_solved = "Solved", "해결";
     outcome_shown = "Solution seen", "풀이 봄";
     exam = "Timed exam", "모의 시험";
-    exam_rules = "Build 5 things and repair 7 in 60 minutes, in any order, without hints. The \
-         result names the lessons to take again.",
-        "구성 문제 5개와 장애 해결 문제 7개를 힌트 없이 60분 안에 원하는 순서로 풉니다. 결과 화면에서 복습할 레슨을 알려 줍니다.";
+    exam_rules = "12 tasks, drawn by the weights of the exam's domains. You have 60 minutes and no \
+         hints, and your work is graded at the end.",
+        "시험 영역의 비중에 맞춰 뽑은 12문제를 힌트 없이 60분 안에 풉니다. 채점은 끝난 뒤에 합니다.";
     exam_start_cka = "Start in CKA style", "CKA 유형으로 시작";
     exam_start_ckad = "Start in CKAD style", "CKAD 유형으로 시작";
     exam_finish = "Finish the exam", "시험 종료";

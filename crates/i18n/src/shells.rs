@@ -7,6 +7,7 @@ crate::texts! {
     close(number: u8) = "Close shell {number}", "셸 {number} 닫기";
     SIDE_BY_SIDE = "Show two shells", "셸 두 개 함께 보기";
     WHOLE_COMMAND = "Whole command", "전체 명령";
+    INTERRUPT = "Stop", "중단";
     waiting(line: &str) = "Waiting to run: {line}", "실행 대기 중: {line}";
     discarded(line: &str) =
         "{line} was canceled before it ran", "{line} 명령이 실행 전에 취소되었습니다";

@@ -32,6 +32,11 @@ impl Player {
     pub fn act(&mut self, session: &mut Session, action: PlayerAction) {
         let is_task = self.step().task.is_some();
         match (action, self.phase()) {
+            (PlayerAction::SetExam(is_exam), _) => {
+                self.is_exam = is_exam;
+                self.forget_results();
+            }
+            (PlayerAction::Hint | PlayerAction::ShowSolution, _) if self.is_exam => {}
             (PlayerAction::Next, _) if self.current + 1 < self.records.len() => {
                 let next = self.current + 1;
                 self.return_to_step(session, next);
@@ -124,6 +129,7 @@ impl Player {
         for name in step.show.iter().filter_map(|show| show.strip_prefix("files ")) {
             let text = session.cluster().terminal().file(name).map(ToString::to_string);
             let file = FileView { name: name.into(), text: text.unwrap_or_default() };
+            record.line_to_edit = self.line_to_edit(&file);
             effects.push(Effect::Open(file));
         }
         let plays = !step.is_exercise();

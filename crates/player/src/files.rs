@@ -2,6 +2,7 @@
 
 use super::{Effect, Player, Position};
 use orrery_cluster::{Command, Session};
+use orrery_scenario::Action;
 use orrery_view::editor::{FileView, is_on_machine};
 
 /// The shown files as the workstation had them at a position.
@@ -33,6 +34,18 @@ impl Player {
             self.effects.extend(rewritten.cloned().map(Effect::Open));
         }
         self.files = Some(Snapshot { at: Position::of(session), files });
+    }
+
+    /// Returns the first line of a file that the present task's solution changes. A challenge does
+    /// not give that away.
+    pub(super) fn line_to_edit(&self, file: &FileView) -> Option<u32> {
+        self.step().task.as_ref().filter(|_| !self.origin.is_challenge)?;
+        let solved = self.actions_of(self.current).find_map(|action| match action {
+            Action::Do(Command::Write { name, text }) if *name == file.name => Some(text),
+            _ => None,
+        })?;
+        let same = file.text.lines().zip(solved.lines()).take_while(|(old, new)| old == new);
+        Some(same.count() as u32 + 1)
     }
 
     /// Returns the names of the workstation's files that were written since the step's start.

@@ -3,13 +3,17 @@
 //! - `actions`: what the learner's actions do; `playback`: plays a step and evaluates a task.
 //! - `monitoring`: what one moment decides for good; `files`: keeps the editor's files in step.
 //! - `progress`: saves and restores the player; `view`: what the page shows; `drill`: drills.
+//! - `hand_in`: reads a learner's saved attempts; `grading`: replays them against the lesson.
 //!
 //! Invariant: a step plays from the end of the step before it, as the script wrote it. Whatever the
 //! learner changed in between remains on a branch of its own.
 
 mod actions;
+mod check_texts;
 mod drill;
 mod files;
+mod grading;
+mod hand_in;
 mod monitoring;
 mod playback;
 mod progress;
@@ -28,6 +32,10 @@ use orrery_scenario::{
 use orrery_view::editor::FileView;
 use orrery_view::player::{Outcome, Phase};
 use playback::Playback;
+
+pub use grading::{Grader, describe};
+pub use hand_in::lesson_of;
+pub use progress::learner_line;
 
 /// The lesson that is being taken, and the learner's progress in it.
 pub struct Player {
@@ -64,6 +72,10 @@ pub struct Player {
     fast_forward: Range<Time>,
     /// The description of a drill's fault, which follows its explanation.
     fault: [String; 2],
+    /// Whether this is a task of an exam, which is not evaluated and offers no help.
+    is_exam: bool,
+    /// The name of the learner whose hand-in this is; empty for the user's own attempt.
+    learner: String,
     /// Whether the page lacks the present view.
     is_changed: bool,
     /// The effects that the caller has not taken yet.
@@ -108,6 +120,8 @@ struct Record {
     guess: Option<String>,
     answer: Option<String>,
     outcome: Option<Outcome>,
+    /// Where the learner first solved the task. Sessions of earlier versions do not say.
+    solved_at: Option<Position>,
     /// Whether a task is over. *Reset* reopens it and keeps its outcome.
     is_over: bool,
     /// The indices of the hints shown, in that order.
@@ -116,6 +130,8 @@ struct Record {
     decisions: Vec<Decision>,
     /// The values that the task must keep, and then the annotations with which it began.
     baseline: Vec<String>,
+    /// The line at which the task's file opens. It is not saved.
+    line_to_edit: Option<u32>,
     /// Why the step failed to play.
     error: Option<String>,
 }
@@ -161,10 +177,12 @@ impl Record {
             guess: None,
             answer: None,
             outcome: None,
+            solved_at: None,
             is_over: false,
             hints: Vec::new(),
             decisions: Vec::new(),
             baseline: Vec::new(),
+            line_to_edit: None,
             error: None,
         }
     }
@@ -200,6 +218,8 @@ impl Player {
             known: Vec::new(),
             fast_forward: Range::default(),
             fault: Default::default(),
+            is_exam: false,
+            learner: String::new(),
             is_changed: true,
             effects: Vec::new(),
         }
@@ -282,27 +302,8 @@ fn beats(script: &Script) -> impl Iterator<Item = usize> {
 
 /// Returns whether a command only looks at the cluster, so that nothing is lost if it is dropped.
 fn is_reading(issued: &IssuedCommand) -> bool {
-    const KUBECTL: &str = "get describe logs top explain events version api-resources \
-        api-versions cluster-info diff";
-    const OTHERS: &str = "cat ls grep head tail wc clear help echo cut jq base64 history pwd";
-    let has = |names: &str, word: &str| names.split(' ').any(|name| name == word);
-    let Command::Type { line } = &*issued.command else {
-        return matches!(*issued.command, Command::Interrupt | Command::Shell(_));
-    };
-    let reads = |part: &str| {
-        let words: Vec<&str> = part.split_whitespace().collect();
-        match words[..] {
-            ["kubectl" | "k", "auth", "can-i" | "whoami", ..]
-            | ["kubectl" | "k", "rollout", "status" | "history", ..]
-            | ["helm", "list" | "ls" | "history" | "status" | "get" | "show" | "search", ..]
-            | ["etcdctl", "member" | "alarm", "list", ..] => true,
-            ["kubectl" | "k", "-n", _, verb, ..] | ["kubectl" | "k", verb, ..] => {
-                has(KUBECTL, verb)
-            }
-            ["etcdctl", verb, ..] => matches!(verb, "get" | "endpoint"),
-            [program, ..] => has(OTHERS, program),
-            [] => true,
-        }
-    };
-    !line.contains(['>', '`', '(']) && line.split(['|', ';', '&']).all(reads)
+    match &*issued.command {
+        Command::Type { line } => orrery_view::player::is_reading(line),
+        other => matches!(other, Command::Interrupt | Command::Shell(_)),
+    }
 }

@@ -130,8 +130,12 @@ impl Player {
         self.is_changed |= has_tried != self.has_tried || !self.known.is_empty();
         self.has_tried = has_tried;
         if is_solved && self.phase() == Phase::Working {
+            let evaluated = self.evaluated;
             let record = self.record_mut();
-            record.outcome.get_or_insert(Outcome::Solved);
+            if record.outcome.is_none() {
+                record.outcome = Some(Outcome::Solved);
+                record.solved_at = evaluated;
+            }
             record.is_over = true;
         }
         // The cluster may have changed meanwhile.
@@ -218,6 +222,9 @@ impl Player {
             let value = control.value(session.cluster());
             self.is_changed |= value != self.control_value;
             self.control_value = value;
+        }
+        if self.is_exam {
+            return false;
         }
         if self.monitor_task(session) {
             return true;

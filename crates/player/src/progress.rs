@@ -3,10 +3,12 @@
 //! ```text
 //! progress lesson current=1 id=silent-node
 //! progress step start=0/20000000/12620/3 end=0/25000000/14000/4 guess=True answer=True over=
+//! progress hand-in name=Kim
 //! ```
 //!
 //! A position is a branch, the microseconds since power-on, an event count and a command count.
 //! Values are percent-encoded. Unknown keys are ignored. A `decided` value has fields of its own.
+//! `solved` may have the position at which the task was solved.
 
 use super::{Decision, Origin, Player, Position, Record};
 use orrery_cluster::{Moment, Session, Time};
@@ -14,7 +16,11 @@ use orrery_scenario::{
     CheckResult, FinalResult, LessonStep, Reading, Script, Workspace, escape_token, unescape,
 };
 use orrery_sim::Duration;
+use orrery_view::grading::clean_name;
 use orrery_view::player::Outcome;
+
+/// The name of the line that makes a session a hand-in.
+const HAND_IN: &str = "hand-in";
 
 /// The `KEY=VALUE` fields of a line.
 struct Fields<'a>(&'a str);
@@ -94,6 +100,11 @@ fn line(name: &str, fields: impl IntoIterator<Item = (&'static str, Option<Strin
     fields.into_iter().filter_map(field).fold(name.to_owned(), |line, field| line + &field)
 }
 
+/// Returns the `progress` line that names the learner of a hand-in. The last such line counts.
+pub fn learner_line(name: &str) -> String {
+    line(HAND_IN, [("name", Some(clean_name(name)))])
+}
+
 impl Player {
     /// Writes the lesson and the progress in it into a workspace that is being saved.
     pub fn write(&self, session: &Session, workspace: &mut Workspace) {
@@ -104,16 +115,18 @@ impl Player {
             ("current", Some(self.current.to_string())),
             ("id", Some(id.to_string())),
             ("challenge", flag(*is_challenge)),
+            ("exam", flag(self.is_exam)),
         ];
         workspace.progress.push(line("lesson", lesson));
         for record in &self.records {
+            let solved_at = record.solved_at.map(|at| at.format(start));
             let fields = [
                 ("start", Some(record.start.format(start))),
                 ("end", record.end.map(|end| end.format(start))),
                 ("attempt", record.attempt.map(|branch| branch.to_string())),
                 ("guess", record.guess.clone()),
                 ("answer", record.answer.clone()),
-                ("solved", flag(record.outcome == Some(Outcome::Solved))),
+                ("solved", solved_at.or(flag(record.outcome == Some(Outcome::Solved)))),
                 ("shown", flag(record.outcome == Some(Outcome::Shown))),
                 ("over", flag(record.is_over)),
                 ("hints", Some(record.hints.len().to_string())),
@@ -124,11 +137,16 @@ impl Player {
             let fields = fields.into_iter().chain(kept).chain(hints).chain(decisions);
             workspace.progress.push(line("step", fields));
         }
+        if !self.learner.is_empty() {
+            workspace.progress.push(learner_line(&self.learner));
+        }
     }
 
     /// Restores the player of a saved session; `None` if it has none, or that is damaged.
     pub fn restore(workspace: &Workspace, session: &Session) -> Option<Self> {
-        let (lesson, steps) = workspace.progress.split_first()?;
+        let (lesson, rest) = workspace.progress.split_first()?;
+        let (names, steps): (Vec<_>, Vec<_>) = rest.iter().partition(|it| it.starts_with(HAND_IN));
+        let learner = names.last().and_then(|line| Fields(line).get("name")).unwrap_or_default();
         let (script, errors) = Script::parse(&workspace.lesson);
         Self::setup_length(&script).filter(|_| errors.is_empty())?;
         let lesson = Fields(lesson);
@@ -142,6 +160,7 @@ impl Player {
                 guess: fields.get("guess"),
                 answer: fields.get("answer"),
                 outcome: outcomes.into_iter().find_map(|(key, it)| fields.get(key).map(|_| it)),
+                solved_at: fields.position("solved", session),
                 is_over: fields.get("over").is_some(),
                 hints: fields.hints(step.words[0].exercise.hints.len())?,
                 decisions: decided.iter().filter_map(|it| Decision::parse(it, session)).collect(),
@@ -149,7 +168,7 @@ impl Player {
                 ..Record::new(fields.position("start", session)?)
             })
         };
-        let steps = steps.iter().zip(&script.beats);
+        let steps = steps.into_iter().zip(&script.beats);
         let records: Vec<Record> = steps.map(record).collect::<Option<_>>()?;
         let current = lesson.number("current").filter(|current| *current < records.len())?;
         let origin = Origin {
@@ -158,6 +177,13 @@ impl Player {
             source: workspace.lesson.clone(),
         };
         let checks = script.beats[current].task.as_ref().map_or(0, |task| task.checks.len());
-        Some(Self { records, current, results: vec![None; checks], ..Self::new(origin, script) })
+        Some(Self {
+            records,
+            current,
+            results: vec![None; checks],
+            is_exam: lesson.get("exam").is_some(),
+            learner: clean_name(&learner),
+            ..Self::new(origin, script)
+        })
     }
 }

@@ -1,20 +1,16 @@
 //! Builds what the page shows of the player.
 
 use super::Player;
+use super::check_texts::{check_view, goal_names};
 use orrery_cluster::Command;
-use orrery_scenario::{ANSWER, Action, Check, CheckResult, Condition, FOUND, Question, Reading};
+use orrery_i18n::{Lang, player as texts};
+use orrery_scenario::{ANSWER, Action, Check, CheckResult, FOUND, LessonStep, Question, Reading};
 use orrery_view::flight::StepView;
 use orrery_view::focus::{Focus, is_setting};
 use orrery_view::player::{
     CheckView, ControlView, Phase, PlayerStep, PlayerView, Prediction, StepTexts,
 };
 use orrery_view::subject::Subject;
-
-/// The name of the check that follows those of every task. It is shown only while it fails.
-const NO_ANNOTATIONS: [&str; 2] = [
-    "No `orrery.sim/` annotation or image profile is added: a real cluster would ignore it.",
-    "`orrery.sim/` 어노테이션이나 이미지 프로파일을 추가하지 않습니다. 실제 클러스터는 이를 무시합니다.",
-];
 
 impl Player {
     /// Returns the view if it has changed since the last call.
@@ -47,6 +43,9 @@ impl Player {
             step: self.step_view(),
             hides_causes: self.hides_causes(),
             control: self.control_view(),
+            is_graded: !self.is_drill() && steps.iter().any(LessonStep::is_graded),
+            is_exam: self.is_exam,
+            learner: self.learner.clone(),
             // A lesson without a task is solved by finishing it.
             outcome: outcomes
                 .min()
@@ -71,16 +70,14 @@ impl Player {
     /// Returns what a check found, and why that fails; `None` until it has been evaluated.
     fn explained_check(&self, at: usize, check: &Check) -> Option<CheckView> {
         let result = self.results.get(at)?.as_ref()?;
-        let is_command = matches!(check.condition, Condition::Command(_));
-        // A status omits its replica counts while they are zero.
-        let is_count = check.source.contains(" status.") && check.source.contains("Replicas ");
-        let mut view = check_view(result, check.is_kept && !is_command, is_count);
+        let mut view = check_view(check, result);
         if result.holds {
             return Some(view);
         }
         let broken = self.known.iter().find(|it| it.check == at && !it.result.holds);
         let start = self.record().start.moment.time;
-        let note = broken.map(|it| broken_note(it.time.since(start).as_secs()));
+        let note = broken.map(|it| texts::broke_after(it.time.since(start).as_secs()));
+        let note = note.map(|it| [Lang::En, Lang::Ko].map(|lang| it.text(lang)));
         for (language, words) in self.step().words.iter().enumerate() {
             let sentence = words.exercise.failures.get(&at).filter(|_| self.has_tried);
             let sentence = sentence.and_then(|it| with_found(it, result, &view.value[language]));
@@ -99,8 +96,8 @@ impl Player {
         });
         let checks = step.task.iter().flat_map(|task| &task.checks).enumerate();
         let checks = checks.map(|(at, check)| self.explained_check(at, check));
-        let checks =
-            checks.chain(self.added_annotation().map(|it| Some(check_view(it, false, false))));
+        let added = self.added_annotation().map(|it| Some(check_view(&self.annotation_check, it)));
+        let checks = checks.chain(added);
         // A view stays until a later step shows another.
         let earlier = self.script.beats[..self.current].iter().flat_map(|step| &step.show);
         let shows = earlier.filter(|show| !show.starts_with("files")).chain(&step.show);
@@ -122,6 +119,7 @@ impl Player {
             checks: checks.collect(),
             hints_left: step.words[0].exercise.hints.len().saturating_sub(record.hints.len()),
             is_action: self.is_action(),
+            line_to_edit: record.line_to_edit,
             outcome: record.outcome,
             error: record.error.clone(),
         }
@@ -142,18 +140,12 @@ impl Player {
             Phase::Done => text.replace(ANSWER, record.answer.as_deref().unwrap_or_default()),
             _ => String::new(),
         };
-        // A check without a name is named by its line, so that nothing is checked in secret.
-        let checks = step.task.iter().flat_map(|task| &task.checks).enumerate();
-        let name = |(at, check): (usize, &Check)| {
-            exercise.goals.get(at).cloned().unwrap_or_else(|| format!("`{}`", check.source))
-        };
-        let last = self.added_annotation().map(|_| NO_ANNOTATIONS[language].to_owned());
         StepTexts {
             text: text.clone(),
             question: exercise.question.clone(),
             choices: exercise.choices.clone(),
             headlines: headlines(step.question.as_ref(), &exercise.choices, language),
-            goals: checks.map(name).chain(last).collect(),
+            goals: goal_names(step, language, self.added_annotation().is_some()),
             hints: record.hints.iter().filter_map(|at| exercise.hints.get(*at)).cloned().collect(),
             why: once_done(&(exercise.why.clone() + &self.fault[language])),
             recap: once_done(&exercise.recap),
@@ -174,22 +166,12 @@ fn headlines(
     };
     let has_keys = choices.iter().any(|(value, _)| is_made_up(value));
     let headline = |(value, label): &(String, String)| match value.as_str() {
-        "yes" if has_keys => ["Yes", "예"][language].to_owned(),
-        "no" if has_keys => ["No", "아니요"][language].to_owned(),
+        "yes" if has_keys => texts::ANSWER_YES[language].to_owned(),
+        "no" if has_keys => texts::ANSWER_NO[language].to_owned(),
         _ if has_keys && !label.is_empty() => String::new(),
         _ => value.clone(),
     };
     choices.iter().map(headline).collect()
-}
-
-/// Says when an `always` broke, and how to go on.
-fn broken_note(seconds: u64) -> [String; 2] {
-    [
-        format!("This check failed {seconds} s into the task. Press **Reset** to try again."),
-        format!(
-            "과제 시작 {seconds}초 뒤에 이 검사가 실패했습니다. **초기화**를 눌러 다시 시도하세요."
-        ),
-    ]
 }
 
 /// Puts what a check found into its `### Fails` sentence; `None` if it found no such value.
@@ -208,39 +190,4 @@ fn with_found(sentence: &str, result: &CheckResult, shown: &str) -> Option<Strin
         _ => part.replace(FOUND, &found),
     };
     Some(sentence.split('`').enumerate().map(fill).collect::<Vec<_>>().join("`"))
-}
-
-fn check_view(result: &CheckResult, is_kept_field: bool, is_count: bool) -> CheckView {
-    const VALUE_MAX: usize = 40;
-    let texts = |en: &str, ko: &str| [en.to_owned(), ko.to_owned()];
-    let value = match (&result.reading, result.holds) {
-        _ if result.is_brief => texts("does not last", "유지되지 않음"),
-        (Reading::Unavailable, _) => texts("no API server", "API 서버 없음"),
-        (Reading::Missing, _) => texts("not found", "없음"),
-        (Reading::Output(line), false) if line.contains("(NotFound)") => texts("not found", "없음"),
-        (_, true) if is_kept_field => texts("kept", "유지됨"),
-        // The check's name is a statement, which a bare `false` may confirm as well as deny.
-        (Reading::Value(value) | Reading::Output(value), holds)
-            if value.parse::<bool>().is_ok() =>
-        {
-            if holds {
-                texts("yes", "예")
-            } else {
-                texts("no", "아니요")
-            }
-        }
-        (Reading::Value(value), _) if value.is_empty() && is_count => texts("0", "0"),
-        (Reading::Value(value), _) if value.is_empty() => texts("not set", "설정 안 됨"),
-        (Reading::Value(value), _) if value.len() <= VALUE_MAX => texts(value, value),
-        (Reading::Value(_), true) => texts("as required", "일치"),
-        (Reading::Value(_), false) => texts("differs", "다름"),
-        (Reading::Count(found, Some(wanted @ 1..)), _) => {
-            [format!("{found} of {wanted}"), format!("{wanted}개 중 {found}개")]
-        }
-        (Reading::Count(found, _), _) => [format!("{found} found"), format!("{found}개")],
-        (Reading::Output(_), true) => texts("yes", "예"),
-        (Reading::Output(line), false) if line.is_empty() => texts("no", "아니요"),
-        (Reading::Output(line), false) => texts(line, line),
-    };
-    CheckView { holds: result.holds, value, reason: Default::default() }
 }

@@ -5,6 +5,7 @@ use smol_str::SmolStr;
 use orrery_api::Resource;
 use orrery_cluster::{Command, IssuedCommand, Session};
 use orrery_diagnosis::is_placeholder_secret;
+use orrery_player::learner_line;
 use orrery_protocol::worker::Snapshot;
 use orrery_scenario::user_file;
 use orrery_scenario::{self as scenario, OpenPosition, link};
@@ -77,6 +78,10 @@ pub(crate) fn save(snapshot: Snapshot, workspace: &Workspace, open_at: OpenAt) -
         aside: if open_at == OpenAt::Resume { snapshot.stashed } else { String::new() },
         ..scenario::Workspace::default()
     };
+    let learner = match workspace.learner.as_str() {
+        "" => String::new(),
+        name => format!("progress {}\n", learner_line(name)),
+    };
     // A lesson starts from its own text, since the session holds a learner's progress in it.
     let script = match from_start && !snapshot.lesson_source.is_empty() {
         true => snapshot.lesson_source,
@@ -85,6 +90,7 @@ pub(crate) fn save(snapshot: Snapshot, workspace: &Workspace, open_at: OpenAt) -
                 + &snapshot.positions[usize::from(from_start)]
                 + &scenario::write_pending(&pending)
                 + &snapshot.lesson
+                + &learner
                 + &scenario::write_page_state(&page_state)
         }
     };

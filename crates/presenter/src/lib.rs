@@ -81,6 +81,7 @@ mod source_line;
 mod stepping;
 mod steps;
 mod stress;
+mod teaching;
 mod throttle;
 mod traffic;
 mod tutorial;

@@ -91,6 +91,9 @@ impl DocumentLoader {
         let mut id = SmolStr::default();
         let script = if let Some(manifest) = hash.strip_prefix("yaml=") {
             apply_script("manifest.yaml", &unescape(manifest), seed)
+        } else if let Some(lesson) = hash.strip_prefix("lesson=") {
+            let lesson = unescape(lesson);
+            scenario::from_markdown("lesson.md", &lesson).unwrap_or(lesson)
         } else if let Some(name) = example_name(hash) {
             id = name.into();
             let unknown = || OpenError::UnknownExample(unescape(&hash["example=".len()..]).into());
@@ -457,7 +460,7 @@ fn dedup_by_name(texts: impl Iterator<Item = (SmolStr, String)>) -> Vec<FileView
     first.map(|(name, text)| FileView { name, text }).collect()
 }
 
-fn script_error(problem: ScriptError) -> ScriptDiagnostic {
+pub(crate) fn script_error(problem: ScriptError) -> ScriptDiagnostic {
     let at = Caret { line: problem.line as u32, col: problem.column as u32 };
     ScriptDiagnostic { file: problem.file.into(), at, message: problem.message.into() }
 }

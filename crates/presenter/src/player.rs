@@ -52,7 +52,9 @@ impl Presenter {
         if action == PlayerAction::Next && self.skip_playback() {
             return;
         }
-        self.finish_playback();
+        if !matches!(action, PlayerAction::SetExam(_)) {
+            self.finish_playback();
+        }
         match action {
             PlayerAction::Leave => self.close_player(),
             action => _ = self.with_player(|player, session| player.act(session, action)),
@@ -90,7 +92,8 @@ impl Presenter {
             intent,
             Intent::Interrupt | Intent::Shell(_, ShellInput::Interrupt) | Intent::Save { .. }
         );
-        let leaves = matches!(&intent, Intent::Player(action) if *action != PlayerAction::Next);
+        let leaves = matches!(&intent, Intent::Player(action)
+            if !matches!(action, PlayerAction::Next | PlayerAction::SetExam(_)));
         if moves || writes || leaves || intent.is_command() {
             if self.pictures.loads().is_some() && self.skip_playback() {
                 // Dragging the timeline sends many seeks, of which only the last matters.

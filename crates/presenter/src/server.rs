@@ -12,6 +12,7 @@ use orrery_view::library::Library;
 use orrery_view::picture::PictureChange;
 use orrery_widgets::intent::Intent;
 
+use crate::teaching::Teaching;
 use crate::{Presenter, document, editor, stress};
 
 /// The time for which a worker simulates before it responds. It covers a slow frame of the page.
@@ -35,13 +36,15 @@ pub struct Server {
     /// In a worker: the snapshot that the page has.
     snapshot: Snapshot,
     stress: Option<SharedTest>,
+    teaching: Teaching,
 }
 
 impl Server {
     /// Creates a server that reads real time from `clock`.
     pub fn new(clock: fn() -> Duration, benchmarks: Option<Box<dyn BenchmarkSuite>>) -> Self {
         let (pace, snapshot) = (Default::default(), Snapshot::default());
-        Self { host: None, benchmarks, clock, pace, snapshot, stress: None }
+        let teaching = Teaching::default();
+        Self { host: None, benchmarks, clock, pace, snapshot, stress: None, teaching }
     }
 
     /// Handles an encoded [`Request`] and returns the encoded response.
@@ -92,6 +95,7 @@ impl Server {
             Request::Stop => encode(&self.host.take().map(Presenter::stop).unwrap_or_default()),
             Request::Batch(batch) => encode(&self.handle_batch(batch)),
             Request::Stress(request) => encode(&stress::handle(&mut self.stress, request)),
+            Request::Teaching(request) => self.teaching.handle(request),
             Request::SaveSnapshot(snapshot, workspace, open_at) => {
                 encode(&document::save(*snapshot, &workspace, open_at))
             }

@@ -238,7 +238,7 @@ fn saving_includes_what_the_worker_has_not_received() {
     page.send(Intent::Fault(Fault::StopHost("node-1".into())));
     page.send(Intent::Type(CREATE.into()));
     let drafts = vec![FileView { name: "map.yaml".into(), text: "edited since\n".into() }];
-    let workspace = Workspace { drafts, terminal_input: "kubectl ge".into(), selected: None };
+    let workspace = Workspace { drafts, terminal_input: "kubectl ge".into(), ..Default::default() };
     let saved = page.host.save(&workspace, OpenAt::Resume);
 
     let (host, opened) = reopen(saved.hash);

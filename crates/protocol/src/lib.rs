@@ -13,4 +13,5 @@ pub mod pace;
 pub mod relay;
 pub mod remote;
 pub mod stress;
+pub mod teaching;
 pub mod worker;

@@ -60,6 +60,8 @@ pub enum Request {
     SaveSnapshot(Box<Snapshot>, Workspace, OpenAt),
     /// Returns a `stress::Response`. It needs no `Start`.
     Stress(crate::stress::Request),
+    /// It needs no `Start`.
+    Teaching(crate::teaching::Request),
 }
 
 /// The data that the page needs to run the benchmarks.

@@ -3,6 +3,7 @@
 //! Invariant: a command starts only after the previous one has finished, so that a transcript reads
 //! as if one user had typed it line by line.
 
+mod attempts;
 mod exercises;
 mod other_version;
 mod shells;

@@ -1,19 +1,9 @@
-//! The paths through the course, and the styles of the timed exam.
+//! The paths through the course.
 //!
 //! A path consists of the library's groups whose ID starts with its prefix.
 
-use smol_str::SmolStr;
-
 use crate::editor::ExampleGroup;
 use crate::library::{CHALLENGES, COURSE};
-use crate::progress::{EXAM_TASKS, Exam};
-
-/// The ID of the group of challenges that build something, rather than repair it.
-const BUILDS: &str = "challenges-builds";
-/// The number of those in an exam.
-const EXAM_BUILDS: usize = 5;
-/// The styles of the timed exam, as the index names them in lower case.
-pub const EXAM_STYLES: [&str; 2] = ["CKA", "CKAD"];
 
 /// A sequence of lessons or challenges.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -62,19 +52,4 @@ impl Path {
         let group = groups.iter().find(|group| group.examples.iter().any(|it| it.id == name))?;
         Self::of_group(group.id)
     }
-}
-
-/// Starts an exam in one of the `EXAM_STYLES` at the Unix time `now`: builds, then repairs.
-pub fn draw_exam(groups: &[ExampleGroup], style: &str, now: u64) -> Exam {
-    let names = |is_build: bool| -> Vec<SmolStr> {
-        let groups = groups.iter().filter(|group| (group.id == BUILDS) == is_build);
-        let entries = groups.flat_map(|group| &group.examples);
-        let of_style =
-            entries.filter(|it| it.exams.split(' ').any(|it| it.eq_ignore_ascii_case(style)));
-        of_style.map(|entry| entry.id.clone()).collect()
-    };
-    let mut exam = Exam::draw_some(&names(true), EXAM_BUILDS, now);
-    let repairs = Exam::draw_some(&names(false), EXAM_TASKS - exam.tasks.len(), now);
-    exam.tasks.extend(repairs.tasks);
-    exam
 }

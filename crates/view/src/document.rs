@@ -20,6 +20,9 @@ pub struct Workspace {
     /// The unfinished line in the terminal.
     pub terminal_input: String,
     pub selected: Option<Subject>,
+    /// The name under which a lesson is handed in; empty for any other document.
+    #[doc(hidden)]
+    pub learner: String,
 }
 
 /// The point in the history at which a saved document opens.

@@ -96,7 +96,7 @@ pub struct ExampleView {
     pub about: [SmolStr; 2],
     /// The name of the lesson to take again after failing this challenge; may be empty.
     pub review: SmolStr,
-    /// The exams that may draw this challenge, such as `cka ckad`; may be empty.
+    /// The exams that may draw this challenge, each with its domain: `cka:storage ckad:design`.
     pub exams: SmolStr,
     /// The terms that this lesson explains, in both languages; may be empty.
     pub terms: [SmolStr; 2],

@@ -28,11 +28,14 @@ pub mod document;
 pub mod download;
 pub mod editor;
 pub mod embed;
+pub mod exam;
 pub mod flight;
 pub mod float;
 #[doc(hidden)]
 pub mod focus;
 pub mod format;
+pub mod glossary;
+pub mod grading;
 pub mod highlight;
 pub mod inspector;
 pub mod interned;

@@ -35,6 +35,12 @@ pub struct PlayerView {
     pub hides_causes: bool,
     /// The step's slider, once the learner may move it.
     pub control: Option<ControlView>,
+    /// Whether the lesson has a task that counts, so that it can be handed in.
+    pub is_graded: bool,
+    /// Whether this is a task of an exam, whose checks do not run before it ends.
+    pub is_exam: bool,
+    /// The name of the learner whose hand-in this is; empty for the user's own attempt.
+    pub learner: String,
 }
 
 /// A slider that sets one field of an object.
@@ -67,6 +73,7 @@ impl PlayerView {
             prediction: None,
             checks: Vec::new(),
             is_action: false,
+            line_to_edit: None,
             hints_left: 0,
             outcome: None,
             error: None,
@@ -81,6 +88,9 @@ impl PlayerView {
             outcome: None,
             hides_causes: false,
             control: None,
+            is_graded: false,
+            is_exam: false,
+            learner: String::new(),
         })
     }
 }
@@ -106,6 +116,9 @@ pub struct PlayerStep {
     #[doc(hidden)]
     #[serde(default)]
     pub is_action: bool,
+    /// The line at which the task's file opens.
+    #[doc(hidden)]
+    pub line_to_edit: Option<u32>,
     /// The number of hints that the learner has not seen.
     pub hints_left: usize,
     /// How the step's task went.
@@ -194,6 +207,32 @@ pub enum PlayerAction {
     FastForward,
     /// Closes the lesson and keeps its cluster.
     Leave,
+    /// Makes the lesson a task of an exam, or an ordinary one again.
+    SetExam(bool),
+}
+
+/// Returns whether a command line only looks at the cluster.
+pub fn is_reading(line: &str) -> bool {
+    const KUBECTL: &str = "get describe logs top explain events version api-resources \
+        api-versions cluster-info diff";
+    const OTHERS: &str = "cat ls grep head tail wc clear help echo cut jq base64 history pwd";
+    let has = |names: &str, word: &str| names.split(' ').any(|name| name == word);
+    let reads = |part: &str| {
+        let words: Vec<&str> = part.split_whitespace().collect();
+        match words[..] {
+            ["kubectl" | "k", "auth", "can-i" | "whoami", ..]
+            | ["kubectl" | "k", "rollout", "status" | "history", ..]
+            | ["helm", "list" | "ls" | "history" | "status" | "get" | "show" | "search", ..]
+            | ["etcdctl", "member" | "alarm", "list", ..] => true,
+            ["kubectl" | "k", "-n", _, verb, ..] | ["kubectl" | "k", verb, ..] => {
+                has(KUBECTL, verb)
+            }
+            ["etcdctl", verb, ..] => matches!(verb, "get" | "endpoint"),
+            [program, ..] => has(OTHERS, program),
+            [] => true,
+        }
+    };
+    !line.contains(['>', '`', '(']) && line.split(['|', ';', '&']).all(reads)
 }
 
 /// The programs whose command lines can be run with a click.

@@ -38,7 +38,7 @@ pub struct Progress {
 pub struct Exam {
     /// The Unix time in milliseconds at which it ends.
     pub ends: u64,
-    /// Its challenges, each with whether it was solved in time.
+    /// Its challenges, each with whether it was graded as solved.
     pub tasks: Vec<(SmolStr, bool)>,
 }
 
@@ -105,25 +105,6 @@ impl Progress {
     }
 }
 
-impl Exam {
-    /// Starts an exam at the Unix time `now`. It has one challenge from each twelfth of `names`, so
-    /// that it covers every topic.
-    pub fn draw(names: &[SmolStr], now: u64) -> Self {
-        Self::draw_some(names, EXAM_TASKS, now)
-    }
-
-    /// Starts an exam with one challenge from each of `count` equal parts of `names`.
-    pub(crate) fn draw_some(names: &[SmolStr], count: usize, now: u64) -> Self {
-        let count = count.min(names.len());
-        let task = |at: usize| {
-            let part = &names[at * names.len() / count..(at + 1) * names.len() / count];
-            let mixed = (now + at as u64).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 40;
-            (part[mixed as usize % part.len()].clone(), false)
-        };
-        Self { ends: now + EXAM_MS, tasks: (0..count).map(task).collect() }
-    }
-}
-
 /// Returns the index of the challenge of the day among `count`, for the Unix time `now`. Each has
 /// its turn before any repeats.
 pub fn challenge_of_the_day(count: usize, now: u64) -> Option<usize> {
@@ -161,11 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn an_exam_has_twelve_different_challenges_and_every_one_gets_a_day() {
-        let names: Vec<SmolStr> = (0..30).map(|n| format!("{n:02}").into()).collect();
-        let (first, second) = (Exam::draw(&names, 1000), Exam::draw(&names, 2000));
-        assert!(first.tasks.len() == 12 && first.tasks.is_sorted_by(|a, b| a.0 < b.0));
-        assert_ne!(first.tasks, second.tasks);
+    fn every_challenge_gets_a_day() {
         let days = (0..30).filter_map(|day| challenge_of_the_day(30, day * 86_400_000));
         assert_eq!(days.collect::<std::collections::BTreeSet<_>>().len(), 30);
         assert_eq!(challenge_of_the_day(0, 1), None);

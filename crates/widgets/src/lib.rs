@@ -19,6 +19,7 @@ pub mod console;
 #[doc(hidden)]
 pub mod dock;
 pub mod drawing;
+pub mod grades;
 pub mod intent;
 pub mod keys;
 pub mod operations;

@@ -1,6 +1,7 @@
 //! Tests of the lesson player.
 
 mod checks;
+mod grading;
 
 use orrery_i18n::Lang;
 use orrery_view::clock::SeekTo;

@@ -3,7 +3,7 @@
 //! The format is `s1.` followed by unpadded base64url of the UTF-8 script, compressed with raw
 //! deflate (RFC 1951) and `dictionary.txt` as a preset dictionary: back-references before the start
 //! of the data point into the end of that file. Human-readable links use `yaml=` with a
-//! percent-encoded manifest, or `example=` with the name of an example.
+//! percent-encoded manifest, `lesson=` with a lesson, or `example=` with the name of an example.
 //!
 //! Invariant: every later version can read a link. The dictionary therefore never changes; a new
 //! one needs a new format, `s2.`.

@@ -27,6 +27,8 @@ pub(super) struct Exercise {
     /// The task or `goal $` that is being waited for.
     awaited: Option<Task>,
     evaluation: Option<Box<Evaluation>>,
+    /// What the last evaluation of the awaited task found.
+    pub(super) results: Vec<Option<CheckResult>>,
     /// The pause before the next evaluation.
     retry: Duration,
     probe: Option<Box<Probe>>,
@@ -130,7 +132,14 @@ impl ScriptRunner {
             return;
         }
         let Exercise {
-            awaited: Some(task), task: own, known, concluded, evaluation, retry, ..
+            awaited: Some(task),
+            task: own,
+            known,
+            concluded,
+            evaluation,
+            results,
+            retry,
+            ..
         } = &mut self.exercise
         else {
             return self.state = RunState::Idle;
@@ -148,6 +157,7 @@ impl ScriptRunner {
         let Some(is_solved) = running.go_on(events_max) else { return };
         if is_solved || is_last {
             *concluded = known.to_vec();
+            *results = running.results().to_vec();
             self.verdict =
                 if is_solved { self.verdict.clone() } else { failure(&unmet(task, running)) };
             self.state = RunState::Idle;

@@ -87,6 +87,15 @@ fn a_reset_restores_the_files() {
 }
 
 #[test]
+fn a_task_opens_its_file_at_the_first_line_that_its_solution_changes() {
+    let mut page = Page::new();
+    let file = |last: &str| format!("file a <<EOF\none\ntwo\n{last}EOF\n");
+    let (before, after) = (file(""), file("three\n"));
+    page.open(&format!("cluster bare\n{before}task\nshow files a\n{after}goal namespace/dev\n"));
+    assert_eq!(page.step().line_to_edit, Some(3));
+}
+
+#[test]
 fn the_editor_follows_a_redirection_but_not_its_own_save() {
     let mut page = Page::new();
     page.open("cluster bare\nfile a <<EOF\nold\nEOF\ntask\nshow files a\ngoal namespace/dev\n");

@@ -1,0 +1,26 @@
+//! The lesson player: what a check found, and a lesson's download.
+
+crate::texts! {
+    NO_ANNOTATIONS =
+        "No `orrery.sim/` annotation or image profile is added: a real cluster would ignore it.",
+        "`orrery.sim/` 어노테이션이나 이미지 프로파일을 추가하지 않습니다. 실제 클러스터는 이를 무시합니다.";
+    YES = "yes", "예";
+    NO = "no", "아니요";
+    ANSWER_YES = "Yes", "예";
+    ANSWER_NO = "No", "아니요";
+    DOES_NOT_LAST = "does not last", "유지되지 않음";
+    NO_API_SERVER = "no API server", "API 서버 없음";
+    NOT_FOUND = "not found", "없음";
+    KEPT = "kept", "유지됨";
+    NOT_SET = "not set", "설정 안 됨";
+    AS_REQUIRED = "as required", "일치";
+    DIFFERS = "differs", "다름";
+    found_of(found: usize, wanted: usize) = "{found} of {wanted}", "{wanted}개 중 {found}개";
+    found(found: usize) = "{found} found", "{found}개";
+    broke_after(seconds: u64) =
+        "This check failed {seconds} s into the task. Press **Reset** to try again.",
+        "과제 시작 {seconds}초 뒤에 이 검사가 실패했습니다. **초기화**를 눌러 다시 시도하세요.";
+    DOWNLOADING = "Downloading the lesson…", "레슨을 내려받는 중…";
+    DOWNLOAD_IS_SLOW = "The lesson has not arrived yet.", "레슨을 아직 받지 못했습니다.";
+    TRY_AGAIN = "Try again", "다시 시도";
+}

@@ -1,0 +1,185 @@
+//! Grades hand-ins against the teacher's own copy of a lesson.
+//!
+//! The grader plays that copy once, and keeps the cluster at the start of each task. It replays a
+//! learner's commands for the task there, at their times, and then runs the copy's checks.
+//!
+//! Invariant: credit comes only from that replay. A hand-in's own set-up, checks and claims to have
+//! solved a task earn none.
+
+use super::check_texts::{check_view, goal_names};
+use super::hand_in::{Attempt, Budget, Work};
+use orrery_scenario::{Action, LessonStep, Script, ScriptRunner, Step, step_failure};
+use orrery_sim::Duration;
+use orrery_view::grading::{
+    Grade, GradeError, GradeRow, GradedLesson, GradedTask, HandIn, TaskState, clean_name, credit,
+};
+
+/// How much longer than the lesson's solution an attempt may take to show its effect. It is the
+/// time for which `orrery lesson check` watches the `wrong` attempts.
+const MARGIN: Duration = Duration::from_secs(60);
+
+/// A lesson that is ready to grade hand-ins.
+pub struct Grader {
+    titles: [String; 2],
+    tasks: Vec<TaskStart>,
+}
+
+/// The teacher's lesson at the start of a task.
+struct TaskStart {
+    runner: ScriptRunner,
+    /// The number of the task's own checks. The check for added annotations follows them.
+    own_checks: usize,
+    /// Whether each check holds before the learner has done anything.
+    held: Vec<bool>,
+    /// How long the cluster runs on after an attempt that has not solved the task yet.
+    patience: Duration,
+}
+
+impl Grader {
+    /// Plays a lesson up to the end of its last task.
+    pub fn new(script: &Script) -> Result<Self, GradeError> {
+        let count = graded_steps(script).count();
+        if count == 0 {
+            return Err(GradeError::NoTasks);
+        }
+        let mut runner = ScriptRunner::new(script);
+        let mut tasks = Vec::new();
+        let mut start: Option<ScriptRunner> = None;
+        for step in &script.steps {
+            let played = runner.play(step);
+            // Expected output may differ without harm to a grade.
+            let is_goal = !matches!(step.action, Action::Run { .. });
+            if let Some(error) = step_failure(step, &played.verdict).filter(|_| is_goal) {
+                return Err(GradeError::Lesson(format!("{}: {error}", step.line)));
+            }
+            match step.action {
+                Action::Beat(_) => {
+                    start = runner.task().filter(|task| !task.is_action).map(|_| runner.clone());
+                }
+                Action::Conclude => {
+                    tasks.extend(start.take().map(|it| TaskStart::new(it, &runner)))
+                }
+                _ => {}
+            }
+            if tasks.len() == count {
+                break;
+            }
+        }
+        Ok(Self { titles: script.titles.clone(), tasks })
+    }
+
+    /// Grades one hand-in. The work that it can cause is bounded.
+    pub fn grade(&self, hand_in: &HandIn) -> GradeRow {
+        let mut budget = Budget::new();
+        let work = match Work::read(&hand_in.text, &mut budget) {
+            Ok(work) => work,
+            Err(error) => return GradeRow::failed(&hand_in.source, error),
+        };
+        let learner = work.player.learner.clone();
+        let label = if learner.is_empty() { clean_name(&hand_in.source) } else { learner.clone() };
+        let grades = self.grade_tasks(&work, &label, &mut budget);
+        GradeRow { learner, source: hand_in.source.clone(), grades }
+    }
+
+    fn grade_tasks(
+        &self,
+        work: &Work,
+        learner: &str,
+        budget: &mut Budget,
+    ) -> Result<Vec<Grade>, GradeError> {
+        let theirs = &work.player.script;
+        if !theirs.titles.iter().any(|title| self.titles.contains(title)) {
+            return Err(GradeError::OtherLesson(theirs.titles.clone()));
+        }
+        let steps: Vec<usize> = graded_steps(theirs).map(|(at, _)| at).collect();
+        if steps.len() != self.tasks.len() {
+            return Err(GradeError::OtherTasks(steps.len()));
+        }
+        let grade = |(task, step): (&TaskStart, usize)| {
+            let Some(attempt) = work.attempt(step) else {
+                return Ok(Grade::without_credit(TaskState::NotReached));
+            };
+            let grade = match attempt.is_shown {
+                true => Grade::without_credit(TaskState::Shown),
+                false => task.replay(&attempt, budget)?,
+            };
+            Ok(Grade { attempt: work.document(step, &attempt, learner), ..grade })
+        };
+        self.tasks.iter().zip(steps).map(grade).collect()
+    }
+}
+
+impl TaskStart {
+    /// Reads a task's checks at its `start`. At `solved`, the lesson's solution has passed them.
+    fn new(start: ScriptRunner, solved: &ScriptRunner) -> Self {
+        let now = |runner: &ScriptRunner| runner.session().cluster().now();
+        let patience = now(solved).since(now(&start).min(now(solved))) + MARGIN;
+        let mut untouched = start.clone();
+        untouched.begin_verdict(Duration::ZERO);
+        while !untouched.go_on(u64::MAX) {}
+        let held = holding(&untouched);
+        Self { runner: start, own_checks: held.len().saturating_sub(1), held, patience }
+    }
+
+    fn replay(&self, attempt: &Attempt<'_>, budget: &mut Budget) -> Result<Grade, GradeError> {
+        let mut runner = self.runner.clone();
+        runner.begin_attempt(attempt.commands, attempt.began, attempt.length);
+        budget.run(&mut runner)?;
+        runner.begin_verdict(self.patience);
+        budget.run(&mut runner)?;
+        let holds = holding(&runner);
+        let is_solved = holds.iter().all(|holds| *holds);
+        let has_cheated = holds.get(self.own_checks) == Some(&false);
+        let percent = match (is_solved, has_cheated) {
+            (true, _) => 100,
+            (false, true) => 0,
+            (false, false) => credit(&self.held, &holds),
+        };
+        let checks = runner.task().into_iter().flat_map(|task| &task.checks);
+        let checks = checks.zip(runner.check_results());
+        let checks = checks.map(|(check, result)| Some(check_view(check, result.as_ref()?)));
+        Ok(Grade {
+            state: if is_solved { TaskState::Solved } else { TaskState::Unsolved },
+            percent,
+            checks: checks.take(self.own_checks + usize::from(has_cheated)).collect(),
+            attempt: String::new(),
+        })
+    }
+}
+
+/// Returns whether each check held when a runner's wait for its task ended.
+fn holding(runner: &ScriptRunner) -> Vec<bool> {
+    runner.check_results().iter().map(|it| it.as_ref().is_some_and(|it| it.holds)).collect()
+}
+
+/// Returns the steps that count, each with its index.
+fn graded_steps(script: &Script) -> impl Iterator<Item = (usize, &LessonStep)> {
+    script.beats.iter().enumerate().filter(|(_, step)| step.is_graded())
+}
+
+/// Describes the tasks of a lesson that count.
+pub fn describe(script: &Script) -> GradedLesson {
+    let task = |(at, step): (usize, &LessonStep)| {
+        let end = script.beats.get(at + 1).map_or(usize::MAX, |next| next.line);
+        let own = script.steps.iter().filter(|it| (step.line..end).contains(&it.line));
+        GradedTask {
+            heading: step.words.each_ref().map(|it| it.heading.clone()),
+            goals: [0, 1].map(|language| goal_names(step, language, true)),
+            solution: own.filter_map(solution_line).collect::<Vec<_>>().join("\n"),
+            why: step.words.each_ref().map(|it| it.exercise.why.clone()),
+        }
+    };
+    GradedLesson { title: script.titles.clone(), tasks: graded_steps(script).map(task).collect() }
+}
+
+/// Returns a directive of a solution as the learner would type it, if it does anything.
+fn solution_line(step: &Step) -> Option<String> {
+    match (&step.action, step.source.strip_prefix("file ")) {
+        (Action::Run { line, .. }, _) => Some(line.clone()),
+        (Action::Do(_), Some(heredoc)) => {
+            Some(format!("cat > {}", heredoc.replacen("<<EOF", "<<'EOF'", 1)))
+        }
+        (Action::Do(_) | Action::Wait(_), _) => Some(format!("# {}", step.source)),
+        _ => None,
+    }
+}

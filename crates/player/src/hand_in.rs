@@ -1,0 +1,170 @@
+//! Reads a hand-in: the learner's name, and the commands of the attempt at each task.
+//!
+//! Invariant: a session of this version is read without being simulated.
+
+use super::progress::learner_line;
+use super::{Player, Position};
+use orrery_cluster::{BranchId, IssuedCommand, Moment, Session};
+use orrery_scenario::{Action, Script, ScriptRunner, Verdict, link};
+use orrery_sim::Duration;
+use orrery_view::grading::GradeError;
+use orrery_view::player::Outcome;
+
+/// The number of events in one slice of a replay.
+const SLICE: u64 = 128;
+/// Maximum number of events for one hand-in: some hours of a lesson's cluster.
+const EVENTS_MAX: u64 = 2_500_000;
+/// Maximum number of lines with a directive in a hand-in.
+const STEPS_MAX: usize = 50_000;
+/// The longest time after an attempt's last command that is replayed.
+const IDLE_MAX: Duration = Duration::from_secs(600);
+
+/// The work that one hand-in may still cause.
+pub(crate) struct Budget {
+    events: u64,
+}
+
+impl Budget {
+    pub(crate) const fn new() -> Self {
+        Self { events: EVENTS_MAX }
+    }
+
+    /// Runs the work that a runner has begun to its end.
+    pub(crate) fn run(&mut self, runner: &mut ScriptRunner) -> Result<(), GradeError> {
+        while !runner.go_on(SLICE) {
+            self.events = self.events.checked_sub(SLICE).ok_or(GradeError::Endless)?;
+        }
+        Ok(())
+    }
+}
+
+/// A hand-in that has been read.
+pub(crate) struct Work {
+    text: String,
+    script: Script,
+    /// The learner's session, which has its commands but has not run them.
+    session: Session,
+    /// The branch that the learner was on.
+    active: BranchId,
+    pub player: Player,
+}
+
+/// What a learner did in one task.
+pub(crate) struct Attempt<'a> {
+    pub commands: &'a [IssuedCommand],
+    /// The start of the task in the learner's session.
+    pub began: Moment,
+    pub length: Duration,
+    /// Whether the learner asked for the solution before solving the task.
+    pub is_shown: bool,
+    end: Position,
+}
+
+impl Work {
+    /// Reads a script or a link.
+    pub(crate) fn read(text: &str, budget: &mut Budget) -> Result<Self, GradeError> {
+        let text = script_text(text)?;
+        let (script, errors) = Script::parse(&text);
+        if !script.title.starts_with("Orrery ") {
+            return Err(GradeError::NotAHandIn);
+        }
+        if let Some(error) = errors.first() {
+            return Err(GradeError::Damaged(error.to_string()));
+        }
+        if script.steps.len() > STEPS_MAX {
+            return Err(GradeError::Endless);
+        }
+        if script.desk.lesson.is_empty() {
+            return Err(GradeError::NoLesson);
+        }
+        let mut runner = ScriptRunner::switched_on(&script);
+        let mut active = 0;
+        for step in &script.steps {
+            match step.action {
+                Action::Stand { branch, .. } => active = branch,
+                Action::At { .. } | Action::Branch { .. } => {
+                    // A session of another version is converted by replaying it.
+                    while !runner.begin(step) {
+                        budget.run(&mut runner)?;
+                    }
+                    if matches!(runner.played(step).verdict, Verdict::Differs { .. }) {
+                        return Err(GradeError::Endless);
+                    }
+                }
+                _ => {}
+            }
+        }
+        let session = runner.into_session();
+        let player = Player::restore(&script.desk, &session).ok_or(GradeError::NoLesson)?;
+        Ok(Self { text, script, session, active, player })
+    }
+
+    /// Returns the attempt that solved the task of a step, or else the last one; `None` if the
+    /// learner has not reached that step.
+    pub(crate) fn attempt(&self, step: usize) -> Option<Attempt<'_>> {
+        let record = self.player.records.get(step)?;
+        let start = record.start;
+        let last = if step == self.player.current { Some(self.active) } else { record.attempt };
+        let head = |id: BranchId| {
+            let branch = self.session.branches().get(id)?;
+            Some(Position { branch: id, moment: branch.head(), commands: branch.commands().len() })
+        };
+        let is_shown = record.outcome == Some(Outcome::Shown);
+        let end = record.solved_at.or_else(|| head(last?)).unwrap_or(start);
+        let all = self.session.branches()[end.branch].commands();
+        let commands = all.get(start.commands..end.commands.min(all.len())).unwrap_or_default();
+        let began = start.moment;
+        let acted = commands.last().map_or(began.time, |issued| issued.at.time.max(began.time));
+        let length = end.moment.time.clamp(acted, acted + IDLE_MAX).since(began.time);
+        Some(Attempt { commands, began, length, is_shown, end })
+    }
+
+    /// Returns the learner's session so that it opens at the end of an attempt, as a hand-in.
+    pub(crate) fn document(&self, step: usize, attempt: &Attempt<'_>, learner: &str) -> String {
+        let Position { branch, moment, commands } = attempt.end;
+        let micros = moment.time.since(self.script.config.start).as_micros();
+        let undone = self.session.branches()[branch].issued_by(moment).saturating_sub(commands);
+        let position = match moment.position {
+            u64::MAX => String::new(),
+            position => format!("#{position}"),
+        };
+        let mut lines: Vec<String> = self.text.lines().map(str::to_owned).collect();
+        for directive in &self.script.steps {
+            let Some(line) = directive.line.checked_sub(1).and_then(|at| lines.get_mut(at)) else {
+                continue;
+            };
+            if matches!(directive.action, Action::Stand { .. }) {
+                *line = format!("here {branch} {micros}us{position} undone={undone}");
+            } else if line.starts_with("progress lesson ") {
+                // Of two fields with one name, the last counts.
+                *line += &format!(" current={step}");
+            }
+        }
+        lines.push(format!("progress {}\n", learner_line(learner)));
+        lines.join("\n")
+    }
+}
+
+/// Returns the script of a hand-in that may be a link.
+fn script_text(text: &str) -> Result<String, GradeError> {
+    if text.is_empty() {
+        return Err(GradeError::Unread);
+    }
+    if text.len() > link::TEXT_MAX {
+        return Err(GradeError::Endless);
+    }
+    if !text.starts_with("s1.") {
+        return Ok(text.to_owned());
+    }
+    match link::read(text) {
+        Ok(read) if read.is_whole => Ok(read.text),
+        Err(link::Unreadable::TooLong) => Err(GradeError::Endless),
+        _ => Err(GradeError::Truncated),
+    }
+}
+
+/// Returns the name in the library and the title of the lesson that a hand-in is for.
+pub fn lesson_of(text: &str) -> Option<(String, String)> {
+    let player = Work::read(text, &mut Budget::new()).ok()?.player;
+    Some((player.origin.id.to_string(), player.script.titles[0].clone()))
+}

@@ -1,0 +1,67 @@
+//! The engine's side of checking a lesson and grading hand-ins in the page.
+
+use orrery_player::{Grader, Player, describe, lesson_of};
+use orrery_protocol::remote::encode;
+use orrery_protocol::teaching::{Description, Graded, LessonCheck, Request};
+use orrery_scenario::{Script, check_lesson, text_warnings};
+use orrery_view::grading::{GradeError, HandIn};
+
+use crate::open::script_error;
+
+/// Responds to a teacher's requests.
+#[derive(Default)]
+pub(crate) struct Teaching {
+    /// The script of the lesson that graded last, and its grader.
+    last: Option<(String, Grader)>,
+}
+
+impl Teaching {
+    /// Returns the encoded response.
+    pub(crate) fn handle(&mut self, request: Request) -> Vec<u8> {
+        match request {
+            Request::Ping => encode(&true),
+            Request::Check(lesson) => encode(&check(&lesson)),
+            Request::Describe(lesson) => encode(&description(&lesson)),
+            Request::Grade(lesson, hand_in) => encode(&self.grade(lesson, &hand_in)),
+            Request::Identify(text) => encode(&lesson_of(&text)),
+        }
+    }
+
+    pub(crate) fn grade(&mut self, lesson: String, hand_in: &HandIn) -> Graded {
+        let grader = match self.last.take() {
+            Some((last, grader)) if last == lesson => grader,
+            _ => Grader::new(&parse(&lesson)?)?,
+        };
+        let row = grader.grade(hand_in);
+        self.last = Some((lesson, grader));
+        Ok(row)
+    }
+}
+
+fn parse(lesson: &str) -> Result<Script, GradeError> {
+    let (script, errors) = Script::parse(lesson);
+    errors.first().map_or(Ok(script), |error| Err(GradeError::Lesson(error.to_string())))
+}
+
+fn description(lesson: &str) -> Description {
+    let script = parse(lesson)?;
+    Player::setup_length(&script).ok_or(GradeError::NoTasks)?;
+    Ok(describe(&script))
+}
+
+pub(crate) fn check(lesson: &str) -> LessonCheck {
+    let (script, mut errors) = Script::parse(lesson);
+    let has_steps = !script.beats.is_empty();
+    let mut answers = Vec::new();
+    if errors.is_empty() && has_steps {
+        let report = check_lesson(&script);
+        errors = report.errors;
+        answers.extend(report.answers.into_iter().map(|(line, answer)| (line as u32, answer)));
+    }
+    LessonCheck {
+        has_steps,
+        errors: errors.into_iter().map(script_error).collect(),
+        warnings: text_warnings(lesson).into_iter().map(script_error).collect(),
+        answers,
+    }
+}

@@ -1,0 +1,41 @@
+//! Checking a lesson and grading hand-ins. These requests need no session, and each may take
+//! seconds, so the page sends them to a worker.
+//!
+//! Invariant: a request holds all that it needs, so a new worker can take the place of a lost one.
+
+use serde::{Deserialize, Serialize};
+
+use orrery_view::document::ScriptDiagnostic;
+use orrery_view::grading::{GradeError, GradeRow, GradedLesson, HandIn};
+
+/// A request. A lesson is given as its script, with its texts.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub enum Request {
+    /// Shows that the engine has started. Returns `true`.
+    Ping,
+    /// Does what `orrery lesson check` does. Returns a [`LessonCheck`].
+    Check(String),
+    /// Returns a [`Description`], without playing the lesson.
+    Describe(String),
+    /// Returns [`Graded`].
+    Grade(String, HandIn),
+    /// Returns the [`LessonName`] of a hand-in's text, if that can be read.
+    Identify(String),
+}
+
+/// A lesson's title and tasks, if it has a question or a task and no syntax error.
+pub type Description = Result<GradedLesson, GradeError>;
+/// A hand-in's row, or an error of the lesson.
+pub type Graded = Result<GradeRow, GradeError>;
+/// A lesson's name in the library, which may be empty, and its title.
+pub type LessonName = (String, String);
+
+/// The result of checking a lesson.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct LessonCheck {
+    pub has_steps: bool,
+    pub errors: Vec<ScriptDiagnostic>,
+    pub warnings: Vec<ScriptDiagnostic>,
+    /// The line of each step that asks, and the cluster's answer.
+    pub answers: Vec<(u32, String)>,
+}

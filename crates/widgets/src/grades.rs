@@ -1,0 +1,85 @@
+//! The table of learner by task, as CSV for a spreadsheet.
+//!
+//! Invariant: no cell is a formula, whatever a learner has typed.
+
+use orrery_i18n::{Lang, teaching as texts};
+use orrery_view::grading::{GradeRow, GradedLesson, TaskState};
+
+/// Returns the heading of each task's column.
+pub fn task_headings(lesson: &GradedLesson, lang: Lang) -> Vec<String> {
+    let heading = |at: usize| match lang.pick(&lesson.tasks[at].heading).replace('`', "") {
+        heading if heading.is_empty() => texts::task(at + 1).text(lang),
+        heading => format!("{}: {heading}", texts::task(at + 1).text(lang)),
+    };
+    (0..lesson.tasks.len()).map(heading).collect()
+}
+
+/// Returns the table with each credit in percent. A hand-in with an error has no numbers.
+pub fn csv(lesson: &GradedLesson, rows: &[GradeRow], lang: Lang) -> String {
+    let mut head = vec![texts::LEARNER[lang as usize].to_owned()];
+    head.extend(task_headings(lesson, lang));
+    head.extend([texts::TOTAL, texts::NOTES, texts::SOURCE].map(|it| it[lang as usize].to_owned()));
+    // Without a byte order mark, Excel reads the file in the system's legacy encoding.
+    let mut text = "\u{feff}".to_owned() + &line(&head);
+    for row in rows {
+        let grades = row.grades.as_deref().unwrap_or_default();
+        let percent = |at: usize| grades.get(at).map(|it| it.percent.to_string());
+        let mut cells = vec![row.learner.clone()];
+        cells.extend((0..lesson.tasks.len()).map(|at| percent(at).unwrap_or_default()));
+        cells.push(row.percent().map(|it| it.to_string()).unwrap_or_default());
+        cells.extend([notes(row, lang), row.source.clone()]);
+        text += &line(&cells);
+    }
+    text
+}
+
+/// Says what a row's numbers do not: its error, or why a task has no credit.
+fn notes(row: &GradeRow, lang: Lang) -> String {
+    let grades = match &row.grades {
+        Ok(grades) => grades.iter().enumerate(),
+        Err(error) => return texts::grade_error(error, lang),
+    };
+    let noted =
+        grades.filter(|(_, it)| matches!(it.state, TaskState::NotReached | TaskState::Shown));
+    let notes = noted
+        .map(|(at, it)| format!("{}: {}", texts::task(at + 1).text(lang), texts::grade(it, lang)));
+    notes.collect::<Vec<_>>().join("; ")
+}
+
+fn line(cells: &[String]) -> String {
+    cells.iter().map(|text| cell(text)).collect::<Vec<_>>().join(",") + "\r\n"
+}
+
+fn cell(text: &str) -> String {
+    const FORMULA: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
+    // A spreadsheet may split cells at a semicolon instead, and then ignores our quotes.
+    let guard = |part: &str| match part.trim_start_matches([' ', '"']).starts_with(FORMULA) {
+        true => format!("'{part}"),
+        false => part.to_owned(),
+    };
+    let text = text.replace(char::is_control, " ");
+    let text = text.split(';').map(guard).collect::<Vec<_>>().join(";");
+    match text.contains([',', '"', ';']) {
+        true => format!("\"{}\"", text.replace('"', "\"\"")),
+        false => text,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_never_becomes_a_formula_or_another_cell() {
+        for (name, expected) in [
+            ("김민준", "김민준"),
+            ("=1+1", "'=1+1"),
+            ("\t@SUM(A1)", "' @SUM(A1)"),
+            ("a;=1", "\"a;'=1\""),
+            ("Kim, \"MJ\"\r\n", "\"Kim, \"\"MJ\"\"  \""),
+            ("Anne-Marie", "Anne-Marie"),
+        ] {
+            assert_eq!(cell(name), expected);
+        }
+    }
+}
