@@ -15,6 +15,7 @@ mod event_order;
 mod faults;
 mod fuzz;
 mod fuzz_parsers;
+mod grading;
 mod helpers;
 mod installed_simulation;
 mod kubeadm;

@@ -7,7 +7,7 @@ use clap::builder::PossibleValuesParser;
 use clap::{Arg, ArgMatches, CommandFactory, FromArgMatches, Parser, Subcommand};
 use clap_complete::Shell;
 
-use crate::{check, serve_command, tutorial};
+use crate::{check, grade_command, serve_command, tutorial};
 
 /// A deterministic Kubernetes simulator
 #[derive(Parser)]
@@ -94,6 +94,7 @@ pub(crate) enum Lesson {
         #[arg(value_name = "PATH", required = true)]
         paths: Vec<PathBuf>,
     },
+    Grade(grade_command::Flags),
 }
 
 #[derive(Subcommand)]

@@ -10,6 +10,7 @@
 mod print;
 mod args;
 mod check;
+mod grade_command;
 mod lesson_command;
 mod network;
 mod platform;
@@ -78,6 +79,7 @@ fn run() -> CommandResult {
         Command::Link { file } => link(&file),
         Command::Open { link } => open(&link),
         Command::Lesson(Lesson::Check { paths }) => lesson_command::check_all(&paths),
+        Command::Lesson(Lesson::Grade(flags)) => grade_command::grade(&flags),
         Command::Tutorial(Tutorial::Check(flags)) => tutorial::check(&flags),
         Command::Completions { shell } => completions(shell),
         Command::Conform { all, paths } => conform(&paths, if all { usize::MAX } else { 1 }),

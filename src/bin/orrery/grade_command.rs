@@ -1,0 +1,140 @@
+//! `orrery lesson grade`: replays hand-ins against a lesson, and prints a table of learner by task.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
+
+use orrery::scenario::{self, Script};
+use orrery::sim::SharedSort;
+use orrery::view::library::{SCRIPT, built_in};
+use orrery_i18n::{Lang, teaching as texts};
+use orrery_player::{Grader, describe};
+use orrery_view::grading::{GradeRow, GradedLesson, HandIn};
+use orrery_widgets::grades;
+use unicode_width::UnicodeWidthStr;
+
+use crate::CommandResult;
+use crate::script_file::ScriptFile;
+use crate::threads::{cores, in_parallel};
+
+/// The depth below a directory to which hand-ins are looked for. It also ends a loop of links.
+const DEPTH_MAX: usize = 4;
+
+/// Replay hand-ins against your copy of a lesson, and print each learner's result in each task
+#[derive(clap::Args)]
+pub(crate) struct Flags {
+    /// Your lesson's file, or the name of a lesson of the course
+    lesson: PathBuf,
+    /// Hand-ins, files with links to them, directories of those, or links
+    #[arg(value_name = "HAND_IN", required = true)]
+    hand_ins: Vec<PathBuf>,
+    /// Also write the table to this file, as CSV
+    #[arg(long, value_name = "FILE")]
+    csv: Option<PathBuf>,
+    /// The language of the table
+    #[arg(long, default_value = "en", value_parser = ["en", "ko"])]
+    lang: String,
+}
+
+/// Runs `orrery lesson grade`. It fails if a hand-in cannot be graded, but not for a low grade.
+pub(crate) fn grade(flags: &Flags) -> CommandResult {
+    let lang = Lang::from_tag(&flags.lang).unwrap_or_default();
+    let script = read_lesson(&flags.lesson)?;
+    let mut hand_ins = Vec::new();
+    for (at, path) in flags.hand_ins.iter().enumerate() {
+        match path.to_str().filter(|it| it.contains("#s1.") || it.starts_with("s1.")) {
+            Some(link) if !path.exists() => {
+                hand_ins.extend(HandIn::all_in(&format!("link {}", at + 1), link));
+            }
+            _ => read_hand_ins(path, flags, 0, &mut hand_ins)?,
+        }
+    }
+    if hand_ins.is_empty() {
+        return Err(format!("{}: there is no hand-in here", flags.hand_ins[0].display()));
+    }
+    let grader = Grader::new(&script).map_err(|error| {
+        format!("{}: {}", flags.lesson.display(), texts::grade_error(&error, lang))
+    })?;
+    let rows = vec![OnceLock::new(); hand_ins.len()];
+    in_parallel(cores(), rows.len(), &|at| _ = rows[at].set(grader.grade(&hand_ins[at])));
+    let rows: Vec<GradeRow> = rows.into_iter().filter_map(OnceLock::into_inner).collect();
+    let lesson = describe(&script);
+    print!("{}", table(&lesson, &rows, lang));
+    if let Some(file) = &flags.csv {
+        let csv = grades::csv(&lesson, &rows, lang);
+        fs::write(file, csv).map_err(|error| format!("{}: {error}", file.display()))?;
+    }
+    Ok(rows.iter().all(|row| row.grades.is_ok()))
+}
+
+fn read_lesson(path: &Path) -> Result<Script, String> {
+    let name = path.to_str().filter(|_| !path.is_file());
+    match name.and_then(|name| built_in().named(name)).filter(|it| it.name.ends_with(SCRIPT)) {
+        Some(lesson) => ScriptFile::generated(path, lesson.text).parse(),
+        None => ScriptFile::read(path)?.parse(),
+    }
+}
+
+/// Reads a file, or the files in a directory other than hidden ones, the lesson and the table.
+fn read_hand_ins(
+    path: &Path,
+    flags: &Flags,
+    depth: usize,
+    found: &mut Vec<HandIn>,
+) -> Result<(), String> {
+    let with_path = |error| format!("{}: {error}", path.display());
+    if !path.is_dir() {
+        let bytes = fs::read(path).map_err(with_path)?;
+        // A list of links may be in any encoding that extends ASCII.
+        let lossy = || String::from_utf8_lossy(&bytes).into_owned();
+        let text = scenario::decode(&bytes, &|_| None).unwrap_or_else(lossy);
+        found.extend(HandIn::all_in(&path.display().to_string(), &text));
+        return Ok(());
+    }
+    let entries = fs::read_dir(path).map_err(with_path)?.map(|entry| Ok(entry?.path()));
+    let mut entries: Vec<PathBuf> = entries.collect::<Result<_, _>>().map_err(with_path)?;
+    entries.shared_sort();
+    let own = [Some(&flags.lesson), flags.csv.as_ref()].map(|it| it?.canonicalize().ok());
+    for entry in entries {
+        let is_hidden = entry.file_name().is_some_and(|it| it.to_string_lossy().starts_with('.'));
+        let is_own = entry.canonicalize().is_ok_and(|entry| own.contains(&Some(entry)));
+        if !is_hidden && !is_own && (entry.is_file() || entry.is_dir() && depth < DEPTH_MAX) {
+            read_hand_ins(&entry, flags, depth + 1, found)?;
+        }
+    }
+    Ok(())
+}
+
+/// Formats the table for a terminal. An error follows its row's file, since it has no column.
+fn table(lesson: &GradedLesson, rows: &[GradeRow], lang: Lang) -> String {
+    let count = lesson.tasks.len();
+    let mut head = vec![texts::LEARNER[lang as usize].to_owned()];
+    head.extend((1..=count).map(|number| texts::task(number).text(lang)));
+    head.extend([texts::TOTAL, texts::SOURCE].map(|it| it[lang as usize].to_owned()));
+    let cells = |row: &GradeRow| {
+        let grades = row.grades.as_deref().unwrap_or_default();
+        let grade = |at: usize| grades.get(at).map_or("-".to_owned(), |it| texts::grade(it, lang));
+        let name =
+            if row.learner.is_empty() { texts::NO_NAME[lang as usize] } else { &row.learner };
+        let mut cells = vec![name.to_owned()];
+        cells.extend((0..count).map(grade));
+        cells.push(row.percent().map_or("-".to_owned(), |percent| format!("{percent}%")));
+        cells.push(match &row.grades {
+            Ok(_) => row.source.clone(),
+            Err(error) => format!("{}: {}", row.source, texts::grade_error(error, lang)),
+        });
+        cells
+    };
+    let lines: Vec<Vec<String>> = [head].into_iter().chain(rows.iter().map(cells)).collect();
+    let width = |at: usize| lines.iter().map(|line| line[at].width()).max().unwrap_or(0);
+    let widths: Vec<usize> = (0..count + 3).map(width).collect();
+    let mut text = String::new();
+    for line in &lines {
+        let pad = |(cell, width): (&String, &usize)| {
+            cell.replace(char::is_control, " ") + &" ".repeat(width + 3 - cell.width())
+        };
+        text += line.iter().zip(&widths).map(pad).collect::<String>().trim_end();
+        text.push('\n');
+    }
+    text + "\n" + &grades::task_headings(lesson, lang).join("\n") + "\n"
+}

@@ -1,0 +1,77 @@
+//! `orrery lesson grade`, on hand-ins that the page wrote.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use orrery_testkit::checkout;
+
+fn samples() -> PathBuf {
+    checkout().join("tests/recordings/hand-ins")
+}
+
+fn scratch(name: &str) -> PathBuf {
+    let dir = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    _ = fs::remove_dir_all(&dir);
+    fs::create_dir_all(&dir).unwrap();
+    dir
+}
+
+/// Returns the exit code, and the output of both streams.
+fn grade(dir: &Path, args: &[&str]) -> (i32, String) {
+    let mut orrery = Command::new(env!("CARGO_BIN_EXE_orrery"));
+    let output = orrery.current_dir(dir).args(["lesson", "grade"]).args(args).output().unwrap();
+    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    (output.status.code().unwrap(), text)
+}
+
+#[test]
+fn the_manuals_class_is_graded_into_its_table_and_a_csv() {
+    let csv = scratch("grades").join("grades.csv");
+    let (code, table) = grade(&samples(), &["lesson.md", "class", "--csv", csv.to_str().unwrap()]);
+    let manual = fs::read_to_string(checkout().join("docs/grading.md")).unwrap();
+    assert!(code == 0 && manual.contains(&format!("grades.csv\n{table}```")), "{table}");
+    let expected = "\u{feff}Learner,Task 1: Your turn,Total,Notes,File\r\n\
+        김민준,100,100,,class/kim.orrery\r\n'=Lee <b>,50,50,,class/lee.txt\r\n";
+    assert_eq!(fs::read_to_string(csv).unwrap(), expected);
+}
+
+#[test]
+fn a_lesson_of_the_course_is_named_and_another_lessons_hand_in_has_an_error() {
+    let (code, table) = grade(&samples(), &["first-pod", "first-pod.orrery", "class/kim.orrery"]);
+    let rows: Vec<&str> = table.lines().skip(1).take(2).collect();
+    assert!(code == 1 && rows[0].starts_with("Ada") && rows[0].contains(" 100% "), "{table}");
+    assert!(rows[1].ends_with("This hand-in is for another lesson: Title"), "{table}");
+}
+
+#[test]
+fn hand_ins_are_read_as_people_save_them_and_no_bad_one_stops_the_rest() {
+    let dir = scratch("hand-ins");
+    let kim = fs::read_to_string(samples().join("class/kim.orrery")).unwrap();
+    let lee = fs::read_to_string(samples().join("class/lee.txt")).unwrap();
+    let utf16 = format!("\u{feff}{kim}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let form = [&b"\xc0\xcc\xb8\xa7,link\r\n\xb1\xe8,\""[..], lee.trim().as_bytes(), b"\"\r\n"];
+    let files: [(&str, Vec<u8>); 7] = [
+        ("1-windows.orrery", format!("\u{feff}{}", kim.replace('\n', "\r\n")).into()),
+        ("2-utf16.txt", utf16),
+        ("3-older.orrery", kim.replacen("# Orrery 0.9.0", "# Orrery 0.8.0", 1).into()),
+        ("4-cp949.csv", form.concat()),
+        ("5-cut.txt", lee[..lee.len() / 2].into()),
+        ("6-picture.png", b"\x89PNG\r\n\x1a\n\0\0".to_vec()),
+        ("7-empty.txt", Vec::new()),
+    ];
+    files.iter().for_each(|(name, bytes)| fs::write(dir.join(name), bytes).unwrap());
+    let (code, table) = grade(&dir, &[samples().join("lesson.md").to_str().unwrap(), "."]);
+    let expected = ["100%", "100%", "100%", "50%", "cut off", "neither", "not read"];
+    let mut rows = table.lines().skip(1);
+    assert!(expected.iter().all(|text| rows.next().unwrap().contains(text)), "{table}");
+    assert_eq!(code, 1);
+}
+
+#[test]
+fn a_lesson_that_cannot_grade_is_an_error() {
+    for (lesson, error) in [("spread", "no task to grade"), ("no-such-lesson", "no-such-lesson")] {
+        let (code, text) = grade(&samples(), &[lesson, "class"]);
+        assert!(code == 2 && text.contains(error), "{text}");
+    }
+}
