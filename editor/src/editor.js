@@ -138,6 +138,17 @@ export function reveal(editor, line, column) {
 }
 
 /**
+ * Scrolls a line to the middle of the editor, and leaves the focus where it is.
+ *
+ * @param {EditorView} editor
+ * @param {number} line
+ */
+export function scrollToLine(editor, line) {
+  const at = offset(editor.state.doc, line, 1);
+  editor.dispatch({ effects: EditorView.scrollIntoView(at, { y: "center" }) });
+}
+
+/**
  * Takes the focus and the selection from a text area that has the same text.
  *
  * @param {EditorView} editor

@@ -10,6 +10,7 @@ use crate::operations::{ScaleDialog, SetImageDialog};
 use crate::page::{Dialog, page};
 use crate::share::ShareDialog;
 use crate::stress::StressDialog;
+use crate::teaching::{check_dialog, grades_dialog, hand_in_dialog, scorm_dialog};
 use crate::text::t;
 use crate::url;
 use crate::widgets::{Button, Modal};
@@ -46,6 +47,10 @@ pub fn Dialogs() -> impl IntoView {
                 page.workspace.get().map(|_| view! { <ExportImportDialog/> })?.into_any()
             }
             Dialog::Stress => page.workspace.get().map(|_| view! { <StressDialog/> })?.into_any(),
+            Dialog::CheckLesson => page.workspace.get().and_then(|_| check_dialog(page))?,
+            Dialog::HandIn => hand_in_dialog(page.workspace.get().filter(|_| can_share.get())?),
+            Dialog::Grades => grades_dialog(page.workspace.get()?),
+            Dialog::Scorm => page.workspace.get().map(|_| scorm_dialog(page))?,
             Dialog::Share => page
                 .workspace
                 .get()

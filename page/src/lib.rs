@@ -57,6 +57,7 @@ mod share;
 mod stage;
 mod store;
 mod stress;
+mod teaching;
 mod text;
 mod timebar;
 mod traffic;

@@ -1,12 +1,19 @@
-//! The progress of starting a large cluster or opening a long session, with a way to cancel.
+//! The progress of starting a large cluster, opening a long session or downloading a lesson, with a
+//! way to cancel.
+
+use std::time::Duration;
 
 use leptos::prelude::*;
 
-use crate::page::page;
+use crate::page::{Page, page};
+use crate::player::button;
 use crate::text::t;
 use crate::widgets::Button;
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, player as texts};
 use orrery_widgets::intent::Intent;
+
+/// The time after which a lesson's download can be started again.
+const PATIENCE: Duration = Duration::from_secs(8);
 
 /// The progress bar. Its stylesheet delays it, so that a short wait shows nothing.
 #[component]
@@ -22,5 +29,31 @@ pub fn LoadingProgress() -> impl IntoView {
                 <Button on_click=move |_| page.send(Intent::Interrupt)>{t(Lang::cancel)}</Button>
             </div>
         </Show>
+        {move || page.course.awaited.get().map(|name| lesson_download(page, name))}
     }
+}
+
+fn lesson_download(page: Page, name: String) -> AnyView {
+    let lang = page.lang.get();
+    let is_slow = RwSignal::new(false);
+    set_timeout(move || _ = is_slow.try_set(true), PATIENCE);
+    let text = move || if is_slow.get() { texts::DOWNLOAD_IS_SLOW } else { texts::DOWNLOADING };
+    let cancel =
+        move || page.workspace.get_untracked().into_iter().for_each(|it| it.cancel_download());
+    let retry = move || {
+        let name = name.clone();
+        let retry = move || {
+            cancel();
+            crate::learn::open_lesson(page, &name);
+        };
+        is_slow.get().then(|| button(texts::TRY_AGAIN[lang as usize], false, retry))
+    };
+    view! {
+        <div class="loading">
+            <label for="lesson-download" role="status">{move || text()[lang as usize]}</label>
+            <progress id="lesson-download"></progress>
+            <div class="dialog__foot">{retry}{button(lang.cancel(), false, cancel)}</div>
+        </div>
+    }
+    .into_any()
 }

@@ -31,6 +31,7 @@ use super::learn::Course;
 use super::playback::Playback;
 use super::store::{ViewStore, set_if_changed};
 use super::stress::Stress;
+use super::teaching::Grades;
 use super::url::{self, UrlParams};
 use super::widgets::menu::OpenMenu;
 use super::workspace::Workspace;
@@ -110,6 +111,14 @@ pub enum Dialog {
     Stress,
     /// Sharing as a link, an embed or an image.
     Share,
+    /// The check of the lesson in the editor.
+    CheckLesson,
+    /// Handing the open lesson in.
+    HandIn,
+    /// The table of hand-ins.
+    Grades,
+    /// Packing lessons for a learning platform.
+    Scorm,
     /// Scaling an object, with its current replica count.
     Scale(ObjectId, u32),
     /// Setting a workload's images, with the name and the present image of each container.
@@ -154,6 +163,7 @@ pub struct Page {
     /// Whether the Learn view covers the cluster.
     pub learn: RwSignal<bool>,
     pub course: Course,
+    pub grades: Grades,
     pub stress: Stress,
     pub(crate) playback: StoredValue<Playback>,
     pub selected: RwSignal<Option<Subject>>,
@@ -173,6 +183,8 @@ pub struct Page {
     pub files: Files,
     /// A position for the editor to jump to.
     pub reveal: RwSignal<Option<orrery_view::editor::Caret>>,
+    /// A line for the editor to scroll to, without taking the focus.
+    pub scroll_to: RwSignal<Option<u32>>,
     /// The open menu.
     pub menu: RwSignal<Option<OpenMenu>>,
     /// The open dialog.
@@ -215,6 +227,7 @@ impl Page {
             store,
             learn: RwSignal::new(params.learn.is_some()),
             course: Course::new(params),
+            grades: Grades::default(),
             stress: Stress::new(),
             lang: RwSignal::new(params.lang),
             dark: RwSignal::new(params.dark),
@@ -235,6 +248,7 @@ impl Page {
             actual_speed: RwSignal::new(None),
             files: Files::new(),
             reveal: RwSignal::new(None),
+            scroll_to: RwSignal::new(None),
             menu: RwSignal::new(None),
             dialog: RwSignal::new(None),
             toasts: RwSignal::new(Vec::new()),
@@ -419,7 +433,7 @@ impl Page {
         result
     }
 
-    /// Passes a current export or lesson draft to `then`, once a worker has responded.
+    /// Passes a current export to `then`, once a worker has responded.
     pub fn fetch(self, read: fn(&mut dyn Host) -> String, then: Box<dyn FnOnce(String)>) {
         let result = self.with_host(read);
         if !self.waits_for_worker() {

@@ -86,7 +86,7 @@ test("a prediction stands beside the answer, the task stays in view, and a reloa
   }));
 
 for (const lang of ["en", "ko"]) {
-  test(`an exam has twelve challenges without hints, and names the lessons to take again (${lang})`, () =>
+  test(`an exam has twelve challenges without help, asks before it ends, and then grades them (${lang})`, () =>
     playground.visit({ lang, size: laptop, query: { learn: "practice" } }, async (page) => {
       const [ui, exam] = [uiText[lang], page.locator("#exam")];
       await ready(page);
@@ -98,14 +98,21 @@ for (const lang of ["en", "ko"]) {
       await page.evaluate((text) => localStorage.setItem("orrery.progress", text), `orrery-progress 1\nexam ${ends} image-pull no-names\n`);
       await page.reload();
       await exam.getByRole("link").first().click();
-      await advance(page, ui);
-      assert.equal(await button(foot(page), ui.hint).or(button(foot(page), ui.show)).count(), 0);
-      await solve(page, ui, "challenges/image-pull");
+      await button(foot(page), ui.next).click();
+      await page.locator(".player__note").waitFor();
+      assert.equal(await button(foot(page), ui.hint).or(button(foot(page), ui.show)).or(page.locator(".player__check")).count(), 0);
+      for (const command of await solution("challenges/image-pull")) await type(page, command);
+      await page.locator(".terminal__line", { hasText: /updated|patched|configured/ }).waitFor();
       await button(foot(page), ui.back).click();
       await button(exam, ui.finish).click();
-      await button(exam, ui.exam).waitFor();
-      assert.match(await exam.locator(".learn__score").textContent(), /1 of 2|2개 중 1개/);
-      assert.equal(await exam.getByRole("link").getAttribute("href"), `?lang=${lang}#example=dns`);
+      await assertAccessible(page);
+      await button(exam, ui.grade).click();
+      await page.locator(".exam .learn__score", { hasText: /^50/ }).waitFor();
+      await page.locator(".exam__task:not(.exam__task--solved) summary").click();
+      await assertAccessible(page);
+      assert.match(await page.locator(".exam__task[open] .exam__solution").textContent(), /kubectl/);
+      assert.equal(await page.locator(".exam").getByRole("link").getAttribute("href"), `?lang=${lang}#example=dns`);
+      assert.match(await stored(page), /^solved image-pull\nexam \d+ image-pull=solved no-names$/m);
     }));
 }
 
@@ -144,7 +151,8 @@ test("a teacher makes a lesson from what they did, and its text never becomes HT
     await page.locator(".problems__one", { hasText: "1:1" }).getByText("a lesson shows HTML as plain text").waitFor();
     await button(page, "Try it").click();
     await page.locator(".player__head", { hasText: "Title <img src=x>" }).waitFor();
-    await page.locator(".player__check", { hasText: "namespace/dev" }).waitFor();
+    await advance(page, uiText.en);
+    await page.locator(".player__check", { hasText: "Namespace dev exists." }).waitFor();
     await type(page, "kubectl create ns dev");
     await solved(page).waitFor();
   }));

@@ -23,7 +23,7 @@ async function solveByHints(page, ui) {
 
 test("Learn opens on First steps, downloads only the lesson that is opened, and Next follows the path", () => {
   const downloads = [];
-  const prepare = (page) => page.on("request", (request) => downloads.push(...(/lazy\/lessons\/(.*)/.exec(request.url())?.slice(1) ?? [])));
+  const prepare = (page) => page.on("request", (request) => downloads.push(...(/lazy\/lessons\/\w+\/(?!glossary)(.*)/.exec(request.url())?.slice(1) ?? [])));
   return playground.visit({ size: laptop, prepare }, async (page) => {
     await ready(page);
     await page.locator("#learn-button").click();
@@ -89,7 +89,7 @@ test("the last lesson of First steps ends its path", () =>
   }));
 
 test("a lesson whose download failed opens after a retry", () => {
-  const lost = outage(/\/lazy\/lessons\/first-pod\.en/, failures.aborted);
+  const lost = outage(/\/lazy\/lessons\/\w+\/first-pod\.en/, failures.aborted);
   return playground.visit({ ...lost.options, query: { learn: "1" } }, async (page) => {
     await ready(page);
     await button(page, "Start").click();

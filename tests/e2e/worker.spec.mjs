@@ -43,9 +43,8 @@ test("a large cluster moves to a worker, which serves logs, exports and drafts",
     await chooseFromFileMenu(page, /^Export/);
     await page.locator(".portable__text").getByText("nginx:1.28").waitFor();
     await page.keyboard.press("Escape");
-    const download = page.waitForEvent("download");
-    await chooseFromFileMenu(page, /lesson draft/);
-    assert.match(readFileSync(await (await download).path(), "utf8"), /^\$ kubectl run web/m);
+    await chooseFromFileMenu(page, /^Make a lesson/);
+    await page.locator(".editor__field", { hasText: "$ kubectl run web" }).waitFor();
 
     await page.goBack();
     await page.getByRole("log").getByText("pod/old created").waitFor();

@@ -5,7 +5,7 @@
 use crate::console::{capture, step};
 use crate::files::{files_below, read};
 use crate::page::dist;
-use crate::{Result, assemble, lesson_pages, manual, tools};
+use crate::{Result, assemble, lesson_pages, manual, scorm, tools};
 
 /// A group of files in `dist/` with a budget.
 struct Part {
@@ -17,15 +17,16 @@ struct Part {
 
 /// The export code, which a visit loads only for the Share dialog.
 const PICTURES: &str = "lazy/pictures";
-const PARTS: [Part; 11] = [
+const PARTS: [Part; 12] = [
     Part { title: "the page", prefix: "", brotli_max: 1_056_000 },
     Part { title: "editor, API reference and styles", prefix: "lazy/", brotli_max: 273_000 },
     Part { title: "picture and video export", prefix: PICTURES, brotli_max: 75_000 },
+    Part { title: "SCORM packing", prefix: scorm::PREFIX, brotli_max: 16_000 },
     Part { title: "the engine", prefix: "lazy/engine-", brotli_max: 3_875_000 },
     Part { title: "the lessons' titles", prefix: "lazy/lessons-", brotli_max: 20_000 },
     // A script and two texts for each lesson. A learner downloads two files at a time.
     Part { title: "the lessons", prefix: assemble::LESSON_FILES, brotli_max: 520_000 },
-    Part { title: "files for other sites", prefix: "embed/", brotli_max: 70_000 },
+    Part { title: "files for other sites", prefix: "embed/", brotli_max: 72_000 },
     Part { title: "the script for embeds", prefix: "embed/orrery.js", brotli_max: 5_500 },
     Part { title: "the script for tutorials", prefix: "embed/tutorial.js", brotli_max: 9_999 },
     // Two pages for each lesson, and the indexes. A reader downloads one at a time.
@@ -72,6 +73,7 @@ fn poster_error(files: &[PageFile]) -> Result<Option<String>> {
         let others = [
             "embed/",
             PICTURES,
+            scorm::PREFIX,
             assemble::LESSON_FILES,
             lesson_pages::DIRECTORY,
             manual::DIRECTORY,

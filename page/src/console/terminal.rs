@@ -295,7 +295,9 @@ fn Prompt(
             }
             "ArrowUp" => history.try_update_value(|history| history.older(&typed())).flatten(),
             "ArrowDown" => history.try_update_value(History::newer).flatten(),
-            "c" if event.ctrl_key() && no_selection() && !has_selection(&event_target(&event)) => {
+            "c" | "C"
+                if event.ctrl_key() && no_selection() && !has_selection(&event_target(&event)) =>
+            {
                 send(ShellInput::Interrupt);
                 Some(String::new())
             }
@@ -335,6 +337,11 @@ fn Prompt(
                 on:keydown=on_key
                 on:paste=move |event| on_paste(page, number, history, node, &event)
             />
+            <Show when=move || shell.busy.get()>
+                <button type="button" class="terminal__stop" on:click=move |_| send(ShellInput::Interrupt)>
+                    {t(|lang| texts::INTERRUPT[lang as usize])}
+                </button>
+            </Show>
         </div>
     }
 }

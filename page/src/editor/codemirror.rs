@@ -110,6 +110,11 @@ impl CodeMirror {
         self.call("reveal", &[&at.line.into(), &at.col.into()]);
     }
 
+    /// Scrolls a line to the middle of the editor.
+    pub fn scroll_to(&self, line: u32) {
+        self.call("scrollToLine", &[&line.into()]);
+    }
+
     fn call(&self, name: &str, arguments: &[&JsValue]) {
         let all: Vec<&JsValue> =
             std::iter::once(&self.handle).chain(arguments.iter().copied()).collect();

@@ -36,6 +36,12 @@ pub fn Field(vi: Vi, history: FixHistory) -> impl IntoView {
     sync_area(page, area, has_rich, had_focus);
     sync_editor(page, rich, has_rich);
     reveal_on_request(area, rich);
+    Effect::new(move || {
+        if let Some(line) = page.scroll_to.get().filter(|_| has_rich.get()) {
+            page.scroll_to.set(None);
+            rich.with_value(|rich| rich.iter().for_each(|rich| rich.scroll_to(line)));
+        }
+    });
 
     let placeholder = move || {
         let is_empty = page.files.active().is_some_and(|file| file.text.with(String::is_empty));

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::console::apply_output::apply_output;
 use crate::derived::memo;
 use crate::icons::Icon;
-use crate::page::{Page, page};
+use crate::page::{Dialog, Page, page};
 use crate::panel::prose;
 use crate::stress::StressButton;
 use crate::text::t;
@@ -84,7 +84,18 @@ pub fn Problems(vi: Vi, history: FixHistory) -> impl IntoView {
                 {list}
             </div>
             <Show when=is_lesson>
-                <Button on_click=move |_| download()>{t(Lang::download)}</Button>
+                <span class="problems__lesson">
+                    <Button on_click=move |_| download()>{t(Lang::download)}</Button>
+                    <button
+                        type="button"
+                        class="button"
+                        id="check-lesson"
+                        aria-haspopup="dialog"
+                        on:click=move |_| page.dialog.set(Some(Dialog::CheckLesson))
+                    >
+                        {t(|lang| orrery_i18n::teaching::CHECK[lang as usize])}
+                    </button>
+                </span>
             </Show>
             <Show when=is_manifest><StressButton disabled=Signal::derive(empty)/></Show>
             <span data-tip=verb data-key="Ctrl ↵">

@@ -58,8 +58,14 @@ fn groups(page: Page, next: Option<&str>, is_wanted: &dyn Fn(&str) -> bool) -> V
     let outcomes = page.course.progress.with(|progress| progress.outcomes.clone());
     let group = |group: &ExampleGroup| {
         let lessons = group.examples.iter().filter(|entry| entry.file.ends_with(SCRIPT));
-        let link =
-            |it: &ExampleView| link(page, it, outcomes.get(&it.id).copied(), next == Some(&it.id));
+        let lang = page.lang.get();
+        let state = |outcome: &Outcome| match outcome {
+            Outcome::Solved => ("learn__link--solved", lang.outcome_solved()),
+            Outcome::Shown => ("learn__link--shown", lang.outcome_shown()),
+        };
+        let link = |it: &ExampleView| {
+            link(page, it, outcomes.get(&it.id).map(state), next == Some(&it.id))
+        };
         let links: Vec<AnyView> = lessons.map(link).collect();
         let (id, title) = (group.id.to_string(), page.lang.get().pick(&group.title).to_string());
         (!links.is_empty()).then(|| {
@@ -71,14 +77,16 @@ fn groups(page: Page, next: Option<&str>, is_wanted: &dyn Fn(&str) -> bool) -> V
         .with(|all| all.iter().filter(|it| is_wanted(it.id)).filter_map(group).collect())
 }
 
-/// Renders a list item that opens a lesson.
-pub fn link(page: Page, entry: &ExampleView, outcome: Option<Outcome>, is_next: bool) -> AnyView {
+/// Renders a list item that opens a lesson. `state` is the class and the text of its mark.
+pub fn link(
+    page: Page,
+    entry: &ExampleView,
+    state: Option<(&str, &'static str)>,
+    is_next: bool,
+) -> AnyView {
     let (lang, name) = (page.lang.get(), entry.id.clone());
-    let (class, state) = match outcome {
-        Some(Outcome::Solved) => ("learn__link learn__link--solved", lang.outcome_solved()),
-        Some(Outcome::Shown) => ("learn__link learn__link--shown", lang.outcome_shown()),
-        None => ("learn__link", ""),
-    };
+    let (class, state) = state.unwrap_or_default();
+    let class = format!("learn__link {class}");
     // In a new tab, the present query would open the Learn view over the lesson.
     let href = format!("?lang={}#example={name}", lang.tag());
     let open = move |event: web_sys::MouseEvent| {

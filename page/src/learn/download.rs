@@ -41,6 +41,15 @@ impl Page {
         })?
     }
 
+    /// Returns the script of a lesson of the library, with both its texts.
+    pub async fn library_script(self, name: &str) -> Option<String> {
+        // A stored exam may name a challenge that this library lacks.
+        untrack(|| self.path_of(name))?;
+        let files = files_of(name, &LANGUAGES);
+        self.download_lesson(&files).await;
+        self.lesson_script(&files)
+    }
+
     /// Downloads those of the files that are missing, side by side.
     pub async fn download_lesson(self, files: &[String]) {
         let downloaded = self.course.downloaded;

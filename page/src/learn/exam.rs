@@ -1,65 +1,71 @@
-//! The timed exam: its rules, its challenges while it runs, and its result.
+//! The timed exam's card: its rules, its tasks while it runs, and the question before its end.
 
 use leptos::prelude::*;
 
 use super::contents::link;
 use super::entries;
-use crate::dom;
 use crate::page::Page;
 use crate::player::button;
-use orrery_view::course::{EXAM_STYLES, draw_exam};
+use crate::widgets::Modal;
+use orrery_i18n::exam as texts;
+use orrery_view::exam::Style;
 use orrery_view::library::CHALLENGES;
-use orrery_view::player::Outcome;
+use orrery_view::progress::Exam;
 
 pub fn exam(page: Page) -> AnyView {
-    let (lang, now) = (page.lang.get(), page.course.now.get());
-    let progress = page.course.progress.get();
-    let challenges = entries(page, CHALLENGES);
-    let is_running = progress.running_exam(now).is_some();
-    let finish = move || {
-        page.update_progress(|progress| {
-            progress.exam.iter_mut().for_each(|exam| exam.ends = dom::unix_ms().min(now));
-        });
-    };
-    let start = move |style: usize| {
-        let draw = |groups: &Vec<_>| draw_exam(groups, EXAM_STYLES[style], dom::unix_ms());
-        let exam = page.store.examples.with_untracked(draw);
-        page.update_progress(|progress| progress.exam = Some(exam));
-    };
-    let buttons = match is_running {
-        true => vec![button(lang.exam_finish(), false, finish)],
-        false if challenges.is_empty() => Vec::new(),
-        false => vec![
-            button(lang.exam_start_cka(), true, move || start(0)),
-            button(lang.exam_start_ckad(), true, move || start(1)),
-        ],
-    };
-    let taken = progress.exam.as_ref().map(|exam| {
-        let tasks = exam.tasks.iter().filter_map(|(name, is_solved)| {
-            Some((challenges.iter().find(|entry| entry.id == *name)?, *is_solved))
-        });
-        let solved = lang.solved_of(tasks.clone().filter(|task| task.1).count(), exam.tasks.len());
-        let (score, title, links): (_, _, Vec<AnyView>) = if is_running {
-            let minutes = lang.minutes_left((exam.ends - now).div_ceil(60_000));
-            let links = tasks.map(|(entry, is_solved)| {
-                link(page, entry, is_solved.then_some(Outcome::Solved), false)
-            });
-            (format!("{solved} · {minutes}"), "", links.collect())
-        } else {
-            let missed =
-                |id| tasks.clone().any(|(entry, is_solved)| !is_solved && entry.review == id);
-            let lessons = entries(page, "").into_iter().filter(|it| missed(it.id.clone()));
-            let links: Vec<AnyView> =
-                lessons.map(|entry| link(page, &entry, None, false)).collect();
-            (solved, if links.is_empty() { "" } else { lang.exam_review() }, links)
-        };
-        view! { <h4 class="learn__score">{score}</h4><p>{title}</p><ul>{links}</ul> }
+    let lang = page.lang.get();
+    if let Some(exam) = page.course.exam.running.get() {
+        return running(page, exam);
+    }
+    let start = move |text, style| button(text, true, move || page.start_exam(style));
+    let buttons = (!entries(page, CHALLENGES).is_empty()).then(|| {
+        vec![start(lang.exam_start_cka(), Style::Cka), start(lang.exam_start_ckad(), Style::Ckad)]
     });
+    view! { <h3>{lang.exam()}</h3><p>{lang.exam_rules()}</p>{buttons} }.into_any()
+}
+
+fn running(page: Page, exam: Exam) -> AnyView {
+    let lang = page.lang.get();
+    let challenges = entries(page, CHALLENGES);
+    let work = page.course.exam.work.get();
+    let tasks = exam.tasks.iter().filter_map(|(name, is_solved)| {
+        let entry = challenges.iter().find(|entry| entry.id == *name)?;
+        Some((entry, *is_solved || work.attempts.contains_key(name)))
+    });
+    let opened = tasks.clone().filter(|(_, is_opened)| *is_opened).count();
+    let all = tasks.clone().count();
+    let links: Vec<AnyView> = tasks
+        .map(|(entry, is_opened)| {
+            let state = is_opened.then_some(("learn__link--opened", texts::OPENED[lang as usize]));
+            link(page, entry, state, false)
+        })
+        .collect();
+    let minutes = move || exam.ends.saturating_sub(page.course.now.get()).div_ceil(60_000);
+    let is_asking = RwSignal::new(false);
+    let question =
+        move || {
+            is_asking.get().then(|| view! {
+            <Modal
+                title=texts::FINISH_TITLE[lang as usize].to_owned()
+                on_close=move |()| _ = is_asking.try_set(false)
+            >
+                <p>{move || texts::finish_warning(minutes(), all - opened).text(lang)}</p>
+                <div class="dialog__foot">
+                    {button(texts::GO_ON[lang as usize], false, move || is_asking.set(false))}
+                    {button(texts::FINISH[lang as usize], true, move || page.finish_exam())}
+                </div>
+            </Modal>
+        })
+        };
     view! {
         <h3>{lang.exam()}</h3>
-        {taken}
-        <p>{lang.exam_rules()}</p>
-        {buttons}
+        <h4 class="learn__score">{move || lang.minutes_left(minutes())}</h4>
+        <p>{texts::opened_of(opened, all).text(lang)}</p>
+        <ul>{links}</ul>
+        <button type="button" class="button" id="finish-exam" on:click=move |_| is_asking.set(true)>
+            {lang.exam_finish()}
+        </button>
+        {question}
     }
     .into_any()
 }

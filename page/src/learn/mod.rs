@@ -3,6 +3,8 @@
 mod contents;
 mod download;
 mod exam;
+mod exam_result;
+mod exam_work;
 mod pictures;
 mod progress;
 
@@ -65,6 +67,7 @@ impl Page {
             has_commands: false,
             focus: Focus::default(),
             is_action: false,
+            line_to_edit: None,
             hints_left: 0,
             outcome: None,
             error: None,
@@ -80,6 +83,9 @@ impl Page {
             outcome: None,
             hides_causes: true,
             control: None,
+            is_graded: false,
+            is_exam: false,
+            learner: String::new(),
         };
         self.store.player.set(Some(view.into()));
     }
@@ -94,12 +100,17 @@ pub fn entries(page: Page, prefix: &str) -> Vec<ExampleView> {
     })
 }
 
-/// Opens a lesson of the library.
+/// Opens a lesson of the library, or the attempt at it in the running exam.
 pub fn open_lesson(page: Page, name: &str) {
-    open_document(page, format!("example={name}"));
+    let open = page.store.player.get_untracked();
+    if open.is_some_and(|it| it.is_exam && it.id == name) {
+        return page.show_learn(false);
+    }
+    open_document(page, page.course.exam.attempt(name).unwrap_or(format!("example={name}")));
 }
 
-fn open_document(page: Page, document: String) {
+/// Leaves the Learn view for the lesson in a document.
+pub fn open_document(page: Page, document: String) {
     page.show_learn(false);
     match page.workspace.get_untracked() {
         Some(workspace) => workspace.open_lesson(document),
@@ -112,7 +123,7 @@ fn open_document(page: Page, document: String) {
 }
 
 /// Returns a path's title and its description.
-fn path_texts(lang: Lang, path: Path) -> [&'static str; 2] {
+pub fn path_texts(lang: Lang, path: Path) -> [&'static str; 2] {
     match path {
         Path::FirstSteps => [lang.path_first(), lang.path_first_about()],
         Path::Cluster => [lang.path_cluster(), lang.path_cluster_about()],
@@ -155,12 +166,14 @@ fn offer(page: Page, title: String, entry: &ExampleView, attempt: Option<String>
 fn offers(page: Page, path: Path) -> AnyView {
     let (lang, all) = (page.lang.get(), entries(page, path.prefix()));
     let next = next_on(page, &all);
+    let has_exam = page.course.exam.running.with(Option::is_some);
     if path == Path::ExamPractice {
         let (title, at, attempt) = match next {
             Some((at, attempt @ Some(_))) => (lang.learn_last(), Some(at), attempt),
             _ => (lang.learn_daily(), challenge_of_the_day(all.len(), dom::unix_ms()), None),
         };
-        let challenge = at.map(|at| offer(page, title.to_owned(), &all[at], attempt));
+        let challenge =
+            at.filter(|_| !has_exam).map(|at| offer(page, title.to_owned(), &all[at], attempt));
         let exam = view! { <div class="learn__card" id="exam">{move || exam::exam(page)}</div> };
         return (exam, challenge).into_any();
     }
@@ -232,6 +245,7 @@ pub fn Learn() -> impl IntoView {
                 <h2>{t(Lang::learn_title)}</h2>
                 <p>{t(Lang::learn_about)}</p>
             </div>
+            {move || (path.get() == Path::ExamPractice).then(|| exam_result::exam_result(page))}
             <section class="learn__path" aria-labelledby="learn-title">
                 <div class="learn__head">
                     <h2 id="learn-title" tabindex="-1">{text(0)}</h2>

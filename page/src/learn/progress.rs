@@ -1,16 +1,17 @@
 //! The learner's progress on this device. The page works the same without any storage.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
+use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use super::exam_work::ExamState;
 use crate::derived::memo;
 use crate::dom::{self, call, get};
 use crate::page::Page;
 use crate::url::UrlParams;
 use orrery_view::course::Path;
-use orrery_view::player::Outcome;
+use orrery_view::glossary::Glossary;
 use orrery_view::progress::Progress;
 
 const PROGRESS: &str = "orrery.progress";
@@ -27,13 +28,18 @@ pub struct Course {
     pub path: RwSignal<Path>,
     /// The lessons' files that have been downloaded, by name.
     pub downloaded: StoredValue<BTreeMap<String, String>>,
+    /// The name of the lesson that opens once it has been downloaded.
+    pub awaited: RwSignal<Option<String>>,
+    /// The glossary in English and in Korean; empty until it has been downloaded.
+    pub glossaries: [RwSignal<Arc<Glossary>>; 2],
+    pub exam: ExamState,
 }
 
-fn read(key: &str) -> Option<String> {
+pub(super) fn read(key: &str) -> Option<String> {
     call(&get(&window(), "localStorage"), "getItem", &[&key.into()])?.as_string()
 }
 
-fn write(key: &str, text: &str) -> bool {
+pub(super) fn write(key: &str, text: &str) -> bool {
     call(&get(&window(), "localStorage"), "setItem", &[&key.into(), &text.into()]).is_some()
 }
 
@@ -41,9 +47,14 @@ impl Course {
     pub fn new(params: &UrlParams) -> Self {
         let stored =
             read(PROGRESS).filter(|_| !params.embed).and_then(|text| Progress::parse(&text));
+        let progress = RwSignal::new(stored.unwrap_or_default());
+        let now = RwSignal::new(dom::unix_ms());
         Self {
-            progress: RwSignal::new(stored.unwrap_or_default()),
-            now: RwSignal::new(dom::unix_ms()),
+            progress,
+            now,
+            awaited: RwSignal::new(None),
+            glossaries: Default::default(),
+            exam: ExamState::new(progress, now),
             path: RwSignal::new(params.learn.unwrap_or_default()),
             downloaded: StoredValue::default(),
         }
@@ -51,11 +62,8 @@ impl Course {
 
     /// Returns the minutes left if `name` is a challenge of the running exam.
     pub fn exam_minutes(self, name: &str) -> Option<u64> {
-        let now = self.now.get();
-        self.progress.with(|progress| {
-            let exam = progress.running_exam(now)?;
-            exam.tasks.iter().any(|task| task.0 == name).then(|| (exam.ends - now).div_ceil(60_000))
-        })
+        let ends = self.exam.running.with(|exam| Some(exam.as_ref()?.ends))?;
+        self.exam.has_task(name).then(|| ends.saturating_sub(self.now.get()).div_ceil(60_000))
     }
 
     /// Returns the name of the lesson that was open last, and the document of that attempt.
@@ -87,8 +95,9 @@ impl Page {
     /// Records the outcome of each of the library's lessons, and where the learner is.
     pub fn follow_player(self) {
         let state = memo(move || {
-            let view =
-                self.store.player.get().filter(|view| !view.id.is_empty() && view.total > 0)?;
+            // A hand-in is someone else's work, and an exam keeps its own attempts.
+            let view = self.store.player.get().filter(|it| it.learner.is_empty() && !it.is_exam);
+            let view = view.filter(|view| !view.id.is_empty() && view.total > 0)?;
             Some((view.id.clone(), view.outcome, view.current, view.step.phase))
         });
         Effect::new(move || {
@@ -100,22 +109,8 @@ impl Page {
             let saved = self.workspace.get_untracked().and_then(|it| it.saveable_document());
             _ = saved.map(|saved| write(ATTEMPT, &format!("{name}\n{}", saved.hash)));
             let Some(outcome) = outcome else { return };
-            self.update_progress(|progress| {
-                progress.note(&name, outcome);
-                let is_running = progress.running_exam(dom::unix_ms()).is_some();
-                let tasks = progress.exam.iter_mut().flat_map(|exam| &mut exam.tasks);
-                for task in tasks.filter(|task| is_running && task.0 == name) {
-                    task.1 |= outcome == Outcome::Solved;
-                }
-            });
+            self.update_progress(|progress| progress.note(&name, outcome));
         });
-        let Course { progress, now, .. } = self.course;
-        let tick = move || {
-            if progress.with_untracked(|it| it.running_exam(now.get_untracked()).is_some()) {
-                now.set(dom::unix_ms());
-            }
-        };
-        let timer = set_interval_with_handle(tick, Duration::from_secs(5));
-        on_cleanup(move || timer.into_iter().for_each(|timer| timer.clear()));
+        self.follow_exam();
     }
 }

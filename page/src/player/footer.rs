@@ -75,7 +75,7 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
                     {lang.player_wait()}
                 </button>
             }.into_any());
-            buttons.extend((!step.is_action).then(|| checks_met(page, state)));
+            buttons.extend((!step.is_action && !in_exam).then(|| checks_met(page, state)));
         }
         Phase::Done if in_exam && step.outcome.is_some() && !step.is_action => {
             buttons.push(button(lang.exam_back(), true, move || page.show_learn(true)));

@@ -7,7 +7,7 @@ use crate::derived::distinct;
 use crate::page::Page;
 use crate::text::{label, t};
 use crate::widgets::IconButton;
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, teaching as texts};
 use orrery_view::player::PlayerAction;
 
 pub fn head(page: Page, state: PlayerState, title: Memo<[String; 2]>) -> impl IntoView {
@@ -45,5 +45,22 @@ pub fn head(page: Page, state: PlayerState, title: Memo<[String; 2]>) -> impl In
                 on_click=leave
             />
         </header>
+    }
+}
+
+/// Renders whose hand-in this is, with the way back to the table that it was opened from.
+pub fn learner(page: Page) -> impl IntoView {
+    let name = part(page, |view| view.learner.clone());
+    move || {
+        let lang = page.lang.get();
+        let name = Some(name.get()).filter(|name| !name.is_empty())?;
+        let back = page.grades.hand_ins.with(|all| !all.is_empty()).then(|| {
+            super::button(texts::BACK_TO_GRADES[lang as usize], false, move || {
+                page.open_grades(Vec::new())
+            })
+        });
+        Some(
+            view! { <div class="player__learner"><p>{texts::hand_in_of(&name).text(lang)}</p>{back}</div> },
+        )
     }
 }

@@ -6,6 +6,7 @@ mod footer;
 mod head;
 mod prose;
 mod step;
+mod terms;
 
 use leptos::prelude::*;
 
@@ -20,7 +21,7 @@ use orrery_view::subject::Subject;
 use orrery_widgets::intent::Intent;
 
 pub use footer::button;
-pub use prose::label;
+pub use prose::{label, quoted_prose};
 
 /// The parts of the player's view, each of which changes on its own.
 #[derive(Clone, Copy)]
@@ -32,6 +33,7 @@ pub struct PlayerState {
     position: Memo<(usize, usize)>,
     /// Whether this is a challenge of the running exam.
     in_exam: Memo<bool>,
+    can_hand_in: Memo<bool>,
     /// The prediction that is chosen but not yet submitted.
     guess: RwSignal<String>,
     /// Whether the engine is still on its way to another step.
@@ -77,12 +79,13 @@ where
 #[component]
 pub fn Player() -> impl IntoView {
     let page = page();
-    let id = part(page, |view| view.id.clone());
+    terms::download(page);
     let state = PlayerState {
         step: part(page, |view| Some(PlayerStep { checks: Vec::new(), ..view.step.clone() })),
         checks: part(page, |view| view.step.checks.clone()),
         position: part(page, |view| (view.current, view.total)),
-        in_exam: memo(move || page.course.exam_minutes(&id.get()).is_some()),
+        in_exam: part(page, |view| view.is_exam),
+        can_hand_in: part(page, |view| view.is_graded && !view.is_exam && view.learner.is_empty()),
         guess: RwSignal::new(String::new()),
         is_moving: RwSignal::new(false),
     };
@@ -123,6 +126,7 @@ pub fn Player() -> impl IntoView {
             aria-label=t(Lang::player)
         >
             {head::head(page, state, title)}
+            {head::learner(page)}
             <div class="player__body" tabindex="0" aria-live=move || is_narrated().then_some("polite")>
                 <ol class="player__steps">{earlier}</ol>
                 <h3 id="player-heading" tabindex="-1">{heading}</h3>
@@ -184,11 +188,16 @@ fn show_panels(page: Page, step: &PlayerStep) {
         false => LayoutPanel::Terminal,
     };
     page.layout.dock_tab.set(tab);
-    // A phone shows one panel: the cluster while the learner watches, else the place to work.
+    // A hidden editor cannot scroll.
+    let line = step.line_to_edit;
+    request_animation_frame(move || _ = page.scroll_to.try_set(line));
+    // A phone shows one panel: the place to work in a task, and else the cluster. An action's
+    // command can be clicked, and its effect is on the map.
     // An embed's author has chosen the panes of a narrated lesson.
     if !page.embed || page.store.has_player() {
         let is_about_file = tab == LayoutPanel::Editor && !step.has_commands;
-        let shows_dock = step.phase == Phase::Working || is_about_file;
+        let needs_dock = !step.is_action || tab == LayoutPanel::Editor;
+        let shows_dock = step.phase == Phase::Working && needs_dock || is_about_file;
         page.panel.set(if shows_dock { tab } else { LayoutPanel::Stage });
     }
 }

@@ -2,9 +2,11 @@
 
 use leptos::prelude::*;
 
+use super::terms::Terms;
 use crate::page::{LayoutPanel, Page};
-use orrery_view::player::is_command;
+use orrery_view::layout::LayoutMode;
 use orrery_view::player::prose::{ADDED, CODE, Inline, REMOVED, cells, inlines, is_rule};
+use orrery_view::player::{Phase, is_command, is_reading};
 
 /// The start of each kind of line of code, and its classes.
 const CODE_CLASSES: [(&str, &str); 3] = [
@@ -13,36 +15,60 @@ const CODE_CLASSES: [(&str, &str); 3] = [
     (REMOVED, "prose__code prose__code--removed"),
 ];
 
+/// What a reader can click in a text.
+#[derive(Clone, Copy, Default)]
+struct Actions<'a> {
+    /// The page that runs commands.
+    page: Option<Page>,
+    terms: Option<&'a Terms>,
+}
+
 /// Renders a text whose lines are paragraphs, list items, table rows and lines of code.
-pub fn prose(page: Page, text: &str) -> AnyView {
+pub fn prose(page: Page, text: &str, terms: Option<&Terms>) -> AnyView {
+    blocks(Actions { page: Some(page), terms }, text)
+}
+
+/// Renders such a text outside its lesson, where no command can run.
+pub fn quoted_prose(text: &str) -> AnyView {
+    blocks(Actions::default(), text)
+}
+
+fn blocks(actions: Actions<'_>, text: &str) -> AnyView {
     let lines: Vec<&str> = text.lines().collect();
     let blocks = lines.chunk_by(|a, b| cells(a).is_some() && cells(b).is_some());
     let block = |lines: &[&str]| match cells(lines[0]) {
-        Some(_) => table(page, lines),
-        None => paragraph(page, lines[0]),
+        Some(_) => table(actions.page, lines),
+        None => paragraph(actions, lines[0]),
     };
     blocks.map(block).collect_view().into_any()
 }
 
-fn paragraph(page: Page, text: &str) -> AnyView {
+fn paragraph(actions: Actions<'_>, text: &str) -> AnyView {
     let code =
         CODE_CLASSES.iter().find_map(|(start, class)| Some((*class, text.strip_prefix(start)?)));
     let (class, content) = match (code, text.strip_prefix("- ")) {
-        (Some((class, code)), _) if is_command(code, true) => (class, command(page, code)),
+        (Some((class, code)), _) if is_command(code, true) => (class, command(actions.page, code)),
         (Some((class, code)), _) => (class, plain(Inline::Code(code))),
-        (None, Some(item)) => ("prose__item", line(page, item)),
-        (None, None) => ("prose__text", line(page, text)),
+        (None, Some(item)) => ("prose__item", sentences(actions, item)),
+        (None, None) => ("prose__text", sentences(actions, text)),
     };
     view! { <p class=class>{content}</p> }.into_any()
 }
 
-fn table(page: Page, lines: &[&str]) -> AnyView {
+/// Renders a paragraph's line, and below it the definition of one of its terms.
+fn sentences(Actions { page, terms }: Actions<'_>, text: &str) -> AnyView {
+    let Some(terms) = terms else { return line_with(page, text, &plain) };
+    let open = RwSignal::new(None);
+    (line_with(page, text, &|part| terms.mark(part, open)), terms.definition(open)).into_any()
+}
+
+fn table(page: Option<Page>, lines: &[&str]) -> AnyView {
     let rows: Vec<Vec<&str>> = lines.iter().filter_map(|line| cells(line)).collect();
     let row = |(at, row): (usize, &Vec<&str>)| {
         let is_head = rows.get(at + 1).is_some_and(|below| is_rule(below));
         let cell = |text: &&str| match is_head && !text.is_empty() {
-            true => view! { <th scope="col">{line(page, text)}</th> }.into_any(),
-            false => view! { <td>{line(page, text)}</td> }.into_any(),
+            true => view! { <th scope="col">{line_with(page, text, &plain)}</th> }.into_any(),
+            false => view! { <td>{line_with(page, text, &plain)}</td> }.into_any(),
         };
         (!is_rule(row)).then(|| view! { <tr>{row.iter().map(cell).collect_view()}</tr> })
     };
@@ -52,6 +78,11 @@ fn table(page: Page, lines: &[&str]) -> AnyView {
 
 /// Renders one line, in which a click on a command runs it.
 pub fn line(page: Page, text: &str) -> AnyView {
+    line_with(Some(page), text, &plain)
+}
+
+/// Renders one line. `other` renders the parts that are neither commands nor links.
+fn line_with(page: Option<Page>, text: &str, other: &dyn Fn(Inline<'_>) -> AnyView) -> AnyView {
     parts(text, &|part| match part {
         Inline::Code(code) if is_command(code, false) => command(page, code),
         Inline::Link { text, url } => {
@@ -59,7 +90,7 @@ pub fn line(page: Page, text: &str) -> AnyView {
             view! { <a class="prose__link" href=url.clone() data-tip=url target="_blank" rel="noopener noreferrer">{text}</a> }
                 .into_any()
         }
-        other => plain(other),
+        part => other(part),
     })
 }
 
@@ -77,15 +108,18 @@ fn parts(text: &str, render: &dyn Fn(Inline<'_>) -> AnyView) -> AnyView {
 }
 
 /// Renders a button that runs a command. A narrated lesson has already run its commands.
-fn command(page: Page, code: &str) -> AnyView {
-    if !page.store.has_player() {
+fn command(page: Option<Page>, code: &str) -> AnyView {
+    let Some(page) = page.filter(|page| page.store.has_player()) else {
         return plain(Inline::Code(code));
-    }
+    };
     let (text, command) = (code.to_owned(), code.to_owned());
     let run = move |event: web_sys::MouseEvent| {
         // Within a choice's label, the click must not also choose.
         event.prevent_default();
-        page.show_left(LayoutPanel::Terminal);
+        match shows_on_map(page, &command) {
+            true => page.panel.set(LayoutPanel::Stage),
+            false => page.show_left(LayoutPanel::Terminal),
+        }
         page.run_command(crate::console::shells::lesson_intent(page, command.clone()));
     };
     let tip = page.lang.get_untracked().player_run();
@@ -93,7 +127,15 @@ fn command(page: Page, code: &str) -> AnyView {
         .into_any()
 }
 
-fn plain(part: Inline<'_>) -> AnyView {
+/// Returns whether a command causes an action's effect, and only the map or the terminal fits.
+fn shows_on_map(page: Page, command: &str) -> bool {
+    let lesson = page.store.player.get_untracked();
+    lesson.is_some_and(|it| it.step.is_action && it.step.phase == Phase::Working)
+        && (page.embed || page.layout.mode.get_untracked() == LayoutMode::Single)
+        && !is_reading(command)
+}
+
+pub(super) fn plain(part: Inline<'_>) -> AnyView {
     match part {
         Inline::Text(text) | Inline::Link { text, .. } => text.to_owned().into_any(),
         Inline::Code(code) => view! { <code>{code.to_owned()}</code> }.into_any(),

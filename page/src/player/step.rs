@@ -3,10 +3,11 @@
 use leptos::prelude::*;
 
 use super::prose::{label, line, prose};
+use super::terms::Terms;
 use super::{PlayerState, act};
 use crate::icons::Icon;
-use crate::page::{LayoutPanel, Page};
-use orrery_i18n::Lang;
+use crate::page::{Dialog, LayoutPanel, Page};
+use orrery_i18n::{Lang, exam, teaching};
 use orrery_view::player::{
     CheckView, GUESS_MAX, Outcome, Phase, PlayerAction, Prediction, StepTexts,
 };
@@ -16,9 +17,13 @@ pub fn step(page: Page, state: PlayerState) -> AnyView {
     let lang = page.lang.get();
     let Some(step) = state.step.get() else { return ().into_any() };
     let texts = lang.pick(&step.texts);
+    let terms = Terms::new(page);
+    let explained = |text: &str| prose(page, text, Some(&terms));
+    // The first use of a term is the one in the step's own text.
+    let text = explained(&texts.text);
     let hint = |(at, hint): (usize, &String)| {
         let title = format!("{} {}", lang.player_hint(), at + 1);
-        view! { <div class="player__hint" tabindex="-1"><h4>{title}</h4>{prose(page, hint)}</div> }
+        view! { <div class="player__hint" tabindex="-1"><h4>{title}</h4>{explained(hint)}</div> }
     };
     let is_done = step.phase == Phase::Done;
     // An action is not graded, so watching it is no outcome.
@@ -31,20 +36,30 @@ pub fn step(page: Page, state: PlayerState) -> AnyView {
     let is_last = is_done && current + 1 == total && total > 1;
     let show_output = move |_| page.panel.set(LayoutPanel::Terminal);
     let recap = (!texts.recap.is_empty()).then(|| {
-        view! { <div class="player__recap"><h4>{lang.player_recap()}</h4>{prose(page, &texts.recap)}</div> }
+        view! { <div class="player__recap"><h4>{lang.player_recap()}</h4>{prose(page, &texts.recap, None)}</div> }
     });
     let error = step.error.as_ref().map(|error| format!("{} {error}", lang.player_failed()));
+    // A task can be handed in while it is open, too.
+    let is_task = !step.is_action && !texts.goals.is_empty() && step.phase != Phase::Playing;
+    let hand_in = (state.can_hand_in.get() && (is_task || is_last)).then(|| view! {
+        <button type="button" class="player__hand-in" id="hand-in" on:click=move |_| page.dialog.set(Some(Dialog::HandIn))>
+            {teaching::HAND_IN[lang as usize]}
+        </button>
+    });
     view! {
-        {prose(page, &texts.text)}
+        {text}
         {(step.phase != Phase::Predicting).then(|| view! {
-            <div class="player__question">{prose(page, &texts.question)}</div>
+            <div class="player__question">{prose(page, &texts.question, None)}</div>
         })}
         {(!texts.goals.is_empty()).then(|| checks(page, state, texts))}
         {(!is_done).then(|| texts.hints.iter().enumerate().map(hint).collect_view())}
         <div class="player__result" tabindex="-1">
             {step.prediction.as_ref().map(|it| prediction(lang, it, texts))}
-            {outcome.map(|(class, text)| view! { <h4 class=class>{text}</h4> })}
-            {prose(page, &texts.why)}
+            <div class="player__verdict">
+                {outcome.map(|(class, text)| view! { <h4 class=class>{text}</h4> })}
+                {hand_in}
+            </div>
+            {explained(&texts.why)}
             {(is_done && step.has_commands).then(|| view! {
                 <button type="button" class="player__output" on:click=show_output>
                     {lang.player_output()}
@@ -74,7 +89,7 @@ pub fn question(page: Page, state: PlayerState) -> Option<AnyView> {
     let texts = page.lang.get().pick(&step.texts);
     let question = view! {
         <div class="player__ask">
-            <div class="player__question" id="player-question">{prose(page, &texts.question)}</div>
+            <div class="player__question" id="player-question">{prose(page, &texts.question, None)}</div>
             {choices(page, state, texts)}
         </div>
     };
@@ -147,6 +162,14 @@ fn prediction(lang: Lang, prediction: &Prediction, texts: &StepTexts) -> AnyView
 /// Renders each check's name with its present value.
 fn checks(page: Page, state: PlayerState, texts: &StepTexts) -> AnyView {
     let lang = page.lang.get();
+    if state.in_exam.get() {
+        let goal = |name: &String| view! { <p class="prose__item">{line(page, name)}</p> };
+        let goals = texts.goals.iter().map(goal).collect_view();
+        let note = exam::GRADED_AT_THE_END[lang as usize];
+        let heading = exam::GRADED_ON[lang as usize];
+        return view! { <div class="player__recap"><h4>{heading}</h4>{goals}</div><p class="player__note">{note}</p> }
+            .into_any();
+    }
     let check = |(at, name): (usize, &String)| {
         let result = move || state.checks.with(|checks| checks.get(at).cloned().flatten());
         let holds = move || result().is_some_and(|it| it.holds);

@@ -20,7 +20,7 @@ pub fn link(workspace: Workspace) -> String {
 }
 
 /// Returns the playground's URL without query or hash.
-fn base_url() -> String {
+pub fn base_url() -> String {
     let location = window().location();
     location.origin().unwrap_or_default() + &location.pathname().unwrap_or_default()
 }

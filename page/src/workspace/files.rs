@@ -1,8 +1,8 @@
 //! Saving files, and opening them from the file picker or by drag and drop.
 //!
 //! A script opens as the cluster it describes, together with any narration files next to it; other
-//! text files open in the editor. File APIs are called by name through reflection, because
-//! `web-sys` imports would be loaded with the first part of the page.
+//! text files open in the editor, and hand-ins in the table of grades. File APIs are called by name
+//! through reflection, because `web-sys` imports would be loaded with the first part of the page.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,8 +14,9 @@ use wasm_bindgen::prelude::Closure;
 
 use super::Workspace;
 use crate::dom::{self, await_promise, call, get};
-use crate::page::{LayoutPanel, Page};
+use crate::page::{Dialog, LayoutPanel, Page};
 use orrery_view::editor::{Caret, to_text};
+use orrery_view::grading::HandIn;
 use orrery_view::library;
 use orrery_view::progress::{self, Progress};
 use orrery_widgets::intent::Intent;
@@ -38,12 +39,6 @@ type NamedFile = (String, JsValue);
 /// Saves the whole session as a script.
 pub fn save(workspace: Workspace) {
     save_script(&workspace.document().script);
-}
-
-/// Saves the session as a lesson draft, for an author to add narration to.
-pub fn save_lesson_draft(workspace: Workspace) {
-    let save = |draft: String| dom::save_text(&format!("lesson{SCRIPT}"), &draft);
-    workspace.page.fetch(|host| host.lesson_draft(), Box::new(save));
 }
 
 /// Opens a lesson in the editor whose task is what the user has just done.
@@ -156,9 +151,18 @@ async fn open(workspace: Workspace, files: Vec<NamedFile>) {
         let is_packaged = packages.iter().any(|dir| name.starts_with(dir));
         match read.and_then(|bytes| decode(&bytes, is_packaged)) {
             None => rejected.push(name),
-            Some(text) if text.starts_with(progress::HEADER) => open_progress(page, &text),
             Some(text) => drop(texts.insert(name, text)),
         }
+    }
+    let is_grading = page.dialog.with_untracked(|it| *it == Some(Dialog::Grades));
+    if is_grading || texts.iter().any(|(name, text)| HandIn::is_in(name, text)) {
+        // A file that cannot be read gets a row with an error.
+        let unread = rejected.into_iter().map(|name| (name, String::new()));
+        let files = texts.into_iter().chain(unread).map(|(name, text)| (name.into(), text));
+        return page.open_grades(files.collect());
+    }
+    for (_, text) in texts.extract_if(.., |_, text| text.starts_with(progress::HEADER)) {
+        open_progress(page, &text);
     }
     // A script's narration may be in sibling files, which are not opened in the editor.
     let narration_files = RefCell::new(BTreeSet::new());

@@ -23,7 +23,7 @@ use leptos::prelude::*;
 
 use super::page::{Dialog, Page};
 use super::widgets::menu::{Group, Item};
-use orrery_i18n::Lang;
+use orrery_i18n::{Lang, teaching};
 
 pub use files::{pick, save_script};
 pub use new_cluster::NewClusterDialog;
@@ -57,13 +57,15 @@ pub fn menu(workspace: Workspace) -> Group {
     };
     let dialog =
         |dialog: Dialog| Callback::new(move |()| workspace.page.dialog.set(Some(dialog.clone())));
+    let grade = Callback::new(move |()| workspace.page.open_grades(Vec::new()));
     let items = vec![
         item(Lang::new_cluster_menu, dialog(Dialog::NewCluster)),
         item(Lang::open_files, Callback::new(move |()| files::pick(workspace))),
         item(Lang::save_file, Callback::new(move |()| files::save(workspace))),
-        item(Lang::save_lesson_draft, Callback::new(move |()| files::save_lesson_draft(workspace))),
-        item(Lang::make_lesson, Callback::new(move |()| files::make_lesson(workspace))),
         item(Lang::portable, dialog(Dialog::ExportImport)),
+        item(Lang::make_lesson, Callback::new(move |()| files::make_lesson(workspace))),
+        item(|lang| teaching::SCORM_MENU[lang as usize], dialog(Dialog::Scorm)),
+        item(|lang| teaching::GRADE_MENU[lang as usize], grade),
     ];
     Group { title: String::new(), items }
 }

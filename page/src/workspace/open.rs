@@ -6,13 +6,14 @@ use leptos::prelude::*;
 
 use super::persist::{STORAGE_PREFIX, Workspace, new_name, take_last_name, terminal_input};
 use super::session_storage;
-use crate::page::{Centre, ToastAction};
+use crate::page::{Centre, LayoutPanel, ToastAction};
 use crate::text::Message;
 use crate::url;
 use orrery_i18n::Lang;
 use orrery_protocol::host::Notice;
 use orrery_view::document::{NewCluster, OpenError};
 use orrery_view::editor::FileView;
+use orrery_view::library::example_name;
 use orrery_view::overview::CARDS_MAX;
 use orrery_view::subject::Subject;
 use orrery_widgets::intent::Intent;
@@ -173,6 +174,8 @@ impl Workspace {
         self.requested.update_value(|count| *count += 1);
         let (page, request) = (self.page, self.requested.get_value());
         let files = page.lesson_files(&document);
+        let document_name = example_name(&document).unwrap_or_default();
+        page.course.awaited.set(None);
         let is_ready = files.is_empty() || page.lesson_script(&files).is_some();
         let send = move |files: &[String]| {
             // An earlier document may have opened during the download.
@@ -184,13 +187,25 @@ impl Workspace {
         if is_ready {
             return send(&files);
         }
+        page.course.awaited.set(Some(document_name));
+        // The progress is drawn over the map.
+        page.panel.set(LayoutPanel::Stage);
         leptos::task::spawn_local(async move {
             page.download_lesson(&files).await;
             // Another document or a new cluster may have been asked for meanwhile.
             if self.requested.try_get_value() == Some(request) {
+                page.course.awaited.set(None);
                 send(&files);
             }
         });
+    }
+
+    /// Stops waiting for the download of a lesson. The cluster stays.
+    pub fn cancel_download(self) {
+        self.requested.update_value(|count| *count += 1);
+        self.page.course.awaited.set(None);
+        self.opening.set(false);
+        self.page.change_count.update(|count| *count += 1);
     }
 
     /// Replaces the cluster with the one that `script` describes.
@@ -287,6 +302,7 @@ impl Workspace {
     /// Replaces the cluster with a new one.
     pub fn new_cluster(self, spec: NewCluster) {
         self.requested.update_value(|count| *count += 1);
+        self.page.course.awaited.set(None);
         let previous = self.leave();
         if usize::from(spec.workers) > CARDS_MAX {
             // A large cluster replaces the present one only when it is up.

@@ -127,6 +127,7 @@ impl Workspace {
             && let Some(saved) = self.saveable_document()
         {
             self.write_url(&saved.hash);
+            self.page.store_exam_attempt(&saved.hash);
         }
     }
 
@@ -160,8 +161,15 @@ impl Workspace {
             drafts,
             terminal_input: terminal_input().map(|input| input.value()).unwrap_or_default(),
             selected,
+            ..document::Workspace::default()
         };
         page.with_host(|host| host.save(&extras, start_at))
+    }
+
+    /// Serializes the open lesson with the learner's name, and without unsaved text.
+    pub fn hand_in(self, learner: String) -> SavedSession {
+        let extras = document::Workspace { learner, ..document::Workspace::default() };
+        self.page.with_host(|host| host.save(&extras, OpenAt::Current))
     }
 
     /// Points the URL at `document`, through session storage if it is too long.
@@ -198,6 +206,7 @@ impl Workspace {
         if self.page.change_count.get_untracked() > 0 {
             // Without storage, the last document written to the URL remains.
             session_storage::put(&self.name.get_value(), &document);
+            self.page.store_exam_attempt(&document);
             self.page.change_count.set(0);
         }
         Some(document)

@@ -3,8 +3,8 @@
 /** @import { Locator, Page } from "playwright-core" */
 
 export const uiText = {
-  en: { next: "Next", skip: "Skip ahead", noIdea: "No idea", show: "Show me", hint: "Hint", keep: /^Keep playing/, exam: "Start in CKA style", finish: "Finish the exam", back: "Back to the exam" },
-  ko: { next: "다음", skip: "건너뛰기", noIdea: "모르겠음", show: "풀이 보기", hint: "힌트", keep: /계속 실험/, exam: "CKAD 유형으로 시작", finish: "시험 종료", back: "시험으로 돌아가기" },
+  en: { next: "Next", skip: "Skip ahead", noIdea: "No idea", show: "Show me", hint: "Hint", keep: /^Keep playing/, exam: "Start in CKA style", finish: "Finish the exam", grade: "Finish and grade", back: "Back to the exam" },
+  ko: { next: "다음", skip: "건너뛰기", noIdea: "모르겠음", show: "풀이 보기", hint: "힌트", keep: /계속 실험/, exam: "CKAD 유형으로 시작", finish: "시험 종료", grade: "종료하고 채점", back: "시험으로 돌아가기" },
 };
 
 /**

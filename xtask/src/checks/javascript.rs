@@ -7,7 +7,7 @@ use std::path::Path;
 
 use crate::console::run;
 use crate::files::{self, with_path};
-use crate::{Result, manual, scorm, tools};
+use crate::{Result, manual, tools};
 
 const PACKAGE: &str = "xtask/js";
 const GENERATED_DIRECTORIES: [&str; 5] = [".git", "dist", "dist.staging", "node_modules", "target"];
@@ -25,7 +25,6 @@ pub fn check() -> Result<()> {
     tools::install_npm_packages(PACKAGE)?;
     tools::install_npm_packages("tests/e2e")?;
     tools::install_npm_packages("editor")?;
-    tools::install_npm_packages(scorm::PACKAGE)?;
     tools::install_npm_packages(manual::PACKAGE)?;
 
     let mut eslint = tools::node()?;

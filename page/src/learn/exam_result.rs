@@ -1,0 +1,160 @@
+//! The result of the last exam: its score by domain, and each task with its checks and a solution.
+
+use leptos::prelude::*;
+
+use super::contents::link;
+use super::exam_work::TaskResult;
+use super::{entries, open_document};
+use crate::derived::memo;
+use crate::icons::Icon;
+use crate::page::Page;
+use crate::player::{button, label, quoted_prose};
+use orrery_i18n::{Lang, exam as texts, teaching};
+use orrery_view::editor::ExampleView;
+use orrery_view::exam::{Domain, PASS_PERCENT, Style, score};
+use orrery_view::grading::{GradedTask, TaskState};
+use orrery_view::player::CheckView;
+
+/// Renders the result while the last exam is over.
+pub fn exam_result(page: Page) -> AnyView {
+    let state = page.course.exam;
+    let ended = memo(move || {
+        let is_over = state.running.with(Option::is_none) && page.workspace.with(Option::is_some);
+        page.course.progress.with(|it| Some(it.exam.as_ref().filter(|_| is_over)?.tasks.len()))
+    });
+    // Time may have run out while the page was closed.
+    Effect::new(move || {
+        let is_due = state.results.with(Option::is_none)
+            && state.work.with(|work| !work.is_graded && !work.attempts.is_empty());
+        if ended.get().is_some() && is_due {
+            untrack(|| page.grade_exam());
+        }
+    });
+    let section = move |count: usize| {
+        let lang = page.lang.get();
+        let body = move || match state.results.get() {
+            None => button(texts::SHOW_RESULT[lang as usize], false, move || page.grade_exam()),
+            Some(results) if results.len() < count => view! {
+                <label for="exam-grading">{texts::grading(results.len(), count).text(lang)}</label>
+                <progress id="exam-grading" max=count value=results.len()></progress>
+            }
+            .into_any(),
+            Some(results) => graded(page, &results, lang),
+        };
+        view! {
+            <section class="exam" aria-labelledby="exam-result">
+                <h2 id="exam-result" tabindex="-1">{texts::RESULT[lang as usize]}</h2>
+                {body}
+            </section>
+        }
+    };
+    (move || ended.get().map(section)).into_any()
+}
+
+fn graded(page: Page, results: &[TaskResult], lang: Lang) -> AnyView {
+    let library = entries(page, "");
+    let work = untrack(|| page.course.exam.work.get());
+    let entry = |name: &str| library.iter().find(|entry| entry.id == name);
+    let domain = |result: &TaskResult| work.style?.domain_of(entry(&result.name)?);
+    let credit = |it: &TaskResult| (domain(it), it.grade.as_ref().map_or(0, |grade| grade.percent));
+    let credits: Vec<(Option<Domain>, u8)> = results.iter().map(credit).collect();
+    let percent = score(work.style, &credits);
+    let verdict = if percent >= PASS_PERCENT { texts::passed } else { texts::failed };
+    let tasks = results.iter().filter_map(|result| {
+        let own = entry(&result.name)?;
+        let attempt = work.attempts.get(&result.name).cloned();
+        Some(task(page, result, own, domain(result), entry(&own.review), attempt))
+    });
+    view! {
+        <div class="exam__summary">
+            <p class="learn__score">{verdict(percent, PASS_PERCENT).text(lang)}</p>
+            {work.style.map(|style| domains(style, &credits, lang))}
+            <p>{texts::CREDIT_NOTE[lang as usize]}</p>
+        </div>
+        <div class="exam__tasks">{tasks.collect_view()}</div>
+    }
+    .into_any()
+}
+
+fn domains(style: Style, credits: &[(Option<Domain>, u8)], lang: Lang) -> AnyView {
+    let head = [texts::DOMAIN, texts::WEIGHT, texts::SCORE];
+    let head = head.map(|text| view! { <th scope="col">{text[lang as usize]}</th> });
+    let row = |(domain, weight, percent): (Domain, usize, u8)| {
+        let name = texts::domain(domain)[lang as usize];
+        view! { <tr><th scope="row">{name}</th><td>{format!("{weight}%")}</td><td>{format!("{percent}%")}</td></tr> }
+    };
+    let rows = style.domain_scores(credits).into_iter().map(row).collect_view();
+    view! { <table class="teaching__table"><thead><tr>{head}</tr></thead><tbody>{rows}</tbody></table> }
+        .into_any()
+}
+
+/// Renders a task's title and credit, which unfold to its checks and a solution.
+fn task(
+    page: Page,
+    result: &TaskResult,
+    entry: &ExampleView,
+    domain: Option<Domain>,
+    review: Option<&ExampleView>,
+    attempt: Option<String>,
+) -> AnyView {
+    let lang = page.lang.get_untracked();
+    let grade = result.grade.as_ref().ok();
+    let is_solved = grade.is_some_and(|it| it.state == TaskState::Solved);
+    let credit = match grade {
+        None => texts::NOT_GRADED[lang as usize].to_owned(),
+        Some(it) if it.state != TaskState::NotReached => teaching::grade(it, lang),
+        Some(_) if attempt.is_some() => teaching::NOT_SOLVED[lang as usize].to_owned(),
+        Some(_) => texts::NOT_OPENED[lang as usize].to_owned(),
+    };
+    let error = result.grade.as_ref().err().map(|it| teaching::grade_error(it, lang));
+    let found = grade.map_or(&[][..], |it| &it.checks);
+    let open = attempt.map(|attempt| {
+        button(texts::OPEN_ATTEMPT[lang as usize], false, move || {
+            open_document(page, attempt.clone())
+        })
+    });
+    let review = review.filter(|_| !is_solved).map(|lesson| {
+        view! { <h4>{texts::REVIEW[lang as usize]}</h4><ul>{link(page, lesson, None, false)}</ul> }
+    });
+    view! {
+        <details class="exam__task" class:exam__task--solved=is_solved>
+            <summary>
+                <span>{label(lang.pick(&entry.title).as_str())}</span>
+                <small>{domain.map(|it| texts::domain(it)[lang as usize])}</small>
+                <b>{credit}</b>
+            </summary>
+            {error.map(|error| view! { <p class="teaching__error">{error}</p> })}
+            {result.task.as_ref().map(|task| explanation(task, found, lang))}
+            {review}
+            {open}
+        </details>
+    }
+    .into_any()
+}
+
+/// Renders a task's checks with what each one `found`, and its solution.
+fn explanation(task: &GradedTask, found: &[Option<CheckView>], lang: Lang) -> AnyView {
+    let goals = lang.pick(&task.goals);
+    // The last check is that for added annotations, which is shown only if it has failed.
+    let count = found.len().max(goals.len().saturating_sub(1));
+    let check = |(at, name): (usize, &String)| {
+        let result = found.get(at).and_then(Option::as_ref);
+        let holds = result.is_some_and(|it| it.holds);
+        let state = result.map(|_| if holds { lang.player_holds() } else { lang.player_open() });
+        view! {
+            <li class="player__check" class:player__check--met=holds>
+                <Icon name="check"/>
+                <span class="unseen">{state}</span>
+                <span class="player__goal">{label(name)}</span>
+                <span class="player__value">{result.map(|it| lang.pick(&it.value).clone())}</span>
+            </li>
+        }
+    };
+    view! {
+        <ul class="player__checks">{goals.iter().take(count).enumerate().map(check).collect_view()}</ul>
+        <h4>{texts::SOLUTION[lang as usize]}</h4>
+        <pre class="exam__solution" lang="en">{task.solution.clone()}</pre>
+        {quoted_prose(lang.pick(&task.why).as_str())}
+    }
+    .into_any()
+}

@@ -1,0 +1,81 @@
+//! The dialog that does what `orrery lesson check` does, for the lesson in the editor.
+
+use leptos::prelude::*;
+
+use super::background::Background;
+use super::{OwnLesson, lessons_among, modal};
+use crate::page::Page;
+use crate::player::label;
+use orrery_i18n::teaching as texts;
+use orrery_protocol::teaching::LessonCheck;
+use orrery_view::document::ScriptDiagnostic;
+use orrery_view::editor::Caret;
+
+pub fn check_dialog(page: Page) -> Option<AnyView> {
+    let lang = page.lang.get_untracked();
+    let (active, _) = page.active_file()?;
+    let lessons = lessons_among(&page.files.all());
+    let OwnLesson { file, script } = lessons.into_iter().find(|it| it.file == active)?;
+    let result: RwSignal<Option<Option<LessonCheck>>> = RwSignal::new(None);
+    leptos::task::spawn_local(async move {
+        let checked = Background::new(move || !result.is_disposed()).check(script).await;
+        result.try_set(Some(checked));
+    });
+    let verdict = move || match result.get() {
+        None => texts::CHECKING[lang as usize].to_owned(),
+        Some(None) => texts::ENGINE_FAILED[lang as usize].to_owned(),
+        Some(Some(it)) if !it.errors.is_empty() => texts::check_failed(it.errors.len()).text(lang),
+        Some(Some(it)) if !it.has_steps => texts::NO_STEPS[lang as usize].to_owned(),
+        Some(Some(_)) => texts::CHECK_PASSED[lang as usize].to_owned(),
+    };
+    let details = move || match result.get() {
+        None => view! { <progress aria-labelledby="check-verdict"></progress> }.into_any(),
+        Some(checked) => findings(page, checked.unwrap_or_default()),
+    };
+    let body = view! {
+        <div class="teaching">
+            <p class="teaching__verdict" id="check-verdict" role="status">{verdict}</p>
+            {details}
+        </div>
+    };
+    Some(modal(page, texts::check_title(&file).brief(lang), body.into_any()))
+}
+
+/// Lists the errors, the warnings and the answers, each with a button that goes to its line.
+fn findings(page: Page, checked: LessonCheck) -> AnyView {
+    let lang = page.lang.get_untracked();
+    let diagnostic = |it: ScriptDiagnostic, class: &'static str, severity: &str| {
+        let message =
+            view! { {format!("{severity}: ")}<span lang="en">{it.message.to_string()}</span> };
+        finding(page, &it.file, it.at, class, message.into_any())
+    };
+    let errors = checked.errors.into_iter();
+    let errors = errors.map(|it| diagnostic(it, "teaching__error", lang.severity_error()));
+    let warnings = checked.warnings.into_iter();
+    let warnings = warnings.map(|it| diagnostic(it, "teaching__warning", lang.severity_warning()));
+    let answers = checked.answers.into_iter().map(|(line, answer)| {
+        finding(page, "", Caret { line, col: 1 }, "", label(&texts::answer_is(&answer).brief(lang)))
+    });
+    let items: Vec<AnyView> = errors.chain(warnings).chain(answers).collect();
+    view! { <ul class="teaching__findings">{items}</ul> }.into_any()
+}
+
+fn finding(page: Page, file: &str, at: Caret, class: &'static str, message: AnyView) -> AnyView {
+    let line = texts::line(at.line).text(page.lang.get_untracked());
+    let active = page.active_file().map(|(name, _)| name);
+    let other =
+        page.files.all().into_iter().find(|it| it.0 == file && Some(&it.0) != active.as_ref());
+    let place = if other.is_some() { format!("{file}: {line}") } else { line };
+    let go = move |_| {
+        page.dialog.set(None);
+        other.clone().into_iter().for_each(|(name, text)| page.files.put(name, text));
+        request_animation_frame(move || page.focus_editor(at));
+    };
+    view! {
+        <li class=class>
+            <button type="button" class="teaching__link" on:click=go>{place}</button>
+            <span>{message}</span>
+        </li>
+    }
+    .into_any()
+}

@@ -1,0 +1,175 @@
+//! The hand-ins of a class, and their grading. Both outlast the dialog.
+//!
+//! Invariant: a file that came with a hand-in never becomes the teacher's copy of the lesson.
+
+use leptos::prelude::*;
+use smol_str::SmolStr;
+
+use super::background::Background;
+use super::{OwnLesson, lessons_among};
+use crate::page::{Dialog, Page};
+use orrery_view::document::OpenAt;
+use orrery_view::grading::{GradeError, GradeRow, GradedLesson, HAND_INS_MAX, HandIn};
+
+/// The number of hand-ins that are read to find out which lesson they are for.
+const IDENTIFIED_MAX: usize = 5;
+/// The start of the key of a lesson of the library. The key of any other is its file.
+pub const LIBRARY: &str = "example=";
+
+/// The table's state. It holds only handles, so it is cheap to copy.
+#[derive(Clone, Copy, Default)]
+pub struct Grades {
+    pub hand_ins: RwSignal<Vec<HandIn>>,
+    /// Whether some were left out, because the table is full.
+    pub is_full: RwSignal<bool>,
+    /// The teacher's lessons that were dropped or open, the latest last.
+    pub own: RwSignal<Vec<OwnLesson>>,
+    /// The key of the lesson that grades; empty until one is chosen.
+    pub chosen: RwSignal<SmolStr>,
+    /// That lesson's tasks, once it has been read.
+    pub lesson: RwSignal<Option<Result<GradedLesson, GradeError>>>,
+    /// The rows of the first hand-ins.
+    pub rows: RwSignal<Vec<GradeRow>>,
+    /// The number of the run that may write the table.
+    run: StoredValue<u32>,
+    /// Whether the editor has held a learner's files.
+    has_opened_attempt: StoredValue<bool>,
+}
+
+impl Page {
+    /// Opens the table, and adds the lessons and the hand-ins among some files to it.
+    pub fn open_grades(self, files: Vec<(SmolStr, String)>) {
+        let grades = self.grades;
+        let is_open = self.dialog.with_untracked(|it| *it == Some(Dialog::Grades));
+        if !is_open {
+            self.lessons_at_hand().into_iter().for_each(|lesson| grades.add_lesson(lesson));
+            self.dialog.set(Some(Dialog::Grades));
+        }
+        let dropped = lessons_among(&files);
+        let is_lesson = |name: &str| {
+            let is_text = [".en.md", ".ko.md"].iter().any(|it| format!(".{name}").ends_with(it));
+            is_text && !dropped.is_empty() || dropped.iter().any(|it| it.file == name)
+        };
+        for (name, text) in files.iter().filter(|(name, _)| !is_lesson(name)) {
+            grades.hand_ins.update(|all| all.extend(HandIn::all_in(name, text)));
+        }
+        if grades.hand_ins.with_untracked(Vec::len) > HAND_INS_MAX {
+            grades.hand_ins.update(|all| all.truncate(HAND_INS_MAX));
+            grades.is_full.set(true);
+        }
+        if let Some(lesson) = dropped.first() {
+            grades.choose(lesson.file.clone());
+        }
+        dropped.into_iter().for_each(|lesson| grades.add_lesson(lesson));
+        self.grade();
+    }
+
+    /// Returns the teacher's lessons that the page has open: in the player, and in the editor.
+    fn lessons_at_hand(self) -> Vec<OwnLesson> {
+        let player = self.store.player.get_untracked();
+        let is_hand_in = player.as_ref().is_some_and(|it| !it.learner.is_empty());
+        let workspace = self.workspace.get_untracked();
+        let Some(workspace) = workspace.filter(|_| !is_hand_in) else { return Vec::new() };
+        let played = player.filter(|it| it.id.is_empty() && it.is_graded).map(|it| OwnLesson {
+            file: self.lang.get_untracked().pick(&it.title).into(),
+            script: workspace.document_at(OpenAt::Start, None).script,
+        });
+        let mut lessons = Vec::from_iter(played);
+        lessons.extend(lessons_among(&self.files.all()));
+        if self.grades.has_opened_attempt.get_value() {
+            // Such a file may be a learner's, so it must not replace the teacher's unseen.
+            let known = self.grades.own.get_untracked();
+            lessons.retain(|lesson| known.iter().all(|it| it.file != lesson.file));
+        }
+        lessons
+    }
+
+    /// Grades the hand-ins that have no row yet.
+    pub(super) fn grade(self) {
+        let grades = self.grades;
+        grades.run.update_value(|run| *run += 1);
+        let run = grades.run.get_value();
+        let background = Background::new(move || grades.run.try_get_value() == Some(run));
+        leptos::task::spawn_local(async move { _ = self.fill_table(background).await });
+    }
+
+    async fn fill_table(self, mut background: Background) -> Option<()> {
+        let grades = self.grades;
+        if grades.chosen.with_untracked(SmolStr::is_empty) {
+            let key = self.guess_lesson(&mut background).await;
+            grades.choose(key.filter(|_| background.is_wanted())?);
+        }
+        let key = grades.chosen.get_untracked();
+        let script = match key.strip_prefix(LIBRARY) {
+            Some(name) => self.library_script(name).await?,
+            None => grades.own.get_untracked().into_iter().find(|it| it.file == key)?.script,
+        };
+        let lesson = background.describe(script.clone()).await;
+        let has_tasks = |it: GradedLesson| Some(it).filter(|it| !it.tasks.is_empty());
+        let lesson = lesson.and_then(|it| has_tasks(it).ok_or(GradeError::NoTasks));
+        background.is_wanted().then(|| grades.lesson.set(Some(lesson.clone())))?;
+        lesson.ok()?;
+        loop {
+            let done = grades.rows.with_untracked(Vec::len);
+            let hand_in = grades.hand_ins.with_untracked(|all| all.get(done).cloned())?;
+            let graded = background.grade(script.clone(), hand_in).await;
+            match Some(graded).filter(|_| background.is_wanted())? {
+                Ok(row) => grades.rows.update(|rows| rows.push(row)),
+                Err(error) => return Some(grades.lesson.set(Some(Err(error)))),
+            }
+        }
+    }
+
+    /// Returns the key of the lesson that the first hand-ins are for, if the teacher has it.
+    async fn guess_lesson(self, background: &mut Background) -> Option<SmolStr> {
+        let first = |all: &Vec<HandIn>| all[..all.len().min(IDENTIFIED_MAX)].to_vec();
+        for hand_in in self.grades.hand_ins.with_untracked(first) {
+            let Some((name, title)) = background.identify(hand_in.text).await else { continue };
+            if untrack(|| self.path_of(&name)).is_some() {
+                return Some(format!("{LIBRARY}{name}").into());
+            }
+            let has_title = |it: &OwnLesson| it.script.contains(&format!("# {title}"));
+            if let Some(own) = self.grades.own.get_untracked().into_iter().rfind(has_title) {
+                return Some(own.file);
+            }
+        }
+        None
+    }
+
+    /// Replaces the cluster with a learner's attempt.
+    pub(super) fn open_attempt(self, document: String) {
+        self.grades.has_opened_attempt.set_value(true);
+        self.dialog.set(None);
+        crate::learn::open_document(self, document);
+    }
+}
+
+impl Grades {
+    /// Makes another lesson the one that grades, which empties the rows.
+    pub(super) fn choose(self, key: SmolStr) {
+        self.chosen.set(key);
+        self.lesson.set(None);
+        self.rows.set(Vec::new());
+    }
+
+    pub(super) fn clear(self) {
+        self.run.update_value(|run| *run += 1);
+        self.hand_ins.set(Vec::new());
+        self.is_full.set(false);
+        self.choose(SmolStr::default());
+    }
+
+    /// Adds a lesson, or a new version of it.
+    fn add_lesson(self, lesson: OwnLesson) {
+        if self.own.with_untracked(|all| all.contains(&lesson)) {
+            return;
+        }
+        if self.chosen.get_untracked() == lesson.file {
+            self.choose(lesson.file.clone());
+        }
+        self.own.update(|all| {
+            all.retain(|it| it.file != lesson.file);
+            all.push(lesson);
+        });
+    }
+}

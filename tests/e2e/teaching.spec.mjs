@@ -1,0 +1,130 @@
+// A teacher's class: a lesson from a session, its check, an embed of it, hand-ins and their table.
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { advance, button, solved, stored, type, uiText } from "./lib/player.mjs";
+import { sizes } from "./lib/playground.mjs";
+import { playground, test } from "./lib/test.mjs";
+import { laptop, see } from "./lib/visitor.mjs";
+import { ready } from "./lib/wait.mjs";
+
+/** @typedef {import("playwright-core").Page} Page */
+
+/**
+ * Presses a button that saves a file, and returns the file's text.
+ * @param {Page} page
+ * @param {string} name
+ */
+async function saved(page, name) {
+  const download = page.waitForEvent("download");
+  await button(page, name).click();
+  return readFile(await (await download).path(), "utf8");
+}
+
+/**
+ * Chooses an item of the File menu.
+ * @param {Page} page
+ * @param {string} name
+ */
+async function choose(page, name) {
+  await page.locator("#file-menu").click();
+  await page.getByRole("menuitem", { name }).click();
+}
+
+/**
+ * Opens files with the File menu.
+ * @param {Page} page
+ * @param {Record<string, string>} texts
+ */
+async function open(page, texts) {
+  const chooser = page.waitForEvent("filechooser");
+  await choose(page, "Open…");
+  const files = Object.entries(texts).map(([name, text]) => ({ name, mimeType: "text/plain", buffer: Buffer.from(text) }));
+  await (await chooser).setFiles(files);
+}
+
+/**
+ * Takes a lesson in a small embed as far as its task, types a command, and starts to hand in.
+ * @param {string} lesson
+ * @param {{ name: string, command: string, met: number }} attempt
+ * @param {(page: Page) => Promise<string>} finish
+ * @returns {Promise<string>}
+ */
+function attempt(lesson, { name, command, met }, finish) {
+  const options = { size: { width: 600, height: 400 }, query: { embed: "1" }, hash: `lesson=${encodeURIComponent(lesson)}` };
+  return playground.visit(options, async (/** @type {Page} */ page) => {
+    await advance(page, uiText.en);
+    await type(page, command);
+    await page.locator(".player__check--met").nth(met - 1).waitFor();
+    await page.locator("#hand-in").click();
+    await page.keyboard.insertText(name);
+    return finish(page);
+  });
+}
+
+test("a teacher writes a lesson and embeds it, and reads a right and a wrong hand-in in one table", async () => {
+  const lesson = await playground.visit({ size: laptop, paused: false }, async (/** @type {Page} */ page) => {
+    await ready(page);
+    await type(page, "kubectl create deployment web --image=nginx --replicas=2; kubectl rollout status deployment web");
+    await see(page, ".terminal__line", "successfully rolled out");
+    await type(page, "clear");
+    await type(page, "kubectl scale deployment web --replicas=4; kubectl expose deployment web --port=80");
+    await see(page, ".terminal__line", "service/web exposed");
+    await choose(page, "Make a lesson from this");
+    await page.locator("#check-lesson").click();
+    await see(page, "#check-verdict", "The lesson passes");
+    await page.keyboard.press("Escape");
+    return saved(page, "Download");
+  });
+  assert.ok(!lesson.includes("deployment.yaml"), lesson);
+
+  const right = { name: "김민준", command: "kubectl expose deploy web --port=80; kubectl scale deploy web --replicas=4", met: 2 };
+  const file = await attempt(lesson, right, (page) => saved(page, "Save as file"));
+  const wrong = { name: "=Lee <b>", command: "kubectl scale deploy web --replicas=4; kubectl create service clusterip web --tcp=9:9", met: 1 };
+  const link = await attempt(lesson, wrong, async (page) => {
+    await button(page, "Copy link").click();
+    await assertAccessible(page);
+    return page.getByLabel("Link to your work").inputValue();
+  });
+
+  await playground.visit({ size: laptop }, async (/** @type {Page} */ page) => {
+    await ready(page);
+    await open(page, { "lesson.md": lesson, "a.orrery": file, "b.orrery": file.slice(0, 200), "c.txt": link });
+    await see(page, "#grades-status", "3 of 3 done");
+    await assertAccessible(page);
+    const csv = (await saved(page, "Save as CSV")).split("\r\n");
+    assert.deepEqual(csv.slice(0, 2), ["\ufeffLearner,Task 1: Your turn,Total,Notes,File", "김민준,100,100,,a.orrery"]);
+    assert.match(csv[2], /^,,,.+,b\.orrery$/);
+    assert.equal(csv[3], "'=Lee <b>,50,50,,c.txt");
+    await button(page, "Partly, 50%").click();
+    await see(page, ".player__learner", "Hand-in of =Lee <b>");
+    await see(page, ".player__count", "1 of 2");
+    await button(page, "Back to the table").click();
+    await button(page, "Solved").waitFor();
+  });
+});
+
+test("a hand-in of a lesson of the course finds that lesson, and leaves the teacher's progress alone", () =>
+  playground.visit({ size: laptop }, async (/** @type {Page} */ page) => {
+    await ready(page);
+    const file = await readFile(new URL("../recordings/hand-ins/first-pod.orrery", import.meta.url), "utf8");
+    await open(page, { "first-pod.orrery": file });
+    await button(page, "Solved").click();
+    await solved(page).waitFor();
+    await type(page, "kubectl get pods -o name");
+    await see(page, ".terminal__line", "pod/shop-new");
+    assert.equal(await stored(page), null);
+  }));
+
+test("on a phone, a term opens its definition and an action's command keeps the map in view", () =>
+  playground.visit({ lang: "ko", theme: "dark", size: sizes.phone, hash: "example=first-pod" }, async (/** @type {Page} */ page) => {
+    await button(page, uiText.ko.next).click();
+    const term = page.locator(".prose__term", { hasText: "컨테이너" }).first();
+    await term.press("Enter");
+    await see(page, ".prose__definition", "컨테이너: ");
+    await assertAccessible(page);
+    await page.locator(".player__body .prose__command").first().click();
+    await solved(page).waitFor();
+    assert.ok(await page.locator(".centre").isVisible());
+  }));
