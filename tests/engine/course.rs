@@ -5,8 +5,10 @@ use std::process::Command;
 use orrery::scenario::Script;
 use orrery::view::library::{built_in, with_translations};
 use orrery_testkit::checkout;
-use orrery_view::course::{EXAM_STYLES, Path, draw_exam};
+use orrery_view::course::Path;
 use orrery_view::editor::ExampleView;
+use orrery_view::exam::Style;
+use orrery_view::glossary::Glossary;
 
 fn lesson_check(paths: &[std::path::PathBuf]) -> (Option<i32>, String) {
     let mut orrery = Command::new(env!("CARGO_BIN_EXE_orrery"));
@@ -83,19 +85,47 @@ fn lessons_ask_a_question_and_set_a_task_and_every_challenge_names_one() {
 }
 
 #[test]
-fn an_exam_builds_five_things_and_repairs_seven_of_its_own_style() {
-    let (groups, challenges) = (built_in().groups, entries(Path::ExamPractice));
+fn an_exam_draws_each_domain_by_its_weight_and_every_challenge_at_times() {
+    let groups = built_in().groups;
+    let challenges = entries(Path::ExamPractice);
     let mut undrawn: Vec<_> = challenges.iter().map(|it| it.id.clone()).collect();
-    for (style, now) in EXAM_STYLES.into_iter().flat_map(|it| (0..99).map(move |now| (it, now))) {
-        let names: Vec<_> =
-            draw_exam(&groups, style, now).tasks.into_iter().map(|it| it.0).collect();
+    for (style, now) in Style::ALL.into_iter().flat_map(|it| (0..99).map(move |now| (it, now))) {
+        let names: Vec<_> = style.draw(&groups, now).tasks.into_iter().map(|it| it.0).collect();
         let drawn: Vec<_> = challenges.iter().filter(|it| names.contains(&it.id)).collect();
-        let builds = names.iter().filter(|name| name.starts_with("build-")).count();
-        assert_eq!((builds, drawn.len()), (5, 12), "{names:?}");
-        assert!(drawn.iter().all(|it| it.exams.to_uppercase().split(' ').any(|it| it == style)));
+        assert_eq!(drawn.len(), 12, "{names:?}");
+        for (domain, weight) in style.domains() {
+            let count = drawn.iter().filter(|it| style.domain_of(it) == Some(domain)).count();
+            assert!((100 * count).abs_diff(12 * weight) < 100, "{domain:?}: {names:?}");
+        }
         undrawn.retain(|name| !names.contains(name));
     }
     assert_eq!(undrawn, [""; 0]);
+    for challenge in challenges {
+        // An exam's task never ends, so a candidate could not reach a second one.
+        assert_eq!(challenge.text.matches("\ntask\n").count(), 1, "{}", challenge.id);
+        let domains = Style::ALL.iter().filter_map(|style| style.domain_of(&challenge));
+        assert_eq!(domains.count(), challenge.exams.split(' ').count(), "{}", challenge.id);
+    }
+}
+
+#[test]
+fn the_glossary_has_each_term_in_both_languages_and_each_form_once() {
+    let glossaries = ["en", "ko"].map(|language| {
+        let file = checkout().join(format!("examples/lessons/glossary.{language}.md"));
+        Glossary::parse(&std::fs::read_to_string(file).unwrap())
+    });
+    assert!(glossaries[0].terms.len() > 100);
+    assert_eq!(glossaries[0].terms.len(), glossaries[1].terms.len());
+    for glossary in &glossaries {
+        for (at, term) in glossary.terms.iter().enumerate() {
+            assert_eq!(term.definition.lines().count(), 1, "{term:?}");
+            for form in &term.forms {
+                let code = form.strip_prefix('`').map(|it| it.trim_end_matches('`'));
+                let found = code.map_or(glossary.split(form)[0].1, |it| glossary.term_of_code(it));
+                assert_eq!(found, Some(at), "{form}");
+            }
+        }
+    }
 }
 
 #[test]

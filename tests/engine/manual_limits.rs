@@ -122,6 +122,12 @@ crates/scenario/src/migration.rs WAIT_MAX seconds
     Wait for the previous line, in a session of another version | The next action runs anyway
 crates/cluster/src/session/context.rs NAMES_MAX count
     Generated names recorded for one saved command | Another version does not bind the rest
+crates/player/src/hand_in.rs EVENTS_MAX count
+    Events in the replay of one hand-in (approximate) | Its row has an error
+crates/view/src/grading.rs HAND_INS_MAX count
+    Hand-ins in the page's table | The rest are left out
+crates/view/src/grading.rs NAME_MAX characters
+    Learner's name | It is cut
 page/src/manual.rs TUTORIAL_BYTES_MAX bytes
     Markdown for **Run as a tutorial** | Not opened
 page/src/embed/api.rs TEXT_MAX bytes

@@ -17,6 +17,7 @@ mod fix;
 #[cfg(feature = "cli")]
 mod formats;
 mod input;
+mod lessons;
 mod manual;
 mod pool;
 mod profiles;
