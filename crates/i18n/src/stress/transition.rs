@@ -69,8 +69,8 @@ crate::texts! {
     ROLLBACK_FAILS = "A rollback does not work.", "롤백으로는 복구되지 않습니다.";
 
     ways(workload: &str, ways: &str) =
-        "Requests to `{workload}` during the change, through one of these in each run: {ways}.",
-        "변경 중 `{workload}`에 보내는 요청은 실행마다 다음 경로 중 하나를 거칩니다: {ways}";
+        "Requests to `{workload}` during the change, through one of these in each run: {ways}. A 4xx status, a 501 or a TLS error does not count against the change.",
+        "변경 중 `{workload}`에 보내는 요청은 실행마다 다음 경로 중 하나를 거칩니다: {ways}. 4xx, 501 응답과 TLS 오류는 변경의 문제로 세지 않습니다.";
     way_fails(workload: &str, way: &str, reason: &str) =
         "The change of `{workload}` is not tested through {way}, because those requests fail in the old version: {reason}",
         "{way} 경로의 요청은 이전 버전에서도 실패하므로 `{workload}` 변경 테스트에서 제외했습니다: {reason}";
