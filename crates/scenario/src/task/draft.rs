@@ -27,6 +27,10 @@ const NARRATION: [&str; 2] =
     ["Describe what the learner sees, and why.", "화면에 보이는 것과 그 이유를 설명하세요."];
 const TASK_HEADING: [&str; 2] = ["Your turn", "과제"];
 const TASK: [&str; 2] = ["Say what the learner must do.", "학습자가 할 일을 적으세요."];
+const NO_GOALS: [&str; 2] = [
+    " The solution changed no object, so add a `goal` line of your own.",
+    " 풀이에서 바뀐 오브젝트가 없으니 `goal` 줄을 직접 추가하세요.",
+];
 const HINT: [&str; 2] = ["A first hint.", "첫 번째 힌트."];
 const WHY: [&str; 2] = ["Explain why it works.", "이유를 설명하세요."];
 
@@ -35,9 +39,16 @@ pub fn task_draft(session: &Session, is_korean: bool) -> String {
     let language = usize::from(is_korean);
     let mut parts: Vec<&[IssuedCommand]> = session.done().split(is_clear).collect();
     let solution = parts.pop().unwrap_or_default();
-    // The files are part of the start, unless an editor such as `vi` was waiting for one.
+    // A new file is part of the start, unless an editor such as `vi` was waiting for one.
     let has_edit = solution.iter().any(is_edit);
-    let is_given = |it: &IssuedCommand| is_file(it) && !has_edit;
+    let earlier = &session.done()[..session.done().len() - solution.len()];
+    let is_rewritten = |name: &str| {
+        let versions = earlier.iter().enumerate().filter(|(_, it)| written(it) == Some(name));
+        versions.into_iter().any(|(at, it)| is_used(it, &earlier[at + 1..]))
+    };
+    let is_given =
+        |it: &IssuedCommand| is_file(it) && !has_edit && !written(it).is_some_and(is_rewritten);
+    let edited = solution.iter().filter_map(written).find(|name| is_rewritten(name));
     let mut offset = 0;
     let mut blocks = Vec::new();
     for part in &parts {
@@ -61,11 +72,18 @@ pub fn task_draft(session: &Session, is_korean: bool) -> String {
         text += &format!("## {heading}\n\n{}\n\n{}", NARRATION[language], block(&script));
     }
     let commands = lines(session, solution, &|it| !is_given(it), None);
-    text + &task(session, offset, &commands, language)
+    text + &task(session, offset, &commands, edited, language)
 }
 
-/// Returns the task's step. Its solution is `commands`, which start at the session's `first`.
-fn task(session: &Session, first: usize, commands: &str, language: usize) -> String {
+/// Returns the task's step. Its solution is `commands`, which start at the session's `first`, and
+/// change the file `edited`.
+fn task(
+    session: &Session,
+    first: usize,
+    commands: &str,
+    edited: Option<&str>,
+    language: usize,
+) -> String {
     let mut start = session.clone();
     if let Some(first) = session.done().get(first) {
         start.seek_position(first.at.position);
@@ -76,14 +94,16 @@ fn task(session: &Session, first: usize, commands: &str, language: usize) -> Str
     let goals = changes.iter().flat_map(|change| change.goals(&solved));
     let mut goals: Vec<DraftGoal> = goals.take(GOALS_MAX + 1).collect();
     let warning = match (goals.len() > GOALS_MAX, language) {
+        _ if goals.is_empty() => NO_GOALS[language].to_owned(),
         (false, _) => String::new(),
         (true, 0) => format!(" Only the first {GOALS_MAX} changes became goals."),
         (true, _) => format!(" 변경 사항 중 처음 {GOALS_MAX}개만 목표로 추가했습니다."),
     };
     goals.truncate(GOALS_MAX);
-    let mut script = format!("task\n{commands}");
+    let shown = edited.map(|name| format!("show files {name}\n")).unwrap_or_default();
+    let mut script = format!("task\n{shown}{commands}");
     script.extend(goals.iter().map(|goal| format!("goal {}\n", goal.condition)));
-    script += &attempts(&changes);
+    script += &attempts(&changes, commands);
     let names: String = goals.iter().map(|goal| format!("- {}\n", goal.name[language])).collect();
     format!(
         "## {}\n\n{}{warning}\n\n{}### Goals\n\n{names}\n### Hint\n\n{}\n\n### Why\n\n{}\n",
@@ -95,27 +115,39 @@ fn task(session: &Session, first: usize, commands: &str, language: usize) -> Str
     )
 }
 
-/// Returns the attempts that test the goals: the same changes from manifests, and a deletion.
-fn attempts(changes: &[Change]) -> String {
-    let mut commands: Vec<String> = changes.iter().take(GOALS_MAX).map(Change::command).collect();
+/// Returns the attempts that test the goals: the same changes from manifests, and the `solution`
+/// followed by the deletion of what it made.
+fn attempts(changes: &[Change], solution: &str) -> String {
+    let commands = changes.iter().take(GOALS_MAX).map(|change| format!("$ {}", change.command()));
     // A namespace must exist before its objects.
-    let namespaces = commands.extract_if(.., |it| it.contains("\"kind\":\"Namespace\""));
-    let mut ordered: Vec<String> = namespaces.collect();
-    ordered.append(&mut commands);
-    let keywords = ["also"].into_iter().chain(std::iter::repeat("then"));
-    let also = keywords.zip(ordered).map(|(keyword, line)| format!("{keyword} $ {line}\n"));
-    let deletion = changes.iter().find_map(Change::deletion);
-    // A solution that only deletes is held against the deletion of something else.
-    let deletion = deletion.unwrap_or_else(|| "kubectl delete events --all".to_owned());
-    also.collect::<String>() + &format!("wrong $ {deletion}\n")
+    let (mut also, others): (Vec<_>, Vec<_>) =
+        commands.partition(|it| it.contains("\"kind\":\"Namespace\""));
+    also.extend(others);
+    let wrong = match changes.iter().find_map(Change::deletion) {
+        // An attempt cannot hold a file.
+        Some(deletion) if solution.contains("<<EOF") => {
+            [&also[..], &[format!("$ {deletion}")]].concat()
+        }
+        Some(deletion) => {
+            solution.lines().map(str::to_owned).chain([format!("$ {deletion}")]).collect()
+        }
+        // A solution that only deletes is held against the deletion of something else.
+        None => vec!["$ kubectl delete events --all".to_owned()],
+    };
+    attempt("also", &also) + &attempt("wrong", &wrong)
+}
+
+fn attempt(keyword: &str, actions: &[String]) -> String {
+    let keywords = [keyword].into_iter().chain(std::iter::repeat("then"));
+    keywords.zip(actions).map(|(keyword, action)| format!("{keyword} {action}\n")).collect()
 }
 
 fn block(script: &str) -> String {
     format!("```orrery\n{script}```\n\n")
 }
 
-/// Returns the directives for the wanted ones of the session's commands in `range`. With an `end`,
-/// they wait as the teacher did, after the last command too.
+/// Returns the directives for the wanted ones of the session's commands in `range`. They wait as
+/// the teacher did, and with an `end` after the last command too.
 fn lines(
     session: &Session,
     range: std::ops::Range<usize>,
@@ -131,7 +163,7 @@ fn lines(
     };
     for at in range.filter(|at| is_wanted(&all[*at]) && is_used(&all[*at], &all[at + 1..])) {
         if !is_file(&all[at]) {
-            text.extend(end.and(wait(last, all[at].at.time)));
+            text.extend(wait(last, all[at].at.time));
             last = Some(all[at].at.time);
         }
         text += &(drafted(session, &all[at]) + "\n");
@@ -139,6 +171,14 @@ fn lines(
     let shortest = || last.map(|_| format!("wait {}s\n", PAUSE.0));
     text.extend(end.and_then(|end| wait(last, end).or_else(shortest)));
     text
+}
+
+/// Returns the name of the file that a command writes.
+fn written(issued: &IssuedCommand) -> Option<&str> {
+    match &*issued.command {
+        Command::Write { name, .. } => Some(name),
+        _ => None,
+    }
 }
 
 fn is_file(issued: &IssuedCommand) -> bool {
@@ -237,6 +277,31 @@ mod tests {
         let step = draft.split("\n## ").nth(1).unwrap();
         assert!(step.contains("$ cat note.txt\n") && draft.contains("file note.txt"), "{draft}");
         assert!(!draft.contains("unused.yaml") && !draft.contains("clear"), "{draft}");
+    }
+
+    #[test]
+    fn removals_restarts_releases_and_repaired_files_have_goals_that_a_learner_can_meet() {
+        let pod = |image: &str| {
+            format!(
+                "file p.yaml <<EOF\napiVersion: v1\nkind: Pod\nmetadata: {{name: p}}\n\
+                spec: {{containers: [{{name: p, image: {image}}}]}}\nEOF\n$ kubectl apply -f p.yaml\n"
+            )
+        };
+        let web = "$ kubectl create deployment web --image=nginx\nwait 20s\n";
+        let chart = "$ helm create a; helm install a ./a\nwait 20s\n";
+        for (before, solution, goal) in [
+            ("$ kubectl cordon node-1\n", "$ kubectl uncordon node-1\n", "is no longer `true`."),
+            (web, "$ kubectl rollout restart deployment web\n", "has been updated."),
+            (chart, "$ helm upgrade a ./a --set replicaCount=2\n", "has 2 ready pods."),
+            (&pod("nginx:nope"), &pod("nginx"), "Pod `p` is ready."),
+        ] {
+            let draft = draft_of(&format!("cluster bare\nnodes 1\n{before}$ clear\n{solution}"));
+            let goals = checked_goals(&draft);
+            assert!(
+                goals.iter().any(|it| it.ends_with(goal)) && !draft.contains("secret/"),
+                "{draft}"
+            );
+        }
     }
 
     #[test]

@@ -2,8 +2,9 @@
 //! hold only if they work as the teacher's did.
 
 use super::Probe;
+use orrery_api::patch::create_merge;
 use orrery_api::{Object, Resource, Value};
-use orrery_cluster::portable::clean;
+use orrery_cluster::portable::{clean, stripped};
 use orrery_cluster::{Cluster, Session};
 
 /// Maximum number of goals in a draft.
@@ -19,8 +20,11 @@ const AUTOMATIC: [&str; 8] = [
     "ControllerRevision",
     "CertificateSigningRequest",
 ];
+/// The annotation of a volume that a driver has made, whose name is random.
+const PROVISIONED_BY: &str = "pv.kubernetes.io/provisioned-by";
 /// The fields of an existing object whose changes become goals.
-const COMPARED: [&[&str]; 3] = [&["spec"], &["data"], &["metadata", "labels"]];
+const COMPARED: [&[&str]; 5] =
+    [&["spec"], &["data"], &["metadata", "labels"], &["rules"], &["subjects"]];
 
 /// An object that the solution created, changed or deleted.
 pub(super) struct Change {
@@ -33,6 +37,13 @@ pub(super) struct Change {
 pub(super) struct DraftGoal {
     pub condition: String,
     pub name: [String; 2],
+}
+
+/// A one-line value that a change has set or removed.
+struct Field {
+    path: String,
+    value: String,
+    is_removed: bool,
 }
 
 /// Returns the changes from one cluster to another, among the objects that a user may have made.
@@ -58,6 +69,8 @@ fn objects(cluster: &Cluster, resource: Resource) -> Vec<Value> {
     let is_automatic = |value: &Value| {
         let (namespace, name) = key(value);
         !value.at("metadata").at("ownerReferences").items().is_empty()
+            || value.at("type").text() == "helm.sh/release.v1"
+            || !value.at_path(&["metadata", "annotations", PROVISIONED_BY]).text().is_empty()
             || namespace.starts_with("kube-")
             || !namespace.is_empty() && ["default", "kube-root-ca.crt"].contains(&name)
     };
@@ -106,14 +119,18 @@ impl Change {
 
     /// Returns a command that deletes the object, unless the solution does that.
     pub(super) fn deletion(&self) -> Option<String> {
-        self.new.as_ref().map(|_| format!("kubectl delete {} --wait=false", self.arguments()))
+        self.new.as_ref().map(|_| format!("kubectl delete {}", self.arguments()))
     }
 
-    /// Returns a command that makes the change from the object's final manifest.
+    /// Returns a command that makes the change from a manifest or a patch.
     pub(super) fn command(&self) -> String {
         let Some(new) = &self.new else { return format!("kubectl delete {}", self.arguments()) };
-        let manifest = clean(self.resource, new).to_json().replace('\'', "\\u0027");
-        format!("printf %s '{manifest}' | kubectl apply -f -")
+        let json = |value: Value| value.to_json().replace('\'', "\\u0027");
+        let Some(old) = &self.old else {
+            return format!("printf %s '{}' | kubectl apply -f -", json(clean(self.resource, new)));
+        };
+        let patch = create_merge(&stripped(self.resource, old), &stripped(self.resource, new));
+        format!("kubectl patch {} --type=merge -p '{}'", self.arguments(), json(patch))
     }
 
     /// Returns the goals that hold after the change. `solved` is the session that has it.
@@ -125,6 +142,35 @@ impl Change {
             return vec![DraftGoal { condition: format!("no {path}"), name }];
         };
         let mut goals = self.outcome(new, solved);
+        let mut fields = self.fields(new);
+        let has_fields = !fields.is_empty();
+        // The node controller sets and removes these taints itself.
+        fields.retain(|field| !field.value.starts_with("node.kubernetes.io/"));
+        // The number of ready pods says more than the number that is asked for.
+        fields.retain(|field| field.path != "spec.replicas" || goals.is_empty());
+        // The deletion of the object would satisfy a goal that a value is gone.
+        if goals.is_empty()
+            && fields.iter().all(|it| it.is_removed)
+            && (has_fields || self.old.is_none())
+        {
+            let name = [format!("{label} exists."), format!("{label}: 존재합니다.")];
+            goals.push(DraftGoal { condition: path.clone(), name });
+        }
+        goals.extend(fields.iter().map(|field| field.goal(&path, &label)));
+        let generation =
+            self.old.as_ref().and_then(|it| it.at("metadata").at("generation").as_int());
+        if let Some(generation) = generation.filter(|_| !has_fields) {
+            // As after `kubectl rollout restart`, whose value is the time.
+            let condition = format!("{path} status.observedGeneration above {generation}");
+            let name =
+                [format!("{label} has been updated."), format!("{label}: 업데이트되었습니다.")];
+            goals.push(DraftGoal { condition, name });
+        }
+        goals
+    }
+
+    /// Returns the values that the learner's object must share with the teacher's.
+    fn fields(&self, new: &Value) -> Vec<Field> {
         let mut fields = Vec::new();
         match &self.old {
             Some(old) => COMPARED.iter().for_each(|it| {
@@ -134,27 +180,12 @@ impl Change {
                 changed_fields("data", Value::null(), new.at("data"), &mut fields);
             }
             None if self.kind() == "Service" => {
-                let kind = new.at("spec").at("type").text();
-                fields.extend((kind != "ClusterIP").then(|| ("spec.type".into(), kind.into())));
+                let default = Value::from("ClusterIP");
+                changed_fields("spec.type", &default, new.at("spec").at("type"), &mut fields);
             }
             None => {}
         }
-        // The number of ready pods says more than the number that is asked for.
-        fields.retain(|(field, _)| field != "spec.replicas" || goals.is_empty());
-        goals.extend(fields.into_iter().map(|(field, value)| {
-            let last = field.rsplit_once('.').filter(|_| !field.ends_with(']'));
-            let last = last.map_or(field.as_str(), |(_, last)| last);
-            let name = [
-                format!("The `{last}` of {label} is `{value}`."),
-                format!("{label}의 `{last}` 값이 `{value}`입니다."),
-            ];
-            DraftGoal { condition: format!("{path} {field} is {value}"), name }
-        }));
-        if goals.is_empty() && self.old.is_none() {
-            let name = [format!("{label} exists."), format!("{label}: 만들어져 있습니다.")];
-            goals.push(DraftGoal { condition: path, name });
-        }
-        goals
+        fields
     }
 
     /// Returns the goals that show that the object works, if the teacher's does.
@@ -234,12 +265,35 @@ impl Change {
     }
 }
 
-/// Appends the path and the value of each one-line value that differs.
-fn changed_fields(path: &str, old: &Value, new: &Value, found: &mut Vec<(String, String)>) {
+impl Field {
+    /// Returns the goal for this field of the object that a goal calls `object`.
+    fn goal(&self, object: &str, label: &str) -> DraftGoal {
+        let Self { path, value, is_removed } = self;
+        let last = path.rsplit_once('.').filter(|_| !path.ends_with(']'));
+        let last = last.map_or(path.as_str(), |(_, last)| last);
+        let (prefix, en, ko) = match is_removed {
+            true => ("no ", "is no longer", format!("`{last}`에서 `{value}` 값이 제거되었습니다")),
+            false => ("", "is", format!("`{last}` 값이 `{value}`입니다")),
+        };
+        let name = [format!("The `{last}` of {label} {en} `{value}`."), format!("{label}의 {ko}.")];
+        DraftGoal { condition: format!("{prefix}{object} {path} is {value}"), name }
+    }
+}
+
+/// Appends each one-line value that differs, and one value of each part that is removed.
+fn changed_fields(path: &str, old: &Value, new: &Value, found: &mut Vec<Field>) {
     if old == new || found.len() > GOALS_MAX {
         return;
     }
-    for (key, value) in new.as_map().into_iter().flat_map(|fields| fields.iter()) {
+    if new == Value::null() {
+        let mut removed = Vec::new();
+        changed_fields(path, new, old, &mut removed);
+        return found.extend(removed.pop().map(|field| Field { is_removed: true, ..field }));
+    }
+    let old_keys = old.as_map().into_iter().flat_map(|fields| fields.iter());
+    let gone = old_keys.filter(|(key, _)| new.at(key) == Value::null());
+    let gone = gone.map(|(key, _)| (key, Value::null()));
+    for (key, value) in new.as_map().into_iter().flat_map(|fields| fields.iter()).chain(gone) {
         let step = if key.contains('.') { format!("[{key}]") } else { format!(".{key}") };
         // The cluster chooses these, so the learner's would differ.
         if !["timeAdded", "nodePort"].contains(&key.as_str()) && !key.ends_with("restartedAt") {
@@ -253,6 +307,6 @@ fn changed_fields(path: &str, old: &Value, new: &Value, found: &mut Vec<(String,
     let scalar = new.as_int().map(|it| it.to_string()).or(new.as_bool().map(|it| it.to_string()));
     let text = scalar.unwrap_or_else(|| new.text().to_owned());
     if !text.is_empty() && text.trim() == text && !text.contains(['\n', '`']) {
-        found.push((path.to_owned(), text));
+        found.push(Field { path: path.to_owned(), value: text, is_removed: false });
     }
 }
