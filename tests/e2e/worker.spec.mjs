@@ -1,7 +1,6 @@
 // The engine in a Web Worker: when it starts, what it responds to, saving, and doing without it.
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { link } from "./lib/link.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";

@@ -54,7 +54,7 @@ crate::texts! {
     NOTES = "Notes", "비고";
     NO_NAME = "(no name)", "(이름 없음)";
     task(number: usize) = "Task {number}", "과제 {number}";
-    NOT_REACHED = "Not reached", "도달 못 함";
+    NOT_REACHED = "Not reached", "미도달";
     NOT_SOLVED = "Not solved", "미해결";
     partly_solved(percent: u8) = "Partly, {percent}%", "부분 해결 {percent}%";
     CELL_OPENS = "A cell opens that attempt.", "칸을 누르면 그 풀이가 열립니다.";
@@ -62,7 +62,7 @@ crate::texts! {
     CLEAR = "Clear", "비우기";
 
     lesson_is_broken(error: &str) = "The lesson itself has an error, in line {error}",
-        "레슨 자체에 오류가 있습니다. 줄 {error}";
+        "레슨 자체에 오류가 있습니다(위치: {error}).";
     NO_TASKS = "The lesson has no task to grade.", "이 레슨에는 채점할 과제가 없습니다.";
     UNREAD = "This file was not read. It is empty, too large or not text, or came with too many others.",
         "파일을 읽지 못했습니다. 비어 있거나, 너무 크거나, 텍스트가 아니거나, 한 번에 넣은 파일이 너무 많습니다.";
@@ -70,7 +70,7 @@ crate::texts! {
     TRUNCATED = "The link is cut off or damaged. Ask for the file.",
         "링크가 잘렸거나 손상되었습니다. 파일로 다시 받으세요.";
     damaged(error: &str) = "The hand-in is damaged, in line {error}",
-        "제출물이 손상되었습니다. 줄 {error}";
+        "제출물이 손상되었습니다(위치: {error}).";
     NO_LESSON = "This session holds no readable attempt at a lesson.",
         "이 세션에는 읽을 수 있는 레슨 풀이가 없습니다.";
     other_lesson(title: &str) = "This hand-in is for another lesson: {title}",

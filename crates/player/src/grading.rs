@@ -8,6 +8,7 @@
 
 use super::check_texts::{check_view, goal_names};
 use super::hand_in::{Attempt, Budget, Work};
+use orrery_cluster::IssuedCommand;
 use orrery_scenario::{Action, LessonStep, Script, ScriptRunner, Step, step_failure};
 use orrery_sim::Duration;
 use orrery_view::grading::{
@@ -121,19 +122,47 @@ impl TaskStart {
         Self { runner: start, own_checks: held.len().saturating_sub(1), held, patience }
     }
 
-    fn replay(&self, attempt: &Attempt<'_>, budget: &mut Budget) -> Result<Grade, GradeError> {
+    /// Replays `commands` for as long as an attempt took, and waits for the checks.
+    fn run(
+        &self,
+        commands: &[IssuedCommand],
+        attempt: &Attempt<'_>,
+        budget: &mut Budget,
+    ) -> Result<ScriptRunner, GradeError> {
         let mut runner = self.runner.clone();
-        runner.begin_attempt(attempt.commands, attempt.began, attempt.length);
+        runner.begin_attempt(commands, attempt.began, attempt.length);
         budget.run(&mut runner)?;
         runner.begin_verdict(self.patience);
         budget.run(&mut runner)?;
+        Ok(runner)
+    }
+
+    /// Returns the credit for an attempt after which only some checks hold.
+    fn partial_credit(
+        &self,
+        holds: &[bool],
+        attempt: &Attempt<'_>,
+        budget: &mut Budget,
+    ) -> Result<u8, GradeError> {
+        if credit(&self.held, holds) == 0 {
+            return Ok(0);
+        }
+        // What would have come right by itself in that time is not the learner's work.
+        let idle = holding(&self.run(&[], attempt, budget)?);
+        let held: Vec<bool> =
+            self.held.iter().zip(idle).map(|(held, idle)| *held || idle).collect();
+        Ok(credit(&held, holds))
+    }
+
+    fn replay(&self, attempt: &Attempt<'_>, budget: &mut Budget) -> Result<Grade, GradeError> {
+        let runner = self.run(attempt.commands, attempt, budget)?;
         let holds = holding(&runner);
         let is_solved = holds.iter().all(|holds| *holds);
         let has_cheated = holds.get(self.own_checks) == Some(&false);
         let percent = match (is_solved, has_cheated) {
             (true, _) => 100,
             (false, true) => 0,
-            (false, false) => credit(&self.held, &holds),
+            (false, false) => self.partial_credit(&holds, attempt, budget)?,
         };
         let checks = runner.task().into_iter().flat_map(|task| &task.checks);
         let checks = checks.zip(runner.check_results());

@@ -4,7 +4,7 @@
 
 use super::progress::learner_line;
 use super::{Player, Position};
-use orrery_cluster::{BranchId, IssuedCommand, Moment, Session};
+use orrery_cluster::{Branch, BranchId, IssuedCommand, Moment, Session};
 use orrery_scenario::{Action, Script, ScriptRunner, Verdict, link};
 use orrery_sim::Duration;
 use orrery_view::grading::GradeError;
@@ -44,8 +44,8 @@ pub(crate) struct Work {
     script: Script,
     /// The learner's session, which has its commands but has not run them.
     session: Session,
-    /// The branch that the learner was on.
-    active: BranchId,
+    /// What the learner had on the screen.
+    shown: Option<Position>,
     pub player: Player,
 }
 
@@ -78,10 +78,12 @@ impl Work {
             return Err(GradeError::NoLesson);
         }
         let mut runner = ScriptRunner::switched_on(&script);
-        let mut active = 0;
+        let mut here = None;
         for step in &script.steps {
             match step.action {
-                Action::Stand { branch, .. } => active = branch,
+                Action::Stand { branch, moment, undone, .. } => {
+                    here = Some((branch, moment, undone))
+                }
                 Action::At { .. } | Action::Branch { .. } => {
                     // A session of another version is converted by replaying it.
                     while !runner.begin(step) {
@@ -96,7 +98,15 @@ impl Work {
         }
         let session = runner.into_session();
         let player = Player::restore(&script.desk, &session).ok_or(GradeError::NoLesson)?;
-        Ok(Self { text, script, session, active, player })
+        let shown = here.and_then(|(branch, moment, undone)| match script.other_version() {
+            // The conversion has moved the commands, so the saved moment may precede the last one.
+            Some(_) => head(&session, branch),
+            None => {
+                let commands = session.branches().get(branch)?.issued_by(moment);
+                Some(Position { branch, moment, commands: commands.saturating_sub(undone) })
+            }
+        });
+        Ok(Self { text, script, session, shown, player })
     }
 
     /// Returns the attempt that solved the task of a step, or else the last one; `None` if the
@@ -104,13 +114,18 @@ impl Work {
     pub(crate) fn attempt(&self, step: usize) -> Option<Attempt<'_>> {
         let record = self.player.records.get(step)?;
         let start = record.start;
-        let last = if step == self.player.current { Some(self.active) } else { record.attempt };
-        let head = |id: BranchId| {
-            let branch = self.session.branches().get(id)?;
-            Some(Position { branch: id, moment: branch.head(), commands: branch.commands().len() })
+        let last = match step == self.player.current {
+            true => self.shown,
+            false => record.attempt.and_then(|branch| head(&self.session, branch)),
+        };
+        // What the learner did after rewinding to before the task is no attempt at it.
+        let follows_start = |end: &Position| {
+            let mut ancestry = Branch::ancestry(self.session.branches(), end.branch);
+            end.moment.time >= start.moment.time
+                && ancestry.any(|(id, until)| id == start.branch && until.time >= start.moment.time)
         };
         let is_shown = record.outcome == Some(Outcome::Shown);
-        let end = record.solved_at.or_else(|| head(last?)).unwrap_or(start);
+        let end = record.solved_at.or(last).filter(follows_start).unwrap_or(start);
         let all = self.session.branches()[end.branch].commands();
         let commands = all.get(start.commands..end.commands.min(all.len())).unwrap_or_default();
         let began = start.moment;
@@ -143,6 +158,11 @@ impl Work {
         lines.push(format!("progress {}\n", learner_line(learner)));
         lines.join("\n")
     }
+}
+
+fn head(session: &Session, id: BranchId) -> Option<Position> {
+    let branch = session.branches().get(id)?;
+    Some(Position { branch: id, moment: branch.head(), commands: branch.commands().len() })
 }
 
 /// Returns the script of a hand-in that may be a link.

@@ -1,6 +1,6 @@
 //! The hand-ins of a class, and their grading. Both outlast the dialog.
 //!
-//! Invariant: a file that came with a hand-in never becomes the teacher's copy of the lesson.
+//! Invariant: a lesson that came with a hand-in never replaces the teacher's copy.
 
 use leptos::prelude::*;
 use smol_str::SmolStr;
@@ -22,7 +22,7 @@ pub struct Grades {
     pub hand_ins: RwSignal<Vec<HandIn>>,
     /// Whether some were left out, because the table is full.
     pub is_full: RwSignal<bool>,
-    /// The teacher's lessons that were dropped or open, the latest last.
+    /// The teacher's lessons that were open or dropped, in that order.
     pub own: RwSignal<Vec<OwnLesson>>,
     /// The key of the lesson that grades; empty until one is chosen.
     pub chosen: RwSignal<SmolStr>,
@@ -32,8 +32,8 @@ pub struct Grades {
     pub rows: RwSignal<Vec<GradeRow>>,
     /// The number of the run that may write the table.
     run: StoredValue<u32>,
-    /// Whether the editor has held a learner's files.
-    has_opened_attempt: StoredValue<bool>,
+    /// The attempt that was opened last. The editor may still have its files.
+    opened: StoredValue<String>,
 }
 
 impl Page {
@@ -45,7 +45,12 @@ impl Page {
             self.lessons_at_hand().into_iter().for_each(|lesson| grades.add_lesson(lesson));
             self.dialog.set(Some(Dialog::Grades));
         }
-        let dropped = lessons_among(&files);
+        let mut dropped = lessons_among(&files);
+        let has_hand_ins = files.iter().any(|(name, text)| HandIn::is_in(name, text));
+        // A learner may have returned the lesson's file with changes. It gets a row with an error.
+        let known = grades.own.get_untracked();
+        let is_rival = |it: &OwnLesson| known.iter().any(|own| own.file == it.file && own != it);
+        dropped.retain(|lesson| !has_hand_ins || !is_rival(lesson));
         let is_lesson = |name: &str| {
             let is_text = [".en.md", ".ko.md"].iter().any(|it| format!(".{name}").ends_with(it));
             is_text && !dropped.is_empty() || dropped.iter().any(|it| it.file == name)
@@ -57,14 +62,14 @@ impl Page {
             grades.hand_ins.update(|all| all.truncate(HAND_INS_MAX));
             grades.is_full.set(true);
         }
-        if let Some(lesson) = dropped.first() {
+        if let Some(lesson) = dropped.first().filter(|_| !has_hand_ins) {
             grades.choose(lesson.file.clone());
         }
         dropped.into_iter().for_each(|lesson| grades.add_lesson(lesson));
         self.grade();
     }
 
-    /// Returns the teacher's lessons that the page has open: in the player, and in the editor.
+    /// Returns the teacher's lessons that the page has open: in the editor, and in the player.
     fn lessons_at_hand(self) -> Vec<OwnLesson> {
         let player = self.store.player.get_untracked();
         let is_hand_in = player.as_ref().is_some_and(|it| !it.learner.is_empty());
@@ -74,14 +79,9 @@ impl Page {
             file: self.lang.get_untracked().pick(&it.title).into(),
             script: workspace.document_at(OpenAt::Start, None).script,
         });
-        let mut lessons = Vec::from_iter(played);
-        lessons.extend(lessons_among(&self.files.all()));
-        if self.grades.has_opened_attempt.get_value() {
-            // Such a file may be a learner's, so it must not replace the teacher's unseen.
-            let known = self.grades.own.get_untracked();
-            lessons.retain(|lesson| known.iter().all(|it| it.file != lesson.file));
-        }
-        lessons
+        let mut files = self.files.all();
+        files.retain(|(_, text)| !self.grades.opened.with_value(|it| it.contains(text.as_str())));
+        lessons_among(&files).into_iter().chain(played).collect()
     }
 
     /// Grades the hand-ins that have no row yet.
@@ -115,7 +115,10 @@ impl Page {
             let graded = background.grade(script.clone(), hand_in).await;
             match Some(graded).filter(|_| background.is_wanted())? {
                 Ok(row) => grades.rows.update(|rows| rows.push(row)),
-                Err(error) => return Some(grades.lesson.set(Some(Err(error)))),
+                Err(error) => {
+                    grades.lesson.set(Some(Err(error)));
+                    return None;
+                }
             }
         }
     }
@@ -129,7 +132,7 @@ impl Page {
                 return Some(format!("{LIBRARY}{name}").into());
             }
             let has_title = |it: &OwnLesson| it.script.contains(&format!("# {title}"));
-            if let Some(own) = self.grades.own.get_untracked().into_iter().rfind(has_title) {
+            if let Some(own) = self.grades.own.get_untracked().into_iter().find(has_title) {
                 return Some(own.file);
             }
         }
@@ -138,7 +141,7 @@ impl Page {
 
     /// Replaces the cluster with a learner's attempt.
     pub(super) fn open_attempt(self, document: String) {
-        self.grades.has_opened_attempt.set_value(true);
+        self.grades.opened.set_value(document.clone());
         self.dialog.set(None);
         crate::learn::open_document(self, document);
     }
@@ -167,9 +170,9 @@ impl Grades {
         if self.chosen.get_untracked() == lesson.file {
             self.choose(lesson.file.clone());
         }
-        self.own.update(|all| {
-            all.retain(|it| it.file != lesson.file);
-            all.push(lesson);
+        self.own.update(|all| match all.iter_mut().find(|it| it.file == lesson.file) {
+            Some(known) => *known = lesson,
+            None => all.push(lesson),
         });
     }
 }

@@ -90,7 +90,8 @@ fn a_reset_restores_the_files() {
 fn a_task_opens_its_file_at_the_first_line_that_its_solution_changes() {
     let mut page = Page::new();
     let file = |last: &str| format!("file a <<EOF\none\ntwo\n{last}EOF\n");
-    let (before, after) = (file(""), file("three\n"));
+    let before = file("");
+    let after = file("three\n");
     page.open(&format!("cluster bare\n{before}task\nshow files a\n{after}goal namespace/dev\n"));
     assert_eq!(page.step().line_to_edit, Some(3));
 }

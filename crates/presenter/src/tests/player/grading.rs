@@ -67,6 +67,36 @@ fn each_task_gets_the_credit_of_its_replay() {
 }
 
 #[test]
+fn an_open_task_is_graded_at_the_moment_on_the_screen_and_only_from_its_start() {
+    let mut teaching = Teaching::default();
+    let mut percent =
+        |page: &Page| grades(&mut teaching, TWO_TASKS, &page.hand_in()).unwrap()[0].percent;
+    let mut page = Page::after(&["kubectl create ns a"]);
+    let before_the_mistake = page.clock.time - Duration::from_secs(1);
+    page.enter("kubectl delete deployment web");
+    assert_eq!(percent(&page), 0);
+    page.send(Intent::Seek(SeekTo::Time(before_the_mistake)));
+    page.work();
+    assert_eq!(percent(&page), 50);
+    page.send(Intent::Seek(SeekTo::Time(Duration::from_secs(19))));
+    page.work();
+    page.enter(BOTH);
+    page.play(20);
+    assert_eq!(percent(&page), 0);
+}
+
+#[test]
+fn what_comes_right_by_itself_earns_nothing() {
+    let lesson = "# Idle\ncluster kubeadm\nnodes 1\n$ kubectl run p --image=busybox --restart=Never -- sleep 20\n\
+        task\n$ kubectl create ns a\ngoal namespace/a\ngoal pod/default/p status.phase is Succeeded\n";
+    let mut page = Page::new();
+    page.open(lesson);
+    page.enter("kubectl create ns other");
+    let grade = grades(&mut Teaching::default(), lesson, &page.hand_in()).unwrap().remove(0);
+    assert!(grade.checks[1].as_ref().unwrap().holds && grade.percent == 0, "{grade:?}");
+}
+
+#[test]
 fn only_the_teachers_copy_decides() {
     let mut teaching = Teaching::default();
     let mut percent =
@@ -94,7 +124,8 @@ fn a_bad_hand_in_gets_an_error_of_its_own() {
     let good = page.hand_in();
     let link = page.host.save(&Workspace::default(), OpenAt::Current).hash;
     let plain = Page::new().host.save(&Workspace::default(), OpenAt::Current).script;
-    let endless = Page::after(&[]).hand_in().replace("\nhere ", "\nat 8000h $ true\nhere ");
+    let endless =
+        Page::after(&[]).hand_in().replace("\nhere ", "\nhere 0 8000h\nat 8000h $ true\n# ");
     let other = ["Other".to_owned(), "Other".to_owned()];
     for (text, error) in [
         ("Dear teacher,", GradeError::NotAHandIn),
