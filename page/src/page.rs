@@ -17,6 +17,7 @@ use orrery_view::editor::FileView;
 use orrery_view::lanes::Window;
 use orrery_view::library::Library;
 use orrery_view::picture::PictureChange;
+use orrery_view::player::PlayerAction;
 use orrery_view::stage::roving::MapKey;
 use orrery_view::subject::{ObjectId, Subject};
 use orrery_widgets::actions::MenuAction;
@@ -353,6 +354,9 @@ impl Page {
             for (file, text) in self.files.all() {
                 self.with_host(|host| host.send(Intent::Save { file, text }));
             }
+        }
+        if is_reported || matches!(intent, Intent::Player(PlayerAction::Reset)) {
+            self.course.exam.has_acted.set_value(true);
         }
         // Commands can be large, and never concern the playback.
         let sent = (is_persisted && !is_reported).then(|| intent.clone());

@@ -26,6 +26,8 @@ crate::texts! {
         "{percent}점, 합격입니다. 합격선은 {mark}점입니다.";
     failed(percent: u8, mark: u8) = "{percent}%: not passed. The pass mark is {mark}%.",
         "{percent}점, 불합격입니다. 합격선은 {mark}점입니다.";
+    incomplete(percent: u8) = "At least {percent}%: not every task could be graded.",
+        "최소 {percent}점입니다. 채점하지 못한 문제가 있습니다.";
     CREDIT_NOTE = "A task earns the share of its failing checks that you fixed, less one for each \
         check that you broke.",
         "처음에 실패하던 검사 중 해결한 비율만큼 부분 점수를 받고, 통과하던 검사를 깨뜨리면 그만큼 \
@@ -34,7 +36,7 @@ crate::texts! {
     WEIGHT = "Weight", "비중";
     SCORE = "Score", "득점률";
     NOT_OPENED = "Not opened", "열지 않음";
-    NOT_GRADED = "Not graded", "채점 못 함";
+    NOT_GRADED = "Not graded", "채점 불가";
     SOLUTION = "A solution", "예시 풀이";
     OPEN_ATTEMPT = "Open your attempt", "내 풀이 열기";
     REVIEW = "Lesson to take again", "다시 볼 레슨";

@@ -4,7 +4,7 @@
 //!
 //! ```text
 //! orrery-exam 1
-//! ends 1798300000000
+//! tasks image-pull no-names
 //! style cka
 //! attempt image-pull s1.…
 //! graded
@@ -165,8 +165,8 @@ fn mix(number: u64) -> u64 {
 /// What the candidate has done in an exam.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct ExamWork {
-    /// The end of the exam that this belongs to.
-    pub ends: u64,
+    /// The challenges of the exam that this belongs to.
+    pub tasks: Vec<SmolStr>,
     /// `None` if the exam was started by an earlier version or on another device.
     pub style: Option<Style>,
     /// The link to the attempt at each challenge that was opened.
@@ -183,7 +183,7 @@ impl ExamWork {
         let mut work = Self::default();
         for line in lines {
             match line.split(' ').collect::<Vec<_>>()[..] {
-                ["ends", ends] => work.ends = ends.parse().ok()?,
+                ["tasks", ref names @ ..] => work.tasks = names.iter().map(SmolStr::new).collect(),
                 ["style", slug] => work.style = Style::ALL.into_iter().find(|it| it.slug() == slug),
                 ["attempt", name, link] => _ = work.attempts.insert(name.into(), link.to_owned()),
                 ["graded"] => work.is_graded = true,
@@ -195,7 +195,7 @@ impl ExamWork {
 
     /// Returns the stored form.
     pub fn to_text(&self) -> String {
-        let mut text = format!("{HEADER}\nends {}\n", self.ends);
+        let mut text = format!("{HEADER}\ntasks {}\n", self.tasks.join(" "));
         text.extend(self.style.map(|style| format!("style {}\n", style.slug())));
         text.extend(self.attempts.iter().map(|(name, link)| format!("attempt {name} {link}\n")));
         text.extend(self.is_graded.then_some("graded\n"));
@@ -224,11 +224,12 @@ mod tests {
 
     #[test]
     fn the_stored_work_keeps_its_meaning() {
-        let stored = "orrery-exam 1\nends 5000\nstyle ckad\nattempt image-pull s1.abc\ngraded\n";
+        let stored =
+            "orrery-exam 1\ntasks image-pull b\nstyle ckad\nattempt image-pull s1.abc\ngraded\n";
         let work = ExamWork::parse(stored).unwrap();
-        assert_eq!((work.ends, work.style, work.is_graded), (5000, Some(Style::Ckad), true));
+        assert_eq!((work.tasks.len(), work.style, work.is_graded), (2, Some(Style::Ckad), true));
         assert_eq!(work.attempts["image-pull"], "s1.abc");
         assert_eq!(work.to_text(), stored);
-        assert_eq!(ExamWork::parse("ends 5000"), None);
+        assert_eq!(ExamWork::parse("tasks a"), None);
     }
 }

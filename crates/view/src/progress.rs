@@ -96,12 +96,32 @@ impl Progress {
     /// Adds what another progress has achieved.
     pub fn merge(&mut self, other: Self) {
         other.outcomes.iter().for_each(|(name, outcome)| self.note(name, *outcome));
-        self.exam = self.exam.take().or(other.exam);
+        self.exam = match (self.exam.take(), other.exam) {
+            (Some(own), Some(other)) => Some(own.merged(other)),
+            (own, other) => own.or(other),
+        };
     }
 
     /// Returns the exam if it is running at the Unix time `now`.
     pub fn running_exam(&self, now: u64) -> Option<&Exam> {
         self.exam.as_ref().filter(|exam| now < exam.ends && exam.tasks.iter().any(|it| !it.1))
+    }
+}
+
+impl Exam {
+    /// Returns its challenges, which tell it from other exams.
+    pub fn names(&self) -> Vec<SmolStr> {
+        self.tasks.iter().map(|(name, _)| name.clone()).collect()
+    }
+
+    /// Returns the later of two exams. Two copies of one exam end when the first has ended.
+    fn merged(mut self, other: Self) -> Self {
+        if self.names() != other.names() {
+            return if other.ends > self.ends { other } else { self };
+        }
+        self.ends = self.ends.min(other.ends);
+        self.tasks.iter_mut().zip(other.tasks).for_each(|(own, other)| own.1 |= other.1);
+        self
     }
 }
 
@@ -126,6 +146,19 @@ mod tests {
         assert!(progress.running_exam(4999).is_some() && progress.running_exam(5000).is_none());
         progress.merge(Progress::parse("orrery-progress 1\r\nsolved keys\r\nshown roles").unwrap());
         assert!(progress.outcomes.values().all(|outcome| *outcome == Outcome::Solved));
+    }
+
+    #[test]
+    fn a_stale_tab_neither_reopens_an_exam_nor_replaces_a_later_one() {
+        for (other, merged) in [
+            ("exam 9000 a b=solved", "exam 5000 a=solved b=solved"),
+            ("exam 9000 c", "exam 9000 c"),
+            ("exam 1000 c", "exam 5000 a=solved b"),
+        ] {
+            let mut progress = Progress::parse(STORED).unwrap();
+            progress.merge(Progress::parse(&format!("{HEADER}\n{other}")).unwrap());
+            assert_eq!(progress.to_text().lines().last(), Some(merged));
+        }
     }
 
     #[test]

@@ -9,6 +9,7 @@ use crate::derived::memo;
 use crate::icons::Icon;
 use crate::page::Page;
 use crate::player::{button, label, quoted_prose};
+use orrery_i18n::player::TRY_AGAIN;
 use orrery_i18n::{Lang, exam as texts, teaching};
 use orrery_view::editor::ExampleView;
 use orrery_view::exam::{Domain, PASS_PERCENT, Style, score};
@@ -59,7 +60,14 @@ fn graded(page: Page, results: &[TaskResult], lang: Lang) -> AnyView {
     let credit = |it: &TaskResult| (domain(it), it.grade.as_ref().map_or(0, |grade| grade.percent));
     let credits: Vec<(Option<Domain>, u8)> = results.iter().map(credit).collect();
     let percent = score(work.style, &credits);
-    let verdict = if percent >= PASS_PERCENT { texts::passed } else { texts::failed };
+    let is_whole = results.iter().all(|result| result.grade.is_ok());
+    let verdict = match percent {
+        PASS_PERCENT.. => texts::passed(percent, PASS_PERCENT),
+        _ if is_whole => texts::failed(percent, PASS_PERCENT),
+        _ => texts::incomplete(percent),
+    };
+    let retry =
+        (!is_whole).then(|| button(TRY_AGAIN[lang as usize], false, move || page.grade_exam()));
     let tasks = results.iter().filter_map(|result| {
         let own = entry(&result.name)?;
         let attempt = work.attempts.get(&result.name).cloned();
@@ -67,7 +75,8 @@ fn graded(page: Page, results: &[TaskResult], lang: Lang) -> AnyView {
     });
     view! {
         <div class="exam__summary">
-            <p class="learn__score">{verdict(percent, PASS_PERCENT).text(lang)}</p>
+            <p class="learn__score">{verdict.text(lang)}</p>
+            {retry}
             {work.style.map(|style| domains(style, &credits, lang))}
             <p>{texts::CREDIT_NOTE[lang as usize]}</p>
         </div>

@@ -31,6 +31,11 @@ pub struct ExamState {
     pub work: RwSignal<ExamWork>,
     /// The tasks that have been graded, once grading has begun.
     pub results: RwSignal<Option<Vec<TaskResult>>>,
+    /// Whether the user has acted since the session was opened. Until then it may be an older copy
+    /// of an attempt, as after the browser's Back.
+    pub has_acted: StoredValue<bool>,
+    /// The number of the run that may write the results.
+    run: StoredValue<u32>,
 }
 
 /// One task of an exam that has ended.
@@ -43,11 +48,13 @@ pub struct TaskResult {
 
 impl ExamState {
     pub fn new(progress: RwSignal<Progress>, now: RwSignal<u64>) -> Self {
-        let ends = progress.with_untracked(|it| it.exam.as_ref().map(|exam| exam.ends));
+        let work = progress.with_untracked(|it| stored_work(it.exam.as_ref()?));
         Self {
             running: memo(move || progress.with(|it| it.running_exam(now.get()).cloned())),
-            work: RwSignal::new(ends.and_then(stored_work).unwrap_or_default()),
+            work: RwSignal::new(work.unwrap_or_default()),
             results: RwSignal::new(None),
+            has_acted: StoredValue::new(false),
+            run: StoredValue::new(0),
         }
     }
 
@@ -58,16 +65,19 @@ impl ExamState {
 
     /// Returns the link to the attempt at a task of the running exam.
     pub fn attempt(self, name: &str) -> Option<String> {
-        let attempt = self.work.with_untracked(|work| work.attempts.get(name).cloned());
-        attempt.filter(|_| untrack(|| self.has_task(name)))
+        self.work_of(&self.running.get_untracked()?).attempts.remove(name)
     }
 
-    /// Changes and stores the work of the exam that ends at `ends`.
-    fn update_work(self, ends: u64, change: impl FnOnce(&mut ExamWork)) {
-        let own = Some(self.work.get_untracked()).filter(|work| work.ends == ends);
-        let mut work = own.unwrap_or(ExamWork { ends, ..ExamWork::default() });
-        // Another tab may have worked on a task.
-        work.attempts.extend(stored_work(ends).map(|it| it.attempts).unwrap_or_default());
+    /// Returns the work of an exam, with that of other tabs.
+    fn work_of(self, exam: &Exam) -> ExamWork {
+        let tasks = exam.names();
+        let own = Some(self.work.get_untracked()).filter(|work| work.tasks == tasks);
+        stored_work(exam).or(own).unwrap_or(ExamWork { tasks, ..ExamWork::default() })
+    }
+
+    /// Changes and stores the work of an exam.
+    fn update_work(self, exam: &Exam, change: impl FnOnce(&mut ExamWork)) {
+        let mut work = self.work_of(exam);
         change(&mut work);
         if !write(WORK, &work.to_text()) {
             // Older attempts must not replace those in memory.
@@ -77,15 +87,16 @@ impl ExamState {
     }
 }
 
-fn stored_work(ends: u64) -> Option<ExamWork> {
-    ExamWork::parse(&read(WORK)?).filter(|work| work.ends == ends)
+fn stored_work(exam: &Exam) -> Option<ExamWork> {
+    ExamWork::parse(&read(WORK)?).filter(|work| work.tasks == exam.names())
 }
 
 impl Page {
     pub(super) fn start_exam(self, style: Style) {
         let exam = self.store.examples.with_untracked(|all| style.draw(all, dom::unix_ms()));
         self.course.exam.results.set(None);
-        self.course.exam.update_work(exam.ends, |work| work.style = Some(style));
+        self.course.exam.run.update_value(|run| *run += 1);
+        self.course.exam.update_work(&exam, |work| work.style = Some(style));
         self.update_progress(|progress| progress.exam = Some(exam));
         dom::focus_soon("learn-title");
     }
@@ -93,21 +104,31 @@ impl Page {
     /// Stores the document of the open lesson, if that is a task of the running exam.
     pub fn store_exam_attempt(self, document: &str) {
         let state = self.course.exam;
-        let Some(exam) = state.running.get_untracked() else { return };
-        let Some(lesson) = self.store.player.get_untracked() else { return };
-        if lesson.is_exam && dom::unix_ms() < exam.ends && untrack(|| state.has_task(&lesson.id)) {
-            let attempt = (lesson.id.clone(), document.to_owned());
-            state.update_work(exam.ends, |work| work.attempts.extend([attempt]));
-        }
+        let Some(lesson) = self.store.player.get_untracked().filter(|it| it.is_exam) else {
+            return;
+        };
+        let Some(exam) = self.running_exam() else { return };
+        state.update_work(&exam, |work| {
+            let is_newer = state.has_acted.get_value() || !work.attempts.contains_key(&lesson.id);
+            if is_newer && work.tasks.contains(&lesson.id) {
+                work.attempts.insert(lesson.id.clone(), document.to_owned());
+            }
+        });
+    }
+
+    /// Returns the running exam, unless its time is up or another tab has finished it.
+    fn running_exam(self) -> Option<Exam> {
+        self.update_progress(|_| ());
+        self.course.exam.running.get_untracked()
     }
 
     pub(super) fn finish_exam(self) {
-        let Some(exam) = self.course.exam.running.get_untracked() else { return };
         let saved = self.workspace.get_untracked().and_then(|it| it.saveable_document());
         saved.into_iter().for_each(|saved| self.store_exam_attempt(&saved.hash));
-        let now = dom::unix_ms().min(exam.ends);
-        self.course.exam.update_work(exam.ends, |work| work.ends = now);
-        self.update_progress(|progress| progress.exam = Some(Exam { ends: now, ..exam }));
+        if let Some(exam) = self.running_exam() {
+            let ends = self.course.now.get_untracked();
+            self.update_progress(|progress| progress.exam = Some(Exam { ends, ..exam }));
+        }
         self.grade_exam();
         dom::focus_soon("exam-result");
     }
@@ -117,7 +138,9 @@ impl Page {
         let state = self.course.exam;
         let wanted = memo(move || {
             let lesson = self.store.player.get().filter(|it| it.total > 0)?;
-            let is_task = lesson.learner.is_empty() && state.has_task(&lesson.id);
+            // A challenge that was begun outside the exam stays practice.
+            let is_fresh = lesson.headings.len() == 1 && lesson.learner.is_empty();
+            let is_task = (lesson.is_exam || is_fresh) && state.has_task(&lesson.id);
             Some(is_task).filter(|is_task| *is_task != lesson.is_exam)
         });
         Effect::new(move || {
@@ -144,14 +167,18 @@ impl Page {
     /// Replays the attempts of the exam that has ended, and notes the solved tasks in the progress.
     pub(super) fn grade_exam(self) {
         let state = self.course.exam;
-        let Some(exam) = self.course.progress.with_untracked(|it| it.exam.clone()) else { return };
+        let is_over = self.running_exam().is_none();
+        let exam = self.course.progress.with_untracked(|it| it.exam.clone());
+        let Some(exam) = exam.filter(|_| is_over) else { return };
         // This also takes in the attempts of other tabs.
-        state.update_work(exam.ends, |_| ());
+        state.update_work(&exam, |_| ());
         state.results.set(Some(Vec::new()));
-        let is_current = move || state.work.try_with_untracked(|it| it.ends) == Some(exam.ends);
+        state.run.update_value(|run| *run += 1);
+        let run = state.run.get_value();
+        let is_current = move || state.run.try_get_value() == Some(run);
         leptos::task::spawn_local(async move {
             let mut background = Background::new(is_current);
-            for (name, was_solved) in exam.tasks {
+            for (name, was_solved) in exam.tasks.clone() {
                 let result = self.grade_task(&mut background, name, was_solved).await;
                 if !is_current() {
                     return;
@@ -161,7 +188,9 @@ impl Page {
                 }
                 state.results.update(|results| results.get_or_insert_default().push(result));
             }
-            state.update_work(exam.ends, |work| work.is_graded = true);
+            let is_whole =
+                state.results.with_untracked(|it| it.iter().flatten().all(|it| it.grade.is_ok()));
+            state.update_work(&exam, |work| work.is_graded = is_whole);
         });
     }
 

@@ -100,13 +100,13 @@ pub fn entries(page: Page, prefix: &str) -> Vec<ExampleView> {
     })
 }
 
-/// Opens a lesson of the library, or the attempt at it in the running exam.
+/// Opens a lesson of the library, unless it is the exam's task that is open.
 pub fn open_lesson(page: Page, name: &str) {
     let open = page.store.player.get_untracked();
     if open.is_some_and(|it| it.is_exam && it.id == name) {
         return page.show_learn(false);
     }
-    open_document(page, page.course.exam.attempt(name).unwrap_or(format!("example={name}")));
+    open_document(page, format!("example={name}"));
 }
 
 /// Leaves the Learn view for the lesson in a document.

@@ -48,6 +48,7 @@ impl Workspace {
             self.opening.set(false);
             let on_opened = self.on_opened.try_update_value(Option::take).flatten();
             if opened.is_loaded {
+                page.course.exam.has_acted.set_value(false);
                 self.before_lesson.set_value(None);
                 // A failed request of the previous cluster does not exist in this one.
                 if matches!(page.selected.get_untracked(), Some(Subject::Failure(..)))
@@ -173,8 +174,10 @@ impl Workspace {
         self.opening.set(true);
         self.requested.update_value(|count| *count += 1);
         let (page, request) = (self.page, self.requested.get_value());
+        let name = example_name(&document).unwrap_or_default();
+        // A task of the running exam goes on where the candidate left it.
+        let document = page.course.exam.attempt(&name).unwrap_or(document);
         let files = page.lesson_files(&document);
-        let document_name = example_name(&document).unwrap_or_default();
         page.course.awaited.set(None);
         let is_ready = files.is_empty() || page.lesson_script(&files).is_some();
         let send = move |files: &[String]| {
@@ -187,7 +190,7 @@ impl Workspace {
         if is_ready {
             return send(&files);
         }
-        page.course.awaited.set(Some(document_name));
+        page.course.awaited.set(Some(name));
         // The progress is drawn over the map.
         page.panel.set(LayoutPanel::Stage);
         leptos::task::spawn_local(async move {
