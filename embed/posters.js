@@ -971,7 +971,7 @@ Object.assign(globalThis, {
       ],
       about: [
         "Close a namespace with a NetworkPolicy, then open only the connections that are needed.",
-        "네트워크 정책으로 네임스페이스를 닫은 다음, 필요한 연결만 하나씩 엽니다.",
+        "네트워크 폴리시로 네임스페이스를 닫은 다음, 필요한 연결만 하나씩 엽니다.",
       ],
       steps: 6,
       view: "placement",
@@ -1114,7 +1114,7 @@ Object.assign(globalThis, {
       ],
       about: [
         "Every pod is ready, and no request gets through.",
-        "파드는 모두 준비 상태인데 요청이 하나도 처리되지 않습니다.",
+        "파드는 모두 Ready 상태인데 요청이 하나도 처리되지 않습니다.",
       ],
       steps: 3,
       view: "placement",
@@ -1569,7 +1569,7 @@ Object.assign(globalThis, {
       ],
       about: [
         "Create a PersistentVolume for existing files, claim it, and serve the files from a Deployment.",
-        "기존 파일을 퍼시스턴트볼륨으로 등록하고, 클레임으로 디플로이먼트에 마운트해 서비스합니다.",
+        "기존 파일을 퍼시스턴트볼륨으로 등록하고, 클레임으로 디플로이먼트에 마운트해 웹으로 제공합니다.",
       ],
       steps: 2,
       view: "placement",
@@ -1634,7 +1634,7 @@ Object.assign(globalThis, {
       ],
       about: [
         "Write a NetworkPolicy that admits one client from another namespace, on one port, and nothing more.",
-        "다른 네임스페이스의 클라이언트 하나에만, 포트 하나만 열어 주는 네트워크 정책을 작성합니다.",
+        "다른 네임스페이스의 클라이언트 하나에만, 포트 하나만 열어 주는 네트워크 폴리시를 작성합니다.",
       ],
       steps: 2,
       view: "placement",
