@@ -138,13 +138,16 @@ export function reveal(editor, line, column) {
 }
 
 /**
- * Scrolls a line to the middle of the editor, and leaves the focus where it is.
+ * Scrolls a hidden line to the middle of the editor, and leaves the focus where it is.
  *
  * @param {EditorView} editor
  * @param {number} line
  */
 export function scrollToLine(editor, line) {
   const at = offset(editor.state.doc, line, 1);
+  const box = editor.coordsAtPos(at);
+  const port = editor.scrollDOM.getBoundingClientRect();
+  if (box && box.top >= port.top && box.bottom <= port.bottom) return;
   editor.dispatch({ effects: EditorView.scrollIntoView(at, { y: "center" }) });
 }
 

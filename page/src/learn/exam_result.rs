@@ -123,7 +123,7 @@ fn task(
         })
     });
     let review = review.filter(|_| !is_solved).map(|lesson| {
-        view! { <h4>{texts::REVIEW[lang as usize]}</h4><ul>{link(page, lesson, None, false)}</ul> }
+        view! { <h3>{texts::REVIEW[lang as usize]}</h3><ul>{link(page, lesson, None, false)}</ul> }
     });
     view! {
         <details class="exam__task" class:exam__task--solved=is_solved>
@@ -161,7 +161,7 @@ fn explanation(task: &GradedTask, found: &[Option<CheckView>], lang: Lang) -> An
     };
     view! {
         <ul class="player__checks">{goals.iter().take(count).enumerate().map(check).collect_view()}</ul>
-        <h4>{texts::SOLUTION[lang as usize]}</h4>
+        <h3>{texts::SOLUTION[lang as usize]}</h3>
         <pre class="exam__solution" lang="en">{task.solution.clone()}</pre>
         {quoted_prose(lang.pick(&task.why).as_str())}
     }
