@@ -22,7 +22,7 @@ const PARTS: [Part; 12] = [
     Part { title: "editor, API reference and styles", prefix: "lazy/", brotli_max: 273_000 },
     Part { title: "picture and video export", prefix: PICTURES, brotli_max: 75_000 },
     Part { title: "SCORM packing", prefix: scorm::PREFIX, brotli_max: 16_000 },
-    Part { title: "the engine", prefix: "lazy/engine-", brotli_max: 3_882_000 },
+    Part { title: "the engine", prefix: "lazy/engine-", brotli_max: 3_885_000 },
     Part { title: "the lessons' titles", prefix: "lazy/lessons-", brotli_max: 20_000 },
     // A script and two texts for each lesson. A learner downloads two files at a time.
     Part { title: "the lessons", prefix: assemble::LESSON_FILES, brotli_max: 520_000 },

@@ -126,9 +126,14 @@ impl Change {
     pub(super) fn command(&self) -> String {
         let Some(new) = &self.new else { return format!("kubectl delete {}", self.arguments()) };
         let json = |value: Value| value.to_json().replace('\'', "\\u0027");
+        let manifest = json(clean(self.resource, new));
         let Some(old) = &self.old else {
-            return format!("printf %s '{}' | kubectl apply -f -", json(clean(self.resource, new)));
+            return format!("printf %s '{manifest}' | kubectl apply -f -");
         };
+        // Most of a pod's spec is immutable.
+        if self.kind() == "Pod" && old.at("spec") != new.at("spec") {
+            return format!("printf %s '{manifest}' | kubectl replace --force -f -");
+        }
         let patch = create_merge(&stripped(self.resource, old), &stripped(self.resource, new));
         format!("kubectl patch {} --type=merge -p '{}'", self.arguments(), json(patch))
     }
