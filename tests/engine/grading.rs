@@ -58,7 +58,8 @@ fn hand_ins_are_read_as_people_save_them_and_no_bad_one_stops_the_rest() {
         ("4-cp949.csv", form.concat()),
         ("5-cut.txt", lee[..lee.len() / 2].into()),
         ("6-picture.png", b"\x89PNG\r\n\x1a\n\0\0".to_vec()),
-        ("7-empty.txt", Vec::new()),
+        // Numbers in names are ordered by their value.
+        ("10-empty.txt", Vec::new()),
     ];
     files.iter().for_each(|(name, bytes)| fs::write(dir.join(name), bytes).unwrap());
     let (code, table) = grade(&dir, &[samples().join("lesson.md").to_str().unwrap(), "."]);

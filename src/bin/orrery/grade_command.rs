@@ -10,6 +10,7 @@ use orrery::view::library::{SCRIPT, built_in};
 use orrery_i18n::{Lang, teaching as texts};
 use orrery_player::{Grader, describe};
 use orrery_view::grading::{GradeRow, GradedLesson, HandIn};
+use orrery_view::order::natural;
 use orrery_widgets::grades;
 use unicode_width::UnicodeWidthStr;
 
@@ -93,7 +94,7 @@ fn read_hand_ins(
     }
     let entries = fs::read_dir(path).map_err(with_path)?.map(|entry| Ok(entry?.path()));
     let mut entries: Vec<PathBuf> = entries.collect::<Result<_, _>>().map_err(with_path)?;
-    entries.shared_sort();
+    entries.shared_sort_by(|a, b| natural(&a.to_string_lossy(), &b.to_string_lossy()));
     let own = [Some(&flags.lesson), flags.csv.as_ref()].map(|it| it?.canonicalize().ok());
     for entry in entries {
         let is_hidden = entry.file_name().is_some_and(|it| it.to_string_lossy().starts_with('.'));
