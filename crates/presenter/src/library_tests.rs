@@ -1,5 +1,7 @@
 //! Tests that load and run the examples and lessons in `examples/`.
 
+use std::sync::LazyLock;
+
 use orrery_manifest::Severity;
 use orrery_repair::{Checker, Offline};
 use orrery_scenario::Script;
@@ -7,14 +9,17 @@ use orrery_testkit::checkout;
 use orrery_view::editor::ExampleView;
 use orrery_view::library::{Library, RAFT, SCRIPT};
 
-/// Packs `examples/` as the build does.
+/// `examples/`, packed as the build does it. Reading it takes longer than most tests do.
+static BUNDLE: LazyLock<String> =
+    LazyLock::new(|| orrery_bundle::pack_directory(&checkout().join("examples")).unwrap());
+static LIBRARY: LazyLock<Library> = LazyLock::new(|| Library::parse(&BUNDLE).unwrap());
+
 pub(crate) fn bundle() -> String {
-    orrery_bundle::pack_directory(&checkout().join("examples")).unwrap()
+    BUNDLE.clone()
 }
 
-/// Reads the library from disk.
 pub(crate) fn library() -> Library {
-    Library::parse(&bundle()).unwrap()
+    LIBRARY.clone()
 }
 
 fn group(id: &str) -> Vec<ExampleView> {
