@@ -47,6 +47,6 @@ jobs:
         run: |
           sudo apt-get update
           sudo apt-get install -y --no-install-recommends webkit2gtk-driver xvfb fonts-noto-cjk
-      - run: cargo xtask test wasm size replay e2e
+      - run: cargo xtask test wasm replay size e2e
         env:
           CHROME: /usr/bin/google-chrome

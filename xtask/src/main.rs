@@ -45,7 +45,7 @@ cargo xtask COMMAND
   package                 build the page as an npm package in target/npm
   scorm NAME...           build these lessons as a SCORM 1.2 package in target/scorm
   test [STEP...] [-- ARG...]
-                          run all tests, or these steps: lint native wasm install size replay e2e
+                          run all tests, or these steps: lint native wasm install replay size e2e
                           (arguments after -- are passed to that step's runner as a filter)
   test quick              test the changed crates, the style rules and the scenarios
   bench [NAME...] [--browser]

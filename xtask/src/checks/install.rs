@@ -1,7 +1,7 @@
 //! `cargo xtask test install`: tests Orrery as downstream users get it, outside the checkout.
 //!
-//! Type-checks a program with a git dependency on the library, installs the binary from a git URL,
-//! and runs a real kubectl against `orrery serve`.
+//! Type-checks a program with a git dependency on the library, installs the binary, and runs a
+//! real kubectl against `orrery serve`.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
+use super::native;
 use super::report::Report;
 use crate::console::{output, run, step};
 use crate::files::{copy, remove_directory, write};
@@ -32,9 +33,11 @@ pub fn test_downstream(_filter: &[String], report: &mut Report) -> Result<()> {
         report.skip("the newest versions of the dependencies", "connect to the crate registry");
     }
     step("type-checking a program that depends on orrery by git", || {
-        run(unoptimized_cargo(&home, is_offline).current_dir(&program).args(["check", "--quiet"]))
+        let mut cargo = tools::cargo();
+        cargo.current_dir(&program).env("CARGO_TARGET_DIR", home.join("target"));
+        run(cargo.args(["check", "--quiet"]).args(is_offline.then_some("--offline")))
     })?;
-    let orrery = install(&home, &url, is_offline)?;
+    let orrery = install(&home, is_offline)?;
     let script = home.join("pod.case");
     write(&script, SCRIPT)?;
     run(Command::new(&orrery).current_dir(&home).arg("run").arg(&script))?;
@@ -111,28 +114,15 @@ fn example() -> String {
     code.map(|line| format!("{line}\n")).collect()
 }
 
-/// Installs the binary from the repository and returns its path.
-fn install(home: &Path, url: &str, is_offline: bool) -> Result<PathBuf> {
-    step("installing orrery from a git URL", || {
-        let mut cargo = unoptimized_cargo(home, is_offline);
-        cargo.current_dir(home).args(["install", "--quiet", "--locked", "--git", url, "orrery"]);
-        run(cargo.arg("--root").arg(home))
+/// Installs the binary and returns its path. Cargo would compile the engine once more for a git
+/// URL, but for a path it reuses the build of the native tests.
+fn install(home: &Path, is_offline: bool) -> Result<PathBuf> {
+    step("installing orrery", || {
+        let mut cargo = native::cargo("install")?;
+        cargo.args(is_offline.then_some("--offline"));
+        run(cargo.args(["--locked", "--debug", "--path", ".", "--root"]).arg(home))
     })?;
     Ok(home.join("bin").join(tools::executable("orrery")))
-}
-
-/// Returns cargo with optimization off: the installed binary runs for only a few seconds.
-fn unoptimized_cargo(home: &Path, is_offline: bool) -> Command {
-    let mut cargo = tools::cargo();
-    if is_offline {
-        cargo.env("CARGO_NET_OFFLINE", "true");
-    }
-    cargo
-        .env("CARGO_TARGET_DIR", home.join("target"))
-        .env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0")
-        .env("CARGO_PROFILE_RELEASE_LTO", "off")
-        .env("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16");
-    cargo
 }
 
 /// Runs a real kubectl against `orrery serve`: applies a manifest, waits for its pods, and forwards

@@ -16,7 +16,8 @@ mod requirements;
 pub mod rustc_wrapper;
 mod web;
 
-use std::env;
+use std::sync::LazyLock;
+use std::{env, thread};
 
 use crate::console::{Stopwatch, run};
 use crate::modules::Profile;
@@ -38,6 +39,10 @@ struct Step {
 
 /// The step that runs only when it is named, because the others include it.
 const QUICK: &str = "quick";
+const SIZE: &str = "size";
+
+/// The result of compressing the page. That takes one core, so it starts during the replays.
+static SIZE_ERRORS: LazyLock<Result<Vec<String>>> = LazyLock::new(size::compress);
 
 const STEPS: [Step; 8] = [
     Step {
@@ -76,18 +81,18 @@ const STEPS: [Step; 8] = [
         run: install::test_downstream,
     },
     Step {
-        name: "size",
-        title: "size of the page",
-        tools: &[Node, Wasm],
-        needs_page: true,
-        run: size,
-    },
-    Step {
         name: "replay",
         title: "replays in the shipped engine",
         tools: &[Node, Wasm],
         needs_page: true,
         run: web::replay,
+    },
+    Step {
+        name: SIZE,
+        title: "size of the page",
+        tools: &[Node, Wasm],
+        needs_page: true,
+        run: size,
     },
     Step {
         name: "e2e",
@@ -112,6 +117,7 @@ pub fn run_steps(args: &[String]) -> Result<()> {
         Some(first) => Some(page::Build::start(Profile::Release, first > 0)?),
         None => None,
     };
+    let checks_size = steps.iter().any(|step| step.name == SIZE);
     let mut report = Report::default();
     for step in steps {
         if let Some(page) = page.take_if(|_| step.needs_page) {
@@ -120,6 +126,9 @@ pub fn run_steps(args: &[String]) -> Result<()> {
             if !is_built {
                 report.skip("the remaining steps", "make the page build");
                 break;
+            }
+            if checks_size {
+                thread::spawn(|| LazyLock::force(&SIZE_ERRORS));
             }
         }
         let title = format!("{} (cargo xtask test {})", step.title, step.name);
@@ -151,12 +160,11 @@ fn lint(_filter: &[String], report: &mut Report) -> Result<()> {
     javascript::check()?;
     // The page is linted for wasm only, everything else natively only.
     native::lint(report)?;
-    native::document()?;
     native::clippy(&["--target", tools::WASM_TARGET, "--package", "playground"], report)
 }
 
 fn size(_filter: &[String], report: &mut Report) -> Result<()> {
-    let errors = size::compress()?;
+    let errors = SIZE_ERRORS.clone()?;
     if tools::is_ci() && !errors.is_empty() {
         return Err(errors.join("\n"));
     }

@@ -21,25 +21,22 @@ pub fn cargo(subcommand: &str) -> Result<Command> {
     Ok(cargo)
 }
 
-/// Lints the engine, the tools and their tests.
+/// Lints the engine, the tools, their tests and the library's documentation.
 pub fn lint(report: &mut Report) -> Result<()> {
     if !tools::is_ci() {
         clippy(&[ENGINE, &["--all-targets"]].concat(), report)?;
-        return clippy(&[TOOLS, &["--all-targets"]].concat(), report);
+        clippy(&[TOOLS, &["--all-targets"]].concat(), report)?;
+        return document();
     }
-    step("compiling the native tests with Clippy", || {
+    step("compiling the native tests with Clippy and rustdoc", || {
         run(cargo("build")?.args(ENGINE).args(["--keep-going", "--lib", "--bins", "--tests"]))?;
         run(cargo("build")?.args(TOOLS).args(["--keep-going", "--tests"]))
     })
 }
 
-/// Builds the library's API documentation. As with Clippy, warnings are errors only in CI.
-pub fn document() -> Result<()> {
+fn document() -> Result<()> {
     let mut doc = tools::cargo();
     doc.args(["doc", "--package", "orrery", "--lib", "--no-deps"]);
-    if tools::is_ci() {
-        doc.env("RUSTDOCFLAGS", "--deny warnings");
-    }
     step("documenting the library", || run(&mut doc))
 }
 

@@ -1,9 +1,11 @@
-//! Wraps rustc for the native tests, to do two things that a cargo profile cannot express.
+//! Wraps rustc for the native tests, to do what a cargo profile cannot express.
 //!
 //! - It compiles unit tests without optimization. Hot crates are optimized for the simulations that
 //!   other crates' tests run, and their own tests take far longer to optimize than to run.
 //! - In CI it compiles the tests with Clippy, which saves `cargo clippy` reading every crate twice
 //!   more. Cargo keeps that build apart from that of a plain `cargo test`, so it suits only CI.
+//! - In CI it also documents the library against its compiled dependencies, which `cargo doc`
+//!   would type-check again.
 
 use std::process::{Command, ExitCode};
 use std::{env, fs};
@@ -38,10 +40,25 @@ pub fn run(args: &[String]) -> Option<ExitCode> {
     if needs_no_optimization(args) {
         compiler.arg("-Copt-level=0");
     }
-    let status = compiler.status();
+    let code = exit_code(&mut compiler);
+    if code == ExitCode::SUCCESS && tools::is_ci() && is_public_library(args) {
+        let args = args.iter().filter(|arg| !arg.starts_with("--emit="));
+        return Some(exit_code(Command::new("rustdoc").args(args).arg("--deny=warnings")));
+    }
+    Some(code)
+}
+
+fn exit_code(command: &mut Command) -> ExitCode {
+    let status = command.status();
+    let program = command.get_program().display();
     let status = status.inspect_err(|error| eprintln!("error: cannot start {program}: {error}"));
     let code = status.ok().and_then(|status| u8::try_from(status.code()?).ok());
-    Some(code.map_or(ExitCode::FAILURE, ExitCode::from))
+    code.map_or(ExitCode::FAILURE, ExitCode::from)
+}
+
+fn is_public_library(args: &[String]) -> bool {
+    value_of("--crate-name", args) == Some("orrery")
+        && value_of("--crate-type", args) == Some("lib")
 }
 
 fn value_of<'a>(flag: &str, args: &'a [String]) -> Option<&'a str> {
@@ -86,6 +103,14 @@ mod tests {
         assert!(!is_lowered("--crate-name engine tests/engine/main.rs --test"));
         assert!(!is_lowered("--crate-name orrery_cel src/lib.rs --test"));
         assert!(!is_lowered("-vV"));
+    }
+
+    #[test]
+    fn only_the_public_library_is_documented() {
+        assert!(is_public_library(&args("--crate-name orrery src/lib.rs --crate-type lib")));
+        assert!(!is_public_library(&args("--crate-name orrery src/lib.rs --test")));
+        assert!(!is_public_library(&args("--crate-name orrery main.rs --crate-type bin")));
+        assert!(!is_public_library(&args("--crate-name orrery_api src/lib.rs --crate-type lib")));
     }
 
     #[test]
