@@ -428,9 +428,12 @@ impl ViewStore {
 
     fn put_pod(self, view: PodView) {
         let old = self.pods.cell(&view.id).map(|cell| cell.get_untracked());
-        let same_node = old.as_ref().is_some_and(|old| old.node == view.node);
+        // A pod's workload changes when it is orphaned or adopted.
+        let keeps_place = old
+            .as_ref()
+            .is_some_and(|old| old.node == view.node && pod_order(old) == pod_order(&view));
         self.pods.put(view.id.clone(), view.clone());
-        if same_node {
+        if keeps_place {
             return;
         }
         self.by_node.update_value(|by_node| {

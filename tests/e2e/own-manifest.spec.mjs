@@ -173,3 +173,13 @@ test("in a narrow embed, a pane's tab closes the details that cover it", () =>
     await press(page, "Terminal");
     await page.locator("#terminal-input:focus").waitFor();
   }));
+
+test("a pod leaves the map also after its workload has changed", () =>
+  visit({}, async (page) => {
+    await enter(page, "kubectl create deployment web --image=nginx");
+    await see(page, ".worker .pod__face", "Running");
+    await enter(page, "kubectl delete deployment web --cascade=orphan");
+    await see(page, ".terminal__line", '"web" deleted');
+    await enter(page, "kubectl delete replicasets --all");
+    await page.locator(".worker .pod__face").waitFor({ state: "detached" });
+  }));
