@@ -12,6 +12,7 @@ use orrery_view::citation::{self, Citation};
 use orrery_view::focus::{Focus, SETTINGS};
 use orrery_view::pod::PodView;
 use orrery_view::pod_detail::PodDetail;
+use orrery_view::subject::ObjectId;
 use orrery_widgets::intent::Intent;
 
 /// Keeps the store's choice and citations up to date, and opens the chosen close-up.
@@ -47,7 +48,22 @@ pub fn follow(page: Page) {
             untrack(|| page.send(Intent::Zoom(pod)));
         }
     });
+    let successor = memo(move || successor(page));
+    Effect::new(move || {
+        if let Some(pod) = successor.get().filter(|_| !is_busy.get()) {
+            untrack(|| page.send(Intent::Zoom(Some(pod))));
+        }
+    });
     Effect::new(move || set_if_changed(store.citations, citations(page)));
+}
+
+/// Returns the pod that has replaced the zoomed one, if the choice names their workload.
+fn successor(page: Page) -> Option<ObjectId> {
+    let close_up = page.store.close_up.get().filter(|it| it.is_gone)?;
+    let focus = page.store.focus.get();
+    let pod = focus.zoomed(&mut std::iter::once(&close_up.pod))?;
+    let names_pod = focus.zoom.ends_with(pod.name.as_str());
+    close_up.successor.clone().filter(|_| !names_pod)
 }
 
 fn of_url(page: Page) -> Focus {

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { sizes } from "./lib/playground.mjs";
 import { playground, test } from "./lib/test.mjs";
+import { enter, firstVisit, see } from "./lib/visitor.mjs";
 import { ready } from "./lib/wait.mjs";
 
 test("a pod zooms to its close-up, and Escape returns to its card (en, light)", () =>
@@ -41,3 +42,11 @@ test("an embed opens on the close-up that its URL chooses", () => {
     assert.equal(await closeUp.locator(".pod-address, .pod-usage").count(), 0);
   });
 });
+
+test("the close-up of a workload moves on to the pod that replaces its pod", () =>
+  firstVisit(playground)({ size: sizes.desktop, query: { zoom: "web" } }, async (page) => {
+    await enter(page, "kubectl create deployment web --image=nginx:1.28");
+    await see(page, ".close-up", "nginx:1.28");
+    await enter(page, "kubectl set image deployment/web nginx=nginx:1.29");
+    await see(page, ".close-up", "nginx:1.29");
+  }));
