@@ -112,7 +112,8 @@ fn command(page: Option<Page>, code: &str) -> AnyView {
     let Some(page) = page.filter(|page| page.store.has_player()) else {
         return plain(Inline::Code(code));
     };
-    let (text, command) = (code.to_owned(), code.to_owned());
+    let text = whole_words(code);
+    let command = code.to_owned();
     let run = move |event: web_sys::MouseEvent| {
         // Within a choice's label, the click must not also choose.
         event.prevent_default();
@@ -125,6 +126,15 @@ fn command(page: Option<Page>, code: &str) -> AnyView {
     let tip = page.lang.get_untracked().player_run();
     view! { <button type="button" class="prose__command" data-tip=tip on:click=run>{text}</button> }
         .into_any()
+}
+
+/// Renders a command so that it wraps at spaces. A flag that wraps at a hyphen reads as two words.
+fn whole_words(command: &str) -> AnyView {
+    let word = |(at, word): (usize, &str)| {
+        let space = (at > 0).then_some(" ");
+        view! { {space}<span class="prose__word">{word.to_owned()}</span> }
+    };
+    command.split(' ').enumerate().map(word).collect_view().into_any()
 }
 
 /// Returns whether a command causes an action's effect, and only the map or the terminal fits.
