@@ -12,7 +12,7 @@ use crate::page::{Page, page};
 use crate::stage::more::MoreButton;
 use crate::stage::scene::{changed, is_selected, tab_stop};
 use orrery_i18n::pod_card as texts;
-use orrery_view::pod::{PodId, PodView};
+use orrery_view::pod::{PodDisplayState, PodId, PodView};
 use orrery_view::pod_card::{CardSize, Needs, PodTraffic};
 use orrery_view::rollout::Revision;
 use orrery_view::stage::roving::MapKey;
@@ -133,7 +133,7 @@ impl Card {
     fn label(self) -> String {
         let lang = self.page.lang.get();
         let name = self.pod.with(|pod| {
-            let status = match pod.is_last_reported {
+            let status = match pod.is_last_reported && pod.look != PodDisplayState::Terminating {
                 true => format!("{} {}", lang.pick(&texts::LAST_REPORTED), pod.status),
                 false => pod.status.to_string(),
             };

@@ -22,8 +22,10 @@ pub(super) fn status(cx: Context, look: PodDisplayState, word: &str, is_stale: b
         }
     }
     words.push(text("", &word[start..]));
-    let stale = is_stale.then(|| text("pod__stale", &(cx.say(texts::LAST_REPORTED) + " ")));
-    let letters = word.len() + if is_stale { texts::LAST_REPORTED[0].len() } else { 0 };
+    // The control plane marks a pod as terminating. No kubelet reports that.
+    let has_label = is_stale && look != PodDisplayState::Terminating;
+    let stale = has_label.then(|| text("pod__stale", &(cx.say(texts::LAST_REPORTED) + " ")));
+    let letters = word.len() + if has_label { texts::LAST_REPORTED[0].len() } else { 0 };
     group("pod__state")
         .class_if("is-bad", look == PodDisplayState::Failed && !is_stale)
         .class_if("pod__state--long", letters > SHORT_STATUS)

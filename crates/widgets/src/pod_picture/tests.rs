@@ -161,6 +161,12 @@ fn a_card_leads_with_its_workload_and_labels_a_stale_status() {
 }
 
 #[test]
+fn a_silent_node_is_not_said_to_have_reported_a_deletion() {
+    let status = container::status(at(0), PodDisplayState::Terminating, "Terminating", true);
+    assert_eq!(read(&element::group("").with(status), "pod__state"), ["Terminating"]);
+}
+
+#[test]
 fn a_status_wraps_only_between_its_words() {
     let status = container::status(at(0), PodDisplayState::Failed, "Init:ErrImagePull", false);
     assert_eq!(read(find(&status, "pod__word")[0], ""), ["Init:", "Err", "Image", "Pull"]);
