@@ -6,6 +6,7 @@ use crate::console::terminal;
 use crate::dom;
 use crate::page::{Centre, LayoutPanel, Page};
 use orrery_view::editor::Caret;
+use orrery_view::layout::LayoutMode;
 
 impl Page {
     /// Shows the editor and puts its cursor at `at`.
@@ -20,6 +21,11 @@ impl Page {
         self.show_left(LayoutPanel::Terminal);
         self.console.set("terminal");
         dom::focus_soon(terminal::INPUT);
+    }
+
+    /// Returns whether the terminal or the editor takes the map's place.
+    pub fn shows_one_panel(self) -> bool {
+        self.embed || self.layout.mode.get_untracked() == LayoutMode::Single
     }
 
     /// Shows or hides the terminal beside the Raft view.

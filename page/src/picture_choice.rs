@@ -54,7 +54,11 @@ pub fn follow(page: Page) {
             untrack(|| page.send(Intent::Zoom(Some(pod))));
         }
     });
-    Effect::new(move || set_if_changed(store.citations, citations(page)));
+    Effect::new(move || {
+        let mut cited = citations(page);
+        cited.extend(store.focus.get().output.into_iter().map(Citation::Word));
+        set_if_changed(store.citations, cited);
+    });
 }
 
 /// Returns the pod that has replaced the zoomed one, if the choice names their workload.

@@ -5,7 +5,7 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { hidden } from "./lib/fit.mjs";
 import { link } from "./lib/link.mjs";
 import { failures, outage } from "./lib/network.mjs";
-import { advance, button, foot, solved, stored, uiText } from "./lib/player.mjs";
+import { advance, button, foot, solved, stored, type, uiText } from "./lib/player.mjs";
 import { sizes } from "./lib/playground.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
@@ -60,6 +60,29 @@ test("a slider scales the Deployment at once, on a phone", () =>
     await assertAccessible(page);
     await solveByHints(page, ui);
   }));
+
+test("on a phone, an action opens its own file, and Apply leads to the picture", () =>
+  playground.visit({ size: sizes.phone, hash: "example=settings" }, async (page) => {
+    await page.locator(".cm-line", { hasText: "kind: ConfigMap" }).waitFor();
+    await button(page.locator(".problems"), /^Apply/).click();
+    await page.locator(".pod-card .cited", { hasText: "BANNER=Welcome" }).first().waitFor();
+  }));
+
+test("the terminal is one Tab from a task, marks cited output, and a broken check comes into view", () => {
+  const text = "> A paragraph.\n".repeat(30);
+  const script = `cluster bare\ntask T\n${text}show output created\ngoal namespace/a\nalways no namespace/b\n`;
+  return playground.visit({ size: laptop, hash: link(script) }, async (page) => {
+    await page.locator(".player__count").waitFor();
+    await page.locator("#player-heading").press("Tab");
+    await page.keyboard.press("Enter");
+    await page.locator("#terminal-input:focus").waitFor();
+    await type(page, "kubectl create namespace b");
+    await page.locator("mark.cited", { hasText: "created" }).waitFor();
+    await page.waitForFunction(() => document.querySelector(".player__body").scrollTop > 0);
+    assert.match(await page.locator(".player__check--broken").innerText(), /Press Reset/);
+    assert.deepEqual(await hidden(page, ".player__check--broken"), []);
+  });
+});
 
 test("a choice does not outlive its question", () => {
   const step = "## S\n### Ask\nHow many?\n\n- `0` None.\n- `1` One.\n";

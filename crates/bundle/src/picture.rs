@@ -6,8 +6,11 @@ pub const SETTINGS: [&str; 4] = ["only", "nodes", "zoom", "highlight"];
 /// The word after `show` that undoes all settings.
 pub const EVERYTHING: &str = "everything";
 
+/// The word after `show` with which a lesson marks a text in the terminal.
+pub const OUTPUT: &str = "output";
+
 /// The parts that `only` and `highlight` name.
-pub const PARTS: [&str; 17] = [
+pub const PARTS: [&str; 22] = [
     "control-plane",
     "kubelet",
     "containerd",
@@ -25,9 +28,17 @@ pub const PARTS: [&str; 17] = [
     "probes",
     "volumes",
     "termination",
+    "namespace",
+    "env",
+    "startup",
+    "readiness",
+    "liveness",
 ];
 
 /// Returns whether the text after `show` is about the picture, and names no view or object.
 pub fn is_setting(shown: &str) -> bool {
-    shown == EVERYTHING || shown.split_once(' ').is_some_and(|(name, _)| SETTINGS.contains(&name))
+    match shown.split_once(' ') {
+        Some((name, _)) => name == OUTPUT || SETTINGS.contains(&name),
+        None => shown == EVERYTHING,
+    }
 }

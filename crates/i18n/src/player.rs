@@ -20,6 +20,7 @@ crate::texts! {
     broke_after(seconds: u64) =
         "This check failed {seconds} s into the task. Press **Reset** to try again.",
         "과제 시작 {seconds}초 뒤에 이 검사가 실패했습니다. **초기화**를 눌러 다시 시도하세요.";
+    SKIP_TO_TERMINAL = "Skip to the terminal", "터미널로 바로 가기";
     DOWNLOADING = "Downloading the lesson…", "레슨을 내려받는 중…";
     DOWNLOAD_IS_SLOW = "The lesson has not arrived yet.", "레슨을 아직 받지 못했습니다.";
     TRY_AGAIN = "Try again", "다시 시도";

@@ -16,6 +16,11 @@ texts! {
     lasting(time: &str) = "for {time}", "{time}째";
     NOW = "now", "현재";
 
+    NAMESPACE = "namespace", "네임스페이스";
+    env_from(source: &str) = "from {source}", "출처: {source}";
+    env_now(source: &str, value: &str) = "{source} now has {value}", "{source}의 현재 값: {value}";
+    env_changed(source: &str) = "{source} has changed", "{source} 변경됨";
+
     NODE = "Node", "노드";
     NO_NODE = "Not on a node", "배정된 노드 없음";
     POD = "Pod", "파드";

@@ -18,7 +18,7 @@ crate::texts! {
     answer_is(answer: &str) = "The cluster answers `{answer}`.", "클러스터의 답은 `{answer}`입니다.";
     line(line: u32) = "Line {line}", "{line}번째 줄";
 
-    HAND_IN = "Hand in", "제출";
+    HAND_IN = "Hand in to your teacher", "강사에게 제출";
     YOUR_NAME = "Your name", "이름";
     HAND_IN_NOTE = "The link and the file hold your name and everything that you did in this \
         lesson. Nothing is sent: give one of them to your teacher.",

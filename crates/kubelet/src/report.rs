@@ -10,8 +10,8 @@ use super::resync::Retry;
 use super::static_pods::KILLED;
 use super::worker::{PodWorker, WorkerStage, WorkerStep, container_at};
 use super::{Kubelet, ProbeKind, Waits, cgroups, node_context::NodeContext, pod_actions};
-use orrery_api::Str;
 use orrery_api::types::{PodStatus, Uid};
+use orrery_api::{Object, Str};
 use orrery_images::usage::Stress;
 use orrery_images::usage_history::RecentUsage;
 use orrery_sim::{Duration, Time};
@@ -47,6 +47,8 @@ pub struct ContainerReport {
     pub back_off: Option<BackOffReport>,
     pub probes: Vec<ProbeReport>,
     pub stop: Option<StopReport>,
+    /// The ConfigMaps and Secrets from which it got its environment, as they were then.
+    pub objects_at_start: Option<Arc<[Object]>>,
 }
 
 /// A wait before a restart or an image pull.
@@ -136,6 +138,7 @@ impl PodWorker {
                 }),
                 probes: prober.map(|prober| prober.report(ran_until)).unwrap_or_default(),
                 stop: self.stop_report(at, runtime),
+                objects_at_start: self.caches[at].objects_at_start.clone(),
             });
         }
         let status = Arc::new(self.status_tracker.status().clone());

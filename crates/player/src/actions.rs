@@ -129,7 +129,7 @@ impl Player {
         for name in step.show.iter().filter_map(|show| show.strip_prefix("files ")) {
             let text = session.cluster().terminal().file(name).map(ToString::to_string);
             let file = FileView { name: name.into(), text: text.unwrap_or_default() };
-            record.line_to_edit = self.line_to_edit(&file);
+            record.line_to_edit = self.line_to_edit(session, &file);
             effects.push(Effect::Open(file));
         }
         let plays = !step.is_exercise();

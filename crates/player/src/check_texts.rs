@@ -43,11 +43,13 @@ pub(crate) fn check_view(check: &Check, result: &CheckResult) -> CheckView {
         (Reading::Value(value), _) if value.len() <= VALUE_MAX => verbatim(value),
         (Reading::Value(_), true) => fixed(texts::AS_REQUIRED),
         (Reading::Value(_), false) => fixed(texts::DIFFERS),
-        (Reading::Count(found, Some(wanted @ 1..)), _) => worded(texts::found_of(*found, *wanted)),
+        (Reading::Count(found, Some(wanted @ 1..)), _) if found <= wanted => {
+            worded(texts::found_of(*found, *wanted))
+        }
         (Reading::Count(found, _), _) => worded(texts::found(*found)),
         (Reading::Output(_), true) => fixed(texts::YES),
         (Reading::Output(line), false) if line.is_empty() => fixed(texts::NO),
         (Reading::Output(line), false) => verbatim(line),
     };
-    CheckView { holds: result.holds, value, reason: Default::default() }
+    CheckView { is_broken: false, holds: result.holds, value, reason: Default::default() }
 }

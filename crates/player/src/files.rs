@@ -17,6 +17,14 @@ fn read(session: &Session, name: &str) -> Option<FileView> {
     Some(FileView { name: name.into(), text: text.to_string() })
 }
 
+/// Returns the text that a command writes to a file.
+fn written<'a>(command: &'a Command, file: &str) -> Option<&'a str> {
+    match command {
+        Command::Write { name, text } if name == file => Some(text),
+        _ => None,
+    }
+}
+
 impl Player {
     /// Opens each shown file that a program has rewritten, as with `> shop.yaml`. What the editor
     /// saved is left alone, because the learner may have typed more since.
@@ -25,10 +33,11 @@ impl Player {
             self.shown_files().iter().filter_map(|name| read(session, name)).collect();
         if let Some(last) = self.files.take().filter(|it| it.at.leads_to(session)) {
             let is_saved = |file: &FileView| {
-                session.done().iter().skip(last.at.commands).any(|it| {
-                    matches!(&*it.command, Command::Write { name, text }
-                        if *name == file.name && **text == *file.text)
-                })
+                session
+                    .done()
+                    .iter()
+                    .skip(last.at.commands)
+                    .any(|it| written(&it.command, &file.name) == Some(&file.text))
             };
             let rewritten = files.iter().filter(|it| !last.files.contains(it) && !is_saved(it));
             self.effects.extend(rewritten.cloned().map(Effect::Open));
@@ -36,15 +45,24 @@ impl Player {
         self.files = Some(Snapshot { at: Position::of(session), files });
     }
 
-    /// Returns the first line of a file that the present task's solution changes. A challenge does
-    /// not give that away.
-    pub(super) fn line_to_edit(&self, file: &FileView) -> Option<u32> {
-        self.step().task.as_ref().filter(|_| !self.origin.is_challenge)?;
-        let solved = self.actions_of(self.current).find_map(|action| match action {
-            Action::Do(Command::Write { name, text }) if *name == file.name => Some(text),
-            _ => None,
+    /// Returns the first line of a file that the present step changes, or else that the step before
+    /// it has changed. A challenge does not give that away.
+    pub(super) fn line_to_edit(&self, session: &Session, file: &FileView) -> Option<u32> {
+        if self.origin.is_challenge {
+            return None;
+        }
+        let written_in = |step: usize| {
+            self.actions_of(step).find_map(|action| match action {
+                Action::Do(command) => written(command, &file.name),
+                _ => None,
+            })
+        };
+        let other = written_in(self.current).or_else(|| {
+            written_in(self.current.checked_sub(1)?)?;
+            let versions = session.done().iter().filter_map(|it| written(&it.command, &file.name));
+            versions.rev().nth(1)
         })?;
-        let same = file.text.lines().zip(solved.lines()).take_while(|(old, new)| old == new);
+        let same = file.text.lines().zip(other.lines()).take_while(|(old, new)| old == new);
         Some(same.count() as u32 + 1)
     }
 
@@ -58,7 +76,7 @@ impl Player {
     }
 
     /// Returns the names of the files that the steps so far have shown, the latest last.
-    pub(super) fn shown_files(&self) -> Vec<String> {
+    pub fn shown_files(&self) -> Vec<String> {
         let shows = self.script.beats[..=self.current].iter().flat_map(|step| &step.show);
         shows.filter_map(|show| show.strip_prefix("files ")).map(str::to_owned).collect()
     }

@@ -163,6 +163,12 @@ impl Player {
         Some(Speed { thousandths: 1000 + elapsed.as_millis().min(600_000) as u32 })
     }
 
+    /// Returns the time at which the present step began, unless the learner does that step.
+    pub fn watched_since(&self) -> Option<Time> {
+        let record = self.records.get(self.current).filter(|_| self.step().task.is_none())?;
+        Some(record.start.moment.time)
+    }
+
     /// Returns whether a step's own actions are being played.
     pub fn is_playing(&self) -> bool {
         self.playback.is_some()

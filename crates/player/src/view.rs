@@ -75,6 +75,7 @@ impl Player {
             return Some(view);
         }
         let broken = self.known.iter().find(|it| it.check == at && !it.result.holds);
+        view.is_broken = broken.is_some();
         let start = self.record().start.moment.time;
         let note = broken.map(|it| texts::broke_after(it.time.since(start).as_secs()));
         let note = note.map(|it| [Lang::En, Lang::Ko].map(|lang| it.text(lang)));
@@ -107,7 +108,7 @@ impl Player {
         self.script.beats[..=self.current].iter().for_each(|it| focus.enter_step(&it.show));
         if phase == Phase::Predicting {
             // A highlight would point at the answer.
-            focus.highlighted.clear();
+            focus.clear_highlights();
         }
         PlayerStep {
             phase,

@@ -9,7 +9,7 @@ use orrery_testkit::checkout;
 use orrery_view::editor::ExampleView;
 use orrery_view::library::{Library, RAFT, SCRIPT};
 
-/// `examples/`, packed as the build does it. Reading it takes longer than most tests do.
+/// `examples/`, packed as the build does it.
 static BUNDLE: LazyLock<String> =
     LazyLock::new(|| orrery_bundle::pack_directory(&checkout().join("examples")).unwrap());
 static LIBRARY: LazyLock<Library> = LazyLock::new(|| Library::parse(&BUNDLE).unwrap());

@@ -313,6 +313,7 @@ impl Presenter {
         let is_challenge = self.library.is_challenge(&loader.name);
         let origin = Origin { id: loader.name.clone(), is_challenge, source: loader.text };
         let player = loader.lesson.map(|lesson| Player::new(origin, *lesson));
+        let shown_file = player.as_ref().and_then(|it| it.shown_files().pop());
         let player = player.or_else(|| Player::restore(&script.desk, &session));
         let mut files = document::files(&session);
         for (name, text) in session.cluster().profiles().files() {
@@ -323,7 +324,10 @@ impl Presenter {
         // A lesson's set-up removes the files that would give its fault away.
         files
             .retain(|it| player.is_none() || session.cluster().terminal().file(&it.name).is_some());
-        let files = open_files(&script, files);
+        let mut files = open_files(&script, files);
+        if let Some(at) = shown_file.and_then(|name| files.iter().position(|it| it.name == name)) {
+            files.swap(0, at);
+        }
         if loader.stash_result && !is_standalone_etcd(session.cluster()) {
             self.stashed = Some(StashedCluster::Session(Box::new(session), loader.history));
         } else {

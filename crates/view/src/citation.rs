@@ -7,10 +7,10 @@ use smol_str::{SmolStr, ToSmolStr};
 use crate::focus::{Focus, Part};
 use crate::pod::PodView;
 
-/// A pod's present value.
+/// A pod's present value, or a text that a lesson cites.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Citation {
-    /// A text that means the same wherever it stands: an address or an image.
+    /// A text that means the same wherever it stands, such as an address or an image.
     Word(SmolStr),
     /// A cell of the pod's row in `kubectl get pods`, so many columns after `READY`.
     Cell { pod: SmolStr, offset: usize, value: SmolStr },

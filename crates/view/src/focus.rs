@@ -4,7 +4,8 @@ use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use crate::pod::{PodDisplayState, PodView};
-use orrery_bundle::picture::EVERYTHING;
+use crate::pod_detail::ProbeKind;
+use orrery_bundle::picture::{EVERYTHING, OUTPUT};
 pub use orrery_bundle::picture::{PARTS, SETTINGS, is_setting};
 
 /// A part of the picture. Nodes and pods, with their names, are always drawn.
@@ -33,6 +34,14 @@ pub enum Part {
     Volumes,
     /// `preStop`, SIGTERM and SIGKILL.
     Termination,
+    /// Drawn only where it is asked for, like `Env`.
+    Namespace,
+    /// Each container's environment variables.
+    Env,
+    /// One kind of probe, like the next two.
+    Startup,
+    Readiness,
+    Liveness,
 }
 
 impl Part {
@@ -55,7 +64,27 @@ impl Part {
         Self::Probes,
         Self::Volumes,
         Self::Termination,
+        Self::Namespace,
+        Self::Env,
+        Self::Startup,
+        Self::Readiness,
+        Self::Liveness,
     ];
+
+    /// Returns the part that names only this kind of probe.
+    pub const fn of_probe(kind: ProbeKind) -> Self {
+        match kind {
+            ProbeKind::Startup => Self::Startup,
+            ProbeKind::Readiness => Self::Readiness,
+            ProbeKind::Liveness => Self::Liveness,
+        }
+    }
+
+    /// Returns whether naming this part also names `other`.
+    fn includes(self, other: Self) -> bool {
+        let is_probe = matches!(other, Self::Startup | Self::Readiness | Self::Liveness);
+        self == other || self == Self::Probes && is_probe
+    }
 
     fn named(name: &str) -> Option<Self> {
         Some(Self::ALL[PARTS.iter().position(|it| *it == name)?])
@@ -72,6 +101,8 @@ pub struct Focus {
     pub highlighted: Vec<Part>,
     /// The pod or the workload to show in the close-up, as `NAME` or `NAMESPACE/NAME`; or empty.
     pub zoom: SmolStr,
+    /// The texts to mark in the terminal.
+    pub output: Vec<SmolStr>,
 }
 
 impl Focus {
@@ -88,6 +119,7 @@ impl Focus {
             "highlight" => self.highlighted = parts?,
             "nodes" => self.nodes = names.map(SmolStr::from).collect(),
             "zoom" => self.zoom = values.into(),
+            OUTPUT => self.output.push(values.into()),
             _ => {}
         }
         Ok(())
@@ -96,7 +128,7 @@ impl Focus {
     /// Goes on to a lesson step that has these `show` lines. The parts and the nodes stay until a
     /// step changes them; the close-up and the highlights last for one step.
     pub fn enter_step(&mut self, shown: &[String]) {
-        self.highlighted.clear();
+        self.clear_highlights();
         self.zoom = SmolStr::default();
         for line in shown {
             if line == EVERYTHING {
@@ -106,6 +138,12 @@ impl Focus {
                 _ = self.set(setting, values);
             }
         }
+    }
+
+    /// Removes the highlights from the picture and from the terminal.
+    pub fn clear_highlights(&mut self) {
+        self.highlighted.clear();
+        self.output.clear();
     }
 
     /// Returns the pod for the close-up: the one with that name, or else one of that workload.
@@ -130,7 +168,7 @@ impl Focus {
 
     /// Returns whether a part is named, and so is drawn even where the page would leave it out.
     pub fn asks_for(&self, part: Part) -> bool {
-        self.parts.as_ref().is_some_and(|parts| parts.contains(&part)) || self.highlights(part)
+        self.parts.iter().flatten().any(|it| it.includes(part)) || self.highlights(part)
     }
 
     /// Returns whether a worker is drawn.
@@ -140,7 +178,7 @@ impl Focus {
 
     /// Returns whether the value of a part is highlighted.
     pub fn highlights(&self, part: Part) -> bool {
-        self.highlighted.contains(&part)
+        self.highlighted.iter().any(|it| it.includes(part))
     }
 }
 

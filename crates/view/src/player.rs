@@ -179,6 +179,8 @@ pub struct Prediction {
 /// The present state of a check.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct CheckView {
+    /// Whether it had to hold throughout and did not, so that only a reset helps.
+    pub is_broken: bool,
     pub holds: bool,
     /// What the check found, in English and Korean.
     pub value: [String; 2],

@@ -33,6 +33,11 @@ pub enum PodDisplayState {
 }
 
 impl PodDisplayState {
+    /// Returns whether a kubelet reports this state. The control plane marks a pod as terminating.
+    pub fn is_from_kubelet(self) -> bool {
+        self != Self::Terminating
+    }
+
     /// All states, best first: the order in which counts are listed.
     pub const ALL: [Self; 7] = [
         Self::Ready,

@@ -77,6 +77,8 @@ pub struct ContainerDetail {
     /// The probes that the manifest has, in the order startup, readiness, liveness.
     pub probes: Vec<ProbeDetail>,
     pub mounts: Vec<Mount>,
+    /// The first variables under `env`.
+    pub env: Vec<EnvVar>,
     pub pre_stop: Option<Action>,
     /// Set once the kubelet stops this container, with its pod or after a failed probe.
     pub stop: Option<Stop>,
@@ -90,6 +92,25 @@ impl ContainerDetail {
             _ => self.previous.as_ref(),
         }
     }
+}
+
+/// An environment variable of a container.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct EnvVar {
+    pub name: SmolStr,
+    /// The value that the container started with. `None` if it is secret, computed or not known.
+    pub value: Option<SmolStr>,
+    pub source: Option<EnvSource>,
+}
+
+/// The ConfigMap or the Secret from which a variable is read.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct EnvSource {
+    pub object: ObjectId,
+    /// The present value of its key. `None` if that is secret or missing.
+    pub value: Option<SmolStr>,
+    /// Whether the key has changed since the container started.
+    pub has_changed: bool,
 }
 
 /// The `State` of `kubectl describe`.

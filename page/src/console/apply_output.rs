@@ -19,7 +19,8 @@ pub fn apply_output(page: Page) -> Memo<Option<ApplyOutput>> {
     })
 }
 
-/// Goes from the editor to the map after a successful apply, where only one of them is in view.
+/// Goes from the editor to the map after a successful apply, where only one of them is in view. A
+/// lesson's task may take several edits, so it keeps the editor.
 pub fn show_map_after_apply(page: Page) {
     /// The time without further output after which kubectl is taken to have no error to add.
     const QUIET: Duration = Duration::from_millis(400);
@@ -27,7 +28,7 @@ pub fn show_map_after_apply(page: Page) {
     let hides_map = move || {
         page.layout.mode.get() == LayoutMode::Single
             && page.panel.get() == LayoutPanel::Editor
-            && !page.store.has_lesson()
+            && page.store.lesson.with(|it| it.as_ref().is_none_or(|it| it.step.is_action))
     };
     Effect::new(move || {
         let seen = output.get().filter(|it| !it.has_failed);

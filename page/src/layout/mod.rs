@@ -205,7 +205,7 @@ fn Panels(visible: Visibility) -> impl IntoView {
 }
 
 /// Returns how the dock gives its room to the picture until the user opens one of its tabs: it is
-/// `closed`, or just high enough for the `output` of a lesson's step.
+/// `closed`, or just high enough for the `output` of a lesson's step, or higher if that is `cited`.
 fn dock_form(page: Page) -> Option<&'static str> {
     if page.layout.mode.get() != LayoutMode::Dock
         || page.panel.get() != LayoutPanel::Stage
@@ -215,6 +215,7 @@ fn dock_form(page: Page) -> Option<&'static str> {
     }
     match page.store.lesson.get() {
         Some(lesson) if lesson.step.shows.iter().any(|it| it == "files") => None,
+        Some(lesson) if !lesson.step.focus.output.is_empty() => Some("cited"),
         Some(lesson) if lesson.step.has_commands && !page.store.is_large.get() => Some("output"),
         Some(_) => Some("closed"),
         None => (page.centre.get() == Centre::Raft).then_some("closed"),

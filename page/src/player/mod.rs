@@ -92,6 +92,7 @@ pub fn Player() -> impl IntoView {
     let (title, headings) =
         (part(page, |view| view.title.clone()), part(page, |view| view.headings.clone()));
     follow_step(page, state, title);
+    reveal_broken_check(state);
     let earlier = move || {
         let (lang, current) = (page.lang.get(), state.position.get().0);
         let item = |(at, heading): (usize, &[String; 2])| {
@@ -151,6 +152,8 @@ fn follow_step(page: Page, state: PlayerState, title: Memo<[String; 2]>) {
         if is_new {
             state.guess.set(String::new());
             show_panels(page, &step);
+        } else if step.is_action && step.phase == Phase::Playing && page.shows_one_panel() {
+            page.panel.set(LayoutPanel::Stage);
         }
         let target = match &before {
             None => None,
@@ -176,6 +179,17 @@ fn follow_step(page: Page, state: PlayerState, title: Memo<[String; 2]>) {
             request_animation_frame(move || reveal(target, !keeps_focus));
         }
         Some(now)
+    });
+}
+
+/// Scrolls to a check that can no longer pass, because its advice to reset may be out of sight.
+fn reveal_broken_check(state: PlayerState) {
+    let has_broken =
+        memo(move || state.checks.with(|all| all.iter().flatten().any(|it| it.is_broken)));
+    Effect::new(move || {
+        if has_broken.get() {
+            request_animation_frame(|| reveal(".player__check--broken", false));
+        }
     });
 }
 

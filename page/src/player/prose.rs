@@ -4,7 +4,6 @@ use leptos::prelude::*;
 
 use super::terms::Terms;
 use crate::page::{LayoutPanel, Page};
-use orrery_view::layout::LayoutMode;
 use orrery_view::player::prose::{ADDED, CODE, Inline, REMOVED, cells, inlines, is_rule};
 use orrery_view::player::{Phase, is_command, is_reading};
 
@@ -128,7 +127,7 @@ fn command(page: Option<Page>, code: &str) -> AnyView {
         .into_any()
 }
 
-/// Renders a command so that it wraps at spaces. A flag that wraps at a hyphen reads as two words.
+/// Renders code so that it wraps at spaces. A flag that wraps at a hyphen reads as two words.
 fn whole_words(command: &str) -> AnyView {
     let word = |(at, word): (usize, &str)| {
         let space = (at > 0).then_some(" ");
@@ -141,13 +140,16 @@ fn whole_words(command: &str) -> AnyView {
 fn shows_on_map(page: Page, command: &str) -> bool {
     let lesson = page.store.player.get_untracked();
     lesson.is_some_and(|it| it.step.is_action && it.step.phase == Phase::Working)
-        && (page.embed || page.layout.mode.get_untracked() == LayoutMode::Single)
+        && page.shows_one_panel()
         && !is_reading(command)
 }
 
 pub(super) fn plain(part: Inline<'_>) -> AnyView {
     match part {
         Inline::Text(text) | Inline::Link { text, .. } => text.to_owned().into_any(),
+        Inline::Code(code) if code.contains('-') => {
+            view! { <code>{whole_words(code)}</code> }.into_any()
+        }
         Inline::Code(code) => view! { <code>{code.to_owned()}</code> }.into_any(),
     }
 }

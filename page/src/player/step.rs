@@ -7,7 +7,7 @@ use super::terms::Terms;
 use super::{PlayerState, act};
 use crate::icons::Icon;
 use crate::page::{Dialog, LayoutPanel, Page};
-use orrery_i18n::{Lang, exam, teaching};
+use orrery_i18n::{Lang, exam, player, teaching};
 use orrery_view::player::{
     CheckView, GUESS_MAX, Outcome, Phase, PlayerAction, Prediction, StepTexts,
 };
@@ -46,7 +46,13 @@ pub fn step(page: Page, state: PlayerState) -> AnyView {
             {teaching::HAND_IN[lang as usize]}
         </button>
     });
+    let skip = (step.phase == Phase::Working && !page.embed).then(|| view! {
+        <button type="button" class="skip" id="skip-to-terminal" on:click=move |_| page.focus_terminal()>
+            {player::SKIP_TO_TERMINAL[lang as usize]}
+        </button>
+    });
     view! {
+        {skip}
         {text}
         {(step.phase != Phase::Predicting).then(|| view! {
             <div class="player__question">{prose(page, &texts.question, None)}</div>
@@ -173,6 +179,7 @@ fn checks(page: Page, state: PlayerState, texts: &StepTexts) -> AnyView {
     let check = |(at, name): (usize, &String)| {
         let result = move || state.checks.with(|checks| checks.get(at).cloned().flatten());
         let holds = move || result().is_some_and(|it| it.holds);
+        let is_broken = move || result().is_some_and(|it| it.is_broken);
         let value = move || match result() {
             Some(CheckView { value, .. }) => lang.pick(&value).clone(),
             None => lang.player_checking().to_owned(),
@@ -182,7 +189,7 @@ fn checks(page: Page, state: PlayerState, texts: &StepTexts) -> AnyView {
             (!text.is_empty()).then(|| view! { <span class="player__reason">{label(&text)}</span> })
         };
         view! {
-            <li class="player__check" class:player__check--met=holds>
+            <li class="player__check" class:player__check--met=holds class:player__check--broken=is_broken>
                 <Icon name="check"/>
                 <span class="unseen">{move || if holds() { lang.player_holds() } else { lang.player_open() }}</span>
                 <span class="player__goal">{line(page, name)}</span>

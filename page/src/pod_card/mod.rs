@@ -12,7 +12,7 @@ use crate::page::{Page, page};
 use crate::stage::more::MoreButton;
 use crate::stage::scene::{changed, is_selected, tab_stop};
 use orrery_i18n::pod_card as texts;
-use orrery_view::pod::{PodDisplayState, PodId, PodView};
+use orrery_view::pod::{PodId, PodView};
 use orrery_view::pod_card::{CardSize, Needs, PodTraffic};
 use orrery_view::rollout::Revision;
 use orrery_view::stage::roving::MapKey;
@@ -133,7 +133,7 @@ impl Card {
     fn label(self) -> String {
         let lang = self.page.lang.get();
         let name = self.pod.with(|pod| {
-            let status = match pod.is_last_reported && pod.look != PodDisplayState::Terminating {
+            let status = match pod.is_last_reported && pod.look.is_from_kubelet() {
                 true => format!("{} {}", lang.pick(&texts::LAST_REPORTED), pod.status),
                 false => pod.status.to_string(),
             };
@@ -149,6 +149,7 @@ impl Card {
 
     fn head(self) -> AnyView {
         let Self { page, pod, size, revision, .. } = self;
+        let id = pod.with_untracked(|pod| pod.id.clone());
         let workload = pod.with_untracked(|pod| pod.owner.id.clone());
         let is_rolling = memo(move || {
             page.store.rollouts.with(|all| all.in_progress.iter().any(|it| it.workload == workload))
@@ -156,7 +157,9 @@ impl Card {
         let draw = move |cx: Context| {
             let revision = revision.get().filter(|it| is_rolling.get() || it.number > 1);
             let tag = revision.map(|it| card::revision(cx, it, is_rolling.get()));
-            Some(pod.with(|pod| card::head(cx, pod, size.get(), tag)))
+            let has_highlights = !cx.focus.highlighted.is_empty();
+            let detail = has_highlights.then(|| page.store.pod_details.get(&id)).flatten();
+            Some(pod.with(|pod| card::head(cx, pod, detail.as_deref(), size.get(), tag)))
         };
         picture(page, Box::new(draw))
     }

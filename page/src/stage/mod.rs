@@ -52,7 +52,8 @@ pub fn Stage() -> impl IntoView {
     let is_drawn = move || !page.store.is_large.get() && !page.as_table.get();
     let needs_details = RwSignal::new(false);
     provide_context(shown::NeedsDetails(needs_details));
-    let asks = memo(move || is_drawn() && needs_details.get());
+    let has_highlights = move || page.store.focus.with(|it| !it.highlighted.is_empty());
+    let asks = memo(move || is_drawn() && (needs_details.get() || has_highlights()));
     Effect::new(move |has_asked: Option<bool>| {
         let asks = asks.get();
         if asks != has_asked.unwrap_or(false) {

@@ -27,9 +27,7 @@ pub struct Choices {
 impl Choices {
     pub fn new(page: Page, has_traffic: bool) -> Self {
         let store = page.store;
-        let has_probes = distinct(move || {
-            shows(page, focus::Part::Probes) && has_probe(page, &worker_pods(page))
-        });
+        let has_probes = distinct(move || has_probe(page, &worker_pods(page)));
         let involved = distinct(move || involved(page));
         let is_booting = distinct(move || store.clock.with(|clock| clock.booting));
         let parts = distinct(move || {
@@ -120,11 +118,14 @@ pub fn hidden_pods(page: Page) -> usize {
         .count()
 }
 
-/// Returns whether one of `pods` is known to be probed.
+/// Returns whether one of `pods` is known to have a probe that is drawn.
 pub fn has_probe(page: Page, pods: &[PodId]) -> bool {
     let details = pods.iter().filter_map(|id| page.store.pod_details.get(id));
     let mut current = details.filter(|pod| pod.last_reported.is_none());
-    current.any(|pod| pod.containers.iter().any(|it| !it.probes.is_empty()))
+    current.any(|pod| {
+        let mut probes = pod.containers.iter().flat_map(|it| &it.probes);
+        probes.any(|it| shows(page, focus::Part::of_probe(it.kind)))
+    })
 }
 
 /// Returns a memo of a number of pods that does not fall during a rollout, so that the cards keep

@@ -10,6 +10,7 @@ use super::{OwnLesson, lessons_among};
 use crate::page::{Dialog, Page};
 use orrery_view::document::OpenAt;
 use orrery_view::grading::{GradeError, GradeRow, GradedLesson, HAND_INS_MAX, HandIn};
+use orrery_view::order;
 
 /// The number of hand-ins that are read to find out which lesson they are for.
 const IDENTIFIED_MAX: usize = 5;
@@ -38,7 +39,8 @@ pub struct Grades {
 
 impl Page {
     /// Opens the table, and adds the lessons and the hand-ins among some files to it.
-    pub fn open_grades(self, files: Vec<(SmolStr, String)>) {
+    pub fn open_grades(self, mut files: Vec<(SmolStr, String)>) {
+        order::sort_by(&mut files, |one, other| order::natural(&one.0, &other.0));
         let grades = self.grades;
         let is_open = self.dialog.with_untracked(|it| *it == Some(Dialog::Grades));
         if !is_open {

@@ -49,7 +49,7 @@ fn start(page: Page, event: &MouseEvent) {
     page.open_menu_below(event, lang.users_target().to_owned(), groups);
 }
 
-/// The switch. It is in the caption's bar while traffic is off, and in `UsersBar` while it is on.
+/// The switch. It is in `UsersBar` while traffic is drawn, and else in the caption's bar.
 #[component]
 pub fn UsersSwitch(is_on: bool) -> impl IntoView {
     let page = page();
@@ -103,6 +103,7 @@ fn choose_load(page: Page, event: &MouseEvent) {
 pub fn UsersBar() -> impl IntoView {
     let page = page();
     let stream = page.store.traffic.stream;
+    let is_running = memo(move || stream.with(|it| it.as_ref().is_none_or(|it| it.is_running)));
     let load = memo(move || {
         let lang = page.lang.get();
         stream.with(|stream| {
@@ -123,7 +124,7 @@ pub fn UsersBar() -> impl IntoView {
         <div class="users">
             <div class="users__row">
                 <div class="users__controls">
-                    <UsersSwitch is_on=true/>
+                    {move || view! { <UsersSwitch is_on=is_running.get()/> }}
                     <button
                         type="button"
                         id="users-rate"

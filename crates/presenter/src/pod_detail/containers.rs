@@ -11,7 +11,7 @@ use orrery_view::pod_detail::{
 };
 
 use super::source::Source;
-use super::{probes, volumes};
+use super::{env, probes, volumes};
 use crate::nodes;
 
 /// The state of a container for which the API gives no reason.
@@ -58,6 +58,7 @@ pub(super) fn detail(source: &Source<'_>, at: usize, spec: &Container) -> Contai
         throttled_since: usage.and_then(|it| it.throttled_since).map(|it| source.moment(it)),
         probes: probes::all(spec, report),
         mounts: volumes::mounts(spec),
+        env: env::variables(source, spec, report),
         pre_stop: spec.other("lifecycle").and_then(|it| probes::action(it.at("preStop"), spec)),
         stop,
     }

@@ -1,11 +1,13 @@
 //! The inside of pods, built only while the page asks: details for the map, and one close-up.
 //!
-//! `source` gathers what the API and the kubelet know of a pod. `containers`, `probes`, `volumes`
-//! and `endpoints` each convert a part of that. `close_up` adds the `headline` and `milestones`.
+//! `source` gathers what the API and the kubelet know of a pod. `containers`, `probes`, `env`,
+//! `volumes` and `endpoints` each convert a part of that. `close_up` adds the `headline` and
+//! `milestones`.
 
 mod close_up;
 mod containers;
 mod endpoints;
+mod env;
 mod headline;
 mod milestones;
 mod probes;

@@ -6,6 +6,7 @@ use orrery_api::{Key, Object, Resource};
 use orrery_cluster::Cluster;
 use orrery_cluster::steady::{Plan, Route, Stream, Way};
 use orrery_i18n::{Message, traffic as texts};
+use orrery_view::focus::Part;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::traffic::{ControllerPod, ControllerView, RouteView};
 
@@ -20,6 +21,17 @@ pub(super) fn service<'a>(cluster: &'a Cluster, key: &Key) -> Option<&'a Object>
 pub(super) fn selector(cluster: &Cluster, key: &Key) -> Option<Selector> {
     let labels = &service(cluster, key)?.get::<Service>()?.spec.selector;
     (!labels.is_empty()).then(|| Selector::from_map(labels))
+}
+
+/// Returns the cluster IP, the selector and the called port of the Service that the users call.
+pub(super) fn service_parts(cluster: &Cluster, plan: &Plan) -> Option<Vec<(Part, String)>> {
+    let spec =
+        &service(cluster, &plan.service).filter(|_| !plan.is_ingress)?.get::<Service>()?.spec;
+    let mut parts = vec![(Part::Address, spec.cluster_ip.to_string())];
+    parts.extend(selector(cluster, &plan.service).map(|it| (Part::Labels, it.to_string())));
+    let port = spec.ports.iter().find(|it| it.port == i32::from(plan.port));
+    parts.extend(port.map(|it| (Part::Ports, format!("{} → {}", it.port, it.target_port))));
+    Some(parts)
 }
 
 /// Says how the users reach their target.

@@ -17,6 +17,8 @@ use std::sync::Arc;
 
 use orrery_api::{Collection, Resource};
 use orrery_cluster::Cluster;
+use orrery_cluster::steady::Stream;
+use orrery_player::Player;
 use orrery_protocol::host::Change;
 use orrery_view::clock::Speed;
 use orrery_view::rollout::Rollouts;
@@ -59,6 +61,16 @@ fn have_changed(known: &mut Vec<Option<u64>>, cluster: &Cluster, resources: &[Re
     versions.iter().any(Option::is_some) && std::mem::replace(known, versions) != *known
 }
 
+/// Returns the latest stream that runs. One that was started and stopped in a lesson's step stays
+/// for that step, whose text explains its plots.
+fn drawn_stream<'a>(cluster: &'a Cluster, player: Option<&Player>) -> Option<&'a Stream> {
+    let streams = &cluster.steady_traffic().streams;
+    streams.iter().rfind(|it| it.is_running).or_else(|| {
+        let since = player?.watched_since()?;
+        streams.iter().rfind(|it| it.started >= since)
+    })
+}
+
 impl TrafficState {
     pub(crate) fn view(&self) -> &TrafficView {
         &self.traffic
@@ -77,7 +89,7 @@ impl Presenter {
         let is_due = self.is_full_update() || self.frame % UPDATE_FRAMES == 2;
         let (cluster, state) = (self.session.cluster(), &mut self.traffic);
         let pictures = Some(&self.pictures).filter(|it| it.loads().is_none());
-        let stream = cluster.steady_traffic().streams.iter().rfind(|stream| stream.is_running);
+        let stream = drawn_stream(cluster, self.derived.player.as_deref());
         // A deleted backend must reach the page together with the removal of its pod.
         let has_changed = (is_due || stream.is_some())
             && have_changed(&mut state.rollout_inputs, cluster, &rollouts::INPUTS);

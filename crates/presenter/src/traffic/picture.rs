@@ -156,6 +156,8 @@ pub(super) fn stream(
     let (autoscalers, other_autoscalers) = autoscalers::all(cluster, stream);
     StreamView {
         target: object_id(plan.entry.resource, &plan.entry.key),
+        is_running: stream.is_running,
+        service_parts: entry::service_parts(cluster, plan).unwrap_or_default(),
         way: entry::way_in(cluster, plan).brief_in_both(),
         controller: entry::controller(cluster, plan),
         routes: entry::routes(cluster, stream),

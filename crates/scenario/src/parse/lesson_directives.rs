@@ -5,7 +5,7 @@ use super::{Lines, Reader, text};
 use crate::tokens::{Token, Tokens};
 use crate::translation::{Translation, markup_warning};
 use crate::{Action, Control, LessonStep, ScriptError, Task};
-use orrery_bundle::picture::{EVERYTHING, PARTS, SETTINGS};
+use orrery_bundle::picture::{EVERYTHING, OUTPUT, PARTS, SETTINGS};
 
 /// Returns a warning for each line of a lesson's text with Markdown that is shown as plain text.
 pub fn text_warnings(script: &str) -> Vec<ScriptError> {
@@ -110,6 +110,10 @@ fn shown_setting(name: Token<'_>, tokens: &mut Tokens<'_>) -> Result<Option<Stri
         EVERYTHING => return Ok(Some(EVERYTHING.to_owned())),
         "files" => return Ok(tokens.next().map(|file| format!("files {}", file.text))),
         "zoom" => return Ok(Some(format!("zoom {}", tokens.require("a pod or a workload")?.text))),
+        OUTPUT => {
+            tokens.clone().require("the text to mark")?;
+            return Ok(Some(format!("{OUTPUT} {}", tokens.take_rest())));
+        }
         // On its own, the word is a kind of object.
         "nodes" if tokens.clone().next().is_none() => return Ok(None),
         other if !SETTINGS.contains(&other) => return Ok(None),

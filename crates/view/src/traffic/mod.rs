@@ -8,6 +8,7 @@ pub mod plot;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
+use crate::focus::Part;
 use crate::pod::{PodDisplayState, PodId, PodView};
 use crate::rollout::Revision;
 use crate::subject::ObjectId;
@@ -20,7 +21,7 @@ pub const CONNECTIONS: u32 = 4;
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct TrafficView {
     pub targets: Vec<Target>,
-    /// The latest stream that runs.
+    /// The latest stream that runs, or else one that the present step of a lesson has played.
     pub stream: Option<StreamView>,
 }
 
@@ -39,6 +40,9 @@ pub struct Target {
 pub struct StreamView {
     /// The Service, the Ingress or the HTTPRoute that is called.
     pub target: ObjectId,
+    pub is_running: bool,
+    /// A Service's cluster IP, selector and ports, each with the part of a pod that it goes with.
+    pub service_parts: Vec<(Part, String)>,
     /// How the users reach it, in English and Korean.
     pub way: [SmolStr; 2],
     /// The proxy that serves an Ingress or an HTTPRoute.

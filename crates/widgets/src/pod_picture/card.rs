@@ -10,15 +10,56 @@ use orrery_view::rollout::Revision;
 
 use super::element::{Element, group, icon, text};
 use super::usage::Usage;
-use super::{Context, container};
+use super::{Context, container, env};
 
-/// Draws the name, the revision's tag, the status and the address.
-pub fn head(cx: Context, pod: &PodView, size: CardSize, revision: Option<Element>) -> Element {
+/// Draws the name, the revision's tag, the status and the address. A card without room for
+/// containers has the first highlighted value of `detail` in place of the address.
+pub fn head(
+    cx: Context,
+    pod: &PodView,
+    detail: Option<&PodDetail>,
+    size: CardSize,
+    revision: Option<Element>,
+) -> Element {
     let status = container::status(cx, pod.look, &pod.short_status(), pod.is_last_reported);
-    let address = if size.needs_details() { address(cx, pod) } else { None };
-    group("pod-card__head")
-        .with(group("pod-card__title").with(name(pod)).with(revision))
-        .with(group("pod-row pod-card__status").with(status).with(address))
+    let value = match size {
+        CardSize::Tile => None,
+        CardSize::Name => {
+            let mut parts = cx.focus.highlighted.iter();
+            parts.find_map(|part| short_value(cx, pod, detail?, *part))
+        }
+        CardSize::Summary | CardSize::Full => address(cx, pod),
+    };
+    let row = group("pod-row pod-card__status").with(status).with(namespace(cx, pod)).with(value);
+    group("pod-card__head").with(group("pod-card__title").with(name(pod)).with(revision)).with(row)
+}
+
+/// Draws a part of a pod or of its first container in a word or two, if that is possible.
+fn short_value(cx: Context, pod: &PodView, detail: &PodDetail, part: Part) -> Option<Element> {
+    let first = detail.containers.iter().find(|it| it.role == ContainerRole::Main)?;
+    let [cpu, memory] = Usage::of(first);
+    match part {
+        Part::Address => address(cx, pod),
+        Part::Labels => Some(labels(cx, detail)),
+        Part::Image => image(cx, first),
+        Part::Ports => container::ports(cx, first),
+        Part::Restarts => container::restarts(cx, first),
+        Part::Cpu => cpu.figure(cx),
+        Part::Memory => memory.figure(cx),
+        Part::Env => env::assignment(cx, first.env.first()?),
+        _ => None,
+    }
+}
+
+/// Draws the namespace, if the focus asks for it.
+pub(super) fn namespace(cx: Context, pod: &PodView) -> Option<Element> {
+    if !cx.focus.asks_for(Part::Namespace) {
+        return None;
+    }
+    let tag = group("pod-tag pod-namespace")
+        .with(text("pod-namespace__kind", &(cx.say(texts::NAMESPACE) + " ")))
+        .with(text("pod-box__name", &pod.namespace));
+    cx.part(Part::Namespace, tag)
 }
 
 /// Draws a revision's number, and during a rollout whether it is the old or the new one.
@@ -89,11 +130,14 @@ pub fn has_countdown(detail: &PodDetail) -> bool {
     detail.containers.iter().any(|it| it.back_off.is_some() || it.stop.is_some())
 }
 
-/// Draws as many containers as the READY column counts. An init container that has not finished
-/// takes the place of one that waits for it.
+/// Draws the labels, if they are asked for, and as many containers as the READY column counts. An
+/// init container that has not finished takes the place of one that waits for it.
 pub fn containers(cx: Context, pod: &PodView, detail: &PodDetail, size: CardSize) -> Element {
-    let mut all = group("pod-card__containers");
-    if !container::is_shown(cx) {
+    let is_full = size == CardSize::Full;
+    let has_boxes = container::is_shown(cx) && (is_full || !cx.focus.highlights(Part::Labels));
+    let has_labels = cx.focus.asks_for(Part::Labels) && (is_full || !has_boxes);
+    let mut all = group("pod-card__containers").with(has_labels.then(|| labels(cx, detail)));
+    if !has_boxes {
         return all;
     }
     let room = usize::from(pod.ready.1).max(1);
@@ -101,32 +145,55 @@ pub fn containers(cx: Context, pod: &PodView, detail: &PodDetail, size: CardSize
         it.role != ContainerRole::Init || it.look != PodDisplayState::Succeeded
     };
     for it in detail.containers.iter().filter(is_current).take(room) {
-        let mut title = group("pod-row").with(container::title(cx, it));
-        // The registry and the repository's path would push the tag out of sight.
-        let image = match it.image.rsplit_once('/') {
-            Some((_, name)) if it.image.len() > 20 => format!("…/{name}"),
-            _ => it.image.to_string(),
-        };
-        let mut facts = group("pod-row").with(cx.part(Part::Image, text("pod-box__image", &image)));
-        // The pod's status speaks for its only container.
-        if room > 1 && !pod.is_last_reported {
-            title.push(container::status(cx, it.look, &it.status, false));
-            facts.push(container::restarts(cx, it));
-        } else {
-            title.push(container::restarts(cx, it));
-            facts.push(container::ports(cx, it).filter(|_| size == CardSize::Full));
-        }
-        let frame = container::frame(cx, it);
-        let head = group("pod-box__head").with(title);
-        let countdown = container::countdown(cx, it);
-        all.push(if size != CardSize::Full {
-            frame.with(head.with(countdown.unwrap_or(facts)))
-        } else if it.back_off.is_some() {
-            frame.with(head.with(facts)).with(container::last_exit(cx, it)).with(countdown)
-        } else {
-            let [cpu, memory] = Usage::of(it).map(|usage| usage.gauge(cx));
-            frame.with(head.with(countdown.unwrap_or(facts))).with(cpu).with(memory)
-        });
+        all.push(container_box(cx, pod, it, is_full));
     }
     all
+}
+
+pub(super) fn labels(cx: Context, detail: &PodDetail) -> Element {
+    let mut all = group("pod-tags");
+    for label in &detail.labels {
+        all.push(cx.part(Part::Labels, text("pod-label", label)));
+    }
+    all
+}
+
+fn image(cx: Context, container: &ContainerDetail) -> Option<Element> {
+    // The registry and the repository's path would push the tag out of sight.
+    let image = match container.image.rsplit_once('/') {
+        Some((_, name)) if container.image.len() > 20 => format!("…/{name}"),
+        _ => container.image.to_string(),
+    };
+    cx.part(Part::Image, text("pod-box__image", &image))
+}
+
+fn container_box(cx: Context, pod: &PodView, it: &ContainerDetail, is_full: bool) -> Element {
+    let mut title = group("pod-row").with(container::title(cx, it));
+    let mut facts = group("pod-row").with(image(cx, it));
+    // The pod's status speaks for its only container.
+    if pod.ready.1 > 1 && !pod.is_last_reported {
+        title.push(container::status(cx, it.look, &it.status, false));
+        facts.push(container::restarts(cx, it));
+    } else {
+        title.push(container::restarts(cx, it));
+        facts.push(container::ports(cx, it).filter(|_| is_full || cx.focus.asks_for(Part::Ports)));
+    }
+    let frame = container::frame(cx, it);
+    let head = group("pod-box__head").with(title);
+    let countdown = container::countdown(cx, it);
+    let variables = env::variables(cx, it);
+    if !is_full {
+        // The box has two lines. What the lesson is about takes both, except during a countdown.
+        let usage = Usage::of(it).into_iter().find(|usage| usage.is_highlighted(cx));
+        let subject = usage.and_then(|usage| usage.gauge(cx)).or(variables);
+        return frame.with(match countdown {
+            Some(countdown) => head.with(countdown),
+            None => subject.unwrap_or_else(|| head.with(facts)),
+        });
+    }
+    if it.back_off.is_some() {
+        return frame.with(head.with(facts)).with(container::last_exit(cx, it)).with(countdown);
+    }
+    let [cpu, memory] = Usage::of(it).map(|usage| usage.gauge(cx));
+    frame.with(head.with(countdown.unwrap_or(facts))).with(variables).with(cpu).with(memory)
 }

@@ -11,12 +11,13 @@ use orrery_view::pod_detail::{CloseUp, ContainerDetail, ContainerState, UsageSam
 use super::element::{Element, group, prose, state_icon, text};
 use super::usage::Usage;
 use super::volume::Volumes;
-use super::{Context, card, container, kubelet, simple, stop};
+use super::{Context, card, container, env, kubelet, simple, stop};
 
 /// The parts that are drawn with the kubelet.
-const OF_KUBELET: [Part; 3] = [Part::Kubelet, Part::Probes, Part::Termination];
+const OF_KUBELET: &[Part] =
+    &[Part::Kubelet, Part::Startup, Part::Readiness, Part::Liveness, Part::Termination];
 /// The other parts for which the simple picture has no place.
-const DETAILED: [Part; 3] = [Part::Cpu, Part::Memory, Part::Volumes];
+const DETAILED: &[Part] = &[Part::Cpu, Part::Memory, Part::Volumes, Part::Env];
 /// The number of latest events below the picture.
 const MILESTONES_MAX: usize = 6;
 
@@ -29,7 +30,7 @@ pub fn headline(cx: Context, view: &CloseUp) -> Option<Element> {
 
 /// Draws the close-up.
 pub fn picture(cx: Context, view: &CloseUp) -> Element {
-    let shows_any = |parts: [Part; 3]| parts.into_iter().any(|part| cx.focus.shows(part));
+    let shows_any = |parts: &[Part]| parts.iter().any(|part| cx.focus.shows(*part));
     let is_simple = !shows_any(OF_KUBELET) && !shows_any(DETAILED);
     let pod = group("close-up__pod").with(pod_head(cx, view, is_simple));
     let inside = match is_simple {
@@ -77,7 +78,8 @@ fn pod_head(cx: Context, view: &CloseUp, is_simple: bool) -> Element {
     let pod = &view.pod;
     let mut name = group("close-up__line")
         .with(cx.label("pod-kind", texts::POD))
-        .with(text("close-up__name mono", &pod.name));
+        .with(text("close-up__name mono", &pod.name))
+        .with(card::namespace(cx, pod));
     let mut state = group("close-up__line");
     let mut address = None;
     let status = container::status(cx, pod.look, &pod.status, pod.is_last_reported);
@@ -94,10 +96,7 @@ fn pod_head(cx: Context, view: &CloseUp, is_simple: bool) -> Element {
         state.push(status);
         state.push(cx.label("pod-note", texts::ready(pod.ready.0, pod.ready.1)));
     }
-    let mut labels = group("pod-tags");
-    for label in &view.detail.labels {
-        labels.push(cx.part(Part::Labels, text("pod-label", label)));
-    }
+    let labels = card::labels(cx, &view.detail);
     let mut services = group("close-up__services");
     for it in &view.detail.endpoints {
         let words = if it.is_in { texts::in_service } else { texts::out_of_service };
@@ -190,5 +189,5 @@ fn container_box(
             plots.push(usage.plot(cx, samples));
         }
     }
-    frame.with(plots)
+    frame.with(env::variables(cx, it)).with(plots)
 }

@@ -22,8 +22,7 @@ pub(super) fn status(cx: Context, look: PodDisplayState, word: &str, is_stale: b
         }
     }
     words.push(text("", &word[start..]));
-    // The control plane marks a pod as terminating. No kubelet reports that.
-    let has_label = is_stale && look != PodDisplayState::Terminating;
+    let has_label = is_stale && look.is_from_kubelet();
     let stale = has_label.then(|| text("pod__stale", &(cx.say(texts::LAST_REPORTED) + " ")));
     let letters = word.len() + if has_label { texts::LAST_REPORTED[0].len() } else { 0 };
     group("pod__state")
@@ -45,8 +44,15 @@ pub(super) fn frame(cx: Context, container: &ContainerDetail) -> Element {
 
 /// Returns whether the focus shows anything that is in a container's box.
 pub(super) fn is_shown(cx: Context) -> bool {
-    let parts =
-        [Part::Containers, Part::Image, Part::Ports, Part::Restarts, Part::Cpu, Part::Memory];
+    let parts = [
+        Part::Containers,
+        Part::Image,
+        Part::Ports,
+        Part::Restarts,
+        Part::Cpu,
+        Part::Memory,
+        Part::Env,
+    ];
     parts.into_iter().any(|part| cx.focus.shows(part))
 }
 

@@ -32,7 +32,7 @@ pub(super) fn duties(cx: Context, detail: &PodDetail, container: &ContainerDetai
     let stays = detail.termination.began.is_none();
     let mut duties = Vec::from_iter(retry(cx, detail, container).filter(|_| stays));
     for probe in container.probes.iter().filter(|it| stays || it.state != ProbeState::Off) {
-        duties.extend(cx.part(Part::Probes, check(cx, detail, container, probe)));
+        duties.extend(cx.part(Part::of_probe(probe.kind), check(cx, detail, container, probe)));
     }
     let has_several = detail.containers.len() > 1;
     let is_first = detail.containers.first().is_some_and(|it| it.name == container.name);

@@ -1,7 +1,7 @@
 //! The picture of a pod at every size, as a tree of [`Element`]s that the page only renders.
 //!
 //! `card` is the pod on a map, `close_up` the pod zoomed, and `simple` the close-up of a lesson
-//! that shows few parts. All are made of `container`, `usage`, `probe`, `volume` and `stop`.
+//! that shows few parts. All are made of `container`, `usage`, `probe`, `env`, `volume` and `stop`.
 //!
 //! Invariant: nothing is drawn that the manifest lacks or that the focus leaves out.
 
@@ -9,6 +9,7 @@ pub mod card;
 pub mod close_up;
 mod container;
 mod element;
+mod env;
 mod kubelet;
 pub mod probe;
 mod simple;

@@ -103,7 +103,8 @@ pub fn kubelet_strip(cx: Context, pods: &[(PodView, Arc<PodDetail>)]) -> Option<
     let probes = probed.flat_map(|(pod, detail)| {
         detail.containers.iter().flat_map(|it| &it.probes).map(move |probe| (pod, probe))
     });
-    let (pod, probe) = probes.min_by_key(|(_, probe)| distance_from_failure(probe))?;
+    let shown = probes.filter(|(_, probe)| cx.focus.shows(Part::of_probe(probe.kind)));
+    let (pod, probe) = shown.min_by_key(|(_, probe)| distance_from_failure(probe))?;
     let call = group("pod-probe__call")
         .class_if("is-bad", has_just_failed(probe))
         .with(text("", &answer(cx, probe)))
@@ -113,6 +114,7 @@ pub fn kubelet_strip(cx: Context, pods: &[(PodView, Arc<PodDetail>)]) -> Option<
         .with(cx.label("pod-note", title(probe.kind)))
         .with(cx.label("pod-note", texts::every(&cx.length(probe.period))));
     let strip = group("pod-row").with(results(cx, probe)).with(verdict(cx, probe));
-    let body = cx.part(Part::Probes, group("pod-probe__body").with(head).with(strip))?;
+    let body =
+        cx.part(Part::of_probe(probe.kind), group("pod-probe__body").with(head).with(strip))?;
     Some(group("pod-probe").with(call).with(body))
 }

@@ -62,6 +62,7 @@ fn running(name: &str) -> ContainerDetail {
         throttled_since: None,
         probes: Vec::new(),
         mounts: Vec::new(),
+        env: Vec::new(),
         pre_stop: None,
         stop: None,
     }
@@ -152,7 +153,7 @@ fn boxes(cx: Context, view: &CloseUp) -> Element {
 fn a_card_leads_with_its_workload_and_labels_a_stale_status() {
     let mut pod = pod_of(Vec::new()).pod;
     pod.is_last_reported = true;
-    let head = card::head(at(0), &pod, CardSize::Name, None);
+    let head = card::head(at(0), &pod, None, CardSize::Name, None);
     assert_eq!(read(&head, "pod__workload"), ["order-tracking"]);
     assert_eq!(read(&head, "pod__state"), ["last reported Running"]);
     let traffic = PodTraffic { answered: 1200, failed: 7, is_endpoint: true };
@@ -280,4 +281,52 @@ fn a_lesson_with_few_parts_has_the_old_container_beside_the_new() {
     let picture = close_up::picture(Context { focus: &focus, ..at(100) }, &view);
     assert_eq!(read(&picture, "pod-kind"), ["Node", "Pod", "Old container", "New container"]);
     assert_eq!(read(&picture, "cited"), ["1 restart"]);
+}
+
+fn chosen(lines: &[&str]) -> Focus {
+    let mut focus = Focus::default();
+    focus.enter_step(&lines.iter().map(ToString::to_string).collect::<Vec<_>>());
+    focus
+}
+
+#[test]
+fn a_highlighted_value_is_on_every_card_that_has_a_status() {
+    let env = vec![EnvVar { name: "BANNER".into(), value: Some("Sale".into()), source: None }];
+    let view = pod_of(vec![ContainerDetail { env, ..running("shop") }]);
+    for (part, value) in [
+        ("address", "10.244.1.3"),
+        ("labels", "app=shop"),
+        ("image", "acme/shop:1"),
+        ("ports", "8080"),
+        ("restarts", "0 restarts"),
+        ("cpu", "100m"),
+        ("memory", "100Mi"),
+        ("env", "BANNER=Sale"),
+        ("namespace", view.pod.namespace.as_str()),
+    ] {
+        let focus = chosen(&[&format!("highlight {part}")]);
+        let cx = Context { focus: &focus, ..at(20) };
+        for size in [CardSize::Name, CardSize::Summary, CardSize::Full] {
+            let head = card::head(cx, &view.pod, Some(&view.detail), size, None);
+            let boxes = card::containers(cx, &view.pod, &view.detail, size);
+            let cited = read(&head.with(size.needs_details().then_some(boxes)), "cited");
+            assert!(cited.concat().contains(value), "{part} in {size:?}: {cited:?}");
+        }
+    }
+    let usual = words(&boxes(at(20), &view));
+    assert!(!usual.contains("BANNER") && !usual.contains("app=shop"), "{usual}");
+}
+
+#[test]
+fn a_lesson_chooses_the_kind_of_probe() {
+    let liveness = ProbeDetail { kind: ProbeKind::Liveness, ..readiness(0) };
+    let probes = vec![readiness(2), liveness];
+    let view = pod_of(vec![ContainerDetail { probes, ..running("shop") }]);
+    let pods = [(view.pod.clone(), Arc::new(view.detail.clone()))];
+    let focus = chosen(&["only liveness"]);
+    let cx = Context { focus: &focus, ..at(20) };
+    for picture in [probe::kubelet_strip(cx, &pods).unwrap(), close_up::picture(cx, &view)] {
+        let text = words(&picture);
+        assert!(text.contains("Liveness") && !text.contains("Readiness"), "{text}");
+    }
 }

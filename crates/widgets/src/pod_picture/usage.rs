@@ -52,6 +52,15 @@ impl Usage {
         group(class).class_if("pod-usage--strained", is_strained).with(head)
     }
 
+    /// Draws only the present use.
+    pub(super) fn figure(&self, cx: Context) -> Option<Element> {
+        cx.part(self.part, text("pod-usage__value", &self.amount(self.gauge.used?)))
+    }
+
+    pub(super) fn is_highlighted(&self, cx: Context) -> bool {
+        cx.focus.highlights(self.part)
+    }
+
     fn request(&self, cx: Context) -> Option<Element> {
         Some(cx.label("pod-usage__request", texts::request(&self.amount(self.gauge.request?))))
     }

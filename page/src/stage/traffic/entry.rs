@@ -7,6 +7,7 @@ use crate::derived::memo;
 use crate::page::Page;
 use crate::text::StateIcon;
 use orrery_i18n::traffic as texts;
+use orrery_view::focus::Part;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::traffic::{ControllerPod, RouteView};
 
@@ -18,6 +19,18 @@ pub fn way(page: Page) -> AnyView {
     let text =
         memo(move || stream.with(|it| Some(page.lang.get().pick(&it.as_ref()?.way).to_string())));
     view! { <p class="flow__way">{move || text.get()}</p> }.into_any()
+}
+
+/// Renders the Service's side of the parts that a lesson or a link asks for.
+pub fn service_parts(page: Page) -> AnyView {
+    let stream = page.store.traffic.stream;
+    let parts = memo(move || stream.with(|it| Some(it.as_ref()?.service_parts.clone())));
+    let tag = move |(part, value): (Part, String)| {
+        let focus = page.store.focus.get();
+        let class = if focus.highlights(part) { "flow__part cited" } else { "flow__part" };
+        focus.asks_for(part).then(|| view! { <span class=class>{value}</span> }.into_any())
+    };
+    (move || parts.get().into_iter().flatten().filter_map(tag).collect_view()).into_any()
 }
 
 pub fn controller(page: Page, picture: Picture) -> AnyView {

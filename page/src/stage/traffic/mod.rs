@@ -22,6 +22,7 @@ use crate::store::set_if_changed;
 use crate::text::t;
 use orrery_i18n::Lang;
 use orrery_i18n::traffic::rules_title;
+use orrery_view::focus::Part;
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::rollout::Revision;
 use orrery_view::stage::layout::StageInput;
@@ -196,12 +197,14 @@ fn hub(page: Page, picture: Picture, is_expanded: RwSignal<bool>) -> AnyView {
     };
     let rules = move || {
         let ((node, is_stale), lang) = (rules.get()?, page.lang.get());
-        Some(view! {
-            <span class="flow__chip" class:flow__chip--warning=is_stale>
-                {is_stale.then(|| view! { <Icon name="warning"/> })}
-                <span>{rules_title(lang, &node)}</span>
-                <b>{if is_stale { lang.rules_differ() } else { lang.rules_in_sync() }}</b>
-            </span>
+        (is_stale || shown::shows(page, Part::KubeProxy)).then(|| {
+            view! {
+                <span class="flow__chip" class:flow__chip--warning=is_stale>
+                    {is_stale.then(|| view! { <Icon name="warning"/> })}
+                    <span>{rules_title(lang, &node)}</span>
+                    <b>{if is_stale { lang.rules_differ() } else { lang.rules_in_sync() }}</b>
+                </span>
+            }
         })
     };
     let select = move |_| target.get_untracked().into_iter().for_each(|it| page.select(it.into()));
@@ -211,6 +214,7 @@ fn hub(page: Page, picture: Picture, is_expanded: RwSignal<bool>) -> AnyView {
             <button type="button" class="flow__service" on:click=select>
                 <span>{move || target.get().map(|it| it.kind.to_string())}</span>" "
                 <b>{move || target.get().map(|it| it.name.to_string())}</b>" "
+                {entry::service_parts(page)}
                 {move || picture.routes.with(Vec::is_empty).then(|| view! {
                     <small>{page.lang.get().ready_endpoints(endpoints.get())}</small>
                 })}

@@ -77,7 +77,7 @@ pub struct Stream {
     pub routes: Vec<Route>,
     /// The generation of the target from which the routes were read.
     generation: i64,
-    started: Time,
+    pub started: Time,
     pub is_running: bool,
     /// The number of requests that have become due.
     sent: u64,

@@ -97,6 +97,38 @@ fn a_task_opens_its_file_at_the_first_line_that_its_solution_changes() {
 }
 
 #[test]
+fn an_action_opens_its_file_at_the_line_that_the_step_before_has_added() {
+    let mut page = Page::new();
+    page.open(
+        "cluster bare\nfile a <<EOF\none\nEOF\nbeat\nfile a <<EOF\none\ntwo\nEOF\n\
+         action\nshow files a\ngoal namespace/dev\n",
+    );
+    page.watch();
+    page.act(PlayerAction::Next);
+    assert_eq!(page.step().line_to_edit, Some(2));
+}
+
+#[test]
+fn traffic_that_a_step_has_played_stays_until_the_next_step() {
+    let mut page = Page::new();
+    page.open(
+        "cluster kubeadm\nnodes 1\n$ kubectl run web --image=nginx\n\
+         $ kubectl expose pod web --port=81 --target-port=80 --cluster-ip=10.96.0.50\nwait 15s\n\
+         beat\n$ traffic start web\nwait 2s\n$ traffic stop\naction\ngoal 1 namespace\n",
+    );
+    page.watch();
+    let stream = page.traffic.view.stream.clone().unwrap();
+    assert!(!stream.is_running && page.traffic.requests.answered > 0);
+    let parts: Vec<_> = stream.service_parts.iter().map(|it| it.1.as_str()).collect();
+    assert_eq!(parts, ["10.96.0.50", "run=web", "81 → 80"]);
+    page.act(PlayerAction::Next);
+    page.play(2);
+    page.work();
+    assert_eq!(page.traffic.view.stream, None);
+    assert!(page.step().checks[0].as_ref().unwrap().value[0].ends_with(" found"));
+}
+
+#[test]
 fn the_editor_follows_a_redirection_but_not_its_own_save() {
     let mut page = Page::new();
     page.open("cluster bare\nfile a <<EOF\nold\nEOF\ntask\nshow files a\ngoal namespace/dev\n");
