@@ -147,7 +147,7 @@ fn shows_on_map(page: Page, command: &str) -> bool {
 pub(super) fn plain(part: Inline<'_>) -> AnyView {
     match part {
         Inline::Text(text) | Inline::Link { text, .. } => text.to_owned().into_any(),
-        Inline::Code(code) if code.contains('-') => {
+        Inline::Code(code) if code.contains("--") => {
             view! { <code>{whole_words(code)}</code> }.into_any()
         }
         Inline::Code(code) => view! { <code>{code.to_owned()}</code> }.into_any(),

@@ -103,7 +103,7 @@ impl Scene {
         });
         let NeedsDetails(needs_details) = expect_context();
         Effect::new(move || {
-            let is_large = layout.with(|it| it.pods.size.needs_details());
+            let is_large = layout.with(|it| it.pods.needs_details());
             set_if_changed(needs_details, is_large && pods_most.get() > 0);
         });
         let waiting = store.pods_of(None);

@@ -46,7 +46,7 @@ fn variable(source: &Source<'_>, entry: &Value, at_start: Option<&[Object]>) -> 
     let reference = from.at(field);
     let key = Key::new(source.pod.namespace(), reference.at("name").text());
     let read = |object: &Object| {
-        object.part("data").at(reference.at("key").text()).as_str().map(SmolStr::from)
+        object.to_value().at("data").at(reference.at("key").text()).as_str().map(SmolStr::from)
     };
     let is_named = |it: &&Object| it.resource() == resource && it.key() == key;
     let old = at_start.unwrap_or_default().iter().find(is_named).and_then(read);

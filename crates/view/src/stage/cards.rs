@@ -71,8 +71,11 @@ impl PodGrid {
             let probe = has_probe.then_some((PROBE_HEIGHT + spare).min(PROBE_HEIGHT_MAX));
             Some(Self { size, columns, h, gap: GAP, probe })
         };
+        // In a picture whose parts were chosen, the probe was asked for.
+        let needs_probe = shown.has_probes && shown.hides_control_plane;
         (fit(CardSize::Full, shown.has_probes))
             .or_else(|| fit(CardSize::Summary, shown.has_probes))
+            .or_else(|| fit(CardSize::Name, true).filter(|_| needs_probe))
             .or_else(|| fit(CardSize::Summary, false))
             .or_else(|| fit(CardSize::Name, false))
     }
@@ -80,6 +83,11 @@ impl PodGrid {
     pub const fn of_tiles(tile: TileSize, columns: usize) -> Self {
         let size = if matches!(tile, TileSize::Full) { CardSize::Name } else { CardSize::Tile };
         Self { size, columns, h: tile.cell().h, gap: tile.cell().gap, probe: None }
+    }
+
+    /// Returns whether the cards or the probe show details of the pods.
+    pub const fn needs_details(&self) -> bool {
+        self.size.needs_details() || self.probe.is_some()
     }
 
     /// Returns the height of `pods` cards with the kubelet's probe.
@@ -109,6 +117,14 @@ impl PodGrid {
 mod tests {
     use super::super::layout::{MasterForm, StageInput, StageLayout};
     use super::*;
+
+    #[test]
+    fn a_lesson_keeps_its_probe_in_place_of_the_containers() {
+        let shown = Shown { hides_control_plane: true, ..first_apply(0.0, 0.0).shown };
+        let grid = PodGrid::of_cards(1, Rect::new(0.0, 0.0, 160.0, 120.0), shown).unwrap();
+        assert_eq!(grid.size, CardSize::Name);
+        assert!(grid.probe.is_some() && grid.needs_details());
+    }
 
     /// Returns the default cluster with one probed pod on each worker.
     fn first_apply(width: f64, height: f64) -> StageInput {

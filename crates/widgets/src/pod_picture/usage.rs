@@ -52,9 +52,11 @@ impl Usage {
         group(class).class_if("pod-usage--strained", is_strained).with(head)
     }
 
-    /// Draws only the present use.
+    /// Draws only the present use. Without a name, millicores would read as minutes.
     pub(super) fn figure(&self, cx: Context) -> Option<Element> {
-        cx.part(self.part, text("pod-usage__value", &self.amount(self.gauge.used?)))
+        let name = if self.part == Part::Cpu { "CPU " } else { "" };
+        let amount = self.amount(self.gauge.used?);
+        cx.part(self.part, text("pod-usage__value", &format!("{name}{amount}")))
     }
 
     pub(super) fn is_highlighted(&self, cx: Context) -> bool {

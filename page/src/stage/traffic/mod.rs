@@ -109,7 +109,7 @@ impl Picture {
         });
         let NeedsDetails(needs_details) = expect_context();
         Effect::new(move || {
-            set_if_changed(needs_details, layout.with(|it| it.pods.size.needs_details()));
+            set_if_changed(needs_details, layout.with(|it| it.pods.needs_details()));
         });
         Self { nodes, gone, routes, layout, choices }
     }
