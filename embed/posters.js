@@ -116,7 +116,7 @@ Object.assign(globalThis, {
         "배너 문구와 비밀번호를 매니페스트 밖으로 옮기고, 바꾼 값이 실행 중인 파드에 언제 반영되는지 알아봅니다.",
       ],
       steps: 9,
-      view: "app",
+      view: "files",
       map: "1.1.0.1.1",
     },
     "requests-limits": {
@@ -194,7 +194,7 @@ Object.assign(globalThis, {
         "같은 파일로 쇼핑몰을 하나 더 띄워 새 버전을 시험하고, 명령 하나로 정리합니다.",
       ],
       steps: 5,
-      view: "app",
+      view: "terminal",
       map: "1.1.0.1.1",
     },
     "first-shop": {

@@ -46,10 +46,12 @@ pub fn step(page: Page, state: PlayerState) -> AnyView {
             {teaching::HAND_IN[lang as usize]}
         </button>
     });
-    let skip = (step.phase == Phase::Working && !page.embed).then(|| view! {
-        <button type="button" class="skip" id="skip-to-terminal" on:click=move |_| page.focus_terminal()>
-            {player::SKIP_TO_TERMINAL[lang as usize]}
-        </button>
+    let skip = (step.phase == Phase::Working && !page.embed).then(|| {
+        view! {
+            <button type="button" class="skip" on:click=move |_| page.focus_terminal()>
+                {player::SKIP_TO_TERMINAL[lang as usize]}
+            </button>
+        }
     });
     view! {
         {skip}
