@@ -70,7 +70,7 @@ test("on a phone, an action opens its own file, and Apply leads to the picture",
 
 test("the terminal is one Tab from a task, marks cited output, and a broken check comes into view", () => {
   const text = "> A paragraph.\n".repeat(30);
-  const script = `cluster bare\ntask T\n${text}show output created\ngoal namespace/a\nalways no namespace/b\n`;
+  const script = `# T\ncluster bare\ntask S\n${text}show output created\ngoal namespace/a\nalways no namespace/b\n`;
   return playground.visit({ size: laptop, hash: link(script) }, async (page) => {
     await page.locator(".player__count").waitFor();
     await page.locator("#player-heading").press("Tab");
@@ -80,7 +80,10 @@ test("the terminal is one Tab from a task, marks cited output, and a broken chec
     await page.locator("mark.cited", { hasText: "created" }).waitFor();
     await page.waitForFunction(() => document.querySelector(".player__body").scrollTop > 0);
     assert.match(await page.locator(".player__check--broken").innerText(), /Press Reset/);
-    assert.deepEqual(await hidden(page, ".player__check--broken"), []);
+    const check = await page.locator(".player__check--broken").boundingBox();
+    const body = await page.locator(".player__body").boundingBox();
+    assert.ok(check.y >= body.y && check.y + check.height <= body.y + body.height);
+    await assertAccessible(page);
   });
 });
 
