@@ -19,13 +19,13 @@ struct Part {
 const PICTURES: &str = "lazy/pictures";
 const PARTS: [Part; 12] = [
     Part { title: "the page", prefix: "", brotli_max: 1_111_000 },
-    Part { title: "editor, API reference and styles", prefix: "lazy/", brotli_max: 274_000 },
+    Part { title: "editor, API reference and styles", prefix: "lazy/", brotli_max: 273_000 },
     Part { title: "picture and video export", prefix: PICTURES, brotli_max: 75_000 },
     Part { title: "SCORM packing", prefix: scorm::PREFIX, brotli_max: 16_000 },
     Part { title: "the engine", prefix: "lazy/engine-", brotli_max: 3_885_000 },
     Part { title: "the lessons' titles", prefix: "lazy/lessons-", brotli_max: 20_000 },
     // A script and two texts for each lesson. A learner downloads two files at a time.
-    Part { title: "the lessons", prefix: assemble::LESSON_FILES, brotli_max: 521_000 },
+    Part { title: "the lessons", prefix: assemble::LESSON_FILES, brotli_max: 520_000 },
     Part { title: "files for other sites", prefix: "embed/", brotli_max: 72_000 },
     Part { title: "the script for embeds", prefix: "embed/orrery.js", brotli_max: 5_500 },
     Part { title: "the script for tutorials", prefix: "embed/tutorial.js", brotli_max: 9_999 },
