@@ -109,6 +109,7 @@ fn a_slip_has_one_finding_whose_fix_restores_the_text() {
         ("  replicas: 3", "\treplicas: 3"),
         ("  replicas: 3", "\u{a0}\u{a0}replicas: 3"),
         ("  template:", "  template"),
+        ("          periodSeconds", "+          periodSeconds"),
         ("imagePullPolicy", "image_pull_policy"),
         ("imagePullPolicy", " imagePullPolicy"),
         ("  image:", "- image:"),

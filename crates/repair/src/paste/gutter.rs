@@ -36,8 +36,17 @@ fn is_interleaved(text: &str) -> bool {
     lines.step_by(2).take(3).eq(["1", "2", "3"])
 }
 
+/// Returns the first row that was pasted into a manifest with the `+` of a diff.
+fn first_added_row(text: &str) -> Option<usize> {
+    let lines = text::structure(text);
+    let kind = lines.iter().position(|line| line.starts_with("kind:"))?;
+    let is_added = |line: &str| line.starts_with("+  ") && !text::key(&line[1..]).is_empty();
+    (kind..lines.len()).find(|row| is_added(lines[*row]))
+}
+
 pub(crate) fn check(text: &str) -> Option<Finding> {
-    let row = if is_interleaved(text) { 0 } else { first_row(text)? };
+    let row =
+        if is_interleaved(text) { 0 } else { first_row(text).or_else(|| first_added_row(text))? };
     let fix = Fix::new(say::REMOVE_GUTTER.into(), Edit::RemoveGutter);
     Some(Finding::error(text::row_span(text, row), say::GUTTER.into()).with(fix))
 }
@@ -48,7 +57,13 @@ pub(crate) fn remove(text: &str) -> Option<String> {
         lines.retain(|line| line.parse::<u32>().is_err());
         return Some(text::join(&lines));
     }
-    let first = text.lines().nth(first_row(text)?)?;
+    let Some(row) = first_row(text) else {
+        for line in lines.iter_mut().filter(|line| line.starts_with('+')) {
+            line.remove(0);
+        }
+        return Some(text::join(&lines));
+    };
+    let first = text.lines().nth(row)?;
     let gap = text::indent(after_gutter(first)?);
     let width = |line: &str, rest: &str| line.len() - rest.len();
     let column = width(first, after_gutter(first)?) + gap;
