@@ -1,5 +1,7 @@
 //! The words with which a lesson or a link chooses what the picture shows.
 
+use std::ops::Range;
+
 /// The settings: `show only address` in a lesson is `only=address` in a link.
 pub const SETTINGS: [&str; 4] = ["only", "nodes", "zoom", "highlight"];
 
@@ -41,4 +43,15 @@ pub fn is_setting(shown: &str) -> bool {
         Some((name, _)) => name == OUTPUT || SETTINGS.contains(&name),
         None => shown == EVERYTHING,
     }
+}
+
+/// Finds the first place in some output at which `words` are not part of a longer name or address.
+pub fn find_words(output: &str, words: &str) -> Option<Range<usize>> {
+    let is_in_name = |it: char| it.is_alphanumeric() || it == '.' || it == '-';
+    let mut all = output.match_indices(words).map(|(at, _)| at..at + words.len());
+    all.find(|it| {
+        // A full stop that ends a sentence continues no name.
+        let after = output[it.end..].trim_start_matches('.');
+        !output[..it.start].ends_with(is_in_name) && !after.starts_with(is_in_name)
+    })
 }

@@ -7,6 +7,7 @@ use super::{
     Action, Control, LessonStep, Script, ScriptError, ScriptRunner, Step, Verdict, addons,
 };
 use orrery_bundle::LANGUAGES;
+use orrery_bundle::picture::{OUTPUT, find_words};
 
 /// How much longer than the solution an attempt that must fail is watched.
 const WRONG_MARGIN: Duration = Duration::from_secs(60);
@@ -45,11 +46,14 @@ pub fn check_lesson(script: &Script) -> LessonReport {
     let mut runner = ScriptRunner::new(script);
     let mut lesson_steps = script.beats.iter().filter(|step| step.at.is_none());
     let (mut current, mut task_start, mut solution) = (None, None, Vec::new());
+    let mut printed = Vec::new();
     for step in &script.steps {
         if let (Action::Beat(_), Some(ended)) = (&step.action, current) {
             check_control(script, ended, &runner, &mut report);
+            check_cited_output(ended, &printed, &mut report);
         }
         let played = runner.play(step);
+        printed.extend(played.output);
         if let Some(message) = failure(step, &played.verdict) {
             report.fail(step.line, message);
         }
@@ -71,8 +75,26 @@ pub fn check_lesson(script: &Script) -> LessonReport {
             (action, _) => solution.push(action.clone()),
         }
     }
-    current.into_iter().for_each(|last| check_control(script, last, &runner, &mut report));
+    if let Some(last) = current {
+        check_control(script, last, &runner, &mut report);
+        check_cited_output(last, &printed, &mut report);
+    }
     report
+}
+
+/// Checks that the text of each `show output` has been printed by the end of its step. In a task,
+/// it may be meant for a command that only the learner types.
+fn check_cited_output(step: &LessonStep, printed: &[String], report: &mut LessonReport) {
+    if step.is_graded() {
+        return;
+    }
+    for shown in &step.show {
+        if let Some((OUTPUT, text)) = shown.split_once(' ')
+            && !printed.iter().any(|output| find_words(output, text).is_some())
+        {
+            report.fail(step.line, format!("show output: no command has printed {text:?}"));
+        }
+    }
 }
 
 /// Checks that a step's control shows a value at the step's end, and can set each of the others.

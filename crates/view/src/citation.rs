@@ -6,6 +6,7 @@ use smol_str::{SmolStr, ToSmolStr};
 
 use crate::focus::{Focus, Part};
 use crate::pod::PodView;
+use orrery_bundle::picture::find_words;
 
 /// A pod's present value, or a text that a lesson cites.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -46,13 +47,7 @@ pub fn runs<'a>(line: &'a str, piece: Range<usize>, cited: &[Citation]) -> Vec<(
 impl Citation {
     fn find(&self, line: &str) -> Option<Range<usize>> {
         match self {
-            Self::Word(word) => {
-                let goes_on = |it: char| it.is_alphanumeric() || it == '.' || it == '-';
-                let mut all = line.match_indices(word.as_str()).map(|(at, _)| at..at + word.len());
-                all.find(|it| {
-                    !line[..it.start].ends_with(goes_on) && !line[it.end..].starts_with(goes_on)
-                })
-            }
+            Self::Word(word) => find_words(line, word),
             Self::Cell { pod, offset, value } => {
                 let cells = line.split("  ").map(str::trim).filter(|cell| !cell.is_empty());
                 let mut after = cells.skip_while(|cell| cell != pod).skip(1).peekable();

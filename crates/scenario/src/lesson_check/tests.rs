@@ -221,3 +221,11 @@ fn a_numbered_part_names_a_check() {
     check(&text("Hint 2"), &["5:1: \"Hint 2\": expected a check from 1 to 1"]);
     check(&text("Fails"), &["5:1: each `### Fails` needs its own check"]);
 }
+
+#[test]
+fn cited_output_must_be_printed_by_the_end_of_its_step() {
+    let steps = "beat\nshow output web created\nshow output Ready\n$ echo NotReady\n\
+                 beat\nshow output Ready\nshow output 10.0\n$ echo 10.0.0.1 is Ready.\n";
+    let expected = ["5:1: show output: no command has printed \"Ready\"", "printed \"10.0\""];
+    check(&format!("{SETUP}{steps}"), &expected);
+}
