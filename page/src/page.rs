@@ -209,6 +209,8 @@ pub struct Page {
     /// The number of the host page's requests that wait for the simulation. While there are any,
     /// the frame loop also runs out of view.
     pub open_requests: StoredValue<u32>,
+    /// Whether Apply was the user's last command or move in a lesson.
+    pub has_just_applied: StoredValue<bool>,
     pub(crate) next_toast: StoredValue<u64>,
     relay: StoredValue<Rc<RefCell<Relay>>, LocalStorage>,
     frame: StoredValue<Frame, LocalStorage>,
@@ -261,6 +263,7 @@ impl Page {
             opened: RwSignal::new(None),
             query_updates: RwSignal::new(0),
             open_requests: StoredValue::new(0),
+            has_just_applied: StoredValue::new(false),
             next_toast: StoredValue::new(0),
             relay: StoredValue::new_local(Rc::new(RefCell::new(relay))),
             frame: StoredValue::new_local(Frame::default()),
@@ -357,6 +360,9 @@ impl Page {
         }
         if is_reported || matches!(intent, Intent::Player(PlayerAction::Reset)) {
             self.course.exam.has_acted.set_value(true);
+        }
+        if is_reported || matches!(intent, Intent::Player(_) | Intent::Seek(_)) {
+            self.has_just_applied.set_value(matches!(intent, Intent::Apply { .. }));
         }
         // Commands can be large, and never concern the playback.
         let sent = (is_persisted && !is_reported).then(|| intent.clone());

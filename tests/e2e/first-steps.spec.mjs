@@ -87,6 +87,47 @@ test("the terminal is one Tab from a task, marks cited output, and a broken chec
   });
 });
 
+test("on a phone, Reset keeps the editor, and a second click on Skip ahead stays in the lesson", () => {
+  const file = "file a.yaml <<EOF\n{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {containers: [{name: a, image: nginx}]}}\nEOF\n";
+  const action = "action S\nshow files a.yaml\n$ kubectl create namespace b\ngoal namespace/b\n";
+  const script = `cluster bare\n${file}$ kubectl apply -f a.yaml\n${action}beat T\nwait 10m\n`;
+  return playground.visit({ size: sizes.phone, hash: link(script), realTime: true }, async (page) => {
+    await title(page, "Lesson");
+    await button(page.locator(".problems"), /^Apply/).click();
+    await page.locator(".pod__face").waitFor();
+    await page.locator("#tab-editor").click();
+    await button(foot(page), "Reset").click();
+    await button(foot(page), "Reset").waitFor();
+    await page.waitForTimeout(800);
+    assert.ok(await page.locator(".cm-content").isVisible());
+
+    await button(foot(page), "Show me").click();
+    await button(foot(page), "Next").click();
+    await button(foot(page), "Skip ahead").waitFor();
+    const isHitAtOnce = page.waitForFunction(() => {
+      const keep = document.querySelector(".player__after-skip");
+      const box = keep?.getBoundingClientRect();
+      return keep && [document.elementFromPoint(box.x + 9, box.y + 9) === keep];
+    });
+    await button(foot(page), "Skip ahead").click();
+    assert.deepEqual(await (await isHitAtOnce).jsonValue(), [false]);
+    await button(foot(page), uiText.en.keep).click();
+    await page.locator(".player").waitFor({ state: "detached" });
+  });
+});
+
+test("on a tablet, a mistake leaves the file readable, and a toast does not cover Apply", () => {
+  const script = "cluster bare\nfile a.yaml <<EOF\nkind: Pod\nEOF\ntask S\nshow files a.yaml\ngoal namespace/a\n";
+  return playground.visit({ size: { width: 768, height: 1024 }, hash: link(script) }, async (page) => {
+    await page.locator(".player__count").waitFor();
+    await page.locator(".problems--listed").waitFor();
+    const editor = await page.locator(".cm-scroller").boundingBox();
+    assert.ok(editor.width > 400 && editor.height > 100, JSON.stringify(editor));
+    const corner = await page.locator(".toasts").evaluate((it) => it.getBoundingClientRect().bottom);
+    assert.ok(corner < editor.y);
+  });
+});
+
 test("a choice does not outlive its question", () => {
   const step = "## S\n### Ask\nHow many?\n\n- `0` None.\n- `1` One.\n";
   const script = `cluster bare\n${"beat\nask ? pod/default\nwait 1s\n".repeat(2)}text en <<EOF\n# T\n${step.repeat(2)}EOF\n`;

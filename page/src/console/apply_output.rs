@@ -30,13 +30,19 @@ pub fn show_map_after_apply(page: Page) {
             && page.panel.get() == LayoutPanel::Editor
             && page.store.lesson.with(|it| it.as_ref().is_none_or(|it| it.step.is_action))
     };
+    let has_content = move || {
+        let has_pods =
+            page.store.picture.with_value(|it| it.pods.values().any(|it| !it.is_system()));
+        has_pods || !page.store.workloads().is_empty()
+    };
     Effect::new(move || {
         let seen = output.get().filter(|it| !it.has_failed);
-        if seen.is_none() || !untrack(hides_map) {
+        // A reset or a rewind can also make an earlier apply the last output.
+        if seen.is_none() || !page.has_just_applied.get_value() || !untrack(hides_map) {
             return;
         }
         let show = move || {
-            if output.get() == seen && hides_map() && !page.store.workloads().is_empty() {
+            if output.get() == seen && hides_map() && has_content() {
                 page.panel.set(LayoutPanel::Stage);
                 crate::dom::focus_soon("stage");
             }

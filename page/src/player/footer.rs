@@ -12,6 +12,9 @@ use orrery_view::library::SCRIPT;
 use orrery_view::player::{Phase, PlayerAction};
 use orrery_widgets::intent::Intent;
 
+/// The classes of a button that appears where *Skip ahead* was.
+const AFTER_SKIP: &str = "button player__after-skip";
+
 /// Renders a button. The primary one has the `id` that the focus follows.
 pub fn button(text: &'static str, is_primary: bool, on_click: impl Fn() + 'static) -> AnyView {
     let class = if is_primary { "button button--primary" } else { "button" };
@@ -81,16 +84,18 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
             buttons.push(button(lang.exam_back(), true, move || page.show_learn(true)));
         }
         Phase::Done if current + 1 < total => {
-            buttons.extend(
-                step.outcome.map(|_| action(lang.player_reset(), false, PlayerAction::Reset)),
-            );
+            if step.outcome.is_some() {
+                let reset = move || navigate(page, state, PlayerAction::Reset);
+                buttons.push(styled_button(lang.player_reset(), AFTER_SKIP, Box::new(reset)));
+            }
             buttons.push(next(lang.step_next(), true, PlayerAction::Next));
         }
         Phase::Done => {
-            buttons.push(button(lang.player_keep(), false, move || {
+            let keep = move || {
                 act(page, PlayerAction::Leave);
                 page.send(Intent::Play);
-            }));
+            };
+            buttons.push(styled_button(lang.player_keep(), AFTER_SKIP, Box::new(keep)));
             buttons.extend(next_lesson(page));
         }
     }

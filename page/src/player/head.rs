@@ -22,6 +22,10 @@ pub fn head(page: Page, state: PlayerState, title: Memo<[String; 2]>) -> impl In
         tenths @ ..600 => format!("{}.{} s", tenths / 10, tenths % 10),
         tenths => format!("{}:{:02}", tenths / 600, tenths / 10 % 60),
     };
+    let heading = move || match page.lang.get().pick(&title.get()).as_str() {
+        "" => prose::label(page.lang.get().player()),
+        title => prose::label(title),
+    };
     let leave = move |_| {
         if !page.workspace.get_untracked().is_some_and(|it| it.return_from_lesson()) {
             act(page, PlayerAction::Leave);
@@ -35,7 +39,7 @@ pub fn head(page: Page, state: PlayerState, title: Memo<[String; 2]>) -> impl In
                 label=label(Lang::view_learn)
                 on_click=move |_| page.show_learn(true)
             />
-            <h2>{move || prose::label(page.lang.get().pick(&title.get()).as_str())}</h2>
+            <h2>{heading}</h2>
             <span class="player__clock" data-tip=t(Lang::player_clock)>{clock}</span>
             <span class="player__progress">{progress}</span>
             <IconButton

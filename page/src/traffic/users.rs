@@ -10,6 +10,7 @@ use crate::page::{Page, page};
 use crate::text::{StateIcon, t};
 use crate::widgets::menu::{Group, Item};
 use orrery_i18n::{Lang, traffic as texts};
+use orrery_view::focus::Part;
 use orrery_view::format::grouped;
 use orrery_view::pod::PodDisplayState;
 use orrery_view::traffic::{CONNECTIONS, RATES, Target};
@@ -103,6 +104,7 @@ fn choose_load(page: Page, event: &MouseEvent) {
 pub fn UsersBar() -> impl IntoView {
     let page = page();
     let stream = page.store.traffic.stream;
+    let is_about_cpu = move || page.store.focus.with(|it| it.highlights(Part::Cpu));
     let is_running = memo(move || stream.with(|it| it.as_ref().is_none_or(|it| it.is_running)));
     let load = memo(move || {
         let lang = page.lang.get();
@@ -121,7 +123,7 @@ pub fn UsersBar() -> impl IntoView {
         Some(texts::truncated(count).text(page.lang.get()))
     });
     view! {
-        <div class="users">
+        <div class="users" class:users--latency=is_about_cpu>
             <div class="users__row">
                 <div class="users__controls">
                     {move || view! { <UsersSwitch is_on=is_running.get()/> }}
