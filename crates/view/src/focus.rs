@@ -71,6 +71,8 @@ impl Part {
         Self::Liveness,
     ];
 
+    const PROBE_KINDS: [Self; 3] = [Self::Startup, Self::Readiness, Self::Liveness];
+
     /// Returns the part that names only this kind of probe.
     pub const fn of_probe(kind: ProbeKind) -> Self {
         match kind {
@@ -82,8 +84,7 @@ impl Part {
 
     /// Returns whether naming this part also names `other`.
     fn includes(self, other: Self) -> bool {
-        let is_probe = matches!(other, Self::Startup | Self::Readiness | Self::Liveness);
-        self == other || self == Self::Probes && is_probe
+        self == other || self == Self::Probes && Self::PROBE_KINDS.contains(&other)
     }
 
     fn named(name: &str) -> Option<Self> {
@@ -169,6 +170,11 @@ impl Focus {
     /// Returns whether a part is named, and so is drawn even where the page would leave it out.
     pub fn asks_for(&self, part: Part) -> bool {
         self.parts.iter().flatten().any(|it| it.includes(part)) || self.highlights(part)
+    }
+
+    /// Returns whether any kind of probe is named.
+    pub fn asks_for_probe(&self) -> bool {
+        Part::PROBE_KINDS.into_iter().any(|part| self.asks_for(part))
     }
 
     /// Returns whether a worker is drawn.

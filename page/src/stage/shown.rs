@@ -61,6 +61,7 @@ impl Choices {
             Shown {
                 cards: Some(Needs { containers: containers.get(), has_traffic }),
                 has_probes: has_probes.get(),
+                asks_for_probe: store.focus.with(focus::Focus::asks_for_probe),
                 is_rolling: is_rolling(page),
                 components: parts
                     .with(|all| all.iter().map(room).max())

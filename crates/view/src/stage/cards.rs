@@ -27,6 +27,8 @@ pub struct Shown {
     /// What the cards must hold, if they grow with their room.
     pub cards: Option<Needs>,
     pub has_probes: bool,
+    /// Whether a lesson or a link names a probe, which then stays in place of the containers.
+    pub asks_for_probe: bool,
     /// Whether more pods are about to pass through the lane of unscheduled pods.
     pub is_rolling: bool,
     pub components: Components,
@@ -71,8 +73,7 @@ impl PodGrid {
             let probe = has_probe.then_some((PROBE_HEIGHT + spare).min(PROBE_HEIGHT_MAX));
             Some(Self { size, columns, h, gap: GAP, probe })
         };
-        // In a picture whose parts were chosen, the probe was asked for.
-        let needs_probe = shown.has_probes && shown.hides_control_plane;
+        let needs_probe = shown.has_probes && shown.asks_for_probe;
         (fit(CardSize::Full, shown.has_probes))
             .or_else(|| fit(CardSize::Summary, shown.has_probes))
             .or_else(|| fit(CardSize::Name, true).filter(|_| needs_probe))
@@ -120,7 +121,7 @@ mod tests {
 
     #[test]
     fn a_lesson_keeps_its_probe_in_place_of_the_containers() {
-        let shown = Shown { hides_control_plane: true, ..first_apply(0.0, 0.0).shown };
+        let shown = Shown { asks_for_probe: true, ..first_apply(0.0, 0.0).shown };
         let grid = PodGrid::of_cards(1, Rect::new(0.0, 0.0, 160.0, 120.0), shown).unwrap();
         assert_eq!(grid.size, CardSize::Name);
         assert!(grid.probe.is_some() && grid.needs_details());
