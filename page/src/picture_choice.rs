@@ -9,7 +9,7 @@ use crate::url;
 use crate::widgets::Button;
 use orrery_i18n::focus as texts;
 use orrery_view::citation::{self, Citation};
-use orrery_view::focus::{Focus, SETTINGS};
+use orrery_view::focus::{Focus, Part, SETTINGS};
 use orrery_view::pod::PodView;
 use orrery_view::pod_detail::PodDetail;
 use orrery_view::subject::ObjectId;
@@ -34,23 +34,27 @@ pub fn follow(page: Page) {
         awaits_pod.set(!focus.zoom.is_empty());
         set_if_changed(store.focus, focus);
     });
+    Effect::new(move |has_asked: Option<bool>| {
+        let asks = store.focus.with(|it| it.asks_for(Part::Env));
+        if asks != has_asked.unwrap_or(false) {
+            untrack(|| page.send(Intent::PodEnv(asks)));
+        }
+        asks
+    });
     let is_busy = memo(move || store.clock.with(|it| it.booting || it.seeking_percent.is_some()));
     Effect::new(move || {
         if !awaits_pod.get() || is_busy.get() {
             return;
         }
-        store.revision.track();
-        let focus = store.focus.get();
-        let pod =
-            store.picture.with_value(|it| focus.zoomed(&mut it.pods.values()).map(PodView::object));
+        let pod = chosen_pod(page);
         if pod.is_some() {
             awaits_pod.set(false);
             untrack(|| page.send(Intent::Zoom(pod)));
         }
     });
-    let successor = memo(move || successor(page));
+    let substitute = memo(move || substitute(page));
     Effect::new(move || {
-        if let Some(pod) = successor.get().filter(|_| !is_busy.get()) {
+        if let Some(pod) = substitute.get().filter(|_| !is_busy.get()) {
             untrack(|| page.send(Intent::Zoom(Some(pod))));
         }
     });
@@ -61,13 +65,22 @@ pub fn follow(page: Page) {
     });
 }
 
-/// Returns the pod that has replaced the zoomed one, if the choice names their workload.
-fn successor(page: Page) -> Option<ObjectId> {
+/// Returns the pod of the present picture that the choice names for the close-up.
+fn chosen_pod(page: Page) -> Option<ObjectId> {
+    page.store.revision.track();
+    let focus = page.store.focus.get();
+    page.store.picture.with_value(|it| focus.zoomed(&mut it.pods.values()).map(PodView::object))
+}
+
+/// Returns the pod in the place of the zoomed one, if the choice names their workload. After a
+/// rewind, that is an earlier pod.
+fn substitute(page: Page) -> Option<ObjectId> {
     let close_up = page.store.close_up.get().filter(|it| it.is_gone)?;
     let focus = page.store.focus.get();
     let pod = focus.zoomed(&mut std::iter::once(&close_up.pod))?;
     let names_pod = focus.zoom.ends_with(pod.name.as_str());
-    close_up.successor.clone().filter(|_| !names_pod)
+    let other = close_up.successor.clone().or_else(|| chosen_pod(page))?;
+    (!names_pod && other != pod.object()).then_some(other)
 }
 
 fn of_url(page: Page) -> Focus {

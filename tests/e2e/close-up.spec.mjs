@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
+import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { enter, firstVisit, see } from "./lib/visitor.mjs";
@@ -50,3 +51,12 @@ test("the close-up of a workload moves on to the pod that replaces its pod", () 
     await enter(page, "kubectl set image deployment/web nginx=nginx:1.29");
     await see(page, ".close-up", "nginx:1.29");
   }));
+
+test("a rewind returns the close-up of a workload to its pod of that time", () => {
+  const script = "cluster bare\nnodes 1\n$ kubectl create deployment web --image=nginx:1.28\nwait 60s\n$ kubectl set image deployment/web nginx=nginx:1.29\nwait 15s\n";
+  return playground.visit({ size: sizes.desktop, query: { zoom: "web" }, hash: link(script) }, async (page) => {
+    await see(page, ".close-up", "nginx:1.29");
+    await page.locator(".scrubber").click();
+    await see(page, ".close-up", "nginx:1.28");
+  });
+});

@@ -304,7 +304,7 @@ crates/cluster/src/traffic/kubectl.rs PER_POD_MAX count
     kubectl processes in a pod | Error
 crates/userland/src/net/fetch.rs REDIRECTS_MAX count
     Redirects that `curl` follows | Error
-crates/kubelet/src/container_env.rs ARG_MAX bytes
+crates/kubelet/src/container_env/variables.rs ARG_MAX bytes
     Expansion of a container's `$(VAR)` references | The container fails: argument list too long
 crates/kubelet/src/configmap_secret.rs OBJECTS_MAX count
     Objects, such as ConfigMaps and Secrets, that one pod refers to | The rest are not watched

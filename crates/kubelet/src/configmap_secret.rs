@@ -48,7 +48,6 @@ pub(crate) enum CacheLookup<'a> {
 /// A snapshot of the API objects that a container is configured from.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct ContainerInputs {
-    pub services: Collection,
     /// The referenced ConfigMaps and Secrets.
     pub objects: Arc<[Object]>,
     /// The certificate in the ConfigMap [`ROOT_CA`].
@@ -222,6 +221,17 @@ impl ObjectCache {
         let watched = Arc::make_mut(self.all.get_mut(&watch_id)?);
         watched.informer.on_events(events);
         Some(watched.object_ref.clone())
+    }
+
+    /// Returns the latest known versions of objects, without those that are known to be deleted.
+    pub(crate) fn latest_of(&self, objects: &[Object]) -> Arc<[Object]> {
+        let latest =
+            objects.iter().filter_map(|old| match self.get(&(old.resource(), old.key())) {
+                CacheLookup::Found(object) => Some(object.clone()),
+                CacheLookup::NotSynced => Some(old.clone()),
+                CacheLookup::NotFound => None,
+            });
+        latest.collect()
     }
 
     /// Returns the current versions of those objects that exist.

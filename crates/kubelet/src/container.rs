@@ -2,7 +2,6 @@
 //! specs.
 
 pub(crate) use orrery_images::is_sidecar;
-use std::sync::Arc;
 
 use super::backoff::Backoff;
 use super::container_env::User;
@@ -10,7 +9,7 @@ use super::probe::Prober;
 use orrery_api::codec::Rest;
 use orrery_api::resources::{pod_limits, pod_requests};
 use orrery_api::types::{Container, PodSpec, ResourceRequirements};
-use orrery_api::{Codec, Fields, Object, Quantity, Str, Value};
+use orrery_api::{Codec, Fields, Quantity, Str, Value};
 use orrery_sim::{Fingerprint, Time};
 
 /// A pod worker's in-memory state for one container.
@@ -23,8 +22,6 @@ pub(crate) struct ContainerCache {
     pub pull: Option<FailedPull>,
     /// The probes of the running instance.
     pub prober: Option<Box<Prober>>,
-    /// The referenced ConfigMaps and Secrets as of the container's start.
-    pub objects_at_start: Option<Arc<[Object]>>,
     /// The time at which the last termination began.
     pub stop_began: Time,
     /// The time at which SIGTERM is sent.

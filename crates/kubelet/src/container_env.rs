@@ -6,34 +6,32 @@
 mod capabilities;
 mod hostname;
 mod hosts;
+mod report;
 mod user;
+mod variables;
 mod volumes;
 
 pub(crate) use self::hostname::Hostname;
+pub(crate) use self::report::report;
+pub use self::report::{SourceReport, VariableReport};
 pub(crate) use self::user::{User, security_setting, verify_run_as_non_root};
-pub(crate) use self::volumes::refresh;
+pub(crate) use self::variables::{uses_downward_api, verify_references};
+pub(crate) use self::volumes::{has_sub_path, refresh};
 use super::cgroups;
 use super::config::Config;
-use super::configmap_secret::{ContainerInputs, items};
+use super::configmap_secret::ContainerInputs;
 use super::container::all_containers;
 use super::node_context::NodeContext;
 use super::node_status::allocatable;
 use super::tokens::Tokens;
 use super::volume_manager::VolumeLocation;
 use super::worker::{PodWorker, container_at};
-use orrery_api::types::{Container, Pod, PodSpec, Service};
+use orrery_api::types::{Container, Pod, PodSpec};
 use orrery_api::{Key, Quantity, Resource, Str, Typed, Value, quote};
 use orrery_images::assumed::Expectations;
-use orrery_images::{self as images, ContainerConfig, Disks, PidNamespace, expanded};
+use orrery_images::{self as images, ContainerConfig, Disks, PidNamespace};
 use orrery_sim::Time;
 use orrery_userland::ProcessEnv;
-
-/// The default `$PATH`.
-const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-
-/// The maximum number of bytes that the `$(VAR)` references of one container expand to. Models
-/// Linux's `ARG_MAX`, which limits the arguments and environment of a process.
-const ARG_MAX: usize = 2 << 20;
 
 /// Builds the process environment of container `at`, which started at `started`. Creates the
 /// volumes that it mounts in `disks`.
@@ -48,7 +46,8 @@ pub(crate) fn build_process_env(
     let container = container_at(&pod.spec, at);
     let address = pod_address(worker, host);
     let hostname = Hostname::of(pod, config);
-    let inputs = worker.container_inputs(at, host);
+    let inputs =
+        ContainerInputs { objects: worker.mounted_objects(host), root_ca: config.root_ca.clone() };
     let builder = ContainerEnvBuilder {
         pod,
         container,
@@ -59,10 +58,13 @@ pub(crate) fn build_process_env(
         tokens: &worker.tokens,
         started,
     };
+    let start_inputs = worker
+        .start_inputs(at, host)
+        .unwrap_or_else(|| worker.present_start_inputs(at, host).into());
     // `verify_references` has kept a container whose references are too large from starting.
-    let env = builder.env_vars(&hostname.kernel).unwrap_or_default();
-    let mounted = ContainerInputs { objects: worker.mounted_objects(host), ..inputs.clone() };
-    let mounts = ContainerEnvBuilder { inputs: &mounted, ..builder }.mounts(&env, disks);
+    let env =
+        variables::define(worker, at, host, &start_inputs, started).unwrap_or_default().merge();
+    let mounts = builder.mounts(&env, &start_inputs, disks);
     let identity = builder.identity(&hostname);
     let generated = builder.generated_files(&identity, &hostname, disks);
     let mut files = generated.map(|(path, text)| (path.into(), text.into())).to_vec();
@@ -133,53 +135,6 @@ fn pod_address(worker: &PodWorker, host: &NodeContext) -> Str {
         Some(octet) => host.runtime.address(octet),
         None => host.config.address.clone(),
     }
-}
-
-/// Returns an error message if the `$(VAR)` references of container `at` exceed [`ARG_MAX`] or
-/// make a `subPathExpr` invalid.
-pub(crate) fn verify_references(
-    worker: &PodWorker,
-    at: usize,
-    host: &NodeContext,
-    now: Time,
-) -> Option<String> {
-    let (pod, config) = (&worker.pod, &host.config);
-    let container = container_at(&pod.spec, at);
-    let values = items(container, "env").iter().map(|entry| entry.at("value").text());
-    values.chain(texts_to_expand(container)).find(|text| text.contains("$("))?;
-    let objects = host.objects.snapshot(&worker.object_refs);
-    let builder = ContainerEnvBuilder {
-        pod,
-        container,
-        inputs: &ContainerInputs { objects, ..worker.container_inputs(at, host) },
-        address: &pod_address(worker, host),
-        config,
-        locations: &worker.locations,
-        tokens: &worker.tokens,
-        started: now,
-    };
-    let Some(env) = builder.env_vars(&Hostname::of(pod, config).kernel) else {
-        return Some(format!(
-            "argument list too long: $(VAR) references expand to more than {ARG_MAX} bytes"
-        ));
-    };
-    container.volume_mounts.iter().find_map(|mount| volumes::verify_sub_path(mount, &env))
-}
-
-/// Returns the fields besides `env` in which `$(VAR)` references are expanded.
-fn texts_to_expand(container: &Container) -> impl Iterator<Item = &str> {
-    let args = container.command.iter().chain(container.args.iter()).map(Str::as_str);
-    args.chain(container.volume_mounts.iter().map(|mount| mount.at("subPathExpr").text()))
-}
-
-/// Subtracts the size of the values that `text` references from `bytes_left`. Returns `None` if
-/// they do not fit.
-fn charge_references(text: &str, vars: &[(Str, Str)], bytes_left: &mut usize) -> Option<()> {
-    for (name, _) in text.split("$(").skip(1).filter_map(|rest| rest.split_once(')')) {
-        let var = vars.iter().rev().find(|(known, _)| known == name);
-        *bytes_left = bytes_left.checked_sub(var.map_or(0, |(_, value)| value.len()))?;
-    }
-    Some(())
 }
 
 /// A container and everything that its spec can reference.
@@ -266,100 +221,6 @@ impl ContainerEnvBuilder<'_> {
             ("/etc/hostname", format!("{}\n", identity.hostname)),
             ("/etc/hosts", hosts),
         ]
-    }
-
-    /// Returns the variables, or `None` if the container's references exceed [`ARG_MAX`].
-    fn env_vars(&self, hostname: &Str) -> Option<Vec<(Str, Str)>> {
-        let mut bytes_left = ARG_MAX;
-        let mut all = vec![("PATH".into(), PATH.into()), ("HOSTNAME".into(), hostname.clone())];
-        all.extend(self.service_env_vars());
-        for from in items(self.container, "envFrom") {
-            let prefix = from.at("prefix").text();
-            let mut data = self.data(Resource::CONFIGMAPS, from.at_path(&["configMapRef", "name"]));
-            data.extend(self.data(Resource::SECRETS, from.at_path(&["secretRef", "name"])));
-            let named =
-                |(name, value): (String, Str)| (Str::from(format!("{prefix}{name}")), value);
-            all.extend(data.into_iter().map(named));
-        }
-        for entry in items(self.container, "env") {
-            let name = Str::from(entry.at("name").text());
-            let value = match entry.at("valueFrom") {
-                Value::Null => {
-                    let text = entry.at("value").text();
-                    charge_references(text, &all, &mut bytes_left)?;
-                    Some(expanded(text, &all).into())
-                }
-                from => self.value_from(from),
-            };
-            all.extend(value.map(|value| (name, value)));
-        }
-        let is_root = self.security_setting("runAsUser").as_int().unwrap_or(0) == 0;
-        if !all.iter().any(|(name, _)| name == "HOME") {
-            all.push(("HOME".into(), if is_root { "/root" } else { "/" }.into()));
-        }
-        for text in texts_to_expand(self.container) {
-            charge_references(text, &all, &mut bytes_left)?;
-        }
-        // The last definition of a name wins.
-        let is_last = |at: &usize| !all[at + 1..].iter().any(|(name, _)| *name == all[*at].0);
-        Some((0..all.len()).filter(is_last).map(|at| all[at].clone()).collect())
-    }
-
-    /// Returns the variables for the Services that existed when the container started. Models
-    /// envvars.go FromServices.
-    fn service_env_vars(&self) -> Vec<(Str, Str)> {
-        let mut all: Vec<(Str, Str)> = Vec::new();
-        let links = self.pod.spec.other("enableServiceLinks").and_then(Value::as_bool);
-        for object in self.inputs.services.iter() {
-            let (key, meta) = (object.key(), object.meta());
-            let is_apiserver = (key.namespace(), key.name()) == ("default", "kubernetes");
-            let is_linked = key.namespace() == self.pod.namespace() && links != Some(false);
-            let existed = meta.creation_timestamp.is_none_or(|since| since.time() <= self.started);
-            let Some(service) = object.get::<Service>() else { continue };
-            let address = service.spec.cluster_ip.as_str();
-            let ports = &service.spec.ports;
-            let has_address = !matches!(address, "" | "None") && !ports.is_empty();
-            if !(is_apiserver || is_linked) || !existed || !has_address {
-                continue;
-            }
-            let env_name = |name: &str| name.to_uppercase().replace('-', "_");
-            let name = env_name(key.name());
-            let mut put =
-                |key_name: String, value: String| all.push((key_name.into(), value.into()));
-            put(format!("{name}_SERVICE_HOST"), address.to_owned());
-            put(format!("{name}_SERVICE_PORT"), ports[0].port.to_string());
-            for port in ports.iter().filter(|port| !port.name.is_empty()) {
-                put(format!("{name}_SERVICE_PORT_{}", env_name(&port.name)), port.port.to_string());
-            }
-            for (at, port) in ports.iter().enumerate() {
-                let protocol = if port.protocol.is_empty() { "TCP" } else { &port.protocol };
-                let (number, lower) = (port.port, protocol.to_lowercase());
-                let url = format!("{lower}://{address}:{number}");
-                if at == 0 {
-                    put(format!("{name}_PORT"), url.clone());
-                }
-                let start = format!("{name}_PORT_{number}_{protocol}");
-                put(start.clone(), url);
-                put(format!("{start}_PROTO"), lower);
-                put(format!("{start}_PORT"), number.to_string());
-                put(format!("{start}_ADDR"), address.to_owned());
-            }
-        }
-        all
-    }
-
-    fn value_from(&self, from: &Value) -> Option<Str> {
-        for (field, resource) in
-            [("configMapKeyRef", Resource::CONFIGMAPS), ("secretKeyRef", Resource::SECRETS)]
-        {
-            let source = from.at(field);
-            if !source.is_null() {
-                let key = source.at("key").text();
-                let data = self.data(resource, source.at("name"));
-                return data.into_iter().find(|(name, _)| name == key).map(|(_, value)| value);
-            }
-        }
-        Some(self.downward_api(from))
     }
 
     /// Resolves a downward API `fieldRef` or `resourceFieldRef`.

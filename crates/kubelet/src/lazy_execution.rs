@@ -5,8 +5,9 @@
 
 use std::sync::Arc;
 
-use super::configmap_secret::{ContainerInputs, ObjectRef};
+use super::configmap_secret::ObjectRef;
 use super::container_env;
+use super::cri::StartInputs;
 use super::node_context::{NodeContext, Out};
 use super::sync_loop::Kubelet;
 use super::worker::{PodWorker, container_at};
@@ -41,12 +42,22 @@ impl Kubelet {
 }
 
 impl PodWorker {
-    /// Returns the Services, ConfigMaps and Secrets that container `at` is configured from.
-    pub(crate) fn container_inputs(&self, at: usize, host: &NodeContext) -> ContainerInputs {
-        let at_start = self.caches[at].objects_at_start.clone();
-        let objects = at_start.unwrap_or_else(|| host.objects.snapshot(&self.object_refs));
-        let services = host.objects.services().cloned().unwrap_or_default();
-        ContainerInputs { services, objects, root_ca: host.config.root_ca.clone() }
+    /// Returns what container `at` would be configured from if it started now.
+    pub(crate) fn present_start_inputs(&self, at: usize, host: &NodeContext) -> StartInputs {
+        let container = container_at(&self.pod.spec, at);
+        let needs_pod =
+            container_env::uses_downward_api(container) || container_env::has_sub_path(container);
+        StartInputs {
+            pod: needs_pod.then(|| self.pod.clone()),
+            services: host.objects.services().cloned(),
+            objects: host.objects.snapshot(&self.object_refs),
+            mounted: self.mounted_objects(host),
+        }
+    }
+
+    /// Returns what container `at` was configured from, if it has started.
+    pub(crate) fn start_inputs(&self, at: usize, host: &NodeContext) -> Option<Arc<StartInputs>> {
+        host.runtime.pod(self.uid())?.latest(&self.about.containers[at])?.start_inputs.clone()
     }
 
     /// Returns the ConfigMaps and Secrets that back the pod's volumes.

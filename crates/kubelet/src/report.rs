@@ -5,13 +5,15 @@
 use std::sync::Arc;
 
 use super::container::all_containers;
+use super::container_env;
+pub use super::container_env::{SourceReport, VariableReport};
 use super::cri::{self, Ending, PodRuntime};
 use super::resync::Retry;
 use super::static_pods::KILLED;
 use super::worker::{PodWorker, WorkerStage, WorkerStep, container_at};
 use super::{Kubelet, ProbeKind, Waits, cgroups, node_context::NodeContext, pod_actions};
+use orrery_api::Str;
 use orrery_api::types::{PodStatus, Uid};
-use orrery_api::{Object, Str};
 use orrery_images::usage::Stress;
 use orrery_images::usage_history::RecentUsage;
 use orrery_sim::{Duration, Time};
@@ -47,8 +49,6 @@ pub struct ContainerReport {
     pub back_off: Option<BackOffReport>,
     pub probes: Vec<ProbeReport>,
     pub stop: Option<StopReport>,
-    /// The ConfigMaps and Secrets from which it got its environment, as they were then.
-    pub objects_at_start: Option<Arc<[Object]>>,
 }
 
 /// A wait before a restart or an image pull.
@@ -109,12 +109,22 @@ impl Kubelet {
     /// Reports on a present or recently removed pod. A mirror pod stands for its static pod.
     #[doc(hidden)]
     pub fn report(&self, pod: Uid, now: Time) -> Option<PodReport> {
-        let mut statics = self.static_pods.iter().filter_map(|(uid, _)| self.workers.get(uid));
-        let mirrored = statics.find(|it| it.mirror.as_ref().is_some_and(|it| it.uid() == pod));
-        match self.workers.get(&pod).or(mirrored) {
+        match self.reported_worker(pod) {
             Some(worker) => Some(worker.report(&self.host, now)),
             None => self.host.terminated_pods.report(pod),
         }
+    }
+
+    /// Reports on the variables of a pod's container at index `at`, if that has started.
+    #[doc(hidden)]
+    pub fn report_variables(&self, pod: Uid, at: usize) -> Option<Vec<VariableReport>> {
+        container_env::report(self.reported_worker(pod)?, at, &self.host)
+    }
+
+    fn reported_worker(&self, pod: Uid) -> Option<&Arc<PodWorker>> {
+        let mut statics = self.static_pods.iter().filter_map(|(uid, _)| self.workers.get(uid));
+        let mirrored = statics.find(|it| it.mirror.as_ref().is_some_and(|it| it.uid() == pod));
+        self.workers.get(&pod).or(mirrored)
     }
 }
 
@@ -138,7 +148,6 @@ impl PodWorker {
                 }),
                 probes: prober.map(|prober| prober.report(ran_until)).unwrap_or_default(),
                 stop: self.stop_report(at, runtime),
-                objects_at_start: self.caches[at].objects_at_start.clone(),
             });
         }
         let status = Arc::new(self.status_tracker.status().clone());

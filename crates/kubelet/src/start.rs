@@ -121,9 +121,8 @@ impl PodWorker {
     pub(super) fn on_started(&mut self, at: usize, host: &mut NodeContext, out: &mut Out) {
         let spec = self.pod.spec.clone();
         let container = container_at(&spec, at);
-        let has_refs = !self.object_refs.is_empty();
-        self.caches[at].objects_at_start =
-            has_refs.then(|| host.objects.snapshot(&self.object_refs));
+        let inputs = self.present_start_inputs(at, host);
+        host.runtime.set_start_inputs(self.uid(), &container.name, inputs);
         if let Err(error) = self.start_program(at, host, out.now()) {
             let text = format!("Error: {error}");
             host.warning(out, &self.container_reference(at), "Failed", text);

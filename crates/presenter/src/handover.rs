@@ -49,6 +49,7 @@ impl Presenter {
         settings.extend(self.sandbox.open.then_some(Intent::Bench(true)));
         settings.extend(self.edited.map(|it| Intent::Check { file: it.name, text: it.text }));
         settings.extend(self.pod_details.is_wanted.then_some(Intent::PodDetails(true)));
+        settings.extend(self.pod_details.wants_env.then_some(Intent::PodEnv(true)));
         (changes, settings)
     }
 }

@@ -325,6 +325,7 @@ impl Host for Presenter {
             }
             Intent::Overview(query) => self.set_overview_query(query),
             Intent::PodDetails(is_wanted) => self.pod_details.is_wanted = is_wanted,
+            Intent::PodEnv(is_wanted) => self.pod_details.wants_env = is_wanted,
             Intent::Zoom(target) => self.zoom(target),
             Intent::ReplayWithFix(drafts) => self.replay_with_fix(drafts),
             Intent::SetPullPolicy(image, drafts) => self.set_pull_policy(&image, drafts),

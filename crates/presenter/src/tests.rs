@@ -13,6 +13,7 @@ mod large;
 mod network;
 mod pastes;
 mod player;
+mod pod_env;
 mod pod_truth;
 mod posters;
 mod profiles;

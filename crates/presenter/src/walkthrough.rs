@@ -180,6 +180,7 @@ impl Presenter {
                 | Intent::Stream(_)
                 | Intent::Overview(_)
                 | Intent::PodDetails(_)
+                | Intent::PodEnv(_)
                 | Intent::Zoom(_)
                 | Intent::Bench(_)
                 | Intent::Network(_)

@@ -167,6 +167,7 @@ const fn is_read_only(intent: &Intent) -> bool {
             | Intent::Stream(_)
             | Intent::Overview(_)
             | Intent::PodDetails(_)
+            | Intent::PodEnv(_)
     )
 }
 

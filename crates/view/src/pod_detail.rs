@@ -77,8 +77,8 @@ pub struct ContainerDetail {
     /// The probes that the manifest has, in the order startup, readiness, liveness.
     pub probes: Vec<ProbeDetail>,
     pub mounts: Vec<Mount>,
-    /// The first variables under `env`.
-    pub env: Vec<EnvVar>,
+    /// Empty unless the page has asked for it.
+    pub env: Env,
     pub pre_stop: Option<Action>,
     /// Set once the kubelet stops this container, with its pod or after a failed probe.
     pub stop: Option<Stop>,
@@ -94,11 +94,19 @@ impl ContainerDetail {
     }
 }
 
+/// The variables that a started container got from `env` and `envFrom`.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Env {
+    /// A few of them, beginning with those whose source has changed.
+    pub first: Vec<EnvVar>,
+    pub count: usize,
+}
+
 /// An environment variable of a container.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct EnvVar {
     pub name: SmolStr,
-    /// The value that the container started with. `None` if it is secret, computed or not known.
+    /// The value that the container started with. `None` if a Secret went into it.
     pub value: Option<SmolStr>,
     pub source: Option<EnvSource>,
 }

@@ -140,6 +140,9 @@ pub enum Intent {
     /// Sets whether the map's pod cards are large enough to need details.
     #[doc(hidden)]
     PodDetails(bool),
+    /// Sets whether the details of pods include their environment variables.
+    #[doc(hidden)]
+    PodEnv(bool),
     /// Opens or closes the close-up of a pod.
     #[doc(hidden)]
     Zoom(Option<ObjectId>),
@@ -205,6 +208,7 @@ impl Intent {
                 | Self::Stream(_)
                 | Self::Overview(_)
                 | Self::PodDetails(_)
+                | Self::PodEnv(_)
                 | Self::Zoom(_)
                 | Self::Compare(_)
                 | Self::Bench(_)

@@ -7,9 +7,11 @@ use super::{ContainerEnvBuilder, security_setting};
 use crate::cgroups;
 use crate::configmap_secret::ContainerInputs;
 use crate::container::all_containers;
+use crate::cri::StartInputs;
 use crate::node_context::NodeContext;
 use crate::node_status::allocatable;
 use crate::worker::{PodWorker, container_at};
+use orrery_api::types::Container;
 use orrery_api::{Key, Quantity, Resource, Str, Value};
 use orrery_images::{Disk, Disks, MACHINE, Mount, ResolvedImage, expanded};
 use orrery_sim::{SharedSort, Time};
@@ -22,12 +24,8 @@ const SHM_BYTES: u64 = 64 << 20;
 /// whether any changed.
 pub(crate) fn refresh(worker: &PodWorker, host: &mut NodeContext, now: Time) -> bool {
     let (pod, config) = (&worker.pod, host.config.clone());
-    let services = Default::default();
-    let inputs = ContainerInputs {
-        services,
-        objects: worker.mounted_objects(host),
-        root_ca: config.root_ca.clone(),
-    };
+    let inputs =
+        ContainerInputs { objects: worker.mounted_objects(host), root_ca: config.root_ca.clone() };
     let address = worker.status_tracker.status().pod_ip.clone();
     let container = container_at(&pod.spec, 0);
     let started = now;
@@ -52,6 +50,12 @@ pub(crate) fn refresh(worker: &PodWorker, host: &mut NodeContext, now: Time) -> 
         }
     }
     has_changed
+}
+
+/// Returns whether a container mounts only a part of some volume.
+pub(crate) fn has_sub_path(container: &Container) -> bool {
+    let mut mounts = container.volume_mounts.iter();
+    mounts.any(|mount| !mount.at("subPath").is_null() || !mount.at("subPathExpr").is_null())
 }
 
 /// Returns an error message if a mount's `subPathExpr` does not expand to a path inside its volume.
@@ -89,7 +93,17 @@ impl ContainerEnvBuilder<'_> {
     }
 
     /// Returns the container's mounts, creating the disks that do not exist yet.
-    pub(super) fn mounts(&self, env: &[(Str, Str)], disks: &mut Disks) -> Vec<Mount> {
+    pub(super) fn mounts(
+        &self,
+        env: &[(Str, Str)],
+        start: &StartInputs,
+        disks: &mut Disks,
+    ) -> Vec<Mount> {
+        let at_start = ContainerEnvBuilder {
+            pod: start.pod.as_ref().unwrap_or(self.pod),
+            inputs: &ContainerInputs { objects: start.mounted.clone(), ..self.inputs.clone() },
+            ..*self
+        };
         let mut all = Vec::new();
         for mount in self.container.volume_mounts.iter() {
             let name = mount.at("name").text();
@@ -101,7 +115,8 @@ impl ContainerEnvBuilder<'_> {
                 "" => expanded(mount.at("subPathExpr").text(), env),
                 part => part.to_owned(),
             };
-            let ((mut id, dir), files) = (self.disk(volume), self.files(volume));
+            let (mut id, dir) = self.disk(volume);
+            let files = if part.is_empty() { self.files(volume) } else { at_start.files(volume) };
             let part = format!("{dir}/{}", part.trim_matches('/')).trim_matches('/').to_owned();
             let (is_written, image) =
                 (files.is_some(), volume.at_path(&["image", "reference"]).text());

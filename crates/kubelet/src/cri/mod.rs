@@ -12,6 +12,7 @@ mod images;
 mod processes;
 mod registry;
 mod runtime;
+mod start_inputs;
 
 pub use catalog::catalog_images;
 pub use engine::Engine;
@@ -23,3 +24,4 @@ pub(crate) use runtime::start_error;
 pub use runtime::{
     Container, ContainerId, Ending, NOT_STARTED, Note, Plugins, PodRuntime, Run, Runtime, Sandbox,
 };
+pub(crate) use start_inputs::StartInputs;

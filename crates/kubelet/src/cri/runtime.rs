@@ -18,6 +18,7 @@ pub(crate) use self::inside::start_error;
 use self::network::PodIpAllocator;
 use super::images::{ImageStore, StoredImage};
 use super::processes::Processes;
+use super::start_inputs::StartInputs;
 use crate::{Calls, ContainerEvent};
 use orrery_api::types::Uid;
 use orrery_api::{Str, volumes};
@@ -138,6 +139,8 @@ pub struct Container {
     pub is_removed: bool,
     /// The termination reason and message.
     pub note: Note,
+    /// Set when it starts. The runtime has it, because it outlasts a restart of the kubelet.
+    pub(crate) start_inputs: Option<Arc<StartInputs>>,
 }
 
 /// A container's termination reason and message.
@@ -282,7 +285,15 @@ impl Runtime {
             run: Run::Created,
             is_removed: false,
             note: Note::default(),
+            start_inputs: None,
         });
+    }
+
+    /// Stores what the latest instance of a container starts with.
+    pub(crate) fn set_start_inputs(&mut self, pod: Uid, name: &str, inputs: StartInputs) {
+        if let Some(container) = self.pod_mut(pod).latest_mut(name) {
+            container.start_inputs = Some(Arc::new(inputs));
+        }
     }
 
     /// Starts the latest instance of a container.

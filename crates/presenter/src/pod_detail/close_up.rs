@@ -48,6 +48,7 @@ impl Zoom {
         session: &Session,
         pictures: &PictureTracker,
         hides_causes: bool,
+        wants_env: bool,
     ) -> Option<CloseUp> {
         let cluster = session.cluster();
         let keys = cluster.store().map(|store| store.keys().clone()).unwrap_or_default();
@@ -57,7 +58,7 @@ impl Zoom {
         let known = self.known.as_ref()?;
         self.milestones.update(session, &known.pod, known.create_revision);
         let is_ahead = cluster.store().is_none_or(|it| it.revision() < known.create_revision);
-        let mut source = Source::new(cluster, &keys, known.pod.clone());
+        let mut source = Source::new(cluster, &keys, known.pod.clone(), wants_env);
         if is_gone {
             forget_state(&mut source, is_ahead);
         }

@@ -58,7 +58,7 @@ pub(super) fn detail(source: &Source<'_>, at: usize, spec: &Container) -> Contai
         throttled_since: usage.and_then(|it| it.throttled_since).map(|it| source.moment(it)),
         probes: probes::all(spec, report),
         mounts: volumes::mounts(spec),
-        env: env::variables(source, spec, report),
+        env: env::variables(source, at),
         pre_stop: spec.other("lifecycle").and_then(|it| probes::action(it.at("preStop"), spec)),
         stop,
     }

@@ -39,6 +39,7 @@ const CLOSE_UP_CYCLE: u64 = UPDATE_CYCLE / 2;
 #[derive(Default)]
 pub(crate) struct PodDetails {
     pub is_wanted: bool,
+    pub wants_env: bool,
     sent: VecMap<PodId, Arc<PodDetail>>,
     zoom: Option<Zoom>,
 }
@@ -74,10 +75,11 @@ impl Presenter {
         self.emit_cards(updates_all);
         let is_due = updates_all || self.frame % CLOSE_UP_CYCLE == 2;
         let hides_causes = self.hides_causes();
+        let wants_env = self.pod_details.wants_env;
         if let Some(zoom) = &mut self.pod_details.zoom
             && is_due
         {
-            let view = zoom.update(&self.session, &self.pictures, hides_causes);
+            let view = zoom.update(&self.session, &self.pictures, hides_causes, wants_env);
             if view.as_ref() != zoom.sent.as_deref() {
                 zoom.sent = view.map(Arc::new);
                 self.out.push(Change::CloseUp(zoom.sent.clone()));
@@ -102,13 +104,14 @@ impl Presenter {
             }
         }
         let keys = self.pictures.keys();
+        let wants_env = self.pod_details.wants_env;
         for (turn, view) in (self.frame..).zip(shown) {
             let cycle = if view.is_system() { SYSTEM_CYCLE } else { UPDATE_CYCLE };
             if !updates_all && !turn.is_multiple_of(cycle) {
                 continue;
             }
             let Some(pod) = stored_pod(keys, &view.object()) else { continue };
-            let detail = Source::new(self.session.cluster(), keys, pod).detail();
+            let detail = Source::new(self.session.cluster(), keys, pod, wants_env).detail();
             if sent.get(&view.id).is_none_or(|known| **known != detail) {
                 let detail = Arc::new(detail);
                 sent.insert(view.id.clone(), detail.clone());

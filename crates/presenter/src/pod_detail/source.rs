@@ -6,6 +6,7 @@ use orrery_api::types::{Container, Lease, Pod};
 use orrery_api::{Key, Object, Resource, Timestamp, Typed};
 use orrery_apiserver::key_of;
 use orrery_cluster::Cluster;
+use orrery_kubelet::Kubelet;
 use orrery_kubelet::report::{ContainerReport, PodReport};
 use orrery_sim::{Duration, HostId, Time};
 use orrery_view::pod_detail::{Moment, PodDetail, Termination};
@@ -24,6 +25,7 @@ pub(super) struct Source<'a> {
     pub is_silent: bool,
     /// `None` unless a kubelet that is in touch with the API knows the pod.
     pub report: Option<PodReport>,
+    pub wants_env: bool,
 }
 
 pub(super) fn stored<'a>(keys: &'a Keys, resource: Resource, key: &Key) -> Option<&'a Object> {
@@ -40,12 +42,22 @@ pub(super) fn seconds(count: i64) -> Duration {
 }
 
 impl<'a> Source<'a> {
-    pub(super) fn new(cluster: &'a Cluster, keys: &'a Keys, pod: Typed<Pod>) -> Self {
+    pub(super) fn new(
+        cluster: &'a Cluster,
+        keys: &'a Keys,
+        pod: Typed<Pod>,
+        wants_env: bool,
+    ) -> Self {
         let host = cluster.topology().host(&pod.spec.node_name);
         let is_silent = nodes::is_silent(cluster, keys, &pod.spec.node_name);
         let kubelet = host.filter(|_| !is_silent).and_then(|host| cluster.kubelet(host));
         let report = kubelet.and_then(|kubelet| kubelet.report(pod.uid(), cluster.now()));
-        Self { cluster, keys, pod, host, is_silent, report }
+        Self { cluster, keys, pod, host, is_silent, report, wants_env }
+    }
+
+    /// Returns the pod's kubelet, unless that is silent.
+    pub(super) fn kubelet(&self) -> Option<&Kubelet> {
+        self.cluster.kubelet(self.host.filter(|_| !self.is_silent)?)
     }
 
     pub(super) fn moment(&self, time: Time) -> Moment {
@@ -70,7 +82,7 @@ impl<'a> Source<'a> {
     pub(super) fn detail(&self) -> PodDetail {
         let labels = self.pod.meta().labels.iter();
         let specs = self.specs().enumerate();
-        let kubelet = self.host.filter(|_| !self.is_silent).and_then(|it| self.cluster.kubelet(it));
+        let kubelet = self.kubelet();
         let termination = self.termination();
         PodDetail {
             id: pods::pod_id(self.pod.object()),

@@ -76,7 +76,7 @@ impl Page {
         self.play(90);
     }
 
-    fn zoom_to(&mut self, name: &str) {
+    pub(super) fn zoom_to(&mut self, name: &str) {
         self.send(Intent::Zoom(Some(ObjectId::pod("default", name))));
     }
 
@@ -84,7 +84,7 @@ impl Page {
         self.pod_details.close_up.clone().expect("a pod is zoomed")
     }
 
-    fn main_container(&self) -> ContainerDetail {
+    pub(super) fn main_container(&self) -> ContainerDetail {
         let view = self.close_up();
         view.detail.containers.iter().find(|it| it.role == ContainerRole::Main).unwrap().clone()
     }
@@ -94,7 +94,7 @@ impl Page {
     }
 
     /// Runs a command, and returns the words of its last line.
-    fn last_words(&mut self, line: &str) -> Vec<String> {
+    pub(super) fn last_words(&mut self, line: &str) -> Vec<String> {
         self.run(line);
         self.output.last().unwrap().split_whitespace().map(String::from).collect()
     }
@@ -378,37 +378,4 @@ fn a_milestone_has_the_time_that_its_container_shows() {
             assert_eq!(last.at, shown, "seed {seed}: {}", last.label[0]);
         }
     }
-}
-
-#[test]
-fn a_variable_keeps_the_value_that_printenv_prints_and_hides_a_secret() {
-    const POD: &str = "\
-apiVersion: v1
-kind: Pod
-metadata: {name: shop}
-spec:
-  containers:
-  - name: shop
-    image: nginx
-    env:
-    - {name: BANNER, valueFrom: {configMapKeyRef: {name: shop, key: a}}}
-    - {name: PASSWORD, valueFrom: {secretKeyRef: {name: shop, key: a}}}
-    - {name: URL, value: 'db://$(PASSWORD)'}
-";
-    let mut page = Page::new();
-    page.run("kubectl create configmap shop --from-literal=a=Welcome");
-    page.run("kubectl create secret generic shop --from-literal=a=tulip");
-    page.send(Intent::Apply { file: "shop.yaml".into(), text: POD.into() });
-    page.work();
-    page.zoom_to("shop");
-    page.play(20);
-    page.run(r#"kubectl patch configmap shop -p '{"data":{"a":"Sale"}}'"#);
-    page.play(2);
-    assert_eq!(page.last_words("kubectl exec shop -- printenv BANNER"), ["Welcome"]);
-    let env = page.main_container().env;
-    let values: Vec<_> = env.iter().map(|it| it.value.as_deref()).collect();
-    assert_eq!(values, [Some("Welcome"), None, None]);
-    let sources = env.iter().filter_map(|it| it.source.as_ref());
-    let sources: Vec<_> = sources.map(|it| (it.value.as_deref(), it.has_changed)).collect();
-    assert_eq!(sources, [(Some("Sale"), true), (None, false)]);
 }

@@ -8,9 +8,12 @@ use orrery_view::pod_card::{CardSize, PodTraffic};
 use orrery_view::pod_detail::{ContainerDetail, ContainerRole, PodDetail, ProbeKind, ProbeState};
 use orrery_view::rollout::Revision;
 
-use super::element::{Element, group, icon, text};
+use super::element::{Element, excerpt, group, icon, text};
 use super::usage::Usage;
 use super::{Context, container, env};
+
+/// The number of labels or variables for which a large card has room.
+const LIST_MAX: usize = 2;
 
 /// Draws the name, the revision's tag, the status and the address. A card without room for
 /// containers has the first highlighted value of `detail` in place of the address.
@@ -30,23 +33,45 @@ pub fn head(
         }
         CardSize::Summary | CardSize::Full => address(cx, pod),
     };
-    let row = group("pod-row pod-card__status").with(status).with(namespace(cx, pod)).with(value);
+    let namespace = namespace(cx, pod);
+    let has_value = size == CardSize::Name && (value.is_some() || namespace.is_some());
+    let is_well = pod.look == PodDisplayState::Ready && !pod.is_last_reported;
+    let row = group("pod-row pod-card__status")
+        .class_if("pod-card__status--yielding", has_value && is_well)
+        .with(status)
+        .with(namespace)
+        .with(value);
     group("pod-card__head").with(group("pod-card__title").with(name(pod)).with(revision)).with(row)
 }
 
-/// Draws a part of a pod or of its first container in a word or two, if that is possible.
+/// Draws a part of a pod in a word or two, if that is possible.
 fn short_value(cx: Context, pod: &PodView, detail: &PodDetail, part: Part) -> Option<Element> {
-    let first = detail.containers.iter().find(|it| it.role == ContainerRole::Main)?;
-    let [cpu, memory] = Usage::of(first);
     match part {
-        Part::Address => address(cx, pod),
-        Part::Labels => Some(labels(cx, detail)),
-        Part::Image => image(cx, first),
-        Part::Ports => container::ports(cx, first),
-        Part::Restarts => container::restarts(cx, first),
+        Part::Address => return address(cx, pod),
+        Part::Labels => return labels(cx, pod, detail, 1),
+        _ => {}
+    }
+    let of_role = |role: ContainerRole| detail.containers.iter().filter(move |it| it.role == role);
+    let mut first = None;
+    let mut count = 0;
+    for it in of_role(ContainerRole::Main).chain(of_role(ContainerRole::Sidecar)) {
+        let Some(value) = container_value(cx, it, part) else { continue };
+        let name = (pod.ready.1 > 1).then(|| text("pod-box__name", &it.name));
+        first.get_or_insert(group("pod-row").with(name).with(value));
+        count += if part == Part::Env { it.env.count } else { 1 };
+    }
+    excerpt(vec![first?], count)
+}
+
+fn container_value(cx: Context, it: &ContainerDetail, part: Part) -> Option<Element> {
+    let [cpu, memory] = Usage::of(it);
+    match part {
+        Part::Image => image(cx, it),
+        Part::Ports => container::ports(cx, it),
+        Part::Restarts => container::restarts(cx, it),
         Part::Cpu => cpu.figure(cx),
         Part::Memory => memory.figure(cx),
-        Part::Env => env::assignment(cx, first.env.first()?),
+        Part::Env => env::assignment(cx, it.env.first.first()?),
         _ => None,
     }
 }
@@ -136,7 +161,10 @@ pub fn containers(cx: Context, pod: &PodView, detail: &PodDetail, size: CardSize
     let is_full = size == CardSize::Full;
     let has_boxes = container::is_shown(cx) && (is_full || !cx.focus.highlights(Part::Labels));
     let has_labels = cx.focus.asks_for(Part::Labels) && (is_full || !has_boxes);
-    let mut all = group("pod-card__containers").with(has_labels.then(|| labels(cx, detail)));
+    let mut all = group("pod-card__containers");
+    if has_labels {
+        all.push(labels(cx, pod, detail, LIST_MAX));
+    }
     if !has_boxes {
         return all;
     }
@@ -150,12 +178,24 @@ pub fn containers(cx: Context, pod: &PodView, detail: &PodDetail, size: CardSize
     all
 }
 
-pub(super) fn labels(cx: Context, detail: &PodDetail) -> Element {
-    let mut all = group("pod-tags");
-    for label in &detail.labels {
-        all.push(cx.part(Part::Labels, text("pod-label", label)));
+/// Draws at most `room` labels. Hashes give way first, and then what the pod's name already says.
+fn labels(cx: Context, pod: &PodView, detail: &PodDetail, room: usize) -> Option<Element> {
+    let mut telling = Vec::new();
+    let mut repeating = Vec::new();
+    let mut hashes = Vec::new();
+    for it in &detail.labels {
+        match it.split_once('=') {
+            Some((key, _)) if key.ends_with("-hash") || key.ends_with("-uid") => hashes.push(it),
+            Some((_, value)) if pod.name.starts_with(value) => repeating.push(it),
+            _ => telling.push(it),
+        }
     }
-    all
+    let shown = [telling, repeating, hashes].into_iter().flatten().take(room);
+    excerpt(shown.filter_map(|it| label(cx, it)).collect(), detail.labels.len())
+}
+
+pub(super) fn label(cx: Context, label: &str) -> Option<Element> {
+    cx.part(Part::Labels, text("pod-label", label))
 }
 
 fn image(cx: Context, container: &ContainerDetail) -> Option<Element> {
@@ -181,19 +221,34 @@ fn container_box(cx: Context, pod: &PodView, it: &ContainerDetail, is_full: bool
     let frame = container::frame(cx, it);
     let head = group("pod-box__head").with(title);
     let countdown = container::countdown(cx, it);
-    let variables = env::variables(cx, it);
-    if !is_full {
-        // The box has two lines. What the lesson is about takes both, except during a countdown.
+    if !is_full && pod.ready.1 > 1 {
+        // The box has two lines, of which the first must say which container it is.
         let usage = Usage::of(it).into_iter().find(|usage| usage.is_highlighted(cx));
-        let subject = usage.and_then(|usage| usage.gauge(cx)).or(variables);
+        let subject = usage.and_then(|usage| usage.figure(cx)).or_else(|| env::first(cx, it));
+        let subject = subject.map(|it| group("pod-row").with(it));
+        return frame.with(head.with(countdown.or(subject).unwrap_or(facts)));
+    }
+    if !is_full {
+        // What the lesson is about takes both lines, except during a countdown.
+        let usage = Usage::of(it).into_iter().find(|usage| usage.is_highlighted(cx));
+        let subject = usage.and_then(|usage| usage.gauge(cx)).or_else(|| env::variables(cx, it, 1));
         return frame.with(match countdown {
             Some(countdown) => head.with(countdown),
             None => subject.unwrap_or_else(|| head.with(facts)),
         });
     }
     if it.back_off.is_some() {
-        return frame.with(head.with(facts)).with(container::last_exit(cx, it)).with(countdown);
+        let head = head.with(env::first(cx, it).unwrap_or(facts));
+        return frame.with(head).with(container::last_exit(cx, it)).with(countdown);
     }
-    let [cpu, memory] = Usage::of(it).map(|usage| usage.gauge(cx));
+    // Labels and variables take the room of the gauges that are not highlighted.
+    let has_labels = cx.focus.asks_for(Part::Labels);
+    let usages = Usage::of(it);
+    let variables = match has_labels || usages.iter().any(|it| it.is_highlighted(cx)) {
+        true => env::first(cx, it),
+        false => env::variables(cx, it, LIST_MAX),
+    };
+    let has_room = !has_labels && variables.is_none();
+    let [cpu, memory] = usages.map(|it| it.gauge(cx).filter(|_| has_room || it.is_highlighted(cx)));
     frame.with(head.with(countdown.unwrap_or(facts))).with(variables).with(cpu).with(memory)
 }

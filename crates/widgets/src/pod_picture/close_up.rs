@@ -96,7 +96,10 @@ fn pod_head(cx: Context, view: &CloseUp, is_simple: bool) -> Element {
         state.push(status);
         state.push(cx.label("pod-note", texts::ready(pod.ready.0, pod.ready.1)));
     }
-    let labels = card::labels(cx, &view.detail);
+    let mut labels = group("pod-tags");
+    for label in &view.detail.labels {
+        labels.push(card::label(cx, label));
+    }
     let mut services = group("close-up__services");
     for it in &view.detail.endpoints {
         let words = if it.is_in { texts::in_service } else { texts::out_of_service };
@@ -189,5 +192,5 @@ fn container_box(
             plots.push(usage.plot(cx, samples));
         }
     }
-    frame.with(env::variables(cx, it)).with(plots)
+    frame.with(env::variables(cx, it, usize::MAX)).with(plots)
 }

@@ -82,6 +82,16 @@ pub(super) fn prose(class: &str, sentence: &str) -> Element {
     all
 }
 
+/// Returns some items, followed by the number of those among `count` that are left out.
+pub(super) fn excerpt(items: Vec<Element>, count: usize) -> Option<Element> {
+    if items.is_empty() {
+        return None;
+    }
+    let more = (count > items.len()).then(|| text("pod-tag", &format!("+{}", count - items.len())));
+    let items = Element::new("pod-excerpt__items", Content::Children(items));
+    Some(group("pod-excerpt").with(items).with(more))
+}
+
 pub(super) fn icon(name: &str) -> Element {
     Element::new("icon", Content::Symbol { href: format!("#i-{name}"), view_box: "0 0 16 16" })
 }

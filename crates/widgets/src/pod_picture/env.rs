@@ -5,22 +5,27 @@ use orrery_view::focus::Part;
 use orrery_view::pod_detail::{ContainerDetail, EnvSource, EnvVar};
 
 use super::Context;
-use super::element::{Element, group, text};
+use super::element::{Element, excerpt, group, text};
 
-/// Draws the variables, if the focus asks for them.
-pub(super) fn variables(cx: Context, container: &ContainerDetail) -> Option<Element> {
-    if !cx.focus.asks_for(Part::Env) || container.env.is_empty() {
-        return None;
-    }
-    let mut all = group("pod-env");
-    for it in &container.env {
+/// Draws at most `room` variables with their sources, if the focus asks for them.
+pub(super) fn variables(cx: Context, container: &ContainerDetail, room: usize) -> Option<Element> {
+    let variable = |it: &EnvVar| {
         let source = it.source.as_ref().map(|it| source(cx, it));
-        all.push(group("pod-env__variable").with(assignment(cx, it)).with(source));
-    }
-    Some(all)
+        Some(group("pod-env__variable").with(assignment(cx, it)?).with(source))
+    };
+    let env = &container.env;
+    excerpt(env.first.iter().take(room).filter_map(variable).collect(), env.count)
+}
+
+/// Draws the first variable in one line, if the focus asks for it.
+pub(super) fn first(cx: Context, container: &ContainerDetail) -> Option<Element> {
+    excerpt(vec![assignment(cx, container.env.first.first()?)?], container.env.count)
 }
 
 pub(super) fn assignment(cx: Context, variable: &EnvVar) -> Option<Element> {
+    if !cx.focus.asks_for(Part::Env) {
+        return None;
+    }
     let value = variable.value.as_deref().unwrap_or("…");
     cx.part(Part::Env, text("pod-env__value", &format!("{}={value}", variable.name)))
 }

@@ -62,7 +62,7 @@ fn running(name: &str) -> ContainerDetail {
         throttled_since: None,
         probes: Vec::new(),
         mounts: Vec::new(),
-        env: Vec::new(),
+        env: Env::default(),
         pre_stop: None,
         stop: None,
     }
@@ -289,10 +289,37 @@ fn chosen(lines: &[&str]) -> Focus {
     focus
 }
 
+fn with_variables(name: &str, count: usize) -> ContainerDetail {
+    let variable = EnvVar { name: "BANNER".into(), value: Some("Sale".into()), source: None };
+    ContainerDetail { env: Env { first: vec![variable; count.min(3)], count }, ..running(name) }
+}
+
+#[test]
+fn a_card_counts_what_it_leaves_out() {
+    let mut view = pod_of(vec![with_variables("shop", 9), with_variables("proxy", 1)]);
+    view.pod.ready = (2, 2);
+    view.detail.labels = ["app=order", "pod-template-hash=7d", "track=blue"].map(Into::into).into();
+    for (part, size, expected) in [
+        ("labels", CardSize::Name, "track=blue+2"),
+        ("labels", CardSize::Summary, "track=blueapp=order+1"),
+        ("image", CardSize::Name, "shopacme/shop:1+1"),
+        ("env", CardSize::Name, "shopBANNER=Sale+9"),
+        ("env", CardSize::Summary, "BANNER=Sale+8|BANNER=Sale"),
+        ("env", CardSize::Full, "BANNER=SaleBANNER=Sale+7|BANNER=Sale"),
+    ] {
+        let focus = chosen(&[&format!("highlight {part}")]);
+        let cx = Context { focus: &focus, ..at(20) };
+        let drawn = match size.needs_details() {
+            true => card::containers(cx, &view.pod, &view.detail, size),
+            false => card::head(cx, &view.pod, Some(&view.detail), size, None),
+        };
+        assert_eq!(read(&drawn, "pod-excerpt").join("|"), expected, "{part} in {size:?}");
+    }
+}
+
 #[test]
 fn a_highlighted_value_is_on_every_card_that_has_a_status() {
-    let env = vec![EnvVar { name: "BANNER".into(), value: Some("Sale".into()), source: None }];
-    let view = pod_of(vec![ContainerDetail { env, ..running("shop") }]);
+    let view = pod_of(vec![with_variables("shop", 1)]);
     for (part, value) in [
         ("address", "10.244.1.3"),
         ("labels", "app=shop"),

@@ -1,0 +1,66 @@
+//! Holds the variables in a pod's picture against those in its container.
+
+use orrery_view::pod_detail::EnvVar;
+
+use super::*;
+
+const POD: &str = r#"
+apiVersion: v1
+kind: Pod
+metadata: {name: shop, labels: {color: blue}}
+spec:
+  containers:
+  - name: shop
+    image: nginx
+    envFrom:
+    - {configMapRef: {name: shop}, prefix: SHOP_}
+    env:
+    - {name: PASSWORD, valueFrom: {secretKeyRef: {name: shop, key: a}}}
+    - {name: URL, value: 'db://$(PASSWORD)'}
+    - {name: SHOP_b, value: '$5 $(SHOP_a)'}
+    - {name: COLOR, valueFrom: {fieldRef: {fieldPath: "metadata.labels['color']"}}}
+    - {name: LAST, value: x}
+    - {name: ABSENT, valueFrom: {configMapKeyRef: {name: shop, key: z, optional: true}}}
+    - {name: BANNER, valueFrom: {configMapKeyRef: {name: shop, key: b}}}
+"#;
+
+/// Starts the pod, and then changes all that its variables came from.
+fn outdated_pod() -> Page {
+    let mut page = Page::new();
+    page.run("kubectl create configmap shop --from-literal=a=off --from-literal=b=Welcome");
+    page.run("kubectl create secret generic shop --from-literal=a=tulip");
+    page.send(Intent::Apply { file: "shop.yaml".into(), text: POD.into() });
+    page.work();
+    page.play(20);
+    page.run(r#"kubectl patch configmap shop -p '{"data":{"b":"Sale"}}'"#);
+    page.run(r#"kubectl patch secret shop -p '{"stringData":{"a":"rose"}}'"#);
+    page.run("kubectl label pod shop color=green --overwrite");
+    page.play(2);
+    page
+}
+
+#[test]
+fn the_picture_leads_with_outdated_variables_and_hides_what_a_secret_gave() {
+    let mut page = outdated_pod();
+    page.zoom_to("shop");
+    assert_eq!(page.main_container().env.count, 0);
+    page.send(Intent::PodEnv(true));
+    let env = page.main_container().env;
+    let line = |it: &EnvVar| {
+        let now = it.source.as_ref().filter(|it| it.has_changed);
+        let now = now.map(|it| format!(", now {}", it.value.as_deref().unwrap_or("?")));
+        format!("{}={}{}", it.name, it.value.as_deref().unwrap_or("?"), now.unwrap_or_default())
+    };
+    let expected = [
+        "PASSWORD=?, now ?",
+        "BANNER=Welcome, now Sale",
+        "SHOP_a=off",
+        "URL=?",
+        "SHOP_b=$5 off",
+        "COLOR=blue",
+    ];
+    assert_eq!(env.first.iter().map(line).collect::<Vec<_>>(), expected);
+    assert_eq!(env.count, 7);
+    let echo = "kubectl exec shop -- sh -c 'echo $BANNER $URL $SHOP_b $COLOR'";
+    assert_eq!(page.last_words(echo), ["Welcome", "db://tulip", "$5", "off", "blue"]);
+}
