@@ -18,7 +18,7 @@ struct Part {
 /// The export code, which a visit loads only for the Share dialog.
 const PICTURES: &str = "lazy/pictures";
 const PARTS: [Part; 12] = [
-    Part { title: "the page", prefix: "", brotli_max: 1_114_000 },
+    Part { title: "the page", prefix: "", brotli_max: 1_113_000 },
     Part { title: "editor, API reference and styles", prefix: "lazy/", brotli_max: 273_300 },
     Part { title: "picture and video export", prefix: PICTURES, brotli_max: 75_000 },
     Part { title: "SCORM packing", prefix: scorm::PREFIX, brotli_max: 16_000 },
