@@ -128,6 +128,17 @@ test("on a tablet, a mistake leaves the file readable, and a toast does not cove
   });
 });
 
+test("on a phone, a lesson brings the root cause into view", () =>
+  playground.visit({ size: sizes.phone, hash: "example=root-cause" }, async (page) => {
+    await button(foot(page), "Next").click();
+    await button(foot(page), "Show me").click();
+    await page.waitForFunction(() => {
+      const card = document.querySelector(".app-card--cause")?.getBoundingClientRect();
+      const port = document.querySelector(".app__port").getBoundingClientRect();
+      return card && card.top >= port.top && card.bottom <= port.bottom;
+    });
+  }));
+
 test("a choice does not outlive its question", () => {
   const step = "## S\n### Ask\nHow many?\n\n- `0` None.\n- `1` One.\n";
   const script = `cluster bare\n${"beat\nask ? pod/default\nwait 1s\n".repeat(2)}text en <<EOF\n# T\n${step.repeat(2)}EOF\n`;

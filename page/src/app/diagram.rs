@@ -68,6 +68,7 @@ pub(super) fn Diagram(popover: PopoverState) -> impl IntoView {
             port.set_scroll_top(top);
         });
     });
+    reveal_root_cause(port);
     view! {
         <div
             class="app__frame"
@@ -104,6 +105,26 @@ pub(super) fn Diagram(popover: PopoverState) -> impl IntoView {
             <ZoomButtons zoom=zoom scale=scale/>
         </div>
     }
+}
+
+/// Scrolls to a new root cause in a lesson, whose text leaves a phone room for only one card.
+fn reveal_root_cause(port: NodeRef<Div>) {
+    let store = page().store;
+    let cause = memo(move || {
+        let cause = store.app.with(|it| it.cards.iter().position(|card| card.is_root_cause));
+        cause.filter(|_| store.has_lesson())
+    });
+    Effect::new(move || {
+        let Some(port) = port.get().filter(|_| cause.get().is_some()) else { return };
+        request_animation_frame(move || {
+            let Ok(Some(card)) = port.query_selector(".app-card--cause") else { return };
+            // `scrollIntoView` would also scroll the page around an embed.
+            let card = dom::rect(&card);
+            let frame = dom::rect(&port);
+            let offset = card.y - frame.y - (frame.h - card.h) / 2.0;
+            port.set_scroll_top(port.scroll_top() + offset as i32);
+        });
+    });
 }
 
 /// Returns the width and the height of the frame, as they were when it was last visible.
