@@ -131,8 +131,11 @@ fn pid_namespace(pod: &PodSpec, container: &Container) -> PidNamespace {
 
 fn pod_address(worker: &PodWorker, host: &NodeContext) -> Str {
     let runtime = host.runtime.pod(worker.uid());
+    let reported = &worker.status_tracker.status().pod_ip;
     match runtime.and_then(|runtime| runtime.sandbox.as_ref()?.octet) {
         Some(octet) => host.runtime.address(octet),
+        // A stopped sandbox has released its address.
+        None if !reported.is_empty() => reported.clone(),
         None => host.config.address.clone(),
     }
 }

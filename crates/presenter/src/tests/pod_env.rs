@@ -64,3 +64,34 @@ fn the_picture_leads_with_outdated_variables_and_hides_what_a_secret_gave() {
     let echo = "kubectl exec shop -- sh -c 'echo $BANNER $URL $SHOP_b $COLOR'";
     assert_eq!(page.last_words(echo), ["Welcome", "db://tulip", "$5", "off", "blue"]);
 }
+
+#[test]
+fn a_finished_pod_keeps_its_address_and_an_unchanged_secret_is_not_outdated() {
+    const FINISHING: &str = "
+apiVersion: v1
+kind: Pod
+metadata: {name: shop}
+spec:
+  restartPolicy: Never
+  containers:
+  - name: shop
+    image: busybox
+    command: [printenv, IP]
+    env:
+    - {name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+    - {name: PASSWORD, valueFrom: {secretKeyRef: {name: shop, key: a}}}
+";
+    let mut page = Page::new();
+    page.run("kubectl create secret generic shop --from-literal=a=tulip");
+    page.send(Intent::Apply { file: "shop.yaml".into(), text: FINISHING.into() });
+    page.work();
+    page.play(30);
+    page.zoom_to("shop");
+    page.send(Intent::PodEnv(true));
+    let container = page.main_container();
+    assert_eq!(container.status, "Completed");
+    let env = container.env.first;
+    assert_eq!(page.last_words("kubectl logs shop"), [env[0].value.as_deref().unwrap()]);
+    let secret = env[1].source.as_ref().unwrap();
+    assert_eq!((secret.value.as_deref(), secret.has_changed), (None, false));
+}
