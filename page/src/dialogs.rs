@@ -14,7 +14,7 @@ use crate::teaching::{check_dialog, grades_dialog, hand_in_dialog, scorm_dialog}
 use crate::text::t;
 use crate::url;
 use crate::widgets::{Button, Modal};
-use crate::workspace::NewClusterDialog;
+use crate::workspace::{NewClusterDialog, recent_dialog};
 use orrery_i18n::Lang;
 
 /// The value of the `text` query parameter and of `data-text` that enables large text, for
@@ -49,6 +49,7 @@ pub fn Dialogs() -> impl IntoView {
             Dialog::Stress => page.workspace.get().map(|_| view! { <StressDialog/> })?.into_any(),
             Dialog::CheckLesson => page.workspace.get().and_then(|_| check_dialog(page))?,
             Dialog::HandIn => hand_in_dialog(page.workspace.get().filter(|_| can_share.get())?),
+            Dialog::Recent => recent_dialog(page.workspace.get()?),
             Dialog::Grades => grades_dialog(page.workspace.get()?),
             Dialog::Scorm => page.workspace.get().map(|_| scorm_dialog(page))?,
             Dialog::Share => page

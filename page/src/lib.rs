@@ -7,6 +7,7 @@
 //! - `page`: UI state, provided to every component as a context.
 //! - `engine`: loads the engine, a second WebAssembly module.
 //! - `workspace`: saves and restores the user's work; `embed`: embedded mode; `share`: links.
+//! - `storage`: what is kept on the device.
 //! - `store`: turns engine changes into signals; `derived`: values derived from per-frame signals;
 //!   `frame`: the frame loop that drives the engine.
 //! - `widgets`: generic components; `icons`: SVG symbols; `text`: localized text.
@@ -55,6 +56,7 @@ mod pod_card;
 mod raft;
 mod share;
 mod stage;
+mod storage;
 mod store;
 mod stress;
 mod teaching;
@@ -141,6 +143,7 @@ fn App(examples: Option<String>) -> impl IntoView {
             engine::preview().await.into_iter().for_each(|picture| page.show_preview(picture));
         });
     }
+    leptos::task::spawn_local(page.sessions.sync());
     page.follow_player();
     dom::remove("shell");
     view! { <layout::Layout/> }.into_any()
@@ -169,7 +172,7 @@ async fn connect(page: Page, seed: u64, examples: String, is_first_cluster: bool
     let descriptions = engine::descriptions().await.unwrap_or_default();
     remote.describe(descriptions.clone());
     bench::start(page, remote.clone());
-    workspace::start(page);
+    workspace::start(page, workspace::initial_session(page).await);
     let router = Router::new(remote, Box::new(engine::start_worker), examples, descriptions);
     page.connect(Box::new(router));
 }

@@ -39,7 +39,7 @@ fn lesson_download(page: Page, name: String) -> AnyView {
     set_timeout(move || _ = is_slow.try_set(true), PATIENCE);
     let text = move || if is_slow.get() { texts::DOWNLOAD_IS_SLOW } else { texts::DOWNLOADING };
     let cancel =
-        move || page.workspace.get_untracked().into_iter().for_each(|it| it.cancel_download());
+        move || page.workspace.get_untracked().into_iter().for_each(|it| it.cancel_request());
     let retry = move || {
         let name = name.clone();
         let retry = move || {

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 
 use crate::dom::{await_promise, call, get};
 use crate::page::Page;
-use crate::workspace::session_storage;
+use crate::storage::TAB;
 use orrery_i18n::{Texts, manual as texts};
 
 /// Maximum size of a tutorial, which shares the tab's storage with the saved sessions.
@@ -24,7 +24,7 @@ pub fn run_as_tutorial(page: Page) {
     let Some((_, text)) = page.active_file() else { return };
     if text.len() > TUTORIAL_BYTES_MAX {
         report(page, texts::TOO_LARGE);
-    } else if session_storage::put("markdown", &text) {
+    } else if TAB.put("markdown", &text) {
         open_tab(page, ["docs/reader.html", "docs/reader.ko.html"], texts::NO_READER);
     } else {
         report(page, texts::NO_STORAGE);

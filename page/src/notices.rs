@@ -64,16 +64,28 @@ impl Page {
         self.toast(Notice::Text(text.into()), offer, OFFER_TIMEOUT);
     }
 
+    /// Shows a toast that stays until it is dismissed, and returns its ID.
+    pub fn warn(self, text: &str, action: ToastAction) -> u64 {
+        self.add_toast(Notice::Text(text.into()), Some(action), true)
+    }
+
     fn toast(self, notice: Notice, action: Option<ToastAction>, timeout: Duration) {
+        let id = self.add_toast(notice, action, false);
+        set_timeout(move || self.dismiss(id), timeout);
+    }
+
+    fn add_toast(self, notice: Notice, action: Option<ToastAction>, is_warning: bool) -> u64 {
         let id = self.next_toast.get_value();
         self.next_toast.set_value(id + 1);
         self.toasts.update(|toasts| {
             toasts.retain(|toast| toast.notice != notice);
-            toasts.push(Toast { id, notice, action });
-            let excess = toasts.len().saturating_sub(2);
-            toasts.drain(..excess);
+            let oldest = toasts.iter().position(|toast| !toast.is_warning);
+            if let Some(oldest) = oldest.filter(|_| toasts.len() >= 2) {
+                toasts.remove(oldest);
+            }
+            toasts.push(Toast { id, notice, action, is_warning });
         });
-        set_timeout(move || self.dismiss(id), timeout);
+        id
     }
 
     /// Removes a toast.

@@ -17,7 +17,6 @@ use orrery_view::editor::FileView;
 use orrery_view::lanes::Window;
 use orrery_view::library::Library;
 use orrery_view::picture::PictureChange;
-use orrery_view::player::PlayerAction;
 use orrery_view::stage::roving::MapKey;
 use orrery_view::subject::{ObjectId, Subject};
 use orrery_widgets::actions::MenuAction;
@@ -30,6 +29,7 @@ use super::frame::Frame;
 use super::layout::LayoutState;
 use super::learn::Course;
 use super::playback::Playback;
+use super::storage::SessionStore;
 use super::store::{ViewStore, set_if_changed};
 use super::stress::Stress;
 use super::teaching::Grades;
@@ -106,6 +106,8 @@ pub enum Dialog {
     /// Keyboard help.
     Help,
     NewCluster,
+    /// The sessions on this device.
+    Recent,
     /// Export and import.
     ExportImport,
     /// The stress test of a file.
@@ -133,6 +135,8 @@ pub struct Toast {
     pub notice: Notice,
     /// An optional action button.
     pub action: Option<ToastAction>,
+    /// Whether it stays until it is dismissed.
+    pub is_warning: bool,
 }
 
 /// A toast's button: its label and its handler.
@@ -194,6 +198,8 @@ pub struct Page {
     pub toasts: RwSignal<Vec<Toast>>,
     /// Saves and opens sessions; `None` until the engine has loaded.
     pub workspace: RwSignal<Option<Workspace>>,
+    /// The sessions on this device.
+    pub sessions: SessionStore,
     /// Whether the map shows the prerecorded default cluster instead of a live one.
     pub shows_preview: RwSignal<bool>,
     /// Commands queued until the cluster is ready.
@@ -202,6 +208,8 @@ pub struct Page {
     pub first_file: StoredValue<Option<FileView>>,
     /// The number of user actions that should be persisted.
     pub change_count: RwSignal<u64>,
+    /// The last command since the session was saved; empty after an edit that is no command.
+    pub unsaved_edit: StoredValue<Option<String>>,
     /// The result of opening a document.
     pub opened: RwSignal<Option<OpenResult>>,
     /// Changes when the engine's worker has a new response to a query.
@@ -260,6 +268,8 @@ impl Page {
             queued: RwSignal::new(Vec::new()),
             first_file: StoredValue::new(library.first()),
             change_count: RwSignal::new(0),
+            sessions: SessionStore::default(),
+            unsaved_edit: StoredValue::new(None),
             opened: RwSignal::new(None),
             query_updates: RwSignal::new(0),
             open_requests: StoredValue::new(0),
@@ -358,8 +368,8 @@ impl Page {
                 self.with_host(|host| host.send(Intent::Save { file, text }));
             }
         }
-        if is_reported || matches!(intent, Intent::Player(PlayerAction::Reset)) {
-            self.course.exam.has_acted.set_value(true);
+        if is_persisted {
+            self.note_intent(&intent);
         }
         if is_reported || matches!(intent, Intent::Player(_) | Intent::Seek(_)) {
             self.has_just_applied.set_value(matches!(intent, Intent::Apply { .. }));
@@ -370,9 +380,6 @@ impl Page {
         if is_reported {
             // Store the report outside wasm right away, for the crash page.
             super::panic::remember("report", &self.with_host(|host| host.report()));
-        }
-        if is_persisted {
-            self.change_count.update(|count| *count += 1);
         }
         self.drain();
         self.wake();
@@ -484,7 +491,7 @@ impl Page {
                 Some(Change::Edited(file)) => self.files.put(file.name, file.text),
                 Some(Change::Notice(notice)) => {
                     if matches!(notice, Notice::Replayed(..)) {
-                        self.change_count.update(|count| *count += 1);
+                        self.note_edit();
                     }
                     self.notify(notice);
                 }
@@ -520,7 +527,7 @@ impl Page {
             && file.text.with_untracked(|old| *old != text)
         {
             file.text.set(text);
-            self.change_count.update(|count| *count += 1);
+            self.note_edit();
         }
     }
 

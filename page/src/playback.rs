@@ -5,7 +5,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use crate::page::{Centre, Page};
-use crate::workspace::session_storage;
+use crate::storage::TAB;
 use orrery_view::clock::SeekTo;
 use orrery_view::player::{Phase, PlayerView};
 use orrery_view::subject::Subject;
@@ -26,7 +26,7 @@ pub struct Playback {
 impl Playback {
     /// Returns the state from before a reload. An embed stores nothing.
     pub fn restore(is_embed: bool) -> Self {
-        let is_paused = !is_embed && session_storage::find(STORED).is_some();
+        let is_paused = !is_embed && TAB.find(STORED).is_some();
         Self { is_paused, before_trace: None }
     }
 }
@@ -103,8 +103,8 @@ impl Page {
         self.playback.update_value(|playback| playback.is_paused = is_paused);
         match (self.embed, is_paused) {
             (true, _) => {}
-            (false, true) => _ = session_storage::put(STORED, ""),
-            (false, false) => session_storage::clear(STORED),
+            (false, true) => _ = TAB.put(STORED, ""),
+            (false, false) => TAB.remove(STORED),
         }
     }
 }

@@ -102,8 +102,10 @@ crates/scenario/src/link/mod.rs TEXT_MAX bytes
     Script opened in the page, or decoded from a link | It does not open
 crates/presenter/src/open.rs STEPS_MAX count
     Directives of a script opened in the page | It does not open
-page/src/workspace/persist.rs HASH_MAX characters
-    Session in the address bar | It moves to the tab's session storage; use **Share** to keep it
+page/src/workspace/address.rs HASH_MAX characters
+    Session in the address bar | The address only names the stored session; **Share** has a link
+page/src/storage/sessions.rs UNEDITED_MAX count
+    Stored sessions without an edit, for Back and Reload | The oldest is deleted
 crates/widgets/src/share.rs SAFE_LINK_CHARS characters
     Shared link | **Share** warns that chat apps may truncate it
 page/src/workspace/files.rs FILES_MAX count
@@ -126,6 +128,10 @@ crates/player/src/hand_in.rs EVENTS_MAX count
     Events in the replay of one hand-in (approximate) | Its row has an error
 crates/view/src/grading.rs HAND_INS_MAX count
     Hand-ins in the page's table | The rest are left out
+crates/view/src/grading/records.rs RECORDS_MAX count
+    Rows of a form's export | The file gets one row with an error
+crates/view/src/grading/records.rs COLUMNS_MAX count
+    Columns of a form's export | The rest join the last column
 crates/view/src/grading.rs NAME_MAX characters
     Learner's name | It is cut
 page/src/manual.rs TUTORIAL_BYTES_MAX bytes

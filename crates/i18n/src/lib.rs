@@ -48,6 +48,7 @@ pub mod raft_terms;
 #[cfg(test)]
 mod released;
 pub mod repair;
+pub mod sessions;
 mod share;
 pub mod shells;
 mod stage;

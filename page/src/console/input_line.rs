@@ -7,7 +7,7 @@ use web_sys::{Event, KeyboardEvent};
 use super::shells::intent;
 use crate::dom::{call, get};
 use crate::page::Page;
-use crate::workspace::session_storage;
+use crate::storage::TAB;
 use orrery_widgets::console::{History, edit_line};
 use orrery_widgets::shells::ShellInput;
 
@@ -54,7 +54,7 @@ pub fn edit(node: NodeRef<html::Input>, event: &KeyboardEvent, key: &str) -> boo
 pub fn submit(page: Page, shell: u8, history: StoredValue<History>, line: String) {
     history.update_value(|history| {
         history.push(&line);
-        session_storage::put(HISTORY, &history.to_text());
+        TAB.put(HISTORY, &history.to_text());
     });
     page.run_command(intent(page, shell, ShellInput::Type(line)));
 }

@@ -7,9 +7,9 @@ use super::terminal::{INPUT, Terminal};
 use crate::derived::memo;
 use crate::dom;
 use crate::page::{Page, page};
+use crate::storage::TAB;
 use crate::text::{label, t};
 use crate::widgets::IconButton;
-use crate::workspace::session_storage;
 use orrery_i18n::shells as texts;
 use orrery_widgets::console::History;
 use orrery_widgets::intent::Intent;
@@ -48,7 +48,7 @@ pub fn lesson_intent(page: Page, line: String) -> Intent {
 pub fn ShellPanes() -> impl IntoView {
     let page = page();
     let shells = page.store.shells;
-    let saved = session_storage::find(HISTORY).unwrap_or_default();
+    let saved = TAB.find(HISTORY).unwrap_or_default();
     let history = StoredValue::new(History::from_text(&saved));
     let numbers = memo(move || shells.list.with(ShellList::numbers));
     let is_alone = memo(move || numbers.with(|all| all.len() == 1));

@@ -118,6 +118,11 @@ impl Files {
         self.list.with(|list| list.iter().find(|file| file.name == name).cloned())
     }
 
+    /// Subscribes the running effect to the list of files and to their texts.
+    pub fn track(self) {
+        self.list.with(|list| list.iter().for_each(|file| file.text.track()));
+    }
+
     /// Returns the name and text of every file, untracked.
     pub fn all(self) -> Vec<(SmolStr, String)> {
         self.list.with_untracked(|list| {

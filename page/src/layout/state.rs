@@ -5,8 +5,8 @@ use leptos::prelude::*;
 use crate::derived::memo;
 use crate::dom;
 use crate::page::LayoutPanel;
+use crate::storage::TAB;
 use crate::store::ViewStore;
-use crate::workspace::session_storage;
 use orrery_view::layout::{LayoutMode, format_settings, parse_settings};
 
 /// The name of the settings in the tab's storage.
@@ -54,7 +54,7 @@ impl LayoutState {
             window.set(dom::window_size());
         });
         on_cleanup(move || resize.remove());
-        let stored = session_storage::find(STORED).filter(|_| !is_embed);
+        let stored = TAB.find(STORED).filter(|_| !is_embed);
         let stored = stored.and_then(|text| parse_settings(&text));
         let defaults = [0, 0, 1, 1, 0, 392, 344, CONSOLE_HEIGHT as u16, dock_height() as u16, 2];
         let settings = stored.unwrap_or(defaults);
@@ -86,7 +86,7 @@ impl LayoutState {
             Effect::new(move |before: Option<()>| {
                 let settings = format_settings(&state.settings());
                 if before.is_some() {
-                    session_storage::put(STORED, &settings);
+                    TAB.put(STORED, &settings);
                 }
             });
         }

@@ -4,10 +4,12 @@ use leptos::prelude::*;
 
 use super::contents::link;
 use super::entries;
+use crate::derived::memo;
 use crate::page::Page;
 use crate::player::button;
 use crate::widgets::Modal;
 use orrery_i18n::exam as texts;
+use orrery_sessions::attempt_id;
 use orrery_view::exam::Style;
 use orrery_view::library::CHALLENGES;
 use orrery_view::progress::Exam;
@@ -27,19 +29,25 @@ pub fn exam(page: Page) -> AnyView {
 fn running(page: Page, exam: Exam) -> AnyView {
     let lang = page.lang.get();
     let challenges = entries(page, CHALLENGES);
-    let work = page.course.exam.work.get();
-    let tasks = exam.tasks.iter().filter_map(|(name, is_solved)| {
-        let entry = challenges.iter().find(|entry| entry.id == *name)?;
-        Some((entry, *is_solved || work.attempts.contains_key(name)))
+    let names = exam.names();
+    // A memo, so that a save rebuilds neither the list nor the question.
+    let tasks = memo(move || {
+        let tasks = exam.tasks.iter().filter_map(|(name, is_solved)| {
+            let entry = challenges.iter().find(|entry| entry.id == *name)?;
+            let has_attempt = page.sessions.entry(&attempt_id(&names, name)).is_some();
+            Some((entry.clone(), *is_solved || has_attempt))
+        });
+        tasks.collect::<Vec<_>>()
     });
-    let opened = tasks.clone().filter(|(_, is_opened)| *is_opened).count();
-    let all = tasks.clone().count();
-    let links: Vec<AnyView> = tasks
-        .map(|(entry, is_opened)| {
+    let opened = move || tasks.with(|all| all.iter().filter(|(_, is_opened)| *is_opened).count());
+    let all = tasks.with_untracked(Vec::len);
+    let links = move || {
+        let links = tasks.get().into_iter().map(|(entry, is_opened)| {
             let state = is_opened.then_some(("learn__link--opened", texts::OPENED[lang as usize]));
-            link(page, entry, state, false)
-        })
-        .collect();
+            link(page, &entry, state, false)
+        });
+        links.collect::<Vec<AnyView>>()
+    };
     let minutes = move || exam.ends.saturating_sub(page.course.now.get()).div_ceil(60_000);
     let is_asking = RwSignal::new(false);
     let question =
@@ -49,7 +57,7 @@ fn running(page: Page, exam: Exam) -> AnyView {
                 title=texts::FINISH_TITLE[lang as usize].to_owned()
                 on_close=move |()| _ = is_asking.try_set(false)
             >
-                <p>{move || texts::finish_warning(minutes(), all - opened).text(lang)}</p>
+                <p>{move || texts::finish_warning(minutes(), all - opened()).text(lang)}</p>
                 <div class="dialog__foot">
                     {button(texts::GO_ON[lang as usize], false, move || is_asking.set(false))}
                     {button(texts::FINISH[lang as usize], true, move || page.finish_exam())}
@@ -60,7 +68,7 @@ fn running(page: Page, exam: Exam) -> AnyView {
     view! {
         <h3>{lang.exam()}</h3>
         <h4 class="learn__score">{move || lang.minutes_left(minutes())}</h4>
-        <p>{texts::opened_of(opened, all).text(lang)}</p>
+        <p>{move || texts::opened_of(opened(), all).text(lang)}</p>
         <ul>{links}</ul>
         <button type="button" class="button" id="finish-exam" on:click=move |_| is_asking.set(true)>
             {lang.exam_finish()}

@@ -11,6 +11,7 @@ use crate::page::Page;
 use crate::player::{button, label, quoted_prose};
 use orrery_i18n::player::TRY_AGAIN;
 use orrery_i18n::{Lang, exam as texts, teaching};
+use orrery_sessions::attempt_id;
 use orrery_view::editor::ExampleView;
 use orrery_view::exam::{Domain, PASS_PERCENT, Style, score};
 use orrery_view::grading::{GradedTask, TaskState};
@@ -25,8 +26,12 @@ pub fn exam_result(page: Page) -> AnyView {
     });
     // Time may have run out while the page was closed.
     Effect::new(move || {
-        let is_due = state.results.with(Option::is_none)
-            && state.work.with(|work| !work.is_graded && !work.attempts.is_empty());
+        let exam = page.course.progress.with(|it| it.exam.clone());
+        let tasks = exam.map(|exam| exam.names()).unwrap_or_default();
+        let has_attempts =
+            tasks.iter().any(|task| page.sessions.entry(&attempt_id(&tasks, task)).is_some());
+        let is_graded = state.work.with(|work| work.is_graded);
+        let is_due = state.results.with(Option::is_none) && has_attempts && !is_graded;
         if ended.get().is_some() && is_due {
             untrack(|| page.grade_exam());
         }
@@ -70,8 +75,7 @@ fn graded(page: Page, results: &[TaskResult], lang: Lang) -> AnyView {
         (!is_whole).then(|| button(TRY_AGAIN[lang as usize], false, move || page.grade_exam()));
     let tasks = results.iter().filter_map(|result| {
         let own = entry(&result.name)?;
-        let attempt = work.attempts.get(&result.name).cloned();
-        Some(task(page, result, own, domain(result), entry(&own.review), attempt))
+        Some(task(page, result, own, domain(result), entry(&own.review)))
     });
     view! {
         <div class="exam__summary">
@@ -104,7 +108,6 @@ fn task(
     entry: &ExampleView,
     domain: Option<Domain>,
     review: Option<&ExampleView>,
-    attempt: Option<String>,
 ) -> AnyView {
     let lang = page.lang.get_untracked();
     let grade = result.grade.as_ref().ok();
@@ -112,12 +115,12 @@ fn task(
     let credit = match grade {
         None => texts::NOT_GRADED[lang as usize].to_owned(),
         Some(it) if it.state != TaskState::NotReached => teaching::grade(it, lang),
-        Some(_) if attempt.is_some() => teaching::NOT_SOLVED[lang as usize].to_owned(),
+        Some(_) if result.attempt.is_some() => teaching::NOT_SOLVED[lang as usize].to_owned(),
         Some(_) => texts::NOT_OPENED[lang as usize].to_owned(),
     };
     let error = result.grade.as_ref().err().map(|it| teaching::grade_error(it, lang));
     let found = grade.map_or(&[][..], |it| &it.checks);
-    let open = attempt.map(|attempt| {
+    let open = result.attempt.clone().map(|attempt| {
         button(texts::OPEN_ATTEMPT[lang as usize], false, move || {
             open_document(page, attempt.clone())
         })

@@ -8,12 +8,13 @@ use std::time::Duration;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
-use super::progress::{read, write};
 use crate::derived::memo;
 use crate::dom;
 use crate::page::{Page, ToastAction};
+use crate::storage::{DEVICE, EXAM};
 use crate::teaching::background::Background;
 use orrery_i18n::exam as texts;
+use orrery_sessions::{Entry, attempt_id};
 use orrery_view::course::Path;
 use orrery_view::exam::{ExamWork, Style};
 use orrery_view::grading::{Grade, GradeError, GradedTask, HandIn, TaskState};
@@ -21,19 +22,15 @@ use orrery_view::player::{Outcome, PlayerAction};
 use orrery_view::progress::{Exam, Progress};
 use orrery_widgets::intent::Intent;
 
-const WORK: &str = "orrery.exam";
-
 /// The exam's state. It holds only handles, so it is cheap to copy.
 #[derive(Clone, Copy)]
 pub struct ExamState {
     /// The exam while it runs.
     pub running: Memo<Option<Exam>>,
+    /// Its style, and whether it has been graded. Its attempts are stored sessions.
     pub work: RwSignal<ExamWork>,
     /// The tasks that have been graded, once grading has begun.
     pub results: RwSignal<Option<Vec<TaskResult>>>,
-    /// Whether the user has acted since the session was opened. Until then it may be an older copy
-    /// of an attempt, as after the browser's Back.
-    pub has_acted: StoredValue<bool>,
     /// The number of the run that may write the results.
     run: StoredValue<u32>,
 }
@@ -44,6 +41,8 @@ pub struct TaskResult {
     pub name: SmolStr,
     pub task: Option<GradedTask>,
     pub grade: Result<Grade, GradeError>,
+    /// The document that was graded, if the task was opened.
+    pub attempt: Option<String>,
 }
 
 impl ExamState {
@@ -53,7 +52,6 @@ impl ExamState {
             running: memo(move || progress.with(|it| it.running_exam(now.get()).cloned())),
             work: RwSignal::new(work.unwrap_or_default()),
             results: RwSignal::new(None),
-            has_acted: StoredValue::new(false),
             run: StoredValue::new(0),
         }
     }
@@ -63,9 +61,16 @@ impl ExamState {
         self.running.with(|it| it.iter().flat_map(|exam| &exam.tasks).any(|task| task.0 == name))
     }
 
-    /// Returns the link to the attempt at a task of the running exam.
-    pub fn attempt(self, name: &str) -> Option<String> {
-        self.work_of(&self.running.get_untracked()?).attempts.remove(name)
+    /// Returns a new entry for the attempt at `name`, if that is a task of the running exam.
+    pub fn attempt(self, name: &str) -> Option<Entry> {
+        let exam = self.running.get().filter(|_| self.has_task(name))?;
+        let id = attempt_id(&exam.names(), name);
+        Some(Entry { id, lesson: name.to_owned(), is_exam: true, ..Entry::default() })
+    }
+
+    /// Returns whether a session is the attempt at a task of the running exam.
+    fn counts(self, entry: &Entry) -> bool {
+        self.attempt(&entry.lesson).is_some_and(|attempt| attempt.id == entry.id)
     }
 
     /// Returns the work of an exam, with that of other tabs.
@@ -79,16 +84,14 @@ impl ExamState {
     fn update_work(self, exam: &Exam, change: impl FnOnce(&mut ExamWork)) {
         let mut work = self.work_of(exam);
         change(&mut work);
-        if !write(WORK, &work.to_text()) {
-            // Older attempts must not replace those in memory.
-            write(WORK, "");
-        }
+        // The progress shares this storage, and warns when it is full.
+        DEVICE.put(EXAM, &work.to_text());
         self.work.set(work);
     }
 }
 
 fn stored_work(exam: &Exam) -> Option<ExamWork> {
-    ExamWork::parse(&read(WORK)?).filter(|work| work.tasks == exam.names())
+    ExamWork::parse(&DEVICE.find(EXAM)?).filter(|work| work.tasks == exam.names())
 }
 
 impl Page {
@@ -101,19 +104,18 @@ impl Page {
         dom::focus_soon("learn-title");
     }
 
-    /// Stores the document of the open lesson, if that is a task of the running exam.
-    pub fn store_exam_attempt(self, document: &str) {
-        let state = self.course.exam;
-        let Some(lesson) = self.store.player.get_untracked().filter(|it| it.is_exam) else {
-            return;
-        };
-        let Some(exam) = self.running_exam() else { return };
-        state.update_work(&exam, |work| {
-            let is_newer = state.has_acted.get_value() || !work.attempts.contains_key(&lesson.id);
-            if is_newer && work.tasks.contains(&lesson.id) {
-                work.attempts.insert(lesson.id.clone(), document.to_owned());
-            }
-        });
+    /// Returns whether a session is an attempt of the exam, and that is running at this instant.
+    pub fn is_running_attempt(self, entry: &Entry) -> bool {
+        self.running_exam().is_some() && untrack(|| self.course.exam.counts(entry))
+    }
+
+    /// Returns the entry for a session that has just opened. A link or a file that was made from a
+    /// task of the running exam joins the attempt at that task.
+    pub fn as_exam_attempt(self, entry: Entry) -> Entry {
+        let is_new = entry.lesson.is_empty();
+        let task = self.store.player.get().filter(|it| it.is_exam && it.learner.is_empty());
+        let attempt = task.filter(|_| is_new).and_then(|it| self.course.exam.attempt(&it.id));
+        attempt.unwrap_or(entry)
     }
 
     /// Returns the running exam, unless its time is up or another tab has finished it.
@@ -123,8 +125,7 @@ impl Page {
     }
 
     pub(super) fn finish_exam(self) {
-        let saved = self.workspace.get_untracked().and_then(|it| it.saveable_document());
-        saved.into_iter().for_each(|saved| self.store_exam_attempt(&saved.hash));
+        self.workspace.get_untracked().and_then(|it| it.store());
         if let Some(exam) = self.running_exam() {
             let ends = self.course.now.get_untracked();
             self.update_progress(|progress| progress.exam = Some(Exam { ends, ..exam }));
@@ -138,9 +139,9 @@ impl Page {
         let state = self.course.exam;
         let wanted = memo(move || {
             let lesson = self.store.player.get().filter(|it| it.total > 0)?;
+            let workspace = self.workspace.get().filter(|it| !it.is_in_transition())?;
             // A challenge that was begun outside the exam stays practice.
-            let is_fresh = lesson.headings.len() == 1 && lesson.learner.is_empty();
-            let is_task = (lesson.is_exam || is_fresh) && state.has_task(&lesson.id);
+            let is_task = workspace.entry.with(|it| it.lesson == lesson.id && state.counts(it));
             Some(is_task).filter(|is_task| *is_task != lesson.is_exam)
         });
         Effect::new(move || {
@@ -170,7 +171,7 @@ impl Page {
         let is_over = self.running_exam().is_none();
         let exam = self.course.progress.with_untracked(|it| it.exam.clone());
         let Some(exam) = exam.filter(|_| is_over) else { return };
-        // This also takes in the attempts of other tabs.
+        // Another tab may have started the exam, and chosen its style.
         state.update_work(&exam, |_| ());
         state.results.set(Some(Vec::new()));
         state.run.update_value(|run| *run += 1);
@@ -178,8 +179,11 @@ impl Page {
         let is_current = move || state.run.try_get_value() == Some(run);
         leptos::task::spawn_local(async move {
             let mut background = Background::new(is_current);
+            self.sessions.sync().await;
             for (name, was_solved) in exam.tasks.clone() {
-                let result = self.grade_task(&mut background, name, was_solved).await;
+                let attempt = self.sessions.read(&attempt_id(&exam.names(), &name)).await;
+                let attempt = attempt.map(|session| session.document);
+                let result = self.grade_task(&mut background, name, attempt, was_solved).await;
                 if !is_current() {
                     return;
                 }
@@ -198,12 +202,12 @@ impl Page {
         self,
         background: &mut Background,
         name: SmolStr,
+        attempt: Option<String>,
         was_solved: bool,
     ) -> TaskResult {
         let script = self.library_script(&name).await.unwrap_or_default();
         let task = background.describe(script.clone()).await.ok().and_then(|mut it| it.tasks.pop());
-        let attempt = self.course.exam.work.with_untracked(|it| it.attempts.get(&name).cloned());
-        let grade = match attempt {
+        let grade = match attempt.clone() {
             Some(text) => {
                 let row = background.grade(script, HandIn { source: name.to_string(), text }).await;
                 let grade = row.and_then(|row| row.grades?.pop().ok_or(GradeError::NoTasks));
@@ -213,7 +217,7 @@ impl Page {
             None if was_solved => Ok(Grade::solved()),
             None => Ok(Grade::without_credit(TaskState::NotReached)),
         };
-        TaskResult { name, task, grade }
+        TaskResult { name, task, grade, attempt }
     }
 }
 

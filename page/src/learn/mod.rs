@@ -9,12 +9,15 @@ mod pictures;
 mod progress;
 
 use leptos::prelude::*;
+use wasm_bindgen::JsValue;
 
+use crate::derived::memo;
 use crate::dom;
 use crate::page::{Page, page};
 use crate::player::{button, label};
 use crate::text::t;
 use crate::url;
+use crate::workspace::STORED_PREFIX;
 use orrery_i18n::Lang;
 use orrery_view::course::Path;
 use orrery_view::editor::ExampleView;
@@ -28,6 +31,8 @@ impl Page {
     /// Opens or closes the Learn view. It opens on the path of the open lesson, if there is one.
     pub fn show_learn(self, is_shown: bool) {
         if is_shown {
+            // The view offers to continue the open lesson.
+            self.workspace.get_untracked().and_then(|it| it.store());
             let open = self.store.player.get_untracked().filter(|_| !self.learn.get_untracked());
             let path = open.and_then(|lesson| untrack(|| self.path_of(&lesson.id)));
             return self.show_path(path.unwrap_or_else(|| self.course.path.get_untracked()));
@@ -116,9 +121,18 @@ pub fn open_document(page: Page, document: String) {
         Some(workspace) => workspace.open_lesson(document),
         // The workspace opens the document in the URL once the engine has loaded.
         None => {
-            url::set(&format!("#{document}"), &url::state(), false);
+            url::set(&format!("#{document}"), &JsValue::NULL, false);
             page.preview_lesson(&document);
         }
+    }
+}
+
+/// Leaves the Learn view for a stored session.
+pub fn open_stored(page: Page, id: String) {
+    page.show_learn(false);
+    match page.workspace.get_untracked() {
+        Some(workspace) => workspace.open_stored(id),
+        None => url::set(&format!("#{STORED_PREFIX}{id}"), &JsValue::NULL, false),
     }
 }
 
@@ -133,12 +147,17 @@ pub fn path_texts(lang: Lang, path: Path) -> [&'static str; 2] {
     }
 }
 
-/// Returns the position of the lesson to go on with, and the document of an unfinished attempt.
+/// Returns the position of the lesson to go on with, and the ID of an unfinished attempt.
 fn next_on(page: Page, lessons: &[ExampleView]) -> Option<(usize, Option<String>)> {
     let outcomes = page.course.progress.with(|progress| progress.outcomes.clone());
     let is_open = |entry: &ExampleView| !outcomes.contains_key(&entry.id);
-    let resumed = Course::last_attempt().and_then(|(name, document)| {
-        Some((lessons.iter().position(|it| it.id == name && is_open(it))?, Some(document)))
+    let resumed = page.sessions.entries.with(|sessions| {
+        let mut attempts =
+            sessions.iter().filter(|it| it.version.has_edits() && !it.is_exam && !it.is_copy);
+        let (at, last) = attempts.find_map(|attempt| {
+            Some((lessons.iter().position(|it| it.id == attempt.lesson)?, attempt))
+        })?;
+        is_open(&lessons[at]).then(|| (at, Some(last.id.clone())))
     });
     let unsolved = || lessons.iter().position(|it| outcomes.get(&it.id) != Some(&Outcome::Solved));
     resumed.or_else(|| Some((lessons.iter().position(is_open).or_else(unsolved)?, None)))
@@ -148,7 +167,11 @@ fn next_on(page: Page, lessons: &[ExampleView]) -> Option<(usize, Option<String>
 fn offer(page: Page, title: String, entry: &ExampleView, attempt: Option<String>) -> AnyView {
     let lang = page.lang.get();
     let verb = if attempt.is_some() { lang.learn_continue() } else { lang.learn_start() };
-    let document = attempt.unwrap_or_else(|| format!("example={}", entry.id));
+    let document = format!("example={}", entry.id);
+    let open = move || match attempt.clone() {
+        Some(id) => open_stored(page, id),
+        None => open_document(page, document.clone()),
+    };
     let is_lesson = page.path_of(&entry.id) != Some(Path::ExamPractice);
     view! {
         <div class="learn__card">
@@ -156,16 +179,15 @@ fn offer(page: Page, title: String, entry: &ExampleView, attempt: Option<String>
             <h3>{label(lang.pick(&entry.title).as_str())}</h3>
             <p>{label(lang.pick(&entry.about).as_str())}</p>
             {is_lesson.then(|| pictures::of_lesson(page, &entry.id))}
-            {button(verb, is_lesson, move || open_document(page, document.clone()))}
+            {button(verb, is_lesson, open)}
         </div>
     }
     .into_any()
 }
 
 /// Renders what to do next on a path: a lesson, or else the exam and a challenge.
-fn offers(page: Page, path: Path) -> AnyView {
+fn offers(page: Page, path: Path, next: Option<(usize, Option<String>)>) -> AnyView {
     let (lang, all) = (page.lang.get(), entries(page, path.prefix()));
-    let next = next_on(page, &all);
     let has_exam = page.course.exam.running.with(Option::is_some);
     if path == Path::ExamPractice {
         let (title, at, attempt) = match next {
@@ -226,14 +248,13 @@ pub fn Learn() -> impl IntoView {
     let page = page();
     let path = page.course.path;
     let text = move |at: usize| move || path_texts(page.lang.get(), path.get())[at];
+    let next = memo(move || next_on(page, &entries(page, path.get().prefix())));
     let others = move || {
         let others = Path::ALL.into_iter().filter(|it| *it != path.get());
         others.map(|it| other_path(page, it)).collect_view()
     };
     let files = move || {
-        let save = move || {
-            dom::save_text("orrery-progress.txt", &page.course.progress.get_untracked().to_text())
-        };
+        let save = move || page.course.save_progress();
         let open =
             move || page.workspace.get_untracked().into_iter().for_each(crate::workspace::pick);
         let lang = page.lang.get();
@@ -252,7 +273,7 @@ pub fn Learn() -> impl IntoView {
                     <p>{text(1)}</p>
                     <p class="learn__solved">{move || tally(page, path.get())}</p>
                 </div>
-                <div class="learn__aside">{move || offers(page, path.get())}</div>
+                <div class="learn__aside">{move || offers(page, path.get(), next.get())}</div>
                 {move || contents::contents(page, path.get())}
             </section>
             <nav class="learn__others" aria-labelledby="learn-others">

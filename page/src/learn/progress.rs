@@ -7,16 +7,16 @@ use leptos::prelude::*;
 
 use super::exam_work::ExamState;
 use crate::derived::memo;
-use crate::dom::{self, call, get};
+use crate::dom::{self, get};
 use crate::page::Page;
+use crate::storage::{DEVICE, web};
 use crate::url::UrlParams;
+use orrery_i18n::{Lang, sessions};
 use orrery_view::course::Path;
 use orrery_view::glossary::Glossary;
 use orrery_view::progress::Progress;
 
-const PROGRESS: &str = "orrery.progress";
-/// The name of the last lesson, and below it the link to that attempt.
-const ATTEMPT: &str = "orrery.attempt";
+const PROGRESS: &str = "progress";
 
 /// The course's state. It holds only handles, so it is cheap to copy.
 #[derive(Clone, Copy)]
@@ -35,18 +35,10 @@ pub struct Course {
     pub exam: ExamState,
 }
 
-pub(super) fn read(key: &str) -> Option<String> {
-    call(&get(&window(), "localStorage"), "getItem", &[&key.into()])?.as_string()
-}
-
-pub(super) fn write(key: &str, text: &str) -> bool {
-    call(&get(&window(), "localStorage"), "setItem", &[&key.into(), &text.into()]).is_some()
-}
-
 impl Course {
     pub fn new(params: &UrlParams) -> Self {
         let stored =
-            read(PROGRESS).filter(|_| !params.embed).and_then(|text| Progress::parse(&text));
+            DEVICE.find(PROGRESS).filter(|_| !params.embed).and_then(|text| Progress::parse(&text));
         let progress = RwSignal::new(stored.unwrap_or_default());
         let now = RwSignal::new(dom::unix_ms());
         Self {
@@ -66,33 +58,37 @@ impl Course {
         self.exam.has_task(name).then(|| ends.saturating_sub(self.now.get()).div_ceil(60_000))
     }
 
-    /// Returns the name of the lesson that was open last, and the document of that attempt.
-    pub fn last_attempt() -> Option<(String, String)> {
-        let text = read(ATTEMPT)?;
-        text.split_once('\n').map(|(name, document)| (name.to_owned(), document.to_owned()))
+    /// Downloads the progress as a file.
+    pub fn save_progress(self) {
+        dom::save_text("orrery-progress.txt", &self.progress.get_untracked().to_text());
     }
 }
 
 impl Page {
     /// Changes the progress and stores it. A damaged one is first set aside under another key.
     pub fn update_progress(self, change: impl FnOnce(&mut Progress)) {
-        let stored = read(PROGRESS);
+        let stored = DEVICE.find(PROGRESS);
         let parsed = stored.as_deref().map(Progress::parse);
         let mut progress = self.course.progress.get_untracked();
         // Another tab may have made progress.
         parsed.clone().flatten().into_iter().for_each(|other| progress.merge(other));
         self.course.now.set(dom::unix_ms());
+        let before = progress.clone();
         change(&mut progress);
         let mut is_safe = true;
         if let (Some(damaged), Some(None)) = (stored, parsed) {
-            is_safe = write(&format!("{PROGRESS}.damaged.{}", dom::unix_ms()), &damaged);
+            is_safe = DEVICE.put(&format!("{PROGRESS}.damaged.{}", dom::unix_ms()), &damaged);
             self.offer(self.lang.get_untracked().progress_damaged(), None);
         }
-        _ = is_safe && write(PROGRESS, &progress.to_text());
+        let is_stored = is_safe && DEVICE.put(PROGRESS, &progress.to_text());
+        if !is_stored && progress != before {
+            let text = sessions::PROGRESS_FAILED[self.lang.get_untracked() as usize];
+            self.warn(text, (Lang::save_file, Arc::new(move || self.course.save_progress())));
+        }
         self.course.progress.set(progress);
     }
 
-    /// Records the outcome of each of the library's lessons, and where the learner is.
+    /// Records the outcome of each of the library's lessons.
     pub fn follow_player(self) {
         let state = memo(move || {
             // A hand-in is someone else's work, and an exam keeps its own attempts.
@@ -106,11 +102,16 @@ impl Page {
             if self.change_count.get_untracked() == 0 {
                 return;
             }
-            let saved = self.workspace.get_untracked().and_then(|it| it.saveable_document());
-            _ = saved.map(|saved| write(ATTEMPT, &format!("{name}\n{}", saved.hash)));
             let Some(outcome) = outcome else { return };
             self.update_progress(|progress| progress.note(&name, outcome));
         });
+        // After Clear all in another tab, this one must not store the old progress again.
+        let listener = window_event_listener_untyped("storage", move |event| {
+            if get(&event, "key") == web::key(PROGRESS) && get(&event, "newValue").is_null() {
+                self.course.progress.set(Progress::default());
+            }
+        });
+        on_cleanup(move || listener.remove());
         self.follow_exam();
     }
 }

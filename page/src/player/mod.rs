@@ -48,6 +48,7 @@ type StepKey = ([String; 2], usize);
 
 fn act(page: Page, action: PlayerAction) {
     if let (PlayerAction::Leave, Some(workspace)) = (&action, page.workspace.get_untracked()) {
+        workspace.store();
         // The lesson's cluster is the user's own from here on.
         workspace.before_lesson.set_value(None);
     }

@@ -31,7 +31,7 @@ pub(super) fn write(page: Page, files: &[Source]) {
     for file in files.iter().rev() {
         page.files.put(file.name.as_str().into(), file.text.clone());
     }
-    page.change_count.update(|count| *count += 1);
+    page.note_edit();
 }
 
 /// Returns the edits that led to the present text of the tested files, the oldest first.

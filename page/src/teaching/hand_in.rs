@@ -5,8 +5,9 @@ use leptos::prelude::*;
 use super::modal;
 use crate::dom;
 use crate::share::base_url;
+use crate::storage::TAB;
 use crate::widgets::{Button, ButtonKind};
-use crate::workspace::{Workspace, session_storage};
+use crate::workspace::Workspace;
 use orrery_i18n::teaching as texts;
 use orrery_view::grading::{NAME_MAX, clean_name};
 use orrery_widgets::share::SAFE_LINK_CHARS;
@@ -17,14 +18,14 @@ const LAST_NAME: &str = "learner";
 pub fn hand_in_dialog(workspace: Workspace) -> AnyView {
     let page = workspace.page;
     let lang = page.lang.get_untracked();
-    let name = RwSignal::new(session_storage::find(LAST_NAME).unwrap_or_default());
+    let name = RwSignal::new(TAB.find(LAST_NAME).unwrap_or_default());
     let is_unnamed = Signal::derive(move || name.with(|name| clean_name(name).is_empty()));
     // A toast would be behind the dialog.
     let status = RwSignal::new(String::new());
     let link = RwSignal::new(String::new());
     let hand_in = move || {
         let name = clean_name(&name.get_untracked());
-        session_storage::put(LAST_NAME, &name);
+        TAB.put(LAST_NAME, &name);
         workspace.hand_in(name)
     };
     let copy = move |_| {

@@ -47,8 +47,8 @@ pub fn Toasts() -> impl IntoView {
             <For
                 each=move || page.toasts.get()
                 key=|toast| toast.id
-                children=move |Toast { id, notice, action }| view! {
-                    <div class="toasts__toast">
+                children=move |Toast { id, notice, action, is_warning }| view! {
+                    <div class="toasts__toast" class:toasts__toast--warning=is_warning>
                         <span class="toasts__text">{move || text(&notice)}</span>
                         {action.map(|(label, handler)| view! {
                             <Button on_click=move |_| {

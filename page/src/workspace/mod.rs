@@ -1,47 +1,105 @@
 //! Session persistence: saves the user's work and restores it.
 //!
-//! The URL hash holds the document, so a reload, Back or a crashed tab returns to the same cluster,
-//! time and half-typed text. Persistence starts once the engine has loaded.
+//! The store on the device and the address both hold the session, so a reload, Back or a crashed
+//! tab returns to the same cluster, time and half-typed text. Saving starts once the engine has
+//! loaded.
 //!
-//! - `persist`: when the URL is written, and what is stored on leaving a cluster.
-//! - `open`: opens the document in the URL or history entry and applies the result.
+//! - `autosave`: when the session is saved; `document`: how it is serialized.
+//! - `address`: the session in the URL and in the browser's history.
+//! - `open`: replaces the session on screen with another.
+//! - `alerts`: failed writes, and edits of other tabs.
 //! - `resume`: what an embed keeps across a reload.
-//! - `session_storage`: this tab's storage, where available.
-//! - `files`: saving, picking and dropping files; `new_cluster`: the New cluster dialog.
+//! - `files`: saving, picking and dropping files; `recent` and `new_cluster`: dialogs.
 //!
 //! Invariant: a cluster that is replaced by another stays one step back in the browser history. An
-//! embed leaves the history alone.
+//! embed leaves the history and the store alone.
 
+mod address;
+mod alerts;
+mod autosave;
+mod document;
 mod files;
 mod new_cluster;
 mod open;
-mod persist;
+mod recent;
 mod resume;
-pub mod session_storage;
 
 use leptos::prelude::*;
 
-use super::page::{Dialog, Page};
+use super::page::{Centre, Dialog, Page};
+use super::storage::new_session;
 use super::widgets::menu::{Group, Item};
-use orrery_i18n::{Lang, teaching};
+use autosave::Autosave;
+use open::OnOpened;
+use orrery_i18n::{Lang, sessions, teaching};
+use orrery_sessions::{Entry, Session};
 
+pub use address::{STORED_PREFIX, initial_session};
 pub use files::{pick, save_script};
 pub use new_cluster::NewClusterDialog;
-pub use persist::Workspace;
+pub use recent::recent_dialog;
 pub use resume::Driver;
 
-/// Opens the document in the URL and starts persisting the user's changes.
-pub fn start(page: Page) {
-    let workspace = Workspace::new(page);
+/// Saves and restores the page's session.
+#[derive(Clone, Copy)]
+pub struct Workspace {
+    pub page: Page,
+    /// The entry of the session on screen.
+    pub entry: RwSignal<Entry>,
+    autosave: StoredValue<Autosave>,
+    /// Whether a document is being opened, in which case there is nothing to save yet.
+    opening: RwSignal<bool>,
+    /// The entry of that document. If it fails to open, nothing is saved over it.
+    arriving: StoredValue<Option<Entry>>,
+    /// The number of documents and new clusters that have been asked for.
+    requested: StoredValue<u32>,
+    /// The callback to run once the document has opened.
+    on_opened: StoredValue<Option<OnOpened>>,
+    /// The session that the open lesson replaced, and its view.
+    pub before_lesson: StoredValue<Option<(Session, Centre)>>,
+    /// The ID of the stress test's run that was opened last, and the session that it replaced.
+    before_run: StoredValue<Option<(String, Option<Session>)>>,
+    /// An embed's name in the tab's storage.
+    embed_name: StoredValue<String>,
+    driver: StoredValue<Driver>,
+}
+
+/// Opens the session that the address refers to, and starts saving the user's changes.
+pub fn start(page: Page, initial: Option<Session>) {
+    let workspace = Workspace {
+        page,
+        entry: RwSignal::new(new_session(String::new()).entry),
+        autosave: StoredValue::new(Autosave::initial(page)),
+        opening: RwSignal::default(),
+        arriving: StoredValue::default(),
+        requested: StoredValue::default(),
+        on_opened: StoredValue::default(),
+        before_lesson: StoredValue::default(),
+        before_run: StoredValue::default(),
+        embed_name: StoredValue::default(),
+        driver: StoredValue::new(Driver::Nobody),
+    };
     page.workspace.set(Some(workspace));
     workspace.apply_opened();
     if page.embed {
         workspace.open_embed();
     } else {
-        workspace.open_initial();
+        workspace.open_initial(initial);
         workspace.start_autosave();
-        workspace.follow_history();
+        workspace.start_alerts();
+        workspace.listen("popstate", Workspace::on_popstate);
         files::handle_drops(workspace);
+    }
+}
+
+impl Workspace {
+    fn id(self) -> String {
+        self.entry.with_untracked(|entry| entry.id.clone())
+    }
+
+    fn listen(self, event: &str, handler: fn(Self)) {
+        let listener = window_event_listener_untyped(event, move |_| handler(self));
+        on_cleanup(move || listener.remove());
     }
 }
 
@@ -61,6 +119,7 @@ pub fn menu(workspace: Workspace) -> Group {
     let items = vec![
         item(Lang::new_cluster_menu, dialog(Dialog::NewCluster)),
         item(Lang::open_files, Callback::new(move |()| files::pick(workspace))),
+        item(|lang| sessions::RECENT_MENU[lang as usize], dialog(Dialog::Recent)),
         item(Lang::save_file, Callback::new(move |()| files::save(workspace))),
         item(Lang::portable, dialog(Dialog::ExportImport)),
         item(Lang::make_lesson, Callback::new(move |()| files::make_lesson(workspace))),

@@ -7,7 +7,8 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use super::{Workspace, session_storage};
+use super::Workspace;
+use crate::storage::{TAB, new_session};
 use crate::url;
 use orrery_i18n::embed as texts;
 use orrery_view::player::Outcome;
@@ -31,7 +32,7 @@ impl Workspace {
     pub fn note_driver(self, driver: Driver) {
         self.driver.update_value(|known| *known = driver.max(*known));
         if driver == Driver::Host {
-            session_storage::clear(&self.name.get_value());
+            TAB.remove(&self.embed_name.get_value());
         }
     }
 
@@ -39,17 +40,20 @@ impl Workspace {
     pub(super) fn open_embed(self) {
         // A tutorial's script stores its cluster.
         if url::param("resume") == "0" || url::param("tutorial") == "1" {
-            return self.open_initial();
+            return self.open_link();
         }
-        self.name.set_value(storage_name());
-        let stored = session_storage::find(&self.name.get_value()).unwrap_or_default();
+        self.embed_name.set_value(storage_name());
+        let stored = TAB.find(&self.embed_name.get_value()).unwrap_or_default();
         // If the document cannot be opened, the next reload starts afresh.
-        session_storage::clear(&self.name.get_value());
+        TAB.remove(&self.embed_name.get_value());
         match stored.split_once(' ') {
             Some((_, document)) => {
-                self.open(document.to_owned(), Some(Box::new(move || self.offer_start_over())));
+                self.open(
+                    new_session(document.to_owned()),
+                    Some(Box::new(move || self.offer_start_over())),
+                );
             }
-            None => self.open_initial(),
+            None => self.open_link(),
         }
         for event in ["pointerup", "keyup"] {
             self.listen(event, |workspace| workspace.note_driver(Driver::Reader));
@@ -59,6 +63,10 @@ impl Workspace {
         }
     }
 
+    fn open_link(self) {
+        url::document().into_iter().for_each(|document| self.open(new_session(document), None));
+    }
+
     fn store_work(self) {
         if self.driver.get_value() != Driver::Reader {
             return;
@@ -66,7 +74,7 @@ impl Workspace {
         let Some(saved) = self.saveable_document() else { return };
         let outcome = self.page.store.player.with_untracked(|view| view.as_ref()?.outcome);
         let state = if outcome == Some(Outcome::Solved) { "solved" } else { "begun" };
-        session_storage::put(&self.name.get_value(), &format!("{state} {}", saved.hash));
+        TAB.put(&self.embed_name.get_value(), &format!("{state} {}", saved.hash));
     }
 
     fn offer_start_over(self) {

@@ -1,0 +1,186 @@
+//! The session in the address and in the browser's history.
+//!
+//! The fragment holds the document, or the session's ID if the document does not fit.
+//! `history.state` holds the document's entry, so a reload or Back finds the newer state in the
+//! store. A pasted link has no entry, and opens as a new session.
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+use super::Workspace;
+use super::document::terminal_input;
+use super::open::OnOpened;
+use crate::page::Page;
+use crate::storage::{TAB, new_session, random};
+use crate::url;
+use orrery_i18n::{Lang, sessions as texts};
+use orrery_sessions::{Entry, Session, Verdict};
+
+/// Maximum length of a document in the URL; many programs truncate longer URLs.
+const HASH_MAX: usize = 8000;
+/// The start of a fragment that names a session in the store.
+pub const STORED_PREFIX: &str = "saved.";
+/// The start of a fragment with which versions up to 0.9.2 named a document in the tab's storage.
+const TAB_PREFIX: &str = "tab.";
+/// The name in the tab's storage of the state and URL of the page that was last unloaded.
+const UNLOADED: &str = "unloaded";
+
+/// Returns whether the address has room for a session's document.
+pub fn fits(session: &Session) -> bool {
+    session.document.len() <= HASH_MAX
+}
+
+/// Points the current history entry at a session.
+pub fn write(session: &Session) {
+    let hash = match fits(session) {
+        true => format!("#{}", session.document),
+        false => format!("#{STORED_PREFIX}{}", session.entry.id),
+    };
+    // The document supersedes these parameters.
+    url::write(&[("seed", None), ("masters", None), ("scene", None)], false);
+    url::set(&hash, &session.entry.to_text().into(), false);
+}
+
+/// Stores `history.state` with the current URL. If the URL changes during a reload, Chromium loads
+/// the old one without its state.
+pub fn remember_state() {
+    TAB.put(UNLOADED, &format!("{} {}", url::state().as_string().unwrap_or_default(), href()));
+}
+
+fn take_remembered_state() -> Option<String> {
+    let stored = TAB.find(UNLOADED)?;
+    TAB.remove(UNLOADED);
+    Some(stored.strip_suffix(&href())?.strip_suffix(' ')?.to_owned())
+}
+
+fn href() -> String {
+    window().location().href().unwrap_or_default()
+}
+
+/// Returns the session to open on page load, if the address refers to one.
+pub async fn initial_session(page: Page) -> Option<Session> {
+    if page.embed {
+        return None;
+    }
+    let state = url::state().as_string().or(take_remembered_state());
+    locate(page, &state.unwrap_or_default()).await
+}
+
+/// Returns the newest state of the session of the history entry that has `state`.
+async fn locate(page: Page, state: &str) -> Option<Session> {
+    let hash = url::document().unwrap_or_default();
+    let tab_name = hash.strip_prefix(TAB_PREFIX);
+    let stored_id = hash.strip_prefix(STORED_PREFIX);
+    let entry = Entry::parse(state);
+    let has_document = !hash.is_empty() && tab_name.or(stored_id).is_none();
+    let mut linked = has_document.then(|| new_session(hash.clone()));
+    if let (Some(linked), Some(entry)) = (&mut linked, &entry) {
+        linked.entry = entry.clone();
+    }
+    let stored = match stored_id.or(entry.as_ref().map(|entry| entry.id.as_str())) {
+        Some(id) => {
+            page.sessions.sync().await;
+            page.sessions.read(id).await
+        }
+        None => migrate(page, tab_name.unwrap_or(state)),
+    };
+    let lang = page.lang.try_get_untracked()?;
+    match (linked, stored) {
+        // The write to the store has failed, and only the address has these edits.
+        (Some(linked), Some(stored))
+            if stored.entry.verdict(Some(&linked.entry)) != Verdict::Store =>
+        {
+            page.sessions.put(linked.clone());
+            Some(linked)
+        }
+        (_, Some(stored)) => Some(stored),
+        (linked, None) => {
+            if tab_name.is_some() {
+                page.offer(lang.saved_in_other_tab(), None);
+            } else if stored_id.is_some() {
+                page.offer(texts::NOT_ON_THIS_DEVICE[lang as usize], None);
+            }
+            linked
+        }
+    }
+}
+
+/// Adds the document to the store that a version up to 0.9.2 kept in this tab under `name`.
+fn migrate(page: Page, name: &str) -> Option<Session> {
+    let mut session = new_session(TAB.find(name).filter(|text| text.starts_with("s1."))?);
+    session.entry.note_edit(random());
+    page.sessions.put(session.clone());
+    Some(session)
+}
+
+impl Workspace {
+    /// Opens the session in the address on page load.
+    pub(super) fn open_initial(self, session: Option<Session>) {
+        let Some(session) = session else { return tag(&self.entry.get_untracked()) };
+        if terminal_input().is_some_and(|input| !input.value().is_empty()) {
+            self.page.note_change();
+        }
+        self.open_in_place(session, None);
+    }
+
+    /// Opens a session in the current history entry.
+    pub(super) fn open_in_place(self, session: Session, on_opened: Option<OnOpened>) {
+        let is_link = url::document().is_some_and(|document| document == session.document);
+        if is_link {
+            tag(&session.entry)
+        } else {
+            write(&session)
+        }
+        self.open(session, on_opened);
+    }
+
+    /// Handles navigation to a history entry, or to a link pasted into the address bar.
+    pub(super) fn on_popstate(self) {
+        let page = self.page;
+        let params = url::read();
+        page.centre.set(params.centre);
+        page.as_table.set(params.table);
+        page.learn.set(params.learn.is_some());
+        params.learn.into_iter().for_each(|path| page.course.path.set(path));
+        let state = url::state().as_string().unwrap_or_default();
+        let is_same = Entry::parse(&state).is_some_and(|entry| entry.id == self.id());
+        let is_anchor = state.is_empty() && url::document().is_none();
+        if is_anchor || is_same && !self.opening.get_untracked() {
+            // This is another view of the same cluster, whose entry lacks the latest changes.
+            return page.note_change();
+        }
+        let has_changes = page.change_count.get_untracked() > 0;
+        let previous = self.leave();
+        let is_current = self.begin_request();
+        spawn_local(async move {
+            let session = locate(page, &state).await;
+            let notify = move || self.offer_undo(Lang::link_opened, Lang::back_to_mine, previous);
+            let on_opened = (has_changes && state.is_empty()).then(|| Box::new(notify) as OnOpened);
+            match session {
+                _ if !is_current() => {}
+                Some(session) => self.open_in_place(session, on_opened),
+                // The entry has no document because the user changed nothing there.
+                None if url::document().is_none() => _ = window().location().reload(),
+                None => self.cancel_request(),
+            }
+        });
+    }
+
+    /// Pushes a new history entry for the session on screen.
+    pub(super) fn push_history_entry(self) {
+        let location = window().location();
+        let path = location.pathname().unwrap_or_default();
+        let query = location.search().unwrap_or_default();
+        self.before_lesson.set_value(None);
+        let state = self.entry.with_untracked(Entry::to_text);
+        url::set(&format!("{path}{query}"), &state.into(), true);
+        url::write(&[("scene", None)], false);
+        // The new entry's URL has no document yet.
+        self.page.note_change();
+    }
+}
+
+/// Stores a session's entry in the current history entry.
+fn tag(entry: &Entry) {
+    url::set(&window().location().hash().unwrap_or_default(), &entry.to_text().into(), false);
+}

@@ -1,0 +1,94 @@
+//! Tells the user of a failed write, and follows the edits of other tabs.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+use super::{Workspace, address, files};
+use crate::derived::memo;
+use crate::page::ToastAction;
+use crate::storage::{Conflict, StorageError};
+use orrery_i18n::{Lang, sessions as texts};
+
+impl Workspace {
+    pub(super) fn start_alerts(self) {
+        let page = self.page;
+        let warning = memo(move || self.storage_warning());
+        Effect::new(move |shown: Option<Option<u64>>| {
+            shown.flatten().into_iter().for_each(|toast| page.dismiss(toast));
+            let (text, _) = warning.get()?;
+            Some(page.warn(text, (Lang::save_file, Arc::new(move || self.save_unsaved()))))
+        });
+        Effect::new(move || {
+            let Some(conflict) = page.sessions.last_conflict.get() else { return };
+            let swap = Arc::new(move || self.use_copy(conflict.clone()));
+            let swap: ToastAction = (|lang| texts::USE_COPY[lang as usize], swap);
+            page.warn(texts::CONFLICT[page.lang.get_untracked() as usize], swap);
+        });
+    }
+
+    /// Returns the warning about unsaved work, and a number that changes when it is due again.
+    fn storage_warning(self) -> Option<(&'static str, usize)> {
+        let sessions = self.page.sessions;
+        let lang = self.page.lang.get();
+        let error = sessions.error.get()?;
+        sessions.entries.track();
+        let unsaved = sessions.unsaved();
+        match error {
+            _ if unsaved.is_empty() => None,
+            StorageError::Failed => Some((texts::WRITE_FAILED[lang as usize], unsaved.len())),
+            _ if unsaved.iter().all(address::fits) => Some((texts::BLOCKED[lang as usize], 0)),
+            _ => Some((lang.cannot_save(), 0)),
+        }
+    }
+
+    /// Downloads a file for each session that the store lacks.
+    fn save_unsaved(self) {
+        for session in self.page.sessions.unsaved() {
+            match session.entry.id == self.id() {
+                true => files::save(self),
+                false => files::save_script(&session.document),
+            }
+        }
+    }
+
+    /// Opens the stored state of the session on screen, if another tab has edited it.
+    pub(super) fn follow_store(self) {
+        let page = self.page;
+        let Some(own) = self.entry.try_get_untracked() else { return };
+        let Some(stored) = untrack(|| page.sessions.entry(&own.id)) else { return };
+        if own.version.includes(&stored.version) {
+            return self.entry.update(|entry| {
+                entry.was_stored = stored.was_stored && stored.version == own.version;
+                entry.name = stored.name;
+            });
+        }
+        // A hidden tab catches up when it is shown.
+        if document().hidden() || self.leave().is_none() {
+            return;
+        }
+        let has_conflict = self.entry.with_untracked(|own| !stored.version.includes(&own.version));
+        self.read_stored(own.id, move |session| {
+            let notify = move || {
+                if !has_conflict {
+                    page.offer(texts::CAUGHT_UP[page.lang.get_untracked() as usize], None);
+                }
+            };
+            self.open_in_place(session, Some(Box::new(notify)));
+        });
+    }
+
+    /// Goes on with the work that a conflict has set aside.
+    fn use_copy(self, conflict: Conflict) {
+        self.leave();
+        let is_current = self.begin_request();
+        spawn_local(async move {
+            match self.page.sessions.swap(&conflict).await {
+                _ if !is_current() => {}
+                Some(session) => self.open_in_new_entry(session),
+                None => self.cancel_request(),
+            }
+        });
+    }
+}
