@@ -1,5 +1,5 @@
 # Publishes a tag's release, with the command and the page (as a zip, as one HTML file and as an
-# npm package). If any build fails, nothing is published.
+# npm package). If a test or a build fails, nothing is published.
 name: Release
 
 on:
@@ -10,6 +10,9 @@ permissions:
   contents: read
 
 jobs:
+  tests:
+    uses: ./.github/workflows/all.yml
+
   command:
     uses: ./.github/workflows/command.yml
 
@@ -40,7 +43,7 @@ jobs:
           retention-days: 7
 
   publish:
-    needs: [command, page]
+    needs: [tests, command, page]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:

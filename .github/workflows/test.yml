@@ -31,10 +31,10 @@ jobs:
             https://dl.k8s.io/release/v1.36.2/bin/linux/amd64/kubectl
           chmod +x "$RUNNER_TEMP/kubectl"
           echo "KUBECTL=$RUNNER_TEMP/kubectl" >> "$GITHUB_ENV"
-      - run: cargo xtask test lint native install
+      - run: cargo xtask test lint native
 
   browser:
-    # The image has Chrome and Firefox.
+    # The image has Chrome.
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
@@ -43,10 +43,10 @@ jobs:
         with:
           cache: browser
           npm-locks: "**/package-lock.json"
-      - name: Install WebKitGTK, and the Korean fonts that the layout tests need
+      - name: Install the Korean fonts that the layout tests need
         run: |
           sudo apt-get update
-          sudo apt-get install -y --no-install-recommends webkit2gtk-driver xvfb fonts-noto-cjk
+          sudo apt-get install -y --no-install-recommends fonts-noto-cjk
       - run: cargo xtask test wasm replay size e2e
         env:
           CHROME: /usr/bin/google-chrome

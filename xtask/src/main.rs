@@ -44,9 +44,12 @@ cargo xtask COMMAND
   build --single-file     build the page as one HTML file, target/single/orrery.html
   package                 build the page as an npm package in target/npm
   scorm NAME...           build these lessons as a SCORM 1.2 package in target/scorm
-  test [STEP...] [-- ARG...]
-                          run all tests, or these steps: lint native wasm install replay size e2e
-                          (arguments after -- are passed to that step's runner as a filter)
+  test                    run the scenarios, recordings, links, lessons and simulations
+  test ci                 run what CI adds: lints, unit tests, and the shipped page in Chromium
+  test all [STEP...]      run every step, or these, with many seeds and in every browser
+  test STEP... [-- ARG...]
+                          run these steps: engine lint unit programs wasm install replay size e2e
+                          (native is engine, unit and programs; ARG filters one step's tests)
   test quick              test the changed crates, the style rules and the scenarios
   bench [NAME...] [--browser]
                           run benchmarks natively, or in a headless browser
@@ -58,8 +61,8 @@ cargo xtask COMMAND
   picture                 take the screenshots of the README again
   schema                  regenerate the API field table from the recorded OpenAPI document
 
-serve and build need only Rust; the code editor and the manual need Node.js 20 or newer.
-test and bench --browser need Node.js and Chromium.";
+serve, build and test need only Rust; the code editor and the manual need Node.js 20 or newer.
+test ci, test all and bench --browser need Node.js and Chromium.";
 
 /// A result whose error is a one-sentence message for the user.
 type Result<T> = std::result::Result<T, String>;

@@ -77,8 +77,7 @@ pub fn cargo() -> Command {
 
 /// Returns the directory with recordings of real Kubernetes, if there is one.
 pub fn conformance_dir() -> Option<PathBuf> {
-    let from_env = env::var_os("ORRERY_CONFORMANCE").map(PathBuf::from);
-    from_env.or_else(|| Some(root().join("../shared/conformance")).filter(|dir| dir.is_dir()))
+    env::var_os("ORRERY_CONFORMANCE").map(PathBuf::from)
 }
 
 /// Installs Rust's wasm target if it is missing.

@@ -7,26 +7,21 @@ use orrery_api::{Resource, Value};
 /// Returns the directory of this project's own recordings of `kind`: under `$ORRERY_CONFORMANCE` if
 /// it exists there, otherwise under `tests/recordings`.
 pub fn recordings(kind: &str) -> PathBuf {
-    conformance_override(kind).unwrap_or_else(|| checkout().join("tests/recordings").join(kind))
+    third_party_data(kind).unwrap_or_else(|| checkout().join("tests/recordings").join(kind))
 }
 
 /// Returns the directory of third-party test data, which is not part of the repository.
 ///
-/// It is below `$ORRERY_CONFORMANCE`, by default `../shared/conformance`. A test that needs it
-/// belongs in `tests/cases`, which can report it as skipped.
+/// It is below `$ORRERY_CONFORMANCE`. A test that needs it belongs in `tests/cases`, which can
+/// report it as skipped.
 pub fn third_party_data(kind: &str) -> Option<PathBuf> {
-    let default_dir = checkout().join("../shared/conformance").join(kind);
-    conformance_override(kind).or_else(|| Some(default_dir).filter(|dir| dir.is_dir()))
+    let root = std::env::var_os("ORRERY_CONFORMANCE").map(PathBuf::from)?;
+    Some(root.join(kind)).filter(|dir| dir.is_dir())
 }
 
 /// Returns whether `ORRERY_REWRITE` asks the tests to update their expectations.
 pub fn is_rewriting() -> bool {
     std::env::var_os("ORRERY_REWRITE").is_some()
-}
-
-fn conformance_override(kind: &str) -> Option<PathBuf> {
-    let root = std::env::var_os("ORRERY_CONFORMANCE").map(PathBuf::from)?;
-    Some(root.join(kind)).filter(|dir| dir.is_dir())
 }
 
 /// Returns the root of the checkout.

@@ -2,9 +2,15 @@
 
 use std::ops::Range;
 
-/// Returns the seeds for the simulation `name`: only `ORRERY_<name>_SEED` if set, otherwise
-/// `ORRERY_<name>_RUNS` seeds (default `runs`) from `ORRERY_FIRST_SEED` (default 0).
+/// `cargo xtask test all` runs this many times as many seeds.
+const ALL_FACTOR: u64 = 5;
+
+/// Returns the seeds for the simulation `name`: `runs` of them, or more with `ORRERY_ALL`.
+///
+/// `ORRERY_<name>_SEED` chooses one seed, `ORRERY_<name>_RUNS` their number, and
+/// `ORRERY_FIRST_SEED` the first (default 0).
 pub fn seeds(name: &str, runs: u64) -> Range<u64> {
+    let runs = if std::env::var_os("ORRERY_ALL").is_some() { runs * ALL_FACTOR } else { runs };
     if let Some(seed) = number(&format!("ORRERY_{name}_SEED")) {
         return seed..seed + 1;
     }

@@ -22,7 +22,7 @@ use world::World;
 use orrery_testkit::seeds;
 
 /// Number of runs; `ORRERY_ETCD_RUNS` overrides it.
-const RUNS: u64 = 2000;
+const RUNS: u64 = 400;
 
 #[test]
 fn client_histories_are_linearizable() {

@@ -16,7 +16,7 @@ use orrery_sim::Rng;
 use orrery_testkit::seeds;
 
 /// Number of runs in each of the four tests; `ORRERY_RAFT_RUNS` overrides it.
-const RUNS: u64 = 2500;
+const RUNS: u64 = 500;
 
 /// Random steps per run. One run in `LONG_EVERY` takes `LONG_STEPS` instead, because bugs usually
 /// appear either early or only after a long time.

@@ -105,7 +105,7 @@ fn an_error_names_its_line() {
 
 #[test]
 #[cfg(unix)]
-fn each_version_of_a_change_gets_its_own_values() {
+fn each_version_of_a_change_gets_its_own_values_with_git() {
     use super::action::git;
     const SETTINGS: &str = "paths: [chart]\nvalues: {chart: [a.yaml]}\n";
     let files = [

@@ -53,7 +53,7 @@ fn git_apply(dir: &Path, patch: &[u8]) {
 }
 
 #[test]
-fn a_fix_and_its_patch_keep_the_encoding_and_the_line_ends() {
+fn a_fix_and_its_patch_keep_the_encoding_and_the_line_ends_with_git() {
     let encodings: [fn(&str) -> Vec<u8>; 5] = [
         |it| it.trim_end().into(),
         |it| format!("\u{feff}{it}").replace('\n', "\r\n").into(),
@@ -134,7 +134,7 @@ fn a_pod_that_is_evicted_before_it_has_started_does_not_stop_early() {
 }
 
 #[test]
-fn a_json_file_with_a_new_budget_is_one_list() {
+fn a_json_file_with_a_new_budget_is_one_list_with_git() {
     let json = |text: &str| read(document(text, 0)).0[0].value.to_json_pretty();
     let list =
         |text: &str| format!(r#"{{"apiVersion":"v1","kind":"List","items":[{}]}}"#, json(text));
@@ -211,7 +211,7 @@ fn proposal(text: &str, disruption: Disruption) -> orrery::stress::Proposal {
 }
 
 #[test]
-fn a_proposal_has_a_patch_unless_that_shows_a_password() {
+fn a_proposal_has_a_patch_unless_that_shows_a_password_with_git() {
     let text = without_hook().replace('\n', "\r\n");
     let found = proposal(&text, Disruption::RollingUpdate);
     let dir = directory("fix-patch", &[("web.yaml", &text)]);

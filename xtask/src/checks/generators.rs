@@ -9,11 +9,11 @@ use crate::{Result, files, tools};
 
 const PACKAGE: &str = "tests/sites";
 
-/// Installs both generators, and returns the directory of MkDocs' packages. Returns `None` outside
-/// CI, and without the sources of the sites.
+/// Installs both generators, and returns the directory of MkDocs' packages. Returns `None` without
+/// the sources of the sites.
 pub fn install() -> Result<Option<PathBuf>> {
     let has_sources = tools::conformance_dir().is_some_and(|dir| dir.join("sites").is_dir());
-    if !tools::is_ci() || !has_sources {
+    if !has_sources {
         return Ok(None);
     }
     tools::install_npm_packages(PACKAGE)?;

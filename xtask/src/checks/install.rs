@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use super::native;
 use super::report::Report;
+use super::steps::Options;
 use crate::console::{output, run, step};
 use crate::files::{copy, remove_directory, write};
 use crate::{Result, tools};
@@ -23,7 +24,7 @@ const SCRIPT: &str = "# A pod runs\ncluster teaching\n$ kubectl run web --image=
 const MANIFEST: &str = "examples/deployment.yaml";
 
 /// Runs all downstream checks.
-pub fn test_downstream(_filter: &[String], report: &mut Report) -> Result<()> {
+pub fn test_downstream(_options: &Options, report: &mut Report) -> Result<()> {
     let home = tools::scratch_dir()?.join("install");
     remove_directory(&home)?;
     let url = create_repository(&home.join("repository"))?;

@@ -3,6 +3,7 @@
 use std::process::Command;
 
 use super::report::Report;
+use super::steps::Options;
 use super::{libtest, rustc_wrapper};
 use crate::console::{run, step};
 use crate::{Result, tools};
@@ -12,6 +13,11 @@ const ENGINE: &[&str] = &["--features", "orrery-wasm/bench"];
 /// Selects the build tools. Built together with the engine, they would change its dependencies'
 /// features.
 const TOOLS: &[&str] = &["-pbindgen", "-pcompress", "-pconformance", "-pschema", "-pxtask"];
+/// Selects the integration tests.
+const INTEGRATION: &[&str] = &["--test", "*"];
+/// Parts of the names of the integration tests that start git, bash, kubectl or Python.
+const WITH_PROGRAMS: [&str; 4] =
+    ["real_clients::", "stress::action::", "stress::since::", "_with_git"];
 
 /// Returns a cargo command for the native tests.
 pub fn cargo(subcommand: &str) -> Result<Command> {
@@ -58,10 +64,32 @@ pub fn clippy(args: &[&str], report: &mut Report) -> Result<()> {
     Ok(())
 }
 
-/// Runs the tests of the engine and of the tools.
-pub fn test(filter: &[String], report: &mut Report) -> Result<()> {
+/// Runs the integration tests that need nothing but Rust.
+pub fn test_engine(options: &Options, report: &mut Report) -> Result<()> {
+    step("compiling", || run(cargo("test")?.args(INTEGRATION).arg("--no-run")))?;
+    let skips = WITH_PROGRAMS.map(|name| format!("--skip={name}"));
+    let args = [options.filter, &skips].concat();
+    libtest::run(cargo("test")?.args(INTEGRATION).envs(options.variable()), &args, report)
+}
+
+/// Runs the integration tests that `test_engine` leaves out.
+pub fn test_with_programs(options: &Options, report: &mut Report) -> Result<()> {
     let kubectl = tools::kubectl()?.map(|program| ("KUBECTL", program));
-    let engine = libtest::run(cargo("test")?.envs(kubectl), filter, report);
-    let tools = libtest::run(cargo("test")?.args(TOOLS), filter, report);
-    engine.and(tools)
+    let mut test = |args: &[String]| {
+        libtest::run(cargo("test")?.args(INTEGRATION).envs(kubectl.clone()), args, report)
+    };
+    if !options.filter.is_empty() {
+        return test(options.filter);
+    }
+    // The harness of `cases` takes one filter at a time.
+    WITH_PROGRAMS.map(|name| test(&[name.to_owned()])).into_iter().collect()
+}
+
+/// Runs the unit tests and doc tests of the engine, and the tests of the tools.
+pub fn test_units(options: &Options, report: &mut Report) -> Result<()> {
+    let selections: [&[&str]; 3] = [&["--lib", "--bins"], &["--doc", "--package=orrery"], TOOLS];
+    let results = selections.map(|targets| {
+        libtest::run(cargo("test")?.args(targets).envs(options.variable()), options.filter, report)
+    });
+    results.into_iter().collect()
 }

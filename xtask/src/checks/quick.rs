@@ -5,19 +5,20 @@
 use std::collections::BTreeSet;
 
 use super::report::Report;
+use super::steps::Options;
 use super::{libtest, native};
 use crate::console::{output, run};
 use crate::{Result, tools};
 
-/// Runs the checks. `filter` replaces the choice of integration tests.
-pub fn test(filter: &[String], report: &mut Report) -> Result<()> {
+/// Runs the checks. A filter replaces the choice of integration tests.
+pub fn test(options: &Options, report: &mut Report) -> Result<()> {
     let packages = package_flags(&changed_files()?);
     if !packages.is_empty() {
         run(tools::cargo().args(["fmt", "--check"]).args(&packages))?;
         libtest::run(native::cargo("test")?.args(&packages), &[], report)?;
     }
     let default = ["scenarios::", "tidy::"].map(String::from);
-    let filters = if filter.is_empty() { &default } else { filter };
+    let filters = if options.filter.is_empty() { &default } else { options.filter };
     // The harness of `cases` takes one filter at a time.
     for filter in filters.chunks(1) {
         libtest::run(

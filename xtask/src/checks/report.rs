@@ -97,7 +97,8 @@ impl Report {
     }
 }
 
-fn section(title: &str, lines: &[String]) -> String {
+/// Formats a section of the summary, unless it has no lines.
+pub fn section(title: &str, lines: &[String]) -> String {
     if lines.is_empty() { String::new() } else { format!("\n== {title}\n{}\n", lines.join("\n")) }
 }
 
