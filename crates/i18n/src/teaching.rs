@@ -54,6 +54,7 @@ crate::texts! {
     NOTES = "Notes", "비고";
     NO_NAME = "(no name)", "(이름 없음)";
     task(number: usize) = "Task {number}", "과제 {number}";
+    column(number: usize) = "Column {number}", "{number}열";
     NOT_REACHED = "Not reached", "미도달";
     NOT_SOLVED = "Not solved", "미해결";
     partly_solved(percent: u8) = "Partly, {percent}%", "부분 해결 {percent}%";
@@ -67,6 +68,11 @@ crate::texts! {
     UNREAD = "This file was not read. It is empty, too large or not text, or came with too many others.",
         "파일을 읽지 못했습니다. 비어 있거나, 너무 크거나, 텍스트가 아니거나, 한 번에 넣은 파일이 너무 많습니다.";
     NOT_A_HAND_IN = "This is neither a hand-in nor a link to one.", "제출 파일도 제출 링크도 아닙니다.";
+    NO_LINK = "This row has no link to a hand-in.", "이 행에는 제출 링크가 없습니다.";
+    STORED_ON_DEVICE = "This address only names a session stored on the learner's device. Ask for \
+        the link or the file from “Hand in to your teacher”.",
+        "학습자의 기기에 저장된 세션을 가리키는 주소여서 풀이가 들어 있지 않습니다. ‘강사에게 제출’에서 \
+         만든 링크나 파일로 다시 받으세요.";
     TRUNCATED = "The link is cut off or damaged. Ask for the file.",
         "링크가 잘렸거나 손상되었습니다. 파일로 다시 받으세요.";
     damaged(error: &str) = "The hand-in is damaged, in line {error}",
@@ -122,6 +128,8 @@ pub fn grade_error(error: &GradeError, lang: Lang) -> String {
         GradeError::OtherTasks(count) => other_tasks(*count),
         GradeError::Endless => ENDLESS.into(),
         GradeError::EngineFailed => ENGINE_FAILED.into(),
+        GradeError::NoLink => NO_LINK.into(),
+        GradeError::StoredOnDevice => STORED_ON_DEVICE.into(),
     };
     message.brief(lang)
 }

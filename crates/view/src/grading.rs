@@ -1,10 +1,23 @@
 //! Grading: learners' hand-ins, and what each has achieved in a lesson's tasks.
 //!
 //! A hand-in is a saved session of a lesson, as a file or a link, with the learner's name.
+//!
+//! - `submission`: the rows that a file adds to the table.
+//! - `records`, `header`: a form's export. `links`, `text`: what mail programs and editors change.
+
+mod header;
+mod links;
+mod records;
+mod submission;
+mod text;
 
 use serde::{Deserialize, Serialize};
 
 use crate::player::CheckView;
+
+pub use links::has_link;
+pub use submission::{Column, Submission};
+pub use text::{is_session, legacy_encodings};
 
 /// Maximum number of characters in a learner's name.
 pub const NAME_MAX: usize = 80;
@@ -12,13 +25,11 @@ pub const NAME_MAX: usize = 80;
 pub const HAND_INS_MAX: usize = 1000;
 /// The start of the line of a saved session that names its learner.
 const NAME_LINE: &str = "progress hand-in ";
-/// The start of a saved session's script.
-const SESSION: &str = "# Orrery ";
 
 /// One learner's work, not read yet.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct HandIn {
-    /// The file that it came from, with the line if that has several links.
+    /// The file that it came from, with the line if that has several rows.
     pub source: String,
     /// A script, or the fragment of a link.
     pub text: String,
@@ -101,42 +112,26 @@ pub enum GradeError {
     Endless,
     /// The engine failed or fell silent.
     EngineFailed,
+    /// A row of a form's export has no link to a session.
+    NoLink,
+    /// The address only names a session that is stored in the learner's browser.
+    StoredOnDevice,
 }
 
 impl HandIn {
-    /// Returns the hand-ins in a file or a pasted text: a session, or any number of links. Any
-    /// other text is one hand-in, so that it gets a row with an error.
+    /// Returns the hand-ins of [`Submission::all_in`]. That of a row without a link is empty.
     pub fn all_in(source: &str, text: &str) -> Vec<Self> {
-        let is_session = text.trim_start_matches('\u{feff}').starts_with(SESSION);
-        let lines = text.lines().enumerate().filter(|_| !is_session);
-        let found = lines.flat_map(|(at, line)| links(line).map(move |link| (at + 1, link)));
-        let mut found: Vec<(usize, &str)> = found.collect();
-        // A link in HTML or Markdown is often its own label.
-        found.dedup();
-        let hand_in = |source: String, text: &str| Self { source, text: text.to_owned() };
-        match found[..] {
-            [] => vec![hand_in(source.to_owned(), text)],
-            [(_, link)] => vec![hand_in(source.to_owned(), link)],
-            _ => found.iter().map(|(at, link)| hand_in(format!("{source}:{at}"), link)).collect(),
-        }
+        Submission::all_in(source, text).into_iter().map(|it| it.hand_in).collect()
     }
 
     /// Returns whether a file that was dropped on the page holds hand-ins, rather than something to
     /// open: a session with a learner's name, or a list of links.
     pub fn is_in(name: &str, text: &str) -> bool {
+        let name = name.to_ascii_lowercase();
         let is_list = [".txt", ".csv", ".tsv", ".html", ".url"].iter().any(|it| name.ends_with(it));
-        let is_named =
-            text.starts_with(SESSION) && text.lines().any(|it| it.starts_with(NAME_LINE));
-        is_named || is_list && links(text).next().is_some()
+        let is_named = is_session(text) && text.lines().any(|it| it.starts_with(NAME_LINE));
+        is_named || is_list && has_link(&links::unwrap(text))
     }
-}
-
-/// Returns the fragments of the links to sessions in a text.
-fn links(text: &str) -> impl Iterator<Item = &str> {
-    // Shorter words that start with `s1.` are file or host names.
-    const LENGTH_MIN: usize = 24;
-    let words = text.split(|c: char| !c.is_ascii_alphanumeric() && !"-_.".contains(c));
-    words.filter(|word| word.starts_with("s1.") && word.len() >= LENGTH_MIN)
 }
 
 /// Returns a learner's name as one line of at most [`NAME_MAX`] characters.
