@@ -195,12 +195,15 @@ pub fn classes(block: &str, modifiers: &[(&str, bool)]) -> String {
 /// Decodes a file as kubectl does, and its comments from CP949 if they are not UTF-8. Returns
 /// `None` if it is not text.
 pub fn decode(bytes: &[u8]) -> Option<String> {
+    orrery_view::editor::decode(bytes, &|comment| decode_as("euc-kr", comment))
+}
+
+/// Decodes bytes from the encoding with a WHATWG label. Returns `None` if they are invalid in it.
+pub fn decode_as(label: &str, bytes: &[u8]) -> Option<String> {
     let constructor: Function = get(&window(), "TextDecoder").unchecked_into();
-    let arguments = Array::of2(&"euc-kr".into(), &object(&[("fatal", &true.into())]));
-    let cp949 = Reflect::construct(&constructor, &arguments).unwrap_or_default();
-    let legacy =
-        |comment: &[u8]| call(&cp949, "decode", &[&Uint8Array::from(comment)])?.as_string();
-    orrery_view::editor::decode(bytes, &legacy)
+    let arguments = Array::of2(&label.into(), &object(&[("fatal", &true.into())]));
+    let decoder = Reflect::construct(&constructor, &arguments).unwrap_or_default();
+    call(&decoder, "decode", &[&Uint8Array::from(bytes)])?.as_string()
 }
 
 /// Awaits a promise. Returns `None` if it is rejected.

@@ -102,6 +102,30 @@ test("a teacher writes a lesson and embeds it, and reads a right and a wrong han
     await see(page, ".player__count", "1 of 2");
     await button(page, "Back to the table").click();
     await button(page, "Solved").waitFor();
+
+    // The form's first heading is 학번 in CP949.
+    const form = `\xc7\xd0\xb9\xf8;Link;Note\r\n01;${link.replace("#", "%23")};=1\r\n02;;${"late ".repeat(20)}\r\n03;https://example.org/#tab.19b;\r\n`;
+    const chooser = page.waitForEvent("filechooser");
+    await button(page, "Add files…").click();
+    await (await chooser).setFiles([
+      { name: "form.csv", mimeType: "text/csv", buffer: Buffer.from(form, "latin1") },
+      { name: "mailed.orrery", mimeType: "text/plain", buffer: Buffer.from(`\n${file}`.replaceAll("\n", " \r\n")) },
+    ]);
+    await see(page, "#grades-status", "7 of 7 done");
+    const wide = (await saved(page, "Save as CSV")).split("\r\n");
+    assert.equal(wide[0], `${csv[0]},학번,Note`);
+    assert.equal(wide[4], "'=Lee <b>,50,50,,form.csv:2,01,'=1");
+    assert.match(wide[5], /^,,,This row has no link.+,02,late /);
+    assert.match(wide[6], /stored on the learner's device.+,03,$/);
+    assert.equal(wide[7], "김민준,100,100,,mailed.orrery,,");
+
+    await page.setViewportSize(sizes.phone);
+    const note = page.getByRole("cell", { name: "late late" });
+    await note.scrollIntoViewIfNeeded();
+    for (const cell of [note, page.getByRole("rowheader", { name: "form.csv:3" })]) {
+      const box = await cell.boundingBox();
+      assert.ok(box && box.x >= 0 && box.x + box.width <= sizes.phone.width, JSON.stringify(box));
+    }
   });
 });
 

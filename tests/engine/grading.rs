@@ -17,6 +17,12 @@ fn scratch(name: &str) -> PathBuf {
     dir
 }
 
+/// Encodes a text that is ASCII except for one learner's name.
+fn cp949(text: &str) -> Vec<u8> {
+    let parts: Vec<&[u8]> = text.split("김민준").map(str::as_bytes).collect();
+    parts.join(&b"\xb1\xe8\xb9\xce\xc1\xd8"[..])
+}
+
 /// Returns the exit code, and the output of both streams.
 fn grade(dir: &Path, args: &[&str]) -> (i32, String) {
     let mut orrery = Command::new(env!("CARGO_BIN_EXE_orrery"));
@@ -67,6 +73,54 @@ fn hand_ins_are_read_as_people_save_them_and_no_bad_one_stops_the_rest() {
     let mut rows = table.lines().skip(1);
     assert!(expected.iter().all(|text| rows.next().unwrap().contains(text)), "{table}");
     assert_eq!(code, 1);
+}
+
+#[test]
+fn every_row_and_column_of_a_forms_export_is_kept() {
+    let dir = scratch("form-export");
+    let lee = fs::read_to_string(samples().join("class/lee.txt")).unwrap();
+    let link = lee.trim();
+    let redirect = link.replace('#', "%23");
+    let form = format!(
+        "ID;Link;=Note\r\n01;{link};\"a\r\nb\"\r\n02;{redirect};=1+1\r\n03;;김민준\r\n\
+         04;https://example.org/#tab.19b;\r\n05;https://example.org/#saved.19b;\r\n"
+    );
+    let stored = "This address only names a session stored on the learner's device. Ask for the \
+        link or the file from “Hand in to your teacher”.";
+    let expected = format!(
+        "\u{feff}Learner,Task 1: Your turn,Total,Notes,File,ID,'=Note\r\n\
+         '=Lee <b>,50,50,,form.csv:2,01,a b\r\n'=Lee <b>,50,50,,form.csv:4,02,'=1+1\r\n\
+         ,,,This row has no link to a hand-in.,form.csv:5,03,김민준\r\n\
+         ,,,{stored},form.csv:6,04,\r\n,,,{stored},form.csv:7,05,\r\n"
+    );
+    let tabs = format!("\u{feff}{}", form.replace(';', "\t"));
+    let utf16: Vec<u8> = tabs.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let lesson = samples().join("lesson.md");
+    for bytes in [cp949(&form), utf16] {
+        fs::write(dir.join("form.csv"), bytes).unwrap();
+        let (code, table) = grade(&dir, &[lesson.to_str().unwrap(), "form.csv", "--csv", "out"]);
+        assert!(code == 1 && table.contains("Total   ID   =Note    File\n"), "{table}");
+        assert!(table.contains("03   김민준   form.csv:5: This row has no link"), "{table}");
+        assert_eq!(fs::read_to_string(dir.join("out")).unwrap(), expected);
+    }
+}
+
+#[test]
+fn a_hand_in_that_went_through_an_editor_or_a_mail_keeps_its_name_and_grade() {
+    let dir = scratch("edited-hand-ins");
+    let kim = fs::read_to_string(samples().join("class/kim.orrery")).unwrap();
+    let lee = fs::read_to_string(samples().join("class/lee.txt")).unwrap();
+    let wrapped: Vec<_> = lee.trim().as_bytes().chunks(76).map(String::from_utf8_lossy).collect();
+    let files: [(&str, Vec<u8>); 4] = [
+        ("1-blank.orrery", format!("\n{kim}").into()),
+        ("2-spaces.orrery", kim.replace('\n', "  \r\n").into()),
+        ("3-cp949.orrery", cp949(&kim)),
+        ("4-mail.txt", format!("Hello,\r\n{}\r\nLee\r\n", wrapped.join("\r\n")).into()),
+    ];
+    files.iter().for_each(|(name, bytes)| fs::write(dir.join(name), bytes).unwrap());
+    let (code, table) = grade(&dir, &[samples().join("lesson.md").to_str().unwrap(), "."]);
+    assert_eq!(table.matches("김민준     Solved").count(), 3, "{table}");
+    assert!(code == 0 && table.contains("=Lee <b>   Partly, 50%"), "{table}");
 }
 
 #[test]

@@ -3,7 +3,7 @@
 //! Invariant: no cell is a formula, whatever a learner has typed.
 
 use orrery_i18n::{Lang, teaching as texts};
-use orrery_view::grading::{GradeRow, GradedLesson, TaskState};
+use orrery_view::grading::{Column, GradeRow, GradedLesson, Submission, TaskState};
 
 /// Returns the heading of each task's column.
 pub fn task_headings(lesson: &GradedLesson, lang: Lang) -> Vec<String> {
@@ -14,20 +14,38 @@ pub fn task_headings(lesson: &GradedLesson, lang: Lang) -> Vec<String> {
     (0..lesson.tasks.len()).map(heading).collect()
 }
 
+/// Returns the heading of a column that came from a form.
+pub fn column_heading(column: &Column, lang: Lang) -> String {
+    match column {
+        Column::Named(heading, _) => heading.clone(),
+        Column::Numbered(number) => texts::column(*number).text(lang),
+    }
+}
+
 /// Returns the table with each credit in percent. A hand-in with an error has no numbers.
-pub fn csv(lesson: &GradedLesson, rows: &[GradeRow], lang: Lang) -> String {
+///
+/// `rows` has the grades of each submission. A form's columns come last, so the others never move.
+pub fn csv(
+    lesson: &GradedLesson,
+    submissions: &[Submission],
+    rows: &[GradeRow],
+    lang: Lang,
+) -> String {
+    let columns = Submission::columns(submissions);
     let mut head = vec![texts::LEARNER[lang as usize].to_owned()];
     head.extend(task_headings(lesson, lang));
     head.extend([texts::TOTAL, texts::NOTES, texts::SOURCE].map(|it| it[lang as usize].to_owned()));
+    head.extend(columns.iter().map(|column| column_heading(column, lang)));
     // Without a byte order mark, Excel reads the file in the system's legacy encoding.
     let mut text = "\u{feff}".to_owned() + &line(&head);
-    for row in rows {
+    for (row, submission) in rows.iter().zip(submissions) {
         let grades = row.grades.as_deref().unwrap_or_default();
         let percent = |at: usize| grades.get(at).map(|it| it.percent.to_string());
         let mut cells = vec![row.learner.clone()];
         cells.extend((0..lesson.tasks.len()).map(|at| percent(at).unwrap_or_default()));
         cells.push(row.percent().map(|it| it.to_string()).unwrap_or_default());
         cells.extend([notes(row, lang), row.source.clone()]);
+        cells.extend(columns.iter().map(|column| submission.cell(column).to_owned()));
         text += &line(&cells);
     }
     text

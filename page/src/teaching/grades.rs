@@ -9,7 +9,7 @@ use super::background::Background;
 use super::{OwnLesson, lessons_among};
 use crate::page::{Dialog, Page};
 use orrery_view::document::OpenAt;
-use orrery_view::grading::{GradeError, GradeRow, GradedLesson, HAND_INS_MAX, HandIn};
+use orrery_view::grading::{GradeError, GradeRow, GradedLesson, HAND_INS_MAX, HandIn, Submission};
 use orrery_view::order;
 
 /// The number of hand-ins that are read to find out which lesson they are for.
@@ -20,7 +20,7 @@ pub const LIBRARY: &str = "example=";
 /// The table's state. It holds only handles, so it is cheap to copy.
 #[derive(Clone, Copy, Default)]
 pub struct Grades {
-    pub hand_ins: RwSignal<Vec<HandIn>>,
+    pub hand_ins: RwSignal<Vec<Submission>>,
     /// Whether some were left out, because the table is full.
     pub is_full: RwSignal<bool>,
     /// The teacher's lessons that were open or dropped, in that order.
@@ -58,7 +58,7 @@ impl Page {
             is_text && !dropped.is_empty() || dropped.iter().any(|it| it.file == name)
         };
         for (name, text) in files.iter().filter(|(name, _)| !is_lesson(name)) {
-            grades.hand_ins.update(|all| all.extend(HandIn::all_in(name, text)));
+            grades.hand_ins.update(|all| all.extend(Submission::all_in(name, text)));
         }
         if grades.hand_ins.with_untracked(Vec::len) > HAND_INS_MAX {
             grades.hand_ins.update(|all| all.truncate(HAND_INS_MAX));
@@ -113,8 +113,11 @@ impl Page {
         lesson.ok()?;
         loop {
             let done = grades.rows.with_untracked(Vec::len);
-            let hand_in = grades.hand_ins.with_untracked(|all| all.get(done).cloned())?;
-            let graded = background.grade(script.clone(), hand_in).await;
+            let submission = grades.hand_ins.with_untracked(|all| all.get(done).cloned())?;
+            let graded = match submission.failed_row() {
+                Some(row) => Ok(row),
+                None => background.grade(script.clone(), submission.hand_in).await,
+            };
             match Some(graded).filter(|_| background.is_wanted())? {
                 Ok(row) => grades.rows.update(|rows| rows.push(row)),
                 Err(error) => {
@@ -127,7 +130,10 @@ impl Page {
 
     /// Returns the key of the lesson that the first hand-ins are for, if the teacher has it.
     async fn guess_lesson(self, background: &mut Background) -> Option<SmolStr> {
-        let first = |all: &Vec<HandIn>| all[..all.len().min(IDENTIFIED_MAX)].to_vec();
+        let first = |all: &Vec<Submission>| -> Vec<HandIn> {
+            let readable = all.iter().filter(|it| it.error.is_none());
+            readable.take(IDENTIFIED_MAX).map(|it| it.hand_in.clone()).collect()
+        };
         for hand_in in self.grades.hand_ins.with_untracked(first) {
             let Some((name, title)) = background.identify(hand_in.text).await else { continue };
             if untrack(|| self.path_of(&name)).is_some() {

@@ -16,6 +16,7 @@ use smol_str::SmolStr;
 
 use crate::page::Page;
 use crate::widgets::Modal;
+use orrery_view::grading::is_session;
 use orrery_view::library::{script_of, with_translations};
 
 pub use check::check_dialog;
@@ -36,7 +37,7 @@ pub struct OwnLesson {
 pub fn lessons_among(files: &[(SmolStr, String)]) -> Vec<OwnLesson> {
     let read = |name: &str| files.iter().find(|it| it.0 == name).map(|it| it.1.clone());
     let lesson = |(file, text): &(SmolStr, String)| {
-        let script = script_of(file, text).filter(|it| !it.starts_with("# Orrery "))?;
+        let script = script_of(file, text).filter(|it| !is_session(it))?;
         let is_whole = file.ends_with(".md");
         let script = if is_whole { script } else { with_translations(file, &script, read) };
         Some(OwnLesson { file: file.clone(), script })

@@ -12,8 +12,8 @@ use crate::workspace::{Workspace, pick};
 use orrery_i18n::{Lang, teaching as texts};
 use orrery_view::course::Path;
 use orrery_view::editor::ExampleGroup;
-use orrery_view::grading::{Grade, GradeRow, GradedLesson, HAND_INS_MAX, TaskState};
-use orrery_widgets::grades::{csv, task_headings};
+use orrery_view::grading::{Grade, GradeRow, GradedLesson, HAND_INS_MAX, Submission, TaskState};
+use orrery_widgets::grades::{column_heading, csv, task_headings};
 
 pub fn grades_dialog(workspace: Workspace) -> AnyView {
     let page = workspace.page;
@@ -40,7 +40,9 @@ pub fn grades_dialog(workspace: Workspace) -> AnyView {
     let is_unfinished = Signal::derive(move || !is_finished());
     let save = move |_| {
         let Some(lesson) = untrack(lesson) else { return };
-        dom::save_text("grades.csv", &grades.rows.with_untracked(|rows| csv(&lesson, rows, lang)));
+        let submissions = grades.hand_ins.get_untracked();
+        let text = grades.rows.with_untracked(|rows| csv(&lesson, &submissions, rows, lang));
+        dom::save_text("grades.csv", &text);
     };
     let body = view! {
         <div class="teaching teaching--wide">
@@ -137,7 +139,18 @@ fn table(page: Page, lesson: &GradedLesson, lang: Lang) -> AnyView {
     head.push(texts::TOTAL[lang as usize].to_owned());
     let columns = head.len() - 1;
     let head = head.into_iter().map(|text| view! { <th scope="col">{text}</th> }).collect_view();
-    let row = |row: &GradeRow| {
+    let form_columns = page.grades.hand_ins.with(|all| Submission::columns(all));
+    let form_head = form_columns.iter().map(|column| {
+        let text = form_text(column_heading(column, lang));
+        view! { <th scope="col">{text}</th> }.into_any()
+    });
+    let form_head: Vec<AnyView> = form_head.collect();
+    let row = |(row, submission): (&GradeRow, &Submission)| {
+        let form_cells = form_columns.iter().map(|column| {
+            let text = form_text(submission.cell(column).to_owned());
+            view! { <td>{text}</td> }.into_any()
+        });
+        let form_cells: Vec<AnyView> = form_cells.collect();
         let cells = match &row.grades {
             Ok(grades) => {
                 let total = format!("{}%", row.percent().unwrap_or(0));
@@ -151,15 +164,22 @@ fn table(page: Page, lesson: &GradedLesson, lang: Lang) -> AnyView {
         };
         let name =
             if row.learner.is_empty() { texts::NO_NAME[lang as usize] } else { &row.learner };
-        view! { <tr><th scope="row">{name.to_owned()}<small>{row.source.clone()}</small></th>{cells}</tr> }
+        view! { <tr><th scope="row">{name.to_owned()}<small>{row.source.clone()}</small></th>{cells}{form_cells}</tr> }
     };
-    let rows = page.grades.rows.with(|rows| rows.iter().map(row).collect_view());
+    let rows = page.grades.hand_ins.with(|submissions| {
+        page.grades.rows.with(|rows| rows.iter().zip(submissions).map(row).collect_view())
+    });
     view! {
         <div class="teaching__scroll" tabindex="0" role="region" aria-labelledby="dialog-title">
-            <table class="teaching__table"><thead><tr>{head}</tr></thead><tbody>{rows}</tbody></table>
+            <table class="teaching__table"><thead><tr>{head}{form_head}</tr></thead><tbody>{rows}</tbody></table>
         </div>
     }
     .into_any()
+}
+
+/// Renders a heading or a cell that came from a form.
+fn form_text(text: String) -> AnyView {
+    view! { <div class="teaching__form-text">{text}</div> }.into_any()
 }
 
 fn cell(page: Page, grade: &Grade, lang: Lang) -> AnyView {

@@ -16,7 +16,7 @@ use super::Workspace;
 use crate::dom::{self, await_promise, call, get};
 use crate::page::{Dialog, LayoutPanel, Page};
 use orrery_view::editor::{Caret, to_text};
-use orrery_view::grading::HandIn;
+use orrery_view::grading::{HandIn, legacy_encodings};
 use orrery_view::library;
 use orrery_view::progress::{self, Progress};
 use orrery_widgets::intent::Intent;
@@ -145,17 +145,22 @@ async fn open(workspace: Workspace, files: Vec<NamedFile>) {
     let page = workspace.page;
     let (mut rejected, mut texts) = (Vec::new(), BTreeMap::new());
     let (charts, packages) = (dirs_with(&files, &INDEXES[..1]), dirs_with(&files, &INDEXES));
+    // Only grading uses these texts, because kubectl reads no legacy encoding.
+    let mut legacy_texts = Vec::new();
     for (at, (name, file)) in files.into_iter().enumerate() {
         let bytes = get(&file, "size").as_f64().unwrap_or_default();
         let read = if at < FILES_MAX && bytes <= BYTES_MAX { read(&file).await } else { None };
         let is_packaged = packages.iter().any(|dir| name.starts_with(dir));
-        match read.and_then(|bytes| decode(&bytes, is_packaged)) {
-            None => rejected.push(name),
-            Some(text) => drop(texts.insert(name, text)),
-        }
+        let Some(text) = read.as_deref().and_then(|bytes| decode(bytes, is_packaged)) else {
+            rejected.push(name);
+            continue;
+        };
+        legacy_texts.extend(read.as_deref().and_then(decode_legacy).map(|it| (name.clone(), it)));
+        texts.insert(name, text);
     }
     let is_grading = page.dialog.with_untracked(|it| *it == Some(Dialog::Grades));
     if is_grading || texts.iter().any(|(name, text)| HandIn::is_in(name, text)) {
+        texts.extend(legacy_texts);
         // A file that cannot be read gets a row with an error.
         let unread = rejected.into_iter().map(|name| (name, String::new()));
         let files = texts.into_iter().chain(unread).map(|(name, text)| (name.into(), text));
@@ -219,6 +224,11 @@ async fn read(file: &JsValue) -> Option<Vec<u8>> {
 fn decode(bytes: &[u8], is_packaged: bool) -> Option<String> {
     let has_mark = matches!(bytes, [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [0xef, 0xbb, 0xbf, ..]);
     if is_packaged && !has_mark { Some(to_text(bytes)) } else { dom::decode(bytes) }
+}
+
+/// Decodes a file that is not Unicode.
+fn decode_legacy(bytes: &[u8]) -> Option<String> {
+    legacy_encodings(bytes).iter().find_map(|label| dom::decode_as(label, bytes))
 }
 
 /// Awaits a callback-style JavaScript method.

@@ -4,12 +4,15 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
+use encoding_rs::Encoding;
 use orrery::scenario::{self, Script};
 use orrery::sim::SharedSort;
 use orrery::view::library::{SCRIPT, built_in};
 use orrery_i18n::{Lang, teaching as texts};
 use orrery_player::{Grader, describe};
-use orrery_view::grading::{GradeRow, GradedLesson, HandIn};
+use orrery_view::grading::{
+    GradeRow, GradedLesson, Submission, clean_name, has_link, legacy_encodings,
+};
 use orrery_view::order::natural;
 use orrery_widgets::grades;
 use unicode_width::UnicodeWidthStr;
@@ -20,6 +23,8 @@ use crate::threads::{cores, in_parallel};
 
 /// The depth below a directory to which hand-ins are looked for. It also ends a loop of links.
 const DEPTH_MAX: usize = 4;
+/// Maximum number of characters that the terminal shows of a form's cell. The CSV has them all.
+const CELL_MAX: usize = 40;
 
 /// Replay hand-ins against your copy of a lesson, and print each learner's result in each task
 #[derive(clap::Args)]
@@ -42,10 +47,11 @@ pub(crate) fn grade(flags: &Flags) -> CommandResult {
     let lang = Lang::from_tag(&flags.lang).unwrap_or_default();
     let script = read_lesson(&flags.lesson)?;
     let mut hand_ins = Vec::new();
+    let is_link = |it: &&str| it.contains("#s1.") || it.starts_with("s1.") || has_link(it);
     for (at, path) in flags.hand_ins.iter().enumerate() {
-        match path.to_str().filter(|it| it.contains("#s1.") || it.starts_with("s1.")) {
+        match path.to_str().filter(is_link) {
             Some(link) if !path.exists() => {
-                hand_ins.extend(HandIn::all_in(&format!("link {}", at + 1), link));
+                hand_ins.extend(Submission::all_in(&format!("link {}", at + 1), link));
             }
             _ => read_hand_ins(path, flags, 0, &mut hand_ins)?,
         }
@@ -57,12 +63,13 @@ pub(crate) fn grade(flags: &Flags) -> CommandResult {
         format!("{}: {}", flags.lesson.display(), texts::grade_error(&error, lang))
     })?;
     let rows = vec![OnceLock::new(); hand_ins.len()];
-    in_parallel(cores(), rows.len(), &|at| _ = rows[at].set(grader.grade(&hand_ins[at])));
+    let row = |it: &Submission| it.failed_row().unwrap_or_else(|| grader.grade(&it.hand_in));
+    in_parallel(cores(), rows.len(), &|at| _ = rows[at].set(row(&hand_ins[at])));
     let rows: Vec<GradeRow> = rows.into_iter().filter_map(OnceLock::into_inner).collect();
     let lesson = describe(&script);
-    print!("{}", table(&lesson, &rows, lang));
+    print!("{}", table(&lesson, &hand_ins, &rows, lang));
     if let Some(file) = &flags.csv {
-        let csv = grades::csv(&lesson, &rows, lang);
+        let csv = grades::csv(&lesson, &hand_ins, &rows, lang);
         fs::write(file, csv).map_err(|error| format!("{}: {error}", file.display()))?;
     }
     Ok(rows.iter().all(|row| row.grades.is_ok()))
@@ -81,15 +88,12 @@ fn read_hand_ins(
     path: &Path,
     flags: &Flags,
     depth: usize,
-    found: &mut Vec<HandIn>,
+    found: &mut Vec<Submission>,
 ) -> Result<(), String> {
     let with_path = |error| format!("{}: {error}", path.display());
     if !path.is_dir() {
         let bytes = fs::read(path).map_err(with_path)?;
-        // A list of links may be in any encoding that extends ASCII.
-        let lossy = || String::from_utf8_lossy(&bytes).into_owned();
-        let text = scenario::decode(&bytes, &|_| None).unwrap_or_else(lossy);
-        found.extend(HandIn::all_in(&path.display().to_string(), &text));
+        found.extend(Submission::all_in(&path.display().to_string(), &decode(&bytes)));
         return Ok(());
     }
     let entries = fs::read_dir(path).map_err(with_path)?.map(|entry| Ok(entry?.path()));
@@ -106,13 +110,39 @@ fn read_hand_ins(
     Ok(())
 }
 
+fn decode(bytes: &[u8]) -> String {
+    let legacy = legacy_encodings(bytes).iter().find_map(|label| {
+        let encoding = Encoding::for_label(label.as_bytes())?;
+        encoding.decode_without_bom_handling_and_without_replacement(bytes)
+    });
+    let text = legacy.map(String::from).or_else(|| scenario::decode(bytes, &|_| None));
+    text.unwrap_or_else(|| String::from_utf8_lossy(bytes).into_owned())
+}
+
+/// Returns a form's cell as one short line.
+fn shorten(cell: &str) -> String {
+    let line = clean_name(cell);
+    match line.char_indices().nth(CELL_MAX) {
+        Some((end, _)) => format!("{}…", &line[..end]),
+        None => line,
+    }
+}
+
 /// Formats the table for a terminal. An error follows its row's file, since it has no column.
-fn table(lesson: &GradedLesson, rows: &[GradeRow], lang: Lang) -> String {
+fn table(
+    lesson: &GradedLesson,
+    submissions: &[Submission],
+    rows: &[GradeRow],
+    lang: Lang,
+) -> String {
+    let columns = Submission::columns(submissions);
     let count = lesson.tasks.len();
     let mut head = vec![texts::LEARNER[lang as usize].to_owned()];
     head.extend((1..=count).map(|number| texts::task(number).text(lang)));
-    head.extend([texts::TOTAL, texts::SOURCE].map(|it| it[lang as usize].to_owned()));
-    let cells = |row: &GradeRow| {
+    head.push(texts::TOTAL[lang as usize].to_owned());
+    head.extend(columns.iter().map(|column| shorten(&grades::column_heading(column, lang))));
+    head.push(texts::SOURCE[lang as usize].to_owned());
+    let cells = |(row, submission): (&GradeRow, &Submission)| {
         let grades = row.grades.as_deref().unwrap_or_default();
         let grade = |at: usize| grades.get(at).map_or("-".to_owned(), |it| texts::grade(it, lang));
         let name =
@@ -120,15 +150,17 @@ fn table(lesson: &GradedLesson, rows: &[GradeRow], lang: Lang) -> String {
         let mut cells = vec![name.to_owned()];
         cells.extend((0..count).map(grade));
         cells.push(row.percent().map_or("-".to_owned(), |percent| format!("{percent}%")));
+        cells.extend(columns.iter().map(|column| shorten(submission.cell(column))));
         cells.push(match &row.grades {
             Ok(_) => row.source.clone(),
             Err(error) => format!("{}: {}", row.source, texts::grade_error(error, lang)),
         });
         cells
     };
-    let lines: Vec<Vec<String>> = [head].into_iter().chain(rows.iter().map(cells)).collect();
+    let body = rows.iter().zip(submissions).map(cells);
+    let lines: Vec<Vec<String>> = [head].into_iter().chain(body).collect();
     let width = |at: usize| lines.iter().map(|line| line[at].width()).max().unwrap_or(0);
-    let widths: Vec<usize> = (0..count + 3).map(width).collect();
+    let widths: Vec<usize> = (0..lines[0].len()).map(width).collect();
     let mut text = String::new();
     for line in &lines {
         let pad = |(cell, width): (&String, &usize)| {
