@@ -1,228 +1,105 @@
-# flannel: connects pods where no plugin does it yet, as on a cluster made with cni=no.
-# This is kube-flannel.yml of flannel-io/flannel v0.28.9 (Apache-2.0).
-kind: Namespace
+# flannel: a pod network for a cluster that has none, such as one created with cni=no.
+# This manifest is for the simulation. On a real cluster, install flannel's own release.
 apiVersion: v1
+kind: Namespace
 metadata:
   name: kube-flannel
-  labels:
-    k8s-app: flannel
-    pod-security.kubernetes.io/enforce: privileged
+  # The other Pod Security levels forbid the node's network and directories.
+  labels: {k8s-app: flannel, pod-security.kubernetes.io/enforce: privileged}
 ---
+apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-apiVersion: rbac.authorization.k8s.io/v1
-metadata:
-  labels:
-    k8s-app: flannel
-  name: flannel
+metadata: {name: flannel, labels: {k8s-app: flannel}}
 rules:
-- apiGroups:
-  - ""
-  resources:
-  - pods
-  verbs:
-  - get
-- apiGroups:
-  - ""
-  resources:
-  - nodes
-  verbs:
-  - get
-  - list
-  - watch
-- apiGroups:
-  - ""
-  resources:
-  - nodes/status
-  verbs:
-  - patch
+- {apiGroups: [""], resources: [pods], verbs: [get]}
+- {apiGroups: [""], resources: [nodes], verbs: [get, list, watch]}
+- {apiGroups: [""], resources: [nodes/status], verbs: [patch]}
 ---
-kind: ClusterRoleBinding
 apiVersion: rbac.authorization.k8s.io/v1
-metadata:
-  labels:
-    k8s-app: flannel
-  name: flannel
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: ClusterRole
-  name: flannel
-subjects:
-- kind: ServiceAccount
-  name: flannel
-  namespace: kube-flannel
+kind: ClusterRoleBinding
+metadata: {name: flannel, labels: {k8s-app: flannel}}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: flannel}
+subjects: [{kind: ServiceAccount, name: flannel, namespace: kube-flannel}]
 ---
 apiVersion: v1
 kind: ServiceAccount
-metadata:
-  labels:
-    k8s-app: flannel
-  name: flannel
-  namespace: kube-flannel
+metadata: {name: flannel, namespace: kube-flannel, labels: {k8s-app: flannel}}
 ---
-kind: ConfigMap
 apiVersion: v1
-metadata:
-  name: kube-flannel-cfg
-  namespace: kube-flannel
-  labels:
-    tier: node
-    k8s-app: flannel
-    app: flannel
+kind: ConfigMap
+metadata: {name: kube-flannel-cfg, namespace: kube-flannel, labels: {app: flannel, k8s-app: flannel}}
 data:
-  cni-conf.json: |
-    {
-      "name": "cbr0",
-      "cniVersion": "0.3.1",
-      "plugins": [
-        {
-          "type": "flannel",
-          "delegate": {
-            "hairpinMode": true,
-            "isDefaultGateway": true
-          }
-        },
-        {
-          "type": "portmap",
-          "capabilities": {
-            "portMappings": true
-          }
-        }
-      ]
-    }
+  # flanneld reads this file. Its range must contain the pod CIDR of every node.
   net-conf.json: |
     {
       "Network": "10.244.0.0/16",
-      "EnableNFTables": false,
       "Backend": {
         "Type": "vxlan"
-      }
+      },
+      "EnableNFTables": false
+    }
+  # The container runtime calls these plugins for each new pod.
+  cni-conf.json: |
+    {
+      "cniVersion": "0.3.1",
+      "name": "cbr0",
+      "plugins": [
+        {"type": "flannel", "delegate": {"isDefaultGateway": true, "hairpinMode": true}},
+        {"type": "portmap", "capabilities": {"portMappings": true}}
+      ]
     }
 ---
 apiVersion: apps/v1
 kind: DaemonSet
-metadata:
-  name: kube-flannel-ds
-  namespace: kube-flannel
-  labels:
-    tier: node
-    app: flannel
-    k8s-app: flannel
+metadata: {name: kube-flannel-ds, namespace: kube-flannel, labels: {app: flannel, k8s-app: flannel}}
 spec:
   selector:
-    matchLabels:
-      app: flannel
+    matchLabels: {app: flannel}
   template:
     metadata:
-      labels:
-        tier: node
-        app: flannel
+      labels: {app: flannel, tier: node}
     spec:
-      affinity:
-        nodeAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            nodeSelectorTerms:
-            - matchExpressions:
-              - key: kubernetes.io/os
-                operator: In
-                values:
-                - linux
-      hostNetwork: true
-      priorityClassName: system-node-critical
-      tolerations:
-      - operator: Exists
-        effect: NoSchedule
       serviceAccountName: flannel
+      priorityClassName: system-node-critical
+      # These pods must start while their node is NotReady and has no pod network.
+      hostNetwork: true
+      tolerations: [{operator: Exists, effect: NoSchedule}]
+      volumes:
+      - {name: config, configMap: {name: kube-flannel-cfg}}
+      - {name: node-plugins, hostPath: {path: /opt/cni/bin}}
+      - {name: node-config, hostPath: {path: /etc/cni/net.d}}
+      - {name: node-subnet, hostPath: {path: /run/flannel}}
       initContainers:
+      # Step 1 copies the plugin to the node.
       - name: install-cni-plugin
         image: ghcr.io/flannel-io/flannel-cni-plugin:v1.9.1-flannel3
-        command:
-        - cp
-        args:
-        - -f
-        - /flannel
-        - /opt/cni/bin/flannel
+        command: [cp, /flannel, /opt/cni/bin/flannel]
         volumeMounts:
-        - name: cni-plugin
-          mountPath: /opt/cni/bin
+        - {name: node-plugins, mountPath: /opt/cni/bin}
+      # Step 2 copies the CNI configuration, which makes the node Ready.
       - name: install-cni
         image: ghcr.io/flannel-io/flannel:v0.28.9
-        command:
-        - /opt/bin/install-conf
-        args:
-        - /etc/kube-flannel/cni-conf.json
-        - /etc/cni/net.d/10-flannel.conflist
+        command: [/opt/bin/install-conf, /etc/kube-flannel/cni-conf.json, /etc/cni/net.d/10-flannel.conflist]
         volumeMounts:
-        - name: cni
-          mountPath: /etc/cni/net.d
-        - name: flannel-cfg
-          mountPath: /etc/kube-flannel/
+        - {name: config, mountPath: /etc/kube-flannel}
+        - {name: node-config, mountPath: /etc/cni/net.d}
       containers:
+      # Step 3 writes /run/flannel/subnet.env, where the plugin finds the node's pod subnet.
       - name: kube-flannel
         image: ghcr.io/flannel-io/flannel:v0.28.9
-        command:
-        - /opt/bin/flanneld
+        command: [/opt/bin/flanneld]
         args:
         - --ip-masq
         - --kube-subnet-mgr
         - --healthz-port=8081
-        ports:
-        - name: healthz
-          containerPort: 8081
-          protocol: TCP
-        livenessProbe:
-          httpGet:
-            path: /healthz
-            port: healthz
-          initialDelaySeconds: 10
-          periodSeconds: 30
-        readinessProbe:
-          httpGet:
-            path: /readyz
-            port: healthz
-          initialDelaySeconds: 5
-          periodSeconds: 10
-        resources:
-          requests:
-            cpu: "100m"
-            memory: "50Mi"
-        securityContext:
-          privileged: false
-          capabilities:
-            add: ["NET_ADMIN", "NET_RAW"]
         env:
-        - name: POD_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
-        - name: POD_NAMESPACE
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.namespace
-        - name: EVENT_QUEUE_DEPTH
-          value: "5000"
-        - name: CONT_WHEN_CACHE_NOT_READY
-          value: "false"
+        - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+        - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
         volumeMounts:
-        - name: run
-          mountPath: /run/flannel
-        - name: flannel-cfg
-          mountPath: /etc/kube-flannel/
-        - name: xtables-lock
-          mountPath: /run/xtables.lock
-      volumes:
-      - name: run
-        hostPath:
-          path: /run/flannel
-      - name: cni-plugin
-        hostPath:
-          path: /opt/cni/bin
-      - name: cni
-        hostPath:
-          path: /etc/cni/net.d
-      - name: flannel-cfg
-        configMap:
-          name: kube-flannel-cfg
-      - name: xtables-lock
-        hostPath:
-          path: /run/xtables.lock
-          type: FileOrCreate
+        - {name: config, mountPath: /etc/kube-flannel}
+        - {name: node-subnet, mountPath: /run/flannel}
+        securityContext: {capabilities: {add: [NET_ADMIN, NET_RAW]}}
+        resources: {requests: {cpu: 100m, memory: 50Mi}}
+        readinessProbe:
+          initialDelaySeconds: 5
+          httpGet: {path: /readyz, port: 8081}

@@ -6,7 +6,7 @@
 use orrery_bundle::escape;
 use orrery_sim::Fingerprint;
 
-pub(crate) const MANIFESTS: [&str; 14] = [
+pub(crate) const MANIFESTS: [&str; 15] = [
     include_str!("../../../examples/class.yaml"),
     include_str!("../../../examples/csi-disk.yaml"),
     include_str!("../../../examples/csi-hostpath.yaml"),
@@ -19,6 +19,7 @@ pub(crate) const MANIFESTS: [&str; 14] = [
     include_str!("../../../examples/logging.yaml"),
     include_str!("../../../examples/metallb.yaml"),
     include_str!("../../../examples/metrics-server.yaml"),
+    include_str!("retired/flannel-e15ab4fe.yaml"),
     include_str!("retired/ingress-nginx-7a0346ce.yaml"),
     include_str!("retired/ingress-nginx-ea067de3.yaml"),
 ];
@@ -47,7 +48,7 @@ mod tests {
     /// Every hash that a release has written. This list only grows.
     const RELEASED: &str = "b57ef717 645ee6ce 6d3ec559 66d3aa33 e15ab4fe 9f499f65 \
                             103c1d75 b16c219b 7a0346ce 327ebde2 9c98f6c0 b4246ae0 ea067de3 \
-                            a7d249f3";
+                            a7d249f3 b50e9c21";
 
     #[test]
     fn released_hashes_still_resolve() {
