@@ -1,6 +1,7 @@
 // Collects the license notices of the crates and npm packages in the page from their sources: `node
 // page/notices.mjs FILE`. A release build writes them to `dist/`, and every package copies them
 // from there. `node page/notices.mjs FILE command` collects those of the command, for this system.
+// Both begin with `NOTICE`, which credits the data that no package brings.
 //
 // Invariant: it fails if a dependency has no known license.
 
@@ -34,6 +35,7 @@ const root = fileURLToPath(new URL("../", import.meta.url));
 const [file, product = "page"] = process.argv.slice(2);
 const isPage = product === "page";
 const TARGET = isPage ? "wasm32-unknown-unknown" : "host-tuple";
+const RULE = "=".repeat(80);
 
 /**
  * Returns the texts of the license files in a source directory.
@@ -116,7 +118,7 @@ function notices() {
   for (const dep of dependencies) {
     for (const text of dep.texts) namesByText.set(text, [...(namesByText.get(text) ?? []), dep.name]);
   }
-  const sections = [...namesByText].map(([text, names]) => `${"=".repeat(80)}\n${names.join(", ")}\n\n${text}`);
+  const sections = [...namesByText].map(([text, names]) => `${RULE}\n${names.join(", ")}\n\n${text}`);
   return `The ${product} contains these packages:\n\n${lines.join("\n")}\n\n${sections.join("\n\n")}\n`;
 }
 
@@ -124,4 +126,5 @@ if (!file) {
   console.error("usage: node page/notices.mjs FILE [command], once the packages of editor/ are installed");
   process.exit(2);
 }
-writeFileSync(file, notices());
+const dataNotice = readFileSync(join(root, "NOTICE"), "utf8");
+writeFileSync(file, `${dataNotice}\n${RULE}\n${notices()}`);

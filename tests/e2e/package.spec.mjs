@@ -43,7 +43,10 @@ test("the site and the package include the licenses of their dependencies", () =
   // Only the engine depends on the first, and only the editor on the second.
   assert.match(notices, /^regex-lite [\d.]+: MIT/m);
   assert.match(notices, /^@codemirror\/view [\d.]+: MIT/m);
-  assert.match(notices, /Permission is hereby granted/);
+  assert.match(notices, /contains these packages:.*Permission is hereby granted/s);
+  for (const source of ["Kubernetes", "etcd", "flannel"]) {
+    assert.match(notices, new RegExp(`^${source}: Apache-2.0$`, "m"));
+  }
   assert.match(readFileSync(join(installed, "LICENSE"), "utf8"), /Apache License/);
   for (const name of licenseFiles) {
     for (const dir of [installed, join(installed, "page")]) {

@@ -25,6 +25,7 @@ mod manual;
 mod manual_limits;
 mod network_conformance;
 mod network_simulation;
+mod notice;
 mod options;
 mod replay;
 mod scheduler_conform;
