@@ -102,6 +102,9 @@ impl Player {
     /// Goes on after the last step reached. A task's solution plays first, unseen.
     fn leave_done_step(&mut self, session: &mut Session) {
         match self.record().end {
+            Some(end) if self.has_worked_in_introduction(session) => {
+                self.enter_task_with_work(session, end);
+            }
             Some(end) => {
                 self.restart_at(session, end);
                 self.enter_step(session);

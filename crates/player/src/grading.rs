@@ -96,17 +96,8 @@ impl Grader {
         if steps.len() != self.tasks.len() {
             return Err(GradeError::OtherTasks(steps.len()));
         }
-        let grade = |(task, step): (&TaskStart, usize)| {
-            let Some(attempt) = work.attempt(step) else {
-                return Ok(Grade::without_credit(TaskState::NotReached));
-            };
-            let grade = match attempt.is_shown {
-                true => Grade::without_credit(TaskState::Shown),
-                false => task.replay(&attempt, budget)?,
-            };
-            Ok(Grade { attempt: work.document(step, &attempt, learner), ..grade })
-        };
-        self.tasks.iter().zip(steps).map(grade).collect()
+        let tasks = self.tasks.iter().zip(steps);
+        tasks.map(|(task, step)| task.grade(work, step, learner, budget)).collect()
     }
 }
 
@@ -120,6 +111,32 @@ impl TaskStart {
         while !untouched.go_on(u64::MAX) {}
         let held = holding(&untouched);
         Self { runner: start, own_checks: held.len().saturating_sub(1), held, patience }
+    }
+
+    /// Grades the learner's attempt at `step`, or that in its introduction if it earns more.
+    fn grade(
+        &self,
+        work: &Work,
+        step: usize,
+        learner: &str,
+        budget: &mut Budget,
+    ) -> Result<Grade, GradeError> {
+        let mut grade_of = |step: usize, attempt: &Attempt<'_>| -> Result<Grade, GradeError> {
+            let grade = match attempt.is_shown {
+                true => Grade::without_credit(TaskState::Shown),
+                false => self.replay(attempt, budget)?,
+            };
+            Ok(Grade { attempt: work.document(step, attempt, learner), ..grade })
+        };
+        let own = match work.attempt(step) {
+            Some(attempt) => grade_of(step, &attempt)?,
+            None => Grade::without_credit(TaskState::NotReached),
+        };
+        let is_open = matches!(own.state, TaskState::Unsolved | TaskState::NotReached);
+        let early = work.attempt_in_introduction(step).filter(|_| is_open);
+        // An introduction that is too long to replay must not cost the task its own grade.
+        let early = early.and_then(|attempt| grade_of(step - 1, &attempt).ok());
+        Ok(early.filter(|it| it.percent > own.percent).unwrap_or(own))
     }
 
     /// Replays `commands` for as long as an attempt took, and waits for the checks.

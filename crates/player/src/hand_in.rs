@@ -3,7 +3,7 @@
 //! Invariant: a session of this version is read without being simulated.
 
 use super::progress::learner_line;
-use super::{Player, Position};
+use super::{Player, Position, is_reading};
 use orrery_cluster::{Branch, BranchId, IssuedCommand, Moment, Session};
 use orrery_scenario::{Action, Script, ScriptRunner, Verdict, link};
 use orrery_sim::Duration;
@@ -113,25 +113,40 @@ impl Work {
     /// learner has not reached that step.
     pub(crate) fn attempt(&self, step: usize) -> Option<Attempt<'_>> {
         let record = self.player.records.get(step)?;
-        let start = record.start;
         let last = match step == self.player.current {
             true => self.shown,
             false => record.attempt.and_then(|branch| head(&self.session, branch)),
         };
+        let is_shown = record.outcome == Some(Outcome::Shown);
+        Some(Attempt { is_shown, ..self.attempt_between(record.start, record.solved_at.or(last)) })
+    }
+
+    /// Returns what the learner changed in the introduction to the task of a step, if anything.
+    pub(crate) fn attempt_in_introduction(&self, step: usize) -> Option<Attempt<'_>> {
+        let start = self.player.introduction_end(step)?;
+        let on_screen = self.shown.filter(|_| self.player.current < step);
+        // A task that began on another branch has left those changes behind.
+        let task = self.player.records.get(step).filter(|it| it.start.branch != start.branch);
+        let left_behind = task.and_then(|_| head(&self.session, start.branch));
+        let attempts = [on_screen, left_behind].map(|end| self.attempt_between(start, end));
+        attempts.into_iter().find(|attempt| !attempt.commands.iter().all(is_reading))
+    }
+
+    /// Returns what the learner did from `start` to `end`.
+    fn attempt_between(&self, start: Position, end: Option<Position>) -> Attempt<'_> {
         // What the learner did after rewinding to before the task is no attempt at it.
         let follows_start = |end: &Position| {
             let mut ancestry = Branch::ancestry(self.session.branches(), end.branch);
             end.moment.time >= start.moment.time
                 && ancestry.any(|(id, until)| id == start.branch && until.time >= start.moment.time)
         };
-        let is_shown = record.outcome == Some(Outcome::Shown);
-        let end = record.solved_at.or(last).filter(follows_start).unwrap_or(start);
+        let end = end.filter(follows_start).unwrap_or(start);
         let all = self.session.branches()[end.branch].commands();
         let commands = all.get(start.commands..end.commands.min(all.len())).unwrap_or_default();
         let began = start.moment;
         let acted = commands.last().map_or(began.time, |issued| issued.at.time.max(began.time));
         let length = end.moment.time.clamp(acted, acted + IDLE_MAX).since(began.time);
-        Some(Attempt { commands, began, length, is_shown, end })
+        Attempt { commands, began, length, is_shown: false, end }
     }
 
     /// Returns the learner's session so that it opens at the end of an attempt, as a hand-in.

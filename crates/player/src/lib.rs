@@ -4,9 +4,10 @@
 //! - `monitoring`: what one moment decides for good; `files`: keeps the editor's files in step.
 //! - `progress`: saves and restores the player; `view`: what the page shows; `drill`: drills.
 //! - `hand_in`: reads a learner's saved attempts; `grading`: replays them against the lesson.
+//! - `introduction`: stored challenges that have a step before their task.
 //!
 //! Invariant: a step plays from the end of the step before it, as the script wrote it. Whatever the
-//! learner changed in between remains on a branch of its own.
+//! learner changed in between remains on a branch of its own, except in a challenge.
 
 mod actions;
 mod check_texts;
@@ -14,6 +15,7 @@ mod drill;
 mod files;
 mod grading;
 mod hand_in;
+mod introduction;
 mod monitoring;
 mod playback;
 mod progress;
@@ -288,9 +290,12 @@ impl Player {
             && !steps.any(|(step, it)| step.is_graded() && it.outcome.is_some())
     }
 
-    /// Returns the number of commands that set the lesson up.
-    pub fn setup_commands(&self) -> usize {
-        self.records.first().filter(|_| !self.is_drill()).map_or(0, |record| record.start.commands)
+    /// Returns the set-up's command lines that the terminal hides: those before `show terminal`.
+    pub fn hidden_lines<'s>(&self, session: &'s Session) -> Vec<&'s IssuedCommand> {
+        let first = self.records.first().filter(|_| !self.is_drill());
+        let setup = session.commands().iter().take(first.map_or(0, |it| it.start.commands));
+        let lines = setup.filter(|issued| matches!(*issued.command, Command::Type { .. }));
+        lines.take(lines_before_terminal(&self.script).unwrap_or(usize::MAX)).collect()
     }
 }
 
@@ -298,6 +303,16 @@ impl Player {
 fn beats(script: &Script) -> impl Iterator<Item = usize> {
     let steps = script.steps.iter().enumerate();
     steps.filter(|(_, step)| matches!(step.action, Action::Beat(_))).map(|(at, _)| at)
+}
+
+/// Returns the number of command lines before the set-up's `show terminal`, if it has one.
+fn lines_before_terminal(script: &Script) -> Option<usize> {
+    let setup = &script.steps[..beats(script).next()?];
+    let end = setup.iter().position(|it| it.source.split_whitespace().eq(["show", "terminal"]))?;
+    let lines = setup[..end]
+        .iter()
+        .filter(|it| matches!(it.action, Action::Run { .. } | Action::Do(Command::Type { .. })));
+    Some(lines.count())
 }
 
 /// Returns whether a command only looks at the cluster, so that nothing is lost if it is dropped.

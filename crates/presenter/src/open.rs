@@ -17,6 +17,7 @@ use orrery_view::document::Imported;
 use orrery_view::document::{OpenError, OpenResult, ScriptDiagnostic};
 use orrery_view::editor::{Caret, FileView};
 use orrery_view::library::{Library, SCRIPT, example_name};
+use orrery_view::player::PlayerAction;
 use orrery_view::subject::Subject;
 use orrery_widgets::intent::Intent;
 
@@ -60,6 +61,8 @@ pub(crate) struct DocumentLoader {
     name: SmolStr,
     /// The whole script of a lesson for the player. Only its set-up is replayed.
     lesson: Option<Box<Script>>,
+    /// Whether the lesson is a task of an exam, if the page has said so during loading.
+    pub is_exam: Option<bool>,
     /// The intent that makes another engine load the same document, until it is handed over.
     pub intent: Option<Intent>,
 }
@@ -136,6 +139,7 @@ impl DocumentLoader {
             missed_goal: None,
             name,
             lesson,
+            is_exam: None,
             intent: None,
         })
     }
@@ -346,6 +350,9 @@ impl Presenter {
                 Some(player) => self.start_player(player),
                 None if is_saved_session || self.derived.inspector.lesson.is_some() => {}
                 None => self.follow_drill(),
+            }
+            if let Some(is_exam) = loader.is_exam {
+                self.act_in_player(PlayerAction::SetExam(is_exam));
             }
         }
         if !script.desk.aside.is_empty() {

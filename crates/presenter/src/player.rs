@@ -1,7 +1,7 @@
 //! Connects the lesson player (`orrery_player`) to the page: its share of each frame, the intents
 //! that must wait for a step, and its effects.
 
-use orrery_cluster::{Command, Session};
+use orrery_cluster::Session;
 use orrery_player::{Effect, Player};
 use orrery_protocol::host::{Change, Host, Notice, Slice};
 use orrery_sim::Duration;
@@ -21,12 +21,8 @@ impl Presenter {
     /// Starts a lesson whose set-up has just been played.
     pub(super) fn start_player(&mut self, player: Player) {
         self.derived.player = Some(Box::new(player));
-        let setup = self.with_player(|player, session| {
-            player.start(session);
-            player.setup_commands()
-        });
-        let setup = self.session.commands().iter().take(setup.unwrap_or(0));
-        let lines = setup.filter(|issued| matches!(*issued.command, Command::Type { .. }));
+        self.with_player(Player::start);
+        let lines = self.derived.player.iter().flat_map(|it| it.hidden_lines(&self.session));
         let starts = lines.filter_map(|issued| self.session.run_of(&issued.command)?.start);
         starts.for_each(|start| self.console.hide_through(start));
     }
@@ -49,6 +45,10 @@ impl Presenter {
 
     /// Performs an action of the learner's.
     pub(super) fn act_in_player(&mut self, action: PlayerAction) {
+        if let (PlayerAction::SetExam(is_exam), Some(loader)) = (&action, &mut self.loader) {
+            loader.is_exam = Some(*is_exam);
+            return;
+        }
         if action == PlayerAction::Next && self.skip_playback() {
             return;
         }

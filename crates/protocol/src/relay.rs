@@ -16,6 +16,7 @@ use orrery_view::document::{OpenAt, SavedSession, Workspace};
 use orrery_view::editor::{Caret, Suggestions};
 use orrery_view::library::Library;
 use orrery_view::picture::PictureChange;
+use orrery_view::player::PlayerAction;
 use orrery_view::subject::Subject;
 use orrery_widgets::console::ConsoleChange;
 use orrery_widgets::intent::Intent;
@@ -188,9 +189,12 @@ const fn chooses_cluster(intent: &Intent) -> bool {
     matches!(intent, Intent::Open(_) | Intent::CreateCluster(_) | Intent::Masters(_))
 }
 
-/// Returns whether an intent chooses the cluster or sets up the Raft sandbox.
+/// Returns whether an intent chooses the cluster, or sets up the Raft sandbox or an exam's task.
+/// Such a task would show the results of its checks while the intent was queued.
 const fn is_setup(intent: &Intent) -> bool {
-    chooses_cluster(intent) || matches!(intent, Intent::Bench(_) | Intent::Troupe(_))
+    chooses_cluster(intent)
+        || matches!(intent, Intent::Bench(_) | Intent::Troupe(_))
+        || matches!(intent, Intent::Player(PlayerAction::SetExam(_)))
 }
 
 impl Host for Relay {

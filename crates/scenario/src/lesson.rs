@@ -9,7 +9,8 @@
 //! back to beat 1                       rewinds to the end of that step; later actions branch off
 //! ```
 //!
-//! A step may be a [`Task`], or ask a [`Question`] first.
+//! A step may be a [`Task`], or ask a [`Question`] first. The player hides the commands before the
+//! first step, except those that follow a `show terminal`.
 //!
 //! Translated text goes in `text en <<EOF` and `text ko <<EOF`: `# title`, a summary that this
 //! parser skips, then one `## heading` with its text for each `beat`. The text can also be in files
@@ -182,6 +183,7 @@ mod tests {
         };
         check("> a text\n", "1:1: \">\": text must follow a beat HEADING");
         check("goal pod/default/web\n", "1:1: \"goal\": this must follow a beat HEADING");
+        check("show placement\n", "1:1: \"show\": this must follow a beat HEADING");
         check("beat A\nshow nothing\n", "2:6: \"nothing\": unknown kind");
         check("beat A\nshow only cpu adress\n", "2:15: \"adress\": unknown part of the picture");
         check("beat A\nshow highlight\n", "2:15: a part of the picture is missing");

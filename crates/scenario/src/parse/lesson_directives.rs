@@ -48,6 +48,10 @@ impl Reader {
                 self.lesson_steps.push(LessonStep { at, ..LessonStep::new(tokens.take_rest()) });
                 Action::Tell
             }
+            "show" if self.lesson_steps.is_empty() && tokens.clone().take_rest() == "terminal" => {
+                tokens.next();
+                Action::Tell
+            }
             "show" | "control" if self.lesson_steps.is_empty() => {
                 return Err(name.error("this must follow a beat HEADING"));
             }
