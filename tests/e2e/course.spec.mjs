@@ -98,8 +98,9 @@ for (const lang of ["en", "ko"]) {
       await page.evaluate((text) => localStorage.setItem("orrery.progress", text), `orrery-progress 1\nexam ${ends} image-pull no-names\n`);
       await page.reload();
       await exam.getByRole("link").first().click();
-      await button(foot(page), ui.next).click();
       await page.locator(".player__note").waitFor();
+      await page.locator(".terminal__line", { hasText: "ImagePullBackOff" }).first().waitFor();
+      assert.equal(await button(foot(page), ui.next).count(), 0);
       assert.equal(await button(foot(page), ui.hint).or(button(foot(page), ui.show)).or(page.locator(".player__check")).count(), 0);
       for (const command of await solution("challenges/image-pull")) await type(page, command);
       await page.locator(".terminal__line", { hasText: /updated|patched|configured/ }).waitFor();

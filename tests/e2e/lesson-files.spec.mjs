@@ -67,6 +67,6 @@ test("a library lesson's path has a hash, and an HTML page in its place is a fai
     assert.match(await page.locator("#download-detail").textContent(), /closed-shop.case.txt: the server sent an HTML page/);
     await page.unroute(script);
     await page.getByRole("button", { name: "Try again" }).click();
-    await page.locator(".player").getByRole("button", { name: "Next", exact: true }).waitFor();
+    await page.locator(".player").getByRole("button", { name: "Show me", exact: true }).waitFor();
   });
 });

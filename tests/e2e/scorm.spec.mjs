@@ -102,7 +102,7 @@ test("a solved lesson raises the score, and leaving finishes the session", () =>
     const launcher = await launch(page);
     const lesson = launcher.frameLocator("iframe");
     await assertStored(page, ["incomplete", "0", ""]);
-    await reachTask(lesson, "Next", "Show me");
+    await lesson.getByRole("button", { name: "Show me" }).waitFor();
     const line = lesson.getByRole("textbox", { name: "Command", exact: true });
     await line.fill(
       `kubectl patch service shop -p '{"spec":{"ports":[{"port":80,"targetPort":80}]}}'; ` +
@@ -129,7 +129,7 @@ test("progress is restored, and a shown solution completes a lesson without scor
     await launcher.getByText("2개 중 1개 해결").waitFor();
     assert.equal(await lessons.last().getAttribute("aria-current"), "true");
     await lessons.first().press("Enter");
-    await reachTask(launcher.frameLocator("iframe"), "다음", "풀이 보기");
+    await launcher.frameLocator("iframe").getByRole("button", { name: "풀이 보기" }).waitFor();
 
     // The lesson stays at its step when the language changes.
     await launcher.getByRole("button", { name: "English" }).click();
@@ -224,7 +224,7 @@ test("a platform that sends only changed values gets an outcome whose request wa
       };
     });
     const launcher = await launch(page);
-    await reachTask(launcher.frameLocator("iframe"), "Next", "Show me");
+    await launcher.frameLocator("iframe").getByRole("button", { name: "Show me" }).waitFor();
     await page.evaluate(() => (globalThis.platform.isOffline = true));
     await launcher.frameLocator("iframe").getByRole("button", { name: "Show me" }).click();
     await assertStored(page, ["incomplete", "0", "closed-shop:shown"]);
@@ -251,12 +251,6 @@ for (const failing of ["LMSGetValue", "LMSCommit"]) {
 test("without a platform the lessons run, and the launch page is accessible", () =>
   playground.visit({ path: "index.html", lang: "ko", theme: "dark" }, async (page) => {
     await page.getByRole("alert").getByText("진도가 저장되지 않습니다").waitFor();
-    await page.frameLocator("iframe").getByRole("button", { name: "다음", exact: true }).waitFor();
+    await page.frameLocator("iframe").getByRole("button", { name: "풀이 보기", exact: true }).waitFor();
     await assertAccessible(page);
   }));
-
-/** Goes from a challenge's first step to its task. */
-async function reachTask(lesson, next, showSolution) {
-  await lesson.locator(".player").getByRole("button", { name: next, exact: true }).click();
-  await lesson.getByRole("button", { name: showSolution }).waitFor();
-}

@@ -1,5 +1,6 @@
 //! Tests of the lesson player.
 
+mod challenges;
 mod checks;
 mod grading;
 
@@ -135,8 +136,6 @@ fn a_stored_attempt_opens_and_can_be_finished() {
 fn a_challenge_hides_its_cause_and_cannot_be_rewound_away() {
     let mut page = Page::new();
     page.open("example=image-pull");
-    page.watch();
-    page.act(PlayerAction::Next);
     let pod = page.picture.pods.values().find(|pod| pod.status.contains("Image")).unwrap();
     let topic = Topic::Diagnosis(pod.subject());
     assert!(page.host.panel(&topic, Lang::En).blocks.is_empty());
@@ -157,8 +156,6 @@ fn a_challenge_hides_the_editors_warnings_and_fixes() {
                 spec: {selector: {app: shpo}, ports: [{port: 80}]}\n";
     let mut page = Page::new();
     page.open("example=no-endpoints");
-    page.watch();
-    page.act(PlayerAction::Next);
     assert!(page.edit(text).diagnostics.is_empty());
     assert_eq!(page.preview(text, None).text, None);
     page.send(Intent::Player(PlayerAction::Leave));
@@ -169,8 +166,6 @@ fn a_challenge_hides_the_editors_warnings_and_fixes() {
 fn a_challenge_hides_why_a_request_failed() {
     let mut page = Page::new();
     page.open("example=no-endpoints");
-    page.watch();
-    page.act(PlayerAction::Next);
     page.send(Intent::Network(true));
     let reasons = |page: &mut Page| {
         let request = page.network.requests[0].clone();

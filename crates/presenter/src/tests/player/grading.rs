@@ -33,7 +33,11 @@ impl Page {
     }
 }
 
-fn grades(teaching: &mut Teaching, lesson: &str, text: &str) -> Result<Vec<Grade>, GradeError> {
+pub(super) fn grades(
+    teaching: &mut Teaching,
+    lesson: &str,
+    text: &str,
+) -> Result<Vec<Grade>, GradeError> {
     let hand_in = HandIn { source: "a.orrery".into(), text: text.into() };
     teaching.grade(lesson.into(), &hand_in)?.grades
 }
