@@ -15,6 +15,7 @@ use crate::storage::{TAB, new_session, random};
 use crate::url;
 use orrery_i18n::{Lang, sessions as texts};
 use orrery_sessions::{Entry, Session, Verdict};
+use orrery_view::library::example_name;
 
 /// Maximum length of a document in the URL; many programs truncate longer URLs.
 const HASH_MAX: usize = 8000;
@@ -71,7 +72,8 @@ async fn locate(page: Page, state: &str) -> Option<Session> {
     let hash = url::document().unwrap_or_default();
     let tab_name = hash.strip_prefix(TAB_PREFIX);
     let stored_id = hash.strip_prefix(STORED_PREFIX);
-    let entry = Entry::parse(state);
+    let attempt = example_name(&hash).and_then(|name| untrack(|| page.course.exam.attempt(&name)));
+    let entry = attempt.or_else(|| Entry::parse(state));
     let has_document = !hash.is_empty() && tab_name.or(stored_id).is_none();
     let mut linked = has_document.then(|| new_session(hash.clone()));
     if let (Some(linked), Some(entry)) = (&mut linked, &entry) {

@@ -58,8 +58,9 @@ impl Page {
             | Intent::Step { .. }
             | Intent::Beat { .. }
             | Intent::Seek(_)
-            | Intent::Select(_)
-            | Intent::Player(PlayerAction::SetExam(_)) => return self.note_change(),
+            | Intent::Select(_) => return self.note_change(),
+            // The page sends this, not the user.
+            Intent::Player(PlayerAction::SetExam(_)) => return,
             Intent::Apply { file, .. } => &format!("kubectl apply -f {file}"),
             Intent::Run(line)
             | Intent::Type(line)

@@ -17,6 +17,7 @@ use orrery_view::document::{NewCluster, OpenError};
 use orrery_view::editor::FileView;
 use orrery_view::library::example_name;
 use orrery_view::overview::CARDS_MAX;
+use orrery_view::player::PlayerAction;
 use orrery_view::subject::Subject;
 use orrery_widgets::intent::Intent;
 
@@ -111,7 +112,8 @@ impl Workspace {
         let page = self.page;
         let is_current = self.begin_request();
         let name = example_name(&session.document).unwrap_or_default();
-        let attempt = untrack(|| page.course.exam.attempt(&name));
+        let attempt =
+            untrack(|| page.course.exam.attempt(&name)).filter(|_| !session.entry.is_exam);
         let files = page.lesson_files(&session.document);
         let is_downloaded = files.is_empty() || page.lesson_script(&files).is_some();
         if is_downloaded && attempt.is_none() {
@@ -145,10 +147,15 @@ impl Workspace {
     /// Passes a session to the engine, with the downloaded `files` of its lesson.
     fn send_open(self, session: Session, files: &[String], on_opened: Option<OnOpened>) {
         self.opening.set(true);
+        let is_exam = session.entry.is_exam && self.page.is_running_attempt(&session.entry);
         self.arriving.set_value(Some(session.entry));
         self.on_opened.set_value(on_opened);
         let script = self.page.lesson_script(files).map(|script| format!("\n{script}"));
         self.page.send(Intent::Open(session.document + &script.unwrap_or_default()));
+        if is_exam {
+            // Sent any later, it would let the first results of the checks show.
+            self.page.send(Intent::Player(PlayerAction::SetExam(true)));
+        }
     }
 
     pub(super) fn open_in_new_entry(self, session: Session) {
