@@ -3,7 +3,6 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
@@ -11,10 +10,9 @@ import { playground, test } from "./lib/test.mjs";
 import { enter, press, see } from "./lib/visitor.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";
 
-const conformance =
-  process.env.ORRERY_CONFORMANCE ?? fileURLToPath(new URL("../../../shared/conformance", import.meta.url));
+const conformance = process.env.ORRERY_CONFORMANCE;
 const read = (path) => readFileSync(join(conformance, path), "utf8");
-const needs = (path) => test.skip(!existsSync(join(conformance, path)), "set ORRERY_CONFORMANCE");
+const needs = (path) => test.skip(!conformance || !existsSync(join(conformance, path)), "set ORRERY_CONFORMANCE");
 
 const tier = (name, port, env = "") => `---
 apiVersion: apps/v1

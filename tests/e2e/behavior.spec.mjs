@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { sizes } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
 
@@ -26,10 +27,10 @@ const uiText = {
   },
 };
 
-for (const variant of [
+for (const variant of twins([
   { lang: "en", theme: "light" },
   { lang: "ko", theme: "dark" },
-]) {
+])) {
   test(`an unknown image is made to crash by keyboard, and recovers (${variant.lang})`, () =>
     playground.visit({ size: sizes.desktop, ...variant }, async (page) => {
       const [ui, inspector] = [uiText[variant.lang], page.locator(".inspector")];

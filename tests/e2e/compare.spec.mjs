@@ -5,6 +5,7 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { hidden, resize } from "./lib/fit.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes, variants } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
@@ -49,7 +50,7 @@ async function compare(page, ui) {
 
 const marks = (page, side) => page.locator(".compare__map").nth(side).locator("path[stroke-linecap]");
 
-for (const variant of variants) {
+for (const variant of twins(variants)) {
   test(`differences between branches are highlighted and listed (${variant.name})`, () =>
     playground.visit(variant, async (page) => {
       const ui = uiText[variant.lang];
@@ -89,7 +90,7 @@ $ kubectl exec web -- rm /tmp/ok
 wait 10s
 `);
 
-for (const lang of ["en", "ko"]) {
+for (const lang of twins(["en", "ko"])) {
   test(`the table is in view and lists a pod that is ready on one branch only (${lang})`, () =>
     playground.visit({ lang, hash: unreadyBranch }, async (page) => {
       await ready(page);

@@ -4,12 +4,13 @@ import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { boxes, hidden } from "./lib/fit.mjs";
 import { sizes } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { enter, firstVisit, press, see } from "./lib/visitor.mjs";
 
 const visit = firstVisit(playground);
 
-for (const lang of ["en", "ko"]) {
+for (const lang of twins(["en", "ko"])) {
   test(`a phone's header has at most six controls of 44 px (${lang})`, () =>
     visit({ lang, size: sizes.phone }, async (page) => {
       const controls = await boxes(page, ".header button");

@@ -3,9 +3,11 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { assertAccessible } from "./lib/accessibility.mjs";
+import { TEST_DATE, fixDate } from "./lib/clock.mjs";
 import { hidden } from "./lib/fit.mjs";
 import { advance, button, foot, solved, stored, type, uiText } from "./lib/player.mjs";
 import { sizes } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
 
@@ -85,16 +87,16 @@ test("a prediction stands beside the answer, the task stays in view, and a reloa
     assert.equal(await page.locator(".learn__link--solved").count(), 0);
   }));
 
-for (const lang of ["en", "ko"]) {
+for (const lang of twins(["en", "ko"])) {
   test(`an exam has twelve challenges without help, asks before it ends, and then grades them (${lang})`, () =>
-    playground.visit({ lang, size: laptop, query: { learn: "practice" } }, async (page) => {
+    playground.visit({ lang, size: laptop, query: { learn: "practice" }, prepare: fixDate }, async (page) => {
       const [ui, exam] = [uiText[lang], page.locator("#exam")];
       await ready(page);
       await button(exam, ui.exam).click();
       await exam.getByRole("link").nth(11).waitFor();
       assert.equal(await exam.getByRole("link").count(), 12);
-      // The draw depends on the time, so the test sets its own.
-      const ends = Date.now() + 3_600_000;
+      // The test goes on with a shorter exam.
+      const ends = TEST_DATE + 3_600_000;
       await page.evaluate((text) => localStorage.setItem("orrery.progress", text), `orrery-progress 1\nexam ${ends} image-pull no-names\n`);
       await page.reload();
       await exam.getByRole("link").first().click();
@@ -118,7 +120,7 @@ for (const lang of ["en", "ko"]) {
 }
 
 test("damaged progress is set aside, and progress is saved as a file", () =>
-  playground.visit({ query: { learn: "practice" } }, async (page) => {
+  playground.visit({ query: { learn: "practice" }, prepare: fixDate }, async (page) => {
     await ready(page);
     await page.evaluate(() => localStorage.setItem("orrery.progress", "solved ???"));
     await button(page, uiText.en.exam).click();

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { variants } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { elapse, eventually, ready } from "./lib/wait.mjs";
 
@@ -141,7 +142,7 @@ test("a read-only editor refuses changes", () =>
     assert.equal(await text(page), manifest);
   }));
 
-for (const variant of variants) {
+for (const variant of twins(variants)) {
   test(`the editor is accessible and uses the page's translations (${variant.name})`, () =>
     withEditor(variant, async (page) => {
       await page.keyboard.press("Control+f");

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { embedSizes, hidden, overlapping, resize } from "./lib/fit.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
 
@@ -13,7 +14,7 @@ const languages = [
 const embed = (view = "placement") => ({ query: { embed: "1", view }, size: embedSizes[0] });
 const yaml = (text) => `yaml=${encodeURIComponent(text)}`;
 
-for (const { lang, theme, refused, lesson, title } of languages) {
+for (const { lang, theme, refused, lesson, title } of twins(languages)) {
   test(`a refused manifest shows kubectl's error and offers no other example (${lang})`, () =>
     playground.visit({ lang, theme, ...embed(), hash: "example=rc-template" }, async (page) => {
       const report = page.locator(".apply-report--failed", { hasText: refused });

@@ -5,6 +5,7 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { lengthenBatches } from "./lib/clock.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";
 
@@ -32,7 +33,7 @@ const hasColor = (page, name, variable) =>
     return data.some((_, at) => at % 4 === 0 && ((data[at] << 16) | (data[at + 1] << 8) | data[at + 2]) === color);
   }, variable);
 
-for (const [lang, ui] of Object.entries(uiText)) {
+for (const [lang, ui] of twins(Object.entries(uiText))) {
   test(`the large map zooms, searches and lists by keyboard (${lang})`, () =>
     playground.visit({ lang, theme: ui.theme, hash: link(script) }, async (page) => {
       await page.locator(".large__size", { hasText: ui.size }).waitFor();

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { sizes } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 
 const overflow = (page) => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
@@ -10,7 +11,7 @@ const overflow = (page) => page.evaluate(() => document.documentElement.scrollWi
 // These pages follow the system's theme, which `assertAccessible` does not switch.
 const variants = ["ko", "en"].flatMap((lang) => ["light", "dark"].map((theme) => ({ lang, theme })));
 
-for (const { lang, theme } of variants) {
+for (const { lang, theme } of twins(variants)) {
   test(`the index leads to a lesson that is accessible on a phone and has no scripts (${lang}, ${theme})`, () =>
     playground.visit({ path: `lessons/index.${lang}.html`, lang, theme, size: sizes.phone }, async (page) => {
       assert.equal(await overflow(page), 0);

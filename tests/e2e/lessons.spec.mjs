@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { sizes, variants } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
@@ -28,7 +29,7 @@ const currentTitle = (page) => page.locator(".walkthrough__step--now .walkthroug
 const lessonSteps = (page) => page.locator(".player__steps button");
 const button = (page, name) => page.locator(".walkthrough__foot, .player__foot").getByRole("button", { name });
 
-for (const variant of variants) {
+for (const variant of twins(variants)) {
   test(`a command is traced to its running pods (${variant.name})`, () =>
     playground.visit(variant, async (page) => {
       const [first, next, back] = uiText[variant.lang];

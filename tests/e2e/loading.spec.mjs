@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { failures, files, hold, outage } from "./lib/network.mjs";
 import { variants } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { elapse, idle, ready } from "./lib/wait.mjs";
 
@@ -150,7 +151,7 @@ test("a failed engine download is retried only on request, and can fail again", 
 
 // The error appears over the page when the engine fails, and over the static shell otherwise.
 for (const file of ["engineWasm", "pageWasm"]) {
-  for (const variant of variants) {
+  for (const variant of twins(variants)) {
     test(`the download error is translated and accessible (${file}, ${variant.name})`, () => {
       const { options } = outage(files[file], failures["not found"]);
       const waitFor = file === "engineWasm" ? ".editor__area" : "#download-error";

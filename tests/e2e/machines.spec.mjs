@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { sizes } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
 
@@ -96,7 +97,7 @@ const fixes = {
   },
 };
 
-for (const [lang, theme] of [["en", "light"], ["ko", "dark"]]) {
+for (const [lang, theme] of twins([["en", "light"], ["ko", "dark"]])) {
   test(`three drills are fixed by keyboard (${lang})`, () =>
     visit({ lang, theme }, async (page, ui) => {
       await page.locator("#break-menu").press("Enter");

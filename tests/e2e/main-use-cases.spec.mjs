@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { DEFAULT_DEPLOYMENT, example } from "./lib/examples.mjs";
 import { sizes, variants } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
@@ -79,7 +80,7 @@ async function playUntil(page, ui, locator) {
   await timeButton(page, ui.pause).click();
 }
 
-for (const variant of variants) {
+for (const variant of twins(variants)) {
   test(`a new user applies a Deployment and inspects its scheduling (${variant.name})`, () =>
     visit({ ...variant, paused: false }, async (page, ui) => {
       await paste(page, ui, example("deployment"));

@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { variants } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";
 
@@ -46,7 +47,7 @@ function visit({ respond = serve(namespace("dev")), prepare, ...options }, body)
   });
 }
 
-for (const variant of variants) {
+for (const variant of twins(variants)) {
   test(`an address is fetched once its host is confirmed (${variant.name})`, () =>
     visit(variant, async (page, requests) => {
       await type(page, "kubectl apply -f https://k8s.io/examples/admin/dev.yaml");
@@ -220,7 +221,7 @@ test("files in UTF-16, with a BOM and with CP949 comments open and apply", () =>
 const PASTED = "# “kept”\napiVersion: v1\nkind: Namespace\nmetadata:\n\u00a0\u00a0name: “blog”\n";
 const CORRECTED = '# “kept”\napiVersion: v1\nkind: Namespace\nmetadata:\n  name: "blog"\n';
 
-for (const variant of variants) {
+for (const variant of twins(variants)) {
   test(`the editor names pasted characters and replaces them (${variant.name})`, () =>
     visit(variant, async (page) => {
       const text = async () => (await page.locator(".cm-line").allTextContents()).join("\n");

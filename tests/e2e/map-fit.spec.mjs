@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { embedded, lessons, misfits, resize, walk } from "./lib/fit.mjs";
 import { apart, inside, inView, uncut, violations } from "./lib/layout.mjs";
 import { sizes } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { ready } from "./lib/wait.mjs";
 
@@ -57,7 +58,7 @@ for (const [index, name] of (await lessons("lessons")).entries()) {
     }));
 }
 
-for (const lang of ["en", "ko"]) {
+for (const lang of twins(["en", "ko"])) {
   test(`the empty state covers no node, and no name is cut (${lang})`, () =>
     playground.visit({ lang }, async (page) => {
       await ready(page);

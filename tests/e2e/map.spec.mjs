@@ -5,6 +5,7 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { hidden, resize } from "./lib/fit.mjs";
 import { link } from "./lib/link.mjs";
 import { sizes } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";
 
@@ -53,7 +54,7 @@ async function goToStep(page, text, title) {
   return page.locator(".walkthrough__step--now .disc").innerText();
 }
 
-for (const [lang, ui] of Object.entries(uiText)) {
+for (const [lang, ui] of twins(Object.entries(uiText))) {
   /** Opens the default cluster after `actions`, which are lines of a script. */
   const visit = (actions, body) => {
     const hash = actions && link(`cluster teaching\nseed 7\n${actions}\n`);

@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { example } from "./lib/examples.mjs";
 import { sizes, variants } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
@@ -68,7 +69,7 @@ async function playUntil(page, ui, locator) {
   await timeButton(page, ui.pause).click();
 }
 
-for (const variant of variants) {
+for (const variant of twins(variants)) {
   test(`a Service with a wrong selector is diagnosed and fixed (${variant.name})`, () =>
     visit(variant, async (page, ui) => {
       await assertAccessible(page);

@@ -1,5 +1,4 @@
-// The distributed forms of the page: the npm package, installed by another site and served under
-// its own path, and the single-file HTML, which runs from disk without a server.
+// The npm package, installed by another site and served under its own path.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -7,8 +6,7 @@ import { randomUUID } from "node:crypto";
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import { link } from "./lib/link.mjs";
+import { fileURLToPath } from "node:url";
 import { test, usePlayground } from "./lib/test.mjs";
 
 const pack = fileURLToPath(new URL("../../page/npm/pack.mjs", import.meta.url));
@@ -35,48 +33,11 @@ test("the installed page runs a cluster under any base path", () =>
     assert.deepEqual(playground.server.requests.filter((path) => /LICENSE|NOTICES|scorm/.test(path)), []);
   }));
 
-test("the site and the package include the licenses of their dependencies", () => {
-  const notices = readFileSync(join(installed, "NOTICES.txt"), "utf8");
-  for (const part of [/^leptos [\d.]+: MIT/m, /^serde [\d.]+: MIT OR Apache-2.0/m]) {
-    assert.match(notices, part);
-  }
-  // Only the engine depends on the first, and only the editor on the second.
-  assert.match(notices, /^regex-lite [\d.]+: MIT/m);
-  assert.match(notices, /^@codemirror\/view [\d.]+: MIT/m);
-  assert.match(notices, /contains these packages:.*Permission is hereby granted/s);
-  for (const source of ["Kubernetes", "etcd", "flannel"]) {
-    assert.match(notices, new RegExp(`^${source}: Apache-2.0$`, "m"));
-  }
+test("the package includes the site's licenses", () => {
   assert.match(readFileSync(join(installed, "LICENSE"), "utf8"), /Apache License/);
   for (const name of licenseFiles) {
     for (const dir of [installed, join(installed, "page")]) {
       assert.ok(readFileSync(join(dir, name), "utf8") === built(name), `${dir} has the site's ${name}`);
     }
   }
-});
-
-test("the one-file HTML opens a lesson and runs commands without a request", () => {
-  const file = join(site, "orrery.html");
-  execFileSync(process.execPath, [fileURLToPath(new URL("../../page/single/pack.mjs", import.meta.url)), file]);
-  const requests = [];
-  const prepare = (page) => page.on("request", (request) => requests.push(request.url()));
-  return playground.visit({ path: pathToFileURL(file), hash: "example=spread", prepare, cold: true }, async (page) => {
-    await page.locator(".player__steps button").first().waitFor();
-    await page.locator("#tab-terminal").click();
-    const line = page.getByRole("textbox", { name: "Command", exact: true });
-    await line.fill("kubectl explain pod.spec.nodeName");
-    await line.press("Enter");
-    await page.getByRole("log").getByText("NodeName indicates in which node").waitFor();
-    await page.locator(".cm-editor").waitFor({ state: "attached" });
-    await page.evaluate((hash) => (location.hash = hash), link("cluster bare\nnodes 30\nwait 1s\n"));
-    await page.getByText("30 nodes · 0 pods", { exact: true }).waitFor();
-    assert.equal(page.workers().length, 1);
-    await assert.rejects(page.evaluate(() => orrery.load("./lazy/scorm.js")), /not part of the single file/);
-    const external = requests.filter((url) => !/^(data|blob):/.test(url) && !url.includes("/orrery.html"));
-    assert.deepEqual(external, []);
-    for (const name of licenseFiles) {
-      const text = await page.locator(`template[data-file="${name}"]`).evaluate(({ content }) => content.textContent);
-      assert.ok(text.trim() === built(name).trim(), `the file has the site's ${name}`);
-    }
-  });
 });

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { variants } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { elapse, eventually, idle, ready } from "./lib/wait.mjs";
 
@@ -216,7 +217,7 @@ test("switching views adds history entries and keeps the cluster", () =>
     assert.equal(await page.locator(".terminal__line").count(), lines);
   }));
 
-for (const variant of variants) {
+for (const variant of twins(variants)) {
   test(`the cluster can be replaced and restored by keyboard (${variant.name})`, () =>
     visit(variant, async (page) => {
       const ko = variant.lang === "ko";
@@ -263,6 +264,7 @@ const broken = [
   "s9.rVNNb9swDL3nVxA9",
   "example=none",
   "tab.gone",
+  "saved.gone",
   `s1.${"x".repeat(50_000)}`,
 ];
 
@@ -310,7 +312,7 @@ test("two tabs with long texts do not overwrite each other", () =>
   visit({}, async (page) => {
     await write(page, longText(1));
     await waitForUrlUpdate(page);
-    assert.match(new URL(page.url()).hash, /^#tab\./);
+    assert.match(new URL(page.url()).hash, /^#saved\./);
     const other = await page.context().newPage();
     await other.goto(page.url().split("#")[0]);
     await ready(other);
@@ -326,7 +328,7 @@ test("two tabs with long texts do not overwrite each other", () =>
 /** Makes every access to web storage throw. */
 const prepare = (page) =>
   page.addInitScript(() => {
-    for (const name of ["sessionStorage", "localStorage"]) {
+    for (const name of ["sessionStorage", "localStorage", "indexedDB"]) {
       Object.defineProperty(globalThis, name, {
         get: () => {
           throw new DOMException("denied", "SecurityError");
@@ -339,6 +341,7 @@ test("without storage the URL holds the session, and an oversized one is offered
   visit({ prepare }, async (page) => {
     await steps["pods run"](page);
     await waitForUrlUpdate(page);
+    await toast(page, "will not remember").waitFor();
     const before = await settledState(page);
     await page.reload();
     await assertRestored(page, before, "without storage");
@@ -363,6 +366,7 @@ test("an embed persists nothing", () =>
     assert.equal(new URL(page.url()).hash, "");
     assert.equal(await page.evaluate(() => history.state), null);
     assert.equal(await page.evaluate(() => sessionStorage.length + localStorage.length), 0);
+    assert.deepEqual(await page.evaluate(() => indexedDB.databases()), []);
   }));
 
 /** Writes `tree` to a temporary directory and drops its top-level entries on the page. */

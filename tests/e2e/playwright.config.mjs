@@ -2,9 +2,11 @@
 
 import { defineConfig } from "@playwright/test";
 import { launchOptions } from "./lib/browser.mjs";
+import { isExhaustive } from "./lib/scope.mjs";
 
 export default defineConfig({
   testMatch: "*.spec.mjs",
+  testIgnore: isExhaustive ? [] : ["firefox", "package", "sites", "webkit"].map((name) => `${name}.spec.mjs`),
   outputDir: "../../target/e2e",
   reporter: [["list"], ["./lib/reporter.mjs"]],
   forbidOnly: Boolean(process.env.CI),

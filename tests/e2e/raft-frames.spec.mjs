@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { embedded, hidden, lessons, misfits, resize, walk } from "./lib/fit.mjs";
 import { apart, inView, uncut, violations } from "./lib/layout.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
@@ -89,7 +90,7 @@ const legible = [
   apart(".member", ".member, .logs__table"),
 ];
 
-for (const { lang, forward, back, heartbeats, response, crash, start, term, message, dock, one } of languages) {
+for (const { lang, forward, back, heartbeats, response, crash, start, term, message, dock, one } of twins(languages)) {
   test(`every press of Step shows what happens next in etcd (${lang})`, () =>
     visit(lang, {}, async (page) => {
       const frames = [await frame(page)];

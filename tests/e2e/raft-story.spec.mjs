@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { boxes, hidden } from "./lib/fit.mjs";
 import { sizes } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { firstVisit, laptop, press, see } from "./lib/visitor.mjs";
 import { idle, ready } from "./lib/wait.mjs";
@@ -27,7 +28,7 @@ const languages = [
   { lang: "ko", theme: "dark", label: "하트비트", wins: /m1이 3표 중 2표를 얻어 임기 3의 리더/ },
 ];
 
-for (const { label, wins, ...variant } of languages) {
+for (const { label, wins, ...variant } of twins(languages)) {
   test(`a heartbeat, a write and an election (${variant.lang})`, () =>
     visit(variant, async (page) => {
       await page.locator("#welcome-crown").click();

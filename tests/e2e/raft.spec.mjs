@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { sizes, variants } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";
 
@@ -67,7 +68,7 @@ function until(what, read) {
   });
 }
 
-for (const variant of variants) {
+for (const variant of twins(variants)) {
   test(`the Raft view is accessible (${variant.name})`, () =>
     visit(variant, async (page) => {
       await page.locator(".entry--edge").first().waitFor();

@@ -5,6 +5,7 @@ import { deflateRawSync } from "node:zlib";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { boxes, hidden, resize } from "./lib/fit.mjs";
 import { sizes } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
@@ -80,7 +81,7 @@ async function inspect(page, pod, name) {
   await page.locator(".inspector").getByRole("tab", { name }).click();
 }
 
-for (const { lang, logs, silent, summary, tables, node, play, expand, collapse } of languages) {
+for (const { lang, logs, silent, summary, tables, node, play, expand, collapse } of twins(languages)) {
   test(`a pod's logs, chart and age are true (${lang})`, () =>
     visit(lang, async (page) => {
       const panel = page.locator(".inspector__panel");

@@ -6,6 +6,7 @@ import { createServer } from "node:http";
 import { gzipSync } from "node:zlib";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { sizes, variants } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
@@ -32,7 +33,7 @@ async function run(page, line, expected) {
   await pause(page).click();
 }
 
-for (const variant of variants) {
+for (const variant of twins(variants)) {
   test(`the share dialog is accessible (${variant.name})`, () =>
     playground.visit(variant, async (page) => {
       await share(page);
@@ -282,7 +283,7 @@ test("three embeds on one page each show their own panes", () =>
     },
   ));
 
-for (const variant of variants) {
+for (const variant of twins(variants)) {
   test(`embeds are accessible (${variant.name})`, () =>
     playground.visit(
       { ...variant, size: { width: 600, height: 400 }, query: { embed: "1", view: "placement,yaml,time" } },

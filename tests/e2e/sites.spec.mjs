@@ -17,9 +17,8 @@ const expect = baseExpect.configure({ timeout: TIMEOUT_MS });
 const execute = promisify(execFile);
 const pathOf = (relative) => fileURLToPath(new URL(relative, import.meta.url));
 const { MKDOCS_PACKAGES, ORRERY_CONFORMANCE, PYTHON = "python3" } = process.env;
-const conformance = ORRERY_CONFORMANCE ?? pathOf("../../../shared/conformance");
 
-test.skip(!MKDOCS_PACKAGES, "set ORRERY_CONFORMANCE and CI, which installs MkDocs and VitePress");
+test.skip(!MKDOCS_PACKAGES, "set ORRERY_CONFORMANCE to a directory with sites/");
 const playground = usePlayground({ plain: true });
 
 /** What each block with a button shows. The tutorial's last block has none. */
@@ -140,7 +139,7 @@ async function followTutorial(page, site) {
 for (const site of SITES) {
   test(`a tutorial runs on ${site.name}, and its text stays`, async () => {
     const directory = test.info().outputPath();
-    const tutorial = await readFile(join(conformance, "sites/tutorial.md"));
+    const tutorial = await readFile(join(ORRERY_CONFORMANCE, "sites/tutorial.md"));
     await write(join(directory, "docs/index.md"), tutorial);
     await site.build(directory, `${playground.server.url}embed/tutorial.js`);
     const files = join(directory, "site");

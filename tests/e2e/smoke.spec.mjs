@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { files, hold } from "./lib/network.mjs";
 import { sizes, variants } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
@@ -16,7 +17,7 @@ async function assertLaidOut(page, size) {
   await assertAccessible(page);
 }
 
-for (const variant of variants) {
+for (const variant of twins(variants)) {
   for (const [sizeName, size] of Object.entries(sizes)) {
     test(`the page loads (${variant.name}, ${sizeName})`, () => {
       const { prepare, release } = hold(files.engineWasm);

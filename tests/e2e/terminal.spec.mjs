@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { sizes, variants } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
@@ -158,7 +159,7 @@ test("kubectl edit opens the editor, and its button finishes it", () =>
     await output.getByText("configmap/mine edited").waitFor();
   }));
 
-for (const variant of variants) {
+for (const variant of twins(variants)) {
   test(`a cluster is exported and a real one is imported (${variant.name})`, () =>
     visit(variant, async (page, line, ui) => {
       await page.locator("#file-menu").click();
@@ -211,7 +212,7 @@ const paste = (line, text) =>
     input.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
   }, text);
 
-for (const lang of ["en", "ko"]) {
+for (const lang of twins(["en", "ko"])) {
   test(`a pasted block runs line by line, and its history survives a reload (${lang})`, () =>
     visit({ lang }, async (page, line) => {
       const block = [

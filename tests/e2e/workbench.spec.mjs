@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { assertAccessible } from "./lib/accessibility.mjs";
 import { hidden, overlapping, resize } from "./lib/fit.mjs";
 import { sizes } from "./lib/playground.mjs";
+import { twins } from "./lib/scope.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { eventually, idle, ready } from "./lib/wait.mjs";
 
@@ -117,7 +118,7 @@ async function lab(page, save) {
   await type(page, "kubectl uncordon node-2", "node/node-2 uncordoned");
 }
 
-for (const { lang, theme, name, save, trace } of languages) {
+for (const { lang, theme, name, save, trace } of twins(languages)) {
   test(`the first screen names Kubernetes, three ways in and the File menu at every width (${lang})`, () =>
     visit({ lang, theme }, async (page) => {
       for (const size of [sizes.desktop, laptop, sizes.tablet, sizes.phone]) {

@@ -87,3 +87,13 @@ export function lengthenBatches() {
   const start = realNow();
   performance.now = () => start + (realNow() - start) / 20;
 }
+
+/** The Unix time of the tests that depend on the date, as the draw of an exam does. */
+export const TEST_DATE = 1_800_000_000_000;
+
+/**
+ * Stops a tab's calendar. Timers and frames go on.
+ * @param {import("playwright-core").Page} page
+ * @param {number} time
+ */
+export const fixDate = (page, time = TEST_DATE) => page.addInitScript((time) => (Date.now = () => time), time);

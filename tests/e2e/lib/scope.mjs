@@ -1,0 +1,10 @@
+// What only `cargo xtask test all` runs.
+
+export const isExhaustive = Boolean(process.env.ORRERY_ALL);
+
+/**
+ * Returns the languages or themes in which a journey runs: the first, or with `all` each of them.
+ * @template T
+ * @param {T[]} variants
+ */
+export const twins = (variants) => (isExhaustive ? variants : variants.slice(0, 1));

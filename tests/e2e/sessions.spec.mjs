@@ -1,0 +1,296 @@
+// The store of sessions: work survives closed tabs, second tabs and full storage, or the page says
+// that it does not.
+
+import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { assertAccessible } from "./lib/accessibility.mjs";
+import { TEST_DATE, fixDate, installClock } from "./lib/clock.mjs";
+import { advance, button, type, uiText } from "./lib/player.mjs";
+import { isExhaustive } from "./lib/scope.mjs";
+import { fillStorage, quotaSetter, storedEntries } from "./lib/storage.mjs";
+import { playground, test } from "./lib/test.mjs";
+import { eventually, ready } from "./lib/wait.mjs";
+
+const SMALL_QUOTA = 1e6;
+const EXAM = `orrery-progress 1\nexam ${TEST_DATE + 3_600_000} image-pull no-names\n`;
+
+const toast = (page, text) => page.locator(".toasts__toast", { hasText: text });
+const line = (page, text) => page.locator(".terminal__line", { hasText: text });
+const created = (page, name) => line(page, `configmap/${name} created`);
+const rows = (page) => page.locator(".recent__row");
+const digest = (text) => createHash("sha256").update(text).digest("hex");
+const sample = async (name) => JSON.parse(await readFile(new URL(`../recordings/stored/${name}`, import.meta.url)));
+
+async function create(page, name) {
+  await type(page, `kubectl create configmap ${name}`);
+  await created(page, name).waitFor();
+}
+
+async function showRecent(page) {
+  await page.locator("#file-menu").click();
+  await page.getByRole("menuitem", { name: "Recent…" }).click();
+}
+
+async function finishExam(page) {
+  await page.locator("#learn-button").click();
+  await button(page, uiText.en.finish).click();
+  await button(page, uiText.en.grade).click();
+  return page.locator(".exam .learn__score").textContent();
+}
+
+/** Calls `body` with a device that starts with `stored` in `localStorage` and has a small quota. */
+function onDevice({ stored = {}, time }, body) {
+  return playground.visit({ path: "docs/" }, async (anchor) => {
+    const { url } = playground.server;
+    const setQuota = await quotaSetter(anchor, url);
+    await setQuota(SMALL_QUOTA);
+    await anchor.evaluate((stored) => Object.assign(localStorage, stored), stored);
+    const errors = [];
+    await body({
+      async open(address = "", prepare) {
+        const tab = await anchor.context().newPage();
+        tab.on("pageerror", (error) => errors.push(error));
+        await tab.emulateMedia({ reducedMotion: "reduce" });
+        await tab.addInitScript(installClock);
+        await fixDate(tab, time);
+        await prepare?.(tab);
+        await tab.goto(`${url}?lang=en${address}`);
+        await ready(tab);
+        return tab;
+      },
+      async fill() {
+        await fillStorage(anchor);
+        // The database may shrink when Chromium compacts it.
+        await setQuota(1);
+      },
+      async makeRoom() {
+        await setQuota(100 * SMALL_QUOTA);
+        await anchor.evaluate(() => localStorage.removeItem("filler"));
+      },
+    });
+    assert.deepEqual(errors, []);
+  });
+}
+
+async function openTask(device) {
+  const tab = await device.open("&learn=practice");
+  await tab.locator("#exam").getByRole("link").first().click();
+  await tab.getByText("Graded when you finish the exam").waitFor();
+  return tab;
+}
+
+/** How a person starts work in each place, and finds it again in a new tab. */
+const places = {
+  "the playground": {
+    start: (device) => device.open(),
+    async resume(device) {
+      const tab = await device.open();
+      await showRecent(tab);
+      await rows(tab).filter({ hasNotText: "Copy" }).locator(".recent__open").click();
+      return tab;
+    },
+  },
+  "a lesson": {
+    async start(device) {
+      const tab = await device.open("#example=first-pod");
+      await advance(tab, uiText.en);
+      return tab;
+    },
+    async resume(device) {
+      const tab = await device.open();
+      await tab.locator("#learn-button").click();
+      await button(tab, "Continue").click();
+      return tab;
+    },
+  },
+  "the exam": { stored: { "orrery.progress": EXAM }, start: openTask, resume: openTask },
+};
+
+/** A person at work, and the commands that they expect to find again. */
+class Journey {
+  /** The ConfigMaps whose commands were answered without a warning. */
+  kept = [];
+  /** Those that the page said it has moved to a copy. */
+  copied = [];
+  count = 0;
+  isFull = false;
+
+  constructor(device, place, tab) {
+    Object.assign(this, { device, place, tab });
+  }
+
+  async type(tab = this.tab) {
+    this.count += 1;
+    const name = `work-${this.count}`;
+    await create(tab, name);
+    // With room, nothing waits for the write: the next action may close the tab at once.
+    if (this.isFull) await toast(tab, "could not be saved").waitFor();
+    else this.kept.push(name);
+  }
+
+  async assertKept(tab = this.tab) {
+    for (const name of this.kept) await created(tab, name).waitFor();
+  }
+
+  async reload() {
+    await this.tab.reload();
+    await ready(this.tab);
+  }
+
+  async close() {
+    await this.tab.close();
+    this.tab = await this.place.resume(this.device);
+  }
+
+  /** Works in a second tab, then in the first. Every tab has the focus here, so none catches up early. */
+  async secondTab() {
+    const second = await this.place.resume(this.device);
+    await this.assertKept(second);
+    await this.type(second);
+    await second.close();
+    if (this.isFull) return;
+    const name = `late-${this.count}`;
+    await type(this.tab, `kubectl create configmap ${name}`);
+    await this.assertKept();
+    const conflict = toast(this.tab, "in Recent as a copy");
+    await conflict.or(created(this.tab, name)).waitFor();
+    const list = (await conflict.count()) ? this.copied : this.kept;
+    list.push(name);
+  }
+
+  async fill() {
+    await this.device.fill();
+    this.isFull = true;
+  }
+
+  async assertCopied() {
+    for (const name of this.copied) {
+      await showRecent(this.tab);
+      await rows(this.tab).filter({ hasText: name }).locator(".recent__open").click();
+      await line(this.tab, `kubectl create configmap ${name}`).waitFor();
+    }
+  }
+}
+
+const firstSeed = Number(process.env.ORRERY_FIRST_SEED ?? 0);
+const seeds = Array.from({ length: isExhaustive ? 4 : 1 }, (_, index) => firstSeed + index);
+
+for (const [name, place] of Object.entries(places)) {
+  for (const seed of seeds) {
+    const shuffled = (round) => {
+      const rank = (action) => digest(`${name} ${seed} ${round} ${action}`);
+      return ["reload", "close", "secondTab"].sort((a, b) => rank(a).localeCompare(rank(b)));
+    };
+    test(`each answered command in ${name} is kept, or the page warns (seed ${seed})`, () =>
+      onDevice(place, async (device) => {
+        const journey = new Journey(device, place, await place.start(device));
+        for (const action of [...shuffled(1), "fill", ...shuffled(2)]) {
+          await test.step(action, async () => {
+            await journey.type();
+            await journey[action]();
+            await journey.assertKept();
+          });
+        }
+        await journey.assertCopied();
+      }));
+  }
+}
+
+test("a failed write offers a file, and is made up for when there is room", () =>
+  onDevice({}, async (device) => {
+    const tab = await device.open();
+    await create(tab, "early");
+    await device.fill();
+    await create(tab, "late");
+    const warning = toast(tab, "could not be saved");
+    await warning.waitFor();
+    await assertAccessible(tab);
+    assert.match((await storedEntries(tab)).join(), /configmap early/);
+
+    const question = tab.waitForEvent("dialog");
+    await tab.close({ runBeforeUnload: true });
+    await (await question).dismiss();
+    const download = tab.waitForEvent("download");
+    await button(warning, "Save as file").click();
+    assert.match(await readFile(await (await download).path(), "utf8"), /configmap early[^]*configmap late/);
+
+    await device.makeRoom();
+    await showRecent(tab);
+    await eventually(async () => assert.match((await storedEntries(tab)).join(), /configmap late/));
+  }));
+
+test("an older tab catches up, and after a conflict the candidate chooses what is graded", () =>
+  onDevice(places["the exam"], async (device) => {
+    const first = await openTask(device);
+    const second = await openTask(device);
+    await create(second, "newer");
+    await eventually(async () => assert.match((await storedEntries(first)).join(), /configmap newer/));
+    await first.evaluate(() => dispatchEvent(new Event("focus")));
+    await created(first, "newer").waitFor();
+    await toast(first, "latest saved work").waitFor();
+
+    // A file is the one kind of conflict that cannot be prevented by catching up first.
+    await type(first, "kubectl set image deployment/shop nginx=nginx:1.28-alpine");
+    await line(first, "image updated").waitFor();
+    const download = first.waitForEvent("download");
+    await first.locator("#file-menu").click();
+    await first.getByRole("menuitem", { name: "Save as file" }).click();
+    const buffer = await readFile(await (await download).path());
+    await type(first, "kubectl delete deployment shop");
+    await line(first, '"shop" deleted').waitFor();
+    const chooser = first.waitForEvent("filechooser");
+    await first.locator("#file-menu").click();
+    await first.getByRole("menuitem", { name: "Open…" }).click();
+    await (await chooser).setFiles({ name: "cluster.orrery", mimeType: "text/plain", buffer });
+    await button(first, "Use my version").waitFor();
+    await line(first, '"shop" deleted').waitFor();
+    await button(first, "Use my version").click();
+    await line(first, '"shop" deleted').waitFor({ state: "detached" });
+    assert.match(await finishExam(first), /^50%/);
+    await showRecent(first);
+    await rows(first).filter({ hasText: /delete deployment shop.*Copy/ }).waitFor();
+  }));
+
+test("Recent opens, renames and deletes sessions by keyboard, and clears the device", () =>
+  onDevice({ stored: { "orrery.progress": "orrery-progress 1\nsolved roles\n", "other.site": "stays" } }, async (device) => {
+    const large = await device.open();
+    await large.getByRole("textbox", { name: "Manifest" }).click();
+    await large.keyboard.insertText(`\n# ${Array.from({ length: 300 }, (_, index) => digest(`${index}`)).join("")}`);
+    await create(large, "large");
+    await large.waitForURL(/#saved\./);
+    const { hash } = new URL(large.url());
+    await large.close();
+    const other = await device.open(hash);
+    await created(other, "large").waitFor();
+    await other.locator(".worker").first().click();
+
+    const tab = await device.open();
+    await create(tab, "small");
+    await showRecent(tab);
+    const row = rows(tab).filter({ hasText: "configmap large" });
+    await button(row, "Rename").press("Enter");
+    await tab.locator("#recent-answer:focus").fill("<b>Week 3");
+    await assertAccessible(tab);
+    await tab.keyboard.press("Enter");
+    await row.locator(":focus", { hasText: "<b>Week 3" }).press("Enter");
+    await created(tab, "large").waitFor();
+
+    await showRecent(tab);
+    await button(rows(tab).filter({ hasText: "configmap small" }), "Delete").press("Enter");
+    await tab.locator("#recent-answer:focus").press("Tab");
+    await tab.keyboard.press("Enter");
+    await eventually(async () => assert.deepEqual(await rows(tab).locator("strong").allTextContents(), ["<b>Week 3"]));
+
+    await button(tab, "Clear all…").press("Enter");
+    await assertAccessible(tab);
+    await Promise.all([tab.waitForEvent("load"), button(tab, "Clear all").press("Enter")]);
+    // A tab that was left open must not bring its session back.
+    await other.close();
+    await ready(tab);
+    await showRecent(tab);
+    await tab.getByText("No session is saved").waitFor();
+    await eventually(async () => assert.deepEqual(await tab.evaluate(() => Object.keys(localStorage)), ["other.site"]));
+    assert.deepEqual(await storedEntries(tab), []);
+    assert.equal(await line(tab, "configmap").count(), 0);
+  }));
