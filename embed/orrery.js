@@ -1,5 +1,5 @@
 // Embeds clusters in any page: <kube-orrery>, runnable YAML blocks, and an API. See
-// docs/embedding.md.
+// docs/teach/embedding.md.
 // Invariant: the playground is loaded only on demand, and a page stays readable without this
 // script.
 

@@ -1,4 +1,4 @@
-// Makes the code blocks of a page runnable in one cluster. See docs/tutorials.md.
+// Makes the code blocks of a page runnable in one cluster. See docs/teach/tutorials.md.
 // The build joins this module and its imports into one classic script.
 
 import { TUTORIAL } from "./src/additions.js";

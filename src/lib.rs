@@ -54,8 +54,9 @@
 //!
 //! Set `default-features = false` to get only the simulation.
 //!
-//! `docs/library.md` lists the documented API by name. Whatever else is reachable is internal: it
-//! stays for the programs that earlier releases allowed, and new items there promise nothing.
+//! `docs/reference/library.md` lists the documented API by name. Whatever else is reachable is
+//! internal: it stays for the programs that earlier releases allowed, and new items there
+//! promise nothing.
 
 pub mod api;
 pub mod cluster;

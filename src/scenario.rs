@@ -1,4 +1,4 @@
-//! Scripts: lessons, tests, saved sessions and links. `docs/scripts.md` describes the format.
+//! Scripts: lessons, tests, saved sessions and links. `docs/reference/scripts.md` has the format.
 
 #[doc(inline)]
 pub use orrery_scenario::{

@@ -5,8 +5,9 @@
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { build } from "esbuild";
+import { addressErrors } from "./addresses.js";
 import { manualPage, readerPage, urlIn } from "./layout.js";
-import { groupsOf, read, readPages, resolveLinks, root } from "./pages.js";
+import { fileUrl, groupsOf, read, readPages, resolveLinks, root } from "./pages.js";
 
 const [dir] = process.argv.slice(2);
 if (!dir) {
@@ -38,7 +39,11 @@ for (const contents of pages.filter(({ url }) => url.startsWith("index."))) {
   writeFileSync(join(dir, urlIn("reader", contents.lang)), readerPage(contents.lang));
 }
 writeFileSync(join(dir, "search.json"), JSON.stringify(entries));
-for (const file of files) cpSync(join(root, file), join(dir, "files", file), { recursive: true });
+const copies = [...files].map((source) => ({ source, url: fileUrl(source) }));
+for (const { source, url } of copies) {
+  cpSync(join(root, source), join(dir, url), { recursive: true });
+}
+errors.push(...addressErrors([...pages, ...copies]));
 
 const scripts = ["reader", "search", "search-box"].map((name) => `manual/src/${name}.js`);
 const options = { absWorkingDir: root, outdir: resolve(dir), bundle: true, minify: true };

@@ -60,11 +60,19 @@ function liveExample(block, lang) {
 allow="clipboard-write"></iframe>`;
 }
 
+/** The anchors that releases gave to headings which have another title now. */
+const FORMER_ANCHORS = new Map([
+  ["index.html#use", "how-to"],
+  ["index.html#develop", "for-maintainers"],
+]);
+
 /** @param {Page} page */
 function article({ tokens, lang, sections, url }) {
-  const parts = tokens.flatMap((token) =>
-    token.type === "fence" ? [token, htmlToken(liveExample(token, lang))] : [token],
-  );
+  const parts = tokens.flatMap((token) => {
+    if (token.type === "fence") return [token, htmlToken(liveExample(token, lang))];
+    const former = FORMER_ANCHORS.get(`${url}#${token.attrGet("id")}`);
+    return former ? [token, htmlToken(`<span id="${former}"></span>`)] : [token];
+  });
   const headings = sections.filter(({ tag }) => tag === "h2");
   if (headings.length > 5 && url !== urlIn("index", lang)) {
     const items = headings.map((it) => `<li><a href="#${it.id}">${escapeHtml(it.title)}</a></li>`);

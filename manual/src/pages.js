@@ -1,5 +1,7 @@
 // Reads the manual's pages, and turns their links to files into links within the site.
 //
+// The site has no folders: `docs/use/pod.md` is `pod.html`, so a page that moves keeps its address.
+//
 // Invariant: a link to a missing file or heading is an error.
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
@@ -43,10 +45,29 @@ function sectionsOf(tokens) {
   return sections;
 }
 
+/**
+ * @param {string} folder
+ * @returns {string[]}
+ */
+function filesBelow(folder) {
+  return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`;
+    return entry.isDirectory() ? filesBelow(path) : [path];
+  });
+}
+
+/**
+ * Returns the address of a linked file. Like a page, a file of the manual loses its folder.
+ * @param {string} source
+ */
+export function fileUrl(source) {
+  return source.startsWith("docs/") ? `files/docs/${posix.basename(source)}` : `files/${source}`;
+}
+
 /** @returns {Page[]} */
 export function readPages() {
-  const names = readdirSync(join(root, "docs")).filter((name) => name.endsWith(".md"));
-  const sources = [...names.map((name) => `docs/${name}`), "ARCHITECTURE.md", "CONTRIBUTING.md"];
+  const manual = filesBelow("docs").filter((path) => path.endsWith(".md"));
+  const sources = [...manual, "ARCHITECTURE.md", "CONTRIBUTING.md"];
   return sources.sort().map((source) => {
     const tokens = parse(read(source));
     const name = posix.basename(source, ".md").replace("README", "index").toLowerCase();
@@ -75,7 +96,7 @@ export function resolveLinks(pages) {
         token.attrSet(attribute, (path ? target.url : "") + (anchor ? `#${anchor}` : ""));
       } else if (!target && existsSync(join(root, source))) {
         files.add(source);
-        token.attrSet(attribute, `files/${source}`);
+        token.attrSet(attribute, fileUrl(source));
       } else {
         errors.push(`${page.source}: the link to ${link} is broken`);
       }

@@ -3,7 +3,7 @@
 //! nothing.
 //!
 //! A deprecated method cannot be defined outside its type's crate, so those stay beside their
-//! replacements. `docs/upgrading.md` lists both kinds.
+//! replacements. `docs/reference/upgrading.md` lists both kinds.
 
 pub(crate) mod api;
 pub mod apiserver;

@@ -24,7 +24,7 @@ pub(crate) fn skipped(name: &str, remedy: String) -> Trial {
 pub(crate) fn without_data(name: &str, kind: &str) -> Trial {
     skipped(
         name,
-        format!("set ORRERY_CONFORMANCE to a directory with {kind}/; see docs/testing.md"),
+        format!("set ORRERY_CONFORMANCE to a directory with {kind}/; see docs/develop/testing.md"),
     )
 }
 

@@ -46,6 +46,15 @@ test("on a phone, the search finds Korean words that have a particle", () =>
     await assertAccessible(page);
   }));
 
+test("a page and its picture have their released addresses, without their folder", () =>
+  playground.visit({ path: "docs/guide.html", hash: "terminal" }, async (page) => {
+    await page.locator("h2:target", { hasText: "Terminal" }).waitFor();
+    assert.match(page.url(), /\/docs\/guide\.html\?lang=.*#terminal$/);
+    await page.locator('img[src="files/docs/playground.png"]').evaluate((image) => image.decode());
+    await page.goto(new URL("index.html#how-to", page.url()).href);
+    await page.locator("#use > :target").waitFor({ state: "attached" });
+  }));
+
 test("the first tutorial runs in the manual", () =>
   playground.visit({ path: "docs/getting-started.html", paused: false }, async (page) => {
     await button(page, "Run").click();

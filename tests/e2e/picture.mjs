@@ -8,8 +8,8 @@ import { idle, ready } from "./lib/wait.mjs";
 /** @typedef {import("playwright-core").Page} Page */
 
 const PICTURES = [
-  { lang: "en", file: "playground.png", apply: /^Apply/ },
-  { lang: "ko", file: "playground.ko.png", apply: /^적용/ },
+  { lang: "en", file: "use/playground.png", apply: /^Apply/ },
+  { lang: "ko", file: "use/playground.ko.png", apply: /^적용/ },
 ];
 
 /**
@@ -60,7 +60,7 @@ try {
     /** @type {any} The untyped `visit` takes any subset of its options. */
     const options = { lang: picture.lang, size: { width: 1440, height: 900 } };
     await playground.visit(options, (/** @type {Page} */ page) => capture(page, picture));
-    const stress = picture.file.replace("playground", "stress-test");
+    const stress = picture.file.replace("use/playground", "check/stress-test");
     await playground.visit(options, (/** @type {Page} */ page) => captureStress(page, stress));
     console.log(`docs/${picture.file}\ndocs/${stress}`);
   }

@@ -1,4 +1,4 @@
-//! Holds `ARCHITECTURE.md` and `docs/library.md` against the crates and the library's source.
+//! Holds `ARCHITECTURE.md` and `docs/reference/library.md` against the crates and the library.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -163,9 +163,9 @@ fn every_dependency_is_used() {
     assert!(unused.is_empty(), "unused dependencies:\n{}", unused.join("\n"));
 }
 
-/// Returns the names in the last cell of a row of `docs/library.md`.
+/// Returns the names in the last cell of a row of `docs/reference/library.md`.
 fn listed(row: &str) -> Names {
-    let page = read("docs/library.md");
+    let page = read("docs/reference/library.md");
     let line = page.lines().rfind(|line| line.starts_with(&format!("| `{row}` |"))).unwrap();
     let cell = line.trim_end_matches('|').rsplit('|').next().unwrap();
     cell.split('`').skip(1).step_by(2).map(Into::into).collect()

@@ -131,7 +131,7 @@ fn the_glossary_has_each_term_in_both_languages_and_each_form_once() {
 #[test]
 fn every_line_of_the_curricula_has_a_lesson_or_a_reason() {
     let (text, library) =
-        (std::fs::read_to_string(checkout().join("docs/curricula.md")), built_in());
+        (std::fs::read_to_string(checkout().join("docs/reference/curricula.md")), built_in());
     let text = text.unwrap();
     let mut counts = Vec::new();
     for section in text.split("\n## ").skip(1) {

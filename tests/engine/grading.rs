@@ -35,7 +35,7 @@ fn grade(dir: &Path, args: &[&str]) -> (i32, String) {
 fn the_manuals_class_is_graded_into_its_table_and_a_csv() {
     let csv = scratch("grades").join("grades.csv");
     let (code, table) = grade(&samples(), &["lesson.md", "class", "--csv", csv.to_str().unwrap()]);
-    let manual = fs::read_to_string(checkout().join("docs/grading.md")).unwrap();
+    let manual = fs::read_to_string(checkout().join("docs/teach/grading.md")).unwrap();
     assert!(code == 0 && manual.contains(&format!("grades.csv\n{table}```")), "{table}");
     let expected = "\u{feff}Learner,Task 1: Your turn,Total,Notes,File\r\n\
         김민준,100,100,,class/kim.orrery\r\n'=Lee <b>,50,50,,class/lee.txt\r\n";

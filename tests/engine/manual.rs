@@ -1,4 +1,4 @@
-//! Keeps the manual true: generates `docs/simulated.md`, plays the examples and follows the links.
+//! Keeps the manual true: generates `simulated.md`, plays the examples and follows the links.
 
 use std::fmt::Write;
 use std::fs;
@@ -112,19 +112,25 @@ fn simulated() -> String {
 
 #[test]
 fn the_list_of_simulated_features_is_current() {
-    let path = checkout().join("docs/simulated.md");
+    let path = checkout().join("docs/reference/simulated.md");
     if orrery_testkit::is_rewriting() {
         fs::write(&path, simulated()).unwrap();
     }
     let stale = orrery::api::diff::unified(&fs::read_to_string(path).unwrap(), &simulated());
-    assert!(stale.is_empty(), "run with ORRERY_REWRITE=1 to update docs/simulated.md:\n{stale}");
+    assert!(
+        stale.is_empty(),
+        "run with ORRERY_REWRITE=1 to update docs/reference/simulated.md:\n{stale}"
+    );
 }
 
-/// Returns the path and text of every Markdown file at the top level and in `docs`.
+/// Returns the path and text of every Markdown file at the top level and below `docs`.
 fn pages() -> Vec<(PathBuf, String)> {
-    let entries = ["", "docs"].map(|dir| fs::read_dir(checkout().join(dir)).unwrap());
-    let paths = entries.into_iter().flatten().map(|entry| entry.unwrap().path());
-    let paths = paths.filter(|path| path.extension().is_some_and(|it| it == "md"));
+    let top_level = fs::read_dir(checkout()).unwrap();
+    let mut paths: Vec<PathBuf> = top_level.map(|entry| entry.unwrap().path()).collect();
+    let docs = checkout().join("docs");
+    crate::tidy::walk(&docs, "", &mut |path, _| paths.push(docs.join(path)));
+    assert!(paths.contains(&docs.join("start/getting-started.md")));
+    let paths = paths.into_iter().filter(|path| path.extension().is_some_and(|it| it == "md"));
     paths.map(|path| (path.clone(), fs::read_to_string(path).unwrap())).collect()
 }
 
@@ -152,7 +158,7 @@ fn every_example_script_plays() {
 #[test]
 fn every_runnable_page_passes_the_tutorial_check() {
     let list = fs::read_to_string(checkout().join("manual/src/runnable.txt")).unwrap();
-    assert!(list.contains("docs/getting-started.md"));
+    assert!(list.contains("docs/start/getting-started.md"));
     for page in list.lines().filter(|line| !line.starts_with('#')) {
         let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_orrery"));
         command.args(["tutorial", "check", page]).current_dir(checkout());
@@ -164,7 +170,7 @@ fn every_runnable_page_passes_the_tutorial_check() {
 
 #[test]
 fn every_example_lesson_passes_its_check() {
-    let page = fs::read_to_string(checkout().join("docs/lessons.md")).unwrap();
+    let page = fs::read_to_string(checkout().join("docs/teach/lessons.md")).unwrap();
     let markdown = page.split("````markdown\n").nth(1).unwrap().split("````").next().unwrap();
     let markdown = scenario::from_markdown("lesson.md", markdown).unwrap();
     for example in examples(&page).chain([markdown.as_str()]) {
@@ -175,16 +181,18 @@ fn every_example_lesson_passes_its_check() {
 
 #[test]
 fn every_directive_has_a_row_and_an_example() {
-    let page = fs::read_to_string(checkout().join("docs/scripts.md")).unwrap().replace("\\|", "|");
+    let page = fs::read_to_string(checkout().join("docs/reference/scripts.md"))
+        .unwrap()
+        .replace("\\|", "|");
     // The parser's error for an unknown directive lists all that it knows.
     let error = Script::parse("nonsense\n").1.remove(0).message;
     let known = error.split_once("expected ").unwrap().1.replace(" or ", ", ");
     for directive in known.split(", ") {
         let has_row = [' ', '`'].iter().any(|end| page.contains(&format!("| `{directive}{end}")));
-        assert!(has_row, "docs/scripts.md has no row for `{directive}`");
+        assert!(has_row, "docs/reference/scripts.md has no row for `{directive}`");
         let starts_with_it = |line: &str| line.split(' ').next() == Some(directive);
         let has_example = examples(&page).any(|example| example.lines().any(starts_with_it));
-        assert!(has_example, "docs/scripts.md has no example of `{directive}`");
+        assert!(has_example, "docs/reference/scripts.md has no example of `{directive}`");
     }
 }
 

@@ -1,4 +1,4 @@
-//! Generates the size limits in `docs/limits.md` from the constants in the source.
+//! Generates the size limits in `docs/reference/limits.md` from the constants in the source.
 //!
 //! It reads the source text, so that the constants can stay private.
 
@@ -215,7 +215,7 @@ crates/apiserver/src/audit.rs LINES_MAX requests
 
 const STRESS: &str = "\
 crates/stress/src/limits.rs OBJECTS_MAX count
-    Applied objects of a [unit](repositories.md#units) | The unit is not tested
+    Applied objects of a [unit](../check/repositories.md#units) | The unit is not tested
 crates/stress/src/limits.rs WORKLOADS_MAX count
     Tested workloads of a unit | The unit is not tested; choose some with `--workload`
 crates/protocol/src/stress/pool.rs WORKERS_MAX count
@@ -474,16 +474,21 @@ fn tables() -> String {
 
 #[test]
 fn the_size_limits_are_current() {
-    let path = checkout().join("docs/limits.md");
+    let path = checkout().join("docs/reference/limits.md");
     let page = fs::read_to_string(&path).unwrap();
-    let (before, rest) = page.split_once(BEGIN).expect("docs/limits.md lacks the first marker");
-    let (_, after) = rest.split_once(END).expect("docs/limits.md lacks the second marker");
+    let (before, rest) =
+        page.split_once(BEGIN).expect("docs/reference/limits.md lacks the first marker");
+    let (_, after) =
+        rest.split_once(END).expect("docs/reference/limits.md lacks the second marker");
     let current = format!("{before}{BEGIN}{}\n{END}{after}", tables());
     if orrery_testkit::is_rewriting() {
         return fs::write(path, current).unwrap();
     }
     let stale = orrery::api::diff::unified(&page, &current);
-    assert!(stale.is_empty(), "run with ORRERY_REWRITE=1 to update docs/limits.md:\n{stale}");
+    assert!(
+        stale.is_empty(),
+        "run with ORRERY_REWRITE=1 to update docs/reference/limits.md:\n{stale}"
+    );
 }
 
 #[test]

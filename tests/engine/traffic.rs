@@ -82,7 +82,8 @@ fn a_lookup_that_is_lost_to_a_dead_coredns_pod_does_not_blame_the_service() {
 
 #[test]
 fn the_lesson_in_the_manual_sets_goals_on_traffic() {
-    let page = std::fs::read_to_string(orrery_testkit::checkout().join("docs/lessons.md")).unwrap();
+    let page =
+        std::fs::read_to_string(orrery_testkit::checkout().join("docs/teach/lessons.md")).unwrap();
     let start = page.find("# No request fails during an update").unwrap();
     let file = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("traffic-goals.case");
     std::fs::write(&file, page[start..].split("```").next().unwrap()).unwrap();

@@ -1,4 +1,5 @@
-//! Deprecated functions of earlier releases, unused in this workspace. See `docs/upgrading.md`.
+//! Deprecated functions of earlier releases, unused in this workspace.
+//! See `docs/reference/upgrading.md`.
 
 use crate::{Cause, Reason, Status, Str, Uid, Version, quote};
 

@@ -8,7 +8,7 @@ macro_rules! aliases {
         impl Lang {
             $(
                 #[doc(hidden)]
-                #[deprecated(note = "renamed; see docs/upgrading.md")]
+                #[deprecated(note = "renamed; see docs/reference/upgrading.md")]
                 pub fn $old(self, $($arg: $ty),*) -> $output {
                     self.$new($($arg),*)
                 }

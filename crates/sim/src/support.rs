@@ -1,8 +1,8 @@
 //! Support tables: every flag, configuration key, annotation and directive that a real program
 //! knows, and what Orrery does with it.
 //!
-//! A table is a section of a `.support` file beside the code that uses it. `docs/options.md` is
-//! generated from all of them.
+//! A table is a section of a `.support` file beside the code that uses it.
+//! `docs/reference/options.md` is generated from all of them.
 //!
 //! ```text
 //! [wc]

@@ -70,7 +70,7 @@ fn the_report_in_the_manual_is_real() {
     let args = "examples/fragile.yaml --only rolling-update --seeds 5";
     let checkout = orrery_testkit::checkout();
     let (_, output) = check(&checkout, args, "");
-    let page = fs::read_to_string(checkout.join("docs/stress-test.md")).unwrap();
+    let page = fs::read_to_string(checkout.join("docs/check/stress-test.md")).unwrap();
     assert!(page.contains(&format!("$ orrery check {args}\n{output}```")), "{output}");
 }
 

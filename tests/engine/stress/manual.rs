@@ -1,5 +1,5 @@
-//! Keeps `docs/findings.md` true: each example has its finding, and the fixed manifest has none.
-//! The expectations are model-labelled.
+//! Keeps `docs/reference/findings.md` true: each example has its finding, and the fixed manifest
+//! has none. The expectations are model-labelled.
 
 use super::*;
 
@@ -20,7 +20,7 @@ fn without(diff: &str, sign: char) -> String {
 
 #[test]
 fn every_cause_has_a_section() {
-    let page = read("docs/findings.md");
+    let page = read("docs/reference/findings.md");
     let source = read("crates/stress/src/cause.rs");
     let names = source.lines().filter_map(|line| line.split_once(" = \"")?.1.split('"').next());
     let headings = page.lines().filter_map(|line| line.strip_prefix("## "));
@@ -29,7 +29,7 @@ fn every_cause_has_a_section() {
 
 #[test]
 fn each_example_has_its_finding_until_it_is_fixed() {
-    let page = read("docs/findings.md");
+    let page = read("docs/reference/findings.md");
     let fixed = code_after(&page, "```yaml\n");
     assert_eq!(causes(&report(fixed, &Disruption::ALL, 1)), [""; 0]);
     let mut wrong = Vec::new();
@@ -64,7 +64,7 @@ fn each_example_has_its_finding_until_it_is_fixed() {
 
 #[test]
 fn each_example_of_a_change_has_its_finding() {
-    let page = read("docs/findings.md");
+    let page = read("docs/reference/findings.md");
     let base = code_after(&page, "```yaml\n");
     for section in page.split_once("\n## other\n").unwrap().1.split("\n## ").skip(1) {
         let diff = code_after(section, "```diff\n");

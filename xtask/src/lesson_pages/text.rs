@@ -1,4 +1,4 @@
-//! A lesson's Markdown, in the subset that docs/lessons.md describes, and its conversion to HTML.
+//! A lesson's Markdown, in the subset of docs/teach/lessons.md, and its conversion to HTML.
 //!
 //! Invariant: every character of a lesson reaches a page through `escape`.
 

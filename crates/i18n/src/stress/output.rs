@@ -61,6 +61,6 @@ crate::texts! {
 crate::texts! {
     SOME_SECONDS = "a few seconds", "몇 초";
     rule_help(cause: &str) =
-        "Orrery's manual has an example and its fix, in docs/findings.md#{cause}. To accept the finding, list it in orrery.yaml or pass --accept {cause}:WORKLOAD.",
-        "예시와 해결 방법은 Orrery 매뉴얼의 docs/findings.md#{cause}에 있습니다. 허용하려면 orrery.yaml에 추가하거나 --accept {cause}:WORKLOAD를 지정하세요.";
+        "Orrery's manual has an example and its fix, in docs/reference/findings.md#{cause}. To accept the finding, list it in orrery.yaml or pass --accept {cause}:WORKLOAD.",
+        "예시와 해결 방법은 Orrery 매뉴얼의 docs/reference/findings.md#{cause}에 있습니다. 허용하려면 orrery.yaml에 추가하거나 --accept {cause}:WORKLOAD를 지정하세요.";
 }

@@ -1,4 +1,4 @@
-# The catalog's second part: what teaching images do, in the format of docs/profiles.md.
+# The catalog's second part: what teaching images do, in the format of docs/reference/profiles.md.
 #
 # Every entry begins with `- image:`, so that the names can be found without parsing the file. A
 # name matches on any registry, and under the `also` paths that catalog.txt gives it. A container

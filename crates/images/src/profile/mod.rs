@@ -1,4 +1,5 @@
-//! Image profiles: YAML files that describe images by name and tag. See `docs/profiles.md`.
+//! Image profiles: YAML files that describe images by name and tag.
+//! See `docs/reference/profiles.md`.
 //!
 //! Invariant: a loaded file has no errors, so each of its settings can be applied.
 

@@ -1,4 +1,4 @@
-//! The runner's part of a saved session: `progress` lines, which `docs/scripts.md` describes.
+//! The runner's part of a saved session: `progress` lines. See `docs/reference/scripts.md`.
 
 use orrery_cluster::{Session, Time};
 use orrery_scenario::{escape_token, unescape};

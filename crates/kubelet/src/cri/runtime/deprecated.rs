@@ -1,4 +1,5 @@
-//! Deprecated `Runtime` methods, kept for users of earlier releases. See `docs/upgrading.md`.
+//! Deprecated `Runtime` methods, kept for users of earlier releases.
+//! See `docs/reference/upgrading.md`.
 
 use orrery_api::Str;
 use orrery_sim::Time;

@@ -5,7 +5,7 @@ use orrery_scenario::{Script, check_lesson, from_markdown};
 
 /// Returns the script of the manual's example.
 fn sample() -> String {
-    let path = orrery_testkit::checkout().join("docs/lessons.md");
+    let path = orrery_testkit::checkout().join("docs/teach/lessons.md");
     let manual = std::fs::read_to_string(path).unwrap();
     let example = manual.split("````").find(|it| it.contains("\naction\n")).unwrap();
     from_markdown("a.md", example.trim_start_matches("markdown\n")).unwrap()
