@@ -220,6 +220,20 @@ fn an_error_shows_its_position_and_then_its_source_line() {
     assert!(error.starts_with("steps.en.md:9:1: "), "{error}");
 }
 
+#[test]
+fn a_markdown_lesson_can_end_in_txt() {
+    let dir = Dir::new("md-txt");
+    let lesson = orrery_testkit::checkout().join("tests/recordings/hand-ins/lesson.md");
+    fs::create_dir(dir.0.join("site")).unwrap();
+    for name in ["site/lesson.md.txt", "site/notes.txt"] {
+        fs::copy(&lesson, dir.0.join(name)).unwrap();
+    }
+    dir.expect("lesson check site", 0, "1 of 1 lessons pass");
+    fs::rename(dir.0.join("typo.md"), dir.0.join("typo.md.txt")).unwrap();
+    let error = dir.expect("lesson check typo.md.txt", 1, "\n5 | wait soon\n");
+    assert!(error.contains("\ntypo.md.txt:5:6: "), "{error}");
+}
+
 /// A server that is killed on drop, so that it never outlives its test.
 struct Served(Child);
 

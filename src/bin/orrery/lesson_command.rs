@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use orrery::scenario::{self, Script};
 
-use crate::script_file::ScriptFile;
+use crate::script_file::{ScriptFile, is_markdown};
 use crate::threads::{cores, in_parallel};
 use crate::{CommandResult, files_below, read_text};
 
@@ -31,7 +31,8 @@ fn lessons_below(path: &Path) -> Result<Vec<PathBuf>, String> {
     let mut files = files_below(path, "case")?;
     if path.is_dir() {
         let is_lesson = |text: String| scenario::from_markdown("", &text).is_some();
-        let markdown = files_below(path, "md")?.into_iter();
+        let texts = files_below(path, "md")?.into_iter().chain(files_below(path, "txt")?);
+        let markdown = texts.filter(|file| is_markdown(file));
         files.extend(markdown.filter(|file| read_text(file).is_ok_and(is_lesson)));
     }
     match files.is_empty() {

@@ -81,8 +81,10 @@ pub(crate) fn read_script(path: &Path) -> Result<Script, String> {
     if is_markdown(path) { Ok(with_texts) } else { ScriptFile { text, ..file }.parse() }
 }
 
-fn is_markdown(file: &Path) -> bool {
-    file.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("md"))
+/// A lesson on a site can end in `.md.txt`, which site generators copy and do not render.
+pub(crate) fn is_markdown(file: &Path) -> bool {
+    let name = file.file_name().unwrap_or_default().to_string_lossy().to_ascii_lowercase();
+    name.ends_with(".md") || name.ends_with(".md.txt")
 }
 
 /// Returns the file `name` beside `script`. A name that starts with the script's stem gets the
