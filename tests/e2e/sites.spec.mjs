@@ -1,6 +1,7 @@
 // A tutorial runs from top to bottom on real builds of MkDocs Material and VitePress.
 //
-// The sites use the settings of docs/teach/tutorials.md. The playground is on another site, without CORS.
+// The sites use the settings of docs/teach/tutorials.md.
+// The playground is on another site, without CORS.
 
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";

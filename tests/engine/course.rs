@@ -16,7 +16,7 @@ fn lesson_check(paths: &[std::path::PathBuf]) -> (Option<i32>, String) {
     (output.status.code(), String::from_utf8(output.stdout).unwrap())
 }
 
-fn entries(path: Path) -> Vec<ExampleView> {
+pub(crate) fn entries(path: Path) -> Vec<ExampleView> {
     let groups = built_in().groups.into_iter().filter(|it| Path::of_group(it.id) == Some(path));
     groups.flat_map(|group| group.examples).collect()
 }

@@ -27,6 +27,7 @@ mod network_conformance;
 mod network_simulation;
 mod notice;
 mod options;
+mod readme;
 mod replay;
 mod scheduler_conform;
 #[cfg(feature = "serve")]
