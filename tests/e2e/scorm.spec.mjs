@@ -142,6 +142,16 @@ test("progress is restored, and a shown solution completes a lesson without scor
   });
 });
 
+test("the progress that a package of 0.9.2 stored is restored", () => {
+  const sample = new URL("../recordings/stored/0.9.2/scorm.json", import.meta.url);
+  return onPlatform({}, JSON.parse(readFileSync(sample, "utf8")), async (page) => {
+    const launcher = await launch(page);
+    await launcher.getByText("1 of 2 solved").waitFor();
+    await launcher.locator("[aria-current=true]", { hasText: "Solution seen" }).waitFor();
+    await assertStored(page, ["completed", "50", "closed-shop:solved,silent-node:shown"]);
+  });
+});
+
 test("the page packs a teacher's lesson, which plays from another path and keeps the stored objectives", async () => {
   const markdown =
     "# Dev\n\n```orrery\ncluster bare\n```\n\n## Create it\n\nCreate `dev`.\n\n" +

@@ -33,6 +33,7 @@ mod scheduler_conform;
 #[cfg(feature = "serve")]
 mod serve;
 mod sessions;
+mod stored;
 mod stress;
 mod tidy;
 mod traffic;
