@@ -2,11 +2,12 @@
 // The build joins this module and its imports into one classic script.
 
 import { TUTORIAL } from "./src/additions.js";
+import { Autosave } from "./src/autosave.js";
 import { findBlocks, watchBlocks } from "./src/blocks.js";
 import { SLIDE, serveEmbeds } from "./src/host.js";
 import { hasMark } from "./src/kind.js";
 import { Session } from "./src/session.js";
-import { STORAGE_KEY, loadProgress } from "./src/storage.js";
+import { STORAGE_KEY } from "./src/storage.js";
 import { settings } from "./src/texts.js";
 
 /** @import { Block } from "./src/blocks.js" */
@@ -60,19 +61,14 @@ function updateSessions() {
   const name = settings.course ? `course ${settings.course}` : pageId();
   if (shared?.name !== name) {
     shared?.close();
-    shared = new Session(name);
+    shared = new Session(name, new Autosave(name, restartShared, () => shared?.focus()));
   }
   shared.show(pageId(), blocks);
   updateSeparate(blocks.filter(({ source }) => hasMark(source, "separate")));
 }
 
-/** After Back, replaces the cluster that the browser kept if the course has moved on since. */
-function catchUp() {
-  if (!shared) return;
-  const stored = loadProgress(shared.name);
-  // If the storage is blocked or full, the kept cluster is the only one.
-  if (!stored || stored.state === shared.progress.state) return;
-  shared.close();
+function restartShared() {
+  shared?.close();
   shared = undefined;
   updateSessions();
 }
@@ -82,12 +78,6 @@ if (!(TUTORIAL in document)) {
   Reflect.set(document, TUTORIAL, true);
   serveEmbeds();
   watchBlocks(updateSessions);
-  addEventListener("pageshow", ({ persisted }) => persisted && settings.course && catchUp());
-  // A tab that has no cluster yet follows the progress of the others.
-  addEventListener("storage", ({ key }) => {
-    if (key === STORAGE_KEY && shared && !shared.isLive && !shared.isLoading) {
-      shared.progress = loadProgress(shared.name) ?? shared.progress;
-      shared.draw();
-    }
-  });
+  addEventListener("pageshow", ({ persisted }) => persisted && shared?.autosave?.catchUp());
+  addEventListener("storage", ({ key }) => key === STORAGE_KEY && shared?.followStorage());
 }

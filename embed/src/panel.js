@@ -13,14 +13,14 @@ import { translate } from "./texts.js";
 /** Output with columns scrolls sideways. Any other wraps. */
 const COLUMNS = /\S( {2}|\t)/;
 
-const panelSheet = styleSheet(PANEL_CSS);
+export const panelSheet = styleSheet(PANEL_CSS);
 
 /**
  * @template {keyof HTMLElementTagNameMap} Tag
  * @param {ParentNode} parent
  * @param {Tag} tag
  */
-function addChild(parent, tag, className = "") {
+export function addChild(parent, tag, className = "") {
   return parent.appendChild(Object.assign(document.createElement(tag), { className }));
 }
 
@@ -28,7 +28,7 @@ function addChild(parent, tag, className = "") {
  * Sets a text only if it differs, so that a screen reader does not repeat it.
  * @param {Node} node
  */
-function setText(node, text = "") {
+export function setText(node, text = "") {
   if (node.textContent !== text) node.textContent = text;
 }
 
@@ -162,9 +162,11 @@ export class Panel {
     setText(this.#notes, this.error || shown?.notes.join("\n"));
     this.#renderChoices((isLive && view?.choices) || []);
     this.#choices.className = shown?.state === "asking" ? "question" : "";
-    if (focused && !this.#shadow.activeElement?.clientHeight) {
-      this.#run.focus({ preventScroll: true });
-    }
+    if (focused && !this.#shadow.activeElement?.clientHeight) this.focus();
+  }
+
+  focus() {
+    this.#run.focus({ preventScroll: true });
   }
 
   /** @param {string} [prompt] */

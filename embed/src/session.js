@@ -6,16 +6,14 @@ import { Dock } from "./dock.js";
 import { baseUrl, themeAround, watchLook } from "./host.js";
 import { hasMark, kindOf } from "./kind.js";
 import { Panel } from "./panel.js";
-import { loadProgress, saveProgress } from "./storage.js";
 import { readerLanguage, settings, translate } from "./texts.js";
 
+/** @import { Autosave } from "./autosave.js" */
 /** @import { Block, Source } from "./blocks.js" */
-/** @import { View } from "./storage.js" */
+/** @import { Progress, View } from "./storage.js" */
 
 /** How long the frame may stay silent before the reader is told, in milliseconds. */
 const LOAD_TIMEOUT = 15_000;
-/** The delay that gathers a burst of events into one write to the storage, in milliseconds. */
-const SAVE_DELAY = 300;
 
 /** The address that `data-setup` is relative to, also after instant navigation. */
 const firstPage = document.baseURI;
@@ -61,19 +59,37 @@ export class Session {
   /** Where the current block ended when it was last brought into view. */
   #followedEnd = 0;
   #loadTimer = 0;
-  #saveTimer = 0;
+  /** @type {Progress} */
+  #separateProgress = { state: "", views: {}, edits: {} };
 
-  /** @param {string} name The name of the stored progress. A separate block has none. */
-  constructor(name) {
+  /**
+   * @param {string} name The name of the stored progress. A separate block has none.
+   * @param {Autosave} [autosave]
+   */
+  constructor(name, autosave) {
     this.name = name;
-    this.progress = loadProgress(name) ?? { state: "", views: {}, edits: {} };
+    this.autosave = autosave;
     sessions.add(this);
     const options = { signal: this.#listeners.signal, capture: true };
     addEventListener("message", (event) => this.#connect(event), options);
-    addEventListener("pagehide", () => this.#save(), options);
+    addEventListener("pagehide", () => autosave?.flush(), options);
     for (const type of ["wheel", "pointerdown", "keydown"]) {
       addEventListener(type, () => (this.#isFollowing = false), options);
     }
+  }
+
+  get progress() {
+    return this.autosave?.progress ?? this.#separateProgress;
+  }
+
+  /** Responds to a write of another tab. */
+  followStorage() {
+    this.autosave?.follow(this.isLoading || this.#dock !== undefined);
+    this.draw();
+  }
+
+  focus() {
+    (this.current ?? this.#panels[0])?.focus();
   }
 
   /**
@@ -119,9 +135,10 @@ export class Session {
     this.#panels.forEach((panel, at) => panel.render(at + 1, panel === next));
     this.#dock?.arrange();
     for (const fit of this.#panels.map((panel) => panel.measure())) fit();
+    const text = this.#panels[0]?.element ?? document.body;
+    this.autosave?.notice.matchTheme(text);
     if (!this.#dock) return;
     // The frame takes its theme from the color around it.
-    const text = this.#panels[0]?.element ?? document.body;
     this.#dock.element.style.color = getComputedStyle(text).color;
     if (this.current && this.#isFollowing) {
       const { element } = this.current;
@@ -140,6 +157,7 @@ export class Session {
    * @param {object} [action] Without one, the cluster only resumes.
    */
   act(panel, action) {
+    this.autosave?.claim();
     for (const other of this.#panels) other.error = "";
     this.current = panel;
     this.#isFollowing = true;
@@ -156,7 +174,7 @@ export class Session {
    */
   edit(panel, text) {
     this.progress.edits[panel.key] = text;
-    this.#saveSoon();
+    this.autosave?.save();
     this.draw();
   }
 
@@ -236,7 +254,7 @@ export class Session {
       this.isLive = true;
       this.isLoading = false;
       this.#setView(panel, value);
-      this.#saveSoon();
+      this.autosave?.saveSoon();
       redraw();
     } else if (type === "state") {
       this.progress.state = value;
@@ -244,7 +262,7 @@ export class Session {
         this.progress.views = {};
         this.current = undefined;
       }
-      this.#saveSoon();
+      this.autosave?.saveSoon();
       redraw();
     } else if (type === "fold" && this.#dock) {
       this.#dock.isFolded = value;
@@ -277,18 +295,10 @@ export class Session {
     redraw();
   }
 
-  #saveSoon() {
-    this.#saveTimer ||= window.setTimeout(() => this.#save(), SAVE_DELAY);
-  }
-
-  #save() {
-    if (this.#saveTimer && this.name) saveProgress(this.name, this.progress);
-    this.#saveTimer = 0;
-  }
-
   close() {
     sessions.delete(this);
-    this.#save();
+    this.autosave?.flush();
+    this.autosave?.notice.remove();
     this.#listeners.abort();
     this.#port?.close();
     this.show("", []);

@@ -1,4 +1,5 @@
 // Keeps a reader's progress in the host's storage, which may be blocked or full.
+// Invariant: only the reader's choice replaces the work of another tab or another tutorial.
 
 /**
  * @typedef {object} View The frame's last `block` event for a block.
@@ -15,6 +16,9 @@
  * @property {string} state The cluster, as the frame's URL fragment.
  * @property {Record<string, View | undefined>} views By the key of each block.
  * @property {Record<string, string | undefined>} edits By the key of each block.
+ * @property {number} [writer] Identifies the tab that stored it.
+ *
+ * @typedef {"" | "blocked" | "full" | "conflict"} Problem Why progress is not being saved.
  */
 
 export const STORAGE_KEY = "orrery.tutorials";
@@ -23,50 +27,87 @@ const STORED_MAX = 1e6;
 
 /**
  * Returns each tutorial's name and progress, the most recent first.
- * @returns {[string, Progress][]}
+ * @returns {[string, Progress | undefined][]}
  */
 function readStored() {
   try {
-    const stored = [...JSON.parse(localStorage[STORAGE_KEY])];
-    return stored.filter(([, { views, edits }]) => views && edits);
+    return JSON.parse(localStorage[STORAGE_KEY]).filter(Array.isArray);
   } catch {
     return [];
   }
 }
 
 /**
- * @param {string} name
- * @returns {Progress | undefined}
+ * @param {unknown[]} tutorials
+ * @returns {Problem}
  */
-export function loadProgress(name) {
-  return new Map(readStored()).get(name);
-}
-
-/** @param {unknown[]} tutorials */
-function tryToStore(tutorials) {
+function writeStored(tutorials) {
   const text = JSON.stringify(tutorials);
-  if (text.length > STORED_MAX) return false;
+  if (text.length > STORED_MAX) return "full";
   try {
     localStorage.setItem(STORAGE_KEY, text);
-    return true;
-  } catch {
-    return false;
+    return "";
+  } catch (error) {
+    return /** @type {Error} */ (error).name === "QuotaExceededError" ? "full" : "blocked";
   }
 }
 
-/**
- * Stores `progress`. If room is short, it drops the outputs, then the oldest tutorials.
- * @param {string} name
- * @param {Progress} progress
- */
-export function saveProgress(name, progress) {
-  const others = readStored().filter(([other]) => other !== name);
-  if (tryToStore([[name, progress], ...others])) return;
-  const all = new Map([[name, progress], ...others]);
-  const kept = [...all].map(([name, progress]) => [name, { ...progress, views: {} }]);
-  for (; kept.length > 0; kept.pop()) {
-    if (tryToStore(kept)) return;
+/** @param {Progress} [progress] */
+function revisionOf(progress) {
+  return JSON.stringify([progress?.writer, progress?.state, progress?.edits]);
+}
+
+/** The stored progress of one tutorial, as one tab knows it. */
+export class ProgressStore {
+  #name;
+  #writer = Math.random();
+  /** The revision that this tab last loaded or saved. */
+  #revision = "";
+
+  /** @param {string} name */
+  constructor(name) {
+    this.#name = name;
   }
-  // An outdated cluster must not resume as if it were the latest.
-  tryToStore(others);
+
+  #read() {
+    const progress = new Map(readStored()).get(this.#name);
+    return progress?.views && progress.edits ? progress : undefined;
+  }
+
+  others() {
+    return readStored().filter(([name]) => name !== this.#name);
+  }
+
+  deleteOthers() {
+    writeStored(readStored().filter(([name]) => name === this.#name));
+  }
+
+  /** Whether another tab has saved since this one last loaded or saved. */
+  isBehind() {
+    const stored = this.#read();
+    return stored !== undefined && revisionOf(stored) !== this.#revision;
+  }
+
+  /**
+   * Returns the stored progress, which `save` may then replace.
+   * @returns {Progress}
+   */
+  load() {
+    const stored = this.#read();
+    this.#revision = revisionOf(stored);
+    return stored ?? { state: "", views: {}, edits: {} };
+  }
+
+  /**
+   * Stores `progress`, or changes nothing and returns why.
+   * @param {Progress} progress
+   * @returns {Problem}
+   */
+  save(progress) {
+    if (this.isBehind()) return "conflict";
+    const own = { ...progress, writer: this.#writer };
+    const problem = writeStored([[this.#name, own], ...this.others()]);
+    if (!problem) this.#revision = revisionOf(own);
+    return problem;
+  }
 }

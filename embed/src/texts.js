@@ -21,13 +21,33 @@ const TEXTS = {
     "클러스터를 아직 불러오지 못했습니다. 기다리거나 다시 실행하세요.",
   ],
   noSetup: ["The set-up file did not load:", "설정 파일을 불러오지 못했습니다:"],
+  progress: ["Progress", "진도"],
+  blocked: [
+    "Browser storage is blocked, so this page will not remember your progress.",
+    "브라우저 저장소가 차단되어 진도가 저장되지 않습니다.",
+  ],
+  full: [
+    "Storage is full, so your new progress is not saved. What was saved before is kept.",
+    "저장소가 가득 차서 새 진도가 저장되지 않습니다. 이전에 저장한 진도는 남아 있습니다.",
+  ],
+  conflict: [
+    "Another tab has continued this tutorial, so this tab is not saved. Choose which progress to keep.",
+    "다른 탭에서 튜토리얼을 진행해서 이 탭의 진도가 저장되지 않습니다. 남길 진도를 선택하세요.",
+  ],
+  useOther: ["Keep only the other tab's", "다른 탭의 진도만 남기기"],
+  useOwn: ["Keep only this tab's", "이 탭의 진도만 남기기"],
+  download: ["Save cluster as file", "클러스터를 파일로 저장"],
+  deleteOthers: ["Delete other tutorials' progress", "다른 튜토리얼의 진도 삭제"],
+  close: ["Close", "닫기"],
 };
+
+/** @typedef {keyof typeof TEXTS} TextKey */
 
 export function readerLanguage() {
   return (settings.lang ?? pageLanguage() ?? navigator.language).startsWith("ko") ? "ko" : "en";
 }
 
-/** @param {keyof typeof TEXTS} key */
+/** @param {TextKey} key */
 export function translate(key) {
   return TEXTS[key][readerLanguage() === "ko" ? 1 : 0];
 }

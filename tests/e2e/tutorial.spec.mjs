@@ -14,24 +14,46 @@ const code = (text, language = "sh") => `<pre class="language-${language}">${tex
 const block = (page, number) => page.locator("orrery-block").nth(number - 1);
 const button = (scope, name) => scope.getByRole("button", { name, exact: true });
 const seeOutput = (panel, hasText) => panel.locator("pre", { hasText }).waitFor();
+const seeWarning = (page, text) => page.getByRole("alert").getByText(text).waitFor();
+const storedText = (page) => page.evaluate(() => localStorage.getItem("orrery.tutorials"));
 const read = (path) => readFile(new URL(path, import.meta.url), "utf8");
 
-/** Opens a page with `content` under a strict policy, and passes it and its requests to `body`. */
+/** Runs a block, and waits until it has ended with this output. */
+async function run(panel, output) {
+  await panel.getByRole("button", { name: /^Run/ }).first().click();
+  await seeOutput(panel, output);
+  await button(panel, "Run again").waitFor();
+}
+
+/**
+ * Opens a page with `content` under a strict policy. `body` gets the page, its requests, and a
+ * function that opens it in another tab.
+ */
 function visit({ content, attributes = "", lang = "en", ...options }, body) {
   const html = `<!doctype html><html lang="${lang}"><meta charset="utf-8"><title>Course</title>
     <link rel="icon" href="../icon.svg"><script src="tutorial.js" ${attributes}></script>
     <main><h1>Course</h1>${content}</main>`;
   const headers = { "content-type": "text/html", "content-security-policy": POLICY };
+  const serve = (tab) =>
+    tab.route("**/course.html*", (route) => route.fulfill({ headers, body: html }));
+  const openTab = async (page) => {
+    const tab = await page.context().newPage();
+    await serve(tab);
+    await tab.goto(page.url());
+    return tab;
+  };
   const requests = [];
   const prepare = async (page) => {
     page.on("request", (request) => {
       if (!/course\.html|icon/.test(request.url())) requests.push(request.url().split("/").pop());
     });
-    await page.route("**/course.html*", (route) => route.fulfill({ headers, body: html }));
+    await serve(page);
     await options.prepare?.(page);
   };
   const host = { path: "embed/course.html", paused: false, realTime: true, ...options, prepare };
-  return playground.visit({ ...host, waitFor: "orrery-block" }, (page) => body(page, requests));
+  return playground.visit({ ...host, waitFor: "orrery-block" }, (page) =>
+    body(page, requests, () => openTab(page)),
+  );
 }
 
 test("the script and the command agree on which blocks run", async () => {
@@ -87,6 +109,8 @@ test("on a phone without storage, a block runs ahead, stops and is edited above 
   return visit({ content, prepare, lang: "ko", size: sizes.phone }, async (page) => {
     const watch = block(page, 2);
     await button(watch, "실행").click();
+    await seeWarning(page, "저장소가 차단되어");
+    await button(page, "닫기").click();
     // The first choice follows Edit and Run.
     await watch.getByRole("button").nth(2).click();
     await seeOutput(watch, /shop +Active/);
@@ -97,6 +121,7 @@ test("on a phone without storage, a block runs ahead, stops and is edited above 
     await watch.getByRole("textbox", { name: "편집" }).fill("echo '<b>text</b>'");
     await button(watch, "다시 실행").click();
     await seeOutput(watch, "<b>text</b>");
+    assert.equal(await page.getByRole("alert").count(), 0);
   });
 });
 
@@ -202,4 +227,62 @@ test("a course that 0.9.0 stored resumes with its output and its cluster", async
     await button(block(page, 2), "Run").click();
     await seeOutput(block(page, 2), /shop +Active/);
   });
+});
+
+test("an older tab overwrites nothing until the reader chooses whose progress to keep", () => {
+  const content = code("kubectl create ns one") + code("kubectl create ns two");
+  return visit({ content }, async (older, _requests, openTab) => {
+    const newer = await openTab();
+    await run(block(older, 1), "one created");
+    await block(newer, 1).locator(".done").waitFor();
+    await run(block(newer, 2), "two created");
+    await seeWarning(older, "Another tab");
+    await button(older, "Close").click();
+    await run(block(older, 1), "already exists");
+    await newer.reload();
+    await seeOutput(block(newer, 2), "two created");
+    assert.doesNotMatch(await storedText(newer), /already exists/);
+
+    await button(older, "Keep only the other tab's").press("Enter");
+    await block(older, 2).locator("button:focus").waitFor();
+    await run(block(older, 2), "already exists");
+    await button(block(newer, 1), "Edit").click();
+    await button(older, "Keep only this tab's").click();
+    await button(newer, "Undo edits").waitFor({ state: "detached" });
+    assert.equal(await older.getByRole("alert").count(), 0);
+  });
+});
+
+test("full storage keeps a course of 0.9.2 and other tutorials, and offers a file", async () => {
+  const content = code("kubectl create namespace shop") + code("kubectl get namespace shop");
+  const sample = JSON.parse(await read("../recordings/stored/0.9.2/tutorials.json"));
+  const other = ["/other", { state: "", views: {}, edits: { key: "x".repeat(9000) } }];
+  const before = JSON.stringify([...sample, other]);
+  const file = await visit({ content, attributes: 'data-course="basics"' }, async (page) => {
+    await page.evaluate((text) => {
+      localStorage.setItem("orrery.tutorials", text);
+      for (let size = 2 ** 23; size >= 1; size /= 2) {
+        try {
+          localStorage.setItem("host", (localStorage.getItem("host") ?? "") + "x".repeat(size));
+        } catch {
+          // A smaller piece may fit.
+        }
+      }
+    }, before);
+    await page.reload();
+    await run(block(page, 2), "namespace/shop");
+    await seeWarning(page, "Storage is full");
+    await assertAccessible(page);
+    assert.equal(await storedText(page), before);
+    const download = page.waitForEvent("download");
+    await button(page, "Save cluster as file").click();
+
+    await button(page, "Delete other tutorials' progress").click();
+    await page.reload();
+    await seeOutput(block(page, 2), "namespace/shop");
+    return readFile(await (await download).path(), "utf8");
+  });
+  await playground.visit({ hash: new URL(file).hash }, (page) =>
+    page.locator(".terminal__line", { hasText: "get namespace shop -o name" }).waitFor(),
+  );
 });
