@@ -458,4 +458,10 @@ test("a saved cluster is restored from its file", () =>
       await drop(other, { "cluster.orrery": script });
       await assertRestored(other, before, "from a file");
     });
+    // A tutorial's script saves its cluster as a link.
+    await waitForUrlUpdate(page);
+    await visit({}, async (other) => {
+      await drop(other, { "tutorial.orrery": page.url() });
+      await assertRestored(other, before, "from a file with a link");
+    });
   }));

@@ -8,7 +8,7 @@ import { assertAccessible } from "./lib/accessibility.mjs";
 import { TEST_DATE, fixDate, installClock } from "./lib/clock.mjs";
 import { advance, button, type, uiText } from "./lib/player.mjs";
 import { isExhaustive } from "./lib/scope.mjs";
-import { fillStorage, quotaSetter, storedEntries } from "./lib/storage.mjs";
+import { fillStorage, quotaSetter, restoreTables, storedEntries } from "./lib/storage.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { eventually, ready } from "./lib/wait.mjs";
 
@@ -39,13 +39,14 @@ async function finishExam(page) {
   return page.locator(".exam .learn__score").textContent();
 }
 
-/** Calls `body` with a device that starts with `stored` in `localStorage` and has a small quota. */
-function onDevice({ stored = {}, time }, body) {
+/** Calls `body` with a device that has a small quota, `stored` in `localStorage`, and these `tables`. */
+function onDevice({ stored = {}, tables, time }, body) {
   return playground.visit({ path: "docs/" }, async (anchor) => {
     const { url } = playground.server;
     const setQuota = await quotaSetter(anchor, url);
     await setQuota(SMALL_QUOTA);
     await anchor.evaluate((stored) => Object.assign(localStorage, stored), stored);
+    if (tables) await restoreTables(anchor, tables);
     const errors = [];
     await body({
       async open(address = "", prepare) {
@@ -294,3 +295,62 @@ test("Recent opens, renames and deletes sessions by keyboard, and clears the dev
     assert.deepEqual(await storedEntries(tab), []);
     assert.equal(await line(tab, "configmap").count(), 0);
   }));
+
+/** The Unix time at which 0.9.2 stored its samples. */
+const SAMPLED = 1_798_879_076_700;
+
+test("the lesson and the running exam of 0.9.2 migrate whole, also if storage is full at first", async () => {
+  const stored = await sample("0.9.2/local-storage.json");
+  await onDevice({ stored, time: SAMPLED }, async (device) => {
+    const oldPlaces = (tab) => tab.evaluate((keys) => keys.map((key) => localStorage[key]), Object.keys(stored));
+    await device.fill();
+    const full = await places["a lesson"].resume(device);
+    await created(full, "one").waitFor();
+    assert.deepEqual(await oldPlaces(full), Object.values(stored));
+    await full.close();
+
+    await device.makeRoom();
+    const lesson = await places["a lesson"].resume(device);
+    await created(lesson, "one").waitFor();
+    await eventually(async () => assert.doesNotMatch((await oldPlaces(lesson)).join(), /s1\./));
+
+    const tab = await device.open("&learn=practice");
+    await tab.getByText("3 of 12 opened").waitFor();
+    await tab.locator('#exam a[href$="build-cronjob"]').click();
+    await created(tab, "first-screen").waitFor();
+    assert.match(await finishExam(tab), /^7%/);
+    assert.match(await tab.evaluate(() => localStorage["orrery.progress"]), /solved closed-shop\nsolved image-pull/);
+  });
+});
+
+test("the graded exam and the large session of 0.9.2 migrate whole", async () =>
+  onDevice({ stored: await sample("0.9.2/local-storage-graded.json") }, async (device) => {
+    const exam = await device.open("&learn=practice");
+    await button(exam, "Show the result").click();
+    await exam.locator(".exam .learn__score", { hasText: /^7%/ }).waitFor();
+    await exam.locator(".exam__task--solved summary").click();
+    await exam.locator(".exam__task--solved").getByRole("button").last().click();
+    await line(exam, "image updated").waitFor();
+
+    const old = await sample("0.9.2/session-storage.json");
+    const restore = (tab) => tab.addInitScript((values) => Object.assign(sessionStorage, values), old.sessionStorage);
+    const first = await device.open(old.address, restore);
+    await created(first, "two").waitFor();
+    const { hash } = new URL(first.url());
+    await first.close();
+    const second = await device.open(hash);
+    for (const name of ["one", "large", "two"]) await created(second, name).waitFor();
+  }));
+
+test("the database and the journal of 0.9.3 open whole", async () => {
+  const { localStorage: stored, tables } = await sample("0.9.3/device.json");
+  await onDevice({ stored, tables }, async (device) => {
+    await created(await places["a lesson"].resume(device), "in-lesson").waitFor();
+    const tab = await openTask(device);
+    await created(tab, "in-exam").waitFor();
+    await showRecent(tab);
+    await rows(tab).getByText("3주차 실습").click();
+    await created(tab, "in-playground").waitFor();
+    await eventually(async () => assert.equal(await tab.locator("#terminal-input").inputValue(), "kubectl ge"));
+  });
+});

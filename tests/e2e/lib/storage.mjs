@@ -61,3 +61,22 @@ export function fillStorage(page) {
     }
   });
 }
+
+/**
+ * Creates version 1 of the page's database from a sample.
+ * @param {Page} page
+ * @param {Record<string, Record<string, string>>} tables
+ */
+export function restoreTables(page, tables) {
+  return page.evaluate(async (tables) => {
+    const request = indexedDB.open("orrery", 1);
+    request.onupgradeneeded = () => {
+      for (const [name, rows] of Object.entries(tables)) {
+        const table = request.result.createObjectStore(name);
+        for (const [key, value] of Object.entries(rows)) table.put(value, key);
+      }
+    };
+    await new Promise((resolve) => (request.onsuccess = resolve));
+    request.result.close();
+  }, tables);
+}
