@@ -54,8 +54,6 @@ impl Record {
 pub(super) fn read(name: &str, text: &str) -> Option<Vec<Record>> {
     let candidates = b";,\t".iter().map(|delimiter| (*delimiter, split(text, *delimiter)));
     let (delimiter, records) = candidates.max_by_key(|(_, records)| fit(records))?;
-    let name = name.to_ascii_lowercase();
-    let is_declared = name.ends_with(".csv") || name.ends_with(".tsv");
     let is_sheet = match delimiter {
         b'\t' => records.iter().any(|it| it.filled() > 1 && it.link_column().is_some()),
         // A letter has commas too, but its greeting ends with one.
@@ -65,7 +63,13 @@ pub(super) fn read(name: &str, text: &str) -> Option<Vec<Record>> {
             with_link > 1 || with_link == 1 && 2 * divided > records.len() && !has_greeting
         }
     };
-    (is_declared || is_sheet).then_some(records)
+    (is_export(name) || is_sheet).then_some(records)
+}
+
+/// Returns whether a file's name says that it is a sheet.
+pub(super) fn is_export(name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    name.ends_with(".csv") || name.ends_with(".tsv")
 }
 
 /// Rates a delimiter: by the links that it sets apart, the records that it divides, and the cells.

@@ -84,7 +84,7 @@ impl Submission {
 }
 
 fn in_sheet(source: &str, mut records: Vec<Record>) -> Vec<Submission> {
-    let headings = header::take(&mut records);
+    let headings = header::take(&mut records, records::is_export(source));
     let columns: Arc<[_]> = other_columns(&headings, &records).into();
     let mut found = Vec::new();
     for record in &records {
@@ -112,16 +112,14 @@ fn other_columns(headings: &[String], records: &[Record]) -> Vec<(Column, usize)
     (0..width).filter_map(column).collect()
 }
 
-/// Reads the links in a text. If most lines end in one, it is a list, and every line gets a row.
+/// Reads the links in a text. If half of the lines end in one, every line gets a row.
 fn in_text(source: &str, text: &str) -> Vec<Submission> {
     let text = links::unwrap(text);
     let lines = text.lines().map(str::trim).zip(1..).filter(|(line, _)| !line.is_empty());
     let is_item =
         |line: &str| !line.contains('<') && line.rsplit(' ').next().is_some_and(links::has_link);
     let items = lines.clone().filter(|(line, _)| is_item(line)).count();
-    let has_heading = lines.clone().next().is_some_and(|(line, _)| header::names_links(line));
-    let is_list = 2 * items > lines.clone().count() || items > 1 && has_heading;
-    let lines = lines.skip(usize::from(has_heading));
+    let is_list = items > 1 && 2 * items >= lines.clone().count();
     let lines = lines.filter(|(line, _)| is_list || links::has_link(line));
     let records = lines.map(|(text, line)| Record { line, cells: vec![text.to_owned()] });
     records.flat_map(|record| in_record(source, &record)).collect()

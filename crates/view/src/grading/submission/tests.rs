@@ -60,6 +60,7 @@ fn headers_of_forms_are_recognised() {
     assert_eq!(table("a.csv", google), expected);
     let microsoft = "ID;Email;Name;Name;1. Your work;\n1;anonymous;;Kim, MJ;LINK;\n";
     assert_eq!(table("a.csv", microsoft), ["ID|Email|Name|Name", "1|anonymous||Kim, MJ|ok"]);
+    assert_eq!(table("a.csv", "氏名,課題\n佐藤,LINK\n"), ["氏名", "佐藤|ok"]);
     assert_eq!(table("a.csv", "Your link\nLINK\nLINK\n"), ["", "ok", "ok"]);
     assert_eq!(table("a.csv", "Name,Link\nA,\nB,\n"), ["Name|Link", "A||NoLink", "B||NoLink"]);
 }
@@ -70,9 +71,11 @@ fn a_first_learner_without_a_link_is_no_header() {
     for first in ["7,forgot", "7,link", "Lee,no link", "Lee,미제출", "Lee,https://example.org/"]
     {
         let second = if first.starts_with('7') { "8,LINK" } else { "Kim,LINK" };
-        let rows = table("a.csv", &format!("{first}\n{second}"));
+        let rows = table("pasted", &format!("{first}\n{second}"));
         assert_eq!(rows[1], first.replace(',', "|") + "|NoLink");
     }
+    assert_eq!(table("a.csv", "7,forgot\n8,LINK")[1], "7|forgot|NoLink");
+    assert_eq!(table("a.csv", "Lee,\nKim,LINK")[1], "Lee|NoLink");
 }
 
 #[test]
@@ -101,7 +104,7 @@ fn columns_of_two_forms_are_matched_by_heading() {
 #[test]
 fn a_list_keeps_every_line_and_a_letter_only_its_link() {
     assert_eq!(table("pasted", "LINK\nabsent\nLINK"), ["", "ok", "NoLink", "ok"]);
-    assert_eq!(table("pasted", "Link\nLINK\nabsent\nLINK"), ["", "ok", "NoLink", "ok"]);
+    assert_eq!(table("pasted", "Link\nLINK\nabsent\nLINK"), ["", "NoLink", "ok", "NoLink", "ok"]);
     assert_eq!(table("a.txt", "Hello,\nhere it is, LINK\nThanks, Kim"), ["", "ok"]);
     assert_eq!(table("a.url", "[InternetShortcut]\nURL=LINK\n"), ["", "ok"]);
 }
