@@ -258,7 +258,11 @@ impl Presenter {
                 let intent = Some(Intent::Open(text.to_owned()));
                 self.loader = Some(Box::new(DocumentLoader { intent, ..loader }));
             }
-            Err(error) => self.out.push(Change::Opened(error.into())),
+            Err(error) => {
+                // The page no longer expects an earlier document.
+                self.loader = None;
+                self.out.push(Change::Opened(error.into()));
+            }
         }
     }
 
@@ -517,6 +521,15 @@ mod tests {
         relay.send(Intent::Open(text.to_owned()));
         let opened = work(&mut relay).expect("a load result");
         (relay, opened)
+    }
+
+    #[test]
+    fn a_damaged_link_cancels_the_document_before_it() {
+        let mut relay = page();
+        relay.send(Intent::Open("cluster teaching\n$ echo earlier\n".into()));
+        relay.send(Intent::Open("s9.AAAA".into()));
+        assert!(!work(&mut relay).unwrap().is_loaded);
+        assert_eq!(kept(&relay).commands, 0);
     }
 
     #[test]
