@@ -487,8 +487,12 @@ impl Page {
                 // `editor::vi` opens the file that a program waits for.
                 Some(Change::Open(file))
                     if self.store.editing.with_untracked(|it| it.as_ref() == Some(&file)) => {}
-                Some(Change::Open(file)) => self.files.open(file.name, file.text),
-                Some(Change::Edited(file)) => self.files.put(file.name, file.text),
+                Some(Change::Open(file)) => {
+                    self.follow_files(|| self.files.open(file.name, file.text))
+                }
+                Some(Change::Edited(file)) => {
+                    self.follow_files(|| self.files.put(file.name, file.text))
+                }
                 Some(Change::Notice(notice)) => {
                     if matches!(notice, Notice::Replayed(..)) {
                         self.note_edit();

@@ -253,6 +253,18 @@ test("an older tab catches up, and after a conflict the candidate chooses what i
     await rows(first).filter({ hasText: /delete deployment shop.*Copy/ }).waitFor();
   }));
 
+test("without a database the exam still works, and a look at the past costs no credit", () =>
+  onDevice(places["the exam"], async (device) => {
+    const block = (tab) => tab.addInitScript(() => Object.defineProperty(globalThis, "indexedDB", { value: undefined }));
+    const tab = await device.open("#example=image-pull", block);
+    await type(tab, "kubectl set image deployment/shop nginx=nginx:1.28-alpine; kubectl rollout status deployment/shop");
+    await line(tab, "successfully rolled out").waitFor();
+    await toast(tab, "will not remember").waitFor();
+    await tab.locator(".time-bar").getByRole("slider").first().press("Home");
+    await line(tab, "image updated").waitFor({ state: "detached" });
+    assert.match(await finishExam(tab), /^50%/);
+  }));
+
 test("Recent opens, renames and deletes sessions by keyboard, and clears the device", () =>
   onDevice({ stored: { "orrery.progress": "orrery-progress 1\nsolved roles\n", "other.site": "stays" } }, async (device) => {
     const large = await device.open();

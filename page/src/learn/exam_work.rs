@@ -181,8 +181,11 @@ impl Page {
             let mut background = Background::new(is_current);
             self.sessions.sync().await;
             for (name, was_solved) in exam.tasks.clone() {
-                let attempt = self.sessions.read(&attempt_id(&exam.names(), &name)).await;
-                let attempt = attempt.map(|session| session.document);
+                let id = attempt_id(&exam.names(), &name);
+                let attempt = self.sessions.read(&id).await.map(|session| session.document);
+                // An attempt that cannot be read gets an error, not "Not opened".
+                let unread = untrack(|| self.sessions.entry(&id)).map(|_| String::new());
+                let attempt = attempt.or(unread);
                 let result = self.grade_task(&mut background, name, attempt, was_solved).await;
                 if !is_current() {
                     return;

@@ -154,10 +154,10 @@ fn next_on(page: Page, lessons: &[ExampleView]) -> Option<(usize, Option<String>
     let resumed = page.sessions.entries.with(|sessions| {
         let mut attempts =
             sessions.iter().filter(|it| it.version.has_edits() && !it.is_exam && !it.is_copy);
-        let (at, last) = attempts.find_map(|attempt| {
-            Some((lessons.iter().position(|it| it.id == attempt.lesson)?, attempt))
-        })?;
-        is_open(&lessons[at]).then(|| (at, Some(last.id.clone())))
+        attempts.find_map(|attempt| {
+            let at = lessons.iter().position(|it| it.id == attempt.lesson && is_open(it))?;
+            Some((at, Some(attempt.id.clone())))
+        })
     });
     let unsolved = || lessons.iter().position(|it| outcomes.get(&it.id) != Some(&Outcome::Solved));
     resumed.or_else(|| Some((lessons.iter().position(is_open).or_else(unsolved)?, None)))

@@ -11,7 +11,8 @@ use orrery_i18n::{Lang, teaching as texts};
 use orrery_view::player::PlayerAction;
 
 pub fn head(page: Page, state: PlayerState, title: Memo<[String; 2]>) -> impl IntoView {
-    let id = part(page, |view| view.id.clone());
+    // Practice of a challenge that the exam has too does not count, so it has no countdown.
+    let id = part(page, |view| if view.is_exam { view.id.clone() } else { Default::default() });
     let progress = move || match (page.course.exam_minutes(&id.get()), state.position.get()) {
         (Some(minutes), _) => page.lang.get().minutes_left(minutes),
         (None, (_, 0)) => String::new(),

@@ -13,7 +13,7 @@ use leptos::prelude::set_timeout;
 use leptos::task::spawn_local;
 use wasm_bindgen::JsValue;
 
-use crate::dom::await_promise;
+use crate::dom::{await_promise, now_ms};
 use orrery_sessions::{Entry, Session, Verdict};
 
 const NAME: &str = "orrery";
@@ -21,6 +21,8 @@ const ENTRIES: &str = "entries";
 const DOCUMENTS: &str = "documents";
 /// The longest wait for a connection. Some browsers neither open the database nor fail.
 const OPEN_TIMEOUT: Duration = Duration::from_secs(15);
+/// The time after which a database that did not open is tried again.
+const RETRY_MS: f64 = 60_000.0;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StorageError {
@@ -39,8 +41,8 @@ impl From<idb::Error> for StorageError {
 }
 
 thread_local! {
-    /// Resolves to the connection, or to `undefined` if there is none.
-    static CONNECTION: RefCell<Option<Promise>> = const { RefCell::new(None) };
+    /// A promise of the connection, or of `undefined`, and the time at which it was made.
+    static CONNECTION: RefCell<Option<(Promise, f64)>> = const { RefCell::new(None) };
 }
 
 async fn open() -> Result<JsValue> {
@@ -78,14 +80,16 @@ struct Tables {
 
 impl Tables {
     async fn begin(mode: TransactionMode) -> Result<Self> {
-        if let Some(connection) = CONNECTION.with_borrow(Clone::clone)
-            && let Ok(tables) = Self::on(connection, mode).await
-        {
-            return Ok(tables);
+        if let Some((connection, made_at)) = CONNECTION.with_borrow(Clone::clone) {
+            match Self::on(connection, mode).await {
+                // The browser may close a connection at any time.
+                Err(StorageError::Failed) => {}
+                Err(StorageError::Blocked) if now_ms() > made_at + RETRY_MS => {}
+                result => return result,
+            }
         }
-        // The browser may close a connection at any time.
         let connection = connect();
-        CONNECTION.set(Some(connection.clone()));
+        CONNECTION.set(Some((connection.clone(), now_ms())));
         Self::on(connection, mode).await
     }
 

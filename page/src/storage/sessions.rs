@@ -49,9 +49,14 @@ impl SessionStore {
             return;
         }
         self.pending.update_value(|pending| {
-            pending.retain(|other| !session.entry.supersedes(&other.entry));
-            if !pending.iter().any(|other| other.entry.supersedes(&session.entry)) {
-                pending.push(session);
+            let mut states = pending.iter().filter(|other| other.entry.id == session.entry.id);
+            if states.any(|other| session.entry.verdict(Some(&other.entry)) == Verdict::Discard) {
+                return;
+            }
+            // It takes the place of its older state, because the earlier write wins a conflict.
+            match pending.iter_mut().find(|other| session.entry.supersedes(&other.entry)) {
+                Some(older) => *older = session,
+                None => pending.push(session),
             }
         });
     }
@@ -102,7 +107,10 @@ impl SessionStore {
     async fn write(self, mut session: Session) -> Result<(), StorageError> {
         let original = session.entry.clone();
         while self.pending().contains(&session) {
-            let verdict = database::write(&session).await?;
+            let verdict = match database::write(&session).await {
+                Err(_) if self.conflicts_with_pending(&session) => Verdict::Conflict,
+                result => result?,
+            };
             self.pending.update_value(|pending| pending.retain(|other| *other != session));
             if verdict != Verdict::Conflict {
                 forget_if(&|other| original.supersedes(other) || session.entry.supersedes(other));
@@ -114,6 +122,12 @@ impl SessionStore {
             set_if_changed(self.last_conflict, Some(conflict));
         }
         Ok(())
+    }
+
+    /// Returns whether a session conflicts with a write that has been pending for longer.
+    fn conflicts_with_pending(self, session: &Session) -> bool {
+        let first = self.pending().into_iter().find(|other| other.entry.id == session.entry.id);
+        first.is_some_and(|first| session.entry.verdict(Some(&first.entry)) == Verdict::Conflict)
     }
 
     /// Returns the entry of a session, as of the last `sync`.

@@ -7,13 +7,13 @@
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use super::Workspace;
 use super::document::terminal_input;
 use super::open::OnOpened;
+use super::{Workspace, alerts};
 use crate::page::Page;
 use crate::storage::{TAB, new_session, random};
 use crate::url;
-use orrery_i18n::{Lang, sessions as texts};
+use orrery_i18n::Lang;
 use orrery_sessions::{Entry, Session, Verdict};
 use orrery_view::library::example_name;
 
@@ -31,8 +31,18 @@ pub fn fits(session: &Session) -> bool {
     session.document.len() <= HASH_MAX
 }
 
+/// Returns whether the current history entry has every edit of a session.
+pub fn has_edits_of(entry: &Entry) -> bool {
+    let written = url::state().as_string().and_then(|state| Entry::parse(&state));
+    written.is_some_and(|written| written.version.includes(&entry.version))
+}
+
 /// Points the current history entry at a session.
 pub fn write(session: &Session) {
+    // A long link stays until the first edit, because the store evicts sessions without one.
+    if !fits(session) && !session.entry.version.has_edits() && url::document().is_some() {
+        return tag(&session.entry);
+    }
     let hash = match fits(session) {
         true => format!("#{}", session.document),
         false => format!("#{STORED_PREFIX}{}", session.entry.id),
@@ -100,7 +110,7 @@ async fn locate(page: Page, state: &str) -> Option<Session> {
             if tab_name.is_some() {
                 page.offer(lang.saved_in_other_tab(), None);
             } else if stored_id.is_some() {
-                page.offer(texts::NOT_ON_THIS_DEVICE[lang as usize], None);
+                alerts::report_missing(page);
             }
             linked
         }

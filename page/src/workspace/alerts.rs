@@ -7,9 +7,18 @@ use leptos::task::spawn_local;
 
 use super::{Workspace, address, files};
 use crate::derived::memo;
-use crate::page::ToastAction;
-use crate::storage::{Conflict, StorageError};
+use crate::page::{Page, ToastAction};
+use crate::storage::{Conflict, StorageError, new_session};
 use orrery_i18n::{Lang, sessions as texts};
+
+/// Says why a stored session was not found.
+pub fn report_missing(page: Page) {
+    let text = match page.sessions.error.get_untracked() {
+        Some(StorageError::Blocked) => texts::BLOCKED,
+        _ => texts::NOT_ON_THIS_DEVICE,
+    };
+    page.offer(text[page.lang.get_untracked() as usize], None);
+}
 
 impl Workspace {
     pub(super) fn start_alerts(self) {
@@ -65,10 +74,12 @@ impl Workspace {
             });
         }
         // A hidden tab catches up when it is shown.
-        if document().hidden() || self.leave().is_none() {
+        if document().hidden() || self.opening.get_untracked() || self.leave().is_none() {
             return;
         }
         let has_conflict = self.entry.with_untracked(|own| !stored.version.includes(&own.version));
+        // If the stored state does not open, this tab goes on as a session of its own.
+        self.adopt(new_session(String::new()).entry);
         self.read_stored(own.id, move |session| {
             let notify = move || {
                 if !has_conflict {
@@ -81,6 +92,11 @@ impl Workspace {
 
     /// Goes on with the work that a conflict has set aside.
     fn use_copy(self, conflict: Conflict) {
+        let stored = untrack(|| self.page.sessions.entry(&conflict.id));
+        if stored.is_none_or(|it| it.is_exam && !self.page.is_running_attempt(&it)) {
+            // An attempt does not change after its exam has ended.
+            return self.open_stored(conflict.copy_id);
+        }
         self.leave();
         let is_current = self.begin_request();
         spawn_local(async move {

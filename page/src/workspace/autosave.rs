@@ -50,6 +50,13 @@ impl Page {
         self.note_change();
     }
 
+    /// Changes the editor's files for the engine, as a lesson's step does. That is no edit.
+    pub fn follow_files(self, change: impl FnOnce()) {
+        let unedited = self.workspace.get_untracked().filter(|it| !it.has_edited_files());
+        change();
+        unedited.into_iter().for_each(Workspace::remember_files);
+    }
+
     /// Records what an intent that needs saving does to the session.
     pub fn note_intent(self, intent: &Intent) {
         let command = match intent {
@@ -94,8 +101,13 @@ impl Workspace {
         Effect::new(move || {
             let shell = page.store.shells.latest();
             shell.lines.track();
-            if !shell.busy.get() && page.unsaved_edit.with_value(Option::is_some) {
-                untrack(|| self.store());
+            let is_answered = !shell.busy.get() && page.queued.with(Vec::is_empty);
+            if is_answered && page.unsaved_edit.with_value(Option::is_some) {
+                untrack(|| match page.sessions.error.get() {
+                    // Only the address can keep it.
+                    Some(_) => self.save(),
+                    None => drop(self.store()),
+                });
             }
         });
         // The terminal's input is a native element whose text is in no signal.
@@ -128,7 +140,10 @@ impl Workspace {
         self.store();
         let is_blocked = sessions.error.get_untracked() == Some(StorageError::Blocked);
         // Without storage, the user relies on the address, and has been told so.
-        let is_kept = |it: &Session| is_blocked && address::fits(it) && !it.entry.is_exam;
+        let is_kept = |session: &Session| {
+            let is_written = session.entry.id != self.id() || address::has_edits_of(&session.entry);
+            is_blocked && is_written && address::fits(session) && !session.entry.is_exam
+        };
         sessions.write_journal() || sessions.unsaved().iter().all(is_kept)
     }
 
@@ -152,7 +167,11 @@ impl Workspace {
     /// Saves the session to the store and the address, if the user has changed anything.
     fn save(self) {
         let is_seeking = self.page.store.clock.with_untracked(|it| it.seeking_percent.is_some());
-        if !is_seeking && let Some(session) = self.store() {
+        let Some(session) = (!is_seeking).then(|| self.store()).flatten() else { return };
+        // An address that only names the session must not replace one that holds an older state.
+        let is_storable = self.page.sessions.error.with_untracked(Option::is_none);
+        // The history entry may already be that of the session that is opening.
+        if (is_storable || address::fits(&session)) && !self.opening.get_untracked() {
             address::write(&session);
         }
     }
@@ -161,7 +180,7 @@ impl Workspace {
     pub fn store(self) -> Option<Session> {
         let page = self.page;
         let is_changed = page.change_count.get_untracked() > 0 || self.has_edited_files();
-        if !is_changed || page.embed || page.sessions.is_closed() {
+        if !is_changed || self.is_reviewing_attempt() || page.embed || page.sessions.is_closed() {
             return None;
         }
         let document = self.saveable_document()?.hash;
@@ -170,6 +189,15 @@ impl Workspace {
         page.sessions.put(session.clone());
         self.sync();
         Some(session)
+    }
+
+    /// Returns whether the user has only rewound an exam's attempt, which is graded at its saved
+    /// moment.
+    fn is_reviewing_attempt(self) -> bool {
+        self.entry.with_untracked(|entry| entry.is_exam)
+            && self.page.store.clock.with_untracked(|clock| clock.is_rewound())
+            && self.page.unsaved_edit.with_value(Option::is_none)
+            && !self.has_edited_files()
     }
 
     /// Returns the entry under which the session is saved now.
@@ -188,12 +216,13 @@ impl Workspace {
         let edit = page.unsaved_edit.try_update_value(Option::take).flatten();
         if edit.is_some() || self.has_edited_files() {
             entry.note_edit(self.autosave.with_value(|autosave| autosave.writer));
-            self.autosave.update_value(|autosave| autosave.files = self.sorted_files());
+            self.remember_files();
         }
         let shown = player.or_else(|| page.store.lesson.get_untracked());
         let title = shown.map(|it| page.lang.get_untracked().pick(&it.title).clone());
         Entry {
-            saved_at: dom::unix_ms(),
+            // The later of two saves must win, also after the clock was set back.
+            saved_at: dom::unix_ms().max(entry.saved_at + 1),
             lesson,
             title: title.unwrap_or_default(),
             command: edit.filter(|command| !command.is_empty()).unwrap_or(entry.command),
@@ -209,7 +238,7 @@ impl Workspace {
         files
     }
 
-    fn has_edited_files(self) -> bool {
+    pub(super) fn has_edited_files(self) -> bool {
         let files = self.sorted_files();
         !files.is_empty() && self.autosave.with_value(|autosave| autosave.files != files)
     }
@@ -225,10 +254,12 @@ impl Workspace {
     /// Saves the cluster on screen under `entry` from now on.
     pub(super) fn adopt(self, entry: Entry) {
         self.entry.set(entry);
-        self.autosave.update_value(|autosave| {
-            autosave.writer = random();
-            autosave.files = self.sorted_files();
-        });
+        self.autosave.update_value(|autosave| autosave.writer = random());
+        self.remember_files();
+    }
+
+    fn remember_files(self) {
+        self.autosave.update_value(|autosave| autosave.files = self.sorted_files());
     }
 
     /// Saves the session before another replaces it, and returns it.

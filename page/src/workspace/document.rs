@@ -14,13 +14,19 @@ use orrery_view::subject::Subject;
 impl Workspace {
     /// Returns whether the cluster is booting, or about to be replaced by one that is opening.
     pub fn is_in_transition(self) -> bool {
-        let store = self.page.store;
-        store.clock.with(|it| it.booting) || store.loading.get().is_some() || self.opening.get()
+        self.opening.get() || self.is_loading()
     }
 
-    /// Returns the document to save, or `None` while booting or opening, and after a panic.
+    /// Returns whether the engine is booting a cluster, or has been given another document.
+    fn is_loading(self) -> bool {
+        let store = self.page.store;
+        let has_document = self.opening.get() && self.arriving.with_value(Option::is_some);
+        has_document || store.clock.with(|it| it.booting) || store.loading.get().is_some()
+    }
+
+    /// Returns the document to save, or `None` while the engine loads, and after a panic.
     pub fn saveable_document(self) -> Option<SavedSession> {
-        (!untrack(|| self.is_in_transition()) && !panic::has_panicked()).then(|| self.document())
+        (!untrack(|| self.is_loading()) && !panic::has_panicked()).then(|| self.document())
     }
 
     /// Serializes the current session and stores it for the crash page.

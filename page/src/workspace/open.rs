@@ -5,15 +5,15 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use super::Workspace;
 use super::document::terminal_input;
+use super::{Workspace, alerts};
 use crate::page::{Centre, LayoutPanel, ToastAction};
 use crate::storage::new_session;
 use crate::text::Message;
-use orrery_i18n::{Lang, sessions as texts};
+use orrery_i18n::Lang;
 use orrery_protocol::host::Notice;
 use orrery_sessions::Session;
-use orrery_view::document::{NewCluster, OpenError};
+use orrery_view::document::{NewCluster, OpenError, Provisioning};
 use orrery_view::editor::FileView;
 use orrery_view::library::example_name;
 use orrery_view::overview::CARDS_MAX;
@@ -46,7 +46,7 @@ impl Workspace {
                 }
                 // Keep whatever the user typed while the document was loading.
                 let is_typed = page.change_count.get_untracked() > 0;
-                page.files.clear(is_typed);
+                page.files.clear(is_typed && self.has_edited_files());
                 if let Some(input) = terminal_input()
                     && (!is_typed || input.value().is_empty())
                 {
@@ -136,9 +136,6 @@ impl Workspace {
             }
             if is_current() {
                 page.course.awaited.set(None);
-                // The user may have gone on working meanwhile.
-                self.opening.set(false);
-                self.store();
                 self.send_open(session, &files, on_opened);
             }
         });
@@ -146,6 +143,8 @@ impl Workspace {
 
     /// Passes a session to the engine, with the downloaded `files` of its lesson.
     fn send_open(self, session: Session, files: &[String], on_opened: Option<OnOpened>) {
+        // The user may have gone on working during a download.
+        self.store();
         self.opening.set(true);
         let is_exam = session.entry.is_exam && self.page.is_running_attempt(&session.entry);
         self.arriving.set_value(Some(session.entry));
@@ -169,13 +168,10 @@ impl Workspace {
         spawn_local(async move {
             match page.sessions.read(&id).await {
                 _ if !is_current() => {}
-                Some(session) => {
-                    self.opening.set(false);
-                    open(session);
-                }
+                Some(session) => open(session),
                 None => {
                     self.cancel_request();
-                    page.offer(texts::NOT_ON_THIS_DEVICE[page.lang.get_untracked() as usize], None);
+                    alerts::report_missing(page);
                 }
             }
         });
@@ -298,8 +294,8 @@ impl Workspace {
         self.requested.update_value(|count| *count += 1);
         self.page.course.awaited.set(None);
         let previous = self.leave();
-        if usize::from(spec.workers) > CARDS_MAX {
-            // A large cluster replaces the present one only when it is up.
+        if usize::from(spec.workers) > CARDS_MAX || spec.machines == Provisioning::Cloud {
+            // Such a cluster replaces the present one only when it is up.
             self.expect_new_cluster(previous);
             return self.page.send(Intent::CreateCluster(spec));
         }
