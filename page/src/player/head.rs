@@ -15,7 +15,7 @@ pub fn head(page: Page, state: PlayerState, title: Memo<[String; 2]>) -> impl In
     let id = part(page, |view| if view.is_exam { view.id.clone() } else { Default::default() });
     let progress = move || match (page.course.exam_minutes(&id.get()), state.position.get()) {
         (Some(minutes), _) => page.lang.get().minutes_left(minutes),
-        (None, (_, 0)) => String::new(),
+        (None, (_, 0 | 1)) => String::new(),
         (None, (current, total)) => format!("{} / {total}", current + 1),
     };
     let tenths = distinct(move || page.store.clock.with(|clock| clock.time.as_millis() / 100));

@@ -130,7 +130,7 @@ pub fn Player() -> impl IntoView {
             {head::head(page, state, title)}
             {head::learner(page)}
             <div class="player__body" tabindex="0" aria-live=move || is_narrated().then_some("polite")>
-                <ol class="player__steps">{earlier}</ol>
+                <ol class="player__steps" hidden=move || state.position.get().1 == 1>{earlier}</ol>
                 <h3 id="player-heading" tabindex="-1">{heading}</h3>
                 {move || step::step(page, state)}
             </div>
