@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { launch } from "puppeteer-core";
 import { sizes } from "./lib/playground.mjs";
 import { startServer } from "./lib/server.mjs";
+import { storedEntries } from "./lib/storage.mjs";
 import { assertRecordHash } from "./lib/stored-links.mjs";
 import { test } from "./lib/test.mjs";
 import { eventually, idle, TIMEOUT_MS } from "./lib/wait.mjs";
@@ -93,6 +94,7 @@ test.describe("Firefox", () => {
       await page.reload();
       await page.waitForSelector(READY);
       await waitForState(page, (now) => assert.deepEqual(now, back));
+      assert.match((await storedEntries(page)).join(), /^command kubectl apply/m);
     }));
 
   test("a stored link replays to the same record hash as natively", () =>

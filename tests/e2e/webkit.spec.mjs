@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import { startServer } from "./lib/server.mjs";
+import { storedEntries } from "./lib/storage.mjs";
 import { assertRecordHash } from "./lib/stored-links.mjs";
 import { playground, test } from "./lib/test.mjs";
 import { eventually } from "./lib/wait.mjs";
@@ -74,7 +75,7 @@ async function assertMenuOpensAtButton(tab) {
   });
 }
 
-test("a tutorial runs, a link replays as natively, and large text follows the pointer", () =>
+test("a tutorial runs, a link replays as natively, large text follows the pointer, and work is stored", () =>
   withWebKit(WEBKIT_DRIVER, test.info().outputPath(), async (tab) => {
     await followTutorial(tab);
     await tab.goto(`${playground.server.url}?lang=en&text=large`);
@@ -82,4 +83,6 @@ test("a tutorial runs, a link replays as natively, and large text follows the po
     await assertRecordHash(tab, "pod-and-node");
     await assertPlayheadFollowsClick(tab);
     await assertMenuOpensAtButton(tab);
+    await tab.evaluate(() => document.querySelector(".problems .button--primary").click());
+    await eventually(async () => assert.match((await storedEntries(tab)).join(), /^command kubectl apply/m));
   }));
