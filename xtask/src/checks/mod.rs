@@ -33,7 +33,9 @@ static SIZE_ERRORS: LazyLock<Result<Vec<String>>> = LazyLock::new(size::compress
 pub fn run_steps(args: &[String]) -> Result<()> {
     let plan = Plan::parse(args)?;
     let total = Stopwatch::start();
-    requirements::check(plan.tools().into_iter().collect())?;
+    // In CI, Clippy compiles the native tests.
+    let linters = tools::is_ci().then_some(requirements::Tool::Linters);
+    requirements::check(plan.tools().into_iter().chain(linters).collect())?;
     let mut page = match plan.steps.iter().position(|step| step.needs_page) {
         Some(first) => Some(page::Build::start(Profile::Release, first > 0)?),
         None => None,
