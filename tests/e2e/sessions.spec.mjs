@@ -308,6 +308,23 @@ test("Recent opens, renames and deletes sessions by keyboard, and clears the dev
     assert.equal(await line(tab, "configmap").count(), 0);
   }));
 
+test("only sessions without an edit are evicted, the oldest first", () => {
+  const entries = {};
+  for (const [kind, field] of Object.entries({ viewed: "", task: "exam", edited: "version 1:1" })) {
+    for (let time = 1; time <= 21; time += 1) {
+      entries[`${kind}-${time}`] = `orrery-session 1\nid ${kind}-${time}\nsaved ${time}\n${field}`;
+    }
+  }
+  return onDevice({ tables: { entries, documents: {} } }, async (device) => {
+    const tab = await device.open();
+    await eventually(async () => {
+      const kept = await storedEntries(tab);
+      const evicted = Object.keys(entries).filter((id) => !kept.includes(entries[id]));
+      assert.deepEqual(evicted, ["viewed-1", "task-1"]);
+    });
+  });
+});
+
 /** The Unix time at which 0.9.2 stored its samples. */
 const SAMPLED = 1_798_879_076_700;
 

@@ -75,8 +75,7 @@ impl SessionStore {
         let Some(known) = self.entries.try_get_untracked() else { return };
         set_if_changed(self.error, error.or(stored.as_ref().err().copied()));
         let mut entries = self.with_pending(stored.unwrap_or(known));
-        let unedited = entries.iter().filter(|it| !it.version.has_edits() && !it.is_exam);
-        let evicted: Vec<Entry> = unedited.skip(UNEDITED_MAX).cloned().collect();
+        let evicted = surplus(&entries);
         entries.retain(|entry| !evicted.contains(entry));
         set_if_changed(self.entries, entries);
         for entry in evicted {
@@ -225,6 +224,15 @@ impl SessionStore {
     pub fn is_closed(self) -> bool {
         self.is_closed.get_value()
     }
+}
+
+/// Returns the oldest sessions without edits. Exam tasks count apart, so that other sessions cannot
+/// displace those of the last exam.
+fn surplus(entries: &[Entry]) -> Vec<Entry> {
+    let unedited = entries.iter().filter(|entry| !entry.version.has_edits());
+    let tasks = unedited.clone().filter(|entry| entry.is_exam).skip(UNEDITED_MAX);
+    let others = unedited.filter(|entry| !entry.is_exam).skip(UNEDITED_MAX);
+    tasks.chain(others).cloned().collect()
 }
 
 /// Removes sessions from `localStorage`.
