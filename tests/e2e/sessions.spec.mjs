@@ -10,7 +10,7 @@ import { advance, button, type, uiText } from "./lib/player.mjs";
 import { isExhaustive } from "./lib/scope.mjs";
 import { fillStorage, quotaSetter, restoreTables, storedEntries } from "./lib/storage.mjs";
 import { playground, test } from "./lib/test.mjs";
-import { eventually, ready } from "./lib/wait.mjs";
+import { elapse, eventually, ready } from "./lib/wait.mjs";
 
 const SMALL_QUOTA = 1e6;
 const EXAM = `orrery-progress 1\nexam ${TEST_DATE + 3_600_000} image-pull no-names\n`;
@@ -285,6 +285,20 @@ test("Recent opens, renames and deletes sessions by keyboard, and clears the dev
     await button(row, "Rename").press("Enter");
     await tab.locator("#recent-answer:focus").fill("<b>Week 3");
     await assertAccessible(tab);
+    // Whichever session was saved last, no row moves while the dialog is open.
+    const order = () => rows(tab).evaluateAll((all) => all.map((row) => row.matches(":focus-within")));
+    const before = await order();
+    for (const [index, saver] of [other, tab].entries()) {
+      const time = TEST_DATE + (index + 1) * 60_000;
+      await saver.evaluate((time) => {
+        Date.now = () => time;
+        for (const type of ["input", "visibilitychange"]) dispatchEvent(new Event(type));
+      }, time);
+      await eventually(async () => assert.match((await storedEntries(tab)).join(), new RegExp(`saved ${time / 1000}`)));
+      await tab.evaluate(() => dispatchEvent(new Event("focus")));
+      await elapse(tab, 200);
+      assert.deepEqual(await order(), before);
+    }
     await tab.keyboard.press("Enter");
     await row.locator(":focus", { hasText: "<b>Week 3" }).press("Enter");
     await created(tab, "large").waitFor();

@@ -44,9 +44,8 @@ pub fn recent_dialog(workspace: Workspace) -> AnyView {
         Recent { workspace, lang, question: RwSignal::default(), has_failed: RwSignal::default() };
     untrack(|| workspace.store());
     workspace.sync();
-    let ids = memo(move || {
-        let entries = page.sessions.entries.get().into_iter();
-        entries.filter(|it| it.version.has_edits()).map(|it| it.id).collect::<Vec<String>>()
+    let ids = Memo::new(move |shown: Option<&Vec<String>>| {
+        page.sessions.entries.with(|entries| listed_ids(entries, shown.map_or(&[], Vec::as_slice)))
     });
     let warning = move || match page.sessions.error.get() {
         _ if recent.has_failed.get() => texts::CHANGE_FAILED[lang as usize],
@@ -239,6 +238,16 @@ impl Recent {
     fn report(self, result: Result<(), StorageError>) {
         self.has_failed.try_set(result.is_err());
     }
+}
+
+/// Returns the IDs of the sessions with edits. Those already `shown` keep their order, because a
+/// row that moves loses the focus.
+fn listed_ids(entries: &[Entry], shown: &[String]) -> Vec<String> {
+    let edited = entries.iter().filter(|entry| entry.version.has_edits());
+    let ids: Vec<&String> = edited.map(|entry| &entry.id).collect();
+    let added = ids.iter().copied().filter(|id| !shown.contains(id));
+    let kept = shown.iter().filter(|id| ids.contains(id));
+    added.chain(kept).cloned().collect()
 }
 
 fn row_id(session: &str) -> String {
