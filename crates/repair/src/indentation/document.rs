@@ -109,6 +109,10 @@ fn search(resource: Resource, lines: &[Line<'_>], kept: usize, steps: &mut usize
     for (at, line) in lines.iter().enumerate() {
         *steps = steps.checked_sub(ways.len()).ok_or(line.number())?;
         let content = line.content().ok_or(line.number())?;
+        // That reading cannot be followed, and the others must not win for lack of it.
+        if ways.iter().any(|way| way.may_open_untyped_block(&content)) {
+            return Err(line.number());
+        }
         let mut next: Vec<Nesting> = ways.iter().flat_map(|way| way.with_line(&content)).collect();
         if next.is_empty() {
             next = ways.iter().flat_map(|way| way.with_misspelled_line(&content)).collect();

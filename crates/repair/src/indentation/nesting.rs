@@ -98,6 +98,15 @@ impl Nesting {
         ways
     }
 
+    /// Returns whether a line may start a block that has no schema, such as a CRD's `items`.
+    pub(super) fn may_open_untyped_block(&self, line: &Content) -> bool {
+        let Some(key) = line.key.as_ref().filter(|_| line.opens_block) else { return false };
+        self.open.iter().any(|block| match block.shape {
+            Shape::Struct(ty) => ty.field(key).is_some_and(|field| matches!(field.ty, Ty::Any)),
+            _ => false,
+        })
+    }
+
     fn with_line_at(&self, depth: usize, line: &Content) -> Option<Self> {
         let mut next = Self { open: self.open[..=depth].to_vec(), places: Vec::new() };
         if line.is_item {

@@ -118,6 +118,9 @@ fn what_the_schema_does_not_place_is_declined_at_its_line() {
     assert_eq!(read(&format!("{start}data:\na.yaml: |\nb: c\n")), Reading::Unreadable { line: 6 });
     assert_eq!(read(&format!("{start}foo:\nb: c\n")), Reading::Unreadable { line: 5 });
     assert_eq!(read(&start.replace("ConfigMap", "Cat")), Reading::Unreadable { line: 4 });
+    let definition = "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nspec:\n\
+        versions:\n- schema:\nopenAPIV3Schema:\nproperties:\na:\ntype: array\nitems:\ntype: string";
+    assert_eq!(read(definition), Reading::Unreadable { line: 10 });
     let many: String = (0..50_000).map(|at| format!("key{at}: a\n")).collect();
     assert_eq!(read(&format!("{start}data:\n{many}")), Reading::Unreadable { line: 1001 });
 }
